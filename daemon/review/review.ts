@@ -148,6 +148,7 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
     threads: destination?.threads,
   };
 
+  if (target.warning !== undefined) onProgress(target.warning);
   const files = `${plural(size.files, 'file')}, +${size.additions} -${size.deletions}`;
   onProgress(`Reviewing ${target.change.name} (${files}): ${manifests.map(({ title }) => title).join(', ')}`);
   const toReview = (outcome: GeneralOutcome) => toGeneralReview(outcome, model?.getFailure(outcome.manifest.name));

@@ -20,6 +20,8 @@ export interface ReviewTarget {
   readonly isUnknown?: boolean;
   /** Set if the review is to be published. */
   readonly destination?: ReviewDestination;
+  /** A note that is also shown before the first model call, because the user may want to start again. */
+  readonly warning?: string;
   readonly notes: readonly string[];
 }
 

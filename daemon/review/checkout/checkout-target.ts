@@ -11,6 +11,7 @@ import { withCache } from '../cached-forge.ts';
 import type { ReviewTarget, TargetParts } from '../target.ts';
 import { Checkout } from './checkout.ts';
 import { CheckoutForge } from './checkout-forge.ts';
+import { exposeMarkers, listUnmerged, listUnresolved, rejectConflicts } from './conflicts.ts';
 import { describeStaleBase, findMergeBase } from './merge-base.ts';
 import { replayOperation } from './operation.ts';
 import { commitEmptyTree, commitIndex, commitWorkingTree, listDifferences } from './snapshot.ts';
@@ -19,6 +20,7 @@ interface CheckoutChange extends Pick<ForgePullRequest, 'base' | 'head' | 'title
   readonly change: Omit<ReviewTarget['change'], 'repository'>;
   readonly baseTip: string;
   readonly isUnknown?: boolean;
+  readonly warning?: string;
   readonly notes: readonly string[];
 }
 
@@ -33,7 +35,7 @@ export async function openCheckoutTarget(
   parts: TargetParts,
 ): Promise<ReviewTarget> {
   const checkout = await Checkout.open({ ...parts, cwd });
-  const [{ repository, siteUrl }, { change, baseTip, isUnknown, notes, ...fields }] = await Promise.all([
+  const [{ repository, siteUrl }, { change, baseTip, isUnknown, warning, notes, ...fields }] = await Promise.all([
     findOrigin(checkout),
     base === undefined ? readUncommitted(checkout, staged, parts.config.node) : readCommits(checkout, base, head),
   ]);
@@ -57,7 +59,16 @@ export async function openCheckoutTarget(
       scratch.use({ ...request, ref: await forge.tip({ branch: request.ref }) }, signal, work),
   };
   const source = { siteUrl, checkout: { root: checkout.root, objectsDir: join(checkout.scratch.gitDir, 'objects') } };
-  return { change: { ...change, repository }, pull, forge: withCache(forge), directories, source, isUnknown, notes };
+  return {
+    change: { ...change, repository },
+    pull,
+    forge: withCache(forge),
+    directories,
+    source,
+    isUnknown,
+    warning,
+    notes,
+  };
 }
 
 async function readUncommitted(
@@ -65,6 +76,8 @@ async function readUncommitted(
   isStaged: boolean,
   { dataDir, keyFile }: Config['node'],
 ): Promise<CheckoutChange> {
+  const unmerged = await listUnmerged(checkout);
+  if (isStaged) rejectConflicts(unmerged);
   const last = await checkout.findCommit('HEAD');
   const baseTip = last ?? (await commitEmptyTree(checkout));
   const operation = await replayOperation(checkout, baseTip);
@@ -75,6 +88,8 @@ async function readUncommitted(
     ? commitIndex(checkout, base)
     : commitWorkingTree(checkout, base, privateDir));
   const changed = await listDifferences(checkout, ['diff-tree', base, sha]);
+  rejectConflicts(await listUnresolved(checkout, unmerged, sha, changed.paths));
+  const range = await exposeMarkers(checkout, { base, head: sha }, baseTip, changed.paths);
   const notes = [
     operation &&
       `A ${operation.name} is in progress. Only conflict resolutions and other edits are reviewed, not the changes that git applied.`,
@@ -95,8 +110,8 @@ async function readUncommitted(
     body: operation
       ? `A ${operation.name} is in progress. The old side of the diff is git's automatic result, with conflict markers where it failed. The new side is the author's resolution.`
       : '',
-    base: { ref: await findBranchName(checkout, 'HEAD'), sha: base },
-    head: { ref: 'working-tree', sha },
+    base: { ref: await findBranchName(checkout, 'HEAD'), sha: range.base },
+    head: { ref: 'working-tree', sha: range.head },
     baseTip,
     notes: notes.filter((note) => typeof note === 'string'),
   };
@@ -150,6 +165,7 @@ async function readCommits(checkout: Checkout, baseName: string, headName: strin
     head: { ref: headRef, sha: head },
     baseTip,
     isUnknown: mergeBase === undefined,
+    warning: staleBase,
     notes: notes.filter((note) => typeof note === 'string'),
   };
 }
@@ -158,11 +174,11 @@ async function resolveCommit(checkout: Checkout, name: string): Promise<string> 
   const sha = await checkout.findCommit(name);
   if (sha !== undefined) return sha;
   const fetch = checkout.isShallow
-    ? 'This clone is shallow and may not contain the ref: fetch'
-    : 'If the ref exists only on the remote, fetch';
+    ? 'This clone is shallow. Run `git fetch --unshallow origin "+refs/heads/*:refs/remotes/origin/*"`, and name a branch as origin/BRANCH. In CI, set `fetch-depth: 0` (GitHub Actions) or `GIT_DEPTH: 0` (GitLab).'
+    : 'List the branches with `git branch --all`. If the ref exists only on the remote, fetch it first.';
   const fix =
     (await checkout.findCommit(`refs/remotes/origin/${name}`)) === undefined
-      ? `List the branches with \`git branch --all\`. ${fetch} it first.`
+      ? fetch
       : `This clone has no local branch of that name. Use origin/${name}.`;
   throw new MeshError('not-found', { what: 'branch, tag or commit', id: name }, { fix });
 }

@@ -1,6 +1,5 @@
 import { copyFile, stat, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
-import { MeshError } from '../../../protocols/errors.ts';
 import type { Checkout, CheckoutCall } from './checkout.ts';
 import { findSkippedPaths, type SkippedPaths } from './skipped-paths.ts';
 
@@ -22,14 +21,9 @@ export interface Snapshot {
   readonly submodules: readonly string[];
 }
 
-/** Commits the index to the scratch repository. @throws MeshError `usage` while a conflict is unresolved */
+/** Commits the index, which must have no unmerged paths, to the scratch repository. */
 export async function commitIndex(checkout: Checkout, parent: string): Promise<Snapshot> {
   const call = await copyIndex(checkout);
-  const conflict = /\t([^\0]+)/.exec(await checkout.run(['ls-files', '-z', '--unmerged'], call))?.[1];
-  if (conflict !== undefined) {
-    const fix = 'Resolve all conflicts and stage the files with `git add`, or review without --staged.';
-    throw new MeshError('usage', { problem: `${conflict} has an unresolved conflict` }, { fix });
-  }
   return { sha: await commitCopy(checkout, call, parent), submodules: [] };
 }
 

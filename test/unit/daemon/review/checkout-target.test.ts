@@ -131,3 +131,39 @@ test('review command / a local base that is behind is reported if that adds comm
   repository.git(['rebase', '-q', '--onto', 'main', 'origin/main']);
   assert.equal((await readChange(repository, { base: 'main' })).notes, '');
 });
+
+test('review command / unresolved conflicts are named, and staged markers are part of the change', async () => {
+  using repository = new Checkout();
+  repository.commit({ 'a.ts': 'old\n', 'b.ts': 'old\n' });
+  repository.git(['checkout', '-q', '-b', 'other']);
+  repository.git(['rm', '-q', 'b.ts']);
+  repository.commit({ 'a.ts': 'theirs\n' });
+  repository.git(['checkout', '-q', 'main']);
+  repository.commit({ 'a.ts': 'ours\n', 'b.ts': 'ours\n' });
+  assert.throws(() => repository.git(['merge', 'other']), { stdout: /CONFLICT/ });
+  await assert.rejects(readChange(repository), { code: 'usage', message: /a\.ts, b\.ts have unresolved conflicts/ });
+  repository.git(['add', 'a.ts']);
+  await assert.rejects(readChange(repository), /b\.ts has an unresolved conflict/);
+  repository.git(['add', 'b.ts']);
+  const added = { 'a.ts': ['<<<<<<< HEAD', '=======', 'theirs', '>>>>>>> other'] };
+  for (const staged of [false, true]) assert.deepEqual((await readChange(repository, { staged })).added, added);
+});
+
+test('review command / one fetch gives a shallow clone its base and the merge base', async () => {
+  using repository = new Checkout();
+  repository.commit({ 'a.ts': 'old\n' });
+  repository.git(['checkout', '-q', '-b', 'topic']);
+  repository.commit({ 'b.ts': 'first\n' });
+  repository.commit({ 'c.ts': 'second\n' });
+  const cwd = join(repository.root, 'shallow');
+  repository.git(['clone', '-q', '--depth=1', '--branch=topic', `file://${repository.dir}`, cwd]);
+  const request = { cwd, base: 'origin/main' };
+  const { fix } = await readChange(repository, request).catch((error) => error);
+  assert.match(fix, /fetch-depth: 0.*GIT_DEPTH: 0/);
+  const command = /`git (fetch .+?)`/.exec(fix)?.[1] ?? '';
+  repository.git(['-C', cwd, ...command.replaceAll('"', '').split(' '), '--quiet']);
+  assert.deepEqual(await readChange(repository, request), {
+    added: { 'b.ts': ['first'], 'c.ts': ['second'] },
+    notes: '',
+  });
+});
