@@ -4,6 +4,7 @@ import { parseEffectKey, parseRemarkId } from '../../protocols/effects/marker.ts
 import { withoutNote } from '../../protocols/effects/remark-note.ts';
 import type { IssueRef } from '../../roles/ports/forge/forge.ts';
 import type { ReviewThread, ReviewThreads } from '../../roles/ports/forge/review-threads.ts';
+import { isBareRequest } from '../forge/bare-request.ts';
 import { listOwnComments } from '../forge/effects/comment.ts';
 import { isSameLogin, type OwnAccount } from '../forge/own-account.ts';
 import { ifFound, splitRepository, toIssueParameters } from '../forge/rest.ts';
@@ -66,7 +67,7 @@ function toReviewThread({ root, replies, sha }: Thread, remark: string, self: st
     id: String(root.id),
     remark,
     isResolved: isResolvedByUs || Boolean(root.resolver),
-    isAnswered: replies.some(({ user }) => !isSameLogin(user?.login, self)),
+    isAnswered: replies.some(({ user, body }) => !isSameLogin(user?.login, self) && !isBareRequest(body)),
     // Collapsing a thread that is already marked as resolved is not feedback on the remark.
     ...(!isResolvedByUs && isPerson(root.resolver, self) && { isResolvedByPerson: true }),
     path: root.path,

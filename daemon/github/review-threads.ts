@@ -4,6 +4,7 @@ import { parseRemarkId } from '../../protocols/effects/marker.ts';
 import { withoutNote } from '../../protocols/effects/remark-note.ts';
 import type { IssueRef } from '../../roles/ports/forge/forge.ts';
 import type { ReviewThread, ReviewThreads } from '../../roles/ports/forge/review-threads.ts';
+import { isBareRequest } from '../forge/bare-request.ts';
 import { listOwnComments } from '../forge/effects/comment.ts';
 import { splitRepository, toIssueParameters, toPullParameters } from '../forge/rest.ts';
 import { decodeResponse } from './decode-response.ts';
@@ -116,7 +117,7 @@ function toThread(thread: Thread, self: string | undefined): ReviewThread[] {
   const [first, ...replies] = comments.nodes;
   const remark = parseRemarkId(first?.body ?? '');
   if (first === undefined || remark === undefined || !isOurs(first, self)) return [];
-  const isAnswered = replies.some((each) => !isOurs(each, self));
+  const isAnswered = replies.some((each) => !isOurs(each, self) && !isBareRequest(each.body));
   const text = withoutNote(first.body.slice(0, first.body.lastIndexOf('<!--'))).trim();
   const head = first.originalCommit?.oid ?? '';
   const state = { isResolved, isAnswered, ...readFeedback(thread, self) };

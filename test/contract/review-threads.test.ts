@@ -43,7 +43,7 @@ describe('remarks at GitHub and what comes of them', () => {
       const { sha, target, parts, threads } = await reviewed(as);
       const all = await threads.ours(target, SIGNAL);
       assert.equal(all.length, LINES);
-      const [first, second] = all;
+      const [first] = all;
       const { id: _, ...told } = first ?? assert.fail();
       const state = { isResolved: false, isAnswered: false };
       assert.deepEqual(told, { remark: '000001', ...state, path: 'a.txt', line: 1, head: sha, text: 'Why 1?' });
@@ -53,16 +53,19 @@ describe('remarks at GitHub and what comes of them', () => {
         await resolving.create(target, MARKER, { thread: first?.id }, SIGNAL);
       }
       await resolving.create(target, MARKER, { thread: 'PRRT_gone' }, SIGNAL);
-      const comment = lab.reviews.comments.find(({ id }) => second?.id === `PRRT_${id}`);
       const route = 'POST /repos/{owner}/{repo}/pulls/{pull_number}/comments/{comment_id}/replies';
-      await lab.as('bob').request(route, { pull_number: target.number, comment_id: comment?.id, body: 'On purpose.' });
+      for (const [at, body] of ['/mindmesh fix', 'On purpose.', '/mindmesh prove', '/mindmesh ask Why?'].entries()) {
+        const comment = lab.reviews.comments.find(({ id }) => all[at]?.id === `PRRT_${id}`);
+        await lab.as('bob').request(route, { pull_number: target.number, comment_id: comment?.id, body });
+      }
       const now = await threads.ours(target, SIGNAL);
       assert.deepEqual(
-        now.slice(0, 3).map(({ isResolved, isAnswered }) => [isResolved, isAnswered]),
+        now.slice(0, 4).map(({ isResolved, isAnswered }) => [isResolved, isAnswered]),
         [
           [true, false],
           [false, true],
           [false, false],
+          [false, true],
         ],
       );
     });

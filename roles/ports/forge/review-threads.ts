@@ -7,7 +7,7 @@ export interface ReviewThread {
   /** Short id of the remark. */
   readonly remark: string;
   readonly isResolved: boolean;
-  /** True if somebody else has replied. */
+  /** True if somebody else has replied with more than a request such as `/mindmesh prove`. */
   readonly isAnswered: boolean;
   /** Set if a person resolved it: neither a bot nor our own account. */
   readonly isResolvedByPerson?: true;
