@@ -49,7 +49,7 @@ async function postReview(
   const { service, stop } = assembleEffects({ self }, { ...parts, adapters: withMasking(adapters, parts.redact) });
   try {
     const publishing = { ...parts, service, forge, threads };
-    await publishReview(event.subject, { ...recorded, written }, { verdicts }, publishing, signal);
+    await publishReview(event.subject, { ...recorded, written }, { verdicts, isStandalone: true }, publishing, signal);
   } finally {
     await stop();
   }

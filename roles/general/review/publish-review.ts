@@ -34,7 +34,7 @@ import { collectAllRemarks } from './restore-remarks.ts';
 import { formatLineComment, formatReviewSummary, formatReviewText, type SummaryFacts } from './summary.ts';
 import { encodeCoverage, summaryKey } from './summary-coverage.ts';
 
-export interface PublishReviewOptions {
+export interface PublishReviewOptions extends Pick<SummaryFacts, 'isStandalone'> {
   /** Reviews may request changes (`effects.reviews: verdicts`). */
   readonly verdicts: boolean;
   /** Whether to wait for a forge that seems to lag. */
@@ -122,7 +122,7 @@ export async function publishReview(
     hasNotice: gaps.some(({ needsNotice }) => needsNotice) || hasSummary,
     advice: selectAdvice(reviews, remarks.filter(isUnresolved)),
   });
-  const facts = buildSummaryFacts(pull, plan, recorded, redact);
+  const facts = { ...buildSummaryFacts(pull, plan, recorded, redact), isStandalone: options.isStandalone };
   const perform = (effect: Pick<Effect, 'name' | 'kind' | 'target' | 'body' | 'key' | 'isStanding' | 'says'>) => {
     const work = { eventId: event.id, slot: SUMMARY_SLOT, hops: event.hops + 1, isRepeat: false };
     return service.perform({ ...work, ...effect }, signal);

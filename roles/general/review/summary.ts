@@ -36,6 +36,8 @@ export interface SummaryFacts extends Pick<ReviewPlan, 'open' | 'settled'>, Pick
   readonly omitted: number;
   /** URL of the repository's page, without a trailing slash. */
   readonly repositoryUrl: string;
+  /** Set if no node may be there to answer a comment. */
+  readonly isStandalone?: boolean;
   readonly redact: Redact;
 }
 
@@ -110,6 +112,7 @@ function renderWithin(facts: SummaryFacts, limits: SummaryLimits): string {
   const folded = items.splice(MAX_UNFOLDED);
   const suggestionItems = format(testSuggestions.slice(0, Math.max(0, limits.remarks - defects.length)));
   const cut = open.length - items.length - folded.length - suggestionItems.length;
+  const invitation = facts.isStandalone ? '' : ' Comment `/mindmesh review` for another review.';
   return joinBlocks([
     `### ${formatHeadline(facts)}`,
     `**Verdict:** ${truncateMarkdown(renderInline(chooseOpeningSentence(facts), redact), MAX_SENTENCE_CHARS)}`,
@@ -125,7 +128,7 @@ function renderWithin(facts: SummaryFacts, limits: SummaryLimits): string {
       : `${plural(settled.length, 'earlier remark')} ${settled.length === 1 ? 'is' : 'are'} addressed.`,
     withdrawn === 0 ? '' : `${plural(withdrawn, 'remark')} ${withdrawn === 1 ? 'was' : 'were'} withdrawn.`,
     ...formatCaveats(facts.reviews ?? [], redact),
-    `<sub>Commit ${renderCode(head.slice(0, 7), redact)}. Comment \`/mindmesh review\` for another review.</sub>`,
+    `<sub>Commit ${renderCode(head.slice(0, 7), redact)}.${invitation}</sub>`,
     open.length === 0
       ? ''
       : formatSummaryMarker([...items, ...folded, ...suggestionItems].flatMap(({ marked }) => marked ?? [])),

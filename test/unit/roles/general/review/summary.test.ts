@@ -23,6 +23,11 @@ const FACTS: SummaryFacts = {
   omitted: 0,
 };
 
+test('review / summary / invites no command if no node may be there to answer it', () => {
+  const text = formatReviewSummary({ ...FACTS, open: [], settled: [], isStandalone: true });
+  assert.match(text, /<sub>Commit `2222222`\.<\/sub>$/);
+});
+
 test('review / summary / starts with the number of remarks, and a verdict, then lists them by severity', () => {
   const whole = knownRemark({
     severity: 'medium',
