@@ -74,7 +74,10 @@ test('host / proof / a finding is reproduced once per commit, and its fix is com
   await run(comment(PROVE));
   await run(comment(PROVE));
   assert.deepEqual([await results(), model.requests.length], [['reproduced'], 1]);
-  assert.match(replies()[0] ?? '', /^Reproduced at `\w{7}`: The fee is negative\.$/);
+  assert.match(
+    replies()[0] ?? '',
+    /^Reproduced at `\w{7}`: The fee is negative\.\n\nThe test is in the remark\. Comment `\/mindmesh fix` .* it\.$/,
+  );
   assert.match(replies()[1] ?? '', /already has a result at this commit: reproduced/);
   assert.deepEqual(
     (await readdir(join(repository.dir, 'workspaces'))).filter((name) => name !== 'cache'),
@@ -86,7 +89,9 @@ test('host / proof / a finding is reproduced once per commit, and its fix is com
   assert.equal(git('log', '--format=%s', 'main..work'), 'Clamp the fee\n');
   assert.equal(git('show', 'work:fee.js'), `${RIGHT}\n`);
   assert.equal(git('show', 'work:fee.test.js').replace(OLD_TEST, '').trim(), NEW_TEST.trim());
-  assert.match(JSON.stringify(model.requests[1]?.messages), /reproduces the finding.*already in this file/);
+  const prompt = JSON.stringify(model.requests[1]?.messages);
+  assert.match(prompt, /reproduces the finding.*already in this file.*only for what no test reproduces yet/);
+  assert.doesNotMatch(prompt, /\(generated\)|files are not shown|worked on this before|asks for, with tests/);
 });
 
 test('host / proof / a kill after any record leaves one proof and one reply', async () => {

@@ -13,6 +13,11 @@ export function isIssueRevision({ remarks }: ReviewFeedback): boolean {
   return remarks.length === 0;
 }
 
+/** Returns the changes without those that the model starts from: a merge, or the tests of proofs. */
+export function listOwnChanges({ changes, review }: DeveloperState): DeveloperState['changes'] {
+  return changes.slice(review?.merge?.seeds ?? review?.proofSeeds);
+}
+
 /** Result of a test suite without the changes. */
 const BaselineSchema = z.object({
   folder: z.string(),

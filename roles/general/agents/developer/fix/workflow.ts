@@ -105,7 +105,12 @@ async function begin(fix: Fix): Promise<StepResult<State>> {
       'mindmesh is not configured to test and push (this needs a sandbox and `effects.pullRequests: on`)',
     );
   const added = await addProvenTests(tests, pull, work, parts);
-  const feedback = { issue, ...request, remarks: [...request.remarks, ...added.remarks] };
+  const feedback = {
+    issue,
+    ...request,
+    remarks: [...request.remarks, ...added.remarks],
+    proofSeeds: added.changes.length,
+  };
   const state = await createStateFromPull({ ...pull, generationId: '' }, feedback, parts.forge, signal);
   return { to: 'write', state: { ...state, changes: added.changes } };
 }

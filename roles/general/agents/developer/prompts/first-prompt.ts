@@ -13,7 +13,7 @@ import { loadGuidelinesPrompt } from '../conventions/brief.ts';
 import { describeChanges } from '../names.ts';
 import type { DevelopmentParts } from '../parts.ts';
 import { formatPullFeedback, formatRemark } from '../pull/prompt.ts';
-import type { DeveloperState } from '../state.ts';
+import { type DeveloperState, listOwnChanges } from '../state.ts';
 import { fenceText } from './fence-text.ts';
 import { formatOverview } from './overview.ts';
 import { showDiff, showRemarkLines } from './pull-code.ts';
@@ -67,8 +67,8 @@ export async function buildFirstPrompt(
 }
 
 /** A new conversation does not contain the earlier answers. */
-function formatEarlierWork({ changes, review }: DeveloperState, { parts: { redact } }: DeveloperStep): string {
-  const own = changes.slice(review?.merge?.seeds);
+function formatEarlierWork(state: DeveloperState, { parts: { redact } }: DeveloperStep): string {
+  const own = listOwnChanges(state);
   if (own.length === 0) return '';
   const { commitMessage, notes } = describeChanges(own);
   const paths = new Set(own.flatMap(({ files, tests }) => [...files, ...tests].map(({ path }) => path)));

@@ -1,7 +1,7 @@
 import { createReadableFilter } from '../../../context/reviewed-paths.ts';
 import { classifyPath } from '../../../rules/paths.ts';
 import type { DeveloperStep } from '../ask.ts';
-import type { DeveloperState } from '../state.ts';
+import { type DeveloperState, listOwnChanges } from '../state.ts';
 import { EMPTY_DRAFT, listOpenedFiles, toChanges } from '../tools/conversation.ts';
 import { applyToWorkspaceBase } from '../workbench.ts';
 import { fenceText } from './fence-text.ts';
@@ -34,6 +34,7 @@ export async function showFiles(state: DeveloperState, query: FileQuery, step: D
   const isReadable = await createReadableFilter(step.toolContext);
   const requested = [...(state.wanted ?? []), ...(state.plan?.wants ?? [])];
   const generated = changes
+    .slice(state.review?.proofSeeds)
     .flatMap((change) => [...change.files, ...change.tests])
     .flatMap(({ path, madeBy }) => (madeBy === undefined ? [] : [path]));
   const opened = state.dialogue === undefined ? [] : listOpenedFiles(state.dialogue);
@@ -71,10 +72,11 @@ export async function showFiles(state: DeveloperState, query: FileQuery, step: D
   return { text: blocks.join('\n'), shown: [...texts.keys()] };
 }
 
-function listAffectedPaths({ plan, changes, review }: DeveloperState, { canRead, seen }: FileQuery): string[] {
+function listAffectedPaths(state: DeveloperState, { canRead, seen }: FileQuery): string[] {
+  const { plan, review } = state;
   const planned = [...(plan?.files.filter(({ action }) => action !== 'remove') ?? []), ...(plan?.tests ?? [])];
   if (seen !== undefined) return planned.map(({ path }) => path);
   // The diff shows the files of the pull request, which are also the first changes of a merge.
-  const written = changes.slice(review?.merge?.seeds).flatMap(({ files, tests }) => [...files, ...tests]);
+  const written = listOwnChanges(state).flatMap(({ files, tests }) => [...files, ...tests]);
   return [...[...written, ...planned].map(({ path }) => path), ...(canRead ? [] : (review?.paths ?? []))];
 }

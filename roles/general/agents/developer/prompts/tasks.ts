@@ -11,6 +11,8 @@ const REBUILD =
   'An earlier version of this issue is already implemented, and the repository shows the result. Change it to match the current text, with tests. If nothing has to change, give no files.';
 const ANSWER =
   'Answer the review: make the changes that it rightly asks for, with tests. If nothing has to change, give no files.';
+const ANSWER_PROVEN =
+  'Answer the review: make the changes that it rightly asks for. Write tests only for what no test reproduces yet. If nothing has to change, give no files.';
 const FIX = 'Fix the problem. Give only further changes, on top of those that were applied.';
 
 const DECLINE_FIELD =
@@ -56,7 +58,8 @@ export function selectTask(stage: Stage, state: DeveloperState): string {
   if (remaining.length > 0)
     return `Continue the change: what you have written so far is applied. Still to come: ${remaining.join(', ')}.`;
   if (review === undefined) return BUILD;
-  return isIssueRevision(review) ? REBUILD : ANSWER;
+  if (isIssueRevision(review)) return REBUILD;
+  return review.proofSeeds ? ANSWER_PROVEN : ANSWER;
 }
 
 /** Explains how to work in a stage, and the fields of its answer. A conversation needs this once for each stage. */

@@ -48,6 +48,8 @@ export const ReviewSchema = z.object({
   checks: z.string().optional(),
   /** Set if the commit also merges the base. */
   merge: MergeSchema.optional(),
+  /** Number of leading changes that add the tests of proofs. */
+  proofSeeds: z.int().optional(),
   /** Markdown that starts the reply and explains why the developer acted without a request. */
   reason: z.string().optional(),
 });

@@ -21,7 +21,17 @@ const MAX_SUMMARY_CHARS = 2_000;
 
 /** An edit of a remark notifies nobody, so a person who asked also gets this reply. */
 export function formatReport(report: ProofReport, redact: Redact): string {
-  return joinBlocks(listSentences(report, (text) => renderInline(text, redact)));
+  return joinBlocks([...listSentences(report, (text) => renderInline(text, redact)), formatNextStep(report)]);
+}
+
+function formatNextStep({ proofs }: ProofReport): string {
+  const tests = proofs.flatMap(({ result, test }) => (result === 'reproduced' && test ? [test] : []));
+  if (tests.length === 0) return '';
+  const [place, them] =
+    tests.length === 1 ? ['The test is in the remark.', 'it'] : ['The tests are in the remarks.', 'them'];
+  // An altered test cannot be applied again.
+  if (tests.some(({ isAltered }) => isAltered)) return place;
+  return `${place} Comment \`/mindmesh fix\` to get a fix that includes ${them}.`;
 }
 
 export function toProofAnalysis(report: ProofReport): Analysis {
