@@ -26,7 +26,7 @@ export interface ReviewTarget {
 }
 
 /** Where a workspace gets the commits of a change. */
-export interface WorkspaceSource {
+interface WorkspaceSource {
   /** The git server of the repository and its public submodules. Default: the configured GitHub. */
   readonly siteUrl?: string;
   readonly credentials?: GitCredentialProvider;
