@@ -9,10 +9,17 @@ import { type Checkout, loadCheckout, type ProofStep } from './checkout.ts';
 import { narrowSuite, selectSuite } from './commands.ts';
 import type { ProofAnswer, ProposedTest } from './form.ts';
 import { notRun } from './runs.ts';
-import type { ProofState } from './state.ts';
+import type { Claim, ProofState } from './state.ts';
 import { findTestProblem, placeTest } from './test-file.ts';
 import { runTrial, type TrialParts } from './trial.ts';
-import { applySuggestion, findChangedTests, type Overlay, revertProduct, type Version } from './versions.ts';
+import {
+  applySuggestion,
+  findChangedTests,
+  isAtFinding,
+  type Overlay,
+  revertProduct,
+  type Version,
+} from './versions.ts';
 
 export interface Judgement extends Pick<Proof, 'result' | 'reason' | 'test' | 'passedWith'> {
   /** Output that helps the model with its next attempt. */
@@ -41,7 +48,7 @@ export async function judgeTest(
   if (typeof patch === 'string') return notRun(`The test was rejected: ${patch}.`);
   const suite = selectSuite(checkout.suites, test.path);
   if (suite === undefined) return notRun('The test was rejected: no test command covers its path.');
-  const own = await applyFix(fix, claim.path, checkout, parts);
+  const own = await applyFix(fix, claim, checkout, parts);
   const rejection = typeof own === 'string' ? `The proposed fix was rejected: ${own}.` : undefined;
   const candidates = [await applySuggestion(claim, checkout), own, await revertProduct(commits.base, checkout)];
   const versions = candidates.filter((each) => typeof each === 'object');
@@ -58,7 +65,12 @@ export async function judgeTest(
     output: failing.output.trim(),
   };
   if (trial.result === 'reproduced') {
-    const reason = trial.failsAtBase ? 'It also fails without this change.' : '';
+    const reason = [
+      trial.hasSuggestionFailed && 'The suggestion does not make it pass.',
+      trial.failsAtBase && 'It also fails without this change.',
+    ]
+      .filter(Boolean)
+      .join(' ');
     return { result: 'reproduced', reason, test: shown, passedWith: trial.version.passedWith };
   }
   const { result, about = failing, tried, isFinal } = trial;
@@ -79,7 +91,7 @@ async function addTest(test: ProposedTest, checkout: Checkout, parts: WorkbenchP
 /** Returns the head with the model's fix, or why that is rejected; undefined if there is no fix. */
 async function applyFix(
   fix: ProofAnswer['fix'],
-  subject: string,
+  claim: Claim,
   checkout: Checkout,
   parts: WorkbenchParts,
 ): Promise<Version | string | undefined> {
@@ -92,7 +104,9 @@ async function applyFix(
   const { files, patch } = edited;
   const other = await findChangedTests(files, checkout);
   if (other !== undefined) return `it changes tests, their support files or configuration in ${other}`;
-  if (!files.has(subject)) return 'it does not change the file of the finding';
+  if (!files.has(claim.path)) return 'it does not change the file of the finding';
+  const places = (byPath.get(claim.path) ?? []).map(({ search }) => isAtFinding(search, claim, checkout));
+  if (!(await Promise.all(places)).includes(true)) return 'it is neither near the finding nor within the change';
   if (Buffer.byteLength(patch) > MAX_FIX_BYTES) return `its patch exceeds the limit of ${MAX_FIX_BYTES} bytes`;
   return { passedWith: { kind: 'fix', patch: parts.redact(patch) }, files };
 }

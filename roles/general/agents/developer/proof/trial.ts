@@ -35,7 +35,12 @@ export interface TrialParts extends Pick<Checkout, 'read'> {
 }
 
 export type Trial = { readonly command: TestSuite; readonly failing: SuiteOutcome } & (
-  | { readonly result: 'reproduced'; readonly version: Version; readonly failsAtBase: boolean }
+  | {
+      readonly result: 'reproduced';
+      readonly version: Version;
+      readonly failsAtBase: boolean;
+      readonly hasSuggestionFailed: boolean;
+    }
   | (Objection & {
       /** The run that the objection is about, if that is not the failing one. */
       readonly about?: SuiteOutcome;
@@ -106,7 +111,10 @@ async function tryCommand(command: TestSuite, { test, versions, suite }: TrialPl
       if (unstable !== undefined) return { ...common, ...unstable };
       const base = versions.find((each) => each !== version && each.passedWith.kind === 'base');
       const failsAtBase = base !== undefined && failsAgain(await runTest(base.files), head);
-      return { ...common, result: 'reproduced', version, failsAtBase };
+      const hasSuggestionFailed = tried.some(
+        (each, at) => versions[at]?.passedWith.kind === 'suggestion' && !hasPassed(each, head),
+      );
+      return { ...common, result: 'reproduced', version, failsAtBase, hasSuggestionFailed };
     }
     tried.push(run);
     misses.push({ ...miss, why: `${PLACES[version.passedWith.kind]}, ${miss.why}` });

@@ -1,5 +1,5 @@
 import type { Proof } from '../../../../../protocols/work/proof.ts';
-import { splitLines } from '../../../code/hunks.ts';
+import { listSide, parseHunks, splitLines } from '../../../code/hunks.ts';
 import { revertChange } from '../../../tools/files/base-file.ts';
 import type { Checkout } from './checkout.ts';
 import { isProductFile } from './file-roles.ts';
@@ -16,6 +16,8 @@ export interface Version {
 
 type Source = Pick<Checkout, 'read'>;
 
+/** How far from the finding a fix may be, unless the change touches its place. */
+const NEAR_LINES = 25;
 const RUST_TESTS = /#\[cfg\(test\)\]\s*mod \w+\s*\{.*/s;
 const RUST_TEST_ATTRIBUTE = /cfg!?\(.*\btest\b|#\[(?:\w+::)?test\b/g;
 
@@ -37,6 +39,24 @@ export async function findChangedTests(files: Overlay, source: Source): Promise<
     if (path.endsWith('.rs') && extractRustTests(text) !== extractRustTests(await source.read(path))) return path;
   }
   return undefined;
+}
+
+/** Whether a text is near the finding or in a hunk of its file. A fix elsewhere is about some other behaviour. */
+export async function isAtFinding(
+  search: string,
+  { path, line }: Claim,
+  { changes, read }: Pick<Checkout, 'changes' | 'read'>,
+): Promise<boolean> {
+  const text = ((await read(path)) ?? '').replaceAll('\r\n', '\n');
+  const at = text.indexOf(search);
+  if (line === undefined || at < 0) return true;
+  const first = text.slice(0, at).split('\n').length;
+  const overlaps = (from: number, to: number) => first <= to && first + splitLines(search).length > from;
+  const hunks = parseHunks(changes.items.find((file) => file.path === path)?.patch ?? '') ?? [];
+  return (
+    overlaps(line - NEAR_LINES, line + NEAR_LINES) ||
+    hunks.some((hunk) => overlaps(hunk.newStart, hunk.newStart + listSide(hunk, '+').length - 1))
+  );
 }
 
 function extractRustTests(text: string | null | undefined): string {

@@ -223,6 +223,10 @@ const REJECTED: Readonly<Record<string, readonly [Partial<ProofScene>, RegExp]>>
   'a fix of the runner’s configuration': [withFix('vitest.config.js', 'one'), /changes tests/],
   'a fix of the test script': [withFix('package.json', '--test'), /changes tests/],
   'a fix of an excluded file': [{ ...withFix('private/key.js', 'one'), settings: EXCLUDING }, /excluded/],
+  'a fix far from the finding and the change': [
+    { claim: { path: 'double.js', line: 27 }, turns: [answerWithTest(TEST, [FIX])] },
+    /neither near the finding/,
+  ],
   'a fix elsewhere': [
     { claim: { path: 'double.js' }, turns: [answerWithTest(TEST, [{ path: 'other.js', search: '1', replace: '2' }])] },
     /file of the finding/,
@@ -302,6 +306,9 @@ suite('developer / proof', () => {
     const claim = { ...CLAIM, suggestion: { ...CLAIM.suggestion, replacement: 'export const double = 1;' } };
     const own = await proveWith(script(), { claim, changed: CHANGED, turns: [answerWithTest(TEST, [FIX])] });
     assert.equal(own.proof.passedWith?.kind, 'fix');
+    assert.match(own.proof.reason, /^The suggestion does not make it pass\./);
+    const far = { claim: { path: 'double.js', line: 27 }, changed: CHANGED, turns: [answerWithTest(TEST, [FIX])] };
+    assert.equal((await proveWith(script(), far)).proof.passedWith?.kind, 'fix');
     const { proof } = await proveWith(script(), { claim, changed: CHANGED });
     assert.deepEqual(proof.passedWith, { kind: 'base', sha: BASE });
   });
