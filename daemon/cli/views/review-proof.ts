@@ -15,7 +15,7 @@ export function formatProof(proof: FindingProof, { paint, wide }: Display, width
   const { result, reason, test, passedWith } = proof;
   const label = PROOF_LABELS[result].replace(/^./, (first) => first.toUpperCase());
   const evidence = passedWith && `The test fails, and passes ${PASSED_WITH[passedWith.kind]}.`;
-  const text = sanitize([evidence, evidence && reason && 'According to the model:', reason].filter(Boolean).join(' '));
+  const text = sanitize([evidence, reason].filter(Boolean).join(' '));
   const lines = wrapHanging(`${label}: `, text, width);
   const summary = result === 'reproduced' ? lines.map((line) => paint.bold(line)) : lines;
   if (test === undefined || (result !== 'reproduced' && !wide)) return summary;

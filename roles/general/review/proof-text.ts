@@ -67,7 +67,7 @@ function describePass({ result, passedWith }: Proof, isTested: boolean, redact: 
   if (isTested) return `${start} with exactly the suggested fix: **the suggestion is tested.**`;
   return passedWith.kind === 'base'
     ? `${start} at the base commit ${renderCode(passedWith.sha.slice(0, 7), redact)}. No fix is tested.`
-    : `${start} with the fix that is folded below. No other fix is tested.`;
+    : `${start} with the fix that is folded below. Only that fix counts as tested.`;
 }
 
 function formatEvidence(test: NonNullable<Proof['test']>, fix: Proof['passedWith'], redact: Redact): string {

@@ -118,7 +118,8 @@ async function judge(answer: ProofAnswer, state: ProofState, step: ProofStep): P
   const judged: Judgement =
     test === null ? notRun('The answer has no test.') : await judgeTest({ test, fix }, state, deadline, step);
   const { result, output = '', isFinal } = judged;
-  const reason = result === 'reproduced' ? `${judged.reason} ${said}`.trim() : redact(judged.reason);
+  const opinion = said && `According to the model: ${said}`;
+  const reason = result === 'reproduced' ? `${judged.reason} ${opinion}`.trim() : redact(judged.reason);
   const proof = toProof(state, { ...judged, reason });
   const attempts = state.attempts + 1;
   const payload = { result, reason: proof.reason, command: proof.test?.command };

@@ -58,7 +58,7 @@ test('review / proof text / a suggestion is tested only if the comment shows the
     assert.match(noteOf({}, { text }), /suggestion is tested/);
   const untested = [
     [noteOf({}, { text: POSTED.replace('safe(a, b)', 'safe(b, a)') }), /Tested fix for line 2:\n\n```\nsafe\(a, b\)/],
-    [noteOf({}, { line: 3 }), /No other fix is tested/],
+    [noteOf({}, { line: 3 }), /Only that fix counts as tested/],
     [noteOf({ passedWith: { ...PROOF.passedWith, replacement: 'other()' } }), /other\(\)/],
     [noteOf({ passedWith: { ...PROOF.passedWith, line: 1 } }), /Tested fix for lines 1 to 2/],
     [noteOf({ passedWith: { kind: 'fix', patch: '-a\n+b\n' } }), /Tested fix:\n\n```diff\n-a\n\+b/],

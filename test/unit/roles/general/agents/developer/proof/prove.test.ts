@@ -264,16 +264,19 @@ suite('developer / proof', () => {
     const { proof } = await proveWith(script(), { changed });
     assert.deepEqual(
       [proof.result, proof.reason],
-      ['reproduced', 'It also fails without this change. It is documented.'],
+      ['reproduced', 'It also fails without this change. According to the model: It is documented.'],
     );
     const broken = await proveWith(replacing({ 9: BUILD_FAILED }), { changed });
-    assert.equal(broken.proof.reason, 'It is documented.');
+    assert.equal(broken.proof.reason, 'According to the model: It is documented.');
   });
 
   test('a rejected fix is dropped, and mentioned only if no other version passes', async () => {
     const { turns } = withFix('double.test.js', 'import');
     const { proof } = await proveWith(script(), { turns });
-    assert.deepEqual([proof.passedWith?.kind, proof.reason], ['suggestion', 'It is documented.']);
+    assert.deepEqual(
+      [proof.passedWith?.kind, proof.reason],
+      ['suggestion', 'According to the model: It is documented.'],
+    );
     const failed = await proveWith(script({ fixed: failing() }), { turns });
     assert.match(failed.proof.reason, /fix was rejected: it changes tests.*with the suggestion, it fails too/);
   });
@@ -291,7 +294,7 @@ suite('developer / proof', () => {
     const { proof, requests, runs } = await proveWith(script(), { changed: CHANGED });
     assert.partialDeepStrictEqual(proof, {
       result: 'reproduced',
-      reason: 'It is documented.',
+      reason: 'According to the model: It is documented.',
       passedWith: { kind: 'suggestion', ...CLAIM.suggestion },
       test: { command: 'node --test new.test.js', directory: '' },
       usage: { promptTokens: 10 },
