@@ -92,9 +92,17 @@ function toClaim({ files, source }: Repository) {
   return { path: source, line, suggestion: { line, endLine: line, replacement } };
 }
 
+/** Returns a change after which the code behaves as before, on another line. */
+function toRefactoring({ files, source }: Repository) {
+  const lines = (files[source] ?? '').trimEnd().split('\n');
+  const [at, last = ''] = [lines.length, lines.at(-1)];
+  const patch = `@@ -${at},2 +${at} @@\n-\n-${last.replace('n + 2', '2 + n')}\n+${last}`;
+  return { path: source, status: 'modified', additions: 1, deletions: 2, patch };
+}
+
 for (const [runner, repository] of Object.entries(REPOSITORIES)) {
   test(
-    `host / prover / ${runner}: a passing test is not accepted, and a failing one reproduces the finding`,
+    `host / prover / ${runner}: a failing test reproduces the finding, but not one that passes or failed before`,
     SLOW,
     async (t) => {
       if (runner === 'go' || runner === 'cargo') needTool(runner);
@@ -104,9 +112,11 @@ for (const [runner, repository] of Object.entries(REPOSITORIES)) {
       await withEnv({ PIP_INDEX_URL: index.url }, () =>
         withBuilds(files, async ({ open }) => {
           const workspace = await open();
-          const proveWith = async (code: string) =>
-            (await prove(workspace, { claim: toClaim(repository), turns: [answerWithTest({ path, name, code })] }))
-              .proof;
+          const claim = toClaim(repository);
+          const proveWith = async (code: string, scene = {}) =>
+            (await prove(workspace, { claim, turns: [answerWithTest({ path, name, code })], ...scene })).proof;
+          const refactored = await proveWith(write('double(3)', '6'), { changed: [toRefactoring(repository)] });
+          assert.match(refactored.reason, /^The test fails in the same way without/, JSON.stringify(refactored));
           assert.equal((await proveWith(write('double(2)', '4'))).reason, 'The test passes with the reviewed code.');
           const proof = await proveWith(write('double(3)', '6'));
           const expected = { result: 'reproduced', passedWith: { kind: 'suggestion' }, test: { command } };

@@ -37,6 +37,24 @@ export function findNewFailures(output: string, before: readonly string[]): read
   return extractFailures(output).filter((line) => !before.includes(line));
 }
 
+/** Whether two runs failed with the same messages, wherever in the code they arose. */
+export function isSameFailure(output: string, other: string): boolean {
+  return extractMessages(output).symmetricDifference(extractMessages(other)).size === 0;
+}
+
+/** Stack frames, quoted source lines, timings and Cargo's progress. */
+const INCIDENTAL_LINE =
+  /^(?:at |❯ |>? ?\d* ?\||Start at|Duration|Time:|ℹ duration|duration_ms|(?:Compiling|Finished|Running) )/;
+/** Line numbers, addresses, and Rust's thread id. */
+const POSITION = /:\d+(?::\d+)?\b|\+?\b0x[0-9a-f]+|\(\d+\)(?= panicked)/g;
+
+function extractMessages(output: string): ReadonlySet<string> {
+  const lines = output.split('\n').map((line) => normalizeLine(line).replaceAll(POSITION, ''));
+  // pytest quotes whole functions, and marks its messages.
+  const marked = lines.filter((line) => line.startsWith('E '));
+  return new Set(marked.length > 0 ? marked : lines.filter((line) => !INCIDENTAL_LINE.test(line)));
+}
+
 const DURATION = /\(?\b\d+(?:[.,]\d+)?\s?(?:ms|µs|s|sec)\b\)?/g;
 const FOLDER = /(^|[\s('"])\/(?:[^\s/]+\/)+/g;
 

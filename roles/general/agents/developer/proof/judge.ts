@@ -67,7 +67,7 @@ export async function judgeTest(
   if (trial.result === 'reproduced') {
     const reason = [
       trial.hasSuggestionFailed && 'The suggestion does not make it pass.',
-      trial.failsAtBase && 'It also fails without this change.',
+      trial.failsAtBase && 'Without this change it fails too, but differently.',
     ]
       .filter(Boolean)
       .join(' ');

@@ -1,4 +1,5 @@
 import { plural } from '../../../../../lib/plural.ts';
+import { isSameFailure } from '../failures.ts';
 import type { SuiteOutcome } from '../testing/report.ts';
 import type { TestSuite } from '../testing/suite.ts';
 import type { Checkout } from './checkout.ts';
@@ -59,6 +60,13 @@ const UNSTABLE = {
   reason: 'The result changed in a repeated run: the test is flaky, or depends on the source text.',
   isFinal: true,
 } as const;
+/** Any old behaviour can be called a defect, and "fixed". */
+const UNCHANGED = {
+  result: 'not-reproduced',
+  reason:
+    'The test fails in the same way without this change: it shows older behaviour, or a case that the change does not handle.',
+  isFinal: true,
+} as const;
 const PLACES: Readonly<Record<Version['passedWith']['kind'], string>> = {
   suggestion: 'with the suggestion',
   fix: 'with the proposed fix',
@@ -107,10 +115,12 @@ async function tryCommand(command: TestSuite, { test, versions, suite }: TrialPl
     const checkSuite = () => (command === suite ? undefined : findRegression(version, suite, parts));
     const miss = why === undefined ? await checkSuite() : { why, run };
     if (miss === undefined) {
+      const base = versions.find((each) => each !== version && each.passedWith.kind === 'base');
+      const atBase = base && (await runTest(base.files));
+      const failsAtBase = atBase !== undefined && failsAgain(atBase, head);
+      if (failsAtBase && isSameFailure(atBase.output, failing.output)) return { ...common, ...UNCHANGED };
       const unstable = await checkRepeats(version, head, runTest, parts);
       if (unstable !== undefined) return { ...common, ...unstable };
-      const base = versions.find((each) => each !== version && each.passedWith.kind === 'base');
-      const failsAtBase = base !== undefined && failsAgain(await runTest(base.files), head);
       const hasSuggestionFailed = tried.some(
         (each, at) => versions[at]?.passedWith.kind === 'suggestion' && !hasPassed(each, head),
       );

@@ -117,7 +117,7 @@ const NOT_RUN: Readonly<Record<string, readonly [Runner, RegExp]>> = {
   'is skipped in an existing file': [script({ head: passing(2, 1), control: passing(2) }), /is skipped/],
   'times out with the fix': [script({ fixed: { timedOut: true } }), /with the suggestion, it timed out/],
   'times out when it is repeated': [
-    (files, at) => (at % 7 === 5 ? { timedOut: true } : script()(files, at)),
+    (files, at) => (at % 8 === 6 ? { timedOut: true } : script()(files, at)),
     /repeated run timed out/,
   ],
   'is named only in the message of a Mocha failure': [script({ head: inMocha('old') }), /does not report the new test/],
@@ -165,7 +165,7 @@ const NOT_REPRODUCED: Readonly<Record<string, readonly [Runner, RegExp]>> = {
     (files, at) => (at === 0 || !hasTest(files) ? script()(files, at) : passing()),
     /flaky/,
   ],
-  'passes only the first time': [(files, at) => (at > 2 ? failing() : script()(files, at)), /flaky/],
+  'passes only the first time': [(files, at) => (at > 5 ? failing() : script()(files, at)), /flaky/],
   'searches the source for the fix': [
     (files) => (hasTest(files) && !files.get('double.js')?.includes('n * 2') ? failing() : passing()),
     /depends on the source text/,
@@ -186,7 +186,7 @@ const REPRODUCED: Readonly<Record<string, readonly [Runner, command: string]>> =
     'node --test new.test.js',
   ],
   'Mocha names on a later line': [script({ head: inMocha('doubles') }), 'node --test new.test.js'],
-  'repeats only without the decoys': [replacing({ 5: BUILD_FAILED, 6: BUILD_FAILED }), 'node --test new.test.js'],
+  'repeats only without the decoys': [replacing({ 6: BUILD_FAILED, 7: BUILD_FAILED }), 'node --test new.test.js'],
   'needs the settings of the test script': [replacing({ 2: failing(), 3: failing() }), 'npm test'],
   'misses a coverage threshold with the second version': [
     replacing({ 2: BUILD_FAILED, 3: { ...passing(), exitCode: 1 } }),
@@ -259,15 +259,30 @@ suite('developer / proof', () => {
     );
   });
 
-  test('a proof says so if its test fails at the base too, but not if it cannot load there', async () => {
-    const changed = [{ ...CHANGE, patch: `@@ -1 +1 @@\n-export const double = (n) => n;\n+${WRONG}` }];
-    const { proof } = await proveWith(script(), { changed });
+  const withBase = (head: Run, base: Run) => {
+    const old = 'export const double = (n) => n;';
+    const isBase = (files: ReadonlyMap<string, string>) => files.get('double.js') === `${old}\n`;
+    const runner: Runner = (files, at) => (isBase(files) ? base : script({ head })(files, at));
+    return proveWith(runner, { changed: [{ ...CHANGE, patch: `@@ -1 +1 @@\n-${old}\n+${WRONG}` }] });
+  };
+
+  test('a test that fails in the same way at the base reproduces nothing, and gets no second attempt', async () => {
+    const { proof } = await withBase(
+      failing('✖ doubles (1ms)\ndouble.js:7: 5 !== 6\n  at helper (double.js:3:1)'),
+      failing('✖ doubles (4ms)\ndouble.js:2: 5 !== 6'),
+    );
+    assert.equal(proof.result, 'not-reproduced');
+    assert.match(proof.reason, /^The test fails in the same way without this change/);
+  });
+
+  test('a proof says so if its test fails differently at the base, but not if it cannot load there', async () => {
+    const head = failing('✖ doubles\n5 !== 6');
+    const { proof } = await withBase(head, failing('✖ doubles\n3 !== 6'));
     assert.deepEqual(
       [proof.result, proof.reason],
-      ['reproduced', 'It also fails without this change. According to the model: It is documented.'],
+      ['reproduced', 'Without this change it fails too, but differently. According to the model: It is documented.'],
     );
-    const broken = await proveWith(replacing({ 9: BUILD_FAILED }), { changed });
-    assert.equal(broken.proof.reason, 'According to the model: It is documented.');
+    assert.equal((await withBase(head, BUILD_FAILED)).proof.reason, 'According to the model: It is documented.');
   });
 
   test('a rejected fix is dropped, and mentioned only if no other version passes', async () => {
