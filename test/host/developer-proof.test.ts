@@ -138,6 +138,14 @@ for (const [id, prepare, reply] of REFUSALS) {
   });
 }
 
+test('host / proof / a private member is answered if the offer arrives before the record of their permission', async () => {
+  const { run, comment, replies, results } = await start();
+  await run(comment(PROVE, { authorassociation: 'NONE' }));
+  assert.deepEqual(await results(), ['not-reproduced']);
+  await run(comment('/mindmesh fix', { authorassociation: 'NONE' }));
+  assert.equal(replies().length, 2, 'the default workflow does not reply in the thread');
+});
+
 test('host / proof / a thread that a person started has nothing to prove', async () => {
   const { thread, run, comment, replies } = await start();
   Object.assign(thread[0] ?? {}, { body: 'Is this right?' });

@@ -225,6 +225,7 @@ async function makeWorld(files: Readonly<Record<string, string>>, packages: Pack
     };
   };
   const forge: Forge = Object.assign(issues.forge(), {
+    permission: async ({ login }: { readonly login: string }) => (login === 'mallory' ? 'read' : 'write'),
     pullRequest: async () => pullNow(),
     reviews: async () => ({ items: said.reviews, cut: false }),
     reviewComments: async () => ({ items: said.comments, cut: false }),

@@ -5,9 +5,10 @@ import { isRepairEvent } from '../../../policy/repair.ts';
 import { issueTextHash } from '../../../policy/text-hash.ts';
 import type { Forge, ForgePullRequest } from '../../../ports/forge/forge.ts';
 import { tableKey } from '../../../ports/store/tables.ts';
-import { canActorApprove, getNewCommentOrReview } from '../../../replica/queries/permissions.ts';
+import { getNewCommentOrReview } from '../../../replica/queries/permissions.ts';
 import { type DevelopedPull, lookupDevelopedPull } from '../../../replica/tables/developed-pulls.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
+import { isByApprover } from '../../development/actor-permission.ts';
 import { recordAction } from '../../development/record-action.ts';
 import { createNoteAnalysis } from '../../workflow/analysis.ts';
 import { isWait } from '../../workflow/waits.ts';
@@ -36,7 +37,7 @@ export async function beginReview(work: AssignedTask, parts: ReviewParts): Promi
   const number = (event.data.pullRequest ?? event.data.issue)?.number;
   if (statement === undefined || number === undefined || event.hops + 1 > MAX_HOPS)
     return skip(event.hops + 1 > MAX_HOPS ? HOP_LIMIT : 'the event is not a review');
-  if (!canActorApprove(event, statement, parts.tables, parts.approvers)) return skip('the reviewer is not an approver');
+  if (!(await isByApprover(work, parts))) return skip('the reviewer is not an approver');
   const pull = await parts.forge.pullRequest({ repository: event.repository, number }, signal);
   const developed = lookupDevelopedPull(pull, parts.tables);
   if (developed === undefined || pull.state !== 'open')

@@ -4,7 +4,6 @@ import { REPOSITORY_SETTINGS_FILE } from '../../../../protocols/repositories/rep
 import { formatReviewReason, UNTRUSTED } from '../../../../protocols/work/review-state.ts';
 import { canRequestReview, getHeadToReview, OUTDATED_REQUEST, parseReviewCommand } from '../../../policy/review.ts';
 import { loadEventHistory } from '../../../replica/queries/event-histories.ts';
-import { getPermissionLookup } from '../../../replica/queries/permissions.ts';
 import { getSessionOrders } from '../../../replica/queries/session-orders.ts';
 import { loadDecidedEvents } from '../../../replica/queries/subject-events.ts';
 import { type EventHistory, findLastFailure, isEnded, type Task } from '../../../replica/tables/event-history.ts';
@@ -15,6 +14,7 @@ import type { AgentParts } from '../../context/agent-parts.ts';
 import { createStepContext, type StepContext } from '../../context/step-context.ts';
 import { toIssueRef } from '../../context/tool-context.ts';
 import { filterServedOutputs, performPlan } from '../../default-workflow/publish.ts';
+import { checkActor } from '../../development/actor-permission.ts';
 import { formatIncompleteNotice } from '../../markdown/incomplete.ts';
 import { renderCode, renderInline } from '../../markdown/outgoing.ts';
 import { selectReviewsForHead } from '../../review/gaps.ts';
@@ -32,12 +32,12 @@ const REQUEST_REVIEW = 'Comment `/mindmesh review` to request a review.';
 /** Answers `/mindmesh why` from the records. Any general can handle it. */
 export function selectWhyCommand(parts: AgentParts): HandlerSelector {
   const explain = toAgentHandler(createWhyWorkflow(parts));
-  return (context) => (isWhyCommand(context, parts) ? explain : undefined);
+  return async (context) => ((await isWhyCommand(context, parts)) ? explain : undefined);
 }
 
-function isWhyCommand({ event, assignment }: TaskContext, { approvers, tables }: AgentParts): boolean {
+async function isWhyCommand({ event, assignment, signal }: TaskContext, parts: AgentParts): Promise<boolean> {
   if (assignment === undefined || parseReviewCommand(event)?.name !== 'why') return false;
-  return canRequestReview(event, approvers, getPermissionLookup(event.id, tables)?.permission);
+  return checkActor({ event, signal }, parts, (permission) => canRequestReview(event, parts.approvers, permission));
 }
 
 function createWhyWorkflow(parts: AgentParts): Workflow<null> {

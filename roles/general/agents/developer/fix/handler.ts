@@ -1,6 +1,7 @@
 import { MeshError } from '../../../../../protocols/errors.ts';
 import { hasTrait } from '../../../../../protocols/generals.ts';
-import { isFixRequest } from '../../../../replica/queries/fix-request.ts';
+import { hasFixCommand, isFeedbackOnOwnPull } from '../../../../replica/queries/fix-request.ts';
+import { isByApprover } from '../../../development/actor-permission.ts';
 import type { HandlerSelector } from '../../../workflow/runner.ts';
 import { toAgentHandler } from '../../../workflow/runner.ts';
 import type { DevelopmentParts } from '../parts.ts';
@@ -10,9 +11,10 @@ import { createFixWorkflow } from './workflow.ts';
 /** Selects `/mindmesh fix`. A node that cannot reply fails the task, so that another node gets it. */
 export function selectFixCommand(agents: FixAgents, parts: DevelopmentParts): HandlerSelector {
   const { forge, effects } = parts;
-  return ({ general, event, assignment }) => {
+  return async ({ general, event, assignment, signal }) => {
     if (assignment === undefined || !hasTrait(general.name, 'develops')) return undefined;
-    if (!isFixRequest(event, parts.tables, parts.approvers)) return undefined;
+    if (!hasFixCommand(event) || isFeedbackOnOwnPull(event, parts.tables)) return undefined;
+    if (!(await isByApprover({ event, signal }, parts))) return undefined;
     if (forge === undefined || effects?.serves('comment') !== true) {
       const missing = forge === undefined ? 'github.app or github.token' : 'effects.comments: on';
       throw new MeshError(

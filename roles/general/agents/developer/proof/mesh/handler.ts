@@ -1,6 +1,7 @@
 import { MeshError } from '../../../../../../protocols/errors.ts';
 import { hasTrait } from '../../../../../../protocols/generals.ts';
-import { isProofRequest } from '../../../../../replica/queries/proof-request.ts';
+import { asksForProofs } from '../../../../../policy/proof.ts';
+import { isByApprover } from '../../../../development/actor-permission.ts';
 import { type HandlerSelector, toAgentHandler } from '../../../../workflow/runner.ts';
 import type { DevelopmentParts } from '../../parts.ts';
 import { createProofWorkflow } from './workflow.ts';
@@ -8,9 +9,10 @@ import { createProofWorkflow } from './workflow.ts';
 /** Selects `/mindmesh prove` and `reviews.prove`. A node that cannot reply fails the task, so that another gets it. */
 export function selectProofs(parts: DevelopmentParts): HandlerSelector {
   const { forge, effects } = parts;
-  return ({ general, event, assignment }) => {
+  return async ({ general, event, assignment, signal }) => {
     if (assignment === undefined || !hasTrait(general.name, 'develops')) return undefined;
-    if (!isProofRequest(event, parts.tables, parts.approvers)) return undefined;
+    if (!asksForProofs(event)) return undefined;
+    if (event.data.comment !== undefined && !(await isByApprover({ event, signal }, parts))) return undefined;
     if (forge === undefined || effects?.serves('comment') !== true) {
       const missing = forge === undefined ? 'github.app or github.token' : 'effects.comments: on';
       const fix = 'Configure this on a node that runs the developer general, then comment `/mindmesh prove`.';

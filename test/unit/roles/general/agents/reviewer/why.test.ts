@@ -26,10 +26,17 @@ const opened = eventRecord(1, {}, { data });
 /** What the comment says after these records of the opening, which `self` was asked for. */
 async function answerAfter(
   recordsOf: (self: typeof OWNER) => readonly MeshRecord[],
-  { pull = {}, by = {} }: { readonly pull?: Partial<ForgePullRequest>; readonly by?: Partial<MeshEvent> } = {},
+  {
+    pull = {},
+    by = {},
+    permission,
+  }: { readonly pull?: Partial<ForgePullRequest>; readonly by?: Partial<MeshEvent>; readonly permission?: 'read' } = {},
 ): Promise<string | undefined> {
   const world = new OutsideWorld();
-  const { general, replica, card, disk } = await bootGeneral({ world, forge: new MemoryForge({ pullRequest: pull }) });
+  const { general, replica, card, disk } = await bootGeneral({
+    world,
+    forge: new MemoryForge({ pullRequest: pull, permission }),
+  });
   await general.start();
   for (const record of recordsOf(card.peer)) await replica.append(record);
   const issue = { number: 7, title: '', body: '', url: '', state: 'open', author: 'dana', labels: [], comments: 1 };
@@ -133,6 +140,10 @@ for (const { id, records, says } of CASES) {
 
 test('general / why / a closed pull request gets no review, and a stranger no answer', async () => {
   assert.match((await answerAfter(() => [], { pull: { state: 'closed' } })) ?? '', /pull request .*closed/);
-  const stranger = await answerAfter(() => [], { by: { authorassociation: 'NONE' } });
+  const stranger = await answerAfter(() => [], { by: { authorassociation: 'NONE' }, permission: 'read' });
   assert.doesNotMatch(stranger ?? '', /No review of/);
+});
+
+test('general / why / a private member is answered before the record of their permission has arrived', async () => {
+  assert.match((await answerAfter(() => [], { by: { authorassociation: 'NONE' } })) ?? '', /No review of/);
 });

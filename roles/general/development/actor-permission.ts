@@ -1,0 +1,34 @@
+import type { Permission } from '../../../protocols/repositories/permission.ts';
+import { canApprove } from '../../policy/approvers.ts';
+import { getNewCommentOrReview, getPermissionLookup } from '../../replica/queries/permissions.ts';
+import type { AgentParts } from '../context/agent-parts.ts';
+import { unlessRefused } from '../context/unless-refused.ts';
+import type { TaskContext } from '../workflow/workflow.ts';
+
+type ActorTask = Pick<TaskContext, 'event' | 'signal'>;
+type ActorParts = Pick<AgentParts, 'tables' | 'approvers' | 'forge'>;
+
+/**
+ * Tests the permission of the person behind an event. An offer can arrive before the record of the owner's lookup, and
+ * the event does not show a private membership, so the forge is asked before somebody is denied without that record.
+ * @throws MeshError while the forge is unavailable
+ */
+export async function checkActor(
+  { event, signal }: ActorTask,
+  { tables, forge }: ActorParts,
+  allows: (permission: Permission | undefined) => boolean,
+): Promise<boolean> {
+  const recorded = getPermissionLookup(event.id, tables);
+  const isAllowed = allows(recorded?.permission);
+  if (isAllowed || recorded !== undefined || forge === undefined || !allows('admin')) return isAllowed;
+  return allows(
+    await unlessRefused(forge.permission({ repository: event.repository, login: event.actor }, signal), signal),
+  );
+}
+
+/** Whether the event is a new comment or a review by somebody who may approve. */
+export async function isByApprover(task: ActorTask, parts: ActorParts): Promise<boolean> {
+  const statement = getNewCommentOrReview(task.event);
+  if (statement === undefined) return false;
+  return checkActor(task, parts, (permission) => canApprove(task.event, statement, parts.approvers, permission));
+}
