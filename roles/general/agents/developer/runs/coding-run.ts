@@ -44,11 +44,10 @@ async function buildRunRequest(
 ): Promise<RequestedRun | string | Wait> {
   const task = await findTask(context);
   if (typeof task === 'string' || isWait(task)) return task;
-  const { event } = context;
-  const { repository, time } = event;
+  const { repository, time } = context.event;
   const cluster = parts.homeOf(repository);
   const branches = [deriveRunBranch(task, time)];
-  return { kind: task.kind, repository, branches, task, trust: await resolveRunTrust(event, parts), cluster };
+  return { kind: task.kind, repository, branches, task, trust: await resolveRunTrust(context, parts), cluster };
 }
 
 async function publishOutcome(

@@ -33,7 +33,7 @@ export async function buildDevelopmentTask(
   if ('end' in next) return next.end.answer.summary;
   if (next.state === null) return 'There is nothing to implement.';
   const { event } = context;
-  const isVouched = canAgentWrite(await resolveRunTrust(event, parts));
+  const isVouched = canAgentWrite(await resolveRunTrust(context, parts));
   if (!isVouched)
     return 'Coding agents implement only issues that a member wrote or approved. Comment `/mindmesh ok` on the issue to approve it.';
   const { issue, base } = next.state;

@@ -157,7 +157,7 @@ suite('general / events that become runs', () => {
       checks: async () => ({ items: [lint], cut: false }),
       baseLag: async () => ({ isConflict: true, tip: 'c'.repeat(40), mergeBase: SHA.base }),
     } satisfies Partial<Forge>);
-    return { node, issues };
+    return { node, issues, forge };
   }
   const EVIDENCE = /git merge c{40}[\s\S]*<<<CHECKS \w+\n=== lint: failure\nUnused variable/;
 
@@ -174,6 +174,16 @@ suite('general / events that become runs', () => {
     assert.match(request.task.spec.promptModification ?? '', EVIDENCE);
     await ended(node, event);
     assert.match(issues.ofAgents[0]?.body ?? '', /In `bbbbbbb`:\n\nThere is one\./);
+  });
+
+  test('a private member continues a run before the record of their permission has arrived', async () => {
+    const { node, issues, forge } = await troubled();
+    Object.assign(forge, { permission: async () => 'write' } satisfies Partial<Forge>);
+    const said = issues.says('ada', 'Fix it, please.');
+    const issue = { ...issues.issue, number: EARLIER.number, body: EARLIER.body, isPullRequest: true };
+    const about = { kind: 'pr_commented', subject: 'acme/app#1', authorassociation: 'NONE' } as const;
+    const request = await requestOf(node, developer, { ...said, ...about, data: { ...said.data, issue } });
+    assert.equal(request?.trust, 'member');
   });
 
   test('a repair continues the run too, and its answer says what it was for', async () => {
