@@ -100,9 +100,15 @@ export class Checkout {
   }
 
   async runForBytes(args: GitArgs, call: CheckoutCall = {}): Promise<Buffer> {
-    const { code, stdout, problem } = await this.attempt(args, call);
-    if (code === 0) return stdout;
-    throw new MeshError('git-failed', { what: args[0], problem }, { fix: `Check \`git status\` in ${this.root}.` });
+    return (await this.runForOutcome(args, call)).stdout;
+  }
+
+  /** Also returns the warnings of a command that succeeds. */
+  async runForOutcome(args: GitArgs, call: CheckoutCall = {}): Promise<GitOutcome> {
+    const outcome = await this.attempt(args, call);
+    if (outcome.code === 0) return outcome;
+    const facts = { what: args[0], problem: outcome.problem };
+    throw new MeshError('git-failed', facts, { fix: `Check \`git status\` in ${this.root}.` });
   }
 
   /** Returns the trimmed output; undefined if git exits with an error. */

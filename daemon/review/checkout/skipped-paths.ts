@@ -47,7 +47,7 @@ export async function findSkippedPaths(
   modified: readonly string[],
   privateDir: string | undefined,
 ): Promise<SkippedPaths> {
-  const { stdout, stderr } = await checkout.attempt(['ls-files', '-z', '--others', '--exclude-standard'], call);
+  const { stdout, stderr } = await checkout.runForOutcome(['ls-files', '-z', '--others', '--exclude-standard'], call);
   let untracked = stdout.toString().split('\0').slice(0, -1);
   const take = (isSkipped: (path: string) => boolean) => {
     const { taken = [], kept = [] } = Object.groupBy(untracked, (path) => (isSkipped(path) ? 'taken' : 'kept'));

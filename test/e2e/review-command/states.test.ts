@@ -67,3 +67,16 @@ test('e2e / review command / a shallow clone without the merge base is not revie
   assert.deepEqual([view.code, view.state, rig.asked], [6, 'not-done', []]);
   assert.match(view.notes.join(), /git fetch --unshallow/);
 });
+
+test('e2e / review command / if git cannot list the untracked files, no model sees one of them', async (t) => {
+  const rig = await startRig(t);
+  rig.commit({ 'src/login.ts': STRICT_LOGIN });
+  rig.write({ 'src/login.ts': LOGIN, '.env': 'PIN=4711\n' });
+  const failure = `case "$*" in *'ls-files -z --others'*) echo 'fatal: out of memory' >&2; exit 128 ;; esac`;
+  writeFileSync(join(rig.home, 'git'), `#!/bin/sh\n${failure}\nPATH='${rig.env.PATH}' exec git "$@"\n`, {
+    mode: 0o755,
+  });
+  const { code, err } = await rig.review([], { env: { ...rig.env, PATH: `${rig.home}:${rig.env.PATH}` } });
+  assert.deepEqual([code, rig.asked], [1, []]);
+  assert.match(err, /ls-files.*out of memory/);
+});
