@@ -98,6 +98,15 @@ const TimelineEntrySchema = z.object({
 });
 export type TimelineEntry = z.infer<typeof TimelineEntrySchema>;
 
+const CostSchema = z.object({
+  tokens: z.int(),
+  /** Billionths of a US dollar. */
+  nanoUsd: z.int(),
+  /** A model without a price was used, so the amount is a lower bound. */
+  isUnpriced: z.boolean(),
+});
+export type Cost = z.infer<typeof CostSchema>;
+
 const SubjectViewSchema = SubjectLineSchema.extend({
   author: z.string().optional(),
   /** Of an open pull request. */
