@@ -3,6 +3,7 @@ import { PROOF_RESULTS } from '../display/proof-text.ts';
 import { SUBJECT_STATUSES } from '../display/results-text.ts';
 import { KindSchema, SeveritySchema } from '../events/event.ts';
 import { EventIdSchema } from '../ids.ts';
+import { ReviewStateSchema } from '../work/review-state.ts';
 import { AskedTreeSchema } from './ask.ts';
 import type { Endpoints } from './endpoint.ts';
 import { EffectViewSchema, SearchQuerySchema, SeverityCountsSchema } from './operator.ts';
@@ -17,6 +18,7 @@ export type SubjectType = z.infer<typeof SubjectTypeSchema>;
 const SubjectsQuerySchema = SearchQuerySchema.omit({ before: true }).extend({
   type: SubjectTypeSchema.optional(),
   status: z.enum(SUBJECT_STATUSES).optional().describe('Current status in the source system.'),
+  review: ReviewStateSchema.shape.state.optional().describe('Only open pull requests whose review is in this state.'),
   unfixed: z
     .stringbool()
     .optional()
@@ -93,6 +95,8 @@ const TimelineEntrySchema = z.object({
   /** Where the kind would mislead: a retry, a replay, proofs, an alert. */
   label: z.string().optional(),
   actor: z.string(),
+  /** What a person wrote or asked. Markdown, truncated. */
+  text: z.string().optional(),
   tasks: z.array(TimelineTaskSchema),
   effects: z.array(EffectViewSchema),
 });
@@ -107,6 +111,21 @@ const CostSchema = z.object({
 });
 export type Cost = z.infer<typeof CostSchema>;
 
+const WorkCountsSchema = z.object({ done: z.int(), partial: z.int(), notDone: z.int() });
+export type WorkCounts = z.infer<typeof WorkCountsSchema>;
+
+/** All work on one head of a pull request. */
+const ReviewLineSchema = z.object({
+  head: z.string(),
+  /** When it was first requested. */
+  at: z.int(),
+  /** After all retries. Absent while it is in progress, and if a push superseded it. */
+  state: WorkCountsSchema.keyof().optional(),
+  /** With its retries, the verification of findings, proofs, and the generals that were asked. */
+  cost: CostSchema,
+});
+export type ReviewLine = z.infer<typeof ReviewLineSchema>;
+
 const SubjectViewSchema = SubjectLineSchema.extend({
   author: z.string().optional(),
   /** Of an open pull request. */
@@ -118,20 +137,22 @@ const SubjectViewSchema = SubjectLineSchema.extend({
   timeline: z.array(TimelineEntrySchema),
   /** Number of routine events that the timeline omits. */
   hidden: z.int(),
-  /** Number of older events that are omitted from the whole view. */
+  /** Number of older events that are omitted from the timeline and the cost. Their findings are included. */
   omitted: z.int(),
-  /** Of all its tasks, with the generals that they asked. */
+  /** Of all its tasks, with the generals that they asked and the verification of findings. */
   tokens: z.int(),
   costUsd: z.number(),
+  /** A model without a price was used, so `costUsd` is a lower bound. */
+  isUnpriced: z.boolean().optional(),
+  /** Oldest first. */
+  reviews: z.array(ReviewLineSchema).optional(),
 });
 export type SubjectView = z.infer<typeof SubjectViewSchema>;
 
-const WorkCountsSchema = z.object({ done: z.int(), partial: z.int(), notDone: z.int() });
-export type WorkCounts = z.infer<typeof WorkCountsSchema>;
-
 const FiguresSchema = z.object({
+  /** Heads of pull requests, by their state after all retries. */
   reviews: WorkCountsSchema,
-  /** Median from the arrival of an event to the last answer of its complete review. */
+  /** Median from the request of a complete review to its last answer. */
   reviewMs: z.int().optional(),
   /** On pull requests, without those that were rejected or withdrawn. */
   findings: SeverityCountsSchema,
@@ -141,14 +162,29 @@ const FiguresSchema = z.object({
   pullRequests: z.int(),
   alerts: WorkCountsSchema,
   costNanoUsd: z.int(),
+  /** Median of the complete and partial reviews that called a model. */
+  reviewCost: CostSchema.optional(),
+  /** The cost of all reviews, divided by `fixed`. */
+  fixCost: CostSchema.optional(),
 });
 export type Figures = z.infer<typeof FiguresSchema>;
 
+const OverviewQuerySchema = z.object({
+  days: z.coerce.number().int().min(1).max(400).default(7),
+  hours: z.coerce.number().int().min(1).max(168).optional().describe('Figures by hour instead of by day.'),
+  repository: z.string().min(1).max(2_048).optional(),
+});
+export type OverviewQuery = z.output<typeof OverviewQuerySchema>;
+
 const OverviewSchema = z.object({
-  /** UTC days, oldest first. Work counts on the day of its event. */
+  /** UTC days, oldest first; empty if hours were requested. Work counts at the time of its first event. */
   days: z.array(FiguresSchema.extend({ day: DaySchema })),
+  /** Oldest first, each with its start. */
+  hours: z.array(FiguresSchema.extend({ at: z.int() })).optional(),
   total: FiguresSchema,
-  /** Set if the range starts before `node.retention`: before this time, only the cost is known. */
+  /** A model without a price was used, so `costNanoUsd` is a lower bound. */
+  isUnpriced: z.boolean().optional(),
+  /** Set if the range starts before `node.retention`: before this time, only the cost by day is known. */
   keptSince: z.int().optional(),
 });
 export type Overview = z.infer<typeof OverviewSchema>;
@@ -176,9 +212,9 @@ export const RESULT_ENDPOINTS = {
   overview: {
     method: 'GET',
     path: '/v1/overview',
-    summary: 'Reviews, findings, pull requests, alerts and cost by day',
+    summary: 'Reviews, findings, pull requests, alerts and cost by day or hour',
     access: 'viewer',
-    request: z.object({ days: z.coerce.number().int().min(1).max(400).default(7) }),
+    request: OverviewQuerySchema,
     response: OverviewSchema,
     answerMs: 120_000,
   },
