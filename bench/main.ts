@@ -14,7 +14,7 @@ ${Object.entries({ ...CASES, all: { about: 'all of them, one after the other; re
 
 ${OPTIONS_HELP}`;
 
-process.exitCode = await withUsage(USAGE, () => main(process.argv.slice(2)));
+process.exitCode = await withUsage(USAGE, () => main(process.argv.slice(2)).catch(reportInputError));
 
 async function main(args: string[]): Promise<number> {
   const { names, options } = parseOptions(args);
@@ -26,15 +26,16 @@ async function main(args: string[]): Promise<number> {
   const hasInput = (each: CaseName) => each !== 'reviews' || options.reviews.pullsFile !== undefined;
   const wanted = isCase(name) ? [name] : Object.keys(CASES).filter(isCase).filter(hasInput);
   const failures: string[] = [];
-  try {
-    for (const each of wanted) failures.push(...(await measure(each, options)));
-  } catch (error) {
-    if (!(error instanceof InputError)) throw error;
-    console.error(error.message);
-    return 2;
-  }
+  for (const each of wanted) failures.push(...(await measure(each, options)));
   for (const failure of failures) console.error(failure);
   return failures.length === 0 ? 0 : 1;
+}
+
+/** @returns the exit code */
+function reportInputError(error: unknown): number {
+  if (!(error instanceof InputError)) throw error;
+  console.error(error.message);
+  return 2;
 }
 
 /** @returns what the case found to be wrong */

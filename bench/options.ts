@@ -1,5 +1,10 @@
 import { parseArgs } from 'node:util';
+import { RELEASES, type Release } from '../scripts/surface/releases.ts';
 import { VARIANTS, type Variant } from './ingest/ours.ts';
+import { InputError } from './reviews/input-error.ts';
+
+/** The nodes of earlier releases do not answer the messages of the bench. */
+const COMPARABLE = RELEASES.slice(RELEASES.indexOf('17d5b54b'));
 
 /** All command-line options; each case uses those that apply to it. */
 export interface BenchOptions {
@@ -18,6 +23,8 @@ export interface BenchOptions {
   readonly keepSeconds: number;
   readonly minutes: number;
   readonly profileDir?: string;
+  /** A release that runs as a peer. */
+  readonly against?: Release;
   /** At least one. */
   readonly repos: readonly string[];
   readonly at: string;
@@ -41,7 +48,8 @@ export const OPTIONS_HELP = `  --json                      the report as one lin
   --rounds N --seconds S --warmup S     default 5 rounds of 4 s after 5 s
   --connections 1,16,64 --variants ${VARIANTS.join(',')}     ingest
   --in-flight 1,64            dispatch
-  --profile DIR               dispatch, catch-up, runs: processor profiles of our processes
+  --against RELEASE           agents, dispatch, ingest: also runs this release, in turns (${COMPARABLE.join(', ')})
+  --profile DIR               agents, dispatch, catch-up, runs: processor profiles of our processes
   --records N                 catch-up, default 100000
   --nodes N                   fan-out, default 30
   --events N                  latency (default 1000), runs (default 200), fan-out (default 100), soak (default 20000; 1000000 at full size), dashboard (default 10000), filters (default 1000, and ten times as many), logs (lines, default 500000)
@@ -57,7 +65,7 @@ export const OPTIONS_HELP = `  --json                      the report as one lin
   --model-url URL --model NAME     reviews: asks a local server with chat completions, and prints its answers and what
                               the pull request shows`;
 
-/** @throws TypeError for an unknown option */
+/** @throws TypeError for an unknown option, InputError for an unknown release */
 export function parseOptions(args: readonly string[]): { readonly names: readonly string[]; options: BenchOptions } {
   const { values, positionals } = parseArgs({
     args: [...args],
@@ -77,6 +85,7 @@ export function parseOptions(args: readonly string[]): { readonly names: readonl
       'keep-seconds': { type: 'string', default: '60' },
       minutes: { type: 'string', default: 'Infinity' },
       profile: { type: 'string' },
+      against: { type: 'string' },
       repo: { type: 'string', multiple: true, default: ['.'] },
       at: { type: 'string', default: 'HEAD' },
       commits: { type: 'string', default: '400' },
@@ -120,7 +129,14 @@ export function parseOptions(args: readonly string[]): { readonly names: readonl
       prAgentPath: values['pr-agent'],
     },
     profileDir: values.profile,
+    against: values.against === undefined ? undefined : parseRelease(values.against),
     tell: (line: string) => console.error(line),
   };
   return { names: positionals, options };
+}
+
+function parseRelease(text: string): Release {
+  const release = COMPARABLE.find((each) => each === text);
+  if (release === undefined) throw new InputError(`--against takes one of: ${COMPARABLE.join(', ')}`);
+  return release;
 }

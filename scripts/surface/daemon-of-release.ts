@@ -10,15 +10,25 @@ import type { Release } from './releases.ts';
 export async function daemonOfRelease(
   release: Release,
 ): Promise<{ readonly command: string; readonly args: readonly string[] }> {
-  const folder = await cached('release', [release], async (part) => {
+  const folder = await builtFrom(release, 'release', (checkout) => {
+    execFileSync(process.execPath, ['scripts/build.ts'], { cwd: checkout, stdio: ['ignore', 'ignore', 'inherit'] });
+    return join(checkout, 'dist');
+  });
+  return { command: process.execPath, args: [join(folder, 'mindmesh.js')] };
+}
+
+/**
+ * Returns a directory that is built from the files of a release, once per machine and `kind`.
+ * @param build returns the directory to keep
+ */
+export function builtFrom(release: Release, kind: string, build: (checkout: string) => string): Promise<string> {
+  return cached(kind, [release], async (part) => {
     const checkout = mkdtempSync(join(tmpdir(), 'mindmesh-release-'));
     try {
       await checkOut(release, checkout);
-      execFileSync(process.execPath, ['scripts/build.ts'], { cwd: checkout, stdio: ['ignore', 'ignore', 'inherit'] });
-      cpSync(join(checkout, 'dist'), part, { recursive: true });
+      cpSync(build(checkout), part, { recursive: true });
     } finally {
       rmSync(checkout, { recursive: true });
     }
   });
-  return { command: process.execPath, args: [join(folder, 'mindmesh.js')] };
 }
