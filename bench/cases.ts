@@ -59,8 +59,8 @@ export const CASES = {
     run: ({ events, nodes, tell }) => runFanOut({ events: events || 100, nodes, tell }),
   },
   soak: {
-    about: 'many events from the webhook to the end of their tasks, with a short retention: memory and disk',
-    run: ({ events, ...options }) => runSoak({ ...options, events: events || 20_000 }),
+    about: 'webhooks and reviews at a steady rate, with a short retention: memory, disk, and which objects grow',
+    run: ({ events, ...options }) => runSoak({ ...options, events: events || 7_200 }),
   },
   retrieval: {
     about: 'how well the subject of a commit finds the files it changed, in a repository of any kind',

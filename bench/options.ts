@@ -49,13 +49,14 @@ export const OPTIONS_HELP = `  --json                      the report as one lin
   --connections 1,16,64 --variants ${VARIANTS.join(',')}     ingest
   --in-flight 1,64            dispatch
   --against RELEASE           agents, dispatch, ingest: also runs this release, in turns (${COMPARABLE.join(', ')})
-  --profile DIR               agents, dispatch, catch-up, runs: processor profiles of our processes
+  --profile DIR               agents, dispatch, catch-up, runs: processor profiles of our processes; soak: heap snapshots
   --records N                 catch-up, default 100000
   --nodes N                   fan-out, default 30
-  --events N                  latency (default 1000), runs (default 200), fan-out (default 100), soak (default 20000; 1000000 at full size), dashboard (default 10000), filters (default 1000, and ten times as many), logs (lines, default 500000)
+  --events N                  latency (default 1000), runs (default 200), fan-out (default 100), soak (default 7200), dashboard (default 10000), filters (default 1000, and ten times as many), logs (lines, default 500000)
   --repo PATH --at COMMIT --commits N     retrieval: a repository (default: this one), so many commits back (default 400) from one (default HEAD)
   --embeddings-url URL --model NAME     retrieval: also searches by meaning, with this server
-  --keep-seconds S --minutes M     soak: how long settled events are kept, default 60; when it ends, however far it came
+  --keep-seconds S --minutes M     soak: how long settled events are kept, default 600; over how long the events are
+                              spread, default two a second
   --pulls FILE --repo PATH    reviews: lines of [NAME [ORIGIN]] BASE HEAD, at most 200, and the repositories that have
                               these commits (--repo may be repeated). Exits with 1 if a changed line reaches no model
   --context TOKENS            reviews: the context of the model; default: that of the default models
@@ -82,7 +83,7 @@ export function parseOptions(args: readonly string[]): { readonly names: readonl
       records: { type: 'string', default: '100000' },
       nodes: { type: 'string', default: '30' },
       events: { type: 'string', default: '0' },
-      'keep-seconds': { type: 'string', default: '60' },
+      'keep-seconds': { type: 'string', default: '600' },
       minutes: { type: 'string', default: 'Infinity' },
       profile: { type: 'string' },
       against: { type: 'string' },
