@@ -7,6 +7,7 @@ import { ALLOCATOR } from '../../daemon/dev/child.ts';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
 import { type DevNode, nodeFilePaths } from '../../daemon/dev/plan.ts';
 import type { StatusView } from '../../protocols/api/operator.ts';
+import type { Release } from '../../scripts/surface/releases.ts';
 import { ServerProcess } from '../server-process.ts';
 import { ThreadCpu } from '../thread-cpu.ts';
 import { benchDaemon } from './bench-daemon.ts';
@@ -16,6 +17,8 @@ export interface BenchMeshOptions {
   readonly nodes: readonly Pick<DevNode, 'name' | 'role' | 'generals'>[];
   /** Merged into every node's configuration. */
   readonly overrides?: Readonly<Record<string, unknown>>;
+  /** Runs the nodes of this release instead of those of this checkout. */
+  readonly release?: Release;
   /** Folder for CPU profiles of all nodes, which are written when a node stops. */
   readonly profileDir?: string;
   /** Collect garbage before reading a node's memory. */
@@ -67,8 +70,8 @@ export class BenchMesh {
   }
 
   async startNode(name: string): Promise<BenchNode> {
-    const { profileDir, exposeGc } = this.#options;
-    const process = await ServerProcess.start(await benchDaemon(), {
+    const { release, profileDir, exposeGc } = this.#options;
+    const process = await ServerProcess.start(await benchDaemon(release), {
       // The first argument names the file of compiled code, which all nodes share.
       args: ['run', nodeFilePaths(this.#files.node(name).dir).config],
       env: { ...ALLOCATOR, OPENAI_API_KEY: '', OPENAI_BASE_URL: '' },
