@@ -50,7 +50,7 @@ export function searchSubjects(query: SubjectsQuery, parts: SearchParts): Promis
 }
 
 /** Applies the filters that depend on more than one event. */
-function matchesSubject(line: SubjectLine, { status, unfixed, severity }: SubjectsQuery): boolean {
+export function matchesSubject(line: SubjectLine, { status, unfixed, severity }: SubjectsQuery): boolean {
   if (status !== undefined && line.status !== status) return false;
   return unfixed !== true || listSeverityCounts(line.findings).some(([each]) => isAtLeast(each, severity ?? each));
 }
@@ -69,7 +69,7 @@ async function* iterateMatches(
   }
 }
 
-function createMatcher(query: SubjectsQuery, tables: Tables): (summary: EventSummary) => boolean {
+export function createMatcher(query: SubjectsQuery, tables: Tables): (summary: EventSummary) => boolean {
   const { kind, state, type, repository, severity, until, all } = query;
   const words = (query.search ?? '').toLowerCase().split(/\s+/);
   const person = query.person?.replace(/^@/, '').toLowerCase();

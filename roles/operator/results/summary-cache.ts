@@ -10,7 +10,8 @@ import { getRecordEventId } from '../../replica/tables/event-history.ts';
 import { type Row, rangeRows } from '../../replica/tables/rows.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { loadFindings, type RemarkLoader } from './findings.ts';
-import { type EventSummary, summarizeEvent } from './summary.ts';
+import { type EventSummary, isCounted, summarizeEvent } from './summary.ts';
+import { loadEventCost } from './summary-cost.ts';
 
 export interface SummaryCacheOptions {
   /** Older events may expire at any time, so they are not cached. */
@@ -74,8 +75,21 @@ export class SummaryCache {
     }
   }
 
-  /** Returns the summaries of those events that are here, newest first, as of the last refresh or later. */
+  /** Returns the events since a time that count for a figure, newest first. */
+  async counted(since: number): Promise<EventSummary[]> {
+    const events: EventSummary[] = [];
+    for await (const batch of this.scan()) {
+      for (const summary of batch) {
+        if (summary.line.at < since) return events;
+        if (isCounted(summary)) events.push(summary);
+      }
+    }
+    return events;
+  }
+
+  /** Returns the summaries of those events that are here, newest first. */
   async getAll(ids: Iterable<EventId>): Promise<EventSummary[]> {
+    await this.refresh();
     const distinct = [...new Set(ids)];
     const cached = distinct.flatMap((id) => this.#byId.get(id) ?? []);
     const loaded = await this.#load(distinct.filter((id) => !this.#byId.has(id)));
@@ -99,7 +113,7 @@ export class SummaryCache {
   #markStale(record: MeshRecord): void {
     if (record.type === 'kept') this.#markStale(record.record);
     // An action may be a verdict on remarks.
-    const eventId = record.type === 'action' ? record.eventId : getRecordEventId(record);
+    const eventId = record.type === 'action' || record.type === 'usage' ? record.eventId : getRecordEventId(record);
     if (eventId !== undefined) this.#stale?.events.add(eventId);
     if (record.type === 'outcomes') for (const { subject } of record.remarks) this.#stale?.subjects.add(subject);
     if ((this.#stale?.events.size ?? 0) > MAX_STALE_EVENTS) this.#drop();
@@ -140,7 +154,8 @@ export class SummaryCache {
     const summaries: EventSummary[] = [];
     for (const row of rows) {
       const history = await loadEventHistory(row.eventId, this.#parts);
-      summaries.push(summarizeEvent(row, history, await loadFindings(history, loadRemarks), redact));
+      const summary = summarizeEvent(row, history, await loadFindings(history, loadRemarks), redact);
+      summaries.push({ ...summary, cost: await loadEventCost(history, this.#parts.tables) });
     }
     return summaries;
   }

@@ -1,10 +1,11 @@
 import type { EventLine } from '../../../protocols/api/operator.ts';
-import type { SubjectFinding, SubjectType } from '../../../protocols/api/results.ts';
+import type { Cost, SubjectFinding, SubjectType } from '../../../protocols/api/results.ts';
 import { countBySeverity, isDismissed } from '../../../protocols/display/results-text.ts';
 import type { EventData, Kind, MeshEvent } from '../../../protocols/events/event.ts';
+import type { EventId } from '../../../protocols/ids.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
 import { toDisplayState } from '../../../protocols/work/incomplete.ts';
-import { parseProofEvent } from '../../policy/proof.ts';
+import { asksForProofs, parseProofEvent } from '../../policy/proof.ts';
 import { parseReviewRetry } from '../../policy/review.ts';
 import type { EventHistory, Task } from '../../replica/tables/event-history.ts';
 import type { Row } from '../../replica/tables/rows.ts';
@@ -26,6 +27,14 @@ export interface EventSummary {
   readonly tasks: readonly TaskSummary[];
   /** An echo or a housekeeping event that led to nothing. */
   readonly isRoutine: boolean;
+  /** The commit that is reviewed, or whose findings are proved. */
+  readonly head?: string;
+  readonly isRetry: boolean;
+  readonly isProof: boolean;
+  /** Of a question: the event whose general asked it. */
+  readonly parent?: EventId;
+  /** Without the questions that its generals asked. */
+  readonly cost?: Cost;
 }
 
 export interface TaskSummary {
@@ -33,6 +42,8 @@ export interface TaskSummary {
   /** Display state. */
   readonly state: string;
   readonly isReview: boolean;
+  /** A model wrote its answer. */
+  readonly byModel?: boolean;
   readonly doneAt?: number;
   /** URL or id of the pull request that the task opened. */
   readonly pullRequest?: string;
@@ -95,11 +106,29 @@ export function summarizeEvent(
     line,
     words: [...new Set(text.split(/\s+/))].join(' '),
     ...describeSubject(event?.data ?? {}),
+    ...describeCause(history),
     findings,
     hasRemarks: hasRemarks(history),
     tasks,
     isRoutine: isUneventful && (HOUSEKEEPING_KINDS.has(row.kind) || (event !== undefined && isEcho(event))),
   };
+}
+
+function describeCause({ event, distribution, tasks }: EventHistory) {
+  const [retry, proof] = [event && parseReviewRetry(event), event && parseProofEvent(event)];
+  const [reviewed] = tasks.flatMap(({ done }) => done?.result.review ?? []);
+  return {
+    head: (retry ?? proof ?? distribution?.review ?? reviewed)?.head,
+    isRetry: retry !== undefined,
+    isProof: event !== undefined && asksForProofs(event),
+    parent: event?.data.question?.parent && event.causationid,
+  };
+}
+
+/** Most events contribute to no figure. */
+export function isCounted({ type, findings, tasks, cost }: EventSummary): boolean {
+  if (type === 'alert' || findings.length > 0 || cost !== undefined) return true;
+  return tasks.some(({ isReview, pullRequest }) => isReview || pullRequest);
 }
 
 function isEcho({ kind, hops, actortype, data }: MeshEvent): boolean {
@@ -128,7 +157,16 @@ function summarizeTasks(history: EventHistory): TaskSummary[] {
       const { general, done, effects } = task;
       const opened = effects.find(({ kind }) => kind === 'pull-request')?.done?.ref;
       const state = describeTaskState(task);
-      return { general, state, isReview: isReview(general), doneAt: done?.at, pullRequest: opened?.url ?? opened?.id };
+      const { review, engine } = done?.result ?? {};
+      const isReplayed = event?.id.startsWith('replay:') === true && review !== undefined && !review.ofChecks;
+      return {
+        general,
+        state,
+        isReview: isReview(general) || isReplayed,
+        byModel: engine === 'model',
+        doneAt: done?.at,
+        pullRequest: opened?.url ?? opened?.id,
+      };
     }),
   ];
 }

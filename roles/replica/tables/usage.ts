@@ -62,9 +62,10 @@ export function attributeUsage(
 /** Kinds whose subjects have numbers but are not pull requests. */
 const NON_PULL_KINDS = /^(?:issue_|discussion|needs_attention)/;
 
-/** Returns the usage of all tasks of which this node has records. */
-export async function loadTaskUsages(tables: Tables) {
-  const rows = await rangeRows(tables, 'usage', { prefix: tableKey(USAGE_BY_TASK, '') });
+/** Returns the usage of all tasks of which this node has records, or of those of one event. */
+export async function loadTaskUsages(tables: Tables, of?: EventId) {
+  const prefix = of === undefined ? tableKey(USAGE_BY_TASK, '') : tableKey(USAGE_BY_TASK, of, '');
+  const rows = await rangeRows(tables, 'usage', { prefix });
   return rows.map(([key, row]) => {
     const [, eventId, slot] = key.split(KEY_SEPARATOR) as [string, EventId, SlotId];
     return { task: { eventId, slot }, row };

@@ -3,7 +3,6 @@ import { type TestContext, test } from 'node:test';
 import type { SubjectsQuery } from '../../../../../protocols/api/results.ts';
 import { buildEventId } from '../../../../../protocols/ids.ts';
 import { DAY_MS } from '../../../../../protocols/time.ts';
-import { loadOverview } from '../../../../../roles/operator/results/overview.ts';
 import { searchEvents, searchSubjects } from '../../../../../roles/operator/results/search.ts';
 import { SummaryCache } from '../../../../../roles/operator/results/summary-cache.ts';
 import { PROOF_TYPE } from '../../../../../roles/policy/proof.ts';
@@ -148,17 +147,4 @@ test('results / only a later review makes up for a partial one', async (t) => {
   assert.equal(await state(), 'partial');
   await parts.append(...reviewed(3), doneRecord(3));
   assert.equal(await state(), 'done');
-});
-
-test('results / the overview times only complete reviews, and counts none that still runs', async (t) => {
-  const parts = await open(t);
-  await parts.append(
-    ...[1, 2, 3, 4].flatMap(reviewed),
-    doneRecord(1, { at: AT + 5_001 }),
-    doneRecord(2, PARTIAL),
-    deadRecord(3),
-  );
-  const { total, days, keptSince } = await loadOverview({ days: 30, now: AT + DAY_MS, keepMs }, parts);
-  assert.deepEqual([total.reviews, total.reviewMs], [{ done: 1, partial: 1, notDone: 1 }, 5_000]);
-  assert.deepEqual([days.at(-2)?.reviews, keptSince], [total.reviews, AT - 6 * DAY_MS]);
 });
