@@ -1,4 +1,5 @@
 import type { MeshEvent } from '../../protocols/events/event.ts';
+import { RETRY_ID_PREFIX } from '../../protocols/events/event-id.ts';
 import { buildEventId, computeDigest, type EventId, type SlotId } from '../../protocols/ids.ts';
 import { parseCommands } from './commands.ts';
 import { parseReviewRetry } from './review.ts';
@@ -15,7 +16,7 @@ export interface RetriedTask {
 
 /** Derived from the task, so that several nodes, and an operator, make one request. */
 export function deriveRetryId({ eventId, slot }: Pick<RetriedTask, 'eventId' | 'slot'>): EventId {
-  return buildEventId('replay', `owed-${computeDigest([eventId, slot], 24)}`);
+  return buildEventId('replay', `${RETRY_ID_PREFIX}${computeDigest([eventId, slot], 24)}`);
 }
 
 /** A replay for one general, in the cluster that the routes chose. Older nodes treat it as a plain replay. */

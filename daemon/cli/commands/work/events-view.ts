@@ -1,4 +1,5 @@
 import type { EventLine } from '../../../../protocols/api/operator.ts';
+import { labelRepeat } from '../../../../protocols/display/event-text.ts';
 import { formatSeverityCounts } from '../../../../protocols/display/results-text.ts';
 import { toDisplayState } from '../../../../protocols/work/incomplete.ts';
 import { formatAge, formatTimestamp } from '../../output/humanize.ts';
@@ -10,7 +11,7 @@ import { type Column, renderTable } from '../../output/table.ts';
 const COLUMNS: readonly Column<EventLine>[] = [
   { head: 'AGE', right: true, cell: ({ at }, { now }) => formatAge(at, now) },
   { head: 'RECEIVED', wide: true, cell: ({ at }) => formatTimestamp(at) },
-  { head: 'KIND', cell: ({ kind }) => kind },
+  { head: 'KIND', cell: formatKind },
   { head: 'TYPE', wide: true, cell: ({ type }) => type },
   { head: 'SUBJECT', flexible: true, cell: ({ subject }) => subject },
   { head: 'ACTOR', flexible: true, cell: ({ actor }) => actor },
@@ -33,18 +34,22 @@ export const eventsRendering: Rendering<readonly EventLine[]> = {
 
 /** Renders a new or changed event, with a time instead of an age because the line stays on the screen. */
 export function renderTailLine(line: EventLine, { paint, wide }: Display): string {
-  const { at, kind, subject, actor, eventId } = line;
+  const { at, subject, actor, eventId } = line;
   const state = formatState(line);
   const time = new Date(at).toISOString();
   const parts = [
     paint.dim(wide ? time : time.slice(11, 19)),
     paintState(state, paint)(sanitize(state).padEnd('received'.length)),
-    kind.padEnd('review_submitted'.length),
+    formatKind(line).padEnd('review_submitted'.length),
     sanitize(subject),
     sanitize(actor) || '-',
     eventId,
   ];
   return `${parts.join('  ')}\n`;
+}
+
+function formatKind(line: EventLine): string {
+  return labelRepeat(line) ?? line.kind;
 }
 
 function formatState({ state, incomplete }: EventLine): string {

@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import type { ExplainView } from '../../../../protocols/api/operator.ts';
+import { labelRepeat } from '../../../../protocols/display/event-text.ts';
 import { explainNoGeneral, formatTrust } from '../../../../protocols/display/explain-text.ts';
 import { describeLearning } from '../../../../protocols/display/learning-text.ts';
 import { combineIncompleteStates, toDisplayState } from '../../../../protocols/work/incomplete.ts';
@@ -98,9 +99,12 @@ function EventDetails({ view }: { readonly view: ExplainView }) {
   );
 }
 
-function EventKind({ view: { kind, type, actor, trust, author } }: { readonly view: ExplainView }) {
+function EventKind({ view }: { readonly view: ExplainView }) {
+  const { kind, type, actor, trust, author } = view;
+  const label = labelRepeat(view);
   return (
     <>
+      {label && `${label}: `}
       {formatKind(kind)} <span class="quiet">({type})</span>
       {actor && (
         <>

@@ -1,4 +1,5 @@
 import type { EventLine } from '../../../../protocols/api/operator.ts';
+import { labelRepeat } from '../../../../protocols/display/event-text.ts';
 import { KINDS } from '../../../../protocols/events/event-constants.ts';
 import { toDisplayState } from '../../../../protocols/work/incomplete.ts';
 import type { ApiRequest } from '../api.ts';
@@ -54,6 +55,7 @@ function EventList({ request }: { readonly request: ApiRequest<'events'> }) {
 
 function renderEventRow(line: EventLine) {
   const { eventId, title = '', subject, kind, actor, state, incomplete, at, findings, severity } = line;
+  const label = labelRepeat(line);
   return (
     <a class="row" href={buildHref('events', eventId)}>
       <span class="title">
@@ -64,8 +66,8 @@ function renderEventRow(line: EventLine) {
         {(state !== 'done' || incomplete || !findings) && <State is={toDisplayState(state, incomplete)} />}
       </span>
       <span class="about">
-        {formatKind(kind)} · <Text>{subject}</Text>
-        {actor && (
+        {label ?? formatKind(kind)} · <Text>{subject}</Text>
+        {actor && label === undefined && (
           <>
             {' · '}
             <Text>{actor}</Text>
