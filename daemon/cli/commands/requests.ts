@@ -42,11 +42,23 @@ export async function parseSearchQuery(args: Args): Promise<ListQuery<'events'>>
   const severity = SEVERITIES.find((each) => each === getString(args, 'severity'));
   return {
     ...parseEventsQuery(args),
+    ...(hidesRoutineEvents(args) && { all: false }),
     ...pickArgs(args, 'search', 'person'),
     severity,
     ...(await parseSince(args)),
     ...(isOn(args, 'all') && { all: true }),
   };
+}
+
+/** Programs get every event, as released. So does a filter that could be asking for a routine one. */
+function hidesRoutineEvents(args: Args): boolean {
+  const isTable = ['table', 'wide'].includes(getString(args, 'output') ?? 'table');
+  return isTable && !isOn(args, 'all') && Object.keys(pickArgs(args, 'kind', 'subject', 'state')).length === 0;
+}
+
+/** Says how to list the events that the table omits. */
+export function noteRoutineEvents(args: Args): string {
+  return hidesRoutineEvents(args) ? 'Add --all to include housekeeping and events caused by the mesh itself.\n' : '';
 }
 
 /** Who is recorded as the actor: `--by`, else the user who runs the command. */

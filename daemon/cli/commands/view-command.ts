@@ -1,4 +1,5 @@
 import type { ListName, ListPage } from '../../../protocols/api/operator-api.ts';
+import type { Args } from '../args.ts';
 import type { Command } from '../command.ts';
 import type { Rendering } from '../output/rendering.ts';
 import type { FetchView, QueryBuilder } from './view-handler.ts';
@@ -19,9 +20,10 @@ export function createListLoader<Name extends ListName>(
   name: Name,
   buildQuery: QueryBuilder<Name>,
   rendering: () => Promise<Rendering<ListPage<Name>['items']>>,
+  note?: (args: Args) => string,
 ): Command['load'] {
   return async () => {
     const [{ createListHandler }, loaded] = await Promise.all([import('./view-handler.ts'), rendering()]);
-    return { run: createListHandler(name, buildQuery, loaded) };
+    return { run: createListHandler(name, buildQuery, loaded, note) };
   };
 }

@@ -22,10 +22,10 @@ export type QueryBuilder<Name extends ListName> = (args: Args) => ListQuery<Name
 interface ViewResult<T> {
   readonly view: T;
   /**
-   * Set if the view was truncated. Written to standard error, so that standard output has the same form as for a
-   * complete view.
+   * Says what the view omits. Written to standard error, so that standard output has the same form as for a complete
+   * view.
    */
-  readonly truncationNotice?: string;
+  readonly notice?: string;
 }
 
 /** Fetches a view from the daemon and prints it, once or for as long as `--watch` runs. */
@@ -33,17 +33,18 @@ export function createViewHandler<T>(fetchView: FetchView<T>, rendering: Renderi
   return createHandler(async (...params) => ({ view: await fetchView(...params) }), rendering);
 }
 
-/** The same for one page of a list. */
+/** The same for one page of a list. @param note returns a line about the items that the query omits */
 export function createListHandler<Name extends ListName>(
   name: Name,
   buildQuery: QueryBuilder<Name>,
   rendering: Rendering<ListPage<Name>['items']>,
+  note: (args: Args) => string = () => '',
 ): CommandHandler {
   return createHandler(async (client, args) => {
     const query = { ...pickArgs(args, 'limit', 'cursor'), ...(await buildQuery(args)) } as ListQuery<Name>;
     const { items, next } = await client.page(name, query);
     const truncationNotice = `Showing the first ${plural(items.length, 'result')}. Increase --limit, or continue with --cursor ${next}\n`;
-    return { view: items, ...(next !== undefined && { truncationNotice }) };
+    return { view: items, notice: note(args) + (next === undefined ? '' : truncationNotice) };
   }, rendering);
 }
 
@@ -52,9 +53,9 @@ function createHandler<T>(fetchView: FetchView<ViewResult<T>>, rendering: Render
     const client = await createClient(args, terminal);
     const load = () => fetchView(client, args, terminal);
     if (isOn(args, 'watch')) return watch(load, rendering, { client, args, terminal });
-    const { view, truncationNotice } = await load();
+    const { view, notice } = await load();
     await print(view, rendering, args, terminal);
-    if (truncationNotice !== undefined) terminal.stderr.write(truncationNotice);
+    if (notice) terminal.stderr.write(notice);
     return EXIT.ok;
   };
 }
@@ -73,14 +74,16 @@ async function watch<T>(
   const format = parseFormat(args);
   const interval = await parseInterval(args);
   const { stdout } = terminal;
-  let wasTruncated = false;
+  let noticeLines = 0;
   const draw = async () => {
-    const { view, truncationNotice = '' } = await fetch();
+    const { view, notice = '' } = await fetch();
     const text = await render(view, format, rendering, createDisplay(terminal));
-    if (!stdout.isTTY && !wasTruncated && truncationNotice !== '') terminal.stderr.write(truncationNotice);
-    wasTruncated = truncationNotice !== '';
+    // Not compared as text, because its cursor changes with the list.
+    const lines = notice.split('\n').length - 1;
+    if (!stdout.isTTY && lines > noticeLines) terminal.stderr.write(notice);
+    noticeLines = lines;
     // A redraw would wipe it off the screen.
-    return stdout.isTTY ? text + truncationNotice : text;
+    return stdout.isTTY ? text + notice : text;
   };
   let previous = await draw();
   const wait = createChangeWaiter(client, terminal.interrupted());

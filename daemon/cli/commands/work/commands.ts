@@ -13,7 +13,13 @@ import {
   REPOSITORY,
   WATCHABLE_QUERY_OPTIONS,
 } from '../options.ts';
-import { parseDeadLetterSelection, parseGeneralFilter, parseSearchQuery, pickArgs } from '../requests.ts';
+import {
+  noteRoutineEvents,
+  parseDeadLetterSelection,
+  parseGeneralFilter,
+  parseSearchQuery,
+  pickArgs,
+} from '../requests.ts';
 import { createListLoader, createViewLoader } from '../view-command.ts';
 
 const KIND = { name: 'kind', type: 'text', choices: KINDS, value: 'KIND', help: 'filter by event kind' } as const;
@@ -44,7 +50,7 @@ const SEARCH_OPTIONS = [
     help: 'search by minimum severity of a finding or alert',
   },
   { name: 'since', type: 'text', value: 'TIME', help: 'search by maximum age, e.g. 2h or 7d' },
-  { name: 'all', type: 'switch', help: 'also search housekeeping events and events caused by the mesh itself' },
+  { name: 'all', type: 'switch', help: 'include housekeeping events and events caused by the mesh itself' },
 ] as const;
 
 const EVENT = { name: 'event', help: 'event id, or a unique prefix or suffix', required: true } as const;
@@ -93,6 +99,8 @@ export const WORK_COMMANDS: CommandTable = [
   {
     name: 'events',
     summary: 'List or search events',
+    about:
+      'Searches omit housekeeping events and events caused by the mesh itself. So does the table, unless it is filtered by kind, subject or state.',
     isList: true,
     options: [
       { ...LIMIT, fallback: '50' },
@@ -107,7 +115,12 @@ export const WORK_COMMANDS: CommandTable = [
     examples: [
       ['mindmesh events --search "sql injection" --severity high --since 3d', 'Search events and their answers'],
     ],
-    load: createListLoader('events', parseSearchQuery, async () => (await import('./events-view.ts')).eventsRendering),
+    load: createListLoader(
+      'events',
+      parseSearchQuery,
+      async () => (await import('./events-view.ts')).eventsRendering,
+      noteRoutineEvents,
+    ),
   },
   {
     name: 'events tail',
