@@ -1,4 +1,5 @@
 import { sumBy } from '../../../lib/sum.ts';
+import { truncate } from '../../../lib/truncate.ts';
 import type { SubjectFinding, SubjectView, TimelineEntry, TimelineTask } from '../../../protocols/api/results.ts';
 import { isUnfixed } from '../../../protocols/display/results-text.ts';
 import { MeshError } from '../../../protocols/errors.ts';
@@ -9,12 +10,13 @@ import type { PeerId } from '../../../protocols/ids.ts';
 import { formatCause } from '../../../protocols/work/incomplete.ts';
 import type { Result } from '../../../protocols/work/result.ts';
 import { parseProofEvent } from '../../policy/proof.ts';
-import { parseReviewRetry } from '../../policy/review.ts';
+import { isReply, parseReviewRetry } from '../../policy/review.ts';
 import { loadEventHistory } from '../../replica/queries/event-histories.ts';
 import type { ReviewStateParts } from '../../replica/queries/review-state.ts';
-import { loadDecidedEventIds, loadOpenSubjectEventIds } from '../../replica/queries/subject-events.ts';
+import { loadSubjectEventIds } from '../../replica/queries/subject-events.ts';
 import { type EventHistory, findLastFailure, type Task } from '../../replica/tables/event-history.ts';
 import { resolveKnownSubject } from '../../replica/tables/repository-names.ts';
+import type { Redact } from '../../text/secrets/redact.ts';
 import { loadAskedTrees, readCost } from '../asking/tree.ts';
 import { toEffectView } from '../events/explain-view.ts';
 import { loadReviewView } from '../reviews/review-view.ts';
@@ -26,6 +28,7 @@ import { describeTaskState, type EventSummary, listWaiting } from './summary.ts'
 
 export interface SubjectViewParts extends SearchParts, ReviewStateParts {
   readonly quotes: CodeQuotes;
+  readonly redact: Redact;
   nameOf(peer: PeerId): string;
 }
 
@@ -34,7 +37,9 @@ interface SubjectQuery {
   readonly all?: boolean;
 }
 
-const MAX_EVENTS = 500;
+/** Limits the histories that are read for the timeline and the cost. Findings come from the summaries of all events. */
+const MAX_STEPS = 500;
+const MAX_TEXT_CHARS = 2_000;
 const FIX =
   'Check the repository and the number (acme/app#7), or search with `mindmesh events --search WORDS`. Events expire after node.retention (default: 7 days). If the pull request is older than the repository’s connection, comment `/mindmesh review` on it.';
 
@@ -43,16 +48,16 @@ export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewPar
   const { tables, summaries } = parts;
   const subject = resolveKnownSubject(query.subject, tables);
   await summaries.refresh();
-  const open = await loadOpenSubjectEventIds(subject, tables);
-  const ids = [...new Set([...open, ...(await loadDecidedEventIds(subject, tables, Number.POSITIVE_INFINITY))])];
-  const events = await summaries.getAll(ids.slice(0, MAX_EVENTS));
+  const events = await summaries.getAll(await loadSubjectEventIds(subject, tables));
   // The state of a pull request outlives its events.
   const review = await loadReviewView(subject, parts);
   if (events.length === 0 && review === undefined)
     throw new MeshError('not-found', { what: 'event about', id: query.subject }, { fix: FIX });
 
-  const steps = await Promise.all(events.map((summary) => loadStep(summary, parts)));
-  const shown = steps.filter(({ isRoutine }) => query.all === true || !isRoutine);
+  const isShown = ({ isRoutine }: Pick<EventSummary, 'isRoutine'>) => query.all === true || !isRoutine;
+  // A hidden event may have had a cost, and the newest one has the links.
+  const needed = events.filter((summary, at) => at === 0 || isShown(summary) || summary.tasks.length > 0);
+  const steps = await Promise.all(needed.slice(0, MAX_STEPS).map((summary) => loadStep(summary, parts)));
   const costs = steps.flatMap((step) => step.costs);
   // This org's credentials must not be used to read a repository that a partner names.
   const own = steps.some(({ event }) => event?.data.lentTo) ? [] : steps.flatMap(({ event }) => event ?? []);
@@ -65,9 +70,12 @@ export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewPar
     author: events.find(({ author }) => author)?.author,
     links: own.map(listLinks).find((links) => links.length > 0) ?? [],
     findings: repository ? await parts.quotes.attach(repository, findings) : findings,
-    timeline: shown.map(({ entry }) => entry).toReversed(),
-    hidden: steps.length - shown.length,
-    omitted: Math.max(0, ids.length - MAX_EVENTS),
+    timeline: steps
+      .filter(isShown)
+      .map(({ entry }) => entry)
+      .toReversed(),
+    hidden: events.filter((summary) => !isShown(summary)).length,
+    omitted: needed.length - steps.length,
     tokens: sumBy(costs, ({ tokens }) => tokens),
     costUsd: sumBy(costs, ({ costUsd }) => costUsd),
   };
@@ -82,6 +90,7 @@ async function loadStep({ line: { eventId, at, kind, actor }, isRoutine }: Event
     at,
     kind,
     ...describeOrigin(actor, event),
+    text: event && quoteText(event, parts.redact),
     tasks: [
       ...tasks.map((task) => ({ ...describeTask(task, parts), tree: trees.get(task.slot) })),
       ...describeWaiting(history),
@@ -102,8 +111,20 @@ function describeOrigin(actor: string, event: MeshEvent | undefined): Pick<Timel
   if (parseReviewRetry(event) !== undefined) return { actor: '', label: 'review retried' };
   if (parseProofEvent(event) !== undefined) return { actor: '', label: 'proofs requested by reviews.prove' };
   if (event.id.startsWith('replay:')) return { actor: '', label: 'replayed' };
+  // The developer answers the empty review around a reply, not the reply itself.
+  if (isReply(event)) return { actor, label: 'reply in a thread' };
   const { alert } = event.data;
   return alert ? { actor: '', label: [alert.status, alert.summary].filter(Boolean).join(': ') } : { actor };
+}
+
+/** Returns what a person wrote. An echo would repeat an answer, and viewers may not read what partners sent. */
+function quoteText(event: MeshEvent, redact: Redact): string | undefined {
+  const { comment, review, question, lentTo } = event.data;
+  if (event.hops > 0 || event.actortype === 'bot' || event.id.startsWith('replay:') || lentTo !== undefined) return;
+  const written = event.kind.endsWith('_commented') ? comment : event.kind === 'review_submitted' ? review : undefined;
+  const text = (question?.text ?? written?.body ?? '').trim();
+  // Masked first, because a part of a secret is not recognised.
+  return text === '' ? undefined : truncate(redact(text), MAX_TEXT_CHARS);
 }
 
 function summarize(general: string, { summary, findings }: Result['answer']): string {

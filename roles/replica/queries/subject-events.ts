@@ -28,6 +28,12 @@ export async function loadDecidedEventIds(
   return [...new Set(rows.map(([key]) => key.slice(key.lastIndexOf(KEY_SEPARATOR) + 1) as EventId))];
 }
 
+/** Returns the ids of all events of a subject, decided or not. */
+export async function loadSubjectEventIds(subject: string, tables: Tables): Promise<EventId[]> {
+  const open = await loadOpenSubjectEventIds(subject, tables);
+  return [...new Set([...open, ...(await loadDecidedEventIds(subject, tables, Number.POSITIVE_INFINITY))])];
+}
+
 /** Returns the newest head of a pull request that an event reported. Comments do not report a head. */
 export async function findNewestHead(subject: string, parts: EventHistoryParts): Promise<string | undefined> {
   for (const { eventId } of await loadDecidedEvents(subject, parts.tables)) {

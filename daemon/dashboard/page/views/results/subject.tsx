@@ -61,9 +61,7 @@ function SubjectDetails({ view }: { readonly view: SubjectView }) {
         ))}
       </ul>
       {(review?.state === 'pending' || review?.state === 'given-up') && <ReviewCard review={review} isOnSubject />}
-      {omitted > 0 && (
-        <p class="banner">This page omits {count(omitted, 'older event')}, with their findings and cost.</p>
-      )}
+      {omitted > 0 && <p class="banner">The timeline and the cost omit {count(omitted, 'older event')}.</p>}
       {findings.length > 0 && (
         <h2>
           {count(findings.length, 'finding')}

@@ -19,7 +19,8 @@ export function Timeline({ entries }: { readonly entries: readonly TimelineEntry
   );
 }
 
-function Entry({ entry: { eventId, at, kind, label, actor, tasks, effects } }: { readonly entry: TimelineEntry }) {
+function Entry({ entry }: { readonly entry: TimelineEntry }) {
+  const { eventId, at, kind, label, actor, text, tasks, effects } = entry;
   const end = Math.max(at + 1, ...tasks.map(({ startedAt, endedAt }) => endedAt ?? (startedAt ? Date.now() : at)));
   return (
     <li>
@@ -32,6 +33,11 @@ function Entry({ entry: { eventId, at, kind, label, actor, tasks, effects } }: {
           · <Ago at={at} />
         </span>
       </p>
+      {text && (
+        <blockquote class="comment">
+          <Markdown>{text}</Markdown>
+        </blockquote>
+      )}
       {tasks.map((task, index) => (
         <TaskSpan key={index} task={task} from={at} to={end} isAlone={tasks.length === 1} />
       ))}
