@@ -126,6 +126,15 @@ export const GeneralLoadSchema = z.object({
 });
 export type GeneralLoad = z.infer<typeof GeneralLoadSchema>;
 
+/** The state of a repository that an aggregator polls (I5). */
+const PollReportSchema = z.object({
+  repository: z.string(),
+  /** End of the last complete poll, in wall-clock milliseconds. Absent: none since the node started. */
+  at: z.int().optional(),
+  isFailing: z.literal(true).optional(),
+});
+export type PollReport = z.infer<typeof PollReportSchema>;
+
 /** The problems that a node reports to its peers (W1). */
 const HealthSchema = z.object({
   /** Random for each process, to distinguish two processes with the same key. */
@@ -145,6 +154,8 @@ const HealthSchema = z.object({
   omitted: z.int().positive().optional(),
   /** Models of the node's generals whose context window is assumed. No concern: the node works. */
   assumedContexts: z.array(AssumedContextSchema).optional(),
+  /** As many of the card's `polls` as fit, failing ones first. compat: 17d5b54b always omits this. */
+  polls: z.array(PollReportSchema).optional(),
   /** Digests of the settings that all orchestrators must share, by name. */
   settings: z.record(z.string(), z.string()).optional(),
 });

@@ -8,6 +8,7 @@ import { NODE_ENDPOINTS } from './operator.ts';
 import { OUTCOME_ENDPOINTS } from './outcomes.ts';
 import { PARTNER_ENDPOINTS } from './partners.ts';
 import { PEOPLE_ENDPOINTS } from './people.ts';
+import { REPOSITORY_ENDPOINTS } from './repositories.ts';
 import { RESULT_ENDPOINTS } from './results.ts';
 import { RUN_ENDPOINTS } from './run.ts';
 import { SCHEDULE_ENDPOINTS } from './schedule.ts';
@@ -21,6 +22,7 @@ export const OPERATOR_API = {
   ...DOCTOR_ENDPOINTS,
   ...WORK_ENDPOINTS,
   ...PEOPLE_ENDPOINTS,
+  ...REPOSITORY_ENDPOINTS,
   ...RESULT_ENDPOINTS,
   ...RUN_ENDPOINTS,
   ...USAGE_ENDPOINTS,

@@ -112,6 +112,7 @@ const ROUTES: readonly RouteCase[] = [
   { method: 'POST', path: OPERATOR_API.forgetLesson.path, body: { id: '0123abcd' }, gives: { id: '0123abcd' } },
   { path: `${OPERATOR_API.experiments.path}?since=2023-11-01`, gives: { since: '2023-11-01', experiments: [] } },
   { path: `${OPERATOR_API.outcomes.path}?by=language`, gives: { by: 'language', total: { fixedShare: 0.25 } } },
+  { path: OPERATOR_API.repositories.path, gives: { repositories: [{ pulls: { pending: 1 } }] } },
   { path: OPERATOR_API.subjects.path, gives: [{ findings: { high: 1 } }] },
   { path: `${OPERATOR_API.subject.path}?subject=acme%2Fapp%239`, gives: { subject: 'acme/app#9' } },
   { path: `${OPERATOR_API.overview.path}?days=30`, gives: { total: { reviews: { done: 30 } } } },

@@ -335,6 +335,7 @@ export function operatorApi(): FakeOperator {
       const figures = { calls: 2, promptTokens: 2_000, completionTokens: 200, costNanoUsd: 420_000 };
       return { by, since, lines: [{ name: 'security-general', ...figures }], total: figures };
     },
+    repositories: async () => ({ repositories: [{ name: 'acme/app', pulls: { pending: 1 } }], unnamed: 0, cut: false }),
     subjects: async () => ({
       items: [{ subject: 'acme/app#7', type: 'issue', title: '', at: 1, findings: { high: 1 } }],
     }),

@@ -15,6 +15,7 @@ const ENDPOINTS = {
   generals: ['GET', '/v1/generals'],
   events: ['GET', '/v1/events'],
   overview: ['GET', '/v1/overview'],
+  repositories: ['GET', '/v1/repositories'],
   subjects: ['GET', '/v1/subjects'],
   subject: ['GET', '/v1/subjects/show'],
   explain: ['GET', '/v1/explain'],

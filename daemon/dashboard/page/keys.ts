@@ -7,6 +7,7 @@ export const isHelpOpen = signal(false);
 export const VIEW_KEYS: Readonly<Record<string, string>> = {
   o: 'overview',
   r: 'results',
+  p: 'repositories',
   e: 'events',
   w: 'work',
   a: 'waiting',

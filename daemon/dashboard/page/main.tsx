@@ -16,6 +16,7 @@ import { GeneralPage } from './views/mesh/general.tsx';
 import { Mesh } from './views/mesh/mesh.tsx';
 import { NodePage } from './views/mesh/node.tsx';
 import { PartnerPage } from './views/mesh/partner.tsx';
+import { Repositories } from './views/repositories.tsx';
 import { Overview } from './views/results/overview.tsx';
 import { SubjectPage } from './views/results/subject.tsx';
 import { Subjects } from './views/results/subjects.tsx';
@@ -29,6 +30,7 @@ import { Work } from './views/work.tsx';
 const LIST_VIEWS: Readonly<Record<string, ComponentType>> = {
   overview: Overview,
   results: Subjects,
+  repositories: Repositories,
   events: Events,
   work: Work,
   waiting: Waiting,

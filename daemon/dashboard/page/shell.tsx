@@ -22,6 +22,7 @@ const KEYS: readonly (readonly [string, string])[] = [
 const VIEWS = {
   overview: 'Overview',
   results: 'Results',
+  repositories: 'Repositories',
   events: 'Events',
   work: 'Work',
   waiting: 'Waiting for you',

@@ -13,6 +13,7 @@ import { loadPartnersView } from '../../../roles/operator/partners-view.ts';
 import { recordOperatorAction } from '../../../roles/operator/people/operator-actions.ts';
 import { createPeopleApi } from '../../../roles/operator/people/people.ts';
 import type { Queries } from '../../../roles/operator/queries.ts';
+import { loadRepositoriesView } from '../../../roles/operator/repositories-view.ts';
 import { createResultsApi } from '../../../roles/operator/results/results.ts';
 import { loadUsageView } from '../../../roles/operator/usage-view.ts';
 import { buildRouteViews, buildStatusView, type RouteFacts, type SelfFacts } from '../../../roles/operator/views.ts';
@@ -74,6 +75,8 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
         roles.routes.map((route) => toRouteFacts(route, runtime.wall())),
         config.routing.unrouted,
       ),
+    repositories: () =>
+      loadRepositoriesView({ self: card, polls: roles.poller?.reports() ?? [], members: core.roster.members() }, logs),
     routeTest: (request) => routing.test(request),
     ...composeResultsApi(core, queries, config.node.retention),
     onEvent,

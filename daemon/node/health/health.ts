@@ -22,6 +22,7 @@ export function composeHealth(parts: HealthParts): LifecycleStep {
       return findNodeConcerns(await collectNodeFacts(parts));
     },
     assumedContexts: () => parts.roles.model?.assumedContexts,
+    polls: () => parts.roles.poller?.reports(),
     settings: () => digestSharedSettings(parts.loaded.config, orgPolicy),
     changed: () => announcer.changed(),
     redact,

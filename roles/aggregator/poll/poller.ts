@@ -1,4 +1,6 @@
 import { asMeshError, errorMessage, hasCategory } from '../../../protocols/errors.ts';
+import type { PollReport } from '../../../protocols/presence.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import type { CursorStore, Feed } from '../../ports/forge/feed.ts';
 import type { Meter } from '../../ports/runtime.ts';
 import type { ReporterParts } from './reporter.ts';
@@ -30,6 +32,8 @@ export interface PollProblem {
 interface Watch {
   readonly repository: string;
   poll?: RepositoryPoll;
+  /** End of the last complete poll, in wall-clock milliseconds. */
+  polledAt?: number;
   /** `retryAt` is in monotonic milliseconds. */
   failure?: (Omit<PollProblem, 'repository'> & { readonly count: number; readonly retryAt: number }) | undefined;
 }
@@ -95,6 +99,14 @@ export class Poller {
     return this.#watches.map(({ repository }) => repository);
   }
 
+  reports(): PollReport[] {
+    return this.#watches.map(({ repository, polledAt, failure }) => ({
+      repository,
+      at: polledAt,
+      isFailing: failure && true,
+    }));
+  }
+
   problems(): PollProblem[] {
     return this.#watches.flatMap(({ repository, failure }) =>
       failure === undefined ? [] : [{ repository, problem: failure.problem, fix: failure.fix }],
@@ -128,6 +140,7 @@ export class Poller {
     // The rest of the repository works, so it does not back off.
     if (failure !== undefined) return this.#recordFailure(watch, failure, 1);
     watch.failure = undefined;
+    watch.polledAt = timestamp(this.#parts.runtime);
     this.#parts.meter.count('mindmesh_polls_total', { outcome: 'done' });
   }
 

@@ -1,7 +1,7 @@
 import { truncate } from '../../../lib/truncate.ts';
 import type { Concern } from '../../../protocols/api/operator.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
-import type { Health } from '../../../protocols/presence.ts';
+import type { Health, PollReport } from '../../../protocols/presence.ts';
 import type { AssumedContext } from '../../../protocols/work/context-window.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
@@ -11,6 +11,7 @@ export interface HealthReportParts {
   /** Returns the concerns of this node, the most severe first. */
   readonly concerns: () => Promise<readonly Concern[]>;
   readonly assumedContexts?: () => readonly AssumedContext[] | undefined;
+  readonly polls?: () => readonly PollReport[] | undefined;
   readonly settings: () => Health['settings'];
   /** Called when a concern appears or disappears, or a setting changes. */
   readonly changed: () => void;
@@ -19,7 +20,7 @@ export interface HealthReportParts {
 }
 
 const CHECK_INTERVAL_MS = 5_000;
-/** A presence above the size limit of gossip is not sent, and its node would look dead. */
+/** Of each list. A presence above the size limit of gossip is not sent, and its node would look dead. */
 const MAX_BYTES = 8 * 1024;
 const MAX_CHARS = 600;
 const MAX_ASSUMED_CONTEXTS = 5;
@@ -48,10 +49,12 @@ export class HealthReport {
     const previous = this.#health;
     const digests = settings();
     const assumed = this.#parts.assumedContexts?.()?.slice(0, MAX_ASSUMED_CONTEXTS) ?? [];
+    const polls = limitPolls(this.#parts.polls?.() ?? []);
     this.#health = {
       boot: this.#boot,
       ...limitConcerns(concerns, redact),
       ...(assumed.length > 0 && { assumedContexts: assumed }),
+      ...(polls.length > 0 && { polls }),
       ...(digests && { settings: digests }),
     };
     if (previous === undefined || fingerprintHealth(previous) !== fingerprintHealth(this.#health)) changed();
@@ -74,15 +77,27 @@ function toCheckFailedConcern(cause: unknown): Concern {
 
 function limitConcerns(all: readonly Concern[], redact: Redact): Pick<Health, 'concerns' | 'omitted'> {
   const clean = (text: string) => truncate(redact(text), MAX_CHARS).toWellFormed();
-  const concerns: Concern[] = [];
+  const concerns = takeFitting(
+    all.values().map(({ level, about, problem, fix, remedy }) => {
+      return { level, about, problem: clean(problem), fix: clean(fix), remedy };
+    }),
+  );
+  return concerns.length === all.length ? { concerns } : { concerns, omitted: all.length - concerns.length };
+}
+
+function limitPolls(all: readonly PollReport[]): PollReport[] {
+  return takeFitting(all.toSorted((a, b) => Number(b.isFailing ?? false) - Number(a.isFailing ?? false)));
+}
+
+function takeFitting<T>(items: Iterable<T>): T[] {
+  const taken: T[] = [];
   let bytes = 0;
-  for (const { level, about, problem, fix, remedy } of all) {
-    const concern = { level, about, problem: clean(problem), fix: clean(fix), remedy };
-    bytes += Buffer.byteLength(JSON.stringify(concern));
-    if (bytes > MAX_BYTES) return { concerns, omitted: all.length - concerns.length };
-    concerns.push(concern);
+  for (const item of items) {
+    bytes += Buffer.byteLength(JSON.stringify(item));
+    if (bytes > MAX_BYTES) break;
+    taken.push(item);
   }
-  return { concerns };
+  return taken;
 }
 
 /** Ignores the texts: their counts and times change constantly, and can wait for the next regular presence. */

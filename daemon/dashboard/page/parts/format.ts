@@ -1,4 +1,5 @@
 import { DAY_MS, HOUR_MS } from '../../../../protocols/time.ts';
+import type { ReviewState } from '../../../../protocols/work/review-state.ts';
 
 const UNITS = [
   ['d', DAY_MS],
@@ -26,6 +27,13 @@ export function formatDollars(nanoUsd: number): string {
 /** Label of a kind of event: `pr_created` → `PR created`. */
 export function formatKind(kind: string): string {
   return kind === 'commit_graph' ? 'push' : kind.replace(/^pr_/, 'PR ').replaceAll('_', ' ');
+}
+
+/** States of a review, those that need attention first. */
+export const REVIEW_STATES: readonly ReviewState['state'][] = ['given-up', 'pending', 'reviewed', 'skipped'];
+
+export function formatReviewState(state: string): string {
+  return state === 'given-up' ? 'failed permanently' : state;
 }
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are the characters to find

@@ -3,6 +3,7 @@ import { runAction } from '../actions.ts';
 import { buildHref } from '../router.ts';
 import { ActionButton } from './action-button.tsx';
 import { Fix } from './fix.tsx';
+import { formatReviewState } from './format.ts';
 import { State } from './state.tsx';
 import { Text } from './text.tsx';
 import { Due } from './time.tsx';
@@ -29,7 +30,7 @@ export function ReviewCard({ review, isOnSubject = false }: ReviewCardProps) {
             </a>
           )}
         </strong>{' '}
-        <State is={state === 'given-up' ? 'failed permanently' : state} />
+        <State is={formatReviewState(state)} />
       </p>
       <ul>
         {behind.length === 0 && <li>{why}</li>}

@@ -42,6 +42,8 @@ const TONES: Readonly<Record<string, string>> = {
     'Failed',
     'denied',
     'not connected',
+    'poll failed',
+    'aggregator offline',
     'refused',
     'worse',
   ),

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Concern } from '../../../../protocols/api/operator.ts';
 import { LIMITS } from '../../../../protocols/names.ts';
+import type { PollReport } from '../../../../protocols/presence.ts';
 import type { AssumedContext } from '../../../../protocols/work/context-window.ts';
 import { error, warning } from '../../../../roles/operator/concerns/concern.ts';
 import { mergeOrgHealth } from '../../../../roles/operator/health/org-health.ts';
@@ -29,11 +30,16 @@ test('operator / health / one concern of several nodes is listed once, and silen
   });
 });
 
-async function reportOf(concerns: () => Promise<Concern[]>, assumed: readonly AssumedContext[] = []) {
+async function reportOf(
+  concerns: () => Promise<Concern[]>,
+  assumed: readonly AssumedContext[] = [],
+  polls: readonly PollReport[] = [],
+) {
   const redact = (text: string) => text.replaceAll('hunter2', '***');
   const report = new HealthReport({
     concerns,
     assumedContexts: () => assumed,
+    polls: () => polls,
     settings: () => undefined,
     changed() {},
     redact,
@@ -46,7 +52,10 @@ async function reportOf(concerns: () => Promise<Concern[]>, assumed: readonly As
 
 test('operator / health / a report fits into a presence, hides secrets, and says how much it left out', async () => {
   const many = Array.from({ length: 500 }, (_, i) => warning('x', `${i} hunter2 ${'ü'.repeat(5_000)}`, 'Mend it.'));
-  const health = await reportOf(async () => many);
+  const polls = many.map((_, at) => ({ repository: `acme/${'x'.repeat(100)}-${at}`, at }));
+  const failing = { repository: 'acme/typo', isFailing: true } as const;
+  const health = await reportOf(async () => many, [], [...polls, failing]);
+  assert.deepEqual(health.polls?.slice(0, 2), [failing, polls[0]]);
   assert.ok(Buffer.byteLength(JSON.stringify(health)) < LIMITS.gossipBytes / 2);
   assert.doesNotMatch(JSON.stringify(health), /hunter2/);
   const { concerns } = mergeOrgHealth(cardOf('me'), [], [memberOf('a', {}, { presence: { health } })]);

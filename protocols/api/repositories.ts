@@ -1,0 +1,51 @@
+import * as z from 'zod';
+import { ReviewStateSchema } from '../work/review-state.ts';
+import type { Endpoints } from './endpoint.ts';
+
+/** Connected repositories. Times are wall-clock milliseconds. */
+
+const RepositoryPollSchema = z.object({
+  /** Name of the aggregator. Of several, the one whose polls work best. */
+  node: z.string(),
+  /**
+   * starting: no poll has completed since the node started. failed: a concern of `status` has the cause and the fix.
+   * offline: the aggregator is not live. unreported: it runs an older version, or polls more than it can report.
+   */
+  state: z.enum(['ok', 'unreported', 'starting', 'failed', 'offline']),
+  /** End of the last complete poll. */
+  at: z.int().optional(),
+});
+export type RepositoryPoll = z.infer<typeof RepositoryPollSchema>;
+
+const RepositoryLineSchema = z.object({
+  /** Its current name. */
+  name: z.string(),
+  /** Absent if no aggregator polls it. */
+  poll: RepositoryPollSchema.optional(),
+  webhookAt: z.int().optional(),
+  /** Arrival of its newest event, by poll or webhook. */
+  eventAt: z.int().optional(),
+  /** Open pull requests by the state of their review. */
+  pulls: z.partialRecord(ReviewStateSchema.shape.state, z.int()),
+});
+export type RepositoryLine = z.infer<typeof RepositoryLineSchema>;
+
+const RepositoriesViewSchema = z.object({
+  /** By name. */
+  repositories: z.array(RepositoryLineSchema),
+  /** Number of further polled repositories, which have no event yet and whose aggregator does not report their names. */
+  unnamed: z.int(),
+  /** There are more open pull requests than were counted. */
+  cut: z.boolean(),
+});
+export type RepositoriesView = z.infer<typeof RepositoriesViewSchema>;
+
+export const REPOSITORY_ENDPOINTS = {
+  repositories: {
+    method: 'GET',
+    path: '/v1/repositories',
+    summary: 'Connected repositories: last poll and webhook, and open pull requests by state',
+    access: 'viewer',
+    response: RepositoriesViewSchema,
+  },
+} as const satisfies Endpoints;

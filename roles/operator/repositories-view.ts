@@ -1,0 +1,95 @@
+import type { RepositoriesView, RepositoryLine, RepositoryPoll } from '../../protocols/api/repositories.ts';
+import { compareText } from '../../protocols/ids.ts';
+import type { NodeCard, PollReport } from '../../protocols/presence.ts';
+import { digestRepositoryName } from '../policy/repository-digest.ts';
+import type { Member } from '../ports/mesh/roster.ts';
+import type { Tables } from '../ports/store/tables.ts';
+import { listReviewStates, type ReviewStateParts } from '../replica/queries/review-state.ts';
+import { getSubjectRepository } from '../replica/tables/pulls.ts';
+import { getRow, rangeRows } from '../replica/tables/rows.ts';
+
+export interface RepositoryFacts {
+  readonly self: NodeCard;
+  /** All polls of this node, of which its presence may have only a part. */
+  readonly polls: readonly PollReport[];
+  readonly members: readonly Member[];
+}
+
+interface Repository extends Pick<RepositoryLine, 'name' | 'webhookAt' | 'eventAt'> {
+  /** The name in its subjects (W1). */
+  readonly knownAs: string;
+  /** An aggregator may poll it by a former name. */
+  readonly names: readonly string[];
+}
+
+interface NamedPoll {
+  readonly digest: string;
+  readonly name: string | undefined;
+  readonly poll: RepositoryPoll;
+}
+
+/** One working aggregator is enough. */
+const BEST_FIRST: readonly RepositoryPoll['state'][] = ['ok', 'unreported', 'starting', 'failed', 'offline'];
+
+/** Lists the repositories that have sent an event, or that an aggregator of the org polls. */
+export async function loadRepositoriesView(facts: RepositoryFacts, parts: ReviewStateParts): Promise<RepositoriesView> {
+  const heard = await listHeard(parts.tables);
+  // A current name takes precedence over the former name of another repository.
+  const byDigest = new Map([
+    ...heard.flatMap((each) => each.names.map((name) => [digestRepositoryName(name), each] as const)),
+    ...heard.map((each) => [digestRepositoryName(each.name), each] as const),
+  ]);
+  const polls = listPolls(facts).sort(comparePolls);
+  for (const { digest, name } of polls) {
+    if (name !== undefined && !byDigest.has(digest)) byDigest.set(digest, { name, knownAs: name, names: [] });
+  }
+  const pollsOf = Map.groupBy(polls, ({ digest }) => byDigest.get(digest));
+  const { items, cut } = await listReviewStates(parts);
+  const reviewsOf = Map.groupBy(items, ({ subject }) => getSubjectRepository(subject));
+  const repositories = [...new Set(byDigest.values())].map((repository): RepositoryLine => {
+    const { name, knownAs, webhookAt, eventAt } = repository;
+    const pulls: RepositoryLine['pulls'] = {};
+    for (const { state } of reviewsOf.get(knownAs) ?? []) pulls[state] = (pulls[state] ?? 0) + 1;
+    return { name, poll: pollsOf.get(repository)?.[0]?.poll, webhookAt, eventAt, pulls };
+  });
+  return {
+    repositories: repositories.sort((a, b) => compareText(a.name.toLowerCase(), b.name.toLowerCase())),
+    unnamed: new Set(pollsOf.get(undefined)?.map(({ digest }) => digest)).size,
+    cut,
+  };
+}
+
+/** A repository replaces a deleted one of the same name. */
+async function listHeard(tables: Tables): Promise<Repository[]> {
+  const rows = (await rangeRows(tables, 'connections')).toSorted(([, a], [, b]) => a.at - b.at);
+  const newest = new Map(rows.map(([key, row]) => [row.name.toLowerCase(), { key, ...row }]));
+  return [...newest.values()].map(({ key, name, names, at, webhookAt }) => {
+    const knownAs = getRow(tables, 'repositories', key)?.name ?? name;
+    return { name, names, knownAs, eventAt: at, webhookAt: webhookAt || undefined };
+  });
+}
+
+/** A card has the digests of all polled repositories. compat: 17d5b54b reports nothing else about them. */
+function listPolls({ self, polls, members }: RepositoryFacts): NamedPoll[] {
+  const others = members
+    .filter(({ peer, presence }) => peer !== self.peer && presence.card.org === self.org)
+    .map(({ live, presence: { card, health } }) => ({ card, live, reports: health?.polls ?? [] }));
+  return [{ card: self, live: true, reports: polls }, ...others].flatMap(({ card, live, reports }) => {
+    const byDigest = new Map(reports.map((report) => [digestRepositoryName(report.repository), report]));
+    return (card.polls ?? []).map((digest) => {
+      const report = byDigest.get(digest);
+      const state = live ? describePoll(report) : 'offline';
+      return { digest, name: report?.repository, poll: { node: card.name, state, at: report?.at } };
+    });
+  });
+}
+
+function describePoll(report: PollReport | undefined): RepositoryPoll['state'] {
+  if (report === undefined) return 'unreported';
+  if (report.isFailing) return 'failed';
+  return report.at === undefined ? 'starting' : 'ok';
+}
+
+function comparePolls({ poll: a }: NamedPoll, { poll: b }: NamedPoll): number {
+  return BEST_FIRST.indexOf(a.state) - BEST_FIRST.indexOf(b.state) || (b.at ?? 0) - (a.at ?? 0);
+}
