@@ -8,6 +8,13 @@ import { PROOF_LABELS } from './proof-text.ts';
 
 export const SUBJECT_STATUSES = ['open', 'draft', 'merged', 'closed', 'firing', 'resolved'] as const;
 
+export const REVIEW_STATE_LABELS = {
+  done: 'complete',
+  partial: 'partial',
+  notDone: 'not done',
+  none: 'unfinished',
+} as const;
+
 const PASSED_WITH = { suggestion: 'with the suggestion', fix: 'with a fix', base: 'without this change' } as const;
 
 export function isUnfixed({ state }: Pick<SubjectFinding, 'state'>): boolean {

@@ -8,6 +8,15 @@ export function toCost(tokens: number, nanoUsd: number): Cost {
   return { tokens, nanoUsd: Math.round(nanoUsd), isUnpriced: tokens > 0 && nanoUsd === 0 };
 }
 
+/** Returns an amount that does not pass off a missing price as free: `$0.12`, `over $0.12` or `no price`. */
+export function formatAmount(
+  { nanoUsd, isUnpriced }: Pick<Cost, 'nanoUsd' | 'isUnpriced'>,
+  formatDollars: (nanoUsd: number) => string,
+): string {
+  if (!isUnpriced) return formatDollars(nanoUsd);
+  return nanoUsd === 0 ? 'no price' : `over ${formatDollars(nanoUsd)}`;
+}
+
 export function sumCosts(costs: readonly Cost[]): Cost {
   return {
     tokens: sumBy(costs, ({ tokens }) => tokens),

@@ -51,10 +51,14 @@ export function formatCause({ cause }: Pick<Incomplete, 'cause'>): string {
 
 /** Returns the combined state of an event's results; undefined if all are complete. */
 export function combineIncompleteStates(
-  results: readonly Pick<Result, 'incomplete'>[],
+  results: readonly Pick<Result, 'incomplete' | 'engine'>[],
 ): Incomplete['state'] | undefined {
   if (results.every(({ incomplete }) => incomplete === undefined)) return undefined;
-  return results.every(({ incomplete }) => incomplete?.state === 'not-done') ? 'not-done' : 'partial';
+  // A general for which the change has no relevant files is complete, but has read nothing.
+  const isRead = results.some(({ incomplete, engine }) =>
+    incomplete ? incomplete.state === 'partial' : engine === 'model',
+  );
+  return isRead ? 'partial' : 'not-done';
 }
 
 /** Returns the display state of a task or an event: `done` only if its results are complete. */

@@ -2,6 +2,7 @@ import type { UsageGroup, UsageLine, UsageView } from '../../protocols/api/usage
 import { DAY_MS } from '../../protocols/time.ts';
 import { KEY_SEPARATOR, type KeyRange, type Tables, tableKey } from '../ports/store/tables.ts';
 import type { RowReader } from '../replica/tables/projection.ts';
+import { isInRepository } from '../replica/tables/repository-names.ts';
 import { getRow, type Row, rangeRows } from '../replica/tables/rows.ts';
 import {
   attributeUsage,
@@ -20,6 +21,8 @@ export interface UsageFilter {
   readonly by: UsageGroup;
   /** A UTC day. Default: the last thirty days, today included. */
   readonly since?: string;
+  /** Any of its names. Ignored for sums by pull request. */
+  readonly repository?: string;
   /** Wall-clock milliseconds. */
   readonly now: number;
 }
@@ -29,10 +32,12 @@ export function computeDefaultSince(now: number): string {
 }
 
 /** Returns the model usage of the org, as far as this node knows. */
-export async function loadUsageView({ by, since, now }: UsageFilter, tables: Tables): Promise<UsageView> {
+export async function loadUsageView(filter: UsageFilter, tables: Tables): Promise<UsageView> {
+  const { by, since, repository, now } = filter;
   const first = since ?? computeDefaultSince(now);
   const lines = new Map<string, UsageLine>();
-  const sums = by === 'pull-request' ? await sumByPullRequest(first, tables) : await sumByDay(first, tables);
+  const sums =
+    by === 'pull-request' ? await sumByPullRequest(first, tables) : await sumByDay(first, repository, tables);
   for (const [key, row] of sums) {
     const name = readGroupName(key, by);
     lines.set(name, { name, ...addUsage(row, lines.get(name)) });
@@ -45,11 +50,15 @@ export async function loadUsageView({ by, since, now }: UsageFilter, tables: Tab
 /** By the key of their rows, without its first part. */
 type UsageSums = Map<string, Row<'usage'>>;
 
-async function sumByDay(since: string, tables: Tables): Promise<UsageSums> {
+async function sumByDay(since: string, repository: string | undefined, tables: Tables): Promise<UsageSums> {
   const sums: UsageSums = new Map();
   for (const partition of USAGE_SECTIONS)
     merge(sums, await rangeRows(tables, 'usage', rangeSince(partition, since)), addUsage);
-  return merge(sums, await rangeRows(tables, 'usage_totals', rangeSince(USAGE_CUT, since)), maxUsage);
+  merge(sums, await rangeRows(tables, 'usage_totals', rangeSince(USAGE_CUT, since)), maxUsage);
+  if (repository === undefined) return sums;
+  const isWanted = (key: string) =>
+    isInRepository({ repository: readGroupName(key, 'repository') }, repository, tables);
+  return new Map([...sums].filter(([key]) => isWanted(key)));
 }
 
 /** Adds up usage by pull request, over all generals and runs. The day is that of the event. */

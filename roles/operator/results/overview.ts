@@ -1,89 +1,98 @@
-import type { Figures, Overview, WorkCounts } from '../../../protocols/api/results.ts';
+import type { Figures, Overview, OverviewQuery, WorkCounts } from '../../../protocols/api/results.ts';
 import { countBySeverity, isDismissed } from '../../../protocols/display/results-text.ts';
-import { DAY_MS } from '../../../protocols/time.ts';
+import { DAY_MS, HOUR_MS } from '../../../protocols/time.ts';
+import { sumCosts, toCost } from '../../../protocols/work/cost.ts';
+import { isInRepository } from '../../replica/tables/repository-names.ts';
 import { toUtcDay } from '../../replica/tables/usage.ts';
 import { loadUsageView } from '../usage-view.ts';
+import { listReviews, type Review, rateWork } from './reviews.ts';
 import type { SearchParts } from './search.ts';
-import type { EventSummary, TaskSummary } from './summary.ts';
+import type { EventSummary } from './summary.ts';
 
-export interface OverviewRange {
-  /** Today included. */
-  readonly days: number;
+export interface OverviewRange extends OverviewQuery {
   readonly now: number;
   readonly keepMs: number;
 }
 
-export async function loadOverview({ days, now, keepMs }: OverviewRange, parts: SearchParts): Promise<Overview> {
-  const start = (Math.floor(now / DAY_MS) - days + 1) * DAY_MS;
+export async function loadOverview(range: OverviewRange, { summaries, tables }: SearchParts): Promise<Overview> {
+  const { days, hours, repository, now, keepMs } = range;
+  const [length, periodMs] = hours === undefined ? [days, DAY_MS] : [hours, HOUR_MS];
+  const start = (Math.floor(now / periodMs) - length + 1) * periodMs;
   const keptSince = now - keepMs;
-  const events = await loadWorkedEvents(Math.max(start, keptSince), parts);
-  const byDay = Map.groupBy(events, ({ line }) => Math.min(days - 1, Math.floor((line.at - start) / DAY_MS)));
-  const usage = await loadUsageView({ by: 'day', since: toUtcDay(start), now }, parts.tables);
-  return {
-    days: Array.from({ length: days }, (_, index) => {
-      const day = toUtcDay(start + index * DAY_MS);
-      const costNanoUsd = usage.lines.find(({ name }) => name === day)?.costNanoUsd ?? 0;
-      return { day, ...computeFigures(byDay.get(index) ?? []), costNanoUsd };
-    }),
-    total: { ...computeFigures(events), costNanoUsd: usage.total.costNanoUsd },
+  const all = await summaries.counted(Math.max(start, keptSince));
+  const events = repository === undefined ? all : all.filter(({ line }) => isInRepository(line, repository, tables));
+  const reviews = listReviews(events);
+  // Another node's clock may be ahead.
+  const findPeriod = (at: number) => Math.min(length - 1, Math.floor((at - start) / periodMs));
+  const eventsByPeriod = Map.groupBy(events, ({ line }) => findPeriod(line.at));
+  const reviewsByPeriod = Map.groupBy(reviews, ({ at }) => findPeriod(at));
+  const periods = Array.from({ length }, (_, index) => ({
+    at: start + index * periodMs,
+    figures: computeFigures(eventsByPeriod.get(index) ?? [], reviewsByPeriod.get(index) ?? []),
+  }));
+  const overview = {
+    total: computeFigures(events, reviews),
+    isUnpriced: events.some(({ cost }) => cost?.isUnpriced),
     ...(keptSince > start && { keptSince }),
   };
-}
+  if (hours !== undefined)
+    return { ...overview, days: [], hours: periods.map(({ at, figures }) => ({ at, ...figures })) };
 
-async function loadWorkedEvents(since: number, { summaries }: SearchParts): Promise<EventSummary[]> {
-  const events: EventSummary[] = [];
-  for await (const batch of summaries.scan()) {
-    for (const summary of batch) {
-      if (summary.line.at < since) return events;
-      if (isCounted(summary)) events.push(summary);
-    }
-  }
-  return events;
-}
-
-/** Most events contribute to no figure. */
-function isCounted({ type, findings, tasks }: EventSummary): boolean {
-  return type === 'alert' || findings.length > 0 || tasks.some(({ isReview, pullRequest }) => isReview || pullRequest);
-}
-
-function computeFigures(events: readonly EventSummary[]): Omit<Figures, 'costNanoUsd'> {
-  const reviews = events
-    .filter(({ tasks }) => tasks.some(({ isReview }) => isReview))
-    .map(({ line, tasks }) => ({ at: line.at, tasks: tasks.filter(({ isReview }) => isReview) }));
-  const times = reviews
-    .filter(({ tasks }) => rateWork(tasks) === 'done')
-    .map(({ at, tasks }) => Math.max(at, ...tasks.map(({ doneAt = at }) => doneAt)) - at)
-    .sort((a, b) => a - b);
-  const atPulls = events.filter(({ type }) => type === 'pull-request');
-  const findings = atPulls.flatMap((each) => each.findings).filter((finding) => !isDismissed(finding));
-  const alerts = events.filter(({ type, status }) => type === 'alert' && status === 'firing');
+  // The sums by day outlive the events.
+  const filter = { since: toUtcDay(start), repository, now };
+  const byDay = await loadUsageView({ ...filter, by: 'day' }, tables);
+  const byModel = await loadUsageView({ ...filter, by: 'model' }, tables);
+  const { nanoUsd, isUnpriced } = sumCosts(
+    byModel.lines.map((line) => toCost(line.promptTokens + line.completionTokens, line.costNanoUsd)),
+  );
   return {
-    reviews: countWork(reviews),
-    reviewMs: times[Math.floor(times.length / 2)],
-    findings: countBySeverity(findings),
-    tracked: findings.filter(({ state }) => state !== 'reported').length,
-    fixed: findings.filter(({ state }) => state === 'fixed').length,
-    pullRequests: new Set(events.flatMap(({ tasks }) => tasks.flatMap(({ pullRequest }) => pullRequest ?? []))).size,
-    alerts: countWork(alerts),
+    ...overview,
+    total: { ...overview.total, costNanoUsd: nanoUsd },
+    isUnpriced: isUnpriced || overview.isUnpriced,
+    days: periods.map(({ at, figures }) => {
+      const day = toUtcDay(at);
+      return { day, ...figures, costNanoUsd: byDay.lines.find(({ name }) => name === day)?.costNanoUsd ?? 0 };
+    }),
   };
 }
 
-function countWork(events: readonly Pick<EventSummary, 'tasks'>[]): WorkCounts {
-  const counts = { done: 0, partial: 0, notDone: 0 };
-  for (const { tasks } of events) {
-    const rating = rateWork(tasks);
-    if (rating !== undefined) counts[rating] += 1;
-  }
-  return counts;
+function computeFigures(events: readonly EventSummary[], reviews: readonly Review[]): Figures {
+  const atPulls = events.filter(({ type }) => type === 'pull-request');
+  const findings = atPulls.flatMap((each) => each.findings).filter((finding) => !isDismissed(finding));
+  const fixed = findings.filter(({ state }) => state === 'fixed').length;
+  const alerts = events.filter(({ type, status }) => type === 'alert' && status === 'firing');
+  return {
+    reviews: countWork(reviews.map(({ state }) => state)),
+    reviewMs: findMedian(reviews.flatMap(({ durationMs }) => durationMs ?? [])),
+    findings: countBySeverity(findings),
+    tracked: findings.filter(({ state }) => state !== 'reported').length,
+    fixed,
+    pullRequests: new Set(events.flatMap(({ tasks }) => tasks.flatMap(({ pullRequest }) => pullRequest ?? []))).size,
+    alerts: countWork(alerts.map(({ tasks }) => rateWork(tasks))),
+    costNanoUsd: sumCosts(events.flatMap(({ cost }) => cost ?? [])).nanoUsd,
+    ...computeUnitCosts(reviews, fixed),
+  };
 }
 
-const FAILED_STATES = ['not done', 'dead'];
-const RATED_STATES = ['done', 'partial', ...FAILED_STATES];
+function computeUnitCosts(reviews: readonly Review[], fixed: number): Pick<Figures, 'reviewCost' | 'fixCost'> {
+  const { tokens, nanoUsd, isUnpriced } = sumCosts(reviews.map(({ cost }) => cost));
+  // Reviews that failed or needed no model would make the typical one look cheap.
+  const paid = reviews.filter(({ state, cost }) => (state === 'done' || state === 'partial') && cost.tokens > 0);
+  const median = (key: 'tokens' | 'nanoUsd') => findMedian(paid.map(({ cost }) => cost[key])) ?? 0;
+  return {
+    ...(paid.length > 0 && { reviewCost: { tokens: median('tokens'), nanoUsd: median('nanoUsd'), isUnpriced } }),
+    ...(fixed > 0 && {
+      fixCost: { tokens: Math.round(tokens / fixed), nanoUsd: Math.round(nanoUsd / fixed), isUnpriced },
+    }),
+  };
+}
 
-/** Undefined while the work is in progress, and if it was skipped or superseded. */
-function rateWork(tasks: readonly TaskSummary[]): keyof WorkCounts | undefined {
-  const states = tasks.map(({ state }) => state).filter((state) => state !== 'skipped');
-  if (states.length === 0 || !states.every((state) => RATED_STATES.includes(state))) return undefined;
-  if (states.every((state) => state === 'done')) return 'done';
-  return states.every((state) => FAILED_STATES.includes(state)) ? 'notDone' : 'partial';
+function findMedian(numbers: readonly number[]): number | undefined {
+  return numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)];
+}
+
+function countWork(ratings: readonly (keyof WorkCounts | undefined)[]): WorkCounts {
+  const counts = { done: 0, partial: 0, notDone: 0 };
+  for (const rating of ratings) if (rating !== undefined) counts[rating] += 1;
+  return counts;
 }

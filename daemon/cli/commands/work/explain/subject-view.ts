@@ -1,11 +1,19 @@
 import { plural } from '../../../../../lib/plural.ts';
-import type { SubjectFinding, SubjectView, TimelineEntry, TimelineTask } from '../../../../../protocols/api/results.ts';
+import type {
+  Cost,
+  SubjectFinding,
+  SubjectView,
+  TimelineEntry,
+  TimelineTask,
+} from '../../../../../protocols/api/results.ts';
 import {
   countBySeverity,
   describeProof,
   formatSeverityCounts,
   isUnfixed,
+  REVIEW_STATE_LABELS,
 } from '../../../../../protocols/display/results-text.ts';
+import { formatAmount } from '../../../../../protocols/work/cost.ts';
 import { renderFacts } from '../../../output/facts.ts';
 import { formatElapsed, formatTimestamp } from '../../../output/humanize.ts';
 import type { Display, Rendering } from '../../../output/rendering.ts';
@@ -15,6 +23,7 @@ import { listTreeLines } from '../../../views/asked-tree.ts';
 import { formatCode, formatDetail, formatLocation } from '../../../views/review.ts';
 import { listReviewFacts } from '../../../views/review-state.ts';
 import { effectLine, paintState } from '../../../views/task.ts';
+import { formatDollars } from '../../../views/usage.ts';
 import { explainRendering } from './event-view.ts';
 import type { ExplainViewWithText } from './explain-text.ts';
 
@@ -25,13 +34,29 @@ export const eventOrSubjectRendering: Rendering<ExplainViewWithText | SubjectVie
 };
 
 function renderSubject(view: SubjectView, display: Display): string {
-  const { subject, title, type, status, author, state = 'none', findings, links, tokens, costUsd } = view;
+  const {
+    subject,
+    title,
+    type,
+    status,
+    author,
+    state = 'none',
+    findings,
+    links,
+    tokens,
+    costUsd,
+    isUnpriced = false,
+  } = view;
   const facts: [string, string][] = [
     ['what', [type.replace('-', ' '), view.severity, status, author && `by ${author}`].filter(Boolean).join(', ')],
     ['work', state],
     ...listReviewFacts(view.review, display),
     ['findings', formatSeverityCounts(countBySeverity(findings.filter(isUnfixed))) || 'none open'],
-    ['cost', `${costUsd === 0 ? '' : `$${costUsd.toFixed(4)}, `}${plural(tokens, 'token')}`],
+    ['cost', formatCost({ tokens, nanoUsd: costUsd * 1e9, isUnpriced })],
+    ...(view.reviews ?? []).map(({ head, state, cost }): [string, string] => [
+      'review of',
+      `${head.slice(0, 7)}: ${REVIEW_STATE_LABELS[state ?? 'none']}, ${formatCost(cost)}`,
+    ]),
     ...links.map(({ name, url }): [string, string] => [name, url]),
   ];
   const blocks = [
@@ -41,6 +66,12 @@ function renderSubject(view: SubjectView, display: Display): string {
   ];
   const head = `${display.paint.bold(sanitize(subject))}${title && `: ${sanitize(title)}`}\n${renderFacts(facts, display)}`;
   return [head, ...blocks.filter((lines) => lines.length > 0).map((lines) => `${lines.join('\n')}\n`)].join('\n');
+}
+
+function formatCost(cost: Cost): string {
+  const tokens = plural(cost.tokens, 'token');
+  if (cost.nanoUsd === 0 && !cost.isUnpriced) return tokens;
+  return `${formatAmount(cost, (nanoUsd) => formatDollars(nanoUsd, 4))}, ${tokens}`;
 }
 
 function formatFinding(finding: SubjectFinding, display: Display): string[] {
@@ -56,13 +87,14 @@ function formatFinding(finding: SubjectFinding, display: Display): string[] {
 }
 
 function formatEntry(
-  { at, kind, label = kind, actor, eventId, tasks, effects }: TimelineEntry,
+  { at, kind, label = kind, actor, text, eventId, tasks, effects }: TimelineEntry,
   display: Display,
 ): string[] {
   const { bold, dim } = display.paint;
   const head = `${formatTimestamp(at)}  ${bold(sanitize(label))}${actor && ` by ${sanitize(actor)}`}  ${dim(eventId)}`;
   const written = effects.map((effect) => effectLine({ ...effect, intended: [], doneBy: undefined }, {}));
-  return [head, ...indentLines([...tasks.flatMap((task) => formatTask(task, display)), ...written])];
+  const said = text ? wrap(sanitize(text), textWidth(display, 4)).map((line) => `> ${line}`) : [];
+  return [head, ...indentLines([...said, ...tasks.flatMap((task) => formatTask(task, display)), ...written])];
 }
 
 function formatTask(task: TimelineTask, display: Display): string[] {
@@ -78,7 +110,7 @@ function formatTask(task: TimelineTask, display: Display): string[] {
 function formatOmissions({ subject, hidden, omitted }: SubjectView): string[] {
   const parts = [
     ...(hidden > 0 ? [`${plural(hidden, 'event')} from housekeeping or caused by the mesh itself`] : []),
-    ...(omitted > 0 ? [`${plural(omitted, 'older event')} with their findings and cost`] : []),
+    ...(omitted > 0 ? [`${plural(omitted, 'older event')} with their cost`] : []),
   ];
   if (parts.length === 0) return [];
   return [`Not shown: ${parts.join(', and ')}. List all: mindmesh events --subject ${sanitize(subject)}`];

@@ -8,37 +8,47 @@ import { useWaitingLists } from '../../use-waiting-lists.ts';
 
 const REFRESH_MS = 15_000;
 const MAX_SHOWN_REVIEWS = 3;
-const SERIOUS = { type: 'pull-request', status: 'open', severity: 'high', unfixed: 'true' } as const;
+const SERIOUS = { type: 'pull-request', severity: 'high', unfixed: 'true' } as const;
+
+interface Item {
+  readonly href: string;
+  readonly name: string;
+  /** Follows the name. */
+  readonly place?: string;
+  readonly number: number;
+  readonly isCut?: boolean;
+}
 
 /** Everything that needs attention. Shows the all-clear only when every list has loaded. */
 export function Attention() {
   const status = useQuery('status', undefined, { everyMs: REFRESH_MS });
   const lists = useWaitingLists();
-  const pulls = useQuery('subjects', { ...SERIOUS, limit: 200 }, SCANNING);
-  const queries = [status, pulls, ...Object.values(lists)];
+  const findings = [
+    useSeriousFindings('open', ''),
+    useSeriousFindings('merged', ' merged unfixed'),
+    useSeriousFindings('draft', ' in drafts'),
+  ];
+  const queries = [status, ...findings.map(({ query }) => query), ...Object.values(lists)];
   const problem = queries.find((query) => query.problem)?.problem;
   const { concerns = [], unreported = [] } = status.answer ?? {};
   const errors = concerns.filter(({ level }) => level === 'error').length;
   // Reviews are counted by their list.
   const warnings = concerns.filter(({ level, about }) => level !== 'error' && about !== 'reviews').length;
   const reviews = lists['unfinished review'].answer ?? [];
-  const items = [
-    { view: 'health', name: 'error', number: errors, isCut: false },
+  const health = buildHref('health');
+  const all: readonly Item[] = [
+    { href: health, name: 'error', number: errors },
     ...Object.entries(lists).map(([name, { answer = [], more }]) => ({
-      view: 'waiting',
+      href: buildHref('waiting'),
       name,
       number: answer.length,
       isCut: more !== undefined,
     })),
-    {
-      view: 'results',
-      name: 'serious finding',
-      number: sumBy(pulls.answer ?? [], ({ findings: { critical = 0, high = 0 } }) => critical + high),
-      isCut: pulls.more !== undefined,
-    },
-    { view: 'health', name: 'warning', number: warnings, isCut: false },
-    { view: 'health', name: 'unchecked node', number: unreported.length, isCut: false },
-  ].filter(({ number }) => number > 0);
+    ...findings.map(({ item }) => item),
+    { href: health, name: 'warning', number: warnings },
+    { href: health, name: 'unchecked node', number: unreported.length },
+  ];
+  const items = all.filter(({ number }) => number > 0);
   const isKnown = items.length > 0 || queries.every(({ answer }) => answer !== undefined);
   return (
     <QueryResult asked={problem ? { problem } : isKnown ? { answer: items } : {}}>
@@ -48,10 +58,11 @@ export function Attention() {
             <strong>
               {items.length > 0 ? 'Needs attention' : 'Nothing needs attention, and no node reports a problem.'}
             </strong>
-            {items.map(({ view, name, number, isCut }) => (
-              <a key={name} href={buildHref(view, '', view === 'results' ? SERIOUS : {})}>
+            {items.map(({ href, name, place = '', number, isCut }) => (
+              <a key={name + place} href={href}>
                 {isCut && 'at least '}
                 {count(number, name)}
+                {place}
               </a>
             ))}
           </p>
@@ -67,4 +78,18 @@ export function Attention() {
       )}
     </QueryResult>
   );
+}
+
+/** Counts the open findings of high or critical severity on the pull requests with this status. */
+function useSeriousFindings(status: 'open' | 'draft' | 'merged', place: string) {
+  const filters = { ...SERIOUS, status };
+  const query = useQuery('subjects', { ...filters, limit: 200 }, SCANNING);
+  const item: Item = {
+    href: buildHref('results', '', filters),
+    name: 'serious finding',
+    place,
+    number: sumBy(query.answer ?? [], ({ findings: { critical = 0, high = 0 } }) => critical + high),
+    isCut: query.more !== undefined,
+  };
+  return { query, item };
 }

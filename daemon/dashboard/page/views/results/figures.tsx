@@ -1,83 +1,132 @@
 import { asObject } from '../../../../../lib/json.ts';
 import { sumBy } from '../../../../../lib/sum.ts';
-import type { Overview, WorkCounts } from '../../../../../protocols/api/results.ts';
+import type { Figures, Overview, WorkCounts } from '../../../../../protocols/api/results.ts';
 import { SEVERITIES } from '../../../../../protocols/events/event-constants.ts';
-import { formatDollars, formatElapsed } from '../../parts/format.ts';
+import { formatAmount } from '../../../../../protocols/work/cost.ts';
+import { count, formatDollars, formatElapsed } from '../../parts/format.ts';
 import { buildHref } from '../../router.ts';
 import { useQuery } from '../../use-query.ts';
-import { Chart, type Series } from './chart.tsx';
+import { Chart, listPeriods, type Series } from './chart.tsx';
 
 const FINDINGS = SEVERITIES.toReversed().map(
   (name): Series => ({ name, tone: name, read: ({ findings }) => findings[name] }),
 );
 
-/** The graphs of the overview. */
-export function FigureCharts({ overview: { days, total, keptSince } }: { readonly overview: Overview }) {
-  const { reviews, alerts, tracked, fixed, reviewMs } = total;
-  const range = { days, keptSince };
-  const pulls = buildHref('results', '', { type: 'pull-request' });
+interface FiguresProps {
+  readonly overview: Overview;
+  /** Empty: all. */
+  readonly repository: string;
+}
+
+/** The graphs of the overview, without those of features that were not used in the range. */
+export function FigureCharts({ overview, repository }: FiguresProps) {
+  const { reviews, alerts, pullRequests, tracked, fixed, reviewMs } = overview.total;
+  const periods = listPeriods(overview);
+  const link = (filters: Readonly<Record<string, string>>) => buildHref('results', '', { ...filters, repository });
+  const pulls = { periods, href: link({ type: 'pull-request' }) };
+  const found = sumBy(FINDINGS, ({ read }) => read(overview.total) ?? 0);
+  const hasAlerts = hasWork(alerts);
+  const showsReviews = hasWork(reviews) || found > 0 || (!hasAlerts && pullRequests === 0);
   return (
     <div class="charts">
-      <Chart {...range} title="Reviews" href={pulls} {...describeWork(reviews)} series={listWorkSeries('reviews')} />
-      <Chart
-        {...range}
-        title="Findings"
-        href={buildHref('results', '', { type: 'pull-request', severity: 'info' })}
-        value={sumBy(FINDINGS, ({ read }) => read(total) ?? 0).toLocaleString('en')}
-        note={tracked === 0 ? '' : `${Math.floor((100 * fixed) / tracked)}% fixed (${fixed} of ${tracked})`}
-        series={FINDINGS}
-      />
-      <Chart
-        {...range}
-        title="Time to review"
-        href={pulls}
-        value={reviewMs === undefined ? '–' : formatElapsed(reviewMs)}
-        note="median"
-        series={[{ name: 'median', tone: 'usual', read: (each) => each.reviewMs }]}
-        format={formatElapsed}
-      />
-      <Chart
-        {...range}
-        title="Pull requests opened"
-        href={buildHref('results', '', { type: 'issue' })}
-        value={total.pullRequests.toLocaleString('en')}
-        series={[{ name: 'opened', tone: 'usual', read: (each) => each.pullRequests }]}
-      />
-      <Chart
-        {...range}
-        title="Alerts investigated"
-        href={buildHref('results', '', { type: 'alert' })}
-        {...describeWork(alerts)}
-        series={listWorkSeries('alerts')}
-      />
-      <CostChart days={days} total={total} />
+      {showsReviews && (
+        <>
+          <Chart {...pulls} title="Reviews" {...describeWork(reviews)} series={listWorkSeries('reviews')} />
+          <Chart
+            periods={periods}
+            title="Findings"
+            href={link({ type: 'pull-request', severity: 'info' })}
+            value={found.toLocaleString('en')}
+            note={tracked === 0 ? '' : `${Math.floor((100 * fixed) / tracked)}% fixed (${fixed} of ${tracked})`}
+            series={FINDINGS}
+          />
+          <Chart
+            {...pulls}
+            title="Time to review"
+            value={reviewMs === undefined ? '–' : formatElapsed(reviewMs)}
+            note="median"
+            series={[{ name: 'median', tone: 'usual', read: (each) => each.reviewMs }]}
+            format={formatElapsed}
+          />
+        </>
+      )}
+      <CostChart overview={overview} repository={repository} />
+      {overview.total.reviewCost && (
+        <Chart {...pulls} title="Cost per review" {...describeUnitCost(overview.total, 'reviewCost', 'median')} />
+      )}
+      {tracked > 0 && (
+        <Chart {...pulls} title="Cost per fixed finding" {...describeUnitCost(overview.total, 'fixCost', 'average')} />
+      )}
+      {pullRequests > 0 && (
+        <Chart
+          periods={periods}
+          title="Pull requests opened"
+          href={link({ type: 'issue' })}
+          value={pullRequests.toLocaleString('en')}
+          series={[{ name: 'opened', tone: 'usual', read: (each) => each.pullRequests }]}
+        />
+      )}
+      {hasAlerts && (
+        <Chart
+          periods={periods}
+          title="Alerts investigated"
+          href={link({ type: 'alert' })}
+          {...describeWork(alerts)}
+          series={listWorkSeries('alerts')}
+        />
+      )}
     </div>
   );
 }
 
-function CostChart({ days, total }: Pick<Overview, 'days' | 'total'>) {
+function CostChart({ overview, repository }: FiguresProps) {
+  const { days, hours, total, isUnpriced = false } = overview;
   const { answer: settings } = useQuery('config');
+  // These budgets cover all repositories.
   const readBudget = (period: string) => {
     const { usd } = asObject(settings?.find(({ key }) => key === `model.budgets.${period}`)?.value);
-    return typeof usd === 'number' ? usd * 1e9 : undefined;
+    return typeof usd === 'number' && repository === '' ? usd * 1e9 : undefined;
   };
   const [daily, monthly] = [readBudget('day'), readBudget('month')];
-  const since = `${days.at(-1)?.day.slice(0, 8)}01`;
-  const { answer: month } = useQuery('usage', { by: 'day', since }, { when: monthly !== undefined });
+  const today = days.at(-1)?.day ?? new Date(hours?.at(-1)?.at ?? 0).toISOString();
+  const { answer: month } = useQuery(
+    'usage',
+    { by: 'day', since: `${today.slice(0, 8)}01` },
+    { when: monthly !== undefined },
+  );
   return (
     <Chart
       title="Cost"
       href={buildHref('cost')}
-      value={formatDollars(total.costNanoUsd)}
+      value={formatAmount({ nanoUsd: total.costNanoUsd, isUnpriced }, formatDollars)}
       note={
         month && monthly ? `month: ${Math.floor((100 * month.total.costNanoUsd) / monthly)}% of $${monthly / 1e9}` : ''
       }
-      days={days}
+      // The cost by day outlives the events.
+      periods={listPeriods(hours ? overview : { ...overview, keptSince: undefined })}
       series={[{ name: 'spent', tone: 'usual', read: (each) => each.costNanoUsd }]}
       format={formatDollars}
-      limit={daily}
+      limit={hours ? undefined : daily}
     />
   );
+}
+
+/** Shows tokens if no amount is known. */
+function describeUnitCost(total: Figures, figure: 'reviewCost' | 'fixCost', name: string) {
+  const cost = total[figure];
+  if (cost === undefined) return { value: '–', note: 'none fixed yet', series: [] };
+  const unit = cost.nanoUsd === 0 ? 'tokens' : 'nanoUsd';
+  const formatTokens = (tokens: number) => count(tokens, 'token');
+  return {
+    value: unit === 'tokens' ? formatTokens(cost.tokens) : formatAmount(cost, formatDollars),
+    note: name,
+    series: [{ name, tone: 'usual', read: (each: Figures) => each[figure]?.[unit] }],
+    format: unit === 'tokens' ? formatTokens : formatDollars,
+  };
+}
+
+function hasWork({ done, partial, notDone }: WorkCounts): boolean {
+  return done + partial + notDone > 0;
 }
 
 /** The large figure counts only complete work. */

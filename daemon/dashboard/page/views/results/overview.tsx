@@ -1,3 +1,6 @@
+import type { Overview as OverviewView } from '../../../../../protocols/api/results.ts';
+import { Choice } from '../../parts/filters.tsx';
+import { sanitizeText } from '../../parts/format.ts';
 import { Empty, QueryResult } from '../../parts/query-result.tsx';
 import { buildHref, route } from '../../router.ts';
 import { SCANNING, useQuery } from '../../use-query.ts';
@@ -6,45 +9,65 @@ import { FigureCharts } from './figures.tsx';
 import './results.css';
 import { SubjectRows } from './subjects.tsx';
 
-const RANGES = ['3', '7', '30', '90'];
+const RANGES = [
+  ['hours', '24'],
+  ['days', '3'],
+  ['days', '7'],
+  ['days', '30'],
+  ['days', '90'],
+] as const;
 const LATEST = 8;
-/** The day changes without a message. */
+/** The day and the hour change without a message. */
 const REFRESH_MS = 60_000;
+
+interface RangeProps {
+  readonly range: { readonly days?: string; readonly hours?: string };
+  /** Empty: all. */
+  readonly repository: string;
+}
 
 /** The first view: is it working, what has it found, and what does it cost? */
 export function Overview() {
-  const { days = '7' } = route.value.query;
-  const { more: _, ...latest } = useQuery('subjects', { limit: LATEST }, SCANNING);
+  const { days = '7', hours, repository = '' } = route.value.query;
+  const range: RangeProps['range'] = hours === undefined ? { days } : { hours };
+  const { more: _, ...latest } = useQuery('subjects', { limit: LATEST, repository }, SCANNING);
+  const connected = useQuery('repositories').answer?.repositories ?? [];
+  const repositories = [...new Set([...connected.map(({ name }) => name), repository])].filter(Boolean);
   return (
     <>
-      <header class="headline">
-        <h1>Overview</h1>
+      <h1>Overview</h1>
+      <Attention />
+      <div class="headline range">
         <nav class="tabs" aria-label="Range">
-          {RANGES.map((each) => (
+          {RANGES.map(([unit, length]) => (
             <a
-              key={each}
-              href={buildHref('overview', '', { days: each })}
-              aria-current={each === days ? 'page' : undefined}
+              key={unit + length}
+              href={buildHref('overview', '', { [unit]: length, repository })}
+              aria-current={range[unit] === length ? 'page' : undefined}
             >
-              {each} days
+              {length} {unit}
             </a>
           ))}
         </nav>
-      </header>
-      <Attention />
-      <Range key={days} days={days} />
+        {repositories.length > 0 && (
+          <Choice label="All repositories" name="repository" choices={repositories} format={sanitizeText} />
+        )}
+      </div>
+      <Range key={JSON.stringify([range, repository])} range={range} repository={repository} />
       <header class="headline">
         <h2>Latest</h2>
-        <a href={buildHref('results')}>All results</a>
+        <a href={buildHref('results', '', { repository })}>All results</a>
       </header>
       <QueryResult asked={latest}>
         {(lines) =>
-          lines.length === 0 ? (
+          lines.length > 0 ? (
+            <SubjectRows lines={lines} />
+          ) : repository === '' ? (
             <Empty title="No results yet.">
               Connect a repository with <code>mindmesh init</code>, and open a pull request.
             </Empty>
           ) : (
-            <SubjectRows lines={lines} />
+            <Empty title="No results in this repository." />
           )
         }
       </QueryResult>
@@ -52,21 +75,35 @@ export function Overview() {
   );
 }
 
-function Range({ days }: { readonly days: string }) {
+function Range({ range, repository }: RangeProps) {
   return (
-    <QueryResult asked={useQuery('overview', { days }, { ...SCANNING, everyMs: REFRESH_MS })}>
+    <QueryResult asked={useQuery('overview', { ...range, repository }, { ...SCANNING, everyMs: REFRESH_MS })}>
       {(overview) => (
         <>
-          <FigureCharts overview={overview} />
-          {overview.keptSince !== undefined && (
-            <p class="quiet">
-              Only the cost covers the whole range: events are kept since{' '}
-              {new Date(overview.keptSince).toLocaleDateString('en', { dateStyle: 'medium', timeZone: 'UTC' })} (
-              <code>node.retention</code>).
-            </p>
-          )}
+          <FigureCharts overview={overview} repository={repository} />
+          <Caveats overview={overview} />
         </>
       )}
     </QueryResult>
+  );
+}
+
+function Caveats({ overview: { hours, keptSince, isUnpriced } }: { readonly overview: OverviewView }) {
+  return (
+    <>
+      {isUnpriced && (
+        <p class="quiet">
+          Amounts omit a model that is free or has no known price. Set its <code>prices</code> in{' '}
+          <code>model.catalog</code>.
+        </p>
+      )}
+      {keptSince !== undefined && (
+        <p class="quiet">
+          {hours ? 'No figure covers' : 'Only the cost covers'} the whole range: events are kept since{' '}
+          {new Date(keptSince).toLocaleDateString('en', { dateStyle: 'medium', timeZone: 'UTC' })} (
+          <code>node.retention</code>).
+        </p>
+      )}
+    </>
   );
 }

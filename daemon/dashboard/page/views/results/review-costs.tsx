@@ -1,0 +1,49 @@
+import type { Cost, ReviewLine } from '../../../../../protocols/api/results.ts';
+import { REVIEW_STATE_LABELS } from '../../../../../protocols/display/results-text.ts';
+import { formatAmount } from '../../../../../protocols/work/cost.ts';
+import { count, formatDollars } from '../../parts/format.ts';
+import { Table } from '../../parts/table.tsx';
+import { Text } from '../../parts/text.tsx';
+import { Ago } from '../../parts/time.tsx';
+
+/** `$0.0120 for 9,000 tokens`. */
+export function formatCost(cost: Cost): string {
+  const tokens = count(cost.tokens, 'token');
+  return cost.tokens === 0 && cost.nanoUsd === 0 ? tokens : `${formatAmount(cost, formatDollars)} for ${tokens}`;
+}
+
+/** The reviews of one pull request, each with everything that it cost. */
+export function ReviewCosts({ reviews = [] }: { readonly reviews?: readonly ReviewLine[] }) {
+  if (reviews.length === 0) return null;
+  return (
+    <>
+      <h2>{count(reviews.length, 'review')}</h2>
+      <Table>
+        <thead>
+          <tr>
+            <th>Commit</th>
+            <th>Requested</th>
+            <th>State</th>
+            <th>Cost</th>
+          </tr>
+        </thead>
+        <tbody>
+          {reviews.map(({ head, at, state, cost }) => (
+            <tr key={head}>
+              <td>
+                <code>
+                  <Text>{head.slice(0, 7)}</Text>
+                </code>
+              </td>
+              <td>
+                <Ago at={at} />
+              </td>
+              <td>{REVIEW_STATE_LABELS[state ?? 'none']}</td>
+              <td>{formatCost(cost)}</td>
+            </tr>
+          ))}
+        </tbody>
+      </Table>
+    </>
+  );
+}
