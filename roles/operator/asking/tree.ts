@@ -56,7 +56,7 @@ function describeChild({ general, cluster, question }: AskedRecord, task: Task |
 }
 
 /** Prefers usage records, because they include the calls of failed attempts. */
-export function readCost(eventId: EventId, task: Task | undefined, { tables }: EventHistoryParts) {
+function readCost(eventId: EventId, task: Task | undefined, { tables }: EventHistoryParts) {
   const booked = task && getTaskUsage({ eventId, slot: task.slot }, tables);
   const { promptTokens = 0, completionTokens = 0 } = booked ?? task?.done?.result.usage ?? {};
   const costUsd = booked === undefined ? (task?.done?.result.usage.costUsd ?? 0) : booked.costNanoUsd / NANO_USD;

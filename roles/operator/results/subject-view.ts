@@ -1,4 +1,3 @@
-import { sumBy } from '../../../lib/sum.ts';
 import { truncate } from '../../../lib/truncate.ts';
 import type { SubjectFinding, SubjectView, TimelineEntry, TimelineTask } from '../../../protocols/api/results.ts';
 import { isUnfixed } from '../../../protocols/display/results-text.ts';
@@ -7,6 +6,7 @@ import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
+import { sumCosts } from '../../../protocols/work/cost.ts';
 import { formatCause } from '../../../protocols/work/incomplete.ts';
 import type { Result } from '../../../protocols/work/result.ts';
 import { parseProofEvent } from '../../policy/proof.ts';
@@ -17,11 +17,12 @@ import { loadSubjectEventIds } from '../../replica/queries/subject-events.ts';
 import { type EventHistory, findLastFailure, type Task } from '../../replica/tables/event-history.ts';
 import { resolveKnownSubject } from '../../replica/tables/repository-names.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
-import { loadAskedTrees, readCost } from '../asking/tree.ts';
+import { loadAskedTrees } from '../asking/tree.ts';
 import { toEffectView } from '../events/explain-view.ts';
 import { loadReviewView } from '../reviews/review-view.ts';
 import type { CodeQuotes } from './code-quotes.ts';
 import { mergeRepeats } from './findings.ts';
+import { listReviews } from './reviews.ts';
 import type { SearchParts } from './search.ts';
 import { toSubjectLine } from './subject-line.ts';
 import { describeTaskState, type EventSummary, listWaiting } from './summary.ts';
@@ -37,7 +38,7 @@ interface SubjectQuery {
   readonly all?: boolean;
 }
 
-/** Limits the histories that are read for the timeline and the cost. Findings come from the summaries of all events. */
+/** Limits the histories that are read for the timeline. Findings and cost come from the summaries of all events. */
 const MAX_STEPS = 500;
 const MAX_TEXT_CHARS = 2_000;
 const FIX =
@@ -47,7 +48,6 @@ const FIX =
 export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewParts): Promise<SubjectView> {
   const { tables, summaries } = parts;
   const subject = resolveKnownSubject(query.subject, tables);
-  await summaries.refresh();
   const events = await summaries.getAll(await loadSubjectEventIds(subject, tables));
   // The state of a pull request outlives its events.
   const review = await loadReviewView(subject, parts);
@@ -55,10 +55,13 @@ export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewPar
     throw new MeshError('not-found', { what: 'event about', id: query.subject }, { fix: FIX });
 
   const isShown = ({ isRoutine }: Pick<EventSummary, 'isRoutine'>) => query.all === true || !isRoutine;
-  // A hidden event may have had a cost, and the newest one has the links.
+  // A task of a hidden event may have asked a question, which has a cost. The newest event has the links.
   const needed = events.filter((summary, at) => at === 0 || isShown(summary) || summary.tasks.length > 0);
   const steps = await Promise.all(needed.slice(0, MAX_STEPS).map((summary) => loadStep(summary, parts)));
-  const costs = steps.flatMap((step) => step.costs);
+  // A question of a general has a subject of its own.
+  const questions = steps.flatMap(({ entry }) => entry.tasks.flatMap(({ tree }) => tree?.children ?? []));
+  const work = [...events, ...(await summaries.getAll(questions.map(({ eventId }) => eventId)))];
+  const { tokens, nanoUsd, isUnpriced } = sumCosts(work.flatMap(({ cost }) => cost ?? []));
   // This org's credentials must not be used to read a repository that a partner names.
   const own = steps.some(({ event }) => event?.data.lentTo) ? [] : steps.flatMap(({ event }) => event ?? []);
   const findings = mergeRepeats(events.flatMap((each) => each.findings)).sort(compareFindings);
@@ -76,8 +79,10 @@ export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewPar
       .toReversed(),
     hidden: events.filter((summary) => !isShown(summary)).length,
     omitted: needed.length - steps.length,
-    tokens: sumBy(costs, ({ tokens }) => tokens),
-    costUsd: sumBy(costs, ({ costUsd }) => costUsd),
+    tokens,
+    costUsd: nanoUsd / 1e9,
+    isUnpriced,
+    reviews: listReviews(work).map(({ durationMs: _, ...line }) => line),
   };
 }
 
@@ -97,12 +102,7 @@ async function loadStep({ line: { eventId, at, kind, actor }, isRoutine }: Event
     ],
     effects: [...tasks.flatMap((task) => task.effects), ...effects].map(toEffectView),
   };
-  return {
-    event,
-    entry,
-    isRoutine,
-    costs: tasks.map((task) => trees.get(task.slot) ?? readCost(eventId, task, parts)),
-  };
+  return { event, entry, isRoutine };
 }
 
 /** A retry or replay copies its event, but must not be attributed to the original actor again. */

@@ -1,6 +1,6 @@
 import type { SubjectView } from '../../../../../protocols/api/results.ts';
 import { isUnfixed } from '../../../../../protocols/display/results-text.ts';
-import { count, formatDollars } from '../../parts/format.ts';
+import { count } from '../../parts/format.ts';
 import { Heading } from '../../parts/heading.tsx';
 import { Link } from '../../parts/link.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
@@ -12,6 +12,7 @@ import { Text } from '../../parts/text.tsx';
 import { route } from '../../router.ts';
 import { isAboutEvents, useQuery } from '../../use-query.ts';
 import { FindingCard } from './finding.tsx';
+import { formatCost, ReviewCosts } from './review-costs.tsx';
 import { describeSubject } from './subjects.tsx';
 import { Timeline } from './timeline.tsx';
 
@@ -23,7 +24,7 @@ export function SubjectPage({ id }: { readonly id: string }) {
 
 function SubjectDetails({ view }: { readonly view: SubjectView }) {
   const { subject, title, author, state, findings, links, hidden, omitted, review } = view;
-  const cost = `${view.costUsd === 0 ? '' : `${formatDollars(view.costUsd * 1e9)} for `}${count(view.tokens, 'token')}`;
+  const cost = formatCost({ tokens: view.tokens, nanoUsd: view.costUsd * 1e9, isUnpriced: view.isUnpriced === true });
   return (
     <article class="subject">
       <Heading parent="Results" place={subject} title={title || subject} />
@@ -61,7 +62,7 @@ function SubjectDetails({ view }: { readonly view: SubjectView }) {
         ))}
       </ul>
       {(review?.state === 'pending' || review?.state === 'given-up') && <ReviewCard review={review} isOnSubject />}
-      {omitted > 0 && <p class="banner">The timeline and the cost omit {count(omitted, 'older event')}.</p>}
+      {omitted > 0 && <p class="banner">The timeline omits {count(omitted, 'older event')}.</p>}
       {findings.length > 0 && (
         <h2>
           {count(findings.length, 'finding')}
@@ -71,6 +72,7 @@ function SubjectDetails({ view }: { readonly view: SubjectView }) {
       {findings.map((finding) => (
         <FindingCard key={[finding.title, finding.path, finding.line, finding.state].join()} finding={finding} />
       ))}
+      <ReviewCosts reviews={view.reviews} />
       <h2>Timeline</h2>
       <Timeline entries={view.timeline} />
       <div class="filters">
