@@ -27,7 +27,7 @@ export interface Turn {
 
 /** Work that any of several nodes could do, and one should. */
 export interface SharedWork {
-  /** Newer work with the same key replaces older work that still waits. */
+  /** Newer work with the same key replaces older work that has not started. */
   readonly key: string;
   /** Work of one group runs sequentially. Default: the key. */
   readonly group?: string;
@@ -56,6 +56,8 @@ export class StandbyRunner {
   readonly #stopping = new AbortController();
   /** Cancels the timer of work that waits, by key. */
   readonly #waiting = new Map<string, () => void>();
+  /** Work whose turn has come, but whose group is busy, by key. */
+  readonly #queued = new Map<string, { work: SharedWork; attempt: Attempt }>();
   /** Completion of the last work of each group. */
   readonly #running = new Map<string, Promise<void>>();
 
@@ -100,9 +102,19 @@ export class StandbyRunner {
 
   #queue(work: SharedWork, attempt: Attempt): void {
     const { key, group = key } = work;
+    const queued = this.#queued.get(key);
+    if (queued !== undefined) {
+      Object.assign(queued, { work, attempt });
+      return;
+    }
+    const next = { work, attempt };
+    this.#queued.set(key, next);
     const previous = this.#running.get(group) ?? Promise.resolve();
     const running = previous
-      .then(() => this.#run(work, attempt))
+      .then(() => {
+        this.#queued.delete(key);
+        return this.#run(next.work, next.attempt);
+      })
       .finally(() => {
         if (this.#running.get(group) === running) this.#running.delete(group);
       });

@@ -40,6 +40,13 @@ const REFUSAL_TTL_MS = HOUR_MS;
 /** Recent events that a starting node searches for commits of merge queues. */
 const CATCH_UP_EVENTS = 500;
 const MAX_REMEMBERED_PULLS = 1_000;
+/** When a failed check is compared with the forge, by the cause of the update. */
+const REFRESHES = {
+  record: () => true,
+  // Every event has one, also the echo of each comment that the mesh posts.
+  distribution: () => false,
+  sweep: isRefreshDue,
+} satisfies Record<string, CommitCheckInput['isRefreshDue']>;
 
 /** Reconciles the `mindmesh` check on every open pull request's head with its review state and findings (W12). */
 export class MergeChecks {
@@ -118,9 +125,12 @@ export class MergeChecks {
   }
 
   #onRecords(records: readonly MeshRecord[]): void {
-    const subjects = new Set(records.flatMap((record) => this.#findSubject(record) ?? []));
+    const bySubject = Map.groupBy(records, (record) => this.#findSubject(record));
     const isKnown = (subject: string) => this.#undescribed.has(subject) || this.#parts.tables.get('pulls', subject);
-    for (const subject of subjects) if (isKnown(subject)) this.#update(subject, 'record');
+    for (const [subject, own] of bySubject) {
+      if (subject === undefined || !isKnown(subject)) continue;
+      this.#update(subject, own.every(({ type }) => type === 'distribution') ? 'distribution' : 'record');
+    }
   }
 
   #findSubject(record: MeshRecord): string | undefined {
@@ -140,11 +150,11 @@ export class MergeChecks {
     if (queued !== undefined) this.#queued.set(queued.subject, queued);
   }
 
-  #update(subject: string, cause: 'record' | 'sweep'): void {
+  #update(subject: string, cause: keyof typeof REFRESHES): void {
     const order = this.#rankWriters(subject);
     if (cause === 'sweep' && order[0] !== this.#self.peer) return;
     this.#turns.add({
-      // A sweep must not replace a pending update.
+      // An update that may not refresh must not replace one that does.
       key: `${cause} ${subject}`,
       // Pull requests of a repository may share a commit.
       group: getSubjectRepository(subject),
@@ -154,7 +164,7 @@ export class MergeChecks {
         if (!this.#parts.isReady()) return NOT_READY_MS;
         // The first node retries for as long as it is live.
         if (this.#rankWriters(subject)[0] !== this.#self.peer) return undefined;
-        return this.#write(subject, cause === 'record' ? () => true : isRefreshDue, signal);
+        return this.#write(subject, REFRESHES[cause], signal);
       },
     });
   }

@@ -74,6 +74,24 @@ test('policy / turn taking / work of one group runs one after another, other gro
   assert.deepEqual(events.slice(2), ['1 ends', '2 begins']);
 });
 
+test('policy / turn taking / of the work that arrives under one key during a run, only the newest follows it', async () => {
+  const { clock, node } = nodesOf(['a']);
+  const started: number[] = [];
+  const gate = Promise.withResolvers<undefined>();
+  for (const number of [1, 2, 3, 4]) {
+    node.add({
+      run: () => {
+        started.push(number);
+        return gate.promise;
+      },
+    });
+    await clock.advance(1);
+  }
+  gate.resolve(undefined);
+  await clock.advance(TURN_MS);
+  assert.deepEqual(started, [1, 4]);
+});
+
 test('policy / turn taking / work that is too early runs again when it asks to', async () => {
   const { clock, node } = nodesOf(['a']);
   const times: number[] = [];
