@@ -3,6 +3,7 @@ import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { REPOSITORY_SETTINGS_FILES } from '../../../protocols/repositories/repository-settings.ts';
 import { isNewHead, isPullRequestProposed } from '../../policy/forges/forges.ts';
 import { getHeadToReview } from '../../policy/review.ts';
+import type { CommitRange } from '../../ports/forge/forge.ts';
 import { isPathReadable } from '../../text/patterns/selection.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { renderInline } from '../markdown/outgoing.ts';
@@ -14,8 +15,8 @@ export const SETTINGS_CHECK = 'mindmesh settings';
 /** A commit that may change the settings. */
 export interface SettingsCommit {
   readonly sha: string;
-  /** Number of its pull request, whose files have to be read; absent if the event names the files. */
-  readonly number?: number;
+  /** Its pull request, whose files have to be read; absent if the event names the files. */
+  readonly pull?: { readonly number: number; readonly commits?: CommitRange };
 }
 
 /** Returns the commit of an event that may have changed the settings. */
@@ -27,7 +28,10 @@ export function findSettingsCommit(event: MeshEvent): SettingsCommit | undefined
   }
   const reviewed = getHeadToReview(event);
   const isNew = isPullRequestProposed(event) || isNewHead(event) || event.data.facts?.oldBase;
-  return isNew && reviewed && pullRequest ? { sha: reviewed.head, number: pullRequest.number } : undefined;
+  if (!isNew || !reviewed || !pullRequest) return undefined;
+  const { number, base } = pullRequest;
+  const commits = base.sha === '' ? undefined : { base: base.sha, head: reviewed.head };
+  return { sha: reviewed.head, pull: { number, commits } };
 }
 
 function touchesSettings({ added, modified }: { readonly added: string[]; readonly modified: string[] }): boolean {

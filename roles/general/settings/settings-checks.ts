@@ -2,6 +2,7 @@ import { targetKey } from '../../../protocols/effects/effects.ts';
 import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildSlotId, type PeerId } from '../../../protocols/ids.ts';
+import { REPOSITORY_SETTINGS_FILES } from '../../../protocols/repositories/repository-settings.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import { isPullRequestChange, isPush } from '../../policy/forges/forges.ts';
 import { StandbyRunner } from '../../policy/standby-runner.ts';
@@ -97,19 +98,19 @@ export class SettingsChecks {
     return rankWriters(sha, { kind: 'check-run', subject }, this.#parts.roster.members());
   }
 
-  async #write(event: MeshEvent, { sha, number }: SettingsCommit, signal: AbortSignal): Promise<void> {
+  async #write(event: MeshEvent, { sha, pull }: SettingsCommit, signal: AbortSignal): Promise<void> {
     const { service, forge, tables } = this.#parts;
     const { id: eventId, repository, hops } = event;
     const target = { repository, sha };
     const name = `${SETTINGS_CHECK} ${sha}`;
     const row = getRow(tables, 'effects', tableKey(eventId, SLOT, targetKey(target, name)));
     if (row?.done !== undefined) return;
+    // The diff comes first: most changes leave the settings alone, and the reviewers read the same diff.
+    const changed = pull && (await forge.changedFiles({ repository, ...pull }, signal)).items;
+    const isChanged = (name: string) => changed?.some(({ path }) => path === name) ?? true;
+    if (!REPOSITORY_SETTINGS_FILES.some(isChanged)) return;
     const file = await fetchSettingsFile({ repository, forge, signal }, sha);
-    if (file === undefined) return;
-    if (number !== undefined) {
-      const { items } = await forge.changedFiles({ repository, number }, signal);
-      if (!items.some(({ path }) => path === file.path)) return;
-    }
+    if (file === undefined || !isChanged(file.path)) return;
     const effect = { eventId, slot: SLOT, name, kind: 'check-run', target, isStanding: true } as const;
     const body = buildSettingsCheck(file, event, sha, this.#parts.redact);
     await service.perform({ ...effect, body, hops: hops + 1, isRepeat: true }, signal);
