@@ -1,5 +1,6 @@
 import type { RunSource } from '../../protocols/work/run.ts';
 import { type RunTerms, resolveRunTerms } from '../../roles/general/context/run-terms.ts';
+import { SharedReads } from '../../roles/general/context/shared-reads.ts';
 import { type BorrowedGenerals, General } from '../../roles/general/general.ts';
 import { copyCheckpoints } from '../../roles/general/tasks/checkpoint-copies.ts';
 import type { Accounts } from '../../roles/models/accounts.ts';
@@ -56,7 +57,8 @@ export async function composeGeneral(
   const { isWanted, isMergeWanted, ...approvers } = approvals;
   const folders = await loadGenerals({ own: config.node.generalsDir });
   const access = await composeRepositoryAccess(config, { platform, runtime, redact });
-  const reviewing = { model, templates: folders.templates, syntax: access.syntax };
+  const reads = new SharedReads(logs);
+  const reviewing = { model, templates: folders.templates, syntax: access.syntax, reads };
   const effects = await composeEffects(config, core, approvers, reviewing);
   const hasTools = listToolNames(config.tools).length > 0;
   const nodeTools = hasTools
@@ -77,6 +79,7 @@ export async function composeGeneral(
       offline: config.effects.offline,
       effects: effects?.service,
       forge: platform.client?.forge,
+      reads,
       sample: { repository: SAMPLE_PULL.repository, forge: createSampleForge() },
       addressesOf: (repository) => platform.of(repository).addresses,
       threads: await platform.client?.loadThreads(),

@@ -21,16 +21,15 @@ import { selectConversation } from './agents/reviewer/conversation/handler.ts';
 import { selectWhyCommand } from './agents/reviewer/why.ts';
 import { withRepositorySettings } from './agents/reviewer/with-settings.ts';
 import type { AgentParts } from './context/agent-parts.ts';
+import { SharedReads } from './context/shared-reads.ts';
 import { withoutRuleAnswers } from './default-workflow/asking/question-handler.ts';
 import { createDefaultWorkflow } from './default-workflow/workflow.ts';
-import { loadSettingsWithProblems } from './settings/repository-settings.ts';
-import { createSettingsCache } from './settings/settings-cache.ts';
 import type { Analysis } from './workflow/analysis.ts';
 import { type AgentHandler, firstMatch, type HandlerSelector, toAgentHandler } from './workflow/runner.ts';
 import { isWait, type Wait } from './workflow/waits.ts';
 
 /** What the handlers of all agents need together. */
-export interface HandlerParts extends Omit<AllAgentParts, 'settings'> {
+export interface HandlerParts extends AllAgentParts {
   /** The demo repository, which is read from its own forge. */
   readonly sample?: { readonly repository: string; readonly forge: Forge };
 }
@@ -56,7 +55,7 @@ export function createDefaultParts(self: NodeCard) {
 
 /** Returns the handler that turns any general's event into an answer. */
 export function createAgentHandler(nodeParts: HandlerParts): AgentHandler {
-  const parts = { ...nodeParts, settings: createSettingsCache(nodeParts.runtime) };
+  const parts = { ...nodeParts, reads: nodeParts.reads ?? new SharedReads(nodeParts) };
   const review = withRepositorySettings(toAgentHandler(createDefaultWorkflow(parts)), parts);
   // The order matters: the first selector that matches a task gets it.
   return firstMatch(
@@ -79,8 +78,7 @@ export function createAgentHandler(nodeParts: HandlerParts): AgentHandler {
 }
 
 function selectLentWork(parts: DevelopmentParts): HandlerSelector {
-  const isolated = { ...withoutAccess(parts), settings: loadSettingsWithProblems };
-  const answer = withoutRuleAnswers(toAgentHandler(createDefaultWorkflow(isolated)));
+  const answer = withoutRuleAnswers(toAgentHandler(createDefaultWorkflow(withoutAccess(parts))));
   const run = toAgentHandler(createLentRun(parts));
   const handler: AgentHandler = (runner, context, session) => {
     const work = (event: MeshEvent) =>
@@ -134,7 +132,7 @@ function redactAnalysis({ skipped: _, ...analysis }: Analysis, redact: Redact): 
  * Returns the only parts that a general may use while it works for another org: its prompts and the model. An
  * allowlist, so that parts added later are excluded too.
  */
-function withoutAccess(parts: Omit<AgentParts, 'settings'>): HandlerParts {
+function withoutAccess(parts: AgentParts): HandlerParts {
   const { self, model, offline, templates, manifests, customisations, redact } = parts;
   const { blobs, journal, tables, runtime, meter } = parts;
   const prompts = { templates, manifests, customisations };

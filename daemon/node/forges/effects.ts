@@ -19,7 +19,7 @@ export async function composeEffects(
   config: Config,
   core: Core,
   approvers: ApproverOptions,
-  reviewing: Pick<ReviewPublisherParts, 'model' | 'templates' | 'syntax'>,
+  reviewing: Pick<ReviewPublisherParts, 'model' | 'templates' | 'syntax' | 'reads'>,
 ): Promise<ComposedEffects | undefined> {
   const { card, replica, store, runtime, metrics, platform, roster, redact } = core;
   const { client } = platform;

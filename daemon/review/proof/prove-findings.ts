@@ -18,7 +18,6 @@ import { createFileReader } from '../../../roles/general/review/note.ts';
 import { selectProvable } from '../../../roles/general/review/proof-requests.ts';
 import { recordProof } from '../../../roles/general/review/proofs.ts';
 import type { Remark } from '../../../roles/general/review/remarks.ts';
-import { loadSettingsWithProblems } from '../../../roles/general/settings/repository-settings.ts';
 import { MAX_PROOFS } from '../../../roles/policy/proof.ts';
 import type { Workspaces } from '../../../roles/ports/code/workspace.ts';
 import type { Forge, ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
@@ -60,7 +59,7 @@ async function proveEach(remarks: readonly Remark[], workspaces: Workspaces, run
   const general = { name: DEVELOPER, specialisations: [], concurrency: 1, capacity: 1 };
   const task = { eventId: event.id, slot: buildSlotId(DEVELOPER) };
   const context = { general, event, signal, assignment: { ...task, attempt: 1, isRepeat: false } };
-  const unpinned = createStepContext(context, { ...parts, settings: loadSettingsWithProblems });
+  const unpinned = createStepContext(context, parts);
   const pinned = pinToHead(unpinned, { head: pull.head.sha, base: pull.base });
   onProgress(`Proving ${plural(remarks.length, 'defect')} in the sandbox; Ctrl-C shows the review at once`);
   const workspace = await openProofWorkspace(workspaces, { key: event.id, branch: pull.head.ref }, pinned);

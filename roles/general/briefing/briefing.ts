@@ -13,6 +13,7 @@ import { formatShortList } from '../diff/page-text.ts';
 import type { PagedFile } from '../diff/pages.ts';
 import { digestPatch } from '../diff/prepared-patch.ts';
 import type { ReviewScope } from '../diff/scope.ts';
+import { loadSettingsWithProblems } from '../settings/repository-settings.ts';
 import { type BriefingDocument, describeHiddenContent, formatDocuments, listTruncated } from './document.ts';
 import { loadGuidelines } from './guidelines.ts';
 import { selectInstructions } from './instructions.ts';
@@ -68,7 +69,7 @@ export async function loadBriefing(scope: ReviewScope, step: StepContext): Promi
   const { forge, redact } = toolContext;
   const files = scope.files.filter((file) => findSkipReason(file) === undefined);
   const changed = listPaths(files);
-  const { instructions = [], language } = (await parts.settings(toolContext))?.settings.reviews ?? {};
+  const { instructions = [], language } = (await loadSettingsWithProblems(toolContext)).settings.reviews ?? {};
   const fetched = forge && (await fetchOnce(scope, changed, step, forge));
   const lessons = selectLessons(await loadEventLessons(step.task.event, parts.tables), changed, redact);
   return {

@@ -16,8 +16,8 @@ import type { Tables } from '../../ports/store/tables.ts';
 import type { Customisation, Templates } from '../../ports/templates.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import type { Manifests } from '../prompts/manifests.ts';
-import type { SettingsLoader } from '../settings/settings-cache.ts';
 import type { CodeSearch } from './code-search.ts';
+import type { SharedReads } from './shared-reads.ts';
 
 /**
  * off: rules report nothing · findings: facts about changed lines · all: everything that rules notice about the event.
@@ -32,8 +32,6 @@ export interface AgentParts extends AgentCapabilities {
   readonly manifests: Manifests;
   /** An org's custom modules, by general. */
   readonly customisations: ReadonlyMap<string, Customisation>;
-  /** Reads a repository's `.mindmesh.yaml`. */
-  readonly settings: SettingsLoader;
   /** What the fixed rules report about repository events when there is no model. */
   readonly offline: OfflineMode;
   /** Decides whose approvals count. */
@@ -54,6 +52,8 @@ interface AgentCapabilities {
   readonly effects?: EffectService;
   /** Absent: a general sees only the event. */
   readonly forge?: Forge;
+  /** Absent: each read of `forge` and `threads` is a request. */
+  readonly reads?: SharedReads;
   /** Absent: commits get an author address that belongs to no account. */
   readonly addressesOf?: (repository: string) => Pick<ForgeAddresses, 'commitEmail'>;
   /** Absent: the state of remarks is read from the records, not from the forge's review threads. */

@@ -3,9 +3,11 @@ import { isNodeTool, type Manifest, type ToolName } from '../../../protocols/man
 import type { ReviewNote } from '../../../protocols/work/result.ts';
 import { allowedTools, mayUseNodeTools, TOOL_ACCESS } from '../../policy/allowed-tools.ts';
 import { getEventAuthor, WRITER_ASSOCIATION } from '../../policy/trust.ts';
+import type { Forge, ForgePullRequest, IssueRef } from '../../ports/forge/forge.ts';
+import { UNSHARED } from '../../ports/forge/share-read.ts';
 import { isApprovedWork, resolveTrust } from '../../replica/tables/developed-pulls.ts';
 import { resolveManifest } from '../prompts/manifests.ts';
-import { requireReviewedPaths } from '../settings/repository-settings.ts';
+import { loadSettingsWithProblems, requireReviewedPaths } from '../settings/repository-settings.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
 import type { AgentParts } from './agent-parts.ts';
 import { isTrustedAuthor } from './author-trust.ts';
@@ -25,12 +27,12 @@ export interface StepContext<P extends AgentParts = AgentParts> {
 
 export function createStepContext<P extends AgentParts>(context: TaskContext, parts: P): StepContext<P> {
   const { general, event, signal, assignment } = context;
-  const { forge, search, git, redact, settings, tables } = parts;
+  const { forge, search, git, redact, reads, tables } = parts;
   const trust = resolveTrust(event, tables);
   const manifest = resolveManifest(general, parts.manifests);
   const by = { general: general.name, cluster: parts.self.cluster };
-  const location = { ...locateEvent(event), forge, signal };
-  const reviewedPaths = async () => requireReviewedPaths(await settings(location), location.repository);
+  const location = { ...locateEvent(event), forge, share: reads?.forEvent(event), signal };
+  const reviewedPaths = async () => requireReviewedPaths(await loadSettingsWithProblems(location), location.repository);
   const node = mayUseNodeTools(event)
     ? { ...parts.nodeTools, history: parts, now: () => parts.runtime.wall() }
     : undefined;
@@ -45,6 +47,16 @@ export function createStepContext<P extends AgentParts>(context: TaskContext, pa
     allowed: tools.filter((tool) => isInScope(tool, toolContext) && isServed(tool, parts)),
     parts,
   };
+}
+
+/** Reads the pull request of the event once for all generals. Not for a check that guards a write. */
+export function readSharedPull(
+  at: IssueRef,
+  forge: Forge,
+  { share = UNSHARED, signal }: ToolContext,
+): Promise<ForgePullRequest> {
+  const run = (signal: AbortSignal) => forge.pullRequest(at, signal);
+  return share({ key: `pull ${at.repository}#${at.number}`, of: 'subject', run }, signal);
 }
 
 /** Pins reads to the current head, because someone may have pushed since the event. */
@@ -85,7 +97,9 @@ export async function hasUntrustedAuthor({ task, toolContext, allowed, parts }: 
   if (isApprovedWork(task.event, parts.tables)) return false;
   // Without access to the forge, the author counts as untrusted.
   if (forge === undefined) return true;
-  const thread = isPullRequest ? await forge.pullRequest(issueRef, signal) : await forge.issue(issueRef, signal);
+  const thread = isPullRequest
+    ? await readSharedPull(issueRef, forge, toolContext)
+    : await forge.issue(issueRef, signal);
   // Uses the trust level that was recorded for this author.
   if (thread.author === getEventAuthor(task.event) && task.event.authorassociation === WRITER_ASSOCIATION) return false;
   return !(await isTrustedAuthor(thread, forge, signal));

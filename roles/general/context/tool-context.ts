@@ -2,6 +2,7 @@ import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import type { GitReader } from '../../ports/code/git-reader.ts';
 import type { CommitRange, Forge, IssueRef } from '../../ports/forge/forge.ts';
+import type { ShareRead } from '../../ports/forge/share-read.ts';
 import type { NodeTools } from '../../ports/node-tools.ts';
 import type { EventHistoryParts } from '../../replica/queries/event-histories.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
@@ -39,6 +40,8 @@ export interface ToolContext {
   readonly by: { readonly general: string; readonly cluster: string };
   readonly redact: Redact;
   readonly forge?: Forge;
+  /** Shares reads with the other work on this event. */
+  readonly share?: ShareRead;
   readonly search?: CodeSearch;
   readonly git?: GitReader;
   /** The agent's own work, which the tools read in place of `ref`. */

@@ -19,6 +19,7 @@ import { buildReviewResult } from '../review/note.ts';
 import { withRetry } from '../review/retry.ts';
 import { isHeadCurrent, isReview, startReview } from '../review/reviewing.ts';
 import { answerOffline } from '../rules/offline-answer.ts';
+import { loadSettingsWithProblems } from '../settings/repository-settings.ts';
 import type { Intent } from '../tools/tool.ts';
 import { type Analysis, createNoteAnalysis } from '../workflow/analysis.ts';
 import { isWait } from '../workflow/waits.ts';
@@ -82,7 +83,7 @@ async function withholdIfExclusionsUnknown(
 ): Promise<Analysis | undefined> {
   // A node that may not even see the pull request reports that. Batches that were answered are kept by `think`.
   const isOwn = transcript.reviewing?.isUnconfirmed !== true && transcript.batches === undefined;
-  const read = isOwn && shouldReadDiff(step, transcript) ? await step.parts.settings(step.toolContext) : undefined;
+  const read = isOwn && shouldReadDiff(step, transcript) ? await loadSettingsWithProblems(step.toolContext) : undefined;
   if (read?.lacksExclusions !== true) return undefined;
   const incomplete = { state: 'not-done', cause: 'settings', problem: read.problems.join('; ') } as const;
   return { ...createNoteAnalysis(`Not reviewed, because ${formatCause(incomplete)}.`), incomplete };

@@ -13,6 +13,7 @@ import type { ReviewThread, ReviewThreads } from '../../ports/forge/review-threa
 import { withCurrentName } from '../../replica/tables/connections.ts';
 import { getSubjectNumber } from '../../replica/tables/pulls.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
+import type { SharedReads } from '../context/shared-reads.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import { formatIncompleteNotice, formatIncompleteTitle } from '../markdown/incomplete.ts';
 import { loadSettingsWithProblems } from '../settings/repository-settings.ts';
@@ -48,6 +49,8 @@ export interface PublishReviewParts extends OutcomeParts, Pick<RecordedCheckPart
   readonly service: EffectService;
   readonly forge: Forge;
   readonly threads?: ReviewThreads;
+  /** Only for the settings: the pull request and its threads guard the writes. */
+  readonly reads?: SharedReads;
   readonly redact: Redact;
 }
 
@@ -85,7 +88,7 @@ export async function publishReview(
   const isLocked = pull.locked ?? event.data.readers === 'nobody';
   if (pull.state !== 'open' || isLocked || !reviews.some(({ note }) => note.head === head)) return undefined;
   const branch = event.data.defaultBranch;
-  const settingsSource = { repository: at.repository, branch, forge, signal };
+  const settingsSource = { repository: at.repository, branch, forge, share: parts.reads?.forEvent(event), signal };
   const {
     settings: { reviews: settings },
     lacksExclusions,

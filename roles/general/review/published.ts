@@ -1,6 +1,7 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { IssueRef } from '../../ports/forge/forge.ts';
 import type { ReviewThread, ReviewThreads } from '../../ports/forge/review-threads.ts';
+import { UNSHARED } from '../../ports/forge/share-read.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import { summaryKey } from './summary-coverage.ts';
 
@@ -12,6 +13,7 @@ export interface PublishedState {
 
 /**
  * Omits what this node may not read; the records are enough until they expire.
+ * @param share not for a caller that decides what to post
  * @throws MeshError while the forge is unavailable
  */
 export async function readPublished(
@@ -19,13 +21,17 @@ export async function readPublished(
   event: MeshEvent,
   source: ReviewThreads | undefined,
   signal: AbortSignal,
+  share = UNSHARED,
 ): Promise<PublishedState> {
-  const threads = (await unlessRefused(source?.ours(issueRef, signal), signal)) ?? [];
-  if (isOpening(event)) return { threads };
-  return {
-    threads,
-    summary: await unlessRefused(source?.summary(issueRef, summaryKey(event.subject), signal), signal),
+  if (source === undefined) return { threads: [] };
+  const read = <T>(name: string, run: (signal: AbortSignal) => Promise<T>) => {
+    const key = `${name} ${issueRef.repository}#${issueRef.number}`;
+    return unlessRefused(share({ key, of: 'subject', run }, signal), signal);
   };
+  const threads = (await read('threads', (signal) => source.ours(issueRef, signal))) ?? [];
+  if (isOpening(event)) return { threads };
+  const summary = await read('summary', (signal) => source.summary(issueRef, summaryKey(event.subject), signal));
+  return { threads, summary };
 }
 
 /** Nothing can have been posted on a pull request before the event that opened it. */

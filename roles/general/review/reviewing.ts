@@ -5,7 +5,7 @@ import { computeDigest } from '../../../protocols/ids.ts';
 import { getHeadToReview, OUTDATED_REQUEST, parseReviewCommand, parseReviewRetry } from '../../policy/review.ts';
 import type { ForgePullRequest, IssueRef } from '../../ports/forge/forge.ts';
 import { cleanJson } from '../../text/markdown/untrusted.ts';
-import { pinToHead, type StepContext } from '../context/step-context.ts';
+import { pinToHead, readSharedPull, type StepContext } from '../context/step-context.ts';
 import { toIssueRef } from '../context/tool-context.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import { listUnreadFiles } from '../diff/pages.ts';
@@ -62,11 +62,12 @@ export async function startReview(step: StepContext): Promise<ReviewStart | unde
   const { event, assignment, general } = task;
   if (issueRef === undefined || assignment === undefined || toolContext.repository === '' || !isReview(event))
     return undefined;
-  const pull = await unlessRefused(toolContext.forge?.pullRequest(issueRef, toolContext.signal), toolContext.signal);
+  const { forge, signal } = toolContext;
+  const pull = await unlessRefused(forge && readSharedPull(issueRef, forge, toolContext), signal);
   const current = resolveCurrentPull(pull, step);
   if (current?.state === 'closed') return { skip: 'The pull request is closed.', leftOut: 'closed' };
   if (current === undefined || current.head.sha === '') return undefined;
-  const paths = (await unlessRefused(toolContext.reviewedPaths?.(), toolContext.signal)) ?? [];
+  const paths = (await unlessRefused(toolContext.reviewedPaths?.(), signal)) ?? [];
   const target: ReviewTarget = {
     head: current.head.sha,
     base: { ref: current.base.ref, sha: current.base.sha },
@@ -155,7 +156,7 @@ async function withEarlierRemarks(
   { task, toolContext, manifest, parts }: StepContext,
 ): Promise<ReviewStart> {
   const { event, general } = task;
-  const published = await readPublished(issueRef, event, parts.threads, toolContext.signal);
+  const published = await readPublished(issueRef, event, parts.threads, toolContext.signal, toolContext.share);
   const titles = new Map([[general.name, manifest.title]]);
   const remarks = collectAllRemarks(reviews, published, {
     head: session.head,

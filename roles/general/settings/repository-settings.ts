@@ -11,6 +11,7 @@ import {
 } from '../../../protocols/repositories/repository-settings.ts';
 import { isUnavailable } from '../../policy/failure.ts';
 import type { Forge } from '../../ports/forge/forge.ts';
+import { type ShareRead, UNSHARED } from '../../ports/forge/share-read.ts';
 import { followLinks } from './follow-links.ts';
 
 /** Where the settings file is read; `branch` is the default branch. */
@@ -19,6 +20,8 @@ export interface SettingsSource {
   /** Default branch of the repository, if the event names it. */
   readonly branch?: string;
   readonly forge?: Forge;
+  /** Absent: each call reads the file. */
+  readonly share?: ShareRead;
   readonly signal: AbortSignal;
 }
 
@@ -33,13 +36,15 @@ export async function loadRepositorySettings(source: SettingsSource): Promise<Re
  */
 export async function loadSettingsWithProblems({
   repository,
-  branch,
+  branch = 'HEAD',
   forge,
+  share = UNSHARED,
   signal,
 }: SettingsSource): Promise<ParsedRepositorySettings> {
   if (forge === undefined || repository === '') return { settings: DEFAULT_REPOSITORY_SETTINGS, problems: [] };
   try {
-    const file = await fetchSettingsFile({ repository, forge, signal }, branch ?? 'HEAD');
+    const run = (signal: AbortSignal) => fetchSettingsFile({ repository, forge, signal }, branch);
+    const file = await share({ key: `settings ${repository} ${branch}`, of: 'branches', run }, signal);
     return file?.read ?? { settings: DEFAULT_REPOSITORY_SETTINGS, problems: [] };
   } catch (error) {
     signal.throwIfAborted();

@@ -14,6 +14,7 @@ import { fetchPermissions } from '../../development/permissions.ts';
 import { recordAction } from '../../development/record-action.ts';
 import type { Output } from '../../outputs/output.ts';
 import { minSeverityOf } from '../../review/note.ts';
+import { loadSettingsWithProblems } from '../../settings/repository-settings.ts';
 import { findReviewExclusion } from '../../settings/review-scope.ts';
 import { type Analysis, createNoteAnalysis } from '../../workflow/analysis.ts';
 import { isWait } from '../../workflow/waits.ts';
@@ -92,11 +93,9 @@ function isUnknown({ items, cut }: Listing<ForgeCheck>): boolean {
   return cut && combineChecks(items) !== 'failed';
 }
 
-async function isExcludedFromReview(pull: ForgePullRequest, { toolContext, parts }: StepContext): Promise<boolean> {
-  const { settings } = (await parts.settings(toolContext)) ?? {};
-  return (
-    settings !== undefined && findReviewExclusion(settings.reviews, { ...pull, base: pull.base.ref }) !== undefined
-  );
+async function isExcludedFromReview(pull: ForgePullRequest, { toolContext }: StepContext): Promise<boolean> {
+  const { settings } = await loadSettingsWithProblems(toolContext);
+  return findReviewExclusion(settings.reviews, { ...pull, base: pull.base.ref }) !== undefined;
 }
 
 function endWith(summary: string): StepResult<null> {

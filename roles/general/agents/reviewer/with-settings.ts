@@ -2,10 +2,11 @@ import { REPOSITORY_SETTINGS_FILE } from '../../../../protocols/repositories/rep
 import { isNewHead } from '../../../policy/forges/forges.ts';
 import { parseReviewCommand } from '../../../policy/review.ts';
 import type { AgentParts } from '../../context/agent-parts.ts';
-import { createStepContext, pinToHead, type StepContext } from '../../context/step-context.ts';
+import { createStepContext, pinToHead, readSharedPull, type StepContext } from '../../context/step-context.ts';
 import { toIssueRef } from '../../context/tool-context.ts';
 import { unlessRefused } from '../../context/unless-refused.ts';
 import { fetchChangedFiles } from '../../diff/changed-files.ts';
+import { loadSettingsWithProblems } from '../../settings/repository-settings.ts';
 import { findReviewExclusion, type ReviewExclusion, type ReviewedPull } from '../../settings/review-scope.ts';
 import { type Analysis, createNoteAnalysis } from '../../workflow/analysis.ts';
 import type { AgentHandler } from '../../workflow/runner.ts';
@@ -17,7 +18,7 @@ export function withRepositorySettings(next: AgentHandler, parts: AgentParts): A
   return async (runner, context, session) => {
     const step = createStepContext(context, parts);
     if (!isReview(step)) return next(runner, context, session);
-    const { settings, problems } = await parts.settings(step.toolContext);
+    const { settings, problems } = await loadSettingsWithProblems(step.toolContext);
     const exclusion = await findExclusion(settings.reviews, step);
     const analysis = exclusion === undefined ? await next(runner, context, session) : toSkippedAnalysis(exclusion);
     return problems.length === 0 || isWait(analysis) ? analysis : { ...analysis, notes: [...problems] };
@@ -70,7 +71,7 @@ async function loadReviewedPull({ task, toolContext }: StepContext): Promise<Rev
   const { data } = task.event;
   const issueRef = toIssueRef(toolContext);
   if (data.pullRequest === undefined && issueRef !== undefined && toolContext.forge !== undefined) {
-    const pull = await toolContext.forge.pullRequest(issueRef, toolContext.signal);
+    const pull = await readSharedPull(issueRef, toolContext.forge, toolContext);
     return { ...pull, base: pull.base.ref };
   }
   const { draft = false, base, author = '', labels = [], commits } = data.pullRequest ?? {};

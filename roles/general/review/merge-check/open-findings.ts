@@ -53,7 +53,8 @@ export async function loadOpenFindings(
   if (found.length === 0 && !advice.some(({ needsNotice }) => needsNotice))
     return { remarks: [], hasUnlisted, mayGrow, caveats };
   const branch = event.data.defaultBranch;
-  const { settings } = await loadSettingsWithProblems({ ...at, ...(branch && { branch }), forge, signal });
+  const share = parts.reads?.forEvent(event);
+  const { settings } = await loadSettingsWithProblems({ ...at, ...(branch && { branch }), forge, share, signal });
   const plan = (remarks: readonly RemarkAtForge[]) =>
     planReview({
       remarks,

@@ -7,6 +7,7 @@ import { BYTES_PER_TOKEN, countBytes } from '../../../loop/budget.ts';
 import { type StopReason, think } from '../../../loop/think.ts';
 import { EMPTY_TRANSCRIPT, type Transcript } from '../../../loop/transcript.ts';
 import { NO_MODEL } from '../../../rules/offline-rules.ts';
+import { loadSettingsWithProblems } from '../../../settings/repository-settings.ts';
 import { loadGuidelinesPrompt } from '../conventions/brief.ts';
 import { isNamedIn, type ReviewFeedback } from '../pull/feedback.ts';
 import { formatPullFeedback } from '../pull/prompt.ts';
@@ -30,8 +31,8 @@ export async function propose(
 ): Promise<NonNullable<SuggestionState['answer']> | StopReason> {
   const { model, runtime } = step.parts;
   if (model === undefined) return { cause: 'no-model', reason: NO_MODEL };
-  const settings = await step.parts.settings(step.toolContext);
-  if (settings?.lacksExclusions === true) return { cause: 'settings', reason: settings.problems.join('; ') };
+  const settings = await loadSettingsWithProblems(step.toolContext);
+  if (settings.lacksExclusions === true) return { cause: 'settings', reason: settings.problems.join('; ') };
   const scope = await loadReviewScope(step.toolContext);
   if (scope === undefined) return { cause: 'diff', reason: 'the forge denied access to the diff' };
   const agent = { form: FORM, prompt: (space: PromptSpace) => buildPrompt(review, scope, space, step) };

@@ -4,6 +4,7 @@ import type { Model } from '../../../../ports/models/model.ts';
 import type { AgentParts } from '../../../context/agent-parts.ts';
 import { createReadableFilter } from '../../../context/reviewed-paths.ts';
 import type { StepContext } from '../../../context/step-context.ts';
+import { loadSettingsWithProblems } from '../../../settings/repository-settings.ts';
 import { viewCommit } from '../../../tools/files/view-files.ts';
 import { loadRepositoryFacts } from '../context.ts';
 import type { RepositoryFacts } from '../testing/facts.ts';
@@ -28,10 +29,10 @@ export interface Checkout {
 }
 
 export async function loadCheckout(step: ProofStep): Promise<Checkout> {
-  const { toolContext, parts } = step;
+  const { toolContext } = step;
   const { files, hidden, isReadable } = await listFiles(step);
   const facts = await loadRepositoryFacts([...files.values()]);
-  const { tests } = (await parts.settings(toolContext)).settings;
+  const { tests } = (await loadSettingsWithProblems(toolContext)).settings;
   const { items, cut } = await viewCommit(toolContext).listChanges();
   const changed = items.filter(({ path, previousPath = path }) => isReadable(path) && isReadable(previousPath));
   const texts = new Map<string, Promise<string | undefined>>();

@@ -1,5 +1,6 @@
 import type { Workspace, Workspaces } from '../../../../ports/code/workspace.ts';
 import type { StepContext } from '../../../context/step-context.ts';
+import { loadSettingsWithProblems } from '../../../settings/repository-settings.ts';
 
 /**
  * Opens a workspace at the head to which the step is pinned.
@@ -8,9 +9,9 @@ import type { StepContext } from '../../../context/step-context.ts';
 export async function openProofWorkspace(
   workspaces: Workspaces,
   { key, branch }: { readonly key: string; readonly branch: string },
-  { toolContext, parts }: StepContext,
+  { toolContext }: StepContext,
 ): Promise<Workspace> {
   const { repository, ref, signal } = toolContext;
-  const { setup } = (await parts.settings(toolContext)).settings;
+  const { setup } = (await loadSettingsWithProblems(toolContext)).settings;
   return workspaces.open({ key, repository, base: branch, baseSha: ref, setup }, signal);
 }

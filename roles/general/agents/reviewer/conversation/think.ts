@@ -5,6 +5,7 @@ import type { PromptSpace } from '../../../loop/agent.ts';
 import { type StopReason, think } from '../../../loop/think.ts';
 import { grantTools } from '../../../loop/toolbox.ts';
 import { NO_MODEL } from '../../../rules/offline-rules.ts';
+import { loadSettingsWithProblems } from '../../../settings/repository-settings.ts';
 import { toToolSpecs } from '../../../tools/tools.ts';
 import { createNoteAnalysis } from '../../../workflow/analysis.ts';
 import { isWait } from '../../../workflow/waits.ts';
@@ -23,8 +24,8 @@ export async function askModel(state: ConversationState, step: StepContext): Pro
   const { task, parts } = step;
   const { model, runtime } = parts;
   if (model === undefined) return giveUp(state, { cause: 'no-model', reason: NO_MODEL });
-  const settings = await parts.settings(step.toolContext);
-  if (settings?.lacksExclusions === true)
+  const settings = await loadSettingsWithProblems(step.toolContext);
+  if (settings.lacksExclusions === true)
     return giveUp(state, { cause: 'settings', reason: settings.problems.join('; ') });
   const agent = {
     form: FORM,

@@ -7,6 +7,7 @@ import { selectProvable } from '../../../../review/proof-requests.ts';
 import { selectProof } from '../../../../review/proofs.ts';
 import { loadPullRecords } from '../../../../review/pull-records.ts';
 import { hasId, type Remark } from '../../../../review/remarks.ts';
+import { loadSettingsWithProblems } from '../../../../settings/repository-settings.ts';
 import { loadOpenRemarks, loadThreadRemarkId } from '../../fix/remarks.ts';
 import type { AssignedTask, ReviewParts } from '../../publish.ts';
 
@@ -46,7 +47,7 @@ export async function selectRemarks(
       ? [remark]
       : `this finding already has a result at this commit: ${PROOF_LABELS[result]}`;
   }
-  const { severity } = (await parts.settings(createStepContext(work, parts).toolContext)).settings.reviews;
+  const { severity } = (await loadSettingsWithProblems(createStepContext(work, parts).toolContext)).settings.reviews;
   const wanted = selectProvable(open).filter((remark) =>
     requested === undefined
       ? severity === 'low' || isAtLeast(remark.severity, severity)
