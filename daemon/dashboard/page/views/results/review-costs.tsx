@@ -39,7 +39,7 @@ export function ReviewCosts({ reviews = [] }: { readonly reviews?: readonly Revi
                 <Ago at={at} />
               </td>
               <td>{REVIEW_STATE_LABELS[state ?? 'none']}</td>
-              <td>{formatCost(cost)}</td>
+              <td class="review-cost">{formatCost(cost)}</td>
             </tr>
           ))}
         </tbody>
