@@ -137,7 +137,7 @@ const SubjectViewSchema = SubjectLineSchema.extend({
   timeline: z.array(TimelineEntrySchema),
   /** Number of routine events that the timeline omits. */
   hidden: z.int(),
-  /** Number of older events that are omitted from the timeline and the cost. Their findings are included. */
+  /** Number of older events that the timeline omits. Their findings and cost are included. */
   omitted: z.int(),
   /** Of all its tasks, with the generals that they asked and the verification of findings. */
   tokens: z.int(),

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { StatusView } from '../../../protocols/api/operator.ts';
 import type { SubjectView } from '../../../protocols/api/results.ts';
+import type { UsageView } from '../../../protocols/api/usage.ts';
 import { releasedDaemon } from '../../../scripts/released-daemon.ts';
 import { daemonOfRelease } from '../../../scripts/surface/daemon-of-release.ts';
 import { NEWEST_RELEASE } from '../../../scripts/surface/releases.ts';
@@ -83,7 +84,12 @@ test('journey / upgrade / each pull request has one review, and the old result i
     [FINDING.title],
   );
   // A later build may add fields, and count more echoes.
-  const { findings, timeline, tokens, state } = old.result;
+  const { subject, findings, timeline, state } = old.result;
+  // compat: 17d5b54b omits the verification of findings from the cost of a pull request, but has recorded it.
+  const { lines } = await terminal.json<UsageView>('mindmesh usage --by pull-request');
+  const { promptTokens, completionTokens } = lines.find(({ name }) => name === subject) ?? assert.fail(subject);
+  const tokens = promptTokens + completionTokens;
+  assert.ok(tokens >= old.result.tokens);
   assert.partialDeepStrictEqual(await explain(BEFORE), { findings, timeline, tokens, state });
   const { commit, peer, ready, log, concerns } = await readStatus();
   assert.deepEqual(

@@ -110,7 +110,7 @@ function formatTask(task: TimelineTask, display: Display): string[] {
 function formatOmissions({ subject, hidden, omitted }: SubjectView): string[] {
   const parts = [
     ...(hidden > 0 ? [`${plural(hidden, 'event')} from housekeeping or caused by the mesh itself`] : []),
-    ...(omitted > 0 ? [`${plural(omitted, 'older event')} with their cost`] : []),
+    ...(omitted > 0 ? [plural(omitted, 'older event')] : []),
   ];
   if (parts.length === 0) return [];
   return [`Not shown: ${parts.join(', and ')}. List all: mindmesh events --subject ${sanitize(subject)}`];
