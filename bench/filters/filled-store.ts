@@ -1,7 +1,6 @@
 import { openStore } from '../../daemon/store/level.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
-import type { EventHistoryParts } from '../../roles/replica/queries/event-histories.ts';
 import { Replica } from '../../roles/replica/replica.ts';
 import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { actionRecord } from '../../test/fakes/agent-records.ts';
@@ -16,15 +15,23 @@ import {
   settledRecord,
   startedRecord,
 } from '../../test/fakes/records.ts';
+import { reviewRecords } from '../../test/fakes/review-records.ts';
+import { openSummaries } from '../../test/support/summaries.ts';
 
-/** Events of one subject, dead events, and running events. All are among the oldest, where a scan finds them last. */
+/** Events of one subject, dead events, running events, and those of `RARE`. All are among the oldest, where a scan finds them last. */
 const FEW = 10;
 export const SUBJECT = 'acme/app#0';
+export const RARE = { repository: 'acme/other', kind: 'pr_labeled' } as const;
 const AT_ONCE = 200;
+/** Reviews of one pull request in `appendEvents`. */
+const PUSHES = 3;
+const card = cardOf('bench');
 
-/** Returns a store in LevelDB with so many events, each with one task and one action. */
-export async function filledStore(dir: string, events: number): Promise<EventHistoryParts & AsyncDisposable> {
-  const [runtime, card] = [manualRuntime(), cardOf('bench')];
+export type BenchStore = ReturnType<typeof openSummaries> & AsyncDisposable;
+
+/** Opens a store in LevelDB, as a node does when it starts. */
+export async function openBenchStore(dir: string): Promise<BenchStore> {
+  const runtime = manualRuntime();
   const store = await openStore({ dir }, { runtime });
   const parts = { runtime, identity: fakeIdentity(card.peer), projections: PROJECTIONS, meter: countingMeter() };
   const replica = new Replica(
@@ -32,23 +39,35 @@ export async function filledStore(dir: string, events: number): Promise<EventHis
     { redact: (text: string) => text, ...parts, disk: store.disk, tables: store.tables },
   );
   await replica.start();
-  for (let from = 0; from < events; from += AT_ONCE) {
-    const numbers = Array.from({ length: Math.min(AT_ONCE, events - from) }, (_, i) => from + i);
-    await Promise.all(
-      numbers.flatMap((number) => recordsOf(number, card.peer)).map((record) => replica.append(record)),
-    );
-  }
   const close = async () => {
     await replica.stop();
     await store.close();
   };
-  return { journal: replica, tables: replica.tables, [Symbol.asyncDispose]: close };
+  return { ...openSummaries(replica), [Symbol.asyncDispose]: close };
+}
+
+/** Appends so many events. Each review fixes a finding of the previous push; other events have one task and one action. */
+export async function appendEvents({ journal }: BenchStore, events: number, isReview = (_number: number) => false) {
+  const reviews: number[] = [];
+  const recordsOfReview = (number: number) => {
+    const subject = `acme/app#${events + Math.floor(reviews.length / PUSHES)}`;
+    const fixes = reviews.length % PUSHES === 0 ? undefined : reviews.at(-1);
+    reviews.push(number);
+    return reviewRecords(number, { subject, peer: card.peer, fixes });
+  };
+  for (let from = 0; from < events; from += AT_ONCE) {
+    const numbers = Array.from({ length: Math.min(AT_ONCE, events - from) }, (_, i) => from + i);
+    const records = numbers.flatMap((number) =>
+      isReview(number) ? recordsOfReview(number) : recordsOf(number, card.peer),
+    );
+    await Promise.all(records.map((record) => journal.append(record)));
+  }
 }
 
 function recordsOf(number: number, peer: PeerId): MeshRecord[] {
   const subject = `acme/app#${Math.floor(number / FEW)}`;
   const begun = [
-    eventRecord(number, {}, { subject }),
+    eventRecord(number, {}, { subject, ...(number >= 2 * FEW && number < 3 * FEW && RARE) }),
     distributionRecord(number, [peer], { subject }),
     startedRecord(number),
     actionRecord(number, { conversationId: subject }),

@@ -4,11 +4,12 @@ import { join } from 'node:path';
 import type { Page } from '../../protocols/api/page.ts';
 import { listAuditLines } from '../../roles/operator/audit/audit.ts';
 import { listEvents } from '../../roles/operator/events/list.ts';
-import type { EventHistoryParts } from '../../roles/replica/queries/event-histories.ts';
+import { searchEvents } from '../../roles/operator/results/search.ts';
 import { AT } from '../../test/fakes/records.ts';
+import { fillSummaries } from '../../test/support/summaries.ts';
 import { median } from '../median.ts';
 import type { BenchOptions } from '../options.ts';
-import { filledStore, SUBJECT } from './filled-store.ts';
+import { appendEvents, type BenchStore, openBenchStore, RARE, SUBJECT } from './filled-store.ts';
 
 export interface FiltersReport {
   readonly case: 'filters';
@@ -30,7 +31,7 @@ const TIMES = 10;
 const ROUND_MS = 100;
 const limit = 50;
 
-type Query = (parts: EventHistoryParts) => Promise<Page<unknown>>;
+type Query = (parts: BenchStore) => Promise<Page<unknown>>;
 
 const QUERIES: Readonly<Record<string, Query>> = {
   events: (parts) => listEvents({ limit }, parts),
@@ -39,15 +40,20 @@ const QUERIES: Readonly<Record<string, Query>> = {
   'events --state partly': (parts) => listEvents({ limit, state: 'partly' }, parts),
   'events --subject': (parts) => listEvents({ limit, subject: SUBJECT }, parts),
   'audit SUBJECT': ({ tables }) => listAuditLines({ limit, subject: SUBJECT, now: AT }, tables),
-  'events --repository': (parts) => listEvents({ limit, repository: 'acme/other' }, parts),
+  'events --repository': (parts) => listEvents({ limit, repository: RARE.repository }, parts),
+  'events --repository --all': (parts) => searchEvents({ limit, repository: RARE.repository, all: true }, parts),
+  'events --kind': (parts) => listEvents({ limit, kind: RARE.kind }, parts),
 };
 
 /** Measures each filter on two stores in turns. Processor time includes LevelDB's threads, and no other process. */
 export async function runFilters({ events, rounds, tell }: BenchOptions): Promise<FiltersReport> {
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-filters-'));
   try {
-    await using small = await filledStore(join(dir, 'small'), events);
-    await using large = await filledStore(join(dir, 'large'), TIMES * events);
+    await using small = await openBenchStore(join(dir, 'small'));
+    await using large = await openBenchStore(join(dir, 'large'));
+    await appendEvents(small, events);
+    await appendEvents(large, TIMES * events);
+    for (const { summaries } of [small, large]) await fillSummaries(summaries);
     const filters: FiltersReport['filters'][number][] = [];
     for (const [command, query] of Object.entries(QUERIES)) {
       tell(command);
@@ -67,7 +73,7 @@ export async function runFilters({ events, rounds, tell }: BenchOptions): Promis
   }
 }
 
-async function cpuMs(query: Query, parts: EventHistoryParts): Promise<number> {
+async function cpuMs(query: Query, parts: BenchStore): Promise<number> {
   const before = process.cpuUsage();
   for (let calls = 1; ; calls++) {
     await query(parts);

@@ -35,6 +35,7 @@ import type { Roles } from './roles.ts';
 import { composeEditors } from './runs/editors.ts';
 import { SecretWatch } from './secret-watch.ts';
 import { listRotatableSecrets } from './secrets.ts';
+import { composeSummaries } from './summaries.ts';
 import { registerGauges } from './telemetry/gauges.ts';
 import { composeWebhooks, resolveWebhookPaths } from './webhooks.ts';
 
@@ -69,7 +70,8 @@ export async function composeServers(
   const editors = editorRoutes(composeEditors(core, roles.runs?.openEditor));
   const webhooks = roles.aggregator && composeWebhooks(config, core, roles.aggregator);
   const health = { loaded, core, roles, queries, tokens, webhooks, keys: new ServiceKeys(config, core) };
-  const api = withResolvedNames(composeOperatorApi({ ...health, servers }), core.store.tables);
+  const { summaries, steps: filling } = composeSummaries(core);
+  const api = withResolvedNames(composeOperatorApi({ ...health, servers, summaries }), core.store.tables);
   const operator = operatorRoutes(api, core.redact);
   const serve = (role: RoleName, own: readonly Routes[], front?: FrontHandler) => {
     const routes = [opsRoutes(role, ops), operator, ...own];
@@ -113,7 +115,7 @@ export async function composeServers(
     { start: () => secrets.start(), stop: () => secrets.stop() },
   ]);
   // Requests in flight still need the reader.
-  return [composeHealth(health), ...(webhooks ? [webhooks.reader] : []), ...access.steps, http];
+  return [composeHealth(health), ...filling, ...(webhooks ? [webhooks.reader] : []), ...access.steps, http];
 }
 
 /** Also accepts the configured tailnet users, who need no token. */

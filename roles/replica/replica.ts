@@ -14,10 +14,10 @@ import { AbandonedLogs } from './log/abandoned-logs.ts';
 import { ArrivingEvents } from './log/arriving-events.ts';
 import { Backlog } from './log/backlog.ts';
 import { BATCH_LIMITS, totalRecordBytes } from './log/check-batch.ts';
-import { CommitQueue } from './log/commit-group.ts';
+import { CommitQueue, type GroupItem } from './log/commit-group.ts';
 import { Floors } from './log/floors.ts';
 import { FlushRule } from './log/flush-rule.ts';
-import type { CommitItem, GroupContent } from './log/group.ts';
+import type { CommitItem, GroupContent, RowChange } from './log/group.ts';
 import { GroupWriter } from './log/group-writer.ts';
 import { Heads, type HeadsDigest, type LogEnd } from './log/heads.ts';
 import { type ApplyResult, Intake } from './log/intake.ts';
@@ -29,6 +29,8 @@ import { Reauthoriser } from './log/reauthoriser.ts';
 import { catchUpProjections } from './log/rebuild.ts';
 import { collectReplicaStats, type ReplicaStats } from './log/stats.ts';
 import { BufferedRows } from './tables/buffered-rows.ts';
+import { invalidateBypassed } from './tables/bypassed.ts';
+import { Draft } from './tables/draft.ts';
 import { getKeptCopies } from './tables/kept.ts';
 import type { Projection } from './tables/projection.ts';
 import { Projector } from './tables/projector.ts';
@@ -61,6 +63,12 @@ export interface ReplicaParts {
   readonly epochAfter?: OwnLogParts['epochAfter'];
 }
 
+/** Rows that can be computed again. They only enter the buffer. */
+interface DerivedItem extends GroupItem {
+  readonly kind: 'derived';
+  readonly change: RowChange;
+}
+
 const DEFAULT_KEEP_MS = 7 * DAY_MS;
 /** Flushing this many blocks the log for about 10 ms. A larger buffer would save little. */
 const MAX_BUFFERED_ROWS = 4_096;
@@ -70,7 +78,7 @@ const FLUSH_ITEM: CommitItem = { kind: 'note', ops: [], records: 0, bytes: 0 };
 export class Replica implements Journal {
   readonly #parts: ReplicaParts;
   readonly #heads = new Heads();
-  readonly #queue: CommitQueue<CommitItem>;
+  readonly #queue: CommitQueue<CommitItem | DerivedItem>;
   readonly #own: OwnLog;
   readonly #rows: BufferedRows;
   readonly #intake: Intake;
@@ -180,6 +188,7 @@ export class Replica implements Journal {
     const { disk, tables, runtime } = this.#parts;
     await this.writers.load(tables);
     this.#review.load();
+    await invalidateBypassed(this.#projector.projections, { disk, tables });
     const rebuilt = await catchUpProjections({ disk, tables, projector: this.#projector, writers: this.writers });
     this.#rows.clearCache();
     if (this.#review.isDue) await this.#review.run();
@@ -236,6 +245,15 @@ export class Replica implements Journal {
   async note(ops: readonly TableOp[]): Promise<void> {
     this.#assertRunning();
     await this.#queue.add({ kind: 'note', ops, records: 0, bytes: 0 });
+  }
+
+  /**
+   * Writes table rows that can be computed again, without a sync. A crash loses all of the change or none.
+   * @param change called with the tables as they are when it is applied
+   */
+  async derive(change: RowChange): Promise<void> {
+    this.#assertRunning();
+    await this.#queue.add({ kind: 'derived', change, records: 0, bytes: 0 });
   }
 
   /** Returns the length of a retired log, otherwise 0. */
@@ -343,8 +361,11 @@ export class Replica implements Journal {
     return collectReplicaStats({ heads: this.#heads, own: this.#own.log, tables: this.#rows });
   }
 
-  async #commit(items: readonly CommitItem[]): Promise<void> {
+  async #commit(group: readonly (CommitItem | DerivedItem)[]): Promise<void> {
     try {
+      // Before the records of the group, whose projections must see these rows.
+      for (const item of group) if (item.kind === 'derived') this.#rows.add(item.change(new Draft(this.#rows)));
+      const items = group.filter((item) => item.kind !== 'derived');
       if (items[0]?.kind === 'review') {
         if (this.#rows.size > 0) await this.#writer.write([FLUSH_ITEM]);
         return await this.#review.run();

@@ -13,6 +13,7 @@ import { recordOperatorAction } from '../../roles/operator/people/operator-actio
 import { createPeopleApi } from '../../roles/operator/people/people.ts';
 import { Queries } from '../../roles/operator/queries.ts';
 import { createResultsApi } from '../../roles/operator/results/results.ts';
+import { Summaries } from '../../roles/operator/results/summaries.ts';
 import { RunService } from '../../roles/operator/runs/runs.ts';
 import { RoutingService } from '../../roles/operator/work/routing.ts';
 import { createWorkApi } from '../../roles/operator/work/work.ts';
@@ -36,21 +37,14 @@ export function listsOf({ replica: journal, disk: tables, runtime, peer, card }:
     orchestrator: undefined,
     normalize: NORMALIZERS.github,
   });
+  const loadRemarks = (subject: string) => loadRemarkStates(subject, logs);
+  const summaries = new Summaries({ ...logs, redact: maskSecrets, loadRemarks });
   const runs = new RunService({ ...logs, blobs: { get: async () => new Uint8Array() }, org: 'acme' });
   return {
     ...operatorApi(),
     ...createWorkApi({ ...logs, queries, routing }),
     ...createPeopleApi({ ...logs, queries, org: 'acme', isWanted: () => true, addresses: ADDRESSES }),
-    ...createResultsApi(
-      { keepMs: 7 * DAY_MS },
-      {
-        ...logs,
-        queries,
-        redact: maskSecrets,
-        forge: undefined,
-        loadRemarks: (subject) => loadRemarkStates(subject, logs),
-      },
-    ),
+    ...createResultsApi({ keepMs: 7 * DAY_MS }, { ...logs, queries, redact: maskSecrets, forge: undefined, summaries }),
     explain: (id) => queries.explain(id),
     runs: (filter) => runs.list(filter),
     audit: (query) => listAuditLines({ ...query, now: AT }, tables),

@@ -12,9 +12,9 @@ import { loadOutcomesView } from '../../../roles/operator/outcomes-view.ts';
 import { loadPartnersView } from '../../../roles/operator/partners-view.ts';
 import { recordOperatorAction } from '../../../roles/operator/people/operator-actions.ts';
 import { createPeopleApi } from '../../../roles/operator/people/people.ts';
-import type { Queries } from '../../../roles/operator/queries.ts';
 import { loadRepositoriesView } from '../../../roles/operator/repositories-view.ts';
 import { createResultsApi } from '../../../roles/operator/results/results.ts';
+import type { Summaries } from '../../../roles/operator/results/summaries.ts';
 import { loadUsageView } from '../../../roles/operator/usage-view.ts';
 import { buildRouteViews, buildStatusView, type RouteFacts, type SelfFacts } from '../../../roles/operator/views.ts';
 import { RoutingService } from '../../../roles/operator/work/routing.ts';
@@ -37,6 +37,7 @@ import { composeRunsApi } from './runs.ts';
 import { composeVerifyParts } from './verifying.ts';
 
 export interface OperatorParts extends HealthParts {
+  readonly summaries: Summaries;
   readonly servers: ReadonlyMap<RoleName, { readonly url: string | undefined }>;
 }
 
@@ -78,7 +79,10 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     repositories: () =>
       loadRepositoriesView({ self: card, polls: roles.poller?.reports() ?? [], members: core.roster.members() }, logs),
     routeTest: (request) => routing.test(request),
-    ...composeResultsApi(core, queries, config.node.retention),
+    ...createResultsApi(
+      { keepMs: config.node.retention },
+      { ...logs, queries, summaries: parts.summaries, redact: core.redact, forge: core.platform.client?.forge },
+    ),
     onEvent,
     schedule: async (request) => {
       core.store.damage.assertNone();
@@ -170,18 +174,4 @@ function toRouteFacts({ schedule, ...route }: Route, now: number): RouteFacts {
   const time = findNextTime(schedule, now);
   const next = time === undefined ? {} : { next: new Date(time).toISOString() };
   return { ...facts, schedule: { cron, timeZone, ask, ...(clusters && { clusters: [...clusters] }), ...next } };
-}
-
-function composeResultsApi(core: Core, queries: Queries, keepMs: number): ReturnType<typeof createResultsApi> {
-  const { replica: journal, runtime, redact, platform } = core;
-  const logs = { journal, tables: core.store.tables };
-  const loadRemarks = async (subject: string) => {
-    // Loaded on demand: a node without generals needs the reviewers' code for nothing else.
-    const { loadRemarkStates } = await import('../../../roles/general/review/outcomes/remark-states.ts');
-    return loadRemarkStates(subject, logs);
-  };
-  return createResultsApi(
-    { keepMs },
-    { ...logs, runtime, redact, queries, loadRemarks, forge: platform.client?.forge },
-  );
 }

@@ -43,7 +43,8 @@ export async function loadPullRecords(
   const open: EventHistory[] = [];
   const written: RecordedEffect[] = [];
   const reviewed: EventId[] = [];
-  for (const eventId of (await loadDecidedEventIds(subject, parts.tables)).toReversed()) {
+  // All events, because an open remark may be in the oldest.
+  for (const eventId of (await loadDecidedEventIds(subject, parts.tables, Number.POSITIVE_INFINITY)).toReversed()) {
     if (eventId === except) continue;
     const eventReviews = await loadReviewHistory(eventId, parts);
     if (eventReviews.open !== undefined) open.push(eventReviews.open);

@@ -1,11 +1,12 @@
 import type { EventLine, EventsQuery } from '../../../protocols/api/operator.ts';
 import type { Page, PageQuery } from '../../../protocols/api/page.ts';
-import { KEY_SEPARATOR, newestFirst, type Rows, type Tables, tableKey } from '../../ports/store/tables.ts';
+import { newestFirst, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { type EventHistoryParts, loadFacts } from '../../replica/queries/event-histories.ts';
 import { foldEventHistory } from '../../replica/queries/fold-history.ts';
 import { isInRepository, resolveKnownSubject } from '../../replica/tables/repository-names.ts';
-import { eachRow, getRow, type Row } from '../../replica/tables/rows.ts';
-import { type KeyedItem, paginate, sortAfter } from '../paging.ts';
+import { getRow } from '../../replica/tables/rows.ts';
+import { type KeyedItem, paginate } from '../paging.ts';
+import { iterateCandidates } from './candidates.ts';
 import { toEventLine } from './line.ts';
 
 export type EventsFilter = Omit<EventsQuery, keyof PageQuery> & PageQuery;
@@ -33,7 +34,7 @@ async function* iterateMatchingLines(
   const { kind, repository, state } = filter;
   const { tables } = parts;
   const subject = filter.subject === undefined ? undefined : resolveKnownSubject(filter.subject, tables);
-  for await (const [key, row] of iterateCandidates({ state, subject }, after, tables)) {
+  for await (const [key, row] of iterateCandidates(filter, after, tables)) {
     if (subject !== undefined && row.subject !== subject) continue;
     if (kind !== undefined && row.kind !== kind) continue;
     if (repository !== undefined && !isInRepository(row, repository, tables)) continue;
@@ -43,34 +44,4 @@ async function* iterateMatchingLines(
     const line = toEventLine(row, foldEventHistory(row.eventId, facts));
     if (state === undefined || line.state === state) yield [key, line];
   }
-}
-
-/** Yields event rows after a key: a superset of those with the state and the subject. */
-async function* iterateCandidates(
-  { state, subject }: Pick<EventsFilter, 'state' | 'subject'>,
-  after: string,
-  tables: Tables,
-): AsyncGenerator<KeyedItem<Row<'events'>>> {
-  if (subject === undefined && (state === undefined || state === 'done'))
-    return yield* eachRow(tables, 'events', { after });
-  const ids = new Set([
-    ...(await tables.range('open')).map(([id]) => id),
-    ...(await listEndedIds(state, subject, tables)),
-  ]);
-  const keyed = [...ids].map((id) => [tableKey(newestFirst(getRow(tables, 'ids', id)?.at ?? 0), id), id] as const);
-  for (const [key] of sortAfter(keyed, after)) {
-    const row = getRow(tables, 'events', key);
-    if (row !== undefined) yield [key, row];
-  }
-}
-
-/** An event settles only after a decision, and as `dead` or `partly` only with a dead letter. */
-async function listEndedIds(state: string | undefined, subject: string | undefined, tables: Tables): Promise<string[]> {
-  const splitKey = ([key]: Rows[number]) => key.split(KEY_SEPARATOR);
-  if (subject !== undefined) {
-    const decisions = await tables.range('subject_events', { prefix: tableKey(subject, '') });
-    return decisions.flatMap((row) => splitKey(row).slice(-1));
-  }
-  if (state !== 'dead' && state !== 'partly') return [];
-  return (await tables.range('dead')).flatMap((row) => splitKey(row).slice(0, 1));
 }

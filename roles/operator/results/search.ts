@@ -1,7 +1,7 @@
 import type { EventLine, SearchQuery } from '../../../protocols/api/operator.ts';
 import type { Page } from '../../../protocols/api/page.ts';
 import type { SubjectLine, SubjectsQuery } from '../../../protocols/api/results.ts';
-import { isDismissed, listSeverityCounts } from '../../../protocols/display/results-text.ts';
+import { isDismissed, isUnfixed, listSeverityCounts } from '../../../protocols/display/results-text.ts';
 import type { Severity } from '../../../protocols/events/event.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { parseSubjectSuffix } from '../../../protocols/repositories/subject-name.ts';
@@ -11,12 +11,12 @@ import { resolveKnownName, resolveKnownSubject } from '../../replica/tables/repo
 import { findKeyOfEvent } from '../events/list.ts';
 import { paginate } from '../paging.ts';
 import { toSubjectLine } from './subject-line.ts';
-import type { EventSummary } from './summary.ts';
-import { type SummaryCache, toSortKey } from './summary-cache.ts';
+import type { Summaries } from './summaries.ts';
+import { type EventSummary, toSortKey } from './summary.ts';
 
 export interface SearchParts {
   readonly tables: Tables;
-  readonly summaries: SummaryCache;
+  readonly summaries: Summaries;
 }
 
 /** Other queries are plain lists, which hide nothing and read less. */
@@ -55,23 +55,21 @@ export function matchesSubject(line: SubjectLine, { status, unfixed, severity }:
   return unfixed !== true || listSeverityCounts(line.findings).some(([each]) => isAtLeast(each, severity ?? each));
 }
 
-async function* iterateMatches(
-  query: SubjectsQuery,
-  after: string,
-  { tables, summaries }: SearchParts,
-): AsyncGenerator<EventSummary> {
-  const matches = createMatcher(query, tables);
-  for await (const batch of summaries.scan(after)) {
-    for (const summary of batch) {
-      if (summary.line.at < (query.since ?? 0)) return;
-      if (matches(summary)) yield summary;
-    }
-  }
+async function* iterateMatches(query: SubjectsQuery, after: string, parts: SearchParts): AsyncGenerator<EventSummary> {
+  const { kind, state, subject, repository, since, severity, search } = query;
+  const matches = createMatcher(query, parts);
+  // Every event with a severity counts for a figure.
+  const isCountedOnly = severity !== undefined && search === undefined && subject === undefined;
+  for await (const batch of parts.summaries.scan({ kind, state, subject, repository, since, after, isCountedOnly }))
+    yield* batch.filter(matches);
 }
 
-export function createMatcher(query: SubjectsQuery, tables: Tables): (summary: EventSummary) => boolean {
+export function createMatcher(
+  query: SubjectsQuery,
+  { tables, summaries }: SearchParts,
+): (summary: EventSummary) => boolean {
   const { kind, state, type, repository, severity, until, all } = query;
-  const words = (query.search ?? '').toLowerCase().split(/\s+/);
+  const words = query.search?.toLowerCase().match(/\S+/g) ?? [];
   const person = query.person?.replace(/^@/, '').toLowerCase();
   const subject = query.subject === undefined ? undefined : resolveKnownSubject(query.subject, tables);
   const knownName = repository === undefined ? '' : resolveKnownName(repository, tables);
@@ -85,16 +83,17 @@ export function createMatcher(query: SubjectsQuery, tables: Tables): (summary: E
       (type === undefined || summary.type === type) &&
       (subject === undefined || line.subject === subject) &&
       (person === undefined || line.actor.toLowerCase() === person || author?.toLowerCase() === person) &&
-      (severity === undefined || reachesSeverity(summary, severity)) &&
-      words.every((word) => summary.words.includes(word)) &&
+      (severity === undefined || reachesSeverity(summary, severity, query.unfixed)) &&
       (repository === undefined ||
         line.repository.toLowerCase() === repository.toLowerCase() ||
-        parseSubjectSuffix(line.subject, knownName) !== undefined)
+        parseSubjectSuffix(line.subject, knownName) !== undefined) &&
+      summaries.hasWords(summary, words)
     );
   };
 }
 
-function reachesSeverity({ line, findings }: EventSummary, least: Severity): boolean {
+/** @param unfixed fixed findings do not count, so that their subjects need not be read */
+function reachesSeverity({ line, findings }: EventSummary, least: Severity, unfixed = false): boolean {
   if (line.severity !== undefined && isAtLeast(line.severity, least)) return true;
-  return findings.some((finding) => !isDismissed(finding) && isAtLeast(finding.severity, least));
+  return findings.some((each) => (unfixed ? isUnfixed(each) : !isDismissed(each)) && isAtLeast(each.severity, least));
 }

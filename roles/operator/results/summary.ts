@@ -6,18 +6,19 @@ import type { EventId } from '../../../protocols/ids.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
 import { toDisplayState } from '../../../protocols/work/incomplete.ts';
 import { asksForProofs, parseProofEvent } from '../../policy/proof.ts';
-import { parseReviewRetry } from '../../policy/review.ts';
+import { isReply, parseReviewRetry } from '../../policy/review.ts';
+import { newestFirst, tableKey } from '../../ports/store/tables.ts';
 import type { EventHistory, Task } from '../../replica/tables/event-history.ts';
 import type { Row } from '../../replica/tables/rows.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { toEventLine } from '../events/line.ts';
 import { hasRemarks } from './findings.ts';
 
-/** The parts of an event that searches and figures need. */
+/** The parts of an event that searches and figures need. Stored: raise `SUMMARIES.version` when it changes. */
 export interface EventSummary {
   readonly line: EventLine;
-  /** Its distinct words: masked, in lower case, joined by spaces. */
-  readonly words: string;
+  /** Its searchable texts, masked. */
+  readonly text: string;
   readonly type: SubjectType;
   readonly status: string | undefined;
   readonly author: string | undefined;
@@ -25,7 +26,7 @@ export interface EventSummary {
   /** Later events of the subject may change its findings. */
   readonly hasRemarks: boolean;
   readonly tasks: readonly TaskSummary[];
-  /** An echo or a housekeeping event that led to nothing. */
+  /** An echo, a housekeeping event or the empty review around a reply, if it led to nothing. */
   readonly isRoutine: boolean;
   /** The commit that is reviewed, or whose findings are proved. */
   readonly head?: string;
@@ -100,17 +101,16 @@ export function summarizeEvent(
     findings.length === 0 &&
     tasks.every(({ state, isReview }) => state === 'done' && !isReview) &&
     history.tasks.every(({ effects }) => effects.length === 0);
-  // Masked first, or a search would reveal a secret letter by letter.
-  const text = redact(listTexts(line, history).join('\n')).toLowerCase();
   return {
     line,
-    words: [...new Set(text.split(/\s+/))].join(' '),
+    text: redact(listTexts(line, history).filter(Boolean).join('\n')),
     ...describeSubject(event?.data ?? {}),
     ...describeCause(history),
     findings,
     hasRemarks: hasRemarks(history),
     tasks,
-    isRoutine: isUneventful && (HOUSEKEEPING_KINDS.has(row.kind) || (event !== undefined && isEcho(event))),
+    isRoutine:
+      isUneventful && (HOUSEKEEPING_KINDS.has(row.kind) || (event !== undefined && (isEcho(event) || isReply(event)))),
   };
 }
 
@@ -126,9 +126,26 @@ function describeCause({ event, distribution, tasks }: EventHistory) {
 }
 
 /** Most events contribute to no figure. */
-export function isCounted({ type, findings, tasks, cost }: EventSummary): boolean {
-  if (type === 'alert' || findings.length > 0 || cost !== undefined) return true;
+export function isCounted({ type, line, findings, tasks, cost }: EventSummary): boolean {
+  if (type === 'alert' || line.severity !== undefined || findings.length > 0 || cost !== undefined) return true;
   return tasks.some(({ isReview, pullRequest }) => isReview || pullRequest);
+}
+
+/** Returns what figures and filters need, which is much faster to read. */
+export function omitTexts(summary: EventSummary): EventSummary {
+  const findings = summary.findings.map(({ severity, state }) => ({
+    severity,
+    state,
+    title: '',
+    detail: '',
+    generals: [],
+  }));
+  return { ...summary, text: '', findings };
+}
+
+/** Key in the tables `events` and `summaries`. */
+export function toSortKey({ line }: EventSummary): string {
+  return tableKey(newestFirst(line.at), line.eventId);
 }
 
 function isEcho({ kind, hops, actortype, data }: MeshEvent): boolean {

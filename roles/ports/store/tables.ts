@@ -35,7 +35,7 @@ export const PROJECTION_TABLES = {
   reopened: 'reopened',
   /** (event id, slot) → its dead letter, and what operators did about it. */
   dead: 'dead',
-  /** (inverted time, event id) → summary of the event, newest first. */
+  /** (inverted time, event id) → envelope of the event, newest first. */
   events: 'events',
   /** (inverted time, event id, origin, epoch, seq) → summary of one revision of a decision, newest first. */
   distributions: 'distributions',
@@ -137,6 +137,25 @@ export const PROJECTION_TABLES = {
   credentials: 'credentials',
 } as const;
 
+/**
+ * Summaries of events, which a node computes from the logs in the background or when it is queried. So nodes with the
+ * same records may have different rows.
+ */
+export const SUMMARY_TABLES = {
+  /** Event id → number of its records that its summary does not reflect yet. */
+  staleEvents: 'stale_events',
+  /** Subject → the same for records that change the state of its remarks. */
+  staleSubjects: 'stale_subjects',
+  /** Event id → the fields from which the keys of its rows in the following tables are made. */
+  summarized: 'summarized',
+  /** (inverted time, event id) → what searches and figures need of the event's history. */
+  summaries: 'summaries',
+  /** The same without texts, for the events that count for a figure. */
+  countedSummaries: 'counted_summaries',
+  /** (facet such as a repository, inverted time, event id) → nothing. */
+  eventIndex: 'event_index',
+} as const;
+
 /** Bookkeeping of the replica, written in the same batches as the projections. */
 const META_TABLES = {
   /** (origin, epoch) → number of the log's records that each projection has processed, by name. */
@@ -147,11 +166,19 @@ const META_TABLES = {
   quarantine: 'quarantine',
 } as const;
 
-export const TABLES = { ...PROJECTION_TABLES, ...META_TABLES } as const;
+export const TABLES = { ...PROJECTION_TABLES, ...SUMMARY_TABLES, ...META_TABLES } as const;
 export type TableName = (typeof TABLES)[keyof typeof TABLES];
 
 /** Tables whose keys are event ids. */
-export const EVENT_TABLES: readonly TableName[] = ['facts', 'open', 'settled', 'reopened', 'kept_events'];
+export const EVENT_TABLES: readonly TableName[] = [
+  'facts',
+  'open',
+  'settled',
+  'reopened',
+  'kept_events',
+  'stale_events',
+  'summarized',
+];
 
 /** Tables whose keys begin with an event id. */
 export const TASK_TABLES: readonly TableName[] = [

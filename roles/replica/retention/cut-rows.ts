@@ -2,11 +2,11 @@ import { comparePositions, type EventId, type Position } from '../../../protocol
 import type { UsageRecord } from '../../../protocols/records/agent-records.ts';
 import type { DecodedRecord, EventRecord, KeptRecord, MeshRecord } from '../../../protocols/records/record.ts';
 import { type TableOp, tableKey } from '../../ports/store/tables.ts';
-import { getRecordEventId } from '../tables/event-history.ts';
 import { COUNTERS } from '../tables/events.ts';
 import { toPendingReview } from '../tables/pending-reviews.ts';
 import { positionKey, put, type RowReader, remove } from '../tables/projection.ts';
 import type { Row } from '../tables/rows.ts';
+import { getSummarizedEventId } from '../tables/summaries.ts';
 import { cutUsage } from '../tables/usage.ts';
 
 /**
@@ -34,7 +34,7 @@ export class CutRows {
   }
 
   #addRecord(position: Position, record: MeshRecord, rows: RowReader): void {
-    const eventId = getRecordEventId(record);
+    const eventId = getSummarizedEventId(record);
     if (eventId !== undefined) this.#events.add(eventId);
     this.#count(COUNTERS.records(record.type));
     if (record.type === 'usage') this.#usage.push(record);
@@ -80,7 +80,7 @@ export class CutRows {
       remaining.length === 0 ? remove('kept', key) : put('kept', key, remaining),
     );
     return [
-      ...unknown.map((id) => remove('facts', id)),
+      ...unknown.flatMap((id) => [remove('facts', id), remove('stale_events', id)]),
       ...copies,
       ...this.#removed,
       ...counts,

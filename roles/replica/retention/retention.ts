@@ -11,7 +11,7 @@ import { type BulkTables, type TableOp, tableKey } from '../../ports/store/table
 import { findExpiredKeys } from '../queries/lent-texts.ts';
 import type { Replica } from '../replica.ts';
 import { type ClosedParts, isBelowFloor, isEventKnown, loadActiveEventIds } from '../tables/closed.ts';
-import { type ExpireParts, expireDecisions, expireEvents } from '../tables/expire-events.ts';
+import { type ExpireParts, expireDecisions, expireEvents, expireStaleSubjects } from '../tables/expire-events.ts';
 import { put, type RowReader, remove } from '../tables/projection.ts';
 import { getRow, rangeRows } from '../tables/rows.ts';
 import { type ClassifiedRecord, copyNeededRecords } from './copy-needed.ts';
@@ -174,6 +174,7 @@ export class Retention {
         'dead letters expired without being retried or dropped; they can no longer be retried',
       );
     await expireDecisions(cutoff, { tables, replica });
+    await expireStaleSubjects({ tables, replica });
     await expireAgents(cutoff, { tables, replica });
     await expireLessons(cutoff, { tables, replica });
     await this.#dropBlobs(cutoff);

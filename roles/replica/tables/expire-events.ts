@@ -10,11 +10,13 @@ import {
   tableKey,
 } from '../../ports/store/tables.ts';
 import { isEventClosed, isEventKnown, isWithoutRecords, loadActiveEventIds } from './closed.ts';
+import { Draft } from './draft.ts';
 import { macId } from './events.ts';
 import { getKeptCopies, getNewestPosition } from './kept.ts';
 import { positionKey, remove } from './projection.ts';
 import { listRecordPositions } from './record-positions.ts';
-import { getRow, rangeRows } from './rows.ts';
+import { eachRow, getRow, rangeRows } from './rows.ts';
+import { expireSummary } from './summaries.ts';
 import { subjectEventKey } from './work.ts';
 
 export interface ExpireParts {
@@ -68,6 +70,16 @@ export async function expireDecisions(cutoff: number, { tables, replica }: Expir
   }
 }
 
+/** Deletes the marks of subjects that have no events left. Only a node that stores summaries removes them earlier. */
+export async function expireStaleSubjects({ tables, replica }: ExpireParts): Promise<void> {
+  const ops: TableOp[] = [];
+  for await (const [subject] of eachRow(tables, 'stale_subjects')) {
+    const decisions = await tables.range('subject_events', { prefix: tableKey(subject, ''), limit: 1 });
+    if (decisions.length === 0) ops.push(remove('stale_subjects', subject));
+  }
+  if (ops.length > 0) await replica.note(ops);
+}
+
 /** True if an event was received after the cutoff. */
 export function isReceivedAfter(eventId: EventId, cutoff: number, tables: Pick<Tables, 'get'>): boolean {
   return (getRow(tables, 'ids', eventId)?.at ?? 0) > cutoff;
@@ -103,7 +115,8 @@ export async function buildEventDeletions(ids: readonly EventId[], tables: BulkT
 function buildOwnRowDeletions(eventId: EventId, tables: Tables): readonly TableOp[] {
   const known = getRow(tables, 'ids', eventId);
   const rowKey = known && tableKey(newestFirst(known.at), eventId);
-  const { mac, act, subject } = (rowKey && getRow(tables, 'events', rowKey)) || {};
+  const row = rowKey === undefined ? undefined : getRow(tables, 'events', rowKey);
+  const { mac, act, subject } = row ?? {};
   const isNewest = subject !== undefined && getRow(tables, 'alert_groups', subject)?.eventId === eventId;
   return [
     remove('ids', eventId),
@@ -112,6 +125,7 @@ function buildOwnRowDeletions(eventId: EventId, tables: Tables): readonly TableO
     // Other events that report the same act are just as old.
     ...(act === undefined ? [] : [remove('acts', act)]),
     ...(isNewest ? [remove('alert_groups', subject)] : []),
+    ...expireSummary(eventId, row, new Draft(tables)),
     // Left over if this node jumped over the copies.
     ...listRecordPositions(eventId, tables)
       .filter((position) => getKeptCopies(position, tables).length > 0)

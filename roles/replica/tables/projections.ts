@@ -17,6 +17,7 @@ import { REVIEW_ENDS } from './review-ends.ts';
 import { REVIEWS } from './reviews.ts';
 import { RUNS } from './runs.ts';
 import { SESSIONS } from './sessions.ts';
+import { SUMMARIES } from './summaries.ts';
 import { TRIALS } from './trials.ts';
 import { USAGE } from './usage.ts';
 import { DISTRIBUTIONS, FACTS, INBOX, SUBJECTS } from './work.ts';
@@ -52,4 +53,5 @@ export const PROJECTIONS: readonly Projection[] = [
   GENERALS,
   CARDS,
   UNREADABLE,
+  SUMMARIES,
 ];

@@ -69,10 +69,14 @@ export function resolveKnownName(name: string, tables: TableReader): string {
  * Returns the stored form of a subject such as `acme/app#7`, which people may write with any name of its repository.
  */
 export function resolveKnownSubject(subject: string, tables: TableReader): string {
+  const name = parseLeadingRepository(subject);
+  return name === undefined ? subject : resolveKnownName(name, tables) + subject.slice(name.length);
+}
+
+/** Returns the repository with which a subject starts. After a rename, that is the first name of the repository. */
+export function parseLeadingRepository(subject: string): string | undefined {
   const path = /^[^/#@\s]+\/[^/#@\s]+/.exec(withoutHost(subject))?.[0];
-  if (path === undefined) return subject;
-  const name = withHostOf(subject, path);
-  return resolveKnownName(name, tables) + subject.slice(name.length);
+  return path && withHostOf(subject, path);
 }
 
 /** True if something belongs to the repository that people call `name`, whichever of its names either side uses. */

@@ -331,6 +331,13 @@ export const ROWS = {
     /** This writer's statements on the credentials that records need. */
     marks: z.array(z.object({ seq: count, required: LogLengthsSchema, revoked: RevokedLogsSchema })).optional(),
   }),
+  stale_events: count,
+  stale_subjects: count,
+  summarized: z.object({ at, kind: z.string(), subject: z.string(), repository: z.string(), hasRemarks: z.boolean() }),
+  /** roles/operator/results/summary.ts has their type. The version of their projection guards it. */
+  summaries: z.unknown(),
+  counted_summaries: z.unknown(),
+  event_index: z.literal(true),
   positions: z.record(z.string(), count),
   versions: z.string(),
   quarantine: z.object({ at, length: count, ours: z.string(), theirs: z.string(), from: z.string() }),

@@ -2,15 +2,11 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { SubjectsQuery } from '../../../../../protocols/api/results.ts';
 import { buildEventId } from '../../../../../protocols/ids.ts';
-import { DAY_MS } from '../../../../../protocols/time.ts';
 import { searchEvents, searchSubjects } from '../../../../../roles/operator/results/search.ts';
-import { SummaryCache } from '../../../../../roles/operator/results/summary-cache.ts';
 import { PROOF_TYPE } from '../../../../../roles/policy/proof.ts';
 import { peerNamed } from '../../../../fakes/cards.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
-import { manualRuntime } from '../../../../fakes/manual-runtime.ts';
 import {
-  AT,
   deadRecord,
   distributionRecord,
   doneRecord,
@@ -18,22 +14,16 @@ import {
   eventRecord,
   resultOf,
 } from '../../../../fakes/records.ts';
+import { openSummaries } from '../../../../support/summaries.ts';
 import { openTemporaryReplica } from '../../../../support/temporary-replica.ts';
 
 const SELF = peerNamed('child');
-const keepMs = 7 * DAY_MS;
 const REVIEW = { review: { base: 'main', head: 'abc', generals: ['security-general'] } };
 const PARTIAL = { result: { ...resultOf('half'), incomplete: { state: 'partial', cause: 'size' } } } as const;
 
-async function open(t: TestContext, maxBytes = 2 ** 20) {
-  const logs = await openTemporaryReplica(t);
-  const runtime = { ...manualRuntime(), wall: () => AT };
-  const redact = (text: string) => text.replaceAll('hunter2', '[masked]');
-  const summaries = new SummaryCache(
-    { keepMs, maxBytes },
-    { ...logs, runtime, redact, loadRemarks: async () => new Map() },
-  );
-  const parts = { ...logs, summaries };
+async function open(t: TestContext) {
+  const { journal, append } = await openTemporaryReplica(t);
+  const parts = { ...openSummaries(journal, (text) => text.replaceAll('hunter2', '[masked]')), append };
   const find = async (search: string, more = {}) =>
     (await searchEvents({ limit: 1_000, search, ...more }, parts)).items.map((line) => line.eventId);
   return { ...parts, find };
@@ -41,21 +31,19 @@ async function open(t: TestContext, maxBytes = 2 ** 20) {
 
 const reviewed = (number: number) => [eventRecord(number), distributionRecord(number, [SELF], REVIEW)];
 
-for (const maxBytes of [0, 20_000, 2 ** 20]) {
-  test(`results / a search sees late events and later answers, with a cache of ${maxBytes} bytes`, async (t) => {
-    const { append, find } = await open(t, maxBytes);
-    const [numbers, late] = [Array.from({ length: 300 }, (_, at) => 299 - at), [0, 150, 295]];
-    await append(...numbers.filter((number) => !late.includes(number)).flatMap(reviewed));
-    assert.deepEqual(await find('zebra'), []);
-    await append(
-      ...late.flatMap(reviewed),
-      ...[1, 298].map((number) => doneRecord(number, { result: resultOf('A Zebra.') })),
-    );
-    const [zebras, all] = await Promise.all([find('zebra'), find('')]);
-    assert.deepEqual(zebras, [298, 1].map(eventId));
-    assert.deepEqual(all, numbers.map(eventId));
-  });
-}
+test('results / a search sees late events and later answers', async (t) => {
+  const { append, find } = await open(t);
+  const [numbers, late] = [Array.from({ length: 300 }, (_, at) => 299 - at), [0, 150, 295]];
+  await append(...numbers.filter((number) => !late.includes(number)).flatMap(reviewed));
+  assert.deepEqual(await find('zebra'), []);
+  await append(
+    ...late.flatMap(reviewed),
+    ...[1, 298].map((number) => doneRecord(number, { result: resultOf('A Zebra.') })),
+  );
+  const [zebras, all] = await Promise.all([find('zebra'), find('')]);
+  assert.deepEqual(zebras, [298, 1].map(eventId));
+  assert.deepEqual(all, numbers.map(eventId));
+});
 
 test('results / pages of subjects name each once', async (t) => {
   const parts = await open(t);

@@ -4,7 +4,13 @@ import type { Epoch } from '../../../../../protocols/ids.ts';
 import { buildEventId, buildSlotId, logKey } from '../../../../../protocols/ids.ts';
 import { encodeRecord } from '../../../../../protocols/records/encode-record.ts';
 import { decodeRecord, isKeepable, type MeshRecord } from '../../../../../protocols/records/record.ts';
-import { newestFirst, PROJECTION_TABLES, type TableName, tableKey } from '../../../../../roles/ports/store/tables.ts';
+import {
+  newestFirst,
+  PROJECTION_TABLES,
+  SUMMARY_TABLES,
+  type TableName,
+  tableKey,
+} from '../../../../../roles/ports/store/tables.ts';
 import { loadDecidedEvents } from '../../../../../roles/replica/queries/subject-events.ts';
 import { isPendingDeadLetter } from '../../../../../roles/replica/tables/ends.ts';
 import { COUNTERS, macId } from '../../../../../roles/replica/tables/events.ts';
@@ -60,7 +66,7 @@ const [A, B] = [peerNamed('a'), peerNamed('b')];
 describe('replica / projections', () => {
   test('every table of the port has one owner', () => {
     const owned = PROJECTIONS.flatMap(({ tables }) => tables);
-    assert.deepEqual([...owned].sort(), Object.values(PROJECTION_TABLES).sort());
+    assert.deepEqual([...owned].sort(), Object.values({ ...PROJECTION_TABLES, ...SUMMARY_TABLES }).sort());
     assert.equal(new Set(PROJECTIONS.map(({ name }) => name)).size, PROJECTIONS.length);
   });
 

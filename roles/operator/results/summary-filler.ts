@@ -1,0 +1,81 @@
+import { sleep } from '../../../lib/sleep.ts';
+import { errorMessage } from '../../../protocols/errors.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import type { Journal } from '../../ports/store/journal.ts';
+import type { Summaries } from './summaries.ts';
+
+export interface SummaryFillerParts {
+  readonly summaries: Pick<Summaries, 'fill'>;
+  readonly journal: Pick<Journal, 'onCommit'>;
+  readonly runtime: Pick<Runtime, 'after' | 'monotonic' | 'log'>;
+}
+
+/** Most events settle within this time, and so are summarised once. It is also the pause of a busy node. */
+const DELAY_MS = 3_000;
+/** Above this rate, summaries would take processor time from ingest and dispatch. */
+const BUSY_RECORDS_PER_SECOND = 500;
+
+/** Stores summaries in the background, so that queries need not. It has no timer while the node is idle. */
+export class SummaryFiller {
+  readonly #parts: SummaryFillerParts;
+  readonly #stopping = new AbortController();
+  #running: Promise<void> | undefined;
+  /** Whether marks may have appeared since the last pass started. */
+  #isDue = false;
+  /** Records that were committed since a time. */
+  #load = { records: 0, since: 0 };
+
+  constructor(parts: SummaryFillerParts) {
+    this.#parts = parts;
+  }
+
+  start(): void {
+    this.#parts.journal.onCommit((entries) => {
+      this.#load.records += entries.length;
+      this.#wake();
+    });
+    this.#wake();
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await this.#running;
+  }
+
+  #wake(): void {
+    this.#isDue = true;
+    if (!this.#stopping.signal.aborted) this.#running ??= this.#run();
+  }
+
+  async #run(): Promise<void> {
+    while (this.#isDue && (await this.#pause())) {
+      this.#isDue = false;
+      await this.#fill().catch((error: unknown) => {
+        this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot store summaries of events; will retry');
+      });
+    }
+    this.#running = undefined;
+  }
+
+  async #fill(): Promise<void> {
+    for await (const _ of this.#parts.summaries.fill()) {
+      // Only a pass without work shows that nothing remains.
+      this.#isDue = true;
+      if (this.#stopping.signal.aborted || (this.#isBusy() && !(await this.#pause()))) return;
+    }
+  }
+
+  #isBusy(): boolean {
+    const [{ records, since }, now] = [this.#load, this.#parts.runtime.monotonic()];
+    if (now - since >= DELAY_MS) this.#load = { records: 0, since: now };
+    return records * 1_000 > BUSY_RECORDS_PER_SECOND * (now - since);
+  }
+
+  /** Returns false if the node stops. */
+  async #pause(): Promise<boolean> {
+    const { runtime } = this.#parts;
+    this.#load = { records: 0, since: runtime.monotonic() };
+    await sleep(runtime, DELAY_MS, this.#stopping.signal);
+    return !this.#stopping.signal.aborted;
+  }
+}

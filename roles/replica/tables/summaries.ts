@@ -1,0 +1,102 @@
+import type { EventId } from '../../../protocols/ids.ts';
+import type { MeshRecord } from '../../../protocols/records/record.ts';
+import { REMARK_PROVED } from '../../../protocols/work/proof.ts';
+import { REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
+import { newestFirst, SUMMARY_TABLES, type TableOp, tableKey } from '../../ports/store/tables.ts';
+import { getRecordEventId } from './event-history.ts';
+import { type Projection, put, type RowReader, remove } from './projection.ts';
+import { parseLeadingRepository } from './repository-names.ts';
+import type { Row } from './rows.ts';
+
+/**
+ * A summary needs the whole history of its event, which is too slow for a commit. So a record only marks what it
+ * outdates, and whoever stores the new summary removes the mark in the same write. A summary without a mark is
+ * therefore current, also after a crash (L9).
+ */
+export const SUMMARIES: Projection = {
+  name: 'summaries',
+  // Also the version of what `summarizeEvent` returns.
+  version: 1,
+  tables: Object.values(SUMMARY_TABLES),
+  isRebuiltAfterDowngrade: true,
+  project: ({ decoded }, rows) => {
+    if (!decoded.ok) return [];
+    const eventId = getSummarizedEventId(decoded.record);
+    const marks = listJudgedSubjects(decoded.record).map((subject) => markStale('stale_subjects', subject, rows));
+    return eventId === undefined ? marks : [markStale('stale_events', eventId, rows), ...marks];
+  },
+};
+
+export type StaleTable = 'stale_events' | 'stale_subjects';
+
+/** A mark counts its records, so that a record that arrives while a summary is computed is noticed. */
+function markStale(table: StaleTable, key: string, rows: RowReader): TableOp {
+  return put(table, key, (rows.get(table, key) ?? 0) + 1);
+}
+
+/** Returns the event whose summary a record may change. */
+export function getSummarizedEventId(record: MeshRecord): EventId | undefined {
+  return record.type === 'usage' ? record.eventId : getRecordEventId(record);
+}
+
+/** Returns the subjects whose remarks a record may change, although it is in the history of no event. */
+function listJudgedSubjects(record: MeshRecord): readonly string[] {
+  if (record.type === 'outcomes') return [...new Set(record.remarks.map(({ subject }) => subject))];
+  if (record.type !== 'action' || record.conversationId === undefined) return [];
+  return [REMARKS_JUDGED, REMARK_PROVED].includes(record.actionType) ? [record.conversationId] : [];
+}
+
+/** First parts of the keys of `event_index`. */
+export const FACETS = {
+  kind: (kind: string) => `kind:${kind}`,
+  repository: (name: string) => `repository:${name.toLowerCase()}`,
+  /** Events that first found a remark of this subject, or may have. */
+  remarks: (subject: string) => `remarks:${subject}`,
+} as const;
+
+export interface SummaryRows {
+  readonly summary: object;
+  /** Undefined if the event counts for no figure. */
+  readonly counted: object | undefined;
+  readonly hasRemarks: boolean;
+}
+
+/** Returns the changes that replace the summary of an event. */
+export function putSummary(event: Row<'events'>, { summary, counted, hasRemarks }: SummaryRows, rows: RowReader) {
+  const { eventId, at, kind, subject, repository } = event;
+  const key = tableKey(newestFirst(at), eventId);
+  // Another copy of the event, with another time, may have been summarised before.
+  const before = rows.get('summarized', eventId);
+  const place = { at, kind, subject, repository, hasRemarks };
+  return [
+    ...(before === undefined ? [] : removeSummary(eventId, before)),
+    put('summarized', eventId, place),
+    put('summaries', key, summary),
+    ...(counted === undefined ? [] : [put('counted_summaries', key, counted)]),
+    ...listFacets(place).map((facet) => put('event_index', tableKey(facet, key), true)),
+  ];
+}
+
+/** Returns the deletions of the rows that are keyed by the time of an event. */
+function removeSummary(eventId: EventId, place: Row<'summarized'>): TableOp[] {
+  const key = tableKey(newestFirst(place.at), eventId);
+  return [
+    remove('summaries', key),
+    remove('counted_summaries', key),
+    ...listFacets(place).map((facet) => remove('event_index', tableKey(facet, key))),
+  ];
+}
+
+/** Returns what changes when an event expires. Its remarks then belong to the next review that found them. */
+export function expireSummary(eventId: EventId, event: Row<'events'> | undefined, rows: RowReader): TableOp[] {
+  const place = rows.get('summarized', eventId);
+  // A first summary may be stored before these deletions are.
+  if (place === undefined) return event === undefined ? [] : removeSummary(eventId, { ...event, hasRemarks: true });
+  const marks = place.hasRemarks ? [markStale('stale_subjects', place.subject, rows)] : [];
+  return [...removeSummary(eventId, place), ...marks];
+}
+
+function listFacets({ kind, subject, repository, hasRemarks }: Row<'summarized'>): string[] {
+  const names = [repository, parseLeadingRepository(subject) ?? repository].map(FACETS.repository);
+  return [FACETS.kind(kind), ...new Set(names), ...(hasRemarks ? [FACETS.remarks(subject)] : [])];
+}

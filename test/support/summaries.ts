@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict';
+import { loadRemarkStates } from '../../roles/general/review/outcomes/remark-states.ts';
+import { Summaries } from '../../roles/operator/results/summaries.ts';
+import { type EventSummary, isCounted, omitTexts } from '../../roles/operator/results/summary.ts';
+import { computeSummary } from '../../roles/operator/results/summary-writer.ts';
+import { SUMMARY_TABLES } from '../../roles/ports/store/tables.ts';
+import type { Replica } from '../../roles/replica/replica.ts';
+import { rangeRows } from '../../roles/replica/tables/rows.ts';
+import { maskSecrets, type Redact } from '../../roles/text/secrets/redact.ts';
+
+/** Returns the parts that searches and the overview need, as a node composes them. */
+export function openSummaries(journal: Replica, redact: Redact = maskSecrets) {
+  const logs = { journal, tables: journal.tables };
+  const parts = { ...logs, redact, loadRemarks: (subject: string) => loadRemarkStates(subject, logs) };
+  return { ...parts, summaries: new Summaries({ ...parts, runtime: {} }) };
+}
+
+/** Does the background work until none is left. */
+export async function fillSummaries(summaries: Summaries): Promise<void> {
+  while ((await Array.fromAsync(summaries.fill())).length > 0);
+}
+
+/** Returns the summaries of all events, without reading a stored one. */
+export async function computeSummaries(journal: Replica): Promise<EventSummary[]> {
+  const parts = openSummaries(journal);
+  const summaries: EventSummary[] = [];
+  for (const [, row] of await rangeRows(journal.tables, 'events')) summaries.push(await computeSummary(row, parts));
+  return summaries;
+}
+
+/** Checks that the rows are those that the logs give, and that no other row is left. Returns the summaries. */
+export async function assertStoredSummaries(journal: Replica): Promise<EventSummary[]> {
+  const expected = await computeSummaries(journal);
+  const read = async (table: keyof typeof SUMMARY_TABLES) => journal.tables.range(SUMMARY_TABLES[table]);
+  const values = async (table: keyof typeof SUMMARY_TABLES) => (await read(table)).map(([, value]) => value);
+  assert.deepEqual([await read('staleEvents'), await read('staleSubjects')], [[], []]);
+  assert.deepEqual(await values('summaries'), expected);
+  assert.deepEqual(await values('countedSummaries'), expected.filter(isCounted).map(omitTexts));
+  assert.equal((await read('summarized')).length, expected.length);
+  const indexed = new Set((await read('eventIndex')).map(([key]) => key.slice(key.indexOf('\0') + 1)));
+  assert.deepEqual(indexed, new Set((await journal.tables.range('events')).map(([key]) => key)));
+  return expected;
+}
