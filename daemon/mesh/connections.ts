@@ -72,6 +72,10 @@ export class Connections {
     return this.#peers.has(peer);
   }
 
+  isIdentified(peer: PeerId): boolean {
+    return this.#peers.get(peer)?.identified === true;
+  }
+
   isAdmitted(peer: PeerId): boolean {
     return this.#peers.get(peer)?.admitted === true;
   }

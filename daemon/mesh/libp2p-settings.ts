@@ -75,7 +75,7 @@ export function buildLibp2pOptions(
     // Kept in memory (the default datastore) and never expired: an expired record hides the disconnect from gossipsub.
     peerStore: { maxAddressAge: Number.POSITIVE_INFINITY, maxPeerAge: Number.POSITIVE_INFINITY },
     services: {
-      identify: identify(),
+      identify: identify({ timeout: IDENTIFY_TIMEOUT_MS }),
       // With the default limit of one stream, `mindmesh ping` could make the ping of the keepalive fail, and so close
       // the connection.
       ping: ping({ maxInboundStreams: 8, maxOutboundStreams: 8 }),
@@ -99,6 +99,9 @@ export function buildLibp2pOptions(
 export function buildPrologue({ network, secret }: Pick<Libp2pSettingsOptions, 'network' | 'secret'>): Uint8Array {
   return Buffer.from(secret === undefined ? `mindmesh/${network}` : `mindmesh/${network}/${secret}`);
 }
+
+/** Default 5 s, which a node misses when a whole mesh connects to it at once. Only members get this far (T3). */
+export const IDENTIFY_TIMEOUT_MS = 20_000;
 
 /** Enough for a mesh of 1 000 nodes. Each connection takes about a megabyte, but only members get one. */
 const MAX_CONNECTIONS = 1_200;

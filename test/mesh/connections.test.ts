@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import { after, test } from 'node:test';
-import { stop } from '@libp2p/interface';
+import { start, stop } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import { createIdentity } from '../../daemon/mesh/ed25519.ts';
 import { PROTOCOLS, TOPICS } from '../../protocols/names.ts';
@@ -109,6 +109,22 @@ test('mesh / connections / a peer without gossip is not hung up on because other
   for (let i = 0; i < 5; i++) await raw.libp2p.dial(multiaddr(node.mesh.addresses()[0]), { force: true });
   await waitFor('a look after each', () => looks() >= before + 5);
   assert.ok(!node.lines.some(({ phrase }) => phrase.includes('hanging up')));
+});
+
+test('mesh / connections / a peer whose first identify failed is admitted, although its gossip needs no repair', async () => {
+  const node = await newNode();
+  const raw = await rawPeer(await newKey());
+  await join([node]);
+  introduce([node], [raw.peer]);
+  await stop(raw.libp2p.services.identify);
+  const connection = await raw.connect(node);
+  const { protocols } = raw.libp2p.services.gossip;
+  const gossipStreams = () => connection.streams.filter(({ protocol }) => protocols.includes(protocol));
+  await waitFor('gossip streams in both directions', () => gossipStreams().length === 2);
+  assert.deepEqual(node.mesh.connected(), []);
+  await start(raw.libp2p.services.identify);
+  await waitFor('admitted', () => node.mesh.connected().includes(raw.peer));
+  assert.equal(connection.status, 'open');
 });
 
 test('mesh / connections / ten nodes that start at once find one another', async () => {

@@ -4,6 +4,7 @@ import type { PeerId } from '../../../protocols/ids.ts';
 import type { Meter, Runtime } from '../../../roles/ports/runtime.ts';
 import type { Admission } from '../admission.ts';
 import type { Connections } from '../connections.ts';
+import { IDENTIFY_TIMEOUT_MS } from '../libp2p-settings.ts';
 import type { Gossip } from './gossip.ts';
 
 const CHECK_INTERVAL_MS = 5_000;
@@ -30,7 +31,7 @@ export interface GossipRepairParts {
 /**
  * Restores gossip between connected peers by checking every peer every few seconds. If a gossip stream dies on a live
  * connection, gossipsub never opens it again, and both sides stay silent. One message over the receiver's limit is
- * enough to cause this.
+ * enough to cause this. Nor does libp2p repeat a failed identify, without which the peer is never admitted.
  */
 export class GossipRepair {
   readonly #parts: GossipRepairParts;
@@ -42,7 +43,7 @@ export class GossipRepair {
   constructor(parts: GossipRepairParts) {
     this.#parts = parts;
     parts.connections.onEvent((event) => {
-      if (event.kind === 'lost' || event.kind === 'thinned') this.#brokenSince.delete(event.peer);
+      if (event.kind !== 'opened') this.#brokenSince.delete(event.peer);
       if (event.kind === 'thinned') parts.runtime.after(RECHECK_DELAY_MS, () => this.#check(event.peer));
     });
   }
@@ -76,7 +77,7 @@ export class GossipRepair {
       connections.hangUp(peer, 'banned');
       return;
     }
-    if (this.#dropDead(peer)) this.#brokenSince.delete(peer);
+    if (this.#dropDead(peer) && connections.isIdentified(peer)) this.#brokenSince.delete(peer);
     else this.#restore(peer, connection);
   }
 
@@ -98,7 +99,7 @@ export class GossipRepair {
     const now = runtime.monotonic();
     const since = this.#brokenSince.get(peer) ?? now;
     this.#brokenSince.set(peer, since);
-    const isOverdue = now - since >= RECONNECT_AFTER_MS;
+    const isOverdue = now - since >= (connections.isIdentified(peer) ? RECONNECT_AFTER_MS : IDENTIFY_TIMEOUT_MS);
     meter.count('mindmesh_gossip_repairs_total', { action: isOverdue ? 'hang-up' : 'identify' });
     if (isOverdue) {
       this.#brokenSince.delete(peer);
