@@ -48,6 +48,11 @@ const GAP_DIVISOR = 20;
  * before is lost. So the presence is repeated a few times within the first second.
  */
 const NEWCOMER_DELAYS_MS = [100, 400, 900];
+/**
+ * In a larger mesh, peers that connect in close succession wait for the regular presence. Each repeat reaches every
+ * node, so repeats for every connection would grow with the cube of the nodes that start together.
+ */
+const MAX_SMALL_MESH_NODES = 7;
 
 /** Limited so that their names fit into a presence. */
 const MAX_PARTNERS = 64;
@@ -60,6 +65,7 @@ export class Announcer {
   #epoch: Presence['epoch'] | undefined;
   readonly #cancels = new Set<() => void>();
   #counter = 0;
+  #lastConnectedAt = Number.NEGATIVE_INFINITY;
   #running = false;
   #wasReady = false;
   #draining = false;
@@ -117,10 +123,13 @@ export class Announcer {
 
   #announceToNewPeer(): void {
     if (!this.#running) return;
+    const { roster, runtime } = this.#parts;
+    const isInBurst = runtime.monotonic() - this.#lastConnectedAt < this.#intervalMs();
+    this.#lastConnectedAt = runtime.monotonic();
     for (const delay of NEWCOMER_DELAYS_MS) {
-      const cancel = this.#parts.runtime.after(delay, () => {
+      const cancel = runtime.after(delay, () => {
         this.#cancels.delete(cancel);
-        this.#pace.request();
+        if (!isInBurst || roster.members().length <= MAX_SMALL_MESH_NODES) this.#pace.request();
       });
       this.#cancels.add(cancel);
     }

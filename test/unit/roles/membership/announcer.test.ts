@@ -80,6 +80,29 @@ test('membership / announcer / a new peer hears of it within a second, even if t
   );
 });
 
+for (const [nodes, isRepeated] of [
+  [7, true],
+  [30, false],
+] as const) {
+  test(`membership / announcer / among ${nodes} nodes, ${isRepeated ? 'each' : 'only the first'} peer of a burst gets repeats`, async () => {
+    const { runtime, bus, roster, announcer, said } = setUp();
+    const cards = Array.from({ length: nodes - 1 }, (_, i) => cardOf(`node-${i}`));
+    for (const card of cards) roster.applyOwn(presenceOf(card));
+    announcer.start();
+    const countRepeats = async (name: string) => {
+      const before = said().length;
+      bus.connect(SELF.peer, peerNamed(name));
+      await runtime.advance(1_500);
+      return said().length - before;
+    };
+    await runtime.advance(1_000);
+    assert.equal(await countRepeats('node-0'), 3);
+    assert.equal(await countRepeats('node-1'), isRepeated ? 3 : 0);
+    await runtime.advance(5_000);
+    assert.equal(await countRepeats('node-2'), 3);
+  });
+}
+
 test('membership / announcer / once ready, a node stays ready until it leaves', async () => {
   const { runtime, announcer, status, said } = setUp();
   status.ready = false;
