@@ -13,9 +13,10 @@ import { type HostPort, isLoopback, isOwnAddress, toListenError, toListenMultiad
 import { Admission, type ForeignPeer } from './admission.ts';
 import { Connections } from './connections.ts';
 import { dialPeer } from './dial.ts';
+import { DialQueue } from './dial-queue.ts';
 import { AddressBook } from './discovery/address-book.ts';
 import { type AddressSource, createDnsSource } from './discovery/address-source.ts';
-import { type Contact, Contacts } from './discovery/contacts.ts';
+import { Contacts } from './discovery/contacts.ts';
 import type { Discovery } from './discovery/discovery.ts';
 import { type JoinProblem, PeerFinder } from './discovery/finder.ts';
 import { Gossip } from './gossip/gossip.ts';
@@ -26,7 +27,7 @@ import { buildLibp2pOptions, type MeshServices, shouldFlood } from './libp2p-set
 import { Members } from './members.ts';
 import { createNetworks, DEFAULT_NETWORKS, ROUTABLE } from './networks.ts';
 import { OwnAddresses } from './own-addresses.ts';
-import { PeerConnector } from './peer-connector.ts';
+import { PeerConnector, type PeerConnectorParts } from './peer-connector.ts';
 import { PeerOrgs } from './peer-orgs.ts';
 import { pingPeer } from './ping.ts';
 import { Streams } from './streams.ts';
@@ -206,9 +207,13 @@ class Libp2pNode implements MeshNode {
     const mayDial = (address: string) => outbound.contain(address) && (onLoopback || !isLoopback(address));
     const addressBook = new AddressBook(self, { mayDial, runtime });
     const contacts = new Contacts({ discovery, book: addressBook });
-    const dial = (contact: Contact, signal: AbortSignal) =>
-      dialPeer(contact, signal, { mayDial, dial: (address) => this.#dial(withPeer(address, contact.peer), signal) });
-    this.#connector = new PeerConnector(self, { contacts, connections, admission, runtime, meter, dial });
+    const queue = new DialQueue(runtime);
+    const dial: PeerConnectorParts['dial'] = (contact, signal, onConnect) =>
+      dialPeer(contact, signal, {
+        mayDial,
+        dial: (address) => this.#dial(withPeer(address, contact.peer), signal, onConnect),
+      });
+    this.#connector = new PeerConnector(self, { contacts, connections, admission, queue, runtime, meter, dial });
     discovery.onChange(() => this.#connector.reconcile());
     const idle = new IdlePeers({ connections, contacts, runtime });
     this.onFrame((peer) => idle.markUsed(peer));
@@ -223,10 +228,13 @@ class Libp2pNode implements MeshNode {
     const listen = () => ({ host: options.listen.host, port: this.#port() });
     this.#ownAddresses = new OwnAddresses({ announce: options.announce ?? [], expose: options.expose, listen });
     const isOwn = (address: HostPort) => isOwnAddress(address, listen());
-    const call = (address: string, signal: AbortSignal) => this.#dialUnknown(address, signal);
+    const call = async (address: string, signal: AbortSignal, onConnect: () => void) =>
+      parsePeerId(String((await this.#dial(address, signal, onConnect))?.remotePeer));
+    const isOfConnectedPeer = (address: string) =>
+      connections.peers().some((peer) => addressBook.addressesOf(peer).includes(address));
     const isRefused = (peer: PeerId) => admission.dialBlockRemainingMs(peer) > 0;
     const sources = [...(options.join ?? []).map(createDnsSource), ...(parts.sources ?? [])];
-    this.#finder = new PeerFinder(sources, { connections, runtime, isOwn, isRefused, call });
+    this.#finder = new PeerFinder(sources, { connections, queue, runtime, isOwn, isRefused, isOfConnectedPeer, call });
     this.onPeer((peer) => this.#changedAt.set(peer, runtime.monotonic()));
   }
 
@@ -394,13 +402,11 @@ class Libp2pNode implements MeshNode {
     return port === 0 ? Number(/\/tcp\/(\d+)/.exec(this.addresses()[0] ?? '')?.[1]) : port;
   }
 
-  async #dialUnknown(address: string, signal: AbortSignal): Promise<PeerId> {
-    const connection = await this.#libp2p?.dial(multiaddr(address), { signal });
-    return parsePeerId(String(connection?.remotePeer));
-  }
-
-  async #dial(address: string, signal: AbortSignal): Promise<void> {
-    await this.#libp2p?.dial(multiaddr(address), { signal });
+  async #dial(address: string, signal: AbortSignal, onConnect?: () => void): Promise<Connection | undefined> {
+    const onProgress = ({ type }: { readonly type: string }) => {
+      if (type === 'upgrader:encrypt-outbound-connection') onConnect?.();
+    };
+    return this.#libp2p?.dial(multiaddr(address), { signal, onProgress });
   }
 }
 

@@ -5,6 +5,7 @@ import type { Admission } from './admission.ts';
 import { computeDialBackoffMs, LEARNT_MAX_BACKOFF_MS, LISTED_MAX_BACKOFF_MS } from './backoff.ts';
 import type { ConnectionEvent, Connections } from './connections.ts';
 import { ADDRESS_DEADLINE_MS } from './dial.ts';
+import type { DialQueue } from './dial-queue.ts';
 import type { Contact, Contacts } from './discovery/contacts.ts';
 
 /** A connection that lasted this long counts as stable: after its loss the peer is redialled without backoff. */
@@ -27,8 +28,9 @@ export interface PeerConnectorParts {
   readonly admission: Pick<Admission, 'mayBelong' | 'dialBlockRemainingMs'>;
   readonly runtime: Runtime;
   readonly meter: Meter;
+  readonly queue: DialQueue;
   /** Resolves once connected; the signal aborts the dial. */
-  readonly dial: (contact: Contact, signal: AbortSignal) => Promise<unknown>;
+  readonly dial: (contact: Contact, signal: AbortSignal, onConnect?: () => void) => Promise<unknown>;
 }
 
 /** An unreachable peer for which this node has work. */
@@ -44,6 +46,7 @@ interface DialTarget {
   /** Aborts the current dial. */
   dialling: AbortController | undefined;
   problem: string | undefined;
+  /** Cancels the next dial, during its backoff or in the queue. */
   cancel: (() => void) | undefined;
   /** When the peer was last needed, and since when it could not be reached. */
   wantedAt: number;
@@ -130,6 +133,7 @@ export class PeerConnector {
     return this.#targets.get(peer)?.problem;
   }
 
+  /** Bypasses the queue, because work is waiting. */
   async #connectNow(peer: PeerId, target: DialTarget): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     target.waiting.push(resolve);
@@ -167,7 +171,7 @@ export class PeerConnector {
 
   /** Schedules a dial after the backoff, if this node should be connected with the peer. */
   #scheduleDial(peer: PeerId): void {
-    const { contacts, connections, runtime } = this.#parts;
+    const { contacts, connections, queue, runtime } = this.#parts;
     if (!this.#running || peer === this.#self || connections.isConnected(peer)) return;
     const existing = this.#targets.get(peer);
     if (!(existing !== undefined && this.#isWanted(existing)) && !contacts.persistentPeers().has(peer)) {
@@ -178,8 +182,10 @@ export class PeerConnector {
     const target = this.#getOrCreateTarget(peer);
     if (target.dialling !== undefined || target.cancel !== undefined) return;
     target.cancel = runtime.after(this.#computeDelayMs(peer, target), () => {
-      target.cancel = undefined;
-      void this.#dial(peer, target);
+      target.cancel = queue.add((onConnect) => {
+        target.cancel = undefined;
+        return this.#dial(peer, target, onConnect);
+      });
     });
   }
 
@@ -212,7 +218,7 @@ export class PeerConnector {
     return Math.max(delayMs, admission.dialBlockRemainingMs(peer));
   }
 
-  async #dial(peer: PeerId, target: DialTarget): Promise<void> {
+  async #dial(peer: PeerId, target: DialTarget, onConnect?: () => void): Promise<void> {
     const { contacts, connections, runtime, dial } = this.#parts;
     // Looked up for each dial, because the peer may have announced other addresses meanwhile.
     const contact = contacts.find(peer);
@@ -223,7 +229,7 @@ export class PeerConnector {
     const cancelDeadline = runtime.after(deadlineMs, () => controller.abort());
     target.dialling = controller;
     try {
-      await dial(contact, controller.signal);
+      await dial(contact, controller.signal, onConnect);
     } catch (error) {
       if (!connections.isConnected(peer)) this.#recordFailure(peer, target, error);
     } finally {

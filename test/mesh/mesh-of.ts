@@ -63,12 +63,10 @@ export async function newNode(
 /** Starts the nodes and lets each know all. */
 export async function join(nodes: readonly TestNode[]): Promise<void> {
   await Promise.all(nodes.map(({ mesh }) => mesh.start()));
-  // Beyond three, one at a time: all handshakes share this thread, and ninety at once miss the deadline of a dial.
-  for (let count = Math.min(3, nodes.length); count <= nodes.length; count++) {
-    const joined = nodes.slice(0, count);
-    introduce(joined);
-    await waitFor('everybody is connected', () => joined.every(({ mesh }) => mesh.connected().length === count - 1));
-  }
+  introduce(nodes);
+  await waitFor('everybody is connected', () =>
+    nodes.every(({ mesh }) => mesh.connected().length === nodes.length - 1),
+  );
 }
 
 /** `callers` are admitted, but nobody knows where to dial them. */

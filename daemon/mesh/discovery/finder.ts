@@ -3,6 +3,7 @@ import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { type HostPort, toMultiaddr } from '../addresses.ts';
 import type { Connections } from '../connections.ts';
 import { explainDialError } from '../dial.ts';
+import type { DialQueue } from '../dial-queue.ts';
 import { CONNECTIONS_LOW_WATER } from '../idle.ts';
 import type { AddressSource } from './address-source.ts';
 
@@ -18,13 +19,16 @@ const DIAL_DEADLINE_MS = 3_000;
 
 export interface PeerFinderParts {
   readonly connections: Connections;
+  readonly queue: DialQueue;
   readonly runtime: Runtime;
   /** Whether this node listens at the address: a name may resolve to its own address too. */
   readonly isOwn: (address: HostPort) => boolean;
   /** Whether the peer must not be dialled now. */
   readonly isRefused: (peer: PeerId) => boolean;
+  /** Whether a connected peer announces the multiaddr as its own: a dial would only replace that connection. */
+  readonly isOfConnectedPeer: (multiaddr: string) => boolean;
   /** Connects with the peer at the address and returns its id. */
-  readonly call: (multiaddr: string, signal: AbortSignal) => Promise<PeerId>;
+  readonly call: (multiaddr: string, signal: AbortSignal, onConnect: () => void) => Promise<PeerId>;
 }
 
 /**
@@ -36,6 +40,7 @@ export class PeerFinder {
   readonly #parts: PeerFinderParts;
   /** Multiaddr → the peer last reached at it. */
   readonly #peerByAddress = new Map<string, PeerId>();
+  /** Queued and running dials. */
   readonly #dials = new Map<string, AbortController>();
   readonly #problems = new Map<string, string>();
   #cancel: (() => void) | undefined;
@@ -72,8 +77,9 @@ export class PeerFinder {
     if (!this.#running) return;
     for (const address of this.#peerByAddress.keys()) if (!addresses.has(address)) this.#peerByAddress.delete(address);
     for (const where of this.#problems.keys())
-      if (where.startsWith('/') && !addresses.has(where)) this.#problems.delete(where);
-    for (const address of this.#pickUnconnected(addresses)) void this.#dial(address);
+      if (where.startsWith('/') && (!addresses.has(where) || this.#parts.isOfConnectedPeer(where)))
+        this.#problems.delete(where);
+    for (const address of this.#pickUnconnected(addresses)) this.#enqueue(address);
     this.#cancel = this.#parts.runtime.after(LOOKUP_INTERVAL_MS, () => void this.#lookUp());
   }
 
@@ -96,7 +102,7 @@ export class PeerFinder {
     const { connections, runtime } = this.#parts;
     const limit = Math.max(0, CONNECTIONS_LOW_WATER - connections.peers().length - this.#dials.size);
     const missing = [...addresses]
-      .filter((address) => !this.#isReached(address))
+      .filter((address) => !this.#dials.has(address) && !this.#isReached(address))
       .map((address) => [runtime.random(), address] as const);
     return missing
       .sort(([a], [b]) => a - b)
@@ -106,22 +112,29 @@ export class PeerFinder {
 
   #isReached(address: string): boolean {
     const peer = this.#peerByAddress.get(address);
-    const { connections, isRefused } = this.#parts;
-    return this.#dials.has(address) || (peer !== undefined && (connections.isConnected(peer) || isRefused(peer)));
+    const { connections, isRefused, isOfConnectedPeer } = this.#parts;
+    return (peer !== undefined && (connections.isConnected(peer) || isRefused(peer))) || isOfConnectedPeer(address);
   }
 
-  async #dial(address: string): Promise<void> {
+  #enqueue(address: string): void {
     const controller = new AbortController();
-    const cancelDeadline = this.#parts.runtime.after(DIAL_DEADLINE_MS, () => controller.abort());
     this.#dials.set(address, controller);
+    this.#parts.queue.add(async (onConnect) => {
+      // The peer may have dialled this node meanwhile.
+      if (this.#running && !this.#isReached(address)) await this.#dial(address, controller, onConnect);
+      this.#dials.delete(address);
+    });
+  }
+
+  async #dial(address: string, controller: AbortController, onConnect: () => void): Promise<void> {
+    const cancelDeadline = this.#parts.runtime.after(DIAL_DEADLINE_MS, () => controller.abort());
     try {
-      this.#peerByAddress.set(address, await this.#parts.call(address, controller.signal));
+      this.#peerByAddress.set(address, await this.#parts.call(address, controller.signal, onConnect));
       this.#report(address, undefined);
     } catch (error) {
       if (this.#running) this.#report(address, explainDialError(error));
     } finally {
       cancelDeadline();
-      this.#dials.delete(address);
     }
   }
 

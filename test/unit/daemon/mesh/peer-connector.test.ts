@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { test } from 'node:test';
 import { Connections } from '../../../../daemon/mesh/connections.ts';
+import { DialQueue, MAX_HANDSHAKES } from '../../../../daemon/mesh/dial-queue.ts';
 import { PeerConnector } from '../../../../daemon/mesh/peer-connector.ts';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
 import type { PeerId } from '../../../../protocols/ids.ts';
@@ -13,7 +15,7 @@ const ADDRESS = '/ip4/10.0.0.5/tcp/7946';
 const MINUTE = 60_000;
 
 /** A node in a mesh in which every peer has an address and none answers. */
-function setUp({ kept = [] as readonly PeerId[] } = {}) {
+function setUp({ kept = [] as readonly PeerId[], stalls = false } = {}) {
   const runtime = manualRuntime();
   const dialled: PeerId[] = [];
   const keeper = new PeerConnector(
@@ -26,10 +28,13 @@ function setUp({ kept = [] as readonly PeerId[] } = {}) {
       },
       connections: new Connections({ self: SELF }, { runtime }),
       admission: { mayBelong: () => true, dialBlockRemainingMs: () => 0 },
+      queue: new DialQueue(runtime),
       runtime,
       meter: { count: () => undefined, observe: () => undefined },
-      dial: async ({ peer }) => {
+      dial: async ({ peer }, signal, onConnect) => {
         dialled.push(peer);
+        onConnect?.();
+        if (stalls) await once(signal, 'abort');
         throw new MeshError('peer-unreachable', { peer, problem: `${ADDRESS}: no answer` });
       },
     },
@@ -65,4 +70,16 @@ test('mesh / keeper / dials a peer that cannot reach this node and asks to be di
   keeper.dialBack(FAR);
   await runtime.advance(1_000);
   assert.equal(dialled[0], FAR);
+});
+
+test('mesh / keeper / dials thirty peers a few at a time, but a peer with work at once', async () => {
+  const kept = Array.from({ length: 30 }, (_, i) => peerNamed(`peer-${i}`));
+  const { keeper, runtime, dialled } = setUp({ kept, stalls: true });
+  await runtime.advance(1_000);
+  assert.equal(dialled.length, MAX_HANDSHAKES);
+  const refused = assert.rejects(keeper.reach(FAR));
+  assert.equal(dialled.at(-1), FAR);
+  await runtime.advance(10 * MINUTE);
+  await refused;
+  assert.equal(new Set(dialled).size, kept.length + 1);
 });

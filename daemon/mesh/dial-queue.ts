@@ -1,0 +1,59 @@
+import type { Runtime } from '../../roles/ports/runtime.ts';
+
+/**
+ * Concurrent handshakes share the processor. If the nodes of a busy host dialled all their peers at once, every
+ * handshake would miss its deadline, and so would every retry.
+ */
+export const MAX_HANDSHAKES = 2;
+/** A dial whose TCP connection is not open by then costs nothing, and must not delay those of reachable peers. */
+const CONNECT_GRACE_MS = 100;
+
+/** Calls `onConnect` when the TCP connection is open and the handshake starts. Must not reject. */
+type Dial = (onConnect: () => void) => Promise<void>;
+
+/** Limits the concurrent handshakes of the dials that a node starts in the background. */
+export class DialQueue {
+  readonly #runtime: Pick<Runtime, 'after' | 'random'>;
+  readonly #waiting = new Set<Dial>();
+  readonly #active = new Set<Dial>();
+
+  constructor(runtime: Pick<Runtime, 'after' | 'random'>) {
+    this.#runtime = runtime;
+  }
+
+  /** @returns a function that removes the dial, unless it has started */
+  add(dial: Dial): () => void {
+    // Deferred, so that the first dials are picked from all that are added together.
+    if (this.#waiting.size === 0) this.#runtime.after(0, () => this.#startNext());
+    this.#waiting.add(dial);
+    return () => this.#waiting.delete(dial);
+  }
+
+  /** Picks at random: nodes list their peers in the same order, and would all dial the same one first. */
+  #startNext(): void {
+    while (this.#active.size < MAX_HANDSHAKES) {
+      const dial = [...this.#waiting][Math.floor(this.#runtime.random() * this.#waiting.size)];
+      if (dial === undefined) return;
+      this.#waiting.delete(dial);
+      void this.#run(dial);
+    }
+  }
+
+  async #run(dial: Dial): Promise<void> {
+    const release = () => {
+      this.#active.delete(dial);
+      this.#startNext();
+    };
+    const cancelGrace = this.#runtime.after(CONNECT_GRACE_MS, release);
+    let hasEnded = false;
+    this.#active.add(dial);
+    await dial(() => {
+      cancelGrace();
+      // libp2p may still report progress of a dial that was aborted.
+      if (!hasEnded) this.#active.add(dial);
+    });
+    hasEnded = true;
+    cancelGrace();
+    release();
+  }
+}
