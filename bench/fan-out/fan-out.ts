@@ -1,4 +1,7 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { BenchMesh } from '../nodes/bench-mesh.ts';
+import type { BenchNode } from '../nodes/bench-node.ts';
+import type { Appended } from '../nodes/messages.ts';
 import { type Percentiles, percentilesOf } from '../percentiles.ts';
 import { type ByThread, ThreadCpu } from '../thread-cpu.ts';
 import type { Arrivals } from './nats.ts';
@@ -31,47 +34,72 @@ export interface FanOutReport {
   readonly threadMicros?: ByThread;
 }
 
-const EVERY_MS = 100;
+const MIN_EVERY_MS = 100;
+/** All receivers share this machine. At a higher rate, the figures would measure the queue for its processor. */
+const EVERY_MS_PER_NODE = 20;
+/** Longer than two rounds of anti-entropy, the slowest way for a record to arrive. */
+const ARRIVAL_TIMEOUT_MS = 40_000;
 const BYTES = 1_024;
-const WARMUP_EVENTS = 50;
+const MAX_WARMUP_EVENTS = 50;
 const OVERRIDES = { ingest: { github: { secrets: [] } } };
 
 /**
  * Sends events from one node to `nodes` others, each a real node in its own process, and does the same with NATS and as
- * many processes.
+ * many processes. The nodes start at once, and discover each other through two of them, as docs/operations.md shows.
  */
 export async function runFanOut({ events, nodes, tell }: FanOutOptions): Promise<FanOutReport> {
   // `npm test` loads this file without the packages of bench/.
   const { runNatsFanOut } = await import('./nats.ts');
-  const { threadMicros, ...arrivals } = await runOurs(events, nodes);
+  const everyMs = Math.max(MIN_EVERY_MS, EVERY_MS_PER_NODE * nodes);
+  const { threadMicros, ...arrivals } = await runOurs({ events, nodes, tell }, everyMs);
   const ours = fanOutTimes(arrivals, nodes);
-  const { core, jetstream, sync } = await runNatsFanOut({ events, receivers: nodes, everyMs: EVERY_MS, bytes: BYTES });
+  const { core, jetstream, sync } = await runNatsFanOut({ events, receivers: nodes, everyMs, bytes: BYTES });
   const nats = { core: fanOutTimes(core, nodes), jetstream: fanOutTimes(jetstream, nodes), sync };
   for (const [name, { each, last }] of Object.entries({ ours, core: nats.core, jetstream: nats.jetstream })) {
     tell(`${nodes} nodes  ${name.padEnd(9)} each p50 ${each.p50} p99 ${each.p99} ms  last p50 ${last.p50} ms`);
   }
-  return { case: 'fan-out', nodes, events, everyMs: EVERY_MS, bytes: BYTES, ours, nats, threadMicros };
+  return { case: 'fan-out', nodes, events, everyMs, bytes: BYTES, ours, nats, threadMicros };
 }
 
-async function runOurs(events: number, receivers: number): Promise<Arrivals & { readonly threadMicros: ByThread }> {
+async function runOurs(
+  { events, nodes: receivers, tell }: FanOutOptions,
+  everyMs: number,
+): Promise<Arrivals & { readonly threadMicros: ByThread }> {
   const names = Array.from({ length: receivers + 1 }, (_, i) => `node-${i}`);
   const nodes = names.map((name) => ({ name, role: 'aggregator', generals: [] }) as const);
-  const mesh = await BenchMesh.start({ nodes, overrides: OVERRIDES });
+  const startedAt = performance.now();
+  const mesh = await BenchMesh.start({ nodes, join: names.slice(-2), overrides: OVERRIDES });
   try {
+    tell(
+      `${names.length} nodes started and found each other in ${Math.round((performance.now() - startedAt) / 1_000)} s`,
+    );
     const [sender, ...others] = mesh.nodes;
     if (sender === undefined) throw new Error('there is no sender');
-    const job = { inFlight: 1, everyMs: EVERY_MS, bytes: BYTES };
-    await sender.ask('append', { ...job, count: WARMUP_EVENTS });
+    const job = { inFlight: 1, everyMs, bytes: BYTES };
+    await waitForArrival(others, await sender.ask('append', { ...job, count: Math.min(events, MAX_WARMUP_EVENTS) }));
     await Promise.all(others.map((node) => node.ask('trace', { types: ['event'] })));
     const threads = new ThreadCpu({ sender: sender.pid, receivers: others.map(({ pid }) => pid) });
     const appended = await threads.during(() => sender.ask('append', { ...job, count: events }));
-    await threads.during(() => Promise.all(others.map((node) => node.ask('reach', appended))));
+    await threads.during(() => waitForArrival(others, appended));
     const traces = await Promise.all(others.map((node) => node.ask('traced', {})));
     const arrived = traces.map(({ events }) => new Map([...events].map(([id, { event = Number.NaN }]) => [id, event])));
     return { sentAt: appended.calledAt, arrived, threadMicros: threads.microsPer(events) };
   } finally {
     await mesh.stop();
   }
+}
+
+/** @throws Error that names the receivers whose copy of the log is incomplete after the timeout */
+export async function waitForArrival(
+  receivers: readonly Pick<BenchNode, 'name' | 'ask'>[],
+  appended: Appended,
+  timeout: Promise<unknown> = delay(ARRIVAL_TIMEOUT_MS, undefined, { ref: false }),
+): Promise<void> {
+  const pending = new Set(receivers.map(({ name }) => name));
+  const arrivals = receivers.map((node) => node.ask('reach', appended).then(() => pending.delete(node.name)));
+  await Promise.race([Promise.all(arrivals), timeout]);
+  if (pending.size === 0) return;
+  throw new Error(`the sender's log did not reach its length of ${appended.length} on ${[...pending].join(', ')}`);
 }
 
 /** @throws Error if an event did not arrive everywhere */

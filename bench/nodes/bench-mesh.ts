@@ -15,6 +15,11 @@ import { BenchNode } from './bench-node.ts';
 
 export interface BenchMeshOptions {
   readonly nodes: readonly Pick<DevNode, 'name' | 'role' | 'generals'>[];
+  /**
+   * Names of the nodes whose addresses are in `mesh.join`. The nodes then share a secret and discover each other.
+   * Default: every node lists all others in `mesh.peers`.
+   */
+  readonly join?: readonly string[];
   /** Merged into every node's configuration. */
   readonly overrides?: Readonly<Record<string, unknown>>;
   /** Runs the nodes of this release instead of those of this checkout. */
@@ -27,7 +32,8 @@ export interface BenchMeshOptions {
 
 /** Enough for many nodes that start at once on a busy machine. */
 const READY_MS = 120_000;
-const POLL_MS = 50;
+/** Polling wakes every node, and must not slow a large mesh down. */
+const POLL_MS_PER_NODE = 20;
 
 /** Real nodes, bundled like the released daemon. Each runs in its own process and answers messages of the bench. */
 export class BenchMesh {
@@ -51,7 +57,7 @@ export class BenchMesh {
       preferPorts: false,
       launcher: { command: process.execPath, args: [] },
       env: {},
-      overrides: { log: { level: 'warn' }, ...options.overrides },
+      overrides: { log: { level: 'warn' }, ...(options.join && { mesh: { peers: [] } }), ...options.overrides },
     });
     return new BenchMesh(options, dir, files);
   }
@@ -74,7 +80,7 @@ export class BenchMesh {
     const process = await ServerProcess.start(await benchDaemon(release), {
       // The first argument names the file of compiled code, which all nodes share.
       args: ['run', nodeFilePaths(this.#files.node(name).dir).config],
-      env: { ...ALLOCATOR, OPENAI_API_KEY: '', OPENAI_BASE_URL: '' },
+      env: { ...ALLOCATOR, ...this.#joinVariables(), OPENAI_API_KEY: '', OPENAI_BASE_URL: '' },
       execArgv: [
         ...(profileDir === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profileDir}`]),
         ...(exposeGc === true ? ['--expose-gc'] : []),
@@ -83,6 +89,11 @@ export class BenchMesh {
     const node = new BenchNode(name, process);
     this.#nodes.set(name, node);
     return node;
+  }
+
+  #joinVariables(): Record<string, string> {
+    const addresses = this.#options.join?.map((name) => `127.0.0.1:${this.#files.node(name).meshPort}`);
+    return addresses === undefined ? {} : { MINDMESH_SECRET: this.#files.token, MINDMESH_JOIN: addresses.join() };
   }
 
   node(name: string): BenchNode {
@@ -120,15 +131,27 @@ export class BenchMesh {
     return this.#files.status(name);
   }
 
+  /** @throws Error that names the problems of each node, after the timeout */
   async ready(): Promise<void> {
     const deadline = Date.now() + READY_MS;
-    const count = this.#nodes.size;
     for (;;) {
-      const states = await Promise.all(this.nodes.map((node) => node.ask('state', {})));
-      if (states.every(({ ready, connected, live }) => ready && connected === count - 1 && live === count)) return;
-      if (Date.now() > deadline) throw new Error(`${count} nodes did not meet within ${READY_MS} ms`);
-      await delay(POLL_MS);
+      const problems = (await Promise.all(this.nodes.map((node) => this.#findProblems(node)))).flat();
+      if (problems.length === 0) return;
+      if (Date.now() > deadline) throw new Error(`the mesh did not form in ${READY_MS} ms:\n${problems.join('\n')}`);
+      await delay(POLL_MS_PER_NODE * this.#nodes.size);
     }
+  }
+
+  async #findProblems(node: BenchNode): Promise<readonly string[]> {
+    const { ready, connected, live } = await node.ask('state', {});
+    const count = this.#nodes.size;
+    // Nodes that discover each other connect to only some of the others.
+    const required = this.#options.join === undefined ? count - 1 : Math.min(1, count - 1);
+    return [
+      ...(ready ? [] : [`${node.name} is not ready`]),
+      ...(connected >= required ? [] : [`${node.name} is connected to ${connected} of ${count - 1} peers`]),
+      ...(live === count ? [] : [`${node.name} sees ${live} of ${count} nodes as live and ready`]),
+    ];
   }
 
   /** Ends all processes. With profiling, the nodes stop in an orderly way, so that the profiles are written. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { fanOutTimes } from '../../../bench/fan-out/fan-out.ts';
+import { setImmediate } from 'node:timers/promises';
+import { fanOutTimes, waitForArrival } from '../../../bench/fan-out/fan-out.ts';
 import { benchEvent } from '../../../bench/nodes/bench-event.ts';
 import { percentilesOf } from '../../../bench/percentiles.ts';
 import { number } from '../../../bench/report/markdown.ts';
@@ -20,6 +21,14 @@ test('bench / event / has the wanted size and is a record that nodes read', () =
 test('bench / percentiles / are values that were measured', () => {
   const values = Array.from({ length: 200 }, (_, i) => 200 - i);
   assert.deepEqual(percentilesOf(values), { p50: 101, p99: 199 });
+});
+
+test('bench / fan-out / names the nodes at which the log did not arrive', async () => {
+  const appended = { origin: 'sender', epoch: 'first', length: 12, lastEventId: 'last', calledAt: new Map() };
+  const complete = { name: 'node-1', ask: async () => ({}) as never };
+  const stalled = { name: 'node-2', ask: () => new Promise<never>(() => {}) };
+  await waitForArrival([complete], appended);
+  await assert.rejects(waitForArrival([complete, stalled], appended, setImmediate()), /length of 12 on node-2$/);
 });
 
 test('bench / fan-out / counts every receiver, and the last one by itself', () => {
