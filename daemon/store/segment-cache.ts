@@ -22,10 +22,11 @@ export class SegmentCache {
     this.#limit = limit;
   }
 
-  add(log: string, segment: Segment): void {
+  add(log: string, added: Segment): void {
     const segments = this.#logs.get(log) ?? [];
-    const index = countUpTo(segments, segment.from);
-    if (segments[index - 1]?.from === segment.from) return;
+    const index = countUpTo(segments, added.from);
+    if (segments[index - 1]?.from === added.from) return;
+    const segment = { ...added, value: unshare(added.value) };
     segments.splice(index, 0, segment);
     this.#logs.set(log, segments);
     this.#byAge.push({ log, segment });
@@ -60,6 +61,14 @@ export class SegmentCache {
     if (segments.length === 0) this.#logs.delete(oldest.log);
     this.#bytes -= oldest.segment.value.length;
   }
+}
+
+/** A small Buffer is a view of a block of Node's pool, and would keep all 64 KiB of it alive beyond the limit. */
+function unshare(value: Buffer): Buffer {
+  if (value.length === value.buffer.byteLength) return value;
+  const copy = Buffer.allocUnsafeSlow(value.length);
+  value.copy(copy);
+  return copy;
 }
 
 /** Returns the number of segments that begin at or before this sequence number, by binary search. */

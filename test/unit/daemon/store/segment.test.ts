@@ -61,6 +61,14 @@ describe('store / segment cache', () => {
     assert.deepEqual([cache.find('a', 0), cache.find('b', 0), cache.find('a', 1)?.end], [undefined, undefined, 2]);
   });
 
+  test('holds no more memory than it counts', () => {
+    const cache = new SegmentCache(10_000);
+    const segment = encodeSegment(batchOf(0, 2));
+    cache.add('a', segment);
+    assert.deepEqual(cache.find('a', 0), segment);
+    assert.equal(cache.find('a', 0)?.value.buffer.byteLength, segment.value.length);
+  });
+
   test('keeps a segment once that is added twice', () => {
     const cache = new SegmentCache(25);
     for (let i = 0; i < 5; i++) cache.add('a', of(0, 1));
