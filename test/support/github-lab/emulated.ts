@@ -1,6 +1,16 @@
 import { createEmulator } from 'emulate';
 import { ACCOUNTS, APP } from './accounts.ts';
 
+const ALIASES = 100;
+
+/**
+ * Gap: `emulate` allows a token 5 000 requests an hour, and counts those that the lab makes to build its answers and
+ * webhooks. Limits are the job of `Quota`, so the lab takes turns with several tokens for each account.
+ */
+export function listAliases(token: string): string[] {
+  return Array.from({ length: ALIASES }, (_, i) => (i === 0 ? token : `${token}-${i}`));
+}
+
 /**
  * Starts `emulate`, which stores users, Apps and their tokens, issues, comments, labels, pull requests, check runs and
  * webhooks.
@@ -20,7 +30,9 @@ export async function startEmulated(repositories: readonly string[]) {
     port: 0,
     seed: {
       tokens: Object.fromEntries(
-        Object.values(ACCOUNTS).map(({ token, login }) => [token, { login, scopes: ['repo'] }]),
+        Object.values(ACCOUNTS).flatMap(({ token, login }) =>
+          listAliases(token).map((alias) => [alias, { login, scopes: ['repo'] }]),
+        ),
       ),
       github: {
         users: names.map((login) => ({ login, email: `${login}@example.org` })),

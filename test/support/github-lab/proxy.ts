@@ -1,7 +1,8 @@
-import type { Account } from './accounts.ts';
+import { ACCOUNTS, type Account } from './accounts.ts';
 import type { BareRepository, Moved } from './bare-repository.ts';
 import type { Deliveries } from './deliveries.ts';
 import type { DiffFaults } from './diffs.ts';
+import { listAliases } from './emulated.ts';
 import type { Answer, Json } from './router.ts';
 
 /** Parts that the files for the gaps share. */
@@ -18,10 +19,13 @@ export interface LabParts {
   moved(repository: BareRepository, by: Account, refs: readonly Moved[]): Promise<void>;
 }
 
+const REQUESTS_PER_ALIAS = 1_000;
+
 /** Sends JSON to `emulate`, and replaces its address in the answer by the lab's. */
 export class Emulated {
   readonly #from: string;
   readonly #to: () => string;
+  #requests = 0;
 
   constructor(from: string, to: () => string) {
     this.#from = from;
@@ -36,7 +40,7 @@ export class Emulated {
   ): Promise<Answer> {
     const response = await fetch(`${this.#from}${path}`, {
       method,
-      headers: { 'content-type': 'application/json', ...headers },
+      headers: { 'content-type': 'application/json', ...headers, ...this.#takeTurn(headers) },
       ...(body !== undefined && method !== 'GET' && method !== 'HEAD' && { body }),
     });
     const text = (await response.text()).replaceAll(this.#from, this.#to());
@@ -48,5 +52,12 @@ export class Emulated {
   /** Does the same for the body of a webhook. */
   readdressed(text: string): string {
     return text.replaceAll(this.#from, this.#to());
+  }
+
+  #takeTurn({ authorization = '' }: Record<string, string>): Record<string, string> {
+    const account = Object.values(ACCOUNTS).find(({ token }) => authorization.endsWith(` ${token}`));
+    if (account === undefined) return {};
+    const aliases = listAliases(account.token);
+    return { authorization: `token ${aliases[Math.floor(this.#requests++ / REQUESTS_PER_ALIAS) % aliases.length]}` };
   }
 }
