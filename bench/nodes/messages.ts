@@ -15,6 +15,8 @@ export interface Jobs {
   /** Returns the node's requests to the API server of its cluster; only for an orchestrator. */
   readonly jobsMade: { readonly ask: object; readonly answer: JobsMade };
   readonly memory: { readonly ask: object; readonly answer: MemoryUse };
+  /** Writes a heap snapshot of the main thread. */
+  readonly snapshot: { readonly ask: { readonly file: string }; readonly answer: object };
   /** Stops the node in an orderly way, so that its CPU profile is written. */
   readonly leave: { readonly ask: object; readonly answer: object };
 }

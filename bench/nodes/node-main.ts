@@ -1,4 +1,5 @@
 // Runs a real node, composed like `mindmesh run`, that answers messages of the bench: node-main.ts run CONFIG
+import { writeHeapSnapshot } from 'node:v8';
 import { VERSION } from '../../daemon/cli/commands/maintenance/version.ts';
 import { loadConfig } from '../../daemon/config/load.ts';
 import { exitOnUncaught } from '../../daemon/node/lifecycle.ts';
@@ -56,6 +57,10 @@ function workOf(daemon: Daemon): Work {
       globalThis.gc?.();
       const { heapUsed: heapBytes, rss: rssBytes } = process.memoryUsage();
       return { heapBytes, rssBytes };
+    },
+    snapshot: ({ file }) => {
+      writeHeapSnapshot(file);
+      return {};
     },
     leave: async () => {
       await daemon.stop();

@@ -7,8 +7,8 @@ import type { Level } from '../ingest/ingest.ts';
 import type { IngestSummary } from '../ingest/report.ts';
 import type { LogsReport } from '../logs/logs.ts';
 import type { RetrievalReport } from '../retrieval/retrieval.ts';
-import type { SoakSample } from '../soak/levelled.ts';
-import type { SoakReport } from '../soak/soak.ts';
+import type { SoakSample, Verdict } from '../soak/levelled.ts';
+import type { SoakGrowth, SoakReport } from '../soak/soak.ts';
 import { number, table, threadsLine } from './markdown.ts';
 
 export function ingestSection({ variants, ours }: IngestSummary): string {
@@ -48,12 +48,33 @@ ${table(
 )}${threadsLine('record', report)}`;
 }
 
-export function soakSection({ events, seconds, keepSeconds, samples, levelled, ...rest }: SoakReport): string {
+const GROWING: Record<keyof Verdict, string> = { heap: 'The heap', rss: 'Resident memory', disk: 'The disk' };
+
+export function soakSection(report: SoakReport): string {
+  const { events, seconds, keepSeconds, samples, verdict, reviews, growth } = report;
   const cells = (sample: SoakSample) =>
     [sample.seconds, sample.events, sample.heapMib, sample.rssMib, sample.diskMib].map(number);
-  return `${number(events)} webhooks in ${number(seconds)} s through three nodes that keep settled events for ${keepSeconds} s. Memory and disk ${levelled ? 'level off' : 'do not level off'}; the table shows sums.
+  const reviewed = reviews
+    ? ` Meanwhile ${number(reviews.pulls)} pull requests were opened, reviewed, pushed to, reviewed again, and merged or closed, against stand-ins for GitHub and the model; ${number(reviews.postedOnce)} of ${number(reviews.heads)} reviews were posted exactly once.`
+    : '';
+  const growing = Object.entries(GROWING).filter(([key]) => !verdict[key as keyof Verdict]);
+  const outcome = growing.map(([, name]) => `${name} does not level off`).join('. ') || 'Memory and disk level off';
+  return `${number(events)} webhooks in ${number(seconds)} s through ${reviews ? 'four' : 'three'} nodes that keep settled events for ${keepSeconds} s.${reviewed} ${outcome}; the table shows sums.
 
-${table(['seconds', 'events', 'heap MiB', 'resident MiB', 'disk MiB'], some(samples, 4).map(cells))}${threadsLine('event', rest)}`;
+${table(['seconds', 'events', 'heap MiB', 'resident MiB', 'disk MiB'], some(samples, 4).map(cells))}${growth ? growthTable(growth) : ''}${threadsLine('event', report)}`;
+}
+
+function growthTable({ fromSeconds, snapshotMib, nodes }: SoakGrowth): string {
+  const kib = (bytes: number) => number(Math.round(bytes / 1_024));
+  const rows = Object.entries(nodes).map(([node, { bytes, codeBytes, kinds }]) => {
+    const most = kinds.slice(0, 3).map((each) => `\`${each.kind}\` ${kib(each.bytes)} (${number(each.count)})`);
+    return [node, kib(bytes), kib(codeBytes), most.join(', ')];
+  });
+  return `
+
+Heap snapshots after ${number(Math.round(fromSeconds))} s and at the end differ as follows. \`--profile DIR\` keeps them. Writing the first ones added ${number(snapshotMib)} MiB of resident memory, which the later rows above include.
+
+${table(['node', 'growth, KiB', 'of that compiled code', 'other kinds that grew most: KiB (objects)'], rows)}`;
 }
 
 /** Returns at most `most` values, evenly spaced, including the first and the last. */

@@ -1,13 +1,17 @@
-/** A sample of a mesh that is idle for a moment. */
-export interface SoakSample {
+/** Live heap after a collection, resident memory, and data directory. */
+export interface Usage {
+  readonly heapMib: number;
+  readonly rssMib: number;
+  readonly diskMib: number;
+}
+
+/** The totals of all nodes at one moment. */
+export interface SoakSample extends Usage {
   /** Seconds since the start of the load. */
   readonly seconds: number;
   /** Events acknowledged so far. */
   readonly events: number;
-  /** Totals of all nodes in MiB: live heap after a collection, resident memory, data directories. */
-  readonly heapMib: number;
-  readonly rssMib: number;
-  readonly diskMib: number;
+  readonly nodes?: Readonly<Record<string, Usage>>;
 }
 
 export interface Verdict {

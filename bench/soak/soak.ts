@@ -1,27 +1,32 @@
-import { join } from 'node:path';
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Load, Measured } from '../ingest/generator.ts';
-import { BenchMesh } from '../nodes/bench-mesh.ts';
-import { AGGREGATOR, GENERAL, ONE_TASK_EACH, ORCHESTRATOR } from '../nodes/task-mesh.ts';
 import { round } from '../percentiles.ts';
-import { ServerProcess } from '../server-process.ts';
-import { type ByThread, describeThreads, ThreadCpu } from '../thread-cpu.ts';
-import { folderBytes } from './folder-size.ts';
+import { startScriptedModel } from '../reviews/scripted-model.ts';
+import { type ByThread, describeThreads } from '../thread-cpu.ts';
+import { compareSnapshots, type HeapGrowth } from './heap-growth.ts';
 import { LEVEL_RULE, levelled, type SoakSample, type Verdict } from './levelled.ts';
+import { SoakMesh } from './soak-mesh.ts';
+import { answerReviewer, type ReviewCounts, Team } from './team.ts';
 
 export interface SoakOptions {
+  /** Number of plain webhooks. */
   readonly events: number;
-  /** Time limit for the run, however many events are left. */
+  /** The webhooks are spread evenly over this time. If it is infinite, two are sent each second. */
   readonly minutes: number;
   /** How long a settled event is kept, in seconds. */
   readonly keepSeconds: number;
+  /** Keeps the heap snapshots there. */
+  readonly profileDir?: string;
   readonly tell: (line: string) => void;
 }
 
 export interface SoakReport {
   readonly case: 'soak';
+  /** Plain webhooks that were acknowledged. */
   readonly events: number;
-  /** More than `events` if the time ran out. */
+  /** Plain webhooks that were sent. */
   readonly wanted: number;
   readonly keepSeconds: number;
   readonly seconds: number;
@@ -29,127 +34,152 @@ export interface SoakReport {
   readonly verdict: Verdict;
   readonly rule: string;
   readonly levelled: boolean;
-  /** Microseconds per event, without the time of the samples. */
+  /** Microseconds per plain webhook, with the reviews and the samples. */
   readonly threadMicros?: ByThread;
+  readonly reviews?: ReviewCounts;
+  readonly growth?: SoakGrowth;
+  readonly failures: readonly string[];
 }
 
-/**
- * Load comes in bursts of this length. The next one starts when the backlog of the previous one is nearly processed.
- */
-const BURST_SECONDS = 1;
-const CONNECTIONS = 64;
-const MOST_OPEN = 500;
-/**
- * Events of one subject are processed in order, so they must concern many repositories, as those of an organisation do.
- */
-const REPOSITORIES = 50;
-/** A sample is taken whenever this fraction of the events, or of the time, has passed. */
+/** From the end of the warm-up to the end of the run. */
+export interface SoakGrowth {
+  readonly fromSeconds: number;
+  /** Resident memory that the nodes keep after they have written their first snapshots. */
+  readonly snapshotMib: number;
+  readonly nodes: Readonly<Record<string, HeapGrowth>>;
+}
+
+const WEBHOOKS_PER_SECOND = 2;
+/** At the default rate, that is two pull requests a minute, which fits GitHub's 500 new comments an hour. */
+const WEBHOOKS_PER_PULL = 60;
+/** The load pauses while more events are open. */
+const MAX_OPEN_EVENTS = 100;
 const SAMPLES = 40;
-/** If nothing ends for this long, the mesh hangs. */
-const STUCK_MS = 300_000;
-const POLL_MS = 100;
-const MIB = 2 ** 20;
-const NODES = [AGGREGATOR, ORCHESTRATOR, GENERAL];
-
-/** Retries must not last longer than ended events are kept. */
-const overridesFor = (keepSeconds: number) => {
-  const keep = `${keepSeconds}s`;
-  return {
-    ...ONE_TASK_EACH,
-    node: { retention: keep },
-    routing: { ...ONE_TASK_EACH.routing, deadline: keep, waitingDeadline: keep },
-    // Every event becomes one task.
-    routes: ONE_TASK_EACH.routes.map((route) => ({ ...route, match: {} })),
-    ingest: { rate: { perSource: 1_000_000, burst: 1_000_000 } },
-  };
-};
+/** The first quarter, which the verdict on memory ignores too. */
+const WARMUP_SAMPLES = SAMPLES / 4;
 
 /**
- * Sends real webhooks to an aggregator, replicates them and processes each one to its end, and takes samples while the
- * mesh is idle.
+ * Sends webhooks at a steady rate to a mesh that also reviews pull requests. Samples its memory and disk, and compares
+ * its heaps after the warm-up and at the end.
  */
 export async function runSoak(options: SoakOptions): Promise<SoakReport> {
-  const { events: wanted, minutes, keepSeconds, tell } = options;
-  const mesh = await BenchMesh.start({ nodes: NODES, overrides: overridesFor(keepSeconds), exposeGc: true });
-  const generator = await ServerProcess.start(join(import.meta.dirname, '../ingest/generator.ts'));
+  const { events, minutes, keepSeconds, profileDir } = options;
+  const perSecond = Number.isFinite(minutes) ? events / (60 * minutes) : WEBHOOKS_PER_SECOND;
+  const dir = await mkdtemp(join(tmpdir(), 'mindmesh-soak-'));
+  const team = await Team.start();
+  const model = await startScriptedModel({ answer: answerReviewer });
+  let mesh: SoakMesh | undefined;
   try {
-    const samples: SoakSample[] = [];
-    const start = performance.now();
-    const seconds = () => round((performance.now() - start) / 1_000, 1);
-    const share = (events: number) => Math.max(events / wanted, seconds() / (60 * minutes));
-    const cpu = new ThreadCpu(Object.fromEntries(NODES.map(({ name }) => [name, mesh.node(name).pid])));
-    let events = 0;
-    let looked = 0;
-    while (share(events) < 1) {
-      events += await cpu.during(() => burst(mesh, generator));
-      await cpu.during(() => openAtMost(mesh, MOST_OPEN));
-      if (share(events) < Math.min(1, looked + 1 / SAMPLES)) continue;
-      await cpu.during(() => openAtMost(mesh, 0));
-      looked = share(events);
-      const sample = { seconds: seconds(), events, ...(await look(mesh)) };
-      samples.push(sample);
-      tell(lineOf(sample, wanted));
-    }
+    const isThrottled = perSecond <= WEBHOOKS_PER_SECOND;
+    mesh = await SoakMesh.start({ dir, githubUrl: team.lab.url, modelUrl: model.url, keepSeconds, isThrottled });
+    team.lab.hook({ url: mesh.webhookUrl.href, secret: mesh.nodes.secret });
+    return await new Soak({ ...options, perSecond, snapshotDir: resolve(profileDir ?? dir) }, mesh, team).run();
+  } finally {
+    await mesh?.nodes.stop();
+    model.stop();
+    await team.lab.stop();
+    await rm(dir, { recursive: true, force: true });
+  }
+}
+
+interface Plan extends SoakOptions {
+  readonly perSecond: number;
+  readonly snapshotDir: string;
+}
+
+class Soak {
+  readonly #plan: Plan;
+  readonly #mesh: SoakMesh;
+  readonly #team: Team;
+  readonly #samples: SoakSample[] = [];
+  readonly #startedAt = performance.now();
+  #sent = 0;
+
+  constructor(plan: Plan, mesh: SoakMesh, team: Team) {
+    this.#plan = plan;
+    this.#mesh = mesh;
+    this.#team = team;
+  }
+
+  async run(): Promise<SoakReport> {
+    const { events: wanted, keepSeconds, tell } = this.#plan;
+    const cpu = this.#mesh.nodes.threadCpu();
+    await cpu.during(() => this.#loadUntil(WARMUP_SAMPLES));
+    const fromSeconds = this.#seconds();
+    const before = await this.#mesh.measure();
+    await this.#writeSnapshots('warm');
+    const snapshotMib = Math.round((await this.#mesh.measure()).rssMib - before.rssMib);
+    await cpu.during(() => this.#loadUntil(SAMPLES));
+    const seconds = this.#seconds();
+    await this.#writeSnapshots('end');
+    const { counts: reviews, failures } = this.#team.check();
+    tell(`${reviews.postedOnce} of ${reviews.heads} reviews were posted once`);
+    const events = this.#mesh.acknowledged;
+    const threadMicros = cpu.microsPer(events);
+    tell(`processor time per webhook: ${describeThreads(threadMicros)}`);
+    const samples = this.#samples;
     const verdict = levelled(samples, keepSeconds);
     const isLevel = Object.values(verdict).every(Boolean);
     tell(`levelled: ${isLevel} (${JSON.stringify(verdict)})`);
-    const threadMicros = cpu.microsPer(events);
-    tell(`processor time per event: ${describeThreads(threadMicros)}`);
-    const facts = { events, wanted, keepSeconds, seconds: seconds(), threadMicros };
+    const growth = { fromSeconds, snapshotMib, nodes: await this.#compareSnapshots() };
+    const facts = { events, wanted, keepSeconds, seconds, threadMicros, reviews, growth, failures };
     return { case: 'soak', ...facts, samples, verdict, rule: LEVEL_RULE, levelled: isLevel };
-  } finally {
-    await generator.stop();
-    await mesh.stop();
   }
-}
 
-/** @returns the number of acknowledged events */
-async function burst(mesh: BenchMesh, generator: ServerProcess): Promise<number> {
-  const load: Load = {
-    url: `${mesh.url(AGGREGATOR.name)}/webhook/github`,
-    secret: mesh.secret,
-    connections: CONNECTIONS,
-    seconds: BURST_SECONDS,
-    warmupSeconds: 0,
-    withIds: false,
-    isPrepared: false,
-    repositories: REPOSITORIES,
-  };
-  // Same messages as in the ingest benchmark.
-  const { statuses } = (await generator.ask(load)) as Measured;
-  const bad = Object.keys(statuses).filter((status) => status !== '202' && status !== '503');
-  if (bad.length > 0) throw new Error(`the aggregator answered ${JSON.stringify(statuses)}`);
-  return statuses['202'] ?? 0;
-}
-
-/**
- * Waits until at most this many events are open, both at the node that receives them and at the one that settles them.
- */
-async function openAtMost(mesh: BenchMesh, most: number): Promise<void> {
-  let least = Number.POSITIVE_INFINITY;
-  let movedAt = performance.now();
-  for (;;) {
-    const [taken, decided] = await Promise.all([mesh.status(AGGREGATOR.name), mesh.status(ORCHESTRATOR.name)]);
-    const open = Math.max(taken.events.open, decided.events.open);
-    if (open <= most && (most > 0 || decided.log.records >= taken.log.records)) return;
-    if (open < least) [least, movedAt] = [open, performance.now()];
-    if (performance.now() - movedAt > STUCK_MS) throw new Error(`${open} events are open and none has ended for long`);
-    await delay(POLL_MS);
+  /** Continues the load until there are so many samples, and lets the mesh finish its work. */
+  async #loadUntil(samples: number): Promise<void> {
+    while (this.#samples.length < samples) {
+      const due = Math.ceil((this.#plan.events * (this.#samples.length + 1)) / SAMPLES);
+      while (this.#sent < due) await this.#step();
+      await this.#sample();
+    }
+    await this.#team.idle();
+    await this.#attempt(() => this.#mesh.awaitOpenAtMost(0));
   }
-}
 
-async function look(mesh: BenchMesh): Promise<Omit<SoakSample, 'seconds' | 'events'>> {
-  const memory = await Promise.all(mesh.nodes.map((node) => node.ask('memory', {})));
-  const disk = await Promise.all(NODES.map(({ name }) => folderBytes(mesh.dataDir(name))));
-  const mib = (values: readonly number[]) => round(values.reduce((sum, value) => sum + value, 0) / MIB, 1);
-  return {
-    heapMib: mib(memory.map(({ heapBytes }) => heapBytes)),
-    rssMib: mib(memory.map(({ rssBytes }) => rssBytes)),
-    diskMib: mib(disk),
-  };
-}
+  async #step(): Promise<void> {
+    await delay(Math.max(0, 1_000 * (this.#sent / this.#plan.perSecond - this.#seconds())));
+    if (this.#sent++ % WEBHOOKS_PER_PULL === 0) {
+      await this.#attempt(() => this.#mesh.awaitOpenAtMost(MAX_OPEN_EVENTS));
+      await this.#attempt(() => this.#mesh.readOverview());
+      this.#team.lab.deliveries.again();
+      await this.#team.startPull();
+    }
+    await this.#attempt(() => this.#mesh.sendWebhook());
+  }
 
-function lineOf({ seconds, events, heapMib, rssMib, diskMib }: SoakSample, wanted: number): string {
-  const memory = `heap ${heapMib} MiB  rss ${rssMib} MiB  disk ${diskMib} MiB`;
-  return `${String(seconds).padStart(7)} s  ${String(events).padStart(8)} of ${wanted} events  ${memory}`;
+  /** A request that times out on a busy machine must not end a long run. A node that died ends it at the next sample. */
+  async #attempt(request: () => Promise<void>): Promise<void> {
+    await request().catch((error: unknown) => this.#plan.tell(`a request failed: ${error}`));
+  }
+
+  async #sample(): Promise<void> {
+    const usage = await this.#mesh.measure();
+    const [seconds, events] = [round(this.#seconds(), 1), this.#mesh.acknowledged];
+    this.#samples.push({ seconds, events, ...usage });
+    const heaps = Object.values(usage.nodes).map(({ heapMib }) => heapMib);
+    const work = `${events} of ${this.#plan.events} webhooks, ${this.#team.reviews} reviews`;
+    this.#plan.tell(`${seconds} s: ${work}; heap ${heaps.join(' + ')}, rss ${usage.rssMib}, disk ${usage.diskMib} MiB`);
+  }
+
+  async #writeSnapshots(moment: 'warm' | 'end'): Promise<void> {
+    await mkdir(this.#plan.snapshotDir, { recursive: true });
+    for (const node of this.#mesh.nodes.nodes) await node.ask('snapshot', { file: this.#file(node.name, moment) });
+  }
+
+  async #compareSnapshots(): Promise<Record<string, HeapGrowth>> {
+    const nodes: Record<string, HeapGrowth> = {};
+    for (const { name } of this.#mesh.nodes.nodes) {
+      nodes[name] = await compareSnapshots(this.#file(name, 'warm'), this.#file(name, 'end'));
+    }
+    return nodes;
+  }
+
+  #file(node: string, moment: 'warm' | 'end'): string {
+    return join(this.#plan.snapshotDir, `${node}-${moment}.heapsnapshot`);
+  }
+
+  #seconds(): number {
+    return (performance.now() - this.#startedAt) / 1_000;
+  }
 }

@@ -12,6 +12,8 @@ export interface DevNode {
   readonly generals: readonly string[];
   /** Used if free, so that the URLs in the documentation work as printed. */
   readonly preferredPort: number;
+  /** Merged into this node's configuration, after the overrides of all nodes. */
+  readonly overrides?: Readonly<Record<string, unknown>>;
 }
 
 /** Two clusters, so that a broadcast has two targets. Together they offer all thirteen generals. */
@@ -119,7 +121,7 @@ export function buildNodeConfig(
     // Without a model, an event that somebody sends still shows what a general's answer looks like.
     ...(self.role === 'general' && { generals: self.generals, effects: { offline: 'all' } }),
   };
-  return deepMerge(config, shared.overrides ?? {});
+  return deepMerge(deepMerge(config, shared.overrides ?? {}), self.overrides ?? {});
 }
 
 /** Omits Gitea, whose webhooks are useless without a token. */

@@ -75,9 +75,11 @@ test('bench / catch-up / reports when the last record is synced and when the tab
   assert.equal(report.threadMicros['reader main'] > 0, process.platform === 'linux');
 });
 
-test('bench / soak / every event is processed to its end, and the samples are evaluated', async () => {
+test('bench / soak / every review is posted once, and the samples and heaps are evaluated', async () => {
   const report = await measure('soak', '--events', '20', '--keep-seconds', '30');
-  assert.ok(report.events >= 20);
+  assert.equal(report.events, 20);
+  assert.deepEqual(report.reviews, { pulls: 1, heads: 2, postedOnce: 2 });
+  assert.deepEqual(Object.keys(report.growth.nodes).sort(), ['aggregator', 'general', 'orchestrator', 'reviewer']);
   assert.ok(report.samples.length > 0);
   assert.ok(
     report.samples.every((sample: { heapMib: number; diskMib: number }) => sample.heapMib > 0 && sample.diskMib > 0),
