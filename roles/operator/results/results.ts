@@ -5,6 +5,7 @@ import type { Runtime } from '../../ports/runtime.ts';
 import type { EventHistoryParts } from '../../replica/queries/event-histories.ts';
 import type { Queries } from '../queries.ts';
 import { CodeQuotes, type CodeQuotesParts } from './code-quotes.ts';
+import { searchOpenPulls } from './open-pulls.ts';
 import { loadOverview } from './overview.ts';
 import { isSearch, type SearchParts, searchEvents, searchSubjects } from './search.ts';
 import { loadSubjectView } from './subject-view.ts';
@@ -26,7 +27,7 @@ export function createResultsApi(options: { readonly keepMs: number }, given: Re
   };
   return {
     events: (query) => (isSearch(query) ? searchEvents(query, parts) : queries.events(query)),
-    subjects: (query) => searchSubjects(query, parts),
+    subjects: (query) => (query.review === undefined ? searchSubjects : searchOpenPulls)(query, parts),
     subject: (query) => loadSubjectView(query, parts),
     overview: (query) => loadOverview({ ...query, now: timestamp(runtime), keepMs: options.keepMs }, parts),
   };

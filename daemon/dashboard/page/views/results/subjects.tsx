@@ -2,6 +2,7 @@ import type { SubjectLine, SubjectType } from '../../../../../protocols/api/resu
 import { SUBJECT_STATUSES } from '../../../../../protocols/display/results-text.ts';
 import type { ApiRequest } from '../../api.ts';
 import { Choice, Switch } from '../../parts/filters.tsx';
+import { formatReviewState, REVIEW_STATES } from '../../parts/format.ts';
 import { Empty, QueryResult } from '../../parts/query-result.tsx';
 import { SearchForm, useSearchRequest } from '../../parts/search-form.tsx';
 import { SeverityTag, WorstFindings } from '../../parts/severity.tsx';
@@ -22,6 +23,7 @@ export function Subjects() {
       <SearchForm switches={<Switch label="With open findings" name="unfixed" />}>
         <Choice label="Any type" name="type" choices={TYPES} format={formatType} />
         <Choice label="Any status" name="status" choices={SUBJECT_STATUSES} format={String} />
+        <Choice label="Any review state" name="review" choices={REVIEW_STATES} format={formatReviewState} />
       </SearchForm>
       <SubjectList key={JSON.stringify(request)} request={request} />
     </>
