@@ -2,7 +2,6 @@ import type { EventLine } from '../../../protocols/api/operator.ts';
 import type { Cost, SubjectFinding, SubjectType } from '../../../protocols/api/results.ts';
 import { countBySeverity, isDismissed } from '../../../protocols/display/results-text.ts';
 import type { EventData, Kind, MeshEvent } from '../../../protocols/events/event.ts';
-import type { EventId } from '../../../protocols/ids.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
 import { toDisplayState } from '../../../protocols/work/incomplete.ts';
 import { asksForProofs, parseProofEvent } from '../../policy/proof.ts';
@@ -33,7 +32,7 @@ export interface EventSummary {
   readonly isRetry: boolean;
   readonly isProof: boolean;
   /** Of a question: the event whose general asked it. */
-  readonly parent?: EventId;
+  readonly parent?: string;
   /** Without the questions that its generals asked. */
   readonly cost?: Cost;
 }

@@ -15,9 +15,10 @@ export async function invalidateBypassed(
   const floors = new Map((await disk.floors()).map((floor) => [logKey(floor), floor.length]));
   // A rebuild writes no position for a log without records.
   const logs = (await disk.heads()).filter((head) => head.length > (floors.get(logKey(head)) ?? 0));
-  const positions = logs.flatMap(({ origin, epoch }) => getRow(tables, 'positions', tableKey(origin, epoch)) ?? []);
+  const positions = logs.map(({ origin, epoch }) => getRow(tables, 'positions', tableKey(origin, epoch)));
+  const wasBypassed = (name: string) => positions.some((seen) => seen !== undefined && seen[name] === undefined);
   const ops = projections
-    .filter(({ name, isRebuiltAfterDowngrade }) => isRebuiltAfterDowngrade && positions.some((seen) => !(name in seen)))
+    .filter(({ name, isRebuiltAfterDowngrade }) => isRebuiltAfterDowngrade && wasBypassed(name))
     .map(({ name }) => remove('versions', name));
   if (ops.length > 0) await disk.commit({ batches: [], ops });
 }

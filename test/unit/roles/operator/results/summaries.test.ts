@@ -204,7 +204,13 @@ for (const isStored of [true, false]) {
   test(`summaries / ${isStored ? 'their rows' : 'the marks of a node that stores none'} expire with their events`, async () => {
     const { replica, disk, runtime, meter } = await startedNode('a', { runtime: manualRuntime({ wall: AT }) });
     // The last two are about an event and a subject that this node does not know.
-    await append(replica, [...reviewRecords(1, { subject, peer }), verdictRecord(1, subject), ...plainRecords(2), usageRecord(99), outcomesRecord({ subject: 'acme/app#99' })]);
+    await append(replica, [
+      ...reviewRecords(1, { subject, peer }),
+      verdictRecord(1, subject),
+      ...plainRecords(2),
+      usageRecord(99),
+      outcomesRecord({ subject: 'acme/app#99' }),
+    ]);
     if (isStored) await fillSummaries(openSummaries(replica).summaries);
     await runtime.advance(400 * DAY_MS);
     const parts = { replica, disk, tables: disk, runtime, meter, lowestOf: () => Number.POSITIVE_INFINITY };
