@@ -1,3 +1,4 @@
+import type { Release } from '../../scripts/surface/releases.ts';
 import { median } from '../median.ts';
 import { type Percentiles, percentilesOf, round } from '../percentiles.ts';
 import { cpuSeconds } from '../process-cpu.ts';
@@ -16,6 +17,8 @@ export interface DispatchOptions {
   readonly inFlight: readonly number[];
   /** Folder for CPU profiles of our processes. */
   readonly profileDir?: string;
+  /** A release that runs as a peer. */
+  readonly against?: Release;
   readonly tell: (line: string) => void;
 }
 
@@ -68,7 +71,8 @@ export async function runDispatch(options: DispatchOptions): Promise<DispatchRep
   const contenders: Contender[] = [];
   try {
     contenders.push(await startBullmq(most), await startJetstream(most), await startBare());
-    const ours = await startOurs(options);
+    if (options.against !== undefined) contenders.push(await startOurs({ release: options.against }));
+    const ours = await startOurs({ profileDir: options.profileDir });
     contenders.push(ours);
     const levels: Record<string, DispatchLevel> = {};
     for (const count of options.inFlight) levels[count] = await runLevel(count, contenders, options);
@@ -181,6 +185,6 @@ function linesOf(inFlight: number, { ours, peers, ratios }: DispatchLevel): stri
     const ratio = ratios[name] === undefined ? '' : `  ours is ${ratios[name].toFixed(2)}×`;
     const cpu = Object.entries(summary.cpuMicros ?? {}).map(([process, micros]) => `${process} ${micros}`);
     const latency = `p50 ${summary.p50.toFixed(2)} ms  p99 ${summary.p99.toFixed(2)} ms`;
-    return `${String(inFlight).padStart(3)} in flight  ${name.padEnd(9)} ${`${summary.perSecond}/s`.padStart(8)}  ${latency}  µs: ${cpu.join(', ')}${ratio}`;
+    return `${String(inFlight).padStart(3)} in flight  ${name.padEnd(17)} ${`${summary.perSecond}/s`.padStart(8)}  ${latency}  µs: ${cpu.join(', ')}${ratio}`;
   });
 }

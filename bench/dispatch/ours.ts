@@ -1,4 +1,4 @@
-import { BenchMesh } from '../nodes/bench-mesh.ts';
+import { BenchMesh, type BenchMeshOptions } from '../nodes/bench-mesh.ts';
 import type { Driven, Traced } from '../nodes/messages.ts';
 import { GENERAL, ONE_TASK_EACH, ORCHESTRATOR } from '../nodes/task-mesh.ts';
 import type { Contender, Load, Measured } from './load.ts';
@@ -13,15 +13,19 @@ export interface Ours extends Contender {
 }
 
 /** Starts an orchestrator, which submits the events, and a node with one general: two processes and nothing else. */
-export async function startOurs({ profileDir }: { readonly profileDir?: string } = {}): Promise<Ours> {
+export async function startOurs({
+  profileDir,
+  release,
+}: Pick<BenchMeshOptions, 'profileDir' | 'release'>): Promise<Ours> {
   const mesh = await BenchMesh.start({
     nodes: [ORCHESTRATOR, GENERAL],
     overrides: ONE_TASK_EACH,
     profileDir,
+    release,
   });
   const [orchestrator, general] = [mesh.node(ORCHESTRATOR.name), mesh.node(GENERAL.name)];
   return {
-    name: 'ours',
+    name: release === undefined ? 'ours' : `mindmesh ${release}`,
     pids: { orchestrator: orchestrator.pid, general: general.pid },
     setup: { sync: 'every record, before anybody acts on it' },
     run: (load) => orchestrator.ask('drive', load),

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { Release } from '../../scripts/surface/releases.ts';
 import { median } from '../median.ts';
 import { ServerProcess } from '../server-process.ts';
 import { medianRound } from '../thread-cpu.ts';
@@ -17,6 +18,8 @@ export interface IngestOptions {
   readonly warmup: number;
   readonly connections: readonly number[];
   readonly variants: readonly Variant[];
+  /** A release that runs as a peer, in the same variant. */
+  readonly against?: Release;
   /** Called with each line of progress. */
   readonly tell: (line: string) => void;
 }
@@ -55,6 +58,7 @@ async function runVariant(variant: Variant, options: IngestOptions): Promise<Var
   try {
     const ours = await startOurs(variant);
     targets.push(ours);
+    if (options.against !== undefined) targets.push(await startOurs(variant, options.against));
     for (const peer of PEERS) targets.push(await startPeer(peer));
     const connections: Record<string, Level> = {};
     for (const count of options.connections) {
@@ -133,6 +137,6 @@ function linesOf(variant: string, connections: number, { ours, peers, ratios }: 
     const cpu = summary.cpuMicros === undefined ? '' : `  ${summary.cpuMicros.toFixed(0).padStart(4)} µs cpu`;
     const latency = `p50 ${summary.p50.toFixed(2)} ms  p99 ${summary.p99.toFixed(2)} ms`;
     const rate = `${Math.round(summary.perSecond)}/s`.padStart(8);
-    return `${variant.padEnd(9)} ${String(connections).padStart(3)} connections  ${name.padEnd(8)} ${rate}  ${latency}${cpu}${ratio}`;
+    return `${variant.padEnd(9)} ${String(connections).padStart(3)} connections  ${name.padEnd(17)} ${rate}  ${latency}${cpu}${ratio}`;
   });
 }

@@ -65,9 +65,9 @@ function decode(message: unknown): Measured {
   throw new Error('the generator answered something else than a measurement');
 }
 
-function failOnRefusals({ name }: Target, { statuses }: Measured): void {
+function failOnRefusals({ name, verify }: Target, { statuses }: Measured): void {
   const bad = Object.keys(statuses).filter((status) => status !== '200' && status !== '202');
   // Our server answers a duplicate with 200. Then the generator sent something twice, and nothing was stored.
-  const repeats = name === 'ours' && statuses['200'] !== undefined;
+  const repeats = verify !== undefined && statuses['200'] !== undefined;
   if (bad.length > 0 || repeats) throw new Error(`${name} answered ${JSON.stringify(statuses)}`);
 }

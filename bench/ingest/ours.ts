@@ -10,6 +10,8 @@ import { catchUpProjections } from '../../roles/replica/log/rebuild.ts';
 import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { daemonOfRelease } from '../../scripts/surface/daemon-of-release.ts';
+import type { Release } from '../../scripts/surface/releases.ts';
 import { buildSlowSync } from '../shim/build-shim.ts';
 import type { Target } from './target.ts';
 
@@ -29,15 +31,18 @@ const CATCH_UP_MS = 120_000;
 export const VARIANTS = ['plain', 'slow-sync', 'mesh'] as const;
 export type Variant = (typeof VARIANTS)[number];
 
-/** Starts the real daemon as `mindmesh run`, with its data on the disk of the temporary directory. */
-export async function startOurs(variant: Variant): Promise<Target> {
+/**
+ * Starts the real daemon as `mindmesh run`, with its data on the disk of the temporary directory.
+ * @param release default: the files of this checkout
+ */
+export async function startOurs(variant: Variant, release?: Release): Promise<Target> {
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-bench-'));
   const nodes = variant === 'mesh' ? DEV_NODES : DEV_NODES.filter(({ name }) => name === AGGREGATOR);
   const mesh = await DevMesh.prepare({
     dir,
     nodes,
     preferPorts: false,
-    launcher: await releasedDaemon(),
+    launcher: await (release === undefined ? releasedDaemon() : daemonOfRelease(release)),
     env: {
       OPENAI_API_KEY: '',
       OPENAI_BASE_URL: '',
@@ -50,7 +55,7 @@ export async function startOurs(variant: Variant): Promise<Target> {
   await mesh.waitUntilReady();
   const allPids = Object.values(mesh.pids);
   return {
-    name: 'ours',
+    name: release === undefined ? 'ours' : `mindmesh ${release}`,
     url: `${mesh.url(AGGREGATOR)}/webhook/github`,
     secret: mesh.secret,
     pids: [mesh.pids[AGGREGATOR] ?? 0],
