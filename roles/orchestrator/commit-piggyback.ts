@@ -18,8 +18,8 @@ export interface CommitPiggybackParts {
 
 /**
  * Lets the owner of an event write a record in the same commit group as its cause: the decision with the event, and the
- * end of the event with the last result. This saves one sync each. Failures are left to the steps that follow the
- * commit.
+ * end of the event with the last result, or with a decision that creates no task. This saves one sync each. Failures
+ * are left to the steps that follow the commit.
  */
 export class CommitPiggyback {
   readonly #parts: CommitPiggybackParts;
@@ -35,27 +35,27 @@ export class CommitPiggyback {
     for (const [id, facts] of groupFactsByEvent(entries)) {
       const known = this.#parts.events.get(id);
       if (known === undefined && !canDecide) continue;
-      const record = known === undefined ? this.#buildDecision(facts, subjects) : this.#buildSettlement(known, facts);
-      if (record !== undefined) records.push(record);
+      records.push(
+        ...(known === undefined ? this.#buildDecision(facts, subjects) : this.#buildSettlement(known, facts)),
+      );
     }
     return records;
   }
 
   /** @param subjects subjects seen in this group: only the first event of each is decided here */
-  #buildDecision([fact, ...more]: readonly Fact[], subjects: Set<string>): MeshRecord | undefined {
-    if (fact?.record.type !== 'event' || more.length > 0) return undefined;
+  #buildDecision([fact, ...more]: readonly Fact[], subjects: Set<string>): MeshRecord[] {
+    if (fact?.record.type !== 'event' || more.length > 0) return [];
     const { event, at, act } = fact.record;
-    if (subjects.has(event.subject)) return undefined;
+    if (subjects.has(event.subject)) return [];
     subjects.add(event.subject);
-    return this.#parts.canDecide(event, act) ? this.#parts.worker.decideAhead(event, at) : undefined;
+    return this.#parts.canDecide(event, act) ? this.#parts.worker.decideAhead(event, at) : [];
   }
 
-  #buildSettlement(event: OpenEvent, facts: readonly Fact[]): MeshRecord | undefined {
-    if (!facts.some(({ record }) => record.type === 'done') || !this.#parts.canEnd(event)) return undefined;
-    return this.#parts.worker.endAhead(
-      event,
-      foldEventHistory(event.id, [...this.#parts.events.factsOf(event), ...facts]),
-    );
+  #buildSettlement(event: OpenEvent, facts: readonly Fact[]): MeshRecord[] {
+    if (!facts.some(({ record }) => record.type === 'done') || !this.#parts.canEnd(event)) return [];
+    const history = foldEventHistory(event.id, [...this.#parts.events.factsOf(event), ...facts]);
+    const end = this.#parts.worker.endAhead(event, history);
+    return end === undefined ? [] : [end];
   }
 }
 

@@ -104,6 +104,7 @@ export class EventFlow {
       if (getRow(this.#parts.tables, 'settled', id) === undefined) continue;
       const known = this.#parts.events.get(id);
       if (known !== undefined) this.#close(known);
+      this.#decidedAhead.delete(id);
       ended.add(id);
     }
     return ended;

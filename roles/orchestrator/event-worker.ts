@@ -97,25 +97,26 @@ export class EventWorker {
   }
 
   /**
-   * Returns the first decision about an event, to be written in the same commit group; undefined if it cannot be made
-   * yet.
+   * Returns the first decision about an event, and the end of the event if no general gets it, to be written in the
+   * same commit group. Returns nothing if the decision cannot be made yet.
    */
-  decideAhead(event: MeshEvent, receivedAt: number): MeshRecord | undefined {
+  decideAhead(event: MeshEvent, receivedAt: number): MeshRecord[] {
     const { people, reviews } = this.#parts;
     // A member's commands, and the answer whether the author is one, must be on disk before the decision.
-    if (people !== undefined && (people.awaitsUntil(event) !== undefined || people.needsRecords(event)))
-      return undefined;
-    if (reviews?.needsLoad(event)) return undefined;
+    if (people !== undefined && (people.awaitsUntil(event) !== undefined || people.needsRecords(event))) return [];
+    if (reviews?.needsLoad(event)) return [];
     try {
-      const record = this.#decideFirst(event, receivedAt);
-      this.#report(event.id, [], record);
-      return record;
+      const decision = this.#decideFirst(event, receivedAt);
+      const hasWork = decision.slots.length > 0 || decision.waiting.length > 0;
+      const records = hasWork ? [decision] : [decision, this.#buildSettled(event.id, combineTaskOutcomes([]))];
+      for (const record of records) this.#report(event.id, [], record);
+      return records;
     } catch (error) {
       this.#parts.runtime.log.error(
         { eventId: event.id, problem: errorMessage(error) },
         'cannot route event before its commit; routing it afterwards instead',
       );
-      return undefined;
+      return [];
     }
   }
 
@@ -254,14 +255,14 @@ export class EventWorker {
     if (outcome === undefined) return undefined;
     const decisions = filterByType(this.#parts.events.factsOf(event), 'distribution').length;
     return {
-      v: WIRE_VERSION,
-      type: 'settled',
-      at: timestamp(this.#parts.runtime),
-      eventId: event.id,
-      outcome,
+      ...this.#buildSettled(event.id, outcome),
       ...(history.retries > 0 && { retries: history.retries }),
       ...(decisions > 1 && { decisions }),
     };
+  }
+
+  #buildSettled(eventId: EventId, outcome: EventOutcome): Extract<MeshRecord, { type: 'settled' }> {
+    return { v: WIRE_VERSION, type: 'settled', at: timestamp(this.#parts.runtime), eventId, outcome };
   }
 
   /** An operator's retry restarts the deadline. */

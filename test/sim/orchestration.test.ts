@@ -4,10 +4,12 @@ import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import { type FileRule, mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
 import { computeEventTextHash } from '../../roles/policy/development.ts';
+import { loadFacts } from '../../roles/replica/queries/event-histories.ts';
 import { approvalRecord } from '../fakes/agent-records.ts';
 import { epochNumber, peerNamed } from '../fakes/cards.ts';
 import { issueEvent } from '../fakes/events.ts';
 import { eventRecord, keptRecord } from '../fakes/records.ts';
+import type { SimMesh } from '../fakes/sim-mesh.ts';
 import { eventAbout, meshOf, only, TRIAGE, TWO } from '../fakes/sim-orchestration.ts';
 
 const STRATEGIES: readonly { strategy: FileRule['strategy']; executions: number }[] = [
@@ -48,20 +50,78 @@ test('orchestration / kept / an event that is known only from its copy is proces
   assert.deepEqual([mesh.executions(open.id).length, mesh.executions(ended.id).length], [1, 0]);
 });
 
-test('orchestration / groups / a decision is synced together with its event, and the end together with the last result', async () => {
-  const mesh = await meshOf({ gen1: 'prod-us' });
+/** Collects the record types of each commit group of the orchestrator. */
+function watchGroups(mesh: SimMesh): string[][] {
   const groups: string[][] = [];
   mesh
     .node('orc')
     .boot.replica.onCommit((entries) =>
       groups.push(entries.map(({ decoded }) => (decoded.ok ? decoded.record.type : 'unreadable'))),
     );
+  return groups;
+}
+
+test('orchestration / groups / a decision is synced together with its event, and the end together with the last result', async () => {
+  const mesh = await meshOf({ gen1: 'prod-us' });
+  const groups = watchGroups(mesh);
   await mesh.settle(await mesh.emit(eventAbout('acme/app#1')));
   const decided = groups.find((types) => types.includes('distribution'));
   assert.ok(decided?.includes('event'), `${decided}`);
   const ended = groups.find((types) => types.includes('settled'));
   assert.ok(ended?.includes('done'), `${ended}`);
 });
+
+const withoutCards = (types: readonly string[]) => types.filter((type) => type !== 'card');
+const FOR_NOBODY = only({ generals: [] });
+
+test('orchestration / groups / an event that no general gets is decided and settled in one commit', async () => {
+  const mesh = await meshOf({ gen1: 'prod-us' }, FOR_NOBODY);
+  const groups = watchGroups(mesh);
+  const stories = [];
+  for (const _ of [1, 2]) stories.push(await mesh.settle(await mesh.emit(eventAbout('acme/app#1'))));
+  const whole = ['event', 'distribution', 'settled'];
+  assert.deepEqual(groups.map(withoutCards), [whole, whole]);
+  assert.deepEqual(
+    stories.map(({ distribution, settled }) => `${distribution?.number} ${settled?.outcome}`),
+    ['0 done', '1 done'],
+  );
+  assert.equal(mesh.orchestrator('orc').stats().open, 0);
+});
+
+test('orchestration / groups / an event that waits for a general is not settled with its decision', async () => {
+  const mesh = await meshOf({});
+  const groups = watchGroups(mesh);
+  await mesh.emit(eventAbout('acme/app#1'));
+  await mesh.advance(1_000);
+  assert.deepEqual(groups.map(withoutCards), [['event', 'distribution']]);
+});
+
+for (const when of ['before', 'after'] as const) {
+  test(`orchestration / groups / an owner that crashes ${when} the sync of that commit decides and settles once`, async () => {
+    const mesh = await meshOf({ gen1: 'prod-us' }, FOR_NOBODY);
+    const { replica } = mesh.node('orc').boot;
+    let crashed: Promise<void> | undefined;
+    const crash = () => {
+      crashed ??= mesh.crash('orc');
+      return [];
+    };
+    if (when === 'before') replica.beforeCommit(crash);
+    else replica.onCommit(crash);
+    const id = await mesh.emit(eventAbout('acme/app#1'));
+    await mesh.until('the crash', () => crashed !== undefined);
+    await crashed;
+    await mesh.restart('orc');
+    await mesh.settle(id);
+    await mesh.advance(30_000);
+    const reader = mesh.node('agg').boot.replica;
+    const facts = await loadFacts(id, { journal: reader, tables: reader.tables });
+    assert.deepEqual(facts.map(({ record }) => record.type).sort(), ['distribution', 'event', 'settled']);
+    const isOfFirstBoot = facts.some(
+      ({ position }) => position.epoch === replica.epoch && position.origin === mesh.node('orc').card.peer,
+    );
+    assert.equal(isOfFirstBoot, when === 'after');
+  });
+}
 
 test('orchestration / groups / two events of one subject in one group are numbered in their order', async () => {
   const mesh = await meshOf({ gen1: 'prod-us' });

@@ -77,12 +77,15 @@ export class GroupWriter {
     if (entries.length === 0 || isLarge || this.#parts.isAnyWaiting()) return [];
     const joined: CommitItem[] = [];
     for (const record of this.#joinListeners.flatMap((listener) => listener(entries))) {
-      if (sum(joined, 'bytes') < LIMITS.groupBytes / 4) joined.push(...this.#join(record));
+      const added = sum(joined, 'bytes') < LIMITS.groupBytes / 4 ? this.#join(record) : [];
+      // A later record may depend on this one, as the end of an event does on its decision.
+      if (added.length === 0) break;
+      joined.push(...added);
     }
     return joined;
   }
 
-  /** Skips a record that cannot be added. Commit listeners write it afterwards. */
+  /** Returns nothing for a record that cannot be added. Commit listeners write it afterwards. */
   #join(record: MeshRecord): readonly CommitItem[] {
     try {
       return this.#parts.own.add(record);

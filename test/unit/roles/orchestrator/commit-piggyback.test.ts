@@ -33,7 +33,7 @@ function setUp(may: { readonly decide?: boolean; readonly end?: boolean } = {}) 
   };
   const events = new OpenEvents({ journal, tables: { get: () => undefined, range: async () => [] } });
   const worker: Pick<EventWorker, 'decideAhead' | 'endAhead'> = {
-    decideAhead: (event) => ({ ...distributionRecord(1, []), eventId: event.id }),
+    decideAhead: (event) => [{ ...distributionRecord(1, [GEN]), eventId: event.id }],
     endAhead: (event, { tasks }) =>
       tasks.every(({ state }) => state === 'done') ? { ...settledRecord(1), eventId: event.id } : undefined,
   };

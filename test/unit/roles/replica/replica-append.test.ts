@@ -165,10 +165,10 @@ describe('replica / append', () => {
 
   describe('a record that a listener adds to a group', () => {
     /** Answers each event with a record of its own. */
-    async function answering(answer = (number: number): MeshRecord => distributionRecord(number, [])) {
+    async function answering(answer = (number: number): MeshRecord[] => [distributionRecord(number, [])]) {
       const node = await startedNode('a');
       const groups: string[][] = [];
-      node.replica.beforeCommit((entries) => entries.flatMap(({ decoded }) => (isEvent(decoded) ? [answer(1)] : [])));
+      node.replica.beforeCommit((entries) => entries.flatMap(({ decoded }) => (isEvent(decoded) ? answer(1) : [])));
       node.replica.onCommit((entries) =>
         groups.push(entries.map(({ decoded }) => (decoded.ok ? decoded.record.type : 'unreadable'))),
       );
@@ -194,10 +194,11 @@ describe('replica / append', () => {
       assert.ok(!groups.flat().includes('distribution'));
     });
 
-    test('is left out if it is invalid, and the group is written without it', async () => {
-      const { replica, groups } = await answering((number) =>
+    test('is left out if it is invalid, and the group is written without it and those after it', async () => {
+      const { replica, groups } = await answering((number) => [
         distributionRecord(number, [], { rule: 'x'.repeat(300_000) }),
-      );
+        settledRecord(number),
+      ]);
       await replica.append(eventRecord(1));
       await replica.append(settledRecord(1));
       assert.deepEqual(groups, [['card', 'event'], ['settled']]);
