@@ -140,11 +140,19 @@ export function logsSection({ lines, logs, heapMib }: LogsReport): string {
 ${table(['log', 'MiB', 'with a pattern, s', '÷ grep', 'grouped by shape, s'], rows)}`;
 }
 
-export function searchSection({ events, coldMs, scanMs, queryMs }: SearchReport): string {
+export function searchSection({ events, reviews, fillMs, coldMs, scanMs, queryMs }: SearchReport): string {
   const rows = Object.entries({ ...queryMs, 'the first overview after a start': coldMs }).map(([query, ms]) => {
     return [query, number(ms), number(ms / scanMs)];
   });
-  return `${number(events)} events in LevelDB, each with a few words and one task that is no review; without HTTP. An event arrives before each query. A scan, which reads one row of each event, takes ${number(scanMs)} ms. Longer texts reach the [limit of the cache](dashboard.md#search) with fewer events.
+  const contents =
+    reviews === undefined
+      ? 'each with a few words and one task that is no review'
+      : `of which ${number(reviews)} are reviews by three generals with three findings`;
+  const remark =
+    fillMs === undefined
+      ? 'Longer texts reach the [limit of the cache](dashboard.md#search) with fewer events.'
+      : `Storing [all summaries](dashboard.md#search) after an upgrade takes ${number(Math.round(fillMs / 1_000))} s in the background.`;
+  return `${number(events)} events in LevelDB, ${contents}; without HTTP. An event arrives before each query. A scan, which reads one row of each event, takes ${number(scanMs)} ms. ${remark}
 
 ${table(['query', 'ms', '÷ scan'], rows)}`;
 }

@@ -30,6 +30,8 @@ const REPOSITORIES = 50;
 const STUCK_MS = 600_000;
 const POLL_MS = 250;
 const MIB = 2 ** 20;
+/** A new store has only a few KiB. */
+const DIGITS = 3;
 
 /** An aggregator, an orchestrator, a reviewer for the team, and a general without a model for the plain webhooks. */
 export class SoakMesh {
@@ -82,7 +84,7 @@ export class SoakMesh {
   /** Returns the usage of each node, and the sums. */
   async measure(): Promise<Usage & { readonly nodes: Readonly<Record<string, Usage>> }> {
     const nodes: Record<string, Usage> = {};
-    const mib = (bytes: number) => round(bytes / MIB, 1);
+    const mib = (bytes: number) => round(bytes / MIB, DIGITS);
     for (const node of this.nodes.nodes) {
       const { heapBytes, rssBytes } = await node.ask('memory', {});
       const diskBytes = await folderBytes(this.nodes.dataDir(node.name));
@@ -90,7 +92,7 @@ export class SoakMesh {
     }
     const all = Object.values(nodes);
     const sum = (key: keyof Usage) => sumBy(all, (usage) => usage[key]);
-    const total = (key: keyof Usage) => round(sum(key), 1);
+    const total = (key: keyof Usage) => round(sum(key), DIGITS);
     return { heapMib: total('heapMib'), rssMib: total('rssMib'), diskMib: total('diskMib'), nodes };
   }
 }
