@@ -112,6 +112,45 @@ test('journey / review / branch protection refuses the merge with a critical fin
   assert.equal((await readPull(number)).merged, true);
 });
 
+test('journey / review / the overview shows what reviews and fixes cost, and keeps a finding that was merged', async () => {
+  const { alice } = shop;
+  await alice.request(`DELETE ${API}/branch_protections/main`);
+  const path = 'src/voucher.js';
+  model.find({ ...FINDING, severity: 'high', where: path });
+  const number = await shop.openPull('Add a voucher', path);
+  await awaitCheck(number, 'failure');
+  await terminal.until('Gitea to look for conflicts', () => readPull(number).then(({ mergeable }) => mergeable));
+  await alice.request(`POST ${API}/pulls/${number}/merge`, { Do: 'merge' });
+
+  const dashboard = await DashboardPage.open(browser, (await terminal.type('mindmesh ui')).trim());
+  const { page } = dashboard;
+  const merged = page.getByRole('link', { name: '1 serious finding merged unfixed' });
+  await merged.waitFor();
+  await page.getByRole('link', { name: '24 hours' }).click();
+  await page.getByLabel('All repositories').selectOption(REPOSITORY);
+  assert.deepEqual(Object.fromEntries(new URL(page.url()).searchParams), { hours: '24', repository: REPOSITORY });
+  // Three pull requests, one of them with two heads.
+  await dashboard.card(/^Reviews4 complete/).waitFor();
+  assert.deepEqual(await page.locator('.chart h2').allInnerTexts(), [
+    'Reviews',
+    'Findings',
+    'Time to review',
+    'Cost',
+    'Cost per review',
+    'Cost per fixed finding',
+  ]);
+  assert.equal(await dashboard.card('Cost per review').locator('.bars > div').count(), 24);
+  await dashboard.card(/^Cost per fixed finding[\d,]+ tokens/).waitFor();
+  await dashboard.card(/^Costno price/).waitFor();
+  await dashboard.checkLooks('overview-hours');
+
+  await merged.click();
+  await page.getByRole('link', { name: 'Add a voucher' }).click();
+  await page.getByRole('row', { name: /complete no price for [\d,]+ tokens/ }).waitFor();
+  await dashboard.checkLooks('pull-request-merged');
+  dashboard.checkProblems();
+});
+
 function readPull(number: number) {
   return shop.alice.request<{ head: { sha: string }; mergeable: boolean; merged: boolean }>(
     `GET ${API}/pulls/${number}`,

@@ -95,9 +95,9 @@ export class Shop {
   }
 
   /** Proposes the code with the defect. Returns the number of the pull request. */
-  async openPull(title: string): Promise<number> {
+  async openPull(title: string, path = PATH): Promise<number> {
     const head = title.toLowerCase().replaceAll(' ', '-');
-    await this.alice.request(`POST ${API}/contents/${PATH}`, { content: btoa(CODE), new_branch: head, message: title });
+    await this.alice.request(`POST ${API}/contents/${path}`, { content: btoa(CODE), new_branch: head, message: title });
     return (await this.alice.request<{ number: number }>(`POST ${API}/pulls`, { head, base: 'main', title })).number;
   }
 
