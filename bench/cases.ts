@@ -39,7 +39,7 @@ export const CASES = {
   },
   agents: {
     about: 'from a webhook acknowledged to the question at the model, and to the review at GitHub',
-    run: ({ events, tell }) => runAgents({ events: events || 100, tell }),
+    run: ({ events, ...options }) => runAgents({ ...options, events: events || 100 }),
   },
   reviews: {
     about:

@@ -1,7 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { median } from './median.ts';
+import { childrenSeconds } from './process-cpu.ts';
 
-/** Processor time by process and kind of thread, such as `general main`. Empty on systems other than Linux. */
+/**
+ * Processor time by process and kind of thread, such as `general main`; `programs` are those that it starts, such as
+ * git. Empty on systems other than Linux.
+ */
 export type ByThread = Readonly<Record<string, number>>;
 
 /** Names that Node gives its threads. LevelDB compacts in a thread that inherits the name of libuv's. */
@@ -39,12 +43,14 @@ export class ThreadCpu {
   #add(sign: 1 | -1): void {
     if (process.platform !== 'linux') return;
     const all = Object.entries(this.#pids).flatMap(([name, pids]) => [pids].flat().map((pid) => ({ name, pid })));
+    const add = (key: string, nanos: number) => this.#nanos.set(key, (this.#nanos.get(key) ?? 0) + sign * nanos);
     for (const { name, pid } of all) {
+      add(`${name} programs`, childrenSeconds(pid) * 1e9);
       for (const thread of readdirSync(`/proc/${pid}/task`)) {
         const read = (file: string) => readFileSync(`/proc/${pid}/task/${thread}/${file}`, 'utf8');
         const key = `${name} ${KINDS[read('comm').trim()] ?? 'other'}`;
         // Its first field is the time on a processor.
-        this.#nanos.set(key, (this.#nanos.get(key) ?? 0) + sign * Number.parseInt(read('schedstat'), 10));
+        add(key, Number.parseInt(read('schedstat'), 10));
       }
     }
   }
@@ -56,7 +62,7 @@ export function medianRound(rounds: readonly ByThread[]): ByThread {
   return rounds.find((round) => totalOf(round) === middle) ?? {};
 }
 
-function totalOf(micros: ByThread): number {
+export function totalOf(micros: ByThread): number {
   return Object.values(micros).reduce((sum, each) => sum + each, 0);
 }
 

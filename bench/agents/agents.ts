@@ -1,23 +1,26 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { BenchMesh } from '../nodes/bench-mesh.ts';
-import { AGGREGATOR, ORCHESTRATOR } from '../nodes/task-mesh.ts';
+import type { Release } from '../../scripts/surface/releases.ts';
 import { type Percentiles, percentilesOf } from '../percentiles.ts';
-import { ServerProcess } from '../server-process.ts';
-import type { ByThread } from '../thread-cpu.ts';
-import type { Reviewed, WorldAnswer, WorldAsk } from './messages.ts';
+import { type ByThread, totalOf } from '../thread-cpu.ts';
+import type { Reviewed } from './messages.ts';
 import { outsideTime } from './outside-time.ts';
+import { type ReviewMesh, startReviewMesh } from './review-mesh.ts';
 
 export interface AgentsOptions {
   /** Number of pull requests to measure. */
   readonly events: number;
+  readonly against?: Release;
+  readonly profileDir?: string;
   readonly tell: (line: string) => void;
 }
 
-export interface AgentsReport {
+export interface AgentsReport extends Measured {
   readonly case: 'agents';
   readonly events: number;
+  /** The release that took turns with this checkout. */
+  readonly against?: Measured & { readonly release: string };
+}
+
+interface Measured {
   /** From the 202 to the first byte of the request at the model, excluding GitHub's share; ms. */
   readonly acknowledgedToModel: Percentiles;
   /** From the 202 to the review at GitHub, excluding the share of GitHub and the model; ms. */
@@ -30,83 +33,46 @@ export interface AgentsReport {
   readonly threadMicros?: ByThread;
 }
 
-const REVIEWER = { name: 'reviewer', role: 'general', generals: ['code-review'] } as const;
 /** Lets Node compile the code of the new processes. */
 const WARMUP_EVENTS = 20;
+/** Long enough that a mesh is measured for nearly all its work, which continues after a review is posted. */
+const EVENTS_PER_TURN = 20;
 
-/**
- * Runs an aggregator, an orchestrator and a code review general against a GitHub and a model in another process, one
- * pull request at a time.
- */
-export async function runAgents({ events, tell }: AgentsOptions): Promise<AgentsReport> {
-  const dir = await mkdtemp(join(tmpdir(), 'mindmesh-agents-'));
-  const world = await ServerProcess.start(join(import.meta.dirname, 'processes', 'world.ts'));
-  try {
-    const mesh = await startMesh(world, dir);
-    try {
-      await ask(world, { type: 'hook', url: `${mesh.url(AGGREGATOR.name)}/webhook/github`, secret: mesh.secret });
-      for (let made = 0; made < WARMUP_EVENTS; made++) await review(world);
-      const reviews: Reviewed[] = [];
-      const threads = mesh.threadCpu();
-      await threads.during(async () => {
-        for (let made = 0; made < events; made++) reviews.push(await review(world));
-      });
-      return { ...report(reviews, tell), threadMicros: threads.microsPer(events) };
-    } finally {
-      await mesh.stop();
-    }
-  } finally {
-    await ask(world, { type: 'end' }).finally(() => world.stop());
-    await rm(dir, { recursive: true, force: true });
+/** Has one pull request at a time reviewed. */
+export async function runAgents({ events, against, profileDir, tell }: AgentsOptions): Promise<AgentsReport> {
+  await using ours = await startReviewMesh({ profileDir });
+  await using released = against && (await startReviewMesh({ release: against }));
+  const meshes = released === undefined ? [ours] : [ours, released];
+  for (const mesh of meshes) await mesh.warmUp(WARMUP_EVENTS);
+  for (let left = events; left > 0; left -= EVENTS_PER_TURN) {
+    for (const mesh of meshes) await mesh.measure(Math.min(left, EVENTS_PER_TURN));
   }
+  const report: AgentsReport = {
+    case: 'agents',
+    events,
+    ...summarize(ours),
+    against: against && released && { release: against, ...summarize(released) },
+  };
+  tell(describe('mindmesh', report));
+  if (report.against !== undefined) tell(describe(report.against.release, report.against));
+  return report;
 }
 
-async function startMesh(world: ServerProcess, dir: string): Promise<BenchMesh> {
-  const urls = await ask(world, { type: 'urls' });
-  if (urls.type !== 'urls') throw new Error('the world has no addresses');
-  const token = join(dir, 'token');
-  await writeFile(token, urls.token, { mode: 0o600 });
-  return BenchMesh.start({
-    nodes: [AGGREGATOR, ORCHESTRATOR, REVIEWER],
-    overrides: {
-      routing: { defaults: false },
-      routes: [
-        { name: 'bench', match: { kind: ['pr_created'] }, generals: ['code-review'], strategy: 'load_balanced' },
-      ],
-      effects: { reviews: 'on' },
-      github: { baseUrl: urls.github, token: { file: token }, throttle: false },
-      model: { baseUrl: `${urls.model}/v1`, name: 'bench', catalog: [{ name: 'bench', context: 32_768 }] },
-    },
-  });
-}
-
-async function review(world: ServerProcess): Promise<Reviewed> {
-  const reviewed = await ask(world, { type: 'pull' });
-  if (reviewed.type !== 'reviewed') throw new Error('the world has no review');
-  return reviewed;
-}
-
-/** Sends one message; its answer has the matching type. */
-async function ask(world: ServerProcess, message: WorldAsk): Promise<WorldAnswer> {
-  return (await world.ask(message)) as WorldAnswer;
-}
-
-function report(reviews: readonly Reviewed[], tell: (line: string) => void): AgentsReport {
+function summarize({ reviews, threads }: ReviewMesh): Measured {
   const times = reviews.map(timesOf);
   const middle = (of: (reviewed: Reviewed) => number) => percentilesOf(reviews.map(of)).p50;
-  const made: AgentsReport = {
-    case: 'agents',
-    events: reviews.length,
+  return {
     acknowledgedToModel: percentilesOf(times.map(({ toModel }) => toModel)),
     acknowledgedToReview: percentilesOf(times.map(({ toReview }) => toReview)),
     whole: percentilesOf(times.map(({ whole }) => whole)),
     requests: { github: middle(({ github }) => github.length), model: middle(({ model }) => model.length) },
+    threadMicros: threads.microsPer(reviews.length),
   };
-  const { acknowledgedToModel: model, acknowledgedToReview: posted } = made;
-  tell(
-    `acknowledged → model: p50 ${model.p50.toFixed(1)} ms; → review: p50 ${posted.p50.toFixed(1)} ms beyond model and GitHub`,
-  );
-  return made;
+}
+
+function describe(name: string, { acknowledgedToModel, acknowledgedToReview, threadMicros = {} }: Measured): string {
+  const [model, review] = [acknowledgedToModel, acknowledgedToReview].map(({ p50 }) => p50.toFixed(1));
+  return `${name}: acknowledged → model: p50 ${model} ms; → review: p50 ${review} ms beyond model and GitHub; processor ${totalOf(threadMicros)} µs`;
 }
 
 /** GitHub may also have reported the branch. The pull request's webhook is the last one before the model was called. */

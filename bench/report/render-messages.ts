@@ -1,3 +1,4 @@
+import { plural } from '../../lib/plural.ts';
 import type { AgentsReport } from '../agents/agents.ts';
 import type { DispatchLevel, DispatchReport } from '../dispatch/dispatch.ts';
 import type { FanOutReport, FanOutTimes } from '../fan-out/fan-out.ts';
@@ -5,6 +6,7 @@ import type { LatencyReport } from '../latency/latency.ts';
 import type { Percentiles } from '../percentiles.ts';
 import type { Round } from '../runs/round.ts';
 import type { RunsReport } from '../runs/runs.ts';
+import { totalOf } from '../thread-cpu.ts';
 import { number, table, threadsLine } from './markdown.ts';
 
 export function dispatchSection({ taskBytes, inFlight }: DispatchReport): string {
@@ -40,9 +42,15 @@ export function agentsSection({ events, acknowledgedToModel, acknowledgedToRevie
     ['202 → question at the model', both(acknowledgedToModel)],
     ['202 → review at GitHub', both(acknowledgedToReview)],
   ];
-  return `${number(events)} pull requests, one at a time, each with ${number(requests.model)} request to the model and ${number(requests.github)} to GitHub, whose own time is not counted. Before it writes, the publisher waits 400 ms for other generals.
+  return `${number(events)} pull requests, one at a time, each with ${plural(requests.model, 'request')} to the model and ${number(requests.github)} to GitHub, whose own time is not counted. Before it writes, the publisher waits 400 ms for other generals.
 
-${table(['from → to', 'p50 / p99 ms'], rows)}${threadsLine('review', rest)}`;
+${table(['from → to', 'p50 / p99 ms'], rows)}${threadsLine('review', rest)}${releaseLine(rest)}`;
+}
+
+function releaseLine({ threadMicros = {}, against }: Pick<AgentsReport, 'threadMicros' | 'against'>): string {
+  const released = totalOf(against?.threadMicros ?? {});
+  if (against === undefined || released === 0) return '';
+  return ` That is ${number(totalOf(threadMicros) / released)} × the time of \`${against.release}\`, which took turns with it and made ${number(against.requests.github)} requests to GitHub.`;
 }
 
 export function runsSection({ runs, acknowledgedToRequest, apiServer, endedToSaved, ...rest }: RunsReport): string {

@@ -1,5 +1,6 @@
 // Runs GitHub and a model for the bench, and records the time of every request: world.ts
 import { LLMock } from '@copilotkit/aimock';
+import { scriptCheck } from '../../../test/fakes/findings-check.ts';
 import { startGitHubLab } from '../../../test/support/github-lab/lab.ts';
 import type { WorldAnswer, WorldAsk } from '../messages.ts';
 import { TimedRelay } from '../timed-relay.ts';
@@ -21,6 +22,7 @@ const ANSWER = {
 
 const lab = await startGitHubLab({ repositories: [{ name: REPOSITORY, files: { [FILE]: source(1) } }] });
 const model = new LLMock({ port: 0 });
+scriptCheck(model);
 model.onMessage(/[\s\S]*/, { content: JSON.stringify(ANSWER) });
 await model.start();
 const relays = { github: new TimedRelay(lab.url), model: new TimedRelay(new URL(model.url).origin) };
