@@ -18,9 +18,9 @@ export class GitSources implements Sources {
 
   async files({ repository, branch = 'HEAD' }: SourceRef, signal: AbortSignal): Promise<readonly IndexedFile[]> {
     const request = { repository, ref: branch, isPatient: true };
-    const { sha, files } = await this.#directories.use(request, signal, async ({ git, sha }) => ({
+    const { sha, files } = await this.#directories.use(request, signal, async ({ git, sha, files }) => ({
       sha,
-      files: await listCommitFiles(sha, git),
+      files: files ?? (await listCommitFiles(sha, git)),
     }));
     let blobs: ReadonlyMap<string, Buffer> = new Map();
     const read = async (path: string, index: number) => {

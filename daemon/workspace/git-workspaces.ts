@@ -12,7 +12,7 @@ import { Installer, type PackageKinds } from './packages/installer.ts';
 import { PackageCache } from './packages/package-cache.ts';
 import { toBranchRef, toCloneUrl, validateSha } from './refs.ts';
 import type { Sandbox } from './sandbox.ts';
-import { assertWithinBounds, checkOut } from './shallow-clone.ts';
+import { checkOut, listWithinBounds } from './shallow-clone.ts';
 import { DEFAULT_WORKSPACE_BOUNDS, type WorkspaceBounds } from './workspace-bounds.ts';
 
 export interface WorkspacesOptions {
@@ -117,7 +117,7 @@ export class GitWorkspaces implements Workspaces {
     }
     await git.run(['init', '--quiet', `--object-format=${ref.length === 64 ? 'sha256' : 'sha1'}`], { signal });
     await writeFile(join(dir, 'git/objects/info/alternates'), `${objectsDir}\n`);
-    await assertWithinBounds(repository, { git, sha: ref }, this.#bounds);
+    await listWithinBounds(repository, { git, sha: ref }, this.#bounds);
     await git.run(['read-tree', '--reset', '-u', ref], { signal });
     return ref;
   }

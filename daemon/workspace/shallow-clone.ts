@@ -28,22 +28,24 @@ export async function checkOut(
   const fetch = ['--quiet', '--depth=1', '--no-tags', '--no-recurse-submodules', url, `+${ref}:${BASE_REF}`];
   await git.run(['fetch', ...fetch], { credential, signal });
   const sha = (await git.run(['rev-parse', `${BASE_REF}^{commit}`], { signal })).trim();
-  await assertWithinBounds(repository, { git, sha }, bounds);
+  await listWithinBounds(repository, { git, sha }, bounds);
   await git.run(['read-tree', '--reset', '-u', sha], { signal });
   return sha;
 }
 
-/** @throws MeshError `workspace-full` if a commit has too many files or bytes */
-export async function assertWithinBounds(
+/**
+ * Returns the same as `listCommitFiles`.
+ * @throws MeshError `workspace-full` if a commit has too many files or bytes
+ */
+export async function listWithinBounds(
   repository: string,
   { git, sha }: { readonly git: Git; readonly sha: string },
   { files, treeBytes }: WorkspaceBounds,
-): Promise<void> {
-  const tree = await git.run(['ls-tree', '-r', '-l', '-z', sha]);
-  const sizes = tree.split('\0').map((line) => Number(/ (\d+)\t/.exec(line)?.[1] ?? 0));
-  const bytes = sumBy(sizes, (size) => size);
-  if (sizes.length - 1 <= files && bytes <= treeBytes) return;
-  const problem = `${sizes.length - 1} files with ${bytes} bytes (the limits are ${files} files and ${treeBytes} bytes)`;
+): Promise<readonly TreeFile[]> {
+  const entries = await listEntries(sha, git, []);
+  const bytes = sumBy(entries, (entry) => Number(/ (\d+)\t/.exec(entry)?.[1] ?? 0));
+  if (entries.length <= files && bytes <= treeBytes) return entries.flatMap(parseFile);
+  const problem = `${entries.length} files with ${bytes} bytes (the limits are ${files} files and ${treeBytes} bytes)`;
   throw new MeshError(
     'workspace-full',
     { repository, problem },
@@ -64,10 +66,15 @@ export async function listCommitFiles(
   git: Git,
   paths: readonly string[] = [],
 ): Promise<readonly TreeFile[]> {
-  const lines = (await git.run(['ls-tree', '-r', '-l', '-z', sha, '--', ...paths])).split('\0');
-  return lines.flatMap((line) => {
-    const [, mode, hash, bytes, path] = /^100(\d+) blob ([0-9a-f]+) +(\d+)\t(.+)$/s.exec(line) ?? [];
-    if (hash === undefined || path === undefined) return [];
-    return [{ path, hash, bytes: Number(bytes), executable: mode === '755' }];
-  });
+  return (await listEntries(sha, git, paths)).flatMap(parseFile);
+}
+
+async function listEntries(sha: string, git: Git, paths: readonly string[]): Promise<readonly string[]> {
+  return (await git.run(['ls-tree', '-r', '-l', '-z', sha, '--', ...paths])).split('\0').slice(0, -1);
+}
+
+function parseFile(entry: string): TreeFile[] {
+  const [, mode, hash, bytes, path] = /^100(\d+) blob ([0-9a-f]+) +(\d+)\t(.+)$/s.exec(entry) ?? [];
+  if (hash === undefined || path === undefined) return [];
+  return [{ path, hash, bytes: Number(bytes), executable: mode === '755' }];
 }

@@ -14,15 +14,16 @@ const MAX_HEADER_BYTES = 100;
 
 /** Returns the text files among `paths` that fit the limits. @throws MeshError `git-failed` */
 export async function readTextFiles(
-  { git, sha }: LocalCommit,
+  { git, sha, files: listed }: LocalCommit,
   paths: readonly string[],
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, string>> {
-  const wanted = [...new Set(paths)].slice(0, MAX_PATHS);
-  if (wanted.length === 0) return new Map();
-  const byPath = new Map((await listCommitFiles(sha, git, wanted)).map((file) => [file.path, file]));
+  const wanted = new Set([...new Set(paths)].slice(0, MAX_PATHS));
+  if (wanted.size === 0) return new Map();
+  const found = listed?.filter(({ path }) => wanted.has(path)) ?? (await listCommitFiles(sha, git, [...wanted]));
+  const byPath = new Map(found.map((file) => [file.path, file]));
   let remaining = MAX_TOTAL_BYTES;
-  const files = wanted.flatMap((path) => {
+  const files = [...wanted].flatMap((path) => {
     const file = byPath.get(path);
     if (file === undefined || file.bytes > Math.min(MAX_FILE_BYTES, remaining)) return [];
     remaining -= file.bytes;

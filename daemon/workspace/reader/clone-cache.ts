@@ -5,7 +5,7 @@ import { hasCode, MeshError } from '../../../protocols/errors.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { GitCredentialProvider } from '../git-workspaces.ts';
 import { isSha, toBranchRef, toCloneUrl, validateRepository } from '../refs.ts';
-import { assertWithinBounds } from '../shallow-clone.ts';
+import { listWithinBounds, type TreeFile } from '../shallow-clone.ts';
 import { DEFAULT_WORKSPACE_BOUNDS, type WorkspaceBounds } from '../workspace-bounds.ts';
 import { Clone } from './clone.ts';
 import type { CommitRequest, GitDirectories, LocalCommit } from './git-directories.ts';
@@ -39,6 +39,8 @@ interface Entry {
 const DEFAULT_MAX_CLONES = 8;
 /** Each fetch adds a pack, and many packs slow git down. */
 const MAX_FETCHES = 200;
+/** The list of the largest commit takes 15 MB. */
+const MAX_LISTED_COMMITS = 2;
 const HISTORY_DEPTH = 200;
 /** A branch is fetched again after this time. */
 const BRANCH_TTL_MS = 60_000;
@@ -57,6 +59,8 @@ export class CloneCache implements GitDirectories {
   readonly #entries: BoundedMap<string, Entry>;
   /** Replaced or evicted, and deleted once nobody reads them. */
   readonly #retired = new Set<Entry>();
+  /** The files of the commits that were fetched last, by sha: a review reads a commit several times. */
+  readonly #listed = new BoundedMap<string, readonly TreeFile[]>(MAX_LISTED_COMMITS);
   readonly #tooLarge = new Map<string, { readonly error: unknown; readonly until: number }>();
   #cloneCount = 0;
   #cleared: Promise<void> | undefined;
@@ -78,7 +82,7 @@ export class CloneCache implements GitDirectories {
       const sha = await fetch(source, 1);
       // If this fails, the reader reports that the history is incomplete.
       if (request.wantsHistory) await fetch(sha, HISTORY_DEPTH).catch(() => signal.throwIfAborted());
-      return await work({ git: entry.clone.git, sha });
+      return await work({ git: entry.clone.git, sha, files: this.#listed.get(sha) });
     } finally {
       entry.users -= 1;
       this.#removeRetired();
@@ -156,7 +160,7 @@ export class CloneCache implements GitDirectories {
     const login = await this.#parts.credentials(repository, signal);
     const credential = login && { ...login, url: this.#toUrl(repository) };
     const sha = await clone.fetch({ source, depth, credential }, signal);
-    await assertWithinBounds(repository, { git: clone.git, sha }, this.#bounds);
+    this.#listed.set(sha, await listWithinBounds(repository, { git: clone.git, sha }, this.#bounds));
     return sha;
   }
 

@@ -4,6 +4,7 @@ import { MeshError } from '../../../protocols/errors.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { Git, type GitCredential } from '../git.ts';
 import { measureBytes } from '../measure-bytes.ts';
+import { isSha } from '../refs.ts';
 
 export interface CloneOptions {
   readonly dir: string;
@@ -65,6 +66,7 @@ export class Clone {
       '--no-recurse-submodules',
       `--depth=${depth}`,
     ];
+    const bytesBefore = this.bytes;
     try {
       await this.#withinLimits(signal, (limited) =>
         this.git.run(['fetch', ...flags, this.#options.url, `+${source}:${ref}`], { credential, signal: limited }),
@@ -73,7 +75,8 @@ export class Clone {
       await this.#removeLeftovers();
       this.bytes = await this.#measure();
     }
-    return (await this.git.run(['rev-parse', '--verify', `${ref}^{commit}`])).trim();
+    if (this.bytes - bytesBefore > this.#options.fetchBytes) throw this.#tooLarge();
+    return isSha(source) ? source : (await this.git.run(['rev-parse', '--verify', `${ref}^{commit}`])).trim();
   }
 
   remove(): Promise<void> {
@@ -88,31 +91,17 @@ export class Clone {
   }
 
   async #withinLimits(signal: AbortSignal, work: (signal: AbortSignal) => Promise<unknown>): Promise<void> {
-    const { repository, fetchBytes } = this.#options;
     const limit = new AbortController();
-    const abort = (problem: string) =>
-      limit.abort(
-        new MeshError(
-          'workspace-full',
-          { repository, problem },
-          { fix: 'If the fetch was slow, check the connection to the git server. This limit is not configurable.' },
-        ),
-      );
-    const checkDisk = async () => {
-      if ((await this.#measure()) - this.bytes > fetchBytes) abort(`a fetch needs more than ${fetchBytes} bytes`);
-    };
     const poll = async () => {
-      await checkDisk();
+      if ((await this.#measure()) - this.bytes > this.#options.fetchBytes) limit.abort(this.#tooLarge());
       if (!limit.signal.aborted) cancelPoll = this.#clock.after(DISK_POLL_MS, () => void poll());
     };
     let cancelPoll = this.#clock.after(DISK_POLL_MS, () => void poll());
     const cancelDeadline = this.#clock.after(FETCH_TIME_MS, () =>
-      abort(`a fetch timed out after ${FETCH_TIME_MS / 1_000} s`),
+      limit.abort(this.#refusal(`a fetch timed out after ${FETCH_TIME_MS / 1_000} s`)),
     );
     try {
       await work(AbortSignal.any([signal, limit.signal]));
-      await checkDisk();
-      limit.signal.throwIfAborted();
     } catch (error) {
       throw limit.signal.aborted ? limit.signal.reason : error;
     } finally {
@@ -120,6 +109,18 @@ export class Clone {
       cancelPoll();
       cancelDeadline();
     }
+  }
+
+  #tooLarge(): MeshError {
+    return this.#refusal(`a fetch needs more than ${this.#options.fetchBytes} bytes`);
+  }
+
+  #refusal(problem: string): MeshError {
+    return new MeshError(
+      'workspace-full',
+      { repository: this.#options.repository, problem },
+      { fix: 'If the fetch was slow, check the connection to the git server. This limit is not configurable.' },
+    );
   }
 
   /** A fetch that is killed leaves half a pack, and a lock that would fail the next one. */

@@ -1,5 +1,6 @@
 import type { Revision } from '../../../roles/ports/code/git-reader.ts';
 import type { Git } from '../git.ts';
+import type { TreeFile } from '../shallow-clone.ts';
 
 /** Provides a git directory that holds a commit. */
 export interface GitDirectories {
@@ -20,4 +21,6 @@ export interface CommitRequest extends Revision {
 export interface LocalCommit {
   readonly git: Git;
   readonly sha: string;
+  /** All its files, if they have been listed already. Starting git takes a node longer than most reads. */
+  readonly files?: readonly TreeFile[];
 }

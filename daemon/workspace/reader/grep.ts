@@ -13,12 +13,12 @@ const MAX_PATHSPECS = 200;
 
 /** @throws MeshError `git-failed` */
 export async function grepCommit(
-  { git, sha }: LocalCommit,
+  { git, sha, files }: LocalCommit,
   { pattern, syntax, ignoresCase, isWord, paths = [], select }: GrepQuery,
   signal: AbortSignal,
 ): Promise<GrepResult> {
   const flags = [...FORMAT, '--no-recurse-submodules', ...(ignoresCase ? ['-i'] : []), ...(isWord ? ['-w'] : [])];
-  const selected = select && new Set(select((await listCommitFiles(sha, git)).map(({ path }) => path)));
+  const selected = select && new Set(select((files ?? (await listCommitFiles(sha, git))).map(({ path }) => path)));
   if (selected?.size === 0) return { sha, items: [], cut: false, isSelectionEmpty: true };
   const pathspecs = selected ? toPathspecs([...selected]) : paths.map((path) => `:(top)${path}`);
   const operands = ['-e', pattern, sha, '--', ...pathspecs];

@@ -16,7 +16,7 @@ export async function readLineChange(
   signal: AbortSignal,
 ): Promise<LineChange | undefined> {
   const read = async (sha: string, path: string) => {
-    const text = (await readTextFiles({ ...commit, sha }, [path], signal)).get(path);
+    const text = (await readTextFiles({ git: commit.git, sha }, [path], signal)).get(path);
     return text === undefined || text.length > MAX_FILE_CHARS ? undefined : { path, text };
   };
   const [, oldPath, newPath] = PATHS.exec(patch) ?? [];

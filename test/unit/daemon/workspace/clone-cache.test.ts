@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { Git } from '../../../../daemon/workspace/git.ts';
 import { GitSources } from '../../../../daemon/workspace/git-sources.ts';
 import { CloneCache, type CloneCacheOptions } from '../../../../daemon/workspace/reader/clone-cache.ts';
 import { CommitReader } from '../../../../daemon/workspace/reader/commit-reader.ts';
@@ -48,6 +49,24 @@ test('workspace / clone cache / readers share one fetch of a fork’s head, and 
   checkout.commit({ 'a.txt': 'later\n' });
   await clock.advance(61_000);
   assert.deepEqual([await read('main'), await read(head), fetches.count], ['later\n', 'fork\n', 3]);
+});
+
+test('workspace / clone cache / a new commit is listed once, and an older one again when it is read', async (context) => {
+  const { checkout, reader, read } = await startWorld(context);
+  const [old = '', next = '', ref = ''] = ['1', '2', '3'].map((text) => checkout.commit({ 'a.txt': `${text}\n` }));
+  for (const sha of [old, next]) await read(sha);
+  const run = context.mock.method(Git.prototype, 'run');
+  const commands = () => run.mock.calls.map(({ arguments: [args] }) => args?.[0]);
+  const query = {
+    repository,
+    ref,
+    pattern: '3',
+    syntax: 'fixed',
+    select: (paths: readonly string[]) => paths,
+  } as const;
+  assert.deepEqual((await reader.grep(query, never)).items, [{ path: 'a.txt', line: 1, text: '3' }]);
+  assert.deepEqual([await read(ref), await read(next), commands()], ['3\n', '2\n', ['fetch', 'ls-tree']]);
+  assert.deepEqual([await read(old), commands()], ['1\n', ['fetch', 'ls-tree', 'ls-tree']]);
 });
 
 test('workspace / clone cache / history is fetched when it is asked for, also after a shallow fetch within it', async (context) => {
