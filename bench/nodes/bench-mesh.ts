@@ -14,7 +14,7 @@ import { benchDaemon } from './bench-daemon.ts';
 import { BenchNode } from './bench-node.ts';
 
 export interface BenchMeshOptions {
-  readonly nodes: readonly Pick<DevNode, 'name' | 'role' | 'generals'>[];
+  readonly nodes: readonly Pick<DevNode, 'name' | 'role' | 'generals' | 'overrides'>[];
   /**
    * Names of the nodes whose addresses are in `mesh.join`. The nodes then share a secret and discover each other.
    * Default: every node lists all others in `mesh.peers`.
