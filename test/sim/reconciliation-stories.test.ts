@@ -117,6 +117,23 @@ test('check / a thread that a person resolves without any event counts within mi
   assert.doesNotMatch(github.comments[0]?.body ?? 'serious', /serious/);
 });
 
+for (const [key, more] of [
+  ['pull_request_review submitted', { review: { id: 1, state: 'approved', body: '', user: { login: 'bob' } } }],
+  ['pull_request labeled', { label: { name: 'ready' } }],
+] as const) {
+  test(`check / a thread that was resolved without an event counts at once after ${key}`, async () => {
+    const { mesh, github, check } = await openReviewDesk();
+    const number = github.openPull('ada', { branch: 'cart', files: FLAWED });
+    await mesh.pass(10_000);
+    const threads = await github.threads().ours({ repository: '', number }, AbortSignal.any([]));
+    for (const { id } of threads) github.resolved.add(id);
+    assert.equal(check(number), 'failure');
+    github.tellOf(key, number, 'bob', more);
+    await mesh.pass(5_000);
+    assert.equal(check(number), 'success');
+  });
+}
+
 for (const [who, fields] of [
   ['a stranger', { author_association: 'NONE' }],
   ['a description with a forged marker', { body: '<!-- mindmesh:hops=3 -->' }],

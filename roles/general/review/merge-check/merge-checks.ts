@@ -208,13 +208,22 @@ export class MergeChecks {
 }
 
 const TASK_RECORDS: ReadonlySet<string> = new Set(['distribution', 'failed', 'done', 'dead', 'superseded', 'retried']);
+/** People do these after they have resolved threads, which may cause no event of its own. */
+const REFRESHING_KINDS: ReadonlySet<string> = new Set([
+  'pr_commented',
+  'review_commented',
+  'review_submitted',
+  'review_started',
+  'pr_updated',
+  'pr_labeled',
+]);
 
 function isRelevant(record: MeshRecord): boolean {
   if (record.type === 'action') return record.actionType === REMARKS_JUDGED || record.actionType === REMARK_PROVED;
   if (record.type !== 'event') return TASK_RECORDS.has(record.type);
   const { event } = record;
-  const isComment = event.hops === 0 && (event.kind === 'pr_commented' || event.kind === 'review_commented');
-  return isPullRequestChange(event) || isThreadChange(event) || isComment || isQueueSubject(event.subject);
+  const isRefreshing = event.hops === 0 && REFRESHING_KINDS.has(event.kind);
+  return isPullRequestChange(event) || isThreadChange(event) || isRefreshing || isQueueSubject(event.subject);
 }
 
 /** Neither Gitea nor polling reports resolved threads: refresh on every sweep for an hour, then hourly for a day. */
