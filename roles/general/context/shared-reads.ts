@@ -59,10 +59,8 @@ export class SharedReads {
 }
 
 function isOutdatedBy(record: MeshRecord, { cause, of }: Entry): boolean {
-  if (record.type === 'effect') {
-    const { repository, number } = record.target;
-    return of === 'subject' && `${repository}#${number}` === cause.subject;
-  }
+  // By number alone: after a rename, effects have the repository's current name, and subjects its first.
+  if (record.type === 'effect') return of === 'subject' && cause.subject.endsWith(`#${record.target.number}`);
   // An offer may bring an event before its record arrives.
   if (record.type !== 'event' || record.event.id === cause.id) return false;
   const { repository, subject, kind, data } = record.event;

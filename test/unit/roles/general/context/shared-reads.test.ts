@@ -129,13 +129,15 @@ test('general / shared reads / the check before a write sees a push or a close t
   }
 });
 
-test('general / shared reads / our own write to the pull request is seen', async () => {
-  const { world, journal, step } = await startNode();
-  await readThread(step());
-  world.threads.fill({ ...THREAD, isResolved: true });
-  await journal.append(effectRecord(1));
-  assert.equal((await readThread(step()))?.isResolved, true);
-});
+for (const repository of ['acme/app', 'acme/renamed']) {
+  test(`general / shared reads / our own write to the pull request is seen, as ${repository}`, async () => {
+    const { world, journal, step } = await startNode();
+    await readThread(step());
+    world.threads.fill({ ...THREAD, isResolved: true });
+    await journal.append(effectRecord(1, { target: { repository, number: 7 } }));
+    assert.equal((await readThread(step()))?.isResolved, true);
+  });
+}
 
 test('general / shared reads / a denied read of the settings is not kept', async () => {
   const { share } = await startNode();
