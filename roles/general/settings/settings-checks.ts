@@ -2,7 +2,6 @@ import { targetKey } from '../../../protocols/effects/effects.ts';
 import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildSlotId, type PeerId } from '../../../protocols/ids.ts';
-import { REPOSITORY_SETTINGS_FILES } from '../../../protocols/repositories/repository-settings.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import { isPullRequestChange, isPush } from '../../policy/forges/forges.ts';
 import { StandbyRunner } from '../../policy/standby-runner.ts';
@@ -105,12 +104,13 @@ export class SettingsChecks {
     const name = `${SETTINGS_CHECK} ${sha}`;
     const row = getRow(tables, 'effects', tableKey(eventId, SLOT, targetKey(target, name)));
     if (row?.done !== undefined) return;
-    // The diff comes first: most changes leave the settings alone, and the reviewers read the same diff.
-    const changed = pull && (await forge.changedFiles({ repository, ...pull }, signal)).items;
-    const isChanged = (name: string) => changed?.some(({ path }) => path === name) ?? true;
-    if (!REPOSITORY_SETTINGS_FILES.some(isChanged)) return;
+    // The file comes first: a diff is expensive or refused, and nobody else may need it.
     const file = await fetchSettingsFile({ repository, forge, signal }, sha);
-    if (file === undefined || !isChanged(file.path)) return;
+    if (file === undefined) return;
+    if (pull !== undefined) {
+      const { items } = await forge.changedFiles({ repository, ...pull }, signal);
+      if (!items.some(({ path }) => path === file.path)) return;
+    }
     const effect = { eventId, slot: SLOT, name, kind: 'check-run', target, isStanding: true } as const;
     const body = buildSettingsCheck(file, event, sha, this.#parts.redact);
     await service.perform({ ...effect, body, hops: hops + 1, isRepeat: true }, signal);

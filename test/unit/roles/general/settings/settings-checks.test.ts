@@ -125,3 +125,8 @@ for (const { id, ...about } of NOTHING) {
     assert.equal((await told(about)).world.writes, 0);
   });
 }
+
+test('general / settings checks / the diff is not loaded in a repository without the file', async () => {
+  const { forge } = await told({ events: [opened()] });
+  assert.deepEqual(forge.asked, [`file ${FILE}`, 'file .mindmesh.yml']);
+});
