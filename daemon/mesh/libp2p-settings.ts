@@ -75,7 +75,8 @@ export function buildLibp2pOptions(
     // Kept in memory (the default datastore) and never expired: an expired record hides the disconnect from gossipsub.
     peerStore: { maxAddressAge: Number.POSITIVE_INFINITY, maxPeerAge: Number.POSITIVE_INFINITY },
     services: {
-      identify: identify({ timeout: IDENTIFY_TIMEOUT_MS }),
+      // With the default limit of one stream, a stalled identify would make every repeat fail.
+      identify: identify({ timeout: IDENTIFY_TIMEOUT_MS, maxInboundStreams: 8, maxOutboundStreams: 8 }),
       // With the default limit of one stream, `mindmesh ping` could make the ping of the keepalive fail, and so close
       // the connection.
       ping: ping({ maxInboundStreams: 8, maxOutboundStreams: 8 }),
@@ -102,6 +103,8 @@ export function buildPrologue({ network, secret }: Pick<Libp2pSettingsOptions, '
 
 /** Default 5 s, which a node misses when a whole mesh connects to it at once. Only members get this far (T3). */
 export const IDENTIFY_TIMEOUT_MS = 20_000;
+/** Repeats start every two seconds, and must not use up the streams. */
+export const REPEATED_IDENTIFY_TIMEOUT_MS = 5_000;
 
 /** Enough for a mesh of 1 000 nodes. Each connection takes about a megabyte, but only members get one. */
 const MAX_CONNECTIONS = 1_200;

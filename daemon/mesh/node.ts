@@ -23,7 +23,7 @@ import { Gossip } from './gossip/gossip.ts';
 import { GossipRepair } from './gossip/repair.ts';
 import { IdlePeers } from './idle.ts';
 import { Keepalive, type KeepaliveParts } from './keepalive.ts';
-import { buildLibp2pOptions, type MeshServices, shouldFlood } from './libp2p-settings.ts';
+import { buildLibp2pOptions, type MeshServices, REPEATED_IDENTIFY_TIMEOUT_MS, shouldFlood } from './libp2p-settings.ts';
 import { Members } from './members.ts';
 import { createNetworks, DEFAULT_NETWORKS, ROUTABLE } from './networks.ts';
 import { OwnAddresses } from './own-addresses.ts';
@@ -393,7 +393,8 @@ class Libp2pNode implements MeshNode {
   }
 
   async #identify(connection: Connection): Promise<void> {
-    await this.#libp2p?.services.identify.identify(connection);
+    const signal = AbortSignal.timeout(REPEATED_IDENTIFY_TIMEOUT_MS);
+    await this.#libp2p?.services.identify.identify(connection, { signal });
   }
 
   /** Returns the port on which this node listens; the announced one may differ. */

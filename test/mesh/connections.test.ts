@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import { after, test } from 'node:test';
-import { start, stop } from '@libp2p/interface';
+import { type Stream, start, stop } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import { createIdentity } from '../../daemon/mesh/ed25519.ts';
 import { PROTOCOLS, TOPICS } from '../../protocols/names.ts';
@@ -125,6 +125,22 @@ test('mesh / connections / a peer whose first identify failed is admitted, altho
   await start(raw.libp2p.services.identify);
   await waitFor('admitted', () => node.mesh.connected().includes(raw.peer));
   assert.equal(connection.status, 'open');
+});
+
+test('mesh / connections / an identify is repeated while the first one is stalled', async () => {
+  const node = await newNode();
+  const raw = await rawPeer(await newKey());
+  await join([node]);
+  introduce([node], [raw.peer]);
+  await stop(raw.libp2p.services.identify);
+  const stalled = Promise.withResolvers<Stream>();
+  await raw.libp2p.handle('/ipfs/id/1.0.0', stalled.resolve);
+  await raw.connect(node);
+  const first = await stalled.promise;
+  await raw.libp2p.unhandle('/ipfs/id/1.0.0');
+  await start(raw.libp2p.services.identify);
+  await waitFor('admitted', () => node.mesh.connected().includes(raw.peer));
+  assert.equal(first.status, 'open');
 });
 
 test('mesh / connections / ten nodes that start at once find one another', async () => {

@@ -25,7 +25,11 @@ export async function rawPeer(privateKey: Ed25519PrivateKey): Promise<RawPeer> {
     transports: [tcp()],
     connectionEncrypters: [noise({ prologueBytes: buildPrologue({ network: 'mindmesh', secret: undefined }) })],
     streamMuxers: [yamux()],
-    services: { identify: identify(), ping: ping(), gossip: gossipsub({ allowPublishToZeroTopicPeers: true }) },
+    services: {
+      identify: identify({ maxInboundStreams: 8 }),
+      ping: ping(),
+      gossip: gossipsub({ allowPublishToZeroTopicPeers: true }),
+    },
   });
   stopAtEnd(async () => libp2p.stop());
   return {
