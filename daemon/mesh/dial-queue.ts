@@ -5,6 +5,8 @@ import type { Runtime } from '../../roles/ports/runtime.ts';
  * handshake would miss its deadline, and so would every retry.
  */
 export const MAX_HANDSHAKES = 2;
+/** A hung peer holds its slot until the deadline, each time. The other slot stays free for healthy peers. */
+const MAX_RETRIES = 1;
 /** A dial whose TCP connection is not open by then costs nothing, and must not delay those of reachable peers. */
 const CONNECT_GRACE_MS = 100;
 
@@ -16,15 +18,20 @@ export class DialQueue {
   readonly #runtime: Pick<Runtime, 'after' | 'random'>;
   readonly #waiting = new Set<Dial>();
   readonly #active = new Set<Dial>();
+  readonly #retries = new WeakSet<Dial>();
 
   constructor(runtime: Pick<Runtime, 'after' | 'random'>) {
     this.#runtime = runtime;
   }
 
-  /** @returns a function that removes the dial, unless it has started */
-  add(dial: Dial): () => void {
+  /**
+   * @param isRetry whether the last dial of the same target failed
+   * @returns a function that removes the dial, unless it has started
+   */
+  add(dial: Dial, isRetry = false): () => void {
+    if (isRetry) this.#retries.add(dial);
     // Deferred, so that the first dials are picked from all that are added together.
-    if (this.#waiting.size === 0) this.#runtime.after(0, () => this.#startNext());
+    this.#runtime.after(0, () => this.#startNext());
     this.#waiting.add(dial);
     return () => this.#waiting.delete(dial);
   }
@@ -32,7 +39,9 @@ export class DialQueue {
   /** Picks at random: nodes list their peers in the same order, and would all dial the same one first. */
   #startNext(): void {
     while (this.#active.size < MAX_HANDSHAKES) {
-      const dial = [...this.#waiting][Math.floor(this.#runtime.random() * this.#waiting.size)];
+      const mayRetry = [...this.#active].filter((each) => this.#retries.has(each)).length < MAX_RETRIES;
+      const eligible = [...this.#waiting].filter((each) => mayRetry || !this.#retries.has(each));
+      const dial = eligible[Math.floor(this.#runtime.random() * eligible.length)];
       if (dial === undefined) return;
       this.#waiting.delete(dial);
       void this.#run(dial);

@@ -185,7 +185,7 @@ export class PeerConnector {
       target.cancel = queue.add((onConnect) => {
         target.cancel = undefined;
         return this.#dial(peer, target, onConnect);
-      });
+      }, target.problem !== undefined);
     });
   }
 

@@ -1,4 +1,6 @@
+import { BoundedMap } from '../../lib/bounded-map.ts';
 import { createThrottler, type Throttler } from '../../lib/throttle.ts';
+import type { PeerId } from '../../protocols/ids.ts';
 import { TOPICS, WIRE_VERSION } from '../../protocols/names.ts';
 import {
   type GeneralLoad,
@@ -7,7 +9,7 @@ import {
   type Presence,
   presenceIntervalMs,
 } from '../../protocols/presence.ts';
-import { timestamp } from '../../protocols/time.ts';
+import { MINUTE_MS, timestamp } from '../../protocols/time.ts';
 import type { Mesh } from '../ports/mesh/links.ts';
 import type { Roster } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
@@ -53,6 +55,9 @@ const NEWCOMER_DELAYS_MS = [100, 400, 900];
  * node, so repeats for every connection would grow with the cube of the nodes that start together.
  */
 const MAX_SMALL_MESH_NODES = 7;
+/** Peers that reconnect within this time form bursts of their own, so that one that flaps delays no newcomer. */
+const FLAPPING_MS = MINUTE_MS;
+const MAX_REMEMBERED_PEERS = 1_000;
 
 /** Limited so that their names fit into a presence. */
 const MAX_PARTNERS = 64;
@@ -64,8 +69,9 @@ export class Announcer {
   readonly #pace: Throttler;
   #epoch: Presence['epoch'] | undefined;
   readonly #cancels = new Set<() => void>();
+  readonly #connectedAt = new BoundedMap<PeerId, number>(MAX_REMEMBERED_PEERS);
+  readonly #burstEndsAt = { newcomer: Number.NEGATIVE_INFINITY, flapping: Number.NEGATIVE_INFINITY };
   #counter = 0;
-  #lastConnectedAt = Number.NEGATIVE_INFINITY;
   #running = false;
   #wasReady = false;
   #draining = false;
@@ -80,8 +86,8 @@ export class Announcer {
       () => this.#gapMs(),
       () => this.#publish(),
     );
-    parts.mesh.onPeer((_peer, connected) => {
-      if (connected) this.#announceToNewPeer();
+    parts.mesh.onPeer((peer, connected) => {
+      if (connected) this.#announceToNewPeer(peer);
     });
   }
 
@@ -121,11 +127,15 @@ export class Announcer {
     this.#cancels.clear();
   }
 
-  #announceToNewPeer(): void {
+  #announceToNewPeer(peer: PeerId): void {
     if (!this.#running) return;
     const { roster, runtime } = this.#parts;
-    const isInBurst = runtime.monotonic() - this.#lastConnectedAt < this.#intervalMs();
-    this.#lastConnectedAt = runtime.monotonic();
+    const now = runtime.monotonic();
+    const kind =
+      now - (this.#connectedAt.get(peer) ?? Number.NEGATIVE_INFINITY) < FLAPPING_MS ? 'flapping' : 'newcomer';
+    const isInBurst = now < this.#burstEndsAt[kind];
+    this.#burstEndsAt[kind] = now + this.#intervalMs();
+    this.#connectedAt.set(peer, now);
     for (const delay of NEWCOMER_DELAYS_MS) {
       const cancel = runtime.after(delay, () => {
         this.#cancels.delete(cancel);

@@ -25,7 +25,7 @@ export interface PeerFinderParts {
   readonly isOwn: (address: HostPort) => boolean;
   /** Whether the peer must not be dialled now. */
   readonly isRefused: (peer: PeerId) => boolean;
-  /** Whether a connected peer announces the multiaddr as its own: a dial would only replace that connection. */
+  /** Whether a connected peer announces the multiaddr as its own. */
   readonly isOfConnectedPeer: (multiaddr: string) => boolean;
   /** Connects with the peer at the address and returns its id. */
   readonly call: (multiaddr: string, signal: AbortSignal, onConnect: () => void) => Promise<PeerId>;
@@ -77,8 +77,7 @@ export class PeerFinder {
     if (!this.#running) return;
     for (const address of this.#peerByAddress.keys()) if (!addresses.has(address)) this.#peerByAddress.delete(address);
     for (const where of this.#problems.keys())
-      if (where.startsWith('/') && (!addresses.has(where) || this.#parts.isOfConnectedPeer(where)))
-        this.#problems.delete(where);
+      if (where.startsWith('/') && !addresses.has(where)) this.#problems.delete(where);
     for (const address of this.#pickUnconnected(addresses)) this.#enqueue(address);
     this.#cancel = this.#parts.runtime.after(LOOKUP_INTERVAL_MS, () => void this.#lookUp());
   }
@@ -113,17 +112,18 @@ export class PeerFinder {
   #isReached(address: string): boolean {
     const peer = this.#peerByAddress.get(address);
     const { connections, isRefused, isOfConnectedPeer } = this.#parts;
-    return (peer !== undefined && (connections.isConnected(peer) || isRefused(peer))) || isOfConnectedPeer(address);
+    // An announcement alone is not enough: behind a load balancer, other peers share the address.
+    return peer !== undefined && (connections.isConnected(peer) || isRefused(peer) || isOfConnectedPeer(address));
   }
 
   #enqueue(address: string): void {
     const controller = new AbortController();
     this.#dials.set(address, controller);
     this.#parts.queue.add(async (onConnect) => {
-      // The peer may have dialled this node meanwhile.
+      // The peer that was last at this address may have dialled this node meanwhile.
       if (this.#running && !this.#isReached(address)) await this.#dial(address, controller, onConnect);
       this.#dials.delete(address);
-    });
+    }, this.#problems.has(address));
   }
 
   async #dial(address: string, controller: AbortController, onConnect: () => void): Promise<void> {

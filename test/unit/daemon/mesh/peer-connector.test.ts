@@ -83,3 +83,16 @@ test('mesh / keeper / dials thirty peers a few at a time, but a peer with work a
   await refused;
   assert.equal(new Set(dialled).size, kept.length + 1);
 });
+
+test('mesh / keeper / hung peers leave a slot for a peer that has not failed', async () => {
+  const kept = Array.from({ length: 10 }, (_, i) => peerNamed(`peer-${i}`));
+  const { keeper, runtime, dialled } = setUp({ kept, stalls: true });
+  await runtime.advance(MINUTE);
+  for (const name of ['new-1', 'new-2', 'new-3']) {
+    kept.push(peerNamed(name));
+    keeper.reconcile();
+    await runtime.advance(1_000);
+    assert.ok(dialled.includes(peerNamed(name)));
+    await runtime.advance(10_000);
+  }
+});

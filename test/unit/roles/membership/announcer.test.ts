@@ -103,6 +103,22 @@ for (const [nodes, isRepeated] of [
   });
 }
 
+test('membership / announcer / a flapping peer gets no repeats in a large mesh, but a newcomer beside it does', async () => {
+  const { runtime, bus, roster, announcer, said } = setUp();
+  for (let i = 0; i < 29; i++) roster.applyOwn(presenceOf(cardOf(`node-${i}`)));
+  announcer.start();
+  const countPresences = async (name: string) => {
+    const before = said().length;
+    bus.connect(SELF.peer, peerNamed(name));
+    await runtime.advance(1_500);
+    bus.disconnect(SELF.peer, peerNamed(name));
+    return said().length - before;
+  };
+  for (let i = 0; i < 3; i++) await countPresences('node-0');
+  assert.equal(await countPresences('node-0'), 0);
+  assert.ok((await countPresences('node-1')) >= 3);
+});
+
 test('membership / announcer / once ready, a node stays ready until it leaves', async () => {
   const { runtime, announcer, status, said } = setUp();
   status.ready = false;
