@@ -89,7 +89,7 @@ export function filtersSection({ events, filters }: FiltersReport): string {
     `\`${command}\``,
     ...[matches, ...cpuMs, ratio].map(number),
   ]);
-  return `processor time of one query in LevelDB, without HTTP, with ten times the events and the same matches. A filter by state grows with the open events and the dead letters; one by repository or kind reads the rows of all events until its page is full.\n\n${table(heads, rows)}`;
+  return `processor time of one query in LevelDB, without HTTP, with ten times the events and the same matches. A filter by state grows with the open events and the dead letters; one by repository or kind reads an index.\n\n${table(heads, rows)}`;
 }
 
 export function dashboardSection(report: DashboardReport): string {

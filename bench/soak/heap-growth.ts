@@ -10,7 +10,7 @@ interface HeapSnapshot {
 }
 
 /** The objects of one constructor, or of one of V8's own types in parentheses. */
-export interface KindSize {
+interface KindSize {
   readonly kind: string;
   readonly count: number;
   readonly bytes: number;
