@@ -256,6 +256,11 @@ export class Replica implements Journal {
     await this.#queue.add({ kind: 'derived', change, records: 0, bytes: 0 });
   }
 
+  /** Number of rebuilds that have ended since the start. Each outdates what was read from the tables before. */
+  get rebuilds(): number {
+    return this.#rows.rebuilds;
+  }
+
   /** Returns the length of a retired log, otherwise 0. */
   pastLengthOf(log: LogId): number {
     return this.#heads.pastLengthOf(log);

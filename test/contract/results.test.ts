@@ -97,6 +97,8 @@ test('results / the filter by review state lists open pull requests, also after 
     (await subjects({ limit: 9, repository: 'acme/app', ...query })).items.map(({ subject }) => subject);
   assert.deepEqual(await list({ review: 'pending' }), ['acme/app#2', 'acme/app#1']);
   assert.deepEqual(await list({ review: 'pending', search: 'change', until: AT + 2 }), ['acme/app#1']);
+  assert.deepEqual(await list({ review: 'skipped', repository: 'acme' }), ['acme/app#9']);
+  assert.deepEqual(await list({ review: 'skipped', repository: 'acme/ap' }), []);
   assert.deepEqual(await list({ review: 'skipped' }), ['acme/app#9']);
   assert.deepEqual(await list({ review: 'skipped', search: 'change' }), []);
   const { next } = await subjects({ limit: 2, review: 'pending' });

@@ -18,6 +18,7 @@ export function withResolvedNames(api: OperatorApi, tables: Tables): OperatorApi
     resolveNames: (filter) => names.resolve(filter),
     events: resolving(api.events),
     subjects: resolving(api.subjects),
+    overview: resolving(api.overview),
     audit: resolving(api.audit),
     auditFeed: resolving(api.auditFeed),
     effects: resolving(api.effects),

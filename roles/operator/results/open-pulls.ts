@@ -1,5 +1,6 @@
 import type { Page } from '../../../protocols/api/page.ts';
 import type { SubjectLine, SubjectsQuery } from '../../../protocols/api/results.ts';
+import { parseSubjectSuffix } from '../../../protocols/repositories/subject-name.ts';
 import { newestFirst, tableKey } from '../../ports/store/tables.ts';
 import { loadReviewState, type ReviewStateParts } from '../../replica/queries/review-state.ts';
 import { loadSubjectEventIds } from '../../replica/queries/subject-events.ts';
@@ -18,10 +19,11 @@ export function searchOpenPulls(
   parts: SearchParts & ReviewStateParts,
 ): Promise<Page<SubjectLine>> {
   const { tables, summaries } = parts;
-  const prefix = query.repository === undefined ? '' : `${resolveKnownName(query.repository, tables)}#`;
+  const prefix = query.repository === undefined ? '' : resolveKnownName(query.repository, tables);
   const matchesEvent = createMatcher({ ...query, repository: undefined, all: true }, parts);
   return paginate('pulls', query, async function* (after) {
     const pulls = (await tables.range('open_pulls', { prefix })).flatMap(([subject]) => {
+      if (prefix !== '' && parseSubjectSuffix(subject, prefix) === undefined) return [];
       const pull = getRow(tables, 'pulls', subject);
       return pull === undefined ? [] : [[tableKey(newestFirst(pull.at), subject), { subject, ...pull }] as const];
     });

@@ -19,7 +19,7 @@ export async function loadOverview(range: OverviewRange, { summaries, tables }: 
   const [length, periodMs] = hours === undefined ? [days, DAY_MS] : [hours, HOUR_MS];
   const start = (Math.floor(now / periodMs) - length + 1) * periodMs;
   const keptSince = now - keepMs;
-  const all = await summaries.counted(Math.max(start, keptSince));
+  const all = await summaries.counted(Math.max(start, keptSince), repository);
   const events = repository === undefined ? all : all.filter(({ line }) => isInRepository(line, repository, tables));
   const reviews = listReviews(events);
   // Another node's clock may be ahead.
@@ -87,8 +87,11 @@ function computeUnitCosts(reviews: readonly Review[], fixed: number): Pick<Figur
   };
 }
 
+/** Rounded, because the figures are integers. */
 function findMedian(numbers: readonly number[]): number | undefined {
-  return numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)];
+  const [sorted, middle] = [numbers.toSorted((a, b) => a - b), (numbers.length - 1) / 2];
+  const [lower, upper] = [sorted[Math.floor(middle)], sorted[Math.ceil(middle)]];
+  return lower === undefined || upper === undefined ? undefined : Math.round((lower + upper) / 2);
 }
 
 function countWork(ratings: readonly (keyof WorkCounts | undefined)[]): WorkCounts {

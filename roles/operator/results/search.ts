@@ -56,11 +56,20 @@ export function matchesSubject(line: SubjectLine, { status, unfixed, severity }:
 }
 
 async function* iterateMatches(query: SubjectsQuery, after: string, parts: SearchParts): AsyncGenerator<EventSummary> {
-  const { kind, state, subject, repository, since, severity, search } = query;
+  const { kind, state, subject, repository, since, until, severity, search } = query;
   const matches = createMatcher(query, parts);
   // Every event with a severity counts for a figure.
   const isCountedOnly = severity !== undefined && search === undefined && subject === undefined;
-  for await (const batch of parts.summaries.scan({ kind, state, subject, repository, since, after, isCountedOnly }))
+  for await (const batch of parts.summaries.scan({
+    kind,
+    state,
+    subject,
+    repository,
+    since,
+    until,
+    after,
+    isCountedOnly,
+  }))
     yield* batch.filter(matches);
 }
 

@@ -2,17 +2,19 @@ import { compareText, type EventId } from '../../../protocols/ids.ts';
 import { type BulkTables, newestFirst, type Rows, tableKey } from '../../ports/store/tables.ts';
 import { loadStaleKeys } from '../../replica/queries/stale-summaries.ts';
 import { loadDecidedEventIds } from '../../replica/queries/subject-events.ts';
+import { isInRepository, resolveKnownSubject } from '../../replica/tables/repository-names.ts';
 import { eachRow, getRow, type Row } from '../../replica/tables/rows.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { type CandidateFilter, isSelective, iterateCandidates } from '../events/candidates.ts';
 import type { KeyedItem } from '../paging.ts';
 import { type EventSummary, isCounted, omitTexts } from './summary.ts';
-import { SummaryWriter, type SummaryWriterParts } from './summary-writer.ts';
+import { type SummaryFailure, type SummaryUpdate, SummaryWriter, type SummaryWriterParts } from './summary-writer.ts';
 
 export interface SummaryRange extends CandidateFilter {
   /** Only events that follow this sort key. */
   readonly after?: string;
   readonly since?: number;
+  readonly until?: number;
   /** Only the events that count for a figure, and without their texts. */
   readonly isCountedOnly?: boolean;
 }
@@ -24,7 +26,7 @@ const PAGE_SIZE = 256;
 
 /**
  * Reads the stored summaries of events. A query first updates the stale ones that it needs, so its result reflects
- * every record that was committed before it.
+ * every record that was committed before it. It fails only if a summary that it needs cannot be computed.
  */
 export class Summaries {
   readonly #tables: BulkTables;
@@ -43,7 +45,7 @@ export class Summaries {
     const isStored = (isCountedOnly || !isSelective(range)) && (await this.#catchUp());
     const batches = isStored
       ? this.#readStored(isCountedOnly ? 'counted_summaries' : 'summaries', after)
-      : this.#readEach(iterateCandidates(range, after, this.#tables));
+      : this.#readEach(iterateCandidates(range, after, this.#tables), range);
     for await (const batch of batches) {
       const recent = batch.filter(({ line }) => line.at >= since);
       yield isCountedOnly && !isStored ? recent.filter(isCounted).map(omitTexts) : recent;
@@ -51,22 +53,32 @@ export class Summaries {
     }
   }
 
-  /** Returns the events since a time that count for a figure, newest first and without their texts. */
-  async counted(since: number): Promise<EventSummary[]> {
-    return (await Array.fromAsync(this.scan({ since, isCountedOnly: true }))).flat();
+  /** Returns the events since a time that count for a figure, newest first and without their texts. May include other repositories. */
+  async counted(since: number, repository?: string): Promise<EventSummary[]> {
+    return (await Array.fromAsync(this.scan({ since, repository, isCountedOnly: true }))).flat();
   }
 
   /** Returns the summaries of those events that are here, newest first. */
   async getAll(ids: Iterable<EventId>): Promise<EventSummary[]> {
+    const { summaries, failures } = await this.#load(ids);
+    if (failures[0] !== undefined) throw failures[0].error;
+    return summaries;
+  }
+
+  async #load(ids: Iterable<EventId>): Promise<{ summaries: EventSummary[]; failures: SummaryFailure[] }> {
     const distinct = [...new Set(ids)];
-    await Array.fromAsync(this.#updateAll(distinct, []));
+    const updates = await Array.fromAsync(this.#updateAll(distinct, []));
     // Any other event of a subject may have changed its remarks.
     const places = distinct.flatMap((id) => getRow(this.#tables, 'summarized', id) ?? []);
     for (const subject of new Set(places.flatMap(({ hasRemarks, subject }) => (hasRemarks ? [subject] : [])))) {
       const related = await loadDecidedEventIds(subject, this.#tables, Number.POSITIVE_INFINITY);
-      await Array.fromAsync(this.#updateAll(related, [subject]));
+      updates.push(...(await Array.fromAsync(this.#updateAll(related, [subject]))));
     }
-    return distinct.flatMap((id) => this.#get(id) ?? []).sort(compareSummaries);
+    const failed = new Map(updates.flatMap(({ failures }) => failures).map((each) => [each.event.eventId, each]));
+    return {
+      summaries: distinct.flatMap((id) => (failed.has(id) ? [] : (this.#get(id) ?? []))).sort(compareSummaries),
+      failures: distinct.flatMap((id) => failed.get(id) ?? []),
+    };
   }
 
   /**
@@ -78,34 +90,42 @@ export class Summaries {
     return words.length === 0 || (areIn(text.toLowerCase()) && areIn(this.#redact(text).toLowerCase()));
   }
 
-  /** Updates stale summaries, the newest first if there are many. Yields after each batch; some may remain at the end. */
+  /**
+   * Updates stale summaries, the newest first if there are many. Yields after each batch; some may remain at the end.
+   * @throws after all batches, if a summary could not be computed
+   */
   async *fill(): AsyncGenerator<void> {
     const isBehind = async () => !(await loadStaleKeys('stale_events', this.#tables)).isAll;
     for await (const ids of (await isBehind()) ? batchIds(eachRow(this.#tables, 'events')) : []) {
-      if (!(await this.#writer.update(ids))) continue;
+      if (!(await this.#writer.update(ids)).hasProgress) continue;
       yield;
       if (!(await isBehind())) break;
     }
     const [events, subjects] = await this.#loadStale();
-    yield* this.#updateAll(events.keys, subjects.keys);
+    let failure: SummaryFailure | undefined;
+    for await (const { hasProgress, failures } of this.#updateAll(events.keys, subjects.keys)) {
+      failure ??= failures[0];
+      if (hasProgress) yield;
+    }
+    if (failure !== undefined) throw failure.error;
   }
 
-  /** Updates all stale summaries, unless there are too many. Returns whether it did. */
+  /** Updates all stale summaries, unless there are too many. Returns whether all are current. */
   async #catchUp(): Promise<boolean> {
     const [events, subjects] = await this.#loadStale();
     if (!events.isAll || !subjects.isAll) return false;
-    await Array.fromAsync(this.#updateAll(events.keys, subjects.keys));
-    return true;
+    const updates = await Array.fromAsync(this.#updateAll(events.keys, subjects.keys));
+    return updates.every(({ failures }) => failures.length === 0);
   }
 
   #loadStale() {
     return Promise.all([loadStaleKeys('stale_events', this.#tables), loadStaleKeys('stale_subjects', this.#tables)]);
   }
 
-  async *#updateAll(ids: readonly string[], subjects: readonly string[]): AsyncGenerator<void> {
+  async *#updateAll(ids: readonly string[], subjects: readonly string[]): AsyncGenerator<SummaryUpdate> {
     for (let from = 0; from < Math.max(ids.length, subjects.length); from += BATCH_SIZE) {
       const to = from + BATCH_SIZE;
-      if (await this.#writer.update(ids.slice(from, to), subjects.slice(from, to))) yield;
+      yield await this.#writer.update(ids.slice(from, to), subjects.slice(from, to));
     }
   }
 
@@ -117,8 +137,24 @@ export class Summaries {
     }
   }
 
-  async *#readEach(rows: AsyncIterable<KeyedItem<Row<'events'>>>): AsyncGenerator<EventSummary[]> {
-    for await (const ids of batchIds(rows)) yield await this.getAll(ids);
+  async *#readEach(rows: AsyncIterable<KeyedItem<Row<'events'>>>, range: SummaryRange): AsyncGenerator<EventSummary[]> {
+    for await (const ids of batchIds(rows)) {
+      const { summaries, failures } = await this.#load(ids);
+      const needed = failures.find(({ event }) => this.#isInRange(event, range));
+      // A page may be full before it reaches the event that failed.
+      yield needed === undefined ? summaries : summaries.filter(({ line }) => line.at > needed.event.at);
+      if (needed !== undefined) throw needed.error;
+    }
+  }
+
+  #isInRange(event: Row<'events'>, { since = 0, until, kind, subject, repository }: SummaryRange): boolean {
+    return (
+      event.at >= since &&
+      (until === undefined || event.at < until) &&
+      (kind === undefined || event.kind === kind) &&
+      (subject === undefined || event.subject === resolveKnownSubject(subject, this.#tables)) &&
+      (repository === undefined || isInRepository(event, repository, this.#tables))
+    );
   }
 
   #get(id: EventId): EventSummary | undefined {

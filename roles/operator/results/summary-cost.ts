@@ -2,6 +2,7 @@ import type { Cost } from '../../../protocols/api/results.ts';
 import { sumCosts, toCost } from '../../../protocols/work/cost.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import type { EventHistory } from '../../replica/tables/event-history.ts';
+import { getRow } from '../../replica/tables/rows.ts';
 import { loadTaskUsages } from '../../replica/tables/usage.ts';
 
 /**
@@ -19,5 +20,6 @@ export async function loadEventCost({ eventId, tasks }: EventHistory, tables: Ta
     ...booked.map(({ row }) => toCost(row.promptTokens + row.completionTokens, row.costNanoUsd)),
     ...reported.map((usage) => toCost(usage.promptTokens + usage.completionTokens, usage.costUsd * 1e9)),
   ]);
-  return cost.tokens + cost.nanoUsd > 0 ? cost : undefined;
+  const isUnpriced = cost.isUnpriced || getRow(tables, 'unpriced_calls', eventId) !== undefined;
+  return cost.tokens + cost.nanoUsd > 0 ? { ...cost, isUnpriced } : undefined;
 }

@@ -1,3 +1,4 @@
+import { exponentialBackoff } from '../../../lib/backoff.ts';
 import { sleep } from '../../../lib/sleep.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import type { Runtime } from '../../ports/runtime.ts';
@@ -12,10 +13,11 @@ export interface SummaryFillerParts {
 
 /** Most events settle within this time, and so are summarised once. It is also the pause of a busy node. */
 const DELAY_MS = 3_000;
+const MAX_RETRY_MS = 600_000;
 /** Above this rate, summaries would take processor time from ingest and dispatch. */
 const BUSY_RECORDS_PER_SECOND = 500;
 
-/** Stores summaries in the background, so that queries need not. It has no timer while the node is idle. */
+/** Stores summaries in the background, so that queries need not. An idle node has a timer only after a failure. */
 export class SummaryFiller {
   readonly #parts: SummaryFillerParts;
   readonly #stopping = new AbortController();
@@ -24,6 +26,9 @@ export class SummaryFiller {
   #isDue = false;
   /** Records that were committed since a time. */
   #load = { records: 0, since: 0 };
+  /** Retries since the last pass without a failure. */
+  #retries = 0;
+  #cancelRetry: (() => void) | undefined;
 
   constructor(parts: SummaryFillerParts) {
     this.#parts = parts;
@@ -40,6 +45,7 @@ export class SummaryFiller {
   async stop(): Promise<void> {
     this.#stopping.abort();
     await this.#running;
+    this.#cancelRetry?.();
   }
 
   #wake(): void {
@@ -50,11 +56,25 @@ export class SummaryFiller {
   async #run(): Promise<void> {
     while (this.#isDue && (await this.#pause())) {
       this.#isDue = false;
-      await this.#fill().catch((error: unknown) => {
-        this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot store summaries of events; will retry');
-      });
+      try {
+        await this.#fill();
+        this.#retries = 0;
+      } catch (error) {
+        this.#retryLater(error);
+      }
     }
     this.#running = undefined;
+  }
+
+  /** New records still start a pass meanwhile, so one event does not delay the others. */
+  #retryLater(error: unknown): void {
+    if (this.#cancelRetry !== undefined) return;
+    const { runtime } = this.#parts;
+    runtime.log.warn({ problem: errorMessage(error) }, 'cannot store summaries of events; will retry');
+    this.#cancelRetry = runtime.after(exponentialBackoff(this.#retries++, DELAY_MS, MAX_RETRY_MS), () => {
+      this.#cancelRetry = undefined;
+      this.#wake();
+    });
   }
 
   async #fill(): Promise<void> {

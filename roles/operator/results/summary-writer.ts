@@ -8,7 +8,7 @@ import type { Replica } from '../../replica/replica.ts';
 import { remove } from '../../replica/tables/projection.ts';
 import { listRecordPositions } from '../../replica/tables/record-positions.ts';
 import { getRow, type Row } from '../../replica/tables/rows.ts';
-import { FACETS, putSummary, type StaleTable, type SummaryRows } from '../../replica/tables/summaries.ts';
+import { FACETS, markStale, putSummary, type StaleTable, type SummaryRows } from '../../replica/tables/summaries.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { loadFindings, type RemarkLoader } from './findings.ts';
 import { type EventSummary, isCounted, omitTexts, summarizeEvent } from './summary.ts';
@@ -20,9 +20,21 @@ export interface SummarySourceParts extends EventHistoryParts {
 }
 
 export interface SummaryWriterParts extends SummarySourceParts {
-  readonly journal: EventHistoryParts['journal'] & Pick<Replica, 'derive'>;
+  readonly journal: EventHistoryParts['journal'] & Pick<Replica, 'derive' | 'rebuilds'>;
   readonly tables: BulkTables;
   readonly runtime: Pick<Runtime, 'soon'>;
+}
+
+/** An event whose summary could not be computed. It stays marked as stale. */
+export interface SummaryFailure {
+  readonly event: Row<'events'>;
+  readonly error: unknown;
+}
+
+export interface SummaryUpdate {
+  /** Whether any mark was dealt with. */
+  readonly hasProgress: boolean;
+  readonly failures: readonly SummaryFailure[];
 }
 
 /** Computes the summary of an event from the logs, as it is stored: without undefined properties. */
@@ -44,17 +56,16 @@ export class SummaryWriter {
   /**
    * Updates those of the events and subjects that have a mark, in one write. Updates run one at a time, or an older
    * summary could replace a newer one.
-   * @returns whether any had a mark
    */
-  async update(ids: readonly string[], subjects: readonly string[] = []): Promise<boolean> {
+  async update(ids: readonly string[], subjects: readonly string[] = []): Promise<SummaryUpdate> {
     if (this.#readMarks('stale_events', ids).length + this.#readMarks('stale_subjects', subjects).length === 0)
-      return false;
-    await this.#mutex.run('', () => this.#update(ids, subjects));
-    return true;
+      return { hasProgress: false, failures: [] };
+    return this.#mutex.run('', () => this.#update(ids, subjects));
   }
 
-  async #update(ids: readonly string[], staleSubjects: readonly string[]): Promise<void> {
+  async #update(ids: readonly string[], staleSubjects: readonly string[]): Promise<SummaryUpdate> {
     const { journal, tables } = this.#parts;
+    const { rebuilds } = journal;
     // The marks are read before anything else, so a record that the summaries miss changes its mark.
     const eventMarks = this.#readMarks('stale_events', ids);
     const stale = eventMarks.map(({ key }) => key as EventId);
@@ -64,14 +75,26 @@ export class SummaryWriter {
       ...stale.flatMap((id) => (this.#hasResults(id) && getEventRow(id, tables)?.subject) || []),
     ]);
     const marks = [...eventMarks, ...this.#readMarks('stale_subjects', [...subjects])];
-    const summarized = await this.#summarize(new Set([...stale, ...(await this.#loadIdsWithRemarks(subjects))]));
-    await journal.derive((rows) => [
-      ...summarized
-        // An event may have expired meanwhile.
-        .filter(([{ at, eventId }]) => rows.get('events', tableKey(newestFirst(at), eventId)) !== undefined)
-        .flatMap(([event, summary]) => putSummary(event, summary, rows)),
-      ...marks.flatMap(({ table, key, count }) => (rows.get(table, key) === count ? [remove(table, key)] : [])),
-    ]);
+    const { summarized, failures } = await this.#summarize(
+      new Set([...stale, ...(await this.#loadIdsWithRemarks(subjects))]),
+    );
+    const failed = new Set<string>(failures.map(({ event }) => event.eventId));
+    const cleared = marks.filter(({ key }) => !failed.has(key));
+    await journal.derive((rows) => {
+      // A rebuild resets the marks, so they do not show what it changed.
+      if (journal.rebuilds !== rebuilds) return [];
+      // An event may have expired meanwhile.
+      const isHere = ({ at, eventId }: Row<'events'>) =>
+        rows.get('events', tableKey(newestFirst(at), eventId)) !== undefined;
+      return [
+        ...summarized.flatMap(([event, summary]) => (isHere(event) ? putSummary(event, summary, rows) : [])),
+        // It may have been stale only by the mark of its subject.
+        ...failures.flatMap(({ event }) => (isHere(event) ? [markStale('stale_events', event.eventId, rows)] : [])),
+        ...cleared.flatMap(({ table, key, count }) => (rows.get(table, key) === count ? [remove(table, key)] : [])),
+      ];
+    });
+    if (journal.rebuilds !== rebuilds) return this.#update(ids, staleSubjects);
+    return { hasProgress: cleared.length > 0, failures };
   }
 
   #readMarks(table: StaleTable, keys: readonly string[]) {
@@ -92,19 +115,24 @@ export class SummaryWriter {
   }
 
   /** One at a time and by age: neighbours share segments of the log, and concurrent reads would all miss its cache. */
-  async #summarize(ids: ReadonlySet<EventId>): Promise<(readonly [Row<'events'>, SummaryRows])[]> {
+  async #summarize(ids: ReadonlySet<EventId>) {
     const { tables, runtime } = this.#parts;
     const remarks = new Map<string, ReturnType<RemarkLoader>>();
     const loadRemarks: RemarkLoader = (subject) => remarks.getOrInsertComputed(subject, this.#parts.loadRemarks);
     const events = [...ids].flatMap((id) => getEventRow(id, tables) ?? []).sort((a, b) => a.at - b.at);
     const summarized: (readonly [Row<'events'>, SummaryRows])[] = [];
+    const failures: SummaryFailure[] = [];
     for (const event of events) {
-      const summary = await computeSummary(event, { ...this.#parts, loadRemarks });
-      const counted = isCounted(summary) ? omitTexts(summary) : undefined;
-      summarized.push([event, { summary, counted, hasRemarks: summary.hasRemarks }]);
+      try {
+        const summary = await computeSummary(event, { ...this.#parts, loadRemarks });
+        const counted = isCounted(summary) ? omitTexts(summary) : undefined;
+        summarized.push([event, { summary, counted, hasRemarks: summary.hasRemarks }]);
+      } catch (error) {
+        failures.push({ event, error });
+      }
       // Cached reads do not yield to the event loop, and webhooks must not wait for a whole batch.
       if (runtime.soon !== undefined) await new Promise<void>((resolve) => runtime.soon?.(resolve));
     }
-    return summarized;
+    return { summarized, failures };
   }
 }

@@ -146,6 +146,8 @@ export const SUMMARY_TABLES = {
   staleEvents: 'stale_events',
   /** Subject → the same for records that change the state of its remarks. */
   staleSubjects: 'stale_subjects',
+  /** Event id → number of its model calls without a price, which the sums of usage do not show. */
+  unpricedCalls: 'unpriced_calls',
   /** Event id → the fields from which the keys of its rows in the following tables are made. */
   summarized: 'summarized',
   /** (inverted time, event id) → what searches and figures need of the event's history. */
@@ -178,6 +180,7 @@ export const EVENT_TABLES: readonly TableName[] = [
   'kept_events',
   'stale_events',
   'summarized',
+  'unpriced_calls',
 ];
 
 /** Tables whose keys begin with an event id. */

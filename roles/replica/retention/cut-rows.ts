@@ -6,7 +6,7 @@ import { COUNTERS } from '../tables/events.ts';
 import { toPendingReview } from '../tables/pending-reviews.ts';
 import { positionKey, put, type RowReader, remove } from '../tables/projection.ts';
 import type { Row } from '../tables/rows.ts';
-import { getSummarizedEventId } from '../tables/summaries.ts';
+import { countUnpricedCalls, getSummarizedEventId, markStale } from '../tables/summaries.ts';
 import { cutUsage } from '../tables/usage.ts';
 
 /**
@@ -75,16 +75,21 @@ export class CutRows {
         put('counters', COUNTERS.cut(key), cut),
       ];
     });
-    const unknown = [...this.#events].filter((id) => rows.get('ids', id) === undefined);
+    const events = [...this.#events].flatMap((id) =>
+      rows.get('ids', id) === undefined
+        ? [remove('facts', id), remove('stale_events', id)]
+        : [markStale('stale_events', id, rows)],
+    );
     const copies = [...this.#copies].map(([key, remaining]) =>
       remaining.length === 0 ? remove('kept', key) : put('kept', key, remaining),
     );
     return [
-      ...unknown.flatMap((id) => [remove('facts', id), remove('stale_events', id)]),
+      ...events,
       ...copies,
       ...this.#removed,
       ...counts,
       ...cutUsage(this.#usage, rows),
+      ...countUnpricedCalls(this.#usage, -1, rows),
     ];
   }
 

@@ -2,9 +2,11 @@ import { MAX_REMARKS_PER_RECORD, type RemarkOutcomes } from '../../../protocols/
 import { timestamp } from '../../../protocols/time.ts';
 import type { TableOp } from '../../ports/store/tables.ts';
 import { appendOutcomes } from '../tables/append-outcomes.ts';
+import { Draft } from '../tables/draft.ts';
 import type { ExpireParts } from '../tables/expire-events.ts';
 import { remove } from '../tables/projection.ts';
 import { eachRow, getRow } from '../tables/rows.ts';
+import { markStale } from '../tables/summaries.ts';
 import { toUtcDay } from '../tables/usage.ts';
 import { computeFirstKeptDay } from './expire-usage.ts';
 import { findCopyBlocker, isOrchestrator } from './holds.ts';
@@ -18,8 +20,8 @@ export async function expireOutcomes(cutoff: number, now: number, { tables, repl
   const [[oldest = first] = []] = await tables.range('outcomes', { limit: 1 });
   if (oldest >= first) return;
   const ops: TableOp[] = [];
-  const expire = async (op: TableOp) => {
-    if (ops.push(op) === PAGE_SIZE) await replica.note(ops.splice(0));
+  const expire = async (...changes: TableOp[]) => {
+    if (ops.push(...changes) >= PAGE_SIZE) await replica.note(ops.splice(0));
   };
   for await (const [key] of eachRow(tables, 'proved_remarks')) {
     // An older version may have expired the remark.
@@ -27,7 +29,8 @@ export async function expireOutcomes(cutoff: number, now: number, { tables, repl
     if (toUtcDay(since) < first) await expire(remove('proved_remarks', key));
   }
   for await (const [key, { remark }] of eachRow(tables, 'remarks')) {
-    if (toUtcDay(remark.since) < first) await expire(remove('remarks', key));
+    if (toUtcDay(remark.since) < first)
+      await expire(remove('remarks', key), markStale('stale_subjects', remark.subject, new Draft(tables)));
   }
   // The sums are removed last, because the next sweep uses them to detect unfinished work.
   for await (const [key] of eachRow(tables, 'outcomes')) {

@@ -174,8 +174,8 @@ export class Retention {
         'dead letters expired without being retried or dropped; they can no longer be retried',
       );
     await expireDecisions(cutoff, { tables, replica });
-    await expireStaleSubjects({ tables, replica });
     await expireAgents(cutoff, { tables, replica });
+    await expireStaleSubjects({ tables, replica });
     await expireLessons(cutoff, { tables, replica });
     await this.#dropBlobs(cutoff);
     await this.#retireLogs();

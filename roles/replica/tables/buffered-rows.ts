@@ -22,6 +22,7 @@ export class BufferedRows implements BulkTables {
   /** Grows with every change, so that a read can detect that it is stale. */
   #version = 0;
   #size = 0;
+  #rebuilds = 0;
 
   constructor(tables: BulkTables) {
     this.#tables = tables;
@@ -30,6 +31,10 @@ export class BufferedRows implements BulkTables {
   /** Number of buffered rows. */
   get size(): number {
     return this.#size;
+  }
+
+  get rebuilds(): number {
+    return this.#rebuilds;
   }
 
   get(table: TableName, key: string): unknown {
@@ -106,6 +111,7 @@ export class BufferedRows implements BulkTables {
       await work();
     } finally {
       this.#tables = tables;
+      this.#rebuilds += 1;
       this.clearCache();
       await before?.close();
     }

@@ -79,7 +79,7 @@ export function parseLeadingRepository(subject: string): string | undefined {
   return path && withHostOf(subject, path);
 }
 
-/** True if something belongs to the repository that people call `name`, whichever of its names either side uses. */
+/** True if something belongs to the repository or owner that people call `name`, whichever name either side uses. */
 export function isInRepository(
   item: { readonly repository: string; readonly subject?: string },
   name: string,
@@ -87,7 +87,5 @@ export function isInRepository(
 ): boolean {
   if (item.repository.toLowerCase() === name.toLowerCase()) return true;
   const known = resolveKnownName(name, tables);
-  return item.subject === undefined
-    ? resolveKnownName(item.repository, tables) === known
-    : parseSubjectSuffix(item.subject, known) !== undefined;
+  return parseSubjectSuffix(item.subject ?? resolveKnownName(item.repository, tables), known) !== undefined;
 }

@@ -332,6 +332,7 @@ export const ROWS = {
     marks: z.array(z.object({ seq: count, required: LogLengthsSchema, revoked: RevokedLogsSchema })).optional(),
   }),
   stale_events: count,
+  unpriced_calls: count,
   stale_subjects: count,
   summarized: z.object({ at, kind: z.string(), subject: z.string(), repository: z.string(), hasRemarks: z.boolean() }),
   /** roles/operator/results/summary.ts has their type. The version of their projection guards it. */

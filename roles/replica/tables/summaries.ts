@@ -1,5 +1,7 @@
 import type { EventId } from '../../../protocols/ids.ts';
+import type { UsageRecord } from '../../../protocols/records/agent-records.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
+import { toCost } from '../../../protocols/work/cost.ts';
 import { REMARK_PROVED } from '../../../protocols/work/proof.ts';
 import { REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
 import { newestFirst, SUMMARY_TABLES, type TableOp, tableKey } from '../../ports/store/tables.ts';
@@ -16,22 +18,34 @@ import type { Row } from './rows.ts';
 export const SUMMARIES: Projection = {
   name: 'summaries',
   // Also the version of what `summarizeEvent` returns.
-  version: 1,
+  version: 2,
   tables: Object.values(SUMMARY_TABLES),
   isRebuiltAfterDowngrade: true,
   project: ({ decoded }, rows) => {
     if (!decoded.ok) return [];
     const eventId = getSummarizedEventId(decoded.record);
     const marks = listJudgedSubjects(decoded.record).map((subject) => markStale('stale_subjects', subject, rows));
-    return eventId === undefined ? marks : [markStale('stale_events', eventId, rows), ...marks];
+    const unpriced = decoded.record.type === 'usage' ? countUnpricedCalls([decoded.record], 1, rows) : [];
+    return eventId === undefined ? marks : [markStale('stale_events', eventId, rows), ...marks, ...unpriced];
   },
 };
 
 export type StaleTable = 'stale_events' | 'stale_subjects';
 
 /** A mark counts its records, so that a record that arrives while a summary is computed is noticed. */
-function markStale(table: StaleTable, key: string, rows: RowReader): TableOp {
+export function markStale(table: StaleTable, key: string, rows: RowReader): TableOp {
   return put(table, key, (rows.get(table, key) ?? 0) + 1);
+}
+
+/** @param sign -1 for records that are dropped below a floor */
+export function countUnpricedCalls(records: readonly UsageRecord[], sign: 1 | -1, rows: RowReader): TableOp[] {
+  const unpriced = records.filter(
+    (each) => toCost(each.promptTokens + each.completionTokens, each.costNanoUsd).isUnpriced,
+  );
+  return [...Map.groupBy(unpriced, ({ eventId }) => eventId)].map(([eventId, { length }]) => {
+    const count = (rows.get('unpriced_calls', eventId) ?? 0) + sign * length;
+    return count > 0 ? put('unpriced_calls', eventId, count) : remove('unpriced_calls', eventId);
+  });
 }
 
 /** Returns the event whose summary a record may change. */
@@ -43,7 +57,17 @@ export function getSummarizedEventId(record: MeshRecord): EventId | undefined {
 function listJudgedSubjects(record: MeshRecord): readonly string[] {
   if (record.type === 'outcomes') return [...new Set(record.remarks.map(({ subject }) => subject))];
   if (record.type !== 'action' || record.conversationId === undefined) return [];
-  return [REMARKS_JUDGED, REMARK_PROVED].includes(record.actionType) ? [record.conversationId] : [];
+  return isAboutRemarks(record.actionType) ? [record.conversationId] : [];
+}
+
+function isAboutRemarks(actionType: string): boolean {
+  return actionType === REMARKS_JUDGED || actionType === REMARK_PROVED;
+}
+
+/** Returns the mark that the expiry of a verdict or a proof leaves. */
+export function markExpiredAction(action: Row<'agent_actions'> | undefined, rows: RowReader): TableOp[] {
+  if (!action?.conversation_id || !isAboutRemarks(action.action_type)) return [];
+  return [markStale('stale_subjects', action.conversation_id, rows)];
 }
 
 /** First parts of the keys of `event_index`. */

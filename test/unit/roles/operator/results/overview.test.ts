@@ -179,6 +179,13 @@ test('overview / amounts are lower bounds once a model without a price was used'
   for (const query of [{}, { hours: 24 }]) assert.deepEqual(await read(query), [true, true]);
 });
 
+test('overview / a task that used a priced and an unpriced model has no exact cost', async (t) => {
+  const { append, load } = await open(t);
+  await append(...work(1, { [SECURITY]: READ }), pay(1, 100), pay(1, 0, { model: 'local' }));
+  const { isUnpriced, total } = await load({ hours: 24 });
+  assert.deepEqual([isUnpriced, total.reviewCost], [true, { tokens: 2_200, nanoUsd: 100, isUnpriced: true }]);
+});
+
 test('overview / by hour and by repository', async (t) => {
   const { append, load } = await open(t);
   await append(
@@ -200,5 +207,9 @@ test('overview / by hour and by repository', async (t) => {
   for (const range of [{ days: 7 }, { hours: 3 }]) {
     const { total } = await load({ ...range, repository: 'Acme/Web' });
     assert.deepEqual([total.reviews.done, total.costNanoUsd, total.reviewCost?.nanoUsd], [1, 20, 20]);
+    // An owner's name; the median of two reviews is their mean.
+    const owned = (await load({ ...range, repository: 'acme' })).total;
+    assert.deepEqual([owned.reviews.done, owned.costNanoUsd, owned.reviewCost?.nanoUsd], [2, 120, 60]);
+    assert.equal((await load({ ...range, repository: 'acm' })).total.costNanoUsd, 0);
   }
 });

@@ -10,6 +10,7 @@ import { SummaryFiller } from '../../../../../roles/operator/results/summary-fil
 import { SUMMARY_TABLES } from '../../../../../roles/ports/store/tables.ts';
 import type { Replica } from '../../../../../roles/replica/replica.ts';
 import { Retention } from '../../../../../roles/replica/retention/retention.ts';
+import type { BufferedRows } from '../../../../../roles/replica/tables/buffered-rows.ts';
 import { buildEventDeletions } from '../../../../../roles/replica/tables/expire-events.ts';
 import { PROJECTIONS } from '../../../../../roles/replica/tables/projections.ts';
 import { SUMMARIES } from '../../../../../roles/replica/tables/summaries.ts';
@@ -106,6 +107,74 @@ for (const seed of [1, 2, 3, 4]) {
     assert.deepEqual(new Set(states), new Set(['open', 'fixed', 'withdrawn', 'resolved']));
   });
 }
+
+for (const seed of [1, 2]) {
+  for (const type of ['action', 'usage']) {
+    test(`summaries / equal those from the logs after ${type} records expire before their events: seed ${seed}`, async () => {
+      const { replica, disk, runtime, meter } = await startedNode('a', { runtime: manualRuntime({ wall: AT }) });
+      const history = Object.groupBy(generateHistory(seeded(seed)), (record) =>
+        record.type === type ? 'old' : 'young',
+      );
+      for (const record of history.old ?? []) await replica.append(record);
+      await runtime.advance(8 * DAY_MS);
+      for (const record of history.young ?? [])
+        await replica.append('at' in record ? { ...record, at: record.at + 8 * DAY_MS } : record);
+      const { summaries } = openSummaries(replica);
+      await fillSummaries(summaries);
+      const before = await assertStoredSummaries(replica);
+      const parts = { replica, disk, tables: disk, runtime, meter, lowestOf: () => Number.POSITIVE_INFINITY };
+      await new Retention({ keepMs: 7 * DAY_MS }, parts).sweep();
+      await fillSummaries(summaries);
+      const after = await assertStoredSummaries(replica);
+      assert.equal(after.length, before.length);
+      assert.notDeepEqual(after, before);
+    });
+  }
+}
+
+test('summaries / one that cannot be computed fails only the queries that need it, and is retried', async (t) => {
+  const { replica, runtime } = await startedNode('a');
+  await append(
+    replica,
+    count(70, 1).flatMap((number) => plainRecords(number, number === 9 ? 'acme/web' : 'acme/app')),
+  );
+  const damage = { isPresent: true, attempts: 0 };
+  const parts = openSummaries(replica, (text) => {
+    if (!damage.isPresent || !text.includes('acme/web')) return text;
+    damage.attempts += 1;
+    throw new Error('damaged');
+  });
+  const filler = new SummaryFiller({ summaries: parts.summaries, journal: replica, runtime });
+  filler.start();
+  t.after(() => filler.stop());
+  for (const _ of count(40)) await runtime.advance(3_000);
+  assert.equal((await replica.tables.range('summaries')).length, 69);
+  assert.ok(damage.attempts > 2 && damage.attempts < 10, `${damage.attempts} attempts`);
+
+  const find = async (query: object) => (await searchEvents({ limit: 100, all: true, ...query }, parts)).items.length;
+  const spared = [{ since: AT + 10 }, { until: AT + 9 }, { repository: 'acme/app' }, { limit: 5 }];
+  assert.deepEqual(await Promise.all(spared.map(find)), [61, 8, 69, 5]);
+  assert.deepEqual(await parts.summaries.counted(AT + 10), []);
+  await assert.rejects(find({}), /damaged/);
+  await assert.rejects(parts.summaries.getAll([eventId(9)]), /damaged/);
+
+  damage.isPresent = false;
+  for (const _ of count(40)) await runtime.advance(3_000);
+  await assertStoredSummaries(replica);
+});
+
+test('summaries / one that was computed before a rebuild is computed again', async (t) => {
+  const { replica } = await startedNode('a');
+  await append(replica, plainRecords(1));
+  const { summaries } = openSummaries(replica, (text) => (replica.rebuilds === 0 ? 'outdated' : text));
+  const derive = replica.derive.bind(replica);
+  t.mock.method(replica, 'derive').mock.mockImplementationOnce(async (change) => {
+    await (replica.tables as BufferedRows).whileRebuilt(async () => {});
+    await derive(change);
+  });
+  await summaries.getAll([eventId(1)]);
+  await assertStoredSummaries(replica);
+});
 
 test('summaries / a record that arrives while a summary is computed keeps it stale', async () => {
   const { replica } = await startedNode('a');
@@ -208,7 +277,7 @@ for (const isStored of [true, false]) {
       ...reviewRecords(1, { subject, peer }),
       verdictRecord(1, subject),
       ...plainRecords(2),
-      usageRecord(99),
+      usageRecord(99, { costNanoUsd: 0 }),
       outcomesRecord({ subject: 'acme/app#99' }),
     ]);
     if (isStored) await fillSummaries(openSummaries(replica).summaries);
