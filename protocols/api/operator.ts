@@ -297,6 +297,9 @@ export const EventLineSchema = z.object({
   /** Only in a search: what was first found for this event, and the severity of an alert. */
   findings: SeverityCountsSchema.optional(),
   severity: SeveritySchema.optional(),
+  /** Those of `findings` that were fixed since, and those that a person resolved. */
+  fixed: SeverityCountsSchema.optional(),
+  resolved: SeverityCountsSchema.optional(),
 });
 export type EventLine = z.infer<typeof EventLineSchema>;
 

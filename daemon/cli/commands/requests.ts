@@ -5,6 +5,7 @@ import { KINDS, SEVERITIES } from '../../../protocols/events/event-constants.ts'
 import { resolveGeneralName } from '../../../protocols/generals.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import { type Args, getString, isOn, usageError } from '../args.ts';
+import type { OperatorClient } from '../client/client.ts';
 import type { Terminal } from '../terminal.ts';
 
 /** Builds requests to the operator API from command-line arguments. */
@@ -56,8 +57,11 @@ function hidesRoutineEvents(args: Args): boolean {
   return isTable && !isOn(args, 'all') && Object.keys(pickArgs(args, 'kind', 'subject', 'state')).length === 0;
 }
 
-/** Says how to list the events that the table omits. */
-export function noteRoutineEvents(args: Args): string {
+/** Says that a repository has no events at all, or else how to list those that the table omits. */
+export async function noteMissingEvents(client: OperatorClient, args: Args, isEmpty: boolean): Promise<string> {
+  const repository = getString(args, 'repository');
+  if (isEmpty && repository && (await client.page('events', { repository, limit: 1 })).items.length === 0)
+    return `No event of a repository ${repository} is known. The dashboard lists the connected ones.\n`;
   return hidesRoutineEvents(args) ? 'Add --all to include housekeeping and events caused by the mesh itself.\n' : '';
 }
 

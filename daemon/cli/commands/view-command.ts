@@ -1,8 +1,7 @@
 import type { ListName, ListPage } from '../../../protocols/api/operator-api.ts';
-import type { Args } from '../args.ts';
 import type { Command } from '../command.ts';
 import type { Rendering } from '../output/rendering.ts';
-import type { FetchView, QueryBuilder } from './view-handler.ts';
+import type { FetchView, ListNote, QueryBuilder } from './view-handler.ts';
 
 /**
  * Returns the `load` of a command that fetches a view from the daemon and prints it. Client and rendering are imported
@@ -20,7 +19,7 @@ export function createListLoader<Name extends ListName>(
   name: Name,
   buildQuery: QueryBuilder<Name>,
   rendering: () => Promise<Rendering<ListPage<Name>['items']>>,
-  note?: (args: Args) => string,
+  note?: ListNote,
 ): Command['load'] {
   return async () => {
     const [{ createListHandler }, loaded] = await Promise.all([import('./view-handler.ts'), rendering()]);

@@ -19,6 +19,9 @@ export type FetchView<T> = (client: OperatorClient, args: Args, terminal: Termin
 /** Returns the filters of a list from the command line. */
 export type QueryBuilder<Name extends ListName> = (args: Args) => ListQuery<Name> | Promise<ListQuery<Name>>;
 
+/** Returns a line about the items that a page omits, or about why it is empty. */
+export type ListNote = (client: OperatorClient, args: Args, isEmpty: boolean) => Promise<string>;
+
 interface ViewResult<T> {
   readonly view: T;
   /**
@@ -33,18 +36,19 @@ export function createViewHandler<T>(fetchView: FetchView<T>, rendering: Renderi
   return createHandler(async (...params) => ({ view: await fetchView(...params) }), rendering);
 }
 
-/** The same for one page of a list. @param note returns a line about the items that the query omits */
+/** The same for one page of a list. */
 export function createListHandler<Name extends ListName>(
   name: Name,
   buildQuery: QueryBuilder<Name>,
   rendering: Rendering<ListPage<Name>['items']>,
-  note: (args: Args) => string = () => '',
+  note?: ListNote,
 ): CommandHandler {
   return createHandler(async (client, args) => {
     const query = { ...pickArgs(args, 'limit', 'cursor'), ...(await buildQuery(args)) } as ListQuery<Name>;
     const { items, next } = await client.page(name, query);
     const truncationNotice = `Showing the first ${plural(items.length, 'result')}. Increase --limit, or continue with --cursor ${next}\n`;
-    return { view: items, notice: note(args) + (next === undefined ? '' : truncationNotice) };
+    const omissions = (await note?.(client, args, items.length === 0)) ?? '';
+    return { view: items, notice: omissions + (next === undefined ? '' : truncationNotice) };
   }, rendering);
 }
 

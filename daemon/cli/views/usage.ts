@@ -1,4 +1,5 @@
 import type { UsageLine, UsageView } from '../../../protocols/api/usage.ts';
+import { describeUsageNames } from '../../../protocols/display/usage-text.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
 import { type Column, renderTable } from '../output/table.ts';
 
@@ -23,8 +24,13 @@ function renderUsageTable({ by, since, lines, total }: UsageView, display: Displ
     ...FIGURE_COLUMNS,
   ];
   const all = lines.length > 1 ? [...lines, { name: 'all', ...total }] : lines;
-  const note = lines.some(isUnpriced) ? `${UNPRICED_NOTE}\n` : '';
-  return `since ${since}, tokens as counted by the providers\n${note}${renderTable(all, columns, display)}`;
+  const notes = [
+    `since ${since}, tokens as counted by the providers`,
+    "whole UTC days only; the dashboard's overview shows the cost by hour",
+    ...describeUsageNames({ by, lines }),
+    ...(lines.some(isUnpriced) ? [UNPRICED_NOTE] : []),
+  ];
+  return `${notes.join('\n')}\n${renderTable(all, columns, display)}`;
 }
 
 /** A call of a model without a price is recorded with a cost of 0. */

@@ -1,7 +1,12 @@
 import type { EventLine, SearchQuery } from '../../../protocols/api/operator.ts';
 import type { Page } from '../../../protocols/api/page.ts';
 import type { SubjectLine, SubjectsQuery } from '../../../protocols/api/results.ts';
-import { isDismissed, isUnfixed, listSeverityCounts } from '../../../protocols/display/results-text.ts';
+import {
+  countBySeverity,
+  isDismissed,
+  isUnfixed,
+  listSeverityCounts,
+} from '../../../protocols/display/results-text.ts';
 import type { Severity } from '../../../protocols/events/event.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { parseSubjectSuffix } from '../../../protocols/repositories/subject-name.ts';
@@ -27,8 +32,17 @@ export function isSearch({ search, person, severity, since, until, all }: Search
 export function searchEvents(query: SearchQuery, parts: SearchParts): Promise<Page<EventLine>> {
   return paginate('events', query, async function* (after) {
     for await (const summary of iterateMatches(query, after || findKeyOfEvent(query.before, parts.tables), parts))
-      yield [toSortKey(summary), summary.line] as const;
+      yield [toSortKey(summary), toLineWithOutcomes(summary)] as const;
   });
+}
+
+function toLineWithOutcomes({ line, findings }: EventSummary): EventLine {
+  const { fixed, resolved } = Object.groupBy(findings, ({ state }) => state);
+  return {
+    ...line,
+    ...(fixed && { fixed: countBySeverity(fixed) }),
+    ...(resolved && { resolved: countBySeverity(resolved) }),
+  };
 }
 
 export function searchSubjects(query: SubjectsQuery, parts: SearchParts): Promise<Page<SubjectLine>> {

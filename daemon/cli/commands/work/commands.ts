@@ -14,7 +14,7 @@ import {
   WATCHABLE_QUERY_OPTIONS,
 } from '../options.ts';
 import {
-  noteRoutineEvents,
+  noteMissingEvents,
   parseDeadLetterSelection,
   parseGeneralFilter,
   parseSearchQuery,
@@ -100,7 +100,7 @@ export const WORK_COMMANDS: CommandTable = [
     name: 'events',
     summary: 'List or search events',
     about:
-      'Searches omit housekeeping events and events caused by the mesh itself. So does the table, unless it is filtered by kind, subject or state.',
+      'Searches omit housekeeping events and events caused by the mesh itself. So does the table, unless it is filtered by kind, subject or state. The kind `question` is a question from `mindmesh ask`, a schedule or a general. What people write on the forge, questions included, is `review_commented` (in a thread on the code), `pr_commented` or `issue_commented`.',
     isList: true,
     options: [
       { ...LIMIT, fallback: '50' },
@@ -114,12 +114,13 @@ export const WORK_COMMANDS: CommandTable = [
     ],
     examples: [
       ['mindmesh events --search "sql injection" --severity high --since 3d', 'Search events and their answers'],
+      ['mindmesh events --kind review_commented', 'List comments in review threads'],
     ],
     load: createListLoader(
       'events',
       parseSearchQuery,
       async () => (await import('./events-view.ts')).eventsRendering,
-      noteRoutineEvents,
+      noteMissingEvents,
     ),
   },
   {

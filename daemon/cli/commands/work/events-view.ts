@@ -1,4 +1,5 @@
 import type { EventLine } from '../../../../protocols/api/operator.ts';
+import { splitFindings } from '../../../../protocols/display/event-findings.ts';
 import { labelRepeat } from '../../../../protocols/display/event-text.ts';
 import { formatSeverityCounts } from '../../../../protocols/display/results-text.ts';
 import { toDisplayState } from '../../../../protocols/work/incomplete.ts';
@@ -20,7 +21,7 @@ const COLUMNS: readonly Column<EventLine>[] = [
 ];
 
 /** Only search results have findings. */
-const FINDINGS: Column<EventLine> = { head: 'FINDINGS', cell: ({ findings }) => formatSeverityCounts(findings) };
+const FINDINGS: Column<EventLine> = { head: 'FINDINGS', cell: formatFindings };
 
 export const eventsRendering: Rendering<readonly EventLine[]> = {
   names: (events) => events.map(({ eventId }) => eventId),
@@ -46,6 +47,11 @@ export function renderTailLine(line: EventLine, { paint, wide }: Display): strin
     eventId,
   ];
   return `${parts.join('  ')}\n`;
+}
+
+function formatFindings(line: EventLine): string {
+  const { open, closed } = splitFindings(line);
+  return [formatSeverityCounts(open), ...closed].filter(Boolean).join(', ');
 }
 
 function formatKind(line: EventLine): string {

@@ -1,5 +1,6 @@
 import { sumBy } from '../../../../lib/sum.ts';
 import type { UsageGroup, UsageLine, UsageView } from '../../../../protocols/api/usage.ts';
+import { describeUsageNames } from '../../../../protocols/display/usage-text.ts';
 import type { ApiResponse } from '../api.ts';
 import { computeUsedShare, formatBudgets } from '../parts/budget-lines.ts';
 import { count, formatDollars } from '../parts/format.ts';
@@ -77,7 +78,8 @@ interface UsageProps {
   readonly usage: UsageView;
 }
 
-function Usage({ by, usage: { since, lines, total } }: UsageProps) {
+function Usage({ by, usage }: UsageProps) {
+  const { since, lines, total } = usage;
   if (lines.length === 0) {
     return (
       <Empty title="No model calls yet.">
@@ -118,6 +120,11 @@ function Usage({ by, usage: { since, lines, total } }: UsageProps) {
           ))}
         </tbody>
       </Table>
+      {describeUsageNames(usage).map((note) => (
+        <p key={note} class="quiet">
+          {note}.
+        </p>
+      ))}
     </>
   );
 }

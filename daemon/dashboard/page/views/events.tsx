@@ -1,4 +1,5 @@
 import type { EventLine } from '../../../../protocols/api/operator.ts';
+import { splitFindings } from '../../../../protocols/display/event-findings.ts';
 import { labelRepeat } from '../../../../protocols/display/event-text.ts';
 import { KINDS } from '../../../../protocols/events/event-constants.ts';
 import { toDisplayState } from '../../../../protocols/work/incomplete.ts';
@@ -56,13 +57,15 @@ function EventList({ request }: { readonly request: ApiRequest<'events'> }) {
 function renderEventRow(line: EventLine) {
   const { eventId, title = '', subject, kind, actor, state, incomplete, at, findings, severity } = line;
   const label = labelRepeat(line);
+  const { open, closed } = splitFindings(line);
   return (
     <a class="row" href={buildHref('events', eventId)}>
       <span class="title">
         <Text>{title || subject}</Text>
       </span>
       <span>
-        {severity ? <SeverityTag is={severity} /> : <WorstFindings counts={findings} />}{' '}
+        {severity ? <SeverityTag is={severity} /> : <WorstFindings counts={open} />}{' '}
+        {closed.length > 0 && <small class="quiet">{closed.join(', ')} </small>}
         {(state !== 'done' || incomplete || !findings) && <State is={toDisplayState(state, incomplete)} />}
       </span>
       <span class="about">

@@ -497,3 +497,18 @@ test('cli / replay / asks for one general, and with --dry-run for nothing but th
   assert.match(real.out(), /^replay:\S+ replays github:/);
   assert.match(dry.out(), /^nothing was sent/);
 });
+
+for (const { name, events, notice } of [
+  { name: 'without any event is named', events: [], notice: /^No event of a repository acme\/api is known\./ },
+  { name: 'whose events are filtered out is not doubted', events: EVENTS, notice: /^Add --all/ },
+]) {
+  test(`cli / events / a repository ${name}`, async (t) => {
+    const { socket } = await operatorServer(t, {
+      '/v1/events': (request, ...rest) => json(request.url?.includes('search=') ? [] : events)(request, ...rest),
+    });
+    const terminal = fakeTerminal();
+    const code = await runCli(['events', '--repository', 'acme/api', '--search', 'x', '--socket', socket], terminal);
+    assert.deepEqual([code, terminal.out()], [0, '(none)\n'], terminal.err());
+    assert.match(terminal.err(), notice);
+  });
+}

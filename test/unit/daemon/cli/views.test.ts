@@ -46,7 +46,8 @@ import { statusRendering } from '../../../../daemon/cli/views/status.ts';
 import { usageRendering } from '../../../../daemon/cli/views/usage.ts';
 import type { EvalCaseView } from '../../../../protocols/api/eval.ts';
 import type { PeerView } from '../../../../protocols/api/operator.ts';
-import { buildEventId, buildSlotId } from '../../../../protocols/ids.ts';
+import { buildEventId, buildSlotId, generalOfSlot } from '../../../../protocols/ids.ts';
+import { SUMMARY_SLOT } from '../../../../roles/general/review/history.ts';
 import { VERIFIED, VERIFIED_RANGE } from './fixture-audit.ts';
 import { APPROVALS, SESSION, SESSIONS, TOKENS } from './fixture-people.ts';
 import {
@@ -370,4 +371,17 @@ test('cli / views / JSON and YAML escape what a terminal would obey, and keep th
     assert.match(text, /^[\n -~]+$/);
     assert.deepEqual(parse(text), view);
   }
+});
+
+test('cli / views / only the open findings of an event are shown by severity', () => {
+  const counts = { findings: { critical: 1, high: 2, low: 2 }, fixed: { high: 2 }, resolved: { low: 1 } };
+  const events = EVENTS.map((line) => ({ ...line, ...counts }));
+  assert.match(eventsRendering.table(events, { ...LOOK, wide: true }), / 1 critical, 1 low, 2 fixed, 1 resolved /);
+});
+
+test('cli / views / usage explains the verification of findings where it is listed as a general', () => {
+  const render = (name: string) =>
+    usageRendering.table({ ...USAGE, by: 'general', lines: [{ ...USAGE.total, name }] }, { ...LOOK, wide: false });
+  assert.match(render(generalOfSlot(SUMMARY_SLOT)), /is not a general: it verifies findings/);
+  assert.doesNotMatch(render('review-general'), /is not a general/);
 });

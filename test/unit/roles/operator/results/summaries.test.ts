@@ -332,3 +332,19 @@ test('summaries / the remarks of a review stay behind more than 500 later events
   const { items } = await searchSubjects({ limit: 1, severity: 'high', unfixed: true }, openSummaries(replica));
   assert.deepEqual(items[0]?.findings, { high: 1, medium: 1, low: 1 });
 });
+
+test('summaries / the line of an event says which of its findings were fixed', async () => {
+  const { replica } = await startedNode('a');
+  await append(
+    replica,
+    [1, 2].flatMap((number) => reviewRecords(number, { subject, peer, fixes: number - 1 })),
+  );
+  const { items } = await searchEvents({ limit: 2, all: true }, openSummaries(replica));
+  assert.deepEqual(
+    items.map(({ findings, fixed }) => [findings, fixed]),
+    [
+      [{ high: 1, medium: 1, low: 1 }, undefined],
+      [{ high: 1, medium: 1, low: 1 }, { high: 1 }],
+    ],
+  );
+});
