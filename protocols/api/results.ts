@@ -80,6 +80,8 @@ const TimelineTaskSchema = z.object({
   node: z.string().optional(),
   startedAt: z.int().optional(),
   endedAt: z.int().optional(),
+  /** Absent unless there were several. `startedAt` is that of the first. */
+  attempts: z.int().optional(),
   /** Markdown. */
   summary: z.string().optional(),
   /** Why it is incomplete, has failed or waits. */

@@ -37,6 +37,10 @@ export function countBySeverity(findings: readonly Pick<SubjectFinding, 'severit
   return counts;
 }
 
+export function countSerious({ critical = 0, high = 0 }: SeverityCounts): number {
+  return critical + high;
+}
+
 /** Returns the counts above zero, the most severe first. */
 export function listSeverityCounts(counts: SeverityCounts = {}): (readonly [Severity, number])[] {
   return SEVERITIES.toReversed().flatMap((severity) => {

@@ -142,6 +142,7 @@ function describeTask(task: Task, { nameOf }: SubjectViewParts): TimelineTask {
     node: peer && nameOf(peer),
     startedAt: attempts[0]?.startedAt,
     endedAt: (done ?? dead ?? superseded)?.at,
+    ...(attempts.length > 1 && { attempts: attempts.length }),
     summary: done && summarize(general, done.result.answer),
     problem: done ? incomplete && formatCause(incomplete) : (dead?.reason ?? findLastFailure(task)?.message),
   };

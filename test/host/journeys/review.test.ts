@@ -11,6 +11,8 @@ import { CODE, FINDING, PATH } from './scripted-model.ts';
 import { API, REPOSITORY, Shop } from './shop.ts';
 
 const TITLE = 'Add a discount';
+const QUESTION = 'Does a fraction matter';
+const ANSWER = 'Yes, the payment is refused.';
 const DEFECTIVE_LINE = CODE.split('\n')[FINDING.line - 1]?.trim() ?? '';
 
 needTool('chromium');
@@ -65,6 +67,9 @@ test('journey / review / the dashboard shows the finding with its code', async (
   await dashboard.page.getByRole('link', { name: TITLE }).click();
   assert.equal((await dashboard.card(FINDING.title).locator('[aria-current]').innerText()).trim(), DEFECTIVE_LINE);
   assert.equal(await dashboard.page.locator('.finding').count(), 1);
+  // The node was killed during the first attempt.
+  await dashboard.page.locator('.span > summary').getByText('2 attempts').first().waitFor();
+  await dashboard.checkLooks('pull-request-attempts');
   dashboard.checkProblems();
 });
 
@@ -117,8 +122,11 @@ test('journey / review / the overview shows what reviews and fixes cost, and kee
   await alice.request(`DELETE ${API}/branch_protections/main`);
   const path = 'src/voucher.js';
   model.find({ ...FINDING, severity: 'high', where: path });
+  model.answer(QUESTION, ANSWER);
   const number = await shop.openPull('Add a voucher', path);
   await awaitCheck(number, 'failure');
+  await alice.request(`POST ${API}/issues/${number}/comments`, { body: `/mindmesh ask ${QUESTION}` });
+  await shop.awaitComment(number, ANSWER);
   await terminal.until('Gitea to look for conflicts', () => readPull(number).then(({ mergeable }) => mergeable));
   await alice.request(`POST ${API}/pulls/${number}/merge`, { Do: 'merge' });
 
@@ -144,9 +152,15 @@ test('journey / review / the overview shows what reviews and fixes cost, and kee
   await dashboard.card(/^Costno price/).waitFor();
   await dashboard.checkLooks('overview-hours');
 
+  await page.goto(page.url().replace('hours=24', 'hours=2'));
+  assert.equal(await page.locator('.range [aria-current]').innerText(), '2 hours');
+
   await merged.click();
   await page.getByRole('link', { name: 'Add a voucher' }).click();
   await page.getByRole('row', { name: /complete no price for [\d,]+ tokens/ }).waitFor();
+  await page.getByRole('row', { name: /^Answers and other work no price for [\d,]+ tokens/ }).waitFor();
+  await dashboard.card('Merged with 1 serious finding open').waitFor();
+  assert.equal(await dashboard.card(FINDING.title).locator('.state').innerText(), 'open');
   await dashboard.checkLooks('pull-request-merged');
   dashboard.checkProblems();
 });

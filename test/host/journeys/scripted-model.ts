@@ -103,6 +103,11 @@ export class ScriptedModel {
     this.#script({ userMessage: /^Event of kind pr_created.*\nYou are code-review-general/s }, { ...REVIEW, findings });
   }
 
+  /** Makes the reviewers answer a person's question. */
+  answer(question: string, reply: string): void {
+    this.#script({ predicate: hasBeenTold(new RegExp(question)) }, { reply, isRemarkWrong: false, lesson: null });
+  }
+
   /** Makes the developer answer with this test, however often it is asked to prove the finding. */
   prove({ title }: { readonly title: string }, test: object): void {
     const answer = { verdict: 'test', reason: 'The test checks the returned amount.', test, fix: [] };

@@ -1,4 +1,5 @@
 import { sumBy } from '../../../../../lib/sum.ts';
+import { countSerious } from '../../../../../protocols/display/results-text.ts';
 import { count } from '../../parts/format.ts';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { ReviewCard } from '../../parts/review-card.tsx';
@@ -88,7 +89,7 @@ function useSeriousFindings(status: 'open' | 'draft' | 'merged', place: string) 
     href: buildHref('results', '', filters),
     name: 'serious finding',
     place,
-    number: sumBy(query.answer ?? [], ({ findings: { critical = 0, high = 0 } }) => critical + high),
+    number: sumBy(query.answer ?? [], ({ findings }) => countSerious(findings)),
     isCut: query.more !== undefined,
   };
   return { query, item };

@@ -18,8 +18,7 @@ export function FindingCard({ finding }: { readonly finding: SubjectFinding }) {
         <strong>
           <Text>{title}</Text>
         </strong>{' '}
-        {proof?.result === 'reproduced' && <State is={PROOF_LABELS.reproduced} />}{' '}
-        {!isUnfixed(finding) && <State is={state} />}
+        {proof?.result === 'reproduced' && <State is={PROOF_LABELS.reproduced} />} <State is={state} />
       </summary>
       <p class="quiet">
         <small>

@@ -30,6 +30,9 @@ interface RangeProps {
 export function Overview() {
   const { days = '7', hours, repository = '' } = route.value.query;
   const range: RangeProps['range'] = hours === undefined ? { days } : { hours };
+  const chosen = hours === undefined ? (['days', days] as const) : (['hours', hours] as const);
+  // The address may name a range that is not offered.
+  const ranges = RANGES.some(([unit, length]) => range[unit] === length) ? RANGES : [chosen, ...RANGES];
   const { more: _, ...latest } = useQuery('subjects', { limit: LATEST, repository }, SCANNING);
   const connected = useQuery('repositories').answer?.repositories ?? [];
   const repositories = [...new Set([...connected.map(({ name }) => name), repository])].filter(Boolean);
@@ -39,13 +42,13 @@ export function Overview() {
       <Attention />
       <div class="headline range">
         <nav class="tabs" aria-label="Range">
-          {RANGES.map(([unit, length]) => (
+          {ranges.map(([unit, length]) => (
             <a
               key={unit + length}
               href={buildHref('overview', '', { [unit]: length, repository })}
               aria-current={range[unit] === length ? 'page' : undefined}
             >
-              {length} {unit}
+              {length} {length === '1' ? unit.slice(0, -1) : unit}
             </a>
           ))}
         </nav>

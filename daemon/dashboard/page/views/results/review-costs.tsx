@@ -1,6 +1,6 @@
 import type { Cost, ReviewLine } from '../../../../../protocols/api/results.ts';
 import { REVIEW_STATE_LABELS } from '../../../../../protocols/display/results-text.ts';
-import { formatAmount } from '../../../../../protocols/work/cost.ts';
+import { formatAmount, sumCosts } from '../../../../../protocols/work/cost.ts';
 import { count, formatDollars } from '../../parts/format.ts';
 import { Table } from '../../parts/table.tsx';
 import { Text } from '../../parts/text.tsx';
@@ -12,9 +12,17 @@ export function formatCost(cost: Cost): string {
   return cost.tokens === 0 && cost.nanoUsd === 0 ? tokens : `${formatAmount(cost, formatDollars)} for ${tokens}`;
 }
 
-/** The reviews of one pull request, each with everything that it cost. */
-export function ReviewCosts({ reviews = [] }: { readonly reviews?: readonly ReviewLine[] }) {
+interface ReviewCostsProps {
+  readonly reviews?: readonly ReviewLine[];
+  /** Of the pull request. */
+  readonly total: Cost;
+}
+
+/** The reviews of one pull request, each with everything that it cost, and the rest of the total. */
+export function ReviewCosts({ reviews = [], total }: ReviewCostsProps) {
   if (reviews.length === 0) return null;
+  const reviewed = sumCosts(reviews.map(({ cost }) => cost));
+  const rest = { ...total, tokens: total.tokens - reviewed.tokens, nanoUsd: total.nanoUsd - reviewed.nanoUsd };
   return (
     <>
       <h2>{count(reviews.length, 'review')}</h2>
@@ -42,6 +50,12 @@ export function ReviewCosts({ reviews = [] }: { readonly reviews?: readonly Revi
               <td class="review-cost">{formatCost(cost)}</td>
             </tr>
           ))}
+          {rest.tokens > 0 && (
+            <tr>
+              <td colSpan={3}>Answers and other work</td>
+              <td class="review-cost">{formatCost(rest)}</td>
+            </tr>
+          )}
         </tbody>
       </Table>
     </>

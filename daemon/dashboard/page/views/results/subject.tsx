@@ -1,5 +1,5 @@
 import type { SubjectView } from '../../../../../protocols/api/results.ts';
-import { isUnfixed } from '../../../../../protocols/display/results-text.ts';
+import { countBySeverity, countSerious, isUnfixed } from '../../../../../protocols/display/results-text.ts';
 import { count } from '../../parts/format.ts';
 import { Heading } from '../../parts/heading.tsx';
 import { Link } from '../../parts/link.tsx';
@@ -24,7 +24,9 @@ export function SubjectPage({ id }: { readonly id: string }) {
 
 function SubjectDetails({ view }: { readonly view: SubjectView }) {
   const { subject, title, author, state, findings, links, hidden, omitted, review } = view;
-  const cost = formatCost({ tokens: view.tokens, nanoUsd: view.costUsd * 1e9, isUnpriced: view.isUnpriced === true });
+  const cost = { tokens: view.tokens, nanoUsd: Math.round(view.costUsd * 1e9), isUnpriced: view.isUnpriced === true };
+  const unfixed = findings.filter(isUnfixed);
+  const serious = countSerious(countBySeverity(unfixed));
   return (
     <article class="subject">
       <Heading parent="Results" place={subject} title={title || subject} />
@@ -54,25 +56,30 @@ function SubjectDetails({ view }: { readonly view: SubjectView }) {
             <Text>{`not reviewed: ${review.why}`}</Text>
           </li>
         )}
-        <li>{cost}</li>
+        <li>{formatCost(cost)}</li>
         {links.map(({ name, url }) => (
           <li key={name}>
             <Link to={url}>{`${name === 'forge' ? 'view' : name} on ${URL.parse(url)?.hostname ?? 'its source'}`}</Link>
           </li>
         ))}
       </ul>
+      {view.status === 'merged' && serious > 0 && (
+        <p class="card attention high">
+          <strong>Merged with {count(serious, 'serious finding')} open</strong>
+        </p>
+      )}
       {(review?.state === 'pending' || review?.state === 'given-up') && <ReviewCard review={review} isOnSubject />}
       {omitted > 0 && <p class="banner">The timeline omits {count(omitted, 'older event')}.</p>}
       {findings.length > 0 && (
         <h2>
           {count(findings.length, 'finding')}
-          {!findings.every(isUnfixed) && <span class="quiet">, {findings.filter(isUnfixed).length} open</span>}
+          <span class="quiet">, {unfixed.length} open</span>
         </h2>
       )}
       {findings.map((finding) => (
         <FindingCard key={[finding.title, finding.path, finding.line, finding.state].join()} finding={finding} />
       ))}
-      <ReviewCosts reviews={view.reviews} />
+      <ReviewCosts reviews={view.reviews} total={cost} />
       <h2>Timeline</h2>
       <Timeline entries={view.timeline} />
       <div class="filters">

@@ -61,8 +61,11 @@ export function SubjectRows({ lines }: { readonly lines: readonly SubjectLine[] 
                 <State is={line.state} />
               )}
             </span>
-            <span class="about">
-              <Text>{[describeSubject(line), line.subject].filter(Boolean).join(' · ')}</Text>
+            <span class="about named">
+              {line.type !== 'other' && <Text>{`${describeSubject(line)} · `}</Text>}
+              <span class="name">
+                <Text>{line.subject}</Text>
+              </span>
             </span>
             <Ago at={line.at} />
           </a>

@@ -55,12 +55,14 @@ interface TaskSpanProps {
 }
 
 function TaskSpan({ task, from, to, isAlone }: TaskSpanProps) {
-  const { general, state, node, startedAt, endedAt = to, summary, problem, tree } = task;
+  const { general, state, node, startedAt, endedAt = to, attempts, summary, problem, tree } = task;
   const toShare = (ms: number) => `${(100 * Math.max(0, ms)) / (to - from)}%`;
   return (
     <details class="span" open={isAlone || problem !== undefined || tree !== undefined}>
       <summary>
-        <span class="who">{general}</span>
+        <span class="who">
+          {general} {attempts !== undefined && <span class="attempts">{attempts} attempts</span>}
+        </span>
         <State is={state} />
         <span class="track">
           {startedAt !== undefined && (
