@@ -98,11 +98,12 @@ function formatEntry(
 }
 
 function formatTask(task: TimelineTask, display: Display): string[] {
-  const { general, state, node, startedAt, endedAt, problem, summary, tree } = task;
+  const { general, state, node, startedAt, endedAt, attempts, problem, summary, tree } = task;
   const width = textWidth(display, 4);
   const took =
     startedAt === undefined || endedAt === undefined ? '' : ` in ${formatElapsed(Math.max(0, endedAt - startedAt))}`;
-  const head = `${sanitize(general)} ${paintState(state, display.paint)(sanitize(state))}${node ? ` on ${sanitize(node)}` : ''}${took}`;
+  const tried = attempts === undefined ? '' : `, ${attempts} attempts`;
+  const head = `${sanitize(general)} ${paintState(state, display.paint)(sanitize(state))}${node ? ` on ${sanitize(node)}` : ''}${took}${tried}`;
   const texts = [problem, summary].flatMap((text) => (text ? wrap(sanitize(text), width) : []));
   return [head, ...indentLines([...texts, ...(tree ? listTreeLines(tree, display, width) : [])])];
 }
