@@ -87,8 +87,10 @@ export function summarizeEvent(
   const { event } = history;
   const standing = findings.filter((finding) => !isDismissed(finding));
   const severity = event?.data.alert && event.severity;
+  const unmasked = toEventLine(row, history);
   const line = {
-    ...toEventLine(row, history),
+    ...unmasked,
+    ...(unmasked.title && { title: redact(unmasked.title) }),
     ...(severity && { severity }),
     ...(standing.length > 0 && { findings: countBySeverity(standing) }),
   };
