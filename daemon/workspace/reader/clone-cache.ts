@@ -145,6 +145,10 @@ export class CloneCache implements GitDirectories {
     });
     entry.fetches.set(key, fetch);
     entry.queue = fetch.settled;
+    // A fetch that fails before git runs does not count towards `MAX_FETCHES`, so nothing else would remove it.
+    void fetch.settled.then(() => {
+      if (entry.fetches.get(key) === fetch && !fetch.isUsable(Number.POSITIVE_INFINITY)) entry.fetches.delete(key);
+    });
     return fetch;
   }
 

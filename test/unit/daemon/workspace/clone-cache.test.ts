@@ -3,10 +3,12 @@ import { randomBytes } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { queryObjects } from 'node:v8';
 import { Git } from '../../../../daemon/workspace/git.ts';
 import { GitSources } from '../../../../daemon/workspace/git-sources.ts';
 import { CloneCache, type CloneCacheOptions } from '../../../../daemon/workspace/reader/clone-cache.ts';
 import { CommitReader } from '../../../../daemon/workspace/reader/commit-reader.ts';
+import { SharedFetch } from '../../../../daemon/workspace/reader/shared-fetch.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
 import { Checkout } from '../../../support/checkout.ts';
@@ -119,4 +121,17 @@ test('workspace / clone cache / an evicted clone is deleted once its last reader
     assert.equal(await git.run(['show', `${ref}:a.txt`]), 'one\n');
   });
   await waitFor('one clone', () => readdirSync(dir).length === 1);
+});
+
+test('workspace / clone cache / fetches that fail for lack of a credential are not kept', async (context) => {
+  const { fetches, read } = await startWorld(context);
+  fetches.gate = Promise.reject(new Error('no credential'));
+  fetches.gate.catch(() => undefined);
+  const before = queryObjects(SharedFetch, { format: 'count' });
+  for (let count = 0; count < 300; count += 1) {
+    await assert.rejects(read(randomBytes(20).toString('hex')), (error) => hasCode(error, 'git-failed'));
+  }
+  const kept = queryObjects(SharedFetch, { format: 'count' }) - before;
+  assert.equal(fetches.count, 300);
+  assert.ok(kept < 10, `${kept} fetches are kept`);
 });
