@@ -75,9 +75,7 @@ test('bench / catch-up / reports when the last record is synced and when the tab
   assert.equal(report.threadMicros['reader main'] > 0, process.platform === 'linux');
 });
 
-test('bench / soak / every review is posted once, and the samples and heaps are evaluated', {
-  timeout: 300_000,
-}, async () => {
+test('bench / soak / every review is posted once, and the samples and heaps are evaluated', async () => {
   const report = await measure('soak', '--events', '20', '--keep-seconds', '30');
   assert.equal(report.events, 20);
   assert.deepEqual(report.reviews, { pulls: 1, heads: 2, postedOnce: 2 });
