@@ -14,10 +14,10 @@ import { appendEvents, openBenchStore } from './filled-store.ts';
 export interface SearchReport {
   readonly case: 'search';
   readonly events: number;
-  /** How many of them are reviews. Absent in older reports, which had none. */
-  readonly reviews?: number;
+  /** How many of them are reviews. */
+  readonly reviews: number;
   /** Storing the summaries of all events, as a node does in the background after an upgrade. */
-  readonly fillMs?: number;
+  readonly fillMs: number;
   /** The first overview after the store was opened. */
   readonly coldMs: number;
   /** Reading one row of each event from LevelDB. */

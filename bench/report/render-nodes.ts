@@ -54,14 +54,12 @@ export function soakSection(report: SoakReport): string {
   const { events, seconds, keepSeconds, samples, verdict, reviews, growth } = report;
   const cells = (sample: SoakSample) =>
     [sample.seconds, sample.events, sample.heapMib, sample.rssMib, sample.diskMib].map(number);
-  const reviewed = reviews
-    ? ` Meanwhile ${number(reviews.pulls)} pull requests were opened, reviewed, pushed to, reviewed again, and merged or closed, against stand-ins for GitHub and the model; ${number(reviews.postedOnce)} of ${number(reviews.heads)} reviews were posted exactly once.`
-    : '';
+  const reviewed = ` Meanwhile ${number(reviews.pulls)} pull requests were opened, reviewed, pushed to, reviewed again, and merged or closed, against stand-ins for GitHub and the model; ${number(reviews.postedOnce)} of ${number(reviews.heads)} reviews were posted exactly once.`;
   const growing = Object.entries(GROWING).filter(([key]) => !verdict[key as keyof Verdict]);
   const outcome = growing.map(([, name]) => `${name} does not level off`).join('. ') || 'Memory and disk level off';
-  return `${number(events)} webhooks in ${number(seconds)} s through ${reviews ? 'four' : 'three'} nodes that keep settled events for ${keepSeconds} s.${reviewed} ${outcome}; the table shows sums.
+  return `${number(events)} webhooks in ${number(seconds)} s through four nodes that keep settled events for ${keepSeconds} s.${reviewed} ${outcome}; the table shows sums.
 
-${table(['seconds', 'events', 'heap MiB', 'resident MiB', 'disk MiB'], some(samples, 4).map(cells))}${growth ? growthTable(growth) : ''}${threadsLine('event', report)}`;
+${table(['seconds', 'events', 'heap MiB', 'resident MiB', 'disk MiB'], some(samples, 4).map(cells))}${growthTable(growth)}${threadsLine('event', report)}`;
 }
 
 function growthTable({ fromSeconds, snapshotMib, nodes }: SoakGrowth): string {
@@ -144,15 +142,7 @@ export function searchSection({ events, reviews, fillMs, coldMs, scanMs, queryMs
   const rows = Object.entries({ ...queryMs, 'the first overview after a start': coldMs }).map(([query, ms]) => {
     return [query, number(ms), number(ms / scanMs)];
   });
-  const contents =
-    reviews === undefined
-      ? 'each with a few words and one task that is no review'
-      : `of which ${number(reviews)} are reviews by three generals with three findings`;
-  const remark =
-    fillMs === undefined
-      ? 'Longer texts reach the [limit of the cache](dashboard.md#search) with fewer events.'
-      : `Storing [all summaries](dashboard.md#search) after an upgrade takes ${number(Math.round(fillMs / 1_000))} s in the background.`;
-  return `${number(events)} events in LevelDB, ${contents}; without HTTP. An event arrives before each query. A scan, which reads one row of each event, takes ${number(scanMs)} ms. ${remark}
+  return `${number(events)} events in LevelDB, of which ${number(reviews)} are reviews by three generals with three findings; without HTTP. An event arrives before each query. A scan, which reads one row of each event, takes ${number(scanMs)} ms. Storing [all summaries](dashboard.md#search) after an upgrade takes ${number(Math.round(fillMs / 1_000))} s in the background.
 
 ${table(['query', 'ms', '÷ scan'], rows)}`;
 }

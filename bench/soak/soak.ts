@@ -36,8 +36,8 @@ export interface SoakReport {
   readonly levelled: boolean;
   /** Microseconds per plain webhook, with the reviews and the samples. */
   readonly threadMicros?: ByThread;
-  readonly reviews?: ReviewCounts;
-  readonly growth?: SoakGrowth;
+  readonly reviews: ReviewCounts;
+  readonly growth: SoakGrowth;
   readonly failures: readonly string[];
 }
 
