@@ -1,6 +1,7 @@
 // Renders the pages in docs/ that are tables from the source.
 import type { ErrorEntry } from '../protocols/errors/entry.ts';
 import type { MetricEntry } from '../roles/ports/metrics.ts';
+import type { LimitTopic } from './limits/limit.ts';
 
 export function renderErrors(errors: Readonly<Record<string, ErrorEntry>>): string {
   const entries = Object.entries(errors).sort(([a], [b]) => (a < b ? -1 : 1));
@@ -35,6 +36,19 @@ page from \`roles/ports/metrics.ts\`.
 |---|---|---|---|
 ${rows.join('\n')}
 `;
+}
+
+export function renderLimits(topics: readonly LimitTopic[]): string {
+  const sections = topics.map(({ title, limits }) => {
+    const rows = limits.map((limit) => `| ${limit.map((text) => text.replaceAll('|', '\\|')).join(' | ')} |`);
+    return `## ${title}\n\n| what | limit | when it is exceeded |\n|---|---|---|\n${rows.join('\n')}\n`;
+  });
+  return `# Limits
+
+These limits are fixed. Those that you can change are in the [configuration](configuration.md).
+\`scripts/generate-limits.ts\` writes this page from the constants that the code enforces.
+
+${sections.join('\n')}`;
 }
 
 function cell(text: string): string {

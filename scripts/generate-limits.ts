@@ -1,0 +1,24 @@
+// Generates docs/limits.md from the constants that scripts/limits/ lists.
+import { ALERT_LIMITS } from './limits/alerts.ts';
+import { DEVELOPER_LIMITS } from './limits/developer.ts';
+import { FORGE_LIMITS } from './limits/forges.ts';
+import { GENERAL_LIMITS } from './limits/generals.ts';
+import { INTERFACE_LIMITS } from './limits/interfaces.ts';
+import { MESH_LIMITS } from './limits/mesh.ts';
+import { OPERATION_LIMITS } from './limits/operations.ts';
+import { REVIEW_LIMITS } from './limits/reviews.ts';
+import { renderLimits } from './render-docs.ts';
+import { writeGenerated } from './write-generated.ts';
+
+const TOPICS = [
+  ...FORGE_LIMITS,
+  ...REVIEW_LIMITS,
+  ...DEVELOPER_LIMITS,
+  ...ALERT_LIMITS,
+  ...INTERFACE_LIMITS,
+  ...GENERAL_LIMITS,
+  ...OPERATION_LIMITS,
+  ...MESH_LIMITS,
+];
+
+writeGenerated('docs/limits.md', renderLimits(TOPICS));

@@ -1,0 +1,3 @@
+import type { LimitTopic } from './limit.ts';
+
+export const ALERT_LIMITS: readonly LimitTopic[] = [];

@@ -1,0 +1,3 @@
+import type { LimitTopic } from './limit.ts';
+
+export const FORGE_LIMITS: readonly LimitTopic[] = [];
