@@ -2,17 +2,39 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+export function readPage(page: string): string {
+  return readFileSync(join(import.meta.dirname, '../..', page), 'utf8');
+}
+
+/** Returns the fenced blocks of a language, without the indentation of a list that they stand in. */
+export function blocksOf(text: string, language: string): string[] {
+  const blocks = text.matchAll(new RegExp(`^( *)\`\`\`${language}\n(.*?)^ *\`\`\`$`, 'gms'));
+  return [...blocks].map(([, indent = '', block = '']) => block.replaceAll(new RegExp(`^${indent}`, 'gm'), ''));
+}
+
 /** Returns the YAML examples and the `mindmesh` commands between a heading of the manual and the next one. */
 export function readExamples(page: string, heading: string): { yaml: string[]; commands: string[] } {
-  const text = readFileSync(join(import.meta.dirname, '../..', page), 'utf8');
   const section =
-    `\n${text}`.split(/\n(?=##+ )/).find((each) => each.trimStart().startsWith(`${heading}\n`)) ??
+    `\n${readPage(page)}`.split(/\n(?=##+ )/).find((each) => each.trimStart().startsWith(`${heading}\n`)) ??
     assert.fail(`${page} lacks ${heading}`);
+  const commands = blocksOf(section, 'sh').flatMap(
+    (block) => block.match(/(?<=^(?:runuser .* -- )?)mindmesh .+/gm) ?? [],
+  );
+  return { yaml: blocksOf(section, 'yaml'), commands };
+}
+
+/** Hands out the blocks of a tutorial, and remembers which of them the journey took. */
+export function openTutorial(name: string) {
+  const text = readPage(`docs/tutorials/${name}.md`);
+  const unused = [...blocksOf(text, 'sh'), ...blocksOf(text, 'yaml')];
   return {
-    yaml: [...section.matchAll(/^( *)```yaml\n([^`]+?) *```/gm)].map(([, indent, block = '']) =>
-      block.replaceAll(new RegExp(`^${indent}`, 'gm'), ''),
-    ),
-    commands: section.match(/(?<=^ {4,}(?:runuser .* -- )?)mindmesh .+/gm) ?? [],
+    /** Returns the first unused block of commands or YAML that contains `part`. */
+    take(part: string): string {
+      const at = unused.findIndex((block) => block.includes(part));
+      assert.ok(at >= 0, `the tutorial has no further block with ${part}`);
+      return unused.splice(at, 1).join('').trimEnd();
+    },
+    assertAllTaken: () => assert.deepEqual(unused, []),
   };
 }
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { EventLine } from '../../../protocols/api/operator.ts';
 import { runProgram } from '../../../scripts/run-program.ts';
+import { blocksOf, readPage } from '../../journeys/manual.ts';
 import { type Sender, startSender } from '../../support/sender.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { kubectl } from '../kubectl.ts';
@@ -16,8 +16,7 @@ export const REPOSITORY = 'registry.example.org/mindmesh';
 
 /** Returns the block of commands in a page of the manual that contains the text. */
 export function manual(part: string, name = 'kubernetes'): string {
-  const page = readFileSync(join(ROOT, `docs/${name}.md`), 'utf8');
-  const block = page.match(/(?<=\n\n)( {4}.*\n)+/g)?.find((each) => each.includes(part));
+  const block = blocksOf(readPage(`docs/${name}.md`), 'sh').find((each) => each.includes(part));
   return block ?? assert.fail(`the manual has no command with ${part}`);
 }
 

@@ -11,6 +11,7 @@ import { readRepositorySettings } from '../../../protocols/repositories/read-rep
 import { formatProblem } from '../../../protocols/settings/problem.ts';
 import { EvalCaseSchema } from '../../../roles/general/eval/cases.ts';
 import { readPolicy } from '../../../roles/policy/orgs/read-policy.ts';
+import { blocksOf } from '../../journeys/manual.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
 const PAGES = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
@@ -25,12 +26,6 @@ const OF_REPOSITORIES = /^(?:reviews|tests):/m;
 const OF_POLICIES = /^orgs:/m;
 /** Settings of other programs. */
 const OF_OTHERS = /^(?:apiVersion|on|receivers|repos|review|scrape_configs):/m;
-
-/** Fenced blocks of a language, without the indentation of a list that they stand in. */
-function blocksOf(text: string, language: string): string[] {
-  const blocks = text.matchAll(new RegExp(`^( *)\`\`\`${language}\n(.*?)^ *\`\`\`$`, 'gms'));
-  return [...blocks].map(([, indent = '', block = '']) => block.replaceAll(new RegExp(`^${indent}`, 'gm'), ''));
-}
 
 /** As GitHub names the places of headings: lower case, without punctuation, `-` for spaces. */
 function anchorsOf(text: string): string[] {
