@@ -1,5 +1,5 @@
 import type { Argv } from 'yargs';
-import type { Option } from '../command.ts';
+import type { Operand, Option } from '../command.ts';
 import { FIRST_COMMANDS, TOPICS } from '../commands.ts';
 import { type CommandNode, findNode, loadOptions, ROOT } from './command-tree.ts';
 import { createYargs, HELP_OPTION } from './grammar.ts';
@@ -29,23 +29,37 @@ function describeProgram(help: Argv): void {
 
 function describeCommand(help: Argv, node: CommandNode, options: readonly Option[]): void {
   const { path, summary, command, children } = node;
-  const usage = ['Usage: $0', ...listPlaceholders(node), ...(options.length > 0 ? ['[OPTIONS]'] : [])].join(' ');
+  const usage = `Usage: $0 ${formatUsage(node, options)}`.trim();
   help.scriptName(`mindmesh ${path}`).usage([usage, `${summary}.`, command?.about ?? []].flat().join('\n\n'));
   for (const child of children) {
     help.command([child.names.join('|'), ...listPlaceholders(child)].join(' '), child.summary);
   }
-  for (const { name, help: text, choices } of command?.operands ?? []) {
-    help.positional(name.toUpperCase(), { describe: addNotes(text, [choices?.join(', ')]) });
+  for (const operand of command?.operands ?? []) {
+    help.positional(operand.name.toUpperCase(), { describe: getOperandHelp(operand) });
   }
-  for (const option of [...options, HELP_OPTION]) describeOption(help, option);
+  for (const option of [...options, HELP_OPTION]) {
+    help.option(formatOptionName(option), { alias: option.short, describe: getOptionHelp(option) });
+  }
   // A column for the description would break long command lines.
   for (const [line, what] of command?.examples ?? []) help.example(`# ${what}`, '').example(line, '');
 }
 
-function describeOption(help: Argv, { name, short, type, value, help: text, choices, fallback }: Option): void {
+/** What follows the command's name: `EVENT [SLOT] [OPTIONS]`. */
+export function formatUsage(node: CommandNode, options: readonly Option[]): string {
+  return [...listPlaceholders(node), ...(options.length > 0 ? ['[OPTIONS]'] : [])].join(' ');
+}
+
+export function formatOptionName({ name, type, value }: Option): string {
+  return type === 'switch' ? name : `${name} ${value ?? name.toUpperCase()}`;
+}
+
+export function getOptionHelp({ type, help, choices, fallback }: Option): string {
   const notes = [choices?.join(', '), type === 'list' ? 'repeatable' : undefined, fallback && `default: ${fallback}`];
-  const key = type === 'switch' ? name : `${name} ${value ?? name.toUpperCase()}`;
-  help.option(key, { alias: short, describe: addNotes(text, notes) });
+  return addNotes(help, notes);
+}
+
+export function getOperandHelp({ help, choices }: Operand): string {
+  return addNotes(help, [choices?.join(', ')]);
 }
 
 function listPlaceholders({ command }: CommandNode): string[] {
