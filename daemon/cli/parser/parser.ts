@@ -14,6 +14,11 @@ export interface ParserOptions {
   readonly width: number;
 }
 
+/** Keys, key ids and tokens are 32 bytes in base64url, so one in 64 starts with a dash. */
+const DASHED_KEY = /^-[\w-]{42}$/;
+/** Hides such a dash from yargs. No argument of a process can contain it. */
+const ESCAPE = '\0';
+
 /** @throws MeshError `usage` */
 export async function parse(argv: readonly string[], { version, width }: ParserOptions): Promise<ParseResult> {
   const [first = '', ...rest] = argv;
@@ -23,10 +28,13 @@ export async function parse(argv: readonly string[], { version, width }: ParserO
   if (first.startsWith('-')) throw usageError(OPTIONS_FIRST);
   const { command } = node;
   const options = await loadOptions(command);
-  const parser = createParser(node, options).middleware((args) => takeLiterals(args, command?.operands), true);
+  const parser = createParser(node, options).middleware((args) => {
+    takeLiterals(args, command?.operands);
+    unescapeKeys(args);
+  }, true);
   let args: Args;
   try {
-    args = parser.parseSync(argv);
+    args = parser.parseSync(escapeKeys(argv, options));
   } catch (error) {
     if (error instanceof MeshError) throw error;
     throw usageError(describeFailure(errorMessage(error), node, options), { cause: error });
@@ -40,6 +48,17 @@ function asksForHelp(argv: readonly string[]): boolean {
   const end = argv.indexOf('--');
   if (argv[0] === 'help') return true;
   return (end === -1 ? argv : argv.slice(0, end)).some((word) => word === '--help' || word === '-h');
+}
+
+function escapeKeys(argv: readonly string[], options: readonly Option[]): string[] {
+  const isKey = (word: string) => DASHED_KEY.test(word) && !options.some(({ name }) => word === `--${name}`);
+  return argv.map((word) => (isKey(word) ? `${ESCAPE}${word}` : word));
+}
+
+function unescapeKeys(args: Record<string, unknown>): void {
+  const restore = (value: unknown) => (typeof value === 'string' ? value.replace(ESCAPE, '') : value);
+  for (const [name, value] of Object.entries(args))
+    args[name] = Array.isArray(value) ? value.map(restore) : restore(value);
 }
 
 /** Words after `--` are always operands. compat: 17d5b54b ignores surplus ones, so they are still ignored. */

@@ -10,6 +10,8 @@ const parsed = (line: string) => parse(line.split(' ').filter(Boolean), { versio
 
 const TOP_LEVEL = [...new Set(COMMANDS.map(({ name }) => name.replace(/ .*/, '')))];
 
+const [DASHED, TWICE_DASHED] = ['-3pDZ6AykWwNytn33vjELMaepqMe3A_pa02ogULQpH8', `--${'o'.repeat(41)}`];
+
 const TAKEN: readonly {
   readonly line: string;
   readonly command: string;
@@ -34,6 +36,12 @@ const TAKEN: readonly {
     command: 'run',
     args: { role: ['general', 'aggregator'], 'mesh-port': '0' },
   },
+  {
+    line: `org revoke ${DASHED} a ${TWICE_DASHED} --force`,
+    command: 'org revoke',
+    args: { id: [DASHED, 'a', TWICE_DASHED], force: true },
+  },
+  { line: `routes test --label ${DASHED}`, command: 'routes test', args: { label: DASHED } },
   { line: 'explain -- -x', command: 'explain', args: { event: '-x' } },
   { line: 'emit --event push -- --help', command: 'emit', args: { payload: '--help', event: 'push' } },
   { line: 'emit --event push -- -', command: 'emit', args: { payload: '-' } },
