@@ -16,9 +16,9 @@ const OWN_CLAIMS = { labelSelector: 'app.kubernetes.io/managed-by=mindmesh' };
 /** Annotation with the time when a job last started in the workspace. */
 const LAST_USED_ANNOTATION = 'mindmesh.dev/used';
 /** Follow-ups to a task come within days. After that the branch is enough, and only the conversation is lost. */
-const WORKSPACE_TTL_MS = 14 * DAY_MS;
+export const WORKSPACE_TTL_MS = 14 * DAY_MS;
 /** Half of what the quota in deploy/talos allows. */
-const MAX_IDLE_WORKSPACES = 50;
+export const MAX_IDLE_WORKSPACES = 50;
 
 const ClaimSchema = z.object({
   metadata: z.object({

@@ -6,6 +6,8 @@ import * as z from 'zod';
  */
 export const NEXT_CURSOR = 'x-mindmesh-next-cursor';
 
+export const MAX_PAGE_ITEMS = 1_000;
+
 export interface Page<T> {
   readonly items: readonly T[];
   /** The cursor of the next page; absent on the last one. */
@@ -20,7 +22,7 @@ export interface PageQuery {
 /** Returns the fields of a query that select a page. @param limit the default */
 export function pageFields(limit = 100) {
   return {
-    limit: z.coerce.number().int().min(1).max(1_000).default(limit),
+    limit: z.coerce.number().int().min(1).max(MAX_PAGE_ITEMS).default(limit),
     cursor: z.string().max(4_096).optional().describe(`From the header ${NEXT_CURSOR} of the previous page.`),
   };
 }

@@ -11,7 +11,7 @@ interface Boot {
 }
 
 /** Duplicates take over each other's connections, so each is unreachable until it redials. */
-const SILENCE_TIMEOUT_MS = 40_000;
+export const SILENCE_TIMEOUT_MS = 40_000;
 
 /** One late presence of a process that was killed proves nothing. */
 const MIN_RETURNS = 2;

@@ -5,8 +5,8 @@ import type { Redact } from '../text/secrets/redact.ts';
 
 /** Names and attributes follow https://opentelemetry.io/docs/specs/semconv/gen-ai/gen-ai-spans/ */
 
-const MAX_TEXT_CHARS = 8_000;
-const MAX_MESSAGES = 16;
+export const MAX_TEXT_CHARS = 8_000;
+export const MAX_MESSAGES = 16;
 
 export function describeOperation(
   operation: Operation,

@@ -5,7 +5,7 @@ import { findSame, isWorkload, type Manifest, PART_OF, refOf } from './manifest.
 import type { Plan } from './plan.ts';
 
 /** kubectl copies each applied object into an annotation, and annotations are limited to 256 KiB in total. */
-const MAX_OBJECT_KIB = 250;
+export const MAX_OBJECT_KIB = 250;
 const MAX_NAMED = 5;
 
 /** @throws Error with every reason why the plan must not be applied */

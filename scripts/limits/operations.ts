@@ -1,3 +1,79 @@
-import type { LimitTopic } from './limit.ts';
+import { MAX_HOOKS } from '../../daemon/http/webhooks/refused-deliveries.ts';
+import { PROBE_DEADLINE_S } from '../../daemon/kube/probe-manifest.ts';
+import { MAX_IDLE_WORKSPACES, WORKSPACE_TTL_MS } from '../../daemon/kube/workspaces.ts';
+import { MAX_CA_FILE_BYTES } from '../../daemon/network/settings.ts';
+import { ROUND_BYTES } from '../../daemon/store/damage/scrubber.ts';
+import { SCRUB_INTERVAL_MS } from '../../daemon/store/damage/watch.ts';
+import { MAX_PAGE_ITEMS } from '../../protocols/api/page.ts';
+import { SILENCE_TIMEOUT_MS } from '../../roles/membership/duplicate-detector.ts';
+import { ISSUER_EXPIRY_WARNING_MS, RENEWAL_OVERDUE_MS } from '../../roles/operator/concerns/credential.ts';
+import { KEY_EXPIRY_WARNING_MS } from '../../roles/operator/concerns/keys.ts';
+import { CHECK_INTERVAL_MS, MAX_BYTES } from '../../roles/operator/health/report.ts';
+import { MAX_LISTED_PULLS } from '../../roles/replica/queries/review-state.ts';
+import { DEAD_LETTER_RETENTION } from '../../roles/replica/retention/retained-dead-letters.ts';
+import { MAX_MESSAGES, MAX_TEXT_CHARS } from '../../roles/tracing/operation-spans.ts';
+import { MAX_OBJECT_KIB } from '../bootstrap/preflight.ts';
+import { count, duration, type LimitTopic, size } from './limit.ts';
 
-export const OPERATION_LIMITS: readonly LimitTopic[] = [];
+export const OPERATION_LIMITS: readonly LimitTopic[] = [
+  {
+    title: 'Health and operator lists',
+    limits: [
+      [
+        'Health report that a node sends',
+        `${size(MAX_BYTES)}, checked every ${duration(CHECK_INTERVAL_MS)}`,
+        'The report is truncated.',
+      ],
+      ['Rejected webhooks that `status` names', count(MAX_HOOKS), 'The oldest is omitted.'],
+      [
+        'Remaining validity of a GitHub token, or of a named token issued for over four weeks',
+        duration(KEY_EXPIRY_WARNING_MS),
+        '`status` warns.',
+      ],
+      ['Remaining validity of the issuing key', duration(ISSUER_EXPIRY_WARNING_MS), '`status` warns.'],
+      ['Remaining validity of a node’s credential', duration(RENEWAL_OVERDUE_MS), '`status` warns.'],
+      ['Time since a node with a duplicate key stopped', duration(SILENCE_TIMEOUT_MS), '`status` stops reporting it.'],
+      ['Open pull requests whose review state is listed', count(MAX_LISTED_PULLS), '`status` warns.'],
+      [
+        'Dead letters',
+        `${count(DEAD_LETTER_RETENTION.maxCount)}, for ${duration(DEAD_LETTER_RETENTION.ms)}`,
+        'The oldest expire.',
+      ],
+      ['Items in one page of a list', count(MAX_PAGE_ITEMS), 'The response has a cursor.'],
+      ['File of extra certificate authorities', size(MAX_CA_FILE_BYTES), 'The file is ignored with a warning.'],
+    ],
+  },
+  {
+    title: 'Store verification',
+    limits: [
+      [
+        `Changed files verified every ${duration(SCRUB_INTERVAL_MS)}, and as much of the others`,
+        size(ROUND_BYTES),
+        'The next round continues.',
+      ],
+    ],
+  },
+  {
+    title: 'Kubernetes installs',
+    limits: [
+      [
+        'Generals, or the base64-encoded keys of a namespace, in `bootstrap-org.sh`',
+        count(MAX_OBJECT_KIB, 'KiB'),
+        'The script fails before it installs.',
+      ],
+      [
+        'Idle workspaces of code runs',
+        `${count(MAX_IDLE_WORKSPACES)}, for ${duration(WORKSPACE_TTL_MS)}`,
+        'The least recently used are deleted.',
+      ],
+      ['Test Job of `mindmesh doctor`', duration(PROBE_DEADLINE_S * 1_000), 'Kubernetes stops the Job.'],
+    ],
+  },
+  {
+    title: 'Content of spans',
+    limits: [
+      ['Messages in a span', count(MAX_MESSAGES), 'Earlier messages are omitted.'],
+      ['Text of a message', count(MAX_TEXT_CHARS, 'characters'), 'The text is truncated.'],
+    ],
+  },
+];

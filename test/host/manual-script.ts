@@ -5,18 +5,20 @@ export interface ManualScript {
   readonly commands: readonly string[];
 }
 
-const BLOCK = /^```\w*\n# (add to )?(\/\S+)\n([\s\S]*?)^```$|^ {4}(\S.*)$/gm;
+const BLOCK = /^```\w+\n# (add to )?(\/\S+)\n([\s\S]*?)^```$|^ *```sh\n([\s\S]*?)\n *```$/gm;
 
 /**
- * Turns a page into a script: indented lines are commands, and a fenced block that begins with the path of a file is
- * what the file contains, or is added to it.
+ * Turns a page into a script: each line of an `sh` block is a command, and a block that begins with the path of a file
+ * is what the file contains, or is added to it.
  */
 export function scriptOf(markdown: string): ManualScript {
   const commands: string[] = [];
-  const lines = [...markdown.matchAll(BLOCK)].map(([, add, path = '', text = '', command]) => {
-    if (command === undefined) return `cat >${add ? '>' : ''} ${path} <<'END-OF-FILE'\n${text}END-OF-FILE`;
-    commands.push(command);
-    return `echo '== ${commands.length}'\n${command}`;
+  const lines = [...markdown.matchAll(BLOCK)].flatMap(([, add, path = '', text = '', block]) => {
+    if (block === undefined) return `cat >${add ? '>' : ''} ${path} <<'END-OF-FILE'\n${text}END-OF-FILE`;
+    return block.split('\n').map((line) => {
+      commands.push(line.trim());
+      return `echo '== ${commands.length}'\n${line.trim()}`;
+    });
   });
   return { script: lines.join('\n'), commands };
 }

@@ -4,7 +4,7 @@ import { isTableFile } from '../files/names.ts';
 import { asDamage, type FileDamage, verifyFile } from '../files/verify.ts';
 
 /** Byte budget per round, applied separately to changed and to unchanged files. The last file may exceed it. */
-const ROUND_BYTES = 48 * 1024 * 1024;
+export const ROUND_BYTES = 48 * 1024 * 1024;
 
 interface FileState {
   readonly file: string;
