@@ -22,10 +22,11 @@ export interface McpBackend extends AskBackend {
 }
 
 const POLL_MS = 500;
+export const MAX_ASK_SECONDS = 600;
 
 const AskShape = AskRequestSchema.omit({ by: true }).extend({
   // By default, clients time out a call after a minute.
-  seconds: z.int().min(0).max(600).default(50).describe('How long to wait for the answers.'),
+  seconds: z.int().min(0).max(MAX_ASK_SECONDS).default(50).describe('How long to wait for the answers.'),
 });
 
 const TimeShape = z.union([z.iso.date(), z.iso.datetime({ offset: true })]).transform(Date.parse);

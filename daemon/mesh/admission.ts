@@ -19,7 +19,7 @@ const FOREIGN_INBOUND_BLOCK_MS = 60_000;
  */
 const UNVERIFIED_BLOCK_MS = 10_000;
 /** A node of another org is not dialled for this time. */
-const FOREIGN_DIAL_BLOCK_MS = 10 * 60_000;
+export const FOREIGN_DIAL_BLOCK_MS = 10 * 60_000;
 
 export interface AdmissionOptions {
   readonly self: PeerId;

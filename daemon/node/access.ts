@@ -17,7 +17,7 @@ import { SIGN_INS_FILE, TOKENS_FILE } from './node-files.ts';
 import { isOrgOrchestrator, listLoggedNodes } from './orgs/org-nodes.ts';
 
 /** How long browser requests wait after startup for this node to learn of revocations that it missed. */
-const CATCH_UP_TIMEOUT_MS = 10_000;
+export const CATCH_UP_TIMEOUT_MS = 10_000;
 
 /** HTTP authentication of this node. */
 export interface Access {

@@ -23,7 +23,7 @@ interface Waiter {
 }
 
 /** A lookup takes about one second. After this time the author is treated as untrusted. */
-const ANSWER_WAIT_MS = 20_000;
+export const ANSWER_WAIT_MS = 20_000;
 /** Time for an event whose wait has ended to be decided. */
 const DECISION_MS = 1_000;
 const ORDER_POLL_MS = 50;

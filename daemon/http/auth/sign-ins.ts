@@ -6,7 +6,7 @@ import type { SignInPeers } from './sign-in-peers.ts';
 import { generateToken, hashToken, type TokenStore } from './token-store.ts';
 
 /** Lifetime of a sign-in link. */
-const LINK_TTL_MS = 5 * 60_000;
+export const LINK_TTL_MS = 5 * 60_000;
 
 type SignInGrant = Pick<Caller, 'name' | 'role'>;
 

@@ -16,7 +16,7 @@ const RECHECK_DELAY_MS = 200;
 const STREAM_SETUP_MS = 1_000;
 /** A peer without a gossip stream for this long is disconnected, because only a new connection restores it. */
 const RECONNECT_AFTER_MS = 6_000;
-const BAN_MS = 30 * 60_000;
+export const BAN_MS = 30 * 60_000;
 
 export interface GossipRepairParts {
   readonly connections: Connections;

@@ -39,7 +39,7 @@ interface SubjectQuery {
 }
 
 /** Limits the histories that are read for the timeline. Findings and cost come from the summaries of all events. */
-const MAX_STEPS = 500;
+export const MAX_STEPS = 500;
 const MAX_TEXT_CHARS = 2_000;
 const FIX =
   'Check the repository and the number (acme/app#7), or search with `mindmesh events --search WORDS`. Events expire after node.retention (default: 7 days). If the pull request is older than the repository’s connection, comment `/mindmesh review` on it.';
