@@ -269,8 +269,8 @@ test('repository settings / mistakes beside the paths leave the exclusions in fo
   );
 });
 
-test('repository settings / the example of docs/reviews.md is valid, and has every key', async () => {
-  const page = await readFile(new URL('../../../../docs/reviews.md', import.meta.url), 'utf8');
+test('repository settings / the example of the manual is valid, and has every key', async () => {
+  const page = await readFile(new URL('../../../../docs/reference/repository-settings.md', import.meta.url), 'utf8');
   const [, example = ''] = /```yaml\n(.*?)```/s.exec(page) ?? [];
   assert.deepEqual(readRepositorySettings(example).problems, []);
   const keys = listSchemaKeys('', RepositorySettingsSchema).map(({ key }) =>
