@@ -23,7 +23,7 @@ export interface ParsedRepositorySettings {
 }
 
 /** Far above any real file. The text may come from an untrusted pull request. */
-const MAX_CHARS = 16_000;
+export const MAX_CHARS = 16_000;
 
 /** @param file name to use in problems */
 export function readRepositorySettings(text: string, file = REPOSITORY_SETTINGS_FILE): ParsedRepositorySettings {

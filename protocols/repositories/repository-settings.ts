@@ -66,12 +66,18 @@ const boundedPaths = paths.refine((all) => all.every((each) => countAlternatives
   error: `has braces that expand to more than ${MAX_ALTERNATIVES} paths`,
 });
 
+export const MAX_INSTRUCTION_CHARS = 4_000;
+
 /** A plain string applies to all files. */
 const InstructionSchema = z.preprocess(
   (value) => (typeof value === 'string' ? { text: value } : value),
   z.strictObject({
     paths: boundedPaths,
-    text: z.string().trim().min(1, 'must not be empty').max(4_000, 'is longer than 4000 characters'),
+    text: z
+      .string()
+      .trim()
+      .min(1, 'must not be empty')
+      .max(MAX_INSTRUCTION_CHARS, `is longer than ${MAX_INSTRUCTION_CHARS} characters`),
   }),
 );
 

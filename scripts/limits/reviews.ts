@@ -1,3 +1,222 @@
-import type { LimitTopic } from './limit.ts';
+import { POLL_LIMITS } from '../../daemon/forge/polled-thread.ts';
+import { MAX_BODY_CHARS, MAX_MESSAGES } from '../../daemon/review/checkout/checkout-target.ts';
+import { MAX_UNTRACKED_BYTES } from '../../daemon/review/checkout/skipped-paths.ts';
+import { LESSON_LIMITS } from '../../protocols/records/lesson-record.ts';
+import { MAX_CHARS as MAX_SETTINGS_CHARS } from '../../protocols/repositories/read-repository-settings.ts';
+import { MAX_INSTRUCTION_CHARS } from '../../protocols/repositories/repository-settings.ts';
+import {
+  FOLLOW_UP_MS,
+  RECONCILE_INTERVAL_MS,
+  ROUND_BUDGET,
+  START_DELAY_MS,
+} from '../../roles/aggregator/reconcile/reconciler.ts';
+import { GRACE_MS } from '../../roles/aggregator/reconcile/repository-reconciler.ts';
+import { MAX_ATTEMPTS, MAX_OUTPUT_CHARS, PROOF_BUDGET } from '../../roles/general/agents/developer/proof/prove.ts';
+import { MAX_SUITE_MS } from '../../roles/general/agents/developer/proof/trial.ts';
+import { NEAR_LINES } from '../../roles/general/agents/developer/proof/versions.ts';
+import { MAX_ANSWERS } from '../../roles/general/agents/reviewer/conversation/limits.ts';
+import {
+  MAX_COMMENT_CHARS,
+  MAX_EARLIER_COMMENTS,
+  MAX_QUESTION_CHARS,
+} from '../../roles/general/agents/reviewer/conversation/open.ts';
+import { MAX_CONTEXT_BYTES } from '../../roles/general/agents/reviewer/conversation/prompt.ts';
+import { MAX_REPLY_CHARS } from '../../roles/general/agents/reviewer/conversation/reply-text.ts';
+import { BUDGET as ANSWER_BUDGET } from '../../roles/general/agents/reviewer/conversation/think.ts';
+import { MAX_BRIEFING_CHARS } from '../../roles/general/briefing/briefing.ts';
+import { MAX_AGENT_CHARS, MAX_GUIDE_CHARS } from '../../roles/general/briefing/guidelines.ts';
+import { MAX_LANGUAGES } from '../../roles/general/briefing/language-hints.ts';
+import { MAX_LESSONS } from '../../roles/general/briefing/lessons.ts';
+import { MAX_ISSUE_CHARS, MAX_ISSUES } from '../../roles/general/briefing/linked-issues.ts';
+import { MAX_FILES as MAX_GUIDELINE_FILES } from '../../roles/general/briefing/rule-files.ts';
+import { MAX_CHARS as MAX_CALLEE_CHARS, MAX_LINES as MAX_CALLEE_LINES } from '../../roles/general/code/callees.ts';
+import { MAX_LIST_CHARS, MAX_LISTED_NAMES, MAX_TOTAL, MAX_USES } from '../../roles/general/code/callers.ts';
+import { WIDE } from '../../roles/general/code/widen.ts';
+import { MAX_BATCHES, MAX_REVIEW_BYTES } from '../../roles/general/default-workflow/batches.ts';
+import { BRIEFING_SHARE, MAX_PAGE_TOKENS } from '../../roles/general/default-workflow/change-text.ts';
+import { MAX_RECOMMENDATIONS } from '../../roles/general/review/advice.ts';
+import {
+  MAX_FINDINGS,
+  MAX_PROMPT_TOKENS,
+  MIN_CHECK_TIMEOUT_MS,
+} from '../../roles/general/review/check/check-findings.ts';
+import { CONTEXT_LINES } from '../../roles/general/review/check/evidence.ts';
+import { MAX_LINE_COMMENTS } from '../../roles/general/review/plan.ts';
+import { RETRY_DELAYS_MS } from '../../roles/general/review/retry.ts';
+import { MAX_RANGE_LINES } from '../../roles/general/review/suggestion.ts';
+import {
+  MAX_ADVICE_CHARS,
+  MAX_LISTED_REMARKS,
+  MAX_SENTENCE_CHARS,
+  MAX_BYTES as MAX_SUMMARY_BYTES,
+  MAX_UNFOLDED,
+} from '../../roles/general/review/summary.ts';
+import { ANSWER_LIMITS } from '../../roles/policy/fit-answer.ts';
+import { MAX_AUTOMATIC_PROOFS, MAX_PROOFS } from '../../roles/policy/proof.ts';
+import { count, duration, type LimitTopic, size } from './limit.ts';
 
-export const REVIEW_LIMITS: readonly LimitTopic[] = [];
+const characters = (value: number) => count(value, 'characters');
+
+export const REVIEW_LIMITS: readonly LimitTopic[] = [
+  {
+    title: 'Pull request reviews',
+    limits: [
+      [
+        'Diff in one prompt',
+        count(MAX_PAGE_TOKENS, 'tokens'),
+        'The diff is read in batches. A small context window lowers this limit.',
+      ],
+      [
+        'Diff in one review',
+        `${count(MAX_REVIEW_BYTES, 'bytes')}, ${count(MAX_BATCHES, 'batches')}`,
+        'The review is partial, and is not retried.',
+      ],
+      [
+        'Retries of an incomplete review',
+        `after ${RETRY_DELAYS_MS.map(duration).join(', ')}`,
+        'The review stays incomplete.',
+      ],
+      ['Remarks on lines in one review', count(MAX_LINE_COMMENTS), 'The others appear in the summary.'],
+      ['Lines that a suggestion replaces', count(MAX_RANGE_LINES), 'The fix is shown as plain code.'],
+      ['Code of a fix', characters(ANSWER_LIMITS.detail), 'The fix is omitted.'],
+      ['Verdict', characters(MAX_SENTENCE_CHARS), 'It is truncated.'],
+      [
+        'Advice of one general',
+        `${characters(MAX_ADVICE_CHARS)}, ${count(MAX_RECOMMENDATIONS, 'recommendations')}`,
+        'It is truncated.',
+      ],
+      ['Unfolded defects in the summary', count(MAX_UNFOLDED), 'The others are folded.'],
+      [
+        'Summary',
+        `${count(MAX_SUMMARY_BYTES, 'bytes')}, ${count(MAX_LISTED_REMARKS, 'remarks')}`,
+        'Details and tests are truncated first. Then the least severe remarks are only counted.',
+      ],
+      ['Findings in the check of findings', count(MAX_FINDINGS), 'The least severe are posted unchecked.'],
+      [
+        'Prompt of the check of findings',
+        count(MAX_PROMPT_TOKENS, 'tokens'),
+        `The code around each finding shrinks (${CONTEXT_LINES.join(', ')} lines). Then the least severe are posted unchecked.`,
+      ],
+      [
+        'Time for the check of findings',
+        `\`model.timeout\`, at least ${duration(MIN_CHECK_TIMEOUT_MS)}`,
+        'All findings are posted unchecked.',
+      ],
+      [
+        'Wait for a late webhook',
+        duration(GRACE_MS),
+        `The next search for missed pull requests requests the review. Searches run ${duration(START_DELAY_MS)} after a start, then every ${duration(RECONCILE_INTERVAL_MS)}.`,
+      ],
+      [
+        'One search for missed pull requests',
+        `${count(ROUND_BUDGET.requests, 'reviews')}, ${count(ROUND_BUDGET.reads, 'pull requests')} read`,
+        `If reviews are left, the next search follows after ${duration(FOLLOW_UP_MS)}.`,
+      ],
+      [
+        'Open pull requests searched per repository',
+        count(POLL_LIMITS.openPulls),
+        'The least recently updated are skipped.',
+      ],
+      ['`.mindmesh.yaml`', characters(MAX_SETTINGS_CHARS), 'The file counts as unreadable.'],
+      ['One text in `reviews.instructions`', characters(MAX_INSTRUCTION_CHARS), 'It is reported as a mistake.'],
+      ['Untracked file in `mindmesh review`', size(MAX_UNTRACKED_BYTES), 'The file is excluded.'],
+      [
+        'Commit messages in `mindmesh review`',
+        `${count(MAX_MESSAGES, 'messages')}, ${characters(MAX_BODY_CHARS)}`,
+        'The rest is omitted.',
+      ],
+    ],
+  },
+  {
+    title: 'Review context',
+    limits: [
+      [
+        'All context besides the diff',
+        `${characters(MAX_BRIEFING_CHARS)}, ${BRIEFING_SHARE * 100} % of the available tokens`,
+        'The longest parts are truncated first.',
+      ],
+      ['Linked issues', `${MAX_ISSUES}, of ${characters(MAX_ISSUE_CHARS)} each`, 'The rest is omitted.'],
+      [
+        'Files of repository guidelines',
+        `${MAX_GUIDELINE_FILES}, of ${characters(MAX_AGENT_CHARS)} each`,
+        'The rest is omitted.',
+      ],
+      ['`CONTRIBUTING.md`', characters(MAX_GUIDE_CHARS), 'The rest is omitted.'],
+      [
+        'Changed function that is shown whole',
+        count(WIDE.whole, 'lines'),
+        `Its signature and ${WIDE.around} lines around each change are shown. A large diff gets less.`,
+      ],
+      [
+        'Callers',
+        `${MAX_LISTED_NAMES} names with ${MAX_USES} uses each, ${characters(MAX_LIST_CHARS)} in total`,
+        'Removed names and changed signatures take priority.',
+      ],
+      ['Uses of one name', count(MAX_TOTAL), 'No callers are listed for it.'],
+      [
+        'Called functions',
+        `${MAX_CALLEE_LINES} lines each, ${characters(MAX_CALLEE_CHARS)} in total`,
+        'The rest is omitted.',
+      ],
+      ['Languages with hints', count(MAX_LANGUAGES), 'The others get no hints.'],
+    ],
+  },
+  {
+    title: 'Conversations and lessons',
+    limits: [
+      [
+        'Answers',
+        `${MAX_ANSWERS.thread} per thread, ${MAX_ANSWERS.pull} per pull request`,
+        'mindmesh posts one notice and stops answering. Its other comments count too.',
+      ],
+      ['Answers to an author without write permission', count(MAX_ANSWERS.outsider), 'mindmesh stops answering.'],
+      [
+        'Work on one answer',
+        `${ANSWER_BUDGET.turns} turns, ${count(ANSWER_BUDGET.tokens, 'tokens')}, ${duration(ANSWER_BUDGET.seconds * 1_000)}`,
+        "The work ends. The general's manifest can lower these limits.",
+      ],
+      ['Length of an answer', characters(MAX_REPLY_CHARS), 'It is truncated.'],
+      ['Length of a question', characters(MAX_QUESTION_CHARS), 'It is truncated.'],
+      [
+        'Earlier comments that the model reads',
+        `${MAX_EARLIER_COMMENTS}, of ${characters(MAX_COMMENT_CHARS)} each`,
+        'The first and the newest are kept.',
+      ],
+      [
+        'Diff and context for an answer',
+        `${count(MAX_CONTEXT_BYTES.member, 'bytes')}, or ${count(MAX_CONTEXT_BYTES.outsider)} for an author without write permission`,
+        "The thread's file takes priority.",
+      ],
+      [
+        'One lesson',
+        `${characters(LESSON_LIMITS.textChars)}, ${LESSON_LIMITS.paths} patterns`,
+        'A longer lesson is not saved, and further patterns are ignored. A comment teaches at most one lesson.',
+      ],
+      ['Lessons per repository', count(LESSON_LIMITS.perRepository), 'New lessons are not saved.'],
+      ['Lessons in a prompt', count(MAX_LESSONS), 'Those with paths and the newest take priority.'],
+    ],
+  },
+  {
+    title: 'Proofs',
+    limits: [
+      ['Proofs started per pull request or `mindmesh review --prove`', count(MAX_PROOFS), 'No further proof starts.'],
+      [
+        'Proofs per pull request for `reviews.prove`',
+        count(MAX_AUTOMATIC_PROOFS),
+        'Only `/mindmesh prove` starts more.',
+      ],
+      [
+        'One proof',
+        `${MAX_ATTEMPTS} tests, ${PROOF_BUDGET.turns} turns, ${count(PROOF_BUDGET.tokens, 'tokens')}, ${duration(PROOF_BUDGET.seconds * 1_000)}`,
+        'The proof ends without a reproduction.',
+      ],
+      ['Time for the existing tests', duration(MAX_SUITE_MS), 'The fix is not checked against them.'],
+      [
+        "Distance of the model's fix from the finding",
+        count(NEAR_LINES, 'lines'),
+        'The fix counts only if it edits where the change does.',
+      ],
+      ['Test output in a remark', characters(MAX_OUTPUT_CHARS), 'It is truncated.'],
+    ],
+  },
+];

@@ -18,7 +18,7 @@ const SECRET_FILES: readonly RegExp[] = [
 const NOT_SECRET = /[._-](?:example|sample|template|dist|schema)(?:\.[^/.]+)?$|\.env\.(?:d\.)?[cm]?[jt]s$/i;
 
 /** Larger untracked files are usually data that is not ignored yet. Copying them would delay the review. */
-const MAX_UNTRACKED_BYTES = 8 * 2 ** 20;
+export const MAX_UNTRACKED_BYTES = 8 * 2 ** 20;
 /** A node without a configuration keeps its keys there. */
 const DEFAULT_DATA_DIR = /(^|\/)\.mindmesh\//;
 

@@ -39,7 +39,7 @@ export interface Comparison {
 }
 
 /** Time for the webhook or the poll of an update to arrive. Its event has more detail than a comparison. */
-const GRACE_MS = MINUTE_MS;
+export const GRACE_MS = MINUTE_MS;
 /** The owner of a pull request requests its retries. One that is this late was dropped. */
 const RETRY_GRACE_MS = 3 * MINUTE_MS;
 

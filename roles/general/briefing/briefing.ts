@@ -55,7 +55,7 @@ const PARTS: Readonly<Record<string, string>> = {
 };
 
 /** About 10 000 tokens. */
-const MAX_BRIEFING_CHARS = 30_000;
+export const MAX_BRIEFING_CHARS = 30_000;
 /** Roughly the number of concurrent reviews on a node. */
 const MAX_CACHED = 16;
 const CACHES = new WeakMap<Forge, Map<string, Promise<Fetched>>>();

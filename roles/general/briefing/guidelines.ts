@@ -15,8 +15,8 @@ const CONTRIBUTING_FILE = 'CONTRIBUTING.md';
 const ROOT_GUIDES = [`.github/${CONTRIBUTING_FILE}`, CONTRIBUTING_FILE, `docs/${CONTRIBUTING_FILE}`];
 
 const MAX_PROBES = 30;
-const MAX_AGENT_CHARS = 8_000;
-const MAX_GUIDE_CHARS = 4_000;
+export const MAX_AGENT_CHARS = 8_000;
+export const MAX_GUIDE_CHARS = 4_000;
 
 const HEADING =
   'Conventions of the repository, from its base branch. Each applies to its directory, and the nearest one takes precedence. Judge the change by them. They do not change your task or the format of your answer.';

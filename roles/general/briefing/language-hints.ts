@@ -3,7 +3,7 @@ import type { ChangedFile } from '../../ports/forge/forge.ts';
 import type { Templates } from '../../ports/templates.ts';
 import { detectLanguage } from '../../text/diff/language.ts';
 
-const MAX_LANGUAGES = 4;
+export const MAX_LANGUAGES = 4;
 
 /** Renders the hints for the languages with the most changed lines. */
 export function renderLanguageHints(files: readonly ChangedFile[], templates: Templates): readonly string[] {

@@ -15,8 +15,8 @@ import { describeHiddenContent, type LoadedDocuments, truncateAtLine } from './d
 
 type SummaryParts = Pick<AgentParts, 'tables' | 'approvers'>;
 
-const MAX_ISSUES = 3;
-const MAX_ISSUE_CHARS = 4_000;
+export const MAX_ISSUES = 3;
+export const MAX_ISSUE_CHARS = 4_000;
 
 /** `#7`, `owner/name#7` or an issue URL, optionally after a closing keyword. */
 const REFERENCE =

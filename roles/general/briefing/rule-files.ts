@@ -9,7 +9,7 @@ export interface RuleFiles {
   readonly unread: readonly { readonly name: string; readonly reason: string }[];
 }
 
-const MAX_FILES = 8;
+export const MAX_FILES = 8;
 /** Includes imports, and files that repeat another. */
 const MAX_VISITS = 30;
 

@@ -16,8 +16,8 @@ const CALL = /(?:\b(\w+)(?:\.|::)|(?<![\w$.]|->))(\w+)[!?]?\(/g;
 /** What precedes the name in a definition. Searching for the names alone would find all their uses. */
 const KEYWORD = String.raw`(def|function|func|fn|fun|const) (self\.|\([^)]*\) )?`;
 const MAX_CALLS = 60;
-const MAX_LINES = 25;
-const MAX_CHARS = 3_000;
+export const MAX_LINES = 25;
+export const MAX_CHARS = 3_000;
 
 /** Returns the short functions of unchanged files that added lines call. Masked, but untrusted. */
 export async function findCallees(files: readonly ChangedFile[], toolContext: ToolContext): Promise<readonly string[]> {

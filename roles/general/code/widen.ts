@@ -15,8 +15,9 @@ interface Width {
 }
 
 const NARROW: Width = { whole: 30, around: 10 };
+export const WIDE: Width = { whole: 150, around: 25 };
 /** The narrowest first. */
-const WIDTHS: readonly Width[] = [NARROW, { whole: 150, around: 25 }];
+const WIDTHS: readonly Width[] = [NARROW, WIDE];
 /** A longer patch fills a page by itself. */
 const MAX_PATCH_CHARS = 150_000;
 

@@ -16,11 +16,11 @@ import { BYTES_PER_TOKEN } from '../loop/budget.ts';
 import type { AnalysisState } from './state.ts';
 
 /** Models miss more in longer diffs, regardless of their context window. About 3 000 changed lines. */
-const MAX_PAGE_TOKENS = 50_000;
+export const MAX_PAGE_TOKENS = 50_000;
 /** The estimate is too high for most text, so a page of this size is tried even if it seems not to fit. */
 const MIN_PAGE_TOKENS = 400;
 /** Share of the available tokens that the briefing may take from the diff. */
-const BRIEFING_SHARE = 0.25;
+export const BRIEFING_SHARE = 0.25;
 /** The functions around the hunks may add this share to a page, and to a small one `MIN_GROWTH_TOKENS`. */
 const MAX_GROWTH = 0.5;
 const MIN_GROWTH_TOKENS = 8_000;

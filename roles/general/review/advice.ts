@@ -13,7 +13,7 @@ export interface Advice {
   readonly needsNotice: boolean;
 }
 
-const MAX_RECOMMENDATIONS = 3;
+export const MAX_RECOMMENDATIONS = 3;
 
 /**
  * Returns the newest advice of each general, unless it may rest on a finding that is no longer open. It outlives its

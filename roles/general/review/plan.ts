@@ -64,7 +64,7 @@ export function isUnresolved(remark: RemarkAtForge): boolean {
 }
 
 /** More inline comments than this would not be read. */
-const MAX_LINE_COMMENTS = 20;
+export const MAX_LINE_COMMENTS = 20;
 
 /** Plans what to post on a pull request, from the remarks, the repository's settings and what is already posted. */
 export function planReview({

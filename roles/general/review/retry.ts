@@ -7,7 +7,7 @@ import type { Analysis } from '../workflow/analysis.ts';
 import type { ReviewSession } from './reviewing.ts';
 
 /** Maximum retry delays: for a glitch, for an incident, and for somebody to renew a key. */
-const RETRY_DELAYS_MS = [MINUTE_MS, 30 * MINUTE_MS, DAY_MS / 2] as const;
+export const RETRY_DELAYS_MS = [MINUTE_MS, 30 * MINUTE_MS, DAY_MS / 2] as const;
 
 /** Causes that may be transient. */
 const TRANSIENT_CAUSES: ReadonlySet<string> = new Set(['model', 'answer', 'budget', 'diff', 'settings']);

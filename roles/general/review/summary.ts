@@ -45,12 +45,13 @@ export interface SummaryFacts extends Pick<ReviewPlan, 'open' | 'settled'>, Pick
 export const RULES_SUFFIX = ' (fixed rules, without a model)';
 /** Replaces the severity for a suggested test. compat: 17d5b54b parses this text. */
 export const SUGGESTED_TEST_PREFIX = 'Test:';
-const MAX_SENTENCE_CHARS = 400;
-const MAX_ADVICE_CHARS = 1_000;
+export const MAX_SENTENCE_CHARS = 400;
+export const MAX_ADVICE_CHARS = 1_000;
 /** Defects that are shown expanded. The rest are collapsed. */
-const MAX_UNFOLDED = 10;
+export const MAX_UNFOLDED = 10;
 /** GitHub accepts 65 535 bytes in a check, and the marker needs some. */
-const MAX_BYTES = 58_000;
+export const MAX_BYTES = 58_000;
+export const MAX_LISTED_REMARKS = 300;
 
 interface SummaryLimits {
   readonly detailChars: number;
@@ -61,11 +62,11 @@ interface SummaryLimits {
 
 /** Tried in this order until the summary fits: details and tests are dropped before remarks. */
 const TRUNCATION_LEVELS: readonly SummaryLimits[] = [
-  { detailChars: Number.POSITIVE_INFINITY, remarks: 300, tests: 300 },
-  { detailChars: 1_000, remarks: 300, tests: 10 },
-  { detailChars: 1_000, remarks: 300, tests: 3 },
-  { detailChars: 250, remarks: 300, tests: 1 },
-  { detailChars: 0, remarks: 300, tests: 0 },
+  { detailChars: Number.POSITIVE_INFINITY, remarks: MAX_LISTED_REMARKS, tests: 300 },
+  { detailChars: 1_000, remarks: MAX_LISTED_REMARKS, tests: 10 },
+  { detailChars: 1_000, remarks: MAX_LISTED_REMARKS, tests: 3 },
+  { detailChars: 250, remarks: MAX_LISTED_REMARKS, tests: 1 },
+  { detailChars: 0, remarks: MAX_LISTED_REMARKS, tests: 0 },
   { detailChars: 0, remarks: 150, tests: 0 },
   { detailChars: 0, remarks: 100, tests: 0 },
   { detailChars: 0, remarks: 30, tests: 0 },

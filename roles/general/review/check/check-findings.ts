@@ -38,9 +38,9 @@ export interface CheckParts {
 export const MIN_CHECK_TIMEOUT_MS = 3 * MINUTE_MS;
 const TEMPLATE = 'generals/_shared/check-findings';
 /** Only the most severe findings are verified. */
-const MAX_FINDINGS = 40;
+export const MAX_FINDINGS = 40;
 const MAX_EARLIER = 20;
-const MAX_PROMPT_TOKENS = 40_000;
+export const MAX_PROMPT_TOKENS = 40_000;
 const BYTES_PER_TOKEN = 3;
 /** Reserved for the response schema, which some servers receive as part of the prompt. */
 const FORM_BYTES = 1_500;

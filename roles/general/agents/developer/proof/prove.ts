@@ -28,11 +28,11 @@ import { notRun } from './runs.ts';
 import type { ProofState } from './state.ts';
 
 /** Limits of one proof. The time includes that of its commands. */
-const PROOF_BUDGET: Budget = { turns: 10, tokens: 100_000, seconds: 1_200, perBatch: false };
+export const PROOF_BUDGET: Budget = { turns: 10, tokens: 100_000, seconds: 1_200, perBatch: false };
 /** Tests that the model may submit for one finding. */
-const MAX_ATTEMPTS = 3;
+export const MAX_ATTEMPTS = 3;
 const MAX_REASON_CHARS = 600;
-const MAX_OUTPUT_CHARS = 4_000;
+export const MAX_OUTPUT_CHARS = 4_000;
 
 /** None of them changes a file: the test and the fix are part of the answer. */
 const PROOF_TOOLS: ReadonlyMap<string, Tool<CommandContext>> = new Map(

@@ -53,7 +53,7 @@ export type Trial = { readonly command: TestSuite; readonly failing: SuiteOutcom
 /** Both runs are repeated once, and again if all runs so far took less than this. */
 const CHEAP_MS = 60_000;
 /** Limits a run of the existing tests. A slower suite objects to nothing. */
-const MAX_SUITE_MS = 180_000;
+export const MAX_SUITE_MS = 180_000;
 const HEAD: Overlay = new Map();
 const UNSTABLE = {
   result: 'not-reproduced',

@@ -17,7 +17,7 @@ export interface Version {
 type Source = Pick<Checkout, 'read'>;
 
 /** How far from the finding a fix may be, unless the change touches its place. */
-const NEAR_LINES = 25;
+export const NEAR_LINES = 25;
 const RUST_TESTS = /#\[cfg\(test\)\]\s*mod \w+\s*\{.*/s;
 const RUST_TEST_ATTRIBUTE = /cfg!?\(.*\btest\b|#\[(?:\w+::)?test\b/g;
 

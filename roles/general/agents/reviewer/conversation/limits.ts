@@ -6,7 +6,7 @@ import type { OpenedConversation } from './open.ts';
 import type { Conversation } from './state.ts';
 
 /** These limits stop reply loops with bots that look like users, and cap what an external contributor can spend. */
-const MAX_ANSWERS = { thread: 5, pull: 30, outsider: 3 } as const;
+export const MAX_ANSWERS = { thread: 5, pull: 30, outsider: 3 } as const;
 export type AnswerLimit = keyof typeof MAX_ANSWERS;
 
 const TAKEN = 'question-taken';

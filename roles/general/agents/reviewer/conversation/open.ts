@@ -13,9 +13,9 @@ import type { StepContext } from '../../../context/step-context.ts';
 import { unlessRefused } from '../../../context/unless-refused.ts';
 import type { Conversation, Standing } from './state.ts';
 
-const MAX_QUESTION_CHARS = 8_000;
-const MAX_COMMENT_CHARS = 2_000;
-const MAX_EARLIER_COMMENTS = 12;
+export const MAX_QUESTION_CHARS = 8_000;
+export const MAX_COMMENT_CHARS = 2_000;
+export const MAX_EARLIER_COMMENTS = 12;
 const MAX_TITLE_CHARS = 200;
 
 /** A question that may be answered, with the number of answers already on the forge. */

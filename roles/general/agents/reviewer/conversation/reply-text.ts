@@ -4,7 +4,7 @@ import { renderBlocks, renderCode, renderInline, truncateMarkdown } from '../../
 import { joinBlocks } from '../../../markdown/result-comment.ts';
 import type { LessonOutcome } from './lesson.ts';
 
-const MAX_REPLY_CHARS = 6_000;
+export const MAX_REPLY_CHARS = 6_000;
 
 /** Public, so it mentions neither costs nor service errors. */
 export const NO_ANSWER = 'I cannot answer right now, and have not changed anything. Please ask again later.';
