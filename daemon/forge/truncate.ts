@@ -4,7 +4,7 @@ import { clipMarkdown } from '../../roles/text/markdown/clip-markdown.ts';
  * GitHub accepts a body of 65 536 characters, and a check summary of 65 535 bytes. This leaves room for the marker and
  * the note.
  */
-const MAX_LENGTH = 60_000;
+export const MAX_LENGTH = 60_000;
 
 /** Truncates the body of a comment or review to GitHub's limit, and appends a note. */
 export function truncateBody(text: string): string {

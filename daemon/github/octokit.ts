@@ -37,8 +37,8 @@ const BACKOFF_FACTORS = [1, 4];
  * time with a second between them.
  * https://docs.github.com/rest/using-the-rest-api/best-practices-for-using-the-rest-api
  */
-const READ_LIMITS = { concurrency: 10, burst: 200, intervalMs: 150 };
-const WRITE_LIMITS = { concurrency: 1, burst: 1, intervalMs: 1_000 };
+export const READ_LIMITS = { concurrency: 10, burst: 200, intervalMs: 150 };
+export const WRITE_LIMITS = { concurrency: 1, burst: 1, intervalMs: 1_000 };
 
 /** Errors with a `retry-after` header are not retried here, because nothing may be sent before that time. */
 const RetryableErrorSchema = z.object({

@@ -19,10 +19,10 @@ const ErrorsSchema = z.object({ errors: z.array(z.object({ type: z.string().opti
 /** If GitHub states no duration, clients must wait this long and then back off exponentially. */
 const DEFAULT_WAIT_S = 60;
 /** All limits of GitHub are counted per hour. */
-const MAX_WAIT_S = 3_600;
+export const MAX_WAIT_S = 3_600;
 const RATE_LIMIT_MESSAGE = /\brate limit\b/i;
 const TOO_QUICK_MESSAGE = /was submitted too quickly/i;
-const MAX_CREATIONS_PER_HOUR = 500;
+export const MAX_CREATIONS_PER_HOUR = 500;
 /** Requests that create content for people to read. */
 const CONTENT_CREATION_ROUTE = /^POST .*\/(comments|replies|reviews|issues|pulls)$/;
 

@@ -53,7 +53,7 @@ export interface PaidCompletion<T> extends Completion<T> {
 }
 
 /** Longest wait for the rate limit. Beyond that, falling back to the next model is faster. */
-const MAX_RATE_WAIT_MS = 30_000;
+export const MAX_RATE_WAIT_MS = 30_000;
 /** Proxies end a slow request with 504 or a closed connection, the strictest after 29 s. */
 const MIN_PROXY_TIMEOUT_MS = 25_000;
 

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { fillIn } from '../journeys/manual.ts';
+import { fillIn, readPage } from '../journeys/manual.ts';
 import { needTool } from './need.ts';
 import { newcomer, typed } from './newcomer.ts';
 import { blocksOf } from './readme-text.ts';
@@ -12,8 +12,9 @@ const ROOT = resolve(import.meta.dirname, '../..');
 /** Includes the installation of packages and a build. */
 const INSTALL_MS = 420_000;
 const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
-const [PACK = '', INSTALL = ''] = blocksOf(readFileSync(join(ROOT, 'README.md'), 'utf8')).commands;
-const PACK_URL = /`(npm pack git\+\S+)`/.exec(readFileSync(join(ROOT, 'README.md'), 'utf8'))?.[1];
+const PAGE = readPage('docs/getting-started.md');
+const [PACK = '', INSTALL = ''] = blocksOf(PAGE).commands;
+const PACK_URL = /`(npm pack git\+\S+)`/.exec(PAGE)?.[1];
 
 /** Types the lines in an empty directory, with a global prefix of its own, and checks the installed command. */
 function install(t: TestContext, lines: readonly string[]): void {

@@ -1,26 +1,19 @@
-/** Code blocks of a page, indented by four spaces or fenced, and the commands in its tables. */
+import { blocksOf as fencedBlocksOf } from '../journeys/manual.ts';
+
+/** Fenced code blocks of a page, and the commands in its tables. */
 export interface ReadmeBlocks {
-  /** Lines and first cells of table rows that start like a command. */
+  /** Lines of `sh` blocks and first cells of table rows that start like a command. */
   readonly commands: readonly string[];
-  /** Fenced blocks without a language: terminal output. */
+  /** Blocks of `text`: terminal output. */
   readonly transcripts: readonly string[];
-  /** Fenced blocks of YAML. */
-  readonly yaml: readonly string[];
 }
 
-const FENCED = /^```(\w*)\n([\s\S]*?)^```$/gm;
-
 export function blocksOf(markdown: string): ReadmeBlocks {
-  const fenced = [...markdown.matchAll(FENCED)].map(([, language = '', text = '']) => ({ language, text }));
-  const indented = markdown
-    .replaceAll(FENCED, '')
-    .split('\n')
-    .filter((line) => line.startsWith('    '));
+  const lines = fencedBlocksOf(markdown, 'sh').flatMap((block) => block.split('\n'));
   const cells = [...markdown.matchAll(/^\| `([^`]+)` \|/gm)].map(([, text = '']) => text);
   return {
-    commands: [...indented.map((line) => line.trim()), ...cells].filter((line) => /^(npm|git|node|sed) /.test(line)),
-    transcripts: fenced.filter(({ language }) => language === '').map(({ text }) => text),
-    yaml: fenced.filter(({ language }) => language === 'yaml').map(({ text }) => text),
+    commands: [...lines, ...cells].filter((line) => /^(npm|git|node|sed) /.test(line)),
+    transcripts: fencedBlocksOf(markdown, 'text'),
   };
 }
 

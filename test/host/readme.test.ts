@@ -16,8 +16,9 @@ const FIRST_START_MS = 420_000;
 const MINDMESH = 'npm run -s mindmesh --';
 const EMIT = `sed s/ec26c3e5/11111111/g templates/samples/pull-request-opened.json | ${MINDMESH} emit --event pull_request -`;
 
+const GETTING_STARTED = 'docs/getting-started.md';
 /** Pages that new users read first. */
-const PAGES = ['README.md', 'docs/getting-started.md'];
+const PAGES = ['README.md', GETTING_STARTED];
 
 /** All commands on these pages: `run` below, or the reason why not. */
 const COMMANDS_OF_PAGES: Readonly<Record<string, string>> = {
@@ -26,11 +27,6 @@ const COMMANDS_OF_PAGES: Readonly<Record<string, string>> = {
   'npm start': 'run',
   'npm test': 'this test is one of those it does not run, and the others have been or will be',
   [EMIT]: 'run',
-  'npm run check': '.ci/run calls it, in a fresh clone too',
-  'npm test -- PATH': 'run, for a small PATH',
-  'npm run dev': 'run',
-  'npm run build': 'run',
-  'npm run package': 'packages.test.ts runs it',
 };
 
 describe('README and getting started, in a fresh clone', () => {
@@ -38,6 +34,7 @@ describe('README and getting started, in a fresh clone', () => {
   let clone: string;
   let somebody: Newcomer;
   let pages: string;
+  let transcripts: readonly string[];
   let mesh: Running | undefined;
 
   before(() => {
@@ -50,6 +47,7 @@ describe('README and getting started, in a fresh clone', () => {
     runTool('git', ['clone', '--quiet', ROOT, clone], { env: { GIT_CONFIG_GLOBAL: config } });
     somebody = newcomer(dir);
     pages = PAGES.map((page) => readFileSync(join(clone, page), 'utf8')).join('\n');
+    ({ transcripts } = blocksOf(readFileSync(join(clone, GETTING_STARTED), 'utf8')));
   });
   after(async () => {
     mesh?.kill();
@@ -72,7 +70,7 @@ describe('README and getting started, in a fresh clone', () => {
       named.filter((name) => scripts[name] === undefined),
       [],
     );
-    assert.deepEqual([...blocksOf(pages).commands].sort(), Object.keys(COMMANDS_OF_PAGES).sort());
+    assert.deepEqual([...new Set(blocksOf(pages).commands)].sort(), Object.keys(COMMANDS_OF_PAGES).sort());
   });
 
   it('host / README / npm start: a fresh clone installs its packages, and a sample goes through the mesh', {
@@ -82,7 +80,7 @@ describe('README and getting started, in a fresh clone', () => {
     mesh = startTyped('npm', ['start'], somebody, clone);
     await mesh.says(/Press Ctrl-C to stop\./, FIRST_START_MS);
     assert.match(mesh.stderr(), /installing packages with npm ci \(first start\)/);
-    const [, transcript = ''] = blocksOf(pages).transcripts;
+    const [transcript = ''] = transcripts;
     assert.match(transcript, /nodes are up/);
     assert.deepEqual(missingLines(transcript, `${mesh.stderr()}${mesh.stdout()}`), []);
   });
@@ -99,7 +97,7 @@ describe('README and getting started, in a fresh clone', () => {
     const [, line = ''] = /^Try: (.+)$/m.exec(mesh?.stdout() ?? '') ?? [];
     assert.ok(line.startsWith(`${MINDMESH} explain github:`), line);
     const story = await waitFor('the sample to settle', () => settledStory(typeWell(line)));
-    const [, , transcript = ''] = blocksOf(pages).transcripts;
+    const [, transcript = ''] = transcripts;
     assert.match(transcript, /decided/);
     assert.deepEqual(missingLines(transcript, story), []);
   });

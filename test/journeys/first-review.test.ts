@@ -1,11 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EventLine } from '../../protocols/api/operator.ts';
-import { answerWith, DEFECT, finding, isAskedAs, isCheck, LOGIN, STRICT_LOGIN } from '../e2e/review-command/rig.ts';
+import {
+  answerWith,
+  finding,
+  isAskedAs,
+  isCheck,
+  LOGIN,
+  DEFECT as LOOSE_COMPARISON,
+} from '../e2e/review-command/rig.ts';
+import { missingLines } from '../host/readme-text.ts';
 import { APP } from '../support/github-lab/accounts.ts';
 import { startEnterprise } from '../support/init-rig.ts';
 import type { Mind } from '../support/model-servers/model-server.ts';
-import { fillIn, readExamples } from './manual.ts';
+import { blocksOf, fillIn, openTutorial, readPage } from './manual.ts';
 import {
   awaitEnd,
   awaitReview,
@@ -19,20 +27,29 @@ import {
 } from './services.ts';
 import { Terminal } from './terminal.ts';
 
-const [INIT, RUN = ''] = readExamples('README.md', '## Connect a repository').commands;
+const [INIT_OUTPUT = '', , EXPLAIN_OUTPUT = ''] = blocksOf(readPage('docs/tutorials/first-review.md'), 'text');
 const CHECK = 'quality-assurance-general';
+const INJECTION = {
+  severity: 'high',
+  title: 'SQL injection',
+  detail: 'The name is inserted into the query. Pass it as a parameter.',
+  where: 'login.js',
+  line: 2,
+};
 
 /** Two generals see the defect, and later its fix: one writes reviews, the other a check. */
 const mind: Mind = (asked) => {
   if (isCheck(asked)) return finding()(asked);
   const sees = isAskedAs(asked, 'code-review') || isAskedAs(asked, 'quality-assurance');
   const [, open] = /<<<OPEN \w+\n(.*?)\nOPEN \w+>>>/s.exec(asked.text) ?? [];
-  if (open === undefined) return answerWith(sees ? [DEFECT] : []);
-  const settled = asked.text.includes('a === b') ? JSON.parse(open).map(({ id }: { id: string }) => id) : [];
+  if (open === undefined)
+    return answerWith(sees ? [asked.text.includes('src/login.ts') ? LOOSE_COMPARISON : INJECTION] : []);
+  const settled = asked.text.includes('name = $1') ? JSON.parse(open).map(({ id }: { id: string }) => id) : [];
   return { value: { ...answerWith([]).value, settled } };
 };
 
 test('journey / connect a repository and get a review', async (t) => {
+  const tutorial = openTutorial('first-review');
   const terminal = await Terminal.open(t);
   let onWrite = (_path: string): unknown => undefined;
   const { lab, github, target } = await startEnterprise(t, {
@@ -42,33 +59,43 @@ test('journey / connect a repository and get a review', async (t) => {
   const alice = lab.as('alice');
   await startModel(t, terminal, mind);
   await terminal.type('git init -q');
+  terminal.write('.gitconfig', '[user]\nname = Alice\nemail = alice@example.com\n');
+  assert.match(await terminal.type(tutorial.take('mindmesh version')), /^mindmesh \d/);
 
-  const init = await startInit(terminal, `${fillIn(INIT, { 'acme/app': target })} --poll-interval 1s`);
-  await terminal.until('init to ask for the node', () => init.printed().includes(RUN));
+  const initLine = fillIn(tutorial.take('mindmesh init'), { 'acme/app': target });
+  const runLine = tutorial.take('mindmesh run');
+  const init = await startInit(terminal, `${initLine} --poll-interval 1s`);
+  await terminal.until('init to ask for the node', () => init.printed().includes(runLine));
   // The second terminal has no variables of a model.
   delete terminal.env.OPENAI_API_KEY;
   delete terminal.env.OPENAI_BASE_URL;
-  const node = await terminal.run(RUN);
+  const node = await terminal.run(runLine);
   await terminal.until('the first poll', () => node.printed().includes('polling started'));
-  await alice.push({ branch: 'login', files: { 'src/login.ts': LOGIN } });
+  const origin = { 'https://github.com/acme/app.git': lab.gitUrl('acme/app', 'alice') };
+  await terminal.type(fillIn(tutorial.take('git clone'), origin));
   const number = await alice.openPull({ head: 'login', title: 'Add a login', body: '' });
   assert.equal(await init.ended, 0, init.printed() + node.printed());
   assert.match(init.printed(), /✓ Posted a response on acme\/app#1: http/);
 
   const first = await awaitReview(terminal, alice, number);
   assert.equal(first.comments.length, 1);
-  assert.match(first.comments[0] ?? '', /\*\*high\*\* Loose comparison .*src\/login\.ts:2/);
-  assert.deepEqual([first.reviews, first.remarks], [['COMMENTED'], ['src/login.ts:2']]);
+  assert.match(first.comments[0] ?? '', /\*\*high\*\* SQL injection .*login\.js:2/);
+  assert.deepEqual([first.reviews, first.remarks], [['COMMENTED'], ['login.js:2']]);
   assert.deepEqual(first.checks, ['mindmesh: failure', `${CHECK}: failure`]);
   assert.deepEqual(github.refused, [], 'the App has every permission that a first review needs');
+  assert.deepEqual(missingLines(INIT_OUTPUT, init.printed()), []);
+  assert.match(await terminal.type(tutorial.take('mindmesh ui')), /http:\/\/127\.0\.0\.1:\d+\/ui\/#code=/);
+  const explained = await terminal.type(tutorial.take('mindmesh explain'));
+  assert.deepEqual(missingLines(EXPLAIN_OUTPUT, explained), [], explained);
 
   // The node dies while it reports the check of the fix.
   onWrite = (path) => path.includes('/check-runs') && node.kill('SIGKILL');
-  await alice.push({ branch: 'login', files: { 'src/login.ts': STRICT_LOGIN } });
+  await terminal.type(tutorial.take('git commit -am'));
+  tutorial.assertAllTaken();
   assert.equal(await node.ended, 'SIGKILL');
   onWrite = () => undefined;
   await alice.label(number, 'bug');
-  const restarted = await terminal.run(RUN);
+  const restarted = await terminal.run(runLine);
   await awaitEnd(terminal, 'pr_updated', `acme/app#${number}`);
   const second = await terminal.until('the summary of the fix', async () => {
     const view = await viewPull(alice, number);

@@ -25,7 +25,7 @@ export interface CloneBounds {
   readonly timeMs: number;
 }
 
-const DEFAULT_BOUNDS: CloneBounds = { diskBytes: 256 * 2 ** 20, timeMs: 120_000 };
+export const DEFAULT_BOUNDS: CloneBounds = { diskBytes: 256 * 2 ** 20, timeMs: 120_000 };
 
 /** Creates one scratch clone at a time. */
 export class GitClones implements Clones {

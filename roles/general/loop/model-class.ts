@@ -4,7 +4,7 @@ import type { TurnRequest } from '../../ports/models/model.ts';
 import { countChangedLines, measureChange } from '../rules/size.ts';
 
 /** A small model sees only parts of changes this large, not how they fit together. */
-const LARGE_CHANGE = { lines: 1_000, files: 30 };
+export const LARGE_CHANGE = { lines: 1_000, files: 30 };
 
 /** Returns the model class of the manifest, or `large` for a large change. */
 export function selectModelClass({ modelClass }: Manifest, event: MeshEvent): TurnRequest<unknown>['modelClass'] {
