@@ -5,11 +5,11 @@ import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Connections } from './connections.ts';
 
 const CHECK_INTERVAL_MS = 10_000;
-const SILENCE_THRESHOLD_MS = 20_000;
+export const SILENCE_THRESHOLD_MS = 20_000;
 /** An active peer is still pinged this often, to measure its round trip time. */
 const RTT_INTERVAL_MS = 5 * 60_000;
 /** Generous, because one failed ping closes the connection: overload must not close healthy ones. */
-const PING_TIMEOUT_MS = 20_000;
+export const PING_TIMEOUT_MS = 20_000;
 
 export interface KeepaliveParts {
   readonly connections: Pick<Connections, 'peers' | 'all' | 'ageOf'>;

@@ -337,7 +337,7 @@ export function exitOnDiskFailure({ replica, runtime }: Core): void {
 }
 
 /** Part of the 25 s shutdown budget. A peer that is up needs milliseconds. */
-const FINAL_REPLICATION_TIMEOUT_MS = 4_000;
+export const FINAL_REPLICATION_TIMEOUT_MS = 4_000;
 
 /** Waits until this node's last records are replicated: it may never come back. */
 async function replicateLastRecords({ logSync, mesh, runtime }: Core): Promise<void> {

@@ -26,7 +26,7 @@ import { readStats } from './stats.ts';
 const IN_FLIGHT_LIMIT = 4_096;
 
 /** GitHub waits 10 s for a response; a running node stores a record within milliseconds (I1). */
-const REPLICATION_TIMEOUT_MS = 5_000;
+export const REPLICATION_TIMEOUT_MS = 5_000;
 
 /** Size of the cache of repository names, 100 bytes each. */
 const MAX_CACHED_NAMES = 10_000;

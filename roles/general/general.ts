@@ -61,7 +61,7 @@ export interface GeneralParts extends Omit<HandlerParts, 'self'> {
 
 /** A quota may be raised at any time, so owners retry soon. */
 const QUOTA_RETRY_MS = 5_000;
-const DRAIN_MS = 12_000;
+export const DRAIN_MS = 12_000;
 /** A node that restarted reports its inbox to the owners as soon as connections are up. */
 const FIRST_HEARTBEAT_MS = 5_000;
 

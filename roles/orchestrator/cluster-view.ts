@@ -22,7 +22,7 @@ export interface ClusterViewParts {
 }
 
 /** How long absent clusters are waited for after their nodes last wrote a card (W6). */
-const CARD_TTL_MS = 7 * DAY_MS;
+export const CARD_TTL_MS = 7 * DAY_MS;
 
 /** A node that was seen this recently may only be restarting. */
 const RESTART_GRACE_MS = 120_000;

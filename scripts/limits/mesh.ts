@@ -1,3 +1,96 @@
-import type { LimitTopic } from './limit.ts';
+import { PING_TIMEOUT_MS, SILENCE_THRESHOLD_MS } from '../../daemon/mesh/keepalive.ts';
+import { FINAL_REPLICATION_TIMEOUT_MS } from '../../daemon/node/core.ts';
+import { STOP_TIMEOUT_MS } from '../../daemon/node/lifecycle.ts';
+import { LIMITS } from '../../protocols/names.ts';
+import { SESSION_STATE_BYTES } from '../../protocols/records/record.ts';
+import { CATCH_UP_WINDOW } from '../../protocols/wire/log-sync.ts';
+import { LEASE_MS, MAX_ATTEMPTS, RUNNING_INTERVAL_MS } from '../../protocols/work/dispatch.ts';
+import { REPLICATION_TIMEOUT_MS } from '../../roles/aggregator/aggregator.ts';
+import { DRAIN_MS } from '../../roles/general/general.ts';
+import { FAILURE_THRESHOLD, PROBE_INTERVAL_MS } from '../../roles/general/tasks/breaker.ts';
+import { MAX_RESUMES } from '../../roles/general/workflow/session.ts';
+import { CARD_TTL_MS } from '../../roles/orchestrator/cluster-view.ts';
+import { BACKOFF_CAP_MS } from '../../roles/policy/backoff.ts';
+import { AGEING_MS } from '../../roles/policy/priority.ts';
+import { REVIEW_TTL_MS } from '../../roles/replica/retention/expire-reviews.ts';
+import { DEAD_LETTER_RETENTION } from '../../roles/replica/retention/retained-dead-letters.ts';
+import { MAX_LINKS } from '../../roles/replica/sync/choose-links.ts';
+import { ANSWER_TIMEOUT_MS, UNREACHABLE_TIMEOUT_MS } from '../../roles/replica/sync/floor-wait.ts';
+import { MAX_PEER_HOLD_MS } from '../../roles/replica/sync/peer-progress.ts';
+import { count, duration, type LimitTopic, size } from './limit.ts';
 
-export const MESH_LIMITS: readonly LimitTopic[] = [];
+export const MESH_LIMITS: readonly LimitTopic[] = [
+  {
+    title: 'Log replication',
+    limits: [
+      ['Size of a record', size(LIMITS.recordBytes), 'A larger body is stored as a blob.'],
+      [
+        'Commit group',
+        `${count(LIMITS.groupRecords, 'records')} or ${size(LIMITS.groupBytes)}`,
+        'Further records join the next group.',
+      ],
+      ['Links over which a node pushes commits', count(MAX_LINKS), 'Other nodes get the commits through peers.'],
+      ['Batches in flight during catch-up', count(CATCH_UP_WINDOW), 'The sender waits.'],
+      [
+        'Wait for a second disk, with `ingest.ack: peer`',
+        duration(REPLICATION_TIMEOUT_MS),
+        'The webhook gets 503. Its event stays stored.',
+      ],
+      [
+        'Wait for a peer to copy the log at shutdown',
+        duration(FINAL_REPLICATION_TIMEOUT_MS),
+        'The node logs a warning.',
+      ],
+      [
+        'Silence on a connection',
+        duration(SILENCE_THRESHOLD_MS),
+        `The node pings the peer, and closes the connection after another ${duration(PING_TIMEOUT_MS)}.`,
+      ],
+    ],
+  },
+  {
+    title: 'Retention of records',
+    limits: [
+      [
+        'Wait for a peer that is missing records',
+        duration(MAX_PEER_HOLD_MS),
+        'Retention no longer waits for that peer.',
+      ],
+      [
+        'Dead letters',
+        `${duration(DEAD_LETTER_RETENTION.ms)}, the newest ${count(DEAD_LETTER_RETENTION.maxCount)}`,
+        'Older dead letters are dropped.',
+      ],
+      ['Review state of a pull request', duration(REVIEW_TTL_MS), 'The state is dropped.'],
+      ['Wait for all links to confirm a floor', duration(ANSWER_TIMEOUT_MS), 'The node skips to the floor.'],
+      [
+        'Wait at a floor that is in doubt',
+        duration(UNREACHABLE_TIMEOUT_MS),
+        'The node skips to the floor, unless the missing records are [too young](floor.md#below-a-floor).',
+      ],
+    ],
+  },
+  {
+    title: 'Task scheduling',
+    limits: [
+      ['Attempts of a task', count(MAX_ATTEMPTS), 'The task becomes a dead letter.'],
+      ['Backoff between attempts', duration(BACKOFF_CAP_MS), 'The delay grows no further.'],
+      [
+        `Lease of a task, renewed every ${duration(RUNNING_INTERVAL_MS)}`,
+        duration(LEASE_MS),
+        'The owner reassigns the task.',
+      ],
+      [
+        'Tasks of one general that fail in a row',
+        count(FAILURE_THRESHOLD),
+        `The circuit breaker admits one task every ${duration(PROBE_INTERVAL_MS)}.`,
+      ],
+      ['Interruptions of one step of a session', count(MAX_RESUMES), 'The task starts over with a new attempt.'],
+      ['State of a session in one record', size(SESSION_STATE_BYTES), 'The state is copied to other nodes separately.'],
+      ['Wait in the queue', duration(AGEING_MS), 'The task gains one priority class.'],
+      ['Absence of a cluster', duration(CARD_TTL_MS), 'Broadcasts no longer include the cluster.'],
+      ['Work in progress at shutdown', duration(DRAIN_MS), 'The attempt fails with `left`, and the task is retried.'],
+      ['Shutdown of a node', duration(STOP_TIMEOUT_MS), 'The node stops waiting for the remaining steps.'],
+    ],
+  },
+];

@@ -5,9 +5,9 @@ import { countsAgainstGeneral, detectOutage, isAccessRefused } from '../../polic
 import type { Runtime } from '../../ports/runtime.ts';
 
 /** After this many different tasks failed in a row, the next ones would fail too. */
-const FAILURE_THRESHOLD = 3;
+export const FAILURE_THRESHOLD = 3;
 /** Time between probes of a general that keeps failing. */
-const PROBE_INTERVAL_MS = 60_000;
+export const PROBE_INTERVAL_MS = 60_000;
 /** Minimum pause, even if a service's retry-after time has already passed. */
 const MIN_PAUSE_MS = 1_000;
 /**

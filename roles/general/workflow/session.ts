@@ -40,7 +40,7 @@ export interface SessionsParts {
 }
 
 /** A session that is resumed this often without finishing a step is in a crash loop, and is not resumed again. */
-const MAX_RESUMES = 8;
+export const MAX_RESUMES = 8;
 
 /** Keeps the sessions of this node's generals in the log, so that they survive the process. */
 export class Sessions {

@@ -8,7 +8,7 @@ import { isAboutReview } from '../tables/review-ends.ts';
 import { getRow, type Row, rangeRows } from '../tables/rows.ts';
 
 /** How long reviewed heads are remembered: longer than most pull requests stay open. */
-const REVIEW_TTL_MS = 90 * DAY_MS;
+export const REVIEW_TTL_MS = 90 * DAY_MS;
 
 /** Rows read at a time. */
 const PAGE_SIZE = 512;

@@ -56,9 +56,9 @@ interface Skip {
 /** A node that has just started is still connecting with others. */
 const CONNECT_GRACE_MS = 3_000;
 /** Timeout for the responses of links. Broken connections are closed after 30 s at most. */
-const ANSWER_TIMEOUT_MS = 45_000;
+export const ANSWER_TIMEOUT_MS = 45_000;
 /** How long this node waits for an unreachable member that may have old records. */
-const UNREACHABLE_TIMEOUT_MS = 5 * 60_000;
+export const UNREACHABLE_TIMEOUT_MS = 5 * 60_000;
 const POLL_MS = 1_000;
 /** Many logs continue at about the same time, and one request covers them all. */
 const RESUME_DEBOUNCE_MS = 20;

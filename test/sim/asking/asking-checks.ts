@@ -5,7 +5,18 @@ import { MAX_CHILDREN } from '../../../roles/general/default-workflow/asking/pla
 import type { AskingWorld } from './asking-world.ts';
 import { type CuriousModel, parseTurn } from './curious-model.ts';
 
-export const ASKING_COUNTS = ['repeatedChildren', 'deadlocks', 'leftWaiting', 'overBudget', 'misrouted'] as const;
+export const ASKING_COUNTS = [
+  /** A question became two events, or one node asked or answered it twice. */
+  'repeatedChildren',
+  /** A task reached its deadline or ran out of attempts. */
+  'deadlocks',
+  /** Work stays open. */
+  'leftWaiting',
+  /** A task and its children used more tokens than it had, or are too many or too deep. */
+  'overBudget',
+  /** An older node got a question, or a task got the answer to another question. */
+  'misrouted',
+] as const;
 export type AskingCount = (typeof ASKING_COUNTS)[number];
 
 /** Returns what must never happen, by kind. @param tokens the budget of a task that nobody asked */

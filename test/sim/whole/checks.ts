@@ -11,7 +11,18 @@ import { SWEEP } from './sim-node.ts';
 import { wallAt } from './sim-runtime.ts';
 import type { Host, World } from './world.ts';
 
-export const COUNTS = ['ackedLost', 'duplicatedEffects', 'notConverged', 'orderViolations', 'lockViolations'] as const;
+export const COUNTS = [
+  /** An acknowledged event or an accepted task is on no disk. */
+  'ackedLost',
+  /** A task has two comments, or a head has two reviews by one general. */
+  'duplicatedEffects',
+  /** Nodes differ, work stays open, or tables do not match their logs. */
+  'notConverged',
+  /** Tasks of one subject started out of order. */
+  'orderViolations',
+  /** A push overwrote an unseen commit. */
+  'lockViolations',
+] as const;
 export type Count = (typeof COUNTS)[number];
 
 /** Something that must never happen, with the event that it concerns, if any. */
