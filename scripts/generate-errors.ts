@@ -1,6 +1,5 @@
-// Generates docs/errors.md from protocols/errors.ts.
-import { ERRORS } from '../protocols/errors.ts';
+// Generates docs/errors.md from the tables in protocols/errors.
 import { renderErrors } from './render-docs.ts';
 import { writeGenerated } from './write-generated.ts';
 
-writeGenerated('docs/errors.md', renderErrors(ERRORS));
+writeGenerated('docs/errors.md', renderErrors());

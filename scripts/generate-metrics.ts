@@ -1,6 +1,5 @@
 // Generates docs/metrics.md from roles/ports/metrics.ts.
-import { METRICS } from '../roles/ports/metrics.ts';
 import { renderMetrics } from './render-docs.ts';
 import { writeGenerated } from './write-generated.ts';
 
-writeGenerated('docs/metrics.md', renderMetrics(METRICS));
+writeGenerated('docs/metrics.md', renderMetrics());

@@ -24,7 +24,9 @@ const EXIT_MEANINGS: Readonly<Record<string, string>> = {
 const INTRODUCTION = `# Commands
 
 This page lists every command of \`mindmesh\`. In a terminal, \`mindmesh COMMAND --help\` shows the same text.
-Options come after the command, as in \`mindmesh status -o json\`.`;
+
+Options come after the command, as in \`mindmesh status -o json\`. Every list accepts both \`ls\` and \`list\`. In a terminal,
+tables show only the end of a long id, and every command accepts that short form.`;
 
 const CONNECTING = `Most commands query a running node, also called the daemon. They find it without options if it is configured in the
 current directory, was started by \`mindmesh dev\`, or runs as the service of this machine. To query a remote node, pass

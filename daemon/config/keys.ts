@@ -57,5 +57,5 @@ function describeTakes(schema: z.ZodType): string {
   if (core instanceof z.ZodArray) return `list of ${describeTakes(getItemSchema(core) ?? core)}`;
   if (core instanceof z.ZodBoolean) return 'true | false';
   if (core instanceof z.ZodNumber) return 'number';
-  return core instanceof z.ZodObject ? 'mapping' : 'text';
+  return core instanceof z.ZodObject || core instanceof z.ZodRecord ? 'mapping' : 'text';
 }

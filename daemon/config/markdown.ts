@@ -1,6 +1,6 @@
-/** A code span, a page of the manual, a URL, a flag or a variable, or a character that Markdown would interpret. */
+/** A code span, a page of the manual, a URL, a flag, a variable or braces, or a character that Markdown would interpret. */
 const TOKEN =
-  /(`[^`]*`)|\bdocs\/([\w/-]+\.md(?:#[\w-]+)?)|(https?:\/\/[^\s,;)]*[^\s,;).]|(?<![\w-])--[a-z][a-z-]*|\$[A-Z_]+)|[*<]/g;
+  /(`[^`]*`)|\bdocs\/([\w/-]+\.md(?:#[\w-]+)?)|(https?:\/\/[^\s,;)]*[^\s,;).]|(?<![\w-])--[a-z][a-z-]*|\$[A-Z_]+|\{[^{}`]*\})|[*<]/g;
 
 /** Converts a text for the terminal to Markdown for a page in docs/. */
 export function toMarkdown(text: string): string {

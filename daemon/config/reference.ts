@@ -2,76 +2,129 @@ import { SECTIONS } from './config.ts';
 import { ENVIRONMENT, OTHER_VARIABLES } from './environment.ts';
 import { FLAGS } from './flags.ts';
 import { type KeyInfo, listAllKeys } from './keys.ts';
+import { inlineCode, renderTable, toMarkdown } from './markdown.ts';
 
 /** Renders docs/configuration.md from the schemas. */
 export function renderReference(): string {
   const keys = listAllKeys();
-  const sections = SECTIONS.map((section) => {
+  const overview = SECTIONS.map(({ name, about }) => [
+    `[${inlineCode(name)}](#${name})`,
+    toMarkdown(about.split(/(?<=\.) /)[0] ?? ''),
+  ]);
+  const sections = SECTIONS.flatMap((section) => {
     const own = keys.filter(
       ({ key }) =>
         key === section.name || (/^[.[]/.test(key.slice(section.name.length)) && key.startsWith(section.name)),
     );
-    return [`## ${section.name}`, section.about, ...own.map(renderKey)].join('\n\n');
+    return [`## ${section.name}`, toMarkdown(section.about), ...own.map(renderKey)];
   });
-  return `${[INTRODUCTION, ...sections, renderVariables(), renderFlags()].join('\n\n')}\n`;
+  const blocks = [
+    INTRODUCTION,
+    '## Sections',
+    renderTable(['Section', 'Purpose'], overview),
+    SYNTAX,
+    ...sections,
+    renderVariables(),
+    renderFlags(),
+    '<!-- Generated from daemon/config by scripts/generate-configuration.ts: change the schemas there. -->',
+  ];
+  return `${blocks.join('\n\n')}\n`;
 }
 
-const INTRODUCTION = `<!-- Generated from daemon/config by scripts/generate-configuration.ts: change the schemas there. -->
+const INTRODUCTION = `# Configuration
 
-# Configuration
+This page lists every setting of a node. For the settings of a repository, in \`.mindmesh.yaml\`, see [Reviews](reviews.md).
 
-A node reads one YAML file: \`mindmesh.yaml\` in the working directory, or the file named by \`--config\` or \`MINDMESH_CONFIG\`. Every key has a
-default, so an empty file is valid. \`mindmesh.example.yaml\` shows the most common keys.
+A node reads one YAML file: \`mindmesh.yaml\` in the working directory, or the file named by \`--config\` or
+\`MINDMESH_CONFIG\`. Every key has a default, so an empty file is valid. A dotted key such as \`model.apiKey\` stands for
+nested YAML, and \`[]\` stands for an item of a list:
 
-| command | what it does |
+\`\`\`yaml
+node:
+  name: server-1
+model:
+  apiKey: { env: OPENAI_API_KEY }
+\`\`\`
+
+A [flag](#flags-of-mindmesh-run) overrides an [environment variable](#environment-variables), which overrides the file.
+[\`mindmesh.example.yaml\`](../mindmesh.example.yaml) shows the most common keys.
+
+| Command | Purpose |
 |---|---|
-| \`mindmesh config validate\` | lists every problem at once, without starting anything |
-| \`mindmesh config view\` | prints every value and where it came from |
-| \`mindmesh config explain KEY\` | prints one key with everything that can set it |
+| \`mindmesh config validate\` | lists all problems, without starting a node |
+| \`mindmesh config view\` | prints every value and its source |
+| \`mindmesh config explain KEY\` | describes one key, and every way to set it |`;
 
-**Precedence:** flag, environment variable, file, default.
+const SYNTAX = `## Syntax
 
-**Values**
+### Values
 
-- Durations have units: \`500ms\`, \`30s\`, \`1h30m\`, \`7d\`. Sizes are \`25MiB\`, \`25MB\` or a number of bytes.
-- Booleans accept \`on\`, \`yes\`, \`true\`, \`off\`, \`no\` and \`false\`. Numbers may be quoted, and have no comma: \`1000\`, \`0.15\`.
-- A list may be a single value, or several names in one string: \`acme/api, acme/web\`.
-- Unknown keys are errors that name the nearest known key. A known key without a value counts as not set.
-- The file may be UTF-8 or UTF-16, with any line endings. Mistakes that YAML would misread, like \`{port:8086}\` without a space, are errors with
-  their line.
+- Durations need a unit: \`500ms\`, \`30s\`, \`1h30m\`, \`7d\`.
+- Sizes are \`25MiB\`, \`25MB\` or a number of bytes.
+- Booleans are \`on\`, \`yes\`, \`true\`, \`off\`, \`no\` or \`false\`.
+- Numbers may be quoted, but must not contain a comma: \`1000\`, \`0.15\`.
+- Instead of a list, you can write a single value, or several names in one string: \`acme/api, acme/web\`.
+- A key without a value counts as not set. An unknown key is an error, which suggests the nearest known key.
 
-**Secrets**
+The file may be UTF-8 or UTF-16, with any line endings. Mistakes that YAML would misread, such as \`{port:8086}\` without a
+space, are reported with their line number.
 
-- The file never contains secrets, only references: \`{file: PATH}\` or \`{env: NAME}\`. Secrets are never printed.
-- A secret file must not be readable by everyone, nor by a group that the process is not in.
-- The file or variable contains only the secret, on one line; a PEM key has several. Surrounding blank lines, spaces and a byte order mark are
-  ignored. \`NAME=VALUE\`, quotes, comments and invisible characters are errors.
-- A changed file is used within seconds, without a restart; only \`mesh.secret\` needs one. While a new secret is unusable, the old one stays in
-  use, and the log says why.
+### Secrets
 
-**Paths** are relative to the configuration file; \`keyFile\`, \`socket\` and \`tokenFile\` to the data directory; paths in flags and variables to
-the working directory. \`~\` and \`$HOME\` are the home directory of the user that runs the node.
+The configuration never contains a secret itself. Refer to one as \`{file: PATH}\` or \`{env: NAME}\`. Secrets are never
+printed.
 
-**Environment:** only the variables listed below are read. Empty ones count as not set.`;
+- A secret file must not be world-readable, or readable by a group that the node's user is not in.
+- The file or variable must contain only the secret, on one line unless it is a PEM key. Surrounding whitespace and a byte
+  order mark are ignored. \`NAME=VALUE\`, quotes, comments and invisible characters are errors.
+- The node reloads a changed file within seconds. Only \`mesh.secret\` requires a restart. If the new secret is unusable, the
+  node keeps the old one and logs the reason.
+
+### Paths
+
+| Path | Relative to |
+|---|---|
+| in the file | the directory of the file |
+| \`node.keyFile\`, \`node.socket\`, \`http.auth.tokenFile\`, \`org.dir\`, \`org.issuerFile\` | the data directory |
+| in a flag or variable | the working directory |
+
+\`~\` and \`$HOME\` stand for the home directory of the user that runs the node.`;
 
 function renderKey({ key, help, takes, fallback, variables, flags }: KeyInfo): string {
-  const facts = [
-    `Type: ${inlineCode(takes)}.`,
-    ...(fallback === undefined
-      ? []
-      : [`Default: ${inlineCode(typeof fallback === 'string' ? fallback : JSON.stringify(fallback))}.`]),
-    ...(variables.length === 0 ? [] : [`Variable: ${variables.map(({ name }) => inlineCode(name)).join(', ')}.`]),
-    ...(flags.length === 0 ? [] : [`Flag: ${flags.map(({ name }) => inlineCode(`--${name}`)).join(', ')}.`]),
-  ];
-  return [`### \`${key}\``, help, facts.join(' ')].filter((part) => part !== '').join('\n\n');
+  const [, list = '', values = ''] = /^(list of )?(\w+(?: \| \w+)+)$/.exec(takes) ?? [];
+  const choices = values === '' ? [] : values.split(' | ');
+  const facts = {
+    Type: choices.length === 0 ? inlineCode(takes) : `${list || 'one of '}${choices.map(inlineCode).join(', ')}`,
+    Default: fallback === undefined ? '' : inlineCode(formatDefault(fallback)),
+    Variable: variables.map(({ name }) => inlineCode(name)).join(', '),
+    Flag: flags.map(({ name }) => inlineCode(`--${name}`)).join(', '),
+  };
+  const line = Object.entries(facts).flatMap(([label, text]) => (text === '' ? [] : `**${label}:** ${text}.`));
+  return [`### \`${key}\``, renderHelp(help, choices), line.join(' ')].filter((part) => part !== '').join('\n\n');
+}
+
+/** A sentence that starts with `CHOICE: ` starts an item of a list. */
+function renderHelp(help: string, choices: readonly string[]): string {
+  if (choices.length === 0) return toMarkdown(help);
+  const [lead = '', ...items] = toMarkdown(help).split(new RegExp(`(?<=\\.) (?=(?:${choices.join('|')}): )`));
+  return `${lead}\n\n${items.map((item) => item.replace(/^\w+/, '- `$&`')).join('\n')}`.trim();
+}
+
+/** The spaces let a long list wrap. */
+function formatDefault(value: unknown): string {
+  return typeof value === 'string' ? value : JSON.stringify(value).replaceAll('","', '", "');
 }
 
 function renderVariables(): string {
   const rows = [
-    ...OTHER_VARIABLES.map(({ name, help }) => [inlineCode(name), '', help]),
-    ...ENVIRONMENT.map(({ name, key, help = '' }) => [inlineCode(name), inlineCode(key), help]),
+    ...OTHER_VARIABLES.map(({ name, help }) => [inlineCode(name), '', toMarkdown(help)]),
+    ...ENVIRONMENT.map(({ name, key, help = '' }) => [inlineCode(name), inlineCode(key), toMarkdown(help)]),
   ];
-  return ['## Environment variables', renderTable(['variable', 'key', 'notes'], rows)].join('\n\n');
+  return [
+    '## Environment variables',
+    'Only these variables set keys. An empty variable counts as not set.',
+    renderTable(['Variable', 'Key', 'Notes'], rows),
+  ].join('\n\n');
 }
 
 function renderFlags(): string {
@@ -80,17 +133,5 @@ function renderFlags(): string {
     inlineCode(key),
     many ? `${help}; may be repeated` : help,
   ]);
-  return ['## Flags of `mindmesh run`', renderTable(['flag', 'key', 'meaning'], rows)].join('\n\n');
-}
-
-function renderTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.map(escapeCell).join(' | ')} |`).join('\n');
-}
-
-function escapeCell(text: string): string {
-  return text.replaceAll('|', '\\|');
-}
-
-function inlineCode(text: string): string {
-  return `\`${text}\``;
+  return ['## Flags of `mindmesh run`', renderTable(['Flag', 'Key', 'Meaning'], rows)].join('\n\n');
 }

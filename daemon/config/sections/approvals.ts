@@ -18,7 +18,7 @@ const schema = z
     by: listOf(z.enum(['owner', 'member', 'collaborator']))
       .default(['owner', 'member'])
       .describe(
-        'Roles whose `/mindmesh …` comments and reviews are accepted. A node with credentials queries the forge: anyone with write access is authorised, or only administrators if just `owner` is listed. If the forge cannot be queried, the author association in the event is used, which omits private memberships. Bots are never authorised.',
+        'Roles whose `/mindmesh …` comments and reviews are accepted. A node with forge credentials looks up the person’s permission instead, and authorises anyone with write access. If you list only `owner`, it authorises only administrators. If the forge cannot be queried, the author association in the event is used, which omits private memberships. Bots are never authorised.',
       ),
     always: listOf(login)
       .default([])

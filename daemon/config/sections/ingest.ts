@@ -41,7 +41,7 @@ const schema = z
       .enum(['disk', 'peer'])
       .default('disk')
       .describe(
-        'When a webhook is acknowledged with 202: after it is synced to this node’s disk (disk), or also to another node’s (peer). If no other node has a copy within 5 s, the response is 503 and the event is kept. A redelivery gets 200 when there is a copy.',
+        'When a webhook is acknowledged with 202. disk: after it is synced to this node’s disk. peer: after it is also synced to another node’s disk. If that takes more than 5 s, the response is 503, but the event is kept. A redelivery gets 200 when the copy exists.',
       ),
     github: z
       .strictObject({
@@ -85,7 +85,7 @@ const schema = z
         'CIDR ranges of proxies in front of this node, like an Ingress. The source address is then taken from their X-Forwarded-For. Otherwise, everything that comes through a proxy counts as one source.',
       ),
     minFreeBytes: size('1GiB').describe(
-      'Webhooks get 503 while less disk space than this is free; accepted work continues. Slightly earlier, on any node, generals reject new tasks as busy (below 1.1 times this value) and orchestrators stop dispatching (below 1.2 times).',
+      'Minimum free disk space. Below it, webhooks get 503, but accepted work continues. Other roles stop earlier: an orchestrator stops dispatching below 1.2 times this value, and generals reject new tasks below 1.1 times.',
     ),
     minFreeShare: z
       .number()
@@ -93,7 +93,7 @@ const schema = z
       .max(0.9)
       .default(0.1)
       .describe(
-        'The same limit as a fraction of the disk size, 0.1 for 10 %. The larger of the two limits applies. With 0, only minFreeBytes applies.',
+        'Minimum free disk space as a fraction of the disk size, e.g. 0.1 for 10 %. The larger of this and `ingest.minFreeBytes` applies.',
       ),
     maxStoreBytes: size('16GiB').describe(
       'Webhooks get 503 while the store is larger than this, until old events expire.',

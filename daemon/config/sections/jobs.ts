@@ -24,14 +24,14 @@ const schema = z
       .enum(['auto', 'kubernetes', 'node', 'off'])
       .default('auto')
       .describe(
-        'Where coding agents run. kubernetes: in Jobs, also from outside the cluster that kubectl is configured for. node: in processes of this node, sandboxed by bubblewrap (without bubblewrap, only tasks given to this node with `mindmesh task` run). auto: kubernetes if this node is a Pod with a service account, otherwise node. off: nowhere.',
+        'Where coding agents run. kubernetes: in Jobs. A node outside Kubernetes uses the cluster that kubectl is configured for. node: in processes of this node, sandboxed by bubblewrap. Without bubblewrap, the node runs only the tasks that you give it with `mindmesh task`. auto: in Jobs if this node is a Pod with a service account, otherwise in processes. off: this node starts no coding agents.',
       ),
     agent: z
       .string()
       .min(1)
       .optional()
       .describe(
-        'claude, pi, codex, opencode, qwen, or a command that reads its prompt from standard input. Default: claude if a provider of `model` uses the Anthropic API, else pi. For processes of this node, the agent must be installed.',
+        'Coding agent to run: claude, pi, codex, opencode, qwen, or a command that reads its prompt from standard input. Default: claude if a provider of `model` uses the Anthropic API, otherwise pi. To run the agent in processes of this node, install it on this machine.',
       ),
     model: z
       .string()
@@ -74,7 +74,9 @@ const schema = z
       .prefault({}),
     gateway: z
       .strictObject({
-        port: port(0).describe('Port of the model gateway, the only one that agents must reach; 0 picks a free one.'),
+        port: port(0).describe(
+          'Port of the model gateway; 0 picks a free one. Coding agents need no other port of the node.',
+        ),
         url: webUrl
           .optional()
           .describe(
@@ -101,7 +103,7 @@ const schema = z
       .min(1)
       .optional()
       .describe(
-        'Replaces Kubernetes Secrets for processes of this node: a directory for each Secret, like github-pat-LOGIN, with a file for each key, like token. Relative to the configuration file.',
+        'Directory that replaces Kubernetes Secrets when agents run in processes of this node. It has a subdirectory for each Secret and a file for each key, e.g. github-pat-LOGIN/token. Relative to the configuration file.',
       ),
     namespace: z
       .string()

@@ -11,7 +11,7 @@ const schema = z
     format: z
       .enum(LOG_FORMATS)
       .default('auto')
-      .describe('auto: human-readable text on a terminal, JSON elsewhere; or always json or text.'),
+      .describe('Format of the log. `auto` writes readable text to a terminal, and JSON otherwise.'),
   })
   .prefault({});
 

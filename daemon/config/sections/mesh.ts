@@ -25,7 +25,7 @@ const PeerSchema = z.preprocess(
     addresses: listOf(multiaddr)
       .default([])
       .describe(
-        'Addresses of the peer, e.g. /ip4/10.0.0.5/tcp/7946. Without any, the peer connects to this node, or this node connects to the addresses that the peer announces.',
+        'Addresses of the peer, e.g. /ip4/10.0.0.5/tcp/7946. If the list is empty, this node uses the addresses that the peer announces, or waits for the peer to connect.',
       ),
     name: z.string().optional().describe('Display name, until the peer reports its own.'),
   }),
@@ -44,12 +44,12 @@ const schema = z
     expose: hostAndPort(PORTS.exposed)
       .optional()
       .describe(
-        `On an issuer: the address at which nodes of other networks reach the issuers, as HOST or HOST:PORT (default port: ${PORTS.exposed}). It must lead to \`port\`. The node announces it in addition to its own addresses, puts it into invites, and serves only /enrol on the next port. Requires \`secret\` and org.requireCredentials (docs/clusters.md).`,
+        `Address at which nodes in other networks reach this cluster, as HOST or HOST:PORT (default port: ${PORTS.exposed}). Set it on the nodes that issue credentials, and forward the address to \`mesh.port\`. The node announces the address in addition to its own, and puts it into invites. On the next higher port it serves only /enrol. Requires \`mesh.secret\` and org.requireCredentials (docs/clusters.md).`,
       ),
     peers: listOf(PeerSchema)
       .default([])
       .describe(
-        'Peers of this node. Unlisted peers are rejected, unless they know `secret`. Each is {peer, addresses, name}, or one address ending in /p2p/PEER.',
+        'Peers of this node. Unlisted peers are rejected, unless they know `mesh.secret`. Each entry is {peer, addresses, name}, or one address ending in /p2p/PEER.',
       ),
     secret: SecretRefSchema.optional().describe(
       'Shared secret. Every node that knows it is accepted as a peer, even if it is not listed. Use it for nodes that generate their keys at startup. Either all nodes of the network have the same secret, of at least 32 characters, or none has one.',
@@ -57,7 +57,7 @@ const schema = z
     join: listOf(hostAndPort(PORTS.peers))
       .default([])
       .describe(
-        'DNS names that resolve to peers, as NAME or NAME:PORT. One running node is enough: the others are discovered through it. Requires `secret`.',
+        'DNS names that resolve to peers, as NAME or NAME:PORT. One running node is enough: the others are discovered through it. Requires `mesh.secret`.',
       ),
     networks: listOf(cidr)
       .default(PRIVATE_NETWORKS)

@@ -81,7 +81,7 @@ export const classesSchema = z
     small: chain
       .optional()
       .describe(
-        'Models in fallback order, each used if the previous one is unavailable: a list of `PROVIDER/MODEL`. Default: the model of this section, then the first of each provider.',
+        'Models for ordinary tasks, each as `PROVIDER/MODEL`. If one is unavailable, the next is used. Default: the model of this section, then the first of each provider.',
       ),
     large: chain
       .optional()

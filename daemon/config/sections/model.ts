@@ -56,7 +56,7 @@ const schema = z
 export const modelSection = {
   name: 'model',
   about:
-    'The language models that generals use. Without one, generals fall back to the fixed rules and say so. A single model needs only the first keys; for several models and budgets see docs/models.md.',
+    'The language models that generals use. Without one, generals fall back to the fixed rules and say so. For a single model, set `model.apiKey` or `model.baseUrl`, and optionally `model.name`. For several models and for budgets, see docs/models.md.',
   schema,
   variables: [
     { name: 'OPENAI_API_KEY', key: 'model.apiKey', parse: secretFromEnv('OPENAI_API_KEY') },

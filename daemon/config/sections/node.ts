@@ -21,7 +21,9 @@ const schema = z
       .describe('Organisation that this node belongs to. Must be the same on all nodes of one organisation.'),
     cluster: slug('cluster')
       .default('local')
-      .describe('Cluster that this node runs in. A broadcast goes to each cluster once.'),
+      .describe(
+        'Cluster that this node runs in. A route with the strategy `broadcast` runs its general once in each cluster.',
+      ),
     region: slug('region')
       .default('local')
       .describe(
@@ -55,7 +57,7 @@ const schema = z
       'Size of a file that reserves disk space. It is deleted when the disk is full, so that accepted work can finish and the node can start again. 0 reserves none.',
     ),
     retention: duration('7d').describe(
-      'How long a settled event is kept, and its duplicates are recognised. Must not be shorter than routing.deadline and routing.waitingDeadline.',
+      'How long an event is kept after its tasks have ended. Duplicates of the event are recognised for the same time. Must not be shorter than routing.deadline and routing.waitingDeadline.',
     ),
     generalsDir: z
       .string()

@@ -67,7 +67,8 @@ const asPods: ParseText = (text) =>
 
 export const orgSection = {
   name: 'org',
-  about: 'Settings for working with other organisations. Not needed for a single organisation.',
+  about:
+    'Credentials of nodes, and the policy for other organisations. You need these settings only to add nodes by invite, to require credentials, or to work with other organisations.',
   schema,
   variables: [
     { name: 'MINDMESH_ORG_DIR', key: 'org.dir', parse: asPath, help: 'Relative to the working directory.' },
@@ -78,7 +79,7 @@ export const orgSection = {
       name: 'MINDMESH_ORG_PODS',
       key: 'org.pods',
       parse: asPods,
-      help: 'Like `agents/mindmesh=general,ops/mindmesh=aggregator+orchestrator`.',
+      help: 'For example `agents/mindmesh=general,ops/mindmesh=aggregator+orchestrator`.',
     },
   ],
   flags: [],

@@ -52,17 +52,17 @@ const MatchSchema = z
     development: listOf(DevelopmentStepSchema)
       .optional()
       .describe(
-        'begins: an issue now has both the label ready-for-dev and an approved text (docs/people.md). reviewed: an authorised person commented on a pull request of the developer general. approved: an authorised person approved such a pull request, and `approvals.autoMerge` lists the repository. fix: an authorised person commented `/mindmesh fix` on any other pull request. prove: an authorised person commented `/mindmesh prove`, or `reviews.prove` of the repository requests proofs. repair: a pull request of the developer general has a failed check, a blocking finding, or an updated base branch.',
+        'Matches a step in the development of an issue or pull request. begins: an issue now has both the label ready-for-dev and an approved text (docs/people.md). reviewed: an authorised person commented on a pull request of the developer general. approved: an authorised person approved such a pull request, and `approvals.autoMerge` lists the repository. fix: an authorised person commented `/mindmesh fix` on any other pull request. prove: an authorised person commented `/mindmesh prove`, or `reviews.prove` of the repository requests proofs. repair: a pull request of the developer general has a failed check, a blocking finding, or an updated base branch.',
       ),
     review: listOf(ReviewStepSchema)
       .optional()
       .describe(
-        'changed: a pull request has new commits or another base, was reopened or is ready for review. asked: an authorised person commented `/mindmesh review`. why: an authorised person commented `/mindmesh why`. over: a review is requested or written, but the pull request is closed. reply: a review has neither verdict nor text, as GitHub sends one for each reply in a thread. question: a person replied in a thread or commented `/mindmesh ask`, which a built-in general may answer (docs/conversations.md).',
+        'Matches what an event means for the review of a pull request. changed: a pull request has new commits or another base, was reopened or is ready for review. asked: an authorised person commented `/mindmesh review`. why: an authorised person commented `/mindmesh why`. over: a review is requested or written, but the pull request is closed. reply: a review has neither a verdict nor text; GitHub sends such a review for each reply in a thread. question: a person replied in a thread or commented `/mindmesh ask`, which a built-in general may answer (docs/conversations.md).',
       ),
     readers: listOf(z.enum(READERS))
       .optional()
       .describe(
-        'Who reads comments on the issue or pull request. bot: a program opened the issue and will not answer. nobody: it is deleted, transferred, locked or archived. Otherwise people.',
+        'Matches who would read a comment on the issue or pull request. bot: a program opened the issue and will not answer. nobody: the issue or pull request is deleted, transferred, locked or archived. people: all other cases.',
       ),
   })
   .prefault({});
@@ -126,7 +126,7 @@ const RouteSchema = z.strictObject({
     .optional()
     .describe("Specialisations that the capability strategy looks for. Default: the event's labels and its kind."),
   strategy: RouteStrategySchema.default('round_robin').describe(
-    'broadcast: the general in every cluster. The others pick one instance: round_robin in turn, load_balanced the least busy, capability the best fit. learned picks one of the generals by the outcomes of its remarks (docs/outcomes.md).',
+    'How to choose among the instances of a general. broadcast: one instance in every cluster. round_robin: each instance in turn. load_balanced: the least busy instance. capability: the instance whose specialisations fit best. learned: one of the route’s generals, chosen by the outcomes of its remarks (docs/outcomes.md).',
   ),
   priority: PrioritySchema.default('normal').describe(
     'Priority of this route’s tasks: queued tasks with a higher priority run first.',
@@ -145,10 +145,13 @@ export const routesSection = {
 
 const routingSchema = z
   .strictObject({
-    defaults: z.boolean().default(true).describe('Keep the built-in routes. With false, only `routes` apply.'),
+    defaults: z
+      .boolean()
+      .default(true)
+      .describe('Whether the built-in routes apply. With `false`, only your own `routes` apply.'),
     unrouted: generalNameSchema
       .prefault(UNROUTED_GENERAL)
-      .describe('General for events that no route matches, round robin.'),
+      .describe('General that gets the events that no route matches. Its instances take turns.'),
     nearFirst: z
       .boolean()
       .default(false)

@@ -9,7 +9,7 @@ const RuleSchema = z.strictObject({
   from: listOf(z.enum(RUN_SOURCES))
     .default(['issues'])
     .describe(
-      'issues: a code run implements each issue that is ready for the developer general, and addresses its reviews. merges: a docs run updates the documentation after each merged pull request.',
+      'What starts a run. issues: a code run implements each issue that is ready for the developer general, and addresses the reviews of its pull request. merges: a docs run updates the documentation after each merged pull request.',
     ),
   githubUser: z
     .string()
@@ -20,7 +20,9 @@ const RuleSchema = z.strictObject({
   signIn: z
     .enum(['token', 'key'])
     .default('token')
-    .describe('token: HTTPS, with github-pat-LOGIN or an App token. key: SSH, with github-ssh-LOGIN.'),
+    .describe(
+      'How the agent authenticates to the repository. token: over HTTPS, with the Secret github-pat-LOGIN or an App token. key: over SSH, with the Secret github-ssh-LOGIN.',
+    ),
   model: z.string().min(1).optional().describe('Model of the agents. Default: `jobs.model`.'),
 });
 

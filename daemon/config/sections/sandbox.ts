@@ -14,7 +14,7 @@ const schema = z
       .enum(['on', 'npm', 'off'])
       .default('on')
       .describe(
-        '`on` installs a repository’s JavaScript, Python, Go, Rust and Java dependencies before its tests run, in a sandbox that can only reach package registries. npm installs only those of `package.json`. `off` installs nothing, so only tests without dependencies can pass.',
+        '`on` installs a repository’s JavaScript, Python, Go, Rust and Java dependencies before its tests run, in a sandbox that can only reach package registries. `npm` installs only those of `package.json`. `off` installs nothing, so only tests without dependencies can pass.',
       ),
     time: duration('10m').describe('Timeout of one command, and of one installation of packages.'),
     memory: size('2GiB').describe('Memory limit for all processes of one command together.'),

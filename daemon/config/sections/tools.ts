@@ -36,7 +36,9 @@ const McpServerSchema = z
       .describe('Secret environment variables of the program: `NAME: {file: PATH}` or `NAME: {env: NAME}`.'),
     allow: toolNames.describe('Tools that generals may call without approval. List only read-only tools.'),
     approval: toolNames.describe('Tools that need a person’s approval for every call.'),
-    timeout: duration('30s').describe('Timeout of one call, and of the start, which gets at least 20s.'),
+    timeout: duration('30s').describe(
+      'Timeout of one tool call. The server has the same time to start, but at least 20s.',
+    ),
   })
   .superRefine(({ url, token, command, env, secrets, allow, approval }, ctx) => {
     const issue = (path: string, message: string) => ctx.addIssue({ code: 'custom', path: [path], message });
@@ -77,11 +79,13 @@ const schema = z
           .default([])
           .describe('Namespaces that generals may read. Default: all.'),
         apiGroups: ApiGroupsSchema.default([]).describe(
-          'API groups of custom resources, which the Helm chart and the script add to the role of the tools.',
+          'API groups of the custom resources that generals may read. The Helm chart and the deployment script add these groups to the RBAC role of the tools.',
         ),
         showValues: listOf(ValueRuleSchema)
           .default([])
-          .describe('Withheld values that generals may see, masked by format only: {namespace, kind, key}.'),
+          .describe(
+            'Values that are normally withheld, but that generals may see. Each entry is {namespace, kind, key}. Text in a known secret format is still masked.',
+          ),
       })
       .prefault({}),
     prometheus: z

@@ -42,7 +42,7 @@ test('scripts / commands / a common option is described once', () => {
 
 test('scripts / commands / help texts become Markdown, and their code spans stay as they are', () => {
   assert.equal(
-    toMarkdown('Pass --url http://a:1/b or $URL, not acme/* or <x>: `a --b *`. See docs/runs.md#jobs.'),
-    'Pass `--url` `http://a:1/b` or `$URL`, not acme/\\* or \\<x>: `a --b *`. See [runs.md#jobs](runs.md#jobs).',
+    toMarkdown('Pass --url http://a:1/b or $URL, {a: b}, not acme/* or <x>: `a --b *`. See docs/runs.md#jobs.'),
+    'Pass `--url` `http://a:1/b` or `$URL`, `{a: b}`, not acme/\\* or \\<x>: `a --b *`. See [runs.md#jobs](runs.md#jobs).',
   );
 });

@@ -7,8 +7,8 @@ import { METRICS } from '../../../roles/ports/metrics.ts';
 import { renderErrors, renderMetrics } from '../../../scripts/render-docs.ts';
 
 const pages = [
-  { file: 'errors.md', text: renderErrors(ERRORS), script: 'generate-errors', names: Object.keys(ERRORS) },
-  { file: 'metrics.md', text: renderMetrics(METRICS), script: 'generate-metrics', names: Object.keys(METRICS) },
+  { file: 'errors.md', text: renderErrors(), script: 'generate-errors', names: Object.keys(ERRORS) },
+  { file: 'metrics.md', text: renderMetrics(), script: 'generate-metrics', names: Object.keys(METRICS) },
 ];
 
 for (const { file, text, script, names } of pages) {
@@ -16,9 +16,8 @@ for (const { file, text, script, names } of pages) {
     assert.equal(readFileSync(join(import.meta.dirname, '../../../docs', file), 'utf8'), text);
   });
 
-  test(`scripts / docs / ${file} has one row for each name`, () => {
-    const rows = text.split('\n').filter((line) => line.startsWith('| ') && line.includes('`'));
-    assert.equal(rows.length, names.length);
-    for (const name of names) assert.equal(rows.filter((row) => row.includes(`\`${name}\` |`)).length, 1, name);
+  test(`scripts / docs / ${file} has one entry for each name`, () => {
+    const entries = text.match(/(?<=^(?:\||###) `)[^`]+/gm) ?? [];
+    assert.deepEqual(entries.toSorted(), names.toSorted());
   });
 }

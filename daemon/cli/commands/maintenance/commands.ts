@@ -76,6 +76,7 @@ export const MAINTENANCE_COMMANDS: CommandTable = [
   {
     name: 'completion',
     summary: 'Print a shell completion script',
+    about: 'The script completes commands, options, ids and names.',
     operands: [{ name: 'shell', help: 'shell type', required: true, choices: ['bash', 'zsh', 'fish'] }],
     examples: [
       ['source <(mindmesh completion bash)', 'Enable completion in the current shell'],
