@@ -39,7 +39,7 @@ const WAIT_FOR_NEXT_TICK = `until : > /tmp/.tick && [ -n "$(find /tmp/.tick -new
 const UNPACK = `tar -x -i -f - -C / <&${INPUT_FD} && : > ${START_MARKER} && ${WAIT_FOR_NEXT_TICK}`;
 export const MAX_REPORT_BYTES = 8 * 2 ** 20;
 const COLLECT_REPORTS = `find ${WORK_DIR} /tmp -type f -name 'TEST-*.xml' -cnewer ${START_MARKER} -exec cat {} + | head -c ${MAX_REPORT_BYTES}`;
-const HOME_BYTES = 64 * 2 ** 20;
+export const HOME_BYTES = 64 * 2 ** 20;
 
 export interface SandboxPlan {
   /** Size of the files that are copied to the working tree. */

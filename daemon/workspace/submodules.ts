@@ -28,7 +28,7 @@ export interface Superproject {
   readonly bounds: WorkspaceBounds;
 }
 
-const MAX_SUBMODULES = 20;
+export const MAX_SUBMODULES = 20;
 
 /**
  * Fetches the submodules of a commit recursively, once per workspace. Only public ones on the same forge are fetched:

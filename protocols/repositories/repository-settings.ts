@@ -112,7 +112,7 @@ const SWITCH_VALUE = /^(?:on|off|yes|no|none|never|auto)$/i;
 const NOT_A_COMMAND_MESSAGE =
   'is not a command: this key cannot enable or disable tests; omit it to detect them automatically';
 
-const MAX_SETUP_COMMANDS = 10;
+export const MAX_SETUP_COMMANDS = 10;
 const CommandSchema = z.string().trim().min(1, 'must not be empty').max(2_000, 'is longer than 2000 characters');
 
 /** A command without `folder` applies to the whole repository. */

@@ -7,9 +7,9 @@ import { getNewCommentOrReview, getPermissionLookup, needsPermissionLookup } fro
 import { AwaitedTrust, type AwaitedTrustParts } from './awaited-trust.ts';
 
 /** A lookup takes about one second, or five through another node. After this time, the event's own data decides. */
-const APPROVER_WAIT_MS = 20_000;
+export const APPROVER_WAIT_MS = 20_000;
 /** Without the lookup these people cannot approve, so waiting longer costs nothing and outlasts a short outage. */
-const OTHERS_WAIT_MS = 600_000;
+export const OTHERS_WAIT_MS = 600_000;
 const MAX_EVENTS = 10_000;
 
 /** Limits how long the decision about an event waits for the lookup of its author's permissions. */

@@ -34,7 +34,7 @@ export interface RunEnd {
 }
 
 /** Characters kept from the end of a job's output, which shows the outcome. Normally that is all of it. */
-const MAX_OUTPUT_CHARS = 4 * 2 ** 20;
+export const MAX_OUTPUT_CHARS = 4 * 2 ** 20;
 /** Longest secret: it must not be split, or it is not found. */
 const MAX_SECRET_CHARS = 65_536;
 

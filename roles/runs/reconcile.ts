@@ -35,7 +35,7 @@ export interface ReconcileResult {
 }
 
 /** Lost jobs before the run fails. A job that is lost each time takes its machine down, or is evicted there. */
-const MAX_LOST_JOBS = 8;
+export const MAX_LOST_JOBS = 8;
 /**
  * Time for an image that is pushed a moment late, or for a registry that restarts. More would block a branch that other
  * runs need.

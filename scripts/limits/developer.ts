@@ -1,3 +1,166 @@
-import type { LimitTopic } from './limit.ts';
+import { BROWSER_TOKEN_TTL_MS, MAX_ISSUED, MAX_ISSUED_PER_USER } from '../../daemon/http/auth/browser-tokens.ts';
+import { MAX_FOLDERS } from '../../daemon/workspace/packages/ecosystem.ts';
+import { DEFAULT_BOUNDS as PACKAGE_CACHE } from '../../daemon/workspace/packages/package-cache.ts';
+import { MAX_PACKAGE_BYTES } from '../../daemon/workspace/registries/run-session.ts';
+import { DEFAULT_SANDBOX_LIMITS, HOME_BYTES } from '../../daemon/workspace/sandbox-args.ts';
+import { MAX_SUBMODULES } from '../../daemon/workspace/submodules.ts';
+import { DEFAULT_WORKSPACE_BOUNDS } from '../../daemon/workspace/workspace-bounds.ts';
+import { TEXT_LIMITS } from '../../protocols/events/event-constants.ts';
+import { MAX_SETUP_COMMANDS } from '../../protocols/repositories/repository-settings.ts';
+import { TOKEN_SHARES } from '../../roles/general/agents/developer/ask.ts';
+import { MAX_TEMPLATE_CHARS } from '../../roles/general/agents/developer/conventions/brief.ts';
+import { HISTORY_LIMIT } from '../../roles/general/agents/developer/conventions/commit-conventions.ts';
+import { MAX_TEST_ATTEMPTS } from '../../roles/general/agents/developer/developer.ts';
+import { MAX_SUGGESTIONS } from '../../roles/general/agents/developer/fix/proposal.ts';
+import { MAX_FINDINGS as MAX_FIXED_FINDINGS } from '../../roles/general/agents/developer/fix/request.ts';
+import { MAX_TOTAL_CHARS as MAX_ISSUE_COMMENTS_CHARS } from '../../roles/general/agents/developer/issue-comments.ts';
+import { MAX_DIFF_BYTES } from '../../roles/general/agents/developer/prompts/pull-code.ts';
+import { MAX_SHOWN_BYTES } from '../../roles/general/agents/developer/prompts/shown-files.ts';
+import {
+  MAX_CONFLICTS,
+  MAX_CHARS as MAX_MERGED_CHARS,
+  MAX_FILES as MAX_MERGED_FILES,
+} from '../../roles/general/agents/developer/pull/base-merge.ts';
+import {
+  MAX_REMARKS,
+  MAX_REMARKS_CHARS,
+  MAX_TALK_CHARS,
+} from '../../roles/general/agents/developer/pull/conversation.ts';
+import {
+  MAX_ANNOTATIONS,
+  MAX_CHARS as MAX_CHECK_CHARS,
+  MAX_CHECKS,
+} from '../../roles/general/agents/developer/pull/failed-checks.ts';
+import { MAX_FILE_BYTES as MAX_MERGED_FILE_BYTES } from '../../roles/general/agents/developer/pull/merge-files.ts';
+import { MAX_FINDINGS as MAX_REPAIRED_FINDINGS } from '../../roles/general/agents/developer/pull/repair.ts';
+import { MAX_ROUNDS } from '../../roles/general/agents/developer/pull/rounds.ts';
+import { MAX_SUITES } from '../../roles/general/agents/developer/testing/suites.ts';
+import { MAX_OUTPUT_CHARS as MAX_COMMAND_OUTPUT_CHARS } from '../../roles/general/agents/developer/tools/run-command.ts';
+import { MAX_CHANGED_FILES, MAX_DRAFT_CHARS } from '../../roles/general/agents/developer/tools/working-copy.ts';
+import { MAX_COMMENTS_CHARS } from '../../roles/general/agents/product-owner/ask.ts';
+import { MAX_QUESTIONS } from '../../roles/general/agents/product-owner/form.ts';
+import { MAX_PARTS, MAX_PLAN_BYTES } from '../../roles/general/agents/product-owner/split/proposal.ts';
+import { ANSWER_DEADLINE_SHARE } from '../../roles/general/loop/budget.ts';
+import { MIN_TOKENS_FOR_TOOLS } from '../../roles/general/loop/think.ts';
+import { APPROVER_WAIT_MS, OTHERS_WAIT_MS } from '../../roles/orchestrator/awaited-permissions.ts';
+import { MAX_REPAIRS } from '../../roles/policy/repair.ts';
+import { MAX_OUTPUT_CHARS as MAX_TRANSCRIPT_CHARS } from '../../roles/runs/end-run.ts';
+import { MAX_LOST_JOBS } from '../../roles/runs/reconcile.ts';
+import { count, duration, type LimitTopic, size } from './limit.ts';
 
-export const DEVELOPER_LIMITS: readonly LimitTopic[] = [];
+const CHARS = 'characters';
+
+export const DEVELOPER_LIMITS: readonly LimitTopic[] = [
+  {
+    title: 'Issues, approvals and sign-ins',
+    limits: [
+      ['Text of an issue', size(TEXT_LIMITS.body), 'The issue cannot be approved.'],
+      [
+        'Comments that the product owner reads',
+        count(MAX_COMMENTS_CHARS, CHARS),
+        'Comments of the author and of approvers come first, then answers, then the newest. Long ones are truncated.',
+      ],
+      ['Questions in one comment', count(MAX_QUESTIONS), 'The rest is omitted.'],
+      [
+        'Plan that splits an issue',
+        `${count(MAX_PARTS, 'parts')}, ${count(MAX_PLAN_BYTES, 'bytes')}`,
+        'The product owner suggests splitting the issue manually.',
+      ],
+      [
+        'Permission lookup for an owner or member',
+        duration(APPROVER_WAIT_MS),
+        'The command is accepted, based on the event.',
+      ],
+      ['Permission lookup for anybody else', duration(OTHERS_WAIT_MS), 'The command is ignored.'],
+      ['Lifetime of a sign-in', duration(BROWSER_TOKEN_TTL_MS), 'The person signs in again.'],
+      [
+        'Sign-ins within that time',
+        `${count(MAX_ISSUED)}, and ${count(MAX_ISSUED_PER_USER)} per name`,
+        'Further sign-ins are rejected.',
+      ],
+    ],
+  },
+  {
+    title: 'Building and repairing',
+    limits: [
+      ['Attempts at a change', count(MAX_TEST_ATTEMPTS), 'The developer stops and comments.'],
+      [
+        'Share of the remaining `budget.tokens`',
+        `${count(TOKEN_SHARES.plan * 100, '%')} for the plan, ${count(TOKEN_SHARES.write * 100, '%')} for an attempt`,
+        'The model must answer.',
+      ],
+      ['Share of `budget.seconds`', count(ANSWER_DEADLINE_SHARE * 100, '%'), 'The model must answer.'],
+      ['Smallest context window for tools', count(MIN_TOKENS_FOR_TOOLS, 'tokens'), 'A smaller model gets no tools.'],
+      ['Comments of an issue in the prompt', count(MAX_ISSUE_COMMENTS_CHARS, CHARS), 'The comments are truncated.'],
+      ['Files in the prompt after the plan', count(MAX_SHOWN_BYTES, 'bytes'), 'The rest is omitted.'],
+      ['Diff of the pull request in the prompt', count(MAX_DIFF_BYTES, 'bytes'), 'The diff is truncated.'],
+      ['Pull request template', count(MAX_TEMPLATE_CHARS, CHARS), 'The template is truncated.'],
+      ['Commits that set the style of subjects', count(HISTORY_LIMIT), 'Older commits are ignored.'],
+      ['Output of `run_command`', count(MAX_COMMAND_OUTPUT_CHARS, CHARS), 'The model gets the end.'],
+      [
+        'Changes made with tools',
+        `${count(MAX_CHANGED_FILES, 'files')}, ${count(MAX_DRAFT_CHARS, CHARS)}`,
+        'The further change is not kept.',
+      ],
+      [
+        'Remarks of one review',
+        `${count(MAX_REMARKS)}, with ${count(MAX_REMARKS_CHARS, CHARS)}`,
+        'The rest is omitted.',
+      ],
+      ['Earlier conversation on the pull request', count(MAX_TALK_CHARS, CHARS), 'The threads in question come first.'],
+      [
+        'Answered comments and reviews per pull request',
+        count(MAX_ROUNDS),
+        'The developer posts one notice and stops.',
+      ],
+      [
+        'Repairs after a comment, review or approved text',
+        count(MAX_REPAIRS),
+        'The developer stops until somebody comments.',
+      ],
+      [
+        'Failed checks in a repair',
+        `${count(MAX_CHECKS, 'checks')}, ${count(MAX_ANNOTATIONS, 'annotations')}, ${count(MAX_CHECK_CHARS.logs, CHARS)} of logs`,
+        'The rest is omitted.',
+      ],
+      ['Findings in a repair', count(MAX_REPAIRED_FINDINGS), 'The rest is omitted.'],
+      [
+        'Pull request into which the base is merged',
+        `${count(MAX_MERGED_FILES, 'files')}, ${size(MAX_MERGED_CHARS)} in total, ${size(MAX_MERGED_FILE_BYTES)} per file, ${count(MAX_CONFLICTS, 'conflicting files')}`,
+        'A person must merge the base.',
+      ],
+      ['Findings for one `/mindmesh fix`', count(MAX_FIXED_FINDINGS), 'The most severe come first.'],
+      ['Suggestions for one `/mindmesh fix`', count(MAX_SUGGESTIONS), 'No more are offered.'],
+    ],
+  },
+  {
+    title: 'Test sandbox',
+    limits: [
+      [
+        'Repository',
+        `${count(DEFAULT_WORKSPACE_BOUNDS.files, 'files')}, ${size(DEFAULT_WORKSPACE_BOUNDS.treeBytes)}`,
+        'The developer cannot work on it.',
+      ],
+      ['File that the developer reads or writes', size(DEFAULT_WORKSPACE_BOUNDS.fileBytes), 'The file is rejected.'],
+      ['`setup` commands', count(MAX_SETUP_COMMANDS), 'The setting is invalid.'],
+      ['Test commands', count(MAX_SUITES), 'The rest is listed as not run.'],
+      ['Directories with their own packages, per language except Go', count(MAX_FOLDERS), 'The rest is skipped.'],
+      ['Submodules', count(MAX_SUBMODULES), 'The rest is skipped.'],
+      ['Data that an installation writes', size(MAX_PACKAGE_BYTES), 'The installation fails.'],
+      ['Home directory', size(HOME_BYTES), 'The write fails.'],
+      ['File that a command writes', size(DEFAULT_SANDBOX_LIMITS.fileBytes), 'The write fails.'],
+      [
+        'Cache of installed packages',
+        `${size(PACKAGE_CACHE.bytes)}, ${duration(PACKAGE_CACHE.ageMs)}`,
+        'The packages are installed again.',
+      ],
+    ],
+  },
+  {
+    title: 'Coding agent runs',
+    limits: [
+      ['Lost jobs of a run', count(MAX_LOST_JOBS), 'The run fails.'],
+      ['Stored transcript', size(MAX_TRANSCRIPT_CHARS), 'The end is kept.'],
+    ],
+  },
+];

@@ -63,7 +63,7 @@ export interface Ecosystem {
 export type Dependency = readonly [name: string, version: string];
 
 /** Maximum number of directories that get their own packages. */
-const MAX_FOLDERS = 8;
+export const MAX_FOLDERS = 8;
 const MAX_REASON_CHARS = 600;
 const ERROR_LINE = /error|ERR_|fail|cannot|could not|not found|unable|^go: (?!downloading)|[×╰]|^mindmesh: /i;
 /** Hints and log locations, which do not explain the cause. */

@@ -48,7 +48,7 @@ export type Turn<T, S = Transcript, P = Prompt> = Outcome<T, S> & {
 };
 
 /** In a smaller context window, tools and their results would leave too little space for the task. */
-const MIN_TOKENS_FOR_TOOLS = 8_000;
+export const MIN_TOKENS_FOR_TOOLS = 8_000;
 /** Tools are not called unless the context window has space for a result of this size. */
 const MIN_RESULT_BYTES = 3_000;
 /** After a prompt that was too long, the next has at most this share of its size. */

@@ -49,7 +49,7 @@ export type DeveloperParts = DevelopmentParts & {
 type State = DeveloperState | null;
 
 /** After this many failed test runs, another one rarely helps. */
-const MAX_TEST_ATTEMPTS = 4;
+export const MAX_TEST_ATTEMPTS = 4;
 const NOT_INSTALLED: Omit<Obstacle, 'why'> = {
   what: 'the packages that the change adds could not be installed.',
   way: {

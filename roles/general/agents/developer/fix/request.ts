@@ -9,7 +9,7 @@ import { loadOpenRemarks } from './remarks.ts';
 
 export type FixRequest = Pick<ReviewFeedback, 'remarks' | 'talk' | 'omissions' | 'isInThreads' | 'checks'>;
 
-const MAX_FINDINGS = 20;
+export const MAX_FINDINGS = 20;
 const MAX_FINDING_CHARS = 2_000;
 
 /**

@@ -8,7 +8,7 @@ import type { DeveloperStep } from '../ask.ts';
 import { isNamedIn, type ReviewFeedback } from '../pull/feedback.ts';
 
 /** About 20 000 tokens. */
-const MAX_DIFF_BYTES = 60_000;
+export const MAX_DIFF_BYTES = 60_000;
 const MAX_LINES_CHARS = 12_000;
 /** Lines before and after those of a remark. */
 const SURROUNDING_LINES = 3;

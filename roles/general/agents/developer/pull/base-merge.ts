@@ -15,9 +15,9 @@ import { type MergedFiles, mergeFiles } from './merge-files.ts';
 type State = DeveloperState | null;
 type Merging = DeveloperState & { readonly review: ReviewFeedback & { readonly merge: BaseMerge } };
 
-const MAX_FILES = 90;
-const MAX_CONFLICTS = 10;
-const MAX_CHARS = 2 ** 21;
+export const MAX_FILES = 90;
+export const MAX_CONFLICTS = 10;
+export const MAX_CHARS = 2 ** 21;
 /** The schema's limit for one change. */
 const FILES_PER_CHANGE = 30;
 /** Limit of answers that leave conflict markers behind. */

@@ -16,10 +16,10 @@ export const FIX_CHECKS_PROMPT =
   'Checks failed on the latest commit. Fix what this pull request broke, without weakening a test or a check. If the cause lies elsewhere, such as in a flaky test or an outage, change nothing and say so.';
 
 /** The jobs of a matrix usually fail for one reason. */
-const MAX_CHECKS = 5;
+export const MAX_CHECKS = 5;
 const MAX_NAMES = 50;
-const MAX_ANNOTATIONS = 20;
-const MAX_CHARS = { name: 200, summary: 2_000, annotation: 500, logs: 20_000 };
+export const MAX_ANNOTATIONS = 20;
+export const MAX_CHARS = { name: 200, summary: 2_000, annotation: 500, logs: 20_000 };
 
 /** Returns the failed third-party checks that a code change could fix. */
 export async function listFailedChecks(
