@@ -5,15 +5,19 @@ import type { StatusView } from '../../../protocols/api/operator.ts';
 import { parseRemarkId } from '../../../protocols/effects/marker.ts';
 import { ANSWER } from '../../e2e/issue-story.ts';
 import { QUESTION } from '../../e2e/scripted-generals.ts';
+import { blocksOf, fillIn, openTutorial, readPage } from '../../journeys/manual.ts';
 import type { Running } from '../../journeys/terminal.ts';
 import { openBrowser } from '../../support/browser.ts';
 import { needTool } from '../need.ts';
 import { FINDING, FIX_NOTE, PATH, REPLY } from './scripted-model.ts';
-import { API, type Entry, REPOSITORY, Shop } from './shop.ts';
+import { API, type Entry, Shop } from './shop.ts';
 
 const PICTURE = resolve(import.meta.dirname, '../../../docs/pictures/review.png');
 const [ISSUE, PULL] = [1, 2];
 const APPROVAL = '/mindmesh ok ';
+const TITLE = 'A discount for totals';
+const SERVER = 'https://git.example.com';
+const PAGE = readPage('docs/tutorials/issue-to-merge.md');
 
 interface Pull {
   readonly body: string;
@@ -23,24 +27,42 @@ interface Pull {
 }
 
 for (const tool of ['bwrap', 'chromium'] as const) needTool(tool);
-const shop = await Shop.open('admin');
+const shop = await Shop.open('admin', { isEmpty: true });
 const { terminal, model, alice } = shop;
+const tutorial = openTutorial('issue-to-merge');
 
 const post = (path: string, body: object) => alice.request(`POST ${API}/${path}`, body);
 const readPull = () => alice.request<Pull>(`GET ${API}/pulls/${PULL}`);
+/** Returns a text that the tutorial has the reader type or read on the forge. */
+const findText = (part: string) =>
+  blocksOf(PAGE, 'text').find((text) => text.includes(part)) ?? assert.fail(`the tutorial has no text with ${part}`);
 let node: Running;
 
+test('journey / issue to merge / the sandbox works, and the repository is pushed', async () => {
+  assert.match(await terminal.type(tutorial.take('bwrap')), /The sandbox works/);
+  const author = 'export GIT_{AUTHOR,COMMITTER}_NAME=alice GIT_{AUTHOR,COMMITTER}_EMAIL=alice@example.com';
+  const remote = shop.giteaUrl.replace('//', `//${alice.login}:${encodeURIComponent(alice.password)}@`);
+  await terminal.type(`${author}\n${fillIn(tutorial.take('git -C shop push'), { [SERVER]: remote })}`);
+  // Gitea processes a push in the background.
+  await terminal.until('the first commit', async () => !(await alice.request<{ empty: boolean }>(`GET ${API}`)).empty);
+});
+
 test('journey / issue to merge / init adds a webhook and allows all effects', async () => {
-  await shop.init(`--effects all --webhook-url ${shop.webhookUrl}`);
-  shop.configure(`approvals: { autoMerge: [${REPOSITORY}] }`);
-  node = await terminal.run();
+  const init = fillIn(tutorial.take('mindmesh init'), { [SERVER]: shop.giteaUrl });
+  // The webhook saves the wait for each poll.
+  await shop.init(`--webhook-url ${shop.webhookUrl}`, init);
+  shop.configure(tutorial.take('autoMerge'));
+  node = await terminal.run(tutorial.take('mindmesh run'));
+  await shop.awaitPolling();
 });
 
 test('journey / issue to merge / a vague issue gets a question, and then a request for approval', async () => {
-  await post('issues', { title: 'A discount for totals', body: 'There should be one.' });
-  await shop.awaitComment(ISSUE, QUESTION);
+  assert.ok(PAGE.includes(`**${TITLE}**`));
+  await post('issues', { title: TITLE, body: findText('There should be') });
+  const { body } = await shop.awaitComment(ISSUE, QUESTION);
+  for (const line of findText(QUESTION).split('\n')) assert.ok(body.includes(line), line);
   await shop.awaitEvents();
-  await post(`issues/${ISSUE}/comments`, { body: ANSWER });
+  await post(`issues/${ISSUE}/comments`, { body: findText(ANSWER) });
   await shop.awaitComment(ISSUE, APPROVAL);
   // The label follows the comment.
   await shop.awaitEvents();
@@ -51,15 +73,17 @@ test('journey / issue to merge / the approved issue is built in the sandbox, whe
   const build = model.pauseAt('build');
   await post(`issues/${ISSUE}/comments`, { body: new RegExp(`${APPROVAL}\\w+`).exec(request.body)?.[0] });
   await terminal.until('the first change to fail its test in the sandbox', () => build.isReached);
+  await terminal.type(tutorial.take('mindmesh events'));
   await node.kill('SIGKILL');
   build.resume();
-  await terminal.run();
+  node = await terminal.run();
 });
 
 test('journey / issue to merge / the draft shows its tests, and is reviewed', async () => {
   const { draft, body } = await terminal.until('the pull request', readPull);
   assert.equal(draft, true);
-  assert.match(body, /`npm test` \| 1 ran: 1 passed, 0 failed \| 2 ran: 2 passed, 0 failed/);
+  for (const text of [body, PAGE])
+    assert.match(text, /`npm test` \| 1 ran: 1 passed, 0 failed \| 2 ran: 2 passed, 0 failed/);
   await shop.awaitComment(PULL, FINDING.title);
 });
 
@@ -80,7 +104,8 @@ test('journey / issue to merge / a passed check and an approval lead to the merg
     enable_status_check: true,
     status_check_contexts: ['mindmesh'],
   });
-  await post(`statuses/${sha}`, { context: 'tests', state: 'success' });
+  const user = `--user '${alice.login}:${alice.password}'`;
+  await terminal.type(fillIn(tutorial.take('curl'), { [SERVER]: shop.giteaUrl, '--user alice': user }));
   await terminal.until('the draft to become ready', async () => !(await readPull()).draft);
   await post(`pulls/${PULL}/reviews`, { event: 'APPROVED', commit_id: sha });
   await terminal.until('the merge', async () => (await readPull()).merged);
@@ -100,6 +125,13 @@ test('journey / issue to merge / everything was written once', async () => {
   assert.deepEqual((await terminal.json<StatusView>('mindmesh status')).concerns, []);
 });
 
+test('journey / issue to merge / the clean-up is the last command of the tutorial', async () => {
+  await node.kill('SIGINT');
+  await terminal.type(tutorial.take('rm -rf'));
+  assert.doesNotMatch(await terminal.type('ls -A'), /mindmesh|shop/);
+  tutorial.assertAllTaken();
+});
+
 /** Only the web page can reply. `UPDATE=1` writes the picture of the thread. */
 async function replyInThread(): Promise<void> {
   await using browser = await openBrowser();
@@ -107,7 +139,7 @@ async function replyInThread(): Promise<void> {
   await page.goto(`${shop.giteaUrl}/acme/shop/pulls/${PULL}`);
   const thread = page.locator('.conversation-holder');
   await thread.locator('.comment-form-reply').click();
-  await thread.locator('textarea').fill(REPLY);
+  await thread.locator('textarea').fill(findText(REPLY));
   await thread.locator('.btn-reply').click();
   await thread.locator('.render-content', { hasText: REPLY }).waitFor();
   await thread.screenshot(process.env.UPDATE === undefined ? {} : { path: PICTURE });

@@ -19,7 +19,7 @@ export const FINDING = {
   line: 5,
   replacement: '  return Math.round(total(prices) * 0.9);',
 } as const;
-export const REPLY = 'Right. Please round down, in favour of the customer.';
+export const REPLY = 'Please round down, in favour of the customer.';
 export const FIX_NOTE = 'The result is rounded down now: 999 cents become 899.';
 
 const DEVELOPER = 'You write code and its tests for an issue';

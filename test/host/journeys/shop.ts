@@ -44,8 +44,9 @@ export class Shop {
   /**
    * Call it at the top of a file, because it may have to download Gitea and build the daemon.
    * @param permission of the mesh's account; only `admin` lets `init` add a webhook
+   * @param isEmpty whether the repository has no commits yet
    */
-  static async open(permission: 'write' | 'admin'): Promise<Shop> {
+  static async open(permission: 'write' | 'admin', { isEmpty = false } = {}): Promise<Shop> {
     needTool('git');
     const terminal = await Terminal.open({ after });
     const model = await ScriptedModel.start();
@@ -53,9 +54,9 @@ export class Shop {
     after(() => gitea.stop());
     const [alice, bot] = [await gitea.addAccount('alice'), await gitea.addAccount(BOT, BOT_SCOPES)];
     await alice.request('POST /orgs', { username: 'acme' });
-    await alice.request('POST /orgs/acme/repos', { name: 'shop', auto_init: true, private: true });
+    await alice.request('POST /orgs/acme/repos', { name: 'shop', auto_init: !isEmpty, private: true });
     const files = Object.entries(FILES).map(([path, text]) => ({ operation: 'create', path, content: btoa(text) }));
-    await alice.request(`POST ${API}/contents`, { files, message: 'Add totals' });
+    if (!isEmpty) await alice.request(`POST ${API}/contents`, { files, message: 'Add totals' });
     await alice.request(`PUT ${API}/collaborators/${BOT}`, { permission });
     terminal.env.npm_config_registry = `${gitea.url}/no-registry`;
     terminal.write('gitea-token', bot.token);
@@ -68,10 +69,10 @@ export class Shop {
   }
 
   /** Runs `mindmesh init` with the answers that it would ask for on a terminal, and these options. */
-  async init(options: string): Promise<void> {
-    const forge = `${this.giteaUrl}/acme/shop --forge gitea --token-file gitea-token`;
+  async init(options: string, command = `mindmesh init ${this.giteaUrl}/acme/shop`): Promise<void> {
+    const forge = '--forge gitea --token-file gitea-token';
     const model = `--model-url ${this.model.url} --model scripted --model-key-file model-key`;
-    await this.terminal.type(`mindmesh init ${forge} ${model} ${options}`);
+    await this.terminal.type(`${command} ${forge} ${model} ${options}`);
     // No mistake of the node may lead to the real GitHub.
     this.configure(`github: { baseUrl: "${this.giteaUrl}/no-github" }`);
   }
