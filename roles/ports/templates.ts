@@ -24,7 +24,7 @@ export interface PromptFacts {
   };
 }
 
-/** Extension points of a general: a custom module (docs/generals.md). */
+/** Extension points of a general: a custom module (docs/reference/generals.md). */
 export interface Customisation {
   /** Returns what the agent should know about this place; appended to its prompt. */
   getDomainContext?(facts: PromptFacts): string | Promise<string>;

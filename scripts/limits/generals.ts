@@ -1,3 +1,125 @@
-import type { LimitTopic } from './limit.ts';
+import { DEFAULT_BOUNDS as INDEX } from '../../daemon/retrieval/retrieval-bounds.ts';
+import { DEFAULT_MAX_CLONES, HISTORY_DEPTH, MAX_FETCHES } from '../../daemon/workspace/reader/clone-cache.ts';
+import { DEFAULT_TIME_MS as GREP_TIME_MS, MAX_CHANGES } from '../../daemon/workspace/reader/commit-reader.ts';
+import { MAX_OUTPUT_BYTES } from '../../daemon/workspace/reader/grep.ts';
+import { MAX_WAIT_MS as FETCH_WAIT_MS } from '../../daemon/workspace/reader/shared-fetch.ts';
+import { DEFAULT_WORKSPACE_BOUNDS as TREE } from '../../daemon/workspace/workspace-bounds.ts';
+import { TEXT_LIMITS } from '../../protocols/events/event-constants.ts';
+import { BORDER_LIMITS } from '../../protocols/orgs/border.ts';
+import { CREDENTIAL_TIMES } from '../../protocols/orgs/credential.ts';
+import { SHARED_DIFF_LIMITS } from '../../protocols/orgs/shared-diff.ts';
+import { DEADLINE_MS as GITEA_DEADLINE_MS } from '../../roles/aggregator/gitea/completer.ts';
+import { MAX_TEXT_CHARS as MAX_MATCH_CHARS } from '../../roles/general/code/mask-matches.ts';
+import { SMALL_DIFF_BYTES } from '../../roles/general/default-workflow/prompt.ts';
+import { INDEX_TTL_MS, SEARCH_TIMEOUT_MS } from '../../roles/general/tools/code-search.ts';
+import { MAX_LINES as MAX_GREP_LINES, MAX_MATCHES } from '../../roles/general/tools/files/grep.ts';
+import { MAX_COMMITS, MAX_ROWS } from '../../roles/general/tools/files/line-history.ts';
+import { MAX_ENTRIES } from '../../roles/general/tools/files/list-paths.ts';
+import { PART_BYTES } from '../../roles/general/tools/files/read-diff.ts';
+import { MAX_HIT_CHARS } from '../../roles/general/tools/search-code.ts';
+import { MAX_LINES } from '../../roles/general/tools/tool-result.ts';
+import { MAX_NOTICE_AGE_MS } from '../../roles/notices/message.ts';
+import { MAX_TEXT_CHARACTERS } from '../../roles/notices/messages/result-notice.ts';
+import { MAX_FACTS } from '../../roles/operator/events/api-event.ts';
+import { MAX_EVENTS } from '../../roles/operator/partners-view.ts';
+import { FLAP_WINDOW_MS } from '../../roles/policy/alerts.ts';
+import { MAX_ALTERNATIVES } from '../../roles/text/patterns/search-glob.ts';
+import { count, duration, type LimitTopic, size } from './limit.ts';
 
-export const GENERAL_LIMITS: readonly LimitTopic[] = [];
+export const GENERAL_LIMITS: readonly LimitTopic[] = [
+  {
+    title: 'Repository tools',
+    limits: [
+      ['Entries per `list_paths` call', count(MAX_ENTRIES), 'Directories are shown with their number of files.'],
+      ['Lines per `read_file` call', count(MAX_LINES), 'The agent continues with `fromLine`.'],
+      ['Diff per `read_diff` call', count(PART_BYTES, 'bytes'), 'The agent requests the next part.'],
+      ['Diff in the prompt, outside reviews', count(SMALL_DIFF_BYTES, 'bytes'), 'The agent has to call `read_diff`.'],
+      [
+        'Results per `grep` call',
+        `${count(MAX_MATCHES, 'matches')} or ${count(MAX_GREP_LINES, 'lines')}`,
+        'The agent continues with `skip`.',
+      ],
+      ['Line in a `grep` result', count(MAX_MATCH_CHARS, 'characters'), 'The line is truncated.'],
+      ['Duration of a `grep` call', duration(GREP_TIME_MS), 'The call fails.'],
+      ['Matches that `grep` counts', size(MAX_OUTPUT_BYTES), 'The total is reported as "at least".'],
+      ['Alternatives in a glob', count(MAX_ALTERNATIVES), 'The call is rejected.'],
+      [
+        'Commits in `line_history`',
+        `the newest ${count(MAX_COMMITS)}; on a node, within ${count(HISTORY_DEPTH)} of the head`,
+        'The history is marked as truncated.',
+      ],
+      ['Diffs in `line_history`', `${count(MAX_CHANGES)}, of ${count(MAX_ROWS, 'lines')} each`, 'The rest is omitted.'],
+      ['Text per file in `search_code`', count(MAX_HIT_CHARS, 'characters'), 'The text is truncated.'],
+    ],
+  },
+  {
+    title: 'Clones and search indexes',
+    limits: [
+      ['Clones per node', count(DEFAULT_MAX_CLONES), 'The least recently used clone is deleted.'],
+      [
+        'Size of a commit',
+        `${count(TREE.files, 'files')} and ${size(TREE.treeBytes)}`,
+        'The commit is not read from a clone.',
+      ],
+      ['Growth of a clone', `${size(TREE.treeBytes)} or ${count(MAX_FETCHES, 'fetches')}`, 'The clone is replaced.'],
+      ['Wait for a fetch', duration(FETCH_WAIT_MS), 'The agent continues without the commit.'],
+      ['Indexes per node', count(INDEX.repositories), 'The least recently used index is dropped.'],
+      [
+        'Size of an index',
+        `${count(INDEX.files, 'files')} and ${count(INDEX.indexChars, 'characters')}`,
+        'Further files are not indexed.',
+      ],
+      ['Size of an indexed file', size(INDEX.fileBytes), 'The file is not indexed.'],
+      ['Age of an index', duration(INDEX_TTL_MS), 'The next search updates the index.'],
+      ['Wait for an index', duration(SEARCH_TIMEOUT_MS), 'The agent continues without the search.'],
+    ],
+  },
+  {
+    title: 'Incoming events and chat notices',
+    limits: [
+      ['Lookup of details for a Gitea webhook', duration(GITEA_DEADLINE_MS), 'The event is stored without them.'],
+      [
+        '`metadata.title` of `POST /events`',
+        count(TEXT_LIMITS.title, 'characters'),
+        'The text ends in "…", and `truncated` in the response names the field.',
+      ],
+      ['`metadata.description`', count(TEXT_LIMITS.body, 'characters'), 'The text is truncated in the same way.'],
+      [
+        'Other keys of `metadata`',
+        `${count(MAX_FACTS)}, of ${count(TEXT_LIMITS.message, 'characters')} each`,
+        'Further keys are omitted, and values are truncated.',
+      ],
+      [
+        'Answer in a notice',
+        `about ${count(MAX_TEXT_CHARACTERS, 'characters')}`,
+        'The notice counts the omitted items.',
+      ],
+      ['Age of a notice', duration(MAX_NOTICE_AGE_MS), 'The notice is dropped.'],
+      ['Time in which an alert that fires again keeps its thread', duration(FLAP_WINDOW_MS), 'A new thread starts.'],
+    ],
+  },
+  {
+    title: 'Partners and credentials',
+    limits: [
+      [
+        'Shared diff',
+        `${size(SHARED_DIFF_LIMITS.bytes)} and ${count(SHARED_DIFF_LIMITS.files, 'files')}`,
+        'The least relevant files are omitted. The model is notified, and the result is `partial` and names them.',
+      ],
+      ['Shared diff together with its event', size(SHARED_DIFF_LIMITS.eventBytes), 'More files are omitted.'],
+      ['Patch from a partner', size(BORDER_LIMITS.patchBytes), 'The patch is not delivered.'],
+      [
+        'Events that `mindmesh partners` counts',
+        `${count(MAX_EVENTS)}, within \`node.retention\``,
+        'Older events are not counted.',
+      ],
+      ['Lifetime of an issuing key', duration(CREDENTIAL_TIMES.issuer * 1_000), 'Credentials are no longer renewed.'],
+      ['Lifetime of a credential', duration(CREDENTIAL_TIMES.node * 1_000), 'Partners reject the node.'],
+      [
+        'Grace period of an expired credential, while no issuer is reachable',
+        duration(CREDENTIAL_TIMES.late * 1_000),
+        'Your own nodes reject the node, which needs an invite.',
+      ],
+    ],
+  },
+];

@@ -5,6 +5,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import type { StatusView } from '../../protocols/api/operator.ts';
 import { peerNamed } from '../fakes/cards.ts';
+import { readExamples } from '../journeys/manual.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { OrgNode } from './org-node.ts';
 
@@ -87,9 +88,8 @@ describe('lost keys', { concurrency: true }, () => {
     await rm(keys.rootFile);
     const [old] = JSON.parse(await readFile(join(member.dir, 'data/org/credential.json'), 'utf8')).keys;
 
-    const manual = await readFile(join(import.meta.dirname, '../../docs/organisations.md'), 'utf8');
-    const [, command = ''] = /## A lost root key[\s\S]*?^ {7}mindmesh (.+)$/m.exec(manual) ?? [];
-    const made = await json(issuer, ...command.split(' '));
+    const [command = ''] = readExamples('docs/credentials.md', '## Replace a lost root key').commands;
+    const made = await json(issuer, ...command.split(' ').slice(1));
     const both = [old, made.key];
     await namePartner(partner, 'acme', both);
     for (const [node, sections] of [

@@ -14,7 +14,7 @@ import { Terminal } from './terminal.ts';
 
 const { yaml, commands } = readExamples('docs/organisations.md', '## Ask a general of a partner');
 const [SHARE, ACCEPT, ROUTE] = yaml;
-const [POLICY_TEST, EXPLAIN_SHARE, EXPLAIN_ACCEPT] = commands;
+const [INIT_ACME, INIT_GLOBEX, POLICY_TEST, EXPLAIN_SHARE, EXPLAIN_ACCEPT] = commands;
 const TOKEN = `ghp_${'Zx9Qw3Er7Ty1'.repeat(3)}`;
 const REPOSITORIES: { name: string; files: Record<string, string> }[] = [
   { name: 'acme/sdk-js', files: { '.mindmesh.yaml': 'reviews:\n  paths: ["!vault/**"]\n' } },
@@ -42,14 +42,13 @@ test('journey / an organisation lends a general to another', async (t) => {
   const [borrower, lender] = await Promise.all([acme.run(), globex.run()]);
 
   const [ofAcme, ofGlobex] = await Promise.all([
-    acme.json<{ key: string }>('mindmesh org init acme'),
-    globex.json<{ key: string }>('mindmesh org init globex'),
+    acme.json<{ key: string }>(fillIn(INIT_ACME, {})),
+    globex.json<{ key: string }>(fillIn(INIT_GLOBEX, {})),
   ]);
   const address = `127.0.0.1:${globex.env.MINDMESH_BORDER_LISTEN_PORT}`;
   acme.write('orgs.yaml', fillIn(SHARE, { KEY: ofGlobex.key, 'mesh.globex.example:7947': address }));
   globex.write('orgs.yaml', fillIn(ACCEPT, { KEY: ofAcme.key }));
-  // With `self` first, the general of globex would only stand in for that of acme.
-  const route = fillIn(ROUTE, { '[self, globex]': '[globex]' });
+  const route = fillIn(ROUTE, {});
   acme.write('mindmesh.yaml', fillIn(readFileSync(join(acme.dir, 'mindmesh.yaml'), 'utf8'), { 'routes:\n': route }));
   await Promise.all([
     acme.type(`${POLICY_TEST}\n${EXPLAIN_SHARE}`),

@@ -36,12 +36,12 @@ interface Entry {
   users: number;
 }
 
-const DEFAULT_MAX_CLONES = 8;
+export const DEFAULT_MAX_CLONES = 8;
 /** Each fetch adds a pack, and many packs slow git down. */
-const MAX_FETCHES = 200;
+export const MAX_FETCHES = 200;
 /** The list of the largest commit takes 15 MB. */
 const MAX_LISTED_COMMITS = 2;
-const HISTORY_DEPTH = 200;
+export const HISTORY_DEPTH = 200;
 /** A branch is fetched again after this time. */
 const BRANCH_TTL_MS = 60_000;
 /** How long an oversized fetch is remembered, so that it is not repeated for each call. */

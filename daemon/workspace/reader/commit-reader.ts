@@ -24,9 +24,9 @@ const PLAIN = ['--no-color', '--no-notes', '--no-show-signature', '--no-ext-diff
 const FORMAT = ['--encoding=UTF-8', '--date=short', '--format=%x00%H%n%P%n%ad%n%B%n%x00'];
 const PREFIXES = ['--src-prefix=a/', '--dst-prefix=b/'];
 /** Each change costs reading and masking two files. */
-const MAX_CHANGES = 5;
+export const MAX_CHANGES = 5;
 
-const DEFAULT_TIME_MS = 15_000;
+export const DEFAULT_TIME_MS = 15_000;
 
 /** Reads commits in git directories. Patterns run in git's process, which is killed at the time limit. */
 export class CommitReader implements GitReader {

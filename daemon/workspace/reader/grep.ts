@@ -4,7 +4,7 @@ import { listCommitFiles } from '../shallow-clone.ts';
 import type { LocalCommit } from './git-directories.ts';
 
 /** About 100 000 lines of code with their paths. */
-const MAX_OUTPUT_BYTES = 16 * 2 ** 20;
+export const MAX_OUTPUT_BYTES = 16 * 2 ** 20;
 /** Pins the output format, which a checkout's configuration could change. */
 const FORMAT = ['-z', '-n', '-I', '--full-name', '--no-color', '--no-column', '--no-textconv'];
 const NO_MATCH_CODE = 1;

@@ -2,7 +2,7 @@ import { MeshError } from '../../../protocols/errors.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 
 /** Counted from the start of the fetch, so that a task with many calls waits only once. */
-const MAX_WAIT_MS = 30_000;
+export const MAX_WAIT_MS = 30_000;
 
 /**
  * One fetch shared by all callers that need its commit. It outlives their timeouts, and is aborted only if all cancel.

@@ -15,7 +15,7 @@ import { normalizeTranslated } from './normalize.ts';
  * Gitea disconnects after 5 s but never retries a webhook, so a late event is better than an incomplete one. A
  * shutdown waits this long.
  */
-const DEADLINE_MS = 15_000;
+export const DEADLINE_MS = 15_000;
 
 type Deliveries = Awaited<ReturnType<Completer['complete']>>;
 

@@ -5,7 +5,7 @@ import type { Redact } from '../../text/secrets/redact.ts';
 
 /** The name of a secret may be this many lines away from its value. */
 const CONTEXT_LINES = 6;
-const MAX_TEXT_CHARS = 200;
+export const MAX_TEXT_CHARS = 200;
 const UNREAD_TEXT = '[not shown: the file could not be read]';
 
 /** Whether lines of a text may be secret because of a line far above them. */

@@ -30,7 +30,7 @@ const DOCUMENT_SHARE = 0.15;
 /** If the change needs it, tool results get a third of the free space instead of half: old ones can be removed. */
 const MAX_STRETCH = 4 / 3;
 /** Limits of a diff that is not reviewed. The model reads a larger one with `read_diff`, if it needs it. */
-const SMALL_DIFF_BYTES = 18_000;
+export const SMALL_DIFF_BYTES = 18_000;
 const SMALL_DIFF_SHARE = 0.2;
 /** Sentences before a page, and the lists of files below it. */
 const PAGE_FRAME_TOKENS = 150 + (2 * MAX_FILE_LIST_CHARS) / BYTES_PER_TOKEN;

@@ -9,7 +9,7 @@ import { fenceUntrusted } from '../prompts/fence.ts';
 
 /** Maximum characters that one call returns: about 6 000 tokens. */
 const MAX_RESULT_CHARS = 24_000;
-const MAX_LINES = 600;
+export const MAX_LINES = 600;
 
 /** Limits a single item of a long list, to leave space for the others. */
 const MAX_ITEM_CHARS = MAX_RESULT_CHARS / 3;

@@ -9,7 +9,7 @@ import { formatTopic, linkTo } from './event-notice.ts';
 import { COLOURS, shorten } from './style.ts';
 
 /** Leaves room for the last lines, and for escapes, in the 4,000 characters of a chat message. */
-const MAX_TEXT_CHARACTERS = 3_500;
+export const MAX_TEXT_CHARACTERS = 3_500;
 const MAX_SUMMARY_CHARACTERS = 1_200;
 const MAX_ITEM_CHARACTERS = 600;
 const MAX_RANKING_CHARACTERS = 300;

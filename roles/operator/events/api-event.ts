@@ -125,7 +125,7 @@ function buildEventData(input: SourceEvent, addresses: RepositoryAddresses): Eve
   };
 }
 
-const MAX_FACTS = 50;
+export const MAX_FACTS = 50;
 /** Maximum length of a name in the list of truncated fields. */
 const MAX_FIELD_CHARS = 32;
 

@@ -15,9 +15,9 @@ import {
   refuseGitFailure,
 } from './file-tool.ts';
 
-const MAX_MATCHES = 80;
+export const MAX_MATCHES = 80;
 /** Limits a page of matches with their context. */
-const MAX_LINES = 300;
+export const MAX_LINES = 300;
 const MAX_INDENT_CHARS = 40;
 /** Rare in code, and common in regular expressions. */
 const REGEX_SYNTAX = /\S\|\S|\\[bdsw.(]|\.[*+]|^\^/;

@@ -13,10 +13,10 @@ import {
   refuseGitFailure,
 } from './file-tool.ts';
 
-const MAX_COMMITS = 10;
+export const MAX_COMMITS = 10;
 const MAX_MESSAGE_CHARS = 1_000;
 /** Limits of the change of one commit. */
-const MAX_ROWS = 60;
+export const MAX_ROWS = 60;
 const MAX_ROW_CHARS = 200;
 const CONTEXT_ROWS = 3;
 

@@ -5,7 +5,7 @@ import { type DiffPage, listHiddenFiles, nextPage } from '../../diff/pages.ts';
 import { defineFileTool } from './file-tool.ts';
 
 /** About 6 000 tokens. */
-const PART_BYTES = 18_000;
+export const PART_BYTES = 18_000;
 /** More parts than any agent reads. */
 const MAX_PARTS = 100;
 
