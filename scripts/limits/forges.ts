@@ -71,9 +71,13 @@ export const FORGE_LIMITS: readonly LimitTopic[] = [
       [
         'Open pull requests of a repository when polling starts',
         count(POLL_LIMITS.openPulls),
-        'The rest are not read.',
+        'Only the latest are tracked, and the node logs a warning.',
       ],
-      ['Updated issues and pull requests in one round', count(POLL_LIMITS.updates), 'The rest are not read.'],
+      [
+        'Updated issues and pull requests in one round',
+        count(POLL_LIMITS.updates),
+        'The rest create no events, and the node logs a warning.',
+      ],
       [
         'Events, comments and reviews of an issue or pull request on GitHub',
         count(POLL_LIMITS.entries, 'each'),
