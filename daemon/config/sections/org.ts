@@ -35,13 +35,13 @@ const schema = z
     issuerUrl: webUrl
       .optional()
       .describe(
-        'URL of an issuer in the same Kubernetes cluster, e.g. http://mindos-orchestrator.ops:8090/enrol. A Pod exchanges its service account token for a credential there. Requires org.keys and mesh.secret (docs/kubernetes.md).',
+        'URL of an issuer in the same Kubernetes cluster, e.g. http://mindos-orchestrator.ops:8090/enrol. A Pod exchanges its service account token for a credential there. Requires org.keys and mesh.secret (docs/reference/kubernetes.md).',
       ),
     requireCredentials: z
       .boolean()
       .default(false)
       .describe(
-        'On an issuer: require credentials in the whole org as soon as every node has one. Nodes without a credential are then rejected, and records are ignored unless their writer’s credential allows them. This persists after the setting is removed (docs/organisations.md).',
+        'On an issuer: require credentials in the whole org as soon as every node has one. Nodes without a credential are then rejected, and records are ignored unless their writer’s credential allows them. This persists after the setting is removed (docs/credentials.md).',
       ),
     pods: listOf(
       z.strictObject({

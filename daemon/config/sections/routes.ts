@@ -137,7 +137,7 @@ const RouteSchema = z.strictObject({
 export const routesSection = {
   name: 'routes',
   about:
-    'Which generals get which events: custom rules, in addition to the built-in ones. `mindmesh routes` lists all, `mindmesh routes test` tests them. Used by orchestrators.',
+    'Which generals get which events: custom rules, in addition to the built-in ones. An event must meet every condition in `match`, and a list matches if any item does. An empty `match` matches every event. `mindmesh routes` lists all, `mindmesh routes test` tests them. Used by orchestrators.',
   schema: listOf(RouteSchema).default([]),
   variables: [],
   flags: [],

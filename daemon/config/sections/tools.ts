@@ -84,7 +84,7 @@ const schema = z
         showValues: listOf(ValueRuleSchema)
           .default([])
           .describe(
-            'Values that are normally withheld, but that generals may see. Each entry is {namespace, kind, key}. Text in a known secret format is still masked.',
+            'Values that are normally withheld, but that generals may see. Each entry is {namespace, kind, key}. Only known secret formats are masked in them, so a password can reach the model.',
           ),
       })
       .prefault({}),

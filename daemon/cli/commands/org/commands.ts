@@ -51,7 +51,7 @@ export const ORG_COMMANDS: CommandTable = [
         value: 'FOLDER',
         help: 'also create a folder with configuration, policy, generals and manifests, and put the keys in it',
       },
-      { name: 'new-root', type: 'switch', help: 'replace a lost root key; see docs/organisations.md' },
+      { name: 'new-root', type: 'switch', help: 'replace a lost root key; see docs/credentials.md' },
       ...OUTPUT_OPTIONS,
       CONFIG_FILE,
     ],
