@@ -43,10 +43,10 @@ const TABLE = {
     tools: ['bwrap', 'chromium'],
   },
   'cluster-journey': {
-    about: 'a Helm install on a real Kubernetes',
+    about: 'Helm installs on one real Kubernetes cluster, and on two',
     isGate: true,
     tests: ['cluster/journeys/', 'cluster/rendering.'],
-    tools: CLUSTER,
+    tools: [...CLUSTER, 'curl'],
   },
   slow: {
     about: 'tests that need only npm packages, but wait for real timers or make thousands of requests',

@@ -15,6 +15,7 @@ export const TOOLS = {
   cargo: 'cargo',
   cc: 'gcc libc6-dev',
   chromium: 'chromium',
+  curl: 'curl',
   dash: 'dash',
   'dpkg-deb': 'dpkg',
   fish: 'fish',

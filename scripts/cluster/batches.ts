@@ -24,7 +24,7 @@ export function runsOnAnyCluster(file: string): boolean {
 
 /** Whether the file gets a second cluster, behind a router. */
 export function needsSecondCluster(file: string): boolean {
-  return isIn(['clusters/'], file);
+  return isIn(['clusters/', 'journeys/two-clusters.'], file);
 }
 
 /** Returns the purpose of the cluster that a file has for itself, as for `ownCluster`. */

@@ -38,8 +38,11 @@ export function page(part: string): string {
   return manual(part, 'clusters').replaceAll('mesh.example.org', NODE_ADDRESS).replaceAll('IMAGE', NEXT_IMAGE);
 }
 
-/** Returns the clusters that the runner has started for a test file. Before its tests they get images and an incident. */
-export async function openPair(testFile: string): Promise<Pair> {
+/**
+ * Returns the clusters that the runner has started for a test file. Before its tests they get images and, by default, an
+ * incident.
+ */
+export async function openPair(testFile: string, { hasIncident = true } = {}): Promise<Pair> {
   const dir = mkdtempSync(join(tmpdir(), 'mindmesh-clusters-'));
   const cwd = join(dir, 'checkout');
   const toolbox = await openToolbox();
@@ -54,7 +57,7 @@ export async function openPair(testFile: string): Promise<Pair> {
     writeChart(join(cwd, 'mindmesh-chart-0.2.0.tgz'), '0.2.0', IMAGE);
     const archive = await daemonImage();
     await Promise.all([home, eu].map((site) => site.loadImage(archive, [IMAGE, NEXT_IMAGE])));
-    await plantIncident(home, eu);
+    if (hasIncident) await plantIncident(home, eu);
   });
   after(async () => {
     await standIns.stop();
