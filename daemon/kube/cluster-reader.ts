@@ -42,9 +42,9 @@ const PageSchema = z.object({
 
 /** Limits of one list request. An object can be a megabyte, and the node may have little memory. */
 const PAGE_SIZE = 100;
-const MAX_OBJECTS = 2_000;
+export const MAX_OBJECTS = 2_000;
 const MAX_LIST_CHARS = 16_000_000;
-const TIMEOUT_MS = 20_000;
+export const TIMEOUT_MS = 20_000;
 
 const NEVER_READ = 'Secrets and subresources are never read';
 const RBAC_FIX =

@@ -1,3 +1,116 @@
-import type { LimitTopic } from './limit.ts';
+import { TIMEOUT_MS as KUBE_TIMEOUT_MS, MAX_OBJECTS } from '../../daemon/kube/cluster-reader.ts';
+import { MAX_GROUP_VERSIONS } from '../../daemon/kube/discovery.ts';
+import { TIMEOUT_MS as PATTERN_TIMEOUT_MS } from '../../daemon/kube/log-pattern.ts';
+import { REFRESH_MS } from '../../daemon/mcp/client/connection.ts';
+import { TIMEOUT_MS as PROMETHEUS_TIMEOUT_MS } from '../../daemon/prometheus/prometheus.ts';
+import { MAX_HOPS } from '../../protocols/effects/marker.ts';
+import { LIST_LIMITS } from '../../protocols/events/event-constants.ts';
+import { MAX_QUESTION_CHARS } from '../../protocols/work/question.ts';
+import { MAX_DESCRIBED_CHARS, MAX_DIFFERING } from '../../roles/aggregator/alerts/normalize.ts';
+import { LOOK_BACK_DAYS } from '../../roles/general/agents/investigator/changes-before.ts';
+import { ISSUE_TIMEOUT_MS, SEARCH_WINDOW_MS } from '../../roles/general/agents/investigator/issue.ts';
+import { FORGE_TIMEOUT_MS, MAX_RUNBOOK_CHARS } from '../../roles/general/agents/investigator/runbook.ts';
+import { MAX_ANSWER_CHARS, MAX_ANSWERS_CHARS } from '../../roles/general/default-workflow/asking/consult.ts';
+import { MAX_CHILDREN, MIN_CHILD_TOKENS } from '../../roles/general/default-workflow/asking/plan-round.ts';
+import { CACHE_MS } from '../../roles/general/tools/node/kube/kinds.ts';
+import { SEARCHED_LINE_CHARS } from '../../roles/general/tools/node/kube/logs/masked-lines.ts';
+import { TAIL_LINES } from '../../roles/general/tools/node/kube/logs/search.ts';
+import { MAX_LOGS, MAX_PODS } from '../../roles/general/tools/node/kube/logs/sources.ts';
+import { MAX_PROSE_CHARS } from '../../roles/general/tools/node/kube/withhold.ts';
+import { DETAILED_SCHEMA_CHARS, MAX_ENUM_VALUES, MAX_SCHEMA_CHARS } from '../../roles/general/tools/node/mcp-specs.ts';
+import { MAX_NODE_RESULT_CHARS } from '../../roles/general/tools/node/node-tool.ts';
+import { MAX_RANGE_MINUTES } from '../../roles/general/tools/node/prometheus.ts';
+import { FLAP_WINDOW_MS } from '../../roles/policy/alerts.ts';
+import { MAX_LOG_BYTES } from '../../roles/ports/pod-logs.ts';
+import { count, duration, type LimitTopic, size } from './limit.ts';
 
-export const ALERT_LIMITS: readonly LimitTopic[] = [];
+const characters = (value: number) => count(value, 'characters');
+
+export const ALERT_LIMITS: readonly LimitTopic[] = [
+  {
+    title: 'Alert investigations',
+    limits: [
+      ['Age of the deployment before an alert', count(LOOK_BACK_DAYS, 'days'), 'The deployment is not mentioned.'],
+      [
+        'Flapping window, after a group is resolved',
+        duration(FLAP_WINDOW_MS),
+        'The group gets a new thread and a new investigation.',
+      ],
+      [
+        'Alerts of a group that the model gets',
+        count(LIST_LIMITS.paths),
+        'The rest are omitted. Firing alerts come first.',
+      ],
+      [
+        'List of the alerts of a group',
+        characters(MAX_DESCRIBED_CHARS),
+        'Alerts keep their `summary`, but lose their `description`.',
+      ],
+      ['Values of one label in a group', count(MAX_DIFFERING), 'The label counts as absent.'],
+      [
+        'Runbook text',
+        characters(MAX_RUNBOOK_CHARS),
+        'Truncated. The section of the URL’s `#anchor` comes first, or else the one named after the alert.',
+      ],
+      ['Time to read a runbook', duration(FORGE_TIMEOUT_MS), 'The investigation continues without it.'],
+      ['Time to open an issue', duration(ISSUE_TIMEOUT_MS), 'The diagnosis says why there is no issue.'],
+      [
+        'Inactivity of an issue whose event has left `node.retention`',
+        duration(SEARCH_WINDOW_MS),
+        'The issue is forgotten, and the group can get a new one.',
+      ],
+    ],
+  },
+  {
+    title: 'Questions to generals',
+    limits: [
+      ['Length of a question', characters(MAX_QUESTION_CHARS), 'The question is rejected.'],
+      ['Questions of one task, counted per cluster', count(MAX_CHILDREN), 'Further questions are rejected.'],
+      ['Questions in a chain', count(MAX_HOPS), 'The last general cannot ask.'],
+      ['Smallest budget of a question', count(MIN_CHILD_TOKENS, 'tokens'), 'The question is rejected.'],
+      ['One answer to a general', characters(MAX_ANSWER_CHARS), 'Truncated.'],
+      ['All answers of one turn', characters(MAX_ANSWERS_CHARS), 'Truncated.'],
+    ],
+  },
+  {
+    title: 'Cluster tools',
+    limits: [
+      ['Result of a tool', characters(MAX_NODE_RESULT_CHARS), 'Truncated. The result says what is omitted.'],
+      ['Objects in a Kubernetes list', count(MAX_OBJECTS), 'The rest are not read.'],
+      ['Time for a Kubernetes request', duration(KUBE_TIMEOUT_MS), 'The call fails.'],
+      ['Versions of API groups', count(MAX_GROUP_VERSIONS), 'The kinds of the rest are unknown.'],
+      ['Age of the cached list of kinds', duration(CACHE_MS), 'The list is refreshed, as it is for an unknown kind.'],
+      ['Annotation for people, such as `description`', characters(MAX_PROSE_CHARS), 'The value is withheld.'],
+      [
+        'Logs in one `kube_logs` call',
+        `${count(MAX_PODS, 'Pods')}, ${count(MAX_LOGS, 'containers')}`,
+        'The rest are skipped. Unhealthy Pods come first.',
+      ],
+      [
+        'Search of one log',
+        `${size(MAX_LOG_BYTES)} or ${duration(KUBE_TIMEOUT_MS)}`,
+        `Of the rest, only the last ${count(TAIL_LINES, 'lines')} are read. The result says how to continue.`,
+      ],
+      ['Searched part of a log line', characters(SEARCHED_LINE_CHARS), 'The rest is not searched.'],
+      ['Uninterrupted run time of a log pattern', duration(PATTERN_TIMEOUT_MS), 'The pattern is rejected.'],
+      ['Time for a Prometheus request', duration(PROMETHEUS_TIMEOUT_MS), 'The call fails.'],
+      ['Range of a Prometheus query', duration(MAX_RANGE_MINUTES * 60_000), 'The call is rejected.'],
+      ['Age of the list of an MCP server’s tools', duration(REFRESH_MS), 'The list is refreshed in the background.'],
+      [
+        'Pause after the start of an MCP server timed out',
+        duration(REFRESH_MS),
+        'Calls fail immediately until the pause ends.',
+      ],
+      [
+        'Schema of an MCP tool, with all details',
+        characters(DETAILED_SCHEMA_CHARS),
+        `Descriptions are shortened, and enums of more than ${MAX_ENUM_VALUES} values become examples.`,
+      ],
+      [
+        'Schema of an MCP tool, shortened',
+        characters(MAX_SCHEMA_CHARS),
+        'Nested levels are omitted. If the first level is too large, the tool is unavailable.',
+      ],
+    ],
+  },
+];

@@ -9,7 +9,7 @@ import { runWithTimeout } from '../../workflow/analysis.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 import type { InvestigatorParts } from './parts.ts';
 
-const LOOK_BACK_DAYS = 7;
+export const LOOK_BACK_DAYS = 7;
 const FORGE_TIMEOUT_MS = 10_000;
 
 /** Labels that may name a service. All are used, because some name only the exporter of the metric. */

@@ -20,9 +20,9 @@ export type Runbook = { readonly text: string } | { readonly problem: string };
 type RunbookFile = { readonly path: string; readonly markdown: string } | { readonly problem: string };
 
 /** On-call engineers are waiting, so a forge outage must not delay the investigation. */
-const FORGE_TIMEOUT_MS = 5_000;
+export const FORGE_TIMEOUT_MS = 5_000;
 /** As much as the result of a tool. Every turn repeats it. */
-const MAX_RUNBOOK_CHARS = 8_000;
+export const MAX_RUNBOOK_CHARS = 8_000;
 const MAX_PROBLEM_CHARS = 1_000;
 /** Of a branch such as `release/2.x`. */
 const MAX_BRANCH_SEGMENTS = 3;

@@ -31,13 +31,14 @@ export const PROMETHEUS_QUERY = defineNodeTool({
 const SHOWN_STEPS = 20;
 /** Values that are read for each one shown, so that the extremes include short peaks. */
 const STEPS_PER_SHOWN = 6;
+export const MAX_RANGE_MINUTES = 43_200;
 
 export const PROMETHEUS_RANGE = defineNodeTool({
   label: 'METRICS',
   description: 'Evaluates PromQL over the last minutes, to see when something began.',
   arguments: z.strictObject({
     query: QuerySchema,
-    minutes: z.int().min(1).max(43_200).optional().describe('Default: 60.'),
+    minutes: z.int().min(1).max(MAX_RANGE_MINUTES).optional().describe('Default: 60.'),
   }),
   run: async ({ query, minutes = 60 }, { prometheus, signal, now }) => {
     if (prometheus === undefined) return NOT_SERVED;

@@ -16,7 +16,7 @@ export const KindSchema = z
   .regex(/^[A-Za-z][A-Za-z0-9.-]{0,300}$/)
   .describe('Any but Secrets, as for kubectl: pods, netpol, certificates.cert-manager.io.');
 
-const CACHE_MS = 10 * MINUTE_MS;
+export const CACHE_MS = 10 * MINUTE_MS;
 /** An unknown kind may have been installed since. */
 const CACHE_AFTER_MISS_MS = 2_000;
 const MAX_SUGGESTIONS = 40;

@@ -50,7 +50,7 @@ interface SearchParts {
  */
 const RANGE_MARGIN_MICROS = MINUTE_MS * 1000;
 /** The newest lines matter most, so they are still read of a log that exceeds a limit. */
-const TAIL_LINES = 2_000;
+export const TAIL_LINES = 2_000;
 
 /** Searches logs side by side, so that one unreachable kubelet delays no other. */
 export class LogSearch {

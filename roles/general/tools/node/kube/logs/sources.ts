@@ -36,8 +36,8 @@ interface Container {
   readonly status: JsonObject | undefined;
 }
 
-const MAX_PODS = 10;
-const MAX_LOGS = 30;
+export const MAX_PODS = 10;
+export const MAX_LOGS = 30;
 
 /** Selects the logs to read, and returns notes on the others. */
 export async function findSources(
