@@ -1,4 +1,4 @@
-// ensure-install.js [FOLDER]: installs the missing packages of the repository, and of a folder with its own lockfile.
+// ensure-install.js [DIRECTORY...]: installs the missing packages of the repository, and of directories with a lockfile.
 // Runs on the system's Node (>= 20) when nothing is installed yet: plain JavaScript, no packages.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
@@ -15,7 +15,8 @@ const host = { platform: process.platform, arch: process.arch, libc: findLibc };
 /** NODE_ENV=production would omit the dev dependencies, and `npm run --silent` would hide the reason for a failure. */
 const CI_OPTIONS = ['--include=dev', '--include=optional', '--loglevel=error'];
 
-const problem = ensureInstall() ?? ensureFolder(process.argv[2]);
+let problem = ensureInstall();
+for (const folder of process.argv.slice(2)) problem ??= ensureFolder(folder);
 if (problem !== undefined) {
   // Standard output belongs to the script that follows (`npm start -- --json`).
   process.stderr.write(`${problem}\n`);
@@ -35,11 +36,10 @@ function ensureInstall() {
 }
 
 /**
- * @param {string | undefined} folder relative to the repository
+ * @param {string} folder relative to the repository
  * @returns {string | undefined}
  */
 function ensureFolder(folder) {
-  if (folder === undefined) return undefined;
   const wanted = readLockfile(join(folder, LOCKFILE));
   if (wanted === undefined) return explainMissingLockfile(join(folder, LOCKFILE));
   const unmet = findUnmetOnDisk(folder, wanted);

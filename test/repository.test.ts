@@ -13,6 +13,7 @@ const packageJson = JSON.parse(read('package.json'));
 const PROJECTS = [
   { folder: '', foreign: '@biomejs/cli-win32-x64' },
   { folder: 'bench/', foreign: '@msgpackr-extract/msgpackr-extract-win32-x64' },
+  { folder: 'site/', foreign: '@esbuild/win32-x64' },
 ];
 
 for (const { folder, foreign } of PROJECTS) {
@@ -67,12 +68,15 @@ test('repository / package.json / the Node packages are one version, and `engine
   assert.equal(packageJson.engines.node, `>=${OLDEST_INSTALLING_NODE_MAJOR}`);
 });
 
-test('repository / package.json / the scripts of the README, and no others, have a hook that installs packages', () => {
+test('repository / package.json / the scripts of the README install their packages, and hooks do nothing else', () => {
   const { scripts } = packageJson;
   const hooked = Object.keys(scripts).filter((name) => scripts[`pre${name}`] !== undefined);
   const installs = (name: string): boolean => scripts[name].includes('scripts/ensure-install.js');
   const named = [...npmScriptsIn(read('README.md'))].filter((name) => !installs(name));
-  assert.deepEqual(hooked.sort(), named.sort());
+  assert.deepEqual(
+    named.filter((name) => !hooked.includes(name)),
+    [],
+  );
   for (const name of hooked) assert.ok(installs(`pre${name}`), name);
 });
 

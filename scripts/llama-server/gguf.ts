@@ -1,4 +1,4 @@
-/** Header values of a GGUF file, with their type numbers: github.com/ggml-org/ggml, docs/gguf.md. */
+/** Header values of a GGUF file, with their type numbers: github.com/ggml-org/ggml/blob/master/docs/gguf.md */
 export type GgufValue =
   | { readonly type: 'u32'; readonly value: number }
   | { readonly type: 'f32'; readonly value: number }

@@ -42,7 +42,7 @@ export interface ForgeAddresses {
 
 export interface FileLink {
   readonly repository: string;
-  /** `main/docs/a.md`. A ref may contain slashes, so the URL does not show where the path starts. */
+  /** `main/src/a.ts`. A ref may contain slashes, so the URL does not show where the path starts. */
   readonly refAndPath: string;
   /** Without `#`; empty if there is none. */
   readonly anchor: string;

@@ -1,15 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { COMMANDS } from '../../../daemon/cli/commands.ts';
+import { blocksOf } from '../../journeys/manual.ts';
 import { PAGES, read } from './pages.ts';
 
-/** A command in backticks or in an indented block, with up to two words after `mindmesh`. */
-const CALL = /(?:^ {4,}|`)mindmesh ([a-z]+)(?: ([a-z]+))?/gm;
+/** A command in backticks or in a block of commands, with up to two words after `mindmesh`. */
+const CALL = /(?:^ *|`)mindmesh ([a-z]+)(?: ([a-z]+))?/gm;
 const NAMES = new Set(COMMANDS.map(({ name }) => name));
 /** `runs logs` makes `runs` a group; `runs` and `explain` also stand alone. */
 const GROUPS = new Set([...NAMES].flatMap((name) => (name.includes(' ') ? [name.split(' ')[0]] : [])));
 /** The name of a check at GitHub. */
 const NO_COMMANDS = new Set(['settings']);
+
+/** Prose starts lines with the product's name too. */
+function codeOf(text: string): string {
+  return [...blocksOf(text, 'sh'), ...(text.match(/`mindmesh .*?`/g) ?? [])].join('\n');
+}
 
 function isCommand(first: string, second: string | undefined): boolean {
   if (second !== undefined && NAMES.has(`${first} ${second}`)) return true;
@@ -17,7 +23,7 @@ function isCommand(first: string, second: string | undefined): boolean {
 }
 
 test('docs / commands / every command that a page names exists', () => {
-  const calls = PAGES.flatMap((page) => [...read(page).matchAll(CALL)].map((call) => ({ page, call })));
+  const calls = PAGES.flatMap((page) => [...codeOf(read(page)).matchAll(CALL)].map((call) => ({ page, call })));
   assert.ok(calls.length > 50);
   const missing = calls.filter(({ call: [, first = '', second] }) => !isCommand(first, second));
   assert.deepEqual(

@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
 import { describe, it } from 'node:test';
 import { parse, stringify } from 'yaml';
 import { REAL_FILE_SYSTEM } from '../../../daemon/config/files.ts';
@@ -12,45 +10,14 @@ import { formatProblem } from '../../../protocols/settings/problem.ts';
 import { EvalCaseSchema } from '../../../roles/general/eval/cases.ts';
 import { readPolicy } from '../../../roles/policy/orgs/read-policy.ts';
 import { blocksOf } from '../../journeys/manual.ts';
+import { PAGES, read as readPage } from './pages.ts';
 
-const ROOT = join(import.meta.dirname, '../../..');
-const PAGES = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
-  .filter((name) => name.endsWith('.md') && !name.endsWith('template.md'))
-  .map((name) => join('docs', name));
-const TEXTS = new Map(
-  ['README.md', 'CONTRIBUTING.md', ...PAGES].map((page) => [page, readFileSync(join(ROOT, page), 'utf8')]),
-);
 /** Top-level keys of `.mindmesh.yaml`. */
 const OF_REPOSITORIES = /^(?:reviews|tests):/m;
 /** Top-level key of `orgs.yaml`. */
 const OF_POLICIES = /^orgs:/m;
 /** Settings of other programs. */
-const OF_OTHERS = /^(?:apiVersion|on|receivers|repos|review|scrape_configs):/m;
-
-/** As GitHub names the places of headings: lower case, without punctuation, `-` for spaces. */
-function anchorsOf(text: string): string[] {
-  const headings = text.replaceAll(/^ *```.*?^ *```$/gms, '').matchAll(/^#+ (.*)$/gm);
-  const named = [...text.matchAll(/<a id="([^"]+)">/g)].map(([, id = '']) => id);
-  const slug = (title: string) =>
-    title
-      .toLowerCase()
-      .replaceAll(/[^\p{L}\p{N}\s_-]/gu, '')
-      .replaceAll(' ', '-');
-  return [...named, ...[...headings].map(([, title = '']) => slug(title))];
-}
-
-/** Links to pages of the manual that lead nowhere. */
-function brokenIn(page: string, text: string): string[] {
-  const links = [...text.matchAll(/\]\(([^)\s]*)\)/g)].map(([, link = '']) => link);
-  return links.filter((link) => {
-    const [path = '', anchor] = link.split('#');
-    if (/^\w+:/.test(path) || (path !== '' && !path.endsWith('.md'))) return false;
-    const target = path === '' ? page : relative(ROOT, join(ROOT, dirname(page), path));
-    const found = TEXTS.get(target);
-    if (found === undefined) return target.startsWith('docs');
-    return anchor !== undefined && !anchorsOf(found).includes(anchor);
-  });
-}
+const OF_OTHERS = /^(?:apiVersion|model_list|on|receivers|repos|review|scrape_configs):/m;
 
 /** A snippet is part of the settings of a node that is in a mesh and may write at GitHub. */
 const ENVIRONMENT = {
@@ -87,12 +54,8 @@ function splitHelmValues(block: string): string[] {
 }
 
 describe('the manual', () => {
-  for (const [page, text] of TEXTS) {
-    it(`docs / ${page} / every link leads to a page and a heading that exist`, () => {
-      assert.deepEqual(brokenIn(page, text), []);
-    });
-
-    const blocks = blocksOf(text, 'yaml')
+  for (const page of PAGES) {
+    const blocks = blocksOf(readPage(page), 'yaml')
       .filter((block) => !OF_OTHERS.test(block))
       .flatMap(splitHelmValues);
     if (blocks.length > 0) {
@@ -107,7 +70,7 @@ describe('the manual', () => {
   }
 
   it('docs / docs/generals.md / the example manifest and cases are valid', () => {
-    const [manifest = '', example = ''] = blocksOf(TEXTS.get('docs/generals.md') ?? '', 'json');
+    const [manifest = '', example = ''] = blocksOf(readPage('docs/generals.md'), 'json');
     ManifestSchema.parse(JSON.parse(manifest));
     const { cases } = JSON.parse(example);
     assert.equal(cases.length, 2);

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { test } from 'node:test';
 import { npmScriptsIn } from '../../host/readme-text.ts';
+import { blocksOf } from '../../journeys/manual.ts';
 import { PAGES, ROOT, read } from './pages.ts';
 
 /** Paths of this repository that a page names: between backticks, below one of its folders. */
@@ -11,7 +12,7 @@ const PATH = /`((?:protocols|roles|daemon|templates|scripts|test|bench|docs|depl
 /** Rows below a blank line without a header of their own: GitHub shows them as text. */
 const CUT_ROWS = /^(?:(?!\|).*)?\n(\|.*\|)\n(?!\| ?-)/gm;
 /** zsh, the shell of macOS, passes a remark behind a typed command on to it. */
-const REMARK = /^ {4,}[a-z].* # .*$/gm;
+const REMARK = /^[a-z].* # .*$/gm;
 
 for (const page of PAGES) {
   test(`docs / paths / every path that ${page} names exists`, () => {
@@ -29,7 +30,7 @@ test('docs / tables / none is cut by a blank line', () => {
 });
 
 test('docs / commands / none has a remark behind it', () => {
-  const blocks = PAGES.map((page) => [page, read(page).replaceAll(/^ *```.*?^ *```$/gms, '')] as const);
+  const blocks = PAGES.map((page) => [page, blocksOf(read(page), 'sh').join('')] as const);
   const found = blocks.flatMap(([page, text]) => [...text.matchAll(REMARK)].map(([line]) => `${page}:${line}`));
   assert.deepEqual(found, []);
 });
@@ -42,8 +43,12 @@ test('docs / commands / every npm script that a page names exists', () => {
   assert.deepEqual(missing, []);
 });
 
-test('docs / README / it leads to every page', () => {
-  const readme = read('README.md');
-  const missing = PAGES.filter((page) => /^docs\/[^/]+$/.test(page) && !readme.includes(`](${page})`));
-  assert.deepEqual(missing, []);
+test('docs / index / it lists every page once, and so does the sidebar', () => {
+  const listed = ['docs/index.md', 'docs/decisions/index.md'].flatMap((index) =>
+    [...read(index).matchAll(/^(?:\||-) [^|\n]*?\]\(([\w/-]+\.md)\)/gm)].map(([, page = '']) =>
+      posix.join(index, '..', page),
+    ),
+  );
+  const pages = PAGES.filter((page) => /^docs\/(?!index\.md|.*template\.md)/.test(page));
+  assert.deepEqual(listed.sort(), pages.sort());
 });
