@@ -25,7 +25,7 @@ export async function writeDebianPackage(
     copy('mindmesh.service', join(dir, 'usr/lib/systemd/system/mindmesh.service'));
     copy('mindmesh.yaml', join(dir, 'etc/mindmesh/mindmesh.yaml'));
     const manual = join(dir, 'usr/share/doc/mindmesh');
-    for (const page of readdirSync(join(ROOT, 'docs'))) {
+    for (const page of readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })) {
       if (page.endsWith('.md')) cpSync(join(ROOT, 'docs', page), join(manual, page));
     }
     cpSync(join(ROOT, 'LICENSE'), join(manual, 'copyright'));
