@@ -40,7 +40,7 @@ const TABLE = {
       'workspace.',
       'workflows.',
     ),
-    tools: ['bwrap', 'chromium'],
+    tools: ['bwrap', 'chromium', 'curl'],
   },
   'cluster-journey': {
     about: 'Helm installs on one real Kubernetes cluster, and on two',

@@ -26,7 +26,7 @@ interface Pull {
   readonly head: { readonly sha: string };
 }
 
-for (const tool of ['bwrap', 'chromium'] as const) needTool(tool);
+for (const tool of ['bwrap', 'chromium', 'curl'] as const) needTool(tool);
 const shop = await Shop.open('admin', { isEmpty: true });
 const { terminal, model, alice } = shop;
 const tutorial = openTutorial('issue-to-merge');
