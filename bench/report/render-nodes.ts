@@ -115,7 +115,7 @@ export function retrievalSection(report: RetrievalReport): string {
     recallAt10.toFixed(3),
     anyAt10.toFixed(3),
   ];
-  return `the subjects of the last ${number(commits)} commits of ${repository} (${number(files)} files) as questions${report.embeddingModel === undefined ? '' : `, with the embeddings of ${report.embeddingModel}`}. [Generals](generals.md#code-search) explains the search. A search takes ${number(report.queryMs)} ms, the first update ${number(report.firstUpdateMs)} ms, one after a commit ${number(report.nextUpdateMs)} ms.
+  return `the subjects of the last ${number(commits)} commits of ${repository} (${number(files)} files) as questions${report.embeddingModel === undefined ? '' : `, with the embeddings of ${report.embeddingModel}`}. [Generals](reference/generals.md#code-search) explains the search. A search takes ${number(report.queryMs)} ms, the first update ${number(report.firstUpdateMs)} ms, one after a commit ${number(report.nextUpdateMs)} ms.
 
 ${table(
   ['among', 'questions', 'recall@10', 'any of the first ten'],
