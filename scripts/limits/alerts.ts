@@ -44,7 +44,7 @@ export const ALERT_LIMITS: readonly LimitTopic[] = [
       [
         'List of the alerts of a group',
         characters(MAX_DESCRIBED_CHARS),
-        'Alerts keep their `summary`, but lose their `description`.',
+        'Every alert keeps its `summary`. Descriptions that do not fit are omitted.',
       ],
       ['Values of one label in a group', count(MAX_DIFFERING), 'The label counts as absent.'],
       [

@@ -87,9 +87,13 @@ export const DEVELOPER_LIMITS: readonly LimitTopic[] = [
       [
         'Share of the remaining `budget.tokens`',
         `${count(TOKEN_SHARES.plan * 100, '%')} for the plan, ${count(TOKEN_SHARES.write * 100, '%')} for an attempt`,
-        'The model must answer.',
+        'The model must answer without further tool calls.',
       ],
-      ['Share of `budget.seconds`', count(ANSWER_DEADLINE_SHARE * 100, '%'), 'The model must answer.'],
+      [
+        'Share of `budget.seconds`',
+        count(ANSWER_DEADLINE_SHARE * 100, '%'),
+        'The model must answer without further tool calls.',
+      ],
       ['Smallest context window for tools', count(MIN_TOKENS_FOR_TOOLS, 'tokens'), 'A smaller model gets no tools.'],
       ['Comments of an issue in the prompt', count(MAX_ISSUE_COMMENTS_CHARS, CHARS), 'The comments are truncated.'],
       ['Files in the prompt after the plan', count(MAX_SHOWN_BYTES, 'bytes'), 'The rest is omitted.'],
@@ -100,18 +104,22 @@ export const DEVELOPER_LIMITS: readonly LimitTopic[] = [
       [
         'Changes made with tools',
         `${count(MAX_CHANGED_FILES, 'files')}, ${count(MAX_DRAFT_CHARS, CHARS)}`,
-        'The further change is not kept.',
+        'The tool rejects the change.',
       ],
       [
         'Remarks of one review',
         `${count(MAX_REMARKS)}, with ${count(MAX_REMARKS_CHARS, CHARS)}`,
         'The rest is omitted.',
       ],
-      ['Earlier conversation on the pull request', count(MAX_TALK_CHARS, CHARS), 'The threads in question come first.'],
       [
-        'Answered comments and reviews per pull request',
+        'Earlier conversation on the pull request',
+        count(MAX_TALK_CHARS, CHARS),
+        'Truncated. The threads that the developer must answer come first.',
+      ],
+      [
+        'Answered comments, reviews and `/mindmesh fix` per pull request',
         count(MAX_ROUNDS),
-        'The developer posts one notice and stops.',
+        'The developer reports the limit and makes no more changes.',
       ],
       [
         'Repairs after a comment, review or approved text',
@@ -120,7 +128,7 @@ export const DEVELOPER_LIMITS: readonly LimitTopic[] = [
       ],
       [
         'Failed checks in a repair',
-        `${count(MAX_CHECKS, 'checks')}, ${count(MAX_ANNOTATIONS, 'annotations')}, ${count(MAX_CHECK_CHARS.logs, CHARS)} of logs`,
+        `${count(MAX_CHECKS, 'checks')}, ${count(MAX_ANNOTATIONS, 'annotations')} per check, ${count(MAX_CHECK_CHARS.logs, CHARS)} of logs in total`,
         'The rest is omitted.',
       ],
       ['Findings in a repair', count(MAX_REPAIRED_FINDINGS), 'The rest is omitted.'],
@@ -129,8 +137,8 @@ export const DEVELOPER_LIMITS: readonly LimitTopic[] = [
         `${count(MAX_MERGED_FILES, 'files')}, ${size(MAX_MERGED_CHARS)} in total, ${size(MAX_MERGED_FILE_BYTES)} per file, ${count(MAX_CONFLICTS, 'conflicting files')}`,
         'A person must merge the base.',
       ],
-      ['Findings for one `/mindmesh fix`', count(MAX_FIXED_FINDINGS), 'The most severe come first.'],
-      ['Suggestions for one `/mindmesh fix`', count(MAX_SUGGESTIONS), 'No more are offered.'],
+      ['Findings for one `/mindmesh fix`', count(MAX_FIXED_FINDINGS), 'The least severe are omitted.'],
+      ['Suggestions for one `/mindmesh fix`', count(MAX_SUGGESTIONS), 'The model’s answer is invalid.'],
     ],
   },
   {
@@ -159,7 +167,7 @@ export const DEVELOPER_LIMITS: readonly LimitTopic[] = [
   {
     title: 'Coding agent runs',
     limits: [
-      ['Lost jobs of a run', count(MAX_LOST_JOBS), 'The run fails.'],
+      ['Lost jobs of a run', count(MAX_LOST_JOBS), 'The run fails when it reaches this number.'],
       ['Stored transcript', size(MAX_TRANSCRIPT_CHARS), 'The end is kept.'],
     ],
   },
