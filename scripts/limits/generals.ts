@@ -30,7 +30,11 @@ export const GENERAL_LIMITS: readonly LimitTopic[] = [
   {
     title: 'Repository tools',
     limits: [
-      ['Entries per `list_paths` call', count(MAX_ENTRIES), 'Directories are shown with their number of files.'],
+      [
+        'Entries per `list_paths` call',
+        count(MAX_ENTRIES),
+        'Directories are shown with their number of files, and the list is truncated.',
+      ],
       ['Lines per `read_file` call', count(MAX_LINES), 'The agent continues with `fromLine`.'],
       ['Diff per `read_diff` call', count(PART_BYTES, 'bytes'), 'The agent requests the next part.'],
       ['Diff in the prompt, outside reviews', count(SMALL_DIFF_BYTES, 'bytes'), 'The agent has to call `read_diff`.'],

@@ -23,13 +23,17 @@ export const MESH_LIMITS: readonly LimitTopic[] = [
   {
     title: 'Log replication',
     limits: [
-      ['Size of a record', size(LIMITS.recordBytes), 'A larger body is stored as a blob.'],
+      [
+        'Size of a record',
+        size(LIMITS.recordBytes),
+        'The record is rejected with `record-too-large`. Large bodies are stored as blobs instead.',
+      ],
       [
         'Commit group',
         `${count(LIMITS.groupRecords, 'records')} or ${size(LIMITS.groupBytes)}`,
         'Further records join the next group.',
       ],
-      ['Links over which a node pushes commits', count(MAX_LINKS), 'Other nodes get the commits through peers.'],
+      ['Peers from which a node reads logs', count(MAX_LINKS), 'The logs of other nodes arrive through these peers.'],
       ['Batches in flight during catch-up', count(CATCH_UP_WINDOW), 'The sender waits.'],
       [
         'Wait for a second disk, with `ingest.ack: peer`',
@@ -52,14 +56,14 @@ export const MESH_LIMITS: readonly LimitTopic[] = [
     title: 'Retention of records',
     limits: [
       [
-        'Wait for a peer that is missing records',
+        'Wait for a peer that is unreachable, or copies no more records',
         duration(MAX_PEER_HOLD_MS),
-        'Retention no longer waits for that peer.',
+        'Old records are dropped even if that peer is missing them.',
       ],
       [
         'Dead letters',
         `${duration(DEAD_LETTER_RETENTION.ms)}, the newest ${count(DEAD_LETTER_RETENTION.maxCount)}`,
-        'Older dead letters are dropped.',
+        'Other dead letters are dropped with their events, after `node.retention`.',
       ],
       ['Review state of a pull request', duration(REVIEW_TTL_MS), 'The state is dropped.'],
       ['Wait for all links to confirm a floor', duration(ANSWER_TIMEOUT_MS), 'The node skips to the floor.'],

@@ -18,6 +18,7 @@ export const ORG_COUNTS = [
   'intruders',
   /** A general worked that the policy does not accept. */
   'unaccepted',
+  /** A node accepted more offers in a day than the quota allows. */
   'overQuota',
   /** An event answered with 2xx is lost, or a task was done or counted twice. */
   'lostOrRepeated',
