@@ -21,7 +21,7 @@ export const INTERFACE_LIMITS: readonly LimitTopic[] = [
       [
         'Wait for revoked sign-ins after a restart',
         duration(CATCH_UP_TIMEOUT_MS),
-        'Browsers are served without the update from other orchestrators.',
+        'The node serves browsers, and may accept a sign-in that was revoked while it was down.',
       ],
       [
         'Events in a timeline, not counting routine ones',

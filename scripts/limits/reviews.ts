@@ -100,7 +100,7 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
       [
         'Time for the check of findings',
         `\`model.timeout\`, at least ${duration(MIN_CHECK_TIMEOUT_MS)}`,
-        'All findings are posted unchecked.',
+        'All findings are posted unchecked. Until then, the check `mindmesh` stays pending.',
       ],
       [
         'Wait for a late webhook',
@@ -117,7 +117,11 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
         count(POLL_LIMITS.openPulls),
         'The least recently updated are skipped.',
       ],
-      ['`.mindmesh.yaml`', characters(MAX_SETTINGS_CHARS), 'The file counts as unreadable.'],
+      [
+        '`.mindmesh.yaml`',
+        characters(MAX_SETTINGS_CHARS),
+        "The file counts as unreadable, so no code goes to a reviewer's model.",
+      ],
       ['One text in `reviews.instructions`', characters(MAX_INSTRUCTION_CHARS), 'It is reported as a mistake.'],
       ['Untracked file in `mindmesh review`', size(MAX_UNTRACKED_BYTES), 'The file is excluded.'],
       [
@@ -152,11 +156,11 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
         `${MAX_LISTED_NAMES} names with ${MAX_USES} uses each, ${characters(MAX_LIST_CHARS)} in total`,
         'Removed names and changed signatures take priority.',
       ],
-      ['Uses of one name', count(MAX_TOTAL), 'No callers are listed for it.'],
+      ['Uses of one name', count(MAX_TOTAL), 'The prompt names it, without its callers.'],
       [
         'Called functions',
         `${MAX_CALLEE_LINES} lines each, ${characters(MAX_CALLEE_CHARS)} in total`,
-        'The rest is omitted.',
+        'A function that does not fit is omitted entirely.',
       ],
       ['Languages with hints', count(MAX_LANGUAGES), 'The others get no hints.'],
     ],
@@ -167,9 +171,13 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
       [
         'Answers',
         `${MAX_ANSWERS.thread} per thread, ${MAX_ANSWERS.pull} per pull request`,
-        'mindmesh posts one notice and stops answering. Its other comments count too.',
+        'mindmesh posts one notice and stops answering. Its other comments there count as answers.',
       ],
-      ['Answers to an author without write permission', count(MAX_ANSWERS.outsider), 'mindmesh stops answering.'],
+      [
+        'Answers to an author without write permission',
+        count(MAX_ANSWERS.outsider),
+        'mindmesh posts one notice and stops answering that author.',
+      ],
       [
         'Work on one answer',
         `${ANSWER_BUDGET.turns} turns, ${count(ANSWER_BUDGET.tokens, 'tokens')}, ${duration(ANSWER_BUDGET.seconds * 1_000)}`,
@@ -201,7 +209,7 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
     limits: [
       ['Proofs started per pull request or `mindmesh review --prove`', count(MAX_PROOFS), 'No further proof starts.'],
       [
-        'Proofs per pull request for `reviews.prove`',
+        'Proofs of a pull request, including requested ones, after which `reviews.prove` stops',
         count(MAX_AUTOMATIC_PROOFS),
         'Only `/mindmesh prove` starts more.',
       ],
@@ -210,11 +218,15 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
         `${MAX_ATTEMPTS} tests, ${PROOF_BUDGET.turns} turns, ${count(PROOF_BUDGET.tokens, 'tokens')}, ${duration(PROOF_BUDGET.seconds * 1_000)}`,
         'The proof ends without a reproduction.',
       ],
-      ['Time for the existing tests', duration(MAX_SUITE_MS), 'The fix is not checked against them.'],
+      [
+        'Time for the existing tests',
+        duration(MAX_SUITE_MS),
+        'The run is stopped. Only tests that failed until then count against the fix.',
+      ],
       [
         "Distance of the model's fix from the finding",
         count(NEAR_LINES, 'lines'),
-        'The fix counts only if it edits where the change does.',
+        'The fix counts only if it edits a hunk of the change in that file.',
       ],
       ['Test output in a remark', characters(MAX_OUTPUT_CHARS), 'It is truncated.'],
     ],
