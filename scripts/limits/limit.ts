@@ -2,7 +2,7 @@ import { formatDuration } from '../../daemon/config/units.ts';
 import { formatSize } from '../../protocols/settings/size.ts';
 
 /** A row of docs/limits.md, in Markdown. The value comes from the constant that the code enforces. */
-export type Limit = readonly [what: string, value: string, whenExceeded: string];
+type Limit = readonly [what: string, value: string, whenExceeded: string];
 
 export interface LimitTopic {
   /** The heading, whose anchor the guides link to. */

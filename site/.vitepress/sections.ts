@@ -9,7 +9,8 @@ export function readSections(docs: string): DefaultTheme.SidebarItem[] {
   const [, ...sections] = readFileSync(join(docs, 'index.md'), 'utf8').split(/^## /m);
   return sections.map((section, at) => ({
     text: section.slice(0, section.indexOf('\n')),
-    collapsed: at > 1,
+    // The section of the current page opens too.
+    collapsed: at > 0,
     items: [...section.matchAll(PAGE_ROW)].map(([, text, page = '']) => ({
       text,
       link: `/${page.replace(/index$/, '')}`,
