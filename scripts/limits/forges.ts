@@ -28,26 +28,34 @@ export const FORGE_LIMITS: readonly LimitTopic[] = [
     limits: [
       ['Repositories in one `mindmesh init`', count(MAX_REPOSITORIES), 'The command fails.'],
       [
-        'Time between a node’s writes to GitHub',
-        duration(WRITE_LIMITS.intervalMs),
+        'A node’s writes to GitHub',
+        `One per ${duration(WRITE_LIMITS.intervalMs)}`,
         'Writes are queued (`github.throttle`).',
       ],
-      ['A node’s reads from GitHub', count(60_000 / READ_LIMITS.intervalMs, 'a minute'), 'Reads are queued.'],
       [
-        'A node’s new comments, reviews and pull requests on GitHub',
+        'A node’s reads from GitHub',
+        `${count(60_000 / READ_LIMITS.intervalMs, 'a minute')}, in bursts of up to ${count(READ_LIMITS.burst)}`,
+        'Reads are queued.',
+      ],
+      [
+        'A node’s new comments, reviews, issues and pull requests on GitHub',
         count(MAX_CREATIONS_PER_HOUR, 'an hour'),
         'The work waits.',
       ],
-      ['Wait for a GitHub rate limit to reset', duration(MAX_WAIT_S * 1_000), 'The node tries again.'],
+      ['Backoff at a GitHub rate limit without a reset time', duration(MAX_WAIT_S * 1_000), 'The node tries again.'],
       [
         'Pause after GitHub denies access to check runs',
         duration(RETRY_MS),
         'The node tries again. A new key ends the pause.',
       ],
       ['Age of a missed webhook', duration(MIN_DELIVERY_AGE_MS), 'The next sweep requests a redelivery.'],
-      ['Text posted to a forge', count(MAX_LENGTH, 'characters'), 'The text is truncated.'],
       [
-        'Diff read with git',
+        'Text posted to a forge',
+        count(MAX_LENGTH, 'characters'),
+        'The text is truncated, and ends in “… (truncated)”.',
+      ],
+      [
+        'Files and patch size of a diff read with git',
         `${count(DEFAULT_DIFF_BOUNDS.files, 'files')}, ${size(DEFAULT_DIFF_BOUNDS.patchBytes)}`,
         'The least relevant files count as not read.',
       ],
@@ -81,7 +89,7 @@ export const FORGE_LIMITS: readonly LimitTopic[] = [
       [
         'Events, comments and reviews of an issue or pull request on GitHub',
         count(POLL_LIMITS.entries, 'each'),
-        'The rest are not read.',
+        'The rest are not read, and the node logs a warning.',
       ],
       ['Statuses and check suites of a commit', count(POLL_LIMITS.checks, 'each'), 'The rest are not read.'],
       [
@@ -124,7 +132,7 @@ export const FORGE_LIMITS: readonly LimitTopic[] = [
       ['Usage history', duration(USAGE_TTL_MS), 'Older sums are deleted.'],
       ['One request to the model gateway', size(MAX_BODY_BYTES), 'The request is rejected.'],
       [
-        'Concurrent requests to the model gateway',
+        'Total size of concurrent requests to the model gateway',
         size(DEFAULT_BODY_MEMORY.bytes),
         `A request waits ${duration(DEFAULT_BODY_MEMORY.waitMs)}, then gets 503.`,
       ],

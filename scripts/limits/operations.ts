@@ -20,22 +20,22 @@ export const OPERATION_LIMITS: readonly LimitTopic[] = [
     title: 'Health and operator lists',
     limits: [
       [
-        'Health report that a node sends',
+        'Each list in the health report that a node sends',
         `${size(MAX_BYTES)}, checked every ${duration(CHECK_INTERVAL_MS)}`,
-        'The report is truncated.',
+        'The list is truncated.',
       ],
       ['Rejected webhooks that `status` names', count(MAX_HOOKS), 'The oldest is omitted.'],
       [
-        'Time before a GitHub token, or a named token valid for over four weeks, expires',
+        'Notice before a GitHub token or a named token expires',
         duration(KEY_EXPIRY_WARNING_MS),
-        '`status` warns from then on.',
+        `\`status\` warns, except for named tokens created for ${duration(2 * KEY_EXPIRY_WARNING_MS)} or less.`,
       ],
-      ['Time before the issuing key expires', duration(ISSUER_EXPIRY_WARNING_MS), '`status` warns from then on.'],
-      ['Time before a node’s credential expires', duration(RENEWAL_OVERDUE_MS), '`status` warns from then on.'],
+      ['Notice before the issuing key expires', duration(ISSUER_EXPIRY_WARNING_MS), '`status` warns from then on.'],
+      ['Notice before a node’s credential expires', duration(RENEWAL_OVERDUE_MS), '`status` warns from then on.'],
       ['Time since a node with a duplicate key stopped', duration(SILENCE_TIMEOUT_MS), '`status` stops reporting it.'],
       ['Open pull requests whose review state is listed', count(MAX_LISTED_PULLS), '`status` warns.'],
       [
-        'Dead letters',
+        'Dead letters kept beyond `node.retention`',
         `${count(DEAD_LETTER_RETENTION.maxCount)}, for ${duration(DEAD_LETTER_RETENTION.ms)}`,
         'The oldest expire.',
       ],
@@ -47,8 +47,8 @@ export const OPERATION_LIMITS: readonly LimitTopic[] = [
     title: 'Store verification',
     limits: [
       [
-        `Changed files verified every ${duration(SCRUB_INTERVAL_MS)}, and as much of the others`,
-        size(ROUND_BYTES),
+        `Data verified in one round, every ${duration(SCRUB_INTERVAL_MS)}`,
+        `${size(ROUND_BYTES)} each of changed and unchanged files`,
         'The next round continues.',
       ],
     ],
@@ -57,7 +57,7 @@ export const OPERATION_LIMITS: readonly LimitTopic[] = [
     title: 'Kubernetes installs',
     limits: [
       [
-        'Generals, or the base64-encoded keys of a namespace, in `bootstrap-org.sh`',
+        'One object of `bootstrap-org.sh`, such as all generals or the base64-encoded keys of a namespace',
         count(MAX_OBJECT_KIB, 'KiB'),
         'The script fails before it installs.',
       ],
