@@ -17,7 +17,7 @@ import { BATCH_LIMITS, totalRecordBytes } from './log/check-batch.ts';
 import { CommitQueue, type GroupItem } from './log/commit-group.ts';
 import { Floors } from './log/floors.ts';
 import { FlushRule } from './log/flush-rule.ts';
-import type { CommitItem, GroupContent, RowChange } from './log/group.ts';
+import type { CommitItem, GroupContent } from './log/group.ts';
 import { GroupWriter } from './log/group-writer.ts';
 import { Heads, type HeadsDigest, type LogEnd } from './log/heads.ts';
 import { type ApplyResult, Intake } from './log/intake.ts';
@@ -32,7 +32,7 @@ import { BufferedRows } from './tables/buffered-rows.ts';
 import { invalidateBypassed } from './tables/bypassed.ts';
 import { Draft } from './tables/draft.ts';
 import { getKeptCopies } from './tables/kept.ts';
-import type { Projection } from './tables/projection.ts';
+import type { Projection, RowChange } from './tables/projection.ts';
 import { Projector } from './tables/projector.ts';
 import { Writers } from './tables/writers.ts';
 
@@ -123,7 +123,7 @@ export class Replica implements Journal {
       onFailure: (error) => this.#fail(error),
     });
     this.#renounced = new AbandonedLogs({ journal: this, tables: this.#rows, runtime });
-    const note = (ops: readonly TableOp[]) => this.note(ops);
+    const note = this.note.bind(this);
     const renounce = (log: LogId) => void this.renounce(log);
     this.#quarantine = new Quarantine({ heads: this.#heads, runtime, meter: parts.meter, note, renounce });
     this.#intake = new Intake({ heads: this.#heads, own: this.#own, disk, identity, backlog: this.#backlog });
@@ -241,10 +241,13 @@ export class Replica implements Journal {
     }
   }
 
-  /** Writes table rows that no record causes. */
-  async note(ops: readonly TableOp[]): Promise<void> {
+  /**
+   * Writes table rows that no record causes.
+   * @param change adds rows to the same write, from the tables as they are then
+   */
+  async note(ops: readonly TableOp[], change?: RowChange): Promise<void> {
     this.#assertRunning();
-    await this.#queue.add({ kind: 'note', ops, records: 0, bytes: 0 });
+    await this.#queue.add({ kind: 'note', ops, change, records: 0, bytes: 0 });
   }
 
   /**

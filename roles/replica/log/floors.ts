@@ -1,10 +1,11 @@
 import { type EventId, type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import type { Disk } from '../../ports/store/disk.ts';
+import type { RowChange } from '../tables/projection.ts';
 import type { Writers } from '../tables/writers.ts';
 import type { Backlog } from './backlog.ts';
 import type { CommitQueue } from './commit-group.ts';
-import type { CommitItem, RowChange } from './group.ts';
+import type { CommitItem } from './group.ts';
 import type { Heads } from './heads.ts';
 import type { ApplyResult, Intake } from './intake.ts';
 import type { OldEvents } from './old-events.ts';

@@ -104,8 +104,9 @@ export class GroupWriter {
     const draft = new Draft(rows);
     for (const { position, decoded } of entries) projector.project(position, decoded, draft);
     for (const head of projected) draft.apply([projector.markProjected(head, head.length)]);
-    draft.apply(ops);
+    // A note's change reads rows that its operations delete.
     for (const change of changes) draft.apply(change(draft));
+    draft.apply(ops);
     return draft.ops();
   }
 }

@@ -4,7 +4,7 @@ import { type DecodedRecord, decodeRecord, type MeshRecord } from '../../../prot
 import type { Batch } from '../../ports/store/disk.ts';
 import type { CommittedRecord } from '../../ports/store/journal.ts';
 import type { TableOp } from '../../ports/store/tables.ts';
-import type { RowReader } from '../tables/projection.ts';
+import type { RowChange } from '../tables/projection.ts';
 import type { Writers } from '../tables/writers.ts';
 import type { Tip } from './chain.ts';
 import type { GroupItem } from './commit-group.ts';
@@ -45,13 +45,11 @@ interface FloorItem extends GroupItem {
   readonly change?: RowChange;
 }
 
-/** Computes rows that depend on other rows. */
-export type RowChange = (rows: RowReader) => readonly TableOp[];
-
 /** Rows that belong to no record. All buffered rows are flushed with them. */
 interface NoteItem extends GroupItem {
   readonly kind: 'note';
   readonly ops: readonly TableOp[];
+  readonly change?: RowChange | undefined;
 }
 
 /** Corrects the tables after the set of authorised records has changed. Written in a group of its own. */
@@ -97,7 +95,7 @@ export function buildGroupContent(
     entries,
     ops: items.flatMap((item) => (item.kind === 'note' ? item.ops : [])),
     hasNotes: items.some(({ kind }) => kind === 'note'),
-    changes: floors.map(({ change }) => change).filter((change) => change !== undefined),
+    changes: items.flatMap((item) => ('change' in item && item.change) || []),
   };
 }
 

@@ -7,7 +7,9 @@ import type { Journal } from '../../ports/store/journal.ts';
 import type { BulkTables, TableOp } from '../../ports/store/tables.ts';
 import { buildEventDeletions, findOpenBelowFloor, isReceivedAfter } from '../tables/expire-events.ts';
 import { getNewestPosition } from '../tables/kept.ts';
+import type { RowChange } from '../tables/projection.ts';
 import { getRow } from '../tables/rows.ts';
+import { expireSummaries } from '../tables/summaries.ts';
 import { decodeEpochTime } from './next-epoch.ts';
 import { reissue } from './reissue.ts';
 
@@ -16,7 +18,7 @@ export interface OldEventsParts {
   readonly tables: BulkTables;
   readonly runtime: Pick<Runtime, 'wall' | 'log'>;
   /** Writes table rows that no record causes. */
-  note(ops: readonly TableOp[]): Promise<void>;
+  note(ops: readonly TableOp[], change?: RowChange): Promise<void>;
 }
 
 export interface OldEventsOptions {
@@ -104,7 +106,7 @@ export class OldEvents {
     const forgotten = below.filter((eventId) => !this.#forgetting.has(eventId) && !this.#isKept(eventId));
     if (forgotten.length === 0) return;
     for (const eventId of forgotten) this.#forgetting.add(eventId);
-    await note(await buildEventDeletions(forgotten, tables));
+    await note(await buildEventDeletions(forgotten, tables), expireSummaries(forgotten));
     for (const eventId of forgotten) this.#forgetting.delete(eventId);
     for (const listener of this.#listeners) listener(forgotten);
   }

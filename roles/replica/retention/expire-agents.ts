@@ -1,11 +1,10 @@
 import type { Position } from '../../../protocols/ids.ts';
 import { KEY_SEPARATOR, sortable, type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { buildSubjectKeys } from '../tables/agents.ts';
-import { Draft } from '../tables/draft.ts';
 import type { ExpireParts } from '../tables/expire-events.ts';
 import { remove } from '../tables/projection.ts';
 import { getRow, rangeRows } from '../tables/rows.ts';
-import { markExpiredAction } from '../tables/summaries.ts';
+import { getJudgedSubject, markSubjects } from '../tables/summaries.ts';
 import { hasOpenConversation } from './in-force.ts';
 
 /** Rows read at a time. */
@@ -31,9 +30,9 @@ async function dropActions(cutoff: number, { tables, replica }: ExpireParts): Pr
       ids.flatMap(({ key, id }) => [
         remove('agent_actions_created_at', key),
         ...buildSubjectKeys(getRow(tables, 'agent_actions', id)).map((each) => remove('agent_actions_subject', each)),
-        ...markExpiredAction(getRow(tables, 'agent_actions', id), new Draft(tables)),
         remove('agent_actions', id),
       ]),
+      markSubjects(ids.flatMap(({ id }) => getJudgedSubject(getRow(tables, 'agent_actions', id)) ?? [])),
     );
   }
 }

@@ -2,11 +2,10 @@ import { MAX_REMARKS_PER_RECORD, type RemarkOutcomes } from '../../../protocols/
 import { timestamp } from '../../../protocols/time.ts';
 import type { TableOp } from '../../ports/store/tables.ts';
 import { appendOutcomes } from '../tables/append-outcomes.ts';
-import { Draft } from '../tables/draft.ts';
 import type { ExpireParts } from '../tables/expire-events.ts';
 import { remove } from '../tables/projection.ts';
 import { eachRow, getRow } from '../tables/rows.ts';
-import { markStale } from '../tables/summaries.ts';
+import { markSubjects } from '../tables/summaries.ts';
 import { toUtcDay } from '../tables/usage.ts';
 import { computeFirstKeptDay } from './expire-usage.ts';
 import { findCopyBlocker, isOrchestrator } from './holds.ts';
@@ -20,8 +19,10 @@ export async function expireOutcomes(cutoff: number, now: number, { tables, repl
   const [[oldest = first] = []] = await tables.range('outcomes', { limit: 1 });
   if (oldest >= first) return;
   const ops: TableOp[] = [];
-  const expire = async (...changes: TableOp[]) => {
-    if (ops.push(...changes) >= PAGE_SIZE) await replica.note(ops.splice(0));
+  const subjects: string[] = [];
+  const write = () => replica.note(ops.splice(0), markSubjects(subjects.splice(0)));
+  const expire = async (op: TableOp) => {
+    if (ops.push(op) >= PAGE_SIZE) await write();
   };
   for await (const [key] of eachRow(tables, 'proved_remarks')) {
     // An older version may have expired the remark.
@@ -29,15 +30,16 @@ export async function expireOutcomes(cutoff: number, now: number, { tables, repl
     if (toUtcDay(since) < first) await expire(remove('proved_remarks', key));
   }
   for await (const [key, { remark }] of eachRow(tables, 'remarks')) {
-    if (toUtcDay(remark.since) < first)
-      await expire(remove('remarks', key), markStale('stale_subjects', remark.subject, new Draft(tables)));
+    if (toUtcDay(remark.since) >= first) continue;
+    subjects.push(remark.subject);
+    await expire(remove('remarks', key));
   }
   // The sums are removed last, because the next sweep uses them to detect unfinished work.
   for await (const [key] of eachRow(tables, 'outcomes')) {
     if (key >= first) break;
     await expire(remove('outcomes', key));
   }
-  if (ops.length > 0) await replica.note(ops);
+  if (ops.length > 0) await write();
 }
 
 /** Records outcomes again once their records are old, so that new nodes and backups get them from the logs (L10). */

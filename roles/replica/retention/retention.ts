@@ -160,7 +160,7 @@ export class Retention {
     await retainTrials({ ...this.#options, cutoff }, this.#parts);
     const letters = await findRetainedDeadLetters(tables, runtime.wall());
     const records = await this.#cutLogs(cutoff, letters.events);
-    const replica: ExpireParts['replica'] = { ...this.#floors, note: (ops) => this.#parts.replica.note(ops) };
+    const replica: ExpireParts['replica'] = { ...this.#floors, note: (...args) => this.#parts.replica.note(...args) };
     await expireUsage(cutoff, runtime.wall(), { tables, replica });
     await recordUsageTotals({ ...this.#options, cutoff }, this.#parts);
     await expireOutcomes(cutoff, runtime.wall(), { tables, replica });

@@ -10,13 +10,12 @@ import {
   tableKey,
 } from '../../ports/store/tables.ts';
 import { isEventClosed, isEventKnown, isWithoutRecords, loadActiveEventIds } from './closed.ts';
-import { Draft } from './draft.ts';
 import { macId } from './events.ts';
 import { getKeptCopies, getNewestPosition } from './kept.ts';
-import { positionKey, remove } from './projection.ts';
+import { positionKey, type RowChange, remove } from './projection.ts';
 import { listRecordPositions } from './record-positions.ts';
 import { eachRow, getRow, rangeRows } from './rows.ts';
-import { expireSummary } from './summaries.ts';
+import { expireSummaries } from './summaries.ts';
 import { subjectEventKey } from './work.ts';
 
 export interface ExpireParts {
@@ -24,7 +23,7 @@ export interface ExpireParts {
   readonly replica: {
     floorOf(log: LogId): { readonly length: number } | undefined;
     /** Writes rows that belong to no record. */
-    note(ops: readonly TableOp[]): Promise<void>;
+    note(ops: readonly TableOp[], change?: RowChange): Promise<void>;
   };
 }
 
@@ -50,7 +49,8 @@ export async function expireEvents(cutoff: number, letters: ReadonlySet<string>,
         (id) => !letters.has(id) && isEventClosed(id, cutoff, atWork, parts.tables) && isWithoutRecords(id, parts),
       );
     expired += expiring.length;
-    if (expiring.length > 0) await parts.replica.note(await buildEventDeletions(expiring, parts.tables));
+    if (expiring.length === 0) continue;
+    await parts.replica.note(await buildEventDeletions(expiring, parts.tables), expireSummaries(expiring));
   }
 }
 
@@ -102,7 +102,7 @@ export async function findOpenBelowFloor(
     .filter((eventId) => !isReceivedAfter(eventId, cutoff, tables));
 }
 
-/** Returns the deletions of everything stored about these events. */
+/** Returns the deletions of everything stored about these events, except their summaries. */
 export async function buildEventDeletions(ids: readonly EventId[], tables: BulkTables): Promise<readonly TableOp[]> {
   const prefixes = ids.map((id) => tableKey(id, ''));
   const taskDeletions = TASK_TABLES.map(async (table) =>
@@ -125,7 +125,6 @@ function buildOwnRowDeletions(eventId: EventId, tables: Tables): readonly TableO
     // Other events that report the same act are just as old.
     ...(act === undefined ? [] : [remove('acts', act)]),
     ...(isNewest ? [remove('alert_groups', subject)] : []),
-    ...expireSummary(eventId, row, new Draft(tables)),
     // Left over if this node jumped over the copies.
     ...listRecordPositions(eventId, tables)
       .filter((position) => getKeptCopies(position, tables).length > 0)

@@ -19,6 +19,9 @@ export interface RowReader {
   get<T extends TableName>(table: T, key: string): Row<T> | undefined;
 }
 
+/** Computes rows that depend on other rows. */
+export type RowChange = (rows: RowReader) => readonly TableOp[];
+
 export interface ProjectFn {
   (entry: ProjectionEntry, rows: RowReader): readonly TableOp[];
   /** Types of the records that it needs to see. Default: all, and those that cannot be read. */

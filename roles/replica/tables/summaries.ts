@@ -6,7 +6,7 @@ import { REMARK_PROVED } from '../../../protocols/work/proof.ts';
 import { REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
 import { newestFirst, SUMMARY_TABLES, type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { getRecordEventId } from './event-history.ts';
-import { type Projection, put, type RowReader, remove } from './projection.ts';
+import { type Projection, put, type RowChange, type RowReader, remove } from './projection.ts';
 import { parseLeadingRepository } from './repository-names.ts';
 import type { Row } from './rows.ts';
 
@@ -64,10 +64,14 @@ function isAboutRemarks(actionType: string): boolean {
   return actionType === REMARKS_JUDGED || actionType === REMARK_PROVED;
 }
 
-/** Returns the mark that the expiry of a verdict or a proof leaves. */
-export function markExpiredAction(action: Row<'agent_actions'> | undefined, rows: RowReader): TableOp[] {
-  if (!action?.conversation_id || !isAboutRemarks(action.action_type)) return [];
-  return [markStale('stale_subjects', action.conversation_id, rows)];
+/** Returns the subject that the expiry of a verdict or a proof outdates. */
+export function getJudgedSubject(action: Row<'agent_actions'> | undefined): string | undefined {
+  return action?.conversation_id && isAboutRemarks(action.action_type) ? action.conversation_id : undefined;
+}
+
+/** Counts when it is written: an earlier count could equal one that a summary in progress has read. */
+export function markSubjects(subjects: readonly string[]): RowChange {
+  return (rows) => subjects.map((subject) => markStale('stale_subjects', subject, rows));
 }
 
 /** First parts of the keys of `event_index`. */
@@ -111,13 +115,15 @@ function removeSummary(eventId: EventId, place: Row<'summarized'>): TableOp[] {
   ];
 }
 
-/** Returns what changes when an event expires. Its remarks then belong to the next review that found them. */
-export function expireSummary(eventId: EventId, event: Row<'events'> | undefined, rows: RowReader): TableOp[] {
-  const place = rows.get('summarized', eventId);
-  // A first summary may be stored before these deletions are.
-  if (place === undefined) return event === undefined ? [] : removeSummary(eventId, { ...event, hasRemarks: true });
-  const marks = place.hasRemarks ? [markStale('stale_subjects', place.subject, rows)] : [];
-  return [...removeSummary(eventId, place), ...marks];
+/** Returns what changes when events expire. Their remarks then belong to the next review that found them. */
+export function expireSummaries(ids: readonly EventId[]): RowChange {
+  return (rows) =>
+    ids.flatMap((eventId) => {
+      const place = rows.get('summarized', eventId);
+      if (place === undefined) return [];
+      const marks = place.hasRemarks ? [markStale('stale_subjects', place.subject, rows)] : [];
+      return [...removeSummary(eventId, place), ...marks];
+    });
 }
 
 function listFacets({ kind, subject, repository, hasRemarks }: Row<'summarized'>): string[] {

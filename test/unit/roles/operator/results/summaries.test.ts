@@ -132,6 +132,29 @@ for (const seed of [1, 2]) {
   }
 }
 
+test('summaries / retention adds to the marks that records leave while its write is pending', async () => {
+  const { replica, disk, runtime, meter } = await startedNode('a', { runtime: manualRuntime({ wall: AT }) });
+  await replica.append(verdictRecord(1, subject));
+  await runtime.advance(8 * DAY_MS);
+  await append(
+    replica,
+    plainRecords(2).map((record) => ('at' in record ? { ...record, at: runtime.wall() } : record)),
+  );
+  const readMark = () => replica.tables.get('stale_subjects', subject);
+  const note = replica.note.bind(replica);
+  const marks: unknown[] = [];
+  replica.note = async (ops, change) => {
+    if (!ops.some(({ table }) => table === 'agent_actions')) return note(ops, change);
+    await replica.append({ ...verdictRecord(2, subject), at: runtime.wall() });
+    marks.push(readMark());
+    await note(ops, change);
+    marks.push(readMark());
+  };
+  const parts = { replica, disk, tables: disk, runtime, meter, lowestOf: () => Number.POSITIVE_INFINITY };
+  await new Retention({ keepMs: 7 * DAY_MS }, parts).sweep();
+  assert.deepEqual(marks, [2, 3]);
+});
+
 test('summaries / one that cannot be computed fails only the queries that need it, and is retried', async (t) => {
   const { replica, runtime } = await startedNode('a');
   await append(
