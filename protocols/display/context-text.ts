@@ -5,7 +5,7 @@ export function describeAssumedContext({ model, tokens }: AssumedContext): { pro
   const name = JSON.stringify(model.slice(model.indexOf('/') + 1));
   return {
     problem: `the context window of ${model} is unknown, so ${tokens} tokens are assumed`,
-    fix: `Add { name: ${name}, context: TOKENS } to model.catalog.`,
+    fix: `Add { name: ${name}, context: TOKENS } to model.catalog in mindmesh.yaml.`,
   };
 }
 

@@ -59,7 +59,7 @@ test('alert routing / an alert of an unknown cluster is answered once, and the d
   assert.equal((await route(mesh, event)).length, 1);
   const { distribution } = await mesh.story(event.id);
   assert.equal(distribution?.strategy, 'load_balanced');
-  assert.match(distribution.slots[0]?.candidates[0]?.reason ?? '', /no node in the alert's cluster is available/);
+  assert.match(distribution.slots[0]?.candidates[0]?.reason ?? '', /not available in the alert's cluster/);
 });
 
 test('alert routing / an alert does not wait for a cluster that has just gone down', async () => {

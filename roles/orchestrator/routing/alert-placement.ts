@@ -46,7 +46,9 @@ export function planAlertPlacement(
     const narrowed = narrowAlertBroadcast(demand, event, view, routing);
     const { slots, waiting } = planPlacement([narrowed], event.subject, { ...view, offerings });
     const note =
-      reachable.length > 0 ? 'the alert is firing in this cluster' : "no node in the alert's cluster is available";
+      reachable.length > 0
+        ? 'the alert is firing in this cluster'
+        : "this general is not available in the alert's cluster";
     return { slots: named.length === 0 ? slots : slots.map((slot) => withNote(slot, note)), waiting };
   });
   const placements = [...local, planPlacement(others, event.subject, view)];

@@ -109,7 +109,7 @@ function computeSlowness({ latencyMs }: Offering, pool: readonly Offering[]): nu
 }
 
 function describeLoad({ load, capacity, failureRate, latencyMs, region }: Offering): string {
-  const speed = latencyMs === undefined ? '' : `, ${Math.round(latencyMs)} ms`;
+  const speed = latencyMs === undefined ? '' : `, ${Math.round(latencyMs)} ms per task`;
   const failures = failureRate === 0 ? '' : `, ${Math.round(failureRate * 100)} % failed`;
-  return `load ${load}/${capacity}${speed}${failures}, ${region}`;
+  return `load ${load}/${capacity}${speed}${failures}, region ${region}`;
 }

@@ -56,7 +56,7 @@ test('operator / explain / says what a full context window meant for each task, 
     plans.map(({ slot }) => findNote(slot)),
     [
       'The model’s context window was full: 3 earlier tool results were removed, and the model had to answer without further tool calls.',
-      'The model’s context window was full: the diff was split into batches. The context window of local/org/qwen is unknown, so 32768 tokens are assumed. Add { name: "org/qwen", context: TOKENS } to model.catalog.',
+      'The model’s context window was full: the diff was split into batches. The context window of local/org/qwen is unknown, so 32768 tokens are assumed. Add { name: "org/qwen", context: TOKENS } to model.catalog in mindmesh.yaml.',
       undefined,
     ],
   );

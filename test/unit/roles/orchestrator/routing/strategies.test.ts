@@ -128,7 +128,7 @@ test('orchestrator / load_balanced / the reason names what the score is based on
   const offering = offeringOf('a', { load: 2, latencyMs: 130.4, failureRate: 0.25 });
   assert.equal(
     select('load_balanced', [offering])[0]?.candidates[0]?.reason,
-    'load 2/10, 130 ms, 25 % failed, us-east',
+    'load 2/10, 130 ms per task, 25 % failed, region us-east',
   );
 });
 
