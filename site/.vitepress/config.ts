@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { slug } from 'github-slugger';
 import { defineConfig, type Plugin } from 'vitepress';
 import { drawDiagrams, keepCodeLiteral, linkToRepository } from './markdown.ts';
+import { SEARCH_OPTIONS } from './search.ts';
 import { readSections } from './sections.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
@@ -42,7 +43,7 @@ export default defineConfig({
     logo: ICON,
     sidebar: sections,
     outline: [2, 3],
-    search: { provider: 'local', options: { detailedView: true } },
+    search: { provider: 'local', options: { detailedView: true, miniSearch: { searchOptions: SEARCH_OPTIONS } } },
     ...(DOCS_SOURCE_URL && { editLink: { pattern: `${DOCS_SOURCE_URL}/docs/:path`, text: 'View the source' } }),
   },
   vite: {
