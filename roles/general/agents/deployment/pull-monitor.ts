@@ -176,6 +176,7 @@ async function planMerge(
     return [];
   }
   const target = { repository, number: pull.number };
+  runtime.log.info(target, 'merge requested');
   return [{ name: 'merge', intent: { kind: 'merge', target, body: { sha: decision.merge } } }];
 }
 
@@ -202,7 +203,8 @@ type MergeDecision =
  */
 export function decideMerge({ pull, checks, reviews, mayApprove }: MergeCandidate): MergeDecision {
   if (pull.state !== 'open') return { leave: 'the pull request is closed' };
-  if (checks.cut || checks.items.every(isMeshCheck)) return { leave: 'the status of its checks is unknown' };
+  if (checks.cut) return { leave: 'it has too many checks to read' };
+  if (checks.items.every(isMeshCheck)) return { leave: 'no check of another tool has reported yet' };
   if (combineChecks(checks.items) !== 'passed') return { leave: 'its checks have not passed' };
   const verdicts = latestVerdicts(reviews.filter((review) => review.author !== pull.author && mayApprove(review)));
   if (verdicts.some(({ state }) => state === 'changes-requested')) return { leave: 'a review requests changes' };

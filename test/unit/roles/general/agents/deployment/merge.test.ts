@@ -67,8 +67,8 @@ const CASES: readonly {
   { id: 'a check failed', items: [PASSED, FAILED], leave: /passed/ },
   { id: 'a check runs', items: [PASSED, { name: 'e2e', status: 'in_progress' }], leave: /passed/ },
   { id: 'a check of the mesh failed', items: [PASSED, { ...OURS, conclusion: 'failure' }], leave: /passed/ },
-  { id: 'only the mesh has checked it', items: [OURS], leave: /is unknown/ },
-  { id: 'nothing was checked', items: [], leave: /is unknown/ },
+  { id: 'only the mesh has checked it', items: [OURS], leave: /no check of another tool/ },
+  { id: 'nothing was checked', items: [], leave: /no check of another tool/ },
   { id: 'it is closed', over: { pull: { ...PULL, state: 'closed' } }, leave: /closed/ },
 ];
 for (const { id, over = {}, items = [PASSED, OURS], reviews = [OK], leave } of CASES) {
