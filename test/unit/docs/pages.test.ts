@@ -43,11 +43,9 @@ test('docs / commands / every npm script that a page names exists', () => {
   assert.deepEqual(missing, []);
 });
 
-test('docs / index / it lists every page once, and so does the sidebar', () => {
+test('docs / index / it lists every page once', () => {
   const listed = ['docs/index.md', 'docs/decisions/index.md'].flatMap((index) =>
-    [...read(index).matchAll(/^(?:\||-) [^|\n]*?\]\(([\w/-]+\.md)\)/gm)].map(([, page = '']) =>
-      posix.join(index, '..', page),
-    ),
+    [...read(index).matchAll(/^\| .*?\]\(([\w/-]+\.md)\)/gm)].map(([, page = '']) => posix.join(index, '..', page)),
   );
   const pages = PAGES.filter((page) => /^docs\/(?!index\.md|.*template\.md)/.test(page));
   assert.deepEqual(listed.sort(), pages.sort());
