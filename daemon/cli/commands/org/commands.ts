@@ -60,7 +60,7 @@ export const ORG_COMMANDS: CommandTable = [
   },
   {
     name: 'org upgrade',
-    summary: "Upgrade the organisation's folder to this version of mindmesh",
+    summary: "Upgrade the organisation's directory to this version of mindmesh",
     about: 'Keeps your changes. Exits with 1 if there are conflicts to resolve.',
     options: [
       { name: 'folder', type: 'text', value: 'FOLDER', help: 'folder created by `org init --folder`', fallback: '.' },
