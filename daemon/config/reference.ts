@@ -33,7 +33,8 @@ export function renderReference(): string {
 
 const INTRODUCTION = `# Configuration
 
-This page lists every setting of a node. For the settings of a repository, in \`.mindmesh.yaml\`, see [Reviews](reviews.md).
+This page lists every setting of a node. For the settings of a repository, in \`.mindmesh.yaml\`, see
+[Repository settings](reference/repository-settings.md).
 
 A node reads one YAML file: \`mindmesh.yaml\` in the working directory, or the file named by \`--config\` or
 \`MINDMESH_CONFIG\`. Every key has a default, so an empty file is valid. A dotted key such as \`model.apiKey\` stands for

@@ -47,13 +47,13 @@ export const CREDENTIAL_ERRORS = {
     retryable: false,
     http: 404,
     text: 'there is no {what} in {dir}',
-    fix: 'Pass the org’s key directory with --dir. If the root key is lost, follow "A lost root key" in docs/organisations.md. Run `mindmesh org init` only for an org that never had keys.',
+    fix: 'Pass the org’s key directory with --dir. If the root key is lost, follow docs/credentials.md#replace-a-lost-root-key. Run `mindmesh org init` only for an org that never had keys.',
   },
   'org-exists': {
     retryable: false,
     http: 409,
     text: 'did not create a root key for {org}, because one was created before (see {sign})',
-    fix: 'Use the existing key: `mindmesh org issuer --dir DIR`, where DIR is the directory that contains it. If it is lost, follow "A lost root key" in docs/organisations.md: `mindmesh org init ORG --new-root --dir NEW_DIR`.',
+    fix: 'Use the existing key: `mindmesh org issuer --dir DIR`, where DIR is the directory that contains it. If it is lost, follow docs/credentials.md#replace-a-lost-root-key and run `mindmesh org init ORG --new-root --dir NEW_DIR`.',
   },
   'issuer-expired': {
     retryable: false,

@@ -22,7 +22,6 @@ import { MAX_NOTICE_AGE_MS } from '../../roles/notices/message.ts';
 import { MAX_TEXT_CHARACTERS } from '../../roles/notices/messages/result-notice.ts';
 import { MAX_FACTS } from '../../roles/operator/events/api-event.ts';
 import { MAX_EVENTS } from '../../roles/operator/partners-view.ts';
-import { FLAP_WINDOW_MS } from '../../roles/policy/alerts.ts';
 import { MAX_ALTERNATIVES } from '../../roles/text/patterns/search-glob.ts';
 import { count, duration, type LimitTopic, size } from './limit.ts';
 
@@ -99,7 +98,6 @@ export const GENERAL_LIMITS: readonly LimitTopic[] = [
         'The notice counts the omitted items.',
       ],
       ['Age of a notice', duration(MAX_NOTICE_AGE_MS), 'The notice is dropped.'],
-      ['Time in which an alert that fires again keeps its thread', duration(FLAP_WINDOW_MS), 'A new thread starts.'],
     ],
   },
   {

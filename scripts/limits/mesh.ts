@@ -13,7 +13,6 @@ import { CARD_TTL_MS } from '../../roles/orchestrator/cluster-view.ts';
 import { BACKOFF_CAP_MS } from '../../roles/policy/backoff.ts';
 import { AGEING_MS } from '../../roles/policy/priority.ts';
 import { REVIEW_TTL_MS } from '../../roles/replica/retention/expire-reviews.ts';
-import { DEAD_LETTER_RETENTION } from '../../roles/replica/retention/retained-dead-letters.ts';
 import { MAX_LINKS } from '../../roles/replica/sync/choose-links.ts';
 import { ANSWER_TIMEOUT_MS, UNREACHABLE_TIMEOUT_MS } from '../../roles/replica/sync/floor-wait.ts';
 import { MAX_PEER_HOLD_MS } from '../../roles/replica/sync/peer-progress.ts';
@@ -59,11 +58,6 @@ export const MESH_LIMITS: readonly LimitTopic[] = [
         'Wait for a peer that is unreachable, or copies no more records',
         duration(MAX_PEER_HOLD_MS),
         'Old records are dropped even if that peer is missing them.',
-      ],
-      [
-        'Dead letters',
-        `${duration(DEAD_LETTER_RETENTION.ms)}, the newest ${count(DEAD_LETTER_RETENTION.maxCount)}`,
-        'Other dead letters are dropped with their events, after `node.retention`.',
       ],
       ['Review state of a pull request', duration(REVIEW_TTL_MS), 'The state is dropped.'],
       ['Wait for all links to confirm a floor', duration(ANSWER_TIMEOUT_MS), 'The node skips to the floor.'],

@@ -15,7 +15,7 @@ const schema = z
       .enum(['off', 'on', 'verdicts'])
       .default('off')
       .describe(
-        '`on` lets generals review pull requests with inline comments, but without a verdict. With `verdicts`, they also request changes when a model is confident about a serious problem. They never approve. Requires github.token or github.app.',
+        '`on` lets generals review pull requests with inline comments, but without a verdict. With `verdicts`, they also request changes when a model is confident about a serious problem. They never approve. Requires github.token, github.app or gitea.token.',
       ),
     labels: permissionSwitch('`on` lets generals add and remove labels on issues and pull requests.'),
     issues: permissionSwitch(

@@ -99,7 +99,7 @@ export function findPartnerCredentialGap({
   if (partners.length === 0 || !card.roles.includes('orchestrator') || membership.facts()) return undefined;
   return {
     message: `this node has no credential, so it cannot work with the partners in orgs.yaml (${partners.join(', ')})`,
-    fix: `Copy the issuing key to this node, or run \`mindmesh join\` with an invite. If the org has no keys yet, run \`mindmesh org init ${card.org}\`. If its keys are lost, follow "A lost root key" in docs/organisations.md.`,
+    fix: `Copy the issuing key to this node, or run \`mindmesh join\` with an invite. If the org has no keys yet, run \`mindmesh org init ${card.org}\`. If its keys are lost, follow docs/credentials.md#replace-a-lost-root-key.`,
   };
 }
 

@@ -100,7 +100,7 @@ test('cli / org / without its root key an org gets no other by mistake, and keep
   assert.equal(first.isOnNode, true);
   const issuer = await readFile(first.issuerFile, 'utf8');
   await rm(first.rootFile);
-  assert.match((await call('issuer')).view.fix, /A lost root key/);
+  assert.match((await call('issuer')).view.fix, /#replace-a-lost-root-key/);
   for (const args of [[], ['--new-root'], ['--dir', 'elsewhere']]) {
     assert.equal((await call('init', 'acme', ...args)).view.code, 'org-exists', args.join(' '));
   }
