@@ -10,8 +10,8 @@ interface Page {
   readonly links: readonly string[];
 }
 
-/** A reference such as an error message makes. After a slash, it would be part of another project's URL. */
-const CITATION = /(?<![\w/])docs\/([\w/-]+)\.md(?:#([\w-]+))?/g;
+/** A reference in a message, or a relative link. After another directory, it would be part of another project's URL. */
+const CITATION = /(?<!\w\/?)docs\/([\w/-]+)\.md(?:#([\w-]+))?/g;
 const ORIGIN = 'https://site.invalid';
 
 export class SiteLinks {

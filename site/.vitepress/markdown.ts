@@ -1,7 +1,8 @@
 // Plugins that render pages as GitHub does.
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { renderMermaidSVG } from 'beautiful-mermaid';
+import { slug } from 'github-slugger';
 import type { MarkdownEnv, MarkdownRenderer } from 'vitepress';
 
 const DIAGRAM_COLOURS = {
@@ -30,7 +31,7 @@ export function drawDiagrams(md: MarkdownRenderer): void {
 }
 
 /**
- * Points links to files outside `docs` at the repository. A link to a missing file stays, so the link check reports it.
+ * Points links to files outside `docs` at the repository. A dead link stays, so the link check reports it.
  * @param sourceUrl where the repository's files are shown; without it, such links become plain text
  */
 export function linkToRepository(md: MarkdownRenderer, docs: string, sourceUrl: string | undefined): void {
@@ -41,7 +42,7 @@ export function linkToRepository(md: MarkdownRenderer, docs: string, sourceUrl: 
         const [path = '', anchor] = link.attrGet('href')?.split('#') ?? [];
         if (!path.startsWith('../')) continue;
         const file = resolve(dirname(page), path);
-        if (!relative(docs, file).startsWith('..') || !existsSync(file)) continue;
+        if (!relative(docs, file).startsWith('..') || !hasTarget(file, anchor)) continue;
         if (sourceUrl) {
           link.attrSet('href', `${sourceUrl}/${relative(dirname(docs), file)}${anchor ? `#${anchor}` : ''}`);
           continue;
@@ -51,4 +52,11 @@ export function linkToRepository(md: MarkdownRenderer, docs: string, sourceUrl: 
       }
     }
   });
+}
+
+function hasTarget(file: string, anchor: string | undefined): boolean {
+  if (!existsSync(file)) return false;
+  if (anchor === undefined) return true;
+  const headings = readFileSync(file, 'utf8').match(/(?<=^#+ ).+/gm) ?? [];
+  return headings.some((heading) => slug(heading) === anchor);
 }

@@ -35,7 +35,7 @@ for (const { link, isDead } of LINKS) {
 
 test('scripts / site / a message that cites a missing page or heading is reported', () => {
   const alive = 'See docs/index.md. (docs/tutorials/first.md#1-install), or example.org/docs/other.md';
-  assert.deepEqual(siteWith('').findDeadCitations(`${alive}, docs/gone.md and docs/index.md#gone.`), [
+  assert.deepEqual(siteWith('').findDeadCitations(`${alive}, docs/gone.md and [this](../../docs/index.md#gone).`), [
     'docs/gone.md',
     'docs/index.md#gone',
   ]);
