@@ -68,15 +68,13 @@ test('repository / package.json / the Node packages are one version, and `engine
   assert.equal(packageJson.engines.node, `>=${OLDEST_INSTALLING_NODE_MAJOR}`);
 });
 
-test('repository / package.json / the scripts of the README install their packages, and hooks do nothing else', () => {
+test('repository / package.json / the scripts that work in a fresh clone, and no others, have a hook that installs packages', () => {
   const { scripts } = packageJson;
   const hooked = Object.keys(scripts).filter((name) => scripts[`pre${name}`] !== undefined);
   const installs = (name: string): boolean => scripts[name].includes('scripts/ensure-install.js');
-  const named = [...npmScriptsIn(read('README.md'))].filter((name) => !installs(name));
-  assert.deepEqual(
-    named.filter((name) => !hooked.includes(name)),
-    [],
-  );
+  const forUsers = npmScriptsIn(read('README.md') + read('docs/getting-started.md'));
+  const named = new Set([...forUsers, 'check', 'dev', 'docs:preview', 'package']);
+  assert.deepEqual(hooked.sort(), [...named].filter((name) => !installs(name)).sort());
   for (const name of hooked) assert.ok(installs(`pre${name}`), name);
 });
 
