@@ -112,10 +112,8 @@ ${sections.join('\n\n')}
 }
 
 export function renderLimits(topics: readonly LimitTopic[]): string {
-  const sections = topics.map(({ title, limits }) => {
-    const rows = limits.map((limit) => `| ${limit.map((text) => text.replaceAll('|', '\\|')).join(' | ')} |`);
-    return `## ${title}\n\n| What | Limit | When it is exceeded |\n|---|---|---|\n${rows.join('\n')}\n`;
-  });
+  const head = ['What', 'Limit', 'When it is exceeded'];
+  const sections = topics.map(({ title, limits }) => `## ${title}\n\n${renderTable(head, limits)}\n`);
   return `# Limits
 
 This page lists the fixed limits of mindmesh. For those that you can change, see [Configuration](configuration.md).
