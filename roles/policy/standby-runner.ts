@@ -58,6 +58,8 @@ export class StandbyRunner {
   readonly #waiting = new Map<string, () => void>();
   /** Work whose turn has come, but whose group is busy, by key. */
   readonly #queued = new Map<string, { work: SharedWork; attempt: Attempt }>();
+  /** Keys of the work that is running. */
+  readonly #active = new Set<string>();
   /** Completion of the last work of each group. */
   readonly #running = new Map<string, Promise<void>>();
 
@@ -80,6 +82,11 @@ export class StandbyRunner {
     const position = work.order.indexOf(this.#options.self);
     if (position < 0) return;
     this.#schedule(position * this.#options.turnMs, work, { isFirst: position === 0, failed: 0 });
+  }
+
+  /** Whether work with this key is pending or running, and so may still be repeated. */
+  has(key: string): boolean {
+    return this.#waiting.has(key) || this.#queued.has(key) || this.#active.has(key);
   }
 
   /** Drops pending work, and resolves when running work has ended. */
@@ -124,11 +131,14 @@ export class StandbyRunner {
   async #run(work: SharedWork, attempt: Attempt): Promise<void> {
     const { signal } = this.#stopping;
     if (signal.aborted) return;
+    this.#active.add(work.key);
     try {
       const waitMs = await work.run({ isFirst: attempt.isFirst, signal });
       if (waitMs !== undefined) this.#repeat(waitMs, work, attempt);
     } catch (error) {
       if (!signal.aborted) this.#retry(error, work, attempt);
+    } finally {
+      this.#active.delete(work.key);
     }
   }
 

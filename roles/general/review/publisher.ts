@@ -5,10 +5,10 @@ import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import { REMARK_PROVED } from '../../../protocols/work/proof.ts';
 import { JudgementSchema, REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
+import { mayFinishChecks } from '../../policy/forges/forges.ts';
 import { StandbyRunner, type Turn } from '../../policy/standby-runner.ts';
 import type { Roster } from '../../ports/mesh/roster.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import type { CommittedRecord } from '../../ports/store/journal.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
 import { computeCheckDeadline } from './check/recorded-check.ts';
 import { isRefreshedCheck } from './merge-check/commit-check.ts';
@@ -16,6 +16,7 @@ import { ClosedPullReader } from './outcomes/closed-pulls.ts';
 import { findAffectedPull, findOutdatedSubjects } from './outdated.ts';
 import { type PublishReviewOptions, type PublishReviewParts, publishReview } from './publish-review.ts';
 import { loadPullRecords } from './pull-records.ts';
+import { RecordDebouncer } from './record-debouncer.ts';
 import { isUpToDate } from './summary-coverage.ts';
 import { computeWaitDeadline } from './wait-deadline.ts';
 import { rankReviewWriters } from './writers.ts';
@@ -37,11 +38,6 @@ interface PublishProblem {
   readonly until?: number;
 }
 
-/**
- * Several generals finish within moments of each other, and table rows of received records appear a little later than
- * their commit.
- */
-const DEBOUNCE_MS = 400;
 /** Long enough for the previous node in the order to have recorded what it wrote. */
 const TURN_MS = 45_000;
 /** The first writer and its standbys; more are not needed. */
@@ -65,8 +61,7 @@ export class ReviewPublisher {
   readonly #options: ReviewPublisherOptions;
   readonly #turns: StandbyRunner;
   readonly #closedPulls: ClosedPullReader;
-  /** Cancel functions of the pending debounce timers. */
-  readonly #debounceTimers = new Set<() => void>();
+  readonly #debouncer: RecordDebouncer;
   #catchingUp: Promise<void> | undefined;
   /** Why a subject cannot be written. */
   readonly #problems = new Map<string, PublishProblem>();
@@ -76,7 +71,7 @@ export class ReviewPublisher {
     this.#parts = parts;
     this.#turns = new StandbyRunner({ self: options.self, turnMs: TURN_MS, failure: 'cannot post the review' }, parts);
     this.#closedPulls = new ClosedPullReader(options, parts);
-    parts.journal.onCommit((entries) => this.#onCommit(entries));
+    this.#debouncer = new RecordDebouncer({ isRelevant, onRecords: (records) => this.#onRecords(records) }, parts);
   }
 
   /** Why reviews cannot be posted; undefined if they can. */
@@ -103,46 +98,45 @@ export class ReviewPublisher {
   }
 
   async stop(): Promise<void> {
-    for (const cancel of this.#debounceTimers) cancel();
+    this.#debouncer.stop();
     const stopped = this.#turns.stop();
     await this.#closedPulls.stop();
     await this.#catchingUp;
     await stopped;
   }
 
-  #onCommit(entries: readonly CommittedRecord[]): void {
-    const records = entries.flatMap(({ decoded }) => (decoded.ok ? [decoded.record] : []));
-    const events = new Set(records.flatMap(extractEventIds));
+  #onRecords(records: readonly MeshRecord[]): void {
+    const { tables } = this.#parts;
     const refreshed = records
       .filter(isRefreshedCheck)
-      .flatMap(({ eventId }) => getEventRow(eventId, this.#parts.tables)?.subject ?? []);
-    const changed = [...records.flatMap(extractJudgedSubjects), ...refreshed];
-    if (events.size + changed.length === 0 || this.#turns.isStopped) return;
-    const named = records.flatMap((record) => (record.type === 'done' ? (record.result.review?.subject ?? []) : []));
-    const cancel = this.#parts.runtime.after(DEBOUNCE_MS, () => {
-      this.#debounceTimers.delete(cancel);
-      const { tables } = this.#parts;
-      const affected = [...events].flatMap((id) => findAffectedPull(getEventRow(id, tables), tables) ?? []);
-      for (const subject of new Set([...affected, ...named, ...changed])) this.#update(subject);
-    });
-    this.#debounceTimers.add(cancel);
+      .flatMap(({ eventId }) => getEventRow(eventId, tables)?.subject ?? []);
+    const changed = new Set([...records.flatMap(extractJudgedSubjects), ...refreshed]);
+    // Only the results of checks name a pull request other than the subject of their event.
+    const checked = new Set(records.flatMap((each) => (each.type === 'done' && each.result.review?.subject) || []));
+    for (const line of [...new Set(records.flatMap(extractEventIds))].flatMap((id) => getEventRow(id, tables) ?? [])) {
+      const subject = findAffectedPull(line, tables);
+      if (subject !== undefined) (mayFinishChecks(line) ? checked : changed).add(subject);
+    }
+    // Most checks pass, which changes nothing. But this update replaces a pending one, which may have another cause.
+    for (const subject of checked.difference(changed)) this.#update(subject, !this.#turns.has(subject));
+    for (const subject of changed) this.#update(subject);
   }
 
-  #update(subject: string): void {
+  #update(subject: string, onlyIfOutdated = false): void {
     this.#turns.add({
       key: subject,
       order: rankReviewWriters(subject, this.#parts.roster.members()).slice(0, MAX_WRITERS),
       facts: { subject },
-      run: (turn) => this.#write(subject, turn),
+      run: (turn) => this.#write(subject, turn, onlyIfOutdated),
     });
   }
 
-  async #write(subject: string, { isFirst, signal }: Turn): Promise<number | undefined> {
+  async #write(subject: string, { isFirst, signal }: Turn, onlyIfOutdated: boolean): Promise<number | undefined> {
     const { runtime } = this.#parts;
     try {
       const recorded = await loadPullRecords(subject, this.#parts);
       const { event } = recorded;
-      if (event === undefined || (!isFirst && isUpToDate(subject, recorded))) return undefined;
+      if (event === undefined || ((onlyIfOutdated || !isFirst) && isUpToDate(subject, recorded))) return undefined;
       const until = computeWaitDeadline(recorded.open, {
         now: runtime.wall(),
         isOffered: (general) => this.#isOffered(general),
@@ -172,6 +166,10 @@ export class ReviewPublisher {
       .members()
       .some(({ live, presence }) => live && presence.load.some(({ name, rest }) => name === general && !rest));
   }
+}
+
+function isRelevant(record: MeshRecord): boolean {
+  return extractEventIds(record).length + extractJudgedSubjects(record).length > 0 || isRefreshedCheck(record);
 }
 
 /** Pull requests with a proof or a withdrawal. A verification needs no update: the node that ran it publishes next. */

@@ -19,6 +19,7 @@ import { getEventRow } from '../../../replica/queries/subject-events.ts';
 import { getSubjectNumber, getSubjectRepository } from '../../../replica/tables/pulls.ts';
 import { getRow, rangeRows } from '../../../replica/tables/rows.ts';
 import type { PublishReviewParts } from '../publish-review.ts';
+import { RecordDebouncer } from '../record-debouncer.ts';
 import { type CommitCheckInput, updateCommitCheck } from './commit-check.ts';
 import { findQueuedCommit, isQueueSubject, type QueuedCommit } from './merge-queue.ts';
 
@@ -29,8 +30,6 @@ export interface MergeChecksParts extends PublishReviewParts {
   isReady(): boolean;
 }
 
-/** Several generals finish within moments of each other, and rows appear a little later than their records. */
-const DEBOUNCE_MS = 400;
 const TURN_MS = 20_000;
 const NOT_READY_MS = 2_000;
 /** Picks up work left by unavailable nodes, and states that change with time. Reads only this node's tables. */
@@ -56,10 +55,11 @@ export class MergeChecks {
   /** By the subject of the pull request. */
   readonly #queued = new BoundedMap<string, QueuedCommit>(MAX_REMEMBERED_PULLS);
   readonly #problems = new Map<string, { readonly text: string; readonly fix: string; readonly until: number }>();
-  readonly #timers = new Set<() => void>();
+  readonly #debouncer: RecordDebouncer;
   /** Subject → repository name, for pull requests that are known only from a review command. */
   readonly #undescribed = new BoundedMap<string, string>(MAX_REMEMBERED_PULLS);
   #sweeping: Promise<void> = Promise.resolve();
+  #cancelSweep: (() => void) | undefined;
 
   constructor({ self }: { readonly self: NodeCard }, parts: MergeChecksParts) {
     this.#self = self;
@@ -68,12 +68,7 @@ export class MergeChecks {
       { self: self.peer, turnMs: TURN_MS, failure: 'cannot update the review check' },
       parts,
     );
-    parts.journal.onCommit((entries) => {
-      const records = entries.flatMap(({ decoded }) =>
-        decoded.ok && isRelevant(decoded.record) ? [decoded.record] : [],
-      );
-      if (records.length > 0) this.#after(DEBOUNCE_MS, () => this.#onRecords(records));
-    });
+    this.#debouncer = new RecordDebouncer({ isRelevant, onRecords: (records) => this.#onRecords(records) }, parts);
   }
 
   /** Why checks cannot be written; undefined if they can. */
@@ -95,22 +90,15 @@ export class MergeChecks {
   }
 
   async stop(): Promise<void> {
-    for (const cancel of this.#timers) cancel();
+    this.#debouncer.stop();
+    this.#cancelSweep?.();
     await Promise.all([this.#turns.stop(), this.#sweeping]);
-  }
-
-  #after(ms: number, run: () => void): void {
-    if (this.#turns.isStopped) return;
-    const cancel = this.#parts.runtime.after(ms, () => {
-      this.#timers.delete(cancel);
-      run();
-    });
-    this.#timers.add(cancel);
   }
 
   #sweep(): void {
     const { tables, runtime } = this.#parts;
-    this.#after(SWEEP_INTERVAL_MS, () => this.#sweep());
+    if (this.#turns.isStopped) return;
+    this.#cancelSweep = runtime.after(SWEEP_INTERVAL_MS, () => this.#sweep());
     for (const [subject, { until }] of this.#problems) if (until < runtime.wall()) this.#problems.delete(subject);
     this.#sweeping = tables.range('open_pulls').then(
       (rows) => {

@@ -38,8 +38,8 @@ export async function loadOpenFindings(
   const recorded = await loadPullRecords(subject, parts);
   const isNew = recorded.event !== undefined && isOpening(recorded.event);
   const isClean = isNew && recorded.written.length === 0 && collectRemarks(recorded.reviews).length === 0;
-  // Any kind other than `pr_created` makes `readPublished` read the summary too.
-  const about = { ...event, subject, kind: 'pr_updated' } as const;
+  // After the first review, `readPublished` also reads the summary, which has the remarks whose records expired.
+  const about = isNew ? recorded.event : ({ ...event, subject, kind: 'pr_updated' } as const);
   const published = isClean ? { threads: [] } : await readPublished(at, about, parts.threads, signal);
   const hasUnlisted = findUnlisted(review, recorded, published);
   const found = listOpenAt(head, recorded, published, parts);

@@ -173,3 +173,16 @@ test('policy / turn taking / a stop drops what waits, aborts what runs and waits
   await clock.advance(600_000);
   assert.deepEqual([done, node.runtime.lines], [[], []]);
 });
+
+test('policy / turn taking / has work from its arrival until its last run ends', async () => {
+  const { clock, node } = nodesOf(['b']);
+  const seen: boolean[] = [];
+  const look = () => seen.push(node.turns.has('work'));
+  node.add({ run: async () => (look() === 2 ? TURN_MS : undefined) });
+  look();
+  await clock.advance(TURN_MS);
+  look();
+  await clock.advance(TURN_MS);
+  look();
+  assert.deepEqual(seen, [true, true, true, true, false]);
+});

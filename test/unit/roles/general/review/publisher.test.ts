@@ -5,7 +5,7 @@ import type { EffectKind } from '../../../../../roles/ports/effects.ts';
 import { type Door, unclear } from '../../../../fakes/effect-world.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { ManualClock } from '../../../../fakes/manual-runtime.ts';
-import { distributionRecord, eventId, eventRecord } from '../../../../fakes/records.ts';
+import { distributionRecord, eventId, eventRecord, settledRecord } from '../../../../fakes/records.ts';
 import { asks, PullWorld, reviewNode, says } from '../../../../fakes/review-node.ts';
 import { FAULT, HEADS } from '../../../../fakes/reviews.ts';
 
@@ -117,6 +117,58 @@ test('review / checks whose event names only the branch appear in the summary of
   await says(node, 2, 'deployment', { findings: [UNIT], engine: 'offline-rules', note }, true);
   await clock.advance(GATHERED);
   assert.match(world.texts('comment').join(), /`unit` failed/);
+});
+
+const SUITE = { type: 'com.github.check_suite.completed', kind: 'check_completed' } as const;
+const PASSED = { findings: [], engine: 'offline-rules', note: CHECKS } as const;
+
+test('review / the last review and the end of its event are published in one pass', async () => {
+  const requestsWith = async (pauseMs: number) => {
+    const { clock, world, node } = await begun({}, ['security']);
+    await says(node, 1, 'security');
+    if (pauseMs > 0) {
+      await clock.advance(pauseMs);
+      await node.replica.append(settledRecord(1));
+    }
+    await clock.advance(GATHERED);
+    assert.equal(world.texts('comment').length, 1);
+    return world.forge.asked;
+  };
+  assert.deepEqual(await requestsWith(50), await requestsWith(0));
+});
+
+test('review / a check suite reaches the forge only if it changes the summary', async () => {
+  const { clock, world, node } = await begun({}, ['security']);
+  await says(node, 1, 'security', {}, true);
+  await clock.advance(GATHERED);
+  const asked = world.forge.asked.length;
+  await asks(node, 2, ['deployment'], SUITE);
+  await says(node, 2, 'deployment', PASSED, true);
+  await clock.advance(GATHERED);
+  assert.equal(world.forge.asked.length, asked);
+  await asks(node, 3, ['deployment'], SUITE);
+  await says(node, 3, 'deployment', { ...PASSED, findings: [UNIT] }, true);
+  await clock.advance(GATHERED);
+  assert.match(world.texts('comment').join(), /`unit` failed/);
+});
+
+test('review / a resolved thread that waited for the result of a check suite is published with it', async () => {
+  const { clock, world, node } = await begun({}, ['security']);
+  await says(node, 1, 'security', {}, true);
+  await clock.advance(GATHERED);
+  const [{ body = '' } = {}] = world.written.review.items;
+  const remark = String(Object(body).comments[0].remark);
+  const thread = { isResolved: true, isAnswered: false, path: 'src/login.ts', line: 2, head: FIRST, text: '' };
+  world.threads.push({ id: 'PRRT_1', remark, ...thread });
+  const before = world.texts('comment');
+  await asks(node, 2, ['deployment'], SUITE);
+  await asks(node, 3, [], { type: 'com.github.pull_request_review_thread.resolved', kind: 'pr_updated' });
+  await node.replica.append(settledRecord(3));
+  await clock.advance(GATHERED);
+  assert.deepEqual(world.texts('comment'), before);
+  await says(node, 2, 'deployment', PASSED, true);
+  await clock.advance(GATHERED);
+  assert.notDeepEqual(world.texts('comment'), before);
 });
 
 const SILENT = [
