@@ -4,7 +4,7 @@ import type { EventSummary, TaskSummary } from './summary.ts';
 
 /** All work on one head of a pull request, however many events it took. */
 export interface Review extends ReviewLine {
-  /** Set if it is complete: the longest time that a general took from its first request to its first full answer. */
+  /** Set if it is complete: the longest time that a general took from its first request until its first full answer was posted. */
   readonly durationMs?: number;
 }
 
@@ -43,15 +43,16 @@ function isReviewing({ isReview, state }: TaskSummary): boolean {
 
 /** @param events oldest first */
 function describeReview(events: readonly EventSummary[]): Omit<Review, 'cost'> {
-  const requests = events.flatMap(({ line, tasks }) =>
-    tasks.filter(isReviewing).map((task) => ({ at: line.at, task })),
+  const requests = events.flatMap(({ line, tasks, postedAt }) =>
+    tasks.filter(isReviewing).map((task) => ({ at: line.at, task, postedAt })),
   );
   const byGeneral = [...Map.groupBy(requests, ({ task }) => task.general).values()];
   // While a retry runs, the state before it holds.
   const state = rateWork(byGeneral.flatMap((own) => (own.findLast(({ task }) => isRated(task)) ?? own[0])?.task ?? []));
   const durations = byGeneral.map((own) => {
     const start = own[0]?.at ?? 0;
-    return (own.find(({ task }) => task.state === 'done')?.task.doneAt ?? start) - start;
+    const { task, postedAt = start } = own.find((each) => each.task.state === 'done') ?? {};
+    return Math.max(task?.doneAt ?? start, postedAt) - start;
   });
   return {
     head: events[0]?.head ?? '',

@@ -31,6 +31,8 @@ export interface EventSummary {
   readonly head?: string;
   readonly isRetry: boolean;
   readonly isProof: boolean;
+  /** When the posting of its findings began, which is after their verification. */
+  readonly postedAt?: number;
   /** Of a question: the event whose general asked it. */
   readonly parent?: string;
   /** Without the questions that its generals asked. */
@@ -107,6 +109,7 @@ export function summarizeEvent(
     text: redact(listTexts(line, history).filter(Boolean).join('\n')),
     ...describeSubject(event?.data ?? {}),
     ...describeCause(history),
+    postedAt: findPostingTime(history),
     findings,
     hasRemarks: hasRemarks(history),
     tasks,
@@ -124,6 +127,15 @@ function describeCause({ event, distribution, tasks }: EventHistory) {
     isProof: event !== undefined && asksForProofs(event),
     parent: event?.data.question?.parent && event.causationid,
   };
+}
+
+/** Uses the first intent, because the summary is rewritten later. */
+function findPostingTime({ tasks, effects = [] }: EventHistory): number | undefined {
+  // After a clean review, a comment can only be about something else, such as a check that fails much later.
+  if (!tasks.some(({ done }) => done?.result.answer.findings.length)) return undefined;
+  const posts = effects.filter(({ kind }) => kind === 'review' || kind === 'comment');
+  const times = posts.flatMap(({ intended }) => intended.map(({ at }) => at));
+  return times.length === 0 ? undefined : Math.min(...times);
 }
 
 /** Most events contribute to no figure. */

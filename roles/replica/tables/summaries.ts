@@ -18,7 +18,7 @@ import type { Row } from './rows.ts';
 export const SUMMARIES: Projection = {
   name: 'summaries',
   // Also the version of what `summarizeEvent` returns.
-  version: 2,
+  version: 3,
   tables: Object.values(SUMMARY_TABLES),
   isRebuiltAfterDowngrade: true,
   project: ({ decoded }, rows) => {

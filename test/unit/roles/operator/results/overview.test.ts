@@ -19,9 +19,11 @@ import {
   doneRecord,
   eventId,
   eventRecord,
+  intendedRecord,
   resultOf,
   SLOT,
 } from '../../../../fakes/records.ts';
+import { FAULT } from '../../../../fakes/reviews.ts';
 import { openTemporaryReplica } from '../../../../support/temporary-replica.ts';
 
 const keepMs = 7 * DAY_MS;
@@ -88,6 +90,19 @@ test('overview / times only complete reviews, and counts none that still runs', 
   const { total, days, keptSince } = await load({ days: 30 }, AT + DAY_MS);
   assert.deepEqual([total.reviews, total.reviewMs], [{ done: 1, partial: 1, notDone: 1 }, 1_000]);
   assert.deepEqual([days.at(-2)?.reviews, keptSince], [total.reviews, AT - 6 * DAY_MS]);
+});
+
+test('overview / a review with findings lasts until they are first posted, a clean one until its last answer', async (t) => {
+  const found: Result = { ...READ, answer: { ...READ.answer, findings: [FAULT] } };
+  const posts = [9_001, 50_000].map((ms) => intendedRecord(1, { slot: SUMMARY_SLOT, at: AT + ms }));
+  for (const [result, expected] of [
+    [found, 9_000],
+    [READ, 1_000],
+  ] as const) {
+    const { append, load } = await open(t);
+    await append(...work(1, { [SECURITY]: result }), ...posts);
+    assert.equal((await load()).total.reviewMs, expected);
+  }
 });
 
 test('overview / a head is one review, in its state after the retries that have ended', async (t) => {
