@@ -17,7 +17,7 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
   'ready-for-review': ['remove', 'removed', 'the draft status of'],
   'remark-note': ['update', 'updated', 'a remark on'],
   reply: ['reply', 'replied', 'to'],
-  'resolved-thread': ['resolve', 'resolved', 'a review thread on'],
+  'resolved-thread': ['resolve', 'resolved', 'a remark on'],
   review: ['post', 'posted', 'a review on'],
   'slack-notice': ['post', 'posted', 'a Slack message to'],
   status: ['set', 'set', 'a status on'],
