@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { SERIOUS_PLACES } from '../display/repository-text.ts';
 import { ReviewStateSchema } from '../work/review-state.ts';
 import type { Endpoints } from './endpoint.ts';
 
@@ -27,6 +28,8 @@ const RepositoryLineSchema = z.object({
   eventAt: z.int().optional(),
   /** Open pull requests by the state of their review. */
   pulls: z.partialRecord(ReviewStateSchema.shape.state, z.int()),
+  /** Open findings of high or critical severity, by the status of their pull requests. Absent: none, or not requested. */
+  serious: z.partialRecord(z.enum(SERIOUS_PLACES.map(([status]) => status)), z.int()).optional(),
 });
 export type RepositoryLine = z.infer<typeof RepositoryLineSchema>;
 
@@ -35,10 +38,14 @@ const RepositoriesViewSchema = z.object({
   repositories: z.array(RepositoryLineSchema),
   /** Number of further polled repositories, which have no event yet and whose aggregator does not report their names. */
   unnamed: z.int(),
-  /** There are more open pull requests than were counted. */
+  /** There are more pull requests than were counted. */
   cut: z.boolean(),
 });
 export type RepositoriesView = z.infer<typeof RepositoriesViewSchema>;
+
+const RepositoriesQuerySchema = z.object({
+  findings: z.stringbool().optional().describe('Also count serious findings, which reads all retained reviews.'),
+});
 
 export const REPOSITORY_ENDPOINTS = {
   repositories: {
@@ -46,6 +53,8 @@ export const REPOSITORY_ENDPOINTS = {
     path: '/v1/repositories',
     summary: 'Connected repositories: last poll and webhook, and open pull requests by state',
     access: 'viewer',
+    request: RepositoriesQuerySchema,
     response: RepositoriesViewSchema,
+    answerMs: 120_000,
   },
 } as const satisfies Endpoints;

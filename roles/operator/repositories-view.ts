@@ -1,4 +1,9 @@
+import { sumBy } from '../../lib/sum.ts';
+import { MAX_PAGE_ITEMS, type Page } from '../../protocols/api/page.ts';
 import type { RepositoriesView, RepositoryLine, RepositoryPoll } from '../../protocols/api/repositories.ts';
+import type { SubjectLine } from '../../protocols/api/results.ts';
+import { SERIOUS_PLACES } from '../../protocols/display/repository-text.ts';
+import { countSerious } from '../../protocols/display/results-text.ts';
 import { compareText } from '../../protocols/ids.ts';
 import type { NodeCard, PollReport } from '../../protocols/presence.ts';
 import { digestRepositoryName } from '../policy/repository-digest.ts';
@@ -7,12 +12,15 @@ import type { Tables } from '../ports/store/tables.ts';
 import { listReviewStates, type ReviewStateParts } from '../replica/queries/review-state.ts';
 import { getSubjectRepository } from '../replica/tables/pulls.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
+import { type SearchParts, searchSubjects } from './results/search.ts';
 
 export interface RepositoryFacts {
   readonly self: NodeCard;
   /** All polls of this node, of which its presence may have only a part. */
   readonly polls: readonly PollReport[];
   readonly members: readonly Member[];
+  /** Pull requests with an open serious finding. Absent: they are not counted. */
+  readonly unfixed?: Page<SubjectLine>;
 }
 
 interface Repository extends Pick<RepositoryLine, 'name' | 'webhookAt' | 'eventAt'> {
@@ -46,17 +54,31 @@ export async function loadRepositoriesView(facts: RepositoryFacts, parts: Review
   const pollsOf = Map.groupBy(polls, ({ digest }) => byDigest.get(digest));
   const { items, cut } = await listReviewStates(parts);
   const reviewsOf = Map.groupBy(items, ({ subject }) => getSubjectRepository(subject));
+  const unfixedOf = Map.groupBy(facts.unfixed?.items ?? [], ({ subject }) => getSubjectRepository(subject));
   const repositories = [...new Set(byDigest.values())].map((repository): RepositoryLine => {
     const { name, knownAs, webhookAt, eventAt } = repository;
     const pulls: RepositoryLine['pulls'] = {};
     for (const { state } of reviewsOf.get(knownAs) ?? []) pulls[state] = (pulls[state] ?? 0) + 1;
-    return { name, poll: pollsOf.get(repository)?.[0]?.poll, webhookAt, eventAt, pulls };
+    const serious = countSeriousFindings(unfixedOf.get(knownAs) ?? []);
+    return { name, poll: pollsOf.get(repository)?.[0]?.poll, webhookAt, eventAt, pulls, serious };
   });
   return {
     repositories: repositories.sort((a, b) => compareText(a.name.toLowerCase(), b.name.toLowerCase())),
     unnamed: new Set(pollsOf.get(undefined)?.map(({ digest }) => digest)).size,
-    cut,
+    cut: cut || facts.unfixed?.next !== undefined,
   };
+}
+
+export function searchUnfixedPulls(parts: SearchParts): Promise<Page<SubjectLine>> {
+  return searchSubjects({ type: 'pull-request', severity: 'high', unfixed: true, limit: MAX_PAGE_ITEMS }, parts);
+}
+
+function countSeriousFindings(pulls: readonly SubjectLine[]): RepositoryLine['serious'] {
+  const counts = SERIOUS_PLACES.flatMap(([wanted]) => {
+    const count = sumBy(pulls, ({ status, findings }) => (status === wanted ? countSerious(findings) : 0));
+    return count > 0 ? [[wanted, count] as const] : [];
+  });
+  return counts.length > 0 ? Object.fromEntries(counts) : undefined;
 }
 
 /** A repository replaces a deleted one of the same name. */

@@ -1,5 +1,6 @@
 import { truncate } from '../../../lib/truncate.ts';
 import type { AskedTree, ChildLine } from '../../../protocols/api/ask.ts';
+import { formatUsd } from '../../../protocols/work/cost.ts';
 import type { Display } from '../output/rendering.ts';
 import { sanitize } from '../output/sanitize.ts';
 import { wrapHanging } from '../output/wrap.ts';
@@ -13,7 +14,7 @@ export function listTreeLines(tree: AskedTree, display: Display, width: number):
 }
 
 export function formatCost({ tokens, costUsd }: Pick<AskedTree, 'tokens' | 'costUsd'>): string {
-  return `${tokens} tokens${costUsd === 0 ? '' : `, $${costUsd.toFixed(4)}`}`;
+  return `${tokens} tokens${costUsd === 0 ? '' : `, ${formatUsd(costUsd)}`}`;
 }
 
 function listChildLines(child: ChildLine, { paint, wide }: Display, width: number): string[] {

@@ -1,6 +1,7 @@
 import { plural } from '../../../lib/plural.ts';
 import type { GeneralReview, ReviewFinding, ReviewUsage, ReviewView } from '../../../protocols/api/review.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
+import { formatUsd } from '../../../protocols/work/cost.ts';
 import { formatUnreadFiles } from '../../../protocols/work/incomplete.ts';
 import { formatElapsed } from '../output/humanize.ts';
 import type { Paint } from '../output/paint.ts';
@@ -153,7 +154,7 @@ function listTitles(generals: readonly GeneralReview[]): string {
 
 function formatCost({ calls, promptTokens, completionTokens, costUsd, models, unpriced }: ReviewUsage): string {
   if (calls === 0) return '$0';
-  const dollars = `$${costUsd.toFixed(costUsd < 0.1 ? 4 : 2)}`;
+  const dollars = formatUsd(costUsd, costUsd < 0.1 ? 4 : 2);
   const note = `no price for ${unpriced.join(', ')}`;
   const cost = unpriced.length === 0 ? dollars : costUsd === 0 ? `unknown (${note})` : `over ${dollars} (${note})`;
   const tokens = `${promptTokens} tokens in, ${completionTokens} out`;

@@ -3,6 +3,7 @@ import type { EffectView, TaskView } from '../../../protocols/api/operator.ts';
 import type { RunLine } from '../../../protocols/api/run.ts';
 import { describeContextFull } from '../../../protocols/display/context-text.ts';
 import { describeEffect } from '../../../protocols/display/effect-text.ts';
+import { formatUsd } from '../../../protocols/work/cost.ts';
 import { formatCause, formatUnreadFiles, toDisplayState } from '../../../protocols/work/incomplete.ts';
 import type { Answer, Finding, LentBy, Result } from '../../../protocols/work/result.ts';
 import { formatElapsed, formatShortDuration, formatTimestamp, shortPeer } from '../output/humanize.ts';
@@ -131,7 +132,7 @@ function resultLines(result: Result, display: Display): string[] {
     ...(usage.promptTokens + usage.completionTokens === 0
       ? []
       : [`${usage.promptTokens}+${usage.completionTokens} tokens`]),
-    ...(usage.costUsd === 0 ? [] : [`$${usage.costUsd.toFixed(4)}`]),
+    ...(usage.costUsd === 0 ? [] : [formatUsd(usage.costUsd)]),
   ].join(', ');
   return [
     `answered by ${sanitize(lentBy === undefined ? engine : `${engine} of org ${lentBy.org}`)} ${cost}${result.degraded === undefined ? '' : ` (${sanitize(result.degraded)})`}`,

@@ -1,5 +1,6 @@
 import type { UsageLine, UsageView } from '../../../protocols/api/usage.ts';
 import { describeUsageNames } from '../../../protocols/display/usage-text.ts';
+import { formatNanoUsd } from '../../../protocols/work/cost.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
 import { type Column, renderTable } from '../output/table.ts';
 
@@ -39,18 +40,10 @@ function isUnpriced({ promptTokens, completionTokens, costNanoUsd }: UsageLine):
 }
 
 function formatCost(line: UsageLine, digits: number): string {
-  return isUnpriced(line) ? 'no price' : formatDollars(line.costNanoUsd, digits);
+  return isUnpriced(line) ? 'no price' : formatNanoUsd(line.costNanoUsd, digits);
 }
 
 /** `1234567` → `1 234 567`. */
 export function groupDigits(count: number): string {
   return String(count).replaceAll(/\B(?=(\d{3})+$)/g, ' ');
-}
-
-/** Rounds as an integer, because floating-point fractions would round wrongly. */
-export function formatDollars(nanoUsd: number, digits: number): string {
-  const unit = 10 ** (9 - digits);
-  const rounded = Math.round(nanoUsd / unit);
-  const text = String(rounded).padStart(digits + 1, '0');
-  return `$${text.slice(0, -digits)}.${text.slice(-digits)}`;
 }

@@ -12,7 +12,7 @@ import { loadOutcomesView } from '../../../roles/operator/outcomes-view.ts';
 import { loadPartnersView } from '../../../roles/operator/partners-view.ts';
 import { recordOperatorAction } from '../../../roles/operator/people/operator-actions.ts';
 import { createPeopleApi } from '../../../roles/operator/people/people.ts';
-import { loadRepositoriesView } from '../../../roles/operator/repositories-view.ts';
+import { loadRepositoriesView, searchUnfixedPulls } from '../../../roles/operator/repositories-view.ts';
 import { createResultsApi } from '../../../roles/operator/results/results.ts';
 import type { Summaries } from '../../../roles/operator/results/summaries.ts';
 import { loadUsageView } from '../../../roles/operator/usage-view.ts';
@@ -76,8 +76,11 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
         roles.routes.map((route) => toRouteFacts(route, runtime.wall())),
         config.routing.unrouted,
       ),
-    repositories: () =>
-      loadRepositoriesView({ self: card, polls: roles.poller?.reports() ?? [], members: core.roster.members() }, logs),
+    repositories: async ({ findings }) => {
+      const unfixed = findings ? await searchUnfixedPulls({ ...logs, summaries: parts.summaries }) : undefined;
+      const polls = roles.poller?.reports() ?? [];
+      return loadRepositoriesView({ self: card, polls, members: core.roster.members(), unfixed }, logs);
+    },
     routeTest: (request) => routing.test(request),
     ...createResultsApi(
       { keepMs: config.node.retention },

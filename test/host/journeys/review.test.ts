@@ -162,6 +162,12 @@ test('journey / review / the overview shows what reviews and fixes cost, and kee
   await dashboard.card('Merged with 1 serious finding open').waitFor();
   assert.equal(await dashboard.card(FINDING.title).locator('.state').innerText(), 'open');
   await dashboard.checkLooks('pull-request-merged');
+
+  await dashboard.show('Repositories');
+  await merged.waitFor();
+  await dashboard.checkLooks('repositories-findings');
+  assert.match(await terminal.type('mindmesh repositories'), /\/shop +polled .* 1 merged unfixed\n/);
+  assert.match(await terminal.type(`mindmesh explain ${REPOSITORY}#${number}`), /findings +1 high, merged unfixed\n/);
   dashboard.checkProblems();
 });
 

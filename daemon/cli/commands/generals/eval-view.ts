@@ -1,6 +1,7 @@
 import { sumBy } from '../../../../lib/sum.ts';
 import type { EvalView } from '../../../../protocols/api/eval.ts';
 import { formatPercent } from '../../../../protocols/display/percent.ts';
+import { formatUsd } from '../../../../protocols/work/cost.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import { type Column, renderTable } from '../../output/table.ts';
@@ -16,7 +17,7 @@ const COLUMNS: readonly Column<EvalView>[] = [
   { head: 'THRESHOLD', right: true, cell: ({ passMark }) => formatPercent(passMark) },
   { head: 'BY', cell: ({ cases }) => [...new Set(cases.map(({ engine }) => engine))].join(', ') },
   { head: 'TOKENS', wide: true, right: true, cell: ({ cases }) => String(sumTokens(cases)) },
-  { head: 'COST', wide: true, right: true, cell: ({ cases }) => `$${sumCost(cases).toFixed(4)}` },
+  { head: 'COST', wide: true, right: true, cell: ({ cases }) => formatUsd(sumCost(cases)) },
 ];
 
 /** `-o name` prints the generals that scored below their threshold. */

@@ -90,6 +90,16 @@ export const NODE_COMMANDS: CommandTable = [
     ),
   },
   {
+    name: 'repositories',
+    summary: 'List connected repositories, their open pull requests and serious findings',
+    about: 'A repository that is not polled appears after its first webhook.',
+    options: WATCHABLE_QUERY_OPTIONS,
+    load: createViewLoader(
+      (client) => client.repositories({ findings: 'true' }),
+      async () => (await import('./repositories-view.ts')).repositoriesRendering,
+    ),
+  },
+  {
     name: 'ping',
     summary: 'Measure the round-trip time to a peer',
     operands: [{ name: 'peer', help: 'node name or peer id', required: true }],

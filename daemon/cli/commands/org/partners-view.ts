@@ -1,6 +1,7 @@
 import { plural } from '../../../../lib/plural.ts';
 import type { PartnerLine, PartnersView } from '../../../../protocols/api/partners.ts';
 import { formatRemainder } from '../../../../protocols/display/quota-text.ts';
+import { formatUsd } from '../../../../protocols/work/cost.ts';
 import { optionalRow, renderFacts } from '../../output/facts.ts';
 import { formatTimestamp } from '../../output/humanize.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
@@ -33,7 +34,7 @@ function renderPartner({ name, connected, problem, fix, lent, borrowed }: Partne
 function listDirection(label: string, { tasks, open, tokens, usd, quota, quotaProblem }: PartnerLine['lent']): Row[] {
   const count = `${plural(tasks, 'task')}${open === 0 ? '' : ` (${open} open)`}`;
   return [
-    [label, tasks + open === 0 ? 'nothing' : `${count}, ${tokens} tokens, $${usd.toFixed(4)}`],
+    [label, tasks + open === 0 ? 'nothing' : `${count}, ${tokens} tokens, ${formatUsd(usd)}`],
     ...(quota === undefined ? [] : [[label, `remaining today: ${formatRemainder(quota)}`] as const]),
     ...(quotaProblem === undefined ? [] : [[label, `blocked: ${quotaProblem}`] as const]),
   ];

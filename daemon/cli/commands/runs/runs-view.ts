@@ -1,10 +1,11 @@
 import type { RunLine, RunRequestResult } from '../../../../protocols/api/run.ts';
+import { formatNanoUsd } from '../../../../protocols/work/cost.ts';
 import type { RunPhase } from '../../../../protocols/work/run.ts';
 import { formatAge, formatTimestamp } from '../../output/humanize.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import { type Column, renderTable } from '../../output/table.ts';
-import { formatDollars, groupDigits } from '../../views/usage.ts';
+import { groupDigits } from '../../views/usage.ts';
 
 const PHASE_STYLES: Readonly<Record<RunPhase, keyof Display['paint']>> = {
   Pending: 'dim',
@@ -32,7 +33,7 @@ const COLUMNS: readonly Column<RunLine>[] = [
     right: true,
     cell: ({ usage }) => (usage ? groupDigits(usage.promptTokens + usage.completionTokens) : ''),
   },
-  { head: 'COST', wide: true, right: true, cell: ({ usage }) => (usage ? formatDollars(usage.costNanoUsd, 4) : '') },
+  { head: 'COST', wide: true, right: true, cell: ({ usage }) => (usage ? formatNanoUsd(usage.costNanoUsd) : '') },
   { head: 'EVENT', id: true, cell: ({ eventId }) => eventId },
   { head: 'REASON', flexible: true, cell: ({ message }) => message ?? '' },
 ];

@@ -1,4 +1,5 @@
 import type { AskedTree } from '../../../../protocols/api/ask.ts';
+import { formatUsd } from '../../../../protocols/work/cost.ts';
 import { buildHref } from '../router.ts';
 import { count } from './format.ts';
 import { Markdown } from './markdown.tsx';
@@ -27,5 +28,5 @@ export function AskedQuestions({ tree }: { readonly tree: AskedTree }) {
 }
 
 function formatCost({ tokens, costUsd }: Pick<AskedTree, 'tokens' | 'costUsd'>): string {
-  return `${count(tokens, 'token')}${costUsd === 0 ? '' : `, $${costUsd.toFixed(4)}`}`;
+  return `${count(tokens, 'token')}${costUsd === 0 ? '' : `, ${formatUsd(costUsd)}`}`;
 }

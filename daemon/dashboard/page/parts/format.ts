@@ -1,5 +1,5 @@
 import { DAY_MS, HOUR_MS } from '../../../../protocols/time.ts';
-import type { ReviewState } from '../../../../protocols/work/review-state.ts';
+import { formatNanoUsd } from '../../../../protocols/work/cost.ts';
 
 const UNITS = [
   ['d', DAY_MS],
@@ -20,20 +20,12 @@ export function count(number: number, one: string, many = `${one}s`): string {
 
 /** Rounds only for display; amounts are kept in billionths of a dollar. */
 export function formatDollars(nanoUsd: number): string {
-  const usd = nanoUsd / 1e9;
-  return `$${usd.toFixed(usd > 0 && usd < 1 ? 4 : 2)}`;
+  return formatNanoUsd(nanoUsd, nanoUsd > 0 && nanoUsd < 1e9 ? 4 : 2);
 }
 
 /** Label of a kind of event: `pr_created` → `PR created`. */
 export function formatKind(kind: string): string {
   return kind === 'commit_graph' ? 'push' : kind.replace(/^pr_/, 'PR ').replaceAll('_', ' ');
-}
-
-/** States of a review, those that need attention first. */
-export const REVIEW_STATES: readonly ReviewState['state'][] = ['given-up', 'pending', 'reviewed', 'skipped'];
-
-export function formatReviewState(state: string): string {
-  return state === 'given-up' ? 'failed permanently' : state;
 }
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are the characters to find

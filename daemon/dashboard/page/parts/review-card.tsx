@@ -1,9 +1,9 @@
 import type { ReviewView } from '../../../../protocols/api/review-view.ts';
+import { formatReviewState } from '../../../../protocols/display/repository-text.ts';
 import { runAction } from '../actions.ts';
 import { buildHref } from '../router.ts';
 import { ActionButton } from './action-button.tsx';
 import { Fix } from './fix.tsx';
-import { formatReviewState } from './format.ts';
 import { State } from './state.tsx';
 import { Text } from './text.tsx';
 import { Due } from './time.tsx';

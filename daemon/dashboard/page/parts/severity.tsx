@@ -18,3 +18,6 @@ export function WorstFindings({ counts }: { readonly counts: SeverityCounts | un
     </>
   );
 }
+
+/** The filters of *Results* for pull requests with an open finding of high or critical severity. */
+export const SERIOUS = { type: 'pull-request', severity: 'high', unfixed: 'true' } as const;

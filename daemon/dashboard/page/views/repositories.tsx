@@ -1,9 +1,16 @@
 import { sumBy } from '../../../../lib/sum.ts';
 import type { RepositoriesView, RepositoryLine, RepositoryPoll } from '../../../../protocols/api/repositories.ts';
+import {
+  findRepositoryProblem,
+  formatReviewState,
+  REVIEW_STATES,
+  SERIOUS_PLACES,
+} from '../../../../protocols/display/repository-text.ts';
 import { ConcernCard } from '../parts/concern-card.tsx';
 import { Search } from '../parts/filters.tsx';
-import { count, formatReviewState, REVIEW_STATES } from '../parts/format.ts';
+import { count } from '../parts/format.ts';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
+import { SERIOUS } from '../parts/severity.tsx';
 import { State } from '../parts/state.tsx';
 import { Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
@@ -13,11 +20,6 @@ import './repositories.css';
 
 /** A poll that finds nothing sends no message. */
 const REFRESH_MS = 10_000;
-
-const POLL_PROBLEMS: Readonly<Partial<Record<RepositoryPoll['state'], string>>> = {
-  failed: 'poll failed',
-  offline: 'aggregator offline',
-};
 
 /** Connected repositories: do their events arrive, and are their pull requests reviewed? */
 export function Repositories() {
@@ -29,7 +31,7 @@ export function Repositories() {
       {concerns.map((concern) => (
         <ConcernCard key={concern.problem} concern={concern} />
       ))}
-      <QueryResult asked={useQuery('repositories', undefined, { ...SCANNING, everyMs: REFRESH_MS })}>
+      <QueryResult asked={useQuery('repositories', { findings: 'true' }, { ...SCANNING, everyMs: REFRESH_MS })}>
         {(view) => <RepositoryList view={view} />}
       </QueryResult>
     </>
@@ -45,7 +47,7 @@ function RepositoryList({ view: { repositories, unnamed, cut } }: { readonly vie
     );
   const wanted = (route.value.query.q ?? '').trim().toLowerCase();
   const shown = repositories.filter(({ name }) => name.toLowerCase().includes(wanted));
-  const hasProblem = (line: RepositoryLine) => Number(findProblem(line) !== undefined);
+  const hasProblem = (line: RepositoryLine) => Number(findRepositoryProblem(line) !== undefined);
   return (
     <>
       <search class="filters">
@@ -65,14 +67,14 @@ function RepositoryList({ view: { repositories, unnamed, cut } }: { readonly vie
           <code>ingest.poll.repositories</code> on the aggregators.
         </p>
       )}
-      {cut && <p class="banner">There are too many open pull requests to count them all.</p>}
+      {cut && <p class="banner">There are too many pull requests to count them all.</p>}
     </>
   );
 }
 
 function Repository({ line }: { readonly line: RepositoryLine }) {
   const { name, poll, webhookAt, eventAt } = line;
-  const problem = findProblem(line);
+  const problem = findRepositoryProblem(line);
   return (
     <li>
       <div>
@@ -98,14 +100,12 @@ function Repository({ line }: { readonly line: RepositoryLine }) {
           )}
         </p>
       </div>
-      <OpenPulls line={line} />
+      <div>
+        <OpenPulls line={line} />
+        <SeriousFindings line={line} />
+      </div>
     </li>
   );
-}
-
-function findProblem({ poll, webhookAt }: RepositoryLine): string | undefined {
-  if (poll !== undefined) return POLL_PROBLEMS[poll.state];
-  return webhookAt === undefined ? 'not connected' : undefined;
 }
 
 function Poll({ poll: { node, state, at } }: { readonly poll: RepositoryPoll }) {
@@ -133,6 +133,19 @@ function OpenPulls({ line: { name, pulls } }: { readonly line: RepositoryLine })
           href={buildHref('results', '', { repository: name, review })}
         >
           {pulls[review]} {formatReviewState(review)}
+        </a>
+      ))}
+    </p>
+  );
+}
+
+function SeriousFindings({ line: { name, serious } }: { readonly line: RepositoryLine }) {
+  if (serious === undefined) return null;
+  return (
+    <p class="pulls">
+      {SERIOUS_PLACES.filter(([status]) => serious[status]).map(([status, place]) => (
+        <a key={status} class="bad" href={buildHref('results', '', { ...SERIOUS, status, repository: name })}>
+          {count(serious[status] ?? 0, 'serious finding')} {place}
         </a>
       ))}
     </p>

@@ -8,6 +8,7 @@ import type {
   RouteView,
   StatusView,
 } from '../../../../protocols/api/operator.ts';
+import type { RepositoriesView } from '../../../../protocols/api/repositories.ts';
 import { buildEventId, buildSlotId, type EventId, type PeerId, parsePeerId } from '../../../../protocols/ids.ts';
 import type { Result } from '../../../../protocols/work/result.ts';
 
@@ -59,6 +60,22 @@ export const STATUS: StatusView = {
 };
 
 export const WELL: StatusView = { ...STATUS, generals: [], concerns: [], roles: ['aggregator', 'orchestrator'] };
+
+export const REPOSITORIES: RepositoriesView = {
+  repositories: [
+    {
+      name: 'acme/api',
+      poll: { node: 'ingest-1', state: 'ok', at: NOW - 12_000 },
+      eventAt: NOW - 300_000,
+      pulls: { reviewed: 3, 'given-up': 1 },
+      serious: { merged: 1, open: 2 },
+    },
+    { name: 'acme/docs', webhookAt: NOW - 7_200_000, eventAt: NOW - 7_200_000, pulls: {} },
+    { name: 'acme/typo', poll: { node: 'ingest-1', state: 'failed' }, pulls: {} },
+  ],
+  unnamed: 2,
+  cut: true,
+};
 
 export const PEERS: readonly PeerView[] = [
   peer({ peer: ORCHESTRATOR, name: 'orchestrator', roles: ['orchestrator'], self: true }),

@@ -15,6 +15,7 @@ import { keygenRendering } from '../../../../daemon/cli/commands/maintenance/key
 import { versionRendering } from '../../../../daemon/cli/commands/maintenance/version.ts';
 import { peersRendering } from '../../../../daemon/cli/commands/node/peers-view.ts';
 import { pingRendering } from '../../../../daemon/cli/commands/node/ping-view.ts';
+import { repositoriesRendering } from '../../../../daemon/cli/commands/node/repositories-view.ts';
 import { orgNodesRendering } from '../../../../daemon/cli/commands/org/nodes-view.ts';
 import { approvalRendering, approvalsRendering } from '../../../../daemon/cli/commands/people/approvals-view.ts';
 import {
@@ -61,6 +62,7 @@ import {
   NOW,
   PEERS,
   PINGS,
+  REPOSITORIES,
   REVIEWERS,
   ROUTE_TEST,
   ROUTES,
@@ -130,6 +132,8 @@ const SHOWN: Readonly<Record<string, (format: Format) => Promise<string>>> = {
   status: shown(statusRendering, STATUS),
   'status-well': shown(statusRendering, WELL),
   peers: shown(peersRendering, PEERS),
+  repositories: shown(repositoriesRendering, REPOSITORIES),
+  'repositories-none': shown(repositoriesRendering, { repositories: [], unnamed: 0, cut: false }),
   'org-nodes': shown(orgNodesRendering, PEERS.map(withCredential)),
   'org-nodes-unknown': shown(orgNodesRendering, PEERS),
   ping: shown(pingRendering, PINGS),

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Page } from '../../../../protocols/api/page.ts';
+import type { SubjectLine } from '../../../../protocols/api/results.ts';
 import type { NodeCard, PollReport } from '../../../../protocols/presence.ts';
 import { loadRepositoriesView } from '../../../../roles/operator/repositories-view.ts';
 import { digestRepositoryName } from '../../../../roles/policy/repository-digest.ts';
@@ -12,10 +14,18 @@ import { startedNode } from '../../../fakes/replica-node.ts';
 
 type Records = readonly ReturnType<typeof eventRecord>[];
 
-async function load(records: Records, members: readonly Member[] = [], polls: readonly PollReport[] = []) {
+async function load(
+  records: Records,
+  members: readonly Member[] = [],
+  polls: readonly PollReport[] = [],
+  unfixed?: Page<SubjectLine>,
+) {
   const { replica: journal, disk: tables, runtime } = await startedNode('a');
   for (const record of records) await journal.append(record);
-  return loadRepositoriesView({ self: cardOf('me', polling(polls)), polls, members }, { journal, tables, runtime });
+  return loadRepositoriesView(
+    { self: cardOf('me', polling(polls)), polls, members, unfixed },
+    { journal, tables, runtime },
+  );
 }
 
 function polling(polls: readonly PollReport[]): Pick<NodeCard, 'polls'> {
@@ -81,6 +91,39 @@ test('operator / repositories / a renamed repository is listed once, with its op
     [
       ['acme/shop-docs', undefined, AT + 4, { pending: 1 }],
       ['acme/store', 9, AT + 3, { pending: 2 }],
+    ],
+  );
+});
+
+test('operator / repositories / serious findings are counted by status, also after a rename', async () => {
+  const records = [
+    delivered(1, 'acme/shop'),
+    delivered(2, 'acme/store', { knownAs: 'acme/shop' }),
+    delivered(3, 'acme/docs', { repositoryId: 2 }),
+  ];
+  const pull = (subject: string, status: string, findings: SubjectLine['findings']): SubjectLine => ({
+    subject,
+    status,
+    findings,
+    type: 'pull-request',
+    title: '',
+    at: AT,
+  });
+  const items = [
+    pull('acme/shop#1', 'open', { high: 1, low: 4 }),
+    pull('acme/shop#2', 'open', { critical: 1, high: 1 }),
+    pull('acme/shop#5', 'merged', { critical: 1 }),
+    pull('acme/docs#3', 'closed', { high: 1 }),
+  ];
+  const { repositories, cut } = await load(records, [], [], { items, next: 'more' });
+  assert.deepEqual(
+    [repositories.map(({ name, serious }) => [name, serious]), cut],
+    [
+      [
+        ['acme/docs', undefined],
+        ['acme/store', { open: 3, merged: 1 }],
+      ],
+      true,
     ],
   );
 });

@@ -3,6 +3,7 @@ import type { ExplainView, TaskView } from '../../../../../protocols/api/operato
 import { explainNoGeneral, formatTrust } from '../../../../../protocols/display/explain-text.ts';
 import { describeLearning } from '../../../../../protocols/display/learning-text.ts';
 import { generalOfSlot } from '../../../../../protocols/ids.ts';
+import { formatUsd } from '../../../../../protocols/work/cost.ts';
 import { combineIncompleteStates, toDisplayState } from '../../../../../protocols/work/incomplete.ts';
 import type { Judgement, Verdict } from '../../../../../protocols/work/verdicts.ts';
 import { optionalRow, renderFacts } from '../../../output/facts.ts';
@@ -148,7 +149,7 @@ function formatOpenTasks(tasks: readonly TaskView[]): string {
 function renderJudgement({ remarks, verdicts, unchecked, model, usage }: Judgement, { paint }: Display): string {
   const cost = [
     ...(usage === undefined ? [] : [`${usage.promptTokens}+${usage.completionTokens} tokens`]),
-    ...(usage?.costUsd ? [`$${usage.costUsd.toFixed(4)}`] : []),
+    ...(usage?.costUsd ? [formatUsd(usage.costUsd)] : []),
   ];
   const checked = plural(remarks.length - (unchecked?.count ?? 0), 'finding');
   const lines = [

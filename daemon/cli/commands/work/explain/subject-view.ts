@@ -13,7 +13,7 @@ import {
   isUnfixed,
   REVIEW_STATE_LABELS,
 } from '../../../../../protocols/display/results-text.ts';
-import { formatAmount } from '../../../../../protocols/work/cost.ts';
+import { formatAmount, formatNanoUsd } from '../../../../../protocols/work/cost.ts';
 import { renderFacts } from '../../../output/facts.ts';
 import { formatElapsed, formatTimestamp } from '../../../output/humanize.ts';
 import type { Display, Rendering } from '../../../output/rendering.ts';
@@ -23,7 +23,6 @@ import { listTreeLines } from '../../../views/asked-tree.ts';
 import { formatCode, formatDetail, formatLocation } from '../../../views/review.ts';
 import { listReviewFacts } from '../../../views/review-state.ts';
 import { effectLine, paintState } from '../../../views/task.ts';
-import { formatDollars } from '../../../views/usage.ts';
 import { explainRendering } from './event-view.ts';
 import type { ExplainViewWithText } from './explain-text.ts';
 
@@ -47,11 +46,12 @@ function renderSubject(view: SubjectView, display: Display): string {
     costUsd,
     isUnpriced = false,
   } = view;
+  const open = formatSeverityCounts(countBySeverity(findings.filter(isUnfixed)));
   const facts: [string, string][] = [
     ['what', [type.replace('-', ' '), view.severity, status, author && `by ${author}`].filter(Boolean).join(', ')],
     ['work', state],
     ...listReviewFacts(view.review, display),
-    ['findings', formatSeverityCounts(countBySeverity(findings.filter(isUnfixed))) || 'none open'],
+    ['findings', open === '' ? 'none open' : status === 'merged' ? `${open}, merged unfixed` : open],
     ['cost', formatCost({ tokens, nanoUsd: costUsd * 1e9, isUnpriced })],
     ...(view.reviews ?? []).map(({ head, state, cost }): [string, string] => [
       'review of',
@@ -71,7 +71,7 @@ function renderSubject(view: SubjectView, display: Display): string {
 function formatCost(cost: Cost): string {
   const tokens = plural(cost.tokens, 'token');
   if (cost.nanoUsd === 0 && !cost.isUnpriced) return tokens;
-  return `${formatAmount(cost, (nanoUsd) => formatDollars(nanoUsd, 4))}, ${tokens}`;
+  return `${formatAmount(cost, formatNanoUsd)}, ${tokens}`;
 }
 
 function formatFinding(finding: SubjectFinding, display: Display): string[] {

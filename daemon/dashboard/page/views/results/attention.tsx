@@ -1,15 +1,16 @@
 import { sumBy } from '../../../../../lib/sum.ts';
+import { SERIOUS_PLACES } from '../../../../../protocols/display/repository-text.ts';
 import { countSerious } from '../../../../../protocols/display/results-text.ts';
 import { count } from '../../parts/format.ts';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { ReviewCard } from '../../parts/review-card.tsx';
+import { SERIOUS } from '../../parts/severity.tsx';
 import { buildHref } from '../../router.ts';
 import { SCANNING, useQuery } from '../../use-query.ts';
 import { useWaitingLists } from '../../use-waiting-lists.ts';
 
 const REFRESH_MS = 15_000;
 const MAX_SHOWN_REVIEWS = 3;
-const SERIOUS = { type: 'pull-request', severity: 'high', unfixed: 'true' } as const;
 
 interface Item {
   readonly href: string;
@@ -21,14 +22,10 @@ interface Item {
 }
 
 /** Everything that needs attention. Shows the all-clear only when every list has loaded. */
-export function Attention() {
+export function Attention({ isFiltered }: { readonly isFiltered: boolean }) {
   const status = useQuery('status', undefined, { everyMs: REFRESH_MS });
   const lists = useWaitingLists();
-  const findings = [
-    useSeriousFindings('open', ''),
-    useSeriousFindings('merged', ' merged unfixed'),
-    useSeriousFindings('draft', ' in drafts'),
-  ];
+  const findings = SERIOUS_PLACES.map(useSeriousFindings);
   const queries = [status, ...findings.map(({ query }) => query), ...Object.values(lists)];
   const problem = queries.find((query) => query.problem)?.problem;
   const { concerns = [], unreported = [] } = status.answer ?? {};
@@ -50,15 +47,14 @@ export function Attention() {
     { href: health, name: 'unchecked node', number: unreported.length },
   ];
   const items = all.filter(({ number }) => number > 0);
+  const heading = isFiltered ? 'Needs attention, in all repositories' : 'Needs attention';
   const isKnown = items.length > 0 || queries.every(({ answer }) => answer !== undefined);
   return (
     <QueryResult asked={problem ? { problem } : isKnown ? { answer: items } : {}}>
       {() => (
         <>
           <p class={`card attention ${errors > 0 ? 'high' : items.length > 0 ? 'medium' : 'clear'}`}>
-            <strong>
-              {items.length > 0 ? 'Needs attention' : 'Nothing needs attention, and no node reports a problem.'}
-            </strong>
+            <strong>{items.length > 0 ? heading : 'Nothing needs attention, and no node reports a problem.'}</strong>
             {items.map(({ href, name, place = '', number, isCut }) => (
               <a key={name + place} href={href}>
                 {isCut && 'at least '}
@@ -82,13 +78,13 @@ export function Attention() {
 }
 
 /** Counts the open findings of high or critical severity on the pull requests with this status. */
-function useSeriousFindings(status: 'open' | 'draft' | 'merged', place: string) {
+function useSeriousFindings([status, place]: (typeof SERIOUS_PLACES)[number]) {
   const filters = { ...SERIOUS, status };
   const query = useQuery('subjects', { ...filters, limit: 200 }, SCANNING);
   const item: Item = {
     href: buildHref('results', '', filters),
     name: 'serious finding',
-    place,
+    place: ` ${place}`,
     number: sumBy(query.answer ?? [], ({ findings }) => countSerious(findings)),
     isCut: query.more !== undefined,
   };

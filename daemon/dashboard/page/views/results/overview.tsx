@@ -34,12 +34,12 @@ export function Overview() {
   // The address may name a range that is not offered.
   const ranges = RANGES.some(([unit, length]) => range[unit] === length) ? RANGES : [chosen, ...RANGES];
   const { more: _, ...latest } = useQuery('subjects', { limit: LATEST, repository }, SCANNING);
-  const connected = useQuery('repositories').answer?.repositories ?? [];
+  const connected = useQuery('repositories', {}).answer?.repositories ?? [];
   const repositories = [...new Set([...connected.map(({ name }) => name), repository])].filter(Boolean);
   return (
     <>
       <h1>Overview</h1>
-      <Attention />
+      <Attention isFiltered={repository !== ''} />
       <div class="headline range">
         <nav class="tabs" aria-label="Range">
           {ranges.map(([unit, length]) => (

@@ -1,8 +1,8 @@
 import type { SubjectLine, SubjectType } from '../../../../../protocols/api/results.ts';
+import { formatReviewState, REVIEW_STATES } from '../../../../../protocols/display/repository-text.ts';
 import { SUBJECT_STATUSES } from '../../../../../protocols/display/results-text.ts';
 import type { ApiRequest } from '../../api.ts';
 import { Choice, Switch } from '../../parts/filters.tsx';
-import { formatReviewState, REVIEW_STATES } from '../../parts/format.ts';
 import { Empty, QueryResult } from '../../parts/query-result.tsx';
 import { SearchForm, useSearchRequest } from '../../parts/search-form.tsx';
 import { SeverityTag, WorstFindings } from '../../parts/severity.tsx';

@@ -1,0 +1,60 @@
+import { plural } from '../../../../lib/plural.ts';
+import type { RepositoriesView, RepositoryLine } from '../../../../protocols/api/repositories.ts';
+import {
+  findRepositoryProblem,
+  formatReviewState,
+  REVIEW_STATES,
+  SERIOUS_PLACES,
+} from '../../../../protocols/display/repository-text.ts';
+import { formatAge } from '../../output/humanize.ts';
+import type { Rendering } from '../../output/rendering.ts';
+import { type Column, renderTable } from '../../output/table.ts';
+
+const COLUMNS: readonly Column<RepositoryLine>[] = [
+  { head: 'REPOSITORY', cell: ({ name }) => name },
+  {
+    head: 'STATE',
+    cell: (line) => findRepositoryProblem(line) ?? (line.poll ? 'polled' : 'webhook'),
+    paint: (line, paint) => (findRepositoryProblem(line) === undefined ? paint.green : paint.red),
+  },
+  ageColumn('LAST POLL', ({ poll }) => poll?.at),
+  { ...ageColumn('LAST WEBHOOK', ({ webhookAt }) => webhookAt), wide: true },
+  ageColumn('LAST EVENT', ({ eventAt }) => eventAt),
+  { head: 'POLLED BY', wide: true, cell: ({ poll }) => poll?.node ?? '' },
+  {
+    head: 'OPEN PULL REQUESTS',
+    flexible: true,
+    cell: ({ pulls }) =>
+      REVIEW_STATES.flatMap((state) => (pulls[state] ? `${pulls[state]} ${formatReviewState(state)}` : [])).join(', '),
+  },
+  {
+    head: 'SERIOUS FINDINGS',
+    flexible: true,
+    cell: ({ serious = {} }) =>
+      SERIOUS_PLACES.flatMap(([status, place]) => (serious[status] ? `${serious[status]} ${place}` : [])).join(', '),
+  },
+];
+
+export const repositoriesRendering: Rendering<RepositoriesView> = {
+  names: ({ repositories }) => repositories.map(({ name }) => name),
+  table: (view, display) => [renderTable(view.repositories, COLUMNS, display), ...listNotes(view)].join('\n'),
+};
+
+function ageColumn(head: string, timeOf: (line: RepositoryLine) => number | undefined): Column<RepositoryLine> {
+  const cell: Column<RepositoryLine>['cell'] = (line, { now }) => {
+    const at = timeOf(line);
+    return at === undefined ? '' : `${formatAge(at, now)} ago`;
+  };
+  return { head, right: true, cell };
+}
+
+function listNotes({ repositories, unnamed, cut }: RepositoriesView): string[] {
+  const notes = [
+    repositories.length + unnamed === 0 && 'Connect a repository with: mindmesh init',
+    repositories.some(findRepositoryProblem) && 'For causes and fixes, run: mindmesh status',
+    repositories.some(({ serious }) => serious) && 'List the serious findings with: mindmesh events --severity high',
+    unnamed > 0 && `Not listed: ${plural(unnamed, 'polled repository', 'polled repositories')} without an event.`,
+    cut && 'There are too many pull requests to count them all.',
+  ].filter(Boolean);
+  return notes.length === 0 ? [] : [`${notes.join('\n')}\n`];
+}

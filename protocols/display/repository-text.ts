@@ -1,0 +1,29 @@
+import type { RepositoryLine, RepositoryPoll } from '../api/repositories.ts';
+import type { ReviewState } from '../work/review-state.ts';
+
+/** Shared by the CLI and the dashboard. Loads no schema. */
+
+/** States of a review, those that need attention first. */
+export const REVIEW_STATES: readonly ReviewState['state'][] = ['given-up', 'pending', 'reviewed', 'skipped'];
+
+/** Statuses of the pull requests whose serious findings need attention, with the words that follow their count. */
+export const SERIOUS_PLACES = [
+  ['open', 'in open pull requests'],
+  ['merged', 'merged unfixed'],
+  ['draft', 'in drafts'],
+] as const;
+
+const POLL_PROBLEMS: Readonly<Partial<Record<RepositoryPoll['state'], string>>> = {
+  failed: 'poll failed',
+  offline: 'aggregator offline',
+};
+
+export function formatReviewState(state: string): string {
+  return state === 'given-up' ? 'failed permanently' : state;
+}
+
+/** Returns why the events of a repository do not arrive; undefined if nothing is known to prevent it. */
+export function findRepositoryProblem({ poll, webhookAt }: RepositoryLine): string | undefined {
+  if (poll !== undefined) return POLL_PROBLEMS[poll.state];
+  return webhookAt === undefined ? 'not connected' : undefined;
+}
