@@ -28,7 +28,7 @@ const RepositoryLineSchema = z.object({
   eventAt: z.int().optional(),
   /** Open pull requests by the state of their review. */
   pulls: z.partialRecord(ReviewStateSchema.shape.state, z.int()),
-  /** Open findings of high or critical severity, by the status of their pull requests. Absent: none, or not requested. */
+  /** Open high and critical findings, by the status of their pull requests. Absent: none, or not requested. */
   serious: z.partialRecord(z.enum(SERIOUS_PLACES.map(([status]) => status)), z.int()).optional(),
 });
 export type RepositoryLine = z.infer<typeof RepositoryLineSchema>;

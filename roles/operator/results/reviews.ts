@@ -4,7 +4,7 @@ import type { EventSummary, TaskSummary } from './summary.ts';
 
 /** All work on one head of a pull request, however many events it took. */
 export interface Review extends ReviewLine {
-  /** Set if it is complete: the longest time that a general took from its first request until its first full answer was posted. */
+  /** Set if it is complete: the longest time from a general's first request until its first full answer was posted. */
   readonly durationMs?: number;
 }
 
