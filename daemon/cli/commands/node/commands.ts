@@ -91,8 +91,9 @@ export const NODE_COMMANDS: CommandTable = [
   },
   {
     name: 'repositories',
-    summary: 'List connected repositories, their open pull requests and serious findings',
+    summary: 'List repositories with their pull requests and serious findings',
     about: 'A repository that is not polled appears after its first webhook.',
+    isList: true,
     options: WATCHABLE_QUERY_OPTIONS,
     load: createViewLoader(
       (client) => client.repositories({ findings: 'true' }),
