@@ -7,16 +7,13 @@ import {
   SERIOUS_PLACES,
 } from '../../../../protocols/display/repository-text.ts';
 import { formatAge } from '../../output/humanize.ts';
+import type { Paint } from '../../output/paint.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { type Column, renderTable } from '../../output/table.ts';
 
 const COLUMNS: readonly Column<RepositoryLine>[] = [
   { head: 'REPOSITORY', cell: ({ name }) => name },
-  {
-    head: 'STATE',
-    cell: (line) => findRepositoryProblem(line) ?? (line.poll ? 'polled' : 'webhook'),
-    paint: (line, paint) => (findRepositoryProblem(line) === undefined ? paint.green : paint.red),
-  },
+  { head: 'STATE', cell: formatState, paint: paintState },
   ageColumn('LAST POLL', ({ poll }) => poll?.at),
   { ...ageColumn('LAST WEBHOOK', ({ webhookAt }) => webhookAt), wide: true },
   ageColumn('LAST EVENT', ({ eventAt }) => eventAt),
@@ -39,6 +36,19 @@ export const repositoriesRendering: Rendering<RepositoriesView> = {
   names: ({ repositories }) => repositories.map(({ name }) => name),
   table: (view, display) => [renderTable(view.repositories, COLUMNS, display), ...listNotes(view)].join('\n'),
 };
+
+function formatState(line: RepositoryLine): string {
+  const { poll } = line;
+  const problem = findRepositoryProblem(line);
+  if (problem !== undefined || poll === undefined) return problem ?? 'webhook';
+  if (poll.state === 'ok') return 'polled';
+  return poll.state === 'starting' ? 'not polled yet' : 'unknown';
+}
+
+function paintState(line: RepositoryLine, paint: Paint): (text: string) => string {
+  if (findRepositoryProblem(line) !== undefined) return paint.red;
+  return line.poll === undefined || line.poll.state === 'ok' ? paint.green : paint.yellow;
+}
 
 function ageColumn(head: string, timeOf: (line: RepositoryLine) => number | undefined): Column<RepositoryLine> {
   const cell: Column<RepositoryLine>['cell'] = (line, { now }) => {

@@ -71,6 +71,8 @@ export const REPOSITORIES: RepositoriesView = {
       serious: { merged: 1, open: 2 },
     },
     { name: 'acme/docs', webhookAt: NOW - 7_200_000, eventAt: NOW - 7_200_000, pulls: {} },
+    { name: 'acme/new', poll: { node: 'ingest-1', state: 'starting' }, pulls: {} },
+    { name: 'acme/old', poll: { node: 'ingest-2', state: 'unreported' }, eventAt: NOW - 60_000, pulls: {} },
     { name: 'acme/typo', poll: { node: 'ingest-1', state: 'failed' }, pulls: {} },
   ],
   unnamed: 2,
