@@ -154,7 +154,7 @@ export type SubjectView = z.infer<typeof SubjectViewSchema>;
 const FiguresSchema = z.object({
   /** Heads of pull requests, by their state after all retries. */
   reviews: WorkCountsSchema,
-  /** Median from the request of a complete review to its last answer. */
+  /** Median from the request of a complete review until its findings are posted, or else to its last answer. */
   reviewMs: z.int().optional(),
   /** On pull requests, without those that were rejected or withdrawn. */
   findings: SeverityCountsSchema,

@@ -168,7 +168,8 @@ test('review / a resolved thread that waited for the result of a check suite is 
   assert.deepEqual(world.texts('comment'), before);
   await says(node, 2, 'deployment', PASSED, true);
   await clock.advance(GATHERED);
-  assert.notDeepEqual(world.texts('comment'), before);
+  assert.match(before.join(), /^### 1 serious remark/);
+  assert.match(world.texts('comment').join(), /^### No open remarks/);
 });
 
 const SILENT = [
