@@ -94,6 +94,13 @@ export const CheckBodySchema = z.object({
   /** Markdown. */
   summary: z.string(),
   url: z.url().optional(),
+  /** The pull request that "Details" opens if there is no `url`. */
+  pull: z.int().positive().optional(),
+  /** The URL fragment of a comment on that pull request, such as `issuecomment-12`. */
+  anchor: z
+    .string()
+    .regex(/^[\w-]{1,100}$/, 'is not a URL fragment')
+    .optional(),
   /**
    * The work behind the check is still pending (in progress; as a status `pending`) or was abandoned (as a status
    * `error`). `conclusion` is then `neutral`, or `failure` if that must block a merge.

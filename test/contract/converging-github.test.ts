@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { CheckStatusEffect } from '../../daemon/forge/effects/check-status.ts';
+import { createGitHubAddresses } from '../../daemon/github/addresses.ts';
 import type { GitHub } from '../../daemon/github/client.ts';
 import { CheckRunEffect } from '../../daemon/github/effects/check-run.ts';
 import { ReviewEffect } from '../../daemon/github/effects/review.ts';
@@ -62,14 +63,21 @@ describe('effects / at GitHub', () => {
   };
   convergingSuite('check runs', async () => {
     const body = (title: string) => ({ ...CHECK, title });
-    return { adapter: new CheckRunEffect({ github: lab.client('app') }), target: await commits(), body };
+    return {
+      adapter: new CheckRunEffect(createGitHubAddresses(lab.url), { github: lab.client('app') }),
+      target: await commits(),
+      body,
+    };
   });
   convergingSuite(
     'statuses instead of check runs',
     async () => {
       const github = lab.client('mesh-bot');
       const self = createOwnLogin({ as: 'token' }, { github });
-      const adapter = new CheckStatusEffect({ site: 'https://github.example' }, toOwnAccount({ github, self }));
+      const adapter = new CheckStatusEffect(
+        createGitHubAddresses('https://github.example'),
+        toOwnAccount({ github, self }),
+      );
       return { adapter, target: await commits(), body: (title: string) => ({ ...CHECK, title }) };
     },
     'once',
@@ -207,7 +215,7 @@ describe('effects / at GitHub', () => {
     const { sha } = await opened();
     const github = lab.client('mesh-bot');
     const adapter = new CheckStatusEffect(
-      { site: 'https://github.example' },
+      createGitHubAddresses('https://github.example'),
       toOwnAccount({ github, self: createOwnLogin({ as: 'token' }, { github }) }),
     );
     await adapter.write({ repository, sha }, marker(1), CHECK, SIGNAL);

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import * as z from 'zod';
 import { CheckStatusEffect } from '../../daemon/forge/effects/check-status.ts';
+import { createGitHubAddresses } from '../../daemon/github/addresses.ts';
 import { CheckRunEffect } from '../../daemon/github/effects/check-run.ts';
 import { GitHubForge } from '../../daemon/github/forge.ts';
 import { createOwnLogin, toOwnAccount } from '../../daemon/github/own-login.ts';
@@ -38,7 +39,12 @@ const HISTORY: readonly State[] = [
 ];
 const RunsSchema = z.object({
   check_runs: z.array(
-    z.object({ status: z.string(), conclusion: z.string().nullable(), output: z.object({ title: z.string() }) }),
+    z.object({
+      status: z.string(),
+      conclusion: z.string().nullable(),
+      details_url: z.string().nullish(),
+      output: z.object({ title: z.string() }),
+    }),
   ),
 });
 
@@ -62,14 +68,15 @@ describe('effects / checks at GitHub', () => {
   /** Each lists what was written, newest first, as `[state, title]`. */
   const KINDS = {
     run: {
-      adapter: (): ConvergingAdapter => new CheckRunEffect({ github: lab.client('app') }),
+      adapter: (): ConvergingAdapter =>
+        new CheckRunEffect(createGitHubAddresses(lab.url), { github: lab.client('app') }),
       shown: async (at: Target) => (await runsOf(at)).map((run) => [run.conclusion ?? run.status, run.output.title]),
     },
     status: {
       adapter: (): ConvergingAdapter => {
         const github = lab.client('mesh-bot');
         return new CheckStatusEffect(
-          { site: lab.url },
+          createGitHubAddresses(lab.url),
           toOwnAccount({ github, self: createOwnLogin({ as: 'token' }, { github }) }),
         );
       },
@@ -137,6 +144,32 @@ describe('effects / checks at GitHub', () => {
       assert.equal((await shown(target)).length, kind === 'run' ? 1 : 2);
     });
   }
+
+  test('checks / a run gets the link to the summary when only the link has changed', async () => {
+    const [adapter, target] = [KINDS.run.adapter(), await commit()];
+    const body = { ...bodyOf('failure'), pull: 7 };
+    const listLinks = async () => (await runsOf(target)).map((run) => run.details_url);
+    const { id } = await adapter.write(target, markerOf(1), body, SIGNAL);
+    assert.deepEqual(await listLinks(), [`${lab.url}/acme/app/pull/7`]);
+    await adapter.rewrite?.(target, id, markerOf(1), { ...body, anchor: 'issuecomment-12' }, SIGNAL);
+    assert.deepEqual(await listLinks(), [`${lab.url}/acme/app/pull/7#issuecomment-12`]);
+  });
+
+  test('checks / a status links to the pull request, then to its summary, and keeps its key', async () => {
+    const [adapter, target] = [KINDS.status.adapter(), await commit()];
+    const body = { ...bodyOf('failure'), pull: 7 };
+    const linked = { ...body, anchor: 'issuecomment-12' };
+    const { id } = await adapter.write(target, markerOf(1), body, SIGNAL);
+    for (const each of [body, linked, linked]) await adapter.rewrite?.(target, id, markerOf(1), each, SIGNAL);
+    const all = await lab.as('bob').all('GET /repos/{owner}/{repo}/commits/{ref}/statuses', { ref: target.sha });
+    const page = `${lab.url}/acme/app/pull/7`;
+    assert.deepEqual(
+      all.map((status) => status.target_url),
+      [`${page}?mindmesh=${keyNumber(1)}#issuecomment-12`, `${page}#${keyNumber(1)}`],
+    );
+    const other = await adapter.write(target, markerOf(2), linked, SIGNAL);
+    assert.deepEqual(await adapter.list(target, keyNumber(2), SIGNAL), [other]);
+  });
 
   test('checks / a run of the same name by another App is left in progress', async () => {
     const target = await commit();

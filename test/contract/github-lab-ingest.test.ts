@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
+import { createGitHubAddresses } from '../../daemon/github/addresses.ts';
 import { CheckRunEffect } from '../../daemon/github/effects/check-run.ts';
 import { readDelivery } from '../../roles/aggregator/delivery.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
@@ -85,7 +86,7 @@ test('contract / github-lab / what happens there is taken in as what it is, abou
     'review_submitted acme/app#2 bob user MEMBER',
     'review_commented acme/app#2 bob user MEMBER',
   );
-  const mesh = new CheckRunEffect({ github: lab.client('app') });
+  const mesh = new CheckRunEffect(createGitHubAddresses(lab.url), { github: lab.client('app') });
   const check = { name: 'tests', conclusion: 'success', title: 'Fine', summary: 'All is well.' };
   await told(
     () =>

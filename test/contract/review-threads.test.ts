@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { CheckStatusEffect } from '../../daemon/forge/effects/check-status.ts';
+import { createGitHubAddresses } from '../../daemon/github/addresses.ts';
 import { CheckRunEffect } from '../../daemon/github/effects/check-run.ts';
 import { ReviewEffect } from '../../daemon/github/effects/review.ts';
 import { ReviewThreadEffect } from '../../daemon/github/effects/review-thread.ts';
@@ -103,7 +104,7 @@ describe('remarks at GitHub and what comes of them', () => {
     const [review] = lab.reviews.reviews.filter(({ id }) => String(id) === ref.id);
     assert.match(review?.body ?? '', /^All is settled\.\n\n<!-- mindmesh:/);
 
-    const checks = new CheckRunEffect({ github: lab.client('app') });
+    const checks = new CheckRunEffect(createGitHubAddresses(lab.url), { github: lab.client('app') });
     const place = { repository, sha };
     const bad = { name: 'mindmesh', conclusion: 'failure', title: '1 remark', summary: 'See.' };
     const run = await checks.write(place, MARKER, bad, SIGNAL);
@@ -127,7 +128,7 @@ describe('remarks at GitHub and what comes of them', () => {
 
   test('statuses / one that says something else is the last of its context, one that says the same is left alone', async () => {
     const { sha, parts } = await reviewed('mesh-bot', { comments: [] });
-    const checks = new CheckStatusEffect({ site: 'https://github.example' }, toOwnAccount(parts));
+    const checks = new CheckStatusEffect(createGitHubAddresses('https://github.example'), toOwnAccount(parts));
     const place = { repository, sha };
     const body = { name: 'mindmesh', conclusion: 'failure', title: '1 remark', summary: 'See.' };
     const { id } = await checks.write(place, MARKER, body, SIGNAL);

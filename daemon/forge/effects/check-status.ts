@@ -1,31 +1,28 @@
 import { CheckBodySchema, CommitTargetSchema } from '../../../protocols/effects/effect-bodies.ts';
 import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects/effects.ts';
 import type { Marker } from '../../../protocols/effects/marker.ts';
-import { withoutHost } from '../../../protocols/repositories/repository-name.ts';
 import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
 import type { OwnAccount } from '../own-account.ts';
 import { isSameLogin } from '../own-account.ts';
 import { byId, decodeInput, splitRepository } from '../rest.ts';
+import { buildCheckLink, type CheckAddresses } from './check-link.ts';
 import { CREATE_STATUS, LIST_STATUSES, StatusSchema, truncateDescription } from './status.ts';
 
-export interface CheckStatusOptions {
-  /** Base URL of the web interface, e.g. `https://github.com`. */
-  readonly site: string;
-}
+/** Holds the effect key in a link whose fragment points to a comment. Both forges ignore it. */
+const KEY_PARAMETER = 'mindmesh';
 
 /**
  * Fallback for check runs: Gitea has none, and GitHub lets only Apps write them. Creates a commit status of the same
- * name, with the effect key in the URL fragment, which browsers do not send to servers. Statuses cannot be deleted,
- * but only the latest one of each context is shown.
+ * name, with the effect key in its link. Statuses cannot be deleted, but only the latest one of each context is shown.
  * https://docs.github.com/rest/commits/statuses
  */
 export class CheckStatusEffect implements ConvergingAdapter {
   readonly class = 'converging';
-  readonly #options: CheckStatusOptions;
+  readonly #addresses: CheckAddresses;
   readonly #parts: OwnAccount;
 
-  constructor(options: CheckStatusOptions, parts: OwnAccount) {
-    this.#options = options;
+  constructor(addresses: CheckAddresses, parts: OwnAccount) {
+    this.#addresses = addresses;
     this.#parts = parts;
   }
 
@@ -33,7 +30,7 @@ export class CheckStatusEffect implements ConvergingAdapter {
   async list(target: EffectTarget, key: EffectKey, signal: AbortSignal): Promise<readonly EffectRef[]> {
     const login = await this.#parts.self();
     const own = (await this.#listStatuses(target, signal)).filter(
-      (each) => each.target_url?.endsWith(`#${key}`) && isSameLogin(each.creator?.login, login),
+      (each) => readKey(each.target_url) === key && isSameLogin(each.creator?.login, login),
     );
     return own.slice(0, 1).map(({ id }) => ({ id: String(id) }));
   }
@@ -48,23 +45,38 @@ export class CheckStatusEffect implements ConvergingAdapter {
 
   async write(target: EffectTarget, { key }: Marker, body: unknown, signal: AbortSignal): Promise<EffectRef> {
     const { repository, sha } = decodeTarget(target);
-    const { name, url } = decodeInput('check-run', CheckBodySchema, body);
-    const page = new URL(url ?? `${this.#options.site}/${withoutHost(repository)}/commit/${sha}`);
-    page.hash = key;
-    const status = { sha, context: name, target_url: page.href, ...buildStatusFields(body) };
+    const { name } = decodeInput('check-run', CheckBodySchema, body);
+    const status = { sha, context: name, target_url: this.#buildLink(target, key, body), ...buildStatusFields(body) };
     const parameters = { ...splitRepository(repository), ...status };
     return { id: String((await this.#parts.api.fetchOne(CREATE_STATUS, parameters, StatusSchema, signal)).id) };
   }
 
   /** Creates another status, unless the latest one of the context, whoever wrote it, is identical. */
   async rewrite(target: EffectTarget, _id: string, marker: Marker, body: unknown, signal: AbortSignal): Promise<void> {
-    const { name } = decodeInput('check-run', CheckBodySchema, body);
+    const { name, pull } = decodeInput('check-run', CheckBodySchema, body);
     const last = (await this.#listStatuses(target, signal)).findLast(({ context }) => context === name);
     const { state, description } = buildStatusFields(body);
-    if (last?.state !== state || last.description !== description) await this.write(target, marker, body, signal);
+    const isSameLink = pull === undefined || last?.target_url === this.#buildLink(target, marker.key, body);
+    const isSame = last?.state === state && last.description === description && isSameLink;
+    if (!isSame) await this.write(target, marker, body, signal);
   }
 
   async remove(): Promise<void> {}
+
+  #buildLink(target: EffectTarget, key: EffectKey, body: unknown): string {
+    const { repository, sha } = decodeTarget(target);
+    const check = decodeInput('check-run', CheckBodySchema, body);
+    const link = buildCheckLink(repository, check, this.#addresses);
+    const page = new URL(link ?? `${this.#addresses.repositoryUrl(repository)}/commit/${sha}`);
+    if (check.url === undefined && page.hash !== '') page.searchParams.set(KEY_PARAMETER, key);
+    else page.hash = key;
+    return page.href;
+  }
+}
+
+function readKey(link: string | null | undefined): string | undefined {
+  const url = URL.parse(link ?? '');
+  return url?.searchParams.get(KEY_PARAMETER) ?? url?.hash.slice(1);
 }
 
 const UNFINISHED_STATES = { pending: 'pending', 'given-up': 'error' } as const;

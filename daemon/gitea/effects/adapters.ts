@@ -9,6 +9,7 @@ import { IssueEffect } from '../../forge/effects/issue.ts';
 import { RemarkNoteEffect } from '../../forge/effects/remark-note.ts';
 import { StatusEffect } from '../../forge/effects/status.ts';
 import type { OwnAccount } from '../../forge/own-account.ts';
+import { createGiteaAddresses } from '../addresses.ts';
 import { BranchEffect } from './branch.ts';
 import { LabelEffect } from './label.ts';
 import { createLineCommentRoutes } from './line-comments.ts';
@@ -46,7 +47,7 @@ export function createGiteaEffects(
     label: new LabelEffect(api),
     issue: new IssueEffect(parts),
     'sub-issue': new SubIssueEffect(api),
-    'check-run': new CheckStatusEffect({ site: siteUrl }, parts),
+    'check-run': new CheckStatusEffect(createGiteaAddresses(siteUrl), parts),
     status: new StatusEffect(parts),
     ...(clones && { branch: new BranchEffect(clones) }),
     'pull-request': new PullRequestEffect(parts),

@@ -6,7 +6,7 @@ import { CommentEffect } from '../../forge/effects/comment.ts';
 import { IssueEffect } from '../../forge/effects/issue.ts';
 import { RemarkNoteEffect } from '../../forge/effects/remark-note.ts';
 import { StatusEffect } from '../../forge/effects/status.ts';
-import { toSiteUrl } from '../addresses.ts';
+import { createGitHubAddresses } from '../addresses.ts';
 import type { OwnParts } from '../own-login.ts';
 import { toOwnAccount } from '../own-login.ts';
 import { BranchEffect } from './branch.ts';
@@ -29,8 +29,8 @@ export function createGitHubEffects(
   parts: OwnParts,
 ): EffectAdapters {
   const account = toOwnAccount(parts);
-  const check =
-    app === undefined ? new CheckStatusEffect({ site: toSiteUrl(baseUrl) }, account) : new CheckRunEffect(parts);
+  const addresses = createGitHubAddresses(baseUrl);
+  const check = app === undefined ? new CheckStatusEffect(addresses, account) : new CheckRunEffect(addresses, parts);
   return selectAllowed(effects, {
     comment: new CommentEffect(account),
     reply: new ThreadReplyEffect(parts),

@@ -3,6 +3,7 @@ import { CheckBodySchema, CommitTargetSchema } from '../../../protocols/effects/
 import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effects/effects.ts';
 import { type Marker, withMarker } from '../../../protocols/effects/marker.ts';
 import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
+import { buildCheckLink, type CheckAddresses } from '../../forge/effects/check-link.ts';
 import { byId, decodeInput, IdSchema, ifFound, splitRepository, toEffectRef } from '../../forge/rest.ts';
 import { truncateCheckSummary } from '../../forge/truncate.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
@@ -13,6 +14,7 @@ const CheckRunSchema = z.object({
   id: IdSchema,
   html_url: z.string().nullish(),
   external_id: z.string().nullish(),
+  details_url: z.string().nullish(),
   name: z.string(),
   app: z.object({ slug: z.string().optional() }).nullish(),
   status: z.string(),
@@ -36,9 +38,11 @@ const LIST = 'GET /repos/{owner}/{repo}/commits/{ref}/check-runs';
  */
 export class CheckRunEffect implements ConvergingAdapter {
   readonly class = 'converging';
+  readonly #addresses: CheckAddresses;
   readonly #github: GitHub;
 
-  constructor({ github }: { readonly github: GitHub }) {
+  constructor(addresses: CheckAddresses, { github }: { readonly github: GitHub }) {
+    this.#addresses = addresses;
     this.#github = github;
   }
 
@@ -48,7 +52,7 @@ export class CheckRunEffect implements ConvergingAdapter {
 
   async write(target: EffectTarget, marker: Marker, body: unknown, signal: AbortSignal): Promise<EffectRef> {
     const { repository, sha } = decodeTarget(target);
-    const run = { head_sha: sha, external_id: marker.key, ...buildFields(marker, body) };
+    const run = { head_sha: sha, external_id: marker.key, ...buildFields(target, marker, body, this.#addresses) };
     const reply = await this.#github.request(CREATE, { ...splitRepository(repository), ...run }, signal);
     const created = decodeResponse(CheckRunSchema, reply, CREATE);
     if (isCompleted(created)) await this.#completeOlder(target, created, await this.#listRuns(target, signal), signal);
@@ -56,7 +60,7 @@ export class CheckRunEffect implements ConvergingAdapter {
   }
 
   async rewrite(target: EffectTarget, id: string, marker: Marker, body: unknown, signal: AbortSignal): Promise<void> {
-    const wanted = buildFields(marker, body);
+    const wanted = buildFields(target, marker, body, this.#addresses);
     const runs = await this.#listRuns(target, signal);
     const own = runs.find((run) => String(run.id) === id);
     if (own === undefined) return;
@@ -118,13 +122,13 @@ export class CheckRunEffect implements ConvergingAdapter {
   }
 }
 
-function buildFields(marker: Marker, body: unknown) {
-  const { name, conclusion, title, summary, url, unfinished } = decodeInput('check-run', CheckBodySchema, body);
+function buildFields(target: EffectTarget, marker: Marker, body: unknown, addresses: CheckAddresses) {
+  const { name, conclusion, title, summary, unfinished, ...link } = decodeInput('check-run', CheckBodySchema, body);
   return {
     name,
     // Any conclusion would complete the run.
     ...(unfinished === 'pending' ? { status: 'in_progress' } : { status: 'completed', conclusion }),
-    details_url: url,
+    details_url: buildCheckLink(decodeTarget(target).repository, link, addresses),
     // GitHub sends an event for the check run. Its marker carries the number of hops since a person's action (T6).
     output: { title, summary: withMarker(truncateCheckSummary(summary), marker) },
   };
@@ -141,7 +145,9 @@ function isSameCheck(a: CheckRun, b: CheckRun): boolean {
 function isSameText(run: CheckRun, wanted: Omit<CheckRun, 'id'>): boolean {
   const serialize = ({ name, status, conclusion, output }: Omit<CheckRun, 'id'>) =>
     JSON.stringify([name, status, conclusion ?? null, output?.title, output?.summary]);
-  return serialize(run) === serialize(wanted);
+  // Without a link, GitHub reports the App's home page.
+  const isSameLink = wanted.details_url === undefined || run.details_url === wanted.details_url;
+  return serialize(run) === serialize(wanted) && isSameLink;
 }
 
 function decodeTarget(target: EffectTarget) {

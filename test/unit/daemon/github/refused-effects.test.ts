@@ -3,6 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { Secret } from '../../../../daemon/config/secret.ts';
 import { CheckStatusEffect } from '../../../../daemon/forge/effects/check-status.ts';
 import { StatusEffect } from '../../../../daemon/forge/effects/status.ts';
+import { createGitHubAddresses } from '../../../../daemon/github/addresses.ts';
 import { BranchEffect } from '../../../../daemon/github/effects/branch.ts';
 import { MergeEffect } from '../../../../daemon/github/effects/merge.ts';
 import { PullRequestEffect } from '../../../../daemon/github/effects/pull-request.ts';
@@ -71,7 +72,12 @@ test('github / statuses / removes characters that GitHub refuses in descriptions
   const at = { repository, sha: SHA };
   const title = 'high: 🔐 a token in the log ✓ 👩‍💻';
   const check = { name: 'security', conclusion: 'failure', title, summary: '' };
-  await new CheckStatusEffect({ site: 'https://github.com' }, toOwnAccount(parts)).write(at, MARKER, check, SIGNAL);
+  await new CheckStatusEffect(createGitHubAddresses('https://github.com'), toOwnAccount(parts)).write(
+    at,
+    MARKER,
+    check,
+    SIGNAL,
+  );
   await new StatusEffect(toOwnAccount(parts)).create(
     at,
     MARKER,
