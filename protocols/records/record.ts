@@ -13,6 +13,7 @@ import { AGENT_RECORD_SCHEMAS, ApprovalAskedRecordSchema, SessionOrderRecordSche
 import { AskedRecordSchema } from './asked-record.ts';
 import { LessonRecordSchema } from './lesson-record.ts';
 import { OutcomesRecordSchema } from './outcome-records.ts';
+import { OverrideRecordSchema } from './override-record.ts';
 import {
   RunAdmittedRecordSchema,
   RunBegunRecordSchema,
@@ -414,6 +415,7 @@ export const RecordSchema = z.discriminatedUnion('type', [
   ...AGENT_RECORD_SCHEMAS,
   LessonRecordSchema,
   OutcomesRecordSchema,
+  OverrideRecordSchema,
   KeptRecordSchema,
 ]);
 export type MeshRecord = z.infer<typeof RecordSchema>;

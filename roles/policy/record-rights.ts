@@ -30,6 +30,7 @@ const WRITER_ROLES: { readonly [T in Exclude<RecordType, 'card' | 'kept'>]: read
   retried: ORCHESTRATOR,
   dropped: ORCHESTRATOR,
   approval: ORCHESTRATOR,
+  override: ORCHESTRATOR,
   'session-order': ORCHESTRATOR,
   'general-status': ORCHESTRATOR,
   'usage-totals': ORCHESTRATOR,

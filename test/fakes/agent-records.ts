@@ -84,6 +84,11 @@ export function lessonRecord(fields: Fields<'lesson'> = {}): Of<'lesson'> {
   return { v: 1, type: 'lesson', at: AT, ...lesson, paths: ['/src'], ...source, ...fields };
 }
 
+export function overrideRecord(fields: Fields<'override'> = {}): Of<'override'> {
+  const override = { target: { base: 'main', head: 'a'.repeat(40) }, by: 'ada', reason: 'hotfix', decidedAt: AT };
+  return { v: 1, type: 'override', at: AT, subject: ISSUE, eventId: work(1).eventId, ...override, ...fields };
+}
+
 export function sessionOrderRecord(number: number, fields: Fields<'session-order'> = {}): Of<'session-order'> {
   return { v: 1, type: 'session-order', ...work(number), order: 'pause', by: 'ada', ...fields };
 }

@@ -60,6 +60,10 @@ export const CORRECTIONS: readonly Correction[] = [
     because: 'Reviewers repeated what people had refuted. Older nodes review without lessons, as they always did.',
   },
   {
+    change: 'records: override: is new, and older nodes cannot read it',
+    because: 'The check had no exit. Older nodes ignore an override, so their check stays red or pending as before.',
+  },
+  {
     change: 'records: outcomes: is new, and older nodes cannot read it',
     because: 'Nobody could see what became of remarks. Only `mindmesh outcomes` reads it, which older builds lack.',
   },

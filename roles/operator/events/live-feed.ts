@@ -157,6 +157,7 @@ const LISTS_BY_RECORD_TYPE: Readonly<Record<MeshRecord['type'], readonly LiveLis
   'usage-totals': ['usage'],
   outcomes: [],
   lesson: [],
+  override: [],
   action: ['audit'],
   conversation: ['conversations', 'approvals'],
   'code-generation': [],

@@ -45,6 +45,8 @@ const TEXT_FIELDS: { readonly [T in RecordType]: RecordFields<T> } = {
   'approval-asked': ['what'],
   asked: ['question'],
   approval: ['reason'],
+  // Masked below, within its limit.
+  override: [],
   'session-order': ['text'],
   kept: [],
 };
@@ -56,6 +58,7 @@ export function maskRecord(record: MeshRecord, redact: Redact): MeshRecord {
   if (record.type === 'run-requested') {
     return record.task === undefined ? record : { ...record, task: maskTask(record.task, mask) };
   }
+  if (record.type === 'override') return { ...record, reason: mask(record.reason) };
   if (record.type === 'accepted') {
     return record.event === undefined ? record : { ...record, event: maskEvent(record.event, mask) };
   }

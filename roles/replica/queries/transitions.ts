@@ -79,6 +79,7 @@ export function deriveTransitions(record: MeshRecord, { slots, hasRun = false }:
     case 'approval-asked':
     case 'asked':
     case 'approval':
+    case 'override':
     case 'kept':
     case 'card':
     case 'general-status':

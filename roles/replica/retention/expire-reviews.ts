@@ -40,6 +40,10 @@ export async function expireReviews(cutoff: number, now: number, { tables, repli
   await rewriteRows('pulls', parts, (subject, { at }) =>
     at <= since ? [remove('pulls', subject), remove('open_pulls', subject)] : [],
   );
+  await rewriteRows('overrides', parts, (subject, overrides) => {
+    const isOpen = getRow(tables, 'open_pulls', subject) !== undefined;
+    return isOpen || overrides.some(({ decidedAt }) => decidedAt > since) ? [] : [remove('overrides', subject)];
+  });
   await rewriteRows('review_ends', parts, (id, row) => {
     const isExpired = isAboutReview(row) ? row.at <= since : row.at <= cutoff && !isEventKnown(id as EventId, tables);
     return isExpired ? [remove('review_ends', id)] : [];

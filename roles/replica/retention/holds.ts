@@ -93,6 +93,7 @@ export class RetentionHolds {
     if (item.kind === 'conversation')
       return (getConversation(item.subject, tables)?.status ?? 'completed') !== 'completed';
     if (item.kind === 'lesson') return getRow(tables, 'lessons', lessonKey(item)) !== undefined;
+    if (item.kind === 'override') return getRow(tables, 'overrides', item.subject) !== undefined;
     if (item.kind === 'open-event') return getRow(tables, 'open', item.eventId) !== undefined;
     return listRecordRefs(item.eventId, tables).some(
       ({ type, slot = '' }) =>

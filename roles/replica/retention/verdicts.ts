@@ -19,6 +19,7 @@ import { isInForce } from './in-force.ts';
 export type WaitingItem =
   | { readonly kind: 'open-event' | 'dead-letter'; readonly eventId: EventId }
   | { readonly kind: 'conversation'; readonly subject: string }
+  | { readonly kind: 'override'; readonly subject: string }
   | { readonly kind: 'lesson'; readonly repository: string; readonly id: string };
 
 /**
@@ -141,6 +142,7 @@ export class RetentionClassifier {
 
 function toStandingItem(record: MeshRecord): WaitingItem {
   if (record.type === 'lesson') return { kind: 'lesson', repository: record.repository, id: record.id };
+  if (record.type === 'override') return { kind: 'override', subject: record.subject };
   const subject = record.type === 'conversation' ? record.conversationId : 'subject' in record ? record.subject : '';
   return { kind: 'conversation', subject };
 }

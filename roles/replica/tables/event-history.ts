@@ -137,6 +137,7 @@ export function getRecordEventId(record: MeshRecord): EventId | undefined {
     case 'code-generation':
     case 'approval-asked':
     case 'approval':
+    case 'override':
     case 'session-order':
     // A copy counts at the position of its original.
     case 'kept':

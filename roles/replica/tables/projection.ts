@@ -53,7 +53,7 @@ export interface Projection {
  * in a strict schema, or with a value that was rejected. The next start then rebuilds all tables. Otherwise a node that
  * was upgraded late would never show such records.
  */
-const RECORD_SCHEMA_VERSION = 7;
+const RECORD_SCHEMA_VERSION = 8;
 
 /** A new wire version also makes more records readable. */
 export function storedVersion(projection: Projection): string {

@@ -8,6 +8,7 @@ import { KEPT } from './kept.ts';
 import { LESSONS } from './lessons.ts';
 import { CARDS, GENERALS } from './nodes.ts';
 import { OUTCOMES, PROVED_REMARKS } from './outcomes.ts';
+import { OVERRIDES } from './overrides.ts';
 import { PENDING_REVIEWS } from './pending-reviews.ts';
 import { APPROVALS, SESSION_ORDERS } from './people.ts';
 import type { Projection } from './projection.ts';
@@ -44,6 +45,7 @@ export const PROJECTIONS: readonly Projection[] = [
   PULLS,
   REVIEW_ENDS,
   PENDING_REVIEWS,
+  OVERRIDES,
   SESSION_ORDERS,
   USAGE,
   OUTCOMES,

@@ -8,6 +8,7 @@ import { NodeCardSchema } from '../../../protocols/presence.ts';
 import { CONVERSATION_STATES, GENERATION_STATES, SESSION_ORDERS } from '../../../protocols/records/agent-records.ts';
 import { LessonRecordSchema, LessonSchema } from '../../../protocols/records/lesson-record.ts';
 import { OutcomeCountsSchema, RemarkOutcomesSchema } from '../../../protocols/records/outcome-records.ts';
+import { OverrideFieldsSchema } from '../../../protocols/records/override-record.ts';
 import { AlertsStateSchema, LogLengthsSchema, RevokedLogsSchema } from '../../../protocols/records/record.ts';
 import { TrialSchema } from '../../../protocols/records/trial-records.ts';
 import { RUN_KINDS, RUN_OUTCOMES } from '../../../protocols/work/run.ts';
@@ -322,6 +323,8 @@ export const ROWS = {
   /** `at`: time of the newest record about it. */
   trials: z.object({ trial: TrialSchema, at }),
   lessons: z.object({ ...positionFields, at, lesson: LessonSchema, forgotten: LessonRecordSchema.shape.forgotten }),
+  /** Oldest first. */
+  overrides: z.array(OverrideFieldsSchema.extend({ ...positionFields, at })),
   unreadable: z.object({ problem: z.string() }),
   cards: z.object({ ...positionFields, at, card: NodeCardSchema, codeKey: z.string().optional() }),
   credentials: z.object({

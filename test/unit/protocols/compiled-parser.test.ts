@@ -46,6 +46,7 @@ const RECORDS: { readonly [T in RecordType]: Extract<MeshRecord, { type: T }> } 
   approval: agent.approvalRecord(1),
   kept: records.keptRecord(records.eventRecord(1)),
   lesson: agent.lessonRecord(),
+  override: agent.overrideRecord(),
   outcomes: agent.outcomesRecord(),
   'usage-totals': agent.usageTotalsRecord(1),
   'session-order': agent.sessionOrderRecord(1),

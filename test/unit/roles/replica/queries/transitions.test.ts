@@ -92,6 +92,7 @@ const CASES: Readonly<Record<RecordType, readonly Case[]>> = {
   card: nothing(records.cardRecord('a')),
   'general-status': nothing(records.statusRecord('triage-general')),
   lesson: nothing(agents.lessonRecord()),
+  override: nothing(agents.overrideRecord()),
   outcomes: nothing(agents.outcomesRecord()),
   'usage-totals': nothing(agents.usageTotalsRecord(1)),
   usage: nothing(agents.usageRecord(1)),

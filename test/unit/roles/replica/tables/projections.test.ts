@@ -25,6 +25,7 @@ import {
   conversationRecord,
   lessonRecord,
   outcomesRecord,
+  overrideRecord,
   sessionOrderRecord,
   usageRecord,
   usageTotalsRecord,
@@ -445,6 +446,7 @@ function randomRecord(random: () => number): MeshRecord {
   });
   const makers: (() => MeshRecord)[] = [
     () => usageTotalsRecord(number, fields),
+    () => overrideRecord({ ...fields, decidedAt: AT, ...(random() < 0.5 && { target: { remark: `${below(3)}` } }) }),
     () => lessonRecord({ ...fields, id: `${below(3)}`, ...(random() < 0.3 && { forgotten: { by: 'ada', at: AT } }) }),
     () => {
       const outcomes = [['posted', 'fixed', 'reproduced'][below(3)] ?? ''];
