@@ -10,12 +10,15 @@ import { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { DevNode } from '../../daemon/dev/plan.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { daemonOfRelease } from '../../scripts/surface/daemon-of-release.ts';
-import { NEWEST_RELEASE } from '../../scripts/surface/releases.ts';
+import type { Release } from '../../scripts/surface/releases.ts';
 import { openBrowser } from '../support/browser.ts';
 import { exampleWebhooks, postWebhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { DashboardPage } from './dashboard-page.ts';
 import { needTool } from './need.ts';
+
+/** The last release whose nodes do not share sign-ins. */
+const OLD_RELEASE: Release = '17d5b54b';
 
 const NODES = ['first', 'second', 'old', 'aggregator'].map((name): DevNode => {
   const role = name === 'aggregator' ? name : 'orchestrator';
@@ -24,7 +27,7 @@ const NODES = ['first', 'second', 'old', 'aggregator'].map((name): DevNode => {
 
 /** Every event becomes a dead letter, because no node offers its general. */
 async function startMesh(t: TestContext): Promise<DevMesh> {
-  const [old, current] = [await daemonOfRelease(NEWEST_RELEASE), await releasedDaemon()];
+  const [old, current] = [await daemonOfRelease(OLD_RELEASE), await releasedDaemon()];
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-balancer-'));
   const mesh = await DevMesh.prepare({
     dir,

@@ -1,4 +1,5 @@
 // node test/host/checkpoints/record.ts: records the checkpoints of the newest release in test/golden/surface/<release>/.
-import { RELEASED_RECORDINGS, runInRelease } from './release.ts';
+import { NEWEST_RELEASE } from '../../../scripts/surface/releases.ts';
+import { getRecordingsFile, runInRelease } from './release.ts';
 
-await runInRelease('record', RELEASED_RECORDINGS);
+await runInRelease(NEWEST_RELEASE, 'record', getRecordingsFile(NEWEST_RELEASE));

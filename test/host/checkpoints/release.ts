@@ -4,16 +4,21 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { checkOut } from '../../../scripts/surface/checkout.ts';
-import { goldenOf, NEWEST_RELEASE } from '../../../scripts/surface/releases.ts';
+import { goldenOf, RELEASES, type Release } from '../../../scripts/surface/releases.ts';
 
-/** The logs of tasks as the newest release wrote them. */
-export const RELEASED_RECORDINGS = join(goldenOf(NEWEST_RELEASE), 'checkpoints.json.gz');
+/** The scripted tasks do not run in earlier releases. */
+export const RECORDED_RELEASES: readonly Release[] = RELEASES.slice(RELEASES.indexOf('17d5b54b'));
 
-/** Runs `in-release.ts` on the code of the newest release, and returns its output. */
-export async function runInRelease(command: 'record' | 'finish', file: string): Promise<string> {
+/** Returns the file with the logs of tasks as a release wrote them. */
+export function getRecordingsFile(release: Release): string {
+  return join(goldenOf(release), 'checkpoints.json.gz');
+}
+
+/** Runs `in-release.ts` on the code of a release, and returns its output. */
+export async function runInRelease(release: Release, command: 'record' | 'finish', file: string): Promise<string> {
   const checkout = await mkdtemp(join(tmpdir(), 'mindmesh-checkpoints-'));
   try {
-    await checkOut(NEWEST_RELEASE, checkout);
+    await checkOut(release, checkout);
     const here = join(checkout, 'test/host/checkpoints');
     await cp(import.meta.dirname, here, { recursive: true });
     const args = [join(here, 'in-release.ts'), command, file];

@@ -1,14 +1,16 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { NEWEST_RELEASE } from '../../../scripts/surface/releases.ts';
+import type { Release } from '../../../scripts/surface/releases.ts';
 import { ScriptedModel } from '../../fakes/scripted-model.ts';
 import { assertFinishes, readRecordings, resume } from './recording.ts';
-import { RELEASED_RECORDINGS } from './release.ts';
+import { getRecordingsFile, RECORDED_RELEASES } from './release.ts';
 import { FILES, TASKS } from './tasks.ts';
 
-const recordings = readRecordings(RELEASED_RECORDINGS);
+for (const release of RECORDED_RELEASES) suite(`host / checkpoints of ${release}`, () => continueFrom(release));
 
-suite(`host / checkpoints of ${NEWEST_RELEASE}`, () => {
+function continueFrom(release: Release): void {
+  const recordings = readRecordings(getRecordingsFile(release));
+
   test('the recordings stop in every step that works with a model or its tools', () => {
     const steps = Object.entries(recordings).map(([name, { checkpoints }]) => [
       name,
@@ -37,8 +39,9 @@ suite(`host / checkpoints of ${NEWEST_RELEASE}`, () => {
         assert.equal(model.requests.length, remaining.length);
         const messages = model.requests[0]?.messages ?? [];
         const results = messages.flatMap(({ role, text }) => (role === 'tool' ? [text] : []));
-        // The release ends a conversation with each answer, and keeps only the calls after it.
-        const since = task.turns.slice(0, answered).findLastIndex((turn) => !('text' in turn)) + 1;
+        // compat: 17d5b54b ends a conversation with each answer, and keeps only the calls after it.
+        const hasEnded = release === '17d5b54b' || remaining.length === 0;
+        const since = hasEnded ? task.turns.slice(0, answered).findLastIndex((turn) => !('text' in turn)) + 1 : 0;
         const calls = task.turns.slice(since, answered).flatMap((turn) => ('text' in turn ? (turn.calls ?? []) : []));
         assert.equal(results.length, calls.length);
         for (const [index, call] of calls.entries()) {
@@ -48,4 +51,4 @@ suite(`host / checkpoints of ${NEWEST_RELEASE}`, () => {
       });
     }
   }
-});
+}

@@ -84,12 +84,10 @@ test('journey / upgrade / each pull request has one review, and the old result i
     [FINDING.title],
   );
   // A later build may add fields, and count more echoes.
-  const { subject, findings, timeline, state } = old.result;
-  // compat: 17d5b54b omits the verification of findings from the cost of a pull request, but has recorded it.
+  const { subject, findings, timeline, tokens, state } = old.result;
   const { lines } = await terminal.json<UsageView>('mindmesh usage --by pull-request');
   const { promptTokens, completionTokens } = lines.find(({ name }) => name === subject) ?? assert.fail(subject);
-  const tokens = promptTokens + completionTokens;
-  assert.ok(tokens >= old.result.tokens);
+  assert.equal(promptTokens + completionTokens, tokens);
   assert.partialDeepStrictEqual(await explain(BEFORE), { findings, timeline, tokens, state });
   const { commit, peer, ready, log, concerns } = await readStatus();
   assert.deepEqual(
