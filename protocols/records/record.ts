@@ -385,6 +385,14 @@ const KEEPABLE_SCHEMAS = [
 
 const PositionSchema = z.object({ origin: PeerIdSchema, epoch: EpochSchema, seq: z.int().nonnegative() });
 
+/** `mindmesh peers forget`: tasks and the check no longer wait for what a node had. */
+const NodeForgottenRecordSchema = z.object({
+  ...commonFields,
+  type: z.literal('node-forgotten'),
+  /** The node, and the last of its records that is forgotten. Later ones count again. */
+  through: PositionSchema,
+});
+
 /**
  * Copy of an old record about an event that still waits, so that the floor can pass the original (L10). It counts at
  * the position `of`: original and copies are one fact, never a second attempt or intent.
@@ -412,6 +420,7 @@ export const RecordSchema = z.discriminatedUnion('type', [
   CardRecordSchema,
   ...KEEPABLE_SCHEMAS,
   GeneralStatusRecordSchema,
+  NodeForgottenRecordSchema,
   ...AGENT_RECORD_SCHEMAS,
   LessonRecordSchema,
   OutcomesRecordSchema,

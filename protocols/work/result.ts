@@ -138,6 +138,15 @@ export const ResultSchema = z.object({
   degraded: z.string().optional(),
   /** Absent: the result is complete. */
   incomplete: IncompleteSchema.optional(),
+  /**
+   * Set for a review of a pull request: who was shown its changed lines. `incomplete` says whether all of them.
+   * - model: a model
+   * - rules: fixed rules
+   * - nothing: nobody, for example because the node has no access to the forge
+   *
+   * compat: 78c75dc7 omits this.
+   */
+  read: z.enum(['model', 'rules', 'nothing']).optional(),
   /** Changed files that a review skipped as generated, vendored or binary. */
   skipped: z.array(z.string()).optional(),
   /**

@@ -33,6 +33,7 @@ const WRITER_ROLES: { readonly [T in Exclude<RecordType, 'card' | 'kept'>]: read
   override: ORCHESTRATOR,
   'session-order': ORCHESTRATOR,
   'general-status': ORCHESTRATOR,
+  'node-forgotten': ORCHESTRATOR,
   'usage-totals': ORCHESTRATOR,
   'run-admitted': ORCHESTRATOR,
   'run-begun': ORCHESTRATOR,

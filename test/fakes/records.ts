@@ -145,6 +145,10 @@ export function keptRecord(record: Of<'kept'>['record'], fields: Fields<'kept'> 
   };
 }
 
+export function forgottenRecord(through: Of<'node-forgotten'>['through']): Of<'node-forgotten'> {
+  return { v: 1, type: 'node-forgotten', at: AT, through };
+}
+
 export function statusRecord(general: string, fields: Fields<'general-status'> = {}): Of<'general-status'> {
   return { v: 1, type: 'general-status', at: AT, cluster: 'prod-us', general, status: 'inactive', ...fields };
 }

@@ -53,6 +53,10 @@ export const CORRECTIONS: readonly Correction[] = [
   { change: 'parts: docs run.tag: is new, and older nodes refuse it', because: TASK_LISTS },
   { change: 'parts: code run.tag: is new, and older nodes refuse it', because: TASK_LISTS },
   { change: 'parts: code run.subtaskId: is new, and older nodes refuse it', because: TASK_LISTS },
+  {
+    change: 'records: node-forgotten: is new, and older nodes cannot read it',
+    because: 'older nodes wait for no node because of what it has, so they have nothing to forget',
+  },
   { change: 'records: kept: is new, and older nodes cannot read it', because: OUTLIVES },
   { change: 'records: usage-totals: is new, and older nodes cannot read it', because: OUTLIVES },
   {

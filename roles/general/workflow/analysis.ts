@@ -11,6 +11,7 @@ export type Analysis = Pick<
   | 'agent'
   | 'degraded'
   | 'incomplete'
+  | 'read'
   | 'skipped'
   | 'leftOut'
   | 'passed'
@@ -33,6 +34,7 @@ export const StoredAnalysisSchema: z.ZodType<Analysis> = ResultSchema.pick({
   model: true,
   degraded: true,
   incomplete: true,
+  read: true,
   skipped: true,
   passed: true,
   caveats: true,

@@ -134,6 +134,7 @@ export class LiveFeed {
 const LISTS_BY_RECORD_TYPE: Readonly<Record<MeshRecord['type'], readonly LiveList[]>> = {
   card: ['peers', 'generals'],
   'general-status': ['generals'],
+  'node-forgotten': ['peers', 'generals'],
   event: [],
   distribution: ['tasks'],
   accepted: ['tasks', 'sessions'],

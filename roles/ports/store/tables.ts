@@ -135,6 +135,8 @@ export const PROJECTION_TABLES = {
   unreadable: 'unreadable',
   /** Peer → its newest card. */
   cards: 'cards',
+  /** Peer → its newest record that shows a model, and how much of its log an operator has forgotten. */
+  nodes: 'nodes',
   /** (origin, epoch) → credentials that the log's writer presented, for logs with any. */
   credentials: 'credentials',
 } as const;

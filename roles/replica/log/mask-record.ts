@@ -34,6 +34,7 @@ const TEXT_FIELDS: { readonly [T in RecordType]: RecordFields<T> } = {
   'run-ended': ['message', 'left'],
   settled: [],
   'general-status': [],
+  'node-forgotten': [],
   usage: [],
   'usage-totals': [],
   outcomes: [],

@@ -83,6 +83,7 @@ export function deriveTransitions(record: MeshRecord, { slots, hasRun = false }:
     case 'kept':
     case 'card':
     case 'general-status':
+    case 'node-forgotten':
       return {};
   }
 }

@@ -143,6 +143,7 @@ export function getRecordEventId(record: MeshRecord): EventId | undefined {
     case 'kept':
     case 'card':
     case 'general-status':
+    case 'node-forgotten':
       return undefined;
   }
 }

@@ -2,7 +2,7 @@ import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { comparePositions, type Position } from '../../../protocols/ids.ts';
 import { type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader } from './projection.ts';
-import { decodeRow } from './rows.ts';
+import { decodeRow, type Row } from './rows.ts';
 import { applyCard } from './writers.ts';
 
 /** The latest status that a person set for each general. */
@@ -55,6 +55,31 @@ function projectCredential({ record, position }: EntryOf<'card'>, rows: RowReade
   const known = rows.get('credentials', key);
   const row = applyCard(known, position, record);
   return row === undefined || row === known ? [] : [put('credentials', key, row)];
+}
+
+/** Which nodes have had a model, and which ones an operator has forgotten. */
+export const NODES: Projection = {
+  name: 'nodes',
+  version: 1,
+  tables: ['nodes'],
+  // One row for each node. Only an operator ends what it says, not the retention.
+  keeps: () => true,
+  project: byType({
+    card: ({ record, position }, rows) => (record.card.models?.length ? raiseMark('model', position, rows) : []),
+    // The card may be below the floor, or of a release that lists no models. Partners and coding agents use other models.
+    done: ({ record: { result }, position }, rows) =>
+      result.engine === 'model' && result.lentBy === undefined && result.agent === undefined
+        ? raiseMark('model', position, rows)
+        : [],
+    'node-forgotten': ({ record }, rows) => raiseMark('forgotten', record.through, rows),
+  }),
+};
+
+function raiseMark(mark: keyof Row<'nodes'>, { origin, epoch, seq }: Position, rows: RowReader): readonly TableOp[] {
+  const known = rows.get('nodes', origin);
+  const position = { origin, epoch, seq };
+  const isHigher = known?.[mark] === undefined || comparePositions(position, known[mark]) > 0;
+  return isHigher ? [put('nodes', origin, { ...known, [mark]: position })] : [];
 }
 
 /** In the year 2128. No clock is merely skewed by that much, and a record dated later could never be overridden. */

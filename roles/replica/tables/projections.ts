@@ -6,7 +6,7 @@ import { DEAD_LETTERS, PROGRESS } from './ends.ts';
 import { EVENTS, UNREADABLE } from './events.ts';
 import { KEPT } from './kept.ts';
 import { LESSONS } from './lessons.ts';
-import { CARDS, GENERALS } from './nodes.ts';
+import { CARDS, GENERALS, NODES } from './nodes.ts';
 import { OUTCOMES, PROVED_REMARKS } from './outcomes.ts';
 import { OVERRIDES } from './overrides.ts';
 import { PENDING_REVIEWS } from './pending-reviews.ts';
@@ -54,6 +54,7 @@ export const PROJECTIONS: readonly Projection[] = [
   LESSONS,
   GENERALS,
   CARDS,
+  NODES,
   UNREADABLE,
   SUMMARIES,
 ];

@@ -327,6 +327,7 @@ export const ROWS = {
   overrides: z.array(OverrideFieldsSchema.extend({ ...positionFields, at })),
   unreadable: z.object({ problem: z.string() }),
   cards: z.object({ ...positionFields, at, card: NodeCardSchema, codeKey: z.string().optional() }),
+  nodes: z.object({ model: z.object(positionFields).optional(), forgotten: z.object(positionFields).optional() }),
   credentials: z.object({
     origin: PeerIdSchema,
     epoch: EpochSchema,

@@ -37,6 +37,7 @@ const RECORDS: { readonly [T in RecordType]: Extract<MeshRecord, { type: T }> } 
   'run-ended': records.runEndedRecord(1),
   settled: records.settledRecord(1),
   'general-status': records.statusRecord('security-general'),
+  'node-forgotten': records.forgottenRecord({ origin: peerNamed('a'), epoch: epochNumber(1), seq: 0 }),
   usage: agent.usageRecord(1),
   action: agent.actionRecord(1),
   conversation: agent.conversationRecord(1),

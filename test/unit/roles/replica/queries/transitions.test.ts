@@ -8,6 +8,7 @@ import {
   type Transitions,
 } from '../../../../../roles/replica/queries/transitions.ts';
 import * as agents from '../../../../fakes/agent-records.ts';
+import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
 import * as records from '../../../../fakes/records.ts';
 
 interface Case {
@@ -91,6 +92,7 @@ const CASES: Readonly<Record<RecordType, readonly Case[]>> = {
   kept: nothing(records.keptRecord(records.doneRecord(1))),
   card: nothing(records.cardRecord('a')),
   'general-status': nothing(records.statusRecord('triage-general')),
+  'node-forgotten': nothing(records.forgottenRecord({ origin: peerNamed('a'), epoch: epochNumber(1), seq: 0 })),
   lesson: nothing(agents.lessonRecord()),
   override: nothing(agents.overrideRecord()),
   outcomes: nothing(agents.outcomesRecord()),

@@ -46,6 +46,7 @@ import {
   eventId,
   eventRecord,
   failedRecord,
+  forgottenRecord,
   handedBackRecord,
   intendedRecord,
   keptRecord,
@@ -492,6 +493,7 @@ function randomRecord(random: () => number): MeshRecord {
         { ...fields, trials: [{ subject, eventId, since: AT + 1, variant: variantOf('a'), end }] },
       );
     },
+    () => forgottenRecord({ origin: A, epoch: epochNumber(1), seq: below(9) }),
     () => acceptedRecord(number, fields),
     () => doneRecord(number, fields),
     () => owedRecord(doneRecord(number, fields)),

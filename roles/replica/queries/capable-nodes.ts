@@ -1,0 +1,30 @@
+import { comparePositions, type PeerId, type Position } from '../../../protocols/ids.ts';
+import type { Tables } from '../../ports/store/tables.ts';
+import { getRow, type Row, rangeRows } from '../tables/rows.ts';
+
+/**
+ * True if the log of any node records a model, unless an operator has forgotten that node since. A node that is down
+ * counts, and so does one that was restarted without its model: neither is a decision to rely on fixed rules (W9).
+ */
+export async function hasRecordedModel(tables: Tables): Promise<boolean> {
+  return (await rangeRows(tables, 'nodes')).some(([, row]) => recordsModel(row));
+}
+
+/** The same for one node. */
+export function hasNodeRecordedModel(peer: PeerId, tables: Pick<Tables, 'get'>): boolean {
+  return recordsModel(getRow(tables, 'nodes', peer) ?? {});
+}
+
+/** True if an operator has forgotten the node, and its log has no newer card. */
+export function isForgotten(peer: PeerId, tables: Pick<Tables, 'get'>): boolean {
+  const forgotten = getRow(tables, 'nodes', peer)?.forgotten;
+  return forgotten !== undefined && !isAfter(getRow(tables, 'cards', peer), forgotten);
+}
+
+function recordsModel({ model, forgotten }: Row<'nodes'>): boolean {
+  return isAfter(model, forgotten);
+}
+
+function isAfter(position: Position | undefined, other: Position | undefined): boolean {
+  return position !== undefined && (other === undefined || comparePositions(position, other) > 0);
+}
