@@ -1,21 +1,25 @@
-import { createHash } from 'node:crypto';
+import { isBareRequest } from '../../../daemon/forge/bare-request.ts';
 import { ThreadActs, ThreadSchema, toFeedThread, toThreadState } from '../../../daemon/forge/polled-thread.ts';
 import {
   type CheckBody,
   CheckBodySchema,
   LabelBodySchema,
+  ReactionBodySchema,
   type ReviewBody,
   ReviewBodySchema,
   ThreadBodySchema,
 } from '../../../protocols/effects/effect-bodies.ts';
 import type { EffectKey, EffectTarget } from '../../../protocols/effects/effects.ts';
-import { type Marker, parseEffectKey, withMarker } from '../../../protocols/effects/marker.ts';
+import { type Marker, parseEffectKey, withMarker, withRemarkMarker } from '../../../protocols/effects/marker.ts';
 import type { ConvergingAdapter, EffectAdapters, ExactAdapter } from '../../../roles/ports/effects.ts';
 import type { Feed } from '../../../roles/ports/forge/feed.ts';
-import type { Forge, ForgeComment, ForgeIssue, ForgePullRequest, Listing } from '../../../roles/ports/forge/forge.ts';
+import type { Forge, ForgeCheck, ForgeIssue, ForgePullRequest, Listing } from '../../../roles/ports/forge/forge.ts';
 import type { ReviewThreads } from '../../../roles/ports/forge/review-threads.ts';
-import { changesBetween, type Snapshot } from './patch.ts';
-import { BOT, issueJson, type Json, payloadOf, pullJson, REPOSITORY, userOf, WHERE } from './payloads.ts';
+import { getAccount, isBot } from './accounts.ts';
+import { commentJson, toForgeComment, toSeconds, type Written } from './comments.ts';
+import { History, ROOT } from './history.ts';
+import type { Snapshot } from './patch.ts';
+import { BOT, issueJson, type Json, payloadOf, pullJson, REPOSITORY, WHERE } from './payloads.ts';
 
 interface Thing {
   readonly number: number;
@@ -27,6 +31,10 @@ interface Thing {
   /** Head branch of a pull request. */
   readonly branch?: string;
   readonly heads: string[];
+  /** As on GitHub, `sha` follows the branch only when the pull request changes. */
+  base: { readonly ref: string; readonly sha: string };
+  /** The full name of the fork that has its branch. */
+  readonly fork?: string;
   isMerged: boolean;
   isDraft?: boolean;
   readonly createdAt: string;
@@ -36,21 +44,47 @@ interface Thing {
   resumedAt?: string;
 }
 
-interface Written {
-  readonly id: string;
-  readonly number: number;
-  readonly by: string;
-  body: string;
-}
-
 interface Review extends Written {
   readonly said: ReviewBody;
 }
 
-type Check = CheckBody & { readonly sha: string };
+/** A review thread that the mesh has started. */
+export interface Thread {
+  readonly id: string;
+  readonly number: number;
+  readonly remark: string;
+  readonly head: string;
+  readonly text: string;
+  readonly root: Written & Required<Pick<Written, 'place'>>;
+  /** Who resolved it last. */
+  resolver?: string;
+}
 
-const MAIN: Snapshot = { 'README.md': '# Shop\n' };
-const BASE = shaOf(MAIN, 'main');
+export type Check = CheckBody & { readonly sha: string };
+
+export interface NewPull {
+  readonly branch: string;
+  readonly files?: Snapshot;
+  /** An existing commit, in place of `files`. */
+  readonly head?: string;
+  readonly isDraft?: boolean;
+  /** Default: `main`. */
+  readonly base?: string;
+  readonly labels?: readonly string[];
+  /** Default: true if the author has no write permission. */
+  readonly isFork?: boolean;
+}
+
+export interface PullView {
+  readonly isOpen: boolean;
+  readonly isDraft: boolean;
+  readonly head: string;
+  readonly base: Thing['base'];
+  readonly author: string;
+  readonly labels: readonly string[];
+}
+
+const SETTINGS = '.mindmesh.yaml';
 
 /**
  * In-memory GitHub as far as a team and its mesh use it: stores and shows what it receives, and sends webhooks for
@@ -58,19 +92,22 @@ const BASE = shaOf(MAIN, 'main');
  */
 export class TeamGitHub {
   readonly comments: Written[] = [];
+  /** Comments on lines: the mesh's remarks, and the replies to them. */
+  readonly lineComments: Written[] = [];
+  readonly reactions: { readonly comment: string; readonly content: string }[] = [];
+  readonly history = new History();
   readonly reviews: Review[] = [];
   readonly checks: Check[] = [];
   onCheck: (check: Check) => void = () => {};
+  /** Ids of the resolved threads. */
   readonly resolved = new Set<string>();
   /** Number of edited comments. */
   edits = 0;
-  /** The text of `.mindmesh.yaml`. */
-  settings: string | undefined;
   /** The names of the repository that effects were sent to, in their order. */
   readonly writtenTo: string[] = [];
   #where = WHERE;
   readonly #things = new Map<number, Thing>();
-  readonly #commits = new Map<string, Snapshot>([[BASE, MAIN]]);
+  readonly #threads: Thread[] = [];
   readonly #tell: (event: string, payload: Json) => void;
   readonly #now: () => string;
   #ids = 0;
@@ -81,18 +118,51 @@ export class TeamGitHub {
     this.#now = now;
   }
 
+  /** The text of `.mindmesh.yaml` on the default branch. Setting it sends no webhook. */
+  get settings(): string | undefined {
+    return this.history.filesAt('main')[SETTINGS];
+  }
+
+  set settings(text: string | undefined) {
+    const tip = this.history.resolve('main');
+    this.history.branches.set('main', this.history.commit(tip, { [SETTINGS]: text }, tip));
+  }
+
+  /** Changes `.mindmesh.yaml` with a push to the default branch. */
+  pushSettings(by: string, text: string): void {
+    const before = this.history.resolve('main');
+    const paths = {
+      added: [],
+      removed: [],
+      modified: [],
+      [this.settings === undefined ? 'added' : 'modified']: [SETTINGS],
+    };
+    this.settings = text;
+    const after = this.history.resolve('main');
+    const commit = { id: after, message: 'Change the settings', timestamp: this.#now(), ...paths };
+    this.#tellOfPush(by, { ref: 'refs/heads/main', before, after, commits: [commit], head_commit: commit });
+  }
+
   openIssue(author: string, { title, body }: { readonly title: string; readonly body: string }): number {
     const thing = this.#open({ author, title, body });
     this.tellOf('issues opened', thing.number, author);
     return thing.number;
   }
 
-  /** @param pull has new files, or an existing commit as its head */
-  openPull(author: string, pull: { branch: string; files?: Snapshot; head?: string; isDraft?: boolean }): number {
-    const { branch, files = {}, head, isDraft = false } = pull;
-    const thing = this.#open({ author, title: `Add ${branch}`, body: 'Customers asked for it.', branch, isDraft });
-    if (head === undefined) this.#commit(thing, files);
-    else thing.heads.push(head);
+  openPull(author: string, pull: NewPull): number {
+    const { branch, files = {}, head, isDraft = false, base = 'main', labels = [] } = pull;
+    const fork = (pull.isFork ?? getAccount(author).permission === 'read') ? `${author}/shop` : undefined;
+    const thing = this.#open({
+      author,
+      title: `Add ${branch}`,
+      body: 'Customers asked for it.',
+      branch,
+      isDraft,
+      fork,
+    });
+    thing.labels.push(...labels);
+    thing.base = this.#toBase(base);
+    thing.heads.push(head ?? this.#commit(thing, files));
     this.tellOf('pull_request opened', thing.number, author);
     return thing.number;
   }
@@ -102,15 +172,53 @@ export class TeamGitHub {
     const thing = this.#thing(number);
     const before = thing.heads.at(-1);
     const after = typeof files === 'string' ? files : this.#commit(thing, files);
-    if (typeof files === 'string') thing.heads.push(files);
+    thing.heads.push(after);
+    thing.base = this.#toBase(thing.base.ref);
     thing.pushedAt = this.#now();
-    const refs = { ref: `refs/heads/${thing.branch}`, before, after, created: false, deleted: false, forced: false };
-    this.#tell('push', payloadOf('push', thing.author, { ...refs, commits: [], head_commit: null }, this.#where));
+    if (thing.fork === undefined) this.#tellOfPush(thing.author, { ref: `refs/heads/${thing.branch}`, before, after });
     this.tellOf('pull_request synchronize', number, thing.author, { before, after });
   }
 
-  comment(number: number, by: string, body: string): void {
-    this.#write(number, by, body);
+  /** @param base a branch of `history.branches` */
+  retarget(number: number, by: string, base: string): void {
+    const thing = this.#thing(number);
+    const changes = { base: { ref: { from: thing.base.ref }, sha: { from: thing.base.sha } } };
+    thing.base = this.#toBase(base);
+    this.tellOf('pull_request edited', number, by, { changes });
+  }
+
+  /** @returns the id of the comment */
+  comment(number: number, by: string, body: string): string {
+    return this.#write(number, by, body).id;
+  }
+
+  editComment(id: string, body: string): void {
+    const comment = this.comments.find((each) => each.id === id);
+    if (comment === undefined) throw new Error(`there is no comment ${id}`);
+    const changes = { body: { from: comment.body } };
+    Object.assign(comment, { body, editedAt: toSeconds(this.#now()) });
+    this.tellOf('issue_comment edited', comment.number, comment.by, { comment: commentJson(comment), changes });
+  }
+
+  threadsOf(number: number): readonly Thread[] {
+    return this.#threads.filter((each) => each.number === number);
+  }
+
+  /** @returns the id of the reply */
+  reply(thread: Thread, by: string, body: string): string {
+    return this.#reply(thread, by, body).id;
+  }
+
+  setResolved(thread: Thread, by: string, isResolved: boolean): void {
+    if (isResolved) this.resolved.add(thread.id);
+    else this.resolved.delete(thread.id);
+    thread.resolver = isResolved ? by : undefined;
+    // This does not count as an update of the pull request.
+    const about = {
+      pull_request: this.#pullJson(this.#thing(thread.number)),
+      thread: { node_id: thread.id, comments: [commentJson(thread.root)] },
+    };
+    this.tellOfRepository(`pull_request_review_thread ${isResolved ? 'resolved' : 'unresolved'}`, about, by);
   }
 
   label(number: number, by: string, label: string): void {
@@ -118,6 +226,13 @@ export class TeamGitHub {
     if (thing.labels.includes(label)) return;
     thing.labels.push(label);
     this.tellOf(`${thing.branch ? 'pull_request' : 'issues'} labeled`, number, by, { label: { name: label } });
+  }
+
+  unlabel(number: number, by: string, label: string): void {
+    const thing = this.#thing(number);
+    if (!thing.labels.includes(label)) return;
+    thing.labels = thing.labels.filter((each) => each !== label);
+    this.tellOf(`${thing.branch ? 'pull_request' : 'issues'} unlabeled`, number, by, { label: { name: label } });
   }
 
   edit(number: number, by: string, body: string): void {
@@ -152,9 +267,9 @@ export class TeamGitHub {
     this.#tell(key.split(' ')[0] ?? '', payloadOf(key, by, own, this.#where));
   }
 
-  stateOf(number: number): { readonly isOpen: boolean; readonly isDraft: boolean; readonly head: string } {
-    const { state, isDraft = false, heads } = this.#thing(number);
-    return { isOpen: state === 'open', isDraft, head: heads.at(-1) ?? '' };
+  stateOf(number: number): PullView {
+    const { state, isDraft = false, heads, base, author, labels } = this.#thing(number);
+    return { isOpen: state === 'open', isDraft, head: heads.at(-1) ?? '', base, author, labels: [...labels] };
   }
 
   /** What a reconciler reads. Like GitHub, it answers under every name that the repository has had. */
@@ -194,7 +309,7 @@ export class TeamGitHub {
   }
 
   textAt(sha: string, path: string): string {
-    return this.#commits.get(sha)?.[path] ?? '';
+    return this.history.filesAt(sha)[path] ?? '';
   }
 
   /** Sends any event about an issue or a pull request. @param key `event action` */
@@ -210,48 +325,58 @@ export class TeamGitHub {
 
   forge(): Forge {
     const all = <T>(items: readonly T[]): Listing<T> => ({ items, cut: false });
-    const after = (sha: string) => this.#commits.get(sha) ?? MAIN;
+    const { history } = this;
+    const listComments = (list: readonly Written[], number: number) =>
+      all(list.filter((each) => each.number === number).map(toForgeComment));
     return {
       pullRequest: async ({ number }) => this.#pull(number),
-      changedFiles: async ({ number, commits }) =>
-        all(changesBetween(MAIN, after(commits?.head ?? this.#thing(number).heads.at(-1) ?? BASE))),
-      commits: async ({ number }) =>
-        all(this.#thing(number).heads.map((sha) => ({ sha, message: 'A change', author: this.#thing(number).author }))),
-      compare: async ({ base, head }) => ({ commits: all([]), files: all(changesBetween(after(base), after(head))) }),
+      changedFiles: async ({ number, commits }) => {
+        const { base, head } = this.#pull(number);
+        return all(history.diff(commits?.base ?? base.sha, commits?.head ?? head.sha));
+      },
+      commits: async ({ number }) => {
+        const { base, head, author } = this.#pull(number);
+        return all(history.listCommits(base.sha, head.sha).map((sha) => ({ sha, message: 'A change', author })));
+      },
+      compare: async ({ base, head }) => ({
+        commits: all([]),
+        files: all(history.diff(base, head)),
+        hasDiverged: history.findMergeBase(base, head) !== history.resolve(base),
+      }),
       pullRequestsOf: async ({ sha }) =>
         all([...this.#things.values()].flatMap((each) => (each.heads.includes(sha) ? [this.#pull(each.number)] : []))),
       openPullRequest: async () => undefined,
       file: async ({ path, ref }) => {
-        const text = path === '.mindmesh.yaml' && ref === 'main' ? this.settings : after(ref)[path];
+        const text = history.filesAt(ref)[path];
         return text === undefined ? undefined : { text, cut: false };
       },
-      paths: async ({ ref }) => all(Object.keys(after(ref))),
+      paths: async ({ ref }) => all(Object.keys(history.filesAt(ref))),
       issue: async ({ number }) => this.#issue(number),
-      comments: async ({ number }) => all(this.comments.filter((each) => each.number === number).map(shownComment)),
-      reviewComments: async () => all([]),
+      comments: async ({ number }) => listComments(this.comments, number),
+      reviewComments: async ({ number }) => listComments(this.lineComments, number),
       reviews: async () => all([]),
-      checks: async () => all([]),
-      permission: async () => 'write',
+      checks: async ({ sha }) => {
+        const latest = new Map(this.checks.filter((each) => each.sha === sha).map((each) => [each.name, each]));
+        return all([...latest.values()].map(toForgeCheck));
+      },
+      permission: async ({ login }) => getAccount(login).permission,
       tip: async ({ branch }) =>
-        [...this.#things.values()].find((each) => each.branch === branch)?.heads.at(-1) ?? BASE,
+        history.branches.get(branch) ??
+        [...this.#things.values()].find((each) => each.branch === branch)?.heads.at(-1) ??
+        ROOT,
     };
   }
 
   threads(): ReviewThreads {
     return {
+      ownLogin: async () => BOT,
       ours: async ({ number }) =>
-        this.reviews.flatMap((review) => {
-          if (review.number !== number) return [];
-          return (review.said.comments ?? []).map(({ path, line, text, remark = '' }) => ({
-            id: `${review.id}/${remark}`,
-            remark,
-            path,
-            line,
-            text,
-            head: review.said.sha,
-            isAnswered: false,
-            isResolved: this.resolved.has(`${review.id}/${remark}`),
-          }));
+        this.threadsOf(number).map(({ id, remark, head, text, root, resolver }) => {
+          const replies = this.lineComments.filter(({ place }) => place?.inReplyTo === root.id);
+          const isAnswered = replies.some(({ by, body }) => by !== BOT && !isBareRequest(body));
+          const isByPerson = resolver !== undefined && resolver !== BOT && !isBot(resolver);
+          const state = { isResolved: this.resolved.has(id), ...(isByPerson && { isResolvedByPerson: true as const }) };
+          return { id, remark, head, text, ...root.place, isAnswered, ...state };
         }),
       summary: async ({ number }) =>
         this.comments.find((each) => each.number === number && each.by === BOT && each.body.startsWith('### '))?.body,
@@ -262,7 +387,19 @@ export class TeamGitHub {
   adapters(): EffectAdapters {
     return {
       comment: this.#texts(this.comments, (target, text) => this.#write(Number(target.number), BOT, text)),
-      review: this.#texts(this.reviews, (target, _text, body) => this.#review(Number(target.number), body)),
+      reply: this.#texts(this.lineComments, (target, text) =>
+        this.#reply(
+          this.#findThread(({ root }) => root.id === String(target.comment)),
+          BOT,
+          text,
+        ),
+      ),
+      reaction: exact(({ comment }, body) => {
+        this.reactions.push({ comment: String(comment), ...ReactionBodySchema.parse(body) });
+      }),
+      review: this.#texts(this.reviews, ({ number }, _text, body, marker) =>
+        this.#review(Number(number), body, marker),
+      ),
       'check-run': {
         ...this.#texts([], (target, _text, body) => this.#check(String(target.sha), body)),
         rewrite: async ({ sha, repository }, _id, _marker, body) => {
@@ -276,14 +413,16 @@ export class TeamGitHub {
         for (const label of LabelBodySchema.parse(body).add) this.label(Number(number), BOT, label);
       }),
       'resolved-thread': exact((_target, body) => {
-        this.resolved.add(ThreadBodySchema.parse(body).thread);
+        const thread = this.#findThread(({ id }) => id === ThreadBodySchema.parse(body).thread);
+        if (!this.resolved.has(thread.id)) thread.resolver = BOT;
+        this.resolved.add(thread.id);
       }),
     };
   }
 
   #texts(
     written: Written[],
-    write: (target: EffectTarget, text: string, body: unknown) => Written,
+    write: (target: EffectTarget, text: string, body: unknown, marker: Marker) => Written,
   ): ConvergingAdapter & { readonly class: 'converging' } {
     const marked = (marker: Marker, body: unknown) => withMarker(typeof body === 'string' ? body : 'A review', marker);
     const withKey = (key: EffectKey) => written.filter(({ body }) => parseEffectKey(body) === key);
@@ -291,7 +430,7 @@ export class TeamGitHub {
       class: 'converging',
       list: async (_target, key) => withKey(key).map(({ id }) => ({ id })),
       write: async (target, marker, body) => {
-        const made = write(target, marked(marker, body), body);
+        const made = write(target, marked(marker, body), body, marker);
         made.body = marked(marker, body);
         if (!written.includes(made)) written.push(made);
         this.writtenTo.push(String(target.repository));
@@ -305,14 +444,14 @@ export class TeamGitHub {
         const found = written.find((each) => each.id === id);
         const text = marked(marker, body);
         if (found === undefined || found.body === text) return;
-        found.body = text;
+        Object.assign(found, { body: text, editedAt: toSeconds(this.#now()) });
         this.edits += 1;
         this.tellOf('issue_comment edited', Number(number), BOT, { comment: commentJson(found) });
       },
     };
   }
 
-  #open(of: Pick<Thing, 'author' | 'title' | 'body' | 'branch' | 'isDraft'>): Thing {
+  #open(of: Pick<Thing, 'author' | 'title' | 'body' | 'branch' | 'isDraft' | 'fork'>): Thing {
     const thing: Thing = {
       ...of,
       createdAt: this.#now(),
@@ -322,6 +461,7 @@ export class TeamGitHub {
       state: 'open',
       labels: [],
       heads: [],
+      base: this.#toBase('main'),
       isMerged: false,
     };
     this.#things.set(thing.number, thing);
@@ -334,24 +474,51 @@ export class TeamGitHub {
     return thing;
   }
 
-  #commit(thing: Thing, files: Snapshot): string {
-    const snapshot = { ...(this.#commits.get(thing.heads.at(-1) ?? '') ?? MAIN), ...files };
-    const sha = shaOf(snapshot, `${thing.branch} ${thing.heads.length}`);
-    this.#commits.set(sha, snapshot);
-    thing.heads.push(sha);
-    return sha;
+  #findThread(isWanted: (thread: Thread) => boolean): Thread {
+    const thread = this.#threads.find(isWanted);
+    if (thread === undefined) throw new Error('there is no such thread');
+    return thread;
+  }
+
+  #toBase(ref: string): Thing['base'] {
+    return { ref, sha: this.history.resolve(ref) };
+  }
+
+  #commit({ heads, branch }: Thing, files: Snapshot): string {
+    return this.history.commit(heads.at(-1) ?? ROOT, files, `${branch} ${heads.length}`);
+  }
+
+  #tellOfPush(by: string, own: Json): void {
+    const push = { created: false, deleted: false, forced: false, commits: [], head_commit: null, ...own };
+    this.#tell('push', payloadOf('push', by, push, this.#where));
+  }
+
+  #create(number: number, by: string, body: string): Written {
+    return { id: String(++this.#ids), number, by, body, createdAt: toSeconds(this.#now()) };
   }
 
   #write(number: number, by: string, body: string): Written {
-    const made = { id: String(++this.#ids), number, by, body };
+    const made = this.#create(number, by, body);
     this.comments.push(made);
     this.tellOf('issue_comment created', number, by, { comment: commentJson(made) });
     return made;
   }
 
-  #review(number: number, body: unknown): Review {
-    const made = { id: String(++this.#ids), number, by: BOT, body: '', said: ReviewBodySchema.parse(body) };
+  #reply({ number, root }: Thread, by: string, body: string): Written {
+    const made = { ...this.#create(number, by, body), place: { ...root.place, inReplyTo: root.id } };
+    this.lineComments.push(made);
+    this.tellOf('pull_request_review_comment created', number, by, { comment: commentJson(made) });
+    return made;
+  }
+
+  #review(number: number, body: unknown, marker: Marker): Review {
+    const made = { ...this.#create(number, BOT, ''), said: ReviewBodySchema.parse(body) };
     this.reviews.push(made);
+    for (const { path, line, text, remark = '' } of made.said.comments) {
+      const root = { ...this.#create(number, BOT, withRemarkMarker(text, marker, remark)), place: { path, line } };
+      this.lineComments.push(root);
+      this.#threads.push({ id: `${made.id}/${remark}`, number, remark, head: made.said.sha, text, root });
+    }
     return made;
   }
 
@@ -359,12 +526,14 @@ export class TeamGitHub {
     const check = { ...CheckBodySchema.parse(body), sha };
     this.checks.push(check);
     this.onCheck(check);
-    return { id: String(++this.#ids), number: 0, by: BOT, body: '' };
+    return this.#create(0, BOT, '');
   }
 
   #pullJson(thing: Thing): Json {
-    const { number, title, author, branch = '', state, isMerged: merged, labels, heads } = thing;
-    const facts = { number, title, author, branch, state, merged, labels, sha: heads.at(-1) ?? BASE, base: BASE };
+    const { number, title, author, branch = '', state, isMerged: merged, labels, heads, base, fork } = thing;
+    const sha = heads.at(-1) ?? ROOT;
+    const commits = this.history.listCommits(base.sha, sha).length;
+    const facts = { number, title, author, branch, state, merged, labels, sha, base, commits, fork };
     return {
       ...pullJson({ ...facts, at: thing.updatedAt }),
       created_at: thing.createdAt,
@@ -377,7 +546,18 @@ export class TeamGitHub {
   }
 
   #pull(number: number): ForgePullRequest {
-    const { title, body, state, author, labels, branch = '', heads, isMerged: merged } = this.#thing(number);
+    const {
+      title,
+      body,
+      state,
+      author,
+      labels,
+      branch = '',
+      heads,
+      isMerged: merged,
+      base,
+      fork,
+    } = this.#thing(number);
     return {
       repository: this.#where.full_name,
       number,
@@ -387,10 +567,10 @@ export class TeamGitHub {
       draft: this.#thing(number).isDraft === true,
       merged,
       author,
-      association: 'MEMBER',
+      association: getAccount(author).association,
       labels,
-      base: { ref: 'main', sha: BASE },
-      head: { ref: branch, sha: heads.at(-1) ?? BASE, repository: REPOSITORY },
+      base,
+      head: { ref: branch, sha: heads.at(-1) ?? ROOT, repository: fork ?? this.#where.full_name },
       url: `https://github.com/${REPOSITORY}/pull/${number}`,
     };
   }
@@ -406,7 +586,7 @@ export class TeamGitHub {
       body,
       state,
       author,
-      association: 'MEMBER',
+      association: getAccount(author).association,
       labels,
       url,
       isPullRequest,
@@ -415,26 +595,15 @@ export class TeamGitHub {
 }
 
 /** `@octokit/webhooks-examples` lacks these; a similar event has the same shape. */
-const KEYS = new Map([['issues closed', 'issues reopened']]);
+const KEYS = new Map([
+  ['issues closed', 'issues reopened'],
+  ['pull_request edited', 'pull_request reopened'],
+]);
 
-function shaOf(files: Snapshot, name: string): string {
-  return createHash('sha1')
-    .update(JSON.stringify([files, name]))
-    .digest('hex');
-}
-
-function commentJson({ id, by, body }: Written): Json {
-  return {
-    id: Number(id),
-    body,
-    user: userOf(by),
-    author_association: 'MEMBER',
-    html_url: `https://github.com/c/${id}`,
-  };
-}
-
-function shownComment({ id, by, body }: Written): ForgeComment {
-  return { id, author: by, association: 'MEMBER', isBot: false, body, createdAt: '2026-01-02T03:04:05Z' };
+function toForgeCheck({ name, conclusion, unfinished, title }: Check): ForgeCheck {
+  return unfinished === 'pending'
+    ? { name, status: 'in_progress', summary: title }
+    : { name, status: 'completed', conclusion, summary: title };
 }
 
 function exact(act: (target: EffectTarget, body: unknown) => void): ExactAdapter & { readonly class: 'exact' } {

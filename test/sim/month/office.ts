@@ -1,5 +1,6 @@
 import { loadGenerals } from '../../../daemon/templates/generals.ts';
 import { GENERALS } from '../../../protocols/generals.ts';
+import { NODE_LEVEL, type NodeCard } from '../../../protocols/presence.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { readDelivery } from '../../../roles/aggregator/delivery.ts';
 import { mergeRoutes } from '../../../roles/orchestrator/routing/routes.ts';
@@ -19,6 +20,7 @@ import { Trace } from '../whole/trace.ts';
 import { World } from '../whole/world.ts';
 import { TeamGitHub } from './github.ts';
 import { TeamModel } from './mind.ts';
+import { BOT } from './payloads.ts';
 
 const SECRET = 'of the hook';
 export const NODES: readonly NodeSpec[] = [
@@ -26,6 +28,14 @@ export const NODES: readonly NodeSpec[] = [
   { name: 'desk', cluster: 'eu', role: 'orchestrator', offers: [] },
   { name: 'staff', cluster: 'eu', role: 'general', offers: GENERALS.map(({ name }) => name) },
 ];
+/** The `card` of a node that has no model. */
+export const WITHOUT_MODEL: Partial<NodeCard> = { models: [] };
+/** The `card` of a node that has no credential for GitHub. */
+export const WITHOUT_FORGE: Partial<NodeCard> = {
+  asksGitHub: undefined,
+  writes: undefined,
+  answersQuestions: undefined,
+};
 const LOOK_EVERY_MS = 1_000;
 const QUIET_MS = 5_000;
 /** GitHub's time limit for an answer. */
@@ -40,7 +50,7 @@ export interface OfficeOptions {
   readonly forge?: (forge: Forge) => Forge;
   /** Effects that the mesh may have. Default: all. */
   readonly kinds?: readonly EffectKind[];
-  /** Default: `NODES`. */
+  /** Default: `NODES`. Each has a model and a credential, unless its `card` says otherwise. */
   readonly nodes?: readonly NodeSpec[];
   /** Names of the nodes that run a build without reconciliation, until they are upgraded. */
   readonly older?: readonly string[];
@@ -102,6 +112,7 @@ export class OfficeMesh {
       forge: forge(this.github.forge()),
       feed: this.github.feed(),
       journal: options.journal,
+      approvers: { isOwn: (login: string) => login === BOT },
       generals: {
         ...generals,
         model: model ?? this.model,
@@ -109,9 +120,10 @@ export class OfficeMesh {
         threads: this.github.threads(),
       },
     };
-    const specs = nodes.map((spec) =>
-      older.includes(spec.name) ? spec : { ...spec, card: { reconcilesSince: wallAt(0) } },
-    );
+    const specs = nodes.map((spec) => {
+      const version = older.includes(spec.name) ? {} : describeVersion(wallAt(0));
+      return { ...spec, card: { ...describeNode(spec, 'comment' in office.adapters), ...version, ...spec.card } };
+    });
     this.#world = new World(specs, { seed, mode: 'copied', keepMs, office }, { clock, probe, trace: new Trace() });
     this.#world.mend();
   }
@@ -141,7 +153,7 @@ export class OfficeMesh {
   /** Restarts a node with the current build. */
   upgrade(name: string): void {
     const host = this.#world.host(name);
-    host.card = { ...host.card, reconcilesSince: wallAt(this.#world.clock.now) };
+    host.card = { ...host.card, ...describeVersion(wallAt(this.#world.clock.now)) };
     this.killIn(0, name);
   }
 
@@ -218,4 +230,23 @@ export class OfficeMesh {
     const tables = this.#world.host('desk').node?.replica.tables;
     return tables === undefined ? 0 : (await rangeRows(tables, 'open')).length;
   }
+}
+
+/** What the daemon announces on a node with a model and a credential, as in daemon/node/core.ts. */
+function describeNode({ role }: NodeSpec, writesComments: boolean): Partial<NodeCard> {
+  const isGeneral = role === 'general';
+  return {
+    asksGitHub: true,
+    forges: [],
+    models: isGeneral ? ['scripted/reviewer'] : [],
+    ...(isGeneral && writesComments && { answersQuestions: true }),
+    knowsAsking: true,
+    knowsCodes: true,
+    readsKept: true,
+  };
+}
+
+/** What only the current build announces. */
+function describeVersion(reconcilesSince: number): Partial<NodeCard> {
+  return { reconcilesSince, level: NODE_LEVEL };
 }

@@ -1,4 +1,5 @@
 import { exampleWebhooks } from '../../support/github.ts';
+import { getAccount, isBot } from './accounts.ts';
 
 export type Json = Readonly<Record<string, unknown>>;
 
@@ -32,7 +33,7 @@ export function payloadOf(key: string, by: string, own: Json, repository: Json =
 }
 
 export function userOf(login: string): Json {
-  return { login, id: login.length, type: login.endsWith('[bot]') ? 'Bot' : 'User' };
+  return { login, id: login.length, type: isBot(login) ? 'Bot' : 'User' };
 }
 
 export interface PullFacts {
@@ -41,7 +42,10 @@ export interface PullFacts {
   readonly author: string;
   readonly branch: string;
   readonly sha: string;
-  readonly base: string;
+  readonly base: { readonly ref: string; readonly sha: string };
+  readonly commits: number;
+  /** The full name of the fork that has the branch. */
+  readonly fork?: string;
   readonly state: 'open' | 'closed';
   readonly merged: boolean;
   readonly labels: readonly string[];
@@ -50,7 +54,7 @@ export interface PullFacts {
 
 export function pullJson(pull: PullFacts): Json {
   const { pull_request: shape } = EXAMPLES.get('pull_request opened') as { pull_request: Json };
-  const { number, title, author, branch, sha, base, state, merged, labels, at } = pull;
+  const { number, title, author, branch, sha, base, commits, fork, state, merged, labels, at } = pull;
   return {
     ...shape,
     number,
@@ -61,13 +65,14 @@ export function pullJson(pull: PullFacts): Json {
     draft: false,
     updated_at: at,
     user: userOf(author),
-    author_association: 'MEMBER',
+    author_association: getAccount(author).association,
     requested_reviewers: [],
     requested_teams: [],
     labels: labels.map((name) => ({ name })),
     html_url: `https://github.com/${REPOSITORY}/pull/${number}`,
-    head: { ref: branch, sha, repo: WHERE },
-    base: { ref: 'main', sha: base, repo: WHERE },
+    commits,
+    head: { ref: branch, sha, repo: fork ? { ...WHERE, id: WHERE.id + 1, full_name: fork, fork: true } : WHERE },
+    base: { ...base, repo: WHERE },
   };
 }
 
@@ -91,7 +96,7 @@ export function issueJson(issue: IssueFacts): Json {
     body,
     state,
     user: userOf(author),
-    author_association: 'MEMBER',
+    author_association: getAccount(author).association,
     updated_at: at,
     comments: 0,
     labels: labels.map((name) => ({ name })),

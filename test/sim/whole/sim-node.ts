@@ -12,6 +12,7 @@ import { Reconciler } from '../../../roles/aggregator/reconcile/reconciler.ts';
 import { assembleEffects } from '../../../roles/effects/assemble.ts';
 import { LogLedger } from '../../../roles/effects/ledger.ts';
 import type { AgentParts } from '../../../roles/general/context/agent-parts.ts';
+import { SharedReads } from '../../../roles/general/context/shared-reads.ts';
 import { General } from '../../../roles/general/general.ts';
 import { MergeChecks } from '../../../roles/general/review/merge-check/merge-checks.ts';
 import { ReviewPublisher } from '../../../roles/general/review/publisher.ts';
@@ -19,6 +20,9 @@ import { Announcer } from '../../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../../roles/membership/roster.ts';
 import { Orchestrator } from '../../../roles/orchestrator/orchestrator.ts';
 import type { Route } from '../../../roles/orchestrator/routing/routes.ts';
+import { CommandReplies } from '../../../roles/people/command-replies.ts';
+import { Permissions } from '../../../roles/people/permissions.ts';
+import type { ApproverOptions } from '../../../roles/policy/approvers.ts';
 import type { EffectAdapters } from '../../../roles/ports/effects.ts';
 import type { Feed } from '../../../roles/ports/forge/feed.ts';
 import type { Forge } from '../../../roles/ports/forge/forge.ts';
@@ -65,12 +69,13 @@ export interface SimNodeOptions {
   readonly plant?: Plant | AskingPlant | undefined;
 }
 
-/** Fixed parts that replace those derived from the seed. */
+/** Fixed parts that replace those derived from the seed. A node's card may say that it has no model or no forge. */
 export interface Office {
   readonly routes: readonly Route[];
   readonly adapters: EffectAdapters;
   readonly forge: Forge;
   readonly feed?: Feed;
+  readonly approvers?: ApproverOptions;
   /** Plants a bug in what the nodes record. */
   readonly journal?: ((journal: Journal) => Journal) | undefined;
   readonly generals: Pick<AgentParts, 'model' | 'templates' | 'manifests' | 'threads'>;
@@ -184,23 +189,31 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
       : undefined;
   const orchestrator = has('orchestrator')
     ? new Orchestrator(
-        { self: card, routes: office?.routes ?? ROUTES },
+        { self: card, routes: office?.routes ?? ROUTES, people: office?.approvers },
         { ...common, roster, dispatcher: observed(dispatcher, options, probe) },
       )
     : undefined;
   if (orchestrator) late.note = (from, note) => orchestrator.note(from, keepsPlaces ? withoutParking(note) : note);
   const asker = { cluster: card.cluster, aheadMs: parts.aheadMs };
-  const engine = office
-    ? { ...office.generals, forge: office.forge }
-    : { model: simModel({ ...parts, node: card.name, asker }), templates: simTemplates(parts) };
+  const forge = card.forges?.length === 0 && !card.asksGitHub ? undefined : office?.forge;
+  const equipment = office && {
+    ...office.generals,
+    model: card.models?.length === 0 ? undefined : office.generals.model,
+    threads: forge && office.generals.threads,
+    forge,
+    reads: new SharedReads(common),
+    approvers: office.approvers ?? {},
+  };
+  const engine = equipment ?? { model: simModel({ ...parts, node: card.name, asker }), templates: simTemplates(parts) };
   const simulated = {
     comment: github.commentsBy(card.peer, asker),
     branch: github.pushes(plant !== 'no fence', asker),
   };
   const adapters = office?.adapters ?? simulated;
   const ledger = plantedLedger(plant, new LogLedger({ self: card.peer }, common), parts.flags);
-  const effects = has('general') ? assembleEffects({ self: card.peer }, { ...common, adapters, ledger }) : undefined;
-  const general = effects
+  const hasEffects = has('general') && (office === undefined || forge !== undefined);
+  const effects = hasEffects ? assembleEffects({ self: card.peer }, { ...common, adapters, ledger }) : undefined;
+  const general = has('general')
     ? new General(
         { self: card, generals: card.generals },
         {
@@ -209,29 +222,25 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
           dispatcher,
           ...(card.knowsAsking && { roster }),
           ...engine,
-          effects: effects.service,
+          effects: effects?.service,
           isReady,
         },
       )
     : undefined;
-  const publishing = office &&
-    effects && {
-      ...common,
-      ...office.generals,
-      roster,
-      service: effects.service,
-      redact: maskSecrets,
-      forge: office.forge,
-    };
+  const publishing = equipment &&
+    forge &&
+    effects && { ...common, ...equipment, forge, roster, service: effects.service, redact: maskSecrets };
+  const people = { self: card.peer, org: card.org, approvers: office?.approvers };
+  const permissions = card.asksGitHub && forge && new Permissions(people, { ...common, forge, roster });
+  const replies = publishing && new CommandReplies(people, publishing);
   const publisher = publishing && new ReviewPublisher({ self: card.peer, verdicts: false }, publishing);
   const writesChecks = card.reconcilesSince !== undefined && publishing?.service.serves('check-run');
   const checks = publishing && writesChecks ? new MergeChecks({ self: card }, { ...publishing, isReady }) : undefined;
-  const feed = canReconcile(card) ? office?.feed : undefined;
+  const feed = forge && canReconcile(card) ? office?.feed : undefined;
   const reconciler =
     feed &&
     new Reconciler(
-      // No card announces that, so several nodes reconcile at once, as they do in a partition.
-      { self: { ...card, asksGitHub: true }, horizonMs: keepMs ?? 7 * DAY_MS },
+      { self: card, horizonMs: keepMs ?? 7 * DAY_MS },
       { ...common, roster, isReady, openFeed: async () => feed },
     );
   const { branches } = github;
@@ -271,7 +280,9 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
       sweeper?.start();
       await orchestrator?.start();
       void controller?.start();
+      await permissions?.start();
       await effects?.start();
+      await replies?.start();
       if (writer) void writer.start();
       await publisher?.start();
       await checks?.start();
@@ -284,7 +295,9 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
       await reconciler?.stop();
       await checks?.stop();
       await publisher?.stop();
+      await replies?.stop();
       await effects?.stop();
+      await permissions?.stop();
       await controller?.stop();
       await orchestrator?.stop();
       await sweeper?.stop();
