@@ -91,6 +91,8 @@ export const CheckBodySchema = z.object({
   name: z.string().min(1).max(100),
   conclusion: z.enum(['success', 'failure', 'neutral']),
   title: z.string().min(1),
+  /** Plain text that a commit status, which has no summary, shows in full after the title. */
+  hint: z.string().min(1).max(100).optional(),
   /** Markdown. */
   summary: z.string(),
   url: z.url().optional(),

@@ -12,6 +12,7 @@ import { parseEffectKey, withMarker } from '../../protocols/effects/marker.ts';
 import { buildEventId, buildSlotId } from '../../protocols/ids.ts';
 import { keepLowest } from '../../roles/effects/keep-lowest.ts';
 import { unclear } from '../fakes/effect-world.ts';
+import { APP } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { convergingSuite, idsOf, keyNumber } from './converging.suite.ts';
 
@@ -64,7 +65,10 @@ describe('effects / at GitHub', () => {
   convergingSuite('check runs', async () => {
     const body = (title: string) => ({ ...CHECK, title });
     return {
-      adapter: new CheckRunEffect(createGitHubAddresses(lab.url), { github: lab.client('app') }),
+      adapter: new CheckRunEffect(createGitHubAddresses(lab.url), {
+        github: lab.client('app'),
+        self: async () => APP.login,
+      }),
       target: await commits(),
       body,
     };

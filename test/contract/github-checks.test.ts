@@ -11,6 +11,7 @@ import { parseEffectKey } from '../../protocols/effects/marker.ts';
 import { buildEventId, buildSlotId } from '../../protocols/ids.ts';
 import { keepLowest } from '../../roles/effects/keep-lowest.ts';
 import type { ConvergingAdapter } from '../../roles/ports/effects.ts';
+import { APP } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { keyNumber } from './converging.suite.ts';
 
@@ -69,7 +70,7 @@ describe('effects / checks at GitHub', () => {
   const KINDS = {
     run: {
       adapter: (): ConvergingAdapter =>
-        new CheckRunEffect(createGitHubAddresses(lab.url), { github: lab.client('app') }),
+        new CheckRunEffect(createGitHubAddresses(lab.url), { github: lab.client('app'), self: async () => APP.login }),
       shown: async (at: Target) => (await runsOf(at)).map((run) => [run.conclusion ?? run.status, run.output.title]),
     },
     status: {
@@ -179,6 +180,21 @@ describe('effects / checks at GitHub', () => {
       (await runsOf(target)).map(({ status }) => status),
       ['completed', 'in_progress'],
     );
+  });
+
+  test('checks / a run of another App with our key is not ours', async () => {
+    const target = await commit();
+    const copy = { name: 'review', head_sha: target.sha, external_id: keyNumber(1) };
+    await lab.as('ci').request('POST /repos/{owner}/{repo}/check-runs', copy);
+    assert.deepEqual(await KINDS.run.adapter().list(target, keyNumber(1), SIGNAL), []);
+  });
+
+  test('checks / a status truncates its title, and never its hint', async () => {
+    const target = await commit();
+    const hint = '/mindmesh override 1a2b3c4d5e6f REASON';
+    const body = { ...bodyOf('failure'), title: 'a'.repeat(200), hint };
+    await KINDS.status.adapter().write(target, markerOf(1), body, SIGNAL);
+    assert.deepEqual(await KINDS.status.shown(target), [['failure', `${'a'.repeat(98)}… · ${hint}`]]);
   });
 
   test('checks / a summary beyond 65 535 bytes is cut between characters, with a note and its marker', async () => {

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { createGitHubAddresses } from '../../daemon/github/addresses.ts';
 import { CheckRunEffect } from '../../daemon/github/effects/check-run.ts';
 import { readDelivery } from '../../roles/aggregator/delivery.ts';
+import { APP } from '../support/github-lab/accounts.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { keyNumber } from './converging.suite.ts';
@@ -86,7 +87,10 @@ test('contract / github-lab / what happens there is taken in as what it is, abou
     'review_submitted acme/app#2 bob user MEMBER',
     'review_commented acme/app#2 bob user MEMBER',
   );
-  const mesh = new CheckRunEffect(createGitHubAddresses(lab.url), { github: lab.client('app') });
+  const mesh = new CheckRunEffect(createGitHubAddresses(lab.url), {
+    github: lab.client('app'),
+    self: async () => APP.login,
+  });
   const check = { name: 'tests', conclusion: 'success', title: 'Fine', summary: 'All is well.' };
   await told(
     () =>

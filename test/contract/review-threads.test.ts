@@ -9,6 +9,7 @@ import { createOwnLogin, toOwnAccount } from '../../daemon/github/own-login.ts';
 import { GitHubReviewThreads } from '../../daemon/github/review-threads.ts';
 import type { ReviewBody } from '../../protocols/effects/effect-bodies.ts';
 import { sharedKey } from '../../protocols/effects/effects.ts';
+import { APP } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 
 const SIGNAL = new AbortController().signal;
@@ -104,7 +105,10 @@ describe('remarks at GitHub and what comes of them', () => {
     const [review] = lab.reviews.reviews.filter(({ id }) => String(id) === ref.id);
     assert.match(review?.body ?? '', /^All is settled\.\n\n<!-- mindmesh:/);
 
-    const checks = new CheckRunEffect(createGitHubAddresses(lab.url), { github: lab.client('app') });
+    const checks = new CheckRunEffect(createGitHubAddresses(lab.url), {
+      github: lab.client('app'),
+      self: async () => APP.login,
+    });
     const place = { repository, sha };
     const bad = { name: 'mindmesh', conclusion: 'failure', title: '1 remark', summary: 'See.' };
     const run = await checks.write(place, MARKER, bad, SIGNAL);

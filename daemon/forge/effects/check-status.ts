@@ -6,7 +6,7 @@ import type { OwnAccount } from '../own-account.ts';
 import { isSameLogin } from '../own-account.ts';
 import { byId, decodeInput, splitRepository } from '../rest.ts';
 import { buildCheckLink, type CheckAddresses } from './check-link.ts';
-import { CREATE_STATUS, LIST_STATUSES, StatusSchema, truncateDescription } from './status.ts';
+import { CREATE_STATUS, LIST_STATUSES, MAX_DESCRIPTION_CHARS, StatusSchema, truncateDescription } from './status.ts';
 
 /** Holds the effect key in a link whose fragment points to a comment. Both forges ignore it. */
 const KEY_PARAMETER = 'mindmesh';
@@ -82,12 +82,13 @@ function readKey(link: string | null | undefined): string | undefined {
 const UNFINISHED_STATES = { pending: 'pending', 'given-up': 'error' } as const;
 
 function buildStatusFields(body: unknown) {
-  const { conclusion, title, unfinished } = decodeInput('check-run', CheckBodySchema, body);
+  const { conclusion, title, hint, unfinished } = decodeInput('check-run', CheckBodySchema, body);
+  const suffix = hint === undefined ? '' : ` · ${truncateDescription(hint)}`;
   // A status cannot be neutral.
   const finished = conclusion === 'failure' ? 'failure' : 'success';
   return {
     state: unfinished === undefined ? finished : UNFINISHED_STATES[unfinished],
-    description: truncateDescription(title),
+    description: truncateDescription(title, MAX_DESCRIPTION_CHARS - suffix.length) + suffix,
   };
 }
 

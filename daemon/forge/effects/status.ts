@@ -26,7 +26,7 @@ export const StatusSchema = z.union([
 
 export const LIST_STATUSES = 'GET /repos/{owner}/{repo}/commits/{ref}/statuses';
 export const CREATE_STATUS = 'POST /repos/{owner}/{repo}/statuses/{sha}';
-const MAX_DESCRIPTION_CHARS = 140;
+export const MAX_DESCRIPTION_CHARS = 140;
 
 /**
  * Sets a status of a commit (E1). Only the latest one of a context counts, so repeating it changes nothing, and an
@@ -62,7 +62,7 @@ export class StatusEffect implements ExactAdapter {
 /**
  * Truncates a description and removes characters above U+FFFF, including most emoji, because GitHub rejects them there.
  */
-export function truncateDescription(text: string): string {
+export function truncateDescription(text: string, maxChars = MAX_DESCRIPTION_CHARS): string {
   const cleaned = text.replaceAll(/\s*[\u{10000}-\u{10FFFF}][\uFE0F\u200D]*/gu, '').trimStart();
-  return truncate(cleaned, MAX_DESCRIPTION_CHARS);
+  return truncate(cleaned, maxChars);
 }

@@ -4,10 +4,12 @@ import type { EffectKey, EffectRef, EffectTarget } from '../../../protocols/effe
 import { type Marker, withMarker } from '../../../protocols/effects/marker.ts';
 import type { ConvergingAdapter } from '../../../roles/ports/effects.ts';
 import { buildCheckLink, type CheckAddresses } from '../../forge/effects/check-link.ts';
+import { isSameLogin } from '../../forge/own-account.ts';
 import { byId, decodeInput, IdSchema, ifFound, splitRepository, toEffectRef } from '../../forge/rest.ts';
 import { truncateCheckSummary } from '../../forge/truncate.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
 import { decodeResponse } from '../decode-response.ts';
+import type { OwnLogin, OwnParts } from '../own-login.ts';
 import { fetchAllPages } from '../pages.ts';
 
 const CheckRunSchema = z.object({
@@ -40,10 +42,12 @@ export class CheckRunEffect implements ConvergingAdapter {
   readonly class = 'converging';
   readonly #addresses: CheckAddresses;
   readonly #github: GitHub;
+  readonly #self: OwnLogin;
 
-  constructor(addresses: CheckAddresses, { github }: { readonly github: GitHub }) {
+  constructor(addresses: CheckAddresses, { github, self }: OwnParts) {
     this.#addresses = addresses;
     this.#github = github;
+    this.#self = self;
   }
 
   async list(target: EffectTarget, key: EffectKey, signal: AbortSignal): Promise<readonly EffectRef[]> {
@@ -64,7 +68,7 @@ export class CheckRunEffect implements ConvergingAdapter {
     const runs = await this.#listRuns(target, signal);
     const own = runs.find((run) => String(run.id) === id);
     if (own === undefined) return;
-    const newest = runs.findLast((run) => isSameCheck(run, own)) ?? own;
+    const newest = runs.findLast((run) => run.name === own.name) ?? own;
     const isUpToDate = isSameText(newest, wanted);
     if (!isUpToDate && (newest !== own || (isCompleted(own) && !isCompleted(wanted)))) {
       await this.#release(target, own, signal);
@@ -97,7 +101,7 @@ export class CheckRunEffect implements ConvergingAdapter {
     const { status, conclusion, output } = run;
     const result = { status, conclusion, ...(output?.title && output.summary && { output }) };
     for (const other of runs) {
-      const isAbandoned = !isCompleted(other) && isSameCheck(other, run) && other.id < run.id;
+      const isAbandoned = !isCompleted(other) && other.name === run.name && other.id < run.id;
       if (isAbandoned) await this.#update(target, other, result, signal);
     }
   }
@@ -113,12 +117,14 @@ export class CheckRunEffect implements ConvergingAdapter {
     await ifFound(this.#github.request(UPDATE, { ...parameters, ...fields }, signal));
   }
 
-  /** Returns all runs of the commit, lowest id first. */
+  /** Returns our own runs of the commit, lowest id first. Any other App can copy an `external_id`. */
   async #listRuns(target: EffectTarget, signal: AbortSignal): Promise<readonly CheckRun[]> {
     const { repository, sha } = decodeTarget(target);
     const parameters = { ...splitRepository(repository), ref: sha, filter: 'all' };
     const pages = { route: LIST, parameters, schema: CheckRunSchema, listField: 'check_runs' };
-    return (await fetchAllPages(this.#github, pages, signal)).items.toSorted(byId);
+    const login = await this.#self();
+    const { items } = await fetchAllPages(this.#github, pages, signal);
+    return items.filter(({ app }) => isSameLogin(`${app?.slug}[bot]`, login)).sort(byId);
   }
 }
 
@@ -136,10 +142,6 @@ function buildFields(target: EffectTarget, marker: Marker, body: unknown, addres
 
 function isCompleted({ status }: Pick<CheckRun, 'status'>): boolean {
   return status === 'completed';
-}
-
-function isSameCheck(a: CheckRun, b: CheckRun): boolean {
-  return a.name === b.name && a.app?.slug === b.app?.slug;
 }
 
 function isSameText(run: CheckRun, wanted: Omit<CheckRun, 'id'>): boolean {
