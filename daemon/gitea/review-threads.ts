@@ -62,14 +62,17 @@ export class GiteaReviewThreads implements ReviewThreads {
 }
 
 function toReviewThread({ root, replies, sha }: Thread, remark: string, self: string | undefined): ReviewThread {
-  const isResolvedByUs = parseField(root.body, 'resolved') !== undefined;
+  const { resolver } = root;
+  const isResolvedByUs =
+    parseField(root.body, 'resolved') !== undefined || (Boolean(resolver) && isSameLogin(resolver?.login, self));
   return {
     id: String(root.id),
     remark,
-    isResolved: isResolvedByUs || Boolean(root.resolver),
+    isResolved: isResolvedByUs || Boolean(resolver),
     isAnswered: replies.some(({ user, body }) => !isSameLogin(user?.login, self) && !isBareRequest(body)),
     // Collapsing a thread that is already marked as resolved is not feedback on the remark.
-    ...(!isResolvedByUs && isPerson(root.resolver, self) && { isResolvedByPerson: true }),
+    ...(!isResolvedByUs && isPerson(resolver, self) && { resolvedBy: resolver?.login }),
+    ...(isResolvedByUs && { isResolvedByUs }),
     path: root.path,
     ...(root.position > 0 && { line: root.position }),
     head: sha,

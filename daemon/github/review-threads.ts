@@ -127,15 +127,17 @@ function toThread(thread: Thread, self: string | undefined): ReviewThread[] {
 function readFeedback(
   { isResolved, resolvedBy, remark }: Thread,
   self: string | undefined,
-): Pick<ReviewThread, 'isResolvedByPerson' | 'hasThumbsUp' | 'hasThumbsDown'> {
+): Pick<ReviewThread, 'resolvedBy' | 'isResolvedByUs' | 'hasThumbsUp' | 'hasThumbsDown'> {
   // `resolvedBy` is a `User` for an App too, whose login then has the suffix.
   const isPerson = (login: string | undefined) =>
     login !== undefined && !login.endsWith('[bot]') && login.toLowerCase() !== self?.toLowerCase();
+  const resolver = isResolved ? resolvedBy?.login : undefined;
   const groups = remark?.nodes[0]?.reactionGroups ?? [];
   const hasReaction = (wanted: string) =>
     groups.some(({ content, reactors }) => content === wanted && reactors.nodes.some((each) => isPerson(each?.login)));
   return {
-    ...(isResolved && isPerson(resolvedBy?.login) && { isResolvedByPerson: true }),
+    ...(isPerson(resolver) && { resolvedBy: resolver }),
+    ...(resolver !== undefined && resolver.toLowerCase() === self?.toLowerCase() && { isResolvedByUs: true }),
     ...(hasReaction('THUMBS_UP') && { hasThumbsUp: true }),
     ...(hasReaction('THUMBS_DOWN') && { hasThumbsDown: true }),
   };

@@ -5,10 +5,11 @@ import { type Advice, selectAdvice } from '../../roles/general/review/advice.ts'
 import { needsCheck } from '../../roles/general/review/check/check-findings.ts';
 import { checkNewFindings } from '../../roles/general/review/check/recorded-check.ts';
 import { createFileReader } from '../../roles/general/review/note.ts';
-import { bySeverityDesc, isUnresolved, planReview, type RemarkAtForge } from '../../roles/general/review/plan.ts';
+import { bySeverityDesc, planReview, type RemarkAtForge } from '../../roles/general/review/plan.ts';
 import { withForgeState } from '../../roles/general/review/posted-comments.ts';
 import { readPublished } from '../../roles/general/review/published.ts';
 import { loadPullRecords, type PullRecords } from '../../roles/general/review/pull-records.ts';
+import { isOpenRemark } from '../../roles/general/review/remarks.ts';
 import type { ReadFile } from '../../roles/general/review/repeats.ts';
 import { collectAllRemarks } from '../../roles/general/review/restore-remarks.ts';
 import { formatPlainFix } from '../../roles/general/review/summary.ts';
@@ -67,7 +68,7 @@ export async function collectFindings(
   const findings: ReviewFinding[] = [];
   const sorted = open.toSorted(bySeverityAndPlace);
   for (const remark of sorted) findings.push(await toFinding(remark, head.sha, read, redact));
-  const unresolved = remarks.filter(isUnresolved);
+  const unresolved = remarks.filter(isOpenRemark);
   const advice = selectAdvice(recorded.reviews, unresolved);
   return { findings, remarks: sorted, hidden: unresolved.length - open.length, advice, recorded };
 }

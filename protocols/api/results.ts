@@ -3,6 +3,7 @@ import { PROOF_RESULTS } from '../display/proof-text.ts';
 import { SUBJECT_STATUSES } from '../display/results-text.ts';
 import { KindSchema, SeveritySchema } from '../events/event.ts';
 import { EventIdSchema } from '../ids.ts';
+import { DismissalSchema } from '../work/dismissal.ts';
 import { ReviewStateSchema } from '../work/review-state.ts';
 import { AskedTreeSchema } from './ask.ts';
 import type { Endpoints } from './endpoint.ts';
@@ -40,6 +41,8 @@ const SubjectLineSchema = z.object({
   at: z.int(),
   /** Those that are neither fixed, resolved nor dismissed. */
   findings: SeverityCountsSchema,
+  /** Findings that people dismissed. Absent: none. */
+  dismissed: z.array(DismissalSchema.extend({ severity: SeveritySchema })).optional(),
 });
 export type SubjectLine = z.infer<typeof SubjectLineSchema>;
 
@@ -55,12 +58,19 @@ const FindingProofSchema = z.object({
 export type FindingProof = z.infer<typeof FindingProofSchema>;
 
 const SubjectFindingSchema = z.object({
+  /** Of a remark on a pull request, such as `F-1a2b3c`. */
+  id: z.string().optional(),
   severity: SeveritySchema,
   title: z.string(),
   /** Markdown. */
   detail: z.string(),
-  /** reported: not a remark of a published review, so its outcome is not tracked. */
+  /**
+   * reported: not a remark of a published review, so its outcome is not tracked. resolved: a person resolved its thread
+   * or overrode it.
+   */
   state: z.enum(['open', 'reported', 'fixed', 'resolved', 'withdrawn', 'rejected']),
+  /** Who dismissed a resolved or withdrawn finding. */
+  dismissal: DismissalSchema.optional(),
   generals: z.array(z.string()),
   path: z.string().optional(),
   /** In the file at `head`. */
@@ -128,10 +138,22 @@ const ReviewLineSchema = z.object({
 });
 export type ReviewLine = z.infer<typeof ReviewLineSchema>;
 
+/** A person's decision that one commit passes the check. */
+export const HeadOverrideSchema = z.object({
+  head: z.string(),
+  /** Name of the base branch. */
+  base: z.string(),
+  by: z.string(),
+  reason: z.string(),
+  at: z.int(),
+});
+
 const SubjectViewSchema = SubjectLineSchema.extend({
   author: z.string().optional(),
   /** Of an open pull request. */
   review: ReviewViewSchema.optional(),
+  /** Oldest first. Absent: none. */
+  overrides: z.array(HeadOverrideSchema).optional(),
   links: z.array(z.object({ name: z.string(), url: z.string() })),
   /** Unfixed ones first, then reproduced ones, then by severity. */
   findings: z.array(SubjectFindingSchema),

@@ -89,9 +89,9 @@ describe('remarks at GitHub and what comes of them', () => {
       }
       const now = await threads.ours(target, SIGNAL);
       assert.deepEqual(
-        now.map((each) => [each.isResolved, each.isResolvedByPerson, each.hasThumbsUp, each.hasThumbsDown]),
+        now.map((each) => [each.isResolved, each.resolvedBy, each.hasThumbsUp, each.hasThumbsDown]),
         [
-          [true, true, true, undefined],
+          [true, 'bob', true, undefined],
           [true, undefined, undefined, undefined],
           [true, undefined, undefined, undefined],
         ],

@@ -79,7 +79,6 @@ export function knownRemark(fields: Partial<RemarkAtForge> = {}): RemarkAtForge 
     isOnLine: true,
     isByRules: false,
     lineNow: 2,
-    isClosed: false,
     isInChange: true,
     ...fields,
   };

@@ -13,8 +13,8 @@ export function formatIncompleteNotice(incomplete: Incomplete, redact: Redact): 
   const { cause, retryAt } = incomplete;
   const hint =
     cause === 'size'
-      ? 'Split the pull request or exclude files with `reviews.paths` in `.mindmesh.yaml`, then comment `/mindmesh review`.'
-      : 'Comment `/mindmesh review` to retry.';
+      ? 'Split the pull request or exclude files with `reviews.paths` in `.mindmesh.yaml`. A maintainer can then comment `/mindmesh review`.'
+      : 'A maintainer can comment `/mindmesh review` to retry.';
   return `${formatIncompleteReason(incomplete, redact)} ${retryAt === undefined ? hint : 'The review will be retried.'}`;
 }
 

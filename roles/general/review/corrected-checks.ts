@@ -21,13 +21,18 @@ export interface CorrectedCheck {
   readonly body: CheckBody;
 }
 
-/** Returns corrected checks for generals whose check counted a remark that has since been dismissed. */
+/**
+ * Returns corrected checks for generals whose check counted a remark that has since been rejected, withdrawn or
+ * overridden. A resolved thread corrects none, because it can be reopened.
+ */
 export async function correctChecks(input: CorrectedChecksInput): Promise<readonly CorrectedCheck[]> {
   const corrected: CorrectedCheck[] = [];
   let shown: readonly ForgeCheck[] | undefined;
   for (const review of input.reviews.filter(({ hasCheck, isDead }) => hasCheck && !isDead)) {
     const own = input.remarks.filter(({ by, isOfChecks }) => by.includes(review.general) && !isOfChecks);
-    const dismissed = own.filter(({ dismissal }) => dismissal !== undefined);
+    const dismissed = own.filter(
+      ({ dismissal, isRejected }) => isRejected || (dismissal !== undefined && dismissal.how !== 'resolved'),
+    );
     if (dismissed.length === 0) continue;
     const body = buildCorrectedBody(review, own, input.redact);
     if (!dismissed.some((remark) => isFoundIn(review, remark))) {
@@ -43,7 +48,7 @@ export async function correctChecks(input: CorrectedChecksInput): Promise<readon
 
 /** Omits the model's summary and recommendations, which may be based on a dismissed remark. */
 function buildCorrectedBody(review: Review, remarks: readonly RemarkAtForge[], redact: Redact): CheckBody {
-  const open = remarks.filter((each) => isOpenRemark(each) && !each.isClosed).sort(bySeverityDesc);
+  const open = remarks.filter(isOpenRemark).sort(bySeverityDesc);
   const answer = { ...review.answer, summary: '', recommendations: [], findings: open.map(toFinding) };
   const analysis = { ...review, answer, usage: NO_USAGE, isBlocked: open.some(({ isBlocking }) => isBlocking) };
   return buildCheckBody(analysis, { name: review.general, redact, isPullRequest: true });

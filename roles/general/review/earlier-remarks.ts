@@ -6,8 +6,8 @@ import { withCurrentTitle } from '../rules/legacy.ts';
 import { hasId, type Remark } from './remarks.ts';
 
 /**
- * An earlier remark, as a reviewer sees it. `settled`: fixed by new commits. `closed`: withdrawn, or a user resolved
- * its thread. `open`: neither.
+ * An earlier remark, as a reviewer sees it. `settled`: fixed by new commits. `closed`: dismissed by a person.
+ * `open`: neither.
  */
 export const EarlierRemarkSchema = z
   .object({
@@ -47,7 +47,7 @@ export function toEarlierRemarks(
   threads: readonly ReviewThread[],
   general: string,
 ): EarlierRemark[] {
-  const known = remarks.filter(({ dismissal }) => dismissal !== 'rejected');
+  const known = remarks.filter(({ isRejected }) => !isRejected);
   const all = known.map((remark): EarlierRemark => {
     const { id, head, path, line, severity, title, detail, isByRules, isBlocking, isOfChecks, by } = remark;
     const thread = threads.find((each) => hasId(remark, each.remark));
@@ -65,16 +65,16 @@ export function toEarlierRemarks(
       ...(isBlocking && { isGrave: isBlocking }),
       ...(remark.isWish && { isWish: true }),
       ...(thread?.isAnswered === true && { isAnswered: true }),
-      state: deriveState(remark, thread),
+      state: deriveState(remark),
     };
   });
   const kept = new Set(all.toSorted((a, b) => retentionRank(a) - retentionRank(b)).slice(-MAX_EARLIER_REMARKS));
   return all.filter((each) => kept.has(each));
 }
 
-function deriveState({ isSettled, dismissal }: Remark, thread: ReviewThread | undefined): EarlierRemark['state'] {
+function deriveState({ isSettled, dismissal }: Remark): EarlierRemark['state'] {
   if (dismissal !== undefined) return 'closed';
-  return isSettled ? 'settled' : thread?.isResolved === true ? 'closed' : 'open';
+  return isSettled ? 'settled' : 'open';
 }
 
 /** A general's own open remarks decide its check, so they are dropped last. Ties keep the newest. */

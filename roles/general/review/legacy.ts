@@ -17,6 +17,8 @@ const ITEM = new RegExp(
 );
 const REMARK_MARKER = / <!-- remark=(?<id>[0-9a-f]{6})(?:(?<blocking> blocking)| test=(?<wish>\w+))? -->$/;
 const FINDERS_SUFFIX = / <sub>(?<who>[^<]*)<\/sub>$/;
+/** Precedes the finders. 17d5b54b takes it for one of them, and may write it back. */
+const FINDING_ID = /^\W*F-[0-9a-f]{6}\W*$/;
 const ALSO_SUFFIX = / · also (?<who>[^·]*)$/;
 const LOCATION_SUFFIX =
   / \(\[?(`+) ?(?<path>[^`]+?)(?::(?<line>\d+))? ?\1(?:\]\(\S*\/blob\/(?<head>[0-9a-f]+)\/\S*\))?\)$/;
@@ -101,7 +103,10 @@ function parseItem(row: string, severity: Severity, section: Section): SummaryIt
 function parseFinders(row: string, { who, isByRules }: Section) {
   const named = FINDERS_SUFFIX.exec(row)?.groups?.who;
   if (named !== undefined) {
-    const by = named.replace(RULES_SUFFIX, '').split(', ').filter(Boolean);
+    const by = named
+      .replace(RULES_SUFFIX, '')
+      .split(', ')
+      .filter((each) => each !== '' && !FINDING_ID.test(each));
     return { by, isByRules: named.endsWith(RULES_SUFFIX), rest: row.replace(FINDERS_SUFFIX, '') };
   }
   const others = ALSO_SUFFIX.exec(row)?.groups?.who?.split(', ') ?? [];

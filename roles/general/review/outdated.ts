@@ -5,6 +5,7 @@ import { isIssueOnly, isPullRequestResumed, isReconciledState, isThreadChange } 
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import type { EventHistoryParts } from '../../replica/queries/event-histories.ts';
+import { listOverrides } from '../../replica/queries/overrides.ts';
 import { iterateNewestEvents } from '../../replica/queries/subject-events.ts';
 import { listRecordPositions } from '../../replica/tables/record-positions.ts';
 import type { Row } from '../../replica/tables/rows.ts';
@@ -33,7 +34,10 @@ export async function* findOutdatedSubjects(parts: OutdatedParts, signal: AbortS
     if (++count % SLICE.events === 0) await sleep(parts.runtime, SLICE.pauseMs, signal);
     if (line.at < since || signal.aborted) return;
     if (seen.has(line.subject) || isIssueOnly(line)) continue;
-    const subject = findAffectedPull(line, parts.tables) ?? (await findPullOfChecks(line, parts));
+    const isDecided = listOverrides(line.subject, parts.tables).some(({ eventId }) => eventId === line.eventId);
+    const subject = isDecided
+      ? line.subject
+      : (findAffectedPull(line, parts.tables) ?? (await findPullOfChecks(line, parts)));
     if (subject === undefined || seen.has(subject)) continue;
     seen.add(subject);
     if (!isUpToDate(subject, await loadPullRecords(subject, parts))) yield subject;

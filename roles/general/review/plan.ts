@@ -2,7 +2,7 @@ import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import type { RepositorySettings } from '../../../protocols/repositories/repository-settings.ts';
 import type { Proof } from '../../../protocols/work/proof.ts';
 import type { Advice } from './advice.ts';
-import { isOpenRemark, type Remark } from './remarks.ts';
+import { type DismissedRemark, isDismissedRemark, isOpenRemark, type Remark } from './remarks.ts';
 import type { Suggestion } from './suggestion.ts';
 
 /** A remark with its state on the forge. */
@@ -15,8 +15,8 @@ export interface RemarkAtForge extends Remark {
   readonly posted?: 'on its line' | 'in its text';
   /** Whether the pull request changes the file `path`. */
   readonly isInChange: boolean;
-  /** Whether people resolved its thread. */
-  readonly isClosed: boolean;
+  /** Set if it is open although its thread is resolved, because no person did that. */
+  readonly isResolvedByNobody?: true;
   /** Node id of its unresolved thread. */
   readonly thread?: string;
   readonly proof?: Proof;
@@ -50,17 +50,13 @@ export interface ReviewPlan {
   readonly blocking: readonly RemarkAtForge[];
   readonly open: readonly RemarkAtForge[];
   readonly settled: readonly RemarkAtForge[];
-  readonly withdrawn: readonly RemarkAtForge[];
-  /** Threads of settled and dismissed remarks. */
+  /** Most severe first. */
+  readonly dismissed: readonly DismissedRemark<RemarkAtForge>[];
+  /** Unresolved threads of remarks that are no longer open. */
   readonly resolved: readonly RemarkAtForge[];
   readonly advice: readonly Advice[];
   /** Where the summary is written, if anywhere. */
   readonly summary: 'comment' | 'review' | 'check' | undefined;
-}
-
-/** Whether a remark is open, and people have not resolved its thread. */
-export function isUnresolved(remark: RemarkAtForge): boolean {
-  return isOpenRemark(remark) && !remark.isClosed;
 }
 
 /** More inline comments than this would not be read. */
@@ -78,7 +74,7 @@ export function planReview({
 }: ReviewPlanInput): ReviewPlan {
   const shown = remarks.filter(({ severity }) => settings.severity === 'low' || isAtLeast(severity, settings.severity));
   const settled = shown.filter(({ isSettled }) => isSettled);
-  const open = shown.filter(isUnresolved).sort(bySeverityDesc);
+  const open = shown.filter(isOpenRemark).sort(bySeverityDesc);
   const unposted =
     allowed.review && !isReviewed ? open.filter((each) => each.posted === undefined && !each.isWish) : [];
   const lines = unposted.filter((each) => settings.show !== 'summary' && each.isOnLine && each.lineNow !== undefined);
@@ -90,7 +86,7 @@ export function planReview({
     blocking,
     open,
     settled,
-    withdrawn: shown.filter(({ dismissal }) => dismissal === 'withdrawn'),
+    dismissed: shown.filter(isDismissedRemark).sort(bySeverityDesc),
     resolved: shown.filter((each) => !isOpenRemark(each) && each.thread !== undefined),
     advice,
     summary: chooseSummaryTarget({ settings, allowed, hasContent, hasNotice: hasNotice || hasObjection }),

@@ -35,8 +35,8 @@ export function deriveReviewKey(subject: string, head: string, event: MeshEvent)
 }
 
 /**
- * Adds the current state to remarks: whether a review contains them, whether people closed them, where their lines
- * are now, whether their fixes apply there, and their proofs.
+ * Adds the current state to remarks: whether a review contains them, where their lines are now,
+ * whether their fixes apply there, and their proofs.
  */
 export async function withForgeState(
   remarks: readonly Remark[],
@@ -58,7 +58,7 @@ export async function withForgeState(
       posted:
         findPosting(written, remark) ?? (thread && 'on its line') ?? (remark.isRestored ? 'in its text' : undefined),
       isInChange: remark.path !== undefined && files.has(remark.path),
-      isClosed: isOpenRemark(remark) && thread?.isResolved === true,
+      ...(isOpenRemark(remark) && thread?.isResolved && { isResolvedByNobody: true }),
       thread: thread?.isResolved === false ? thread.id : undefined,
       lineNow: isOpenRemark(remark) ? await findCommentLine(remark, files, pull.head.sha, read) : undefined,
       proof: selectProof(remark, proofs),

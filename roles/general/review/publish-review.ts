@@ -10,6 +10,7 @@ import type { Syntax } from '../../ports/code/syntax.ts';
 import type { Effect, EffectResult, EffectService } from '../../ports/effects.ts';
 import type { Forge, ForgePullRequest } from '../../ports/forge/forge.ts';
 import type { ReviewThread, ReviewThreads } from '../../ports/forge/review-threads.ts';
+import { getHeadOverride } from '../../replica/queries/overrides.ts';
 import { withCurrentName } from '../../replica/tables/connections.ts';
 import { getSubjectNumber } from '../../replica/tables/pulls.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
@@ -20,18 +21,19 @@ import { loadSettingsWithProblems } from '../settings/repository-settings.ts';
 import { selectAdvice } from './advice.ts';
 import { checkNewFindings, type RecordedCheckParts } from './check/recorded-check.ts';
 import { correctChecks } from './corrected-checks.ts';
+import { loadRemarks } from './current-remarks.ts';
+import { formatLiftedRequest } from './dismissals/summary-text.ts';
 import { findReviewGaps, isFullyRead, selectReviewsForHead } from './gaps.ts';
 import { SUMMARY_SLOT } from './history.ts';
 import { isLagging } from './lag.ts';
 import { countOutcomes, type OutcomeParts } from './outcomes/count-outcomes.ts';
-import { isUnresolved, planReview, type RemarkAtForge, type ReviewPlan } from './plan.ts';
+import { planReview, type RemarkAtForge, type ReviewPlan } from './plan.ts';
 import { deriveReviewKey, encodeRemarks, withForgeState } from './posted-comments.ts';
 import { requestProofs } from './proof-requests.ts';
 import { formatProofNote } from './proof-text.ts';
 import { isOpening, readPublished } from './published.ts';
-import { loadVerdicts, type PullRecords } from './pull-records.ts';
-import { collectRemarks, hasId } from './remarks.ts';
-import { collectAllRemarks } from './restore-remarks.ts';
+import { type PullRecords, reloadDecisions } from './pull-records.ts';
+import { collectRemarks, hasId, isOpenRemark, type Remark } from './remarks.ts';
 import { formatLineComment, formatReviewSummary, formatReviewText, type SummaryFacts } from './summary.ts';
 import { encodeCoverage, summaryKey } from './summary-coverage.ts';
 
@@ -59,8 +61,8 @@ const SHIPPED_TITLES = GENERALS.map(({ name, title }) => [name, title] as const)
 /**
  * Checks new findings, and updates a pull request from the records: one review of its newest commit with remarks on
  * lines, their proofs, resolved threads for settled remarks, and the summary last. Each is an effect, so a node that is
- * interrupted can start again without duplicates. A closed or locked pull request gets nothing, and neither does one
- * whose newest commit has no review yet.
+ * interrupted can start again without duplicates. A closed or locked pull request gets nothing, and one whose
+ * newest commit has no review yet gets only the decisions of people.
  * @returns `lagging` if the forge does not show the reviewed commit yet
  */
 export async function publishReview(
@@ -71,7 +73,7 @@ export async function publishReview(
   signal: AbortSignal,
 ): Promise<'lagging' | undefined> {
   const { forge, service, syntax, redact } = parts;
-  const { event, reviews, written } = unchecked;
+  const { event, reviews, written, decided } = unchecked;
   const allowed = {
     comment: service.serves('comment'),
     review: service.serves('review'),
@@ -86,7 +88,10 @@ export async function publishReview(
   const head = pull.head.sha;
   // Not every forge reports the current state; the event has the earlier one.
   const isLocked = pull.locked ?? event.data.readers === 'nobody';
-  if (pull.state !== 'open' || isLocked || !reviews.some(({ note }) => note.head === head)) return undefined;
+  const isUnreviewed = !reviews.some(({ note }) => note.head === head);
+  const writtenAt = Math.max(-1, ...written.flatMap(({ key, at }) => (key === summaryKey(subject) ? at : [])));
+  if (pull.state !== 'open' || isLocked || (isUnreviewed && decided.every(({ at }) => at < writtenAt)))
+    return undefined;
   const branch = event.data.defaultBranch;
   const settingsSource = { repository: at.repository, branch, forge, share: parts.reads?.forEvent(event), signal };
   const {
@@ -95,37 +100,44 @@ export async function publishReview(
   } = await loadSettingsWithProblems(settingsSource);
   const published = await readPublished(at, event, parts.threads, signal);
   const { threads } = published;
-  const loadRemarks = ({ verdicts }: PullRecords) => {
-    const found = collectAllRemarks(reviews, published, { head, redact, verdicts })
-      // A check that failed at an earlier commit says nothing about this one.
-      .filter((remark) => remark.isOfChecks !== true || remark.isSettled || remark.head === head);
-    return withForgeState(found, unchecked, { pull, threads, forge, syntax, redact, signal });
+  const locate = (found: readonly Remark[]) => {
+    // A check that failed at an earlier commit says nothing about this one.
+    const current = found.filter((remark) => remark.isOfChecks !== true || remark.isSettled || remark.head === head);
+    return withForgeState(current, unchecked, { pull, threads, forge, syntax, redact, signal });
   };
-  const all = await loadRemarks(unchecked);
+  const read = await loadRemarks({ subject, eventId: event.id, head, recorded: unchecked, published }, parts);
+  const all = await locate(read.remarks);
   const scope = {
     ...at,
     subject,
     commits: { base: pull.base.sha, head },
     paths: lacksExclusions ? undefined : settings.paths,
   };
-  const isChecked = await checkNewFindings(scope, { ...unchecked, all }, parts, signal);
-  const recorded = isChecked ? { ...unchecked, ...(await loadVerdicts(subject, parts)) } : unchecked;
+  const isChecked = !isUnreviewed && (await checkNewFindings(scope, { ...unchecked, all }, parts, signal));
+  const recorded = isChecked || read.hasRecorded ? await reloadDecisions(subject, unchecked, parts) : unchecked;
   // The pull request may have been closed or updated during the model call.
   if (isChecked && parts.model !== undefined && !(await isStillAt(head, at, forge, signal))) return undefined;
-  const remarks = recorded.verdicts.length === unchecked.verdicts.length ? all : await loadRemarks(recorded);
+  const isSame = recorded.verdicts.length === unchecked.verdicts.length && !read.hasRecorded;
+  const remarks = isSame ? all : await locate(read.collect(reviews, recorded.verdicts));
+  const override = getHeadOverride(subject, { base: pull.base.ref, head }, parts.tables);
   const key = deriveReviewKey(subject, head, event);
   const gaps = findReviewGaps(head, recorded, redact);
   const hasSummary = published.summary !== undefined || written.some((each) => each.key === summaryKey(subject));
   const plan = planReview({
     remarks,
     settings,
-    allowed: { ...allowed, verdicts: options.verdicts },
-    isReviewed: written.some((each) => each.key === key),
+    allowed: { ...allowed, verdicts: options.verdicts && override === undefined },
+    isReviewed: isUnreviewed || written.some((each) => each.key === key),
     hasPublished: written.length > 0 || hasSummary,
     hasNotice: gaps.some(({ needsNotice }) => needsNotice) || hasSummary,
-    advice: selectAdvice(reviews, remarks.filter(isUnresolved)),
+    advice: selectAdvice(reviews, remarks.filter(isOpenRemark)),
   });
-  const facts = { ...buildSummaryFacts(pull, plan, recorded, redact), isStandalone: options.isStandalone };
+  const facts = {
+    ...buildSummaryFacts(pull, plan, recorded, redact),
+    isStandalone: options.isStandalone,
+    override,
+    isUnreviewed,
+  };
   const perform = (effect: Pick<Effect, 'name' | 'kind' | 'target' | 'body' | 'key' | 'isStanding' | 'says'>) => {
     const work = { eventId: event.id, slot: SUMMARY_SLOT, hops: event.hops + 1, isRepeat: false };
     return service.perform({ ...work, ...effect }, signal);
@@ -152,7 +164,9 @@ export async function publishReview(
   const pullFacts = { subject, repository: at.repository, remarks, reviews, threads };
   await countOutcomes(pullFacts, plan.summary === 'review' ? [] : [...lines], parts);
   const shown = open.filter(({ posted }) => plan.summary !== undefined || posted !== undefined);
-  await requestProofs({ event, subject, pull, least: settings.prove, remarks: shown }, parts);
+  if (!isUnreviewed) await requestProofs({ event, subject, pull, least: settings.prove, remarks: shown }, parts);
+  // The first summary, and a review of this commit, come with its result.
+  if (isUnreviewed && (!hasSummary || plan.summary !== 'comment')) return undefined;
   await writeSummary({ ...publication, facts: { ...facts, open } });
   if (plan.summary !== undefined) await countOutcomes(pullFacts, open, parts);
   return undefined;
@@ -169,7 +183,7 @@ export function buildSummaryFacts(
   return {
     open: plan.open,
     settled: plan.settled,
-    withdrawn: plan.withdrawn.length,
+    dismissed: plan.dismissed,
     advice: plan.advice,
     reviews: newest,
     head,
@@ -209,7 +223,7 @@ async function writeReview({ key, at, head, facts, plan, perform }: Publication)
 }
 
 function buildReviewBody(text: string, sha: string, { lines, blocking }: ReviewPlan, facts: SummaryFacts): ReviewBody {
-  const isBlocking = [...lines, ...blocking].some((remark) => remark.isBlocking);
+  const isBlocking = facts.override === undefined && [...lines, ...blocking].some((remark) => remark.isBlocking);
   const comments = lines.flatMap((remark) => {
     const { id, path, lineNow, suggestion } = remark;
     if (path === undefined || lineNow === undefined) return [];
@@ -251,7 +265,7 @@ async function writeProofs(
   return noted;
 }
 
-/** Resolves the threads of settled and dismissed remarks. */
+/** Resolves the threads of remarks that are no longer open. */
 async function resolveThreads({ subject, at, plan, perform }: Publication): Promise<void> {
   for (const { id, thread = '' } of plan.resolved) {
     const key = sharedKey(subject, `resolved ${id}`);
@@ -260,23 +274,22 @@ async function resolveThreads({ subject, at, plan, perform }: Publication): Prom
   }
 }
 
-/** Dismisses reviews that requested changes, when no blocking remark is open any more. */
+/** Dismisses reviews that requested changes, when no blocking remark is open any more, or the head is overridden. */
 async function dismissReviews(
   publication: Publication,
   { threads }: PublishReviewParts,
   signal: AbortSignal,
 ): Promise<void> {
-  const { subject, at, plan, recorded, perform } = publication;
-  const ended = [...plan.settled, ...plan.withdrawn].filter(({ isBlocking }) => isBlocking);
-  if (plan.open.some(({ isBlocking }) => isBlocking) || ended.length === 0) return;
+  const { subject, at, facts, plan, recorded, perform } = publication;
+  const lifted = [...plan.settled, ...plan.dismissed, ...(facts.override ? plan.open : [])];
+  const blocking = lifted.filter(({ isBlocking }) => isBlocking);
+  if (blocking.length === 0 || (!facts.override && plan.open.some(({ isBlocking }) => isBlocking))) return;
   const ids = recorded.written.filter(({ kind }) => kind === 'review').map(({ ref }) => ref.id);
   // The records of the reviews with those remarks have expired.
-  if ([...plan.settled, ...plan.withdrawn].some(({ isRestored }) => isRestored)) {
+  if (lifted.some(({ isRestored }) => isRestored)) {
     ids.push(...((await unlessRefused(threads?.requestsForChanges(at, signal), signal)) ?? []));
   }
-  const message = ended.every(({ isSettled }) => isSettled)
-    ? 'The requested changes have been made.'
-    : 'This review no longer requests changes: a remark was withdrawn.';
+  const message = formatLiftedRequest(blocking, facts.override, facts.redact);
   for (const id of new Set(ids)) {
     const key = sharedKey(subject, `dismissed ${id}`);
     const body = { review: id, message };
@@ -342,7 +355,7 @@ async function writeSummary(publication: Publication): Promise<void> {
     const last = recorded.written.findLast(({ kind }) => kind === 'review');
     const key = hasNewRemarks || last === undefined ? publication.key : last.key;
     const body = buildReviewBody(text, head, plan, facts);
-    const all = [...facts.open, ...facts.settled, ...plan.withdrawn];
+    const all = [...facts.open, ...facts.settled, ...plan.dismissed];
     const isOnLine = ({ posted }: RemarkAtForge) => posted === 'on its line';
     const ids = encodeRemarks({ lines: all.filter(isOnLine), blocking: all.filter((each) => !isOnLine(each)) });
     await ignoreStaleHead(perform({ ...standing, kind: 'review', target: at, body, key, says: `${ids} =${says}` }));

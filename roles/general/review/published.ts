@@ -9,6 +9,8 @@ import { summaryKey } from './summary-coverage.ts';
 export interface PublishedState {
   readonly threads: readonly ReviewThread[];
   readonly summary?: string;
+  /** Set if the forge rejected a read, so that the above may be missing. */
+  readonly isIncomplete?: boolean;
 }
 
 /**
@@ -26,12 +28,16 @@ export async function readPublished(
   if (source === undefined) return { threads: [] };
   const read = <T>(name: string, run: (signal: AbortSignal) => Promise<T>) => {
     const key = `${name} ${issueRef.repository}#${issueRef.number}`;
-    return unlessRefused(share({ key, of: 'subject', run }, signal), signal);
+    const reading = share({ key, of: 'subject', run }, signal).then((value) => ({ value }));
+    return unlessRefused(reading, signal);
   };
-  const threads = (await read('threads', (signal) => source.ours(issueRef, signal))) ?? [];
-  if (isOpening(event)) return { threads };
+  const ours = await read('threads', (signal) => source.ours(issueRef, signal));
+  const threads = ours?.value ?? [];
+  // The summary has the severity at which a person dismissed a finding.
+  if (isOpening(event) && threads.every(({ resolvedBy }) => resolvedBy === undefined))
+    return { threads, isIncomplete: ours === undefined };
   const summary = await read('summary', (signal) => source.summary(issueRef, summaryKey(event.subject), signal));
-  return { threads, summary };
+  return { threads, summary: summary?.value, isIncomplete: ours === undefined || summary === undefined };
 }
 
 /** Nothing can have been posted on a pull request before the event that opened it. */

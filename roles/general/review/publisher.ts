@@ -1,5 +1,6 @@
 import { plural } from '../../../lib/plural.ts';
 import { asMeshError } from '../../../protocols/errors.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
@@ -9,13 +10,16 @@ import { mayFinishChecks } from '../../policy/forges/forges.ts';
 import { StandbyRunner, type Turn } from '../../policy/standby-runner.ts';
 import type { Roster } from '../../ports/mesh/roster.ts';
 import type { Runtime } from '../../ports/runtime.ts';
+import { loadEventHistory } from '../../replica/queries/event-histories.ts';
+import { isOverrideRecord } from '../../replica/queries/overrides.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
+import { isThreadChangeRecord } from '../../replica/queries/thread-changes.ts';
 import { computeCheckDeadline } from './check/recorded-check.ts';
 import { isRefreshedCheck } from './merge-check/commit-check.ts';
 import { ClosedPullReader } from './outcomes/closed-pulls.ts';
 import { findAffectedPull, findOutdatedSubjects } from './outdated.ts';
 import { type PublishReviewOptions, type PublishReviewParts, publishReview } from './publish-review.ts';
-import { loadPullRecords } from './pull-records.ts';
+import { loadPullRecords, type PullRecords } from './pull-records.ts';
 import { RecordDebouncer } from './record-debouncer.ts';
 import { isUpToDate } from './summary-coverage.ts';
 import { computeWaitDeadline } from './wait-deadline.ts';
@@ -135,7 +139,7 @@ export class ReviewPublisher {
     const { runtime } = this.#parts;
     try {
       const recorded = await loadPullRecords(subject, this.#parts);
-      const { event } = recorded;
+      const event = recorded.event ?? (await this.#loadDecidingEvent(recorded));
       if (event === undefined || ((onlyIfOutdated || !isFirst) && isUpToDate(subject, recorded))) return undefined;
       const until = computeWaitDeadline(recorded.open, {
         now: runtime.wall(),
@@ -156,6 +160,12 @@ export class ReviewPublisher {
     }
   }
 
+  /** People also decide about remarks whose reviews have expired. */
+  async #loadDecidingEvent({ decided }: PullRecords): Promise<MeshEvent | undefined> {
+    const eventId = decided.at(-1)?.eventId;
+    return eventId && (await loadEventHistory(eventId, this.#parts)).event;
+  }
+
   #toProblem(error: unknown): PublishProblem {
     const { message: text, fix, retryable } = asMeshError(error);
     return { text, fix, ...(!retryable && { until: this.#parts.runtime.wall() + REFUSAL_TTL_MS }) };
@@ -172,13 +182,18 @@ function isRelevant(record: MeshRecord): boolean {
   return extractEventIds(record).length + extractJudgedSubjects(record).length > 0 || isRefreshedCheck(record);
 }
 
-/** Pull requests with a proof or a withdrawal. A verification needs no update: the node that ran it publishes next. */
+/**
+ * Pull requests with a proof or a decision of a person. A verification needs no update: the node that ran it publishes
+ * next.
+ */
 function extractJudgedSubjects(record: MeshRecord): readonly string[] {
+  if (isOverrideRecord(record)) return [record.subject];
   if (record.type !== 'action' || record.conversationId === undefined) return [];
-  if (record.actionType === REMARK_PROVED) return [record.conversationId];
-  if (record.actionType !== REMARKS_JUDGED) return [];
-  const { verdicts = [] } = JudgementSchema.safeParse(record.payload).data ?? {};
-  return verdicts.some(({ outcome }) => outcome === 'withdrawn') ? [record.conversationId] : [];
+  const { conversationId, actionType, payload } = record;
+  if (actionType === REMARK_PROVED || isThreadChangeRecord(record)) return [conversationId];
+  if (actionType !== REMARKS_JUDGED) return [];
+  const { verdicts = [] } = JudgementSchema.safeParse(payload).data ?? {};
+  return verdicts.some(({ outcome }) => outcome === 'withdrawn') ? [conversationId] : [];
 }
 
 /** Events with a finished review, and events that have ended. */

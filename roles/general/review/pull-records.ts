@@ -1,11 +1,15 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
+import type { ThreadChange } from '../../../protocols/work/dismissal.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { loadJudgements, type RecordedJudgement } from '../../replica/queries/judgements.ts';
+import { listFindingOverrides, listOverrides } from '../../replica/queries/overrides.ts';
 import { loadProofs, type RecordedProof } from '../../replica/queries/proofs.ts';
 import { loadDecidedEventIds } from '../../replica/queries/subject-events.ts';
+import { loadThreadChanges } from '../../replica/queries/thread-changes.ts';
 import type { EventHistory } from '../../replica/tables/event-history.ts';
 import { loadDetachedChecks } from './detached-checks.ts';
+import { type DecisionTime, listRecordedDismissals, listWithdrawals } from './dismissals/recorded-dismissals.ts';
 import {
   extractReviews,
   loadRecordedEffects,
@@ -13,6 +17,7 @@ import {
   type RecordedEffect,
   type RecordedReview,
 } from './history.ts';
+import { isOpening } from './published.ts';
 import type { Decision, Review } from './remarks.ts';
 import { selectVerdicts } from './verdicts.ts';
 
@@ -27,8 +32,12 @@ export interface PullRecords {
   readonly open: readonly EventHistory[];
   readonly written: readonly RecordedEffect[];
   readonly judgements: readonly RecordedJudgement[];
-  /** The verdicts of `judgements` that apply. */
+  /** The verdicts of `judgements` that apply, and the dismissals. */
   readonly verdicts: readonly Decision[];
+  /** The newest change of each thread. */
+  readonly threadChanges: readonly ThreadChange[];
+  /** Overrides, withdrawals and `threadChanges`, oldest first. */
+  readonly decided: readonly DecisionTime[];
   /** Oldest first. */
   readonly proofs: readonly RecordedProof[];
 }
@@ -64,14 +73,37 @@ export async function loadPullRecords(
   }
   const relevant = dropRedundantPasses(entries);
   const at = Math.max(0, ...relevant.map((each) => each.at));
-  const judged = await loadVerdicts(subject, parts);
+  const judged = await loadDecisions(subject, relevant, parts);
   const proofs = await loadProofs(subject, parts.tables);
   return { reviews: relevant.map(({ review }) => review), event, at, open, written, proofs, ...judged };
 }
 
-export async function loadVerdicts(subject: string, { tables }: EventHistoryParts) {
+async function loadDecisions(subject: string, reviews: readonly RecordedReview[], { tables }: EventHistoryParts) {
   const judgements = await loadJudgements(subject, tables);
-  return { judgements, verdicts: selectVerdicts(judgements) };
+  const threadChanges = await loadThreadChanges(subject, tables);
+  const overrides = listFindingOverrides(subject, tables);
+  const dismissed = listRecordedDismissals({ reviews, judgements, overrides, threadChanges });
+  const decided = [...listOverrides(subject, tables), ...listWithdrawals(judgements), ...threadChanges]
+    .map(({ at, eventId }): DecisionTime => ({ at, eventId }))
+    .sort((a, b) => a.at - b.at);
+  return { judgements, verdicts: [...selectVerdicts(judgements), ...dismissed], threadChanges, decided };
+}
+
+/** Returns the records with the newest checks and dismissals, but without reviews that have arrived since. */
+export async function reloadDecisions<T extends PullRecords>(
+  subject: string,
+  recorded: T,
+  parts: EventHistoryParts,
+): Promise<T> {
+  const { judgements, verdicts, threadChanges, decided } = await loadPullRecords(subject, parts);
+  return { ...recorded, judgements, verdicts, threadChanges, decided };
+}
+
+/** Whether the event that opened a pull request is still stored, so that none of its records has expired. */
+export async function hasAllRecords(subject: string, parts: EventHistoryParts): Promise<boolean> {
+  const oldest = (await loadDecidedEventIds(subject, parts.tables, Number.POSITIVE_INFINITY)).at(-1);
+  const event = oldest && (await loadEventHistory(oldest, parts)).event;
+  return event !== undefined && isOpening(event);
 }
 
 /**

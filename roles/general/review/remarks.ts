@@ -1,6 +1,7 @@
 import type { Severity } from '../../../protocols/events/event.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { computeDigest, type EventId, type SlotId } from '../../../protocols/ids.ts';
+import type { Dismissal } from '../../../protocols/work/dismissal.ts';
 import {
   type Answer,
   type Finding,
@@ -11,6 +12,7 @@ import {
 } from '../../../protocols/work/result.ts';
 import type { Verdict } from '../../../protocols/work/verdicts.ts';
 import { withCurrentTitle } from '../rules/legacy.ts';
+import { type Dismissed, exceedsDismissal, findDismissal } from './dismissals/dismissed.ts';
 import { isSameProblem, normalizeText } from './same-problem.ts';
 
 /** The recorded result of one general about one head of a pull request. */
@@ -54,8 +56,10 @@ export interface Remark {
   /** Generals that found it, in order. */
   readonly by: readonly string[];
   readonly isSettled: boolean;
-  /** Set if it turned out to be wrong: before it was published, or after an objection. It is then not settled. */
-  readonly dismissal?: 'rejected' | 'withdrawn';
+  /** Set if the check found it wrong before it was published. It is then not settled. */
+  readonly isRejected?: true;
+  /** Set if a person dismissed it. It is then neither settled nor rejected. */
+  readonly dismissal?: Dismissal;
   /** Set if it only asks for a test. */
   readonly isWish?: true;
   /** Whether a model is confident of it and it should block a merge. */
@@ -73,6 +77,8 @@ export interface Remark {
   readonly isRestored?: boolean;
 }
 
+export type DismissedRemark<T extends Remark = Remark> = T & { readonly dismissal: Dismissal };
+
 /** The check has compared a remark with others, so their wording no longer decides whether they are one problem. */
 interface Comparison {
   readonly remark: string;
@@ -81,7 +87,7 @@ interface Comparison {
 }
 
 /** What was decided about a remark after it was found. */
-export type Decision = Verdict | Comparison;
+export type Decision = Verdict | Comparison | Dismissed;
 
 export function listIds({ id, aliases = [] }: Pick<Remark, 'id' | 'aliases'>): readonly string[] {
   return [id, ...aliases];
@@ -91,9 +97,17 @@ export function hasId({ id, aliases }: Pick<Remark, 'id' | 'aliases'>, wanted: s
   return id === wanted || aliases?.includes(wanted) === true;
 }
 
-/** Whether it is neither settled nor dismissed. People may still have closed its thread. */
-export function isOpenRemark({ isSettled, dismissal }: Remark): boolean {
-  return !isSettled && dismissal === undefined;
+export function isOpenRemark({ isSettled, isRejected, dismissal }: Remark): boolean {
+  return !isSettled && !isRejected && dismissal === undefined;
+}
+
+export function isDismissedRemark<T extends Remark>(remark: T): remark is DismissedRemark<T> {
+  return remark.dismissal !== undefined;
+}
+
+/** Whether it fails the check while it is open. */
+export function isSeriousRemark({ severity, isWish }: Pick<Remark, 'severity' | 'isWish'>): boolean {
+  return !isWish && isAtLeast(severity, 'high');
 }
 
 /** Returns the id that the remark of each finding has, or has as an alias. */
@@ -141,24 +155,30 @@ export function collectRemarks(
   verdicts: readonly Decision[] = [],
 ): readonly Remark[] {
   const drafts = new Map<string, RemarkDraft>(
-    restored.map(({ by, isSettled: _, ...remark }) => [
+    restored.map(({ by, isSettled: _, dismissal: _dismissal, ...remark }) => [
       remark.id,
       { remark, finders: new Map(by.map((general) => [general, -1])), settledBy: new Set() },
     ]),
   );
   const findDraft = (id: string) => drafts.get(id) ?? drafts.values().find(({ remark }) => hasId(remark, id));
+  const dismissed = verdicts.filter((each) => each.outcome === 'dismissed');
+  // Neither wording nor a model may make a dismissal cover more than the person knew.
+  const widens = (a: DraftRemark, b: DraftRemark) =>
+    exceedsDismissal(listIds(a), b, dismissed) || exceedsDismissal(listIds(b), a, dismissed);
   for (const [reviewIndex, review] of reviews.entries()) {
     const { answer, general, note } = review;
     for (const id of answer.settled ?? []) findDraft(id)?.settledBy.add(general);
     if (note.ofChecks === true) settlePassedChecks(drafts, review);
     for (const [i, finding] of answer.findings.entries()) {
       if (!isAtLeast(finding.severity, note.least)) continue;
-      const found = { id: note.repeats?.[i] ?? deriveRemarkId(finding, review), ...toRemarkFields(finding, review) };
+      const named = { id: note.repeats?.[i] ?? deriveRemarkId(finding, review), ...toRemarkFields(finding, review) };
+      const isWorse = exceedsDismissal(listIds(findDraft(named.id)?.remark ?? named), named, dismissed);
+      const found = isWorse ? { ...named, id: computeDigest([named.id, note.head, named.severity], 6) } : named;
       // A check that fails again is a new remark, with its new text.
       if (note.ofChecks === true) drafts.delete(found.id);
-      const known =
-        findDraft(found.id) ??
-        drafts.values().find((draft) => looksAlike(draft, found) && !isLeftToCheck(draft.remark, found, verdicts));
+      const isMatch = (draft: RemarkDraft) =>
+        looksAlike(draft, found) && !isLeftToCheck(draft.remark, found, verdicts) && !widens(draft.remark, found);
+      const known = findDraft(found.id) ?? drafts.values().find(isMatch);
       const remark = known === undefined ? found : mergeMatches(known.remark, found);
       const finders = new Map([...(known?.finders ?? []), [general, reviewIndex]]);
       drafts.set(remark.id, { remark, finders, settledBy: known?.settledBy ?? new Set() });
@@ -170,15 +190,16 @@ export function collectRemarks(
     if (draft !== undefined) drafts.set(draft.remark.id, { ...draft, remark: { ...draft.remark, fix: undefined } });
   }
   for (const each of verdicts) {
-    if (each.outcome === 'merged') mergeDrafts(drafts, findDraft(each.remark), findDraft(each.into ?? ''));
+    const [from, into] = each.outcome === 'merged' ? [findDraft(each.remark), findDraft(each.into ?? '')] : [];
+    if (from && into && from !== into && !widens(from.remark, into.remark)) mergeDrafts(drafts, from, into);
   }
-  return [...drafts.values()].map((draft) =>
-    applyDismissal({ ...draft.remark, by: [...draft.finders.keys()], isSettled: isSettled(draft, reviews) }, verdicts),
-  );
+  return [...drafts.values()].map((draft) => {
+    const remark = { ...draft.remark, by: [...draft.finders.keys()], isSettled: isSettled(draft, reviews) };
+    return applyDecisions(remark, verdicts, dismissed);
+  });
 }
 
-function mergeDrafts(drafts: Map<string, RemarkDraft>, from?: RemarkDraft, into?: RemarkDraft): void {
-  if (from === undefined || into === undefined || from === into) return;
+function mergeDrafts(drafts: Map<string, RemarkDraft>, from: RemarkDraft, into: RemarkDraft): void {
   drafts.delete(from.remark.id);
   drafts.set(into.remark.id, {
     remark: absorb(into.remark, from.remark),
@@ -187,10 +208,13 @@ function mergeDrafts(drafts: Map<string, RemarkDraft>, from?: RemarkDraft, into?
   });
 }
 
-function applyDismissal(remark: Remark, verdicts: readonly Decision[]): Remark {
-  if (hasOutcome(remark, 'withdrawn', verdicts)) return { ...remark, isSettled: false, dismissal: 'withdrawn' };
+function applyDecisions(remark: Remark, verdicts: readonly Decision[], dismissed: readonly Dismissed[]): Remark {
+  // A finding that was fixed needed no dismissal, but a withdrawn one needed no fix.
+  const counting = dismissed.filter(({ dismissal }) => !remark.isSettled || dismissal.how === 'withdrawn');
+  const dismissal = findDismissal(listIds(remark), remark, counting);
+  if (dismissal !== undefined) return { ...remark, isSettled: false, dismissal };
   const isRejected = hasOutcome(remark, 'rejected', verdicts) && !isFact(remark);
-  return isRejected ? { ...remark, isSettled: false, dismissal: 'rejected' } : remark;
+  return isRejected ? { ...remark, isSettled: false, isRejected } : remark;
 }
 
 function hasOutcome(remark: DraftRemark, wanted: Decision['outcome'], verdicts: readonly Decision[]): boolean {

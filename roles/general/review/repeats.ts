@@ -1,5 +1,6 @@
 import { computeDigest } from '../../../protocols/ids.ts';
-import type { Answer, Finding } from '../../../protocols/work/result.ts';
+import { type Answer, type Finding, isTestSuggestion } from '../../../protocols/work/result.ts';
+import { isWorse } from './dismissals/dismissed.ts';
 import type { EarlierRemark } from './earlier-remarks.ts';
 import { createLineMapper } from './follow-line.ts';
 import { isSameProblem, normalizeText } from './same-problem.ts';
@@ -58,6 +59,9 @@ async function isRepeatOf(finding: Finding, earlier: EarlierRemark, head: string
   const { where = '', line, title } = finding;
   const { path = '', pathNow = path } = earlier;
   if (pathNow !== where) return false;
+  // People have not dismissed what they did not know.
+  const weight = { severity: finding.severity, isWish: isTestSuggestion(finding) || undefined };
+  if (earlier.state === 'closed' && isWorse(weight, earlier)) return false;
   if (line === undefined || earlier.line === undefined) {
     return line === earlier.line && earlier.isOwn && normalizeText(title) === normalizeText(earlier.title);
   }

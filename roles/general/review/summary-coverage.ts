@@ -2,30 +2,34 @@ import { sharedKey } from '../../../protocols/effects/effects.ts';
 import type { RecordedEffect } from './history.ts';
 import type { PullRecords } from './pull-records.ts';
 
-type Reviews = Pick<PullRecords, 'at' | 'reviews'> & Partial<Pick<PullRecords, 'judgements' | 'proofs'>>;
+type Reviews = Pick<PullRecords, 'at' | 'reviews'> & Partial<Pick<PullRecords, 'judgements' | 'proofs' | 'decided'>>;
 
 export function summaryKey(subject: string) {
   return sharedKey(subject, 'summary');
 }
 
 /**
- * Encodes which reviews, verdicts and proofs a summary covers: the time of the newest, and their count. The write time is not
- * enough, because reviews arrive while the request to the forge is in flight.
+ * Encodes which reviews, verdicts, proofs and decisions of people a summary covers: the time of the newest, and their
+ * count. The write time is not enough, because reviews arrive while the request to the forge is in flight.
  */
 export function encodeCoverage(recorded: Reviews): string {
   const { at, count } = measureCoverage(recorded);
   return `@${at}/${count}`;
 }
 
-function measureCoverage({ at, reviews, judgements = [], proofs = [] }: Reviews) {
-  const times = [...judgements.filter(({ verdicts }) => verdicts.length > 0), ...proofs].map((each) => each.at);
+function measureCoverage({ at, reviews, judgements = [], proofs = [], decided = [] }: Reviews) {
+  // A withdrawal is among the decisions.
+  const checks = judgements.filter(({ verdicts }) => verdicts.some(({ outcome }) => outcome !== 'withdrawn'));
+  const times = [...checks, ...proofs, ...decided].map((each) => each.at);
   return { at: Math.max(at, ...times), count: reviews.length + times.length };
 }
 
 /** Whether a summary covers every review that this node knows. */
 export function isUpToDate(subject: string, recorded: Reviews & Pick<PullRecords, 'written'>): boolean {
   const key = summaryKey(subject);
-  return recorded.reviews.length === 0 || recorded.written.some((each) => each.key === key && covers(each, recorded));
+  return (
+    measureCoverage(recorded).count === 0 || recorded.written.some((each) => each.key === key && covers(each, recorded))
+  );
 }
 
 function covers(summary: RecordedEffect, recorded: Reviews): boolean {

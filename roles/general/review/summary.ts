@@ -1,5 +1,8 @@
 import { plural } from '../../../lib/plural.ts';
+import { formatDismissed } from '../../../protocols/display/dismissal-text.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
+import { formatFindingId } from '../../../protocols/work/finding-id.ts';
+import type { Override } from '../../replica/queries/overrides.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import {
   indentBlocks,
@@ -13,17 +16,27 @@ import {
 } from '../markdown/outgoing.ts';
 import { hasCodeBlock, joinBlocks } from '../markdown/result-comment.ts';
 import type { Advice } from './advice.ts';
+import { formatDismissedList, formatNextSteps, formatOverrideNote } from './dismissals/summary-text.ts';
 import type { ReviewGap } from './gaps.ts';
 import { chooseOpeningSentence, type OpeningFacts } from './opening-sentence.ts';
 import { bySeverityDesc, type RemarkAtForge, type ReviewPlan } from './plan.ts';
 import { formatProof, formatProofResult } from './proof-text.ts';
 import { isSuggestionTested } from './proofs.ts';
 import type { Review } from './remarks.ts';
-import { formatItemMarker, formatSummaryMarker, type MarkedRemark, toMarkedRemark } from './summary-marker.ts';
+import {
+  formatDismissedMarker,
+  formatItemMarker,
+  formatSummaryMarker,
+  type MarkedRemark,
+  toMarkedRemark,
+} from './summary-marker.ts';
 
 export interface SummaryFacts extends Pick<ReviewPlan, 'open' | 'settled'>, Pick<OpeningFacts, 'reviews'> {
-  /** Number of withdrawn remarks. */
-  readonly withdrawn?: number;
+  readonly dismissed?: ReviewPlan['dismissed'];
+  /** Set if a person overrode the check of `head`. */
+  readonly override?: Pick<Override, 'by' | 'reason'>;
+  /** Set if no review of `head` is recorded, and the summary is only updated for a decision of a person. */
+  readonly isUnreviewed?: boolean;
   readonly advice?: readonly Advice[];
   /** Reviewed commit. */
   readonly head: string;
@@ -73,15 +86,23 @@ const TRUNCATION_LEVELS: readonly SummaryLimits[] = [
   { detailChars: 0, remarks: MAX_UNFOLDED, tests: 0 },
 ];
 
-/** Returns a headline with the number of remarks about defects, and whether the commit was fully reviewed. */
-function formatHeadline(facts: Pick<SummaryFacts, 'open' | 'settled' | 'withdrawn' | 'gaps' | 'hasComplete'>): string {
-  const { settled, withdrawn = 0, gaps, hasComplete } = facts;
+function formatHeadline(facts: SummaryFacts): string {
+  const defects = (facts.dismissed ?? []).flatMap(({ isWish, severity, dismissal: { by } }) =>
+    isWish ? [] : { severity, by },
+  );
+  const dismissed = defects.length === 0 ? '' : ` · ${renderInline(formatDismissed(defects), facts.redact)}`;
+  return `${formatOpenCount(facts)}${dismissed}`;
+}
+
+/** Returns the number of remarks about defects, and whether the commit was fully reviewed. */
+function formatOpenCount(facts: SummaryFacts): string {
+  const { settled, dismissed = [], gaps, hasComplete } = facts;
   const open = facts.open.filter(({ isWish }) => !isWish);
   const isPartial = hasComplete || gaps.some((gap) => gap.isPartial);
   const gapLabel = gaps.length === 0 ? undefined : isPartial ? 'Partly reviewed' : 'Not reviewed';
   if (open.length === 0 && facts.open.length > 0) return gapLabel ?? plural(facts.open.length, 'suggested test');
   if (open.length === 0)
-    return gapLabel ?? (settled.length === 0 || withdrawn > 0 ? 'No open remarks' : 'All remarks are addressed');
+    return gapLabel ?? (settled.length === 0 || dismissed.length > 0 ? 'No open remarks' : 'All remarks are addressed');
   const serious = open.filter(({ severity }) => isAtLeast(severity, 'high')).length;
   const all = plural(open.length, open.length === serious ? 'serious remark' : 'remark');
   const remarks = serious === 0 || open.length === serious ? all : `${all}, ${serious} serious`;
@@ -99,8 +120,8 @@ export function formatReviewSummary(facts: SummaryFacts): string {
 }
 
 function renderWithin(facts: SummaryFacts, limits: SummaryLimits): string {
-  const { open, settled, withdrawn = 0, head, gaps, omitted, redact } = facts;
-  const omitsSettledCount = open.length + gaps.length + withdrawn === 0 || settled.length === 0;
+  const { open, settled, dismissed = [], override, head, gaps, omitted, isStandalone = false, redact } = facts;
+  const omitsSettledCount = open.length + gaps.length + dismissed.length === 0 || settled.length === 0;
   const gapNotes = [...Map.groupBy(gaps, ({ text }) => text)].map(
     ([text, same]) => `> ${same.map(({ title }) => renderInline(title, redact)).join(', ')}: ${text}`,
   );
@@ -113,10 +134,14 @@ function renderWithin(facts: SummaryFacts, limits: SummaryLimits): string {
   const folded = items.splice(MAX_UNFOLDED);
   const suggestionItems = format(testSuggestions.slice(0, Math.max(0, limits.remarks - defects.length)));
   const cut = open.length - items.length - folded.length - suggestionItems.length;
-  const invitation = facts.isStandalone ? '' : ' Comment `/mindmesh review` for another review.';
+  const invitation = isStandalone ? '' : ' A maintainer can comment `/mindmesh review` for another review.';
+  const commit = facts.isUnreviewed
+    ? 'These remarks are from earlier reviews.'
+    : `Commit ${renderCode(head.slice(0, 7), redact)}.`;
   return joinBlocks([
     `### ${formatHeadline(facts)}`,
     `**Verdict:** ${truncateMarkdown(renderInline(chooseOpeningSentence(facts), redact), MAX_SENTENCE_CHARS)}`,
+    override === undefined ? '' : formatOverrideNote(override, redact),
     ...(facts.advice ?? []).map((each) => formatAdvice(each, facts)),
     ...gapNotes,
     joinItems(items),
@@ -127,9 +152,11 @@ function renderWithin(facts: SummaryFacts, limits: SummaryLimits): string {
     omitsSettledCount
       ? ''
       : `${plural(settled.length, 'earlier remark')} ${settled.length === 1 ? 'is' : 'are'} addressed.`,
-    withdrawn === 0 ? '' : `${plural(withdrawn, 'remark')} ${withdrawn === 1 ? 'was' : 'were'} withdrawn.`,
+    override === undefined ? formatNextSteps(sorted, isStandalone, redact) : '',
+    formatDismissedList(dismissed, redact),
     ...formatCaveats(facts.reviews ?? [], redact),
-    `<sub>Commit ${renderCode(head.slice(0, 7), redact)}.${invitation}</sub>`,
+    `<sub>${commit}${invitation}</sub>`,
+    formatDismissedMarker(dismissed.slice(0, Math.max(0, limits.remarks - open.length)), redact),
     open.length === 0
       ? ''
       : formatSummaryMarker([...items, ...folded, ...suggestionItems].flatMap(({ marked }) => marked ?? [])),
@@ -176,7 +203,10 @@ function formatItem(remark: RemarkAtForge, facts: SummaryFacts, { detailChars, h
   const { severity, title, posted, isOfChecks, isWish, proof } = remark;
   const { redact, repositoryUrl } = facts;
   const location = formatLocation(remark, repositoryUrl, redact);
-  const mark = isOfChecks === true ? '' : ` <sub>${formatFinders(remark, facts)}</sub> ${formatItemMarker(remark)}`;
+  const id = renderCode(formatFindingId(remark.id), redact);
+  // compat: 17d5b54b splits this at commas, and ignores a finder that it does not know.
+  const mark =
+    isOfChecks === true ? '' : ` <sub>${id}, ${formatFinders(remark, facts)}</sub> ${formatItemMarker(remark)}`;
   // An inline comment already has the details.
   const isBrief = posted === 'on its line' || detailChars === 0;
   const withFix = joinBlocks([remark.detail, formatPlainFix(remark, redact)]);

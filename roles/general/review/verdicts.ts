@@ -78,7 +78,7 @@ function fitJudgement(judgement: Judgement, redact: Redact): Judgement {
   }
 }
 
-/** Returns the verdicts that count, oldest first. If two nodes have checked a remark, the first check decides. */
+/** Returns the verdicts of checks that count, oldest first. If two nodes have checked a remark, the first check decides. */
 export function selectVerdicts(judgements: readonly Judgement[]): readonly Decision[] {
   const checked = new Set<string>();
   return judgements.flatMap(({ remarks, verdicts, compared = [] }) => {
@@ -86,7 +86,7 @@ export function selectVerdicts(judgements: readonly Judgement[]): readonly Decis
       .filter((id) => compared.includes(id))
       .map((remark): Decision => ({ remark, outcome: 'compared', others: compared }));
     const counting = [...verdicts, ...comparisons].filter(
-      ({ remark, outcome }) => outcome === 'withdrawn' || !checked.has(remark),
+      ({ remark, outcome }) => outcome !== 'withdrawn' && !checked.has(remark),
     );
     for (const id of remarks) checked.add(id);
     return counting;

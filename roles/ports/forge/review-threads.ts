@@ -9,8 +9,10 @@ export interface ReviewThread {
   readonly isResolved: boolean;
   /** True if somebody else has replied with more than a request such as `/mindmesh prove`. */
   readonly isAnswered: boolean;
-  /** Set if a person resolved it: neither a bot nor our own account. */
-  readonly isResolvedByPerson?: true;
+  /** Login of the person who resolved it. Absent for a bot, a deleted user and our own account. */
+  readonly resolvedBy?: string;
+  /** Set if our own account resolved it. */
+  readonly isResolvedByUs?: true;
   /** Set if a person reacted to the remark with 👍. */
   readonly hasThumbsUp?: true;
   /** Set if a person reacted to the remark with 👎. */

@@ -9,7 +9,12 @@ export type RecordedJudgement = Recorded<Judgement>;
 
 /** Returns what was decided about the remarks of a pull request, oldest first. */
 export function loadJudgements(subject: string, tables: Tables): Promise<readonly RecordedJudgement[]> {
-  const kind = { idPrefix: JUDGEMENT_ID_PREFIX, type: REMARKS_JUDGED, schema: JudgementSchema };
+  const kind = {
+    idPrefix: JUDGEMENT_ID_PREFIX,
+    type: REMARKS_JUDGED,
+    schema: JudgementSchema,
+    hasActor: true,
+  } as const;
   return loadRecordedActions(subject, kind, tables);
 }
 
@@ -21,5 +26,5 @@ export async function loadEventJudgements(
   const all = await loadJudgements(subject, tables);
   return all
     .filter(({ eventId, remarks, verdicts }) => eventId === id && remarks.length + verdicts.length > 0)
-    .map(({ at: _at, eventId: _eventId, ...judgement }) => judgement);
+    .map(({ at: _at, eventId: _eventId, actor: _actor, ...judgement }) => judgement);
 }

@@ -2,6 +2,7 @@ import type { EventId } from '../../../protocols/ids.ts';
 import type { UsageRecord } from '../../../protocols/records/agent-records.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { toCost } from '../../../protocols/work/cost.ts';
+import { FINDING_REOPENED, FINDING_RESOLVED } from '../../../protocols/work/dismissal.ts';
 import { REMARK_PROVED } from '../../../protocols/work/proof.ts';
 import { REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
 import { newestFirst, SUMMARY_TABLES, type TableOp, tableKey } from '../../ports/store/tables.ts';
@@ -18,7 +19,7 @@ import type { Row } from './rows.ts';
 export const SUMMARIES: Projection = {
   name: 'summaries',
   // Also the version of what `summarizeEvent` returns.
-  version: 3,
+  version: 4,
   tables: Object.values(SUMMARY_TABLES),
   isRebuiltAfterDowngrade: true,
   project: ({ decoded }, rows) => {
@@ -56,15 +57,16 @@ export function getSummarizedEventId(record: MeshRecord): EventId | undefined {
 /** Returns the subjects whose remarks a record may change, although it is in the history of no event. */
 function listJudgedSubjects(record: MeshRecord): readonly string[] {
   if (record.type === 'outcomes') return [...new Set(record.remarks.map(({ subject }) => subject))];
+  if (record.type === 'override') return [record.subject];
   if (record.type !== 'action' || record.conversationId === undefined) return [];
   return isAboutRemarks(record.actionType) ? [record.conversationId] : [];
 }
 
 function isAboutRemarks(actionType: string): boolean {
-  return actionType === REMARKS_JUDGED || actionType === REMARK_PROVED;
+  return [REMARKS_JUDGED, REMARK_PROVED, FINDING_RESOLVED, FINDING_REOPENED].includes(actionType);
 }
 
-/** Returns the subject that the expiry of a verdict or a proof outdates. */
+/** Returns the subject that the expiry of a verdict, a proof or a change of a thread outdates. */
 export function getJudgedSubject(action: Row<'agent_actions'> | undefined): string | undefined {
   return action?.conversation_id && isAboutRemarks(action.action_type) ? action.conversation_id : undefined;
 }

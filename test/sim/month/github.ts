@@ -375,7 +375,11 @@ export class TeamGitHub {
           const replies = this.lineComments.filter(({ place }) => place?.inReplyTo === root.id);
           const isAnswered = replies.some(({ by, body }) => by !== BOT && !isBareRequest(body));
           const isByPerson = resolver !== undefined && resolver !== BOT && !isBot(resolver);
-          const state = { isResolved: this.resolved.has(id), ...(isByPerson && { isResolvedByPerson: true as const }) };
+          const state = {
+            isResolved: this.resolved.has(id),
+            ...(isByPerson && { resolvedBy: resolver }),
+            ...(resolver === BOT && { isResolvedByUs: true as const }),
+          };
           return { id, remark, head, text, ...root.place, isAnswered, ...state };
         }),
       summary: async ({ number }) =>

@@ -10,9 +10,10 @@ import { isPathReadable } from '../../../text/patterns/selection.ts';
 import type { Redact } from '../../../text/secrets/redact.ts';
 import { unlessRefused } from '../../context/unless-refused.ts';
 import { runWithTimeout } from '../../workflow/analysis.ts';
+import { isWorse } from '../dismissals/dismissed.ts';
 import { createFileReader } from '../note.ts';
 import { bySeverityDesc } from '../plan.ts';
-import { isFact, listIds, type Remark } from '../remarks.ts';
+import { isFact, isSeriousRemark, listIds, type Remark } from '../remarks.ts';
 import { CONTEXT_LINES, type EvidenceSource, formatEvidence } from './evidence.ts';
 
 export interface CheckInput extends IssueRef {
@@ -168,13 +169,17 @@ function selectAnswers(
 /** A finding is kept unless its answer is valid. */
 function toVerdicts(answers: ReadonlyMap<string, FindingAnswer>, { findings, earlier }: Evidence): Verdict[] {
   const isRejected = (id: string) => answers.get(id)?.verdict === 'rejected';
-  return findings.flatMap(({ id, title, isWish, fix }): Verdict[] => {
+  return findings.flatMap((finding): Verdict[] => {
+    const { id, title, isWish, fix } = finding;
     const { verdict, reason = '', duplicateOf, isFixWrong } = answers.get(id) ?? {};
     const about = { remark: id, title, reason };
     if (isRejected(id)) return [{ ...about, outcome: 'rejected' }];
     const into =
       verdict === 'duplicate' ? [...findings, ...earlier].find((each) => each.id === duplicateOf) : undefined;
-    const isMerged = into !== undefined && into.id !== id && into.isWish === isWish && !isRejected(into.id);
+    // A model's opinion must not make a person's dismissal cover another finding that matters.
+    const isWidening = into?.dismissal !== undefined && (isSeriousRemark(finding) || isWorse(finding, into));
+    const isMerged =
+      into !== undefined && into.id !== id && into.isWish === isWish && !isRejected(into.id) && !isWidening;
     return [
       ...(isMerged ? [{ ...about, outcome: 'merged', into: into.id } as const] : []),
       ...(isFixWrong && fix ? [{ ...about, outcome: 'wrong-fix' } as const] : []),

@@ -4,7 +4,7 @@ import type { Judgement } from '../../../../protocols/work/verdicts.ts';
 import type { Model } from '../../../ports/models/model.ts';
 import type { Templates } from '../../../ports/templates.ts';
 import { SUMMARY_SLOT } from '../history.ts';
-import { isUnresolved, type RemarkAtForge } from '../plan.ts';
+import type { RemarkAtForge } from '../plan.ts';
 import type { PullRecords } from '../pull-records.ts';
 import { collectRemarks, type Decision, hasId, isFact, isOpenRemark, listIds } from '../remarks.ts';
 import { recordJudgement, type VerdictParts } from '../verdicts.ts';
@@ -57,7 +57,7 @@ export async function checkNewFindings(
     return true;
   }
   await record('begun', { remarks: [], verdicts: [], timeoutMs: resolveCheckTimeout(model) });
-  const earlier = all.filter((each) => !isNew(each) && !each.isSettled && each.dismissal !== 'rejected');
+  const earlier = all.filter((each) => !isNew(each) && !each.isSettled && !each.isRejected);
   const spender = { ...task, repository: input.repository };
   const judgement = await checkFindings(
     { ...input, remarks, earlier, spender },
@@ -73,7 +73,7 @@ function separateMatches({ all, reviews, verdicts }: PullRemarks, checked: reado
   const listUnchecked = (remark: RemarkAtForge) => listIds(remark).filter((id) => !checked.includes(id));
   const merged = all.filter((remark) => {
     const [ids, unchecked] = [listIds(remark), listUnchecked(remark)];
-    const isOpen = isUnresolved(remark) && !remark.isRestored && remark.head === head;
+    const isOpen = isOpenRemark(remark) && !remark.isRestored && remark.head === head;
     // Only checked findings are posted, except by older nodes.
     const isPostedUnchecked = remark.posted !== undefined && unchecked.length === ids.length;
     return ids.length > 1 && unchecked.length > 0 && isOpen && !isFact(remark) && !isPostedUnchecked;
@@ -87,9 +87,7 @@ function separateMatches({ all, reviews, verdicts }: PullRemarks, checked: reado
   const parts = collectRemarks(byModels, [], [...verdicts, ...comparisons]);
   return all.flatMap((remark): readonly RemarkAtForge[] => {
     if (!merged.includes(remark)) return [remark];
-    return parts
-      .filter(({ id }) => hasId(remark, id))
-      .map((part) => ({ ...part, isInChange: remark.isInChange, isClosed: false }));
+    return parts.filter(({ id }) => hasId(remark, id)).map((part) => ({ ...part, isInChange: remark.isInChange }));
   });
 }
 

@@ -1,5 +1,5 @@
 import { sleep } from '../../../../lib/sleep.ts';
-import type { PeerId } from '../../../../protocols/ids.ts';
+import type { EventId, PeerId } from '../../../../protocols/ids.ts';
 import { DAY_MS, timestamp } from '../../../../protocols/time.ts';
 import { StandbyRunner } from '../../../policy/standby-runner.ts';
 import type { ReviewThreads } from '../../../ports/forge/review-threads.ts';
@@ -11,18 +11,24 @@ import { iterateNewestEvents } from '../../../replica/queries/subject-events.ts'
 import { appendOutcomes } from '../../../replica/tables/append-outcomes.ts';
 import { loadRemarkOutcomes } from '../../../replica/tables/outcomes.ts';
 import { getSubjectNumber } from '../../../replica/tables/pulls.ts';
+import type { Redact } from '../../../text/secrets/redact.ts';
 import { unlessRefused } from '../../context/unless-refused.ts';
+import { recordThreadChanges } from '../dismissals/resolved-threads.ts';
+import { loadPullRecords } from '../pull-records.ts';
+import { collectAllRemarks } from '../restore-remarks.ts';
 import { rankReviewWriters } from '../writers.ts';
 import { addOutcomes, listFeedback } from './count-outcomes.ts';
 
 export interface ClosedPullParts extends EventHistoryParts {
   readonly threads?: ReviewThreads;
+  readonly redact: Redact;
   readonly roster: Pick<Roster, 'members'>;
   readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'log'>;
 }
 
 /** An event, which may have closed a pull request. */
 interface Closing {
+  readonly eventId: EventId;
   readonly kind: string;
   readonly subject: string;
   readonly repository: string;
@@ -38,8 +44,8 @@ const CATCH_UP_WINDOW_MS = DAY_MS;
 const SLICE = { events: 512, pauseMs: 10 } as const;
 
 /**
- * Reads the threads of a pull request again when it is closed or merged, because reactions have no webhook. A pull
- * request without remarks costs no request.
+ * Reads the threads of a pull request again when it is closed or merged, because reactions have no webhook, and
+ * resolved threads may have none. A pull request without remarks costs no request.
  */
 export class ClosedPullReader {
   readonly #parts: ClosedPullParts;
@@ -80,8 +86,8 @@ export class ClosedPullReader {
   #onCommit(entries: readonly CommittedRecord[]): void {
     for (const { decoded } of entries) {
       if (!decoded.ok || decoded.record.type !== 'event') continue;
-      const { kind, subject, repository } = decoded.record.event;
-      this.#schedule({ kind, subject, repository, at: decoded.record.at });
+      const { id: eventId, kind, subject, repository } = decoded.record.event;
+      this.#schedule({ eventId, kind, subject, repository, at: decoded.record.at });
     }
   }
 
@@ -97,14 +103,19 @@ export class ClosedPullReader {
     });
   }
 
-  async #read({ subject, repository, at }: Closing, signal: AbortSignal): Promise<undefined> {
-    const { journal, runtime, tables } = this.#parts;
+  async #read({ eventId, subject, repository, at }: Closing, signal: AbortSignal): Promise<undefined> {
+    const { journal, runtime, tables, redact } = this.#parts;
     const counted = await loadRemarkOutcomes(subject, tables);
     const unread = counted.filter(({ outcomes, closedAt = 0 }) => outcomes.includes('posted') && closedAt < at);
     if (unread.length === 0) return;
     const number = getSubjectNumber(subject);
+    const { reviews, verdicts, threadChanges } = await loadPullRecords(subject, this.#parts);
     const threads = await unlessRefused(this.#parts.threads?.ours({ repository, number }, signal), signal);
     if (threads === undefined) return;
+    const all = collectAllRemarks(reviews, { threads }, { head: reviews.at(-1)?.note.head ?? '', verdicts, redact });
+    // Whether the thread of an expired finding was resolved before or after its fix is not known here.
+    const remarks = all.filter(({ isRestored }) => !isRestored);
+    await recordThreadChanges({ subject, eventId, remarks, threads, threadChanges }, this.#parts);
     const read = unread.map((known) => {
       const thread = threads.find(({ remark }) => remark === known.id);
       return { ...addOutcomes(known, listFeedback(thread)), closedAt: at };

@@ -75,7 +75,7 @@ export function addOutcomes(known: RemarkOutcomes, outcomes: readonly Outcome[])
 /** Returns what people did in the thread of a remark. */
 export function listFeedback(thread: ReviewThread | undefined): readonly RemarkOutcome[] {
   return [
-    ...(thread?.isResolvedByPerson ? (['resolved'] as const) : []),
+    ...(thread?.resolvedBy !== undefined ? (['resolved'] as const) : []),
     ...(thread?.hasThumbsUp ? (['thumbsUp'] as const) : []),
     ...(thread?.hasThumbsDown ? (['thumbsDown'] as const) : []),
   ];
@@ -85,14 +85,15 @@ function listPostedOutcomes(remark: RemarkAtForge, thread: ReviewThread | undefi
   return [
     'posted',
     ...(remark.isSettled ? (['fixed'] as const) : []),
-    ...(remark.dismissal === 'withdrawn' ? WITHDRAWAL : []),
+    ...(remark.dismissal?.how === 'withdrawn' ? WITHDRAWAL : []),
+    ...(remark.dismissal?.how === 'override' ? (['resolved'] as const) : []),
     ...listFeedback(thread),
     ...(remark.proof === undefined ? [] : [remark.proof.result]),
   ];
 }
 
-function listUnpostedOutcomes({ dismissal }: Remark): readonly RemarkOutcome[] {
-  return dismissal === 'rejected' ? ['rejected'] : [];
+function listUnpostedOutcomes({ isRejected }: Remark): readonly RemarkOutcome[] {
+  return isRejected ? ['rejected'] : [];
 }
 
 function describeRemark(

@@ -152,7 +152,8 @@ test('outcomes / objections count once for a remark, also after the merge, and n
 
 test('outcomes / threads are read once more at the merge, and not again after a restart', async () => {
   const { clock, world, disk, node, setThread, count, countReads } = await reviewed();
-  setThread({ isResolved: true, isResolvedByPerson: true, hasThumbsDown: true });
+  setThread({ isResolved: true, resolvedBy: 'alice', hasThumbsDown: true });
+  world.pull.state = 'closed';
   await close(node, 2);
   await clock.advance(GATHERED);
   const counts = [{ name: 'security-general', posted: 1, resolved: 1, thumbsDown: 1 }];

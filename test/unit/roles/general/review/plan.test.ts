@@ -5,6 +5,7 @@ import { planReview, type ReviewPlanInput } from '../../../../../roles/general/r
 import { seeded } from '../../../../fakes/manual-runtime.ts';
 import { knownRemark } from '../../../../fakes/reviews.ts';
 
+const RESOLVED = { how: 'resolved', by: 'alice' } as const;
 const ALL = { comment: true, review: true, check: true, verdicts: false };
 const FACTS: ReviewPlanInput = {
   remarks: [knownRemark()],
@@ -37,7 +38,7 @@ const CASES: readonly { id: string; given: Partial<ReviewPlanInput>; lines?: num
   { id: 'by a stranger', given: { remarks: [knownRemark({ isOnLine: false })] }, summary: 'comment' },
   { id: 'told before', given: { remarks: [knownRemark({ posted: 'on its line' })] }, summary: 'comment' },
   { id: 'the commit has its review', given: { isReviewed: true }, summary: 'comment' },
-  { id: 'closed by people before anything was said', given: { remarks: [knownRemark({ isClosed: true })] } },
+  { id: 'closed by people before anything was said', given: { remarks: [knownRemark({ dismissal: RESOLVED })] } },
   { id: 'settled before anything was said', given: { remarks: [knownRemark({ isSettled: true })] } },
   { id: 'settled', given: { hasPublished: true, remarks: [knownRemark({ isSettled: true })] }, summary: 'comment' },
 ];
@@ -64,7 +65,7 @@ test('review / plan / open remarks are published in any allowed way, closed and 
         id: `00000${i}`,
         severity: pick(SEVERITIES),
         isSettled: maybe(),
-        isClosed: maybe(),
+        dismissal: maybe() ? RESOLVED : undefined,
         isOnLine: maybe(),
         lineNow: maybe() ? i : undefined,
       }),
@@ -74,7 +75,7 @@ test('review / plan / open remarks are published in any allowed way, closed and 
     const plan = planReview({ remarks, settings: wish, allowed: may, isReviewed: maybe(), hasPublished: maybe() });
     const least = wish.severity === 'low' ? 'info' : wish.severity;
     const wanted = remarks.filter(
-      (each) => !each.isSettled && !each.isClosed && SEVERITIES.indexOf(each.severity) >= SEVERITIES.indexOf(least),
+      (each) => !each.isSettled && !each.dismissal && SEVERITIES.indexOf(each.severity) >= SEVERITIES.indexOf(least),
     );
     assert.deepEqual(plan.open.map(({ id }) => id).sort(), wanted.map(({ id }) => id).sort());
     if (wanted.length > 0) assert.ok(plan.summary, 'there is a place for it');

@@ -63,7 +63,7 @@ test('review / proofs / the remark gets its proof once, and once more when that 
   await clock.advance(GATHERED);
   assert.match(
     world.texts('comment').join(),
-    /^### 1 serious remark.*-->\n {2}\*\*Reproduced\*\* at commit `1111111`\.\n\n<sub>/s,
+    /^### 1 serious remark.*-->\n {2}\*\*Reproduced\*\* at commit `1111111`\.\n\nPush a fix/s,
   );
   for (const [i, head] of HEADS.slice(1).entries()) {
     world.pull.head = { ref: 'work', sha: head };

@@ -158,7 +158,15 @@ test('review / a resolved thread that waited for the result of a check suite is 
   await clock.advance(GATHERED);
   const [{ body = '' } = {}] = world.written.review.items;
   const remark = String(Object(body).comments[0].remark);
-  const thread = { isResolved: true, isAnswered: false, path: 'src/login.ts', line: 2, head: FIRST, text: '' };
+  const thread = {
+    isResolved: true,
+    resolvedBy: 'alice',
+    isAnswered: false,
+    path: 'src/login.ts',
+    line: 2,
+    head: FIRST,
+    text: '',
+  };
   world.threads.push({ id: 'PRRT_1', remark, ...thread });
   const before = world.texts('comment');
   await asks(node, 2, ['deployment'], SUITE);

@@ -48,9 +48,10 @@ test('review / summary / starts with the number of remarks, and a verdict, then 
       '### 2 remarks, 1 serious · partly reviewed',
       '**Verdict:** Check the serious remarks before merging.',
       '> Code review: Not reviewed yet.',
-      `- **high** Compares with == ([\`src/login.ts:2\`](https://github.com/acme/app/blob/${HEADS[0]}/src/login.ts#L2)) <sub>Security, Code review</sub> <!-- remark=aaaaaa -->\n- **medium** Two changes in one: Split it. <sub>Code review</sub> <!-- remark=aaaaaa -->`,
+      `- **high** Compares with == ([\`src/login.ts:2\`](https://github.com/acme/app/blob/${HEADS[0]}/src/login.ts#L2)) <sub>\`F-aaaaaa\`, Security, Code review</sub> <!-- remark=aaaaaa -->\n- **medium** Two changes in one: Split it. <sub>\`F-aaaaaa\`, Code review</sub> <!-- remark=aaaaaa -->`,
       '1 earlier remark is addressed.',
-      '<sub>Commit `2222222`. Comment `/mindmesh review` for another review.</sub>',
+      'Push a fix for each serious finding. If an inline comment is wrong, resolve its thread. A maintainer can dismiss a finding with `/mindmesh override F-aaaaaa REASON`.',
+      '<sub>Commit `2222222`. A maintainer can comment `/mindmesh review` for another review.</sub>',
     ].join('\n\n'),
   );
 });
@@ -61,7 +62,7 @@ test('review / summary / says that all is settled, and marks answers by rules', 
     /^### All remarks are addressed\n\n.*\n\n<sub>/,
   );
   const byRules = formatReviewSummary({ ...FACTS, open: [knownRemark({ isByRules: true })] });
-  assert.match(byRules, /<sub>Security \(fixed rules, without a model\)<\/sub>/);
+  assert.match(byRules, /, Security \(fixed rules, without a model\)<\/sub>/);
 });
 
 test('review / summary / a failed check has no line in the change', () => {

@@ -54,9 +54,9 @@ test('review / verdicts / a withdrawn remark leaves its thread, the summary, the
   const { world, checks } = await withdrawFirst([FAULT]);
   assert.deepEqual(checks, ['success No findings']);
   assert.deepEqual([world.resolved.items.length, world.dismissed.items.length], [1, 1]);
-  assert.match(Object(world.dismissed.items[0]?.body).message, /withdrawn/);
-  assert.match(world.texts('comment').join(), /^### No open remarks/);
-  assert.doesNotMatch(world.texts('comment').join(), /Compares/);
+  assert.match(Object(world.dismissed.items[0]?.body).message, /1 serious finding dismissed by alice/);
+  assert.match(world.texts('comment').join(), /^### No open remarks · 1 serious finding dismissed by alice\n/);
+  assert.doesNotMatch(world.texts('comment').join(), /\*\*high\*\*|The caller compares/);
 });
 
 test('review / verdicts / another blocking remark keeps the check failed, and the request for changes', async () => {
@@ -66,7 +66,8 @@ test('review / verdicts / another blocking remark keeps the check failed, and th
 });
 
 test('review / verdicts / later reviews know a withdrawn remark as closed, and a rejected one not at all', () => {
-  const remarks = collectRemarks([REVIEW], [], [verdictOn(FAULT_ID, 'withdrawn'), verdictOn(OTHER_ID, 'rejected')]);
+  const withdrawn = { remark: FAULT_ID, outcome: 'dismissed', dismissal: { how: 'withdrawn', by: 'alice' } } as const;
+  const remarks = collectRemarks([REVIEW], [], [withdrawn, verdictOn(OTHER_ID, 'rejected')]);
   assert.deepEqual(
     toEarlierRemarks(remarks, [], GENERAL).map(({ id, state }) => [id, state]),
     [[FAULT_ID, 'closed']],
@@ -83,7 +84,7 @@ test('review / verdicts / a merged remark keeps the worse severity, and merges i
 
 test('review / verdicts / what rules found too cannot be rejected', () => {
   const reviews = [REVIEW, reviewOf('architecture', [FAULT], { engine: 'offline-rules' })];
-  assert.equal(collectRemarks(reviews, [], [verdictOn(FAULT_ID, 'rejected')])[0]?.dismissal, undefined);
+  assert.equal(collectRemarks(reviews, [], [verdictOn(FAULT_ID, 'rejected')])[0]?.isRejected, undefined);
 });
 
 test('review / verdicts / of two checks of a remark the first counts', () => {

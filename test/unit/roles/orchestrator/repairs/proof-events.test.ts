@@ -23,7 +23,8 @@ const REMARKS = [
   knownRemark({ id: 'rules', isByRules: true }),
   knownRemark({ id: 'suggested-test', isWish: true }),
   knownRemark({ id: 'settled', isSettled: true }),
-  knownRemark({ id: 'rejected', dismissal: 'rejected' }),
+  knownRemark({ id: 'rejected', isRejected: true }),
+  knownRemark({ id: 'overridden', dismissal: { how: 'override', by: 'alice' } }),
   knownRemark({ id: 'no-file', path: undefined }),
 ];
 
