@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
+import { NEEDS_MORE_THAN_PACKAGES } from '../scripts/collect-tests.ts';
 import { OLDEST_INSTALLING_NODE_MAJOR, OLDEST_NODE_MAJOR } from '../scripts/install-state.js';
 import { npmScriptsIn } from './host/readme-text.ts';
 
@@ -87,4 +88,31 @@ test('repository / version / the lockfile, the chart and docker-compose.yml name
 
 test('repository / Node / npm scripts run on the Node of the packages or a newer one', () => {
   assert.ok(Number.parseInt(process.versions.node, 10) >= OLDEST_NODE_MAJOR, process.version);
+});
+
+const UNSEEDED =
+  /\b(?:Math\.random|random(?:Bytes|Fill|Int|UUID)\w*|getRandomValues|generate(?:Key|KeyPair|Prime)(?:Sync)?)\b|\bseed\b.*\bDate\.now\(\) %/i;
+
+/** Prefixes of the paths that may match it. */
+const MAY_BE_RANDOM = [
+  // Not part of `npm test`.
+  ...NEEDS_MORE_THAN_PACKAGES,
+  'test/torture/',
+  // They choose a seed, which a failure prints.
+  ...['test/support/seeded-data.ts', 'test/fuzz/main.ts', 'test/sim/whole/main.ts', 'test/sim/month.test.ts'],
+  // They only name the functions.
+  ...['test/repository.test.ts', 'test/unit/scripts/layers/'],
+];
+
+test('repository / tests / their data is fixed or seeded', () => {
+  const files = readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8' })
+    .map((path) => `test/${path.replaceAll('\\', '/')}`)
+    .filter((path) => /\.(tsx?|m?js)$/.test(path) && !MAY_BE_RANDOM.some((start) => path.startsWith(start)));
+  assert.ok(files.includes('test/support/github.ts'));
+  const places = files.flatMap((path) =>
+    read(path)
+      .split('\n')
+      .flatMap((line, index) => (UNSEEDED.test(line) ? [`${path}:${index + 1}`] : [])),
+  );
+  assert.deepEqual(places, [], `Unseeded randomness in ${places.join(', ')}. Use test/support/seeded-data.ts.`);
 });

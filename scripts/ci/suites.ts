@@ -125,7 +125,10 @@ const TABLE = {
     about: 'fixed seeds, new seeds and planted bugs',
     scripts: ['sim -- --seeds 20 --new 40', 'sim -- --teeth', 'sim -- --orgs 2 --seeds 1000'],
   },
-  fuzz: { about: 'malformed messages, records and policies', scripts: ['fuzz -- --count 100000'] },
+  fuzz: {
+    about: 'malformed messages, records and policies; new seeds for generated cases',
+    scripts: ['fuzz -- --count 100000', 'test:seeds'],
+  },
 } as const satisfies Record<string, Suite>;
 
 export type SuiteName = keyof typeof TABLE;

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -12,6 +11,7 @@ import type { BlobStore } from '../../roles/ports/store/blobs.ts';
 import { MemoryBlobs } from '../fakes/memory-blobs.ts';
 import { eventId } from '../fakes/records.ts';
 import { silentLogger } from '../fakes/runtime-lite.ts';
+import { drawBytes } from '../support/seeded-data.ts';
 
 const bodyOf = (bytes: number) => Buffer.from(Array.from({ length: bytes }, (_, i) => (i * 31 + (i >> 8)) % 251));
 const noteOf = (body: Uint8Array) => ({ at: 1_700_000_000_000, bytes: body.length, eventId: eventId(1) });
@@ -78,7 +78,7 @@ test('blobs / level / an erased blob is in no file of the store any more, also i
 async function eraseInNewStore(): Promise<void> {
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-blobs-'));
   const { blobs, close } = await openStore({ dir }, { runtime: { log: silentLogger } });
-  const secret = Buffer.from(randomBytes(24).toString('base64url'));
+  const secret = Buffer.from(drawBytes('secret', 24).toString('base64url'));
   const filesWith = () => readdirSync(dir).filter((name) => readFileSync(join(dir, name)).includes(secret));
   await blobs.put(computeBlobName(secret), secret, noteOf(secret));
   assert.notDeepEqual(filesWith(), []);

@@ -13,6 +13,7 @@ import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import type { Files } from '../support/github-lab/bare-repository.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { createPlatform } from '../support/platform.ts';
+import { drawBytes } from '../support/seeded-data.ts';
 import { configOf } from '../unit/daemon/config/loading.ts';
 
 const SIGNAL = new AbortController().signal;
@@ -249,12 +250,16 @@ describe('forge / diffs', () => {
   });
 
   test('forge / diffs / fetches neither history nor files that the diff does not need, and stops at its disk limit', async () => {
-    const noise = () => Buffer.from(crypto.getRandomValues(new Uint8Array(60_000))).toString('base64');
+    const noise = (name: string) => drawBytes(name, 60_000).toString('base64');
     const alice = lab.as('alice');
-    await alice.push({ branch: 'heavy', files: { 'old.txt': noise(), 'kept.txt': noise() }, message: noise() });
+    await alice.push({
+      branch: 'heavy',
+      files: { 'old.txt': noise('old'), 'kept.txt': noise('kept') },
+      message: noise('message'),
+    });
     await alice.push({ branch: 'heavy', files: { 'old.txt': null } });
     for (let i = 0; i < 35; i++) await alice.emptyCommit('heavy');
-    const at = await opened({ 'small.ts': '1\n', 'photo.jpg': `\0${noise()}` }, 'heavy');
+    const at = await opened({ 'small.ts': '1\n', 'photo.jpg': `\0${noise('photo')}` }, 'heavy');
     lab.diffs.isTooSlow = true;
     const { forge, clone } = forgeWith({ diskBytes: 40_000 });
     assert.deepEqual(sourcesOf((await forge.changedFiles(at, SIGNAL)).items), {
@@ -263,7 +268,7 @@ describe('forge / diffs', () => {
     });
     lab.diffs.reset();
     lab.diffs.patches.set('noise.txt', 'omitted');
-    const large = await opened({ 'noise.txt': noise() });
+    const large = await opened({ 'noise.txt': noise('large') });
     assert.deepEqual(sourcesOf((await forge.changedFiles(large, SIGNAL)).items), { 'noise.txt': 'omitted' });
     assert.equal(existsSync(clone), false);
   });

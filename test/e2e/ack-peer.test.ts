@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { after, before, describe, it } from 'node:test';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import { nodeFilePaths } from '../../daemon/dev/plan.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
+import { nextUuid } from '../support/seeded-data.ts';
 import { startSender } from '../support/sender.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { settledStory, testMesh } from './mesh.ts';
@@ -44,7 +44,7 @@ describe('ingest.ack: peer, with real processes', () => {
   };
 
   it('e2e / ack peer / while the others are stopped the answer is 503 with Retry-After, and 200 once they continue', async () => {
-    const delivery = randomUUID();
+    const delivery = nextUuid();
     const others = ['orchestrator', 'general'].map((name) => mesh.child(name));
     for (const child of others) child?.signal('SIGSTOP');
     const startedAt = Date.now();

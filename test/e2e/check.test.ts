@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -13,6 +12,7 @@ import { SCHEMA } from '../../daemon/store/migrations.ts';
 import { type Database, openSublevels } from '../../daemon/store/tables.ts';
 import { exampleWebhooks, postWebhook } from '../support/github.ts';
 import { openQuietly } from '../support/replica-store.ts';
+import { drawBytes } from '../support/seeded-data.ts';
 import { settledStory, testMesh } from './mesh.ts';
 
 interface Ended {
@@ -22,7 +22,7 @@ interface Ended {
 }
 
 /** Titles of the sent pull requests. They occur in records but in no projection, and cannot be compressed. */
-const MARKS = Array.from({ length: 12 }, () => randomBytes(24).toString('base64url'));
+const MARKS = Array.from({ length: 12 }, (_, i) => drawBytes(`title ${i}`, 24).toString('base64url'));
 
 describe('mindmesh check, on the store of a daemon that ran', () => {
   let dir: string;

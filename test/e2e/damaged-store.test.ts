@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -11,6 +10,7 @@ import { nodeFilePaths } from '../../daemon/dev/plan.ts';
 import { STORE_DIR } from '../../daemon/node/core.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import { exampleWebhooks, postWebhook } from '../support/github.ts';
+import { nextUuid } from '../support/seeded-data.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { settledStory, testMesh } from './mesh.ts';
 
@@ -63,7 +63,7 @@ describe('a flipped bit in the store of the aggregator', () => {
 
   it('e2e / damaged store / the damage is found, and after moving the store away as advised, the other nodes restore everything', async () => {
     while (acknowledged.length < EVENTS) {
-      const { status, delivery } = await post(randomUUID());
+      const { status, delivery } = await post(nextUuid());
       assert.equal(status, 202);
       acknowledged.push(delivery);
     }
@@ -87,7 +87,7 @@ describe('a flipped bit in the store of the aggregator', () => {
 
   it('e2e / damaged store / a node that is started anyway takes no events; after a repair no acknowledged event is lost from the mesh, and a repeat makes no second event', async () => {
     for (let i = 0; i < EVENTS; i++) {
-      const { status, delivery } = await post(randomUUID());
+      const { status, delivery } = await post(nextUuid());
       assert.equal(status, 202);
       acknowledged.push(delivery);
     }
@@ -102,7 +102,7 @@ describe('a flipped bit in the store of the aggregator', () => {
     if (typeof outcome === 'object' && outcome !== null && 'concerns' in outcome) {
       assert.equal(outcome.ready, false);
       assert.match(outcome.concerns.find(({ about }) => about === 'store')?.problem ?? '', /damaged.*\.log/);
-      assert.equal((await post(randomUUID())).status, 503);
+      assert.equal((await post(nextUuid())).status, 503);
       await kill();
     }
     const { data } = nodeFilePaths(mesh.node('aggregator').dir);

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
 import { describe, it } from 'node:test';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { DevNode } from '../../daemon/dev/plan.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import { exampleWebhooks, postWebhook } from '../support/github.ts';
+import { nextUuid } from '../support/seeded-data.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { settledStory, type TestMeshOptions, testMesh } from './mesh.ts';
 
@@ -37,7 +37,7 @@ async function inMesh(options: TestMeshOptions, body: (mesh: DevMesh) => Promise
 }
 
 async function post(mesh: DevMesh, name: string): Promise<string> {
-  const delivery = randomUUID();
+  const delivery = nextUuid();
   const webhook = { event: 'issues', payload: { ...Object(ISSUE?.payload), sent_as: delivery } };
   assert.equal((await postWebhook(mesh.url(name), mesh.secret, webhook, delivery)).status, 202);
   return delivery;

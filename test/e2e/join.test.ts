@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
@@ -9,6 +8,7 @@ import { pickPort } from '../../daemon/dev/ports.ts';
 import { gateBefore } from '../mesh/gate.ts';
 import { stopEverything } from '../mesh/mesh-of.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
+import { nextUuid } from '../support/seeded-data.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { settledStory, testMesh } from './mesh.ts';
 
@@ -21,7 +21,7 @@ const issue = exampleWebhooks().find(({ event }) => event === 'issues') as Webho
 async function joinedMesh(announce: (mesh: DevMesh) => Promise<Readonly<Record<string, string>>>) {
   const { mesh, dir, end } = await testMesh();
   const secret = join(dir, 'mesh-secret');
-  await writeFile(secret, randomUUID(), { mode: 0o600 });
+  await writeFile(secret, nextUuid(), { mode: 0o600 });
   const first = `127.0.0.1:${mesh.node('aggregator').meshPort}`;
   const announced = await announce(mesh);
   for (const { name, dir: home, meshPort } of mesh.nodes) {
@@ -37,7 +37,7 @@ async function joinedMesh(announce: (mesh: DevMesh) => Promise<Readonly<Record<s
 }
 
 async function post(mesh: DevMesh): Promise<string> {
-  const delivery = randomUUID();
+  const delivery = nextUuid();
   assert.equal((await postWebhook(mesh.url('aggregator'), mesh.secret, issue, delivery)).status, 202);
   return delivery;
 }

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
 import { after, before, describe, it } from 'node:test';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { DevNode } from '../../daemon/dev/plan.ts';
@@ -7,6 +6,7 @@ import { buildEventId } from '../../protocols/ids.ts';
 import { type HeldRefusal, heldRefusal } from '../support/broken-server.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
 import { call } from '../support/http.ts';
+import { nextUuid } from '../support/seeded-data.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { settledStory, testMesh } from './mesh.ts';
 
@@ -63,7 +63,7 @@ describe('a mesh with two replicas of one general, and one general that no node 
   async function send({ event, payload }: Webhook, number: number): Promise<string> {
     const given = Object(payload);
     const key = event === 'issues' ? 'issue' : 'pull_request';
-    const delivery = randomUUID();
+    const delivery = nextUuid();
     const body = { ...given, number, [key]: { ...given[key], number }, sent_as: delivery };
     const answer = await postWebhook(mesh.url('aggregator'), mesh.secret, { event, payload: body }, delivery);
     assert.equal(answer.status, 202);

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -11,6 +10,7 @@ import { OperatorClient } from '../../daemon/cli/client/client.ts';
 import type { OrgsReport } from '../../daemon/dev/orgs-report.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { exampleWebhooks, postWebhook } from '../support/github.ts';
+import { drawBytes } from '../support/seeded-data.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 describe('mindmesh dev --orgs 2', () => {
@@ -80,7 +80,7 @@ describe('mindmesh dev --orgs 2', () => {
   });
 
   it('e2e / two orgs / what acme sent is read with a role, and lies in no file of globex', async () => {
-    const mark = randomBytes(24).toString('base64url');
+    const mark = drawBytes('title', 24).toString('base64url');
     const [{ payload } = assert.fail('no sample')] = exampleWebhooks().filter(({ event }) => event === 'pull_request');
     const { pull_request: pull, repository, ...rest } = Object(payload);
     const opened = {
@@ -88,7 +88,7 @@ describe('mindmesh dev --orgs 2', () => {
       action: 'opened',
       repository: { ...repository, private: false },
       // Another commit, because each is reviewed once.
-      pull_request: { ...pull, title: mark, head: { ...pull.head, sha: randomBytes(20).toString('hex') } },
+      pull_request: { ...pull, title: mark, head: { ...pull.head, sha: drawBytes('head', 20).toString('hex') } },
     };
     const { url, secret } = report.aggregator;
     const { delivery } = await postWebhook(url, secret, { event: 'pull_request', payload: opened });

@@ -3,7 +3,7 @@ import { type OrgKey, parseOrgKey } from '../../daemon/credentials/org-key.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { CREDENTIAL_TIMES, type Credential, type NodeClaims } from '../../protocols/orgs/credential.ts';
 import { type TestOrg, testOrg } from '../fakes/orgs.ts';
-import { damagedBytes, pick, type Random, randomBytes } from './damage.ts';
+import { damagedBytes, pick, pickBytes, type Random } from './damage.ts';
 
 const DAY = CREDENTIAL_TIMES.node;
 
@@ -81,7 +81,7 @@ function forgedText(text: string, texts: readonly string[], { key }: OrgKey, ran
     () => text + pick(['.', 'A', '=', ' ', '\n'], random),
     () => text.replaceAll('-', '+').replaceAll('_', '/'),
     () => damagedBytes(Buffer.from(text), random).toString(),
-    () => randomBytes(200, random).toString('base64url'),
+    () => pickBytes(200, random).toString('base64url'),
   ];
   return pick(forgeries, random)();
 }

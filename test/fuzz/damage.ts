@@ -6,7 +6,7 @@ export function pick<T>(items: readonly T[], random: Random): T {
   return items[Math.floor(random() * items.length)] as T;
 }
 
-export function randomBytes(length: number, random: Random): Buffer {
+export function pickBytes(length: number, random: Random): Buffer {
   return Buffer.from(Array.from({ length }, () => Math.floor(random() * 256)));
 }
 
@@ -92,7 +92,7 @@ export function damagedBytes(bytes: Uint8Array, random: Random): Buffer {
     },
     () => copy.subarray(0, 1 + place()),
     () => copy.subarray(place()),
-    () => Buffer.concat([copy, randomBytes(1 + random() * 64, random)]),
+    () => Buffer.concat([copy, pickBytes(1 + random() * 64, random)]),
     () => {
       copy.copy(copy, place(), place());
       return copy;
@@ -100,7 +100,7 @@ export function damagedBytes(bytes: Uint8Array, random: Random): Buffer {
     () => Buffer.from(copy.toString('latin1'), 'utf16le'),
     () => Buffer.from(copy.toString('latin1'), 'utf16le').swap16(),
     () => Buffer.concat([Buffer.of(0xef, 0xbb, 0xbf), copy]),
-    () => randomBytes(1 + random() * 300, random),
+    () => pickBytes(1 + random() * 300, random),
   ];
   return pick(damages, random)();
 }

@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { seeded } from '../fakes/manual-runtime.ts';
+import { SEED } from '../support/seeded-data.ts';
 import { openKinds } from './kinds.ts';
 import { tryOne } from './run.ts';
 
 /** `npm run fuzz` makes any number. */
 const COUNT = 800;
-/** Others in each run. */
-const SEED = Date.now() % 1_000_000_000;
 
 const { kinds, close } = await openKinds();
 after(close);

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { buffer } from 'node:stream/consumers';
@@ -7,6 +6,7 @@ import { after, before, test } from 'node:test';
 import { openEditor, serveEditors } from '../../daemon/mesh/editors.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { runNamed } from '../fakes/runs.ts';
+import { drawBytes } from '../support/seeded-data.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { join, newNode, stopEverything, type TestNode } from './mesh-of.ts';
 import { assertNothingUncaught } from './process-watch.ts';
@@ -41,7 +41,7 @@ const open = (attempt: number) => openEditor(nodes[0].mesh, nodes[1].peer, { run
 test('mesh / editors / a connection carries every byte both ways, and each way ends by itself', async () => {
   const { password, stream } = await open(3);
   assert.equal(password, 'sesame');
-  const sent = randomBytes(6 * MIB);
+  const sent = drawBytes('sent', 6 * MIB);
   const received = buffer(stream);
   stream.end(sent);
   assert.ok((await received).equals(sent));

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import { connect } from 'node:net';
 import { after, before, test } from 'node:test';
 import type { Connection, Stream } from '@libp2p/interface';
@@ -15,6 +14,7 @@ import { BlobSync } from '../../roles/replica/sync/blob-sync.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import { MemoryBlobs } from '../fakes/memory-blobs.ts';
 import { runNamed } from '../fakes/runs.ts';
+import { drawBytes } from '../support/seeded-data.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { introduce, join, newKey, newNode, stopEverything, type TestNode } from './mesh-of.ts';
 import { offerOf } from './offers.ts';
@@ -106,17 +106,17 @@ const CASES: readonly {
   readonly close?: boolean;
   readonly only?: string;
 }[] = [
-  { id: 'random bytes', bytes: Buffer.concat([Buffer.of(0xff), randomBytes(4_096)]) },
+  { id: 'random bytes', bytes: Buffer.concat([Buffer.of(0xff), drawBytes('garbage', 4_096)]) },
   { id: 'only 0xff, which as a varint would never end', bytes: Buffer.alloc(64, 0xff) },
   { id: 'a huge length', bytes: prefixed(0x7fff_ffff) },
   { id: 'a length one over the limit', bytes: prefixed(LIMITS.frameBytes + 1) },
-  { id: 'a frame of random bytes', bytes: framed(randomBytes(64)) },
+  { id: 'a frame of random bytes', bytes: framed(drawBytes('garbage', 64)) },
   { id: 'version 99', bytes: framed(ofVersion(99)) },
   { id: 'version 0', bytes: framed(ofVersion(0)) },
   { id: 'a header that is not JSON', bytes: framed(Buffer.from([1, 0, 0, 0, 2, 0, 0, 0, 0, 0x7b, 0x7b])) },
   { id: 'a header of nothing we know', bytes: framed(encodeFrame({ type: 'hug' })), only: PROTOCOLS.dispatch },
   { id: 'an offer without its fields', bytes: framed(encodeFrame({ type: 'offer', id: 1 })), only: PROTOCOLS.dispatch },
-  { id: 'half a frame, then the end', bytes: prefixed(1_000, randomBytes(10)), close: true },
+  { id: 'half a frame, then the end', bytes: prefixed(1_000, drawBytes('garbage', 10)), close: true },
   { id: 'half a length, then the end', bytes: Buffer.of(0, 0), close: true },
   { id: 'nothing, then the end', bytes: Buffer.alloc(0), close: true },
 ];
@@ -176,7 +176,11 @@ async function assertUndisturbed(protocol: ProtocolId, neighbour: Stream): Promi
 for (const protocol of ['/meshsub/1.2.0', '/ipfs/ping/1.0.0', '/ipfs/id/1.0.0'] as const) {
   test(`mesh / garbage / ${protocol}: random bytes, a huge varint and half a message disturb nobody`, async () => {
     const [, victim] = nodes;
-    for (const bytes of [randomBytes(4_096), Buffer.from([0xff, 0xff, 0xff, 0xff, 0x07]), Buffer.of(50, 1, 2)]) {
+    for (const bytes of [
+      drawBytes('garbage', 4_096),
+      Buffer.from([0xff, 0xff, 0xff, 0xff, 0x07]),
+      Buffer.of(50, 1, 2),
+    ]) {
       const stream = await connection.newStream(protocol);
       stream.send(bytes);
       await stream.close().catch(() => undefined);
@@ -190,7 +194,7 @@ test('mesh / garbage / bytes that are no handshake end that socket only', async 
   const [, victim] = nodes;
   const port = Number(/\/tcp\/(\d+)/.exec(victim.mesh.addresses()[0] ?? '')?.[1]);
   for (const bytes of [
-    randomBytes(1_024),
+    drawBytes('garbage', 1_024),
     Buffer.from('GET / HTTP/1.1\r\n\r\n'),
     Buffer.from('\x13/multistream/1.0.0\n'),
   ]) {

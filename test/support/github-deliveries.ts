@@ -1,7 +1,7 @@
-import { randomUUID } from 'node:crypto';
 import { createServer } from 'node:http';
 import type { Octokit } from '@octokit/core';
 import { postWebhook, type Webhook } from './github.ts';
+import { nextUuid } from './seeded-data.ts';
 
 const byTypes = (octokit: Octokit) =>
   octokit.request('GET /repos/{owner}/{repo}/hooks/{hook_id}/deliveries', { owner: '', repo: '', hook_id: 0 });
@@ -80,7 +80,7 @@ export class DeliveryServer {
 
   /** Makes a delivery once, whatever its result. Resolves with its guid once it was answered or has failed. */
   async deliver(webhook: Webhook, { ago = 0, answered }: DeliverOptions = {}): Promise<string> {
-    const guid = randomUUID();
+    const guid = nextUuid();
     await this.#attempt(guid, webhook, { at: Date.now() - ago, redelivery: false, ...(answered && { answered }) });
     return guid;
   }

@@ -1,5 +1,6 @@
-import { createHmac, randomUUID } from 'node:crypto';
+import { createHmac } from 'node:crypto';
 import { createRequire } from 'node:module';
+import { nextUuid } from './seeded-data.ts';
 
 /** A webhook as GitHub would send it. */
 export interface Webhook {
@@ -35,7 +36,7 @@ export async function postWebhook(
   url: string,
   secret: string,
   { event, payload }: Webhook,
-  delivery: string = randomUUID(),
+  delivery: string = nextUuid(),
   signal?: AbortSignal,
 ): Promise<Answer> {
   const body = JSON.stringify(payload);

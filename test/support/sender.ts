@@ -1,6 +1,6 @@
-import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { postWebhook, type Webhook } from './github.ts';
+import { nextUuid } from './seeded-data.ts';
 
 /** Pause between two posts. Events are always in flight, and a mesh on two cores can keep up. */
 const INTERVAL_MS = 25;
@@ -29,7 +29,7 @@ export function startSender({ url, secret, webhooks, pauseMs = INTERVAL_MS, isHe
   let failed = 0;
   let running = true;
   const send = async (webhook: Webhook) => {
-    const delivery = randomUUID();
+    const delivery = nextUuid();
     // GitHub signs only the body, so the same body again would be a duplicate, whatever its delivery id (I2).
     const fresh = { ...webhook, payload: { ...Object(webhook.payload), sent_as: delivery } };
     const answer = await postWebhook(url, secret, fresh, delivery).catch(() => undefined);

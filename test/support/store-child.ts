@@ -18,7 +18,7 @@ const say = (word: string | number) => process.stdout.write(`${word}\n`);
 const WRITERS = 16;
 
 try {
-  const runtime = manualRuntime({ seed: Date.now() % 1_000_000, wall: Date.now() });
+  const runtime = manualRuntime({ seed: Number(first), wall: Date.now() });
   const store = await openStore({ dir }, { runtime });
   say('open');
   if (command === 'open') await store.close();

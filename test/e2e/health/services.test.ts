@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { generateKeyPairSync } from 'node:crypto';
+import { createPrivateKey } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { exampleWebhooks, postWebhook, type Webhook } from '../../support/github.ts';
 import { ACCOUNTS } from '../../support/github-lab/accounts.ts';
+import { drawPrivateKey } from '../../support/seeded-data.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { MODEL_KEY, type Org } from './org.ts';
 import { testFaults } from './table.ts';
@@ -37,7 +38,7 @@ testFaults('faults of keys and webhooks', [
     problem: /GitHub rejects the key in \S+other\.pem/,
     fix: /Write a valid key into \S+other\.pem/,
     cause: async (org) => {
-      const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
+      const privateKey = createPrivateKey(drawPrivateKey('other', 'rsa'));
       await writeFile(`${org.dir}/other.pem`, privateKey.export({ type: 'pkcs1', format: 'pem' }), { mode: 0o600 });
       await org.reconfigure('general', ({ github }) => (github.app.privateKey.file = `${org.dir}/other.pem`));
     },

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import type { Stream } from '@libp2p/interface';
 import { certifyIssuer, signRevocations } from '../../../daemon/credentials/issue.ts';
@@ -20,6 +19,7 @@ import { encodeFrame } from '../../../protocols/wire/frames.ts';
 import type { KnownOrg } from '../../../roles/ports/orgs/org-policy.ts';
 import { testOrg } from '../../fakes/orgs.ts';
 import { silentLogger } from '../../fakes/runtime-lite.ts';
+import { drawBytes } from '../../support/seeded-data.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { newKey, stopAtEnd, stopEverything } from '../mesh-of.ts';
 import { assertNothingUncaught } from '../process-watch.ts';
@@ -197,8 +197,8 @@ const FIRST_FRAMES: readonly { readonly id: string; readonly bytes: () => Uint8A
     id: 'a request',
     bytes: () => framed(encodeBorderFrame({ type: 'request', id: 0, request: { type: 'generals' } })),
   },
-  { id: 'random bytes', bytes: () => Buffer.concat([Buffer.of(0xff), randomBytes(1_000)]) },
-  { id: 'a frame of random bytes', bytes: () => framed(randomBytes(64)) },
+  { id: 'random bytes', bytes: () => Buffer.concat([Buffer.of(0xff), drawBytes('garbage', 1_000)]) },
+  { id: 'a frame of random bytes', bytes: () => framed(drawBytes('garbage', 64)) },
   { id: 'the length of a frame that is too large', bytes: () => huge },
   {
     id: 'a valid hello with more behind it',

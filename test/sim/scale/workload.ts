@@ -1,8 +1,8 @@
-import { randomUUID } from 'node:crypto';
 import { buildEventId, buildSlotId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { pullRequestEvent } from '../../fakes/events.ts';
 import { acceptedRecord, distributionRecord, doneRecord, settledRecord } from '../../fakes/records.ts';
+import { nextUuid } from '../../support/seeded-data.ts';
 import type { ScaleNode } from './scale-node.ts';
 import type { ScaleWorld } from './scale-world.ts';
 
@@ -53,7 +53,7 @@ export class Workload {
   }
 
   async #tell(number: number): Promise<void> {
-    const id = buildEventId('github', randomUUID());
+    const id = buildEventId('github', nextUuid());
     const owner = this.#one('orchestrator');
     const general = this.#one('general');
     const eventId = { eventId: id, slot: buildSlotId('code-review-general', general.card.cluster) };

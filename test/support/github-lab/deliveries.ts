@@ -1,4 +1,5 @@
-import { createHmac, randomUUID } from 'node:crypto';
+import { createHmac } from 'node:crypto';
+import { nextUuid } from '../seeded-data.ts';
 import { type Answer, type Ask, accountOf, type Json, LabProblem, ok, type Routes, textOf } from './router.ts';
 
 /** A webhook for all repositories of the lab. */
@@ -82,7 +83,7 @@ export class Deliveries {
       const { event, payload } = told;
       this.onEvent(event, payload);
       const body = this.#stringify(payload);
-      const guid = randomUUID();
+      const guid = nextUuid();
       for (const i of this.#hooks.keys()) await this.#try(i + 1, { guid, event, body, redelivery: false });
     });
     // An event that can no longer be described, e.g. because its branch is gone, does not stop the others.

@@ -1,9 +1,10 @@
-import { createHmac, randomBytes } from 'node:crypto';
+import { createHmac } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { HOUR_MS } from '../../../protocols/time.ts';
+import { drawBytes, nextUuid } from '../seeded-data.ts';
 import { ACCOUNTS, APP } from './accounts.ts';
 import { grants, type Manifest, mayRequest, type Permissions, parseManifest } from './app-rules.ts';
 import type { LabHook } from './deliveries.ts';
@@ -92,7 +93,7 @@ export class EnterpriseServer {
 
   /** Returns a limited token of `mesh-bot`. */
   issueToken(grant: TokenGrant): string {
-    const token = randomBytes(20).toString('hex');
+    const token = drawBytes(nextUuid(), 20).toString('hex');
     this.#grants.set(token, grant);
     return token;
   }
@@ -142,9 +143,12 @@ export class EnterpriseServer {
       manifest,
       owner: org === undefined ? { login: 'alice', type: 'User' } : { login: org, type: 'Organization' },
       permissions: { metadata: 'read', ...manifest.default_permissions },
-      hook: manifest.hook_attributes && { url: manifest.hook_attributes.url, secret: randomBytes(20).toString('hex') },
+      hook: manifest.hook_attributes && {
+        url: manifest.hook_attributes.url,
+        secret: drawBytes(nextUuid(), 20).toString('hex'),
+      },
     });
-    const code = randomBytes(20).toString('hex');
+    const code = drawBytes(nextUuid(), 20).toString('hex');
     this.#codeExpiries.set(code, Date.now() + HOUR_MS);
     return Response.redirect(`${manifest.redirect_url}?code=${code}&${searchParams}`);
   }

@@ -1,6 +1,6 @@
-import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { nextUuid } from '../seeded-data.ts';
 import { ACCOUNTS, type Account } from './accounts.ts';
 import type { BareRepository } from './bare-repository.ts';
 import type { LabParts } from './proxy.ts';
@@ -104,7 +104,7 @@ async function readTree(of: BareRepository, url: string, sha: string, recursive:
 }
 
 async function writeTree(of: BareRepository, body: Json): Promise<string> {
-  const index = join(of.dir, `index-${randomUUID()}`);
+  const index = join(of.dir, `index-${nextUuid()}`);
   const env = { GIT_INDEX_FILE: index };
   const lines: string[] = [];
   if (!Array.isArray(body.tree) || body.tree.length === 0) throw new LabProblem(422, 'Invalid tree info');
@@ -146,7 +146,7 @@ async function writeCommit(of: BareRepository, body: Json, by: Account): Promise
   const isSigned = by.isApp && [body.author, body.committer, body.signature].every((each) => each === undefined);
   const given = isSigned ? WEB_FLOW : body.committer;
   const committer = isJson(given) ? lineOf(given, by) : author;
-  const signature = isSigned ? `gpgsig ${SIGNATURE_START}\n \n ${randomUUID()}\n -----END PGP SIGNATURE-----\n` : '';
+  const signature = isSigned ? `gpgsig ${SIGNATURE_START}\n \n ${nextUuid()}\n -----END PGP SIGNATURE-----\n` : '';
   const parentLines = known.map((parent) => `parent ${parent}\n`).join('');
   const input = `tree ${textOf(tree)}\n${parentLines}author ${author}\ncommitter ${committer}\n${signature}\n${textOf(message)}`;
   return of.text(['hash-object', '-t', 'commit', '-w', '--stdin'], { input });

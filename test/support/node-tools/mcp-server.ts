@@ -1,5 +1,4 @@
 // An MCP server for feature flags. As a program it speaks over stdio.
-import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -7,6 +6,7 @@ import { buffer } from 'node:stream/consumers';
 import { createMcpHandler, McpServer, WebStandardStreamableHTTPServerTransport } from '@modelcontextprotocol/server';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
 import * as z from 'zod';
+import { nextUuid } from '../seeded-data.ts';
 
 function say(text: string) {
   return { content: [{ type: 'text' as const, text }] };
@@ -47,7 +47,7 @@ export async function serveFlags({ token, hasSessions = false, onSet = async () 
     if (!hasSessions) return stateless.fetch(request);
     const id = request.headers.get('mcp-session-id');
     if (id !== null) return sessions.get(id)?.handleRequest(request) ?? new Response('no session', { status: 404 });
-    const created = randomUUID();
+    const created = nextUuid();
     const transport = new WebStandardStreamableHTTPServerTransport({ sessionIdGenerator: () => created });
     sessions.set(created, transport);
     await createFlagServer(onSet).connect(transport);

@@ -1,16 +1,12 @@
 import assert from 'node:assert/strict';
-import { generateKeyPairSync } from 'node:crypto';
 import { test } from 'node:test';
 import { readSecretText, type SecretForm } from '../../../../daemon/config/secret-text.ts';
 import { decodeText } from '../../../../protocols/settings/text.ts';
+import { drawPrivateKey } from '../../../support/seeded-data.ts';
 import { configOf, faultOf } from './loading.ts';
 
 const KEY = 'q8ZtR2-wLp0_xV5n';
-const { privateKey: PEM } = generateKeyPairSync('ec', {
-  namedCurve: 'P-256',
-  publicKeyEncoding: { type: 'spki', format: 'pem' },
-  privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
-});
+const PEM = drawPrivateKey('app', 'rsa');
 
 const utf16 = (text: string) => Buffer.from(text, 'utf16le');
 /** The same key, as editors, shells and spreadsheets save it. */

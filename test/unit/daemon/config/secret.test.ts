@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { generateKeyPairSync } from 'node:crypto';
 import { chmod, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -9,6 +8,7 @@ import { type ConfigFileSystem, REAL_FILE_SYSTEM } from '../../../../daemon/conf
 import { readSecretFile } from '../../../../daemon/config/read-secret.ts';
 import { Secret } from '../../../../daemon/config/secret.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
+import { drawPrivateKey } from '../../../support/seeded-data.ts';
 import { configOf, faultOf } from './loading.ts';
 
 test('config / secret / it prints as stars wherever it is printed', () => {
@@ -54,11 +54,7 @@ test('config / secret / each provider of models has a key of its own', async () 
   assert.ok(!JSON.stringify(config).includes('second'));
 });
 
-const { privateKey: PEM } = generateKeyPairSync('rsa', {
-  modulusLength: 2_048,
-  publicKeyEncoding: { type: 'spki', format: 'pem' },
-  privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
-});
+const PEM = drawPrivateKey('app', 'rsa');
 
 test('config / secret / the key of a GitHub App is read, a number or a client id names the App', async () => {
   for (const [id, value] of [

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { generateKeyPairSync, verify } from 'node:crypto';
+import { createPublicKey, verify } from 'node:crypto';
 import { type TestContext, test } from 'node:test';
 import { Secret } from '../../../../daemon/config/secret.ts';
 import { type GitHub, GitHubClient } from '../../../../daemon/github/client.ts';
@@ -7,6 +7,7 @@ import type { GitHubOptions } from '../../../../daemon/github/github-options.ts'
 import { type ErrorCode, MeshError } from '../../../../protocols/errors.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
 import { type Asked, type ScriptedAnswer, scriptedHttp } from '../../../support/scripted-http.ts';
+import { drawPrivateKey } from '../../../support/seeded-data.ts';
 
 const TOKEN = 'ghp_0123456789abcdef';
 const { log } = manualRuntime();
@@ -192,11 +193,8 @@ test('github / client / reports a refused connection, a timeout and an aborted r
   assert.match((await failureOf(patient, undefined, AbortSignal.timeout(20))).message, /abort|timeout/);
 });
 
-const { privateKey, publicKey } = generateKeyPairSync('rsa', {
-  modulusLength: 2_048,
-  publicKeyEncoding: { type: 'spki', format: 'pem' },
-  privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
-});
+const privateKey = drawPrivateKey('app', 'rsa');
+const publicKey = createPublicKey(privateKey);
 const APP = { id: 4_711, privateKey: new Secret(privateKey, 'test') };
 const EXPIRES = new Date(Date.now() + 3_600_000).toISOString();
 

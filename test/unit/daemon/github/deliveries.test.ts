@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { generateKeyPairSync } from 'node:crypto';
 import { type TestContext, test } from 'node:test';
 import { Secret } from '../../../../daemon/config/secret.ts';
 import type { SweepTarget } from '../../../../daemon/config/sections/sweep.ts';
@@ -11,17 +10,14 @@ import type { HookDelivery } from '../../../../roles/ports/forge/deliveries.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
 import { DeliveryServer } from '../../../support/github-deliveries.ts';
 import { scriptedHttp } from '../../../support/scripted-http.ts';
+import { drawPrivateKey } from '../../../support/seeded-data.ts';
 import { waitFor } from '../../../support/wait-for.ts';
 
 const TOKEN = 'ghp_test';
 const { log } = manualRuntime();
 const signal = new AbortController().signal;
 const WEBHOOK = { event: 'issues', payload: { action: 'opened' } };
-const { privateKey } = generateKeyPairSync('rsa', {
-  modulusLength: 2_048,
-  publicKeyEncoding: { type: 'spki', format: 'pem' },
-  privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
-});
+const privateKey = drawPrivateKey('app', 'rsa');
 
 function clientTo(baseUrl: string, options: GitHubOptions = { token: new Secret(TOKEN, 'test') }) {
   return new GitHubClient({ baseUrl, throttle: false, retryBaseMs: 1, ...options }, { log, version: '1' });

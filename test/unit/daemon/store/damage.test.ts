@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import { appendFile, cp, mkdtemp, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,6 +16,7 @@ import { cardOf } from '../../../fakes/cards.ts';
 import { countingMeter, manualRuntime } from '../../../fakes/manual-runtime.ts';
 import { eventRecord } from '../../../fakes/records.ts';
 import { silentLogger } from '../../../fakes/runtime-lite.ts';
+import { drawBytes } from '../../../support/seeded-data.ts';
 import { errorPattern } from '../../error-pattern.ts';
 import { fakeTerminal } from '../cli/fake-terminal.ts';
 
@@ -56,7 +56,7 @@ async function write({ disk, tables }: Store, first: number, runtime = manualRun
   const replica = new Replica({ card: { ...cardOf('a'), peer: identity.peer }, waitingRows: 0 }, parts);
   await replica.start();
   for (let i = first; i < first + EVENTS; i++) {
-    await replica.append(eventRecord(i, {}, { actor: randomBytes(900).toString('hex') }));
+    await replica.append(eventRecord(i, {}, { actor: drawBytes(`actor ${i}`, 900).toString('hex') }));
   }
 }
 

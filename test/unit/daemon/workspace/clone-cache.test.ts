@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -13,6 +12,7 @@ import { hasCode } from '../../../../protocols/errors.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
 import { Checkout } from '../../../support/checkout.ts';
 import { startGitServer } from '../../../support/git-server.ts';
+import { drawBytes } from '../../../support/seeded-data.ts';
 import { waitFor } from '../../../support/wait-for.ts';
 
 const never = new AbortController().signal;
@@ -106,7 +106,7 @@ test('workspace / clone cache / a slow fetch outlasts a reader that is cancelled
 test('workspace / clone cache / a missing commit harms no other, and a large one is downloaded once', async (context) => {
   const { checkout, fetches, read } = await startWorld(context, { bounds: { treeBytes: 50_000 } });
   const small = checkout.commit({ 'a.txt': 'one\n' });
-  const large = checkout.commit({ 'b.bin': randomBytes(100_000) });
+  const large = checkout.commit({ 'b.bin': drawBytes('large', 100_000) });
   await assert.rejects(read('b'.repeat(40)), (error) => hasCode(error, 'git-failed'));
   for (const _ of [1, 2]) await assert.rejects(read(large), (error) => hasCode(error, 'workspace-full'));
   assert.deepEqual([await read(small), fetches.count], ['one\n', 3]);
@@ -129,7 +129,9 @@ test('workspace / clone cache / fetches that fail for lack of a credential are n
   fetches.gate.catch(() => undefined);
   const before = queryObjects(SharedFetch, { format: 'count' });
   for (let count = 0; count < 300; count += 1) {
-    await assert.rejects(read(randomBytes(20).toString('hex')), (error) => hasCode(error, 'git-failed'));
+    await assert.rejects(read(drawBytes(`commit ${count}`, 20).toString('hex')), (error) =>
+      hasCode(error, 'git-failed'),
+    );
   }
   const kept = queryObjects(SharedFetch, { format: 'count' }) - before;
   assert.equal(fetches.count, 300);

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { generateKeyPairSync } from 'node:crypto';
 import { suite, test } from 'node:test';
 import { LIMITS } from '../../../../protocols/names.ts';
 import { SHARED_DIFF_LIMITS, SharedDiffSchema } from '../../../../protocols/orgs/shared-diff.ts';
@@ -10,6 +9,7 @@ import type { ShareableChange } from '../../../../roles/ports/forge/shareable-ch
 import { maskSecrets } from '../../../../roles/text/secrets/redact.ts';
 import { pullRequestEvent } from '../../../fakes/events.ts';
 import { OWNER, recordsOn, until } from '../../../fakes/general-node.ts';
+import { drawPrivateKey } from '../../../support/seeded-data.ts';
 import { borrower, borrowingOffer, eventToShare, type Rules, recordsOf, sharedOf, twoOrgs } from './two-orgs.ts';
 
 function added(path: string, lines: readonly string[]): ChangedFile {
@@ -23,8 +23,7 @@ function large(path: string, lines: number): ChangedFile {
 
 suite('border / shared diff', () => {
   test('is masked, and lists generated and binary files without their lines', () => {
-    const { privateKey } = generateKeyPairSync('ed25519');
-    const pem = privateKey.export({ type: 'pkcs8', format: 'pem' }).toString().trim().split('\n');
+    const pem = drawPrivateKey('leaked', 'ed25519').trim().split('\n');
     const logo = { path: 'logo.png', status: 'added', additions: 0, deletions: 0, isBinary: true } as const;
     const items = [added('a.ts', pem), added('package-lock.json', ['locked']), logo];
     const { diff, gap } = packDiff({ items, cut: false }, SHARED_DIFF_LIMITS.bytes, maskSecrets);

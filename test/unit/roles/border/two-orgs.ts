@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import type { MeshError } from '../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { buildSlotId } from '../../../../protocols/ids.ts';
@@ -26,6 +25,7 @@ import { type BootOptions, bootGeneral, OWNER, offerOf, recordsOn, SECURITY } fr
 import { aloneWith, MemoryBlobs } from '../../../fakes/memory-blobs.ts';
 import { distributionRecord } from '../../../fakes/records.ts';
 import { ANSWER, ScriptedModel } from '../../../fakes/scripted-model.ts';
+import { drawBytes, nextUuid } from '../../../support/seeded-data.ts';
 
 export const BORROWED = borrowedName(SECURITY, 'globex');
 
@@ -148,7 +148,7 @@ async function lender(borders: FakeBorders, rules: Rules) {
       loadPatch: async () => rules.patch,
       credentials: fakeCredentials('globex', card.peer),
       texts: new LentTexts({ blobs, tables, runtime }),
-      newKey: () => randomBytes(32),
+      newKey: () => drawBytes(nextUuid(), 32),
       generals: () => [SECURITY, APPROVAL_GENERAL].map((name) => ({ name, cluster: 'x', capacity: 10, load: 0 })),
     },
   );

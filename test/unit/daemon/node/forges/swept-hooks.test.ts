@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { generateKeyPairSync } from 'node:crypto';
 import { test } from 'node:test';
 import { loadSweepStart, withSweeps } from '../../../../../daemon/node/forges/swept-hooks.ts';
 import type { NodeCard } from '../../../../../protocols/presence.ts';
@@ -7,9 +6,10 @@ import { digestHookName } from '../../../../../roles/aggregator/github/sweeper.t
 import { cardOf, epochNumber } from '../../../../fakes/cards.ts';
 import { MemoryTables } from '../../../../fakes/journal.ts';
 import { createPlatform } from '../../../../support/platform.ts';
+import { drawPrivateKey } from '../../../../support/seeded-data.ts';
 import { configOf } from '../../config/loading.ts';
 
-const KEY = String(generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }));
+const KEY = drawPrivateKey('app', 'ed25519');
 const APP = 'github: {app: {id: 1, privateKey: {env: KEY}}}';
 
 async function started(name: string, yaml: string, now: number, tables = new MemoryTables()): Promise<NodeCard> {

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomInt } from 'node:crypto';
 import { test } from 'node:test';
 import MarkdownIt, { type Token } from 'markdown-it';
 import { EffectKeySchema } from '../../../../../protocols/effects/effects.ts';
@@ -14,9 +13,8 @@ import {
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { hostileComment, OWN_LINK } from '../../../../fakes/hostile-markdown.ts';
 import { seeded } from '../../../../fakes/manual-runtime.ts';
+import { SEED } from '../../../../support/seeded-data.ts';
 
-/** Another one in each run; set `SEED` to repeat a failure. */
-const SEED = Number(process.env.SEED ?? randomInt(2 ** 32));
 const MARKDOWN = new MarkdownIt({ html: true, linkify: true });
 const MARKER = { hops: 2, key: EffectKeySchema.parse('mm-0123456789abcdef0123') };
 

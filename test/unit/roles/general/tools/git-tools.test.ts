@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
-import { generateKeyPairSync } from 'node:crypto';
 import { test } from 'node:test';
 import { CommitReader } from '../../../../../daemon/workspace/reader/commit-reader.ts';
 import { LocalDirectory } from '../../../../../daemon/workspace/reader/local-directory.ts';
 import { MemoryForge } from '../../../../fakes/memory-forge.ts';
 import { call, unfence } from '../../../../support/call-code-tool.ts';
 import { Checkout } from '../../../../support/checkout.ts';
+import { drawPrivateKey } from '../../../../support/seeded-data.ts';
 import { openWorkingFiles } from '../../../../support/working-files.ts';
+
+const KEY = drawPrivateKey('leaked', 'rsa');
 
 const repeat = (count: number, line: (number: number) => string) =>
   Array.from({ length: count }, (_, index) => `${line(index + 1)}\n`).join('');
@@ -139,13 +141,18 @@ test('general / git tools / neither attributes nor the configuration of a checko
 
 test('general / git tools / a line within a private key is masked, and so is a password below its name', async () => {
   using checkout = new Checkout();
-  const key = String(
-    generateKeyPairSync('rsa', { modulusLength: 2_048 }).privateKey.export({ type: 'pkcs8', format: 'pem' }),
-  );
-  checkout.commit({ 'key.pem': key, 'app.yaml': 'password:\n  "hunter2-Zq81x"\n' });
+  const line = KEY.split('\n')[14] ?? '';
+  checkout.commit({
+    'key.pem': KEY,
+    'plus.pem': KEY.replace(line, `+${line.slice(1)}`),
+    'app.yaml': 'password:\n  "hunter2-Zq81x"\n',
+  });
   const toolContext = checkout.toToolContext();
-  const pattern = key.split('\n')[14]?.slice(0, 12);
-  assert.equal(unfence(await call('grep', { pattern }, toolContext)), 'key.pem:15: [a private key]');
+  assert.equal(
+    unfence(await call('grep', { pattern: line.slice(1, 13) }, toolContext)),
+    // A plus at the start of a line stays, because it may be the sign of a diff.
+    'key.pem:15: [a private key]\nplus.pem:15: +[a private key]',
+  );
   assert.match(unfence(await call('grep', { pattern: 'hunter' }, toolContext)), /^app\.yaml:2: "\[[a-z ]+\]"$/);
 });
 
@@ -201,12 +208,10 @@ test('general / git tools / the history of a line follows a rename, and says whe
 
 test('general / git tools / the diffs of a history are masked and bounded, and our trailer is dropped', async () => {
   using checkout = new Checkout();
-  const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2_048 });
-  const key = String(privateKey.export({ type: 'pkcs8', format: 'pem' }));
   const rows = repeat(100, (line) => `row ${line}`);
-  checkout.commit({ 'my key': key, 'größe.txt': rows, 'a.bin': 'a\0\n\0b\n' }, 'Start');
+  checkout.commit({ 'my key': KEY, 'größe.txt': rows, 'a.bin': 'a\0\n\0b\n' }, 'Start');
   const files = {
-    'my key': key.replace(key.split('\n')[14] ?? '', 'A'.repeat(64)),
+    'my key': KEY.replace(KEY.split('\n')[14] ?? '', 'A'.repeat(64)),
     'größe.txt': rows.replace('row 50', 'fifty'),
   };
   checkout.commit(files, `Edit\n\nMindmesh: hops=1 key=mm-${'0'.repeat(20)}`);

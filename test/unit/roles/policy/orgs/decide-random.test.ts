@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { randomInt } from 'node:crypto';
 import { test } from 'node:test';
 import { decideAccept, decideShare } from '../../../../../roles/policy/orgs/decide.ts';
 import { buildPolicy, OrgsFileSchema } from '../../../../../roles/policy/orgs/schema.ts';
 import { seeded } from '../../../../fakes/manual-runtime.ts';
+import { SEED } from '../../../../support/seeded-data.ts';
 import { naiveAccept, naiveShare, type RawRule } from './naive-policy.ts';
 import { KEY, policyWith } from './policies.ts';
 
@@ -11,8 +11,6 @@ import { KEY, policyWith } from './policies.ts';
 const POLICIES = 100_000;
 /** Random rules that the policies combine: reading each policy from a file would take most of the time. */
 const RULES = 2_000;
-/** Another one in each run; set `SEED` to repeat a failure. */
-const SEED = Number(process.env.SEED ?? randomInt(2 ** 32));
 
 const KINDS = ['pr_created', 'issue_opened', 'security_alert'] as const;
 const GENERALS = ['security-general', 'triage-general', 'custom'];

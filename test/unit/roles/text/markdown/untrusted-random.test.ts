@@ -1,15 +1,13 @@
 import assert from 'node:assert/strict';
-import { randomInt } from 'node:crypto';
 import { test } from 'node:test';
 import MarkdownIt from 'markdown-it';
 import { type DefaultTreeAdapterTypes, parseFragment } from 'parse5';
 import { cleanMarkdown } from '../../../../../roles/text/markdown/untrusted.ts';
 import { seeded } from '../../../../fakes/manual-runtime.ts';
+import { SEED } from '../../../../support/seeded-data.ts';
 
 /** Texts in a run; each has about four words. */
 const TEXTS = 2_000;
-/** Another one in each run; set `SEED` to repeat a failure. */
-const SEED = Number(process.env.SEED ?? randomInt(2 ** 32));
 
 /**
  * Everything that Markdown or HTML may hide something with, whole and in parts. Quotes, lists and indented code are left out: the linear

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { generateKeyPairSync } from 'node:crypto';
 import { test } from 'node:test';
 import { OwnSecrets } from '../../../../../roles/text/secrets/own-secrets.ts';
 import {
@@ -9,6 +8,7 @@ import {
   redactJson,
 } from '../../../../../roles/text/secrets/redact.ts';
 import { drawn, MADE_UP_SECRETS } from '../../../../support/made-up-secrets.ts';
+import { drawPrivateKey } from '../../../../support/seeded-data.ts';
 
 const LINE = 'MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIBAQC7VJTUt9Us8cKj';
 const KEY = `-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\n\n${LINE}\n${LINE}\n-----END RSA PRIVATE KEY-----`;
@@ -195,13 +195,7 @@ for (const [text, masked] of NAMES_STAY) {
   });
 }
 
-function newKey(): string {
-  return generateKeyPairSync('ec', { namedCurve: 'P-384' })
-    .privateKey.export({ type: 'pkcs8', format: 'pem' })
-    .toString();
-}
-
-const KEY_LINES = newKey().trim().split('\n');
+const KEY_LINES = drawPrivateKey('leaked', 'rsa').trim().split('\n');
 const LAYOUTS: Readonly<Record<string, (line: string, index: number) => string>> = {
   'a file': (line) => line,
   'a file with CRLF': (line) => `${line}\r`,
@@ -228,7 +222,7 @@ test('policy / redact / a private key without an end leaves the code after it', 
 });
 
 test('policy / redact / a key of the node keeps its lines, and does not hide the header of another key', () => {
-  const own = newKey();
+  const own = drawPrivateKey('own', 'rsa');
   const redact = createRedactor([own]);
   assert.equal(redact(`${own}next`), `${own.replaceAll(/.+/g, '[a secret of this node]')}next`);
   assert.doesNotMatch(redact(KEY_LINES.join('\n')), /\w{12}/);

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
 import { test } from 'node:test';
 import { buildRevocationNotes } from '../../../../../../daemon/cli/commands/org/revocation-notes.ts';
 import { resolveTarget } from '../../../../../../daemon/cli/commands/org/revocation-targets.ts';
 import type { PeerView } from '../../../../../../protocols/api/operator.ts';
 import { parsePeerId } from '../../../../../../protocols/ids.ts';
+import { nextUuid } from '../../../../../support/seeded-data.ts';
 import { PEERS } from '../../fixture-views.ts';
 
 const peerOf = (letter: string) => parsePeerId(`12D3KooW${letter.repeat(44)}`);
@@ -14,7 +14,7 @@ const nodeOf = (name: string, letter: string, credential: PeerView['credential']
   peer: peerOf(letter),
   credential,
 });
-const CREDENTIAL = randomUUID();
+const CREDENTIAL = nextUuid();
 const nodes = [nodeOf('one', 'a', { id: CREDENTIAL, issues: true }), nodeOf('two', 'b'), nodeOf('two', 'c')];
 const known = { nodes, mayBeUnknown: () => false };
 
@@ -24,7 +24,7 @@ test('cli / revocation / names, short ids and whole ids mean one node', () => {
   }
   assert.deepEqual(resolveTarget(CREDENTIAL, known), { kind: 'credential', id: CREDENTIAL, node: nodes[0] });
   assert.throws(() => resolveTarget('two', known), { code: 'node-ambiguous', message: /…bbbbbbbb.*…cccccccc/ });
-  for (const text of ['three', 'aaa', '', peerOf('d'), randomUUID()]) {
+  for (const text of ['three', 'aaa', '', peerOf('d'), nextUuid()]) {
     assert.throws(() => resolveTarget(text, known), { code: 'not-found' });
   }
 });
