@@ -23,6 +23,8 @@ const FEATURE_LEVELS = {
   mentions: 1,
   /** Proves findings. compat: 17d5b54b would answer `/mindmesh prove` with a plan. */
   proofs: 2,
+  /** Asks the forge about `/mindmesh override`. compat: 78c75dc7 does not know the command. */
+  overrides: 3,
 } as const;
 
 /** The `level` on the card of this version. */

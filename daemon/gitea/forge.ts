@@ -35,6 +35,7 @@ import {
   readPull,
 } from './pulls.ts';
 import { listReviews, listThreads } from './reviews.ts';
+import { readRewrites } from './rewrites.ts';
 import {
   CommentSchema,
   IssueSchema,
@@ -214,6 +215,10 @@ export class GiteaForge implements Forge {
 
   baseLag(ref: IssueRef, signal: AbortSignal) {
     return readBaseLag({ api: this.#api, diffs: this.#diffs }, ref, signal);
+  }
+
+  rewrites(ref: IssueRef, signal: AbortSignal) {
+    return readRewrites(this.#api, ref, signal);
   }
 
   permission(account: InRepository & { login: string }, signal: AbortSignal) {

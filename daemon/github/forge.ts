@@ -37,6 +37,7 @@ import {
   toReview,
 } from './forge-shapes.ts';
 import { fetchAllPages } from './pages.ts';
+import { readRewrites } from './rewrites.ts';
 
 /**
  * GitHub lists at most this many commits of a pull request.
@@ -188,6 +189,10 @@ export class GitHubForge implements Forge {
 
   baseLag(target: IssueRef, signal: AbortSignal) {
     return readBaseLag(this.#github, target, signal);
+  }
+
+  rewrites(target: IssueRef, signal: AbortSignal) {
+    return readRewrites(this.#github, target, signal);
   }
 
   async tip(target: { repository: string; branch: string }, signal: AbortSignal): Promise<string | undefined> {

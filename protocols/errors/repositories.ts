@@ -13,6 +13,12 @@ export const REPOSITORY_ERRORS = {
     text: 'this node has no credentials for the forge of {repository}',
     fix: 'For a GitHub repository (OWNER/NAME), set github.app or github.token. For a Gitea repository (HOST/OWNER/NAME), set gitea.url to that host, and set gitea.token.',
   },
+  'history-too-long': {
+    retryable: false,
+    http: 422,
+    text: 'the history of {subject} is too long to find its last force push and its last change of base',
+    fix: 'Open a new pull request from the same branch, and override the check there.',
+  },
   'effect-invalid': {
     retryable: false,
     http: 500,

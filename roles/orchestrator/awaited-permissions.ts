@@ -2,7 +2,10 @@ import { BoundedMap } from '../../lib/bounded-map.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import type { AuthorPermission } from '../../protocols/repositories/permission.ts';
+import { OVERRIDE_WAIT_MS } from '../../protocols/work/override.ts';
 import { type ApproverOptions, canApprove } from '../policy/approvers.ts';
+import { listOverrideCommands } from '../policy/override.ts';
+import { getOverrideLookup, listOverrideRefusals } from '../replica/queries/override-lookups.ts';
 import { getNewCommentOrReview, getPermissionLookup, needsPermissionLookup } from '../replica/queries/permissions.ts';
 import { AwaitedTrust, type AwaitedTrustParts } from './awaited-trust.ts';
 
@@ -12,15 +15,20 @@ export const APPROVER_WAIT_MS = 20_000;
 export const OTHERS_WAIT_MS = 600_000;
 const MAX_EVENTS = 10_000;
 
+export interface AwaitedPermissionsParts extends AwaitedTrustParts {
+  /** True if some node of the org, live or not, looks up the overrides of the repository. */
+  readonly hasOverrideReader: (repository: string) => boolean;
+}
+
 /** Limits how long the decision about an event waits for the lookup of its author's permissions. */
 export class AwaitedPermissions {
   readonly #approvers: ApproverOptions;
-  readonly #parts: AwaitedTrustParts;
+  readonly #parts: AwaitedPermissionsParts;
   readonly #trust: AwaitedTrust;
   /** When each event started waiting. */
   readonly #since = new BoundedMap<EventId, number>(MAX_EVENTS);
 
-  constructor(approvers: ApproverOptions, parts: AwaitedTrustParts) {
+  constructor(approvers: ApproverOptions, parts: AwaitedPermissionsParts) {
     this.#approvers = approvers;
     this.#parts = parts;
     this.#trust = new AwaitedTrust(parts);
@@ -28,18 +36,30 @@ export class AwaitedPermissions {
 
   /** Monotonic milliseconds; undefined if no answer is needed, it has arrived, nobody can ask, or the time is up. */
   waitDeadline(event: MeshEvent): number | undefined {
-    return this.#approvalDeadline(event) ?? this.#trust.waitDeadline(event);
+    return this.#overrideDeadline(event) ?? this.#approvalDeadline(event) ?? this.#trust.waitDeadline(event);
   }
 
   describeAuthor(event: MeshEvent): AuthorPermission | undefined {
     return this.#trust.describeAuthor(event);
   }
 
+  /** Nothing replaces this answer, so the wait outlasts an outage of the forge or of the nodes that can ask it. */
+  #overrideDeadline(event: MeshEvent): number | undefined {
+    const { tables, runtime, hasOverrideReader } = this.#parts;
+    if (listOverrideCommands(event).length === 0 || !hasOverrideReader(event.repository)) return undefined;
+    if (getOverrideLookup(event.id, tables) !== undefined || listOverrideRefusals(event.id, tables).length > 0)
+      return undefined;
+    const now = runtime.monotonic();
+    const deadline = this.#startWait(event.id, now) + OVERRIDE_WAIT_MS;
+    return now < deadline ? deadline : undefined;
+  }
+
   #approvalDeadline(event: MeshEvent): number | undefined {
     const { tables, runtime, canAsk } = this.#parts;
     if (!needsPermissionLookup(event, tables, this.#approvers)) return undefined;
     if (getPermissionLookup(event.id, tables) !== undefined || !canAsk(event.repository)) {
-      this.#since.delete(event.id);
+      // The wait for an override that has timed out must not start again.
+      if (listOverrideCommands(event).length === 0) this.#since.delete(event.id);
       return undefined;
     }
     const now = runtime.monotonic();

@@ -9,6 +9,8 @@ import type { DistributionRecord, GeneralStatusRecord, KeptRecord } from '../../
 import { PERMISSION_ASKED } from '../../protocols/repositories/permission.ts';
 import { DAY_MS, timestamp } from '../../protocols/time.ts';
 import type { Note } from '../../protocols/work/dispatch.ts';
+import { OVERRIDE_REFUSED } from '../../protocols/work/override.ts';
+import { readsOverrides } from '../policy/override.ts';
 import type { Dispatcher } from '../ports/mesh/dispatcher.ts';
 import type { Roster } from '../ports/mesh/roster.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
@@ -85,6 +87,8 @@ export interface OrchestratorStats {
 }
 
 const GRACE_MS = 2_000;
+/** Actions that end the wait for the forge. */
+const ANSWER_TYPES: readonly string[] = [PERMISSION_ASKED, OVERRIDE_REFUSED.type];
 
 /**
  * Decides who does the work: follows the log, owns its share of the subjects, and drives their events to the end
@@ -130,6 +134,8 @@ export class Orchestrator {
       tables,
       runtime,
       canAsk: (repository) => clusterView.canAskForge(repository),
+      hasOverrideReader: (repository) =>
+        roster.members().some(({ presence: { card } }) => card.org === self.org && readsOverrides(card, repository)),
     });
     const people = new PeopleCommands(options.people ?? {}, { journal, tables, awaited });
     const reviews = new Reviews(options.people ?? {}, { journal, tables });
@@ -312,7 +318,7 @@ export class Orchestrator {
       if (record.type === 'card') this.#clusterView.addCard(record.card, record.at);
       if (record.type === 'general-status') isStatusNew = true;
       // The decision about the event may have waited for this answer.
-      if (record.type === 'action' && record.actionType === PERMISSION_ASKED)
+      if (record.type === 'action' && ANSWER_TYPES.includes(record.actionType))
         this.#flow.change(record.eventId, () => undefined);
       if (record.type === 'distribution') {
         this.#numbers.markCommitted(record.subject, record.number);

@@ -6,10 +6,12 @@ import type { DistributionRecord, MeshRecord } from '../../protocols/records/rec
 import type { AuthorPermission } from '../../protocols/repositories/permission.ts';
 import { matchesApprovalCode } from '../policy/approval-code.ts';
 import type { ApproverOptions } from '../policy/approvers.ts';
-import { type AgentRequest, type CommentCommand, isAgentRequest, parseCommands } from '../policy/commands.ts';
+import { COMMANDS } from '../policy/command-table.ts';
+import { type CommandOf, type CommentCommand, isRouted, listEventCommands } from '../policy/commands.ts';
 import { computeEventTextHash, decideDevelopment } from '../policy/development.ts';
 import { isPolled } from '../policy/forges/forges.ts';
 import { computePlanHash, parseSplit } from '../policy/issue-plan.ts';
+import { listOverrideCommands } from '../policy/override.ts';
 import { isForDeveloper } from '../policy/pull-feedback.ts';
 import { isRepairEvent } from '../policy/repair.ts';
 import { buildOrderRecords } from '../policy/session-order.ts';
@@ -22,6 +24,7 @@ import { isFixRequest } from '../replica/queries/fix-request.ts';
 import { buildForgetRecord, getLessonRow } from '../replica/queries/lessons.ts';
 import {
   canActorApprove,
+  canActorUse,
   decideTrust,
   findEarlyApproval,
   getNewCommentOrReview,
@@ -37,6 +40,7 @@ import { isEnded } from '../replica/tables/event-history.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import type { AwaitedPermissions } from './awaited-permissions.ts';
 import { buildRelayRecords, findRelays } from './issues/relay.ts';
+import { buildOverrideRecords } from './overrides.ts';
 import type { EventStanding } from './routing/rule.ts';
 
 /** Who may approve, and where approval is required. */
@@ -72,11 +76,9 @@ export class PeopleCommands {
     this.#parts = parts;
   }
 
-  /** Returns the commands in an event; none if its author may not approve. */
+  /** Returns the commands in an event; only those that its author may use. */
   parseCommands(event: MeshEvent): readonly CommentCommand[] {
-    const statement = event.kind === 'review_submitted' ? undefined : getNewCommentOrReview(event);
-    if (statement === undefined || !canActorApprove(event, statement, this.#parts.tables, this.#options)) return [];
-    return parseCommands(statement.body);
+    return listEventCommands(event).filter(({ name }) => canActorUse(name, event, this.#parts.tables, this.#options));
   }
 
   /**
@@ -95,6 +97,7 @@ export class PeopleCommands {
   /** True if records must be written before the event is decided. */
   needsRecords(event: MeshEvent): boolean {
     if (isIssueClosing(event) || findRelays(event, this.#parts.tables).length > 0) return true;
+    if (listOverrideCommands(event).length > 0) return true;
     return this.parseCommands(event).length > 0 || this.#findLapsedApproval(event) !== undefined;
   }
 
@@ -104,14 +107,25 @@ export class PeopleCommands {
     if (isIssueClosing(event)) records.push(...(await buildStopRecords(event, { at }, this.#parts)));
     for (const relay of findRelays(event, this.#parts.tables))
       records.push(...(await buildRelayRecords(relay, { cause: event, at }, this.#parts)));
-    for (const command of this.parseCommands(event)) {
-      if (isAgentRequest(command)) continue;
-      if (command.name === 'forget') records.push(...this.#buildForgetRecords(event, command.id, at));
-      else if (command.name === 'ok' || command.name === 'deny')
-        records.push(...(await this.#buildApprovalRecords(event, command, at)));
-      else records.push(...(await this.#buildSessionOrders(event, command, at)));
+    for (const command of this.parseCommands(event)) records.push(...(await this.#execute(event, command, at)));
+    return [...records, ...(await buildOverrideRecords(event, { at, approvers: this.#options }, this.#parts))];
+  }
+
+  async #execute(event: MeshEvent, command: CommentCommand, at: number): Promise<readonly MeshRecord[]> {
+    // Overrides have their own, stricter check of the permission.
+    if (isRouted(command) || command.name === 'override') return [];
+    switch (command.name) {
+      case 'forget':
+        return this.#buildForgetRecords(event, command.id, at);
+      case 'ok':
+      case 'deny':
+        return this.#buildApprovalRecords(event, command, at);
+      case 'pause':
+      case 'resume':
+      case 'cancel':
+      case 'steer':
+        return this.#buildSessionOrders(event, command, at);
     }
-    return records;
   }
 
   /** Returns the hash of the text whose development begins with this event; undefined if none does. */
@@ -142,8 +156,8 @@ export class PeopleCommands {
   resolveStanding(event: MeshEvent): EventStanding {
     const { tables } = this.#parts;
     const trust = decideTrust(event, tables);
-    if (isFixRequest(event, tables, this.#options)) return { trust, development: 'fix' };
-    if (isProofRequest(event, tables, this.#options)) return { trust, development: 'prove' };
+    if (isFixRequest(event, tables, this.#options)) return { trust, ...COMMANDS.fix.match };
+    if (isProofRequest(event, tables, this.#options)) return { trust, ...COMMANDS.prove.match };
     if (isRepairEvent(event)) return { trust, development: 'repair' };
     const { review, issue } = event.data;
     // Comments on lines arrive once more, with their review.
@@ -206,11 +220,7 @@ export class PeopleCommands {
     return row === undefined || row.forgotten ? [] : [buildForgetRecord(row.lesson, { by: event.actor, at })];
   }
 
-  async #buildApprovalRecords(
-    event: MeshEvent,
-    command: CommentCommand & { name: 'ok' | 'deny' },
-    at: number,
-  ): Promise<MeshRecord[]> {
+  async #buildApprovalRecords(event: MeshEvent, command: CommandOf<'ok' | 'deny'>, at: number): Promise<MeshRecord[]> {
     // Read together with the code that is matched: the product owner may announce something else at any moment.
     const announced = this.#conversationOf(event);
     const textHash = await this.#resolveTextHash(event, command);
@@ -252,10 +262,7 @@ export class PeopleCommands {
    * Returns the hash that a command refers to: the issue's text when the comment was written, the head of the pull
    * request, or a text that an agent asked about.
    */
-  async #resolveTextHash(
-    event: MeshEvent,
-    { name, hash }: CommentCommand & { name: 'ok' | 'deny' },
-  ): Promise<string | undefined> {
+  async #resolveTextHash(event: MeshEvent, { name, hash }: CommandOf<'ok' | 'deny'>): Promise<string | undefined> {
     const text = computeEventTextHash(event);
     if (text !== undefined && (hash === undefined || matchesApprovalCode(hash, text, this.#conversationOf(event)))) {
       if (name === 'deny' || hash === text) return text;
@@ -331,7 +338,7 @@ export class PeopleCommands {
   /** Applies a command to all open events of the subject except the comment's own. */
   async #buildSessionOrders(
     { id, subject, actor: by }: MeshEvent,
-    command: Exclude<CommentCommand, AgentRequest | { name: 'ok' | 'deny' | 'forget' }>,
+    command: CommandOf<'pause' | 'resume' | 'cancel' | 'steer'>,
     at: number,
   ): Promise<MeshRecord[]> {
     const order = { order: command.name, by, at, ...(command.name === 'steer' && { text: command.text }) };

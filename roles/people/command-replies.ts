@@ -2,10 +2,14 @@ import { MAX_HOPS } from '../../protocols/effects/marker.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { buildSlotId, type EventId, type PeerId } from '../../protocols/ids.ts';
 import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
+import { OVERRIDE_WAIT_MS } from '../../protocols/work/override.ts';
 import { CODE_DIGITS } from '../policy/approval-code.ts';
 import { type ApproverOptions, isWrittenByPerson, scopeApprovers } from '../policy/approvers.ts';
-import { asksForHelp, findMisspeltCommand, isAddressed, parseCommands } from '../policy/commands.ts';
+import { COMMAND_NAMES } from '../policy/command-table.ts';
+import { asksForHelp, findMisspeltCommand, getCommentPlace, isAddressed, parseCommands } from '../policy/commands.ts';
+import { listOverrideCommands } from '../policy/override.ts';
 import { mentionsMesh } from '../policy/question.ts';
+import { SAME_ACT_RULE } from '../policy/same-act.ts';
 import { StandbyRunner } from '../policy/standby-runner.ts';
 import { rankWriters } from '../policy/writing-order.ts';
 import type { Effect, EffectService } from '../ports/effects.ts';
@@ -16,11 +20,12 @@ import { type Tables, tableKey } from '../ports/store/tables.ts';
 import { getConversation } from '../replica/queries/conversation.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import { getLessonRow } from '../replica/queries/lessons.ts';
-import { canActorApprove, getNewCommentOrReview } from '../replica/queries/permissions.ts';
+import { canActorUse } from '../replica/queries/permissions.ts';
 import { getEventRow } from '../replica/queries/subject-events.ts';
 import { rangeRows } from '../replica/tables/rows.ts';
 import { type CommandReply, chooseReply, OWN_ACCOUNT_REPLY } from './command-reply.ts';
 import { type DecidedComment, explainIneffectiveCommands } from './ineffective-commands.ts';
+import { describeOverrides } from './override-reply.ts';
 
 export interface CommandRepliesOptions {
   readonly self: PeerId;
@@ -35,27 +40,10 @@ export interface CommandRepliesParts {
   readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'log'>;
 }
 
-const COMMANDS: readonly (readonly [usage: string, effect: string, only?: Place])[] = [
-  ['review', 'Reviews the changes since the last review', 'pull request'],
-  ['review full', 'Reviews the whole change again', 'pull request'],
-  ['why', 'Shows the state of the review, and why a reviewer was skipped', 'pull request'],
-  ['ask QUESTION', 'Answers a question. You can also mention this account in your question', 'pull request'],
-  ['fix [WHAT]', 'Pushes a fix, or suggests one', 'pull request'],
-  ['prove', 'Writes and runs a test for the finding in this thread, or for all open findings', 'pull request'],
-  ['ok [HASH]', 'Allows what an agent is waiting to do. HASH selects a request or a commit', 'pull request'],
-  ['ok [CODE]', 'Approves this issue for development', 'issue'],
-  ['deny [REASON]', 'Denies or withdraws an approval'],
-  ['steer TEXT', 'Sends a message to the agents that are working here'],
-  ['pause', 'Pauses the agents'],
-  ['resume', 'Resumes the agents'],
-  ['cancel', 'Cancels the agents’ work'],
-  ['forget ID', 'Deletes a lesson learned in this repository'],
-];
-
 const SLOT = buildSlotId('commands');
 /** Long enough for the previous node to have recorded its reply. */
 const TURN_MS = 60_000;
-/** A later reply would be useless. */
+/** A later reply would be useless. An override may wait for the forge first. */
 const MAX_REPLY_AGE_MS = HOUR_MS;
 /** A reply is never older than its comment; clocks may differ by this much. */
 const MAX_CLOCK_SKEW_MS = DAY_MS;
@@ -64,8 +52,8 @@ const STARTUP_SCAN_LIMIT = 1_000;
 const COMMENT_KINDS: readonly string[] = ['issue_commented', 'pr_commented', 'review_commented'];
 
 /**
- * Replies once to each comment with commands from a member: with a reaction if they were accepted, otherwise with the
- * reason. Untrusted authors get no reply. Commands run when their event is decided, so the reply waits for that.
+ * Replies once to each comment with commands from a person who may use some: with a reaction if they were accepted,
+ * otherwise with the reason. Others get no reply. Commands run when their event is decided, so the reply waits for that.
  */
 export class CommandReplies {
   readonly #options: CommandRepliesOptions;
@@ -109,7 +97,7 @@ export class CommandReplies {
 
   #scheduleReply(eventId: EventId, at: number): void {
     const { roster, runtime, service, tables } = this.#parts;
-    if (at < runtime.wall() - MAX_REPLY_AGE_MS || !service.serves('reaction')) return;
+    if (at < runtime.wall() - MAX_REPLY_AGE_MS - OVERRIDE_WAIT_MS || !service.serves('reaction')) return;
     const subject = getEventRow(eventId, tables)?.subject ?? '';
     this.#runner.add({
       key: eventId,
@@ -129,7 +117,10 @@ export class CommandReplies {
     const { event, distribution, receivedAt = 0 } = await loadEventHistory(eventId, this.#parts);
     if (event === undefined || distribution === undefined) return;
     this.#undecided.delete(eventId);
-    if (receivedAt < runtime.wall() - MAX_REPLY_AGE_MS) return;
+    // The other event of the same comment gets the reply.
+    if (distribution.rule === SAME_ACT_RULE) return;
+    const since = listOverrideCommands(event).length > 0 ? distribution.at : receivedAt;
+    if (since < runtime.wall() - MAX_REPLY_AGE_MS) return;
     const reply = await this.#buildReply({ event, distribution, receivedAt });
     const effect = reply && toEffect(event, reply);
     if (effect !== undefined && service.serves(effect.kind)) await service.perform(effect, signal);
@@ -139,15 +130,17 @@ export class CommandReplies {
     const { event, receivedAt } = comment;
     const { tables } = this.#parts;
     if (mentionsMesh(event, this.#options.approvers)) return this.#acknowledgeMention(comment);
-    const statement = isCommandComment(event) ? getNewCommentOrReview(event) : undefined;
-    if (statement === undefined) return undefined;
+    const statement = isCommandComment(event) ? event.data.comment : undefined;
+    const place = getCommentPlace(event);
+    if (statement === undefined || place === undefined) return undefined;
     const { approvers } = this.#options;
     if (
       isWrittenByPerson(event, statement) &&
       scopeApprovers(approvers, event.repository).isOwn?.(event.actor) === true
     )
       return OWN_ACCOUNT_REPLY;
-    if (!canActorApprove(event, statement, tables, approvers)) return undefined;
+    const names = COMMAND_NAMES.filter((name) => canActorUse(name, event, tables, approvers));
+    if (names.length === 0) return undefined;
     const approvals = await rangeRows(tables, 'approvals', { prefix: tableKey(event.subject, '') });
     // A newer one may have replaced it.
     const isDecisionRecorded = approvals.some(([, { eventId, at }]) => eventId === event.id || at > receivedAt);
@@ -164,9 +157,9 @@ export class CommandReplies {
       commands,
       unforgotten,
       misspelt: findMisspeltCommand(statement.body),
-      help: asksForHelp(statement.body)
-        ? formatHelp(event.kind === 'issue_commented' ? 'issue' : 'pull request')
-        : undefined,
+      usable: { place, names },
+      asksForHelp: asksForHelp(statement.body),
+      overridden: names.includes('override') ? describeOverrides(event, tables) : undefined,
       isDecisionRecorded,
       code,
       unmet: await explainIneffectiveCommands(commands, comment, this.#parts),
@@ -177,14 +170,14 @@ export class CommandReplies {
    * A mention that reaches no general gets no explanation: answers may be disabled, and the account may be a person's.
    */
   #acknowledgeMention({ event, distribution }: DecidedComment): CommandReply | undefined {
-    const isApprover = canActorApprove(event, { author: event.actor }, this.#parts.tables, this.#options.approvers);
-    return isApprover && distribution.isQuestion === true ? { react: 'eyes' } : undefined;
+    const isAllowed = canActorUse('ask', event, this.#parts.tables, this.#options.approvers);
+    return isAllowed && distribution.isQuestion === true ? { react: 'eyes' } : undefined;
   }
 }
 
 /** Whether a new comment addresses the mesh. */
 function isCommandComment(event: MeshEvent): boolean {
-  return COMMENT_KINDS.includes(event.kind) && isAddressed(event.data.comment?.body ?? '');
+  return getCommentPlace(event) !== undefined && isAddressed(event.data.comment?.body ?? '');
 }
 
 /** Undefined if nobody could read the reply. */
@@ -201,15 +194,4 @@ function toEffect(event: MeshEvent, reply: CommandReply): Effect | undefined {
   }
   const target = { repository, comment: comment.id, on: kind === 'review_commented' ? 'line' : 'thread' };
   return { ...base, kind: 'reaction', target, body: { content: reply.react } };
-}
-
-type Place = 'issue' | 'pull request';
-
-/** Returns the answer to `/mindmesh help`: the commands that work in this place. */
-function formatHelp(place: Place): string {
-  const rows = COMMANDS.filter(([, , only = place]) => only === place).map(
-    ([usage, effect]) => `| \`/mindmesh ${usage}\` | ${effect} |`,
-  );
-  const intro = `Write a command on a line of its own, in a new comment on this ${place}.`;
-  return [intro, '', '| Command | Effect |', '|---|---|', ...rows].join('\n');
 }

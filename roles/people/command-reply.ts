@@ -1,4 +1,6 @@
-import { type CommentCommand, isAgentRequest } from '../policy/commands.ts';
+import { type CommandName, getCommandRow, worksIn } from '../policy/command-table.ts';
+import { type CommentCommand, isRouted } from '../policy/commands.ts';
+import { formatCommandList, formatHelp, type UsableCommands } from './command-help.ts';
 
 /** Reply to a comment with commands: a reaction if they were understood and executed, else a text. */
 export type CommandReply = { readonly react: '+1' | 'eyes' } | { readonly say: string };
@@ -7,8 +9,11 @@ export interface CommentCommands {
   readonly commands: readonly CommentCommand[];
   /** First line that looks like a command and is not one. */
   readonly misspelt?: string;
-  /** The answer to `/mindmesh help`, if the comment asks for it. */
-  readonly help?: string;
+  /** The reply recommends no other commands. */
+  readonly usable: UsableCommands;
+  readonly asksForHelp?: boolean;
+  /** What `/mindmesh override` did, or why it did nothing. */
+  readonly overridden?: string;
   /** Whether the comment approved or denied a text. */
   readonly isDecisionRecorded: boolean;
   /** Ids that the comment asks to forget, and that match no forgotten lesson. */
@@ -19,40 +24,40 @@ export interface CommentCommands {
   readonly unmet?: string;
 }
 
-const COMMAND_LIST =
-  '`ok CODE`, `deny`, `pause`, `resume`, `cancel`, `steer TEXT`, `review`, `review full`, `why`, `ask QUESTION`, `fix [WHAT]`, `prove`, `forget ID`, `help`';
-
 /** For someone who runs the mesh with a token of their personal account. */
 export const OWN_ACCOUNT_REPLY: CommandReply = {
   say: 'Commands from this account are ignored, because mindmesh posts as this account or `approvals.never` lists it. Comment from another account, or give mindmesh its own GitHub App or account.',
 };
 
-export function chooseReply({ help, ...comment }: CommentCommands): CommandReply | undefined {
-  const reply = chooseCommandReply(comment);
-  if (help === undefined) return reply;
-  return { say: reply !== undefined && 'say' in reply ? `${reply.say}\n\n${help}` : help };
+export function chooseReply(comment: CommentCommands): CommandReply | undefined {
+  const { commands, overridden, asksForHelp, usable } = comment;
+  const texts = [overridden, findProblem(comment), asksForHelp ? formatHelp(usable) : undefined];
+  const say = texts.filter((text) => text !== undefined).join('\n\n');
+  if (say !== '') return { say };
+  return commands.length === 0 ? undefined : { react: commands.every(isRouted) ? 'eyes' : '+1' };
 }
 
-function chooseCommandReply({
-  commands,
-  misspelt,
-  isDecisionRecorded,
-  unforgotten = [],
-  code,
-  unmet,
-}: CommentCommands): CommandReply | undefined {
-  if (misspelt !== undefined) return { say: `${quoteCommand(misspelt)} is not a command. Commands: ${COMMAND_LIST}.` };
-  if (commands.length === 0) return undefined;
+function findProblem(comment: CommentCommands): string | undefined {
+  const { commands, usable, misspelt, isDecisionRecorded, unforgotten = [], code, unmet } = comment;
+  if (misspelt !== undefined)
+    return `${quoteCommand(misspelt)} is not a command. Commands: ${formatCommandList(usable)}.`;
+  const obstacle = commands.map(({ name }) => findObstacle(name, usable)).find((text) => text !== undefined);
+  if (obstacle !== undefined) return obstacle;
   const isApproval = commands.some(({ name }) => name === 'ok');
-  if (isApproval && !isDecisionRecorded) return { say: `Nothing was approved. ${describeNextStep(code)}` };
+  if (isApproval && !isDecisionRecorded) return `Nothing was approved. ${describeNextStep(code)}`;
   if (commands.some(({ name }) => name === 'deny') && !isDecisionRecorded)
-    return { say: 'Nothing was denied: no pending approval here matches.' };
-  if (unmet !== undefined) return { say: unmet };
-  if (unforgotten.length > 0) {
-    const ids = unforgotten.map((id) => `\`${id}\``).join(', ');
-    return { say: `Lesson not found: ${ids}. Run \`mindmesh lessons\` to list this repository’s lessons.` };
-  }
-  return { react: commands.every(isAgentRequest) ? 'eyes' : '+1' };
+    return 'Nothing was denied: no pending approval here matches.';
+  if (unmet !== undefined || unforgotten.length === 0) return unmet;
+  const ids = unforgotten.map((id) => `\`${id}\``).join(', ');
+  return `Lesson not found: ${ids}. Run \`mindmesh lessons\` to list this repository’s lessons.`;
+}
+
+/** Explains why this person cannot use a command here. */
+function findObstacle(name: CommandName, { place, names }: UsableCommands): string | undefined {
+  const row = getCommandRow(name);
+  if (!names.includes(name)) return `Only people who may approve can use \`/mindmesh ${name}\`.`;
+  if (worksIn(place, row)) return undefined;
+  return `\`/mindmesh ${name}\` works on ${row.only}s, not on ${place}s. ${row.elsewhere ?? ''}`.trimEnd();
 }
 
 function describeNextStep(code: string | undefined): string {

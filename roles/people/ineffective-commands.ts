@@ -31,7 +31,11 @@ export async function explainIneffectiveCommands(
   return undefined;
 }
 
-async function explainUnmet(name: CommentCommand['name'], comment: DecidedComment, parts: EventHistoryParts) {
+async function explainUnmet(
+  name: CommentCommand['name'],
+  comment: DecidedComment,
+  parts: EventHistoryParts,
+): Promise<string | undefined> {
   const { event, distribution } = comment;
   const generals = [...distribution.slots, ...distribution.waiting].map(({ general }) => general);
   switch (name) {
@@ -54,17 +58,17 @@ async function explainUnmet(name: CommentCommand['name'], comment: DecidedCommen
     case 'review':
     case 'why':
     case 'ask':
-      if (event.kind === 'issue_commented') return `\`/mindmesh ${name}\` works on pull requests, not on issues.`;
       if (generals.length > 0 || distribution.reviewedFor !== undefined) return undefined;
       return describeNoAgent(name, event);
-    default:
+    // `chooseReply` explains these from their own records.
+    case 'deny':
+    case 'forget':
+    case 'override':
       return undefined;
   }
 }
 
 function explainFix(event: MeshEvent, generals: readonly string[], { tables }: EventHistoryParts) {
-  if (event.kind === 'issue_commented')
-    return '`/mindmesh fix` works on pull requests. To have an issue implemented, approve it with `/mindmesh ok`.';
   // A comment on a line reaches the developer of that pull request with its review.
   const comesLater = event.kind === 'review_commented' && isFeedbackOnOwnPull(event, tables);
   if (generals.some((general) => hasTrait(general, 'develops')) || comesLater) return undefined;
@@ -72,7 +76,6 @@ function explainFix(event: MeshEvent, generals: readonly string[], { tables }: E
 }
 
 function explainProof({ event, distribution: { slots, waiting } }: DecidedComment) {
-  if (event.kind === 'issue_commented') return '`/mindmesh prove` works on pull requests, not on issues.';
   if (!hasProveCommand(event)) return 'Nothing was proved. Post `/mindmesh prove` as a separate comment.';
   const isProver = ({ general }: { readonly general: string }) => hasTrait(general, 'develops');
   if (slots.some(isProver)) return undefined;

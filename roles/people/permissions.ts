@@ -1,11 +1,14 @@
 import { BoundedMap } from '../../lib/bounded-map.ts';
-import { asMeshError } from '../../protocols/errors.ts';
+import { asMeshError, hasCode } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { type EventId, EventIdSchema, type PeerId } from '../../protocols/ids.ts';
 import type { PermissionLookup } from '../../protocols/repositories/permission.ts';
 import { HOUR_MS, timestamp } from '../../protocols/time.ts';
-import type { ApproverOptions } from '../policy/approvers.ts';
+import { OVERRIDE_WAIT_MS, type OverrideFacts, type OverrideLookup } from '../../protocols/work/override.ts';
+import { type ApproverOptions, scopeApprovers } from '../policy/approvers.ts';
+import { canUseCommand } from '../policy/commands.ts';
 import { hasForgeAccess } from '../policy/forge-access.ts';
+import { listOverrideCommands, readsOverrides } from '../policy/override.ts';
 import { rendezvousOrder } from '../policy/rendezvous.ts';
 import { StandbyRunner } from '../policy/standby-runner.ts';
 import { findUnconfirmedAuthor, UNKNOWN_ACCOUNT } from '../policy/trust.ts';
@@ -15,9 +18,10 @@ import type { Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';
 import type { Tables } from '../ports/store/tables.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
+import { buildRefusalRecord } from '../replica/queries/override-lookups.ts';
 import {
   buildPermissionRecord,
-  getPermissionLookup,
+  getLookupPayload,
   type LookupPurpose,
   needsPermissionLookup,
 } from '../replica/queries/permissions.ts';
@@ -31,6 +35,8 @@ export interface PermissionsOptions {
 
 export interface PermissionsParts {
   readonly forge: Pick<Forge, 'permission'>;
+  /** Returns undefined for a comment of this node's own account. @throws MeshError with a category */
+  readonly readOverrideFacts: (event: MeshEvent, signal: AbortSignal) => Promise<OverrideFacts | undefined>;
   readonly journal: Journal;
   readonly tables: Tables;
   readonly roster: Roster;
@@ -47,8 +53,8 @@ interface Lookup {
  * A lookup takes less than a second.
  * compat: 17d5b54b skips its turn in trust lookups while a review waits, so those turns are short.
  */
-const TURN_MS: Readonly<Record<LookupPurpose, number>> = { approval: 5_000, trust: 2_000 };
-/** Longer than any owner waits for a lookup. */
+const TURN_MS: Readonly<Record<LookupPurpose, number>> = { approval: 5_000, trust: 2_000, override: 5_000 };
+/** Longer than any owner waits for a lookup, except that of an override. */
 const MAX_EVENT_AGE_MS = HOUR_MS;
 /** Several events in a row about one author cost one request. Approvals never read the cache. */
 const CACHE_TTL_MS = 60_000;
@@ -72,11 +78,17 @@ export class Permissions {
     this.#parts = parts;
     const createTurns = (turnMs: number) =>
       new StandbyRunner({ self: options.self, turnMs, failure: 'cannot look up a repository permission' }, parts);
-    this.#turns = { approval: createTurns(TURN_MS.approval), trust: createTurns(TURN_MS.trust) };
+    this.#turns = {
+      approval: createTurns(TURN_MS.approval),
+      trust: createTurns(TURN_MS.trust),
+      override: createTurns(TURN_MS.override),
+    };
     parts.journal.onCommit((entries) => {
       for (const { decoded } of entries) {
-        if (decoded.ok && decoded.record.type === 'event' && this.#isRecent(decoded.record.at))
-          this.#scheduleLookup(decoded.record.event, true);
+        if (!decoded.ok || decoded.record.type !== 'event') continue;
+        const { event, at } = decoded.record;
+        if (this.#isRecent(at)) this.#scheduleLookup(event, true);
+        if (this.#isRecent(at, OVERRIDE_WAIT_MS)) this.#scheduleOverride(event);
       }
     });
   }
@@ -88,7 +100,9 @@ export class Permissions {
       const id = EventIdSchema.parse(key);
       if (this.#isDecided(id)) continue;
       const { event, receivedAt = 0 } = await loadEventHistory(id, this.#parts);
-      if (event !== undefined) this.#scheduleLookup(event, this.#isRecent(receivedAt));
+      if (event === undefined) continue;
+      this.#scheduleLookup(event, this.#isRecent(receivedAt));
+      this.#scheduleOverride(event);
     }
   }
 
@@ -96,23 +110,33 @@ export class Permissions {
     await Promise.all(Object.values(this.#turns).map((turns) => turns.stop()));
   }
 
-  #isRecent(receivedAt: number): boolean {
-    return receivedAt >= this.#parts.runtime.wall() - MAX_EVENT_AGE_MS;
+  #isRecent(receivedAt: number, maxAgeMs = MAX_EVENT_AGE_MS): boolean {
+    return receivedAt >= this.#parts.runtime.wall() - maxAgeMs;
   }
 
   #scheduleLookup(event: MeshEvent, isRecent: boolean): void {
     const isApproval = isRecent && needsPermissionLookup(event, this.#parts.tables, this.#options.approvers);
     const login = isApproval ? event.actor : findUnconfirmedAuthor(event);
     if (login === undefined) return;
-    const lookup: Lookup = { event, purpose: isApproval ? 'approval' : 'trust', login };
-    this.#turns[lookup.purpose].add({
+    this.#schedule({ event, purpose: isApproval ? 'approval' : 'trust', login });
+  }
+
+  #scheduleOverride(event: MeshEvent): void {
+    if (listOverrideCommands(event).length > 0) this.#schedule({ event, purpose: 'override', login: event.actor });
+  }
+
+  #schedule(lookup: Lookup): void {
+    const { event, purpose } = lookup;
+    this.#turns[purpose].add({
       key: event.id,
       // A poll may bring several events of one author together, which then share a lookup.
-      ...(!isApproval && { group: toCacheKey(lookup) }),
+      ...(purpose === 'trust' && { group: toCacheKey(lookup) }),
       order: this.#turnOrder(lookup),
       facts: { eventId: event.id },
       run: async ({ signal }) => {
-        await this.#fetchAndRecord(lookup, signal);
+        if (getLookupPayload(event.id, purpose, this.#parts.tables) !== undefined || this.#isDecided(event.id))
+          return undefined;
+        await (purpose === 'override' ? this.#recordOverride(lookup, signal) : this.#fetchAndRecord(lookup, signal));
         return undefined;
       },
     });
@@ -120,12 +144,45 @@ export class Permissions {
 
   async #fetchAndRecord(lookup: Lookup, signal: AbortSignal): Promise<void> {
     const { event, purpose } = lookup;
-    const { tables, journal, runtime } = this.#parts;
-    if (getPermissionLookup(event.id, tables, purpose) !== undefined || this.#isDecided(event.id)) return;
+    const { journal, runtime } = this.#parts;
     const answer = this.#getCached(lookup) ?? this.#addToCache(lookup, await this.#fetchPermission(lookup, signal));
     // Another node's token may cover the repository.
-    if (answer.permission === undefined && this.#turnOrder(lookup).at(-1) !== this.#options.self) return;
+    if (answer.permission === undefined && !this.#isLast(lookup)) return;
     await journal.append(buildPermissionRecord(event, purpose, answer, timestamp(runtime)));
+  }
+
+  async #recordOverride(lookup: Lookup, signal: AbortSignal): Promise<void> {
+    const { event, purpose } = lookup;
+    const { journal, runtime } = this.#parts;
+    const answer = await this.#fetchOverride(lookup, signal);
+    if (answer.problem !== undefined && !this.#isLast(lookup)) return;
+    try {
+      await journal.append(buildPermissionRecord(event, purpose, answer, timestamp(runtime)));
+    } catch (error) {
+      // This node's credential does not let it vouch for a permission. If no other node can, the owner need not wait.
+      if (hasCode(error, 'record-refused') && this.#isLast(lookup))
+        await journal.append(buildRefusalRecord(event, [{ code: 'unconfirmed' }], timestamp(runtime)));
+      throw error;
+    }
+  }
+
+  /** Reads the pull request only for somebody who may approve. @throws MeshError if the failure is transient */
+  async #fetchOverride(lookup: Lookup, signal: AbortSignal): Promise<OverrideLookup> {
+    const { event, login } = lookup;
+    const { approvers } = this.#options;
+    const isListed = scopeApprovers(approvers, event.repository).isAlways?.(login) === true;
+    const { problem, ...answer } = await this.#fetchPermission(lookup, signal);
+    if (problem !== undefined && !isListed) return { ...answer, problem };
+    if (!canUseCommand('override', event, approvers, answer.permission)) return answer;
+    try {
+      return { ...answer, facts: await this.#parts.readOverrideFacts(event, signal) };
+    } catch (error) {
+      const { retryable, message, fix } = asMeshError(error);
+      if (retryable) throw error;
+      const facts = { eventId: event.id, problem: message, fix };
+      this.#parts.runtime.log.warn(facts, 'cannot read the pull request of an override');
+      return { ...answer, problem: message };
+    }
   }
 
   /** Returns the problem if the forge rejects this node's request. @throws MeshError if the failure is transient */
@@ -157,11 +214,10 @@ export class Permissions {
 
   /** The nodes with access to the forge, in the order of their turns. */
   #turnOrder({ event: { id, repository }, purpose }: Lookup): PeerId[] {
+    const canAsk = purpose === 'override' ? readsOverrides : hasForgeAccess;
     const eligible = this.#parts.roster
       .members()
-      .filter(
-        ({ live, presence: { card } }) => live && card.org === this.#options.org && hasForgeAccess(card, repository),
-      );
+      .filter(({ live, presence: { card } }) => live && card.org === this.#options.org && canAsk(card, repository));
     const order = rendezvousOrder(
       id,
       eligible.map(({ peer }) => peer),
@@ -171,6 +227,10 @@ export class Permissions {
     const isGeneralOnly = (peer: PeerId) =>
       eligible.some((each) => each.peer === peer && each.presence.card.roles.every((role) => role === 'general'));
     return order.toSorted((a, b) => Number(isGeneralOnly(a)) - Number(isGeneralOnly(b)));
+  }
+
+  #isLast(lookup: Lookup): boolean {
+    return this.#turnOrder(lookup).at(-1) === this.#options.self;
   }
 
   #isDecided(eventId: EventId): boolean {

@@ -1,38 +1,32 @@
-import { LESSON_ID_DIGITS } from '../../protocols/records/lesson-record.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
+import type { Permission } from '../../protocols/repositories/permission.ts';
 import { findCommandLines } from '../text/markdown/command-lines.ts';
-import { isHashPrefix, MIN_HASH_PREFIX } from './text-hash.ts';
+import { type ApproverOptions, canApprove } from './approvers.ts';
+import type { CommandArguments } from './command-arguments.ts';
+import {
+  COMMAND_NAMES,
+  type COMMANDS,
+  type CommandName,
+  type CommandPlace,
+  getCommandRow,
+  worksIn,
+} from './command-table.ts';
 
-/** A command that a member gives the mesh in a comment, on a line of its own: `/mindmesh …`. */
-export type CommentCommand =
-  | { readonly name: 'ok'; readonly hash?: string }
-  | { readonly name: 'deny'; readonly hash?: string; readonly reason?: string }
-  | { readonly name: 'pause' | 'resume' | 'cancel' }
-  | { readonly name: 'steer'; readonly text: string }
-  /** Asks for a review of what is new, or of the whole change. */
-  | { readonly name: 'review'; readonly isFull: boolean }
-  /** Asks why the pull request has no review. */
-  | { readonly name: 'why' }
-  /** The question is the whole comment, so it may continue on the next lines. */
-  | { readonly name: 'ask' }
-  /** Asks for a change to the pull request. The request is the whole comment; `hasText`: this line has some of it. */
-  | { readonly name: 'fix'; readonly hasText: boolean }
-  /** Asks for a test that shows the finding of this thread, or each open finding. */
-  | { readonly name: 'prove' }
-  /** Deletes a lesson of the repository. */
-  | { readonly name: 'forget'; readonly id: string };
+export type CommandOf<Name extends CommandName> = {
+  [N in Name]: { readonly name: N } & CommandArguments[N];
+}[Name];
 
-/** Commands that the routes send to a general, which answers later. */
-const REQUESTS = ['review', 'why', 'ask', 'fix', 'prove'] as const;
-export type AgentRequest = Extract<CommentCommand, { name: (typeof REQUESTS)[number] }>;
+/** A command that a person gives the mesh in a comment, on a line of its own. `help` changes nothing, and is none. */
+export type CommentCommand = CommandOf<Exclude<CommandName, 'help'>>;
+
+type RoutedName = { [N in CommandName]: (typeof COMMANDS)[N] extends { match: object } ? N : never }[CommandName];
+
+type CommentEvent = Pick<MeshEvent, 'kind' | 'data'>;
 
 /** A comment with more commands than this is not meant for the mesh. */
-const MAX_COMMANDS = 5;
-const MAX_TEXT_CHARS = 4_000;
+export const MAX_COMMANDS = 5;
 
-const COMMAND =
-  /^\/mindmesh[ \t]+(ok|deny|pause|resume|cancel|steer|review|why|ask|fix|prove|forget)(?:[ \t]+(\S.*?))?[ \t]*$/;
-const HELP = /^\/mindmesh[ \t]+help\s*$/;
-const LESSON_ID = new RegExp(`^[0-9a-f]{${LESSON_ID_DIGITS}}$`, 'i');
+const COMMAND = /^\/mindmesh[ \t]+([a-z]+)(?:[ \t]+(\S.*))?$/;
 
 /**
  * Returns the commands of a comment in order. Only lines that GitHub renders as the author's own text count, and only
@@ -41,11 +35,56 @@ const LESSON_ID = new RegExp(`^[0-9a-f]{${LESSON_ID_DIGITS}}$`, 'i');
 export function parseCommands(text: string): readonly CommentCommand[] {
   return findCommandLines(text)
     .flatMap((line) => parseCommand(line) ?? [])
+    .filter((command) => command.name !== 'help')
     .slice(0, MAX_COMMANDS);
 }
 
-export function isAgentRequest(command: CommentCommand): command is AgentRequest {
-  return REQUESTS.some((name) => name === command.name);
+/** Whether the routes send the command to a general, which answers later. */
+export function isRouted(command: CommentCommand): command is CommandOf<RoutedName> {
+  return getCommandRow(command.name).match !== undefined;
+}
+
+/** Returns where a new comment was written. Undefined for every other event, such as an edit or a review. */
+export function getCommentPlace({ kind, data }: CommentEvent): CommandPlace | undefined {
+  if (data.comment === undefined) return undefined;
+  if (kind === 'issue_commented') return 'issue';
+  const isOnPull = data.pullRequest !== undefined || data.issue?.isPullRequest === true;
+  return isOnPull && (kind === 'pr_commented' || kind === 'review_commented') ? 'pull request' : undefined;
+}
+
+/** Returns the commands of a new comment that work where it was written, whoever wrote it. */
+export function listEventCommands(event: CommentEvent): readonly CommentCommand[] {
+  const place = getCommentPlace(event);
+  if (place === undefined) return [];
+  return parseCommands(event.data.comment?.body ?? '').filter(({ name }) => worksIn(place, getCommandRow(name)));
+}
+
+/** Like `listEventCommands`, for one name. */
+export function findCommands<Name extends CommentCommand['name']>(
+  event: CommentEvent,
+  wanted: Name,
+): readonly Extract<CommentCommand, { name: Name }>[] {
+  return listEventCommands(event).filter(
+    (each): each is Extract<CommentCommand, { name: Name }> => each.name === wanted,
+  );
+}
+
+/**
+ * Whether the author of an event's comment may use a command.
+ * @param permission their permission as the forge reports it; undefined if it was not asked or did not answer
+ */
+export function canUseCommand(
+  name: CommandName,
+  event: MeshEvent,
+  options: ApproverOptions = {},
+  permission?: Permission,
+): boolean {
+  const { comment, issue, pullRequest } = event.data;
+  if (comment === undefined) return false;
+  if (canApprove(event, comment, options, permission)) return true;
+  const isAuthor = getCommentPlace(event) !== 'issue' && (pullRequest ?? issue)?.author === event.actor;
+  if (getCommandRow(name).who !== 'authors' || !isAuthor) return false;
+  return canApprove(event, comment, { ...options, by: ['owner', 'member', 'collaborator'] }, permission);
 }
 
 /** Whether the comment addresses the mesh, with a valid command or not. */
@@ -53,14 +92,13 @@ export function isAddressed(text: string): boolean {
   return findCommandLines(text).length > 0;
 }
 
-/** `/mindmesh help` changes nothing, so it is not a `CommentCommand`. */
 export function asksForHelp(text: string): boolean {
-  return findCommandLines(text).some((line) => HELP.test(line));
+  return findCommandLines(text).some((line) => parseCommand(line)?.name === 'help');
 }
 
 /** Returns the first line that addresses the mesh but is not a valid command, such as `/mindmesh aprove`. */
 export function findMisspeltCommand(text: string): string | undefined {
-  return findCommandLines(text).find((line) => parseCommand(line) === undefined && !HELP.test(line));
+  return findCommandLines(text).find((line) => parseCommand(line) === undefined);
 }
 
 /** Whether the comment only addresses the mesh, and says nothing about the issue. */
@@ -69,45 +107,10 @@ export function isOnlyCommands(text: string): boolean {
   return text.split('\n').every(isCommandLine) && isAddressed(text);
 }
 
-function parseCommand(line: string): CommentCommand | undefined {
-  const [, name, args = ''] = COMMAND.exec(line) ?? [];
-  switch (name) {
-    case 'ok':
-      return parseOk(args);
-    case 'deny':
-      return parseDeny(args);
-    case 'pause':
-    case 'resume':
-    case 'cancel':
-    case 'why':
-    case 'prove':
-      return args === '' ? { name } : undefined;
-    case 'steer':
-      return args === '' ? undefined : { name, text: args.slice(0, MAX_TEXT_CHARS) };
-    case 'review':
-      return args === '' || args === 'full' ? { name, isFull: args === 'full' } : undefined;
-    case 'ask':
-      return args === '' ? undefined : { name };
-    case 'fix':
-      return { name, hasText: args !== '' };
-    case 'forget':
-      return LESSON_ID.test(args) ? { name, id: args.toLowerCase() } : undefined;
-    default:
-      return undefined;
-  }
-}
-
-function parseOk(args: string): CommentCommand | undefined {
-  if (args === '') return { name: 'ok' };
-  const hash = args.toLowerCase();
-  return isHashPrefix(hash) ? { name: 'ok', hash } : undefined;
-}
-
-function parseDeny(args: string): CommentCommand {
-  const [first = '', ...more] = args.split(/[ \t]+/);
-  // A word such as `defaced` looks like a short hash and is read as one: that denies no more than its writer meant.
-  const hash = first.toLowerCase();
-  const hasHash = first.length >= MIN_HASH_PREFIX && isHashPrefix(hash);
-  const reason = (hasHash ? more.join(' ') : args).slice(0, MAX_TEXT_CHARS);
-  return { name: 'deny', ...(hasHash && { hash }), ...(reason !== '' && { reason }) };
+function parseCommand(line: string): CommandOf<CommandName> | undefined {
+  const [, word, args = ''] = COMMAND.exec(line.trimEnd()) ?? [];
+  const name = COMMAND_NAMES.find((each) => each === word);
+  const parsed = name && getCommandRow(name).parse(args);
+  // The table ties each name to its arguments, but TypeScript cannot follow that through the union.
+  return parsed && ({ name, ...parsed } as CommandOf<CommandName>);
 }

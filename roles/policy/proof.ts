@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { EventIdSchema } from '../../protocols/ids.ts';
-import { parseCommands } from './commands.ts';
+import { listEventCommands } from './commands.ts';
 
 /** Maximum number of proofs that start on one pull request. */
 export const MAX_PROOFS = 10;
@@ -34,9 +34,8 @@ export function parseProofEvent({ id, type, data }: MeshEvent) {
 }
 
 /** Whether `/mindmesh prove` is the only command in a new comment on a pull request, whoever wrote it. */
-export function hasProveCommand({ kind, data: { comment, readers } }: MeshEvent): boolean {
-  if ((kind !== 'pr_commented' && kind !== 'review_commented') || readers === 'nobody') return false;
-  const commands = parseCommands(comment?.body ?? '');
+export function hasProveCommand(event: MeshEvent): boolean {
+  const commands = event.data.readers === 'nobody' ? [] : listEventCommands(event);
   return commands.length > 0 && commands.every(({ name }) => name === 'prove');
 }
 

@@ -1,7 +1,7 @@
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { findGeneralKind } from '../../protocols/generals.ts';
 import { type ApproverOptions, isWrittenByPerson, scopeApprovers } from './approvers.ts';
-import { isAddressed, parseCommands } from './commands.ts';
+import { findCommands, getCommentPlace, isAddressed } from './commands.ts';
 import { listAddressedLogins, removeMentions } from './mentions.ts';
 import { parseReviewCommand } from './review.ts';
 
@@ -24,13 +24,12 @@ const SHA = /^[0-9a-f]{7,40}$/;
 
 /** Bots, texts with a marker of any mesh, the mesh's own account and edits ask nothing (T6). */
 export function parseQuestion(event: MeshEvent, approvers: ApproverOptions = {}): Question | undefined {
-  const { comment, issue, pullRequest, readers } = event.data;
-  if ((event.kind !== 'pr_commented' && event.kind !== 'review_commented') || comment === undefined) return undefined;
-  if ((pullRequest === undefined && issue?.isPullRequest !== true) || readers === 'nobody') return undefined;
+  const { comment, readers } = event.data;
+  if (comment === undefined || getCommentPlace(event) !== 'pull request' || readers === 'nobody') return undefined;
   const { isOwn, isAskable } = scopeApprovers(approvers, event.repository);
   if (!isWrittenByPerson(event, comment) || isOwn?.(event.actor) === true) return undefined;
   if (isAddressed(comment.body)) {
-    const isAsking = parseCommands(comment.body).some(({ name }) => name === 'ask');
+    const isAsking = findCommands(event, 'ask').length > 0;
     return isAsking && parseReviewCommand(event) === undefined ? { comment, isCommand: true, mentions: [] } : undefined;
   }
   if (isCourtesy(removeMentions(comment.body))) return undefined;

@@ -1,8 +1,8 @@
 import type { Kind, MeshEvent } from '../../protocols/events/event.ts';
 import type { Permission } from '../../protocols/repositories/permission.ts';
 import type { Result } from '../../protocols/work/result.ts';
-import { type ApproverOptions, canApprove } from './approvers.ts';
-import { parseCommands } from './commands.ts';
+import type { ApproverOptions } from './approvers.ts';
+import { type CommandOf, canUseCommand, listEventCommands } from './commands.ts';
 import { isNewBase, isNewHead, isPullRequestResumed } from './forges/forges.ts';
 
 /** What a review covers: a general reviews it once, whatever requested the review. */
@@ -69,34 +69,23 @@ export function hasReviewableChange(event: Pick<MeshEvent, 'type' | 'data'>): bo
   return isNewHead(event) || isPullRequestResumed(event) || isNewBase(event);
 }
 
-export type ReviewCommand = { readonly name: 'review'; readonly isFull: boolean } | { readonly name: 'why' };
+export type ReviewCommand = CommandOf<'review' | 'why'>;
 
 /**
  * Returns the review command of a comment on a pull request: a review of what is new or of the whole change (`isFull`),
  * or why there is none. `canRequestReview()` decides whether its author is authorised; a general that gets such an
  * event need not check again.
  */
-export function parseReviewCommand({ kind, data }: Pick<MeshEvent, 'kind' | 'data'>): ReviewCommand | undefined {
-  const { comment, issue, pullRequest } = data;
-  if ((kind !== 'pr_commented' && kind !== 'review_commented') || comment === undefined) return undefined;
-  if (pullRequest === undefined && issue?.isPullRequest !== true) return undefined;
-  const commands = parseCommands(comment.body);
+export function parseReviewCommand(event: Pick<MeshEvent, 'kind' | 'data'>): ReviewCommand | undefined {
+  const commands = listEventCommands(event);
   const reviews = commands.filter((command) => command.name === 'review');
   if (reviews.length > 0) return { name: 'review', isFull: reviews.some(({ isFull }) => isFull) };
-  return commands.some(({ name }) => name === 'why') ? { name: 'why' } : undefined;
+  return commands.find((command) => command.name === 'why');
 }
 
-/**
- * Whether somebody may ask for a review: everybody who may approve, and the author of the pull request if they may
- * write to the repository.
- * @param permission their permission as GitHub reports it; undefined if GitHub was not asked or did not answer
- */
+/** Whether somebody may ask for a review. @param permission see `canUseCommand` */
 export function canRequestReview(event: MeshEvent, options: ApproverOptions = {}, permission?: Permission): boolean {
-  const { comment, issue, pullRequest } = event.data;
-  if (comment === undefined) return false;
-  if (canApprove(event, comment, options, permission)) return true;
-  const isAuthor = (pullRequest?.author ?? issue?.author) === event.actor;
-  return isAuthor && canApprove(event, comment, { ...options, by: ['owner', 'member', 'collaborator'] }, permission);
+  return canUseCommand('review', event, options, permission);
 }
 
 /** The mesh's own retry of a review that is still pending (W10). */

@@ -69,7 +69,7 @@ export const DEVELOPER_LIMITS: readonly LimitTopic[] = [
       [
         'Permission lookup for an owner or member',
         duration(APPROVER_WAIT_MS),
-        'The command is accepted, based on the event.',
+        'The command is accepted, based on the event. `override` keeps waiting.',
       ],
       ['Permission lookup for anybody else', duration(OTHERS_WAIT_MS), 'The command is ignored.'],
       ['Lifetime of a sign-in', duration(BROWSER_TOKEN_TTL_MS), 'The person signs in again.'],

@@ -2,8 +2,10 @@ import { POLL_LIMITS } from '../../daemon/forge/polled-thread.ts';
 import { MAX_BODY_CHARS, MAX_MESSAGES } from '../../daemon/review/checkout/checkout-target.ts';
 import { MAX_UNTRACKED_BYTES } from '../../daemon/review/checkout/skipped-paths.ts';
 import { LESSON_LIMITS } from '../../protocols/records/lesson-record.ts';
+import { OVERRIDE_LIMITS } from '../../protocols/records/override-record.ts';
 import { MAX_CHARS as MAX_SETTINGS_CHARS } from '../../protocols/repositories/read-repository-settings.ts';
 import { MAX_INSTRUCTION_CHARS } from '../../protocols/repositories/repository-settings.ts';
+import { OVERRIDE_WAIT_MS } from '../../protocols/work/override.ts';
 import {
   FOLLOW_UP_MS,
   RECONCILE_INTERVAL_MS,
@@ -51,8 +53,10 @@ import {
   MAX_BYTES as MAX_SUMMARY_BYTES,
   MAX_UNFOLDED,
 } from '../../roles/general/review/summary.ts';
+import { MAX_COMMANDS } from '../../roles/policy/commands.ts';
 import { ANSWER_LIMITS } from '../../roles/policy/fit-answer.ts';
 import { MAX_AUTOMATIC_PROOFS, MAX_PROOFS } from '../../roles/policy/proof.ts';
+import { REVIEW_TTL_MS } from '../../roles/replica/retention/expire-reviews.ts';
 import { count, duration, type LimitTopic, size } from './limit.ts';
 
 const characters = (value: number) => count(value, 'characters');
@@ -128,6 +132,25 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
         'Commit messages in `mindmesh review`',
         `${count(MAX_MESSAGES, 'messages')}, ${characters(MAX_BODY_CHARS)}`,
         'The rest is omitted.',
+      ],
+    ],
+  },
+  {
+    title: 'Comment commands and overrides',
+    limits: [
+      ['Commands in one comment', count(MAX_COMMANDS), 'The rest is ignored.'],
+      ['Reason of an override', characters(OVERRIDE_LIMITS.reasonChars), 'It is truncated.'],
+      ['Overrides of one pull request', count(OVERRIDE_LIMITS.perPullRequest), 'The oldest no longer counts.'],
+      ['Wait of an override for the forge', duration(OVERRIDE_WAIT_MS), 'Nothing is overridden. Comment again.'],
+      [
+        'Lifetime of overrides',
+        `while the pull request is open and has changed within ${duration(REVIEW_TTL_MS)}, and at least that long after the last one`,
+        'They no longer count, and are no longer listed.',
+      ],
+      [
+        'Events of a pull request on GitHub, such as labels and force pushes',
+        count(POLL_LIMITS.entries),
+        'Nothing can be overridden. Open a new pull request.',
       ],
     ],
   },

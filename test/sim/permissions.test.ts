@@ -43,7 +43,10 @@ async function meshWith(answers: { readonly gen1: Answer; readonly gen2: Answer 
       return answer === 'never' ? new Promise<undefined>(() => {}) : answer;
     };
     const parts = { forge: { permission }, journal: boot.replica, tables: disk, roster: boot.roster, runtime };
-    await new Permissions({ self: card.peer, org: card.org }, parts).start();
+    await new Permissions(
+      { self: card.peer, org: card.org },
+      { ...parts, readOverrideFacts: () => assert.fail('no comment is an override') },
+    ).start();
   }
   const told = {
     conversationId: ISSUE.subject,

@@ -45,7 +45,11 @@ async function startMesh(answers: Record<string, Answer>, nodes = { withCredenti
   for (let i = 0; i < nodes.withCredential; i++) {
     const { card, runtime, disk, boot } = await mesh.add(`hub${i}`, { roles: ['aggregator'], asksGitHub: true });
     const parts = { forge: { permission }, journal: boot.replica, tables: disk, roster: boot.roster, runtime };
-    if (i < nodes.asking) await new Permissions({ self: card.peer, org: card.org }, parts).start();
+    if (i < nodes.asking)
+      await new Permissions(
+        { self: card.peer, org: card.org },
+        { ...parts, readOverrideFacts: () => assert.fail('no comment is an override') },
+      ).start();
   }
   await mesh.advance(3_000);
   const decide = async (event: MeshEvent) => {

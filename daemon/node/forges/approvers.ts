@@ -1,7 +1,7 @@
 import { errorMessage } from '../../../protocols/errors.ts';
 import { hasFeature } from '../../../protocols/presence.ts';
 import type { PeopleOptions } from '../../../roles/orchestrator/people.ts';
-import { Permissions } from '../../../roles/people/permissions.ts';
+import { Permissions, type PermissionsParts } from '../../../roles/people/permissions.ts';
 import type { ApproverOptions } from '../../../roles/policy/approvers.ts';
 import { toMentionedLogin } from '../../../roles/policy/mentions.ts';
 import type { Platform } from '../../../roles/ports/forge/platform.ts';
@@ -73,13 +73,16 @@ export function createCodeKeyLoader({ card, roster, store }: Core): () => Promis
 
 /** Asks the forge who may approve; undefined if this node has no access to it. */
 export function composePermissions(approvers: ApproverOptions, core: Core): LifecycleStep | undefined {
-  const { card, replica: journal, store, roster, runtime, platform } = core;
-  const forge = platform.client?.forge;
-  if (forge === undefined) return undefined;
-  const permissions = new Permissions(
-    { self: card.peer, org: card.org, approvers },
-    { forge, journal, tables: store.tables, roster, runtime },
-  );
+  const { card, replica: journal, store, roster, runtime, redact } = core;
+  const { client } = core.platform;
+  if (client === undefined) return undefined;
+  const parts = { forge: client.forge, journal, tables: store.tables, roster, runtime };
+  // Loaded on demand: a node without generals needs the code of reviews for nothing else.
+  const readOverrideFacts: PermissionsParts['readOverrideFacts'] = async (event, signal) => {
+    const { createOverrideReader } = await import('../../../roles/general/review/overrides/read-facts.ts');
+    return createOverrideReader({ ...parts, redact, threads: await client.loadThreads() })(event, signal);
+  };
+  const permissions = new Permissions({ self: card.peer, org: card.org, approvers }, { ...parts, readOverrideFacts });
   return { name: 'permissions', start: () => permissions.start(), stop: () => permissions.stop() };
 }
 

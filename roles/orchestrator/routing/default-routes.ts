@@ -1,3 +1,4 @@
+import { COMMANDS } from '../../policy/command-table.ts';
 import { listRouteTypes } from '../../policy/forges/forges.ts';
 import type { RouteRule } from './rule.ts';
 
@@ -77,7 +78,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
   },
   {
     name: 'review-asked',
-    match: { review: 'asked' },
+    match: COMMANDS.review.match,
     generals: [],
     asOpened: true,
     strategy: 'round_robin',
@@ -86,7 +87,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
   // Answered from the records, without a model, so any general can do it.
   {
     name: 'review-why',
-    match: { review: 'why' },
+    match: COMMANDS.why.match,
     generals: [
       'deployment-general',
       'code-review-general',
@@ -109,7 +110,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
   // Goes to nobody if no node can answer.
   {
     name: 'review-question',
-    match: { review: 'question' },
+    match: COMMANDS.ask.match,
     generals: ['code-review-general', 'quality-assurance-general', 'security-general', 'architecture-general'],
     oneOf: true,
     strategy: 'load_balanced',
@@ -307,14 +308,14 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
   },
   {
     name: 'fix-asked',
-    match: { development: 'fix' },
+    match: COMMANDS.fix.match,
     generals: ['developer-general'],
     strategy: 'round_robin',
     priority: 'high',
   },
   {
     name: 'proof-asked',
-    match: { development: 'prove' },
+    match: COMMANDS.prove.match,
     generals: ['developer-general'],
     strategy: 'round_robin',
     priority: 'normal',

@@ -53,6 +53,11 @@ export interface Forge {
    */
   baseLag?(ref: IssueRef, signal: AbortSignal): Promise<BaseLag | 'unknown' | undefined>;
   /**
+   * Returns when a pull request last changed other than by added commits; undefined if its history is too long to be
+   * read. Absent if the forge keeps no history.
+   */
+  rewrites?(ref: IssueRef, signal: AbortSignal): Promise<PullRewrites | undefined>;
+  /**
    * Returns an account's permission in a repository, which an association such as `MEMBER` does not imply. Returns
    * undefined if the forge does not know the account or hides the repository from us.
    */
@@ -197,6 +202,12 @@ export interface BaseLag {
   /** The tip of the base branch, and its merge base with the pull request. */
   readonly tip: string;
   readonly mergeBase: string;
+}
+
+/** Milliseconds by the forge's clock, in whole seconds. Absent if it never happened. */
+export interface PullRewrites {
+  readonly baseChangedAt?: number;
+  readonly forcePushedAt?: number;
 }
 
 export interface CheckOutput {

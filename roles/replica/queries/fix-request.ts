@@ -1,23 +1,19 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { ApproverOptions } from '../../policy/approvers.ts';
-import { parseCommands } from '../../policy/commands.ts';
+import { findCommands } from '../../policy/commands.ts';
 import { isForDeveloper } from '../../policy/pull-feedback.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { lookupEventPull } from '../tables/developed-pulls.ts';
-import { canActorApprove } from './permissions.ts';
+import { canActorUse } from './permissions.ts';
 
 /** Whether a new comment on a pull request says `/mindmesh fix`, whoever wrote it. */
-export function hasFixCommand({ kind, data: { comment, issue, pullRequest, readers } }: MeshEvent): boolean {
-  if ((kind !== 'pr_commented' && kind !== 'review_commented') || readers === 'nobody') return false;
-  const isOnPull = pullRequest !== undefined || issue?.isPullRequest === true;
-  return isOnPull && parseCommands(comment?.body ?? '').some(({ name }) => name === 'fix');
+export function hasFixCommand(event: MeshEvent): boolean {
+  return event.data.readers !== 'nobody' && findCommands(event, 'fix').length > 0;
 }
 
 /** Whether a maintainer commented `/mindmesh fix`, and the developer does not treat it as feedback. */
 export function isFixRequest(event: MeshEvent, tables: Pick<Tables, 'get'>, approvers?: ApproverOptions): boolean {
-  const { comment } = event.data;
-  if (comment === undefined || !hasFixCommand(event)) return false;
-  return canActorApprove(event, comment, tables, approvers) && !isFeedbackOnOwnPull(event, tables);
+  return hasFixCommand(event) && canActorUse('fix', event, tables, approvers) && !isFeedbackOnOwnPull(event, tables);
 }
 
 /** On its own open pull request the developer answers every comment that is meant for it, and so do coding agents. */

@@ -1,6 +1,7 @@
 import type { EventId } from '../../../protocols/ids.ts';
 import type { OverrideRecord } from '../../../protocols/records/override-record.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
+import { REASON_PLACEHOLDER } from '../../policy/override.ts';
 import type { ReviewedHead } from '../../policy/review.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { getRow } from '../tables/rows.ts';
@@ -24,7 +25,7 @@ export interface FindingOverride extends Override {
 }
 
 /** Digits of a sha in the line that people copy. */
-const SHOWN_SHA_DIGITS = 12;
+export const SHOWN_SHA_DIGITS = 12;
 
 /** Returns all overrides of a pull request, oldest first. */
 export function listOverrides(
@@ -61,5 +62,5 @@ export function isOverrideRecord(record: MeshRecord): record is OverrideRecord {
 
 /** Returns the line that a person copies to override a head. */
 export function formatOverrideCommand(head: string): string {
-  return `/mindmesh override ${head.slice(0, SHOWN_SHA_DIGITS)} REASON`;
+  return `/mindmesh override ${head.slice(0, SHOWN_SHA_DIGITS)} ${REASON_PLACEHOLDER}`;
 }

@@ -8,7 +8,8 @@ import {
   PermissionLookupSchema,
 } from '../../../protocols/repositories/permission.ts';
 import { type ApproverOptions, canApprove, isWrittenByPerson, scopeApprovers } from '../../policy/approvers.ts';
-import { isAddressed, isOnlyCommands } from '../../policy/commands.ts';
+import type { CommandName } from '../../policy/command-table.ts';
+import { canUseCommand, isAddressed, isOnlyCommands } from '../../policy/commands.ts';
 import { computeEventTextHash } from '../../policy/development.ts';
 import { isFromForge } from '../../policy/forges/forges.ts';
 import { mentionsMesh } from '../../policy/question.ts';
@@ -26,9 +27,9 @@ const PERMISSIONS_SLOT = buildSlotId('permissions');
 
 /**
  * `approval` checks whether the actor may approve, and is never cached. `trust` checks whether the author is an
- * external contributor, and may be cached.
+ * external contributor, and may be cached. `override` is like `approval`, and also reads the pull request.
  */
-export type LookupPurpose = 'approval' | 'trust';
+export type LookupPurpose = 'approval' | 'trust' | 'override';
 
 const NEW_COMMENT_KINDS: readonly string[] = ['issue_commented', 'pr_commented', 'review_commented'];
 
@@ -94,9 +95,19 @@ export function getPermissionLookup(
   tables: Pick<Tables, 'get'>,
   purpose: LookupPurpose = 'approval',
 ): PermissionLookup | undefined {
+  const read = (each: LookupPurpose) => {
+    const payload = getLookupPayload(eventId, each, tables);
+    return payload === undefined ? undefined : PermissionLookupSchema.safeParse(payload).data;
+  };
+  const own = read(purpose);
+  // The lookup of an override asks the same, and may succeed long after the other has ended.
+  return purpose === 'approval' && own?.permission === undefined ? (read('override') ?? own) : own;
+}
+
+export function getLookupPayload(eventId: EventId, purpose: LookupPurpose, tables: Pick<Tables, 'get'>): unknown {
   const row = getRow(tables, 'agent_actions', deriveActionId(eventId, purpose));
   // Nodes that are not authorised to record lookups could write another action with this id.
-  return row?.action_type === PERMISSION_ASKED ? PermissionLookupSchema.safeParse(row.payload).data : undefined;
+  return row?.action_type === PERMISSION_ASKED ? row.payload : undefined;
 }
 
 /** Returns the recorded lookup for the author of an apparently untrusted event. An approval lookup also qualifies. */
@@ -124,6 +135,16 @@ export function canActorApprove(
   approvers: ApproverOptions = {},
 ): boolean {
   return canApprove(event, comment, approvers, getPermissionLookup(event.id, tables)?.permission);
+}
+
+/** Like `canActorApprove`, for a command in the event's comment. */
+export function canActorUse(
+  name: CommandName,
+  event: MeshEvent,
+  tables: Pick<Tables, 'get'>,
+  approvers: ApproverOptions = {},
+): boolean {
+  return canUseCommand(name, event, approvers, getPermissionLookup(event.id, tables)?.permission);
 }
 
 export function buildPermissionRecord(

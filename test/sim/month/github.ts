@@ -13,7 +13,14 @@ import type { EffectKey, EffectTarget } from '../../../protocols/effects/effects
 import { type Marker, parseEffectKey, withMarker, withRemarkMarker } from '../../../protocols/effects/marker.ts';
 import type { ConvergingAdapter, EffectAdapters, ExactAdapter } from '../../../roles/ports/effects.ts';
 import type { Feed } from '../../../roles/ports/forge/feed.ts';
-import type { Forge, ForgeCheck, ForgeIssue, ForgePullRequest, Listing } from '../../../roles/ports/forge/forge.ts';
+import type {
+  Forge,
+  ForgeCheck,
+  ForgeIssue,
+  ForgePullRequest,
+  Listing,
+  PullRewrites,
+} from '../../../roles/ports/forge/forge.ts';
 import type { ReviewThreads } from '../../../roles/ports/forge/review-threads.ts';
 import { getAccount, isBot } from './accounts.ts';
 import { commentJson, toForgeComment, toSeconds, type Written } from './comments.ts';
@@ -42,6 +49,7 @@ interface Thing {
   pushedAt: string;
   /** When it was last reopened or marked as ready. */
   resumedAt?: string;
+  rewrites?: PullRewrites;
 }
 
 interface Review extends Written {
@@ -173,6 +181,7 @@ export class TeamGitHub {
     const before = thing.heads.at(-1);
     const after = typeof files === 'string' ? files : this.#commit(thing, files);
     thing.heads.push(after);
+    if (this.history.findMergeBase(before ?? ROOT, after) !== before) this.#rewrite(thing, 'forcePushedAt');
     thing.base = this.#toBase(thing.base.ref);
     thing.pushedAt = this.#now();
     if (thing.fork === undefined) this.#tellOfPush(thing.author, { ref: `refs/heads/${thing.branch}`, before, after });
@@ -184,6 +193,7 @@ export class TeamGitHub {
     const thing = this.#thing(number);
     const changes = { base: { ref: { from: thing.base.ref }, sha: { from: thing.base.sha } } };
     thing.base = this.#toBase(base);
+    this.#rewrite(thing, 'baseChangedAt');
     this.tellOf('pull_request edited', number, by, { changes });
   }
 
@@ -359,6 +369,7 @@ export class TeamGitHub {
         const latest = new Map(this.checks.filter((each) => each.sha === sha).map((each) => [each.name, each]));
         return all([...latest.values()].map(toForgeCheck));
       },
+      rewrites: async ({ number }) => this.#thing(number).rewrites ?? {},
       permission: async ({ login }) => getAccount(login).permission,
       tip: async ({ branch }) =>
         history.branches.get(branch) ??
@@ -482,6 +493,10 @@ export class TeamGitHub {
     const thread = this.#threads.find(isWanted);
     if (thread === undefined) throw new Error('there is no such thread');
     return thread;
+  }
+
+  #rewrite(thing: Thing, what: keyof PullRewrites): void {
+    thing.rewrites = { ...thing.rewrites, [what]: Date.parse(toSeconds(this.#now())) };
   }
 
   #toBase(ref: string): Thing['base'] {

@@ -15,6 +15,7 @@ import type { AgentParts } from '../../../roles/general/context/agent-parts.ts';
 import { SharedReads } from '../../../roles/general/context/shared-reads.ts';
 import { General } from '../../../roles/general/general.ts';
 import { MergeChecks } from '../../../roles/general/review/merge-check/merge-checks.ts';
+import { createOverrideReader } from '../../../roles/general/review/overrides/read-facts.ts';
 import { ReviewPublisher } from '../../../roles/general/review/publisher.ts';
 import { Announcer } from '../../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../../roles/membership/roster.ts';
@@ -231,7 +232,9 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
     forge &&
     effects && { ...common, ...equipment, forge, roster, service: effects.service, redact: maskSecrets };
   const people = { self: card.peer, org: card.org, approvers: office?.approvers };
-  const permissions = card.asksGitHub && forge && new Permissions(people, { ...common, forge, roster });
+  const reading = card.asksGitHub && forge && { ...common, forge, threads: equipment?.threads, redact: maskSecrets };
+  const permissions =
+    reading && new Permissions(people, { ...reading, roster, readOverrideFacts: createOverrideReader(reading) });
   const replies = publishing && new CommandReplies(people, publishing);
   const publisher = publishing && new ReviewPublisher({ self: card.peer, verdicts: false }, publishing);
   const writesChecks = card.reconcilesSince !== undefined && publishing?.service.serves('check-run');

@@ -34,6 +34,8 @@ export class Timelines {
   /** By `owner/name#7` and by `owner/name@refs/heads/main`, oldest first. */
   readonly #entries = new Map<string, Json[]>();
   #ids = 0;
+  /** `owner/name before after` of each force push. */
+  readonly #forced = new Set<string>();
 
   constructor(lab: LabParts, pulls: Pulls) {
     this.#lab = lab;
@@ -58,7 +60,11 @@ export class Timelines {
     const now = new Date().toISOString();
     if (event === 'push') this.#add(`${name}@${ref}`, { ref, before, after, actor, timestamp: now });
     const thread = payload.pull_request ?? payload.issue;
-    const type = ISSUE_EVENTS[textOf(payload.action)];
+    if (payload.forced === true) this.#forced.add(`${name} ${before} ${after}`);
+    const isForced = payload.action === 'synchronize' && this.#forced.has(`${name} ${before} ${after}`);
+    const isRetargeted = isJson(payload.changes) && payload.changes.base !== undefined;
+    const rewrite = (isForced && 'head_ref_force_pushed') || (isRetargeted && 'base_ref_changed');
+    const type = rewrite || ISSUE_EVENTS[textOf(payload.action)];
     if (!isJson(thread) || type === undefined) return;
     for (const each of type === 'closed' && thread.merged === true ? ['merged', type] : [type])
       this.#add(`${name}#${thread.number}`, { event: each, actor, label, created_at: thread.updated_at });

@@ -5,6 +5,7 @@ import { MeshError } from '../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { CommandReplies } from '../../../../roles/people/command-replies.ts';
 import { isAddressed } from '../../../../roles/policy/commands.ts';
+import { SAME_ACT_RULE } from '../../../../roles/policy/same-act.ts';
 import { EffectRecorder } from '../../../fakes/effect-recorder.ts';
 import { issueEvent } from '../../../fakes/events.ts';
 import { memberOf } from '../../../fakes/members.ts';
@@ -19,6 +20,15 @@ function comment(body: string, fields: Partial<MeshEvent> = {}): MeshEvent {
   const said = { comment: { id: 51, body, author: 'ada', url: '' }, action: 'created' };
   const event = issueEvent({ number: 7 }, { id: ID, kind: 'issue_commented', actor: 'ada' });
   return { ...event, data: { ...event.data, ...said }, ...fields };
+}
+
+/** May write, but not approve. */
+const WRITER = { authorassociation: 'COLLABORATOR' } as const;
+
+/** Returns a comment of ada below a pull request. */
+function onPull(body: string, fields: Partial<MeshEvent> = {}, author = 'bob'): MeshEvent {
+  const { data, ...event } = comment(body, { kind: 'pr_commented', ...fields });
+  return { ...event, data: { ...data, issue: data.issue && { ...data.issue, author, isPullRequest: true } } };
 }
 
 async function world() {
@@ -79,6 +89,7 @@ const UNMET: readonly (readonly [command: string, reply: RegExp])[] = [
   ['deny 0123abcd', /^Nothing was denied/],
   ['review', /works on pull requests, not on issues/],
   ['prove', /pull requests.*issues/],
+  ['override it is fine', /pull requests.*issues/],
   ['why', /pull requests.*issues/],
   ['ask why?', /pull requests.*issues/],
 ];
@@ -106,12 +117,48 @@ test('people / replies / help lists the commands that work there, and a stranger
     assert.ok(effects.done.every(({ body }) => !isAddressed(String(body)) && !String(body).includes('not a command')));
     return [...new Set(rows.map(([, name]) => name))].join(' ');
   };
-  assert.equal(await listHelp({}), 'ok deny steer pause resume cancel forget');
+  assert.equal(await listHelp({}), 'ok deny steer pause resume cancel forget help');
   assert.equal(
-    await listHelp({ kind: 'pr_commented' }),
-    'review why ask fix prove ok deny steer pause resume cancel forget',
+    await listHelp(onPull('/mindmesh help')),
+    'review why ask fix prove override ok deny steer pause resume cancel forget help',
   );
+  assert.equal(await listHelp(onPull('/mindmesh help', WRITER, 'ada')), 'review why ask help');
+  assert.equal(await listHelp(onPull('/mindmesh help', WRITER)), '');
   assert.equal(await listHelp({ authorassociation: 'NONE' }), '');
+});
+
+test('people / replies / an author with write permission gets the reaction for the commands of authors', async () => {
+  const listReplies = async (command: string, author: string) => {
+    const { effects, replies, takeIn, decide } = await world();
+    replies();
+    await takeIn(onPull(`/mindmesh ${command}`, WRITER, author));
+    await decide();
+    return effects.done.map(({ body }) => body);
+  };
+  for (const command of ['review', 'why', 'ask is it safe?']) {
+    assert.deepEqual(await listReplies(command, 'ada'), [{ content: 'eyes' }], command);
+    assert.deepEqual(await listReplies(command, 'bob'), [], command);
+  }
+  assert.deepEqual(await listReplies('override it is fine', 'ada'), [
+    'Only people who may approve can use `/mindmesh override`.',
+  ]);
+});
+
+test('people / replies / an override that an older orchestrator has routed is not reported as done', async () => {
+  const { effects, replies, takeIn, decide } = await world();
+  replies();
+  await takeIn(onPull('/mindmesh override it is fine'));
+  await decide();
+  assert.match(String(effects.done[0]?.body), /^Nothing was overridden: .* older version/);
+});
+
+test('people / replies / the duplicate of a comment gets no reply of its own', async () => {
+  const { effects, replies, takeIn, replica, runtime } = await world();
+  replies();
+  await takeIn(onPull('/mindmesh override it is fine'));
+  await replica.append(records.distributionRecord(1, [], { at: runtime.wall(), slots: [], rule: SAME_ACT_RULE }));
+  await runtime.advance(1);
+  assert.deepEqual(effects.done, []);
 });
 
 test('people / replies / a member’s mention gets a reaction if a general was asked to answer', async () => {
@@ -135,7 +182,7 @@ test('people / replies / a member’s mention gets a reaction if a general was a
 test('people / replies / a question that goes to nobody is not acknowledged', async () => {
   const { effects, replies, takeIn, replica, runtime } = await world();
   replies();
-  await takeIn(comment('/mindmesh ask why?', { kind: 'pr_commented' }));
+  await takeIn(onPull('/mindmesh ask why?'));
   await replica.append(records.distributionRecord(1, [], { at: runtime.wall(), slots: [] }));
   await runtime.advance(1);
   assert.match(String(effects.done[0]?.body), /^No agent .*`\/mindmesh ask`/);
@@ -166,7 +213,7 @@ for (const isAsked of [false, true]) {
     const task = { eventId: records.eventId(2), slot: records.SLOT };
     const question = { ...task, key: effectKey(task.eventId, task.slot, 'a'), general: 'reviewer', what: 'a review' };
     if (isAsked) await replica.append({ ...text, type: 'approval-asked', ...question });
-    await takeIn(comment('/mindmesh ok aaaaaaa', { kind: 'pr_commented', subject: text.subject }));
+    await takeIn(onPull('/mindmesh ok aaaaaaa', { subject: text.subject }));
     await replica.append({ ...text, type: 'approval', verdict: 'approved', by: 'ada', via: 'comment', eventId: ID });
     await decide();
     assert.match(JSON.stringify(effects.done.map(({ body }) => body)), isAsked ? /"\+1"/ : /no agent is waiting/);

@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type CommentCommands, chooseReply } from '../../../../roles/people/command-reply.ts';
+import { COMMAND_NAMES } from '../../../../roles/policy/command-table.ts';
 import { findMisspeltCommand, parseCommands } from '../../../../roles/policy/commands.ts';
 
 const CODE = 'c0dec0dec0de';
+const APPROVER = { place: 'pull request', names: COMMAND_NAMES } as const;
+const AUTHOR = { ...APPROVER, names: ['review', 'why', 'ask', 'help'] } as const;
+const ON_ISSUE = { ...APPROVER, place: 'issue' } as const;
 
 interface Case extends Partial<CommentCommands> {
   readonly text: string;
@@ -16,7 +20,15 @@ const CASES: readonly Case[] = [
   { text: '/mindmesh ok', gets: /^Nothing was approved\. Wait for the comment that asks for approval/ },
   { text: '/mindmesh pause', gets: '+1' },
   { text: '/mindmesh review full\n/mindmesh why', gets: 'eyes' },
-  { text: '/mindmesh aprove', gets: /^`\/mindmesh aprove` is not a command\. Commands: `ok CODE`/ },
+  { text: '/mindmesh aprove', gets: /^`\/mindmesh aprove` is not a command\. Commands: `review`, .*`ok \[HASH]`/ },
+  { text: '/mindmesh aprove', usable: ON_ISSUE, gets: /Commands: `ok \[CODE]`, (?!.*override)/ },
+  {
+    text: '/mindmesh aprove',
+    usable: AUTHOR,
+    gets: /Commands: `review`, `review full`, `why`, `ask QUESTION`, `help`\.$/,
+  },
+  { text: '/mindmesh ok', usable: AUTHOR, code: CODE, gets: /^Only people who may approve can use `\/mindmesh ok`\.$/ },
+  { text: '/mindmesh fix', usable: ON_ISSUE, gets: /works on pull requests, not on issues\. To have an issue/ },
   { text: '/mindmesh ok with it', gets: /^`\/mindmesh ok …` is not a command/ },
   { text: '/mindmesh', gets: /^`\/mindmesh` is not a command/ },
   { text: '/mindmesh pause\n/mindmesh `@all`', gets: /^`\/mindmesh` is not a command/ },
@@ -26,10 +38,11 @@ const CASES: readonly Case[] = [
   { text: '> /mindmesh aprove', gets: undefined },
   { text: '/mindmesher', gets: undefined },
 ];
-for (const { text, gets, isDecisionRecorded = false, code } of CASES) {
+for (const { text, gets, isDecisionRecorded = false, code, usable = APPROVER } of CASES) {
   test(`people / reply / ${JSON.stringify(text)} gets ${gets}`, () => {
     const reply = chooseReply({
       commands: parseCommands(text),
+      usable,
       misspelt: findMisspeltCommand(text),
       isDecisionRecorded,
       code,

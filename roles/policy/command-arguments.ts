@@ -1,0 +1,76 @@
+import { LESSON_ID_DIGITS } from '../../protocols/records/lesson-record.ts';
+import { parseFindingId } from '../../protocols/work/finding-id.ts';
+import { isHashPrefix } from './text-hash.ts';
+
+/** What each command says, by its name. */
+export interface CommandArguments {
+  review: { readonly isFull: boolean };
+  why: NoArguments;
+  /** The question is the whole comment, so it may continue on the next lines. */
+  ask: NoArguments;
+  /** The request is the whole comment. `hasText`: this line has some of it. */
+  fix: { readonly hasText: boolean };
+  prove: NoArguments;
+  /** `finding` is the id of a remark. The reason may be empty, so that the reply can say what is missing. */
+  override: { readonly hash?: string; readonly finding?: string; readonly reason: string };
+  ok: { readonly hash?: string };
+  deny: { readonly hash?: string; readonly reason?: string };
+  steer: { readonly text: string };
+  pause: NoArguments;
+  resume: NoArguments;
+  cancel: NoArguments;
+  forget: { readonly id: string };
+  help: NoArguments;
+}
+
+type NoArguments = Record<never, never>;
+
+const MAX_TEXT_CHARS = 4_000;
+const LESSON_ID = new RegExp(`^[0-9a-f]{${LESSON_ID_DIGITS}}$`, 'i');
+/** People copy a hash or an id with its formatting, and punctuate it. */
+const DECORATION = /^[`*_"'([]{1,3}|[`*_"')\]:;,.]{1,4}$/g;
+
+export function parseNothing(args: string): NoArguments | undefined {
+  return args === '' ? {} : undefined;
+}
+
+export function parseReview(args: string): CommandArguments['review'] | undefined {
+  return args === '' || args === 'full' ? { isFull: args === 'full' } : undefined;
+}
+
+export function parseOverride(args: string): CommandArguments['override'] {
+  const [first = '', ...more] = splitWords(args);
+  const hash = first.toLowerCase();
+  const finding = parseFindingId(first);
+  if (finding === undefined && !isHashPrefix(hash)) return { reason: args.slice(0, MAX_TEXT_CHARS) };
+  const reason = more.length === 0 ? '' : args.replace(/^\S+\s+/, '').slice(0, MAX_TEXT_CHARS);
+  return finding === undefined ? { hash, reason } : { finding, reason };
+}
+
+/** Returns the words of a line without the formatting and punctuation around them. */
+export function splitWords(line: string): string[] {
+  return line.split(/\s+/).map((word) => word.replaceAll(DECORATION, ''));
+}
+
+export function parseOk(args: string): CommandArguments['ok'] | undefined {
+  if (args === '') return {};
+  const hash = args.toLowerCase();
+  return isHashPrefix(hash) ? { hash } : undefined;
+}
+
+export function parseDeny(args: string): CommandArguments['deny'] {
+  const [first = '', ...more] = args.split(/[ \t]+/);
+  // A word such as `defaced` looks like a short hash and is read as one: that denies no more than its writer meant.
+  const hash = first.toLowerCase();
+  const hasHash = isHashPrefix(hash);
+  const reason = (hasHash ? more.join(' ') : args).slice(0, MAX_TEXT_CHARS);
+  return { ...(hasHash && { hash }), ...(reason !== '' && { reason }) };
+}
+
+export function parseSteer(args: string): CommandArguments['steer'] | undefined {
+  return args === '' ? undefined : { text: args.slice(0, MAX_TEXT_CHARS) };
+}
+
+export function parseForget(args: string): CommandArguments['forget'] | undefined {
+  return LESSON_ID.test(args) ? { id: args.toLowerCase() } : undefined;
+}
