@@ -92,7 +92,14 @@ export function openReviewedPull({ bare, git, head, workshop, templates }: Proof
     'pull-request': new OutsideWorld().exact(),
   };
   const card = cardOf('node', { offers: ['developer-general'] });
-  const boot = (options: BootOptions) => bootGeneral({ card, forge, adapters, workshop, templates, ...options });
+  const threads = {
+    ownLogin: async () => 'mesh',
+    ours: async () => [],
+    summary: async () => undefined,
+    requestsForChanges: async () => [],
+  };
+  const boot = (options: BootOptions) =>
+    bootGeneral({ card, forge, threads, adapters, workshop, templates, ...options });
   const recordReview = async ({ replica }: GeneralNode) => {
     const { slot, general, engine, answer, note } = review;
     const { result, ...done } = doneRecord(1, { slot });

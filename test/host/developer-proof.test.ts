@@ -64,13 +64,7 @@ test('host / proof / a finding is reproduced once per commit, and its fix is com
     { value: { verdict: 'test', reason: 'No refund.', test: written, fix: [] } },
     { value: { files, tests: [], remove: [], commitMessage: 'Clamp the fee', notes: 'Done.', confidence: 0.9 } },
   );
-  const threads = {
-    ownLogin: async () => 'mesh',
-    ours: async () => [],
-    summary: async () => undefined,
-    requestsForChanges: async () => [],
-  };
-  const { run, comment, replies, results } = await start({ model, threads });
+  const { run, comment, replies, results } = await start({ model });
   await run(comment(PROVE));
   await run(comment(PROVE));
   assert.deepEqual([await results(), model.requests.length], [['reproduced'], 1]);
@@ -146,9 +140,9 @@ test('host / proof / a private member is answered if the offer arrives before th
   assert.equal(replies().length, 2, 'the default workflow does not reply in the thread');
 });
 
-test('host / proof / a thread that a person started has nothing to prove', async () => {
+test('host / proof / a thread that a person started has nothing to prove, even with a copied marker', async () => {
   const { thread, run, comment, replies } = await start();
-  Object.assign(thread[0] ?? {}, { body: 'Is this right?' });
+  Object.assign(thread[0] ?? {}, { author: 'mallory' });
   await run(comment(PROVE));
   assert.match(replies().join(), /does not start with a finding/);
 });

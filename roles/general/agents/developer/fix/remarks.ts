@@ -26,11 +26,13 @@ export async function loadOpenRemarks(
 export async function loadThreadRemarkId(
   pull: ForgePullRequest,
   { event, signal }: AssignedTask,
-  { forge }: ReviewParts,
+  { forge, threads }: ReviewParts,
 ): Promise<string | undefined> {
   const [thread] = locateComment(event).threads;
   const root = (await forge.reviewComments(pull, signal)).items.find(({ id }) => id === `${thread}`);
-  return root && parseRemarkId(root.body);
+  // Anybody can copy a marker.
+  const login = root && (await threads?.ownLogin?.(event.repository));
+  return root && root.author.toLowerCase() === login?.toLowerCase() ? parseRemarkId(root.body) : undefined;
 }
 
 /** Returns where to reply to the event's comment. */
