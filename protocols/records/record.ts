@@ -7,7 +7,7 @@ import { MeshEventSchema } from '../events/event.ts';
 import { EpochSchema, EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
 import { WIRE_VERSION } from '../names.ts';
 import { NodeCardSchema } from '../presence.ts';
-import { AuthorPermissionSchema } from '../repositories/permission.ts';
+import { AuthorPermissionSchema, PERMISSIONS } from '../repositories/permission.ts';
 import { ResultSchema } from '../work/result.ts';
 import { AGENT_RECORD_SCHEMAS, ApprovalAskedRecordSchema, SessionOrderRecordSchema } from './agent-records.ts';
 import { AskedRecordSchema } from './asked-record.ts';
@@ -197,6 +197,8 @@ const AcceptedRecordSchema = z.object({
   owner: PeerIdSchema,
   /** As in the offer. */
   model: z.string().optional(),
+  /** As in the offer. */
+  actorPermission: z.enum(PERMISSIONS).optional(),
   event: MeshEventSchema.optional(),
   /** As in the offer's event, if the author's permission may have raised it (T6). */
   trust: z.string().optional(),

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { MeshEventSchema } from '../events/event.ts';
 import { EventIdSchema, SlotIdSchema } from '../ids.ts';
+import { PERMISSIONS } from '../repositories/permission.ts';
 
 /** Headers of frames on `/mindmesh/dispatch/1` (W3). `id` pairs a reply with its request on the long-lived stream. */
 const taskFields = { eventId: EventIdSchema, slot: SlotIdSchema };
@@ -55,6 +56,8 @@ export const OfferSchema = z.object({
   deadline: z.int().nonnegative(),
   /** `PROVIDER/MODEL` of a variant: the only model to ask. */
   model: z.string().optional(),
+  /** The recorded permission of the event's actor, because the offer may arrive before that record. */
+  actorPermission: z.enum(PERMISSIONS).optional(),
   event: MeshEventSchema,
 });
 export type Offer = z.infer<typeof OfferSchema>;

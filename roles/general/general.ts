@@ -135,6 +135,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
           {
             general,
             event: job.event,
+            actorPermission: job.actorPermission,
             signal,
             orders,
             tracer: parts.runtime.tracer,

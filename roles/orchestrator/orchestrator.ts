@@ -17,6 +17,7 @@ import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { CommittedRecord, Journal } from '../ports/store/journal.ts';
 import type { Tables } from '../ports/store/tables.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
+import { getPermissionLookup } from '../replica/queries/permissions.ts';
 import { getRecordEventId } from '../replica/tables/event-history.ts';
 import { getRow } from '../replica/tables/rows.ts';
 import { ChildKeeper } from './asking/child-keeper.ts';
@@ -292,6 +293,7 @@ export class Orchestrator {
         const event = this.#events.get(id);
         return event && this.#events.loadBody(event);
       },
+      getActorPermission: (id: EventId) => getPermissionLookup(id, this.#parts.tables)?.permission,
       isTakingOver: (subject: string) => this.#flow.isTakingOver(subject),
       replan: (id: EventId) => this.#flow.change(id, (event) => Object.assign(event, { replan: true })),
       deadLetter: (id: EventId, slot: SlotId, reason: string) =>

@@ -5,22 +5,24 @@ import type { AgentParts } from '../context/agent-parts.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
 
-type ActorTask = Pick<TaskContext, 'event' | 'signal'>;
+type ActorTask = Pick<TaskContext, 'event' | 'actorPermission' | 'signal'>;
 type ActorParts = Pick<AgentParts, 'tables' | 'approvers' | 'forge'>;
 
 /**
- * Tests the permission of the person behind an event. An offer can arrive before the record of the owner's lookup, and
- * the event does not show a private membership, so the forge is asked before somebody is denied without that record.
+ * Tests the permission of the person behind an event: the one on which the owner based its decision.
  * @throws MeshError while the forge is unavailable
  */
 export async function checkActor(
-  { event, signal }: ActorTask,
+  { event, actorPermission, signal }: ActorTask,
   { tables, forge }: ActorParts,
   allows: (permission: Permission | undefined) => boolean,
 ): Promise<boolean> {
+  if (actorPermission !== undefined) return allows(actorPermission);
   const recorded = getPermissionLookup(event.id, tables);
   const isAllowed = allows(recorded?.permission);
   if (isAllowed || recorded !== undefined || forge === undefined || !allows('admin')) return isAllowed;
+  // compat: 78c75dc7 sends no permission. Its offer can arrive before the record of the lookup, and the event does not
+  // show a private membership, so the forge is asked before somebody is denied.
   return allows(
     await unlessRefused(forge.permission({ repository: event.repository, login: event.actor }, signal), signal),
   );

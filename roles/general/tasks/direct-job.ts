@@ -10,6 +10,7 @@ export class DirectJob implements Job {
   readonly event: MeshEvent;
   readonly number = 0;
   readonly priority = 'normal';
+  readonly actorPermission = undefined;
   readonly promised = undefined;
   readonly parkedFor = undefined;
   readonly result: Promise<Result>;

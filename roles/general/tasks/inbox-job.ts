@@ -66,6 +66,10 @@ export class InboxJob implements Job {
     return this.task.event;
   }
 
+  get actorPermission() {
+    return this.task.actorPermission;
+  }
+
   get promised() {
     const { eventId, slot, begun, model } = this.task;
     const task = { eventId, slot, attempt: this.#attempt, isRepeat: begun > 0, ...(model && { model }) };

@@ -3,6 +3,7 @@ import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { AcceptedRecord, Failure } from '../../../protocols/records/record.ts';
+import type { Permission } from '../../../protocols/repositories/permission.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import { LEASE_MS, type Offer, type Priority } from '../../../protocols/work/dispatch.ts';
 import type { Result } from '../../../protocols/work/result.ts';
@@ -41,6 +42,8 @@ export interface InboxTask extends Attempts {
   readonly owner: PeerId;
   /** The only model to ask. */
   readonly model?: string;
+  /** The permission of the event's actor, on which the owner based its decision. */
+  readonly actorPermission?: Permission;
   readonly event: MeshEvent;
 }
 
@@ -101,7 +104,7 @@ export class Inbox {
    * @throws MeshError `record-too-large`
    */
   async accept(task: InboxTask, attempt?: number): Promise<void> {
-    const { eventId, slot, general, subject, number, priority, owner, model, event } = task;
+    const { eventId, slot, general, subject, number, priority, owner, model, actorPermission, event } = task;
     const { journal, tables } = this.#parts;
     const hasEventRecord = journal.isArriving?.(eventId) === true || getRow(tables, 'ids', eventId) !== undefined;
     const record: AcceptedRecord = {
@@ -113,6 +116,7 @@ export class Inbox {
       priority,
       owner,
       model,
+      actorPermission,
       ...(!hasEventRecord && { event }),
       // After a restart the event is read from its own record, and the decision may not have arrived.
       ...(event.authorassociation === WRITER_ASSOCIATION && { trust: 'collaborator' }),
@@ -233,9 +237,9 @@ export class Inbox {
     }
     const attempts = await this.loadAttempts(row);
     const priority = parsePriority(row.priority);
-    const { owner, model, trust } = accepted;
+    const { owner, model, actorPermission, trust } = accepted;
     const task = { eventId, slot, general, subject, number, priority, owner, ...(model && { model }) };
-    return { ...task, event: withRecordedTrust(event, trust), ...attempts };
+    return { ...task, actorPermission, event: withRecordedTrust(event, trust), ...attempts };
   }
 
   async #loadEvent({ eventId, slot }: TaskId): Promise<MeshEvent | undefined> {

@@ -1,5 +1,6 @@
 import type { MeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
+import type { Permission } from '../../../protocols/repositories/permission.ts';
 import type { Result } from '../../../protocols/work/result.ts';
 import type { SessionOrders } from '../../replica/queries/session-orders.ts';
 import type { Session } from '../workflow/session.ts';
@@ -10,6 +11,7 @@ import type { QueueItem } from './queue.ts';
 /** Work to execute, from the inbox or from `POST /process`. */
 export interface Job extends QueueItem {
   readonly event: MeshEvent;
+  readonly actorPermission?: Permission;
   /** Set once the job has begun; absent for work that ends with the process. */
   readonly promised?: { readonly task: TaskContext['assignment']; readonly session: Session };
   /** Operators' orders for this job. */

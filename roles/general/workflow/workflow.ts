@@ -1,6 +1,7 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId, SlotId } from '../../../protocols/ids.ts';
 import type { OfferedGeneral } from '../../../protocols/presence.ts';
+import type { Permission } from '../../../protocols/repositories/permission.ts';
 import type { Tracer } from '../../ports/tracer.ts';
 import type { SessionOrders } from '../../replica/queries/session-orders.ts';
 import type { Analysis } from './analysis.ts';
@@ -10,6 +11,8 @@ import type { Wait } from './waits.ts';
 export interface TaskContext {
   readonly general: OfferedGeneral;
   readonly event: MeshEvent;
+  /** The permission of the event's actor, as the offer reported it. */
+  readonly actorPermission?: Permission;
   /** The accepted task; absent if a client waits on a connection, and then no effect may happen outside. */
   readonly assignment?: {
     readonly eventId: EventId;

@@ -1,6 +1,7 @@
 import { asMeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
+import type { Permission } from '../../../protocols/repositories/permission.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import type { Offer, OfferReply, Priority } from '../../../protocols/work/dispatch.ts';
 import type { Dispatcher } from '../../ports/mesh/dispatcher.ts';
@@ -40,6 +41,8 @@ export interface OfferSenderParts {
   readonly meter: Meter;
   /** Returns the body of an owned event; undefined if this node no longer owns it. */
   readonly loadEvent: (eventId: EventId) => Promise<MeshEvent | undefined>;
+  /** Returns the recorded permission of an event's actor; undefined if it was not looked up. */
+  readonly getActorPermission: (eventId: EventId) => Permission | undefined;
 }
 
 /**
@@ -106,7 +109,8 @@ export class OfferSender {
     // to answer.
     const deadline = Math.max(assignment.deadline, timestamp(this.#parts.runtime) + LATE_MARGIN_MS);
     const attempts = countPriorAttempts(state, peer);
-    return { type: 'offer', ...assignment, deadline, slot, general: state.general, priority, attempts, event };
+    const task = { ...assignment, deadline, slot, general: state.general, priority, attempts };
+    return { type: 'offer', ...task, actorPermission: this.#parts.getActorPermission(event.id), event };
   }
 
   async #dispatch(peer: PeerId, offer: Offer): Promise<OfferOutcome> {

@@ -11,10 +11,11 @@ import { createFixWorkflow } from './workflow.ts';
 /** Selects `/mindmesh fix`. A node that cannot reply fails the task, so that another node gets it. */
 export function selectFixCommand(agents: FixAgents, parts: DevelopmentParts): HandlerSelector {
   const { forge, effects } = parts;
-  return async ({ general, event, assignment, signal }) => {
+  return async (task) => {
+    const { general, event, assignment } = task;
     if (assignment === undefined || !hasTrait(general.name, 'develops')) return undefined;
     if (!hasFixCommand(event) || isFeedbackOnOwnPull(event, parts.tables)) return undefined;
-    if (!(await isByApprover({ event, signal }, parts))) return undefined;
+    if (!(await isByApprover(task, parts))) return undefined;
     if (forge === undefined || effects?.serves('comment') !== true) {
       const missing = forge === undefined ? 'github.app or github.token' : 'effects.comments: on';
       throw new MeshError(

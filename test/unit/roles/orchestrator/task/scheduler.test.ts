@@ -23,15 +23,15 @@ const CAPACITY = 10;
 /** A scheduler and two nodes that offer one general. The test answers the offers. */
 async function setUp(eventBy: () => Promise<MeshEvent | undefined> = async () => eventOf()) {
   const runtime = { ...manualRuntime(), random: () => 0.999 };
-  const asked: { to: PeerId; number: number; answer: (reply: OfferReply) => Promise<void> }[] = [];
+  const asked: { to: PeerId; number: number; permission?: string; answer: (reply: OfferReply) => Promise<void> }[] = [];
   const dispatcher = {
-    offer: (to: PeerId, { number }: Offer) =>
+    offer: (to: PeerId, { number, actorPermission: permission }: Offer) =>
       new Promise<OfferReply>((resolve) => {
         const answer = async (reply: OfferReply) => {
           resolve(reply);
           await settled();
         };
-        asked.push({ to, number, answer });
+        asked.push({ to, number, permission, answer });
       }),
     note: () => {},
   };
@@ -57,6 +57,7 @@ async function setUp(eventBy: () => Promise<MeshEvent | undefined> = async () =>
     runtime,
     meter: silentMeter,
     loadEvent: eventBy,
+    getActorPermission: () => 'write',
     ...hooks,
   });
   const update = async (number: number, ranked: readonly PeerId[], fields: Partial<Task> = {}, subject = SUBJECT) => {
@@ -96,6 +97,12 @@ function taskOf(ranked: readonly PeerId[], fields: Partial<Task>): Task {
 }
 
 const BUSY = { type: 'busy', retryAfterMs: 1_000 } as const;
+
+test('orchestrator / task scheduler / an offer has the recorded permission of the actor', async () => {
+  const { asked, update } = await setUp();
+  await update(1, [A]);
+  assert.equal(asked[0]?.permission, 'write');
+});
 
 test('orchestrator / task scheduler / after a refusal no other node is asked before earlier tasks have had their turn', async () => {
   const { asked, update, said } = await setUp();
