@@ -7,6 +7,7 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
   branch: ['push', 'pushed', 'to'],
   'check-run': ['report', 'reported', 'a check on'],
   comment: ['comment', 'commented', 'on'],
+  description: ['update', 'updated', 'the description of'],
   dismissal: ['dismiss', 'dismissed', 'a review on'],
   issue: ['open', 'opened', 'an issue in'],
   label: ['update', 'updated', 'the labels of'],

@@ -172,11 +172,27 @@ export const PullRequestBodySchema = z.object({
   /** Truncated to the forge's limit. */
   title: z.string().min(1),
   text: z.string(),
+  /** The lines of `text` that a `description` effect may replace. */
+  notes: z.string().optional(),
   draft: z.boolean().default(false),
   /** Logins to request a review from. A login that the forge rejects is skipped. */
   reviewers: z.array(z.string().min(1)).max(15).optional(),
 });
 export type PullRequestBody = z.input<typeof PullRequestBodySchema>;
+
+/** A later commit of a pull request that the mesh opened, for its description. All texts are Markdown. */
+export const DescriptionBodySchema = z.object({
+  sha: ShaSchema,
+  /** One line. */
+  subject: z.string(),
+  /** Replaces the mesh's notes, unless somebody has edited them. */
+  notes: z.string().optional(),
+  /** What the commit changes. Omitted if the notes are replaced. */
+  details: z.string(),
+  /** Such as test results. */
+  evidence: z.string(),
+});
+export type DescriptionBody = z.input<typeof DescriptionBodySchema>;
 
 export const MERGE_METHODS = ['merge', 'squash', 'rebase'] as const;
 /** `sha`: the approved head; no other commit is merged. `method`: defaults to the first that the repository allows. */

@@ -158,7 +158,7 @@ export const ResultSchema = z.object({
   passed: z.string().optional(),
   /** Problems in the repository's settings. For operators of the mesh, not for the public. */
   notes: z.array(z.string()).optional(),
-  /** Parts of the description, linked issues and repository guidelines that the model did not get. For the author. */
+  /** For the author: whose requests the model got, and which parts of the review's context it did not get. */
   caveats: z.array(z.string()).optional(),
   usage: UsageSchema,
   /** Tokens of its budget that were used by the generals that it asked. They are not part of `usage`. */

@@ -1,4 +1,4 @@
-import { isAddressed, parseCommands } from './commands.ts';
+import { isAddressed, isOnlyCommands, parseCommands } from './commands.ts';
 
 /** Words that request nothing. Omits "ok" and "do it", which may answer a question of the developer. */
 const COURTESIES: ReadonlySet<string> = new Set(
@@ -29,4 +29,13 @@ export function isForDeveloper(body: string, login: string): boolean {
   // A mention alone asks for what was said before it.
   if (words.length === 0) return isMentioned;
   return /[?？؟]/u.test(text) || !words.every((word) => COURTESIES.has(word));
+}
+
+/** Whether a comment may say what a pull request should do, to whomever it is addressed. */
+export function isRequest(body: string): boolean {
+  if (!isAddressed(body)) return isForDeveloper(body.replaceAll(MENTION, ''), '');
+  return (
+    !isOnlyCommands(body) ||
+    parseCommands(body).some((each) => each.name === 'steer' || (each.name === 'fix' && each.hasText))
+  );
 }

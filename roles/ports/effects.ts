@@ -16,6 +16,8 @@ export const EFFECT_CLASSES = {
   branch: 'exact',
   /** GitHub allows only one open pull request from one head branch to one base. */
   'pull-request': 'exact',
+  /** A description has one entry for a commit, so a repeat changes nothing. */
+  description: 'exact',
   /** A draft becomes ready once. */
   'ready-for-review': 'exact',
   /** A pull request is merged once, with the expected head. */

@@ -26,6 +26,7 @@ import {
   MAX_REMARKS_CHARS,
   MAX_TALK_CHARS,
 } from '../../roles/general/agents/developer/pull/conversation.ts';
+import { MAX_ENTRY_CHARS } from '../../roles/general/agents/developer/pull/description.ts';
 import {
   MAX_ANNOTATIONS,
   MAX_CHARS as MAX_CHECK_CHARS,
@@ -115,6 +116,11 @@ export const DEVELOPER_LIMITS: readonly LimitTopic[] = [
         'Earlier conversation on the pull request',
         count(MAX_TALK_CHARS, CHARS),
         'Truncated. The threads that the developer must answer come first.',
+      ],
+      [
+        'Text about a later commit in the description',
+        count(MAX_ENTRY_CHARS, CHARS),
+        'Truncated. The reply has all of it.',
       ],
       [
         'Answered comments, reviews and `/mindmesh fix` per pull request',

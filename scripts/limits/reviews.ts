@@ -30,6 +30,7 @@ import { MAX_AGENT_CHARS, MAX_GUIDE_CHARS } from '../../roles/general/briefing/g
 import { MAX_LANGUAGES } from '../../roles/general/briefing/language-hints.ts';
 import { MAX_LESSONS } from '../../roles/general/briefing/lessons.ts';
 import { MAX_ISSUE_CHARS, MAX_ISSUES } from '../../roles/general/briefing/linked-issues.ts';
+import { MAX_REQUESTS_CHARS } from '../../roles/general/briefing/requests/text.ts';
 import { MAX_FILES as MAX_GUIDELINE_FILES } from '../../roles/general/briefing/rule-files.ts';
 import { MAX_CHARS as MAX_CALLEE_CHARS, MAX_LINES as MAX_CALLEE_LINES } from '../../roles/general/code/callees.ts';
 import { MAX_LIST_CHARS, MAX_LISTED_NAMES, MAX_TOTAL, MAX_USES } from '../../roles/general/code/callers.ts';
@@ -161,6 +162,11 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
         'All context besides the diff',
         `${characters(MAX_BRIEFING_CHARS)}, ${BRIEFING_SHARE * 100} % of the available tokens`,
         'The longest parts are truncated first.',
+      ],
+      [
+        'Requests of people who may approve, also in a repair',
+        characters(MAX_REQUESTS_CHARS),
+        'Long ones are truncated, and the oldest are omitted.',
       ],
       ['Linked issues', `${MAX_ISSUES}, of ${characters(MAX_ISSUE_CHARS)} each`, 'The rest is omitted.'],
       [

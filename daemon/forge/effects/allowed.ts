@@ -8,7 +8,7 @@ const KINDS_BY_KEY = [
   ['labels', ['label']],
   ['issues', ['issue', 'sub-issue']],
   ['checks', ['check-run', 'status']],
-  ['pullRequests', ['branch', 'pull-request', 'ready-for-review']],
+  ['pullRequests', ['branch', 'pull-request', 'description', 'ready-for-review']],
   ['merges', ['merge']],
 ] as const satisfies readonly (readonly [keyof Config['effects'], readonly EffectKind[]])[];
 

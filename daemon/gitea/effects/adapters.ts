@@ -5,6 +5,7 @@ import type { Config } from '../../config/config.ts';
 import { selectAllowed } from '../../forge/effects/allowed.ts';
 import { CheckStatusEffect } from '../../forge/effects/check-status.ts';
 import { CommentEffect } from '../../forge/effects/comment.ts';
+import { DescriptionEffect } from '../../forge/effects/description.ts';
 import { IssueEffect } from '../../forge/effects/issue.ts';
 import { RemarkNoteEffect } from '../../forge/effects/remark-note.ts';
 import { StatusEffect } from '../../forge/effects/status.ts';
@@ -51,6 +52,7 @@ export function createGiteaEffects(
     status: new StatusEffect(parts),
     ...(clones && { branch: new BranchEffect(clones) }),
     'pull-request': new PullRequestEffect(parts),
+    description: new DescriptionEffect(parts),
     'ready-for-review': new ReadyEffect(api),
     merge: new MergeEffect(api),
   });

@@ -1,3 +1,4 @@
+import { withOwnNotes } from '../../../protocols/effects/description.ts';
 import { PullRequestBodySchema, PullRequestTargetSchema } from '../../../protocols/effects/effect-bodies.ts';
 import type { EffectTarget } from '../../../protocols/effects/effects.ts';
 import { type Marker, parseEffectKey, withMarker } from '../../../protocols/effects/marker.ts';
@@ -27,14 +28,14 @@ export class PullRequestEffect implements ExactAdapter {
   async create(target: EffectTarget, marker: Marker, body: unknown, signal: AbortSignal): Promise<CreationOutcome> {
     const { api } = this.#account;
     const pair = decodeInput('pull-request', PullRequestTargetSchema, target);
-    const { title, text, draft, reviewers = [] } = decodeInput('pull-request', PullRequestBodySchema, body);
+    const { title, text, notes, draft, reviewers = [] } = decodeInput('pull-request', PullRequestBodySchema, body);
     const { repository, head, base } = pair;
     let created: GiteaPull | undefined;
     let pull = await this.#keepLowest(pair, marker, signal);
     if (pull === undefined) {
       const fields = {
         title: formatTitle(draft ? `WIP: ${title}` : title, MAX_TITLE_CHARS),
-        body: withMarker(truncateBody(text), marker),
+        body: withOwnNotes(withMarker(truncateBody(text), marker), notes),
       };
       created = await this.#open({ ...splitRepository(repository), head, base, ...fields }, signal);
       pull = (await this.#keepLowest(pair, marker, signal, 'open')) ?? created;

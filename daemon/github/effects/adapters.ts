@@ -3,6 +3,7 @@ import type { Config } from '../../config/config.ts';
 import { selectAllowed } from '../../forge/effects/allowed.ts';
 import { CheckStatusEffect } from '../../forge/effects/check-status.ts';
 import { CommentEffect } from '../../forge/effects/comment.ts';
+import { DescriptionEffect } from '../../forge/effects/description.ts';
 import { IssueEffect } from '../../forge/effects/issue.ts';
 import { RemarkNoteEffect } from '../../forge/effects/remark-note.ts';
 import { StatusEffect } from '../../forge/effects/status.ts';
@@ -46,6 +47,7 @@ export function createGitHubEffects(
     status: new StatusEffect(account),
     branch: new BranchEffect(parts, { isSigned: app !== undefined }),
     'pull-request': new PullRequestEffect(parts),
+    description: new DescriptionEffect(account),
     'ready-for-review': new ReadyEffect(parts),
     merge: new MergeEffect(parts),
   });

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { withOwnNotes } from '../../../protocols/effects/description.ts';
 import { PullRequestBodySchema, PullRequestTargetSchema } from '../../../protocols/effects/effect-bodies.ts';
 import type { EffectTarget } from '../../../protocols/effects/effects.ts';
 import { type Marker, parseEffectKey, withMarker } from '../../../protocols/effects/marker.ts';
@@ -58,7 +59,7 @@ export class PullRequestEffect implements ExactAdapter {
   async #open(
     pullTarget: z.infer<typeof PullRequestTargetSchema>,
     marker: Marker,
-    { title, text, draft }: z.infer<typeof PullRequestBodySchema>,
+    { title, text, notes, draft }: z.infer<typeof PullRequestBodySchema>,
     signal: AbortSignal,
   ): Promise<CreationOutcome> {
     const existing = await this.#findExisting(pullTarget, marker, signal);
@@ -70,7 +71,8 @@ export class PullRequestEffect implements ExactAdapter {
       title: formatTitle(title, MAX_TITLE_CHARS),
     };
     const open = async (isDraft: boolean, description: string): Promise<CreationOutcome> => {
-      const parameters = { ...fields, body: withMarker(truncateBody(description), marker), draft: isDraft };
+      const body = withOwnNotes(withMarker(truncateBody(description), marker), notes);
+      const parameters = { ...fields, body, draft: isDraft };
       const reply = await this.#parts.github.request(`POST ${PULLS_PATH}`, parameters, signal);
       return { outcome: 'created', ref: toRef(decodeResponse(PullSchema, reply, `POST ${PULLS_PATH}`)) };
     };

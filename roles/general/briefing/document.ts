@@ -45,6 +45,16 @@ export function listTruncated(documents: readonly BriefingDocument[], maxChars: 
   return documents.filter(({ text }, index) => index >= kept.length || text.length > limit);
 }
 
+/** Returns how much of a document `formatDocuments` shows. */
+export function countShownChars(
+  document: BriefingDocument,
+  documents: readonly BriefingDocument[],
+  maxChars: number,
+): number {
+  const { kept, limit } = fitDocuments(documents, maxChars);
+  return kept.includes(document) ? takeLines(document.text, limit).length : 0;
+}
+
 /** @returns `limit`, the characters that each of the kept documents may have */
 function fitDocuments(documents: readonly BriefingDocument[], maxChars: number) {
   const kept = [...documents];
@@ -57,10 +67,13 @@ function fitDocuments(documents: readonly BriefingDocument[], maxChars: number) 
 
 /** Truncates at a line end if possible, and appends a note. */
 export function truncateAtLine(text: string, maxChars: number): string {
+  return text.length <= maxChars ? text : `${takeLines(text, maxChars)}\n[The rest is truncated.]`;
+}
+
+function takeLines(text: string, maxChars: number): string {
   if (text.length <= maxChars) return text;
   const lineEnd = text.lastIndexOf('\n', maxChars);
-  const start = lineEnd > maxChars / 2 ? text.slice(0, lineEnd) : truncateGraphemes(text, maxChars);
-  return `${start}\n[The rest is truncated.]`;
+  return lineEnd > maxChars / 2 ? text.slice(0, lineEnd) : truncateGraphemes(text, maxChars);
 }
 
 /** Describes hidden content that is removed from Markdown, except the usual leftovers of templates and screenshots. */

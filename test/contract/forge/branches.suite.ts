@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { findOwnNotes } from '../../../protocols/effects/description.ts';
 import type { CommitBody } from '../../../protocols/effects/effect-bodies.ts';
-import { parseEffectKey } from '../../../protocols/effects/marker.ts';
+import { parseEffectKey, withMarker } from '../../../protocols/effects/marker.ts';
 import { type ForgeLab, nameBranch, openChange } from '../../support/forge-lab.ts';
 import { exactSuite, MARKER, refOf } from '../exact.suite.ts';
 
@@ -49,6 +50,39 @@ export function branchesSuite(lab: ForgeLab): void {
     };
     const body = { title: 'X', text: 'Closes #1', draft: true };
     return { adapter: effects['pull-request'], target: { repository, head, base: 'main' }, body, disturb };
+  });
+
+  const update = { sha: 'a'.repeat(40), subject: 'Round down', notes: 'Rounds down.', details: '', evidence: '' };
+  const readBody = async (number: number) => (await forge.pullRequest({ repository, number }, SIGNAL)).body;
+  const openOwnPull = async () => {
+    const head = nameBranch();
+    await lab.as('bob').push({ branch: head, files: { [`${head}.txt`]: 'x\n' } });
+    const body = { title: 'X', text: 'Rounds.\n\nCloses #1', notes: 'Rounds.' };
+    const opened = await effects['pull-request'].create({ repository, head, base: 'main' }, MARKER, body, SIGNAL);
+    return Number(refOf(opened).id);
+  };
+
+  exactSuite('descriptions', async () => {
+    const number = await openOwnPull();
+    const disturb = () => lab.as('alice').editPull(number, { body: 'Mine now.' });
+    const read = () => readBody(number);
+    return { adapter: effects.description, target: { repository, number }, body: update, disturb, read };
+  });
+
+  test('descriptions / the own notes are replaced, and what a person added stays', async () => {
+    const number = await openOwnPull();
+    await lab.as('alice').editPull(number, { body: `Urgent.\r\n\r\n${await readBody(number)}` });
+    await effects.description.create({ repository, number }, MARKER, update, SIGNAL);
+    const body = await readBody(number);
+    assert.match(body, /^Urgent\.\n\nRounds down\.\n\nCloses #1\n\n## Later commits\n/);
+    assert.deepEqual([parseEffectKey(body), findOwnNotes(body)], [MARKER.key, update.notes]);
+  });
+
+  test('descriptions / a person’s pull request with a copied marker is not changed', async () => {
+    const [{ number }, body] = [await openChange(lab), withMarker('Mine.', MARKER)];
+    await lab.as('alice').editPull(number, { body });
+    const { outcome } = await effects.description.create({ repository, number }, MARKER, update, SIGNAL);
+    assert.deepEqual([outcome, await readBody(number)], ['conflict', body]);
   });
 
   exactSuite('drafts that become ready', async () => {

@@ -9,7 +9,7 @@ import { blocksOf, fillIn, openTutorial, readPage } from '../../journeys/manual.
 import type { Running } from '../../journeys/terminal.ts';
 import { openBrowser } from '../../support/browser.ts';
 import { needTool } from '../need.ts';
-import { FINDING, FIX_NOTE, PATH, REPLY } from './scripted-model.ts';
+import { DESCRIPTION, FINDING, FIX_NOTE, PATH, REPAIR_NOTE, REPLY, REQUESTED } from './scripted-model.ts';
 import { API, type Entry, Shop } from './shop.ts';
 
 const PICTURE = resolve(import.meta.dirname, '../../../docs/pictures/review.png');
@@ -89,12 +89,28 @@ test('journey / issue to merge / the draft shows its tests, and is reviewed', as
 
 test('journey / issue to merge / a reply to the remark leads to a fix', async () => {
   const [remark] = await shop.listLineComments(PULL);
-  model.settle(parseRemarkId(remark?.body ?? '') ?? assert.fail('the remark has no id'));
+  model.settle(parseRemarkId(remark?.body ?? '') ?? assert.fail('the remark has no id'), REQUESTED);
   await replyInThread();
   await terminal.until('the remark to be fixed and resolved', async () => {
     const [first, ...replies] = await shop.listLineComments(PULL);
     return first?.body.includes('Resolved') && replies.some(({ body }) => body.includes(FIX_NOTE));
   });
+});
+
+test('journey / issue to merge / the description is updated, and the summary names whose request was read', async () => {
+  await shop.awaitComment(PULL, findText('taken into account').trim());
+  await shop.awaitEvents();
+  const { body, head } = await readPull();
+  assert.ok(body.startsWith(`${DESCRIPTION}\n\nCloses #${ISSUE}\n`), body);
+  assert.ok(body.includes(`\`${head.sha.slice(0, 7)}\`:** Round the discount down (requested by alice)`), body);
+});
+
+test('journey / issue to merge / a repair keeps what was requested', async () => {
+  model.keepRequested();
+  await post(`statuses/${(await readPull()).head.sha}`, { context: 'tests', state: 'failure' });
+  const { body } = await shop.awaitComment(PULL, REPAIR_NOTE);
+  assert.match(body, /Automatic repair 1 .* Requests by alice were taken into account/);
+  await shop.awaitEvents();
 });
 
 test('journey / issue to merge / a passed check and an approval lead to the merge', async () => {
@@ -165,7 +181,7 @@ async function assertPullRequest(): Promise<void> {
   const written = timeline.map(({ type }) => type).filter((type) => !type.endsWith('_ref'));
   assert.equal(
     written.sort().join(' '),
-    'change_title comment merge_pull pull_push pull_push review review review_request',
+    'change_title comment comment merge_pull pull_push pull_push review review review_request',
   );
   for (const { sha } of commits) {
     const statuses = await read<{ context: string; status: string }[]>(`statuses/${sha}`);

@@ -21,9 +21,12 @@ export const FINDING = {
 } as const;
 export const REPLY = 'Please round down, in favour of the customer.';
 export const FIX_NOTE = 'The result is rounded down now: 999 cents become 899.';
+export const DESCRIPTION = 'Adds a discount of a tenth, rounded down to whole cents.';
+export const REPAIR_NOTE = 'The rounding stays as alice requested.';
 
 const DEVELOPER = 'You write code and its tests for an issue';
 const PROVER = 'You check one finding of a code review by writing one test.';
+export const REQUESTED = new RegExp(`<<<REQUESTS \\w+\n=== alice on ${PATH}:\\d+\n${REPLY}`);
 const REVIEW = { summary: 'Adds a discount of a tenth.', findings: [], recommendations: [], confidence: 0.9 };
 
 type Step = 'review' | 'build' | 'prove';
@@ -73,6 +76,7 @@ export class ScriptedModel {
         ...change,
         commitMessage: 'Round the discount down',
         notes: FIX_NOTE,
+        description: DESCRIPTION,
         files: edit('total(prices) * 0.9', 'Math.floor(total(prices) * 0.9)'),
       },
     );
@@ -121,10 +125,16 @@ export class ScriptedModel {
     this.#script({ systemMessage: DEVELOPER }, { ...change, commitMessage: 'Round the discount' });
   }
 
-  /** Makes the reviewer find that the next commit settles its remark. */
-  settle(remarkId: string): void {
+  /** Makes the developer change nothing in a repair, if its prompt has the request. */
+  keepRequested(): void {
+    const change = { files: [], tests: [], remove: [], commitMessage: '', notes: REPAIR_NOTE, confidence: 0.9 };
+    this.#script({ systemMessage: DEVELOPER, userMessage: REQUESTED }, change);
+  }
+
+  /** Makes the reviewer find that the next commit settles its remark, if it is shown this text. */
+  settle(remarkId: string, shown = /./): void {
     this.#script(
-      { userMessage: /^Event of kind pr_updated.*\nYou are code-review-general/s },
+      { userMessage: /^Event of kind pr_updated.*\nYou are code-review-general/s, predicate: hasBeenTold(shown) },
       { ...REVIEW, settled: [remarkId] },
     );
   }

@@ -12,8 +12,9 @@ import { formatFooter, formatHeading, joinBlocks, type Signature } from '../../m
 import { resolveManifest } from '../../prompts/manifests.ts';
 import type { Analysis } from '../../workflow/analysis.ts';
 import { isWait, type Wait } from '../../workflow/waits.ts';
-import { describeChanges, formatCommitMessage } from './names.ts';
+import { describeChanges, findNewDescription, formatCommitMessage } from './names.ts';
 import { type AssignedTask, buildCommit, type ChangeSet, collectPaths, type PublishParts } from './publish.ts';
+import { updateDescription } from './pull/description.ts';
 import { type AskedPlaces, type PullAnswer, placeAnswer, toAskedPlaces } from './pull/places.ts';
 import { type DeveloperState, isIssueRevision, type ReviewFeedback } from './state.ts';
 import { formatTestResults } from './testing/summary.ts';
@@ -57,9 +58,15 @@ export async function publishAnswer(
   ]);
   const { merge } = state.review;
   const merged = merge === undefined ? '' : `, which merges ${renderCode(merge.branch, parts.redact)}`;
-  const [subject] = formatCommitMessage(commitMessage, state.issue.number).split('\n');
+  const [subject = ''] = formatCommitMessage(commitMessage, state.issue.number).split('\n');
   const wait = await reply(`In ${renderCode(sha.slice(0, 7), parts.redact)}${merged}:`, { notes, subject, details });
-  return wait ?? `Updated #${number} with commit ${sha.slice(0, 7)}.`;
+  if (wait !== undefined) return wait;
+  // A person's pull request has no generation.
+  if (state.review.generationId !== '') {
+    const description = findNewDescription(state.changes);
+    await updateDescription({ number, sha, subject, notes, description, evidence: details }, work, parts);
+  }
+  return `Updated #${number} with commit ${sha.slice(0, 7)}.`;
 }
 
 /** A reviewer knows what is being answered; a person who approved a new issue text needs to see that it was used. */

@@ -1,3 +1,4 @@
+import { findOwnNotes } from '../../../../protocols/effects/description.ts';
 import { sharedKey } from '../../../../protocols/effects/effects.ts';
 import { MAX_HOPS } from '../../../../protocols/effects/marker.ts';
 import { parseIssueSubject } from '../../../../protocols/repositories/subject-name.ts';
@@ -99,10 +100,12 @@ export async function createStateFromPull(
   const commits = { base: pull.base.sha, head: head.sha };
   const changed = await forge.changedFiles({ ...pull, commits }, signal);
   const paths = changed.items.flatMap(({ path, status }) => (status === 'removed' ? [] : [path]));
+  // A person's pull request has no generation.
+  const description = generationId === '' ? undefined : findOwnNotes(pull.body);
   return {
     ...createDeveloperState(issue, head.ref),
     baseSha: head.sha,
-    review: { ...feedback, number, generationId, commits, paths },
+    review: { ...feedback, number, generationId, commits, paths, description },
   };
 }
 

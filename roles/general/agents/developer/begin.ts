@@ -9,6 +9,7 @@ import { HOP_LIMIT } from './hop-limit.ts';
 import { loadApprovedComments } from './issue-comments.ts';
 import { findPriorWork } from './prior-work.ts';
 import type { ReviewParts } from './publish.ts';
+import { loadEarlierRequests } from './pull/requests.ts';
 import { createDeveloperState, type DeveloperState } from './state.ts';
 
 /**
@@ -49,9 +50,10 @@ export async function beginDevelopment(
   const said = await loadApprovedComments({ subject: event.subject, textHash }, context, parts);
   const approved = { number, title, body, textHash, said };
   const { open: pull, count: earlier } = await findPriorWork({ ...context, assignment }, parts);
+  const requests = pull && (await loadEarlierRequests(pull, context, parts)).text;
   const state =
     pull === undefined
       ? { ...createDeveloperState(approved, defaultBranch || 'main'), earlier }
-      : await createStateFromPull(pull, { issue: approved, remarks: [] }, parts.forge, signal);
+      : await createStateFromPull(pull, { issue: approved, remarks: [], requests }, parts.forge, signal);
   return { to: 'plan', state, skipCheckpoint: true };
 }

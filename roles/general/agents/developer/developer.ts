@@ -15,7 +15,7 @@ import { publishAnswer } from './answer.ts';
 import { askModel, type DeveloperStep } from './ask.ts';
 import { beginDevelopment } from './begin.ts';
 import { loadRepositoryContext } from './context.ts';
-import { CHANGE_FORM, type Change, type Decline, PLAN_FORM } from './form.ts';
+import { CHANGE_FORM, type Change, type Decline, PLAN_FORM, UPDATE_FORM } from './form.ts';
 import {
   describeDecline,
   describeEmptyChange,
@@ -117,7 +117,8 @@ async function writeChanges(
   parts: DeveloperParts,
 ): Promise<StepResult<State>> {
   const step = await openStep(before, work, parts);
-  const reply = await askModel('write', CHANGE_FORM, { ...before, baseSha: step.parts.workspace.baseSha }, step);
+  const form = before.review?.description === undefined ? CHANGE_FORM : UPDATE_FORM;
+  const reply = await askModel('write', form, { ...before, baseSha: step.parts.workspace.baseSha }, step);
   if (reply.next === 'stop') return giveUp(before, describeStop(reply), work, parts);
   const { state, actions } = reply;
   if (reply.next !== 'answer') return { to: reply.next === 'act' ? 'act' : 'write', state, actions };

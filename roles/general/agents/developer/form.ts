@@ -56,12 +56,16 @@ export const ChangeSchema = z.object({
   confidence: z.number().min(0).max(1),
 });
 
+/** Replaces the developer's notes in the description of its open pull request. */
+const description = z.string().max(8_000).nullish();
+
 /** A model's answer, or the edits that it made with tools before answering. */
 export const StoredChangeSchema = ChangeSchema.extend({
   files: z.array(StoredEditSchema),
   tests: z.array(StoredEditSchema),
   remove: z.array(z.string()),
   commitMessage: z.string(),
+  description,
 });
 export type Change = z.infer<typeof StoredChangeSchema>;
 
@@ -72,3 +76,4 @@ export type Decline = z.infer<typeof DeclineSchema>;
 const decline = DeclineSchema.nullable().default(null);
 export const PLAN_FORM = { name: 'plan', schema: PlanSchema.extend({ decline }) };
 export const CHANGE_FORM = { name: 'change', schema: ChangeSchema.extend({ decline }), follows: PLAN_FORM };
+export const UPDATE_FORM = { ...CHANGE_FORM, schema: CHANGE_FORM.schema.extend({ description }) };

@@ -61,6 +61,11 @@ export function describeChanges(changes: readonly Change[]): ChangeText {
   };
 }
 
+/** Returns the model's latest new description of an open pull request. */
+export function findNewDescription(changes: readonly Change[]): string | undefined {
+  return changes.map(({ description }) => description?.trim()).findLast(Boolean);
+}
+
 /**
  * Formats the model's message as a commit message: subject, blank line, body. Removes control and bidirectional
  * characters and everything that the forge or git would act on: trailers like `Co-authored-by:`, directives that skip

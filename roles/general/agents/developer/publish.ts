@@ -60,6 +60,7 @@ export async function publishPullRequest(
   const pull: PullRequestBody = {
     title: commit.message.split('\n')[0] ?? '',
     text: formatPullDescription(state, redact),
+    notes: formatNotes(state, redact),
     draft: true,
     reviewers: listReviewers(event.subject, issue.textHash, parts.tables),
   };
@@ -126,17 +127,19 @@ const DRAFT_NOTE =
   'This draft is marked as ready for review automatically once its checks have passed and it has no blocking findings. If the repository has no checks, mark it as ready yourself.';
 
 /** Starts with what was built, which may differ from the plan, and attributes the text to the model. */
-export function formatPullDescription(
-  { issue, changes, tests, lacking, added, model }: DeveloperState,
-  redact: Redact,
-): string {
-  const { notes, commitMessage } = describeChanges(changes);
+export function formatPullDescription(state: DeveloperState, redact: Redact): string {
+  const { issue, tests, lacking, added, model } = state;
   return joinBlocks([
-    renderBlocks(sanitizeDescription(notes || commitMessage, issue.number), redact),
+    formatNotes(state, redact),
     `Closes #${issue.number}`,
     formatAddedPackages(added, redact),
     formatTestResults(tests ?? [], lacking ?? [], redact),
     DRAFT_NOTE,
     `Written by ${renderCode(model, redact)} for the approved text of the issue.`,
   ]);
+}
+
+function formatNotes({ issue, changes }: DeveloperState, redact: Redact): string {
+  const { notes, commitMessage } = describeChanges(changes);
+  return renderBlocks(sanitizeDescription(notes || commitMessage, issue.number), redact);
 }

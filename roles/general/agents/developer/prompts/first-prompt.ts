@@ -10,7 +10,7 @@ import { fenceUntrusted } from '../../../prompts/fence.ts';
 import type { DeveloperStep } from '../ask.ts';
 import { loadRepositoryContext, type RepositoryContext } from '../context.ts';
 import { loadGuidelinesPrompt } from '../conventions/brief.ts';
-import { describeChanges } from '../names.ts';
+import { describeChanges, findNewDescription } from '../names.ts';
 import type { DevelopmentParts } from '../parts.ts';
 import { formatPullFeedback, formatRemark } from '../pull/prompt.ts';
 import { type DeveloperState, listOwnChanges } from '../state.ts';
@@ -44,7 +44,12 @@ export async function buildFirstPrompt(
     context,
     guidelines: await loadGuidelinesPrompt({ paths, opensPull: review === undefined }, step),
     // Part of the task, so that custom templates include it.
-    task: joinBlocks([selectTask(stage, state), explainStage(stage, state, tools), formatEarlierWork(state, step)]),
+    task: joinBlocks([
+      selectTask(stage, state),
+      explainStage(stage, state, tools),
+      formatDescription(state, step),
+      formatEarlierWork(state, step),
+    ]),
     // A third of the context window.
     reviewChars: space.maxTokens,
   };
@@ -64,6 +69,12 @@ export async function buildFirstPrompt(
   const overview = formatOverview(readable, limit, tools.includes('list_paths'));
   const code = joinBlocks([fenceText('DIRECTORIES', overview, redact), ...blocks]);
   return { messages: await renderPrompt(state, { ...content, code }, step), shown: files.shown };
+}
+
+function formatDescription({ review, changes }: DeveloperState, { parts: { redact } }: DeveloperStep): string {
+  if (review?.description === undefined) return '';
+  const text = findNewDescription(changes) ?? review.description;
+  return `Your description of the pull request:\n${fenceText('DESCRIPTION', text, redact)}`;
 }
 
 /** A new conversation does not contain the earlier answers. */

@@ -8,7 +8,7 @@ const REPLAN =
 
 const BUILD = 'Write the change and its tests, and update any documentation that it affects.';
 const REBUILD =
-  'An earlier version of this issue is already implemented, and the repository shows the result. Change it to match the current text, with tests. If nothing has to change, give no files.';
+  'An earlier version of this issue is already implemented, and the repository shows the result. Change it to match the current text, with tests. Undo an earlier request only where the current text clearly revokes it. If nothing has to change, give no files.';
 const ANSWER =
   'Answer the review: make the changes that it rightly asks for, with tests. If nothing has to change, give no files.';
 const ANSWER_PROVEN =
@@ -42,7 +42,9 @@ const NOTES_FIELD = {
 };
 
 const ON_OPEN_PULL =
-  'Your change becomes one more commit, and your notes a comment. The title and description of the pull request are not updated: if you change what it does, say so in the notes.';
+  'Your change becomes one more commit, and your notes a comment. If you change what the pull request does, say so in the notes.';
+const DESCRIPTION_FIELD =
+  '- description: null if DESCRIPTION is still true. Otherwise its whole new text, in the same format: the pull request as it is with your change, without its history or test results.';
 
 /** Names no tool that a manifest may omit. */
 const PLAN_WITH_TOOLS = 'Use the tools as far as the plan needs them, with independent calls in the same turn.';
@@ -77,6 +79,7 @@ export function explainStage(stage: Stage, { review }: DeveloperState, tools: re
     '- rest: empty, unless the change does not fit into one answer. Then name the remaining files, and you are asked for them next.',
     '- commitMessage: a subject line, and a body if it needs one',
     review === undefined ? NOTES_FIELD.issue : NOTES_FIELD[isIssueRevision(review) ? 'revision' : 'review'],
+    ...(review?.description === undefined ? [] : [DESCRIPTION_FIELD]),
     '- describesAll: matters only if you are asked again, as after failed tests. True if commitMessage and notes also cover your earlier answers to this task, as they should; false appends the notes to those.',
     CONFIDENCE_FIELD,
     DECLINE_FIELD,

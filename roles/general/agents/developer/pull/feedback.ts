@@ -40,6 +40,10 @@ export const ReviewSchema = z.object({
   paths: z.array(z.string()),
   /** The conversation before the remarks, oldest first. */
   talk: z.array(RemarkSchema).optional(),
+  /** In place of `talk` if the work answers nobody: what people who may approve have requested, ready for a prompt. */
+  requests: z.string().optional(),
+  /** The developer's own notes in the description. Absent if they may not be replaced. */
+  description: z.string().optional(),
   /** Notes for the model about omitted comments. */
   omissions: z.array(z.string()).optional(),
   /** True if all requests are in review threads. */

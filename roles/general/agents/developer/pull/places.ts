@@ -32,6 +32,11 @@ export function toAskedPlaces(feedback: Pick<ReviewFeedback, 'remarks' | 'isInTh
   return { threads: listThreads(feedback), isInThreads: feedback.isInThreads };
 }
 
+/** For a text that is shown outside the threads. */
+export function withoutThreadLabels(notes: string): string {
+  return notes.replaceAll(THREAD_LABEL, '');
+}
+
 /** Posts the model's answer for each thread in that thread, and the rest on the pull request. */
 export function placeAnswer(answer: PullAnswer, asked: AskedPlaces): readonly PlacedText[] {
   const { lead, notes = '', subject = '', details = '' } = answer;

@@ -5,6 +5,7 @@ import { MAX_REPAIRS } from '../../../../policy/repair.ts';
 import type { ForgeCheck, ForgePullRequest } from '../../../../ports/forge/forge.ts';
 import { loadSubjectActions } from '../../../../replica/queries/subject-actions.ts';
 import type { DevelopedPull } from '../../../../replica/tables/developed-pulls.ts';
+import { describeRequests } from '../../../briefing/requests/text.ts';
 import { loadBlockingRemarks } from '../../../development/blocking-remarks.ts';
 import { recordAction } from '../../../development/record-action.ts';
 import { renderCode, renderInline } from '../../../markdown/outgoing.ts';
@@ -15,6 +16,7 @@ import type { AssignedTask, ReviewParts } from '../publish.ts';
 import { findNeededMerge } from './base-lag.ts';
 import { describeFailedChecks, FIX_CHECKS_PROMPT, listFailedChecks } from './failed-checks.ts';
 import type { Remark, ReviewFeedback } from './feedback.ts';
+import { loadEarlierRequests } from './requests.ts';
 import { countRounds } from './rounds.ts';
 
 /** A round of work that the developer starts without a request. */
@@ -46,7 +48,7 @@ interface Faults {
   readonly merge: ReviewFeedback['merge'];
 }
 
-export type RepairFeedback = Pick<ReviewFeedback, 'remarks' | 'checks' | 'merge' | 'reason'>;
+export type RepairFeedback = Pick<ReviewFeedback, 'remarks' | 'requests' | 'checks' | 'merge' | 'reason'>;
 
 /**
  * Decides whether the developer repairs its pull request without a request, and records that. Tries each fault once per
@@ -79,12 +81,16 @@ export async function planRepair(
     const wait = await postReply({ text, number: pull.number, by: RULES_ATTRIBUTION, key }, work, parts);
     return wait ?? `the limit of ${MAX_REPAIRS} repairs without human input is reached`;
   }
-  const reason = `Automatic repair ${used + 1} of at most ${MAX_REPAIRS}, for ${named}.`;
+  const requests = await loadEarlierRequests(pull, work, parts);
+  // A merge without conflicts usually needs no model.
+  const needsModel = failed.length + findings.length > 0 || faults.merge?.isConflict === true;
+  const heard = needsModel ? describeRequests(requests) : [];
+  const reason = [`Automatic repair ${used + 1} of at most ${MAX_REPAIRS}, for ${named}.`, ...heard].join(' ');
   const payload = { eventId: event.id, act, head, causes, reason };
   await recordAction({ type: REPAIR.type, name: 'repair', payload }, work, parts);
   const checks = await describeFailedChecks(failed, pull, work, parts);
   const merge = faults.merge && { ...faults.merge, isAlone: causes.length === 1 };
-  return { remarks: toRemarks(faults), checks, merge, reason };
+  return { remarks: toRemarks(faults), requests: requests.text, checks, merge, reason };
 }
 
 /** Returns why the event started a repair, for stateless workflows. */

@@ -1,6 +1,7 @@
 import { effectKey } from '../../../../../protocols/effects/effects.ts';
 import { parseEffectKey } from '../../../../../protocols/effects/marker.ts';
 import {
+  lookupDevelopedPull,
   PULL_REQUEST_EFFECT,
   type PullCandidate,
   toPullCandidate,
@@ -11,6 +12,7 @@ import type { Wait } from '../../../workflow/waits.ts';
 import { postAnswer } from '../answer.ts';
 import type { DevelopmentParts } from '../parts.ts';
 import { findPriorWork } from '../prior-work.ts';
+import { updateDescription } from '../pull/description.ts';
 import { loadRepairReason } from '../pull/repair.ts';
 import { loadAskedPlaces } from '../pull/rounds.ts';
 import { recordBuild, recordUpdate } from './generation.ts';
@@ -71,7 +73,7 @@ async function replyOnPull(
   context: RunTaskContext,
   parts: DevelopmentParts,
 ): Promise<string | Wait> {
-  const { sha, body, before = context.event.data.pullRequest?.head.sha } = outcome.lastPr;
+  const { sha, title, body, before = context.event.data.pullRequest?.head.sha } = outcome.lastPr;
   const { number } = pull;
   const isNew = sha !== undefined && sha !== before;
   if (isNew) await recordUpdate(pull, outcome, context, parts);
@@ -90,6 +92,10 @@ async function replyOnPull(
     const by = { engine: 'model', model: agent === undefined ? 'of a coding agent' : `${model} (${agent})` } as const;
     const wait = await postAnswer({ ...answer, lead, number, by }, places, context, { ...parts, effects });
     if (wait !== undefined) return wait;
+    if (isNew && lookupDevelopedPull(pull, parts.tables) !== undefined) {
+      const commit = { number, sha, subject: title, notes: body, evidence: answer.details ?? '' };
+      await updateDescription(commit, context, { ...parts, effects });
+    }
   }
   return isNew ? `Updated #${number} with commit ${sha.slice(0, 7)}.` : `Replied on #${number} without changes.`;
 }

@@ -25,7 +25,7 @@ test('node / effects / each switch allows its own kinds of effects; by default n
     ['{labels: on}', ['label']],
     ['{issues: on}', ['issue', 'sub-issue']],
     ['{checks: on}', ['check-run', 'status']],
-    ['{pullRequests: on}', ['branch', 'pull-request', 'ready-for-review']],
+    ['{pullRequests: on}', ['branch', 'description', 'pull-request', 'ready-for-review']],
     ['{merges: on}', ['merge']],
   ];
   for (const [effects, kinds] of cases) assert.deepEqual(await kindsOf(effects), kinds, effects);

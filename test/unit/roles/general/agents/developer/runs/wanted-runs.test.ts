@@ -5,7 +5,9 @@ import { withMarker } from '../../../../../../../protocols/effects/marker.ts';
 import type { MeshEvent } from '../../../../../../../protocols/events/event.ts';
 import { buildEventId, buildSlotId } from '../../../../../../../protocols/ids.ts';
 import type { RunRequestedRecord } from '../../../../../../../protocols/records/run-records.ts';
+import type { Permission } from '../../../../../../../protocols/repositories/permission.ts';
 import type { RunSource } from '../../../../../../../protocols/work/run.ts';
+import { Inbox } from '../../../../../../../roles/general/tasks/inbox.ts';
 import { computeEventTextHash } from '../../../../../../../roles/policy/development.ts';
 import { REPAIR_TYPE } from '../../../../../../../roles/policy/repair.ts';
 import type { Forge, ForgePullRequest } from '../../../../../../../roles/ports/forge/forge.ts';
@@ -64,9 +66,10 @@ async function requestOf(
   node: GeneralNode,
   general: string,
   event: MeshEvent,
+  actorPermission?: Permission,
 ): Promise<RunRequestedRecord | undefined> {
   const slot = buildSlotId(general);
-  const offer = offerOf({ event, eventId: event.id, subject: event.subject, general, slot });
+  const offer = offerOf({ event, eventId: event.id, subject: event.subject, general, slot, actorPermission });
   assert.equal((await node.general.offer(OWNER, offer)).type, 'accept');
   const found = async () =>
     (await recordsOn(node.disk)).find(({ type }) => type === 'run-requested' || type === 'done' || type === 'failed');
@@ -83,7 +86,8 @@ suite('general / events that become runs', () => {
     const issues = new IssueWorld(ISSUE);
     for (const answer of answers) issues.says('ada', answer);
     const world = new OutsideWorld();
-    const adapters = { ...issues.adapters(), 'pull-request': world.exact() };
+    const descriptions = new OutsideWorld();
+    const adapters = { ...issues.adapters(), 'pull-request': world.exact(), description: descriptions.exact() };
     const forge: Forge = Object.assign(issues.forge(), { pullRequest: async () => EARLIER });
     const node = await working(developer, 'issues', { forge, adapters });
     const event: MeshEvent = { ...issues.labeled('ready-for-dev'), ...fields };
@@ -94,7 +98,7 @@ suite('general / events that become runs', () => {
     // After everything that was said.
     const at = Date.parse('2026-01-02T04:00:00Z');
     if (isApproved) await node.replica.append(approvalRecord(1, { subject, textHash, at }));
-    return { node, event, world, issues, forge };
+    return { node, event, world, issues, forge, descriptions };
   }
 
   async function ended(node: GeneralNode, event: MeshEvent) {
@@ -148,7 +152,7 @@ suite('general / events that become runs', () => {
 
   /** The open pull request of a run, with a failed check and a conflict. */
   async function troubled() {
-    const { node, event, issues, forge } = await ready();
+    const { node, event, issues, forge, descriptions } = await ready();
     const textHash = computeEventTextHash(event) ?? '';
     const made = { generationId: KEY, conversationId: event.subject, textHash, prNumber: EARLIER.number };
     await node.replica.append(codeGenerationRecord(1, { ...made, status: 'ci_failed' }));
@@ -157,12 +161,12 @@ suite('general / events that become runs', () => {
       checks: async () => ({ items: [lint], cut: false }),
       baseLag: async () => ({ isConflict: true, tip: 'c'.repeat(40), mergeBase: SHA.base }),
     } satisfies Partial<Forge>);
-    return { node, issues, forge };
+    return { node, issues, forge, descriptions };
   }
   const EVIDENCE = /git merge c{40}[\s\S]*<<<CHECKS \w+\n=== lint: failure\nUnused variable/;
 
   test('a comment on the pull request of a run continues that run, which is told of the check and the conflict', async () => {
-    const { node, issues } = await troubled();
+    const { node, issues, descriptions } = await troubled();
     const said = issues.says('ada', 'Mend it, please.');
     const issue = { ...issues.issue, number: EARLIER.number, body: EARLIER.body, isPullRequest: true };
     const data = { ...said.data, issue };
@@ -174,9 +178,33 @@ suite('general / events that become runs', () => {
     assert.match(request.task.spec.promptModification ?? '', EVIDENCE);
     await ended(node, event);
     assert.match(issues.ofAgents[0]?.body ?? '', /In `bbbbbbb`:\n\nThere is one\./);
+    assert.match(
+      JSON.stringify(descriptions.items),
+      /"subject":"A mean \(requested by ada\)","details":"There is one\."/,
+    );
   });
 
-  test('a private member continues a run before the record of their permission has arrived', async () => {
+  for (const [offered, authorassociation, trust] of [
+    ['write', 'NONE', 'member'],
+    ['read', 'MEMBER', undefined],
+  ] as const) {
+    test(`the permission ${offered} in the offer decides, whatever the forge says by now`, async () => {
+      const { node, issues, forge } = await troubled();
+      Object.assign(forge, {
+        permission: async () => (offered === 'write' ? 'read' : 'write'),
+      } satisfies Partial<Forge>);
+      const said = issues.says('ada', 'Fix it, please.');
+      const issue = { ...issues.issue, number: EARLIER.number, body: EARLIER.body, isPullRequest: true };
+      const about = { kind: 'pr_commented', subject: 'acme/app#1', authorassociation } as const;
+      const event = { ...said, ...about, data: { ...said.data, issue } };
+      assert.equal((await requestOf(node, developer, event, offered))?.trust, trust);
+      const inbox = new Inbox({ self: node.card.peer }, { ...node, journal: node.replica, tables: node.disk });
+      const stored = (await inbox.load()).map(({ actorPermission }) => actorPermission);
+      assert.deepEqual(stored, trust === undefined ? [] : [offered], 'a restart keeps it');
+    });
+  }
+
+  test('a private member continues a run before the record of their permission has arrived, if an older node offers it', async () => {
     const { node, issues, forge } = await troubled();
     Object.assign(forge, { permission: async () => 'write' } satisfies Partial<Forge>);
     const said = issues.says('ada', 'Fix it, please.');
@@ -186,8 +214,9 @@ suite('general / events that become runs', () => {
     assert.equal(request?.trust, 'member');
   });
 
-  test('a repair continues the run too, and its answer says what it was for', async () => {
+  test('a repair continues the run too, with people’s requests, and its answer says what it was for', async () => {
     const { node, issues } = await troubled();
+    issues.says('ada', 'Round down.');
     const { number, body, head } = EARLIER;
     const id = buildEventId('replay', 'repair-1');
     const about = { id, type: REPAIR_TYPE, kind: 'status_changed', subject: 'acme/app#1', actortype: 'bot' } as const;
@@ -196,9 +225,10 @@ suite('general / events that become runs', () => {
     assert.ok(request?.task?.kind === 'code');
     assert.equal(request.trust, 'member');
     assert.match(request.task.spec.promptModification ?? '', EVIDENCE);
+    assert.match(request.task.spec.promptModification ?? '', /<<<REQUESTS \w+\n=== ada\nRound down\./);
     await ended(node, event);
     const reason =
-      /Automatic repair 1 of at most 2, for the conflict with `main` and the failed check `lint`\.\n\nIn `bbbbbbb`/;
+      /Automatic repair 1 of at most 2, for the conflict with `main` and the failed check `lint`\. Requests by ada were taken into account\.\n\nIn `bbbbbbb`/;
     assert.match(issues.ofAgents[0]?.body ?? '', reason);
   });
 
