@@ -17,7 +17,8 @@ export function toGiteaError({ status, statusText, headers }: Response, data: un
   // 423: the repository is archived.
   if (status === 403 || status === 423) return new MeshError('gitea-forbidden', { request, problem });
   if (status === 404) return new MeshError('gitea-not-found', { request, problem });
-  if (status >= 500 || LOST_RACE.test(problem)) {
+  // 408: a proxy timed out.
+  if (status >= 500 || status === 408 || LOST_RACE.test(problem)) {
     return new MeshError('gitea-unavailable', { request, problem: `${status} ${problem}` });
   }
   if (status !== 429) return new MeshError('gitea-refused', { request, status, problem });

@@ -35,7 +35,8 @@ export function toGitHubError(error: unknown, request: string, { wall, hasKey }:
   if (status === 401) return new MeshError('github-unauthorized', { request, problem }, cause);
   if (status === 403) return new MeshError('github-forbidden', { request, problem }, cause);
   if (status === 404) return new MeshError('github-not-found', { request, problem }, cause);
-  if (status < 500) return new MeshError('github-refused', { request, status, problem }, cause);
+  // 408: a proxy timed out.
+  if (status < 500 && status !== 408) return new MeshError('github-refused', { request, status, problem }, cause);
   const seconds = response.headers['retry-after'] ?? 0;
   const retryAt = seconds > 0 ? wall + seconds * 1_000 : undefined;
   return new MeshError('github-unavailable', { request, problem: `${status} ${problem}` }, { ...cause, retryAt });

@@ -56,7 +56,7 @@ const HARDENED_CONFIG = [
 const MAX_OUTPUT_BYTES = 64 * 2 ** 20;
 const MAX_PROBLEM_CHARS = 300;
 
-const REMOTE_COMMANDS = ['fetch', 'push', 'ls-remote', 'clone'];
+export const REMOTE_COMMANDS = ['fetch', 'push', 'ls-remote', 'clone'];
 /** What git prints, in the C locale, when it cannot reach a server. */
 const UNREACHABLE_MESSAGE = /unable to access '[^']*': (?!The requested URL returned error: (?!407))/;
 const UNKNOWN_AUTHORITY = /certificate verif|certificate problem|certificate signer not trusted|issuer certificate/i;

@@ -3,6 +3,7 @@ import { join, posix } from 'node:path';
 import * as z from 'zod';
 import { parseJson } from '../../lib/json.ts';
 import { errorMessage, hasCode } from '../../protocols/errors.ts';
+import { isUnavailable } from '../../roles/policy/failure.ts';
 import { Git } from './git.ts';
 import { splitSafePath } from './safe-path.ts';
 import { checkOut } from './shallow-clone.ts';
@@ -68,6 +69,7 @@ export async function fetchSubmodules(root: Superproject, signal: AbortSignal): 
       } catch (error) {
         if (
           signal.aborted ||
+          isUnavailable(error) ||
           !(['git-failed', 'workspace-full', 'path-outside'] as const).some((code) => hasCode(error, code))
         )
           throw error;

@@ -44,12 +44,19 @@ const SERVICE_BY_ERROR: Partial<Record<ErrorCode, Service>> = {
 
 /** Messages of git and ssh for a server that was unreachable or overloaded. */
 const GIT_UNREACHABLE =
-  /could not resolve host|failed to connect|couldn't connect|connection (refused|reset|timed out|closed)|network is unreachable|no route to host|operation timed out|early eof|the remote end hung up|returned error: (429|5\d\d)/i;
+  /could not resolve host|failed to connect|couldn't connect|connection (refused|reset|timed out|closed)|network is unreachable|no route to host|(operation|resolving) timed out|connection timeout|timeout was reached|empty reply from server|early eof|the remote end hung up|returned error: (408|429|5\d\d)/i;
 
 /** The model is available, but this request timed out. It counts as an attempt, and pauses no other task. */
 export function tooSlowError(model: string, problem: string, fix: string): MeshError {
   const facts = { model, problem, reason: 'slow' };
   return new MeshError('model-unavailable', facts, { fix });
+}
+
+/** The git server did not complete a fetch or a push in time. That is an outage. */
+export function gitTimeoutError(what: string, timeMs: number): MeshError {
+  const facts = { what, problem: `the git server did not finish within ${timeMs / 1_000} s`, reason: 'timeout' };
+  const fix = 'The command is retried. If this persists, check the load of the git server and the connection to it.';
+  return new MeshError('git-failed', facts, { fix });
 }
 
 /** Ends a running task because this node stops. */
@@ -71,7 +78,9 @@ export function isUnusableAnswer(error: unknown): boolean {
 export function detectOutage(error: unknown): ServiceOutage | undefined {
   if (!(error instanceof MeshError) || isTooSlow(error)) return undefined;
   const { code, retryAt, facts }: MeshError = error;
-  const isGit = code === 'git-failed' && (retryAt !== undefined || GIT_UNREACHABLE.test(String(facts.problem)));
+  const isGit =
+    code === 'git-failed' &&
+    (retryAt !== undefined || facts.reason === 'timeout' || GIT_UNREACHABLE.test(String(facts.problem)));
   const isForge = hasCategory(error, 'rate-limited') || hasCategory(error, 'unavailable');
   const service = isForge ? forgeErrorOf(error)?.forge : isGit ? 'git' : SERVICE_BY_ERROR[code];
   return service && { service, until: retryAt };

@@ -1,8 +1,9 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MeshError } from '../../../protocols/errors.ts';
+import { gitTimeoutError } from '../../../roles/policy/failure.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
-import { Git, type GitCredential } from '../git.ts';
+import { Git, type GitCredential, REMOTE_COMMANDS } from '../git.ts';
 import { measureBytes } from '../measure-bytes.ts';
 import { readBlobs } from '../reader/blobs.ts';
 import type { TreeFile } from '../shallow-clone.ts';
@@ -32,7 +33,7 @@ const ENV = { GIT_ALLOC_LIMIT: '256m' };
 
 /**
  * Runs work in a temporary clone, which is deleted afterwards.
- * @throws MeshError `git-failed`, `workspace-full`
+ * @throws MeshError `git-failed`, also at the time limit, or `workspace-full` at the disk limit
  */
 export async function withScratchClone<T>(
   options: ScratchCloneOptions,
@@ -40,34 +41,27 @@ export async function withScratchClone<T>(
   callerSignal: AbortSignal,
   work: (clone: ScratchClone) => Promise<T>,
 ): Promise<T> {
-  const { dir, repository, url, credential, diskBytes, timeMs } = options;
+  const { dir, url, credential, diskBytes, timeMs } = options;
   const clear = () => rm(dir, { recursive: true, force: true, maxRetries: 3 });
   const [home, workTree, gitDir] = [join(dir, 'home'), join(dir, 'tree'), join(dir, 'git')];
   const git = new Git({ home, gitDir, workTree, protocol: url.startsWith('http://') ? 'http' : 'https' });
   const controller = new AbortController();
   const signal = AbortSignal.any([callerSignal, controller.signal]);
-  const abortAtLimit = (problem: string) =>
-    controller.abort(
-      new MeshError(
-        'workspace-full',
-        { repository, problem },
-        { fix: 'Split the change into smaller ones. This limit is not configurable.' },
-      ),
-    );
   const checkDisk = async () => {
-    if ((await measureBytes(join(gitDir, 'objects'))) > diskBytes)
-      abortAtLimit(`computing the diff needs more than ${diskBytes} bytes`);
+    if ((await measureBytes(join(gitDir, 'objects'))) > diskBytes) controller.abort(tooLargeError(options));
   };
   const poll = async () => {
     await checkDisk();
     if (!signal.aborted) cancelPoll = clock.after(DISK_POLL_MS, () => void poll());
   };
   let cancelPoll = clock.after(DISK_POLL_MS, () => void poll());
-  const cancelDeadline = clock.after(timeMs, () =>
-    abortAtLimit(`computing the diff timed out after ${timeMs / 1_000} s`),
-  );
+  let lastCommand = 'init';
+  const cancelDeadline = clock.after(timeMs, () => controller.abort(timeoutError(lastCommand, timeMs)));
   // Any command may fetch missing objects, so each gets the credential.
-  const run: ScratchClone['run'] = (args, input = '') => git.run(args, { credential, signal, input, env: ENV });
+  const run: ScratchClone['run'] = (args, input = '') => {
+    [lastCommand] = args;
+    return git.run(args, { credential, signal, input, env: ENV });
+  };
   const fetch: ScratchClone['fetch'] = async (ids, ...extraArgs) => {
     const baseArgs = ['--quiet', '--no-tags', '--no-write-fetch-head', '--no-recurse-submodules'];
     await run(['fetch', ...baseArgs, ...extraArgs, '--stdin', 'origin'], ids.map((id) => `${id}\n`).join(''));
@@ -90,4 +84,17 @@ export async function withScratchClone<T>(
     cancelDeadline();
     await clear();
   }
+}
+
+function tooLargeError({ repository, diskBytes }: ScratchCloneOptions): MeshError {
+  const problem = `computing the diff needs more than ${diskBytes} bytes`;
+  const fix = 'Split the change into smaller ones. This limit is not configurable.';
+  return new MeshError('workspace-full', { repository, problem }, { fix });
+}
+
+/** A slow local command is no outage: it counts as an attempt, so that one change cannot pause all other reviews. */
+function timeoutError(what: string, timeMs: number): MeshError {
+  if (REMOTE_COMMANDS.includes(what)) return gitTimeoutError(what, timeMs);
+  const fix = 'The command is retried. If this persists, check the load of this node, or split the change.';
+  return new MeshError('git-failed', { what, problem: `timed out after ${timeMs / 1_000} s` }, { fix });
 }

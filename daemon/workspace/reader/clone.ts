@@ -1,6 +1,7 @@
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MeshError } from '../../../protocols/errors.ts';
+import { gitTimeoutError } from '../../../roles/policy/failure.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { Git, type GitCredential } from '../git.ts';
 import { measureBytes } from '../measure-bytes.ts';
@@ -97,9 +98,7 @@ export class Clone {
       if (!limit.signal.aborted) cancelPoll = this.#clock.after(DISK_POLL_MS, () => void poll());
     };
     let cancelPoll = this.#clock.after(DISK_POLL_MS, () => void poll());
-    const cancelDeadline = this.#clock.after(FETCH_TIME_MS, () =>
-      limit.abort(this.#refusal(`a fetch timed out after ${FETCH_TIME_MS / 1_000} s`)),
-    );
+    const cancelDeadline = this.#clock.after(FETCH_TIME_MS, () => limit.abort(gitTimeoutError('fetch', FETCH_TIME_MS)));
     try {
       await work(AbortSignal.any([signal, limit.signal]));
     } catch (error) {
@@ -112,14 +111,11 @@ export class Clone {
   }
 
   #tooLarge(): MeshError {
-    return this.#refusal(`a fetch needs more than ${this.#options.fetchBytes} bytes`);
-  }
-
-  #refusal(problem: string): MeshError {
+    const { repository, fetchBytes } = this.#options;
     return new MeshError(
       'workspace-full',
-      { repository: this.#options.repository, problem },
-      { fix: 'If the fetch was slow, check the connection to the git server. This limit is not configurable.' },
+      { repository, problem: `a fetch needs more than ${fetchBytes} bytes` },
+      { fix: 'The repository is too large to be searched. This limit is not configurable.' },
     );
   }
 

@@ -2,7 +2,7 @@
 export interface Clones {
   /**
    * Runs work in an empty clone whose `origin` is the repository, and deletes that afterwards.
-   * @throws MeshError `git-failed`, or `workspace-full` at a disk or time limit
+   * @throws MeshError `git-failed`, also at the time limit, or `workspace-full` at the disk limit
    */
   withClone<T>(repository: string, signal: AbortSignal, work: (clone: Clone) => Promise<T>): Promise<T>;
 }

@@ -2,7 +2,7 @@ import type { ChangedFile, CommitRange, ForgeCommit, Listing } from './forge.ts'
 
 /**
  * Compares commits without a forge's API, which truncates large diffs. Methods throw `MeshError` `git-failed`, or
- * `workspace-full` at a disk or time limit.
+ * `workspace-full` at the disk limit.
  */
 export interface Diffs {
   /** Returns the merge base of two commits, and the commits that only `head` has, oldest first. */

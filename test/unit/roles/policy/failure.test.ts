@@ -41,6 +41,13 @@ const CASES: readonly { readonly id: string; readonly error: MeshError; readonly
     error: new MeshError('model-unavailable', { model: 'm', problem: '529' }),
     next: { away: 'model' },
   },
+  ...['Resolving timed out after 300000 milliseconds', 'SSL connection timeout', 'returned error: 408'].map(
+    (problem) => ({
+      id: `git's "${problem}" is an outage`,
+      error: new MeshError('git-failed', { what: 'fetch', problem }),
+      next: { away: 'git' },
+    }),
+  ),
   {
     id: 'a repository that is too large is so on every node',
     error: new MeshError('workspace-full', { repository: 'acme/app', problem: 'too much' }),
