@@ -77,7 +77,10 @@ function buildSourceOptions({ ingest, gitea, node: { org } }: Config): OptionsBy
   const forSource = (source: Source) => ({ secrets: ingest[source].secrets.map((secret) => secret.reveal()), org });
   return {
     github: forSource('github'),
-    gitea: { ...forSource('gitea'), ...(gitea.url !== undefined && { host: toForgeHost(gitea.url) }) },
+    gitea: {
+      ...forSource('gitea'),
+      ...(gitea.url !== undefined && { host: toForgeHost(gitea.url), siteUrl: gitea.url }),
+    },
     alertmanager: forSource('alertmanager'),
     grafana: forSource('grafana'),
     gitlens: forSource('gitlens'),

@@ -47,6 +47,7 @@ function normalize(request: DeliveryRequest, options: DeliveryOptions, verified:
     const normalized = NORMALIZERS[request.source](event, id, payload, {
       org: options.org,
       host: options.host,
+      siteUrl: options.siteUrl,
       receivedAt: request.receivedAt,
       isDelivery: true,
     });

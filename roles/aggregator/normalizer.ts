@@ -9,6 +9,8 @@ export interface NormalizeOptions {
   readonly org: string;
   /** The host that prefixes the names of Gitea repositories. Default: the host in the payload. */
   readonly host?: string;
+  /** The configured URL of that server. */
+  readonly siteUrl?: string;
   /** Wall-clock milliseconds. */
   readonly receivedAt: number;
   /**

@@ -10,8 +10,9 @@ import { digestRepositoryName } from '../policy/repository-digest.ts';
 import type { Member } from '../ports/mesh/roster.ts';
 import type { Tables } from '../ports/store/tables.ts';
 import { listReviewStates, type ReviewStateParts } from '../replica/queries/review-state.ts';
+import { listConnections } from '../replica/tables/connections.ts';
 import { getSubjectRepository } from '../replica/tables/pulls.ts';
-import { getRow, rangeRows } from '../replica/tables/rows.ts';
+import { resolveKeyName, resolveKnownName } from '../replica/tables/repository-names.ts';
 import { type SearchParts, searchSubjects } from './results/search.ts';
 
 export interface RepositoryFacts {
@@ -83,10 +84,10 @@ function countSeriousFindings(pulls: readonly SubjectLine[]): RepositoryLine['se
 
 /** A repository replaces a deleted one of the same name. */
 async function listHeard(tables: Tables): Promise<Repository[]> {
-  const rows = (await rangeRows(tables, 'connections')).toSorted(([, a], [, b]) => a.at - b.at);
+  const rows = (await listConnections(tables)).toSorted(([, a], [, b]) => a.at - b.at);
   const newest = new Map(rows.map(([key, row]) => [row.name.toLowerCase(), { key, ...row }]));
   return [...newest.values()].map(({ key, name, names, at, webhookAt }) => {
-    const knownAs = getRow(tables, 'repositories', key)?.name ?? name;
+    const knownAs = resolveKeyName(key, tables) ?? resolveKnownName(name, tables);
     return { name, names, knownAs, eventAt: at, webhookAt: webhookAt || undefined };
   });
 }

@@ -27,6 +27,8 @@ export interface DeliveryOptions {
   readonly org: string;
   /** The host that prefixes the names of Gitea repositories. Default: the host in the payload. */
   readonly host?: string;
+  /** The configured URL of that server. */
+  readonly siteUrl?: string;
 }
 
 /** A payload, with the name of its event. */

@@ -33,11 +33,11 @@ export class MemoryTables implements Tables {
     const reader = { get: <T extends TableName>(table: T, key: string) => getRow(this, table, key) };
     for (const { project } of [EVENTS, REPOSITORIES, CONNECTIONS, PULLS, CARDS]) {
       const ops = project({ position, decoded: { ok: true, record }, mine: true }, reader);
-      for (const { table, key, value } of ops) this.#write(table, key, value);
+      for (const { table, key, value } of ops) this.write(table, key, value);
     }
   }
 
-  #write(table: TableName, key: string, value: unknown): void {
+  write(table: TableName, key: string, value: unknown): void {
     const rows = this.#rows.get(table) ?? new Map<string, string>();
     this.#rows.set(table, rows);
     if (value === undefined) rows.delete(key);

@@ -110,12 +110,13 @@ function withAssociations(act: Act, associations: ReadonlyMap<string, string>): 
 
 /** The first event keeps the delivery id, which people search for. */
 function toDelivery(act: Act, delivery: EventDelivery, isFirst: boolean): EventDelivery | undefined {
-  const { id, org, time, repository, dataref } = delivery.event;
+  const { id, org, time, repository, subject, dataref } = delivery.event;
   const digest = act.key && computeDigest([repository, act.key], 32);
   const ownId = isFirst || digest === undefined ? id : buildEventId('gitea', digest);
   const result = normalizeTranslated(act, ownId, { org, receivedAt: Date.parse(time), isDelivery: true });
   if (result.status !== 'event') return undefined;
-  const event = { ...result.event, ...(dataref && { dataref }) };
+  const isRepositoryWide = result.event.subject === result.event.source;
+  const event = { ...result.event, ...(isRepositoryWide && { subject }), ...(dataref && { dataref }) };
   return { ...delivery, event, ...(digest && { mac: digest, act: digest }) };
 }
 

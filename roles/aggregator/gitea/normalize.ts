@@ -1,7 +1,7 @@
 import type { JsonObject } from '../../../lib/json.ts';
-import type { EventData } from '../../../protocols/events/event.ts';
+import type { EventData, MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
-import { toForgeHost } from '../../../protocols/repositories/repository-name.ts';
+import { toForgeHost, withoutHost } from '../../../protocols/repositories/repository-name.ts';
 import { shortTypeOf } from '../../policy/forges/forges.ts';
 import { GITEA } from '../../policy/forges/gitea.ts';
 import type { Webhook } from '../../ports/ingest.ts';
@@ -27,7 +27,14 @@ export function normalizeGitea(
   if (WORKFLOW_EVENT.test(name)) return { status: 'not-ours', event: name };
   const partial = translateWebhook({ name, payload }, options.host ?? readHost(payload));
   const result = normalizeTranslated(partial, id, options);
-  return result.status === 'event' ? { ...result, partial } : result;
+  if (result.status !== 'event') return result;
+  return { ...result, event: withConfiguredUrl(result.event, options.siteUrl), partial };
+}
+
+/** The subject of an event about a whole repository is its URL, which Gitea builds from the address of each request. */
+function withConfiguredUrl(event: MeshEvent, siteUrl: string | undefined): MeshEvent {
+  if (siteUrl === undefined || event.repository === '' || event.subject !== event.source) return event;
+  return { ...event, subject: `${siteUrl.replace(/\/+$/, '')}/${withoutHost(event.repository)}` };
 }
 
 /** @throws MeshError `payload-invalid` */

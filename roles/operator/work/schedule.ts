@@ -14,7 +14,7 @@ import type { Runtime } from '../../ports/runtime.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { loadEventHistory } from '../../replica/queries/event-histories.ts';
-import { rangeRows } from '../../replica/tables/rows.ts';
+import { resolveKeyName } from '../../replica/tables/repository-names.ts';
 import { createRunEvent } from '../runs/run-event.ts';
 
 export interface ScheduleContext {
@@ -56,7 +56,8 @@ export async function schedule(
   context: Omit<ScheduleContext, 'repositories' | 'now'>,
   { journal, tables, runtime, onEvent }: ScheduleParts,
 ): Promise<ScheduleResult> {
-  const repositories = (await rangeRows(tables, 'repositories')).map(([, { name }]) => name);
+  const names = (await tables.range('repositories')).flatMap(([key]) => resolveKeyName(key, tables) ?? []);
+  const repositories = [...new Set(names)];
   const at = timestamp(runtime);
   const event = createScheduledEvent(request, { ...context, repositories, now: at });
   const problem = request.org === context.org ? context.obstacle : undefined;

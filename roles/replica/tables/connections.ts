@@ -1,15 +1,16 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { compareText } from '../../../protocols/ids.ts';
+import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
 import { isFromForge, isPolled } from '../../policy/forges/forges.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { byType, type Projection, put } from './projection.ts';
-import { repositoryIdKey } from './repository-names.ts';
-import { getRow } from './rows.ts';
+import { findRepositoryRow, findUrlRow, repositoryIdKey, repositoryUrlKey, toIdKey } from './repository-keys.ts';
+import { getRow, type Row, rangeRows } from './rows.ts';
 
 /** What a forge last reported of each repository: its name, and when a webhook arrived. */
 export const CONNECTIONS: Projection = {
   name: 'connections',
-  version: 1,
+  version: 2,
   tables: ['connections'],
   // One row for each repository. Its former names stay valid longer than the events they come from.
   keeps: () => true,
@@ -22,18 +23,18 @@ export const CONNECTIONS: Projection = {
       const isNewer = (at - known.at || compareText(event.repository, known.name)) > 0;
       const { name, at: namedAt } = isNewer ? { name: event.repository, at } : known;
       const webhookAt = isPolled(event) ? known.webhookAt : Math.max(known.webhookAt, at);
-      const names = known.names.includes(event.repository)
-        ? known.names
-        : [...known.names, event.repository].sort(compareText);
-      return [put('connections', key, { name, at: namedAt, webhookAt, names })];
+      const older = findUrlRow(event, (each) => rows.get('connections', each))?.names ?? [];
+      const names = [...new Set([...known.names, ...older, event.repository])].sort(compareText);
+      const ownUrlKey = parseForgeHost(event.repository) && repositoryUrlKey(event);
+      const [urlKey] = [known.urlKey, ownUrlKey].flatMap((each) => each ?? []).sort(compareText);
+      return [put('connections', key, { name, at: namedAt, webhookAt, names, ...(urlKey && { urlKey }) })];
     },
   }),
 };
 
 /** Returns the event with the name that its repository has now. Its subject keeps the first one (W1). */
 export function withCurrentName(event: MeshEvent, tables: Pick<Tables, 'get'>): MeshEvent {
-  const key = repositoryIdKey(event);
-  const name = key === undefined ? undefined : getRow(tables, 'connections', key)?.name;
+  const name = findRepositoryRow(event, (key) => getRow(tables, 'connections', key))?.name;
   if (name === undefined || name === event.repository) return event;
   const { pullRequest, knownAs = event.repository } = event.data;
   const isOwnBranch = pullRequest?.head.repository === event.repository;
@@ -43,6 +44,24 @@ export function withCurrentName(event: MeshEvent, tables: Pick<Tables, 'get'>): 
 
 /** Returns all names that events have given to the repository of this one. */
 export function listRepositoryNames(event: MeshEvent, tables: Pick<Tables, 'get'>): readonly string[] {
-  const key = repositoryIdKey(event);
-  return (key === undefined ? undefined : getRow(tables, 'connections', key)?.names) ?? [];
+  return findRepositoryRow(event, (key) => getRow(tables, 'connections', key))?.names ?? [];
+}
+
+/**
+ * Returns one row for each repository, by `repositoryIdKey`.
+ * compat: 78c75dc7 leaves one row for each address of a Gitea repository.
+ */
+export async function listConnections(tables: Tables): Promise<(readonly [string, Row<'connections'>])[]> {
+  const connections = new Map<string, Row<'connections'>>();
+  for (const [stored, row] of (await rangeRows(tables, 'connections')).toSorted(([, a], [, b]) => a.at - b.at)) {
+    const key = toIdKey(row.name, stored);
+    const older = connections.get(key);
+    connections.set(key, {
+      ...row,
+      webhookAt: Math.max(row.webhookAt, older?.webhookAt ?? 0),
+      names: [...new Set([...row.names, ...(older?.names ?? [])])].sort(compareText),
+      urlKey: row.urlKey ?? stored,
+    });
+  }
+  return [...connections];
 }

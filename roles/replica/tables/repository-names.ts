@@ -3,23 +3,12 @@ import { parseRepositoryName, withHostOf, withoutHost } from '../../../protocols
 import { parseSubjectSuffix } from '../../../protocols/repositories/subject-name.ts';
 import { isRepositoryRenamed } from '../../policy/forges/forges.ts';
 import type { Tables } from '../../ports/store/tables.ts';
-import { getRow } from './rows.ts';
+import { findRepositoryRow, type RepositoryFacts, repositoryIdKey, toIdKey } from './repository-keys.ts';
+import { getRow, type Row } from './rows.ts';
+
+export { repositoryIdKey };
 
 type TableReader = Pick<Tables, 'get'>;
-
-/** What an event says about its repository. */
-type RepositoryFacts = Pick<MeshEvent, 'source' | 'repository' | 'type' | 'data'>;
-
-const HOST = /^https?:\/\/([^/]+)/;
-
-/**
- * Returns `<host>/<id>` of an event's repository, because each server has ids of its own; undefined if the event names
- * none.
- */
-export function repositoryIdKey({ source, repository, data }: RepositoryFacts): string | undefined {
-  const host = data.repositoryId === undefined || repository === '' ? undefined : HOST.exec(source)?.[1];
-  return host && `${host}/${data.repositoryId}`;
-}
 
 /**
  * Returns the event with a subject that uses the first known name of its repository (W1). So a renamed or transferred
@@ -41,12 +30,34 @@ export function withKnownName(event: MeshEvent, tables: TableReader): MeshEvent 
 export function resolveSubjectName(event: RepositoryFacts, tables: TableReader): string {
   const key = repositoryIdKey(event);
   if (key === undefined) return resolveKnownName(event.repository, tables);
-  const known = getRow(tables, 'repositories', key);
-  if (known !== undefined) return known.name;
   const name = getFormerName(event);
-  const [first] = getRow(tables, 'repository_names', name.toLowerCase()) ?? [];
-  // Names on GitHub never contain a tilde.
-  return first === undefined || first.repository === key ? name : `${name}~${event.data.repositoryId}`;
+  const known =
+    findRepositoryRow(event, (each) => getRow(tables, 'repositories', each)) ?? listHolders(name, tables).get(key);
+  if (known !== undefined) return selectSubjectName(key, known, tables);
+  // Names on a forge never contain a tilde.
+  return listHolders(name, tables).size === 0 ? name : `${name}~${event.data.repositoryId}`;
+}
+
+/** Returns the repositories that have had a name, by `repositoryIdKey`, the earliest first. */
+function listHolders(name: string, tables: TableReader): ReadonlyMap<string, Row<'repositories'>> {
+  const holders = new Map<string, Row<'repositories'>>();
+  for (const { repository } of getRow(tables, 'repository_names', name.toLowerCase()) ?? []) {
+    const key = toIdKey(name.toLowerCase(), repository);
+    const row = getRow(tables, 'repositories', key) ?? getRow(tables, 'repositories', repository);
+    if (row !== undefined && !holders.has(key)) holders.set(key, row);
+  }
+  return holders;
+}
+
+/**
+ * compat: 78c75dc7 names one Gitea repository both `app` and `app~1` if its URLs have two hosts. The name under which
+ * the last review was requested continues, because it has the open findings.
+ */
+function selectSubjectName(key: string, { name, reviewed }: Row<'repositories'>, tables: TableReader): string {
+  if (reviewed === undefined || reviewed.name === name) return name;
+  const [plain = '', other] = [name, reviewed.name].map((each) => each.replace(/~\d+$/, ''));
+  const [firstHolder] = listHolders(plain, tables).keys();
+  return plain === other && firstHolder === key ? reviewed.name : name;
 }
 
 /**
@@ -61,8 +72,16 @@ function getFormerName({ type, repository, data: { facts = {} } }: RepositoryFac
 
 /** Returns the name that subjects use for the repository that now has, or last had, the given name. */
 export function resolveKnownName(name: string, tables: TableReader): string {
-  const last = getRow(tables, 'repository_names', name.toLowerCase())?.at(-1);
-  return (last && getRow(tables, 'repositories', last.repository)?.name) ?? name;
+  const last = [...listHolders(name, tables)].at(-1);
+  return last === undefined ? name : selectSubjectName(...last, tables);
+}
+
+/** Returns the name that subjects use for the repository with a key of the table `repositories`. */
+export function resolveKeyName(key: string, tables: TableReader): string | undefined {
+  const stored = getRow(tables, 'repositories', key);
+  if (stored === undefined) return undefined;
+  const idKey = toIdKey(stored.name, key);
+  return selectSubjectName(idKey, getRow(tables, 'repositories', idKey) ?? stored, tables);
 }
 
 /**

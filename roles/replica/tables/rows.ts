@@ -33,10 +33,18 @@ export const ROWS = {
     /** compat: 1b75ea3 records no state, and gives the same state the same event id. */
     alerts: AlertsStateSchema.optional(),
   }),
-  repositories: z.object({ name: z.string(), at }),
+  /** `reviewed`: the name in the newest event that opened a Gitea pull request or pushed to one. */
+  repositories: z.object({ name: z.string(), at, reviewed: z.object({ name: z.string(), at }).optional() }),
   repository_names: z.array(z.object({ repository: z.string(), at })),
   /** `at`: when it was last called `name`. `webhookAt` is 0 if it was only polled. `names` are sorted. */
-  connections: z.object({ name: z.string(), at, webhookAt: at, names: z.array(z.string()) }),
+  connections: z.object({
+    name: z.string(),
+    at,
+    webhookAt: at,
+    names: z.array(z.string()),
+    /** compat: 78c75dc7. Its key for this repository, the lowest if there are several. Only on Gitea. */
+    urlKey: z.string().optional(),
+  }),
   /** Type, slot, origin and epoch → sequence numbers of the records; see record-positions.ts. */
   facts: z.record(z.string(), z.array(count)),
   /** Oldest first. */

@@ -5,9 +5,10 @@ import { Secret } from '../../../daemon/config/secret.ts';
 import { effectsSection } from '../../../daemon/config/sections/effects.ts';
 import { createGiteaPlatform } from '../../../daemon/gitea/platform.ts';
 import { GiteaCompleter } from '../../../roles/aggregator/gitea/completer.ts';
+import { prepareDelivery } from '../../../roles/aggregator/prepare-delivery.ts';
 import { getTrustLevel } from '../../../roles/policy/trust.ts';
 import { manualRuntime } from '../../fakes/manual-runtime.ts';
-import { SECRET } from '../../support/deliveries.ts';
+import { OPTIONS, SECRET } from '../../support/deliveries.ts';
 import { type GiteaAccount, type GiteaServer, startGitea } from '../../support/gitea/server.ts';
 import {
   collectWebhooks,
@@ -27,7 +28,8 @@ let eve: GiteaAccount;
 let mesh: GiteaAccount;
 
 before(async () => {
-  gitea = await startGitea();
+  // The default from Gitea 1.26 on.
+  gitea = await startGitea('[server]\nPUBLIC_URL_DETECTION = auto\n');
   [alice, bob] = [await gitea.addAccount('alice'), await gitea.addAccount('bob')];
   [eve, mesh] = [await gitea.addAccount('eve'), await gitea.addAccount('mesh')];
 });
@@ -190,4 +192,26 @@ test('host / Gitea poll / a repository that the token cannot see is a problem un
   assert.match((await node.tryRound())[0]?.fix ?? '', /access to it/);
   await alice.request('PUT /repos/alice/hidden/collaborators/mesh', { permission: 'read' });
   await node.round();
+});
+
+test('gitea poll / a repository stays one if people and the node use different addresses', async (t) => {
+  const api = await createRepository('two-addresses');
+  const hook = await collectWebhooks(t, 'gitea');
+  const config = { url: hook.url, content_type: 'json', secret: SECRET };
+  await alice.request(`POST ${api}/hooks`, { type: 'gitea', active: true, events: ['issues'], config });
+  const node = await start('two-addresses');
+  const headers = { authorization: `token ${alice.token}`, 'content-type': 'application/json' };
+  const url = `${gitea.url.replace('127.0.0.1', 'localhost')}/api/v1${api}/issues`;
+  assert.equal((await fetch(url, { method: 'POST', headers, body: '{"title":"Broken"}' })).status, 201);
+  const delivered = await waitFor('the webhook', () => hook.requests[0], WAIT_MS);
+  await node.aggregator.admit(prepareDelivery(delivered, { ...OPTIONS, host: '127.0.0.1' }), 'gitea');
+  await bob.request(`POST ${api}/issues/1/comments`, { body: 'Here too.' });
+  await pollUntil(node, 2);
+  assert.deepEqual(
+    node.events().map(({ source, subject }) => [new URL(source).hostname, subject]),
+    [
+      ['localhost', '127.0.0.1/alice/two-addresses#1'],
+      ['127.0.0.1', '127.0.0.1/alice/two-addresses#1'],
+    ],
+  );
 });
