@@ -6,7 +6,13 @@ import type { Webhook } from '../../roles/ports/ingest.ts';
 import { IdSchema } from './rest.ts';
 
 /** Limits of the lists that a poll reads. */
-export const POLL_LIMITS = { openPulls: 1_000, updates: 10_000, entries: 3_000, checks: 1_000 } as const;
+export const POLL_LIMITS = {
+  openPulls: 1_000,
+  updates: 10_000,
+  entries: 3_000,
+  checks: 1_000,
+  queueBranches: 1_000,
+} as const;
 
 export const TimeSchema = z.iso.datetime({ offset: true });
 /** Null for a deleted account. */

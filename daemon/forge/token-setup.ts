@@ -3,7 +3,7 @@ import type { ForgeSetup, TokenCheck } from '../../roles/ports/forge/forge-setup
 import { type RestApi, type RestParameters, splitRepository } from './rest.ts';
 
 /** https://docs.github.com/rest/repos/webhooks */
-const HOOKS = '/repos/{owner}/{repo}/hooks';
+export const HOOKS = '/repos/{owner}/{repo}/hooks';
 const UserSchema = z.object({ login: z.string() });
 const RepositorySchema = z.object({
   full_name: z.string(),
@@ -11,7 +11,7 @@ const RepositorySchema = z.object({
   archived: z.boolean().default(false),
   permissions: z.object({ push: z.boolean() }),
 });
-const HookSchema = z.object({
+export const HookSchema = z.object({
   id: z.int(),
   active: z.boolean(),
   events: z.array(z.string()),
@@ -53,6 +53,7 @@ export function createTokenSetup(api: RestApi, dialect: SetupDialect, signal: Ab
         id,
         url: config.url,
         isActive: active,
+        events,
         missingEvents: events.includes('*') ? [] : requiredEvents.filter((event) => !events.includes(event)),
       }));
     },

@@ -8,6 +8,7 @@ import { GitHubClient } from './client.ts';
 import { createDeliveries } from './deliveries.ts';
 import { GitHubForge } from './forge.ts';
 import { createOwnLogin } from './own-login.ts';
+import { createSubscriptions } from './subscriptions.ts';
 
 export interface PlatformOptions extends Pick<Config, 'github' | 'effects'> {
   readonly sweptHooks: readonly SweepTarget[];
@@ -37,6 +38,7 @@ export function createPlatformClient(
     forge: new GitHubForge({ github: reader, git: { diffs, runtime } }),
     git,
     webhooks: options.sweptHooks.map((hook) => createDeliveries(hook, github)),
+    subscriptions: createSubscriptions(github, { isApp }),
     ownLogin: self,
     probe: async () => {
       // https://docs.github.com/rest/apps/apps#get-the-authenticated-app

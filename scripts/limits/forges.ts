@@ -67,7 +67,7 @@ export const FORGE_LIMITS: readonly LimitTopic[] = [
       [
         'Fetching a diff with git',
         `${size(DEFAULT_BOUNDS.diskBytes)}, ${duration(DEFAULT_BOUNDS.timeMs)}`,
-        'The fetch fails. On GitHub, files that the API omits count as not read.',
+        'A fetch that is too slow is retried. One that is too large fails; on GitHub, files that the API omits then count as not read.',
       ],
       ['Wait for GitHub’s git server', duration(GIT_OUTAGE_TIMEOUT_MS), 'Files that the API omits count as not read.'],
     ],
@@ -92,6 +92,7 @@ export const FORGE_LIMITS: readonly LimitTopic[] = [
         'The rest are not read, and the node logs a warning.',
       ],
       ['Statuses and check suites of a commit', count(POLL_LIMITS.checks, 'each'), 'The rest are not read.'],
+      ['Branches of the merge queues of a repository', count(POLL_LIMITS.queueBranches), 'The rest get no check.'],
       [
         'Pull requests per repository whose checks are read in every round',
         `${count(MAX_ACTIVE_PULLS)}, for ${duration(ACTIVE_MS)} after a change`,

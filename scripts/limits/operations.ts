@@ -2,6 +2,7 @@ import { MAX_HOOKS } from '../../daemon/http/webhooks/refused-deliveries.ts';
 import { PROBE_DEADLINE_S } from '../../daemon/kube/probe-manifest.ts';
 import { MAX_IDLE_WORKSPACES, WORKSPACE_TTL_MS } from '../../daemon/kube/workspaces.ts';
 import { MAX_CA_FILE_BYTES } from '../../daemon/network/settings.ts';
+import { MAX_CHECKED_WEBHOOKS } from '../../daemon/node/api/doctor-webhooks.ts';
 import { ROUND_BYTES } from '../../daemon/store/damage/scrubber.ts';
 import { SCRUB_INTERVAL_MS } from '../../daemon/store/damage/watch.ts';
 import { MAX_PAGE_ITEMS } from '../../protocols/api/page.ts';
@@ -67,6 +68,11 @@ export const OPERATION_LIMITS: readonly LimitTopic[] = [
         'The least recently used are deleted.',
       ],
       ['Test Job of `mindmesh doctor`', duration(PROBE_DEADLINE_S * 1_000), 'Kubernetes stops the Job.'],
+      [
+        'Repositories whose webhooks `mindmesh doctor` checks',
+        count(MAX_CHECKED_WEBHOOKS),
+        'It checks those that delivered last.',
+      ],
     ],
   },
   {

@@ -3,9 +3,11 @@ import { type TestContext, test } from 'node:test';
 import type { GitHub } from '../../daemon/github/client.ts';
 import { createGitHubFeed } from '../../daemon/github/poll/feed.ts';
 import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
+import { findQueuedCommit } from '../../roles/general/review/merge-check/merge-queue.ts';
 import { getTrustLevel } from '../../roles/policy/trust.ts';
 import { getNewCommentOrReview, isAddedByNonApprover } from '../../roles/replica/queries/permissions.ts';
 import { SECRET } from '../support/deliveries.ts';
+import { APP } from '../support/github-lab/accounts.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
 import { collectWebhooks, type PollingNodeOptions, startPollingNode } from '../support/polling-node.ts';
 
@@ -312,3 +314,40 @@ test('github poll / a pull request that is opened just as polling begins is repo
   await openPull();
   assert.deepEqual((await start()).lines(), ['pull_request.opened by alice']);
 });
+
+test(
+  'github poll / the commit of a merge queue is reported once, and a branch that imitates it is not',
+  SLOW,
+  async (t) => {
+    const { lab, alice, pass, start, openPull } = await setUp(t);
+    const node = await start();
+    await pass();
+    await openPull();
+    const branch = (base: string) => `gh-readonly-queue/main/pr-1-${base.repeat(40)}`;
+    const listQueued = (of: typeof node) =>
+      of
+        .events()
+        .flatMap((event) => findQueuedCommit(event) ?? [])
+        .map(({ subject, sha }) => [subject, sha]);
+    const round = () => pass().then(node.round);
+    await alice.push({ branch: branch('a'), files: { 'forged.ts': 'x\n' } });
+    await round();
+    assert.deepEqual(listQueued(node), [], 'the pull request is not queued');
+
+    const sha = await alice.push({ branch: branch('b'), files: { 'a.ts': 'a\n' } });
+    lab.mergeability.queueCommits.set(1, sha);
+    await round();
+    assert.deepEqual(listQueued(node), [['acme/app#1', sha]]);
+
+    await alice.request(`DELETE /repos/{owner}/{repo}/git/refs/heads/${branch('a')}`);
+    await round();
+    const countRequests = () => lab.quota.used(APP.login) + lab.quota.used(APP.login, 'graphql');
+    const used = countRequests();
+    await round();
+    assert.equal(countRequests(), used, 'an unchanged queue costs nothing');
+
+    const restarted = await start({ journal: node.journal, cursors: node.cursors });
+    await pass(2 * HOUR_MS).then(restarted.round);
+    assert.deepEqual(listQueued(restarted), [['acme/app#1', sha]]);
+  },
+);

@@ -261,3 +261,16 @@ test('contract / init / a webhook that sends no pull requests is not ticked', as
   await alice.request('PATCH /repos/{owner}/{repo}/hooks/{id}', { id: hook?.id, events: ['push', 'issue_comment'] });
   assert.match(await init(1, line, TOKEN), /✗ .*is not subscribed to these events: pull_request\n/);
 });
+
+test('contract / init / a webhook without resolved threads or merge queues gets warnings', async (t) => {
+  const { lab, target, init } = await setUp(t);
+  const line = `${target} ${WITH_TOKEN} --webhook-url http://127.0.0.1:1`;
+  await init(0, line, TOKEN);
+  assert.doesNotMatch(await init(0, line, TOKEN), /subscribed/);
+  const alice = lab.as('alice');
+  const hook = (await alice.all('GET /repos/{owner}/{repo}/hooks')).at(-1);
+  const events = ['pull_request', 'issue_comment'];
+  await alice.request('PATCH /repos/{owner}/{repo}/hooks/{id}', { id: hook?.id, events });
+  assert.match(await init(0, line, TOKEN), /! .*pull_request_review_thread.*! .*neither push nor merge_group/s);
+  assert.doesNotMatch(await init(0, `${line} --poll`, TOKEN), /merge_group/);
+});

@@ -11,6 +11,7 @@ import {
 } from '../../forge/polled-thread.ts';
 import type { GitHub } from '../client.ts';
 import { listFinalStatuses, listFinishedSuites } from './checks.ts';
+import { listQueuedCommits } from './merge-queue.ts';
 import { formatSince, RepositoryReader } from './reader.ts';
 import { readTimeline } from './timeline.ts';
 
@@ -44,5 +45,6 @@ export function createGitHubFeed(github: GitHub, repository: string): Feed {
     readCommitTime: async (sha, signal) =>
       Date.parse((await read(signal).get('/git/commits/{sha}', CommitTimeSchema, { sha })).committer.date),
     listChecks: (pull, signal) => [listFinishedSuites(read(signal), pull), listFinalStatuses(read(signal), pull)],
+    listQueued: (query, signal) => listQueuedCommits(read(signal), query),
   };
 }

@@ -5,6 +5,7 @@ import { parseForgeTime } from '../../forge/polled-thread.ts';
 import { formatRequest, type PaginationOptions, splitRepository } from '../../forge/rest.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
 import { decodeResponse } from '../decode-response.ts';
+import { requestGraphql } from '../graphql.ts';
 import { fetchAllPages } from '../pages.ts';
 
 const ROUTE = 'GET /repos/{owner}/{repo}';
@@ -14,7 +15,7 @@ type ListOptions = Pick<PaginationOptions<unknown>, 'listField'> & { readonly li
 /** Reads paths below one repository. The client makes each repeated request conditional. */
 export class RepositoryReader {
   readonly #github: GitHub;
-  readonly #where: GitHubParameters;
+  readonly #where: ReturnType<typeof splitRepository>;
   readonly #signal: AbortSignal;
 
   constructor(github: GitHub, repository: string, signal: AbortSignal) {
@@ -28,6 +29,14 @@ export class RepositoryReader {
     const parameters = { ...this.#where, ...query };
     const reply = await this.#github.request(route, parameters, this.#signal);
     return decodeResponse(schema, reply, formatRequest(route, parameters));
+  }
+
+  /** Reads fields of the repository with GraphQL, which has no conditional requests. */
+  async query<T>(name: string, fields: string, schema: z.ZodType<T>): Promise<T> {
+    const query = `query($owner: String!, $name: String!) { repository(owner: $owner, name: $name) { ${fields} } }`;
+    const variables = { owner: this.#where.owner, name: this.#where.repo };
+    const reply = await requestGraphql(this.#github, this.#where, { name, query, variables }, this.#signal);
+    return decodeResponse(z.object({ data: z.object({ repository: schema }) }), reply, name).data.repository;
   }
 
   getRepository(): Promise<JsonObject> {

@@ -25,11 +25,17 @@ const EFFECT_PERMISSIONS: Readonly<Record<keyof Effects, Permissions>> = {
   merges: { contents: 'write', pull_requests: 'write' },
 };
 
-/** GitHub rejects a manifest with an event whose subject the App may not read. `READING` covers all of these. */
+export const THREAD_EVENT = 'pull_request_review_thread';
+
+/**
+ * GitHub rejects a manifest with an event whose subject the App may not read. `READING` covers all of these. An App
+ * that may write checks receives their "Re-run" without subscribing to `check_run`.
+ */
 export const WEBHOOK_EVENTS: readonly string[] = [
   'pull_request',
   'pull_request_review',
   'pull_request_review_comment',
+  THREAD_EVENT,
   'issues',
   'issue_comment',
   'push',

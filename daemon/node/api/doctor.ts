@@ -20,9 +20,11 @@ import { fetchAssumedContexts } from '../models/assumed-contexts.ts';
 import { listConfiguredProviders } from '../models/model-plan.ts';
 import { findOwnCredentialGap, findPartnerCredentialGap } from '../orgs/org-nodes.ts';
 import { findOwnRevocation } from '../orgs/retirement.ts';
+import { resolveWebhookPaths } from '../webhooks.ts';
 import { buildClusterChecks, type DoctorParts } from './doctor-cluster.ts';
 import { checkAuthorities, checkGit, checkProxy } from './doctor-network.ts';
 import { assertPartnerClocks, buildPartnerChecks } from './doctor-partners.ts';
+import { checkWebhookEvents } from './doctor-webhooks.ts';
 
 export function composeDoctor(parts: DoctorParts): Handlers<typeof DOCTOR_ENDPOINTS> {
   const { core, roles } = parts;
@@ -41,6 +43,7 @@ export function composeDoctor(parts: DoctorParts): Handlers<typeof DOCTOR_ENDPOI
     ...buildClusterChecks(parts),
     ...(roles.model === undefined ? [] : buildModelChecks(config)),
     ...forges.map((forge) => ({ name: forge.name, run: () => probeForge(forge) })),
+    ...buildWebhookChecks(config, core),
     ...(forges.length > 0 && config.node.roles.includes('general')
       ? [
           {
@@ -63,6 +66,20 @@ async function checkHealth(parts: HealthParts): Promise<string> {
   const more = others.length === 0 ? '' : ` (and ${others.length} more, see mindmesh status)`;
   const where = first.nodes === undefined ? '' : `on ${first.nodes.join(', ')}: `;
   throw new CheckFailure(`${where}${first.problem}${more}`, first.fix, { isWarning: true });
+}
+
+function buildWebhookChecks(config: Config, core: Core): readonly DoctorCheck[] {
+  const subscriptions = core.platform.github.client?.subscriptions;
+  const paths = Object.entries(resolveWebhookPaths(config)).flatMap(([path, source]) =>
+    source === 'github' ? path : [],
+  );
+  if (subscriptions === undefined || paths.length === 0 || !config.node.roles.includes('aggregator')) return [];
+  const run = () => {
+    const cards = [core.card, ...core.roster.members().map(({ presence }) => presence.card)];
+    const polls = cards.flatMap((card) => card.polls ?? []);
+    return checkWebhookEvents({ paths, polls }, { subscriptions, tables: core.replica.tables });
+  };
+  return [{ name: 'webhook events', run, isWarning: true }];
 }
 
 function buildOverlayChecks({ overlay }: Core): readonly DoctorCheck[] {

@@ -3,7 +3,7 @@ import { isObject } from '../../../lib/json.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { compareText, computeDigest, type EventId } from '../../../protocols/ids.ts';
 import type { Source } from '../../../protocols/names.ts';
-import { isFromForge, isNewHead, isPolled, POLLED_ID_MARK } from '../../policy/forges/forges.ts';
+import { isFromForge, isNewHead, isPolled, POLLED_ID_MARK, shortTypeOf } from '../../policy/forges/forges.ts';
 import type { IngestOutcome, PollOrigin } from '../../ports/ingest.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 import type { Tables } from '../../ports/store/tables.ts';
@@ -158,7 +158,7 @@ interface ActSignature {
 
 type Traits = readonly [ActSignature['nature'], ...(string | number | boolean | undefined)[]];
 
-/** Returns undefined for events that are about neither a thread nor a finished check. */
+/** Returns undefined for events that are about neither a thread, a finished check nor a merge queue. */
 function computeActSignature(event: MeshEvent): ActSignature | undefined {
   const traits = listTraits(event);
   if (traits === undefined) return undefined;
@@ -168,7 +168,8 @@ function computeActSignature(event: MeshEvent): ActSignature | undefined {
 }
 
 function listTraits(event: MeshEvent): Traits | undefined {
-  const { action, check, comment, review, pullRequest, issue, label } = event.data;
+  const { action, check, comment, review, pullRequest, issue, label, facts } = event.data;
+  if (shortTypeOf(event) === 'merge_group.checks_requested') return ['unique', String(facts?.headSha)];
   if (check?.status === 'completed') return ['timed', check.headSha, check.name, check.conclusion];
   const thread = pullRequest ?? issue;
   if (thread === undefined) return undefined;

@@ -38,6 +38,8 @@ const CursorSchema = z.object({
   since: z.number(),
   /** By number. */
   threads: z.record(z.string(), ThreadCursorSchema),
+  /** Recent commits of merge queues. */
+  queued: ReportedSchema.optional(),
 });
 export type Cursor = z.infer<typeof CursorSchema>;
 

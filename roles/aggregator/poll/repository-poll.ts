@@ -2,6 +2,7 @@ import { HOUR_MS } from '../../../protocols/time.ts';
 import { isUnavailable } from '../../policy/failure.ts';
 import type { CursorStore, Feed, ThreadUpdate } from '../../ports/forge/feed.ts';
 import type { Logger } from '../../ports/runtime.ts';
+import { resolveKnownName } from '../../replica/tables/repository-names.ts';
 import { type Cursor, parseCursor, type ThreadCursor } from './cursor.ts';
 import { createReporter, type Reporter, type ReporterParts, selectNewActs } from './reporter.ts';
 import { isUpToDate, OVERLAP_MS, pollThread } from './thread-poll.ts';
@@ -79,8 +80,9 @@ export class RepositoryPoll {
     const checked = new Set([...this.#listActivePulls(), ...idle]);
     if (checked.size > 0 || this.#listOpenPulls().length === 0)
       this.#checkFailures = await this.#tryEach(checked, (pull) => this.#pollChecks(pull, cursor));
+    const queueFailures = await this.#tryEach([cursor], (each) => this.#pollQueue(each));
     await this.#save();
-    return [...failures, ...this.#checkFailures];
+    return [...failures, ...this.#checkFailures, ...queueFailures];
   }
 
   async #load(): Promise<Cursor | undefined> {
@@ -135,6 +137,19 @@ export class RepositoryPoll {
     }
     const failed = lists.find((list) => list.status === 'rejected');
     if (failed !== undefined) throw failed.reason;
+  }
+
+  /** Skips pull requests that no event has described, because their commits would get no check. */
+  async #pollQueue(cursor: Cursor): Promise<void> {
+    const { feed, tables, signal } = this.#parts;
+    const name = resolveKnownName(this.#options.repository, tables);
+    const open = this.#listOpenPulls().map(({ state }) => state.number);
+    const pulls = open.filter((number) => tables.get('pulls', `${name}#${number}`) !== undefined);
+    if (feed.listQueued === undefined || pulls.length === 0) return;
+    const recent = Object.entries(cursor.queued ?? {}).filter(([, { at }]) => at > this.#now - ACTIVE_MS);
+    cursor.queued = Object.fromEntries(recent);
+    for (const act of await feed.listQueued({ pulls, reported: Object.keys(cursor.queued) }, signal))
+      await this.#report(act, cursor.queued);
   }
 
   /** Most recently active first. */

@@ -19,6 +19,15 @@ export interface Feed {
   readCommitTime?(sha: string, signal: AbortSignal): Promise<number>;
   /** Lists the finished checks of a pull request, in one list for each permission that they need. */
   listChecks(pull: PullState, signal: AbortSignal): readonly Promise<readonly Act[]>[];
+  /** Lists the commits that the forge's merge queue tests now. Absent if it has no such queue. */
+  listQueued?(query: QueueQuery, signal: AbortSignal): Promise<readonly Act[]>;
+}
+
+export interface QueueQuery {
+  /** Numbers of open pull requests. */
+  readonly pulls: readonly number[];
+  /** Ids of acts to skip, because confirming one costs a request. */
+  readonly reported: readonly string[];
 }
 
 export interface FeedRepository {

@@ -34,6 +34,7 @@ interface Webhook {
   readonly id: number;
   readonly url: string;
   readonly isActive: boolean;
+  readonly events: readonly string[];
   /** Events that reviews and commands need, and that it does not send. */
   readonly missingEvents: readonly string[];
 }

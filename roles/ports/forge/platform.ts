@@ -56,6 +56,8 @@ export interface PlatformClient {
   readonly webhooks: readonly Deliveries[];
   /** Absent if the forge's webhooks are complete. */
   readonly lookups?: WebhookLookups;
+  /** Absent if the forge has no webhooks for resolved threads and merge queues. */
+  readonly subscriptions?: Subscriptions;
   /** Returns the account that this node writes as; undefined if the forge does not reveal it. */
   ownLogin(): Promise<string | undefined>;
   /** Tests the credentials with a request that costs nothing. */
@@ -66,6 +68,18 @@ export interface PlatformClient {
   loadThreads(): Promise<ReviewThreads>;
   /** Returns adapters for the effects that the configuration allows. */
   loadEffects(): Promise<EffectAdapters>;
+}
+
+/** The events that a forge sends to the mesh. */
+export interface Subscriptions {
+  /** Empty for a token, and for an App without a webhook. */
+  ofApp(): Promise<readonly string[]>;
+  /** Undefined if the credential sees no active webhook of the repository whose URL ends with one of `paths`. */
+  ofRepository(
+    repository: string,
+    paths: readonly string[],
+    signal: AbortSignal,
+  ): Promise<readonly string[] | undefined>;
 }
 
 /**

@@ -8,6 +8,7 @@ const EVENT_PERMISSIONS: Readonly<Record<string, string>> = {
   pull_request: 'pull_requests',
   pull_request_review: 'pull_requests',
   pull_request_review_comment: 'pull_requests',
+  pull_request_review_thread: 'pull_requests',
   issues: 'issues',
   issue_comment: 'issues',
   push: 'contents',

@@ -64,6 +64,13 @@ export function graphqlRoutes(
       const [, first] = /reviewThreads\(first: (\d+)/.exec(query) ?? [];
       if (first !== undefined)
         return ok(threads(isJson(ask.body.variables) ? ask.body.variables : {}, Number(first), query));
+      if (query.includes('mergeQueueEntry')) {
+        const pulls = [...query.matchAll(/(\w+): pullRequest\(number: (\d+)\)/g)].map(([, alias, number]) => {
+          const oid = mergeability.queueCommits.get(Number(number));
+          return [alias, { mergeQueueEntry: oid === undefined ? null : { headCommit: { oid } } }];
+        });
+        return ok({ data: { repository: Object.fromEntries(pulls) } });
+      }
       if (query.includes('isInMergeQueue'))
         return ok({ data: { node: { isInMergeQueue: mergeability.isQueued(textOf(Object(ask.body.variables).id)) } } });
       const [name, mutation] = Object.entries(mutations).find(([each]) => query.includes(`${each}(`)) ?? [];

@@ -12,6 +12,8 @@ export class Mergeability {
   readonly rules = { isUpToDateRequired: false, isQueueRequired: false };
   /** Numbers of the pull requests in the merge queue, which never moves. */
   readonly queue: number[] = [];
+  /** By the number of a queued pull request, the commit that the queue tests. */
+  readonly queueCommits = new Map<number, string>();
   readonly #lab: LabParts;
   readonly #pulls: Pulls;
   /** `head base` → whether they merge; undefined after the first request. */

@@ -7,8 +7,10 @@ import {
   derivePermissions,
   listMissingPermissions,
   type Permissions,
+  THREAD_EVENT,
   WEBHOOK_EVENTS,
 } from '../../../github/setup/permissions.ts';
+import { findWebhookGaps } from '../../../github/setup/webhook-gaps.ts';
 import { openAppSetup } from '../../../offline/setup.ts';
 import { isOn, usageError } from '../../args.ts';
 import { openBrowser } from '../../browser.ts';
@@ -150,7 +152,7 @@ async function checkInstallation(
 
 async function setUpAppWebhook(
   context: InitContext,
-  { webhookUrl }: ForgePlan,
+  { webhookUrl, polls }: ForgePlan,
   setup: AppSetup,
   page: string,
 ): Promise<void> {
@@ -169,7 +171,10 @@ async function setUpAppWebhook(
   if ((webhookUrl ?? current) === current) checklist.tick(`The App has a webhook to ${current}`);
   else checklist.tickChange(`Moved the App’s webhook from ${current} to ${webhookUrl}`);
   const { events } = await setup.app();
-  const missing = WEBHOOK_EVENTS.filter((event) => !events.includes(event));
+  for (const { problem, fix } of findWebhookGaps('The App', events, polls))
+    checklist.warn(problem, fix, `Its events are at ${page}/permissions`);
+  // compat: 78c75dc7 creates Apps without that event, so it is only a warning.
+  const missing = WEBHOOK_EVENTS.filter((event) => event !== THREAD_EVENT && !events.includes(event));
   if (missing.length > 0)
     checklist.fail(
       `The App is not subscribed to these events: ${missing.join(', ')}`,

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { errorMessage, hasCategory } from '../../../../protocols/errors.ts';
 import type { ForgeSetup } from '../../../../roles/ports/forge/forge-setup.ts';
 import type { Secret } from '../../../config/secret.ts';
+import { findWebhookGaps } from '../../../github/setup/webhook-gaps.ts';
 import type { InitContext } from './context.ts';
 import type { ForgeKind, ForgePlan } from './forge-plan.ts';
 
@@ -31,7 +32,7 @@ export async function setUpWebhooks(context: InitContext, plan: ForgePlan, setup
   const wanted = { ...(await ensureWebhookSecret(context, plan.forge)), url: plan.webhookUrl, path };
   for (const repository of plan.repositories) {
     try {
-      await setUpWebhook(context, setup, repository, wanted);
+      await setUpWebhook(context, plan, setup, repository, wanted);
     } catch (error) {
       // GitHub responds with 404 if the token may not see webhooks.
       if (!hasCategory(error, 'forbidden') && !hasCategory(error, 'not-found')) throw error;
@@ -47,6 +48,7 @@ export async function setUpWebhooks(context: InitContext, plan: ForgePlan, setup
 
 async function setUpWebhook(
   { checklist }: InitContext,
+  { forge, polls }: ForgePlan,
   setup: ForgeSetup,
   repository: string,
   { url, path, secret, isNew }: WebhookSecret & { readonly url: string | undefined; readonly path: string },
@@ -62,6 +64,8 @@ async function setUpWebhook(
         'Select them in the repository’s settings.',
       );
     else checklist.tick(`${repository} has a webhook to ${own.url}`);
+    const gaps = forge === 'github' ? findWebhookGaps(`The webhook of ${repository}`, own.events, polls) : [];
+    for (const { problem, fix } of gaps) checklist.warn(problem, fix);
     return;
   }
   if (url === undefined) return checklist.fail(`${repository} has no webhook`, 'Add --webhook-url URL, or --poll.');
