@@ -14,6 +14,8 @@ const OfferedGeneralSchema = z.object({
   reviews: z.literal(true).optional(),
   /** Set for a custom general whose name has the form of a partner's general, or is reserved (W7). */
   own: z.literal(true).optional(),
+  /** Set if a custom manifest grants tools that see a cluster (W13). compat: 78c75dc7 always omits this. */
+  usesTools: z.literal(true).optional(),
 });
 export type OfferedGeneral = z.infer<typeof OfferedGeneralSchema>;
 
@@ -91,6 +93,8 @@ export const NodeCardSchema = z.object({
   sharesSignIns: z.literal(true).optional(),
   /** Models that the node's generals can use, as `PROVIDER/MODEL`. compat: b05bbc6 has no variants, and omits this. */
   models: z.array(z.string()).optional(),
+  /** Whether the node's generals can run builds and tests (W13). compat: 78c75dc7 omits this. */
+  sandbox: z.boolean().optional(),
   /** The newest feature level that the node supports (`hasFeature`). compat: 17d5b54b omits this, and has level 0. */
   level: z.int().nonnegative().optional(),
   /** Version of the build. */

@@ -45,6 +45,7 @@ import { createRuntime } from '../runtime.ts';
 import { Ballast } from '../store/ballast.ts';
 import { createDiskGauge } from '../store/disk-gauge.ts';
 import { openStore, type Store } from '../store/level.ts';
+import type { Sandbox } from '../workspace/sandbox.ts';
 import { composePlatform } from './forges/platform.ts';
 import { withSweeps } from './forges/swept-hooks.ts';
 import { ignoreDataDir } from './ignore-data-dir.ts';
@@ -82,6 +83,8 @@ export interface Core extends OrgMembership {
   /** Only aggregators have one. */
   readonly bodies: BodyReplicator | undefined;
   readonly platform: Platforms;
+  /** Tested before the card is written, which announces it. */
+  readonly sandbox: Sandbox | undefined;
   /** What is shared with other orgs, and what they may request. */
   readonly orgPolicy: FilePolicy;
   readonly overlay: Overlay;
@@ -121,7 +124,14 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
     ),
   );
   const platform = await composePlatform(config, { runtime, version, learnSecret: secrets.learn });
-  const configured = await buildCard(config, identity, platform, version, commit);
+  const readsCode = config.node.roles.includes('general') && platform.client !== undefined;
+  const sandbox = readsCode
+    ? await (await import('./forges/repository-access.ts')).composeSandbox(config, log)
+    : undefined;
+  const configured = {
+    ...(await buildCard(config, identity, platform, version, commit)),
+    sandbox: sandbox !== undefined,
+  };
   const { ballast, dir } = await prepareDiskSpace(config, runtime);
   const opened = await openStore({ dir }, { runtime });
   const { disk } = opened;
@@ -258,6 +268,7 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
     blobs,
     bodies,
     platform,
+    sandbox,
     orgPolicy,
     overlay,
     secrets,
@@ -361,6 +372,7 @@ async function buildCard(
   // Only nodes with generals need templates.
   const templates = names.length > 0 ? await import('../templates/generals.ts') : undefined;
   const reviewers = templates?.findCustomReviewers(names, { own: node.generalsDir });
+  const toolUsers = templates?.findCustomToolUsers({ own: node.generalsDir });
   const tools = node.roles.includes('general') ? listToolNames(config.tools) : [];
   const writes = client && node.roles.includes('general') ? listWritableEffects(config) : [];
   return {
@@ -377,6 +389,7 @@ async function buildCard(
       capacity,
       ...(isAmbiguousName(name) && { own: true as const }),
       ...(reviewers?.has(name) && { reviews: true as const }),
+      ...(toolUsers?.has(name) && { usesTools: true as const }),
     })),
     ...(github.client && { asksGitHub: true as const }),
     forges: [...others].flatMap(([host, platform]) => (platform.client ? [host] : [])),

@@ -46,7 +46,7 @@ export async function composeGeneral(
   { accounts, approvals, borrowed }: GeneralDependencies,
 ): Promise<ComposedGeneral> {
   const { card, replica, store, dispatcher, runtime, metrics, late, announcer, pressure, blobs, redact } = core;
-  const { platform } = core;
+  const { platform, sandbox } = core;
   const logs = { journal: replica, tables: store.tables, blobs, runtime };
   // Loaded on demand: the model client is a seventh of a node's code.
   const hasModel = listConfiguredProviders(config.model).length > 0;
@@ -56,7 +56,7 @@ export async function composeGeneral(
   const model = governed && new MaskingModel({ model: governed, redact });
   const { isWanted, isMergeWanted, ...approvers } = approvals;
   const folders = await loadGenerals({ own: config.node.generalsDir });
-  const access = await composeRepositoryAccess(config, { platform, runtime, redact });
+  const access = await composeRepositoryAccess(config, { platform, sandbox, runtime, redact });
   const reads = new SharedReads(logs);
   const reviewing = { model, templates: folders.templates, syntax: access.syntax, reads };
   const effects = await composeEffects(config, core, approvers, reviewing);

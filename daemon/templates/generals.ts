@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { hasCode, MeshError } from '../../protocols/errors.ts';
 import { findGeneralKind } from '../../protocols/generals.ts';
-import type { Manifest } from '../../protocols/manifest.ts';
+import { isNodeTool, type Manifest } from '../../protocols/manifest.ts';
 import type { Customisation } from '../../roles/ports/templates.ts';
 import { importCustomModule } from './custom-module.ts';
 import { type LoadedTemplates, loadTemplates, type TemplateSources } from './templates.ts';
@@ -44,6 +44,18 @@ export function findCustomReviewers(names: readonly string[], sources: TemplateS
   const manifests = [...loadTemplates(sources).manifests.values()];
   const reviewing = manifests.filter(({ output }) => output === 'review' || output === 'check-run');
   return new Set(reviewing.map(({ name }) => name).filter((name) => own.includes(name)));
+}
+
+/**
+ * Returns the generals whose custom manifests grant tools that a node must configure.
+ * @throws MeshError `general-invalid`
+ */
+export function findCustomToolUsers(sources: TemplateSources): ReadonlySet<string> {
+  if (sources.own === undefined) return new Set();
+  const manifests = [...loadTemplates(sources).manifests.values()];
+  // Every node has `recent_changes`, which reads its logs.
+  const using = manifests.filter(({ tools }) => tools.some((tool) => isNodeTool(tool) && tool !== 'recent_changes'));
+  return new Set(using.map(({ name }) => name));
 }
 
 /**

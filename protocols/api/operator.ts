@@ -21,6 +21,16 @@ import { RunLineSchema } from './run.ts';
  * socket and over HTTP. Times are wall-clock milliseconds, durations milliseconds.
  */
 
+const ForgetNodeRequestSchema = z.strictObject({
+  /** A peer id, or the name of a node. */
+  node: z.string().min(1).max(256),
+  by: z.string().min(1).max(100).optional(),
+});
+export type ForgetNodeRequest = z.infer<typeof ForgetNodeRequestSchema>;
+
+const ForgottenNodeSchema = z.object({ peer: PeerIdSchema, name: z.string() });
+export type ForgottenNode = z.infer<typeof ForgottenNodeSchema>;
+
 /** A peer id, or the name of a node. */
 const PingQuerySchema = z.object({ peer: z.string() });
 /** An event id, or a unique prefix or suffix of one. */
@@ -457,6 +467,16 @@ export const NODE_ENDPOINTS = {
       all: z.stringbool().optional(),
     }),
     response: z.array(PeerViewSchema),
+  },
+  /** @throws MeshError `not-found`, or `not-allowed` for a running node */
+  forgetNode: {
+    method: 'POST',
+    path: '/v1/peers/forget',
+    summary: 'Stop waiting for a node that was removed',
+    access: 'operator',
+    speaker: 'by',
+    request: ForgetNodeRequestSchema,
+    response: z.array(ForgottenNodeSchema),
   },
   generals: {
     method: 'GET',

@@ -99,6 +99,8 @@ export const CandidateSchema = z.object({
   /** Position in the order of offers, from 0; absent for a candidate that gets no offer. */
   rank: z.int().nonnegative().optional(),
   reason: z.string(),
+  /** What the node is missing for the task, if that is why it has no rank (W13). */
+  missing: z.string().optional(),
 });
 export type Candidate = z.infer<typeof CandidateSchema>;
 

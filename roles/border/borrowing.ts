@@ -101,7 +101,7 @@ const parseResult = createParser(BorderResultSchema);
 
 type BorrowedResult = Pick<
   Result,
-  'answer' | 'engine' | 'model' | 'agent' | 'usage' | 'lentBy' | 'review' | 'incomplete' | 'leftOut'
+  'answer' | 'engine' | 'model' | 'agent' | 'usage' | 'lentBy' | 'review' | 'incomplete' | 'read' | 'leftOut'
 >;
 type BorrowingTransition =
   | { readonly end: BorrowedResult }
@@ -239,7 +239,13 @@ async function handleFinalReply(
   switch (reply.type) {
     case 'done': {
       const answered = await verifyResult(reply, offered, context, options, parts);
-      return { end: { ...answered, ...buildReviewNote(context.event, offered, options) } };
+      return {
+        end: {
+          ...answered,
+          ...describeReading(answered, context.event, offered),
+          ...buildReviewNote(context.event, offered, options),
+        },
+      };
     }
     case 'busy': {
       const { retryAfterMs: ms, reason = 'no capacity', limits } = reply;
@@ -327,6 +333,13 @@ async function storePatch(
   const common = { v: WIRE_VERSION, at: timestamp(runtime), eventId, slot, attempt } as const;
   await journal.append({ ...common, type: 'run-ended', outcome: 'done', patch: blob });
   return deriveRunId(eventId, slot);
+}
+
+/** Only a model reads a shared diff, and `head` is set only if one was sent. */
+function describeReading({ engine, incomplete }: BorrowedResult, { data }: MeshEvent, { head }: OfferState) {
+  if (data.pullRequest === undefined && data.issue?.isPullRequest !== true) return {};
+  const isRead = head !== undefined && engine === 'model' && incomplete?.state !== 'not-done';
+  return { read: isRead ? 'model' : 'nothing' } as const;
 }
 
 /**

@@ -6,13 +6,15 @@ import { MeshError } from '../../protocols/errors.ts';
 import type { EventId, PeerId, SlotId } from '../../protocols/ids.ts';
 import { abbreviatesId, EventIdSchema } from '../../protocols/ids.ts';
 import type { CircuitStatus } from '../../protocols/presence.ts';
+import { describeAwaitedNodes } from '../policy/awaited-nodes.ts';
 import type { Roster } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';
 import { type Tables, tableKey } from '../ports/store/tables.ts';
+import { isForgotten } from '../replica/queries/capable-nodes.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import { loadEventJudgements } from '../replica/queries/judgements.ts';
-import { type EventHistory, isEnded } from '../replica/tables/event-history.ts';
+import { type EventHistory, isEnded, type Task } from '../replica/tables/event-history.ts';
 import { COUNTERS, readCount } from '../replica/tables/events.ts';
 import { eachRow, getRow, rangeRows } from '../replica/tables/rows.ts';
 import { loadAskedTrees } from './asking/tree.ts';
@@ -122,6 +124,7 @@ export class Queries {
       offers,
       runs,
       circuitsOf,
+      describeWait: this.describeWait,
       awaited,
       trees: await loadAskedTrees(history, this.#parts),
       contextFull: await loadContextFull(history, this.#parts.tables),
@@ -197,6 +200,19 @@ export class Queries {
     ...line,
     ...(line.node && { nodeName: this.nameOf(line.node) }),
   });
+
+  /** Says which nodes an open task waits for, if all that can do it have gone down since the decision (W13). */
+  readonly describeWait = (task: Task): string | undefined => {
+    const { candidates } = task.plan;
+    if (isEnded(task) || candidates.every(({ missing }) => missing === undefined)) return undefined;
+    const { roster, tables } = this.#parts;
+    const fit = candidates.filter(
+      (each) => each.missing === undefined && each.cluster === (task.cluster ?? each.cluster),
+    );
+    if (roster.members().some(({ peer, live }) => live && fit.some((each) => each.peer === peer))) return undefined;
+    const names = fit.flatMap(({ peer }) => (isForgotten(peer, tables) ? [] : [this.nameOf(peer)]));
+    return describeAwaitedNodes(names, candidates);
+  };
 
   /** Returns the names of all nodes that ever wrote here, including absent ones. */
   async #loadNames(): Promise<ReadonlyMap<string, string>> {

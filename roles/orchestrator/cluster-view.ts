@@ -1,18 +1,21 @@
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { findGeneralKind, hasTrait } from '../../protocols/generals.ts';
 import { type PeerId, SlotIdSchema } from '../../protocols/ids.ts';
-import { borrowedName, parseRequestingOrg } from '../../protocols/orgs/lent-work.ts';
+import { borrowedName, isBorrowedName, parseRequestingOrg } from '../../protocols/orgs/lent-work.ts';
 import { hasFeature, type NodeCard, type OfferedGeneral } from '../../protocols/presence.ts';
+import { parseForgeHost } from '../../protocols/repositories/repository-name.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import { isQuestionSubject } from '../../protocols/work/question.ts';
-import { filterByForge, hasForgeAccess } from '../policy/forge-access.ts';
+import { hasForgeAccess } from '../policy/forge-access.ts';
 import { canAnswerQuestions } from '../policy/question.ts';
 import type { Member, Roster } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/store/tables.ts';
+import { hasNodeRecordedModel, isForgotten } from '../replica/queries/capable-nodes.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import { LoadEstimate } from './load-estimate.ts';
 import { listOwners, NO_OWNERS, type Owners } from './ownership.ts';
+import { deriveNeeds, markUnfit, type NeedsContext, type TaskNeeds } from './routing/needs.ts';
 import { findUnavailableReason, hasCapacity, type Offering, requireModel } from './routing/offering.ts';
 
 export interface ClusterViewParts {
@@ -33,6 +36,13 @@ const ROSTER_CACHE_TTL_MS = 1_000;
 /** A node that offers a general, with the load that it last reported. */
 interface ReportedOffering extends Offering {
   readonly heardAt: number;
+  readonly usesTools?: true;
+}
+
+interface EligibilityTerms {
+  /** The event is a question on a pull request. */
+  readonly isQuestion?: boolean;
+  readonly needs?: TaskNeeds;
 }
 
 /** What an orchestrator knows about the mesh: who offers what, in which state and how loaded. */
@@ -103,26 +113,49 @@ export class ClusterView {
     }));
   }
 
+  /** Returns what a node must have for a general's task. */
+  needsOf(event: MeshEvent, general: string, terms: Pick<NeedsContext, 'clusterLabel' | 'model'> = {}): TaskNeeds {
+    const offerings = this.#listOfferings(general);
+    const usesTools = hasTrait(general, 'investigates-alerts') || offerings.some((each) => each.usesTools);
+    const isBorrowed = isBorrowedName(general) && !offerings.some(({ own }) => own);
+    return deriveNeeds(event, general, { ...terms, usesTools, isBorrowed });
+  }
+
   /**
-   * Returns the nodes that can work on an event, which requires access to its forge.
+   * Returns the nodes that can read an event. Those that are missing one of the `needs` are marked.
    * compat: 1b75ea3 sees no text in events of other orgs.
    * compat: b05bbc6 mistakes a question on a pull request for a change to review, and cannot read other questions.
    */
   eligibleOfferings(
     { id: eventId, subject }: Pick<MeshEvent, 'id' | 'subject'>,
     general: string,
-    isQuestion = false,
+    { isQuestion = false, needs }: EligibilityTerms = {},
   ): readonly Offering[] {
-    const all = filterByForge(this.offerings(general), subject, this.#forgeHosts);
-    if (isQuestionSubject(eventId)) return this.#filterForQuestion(all);
-    if (isQuestion && canAnswerQuestions(general))
-      return all.filter(({ answersQuestions }) => answersQuestions === true);
-    return parseRequestingOrg(eventId) === undefined ? all : all.filter(({ opensTexts }) => opensTexts === true);
+    const known = [...this.offerings(general), ...this.#listAbsentReviewers(general, needs)];
+    const host = parseForgeHost(subject);
+    // Other nodes would take the host for an owner on GitHub. Scripts may name repositories on any other host.
+    const isConnected = host !== undefined && this.#forgeHosts.has(host);
+    const all = isConnected ? known.filter((each) => hasForgeAccess(each, subject)) : known;
+    const mark = (able: readonly Offering[]) => (needs === undefined ? able : markUnfit(able, needs, this.org));
+    if (isQuestionSubject(eventId)) return this.#preferTools(mark(all.filter(({ knowsAsking }) => knowsAsking)));
+    if (isQuestion && canAnswerQuestions(general)) return mark(all.filter(({ answersQuestions }) => answersQuestions));
+    // compat: 17d5b54b cannot prove findings.
+    if (needs?.isProof) return mark(all.filter(({ proves }) => proves));
+    return mark(parseRequestingOrg(eventId) === undefined ? all : all.filter(({ opensTexts }) => opensTexts));
+  }
+
+  /**
+   * The check does not accept fixed rules while a model is on record, however long its node has been absent. So if no
+   * other node has a model, a review waits for that node even after its card has expired.
+   */
+  #listAbsentReviewers(general: string, needs: TaskNeeds | undefined): readonly Offering[] {
+    if (!needs?.isOnPull || this.#listOfferings(general).some(({ hasModel }) => hasModel)) return [];
+    const expired = this.#listAbsent(general, (age) => age >= CARD_TTL_MS).filter(({ hasModel }) => hasModel);
+    return expired.length > 0 && this.isReviewer(general) ? expired : [];
   }
 
   /** Questions are about what a cluster's tools can see, so nodes without tools answer only if no other node can. */
-  #filterForQuestion(offerings: readonly Offering[]): readonly Offering[] {
-    const able = offerings.filter(({ knowsAsking }) => knowsAsking === true);
+  #preferTools(able: readonly Offering[]): readonly Offering[] {
     const seeing = able.filter((each) => each.hasTools === true && this.canTake(each));
     return able.filter((each) => each.hasTools === true || seeing.every(({ cluster }) => cluster !== each.cluster));
   }
@@ -168,7 +201,10 @@ export class ClusterView {
       this.#listAliases(general).flatMap((name) => {
         const available = this.offerings(name).filter((each) => this.canTake(each));
         if (name !== general) return available.map((each) => `${name} in ${each.cluster}`);
-        return available.flatMap((each) => [formatTarget(each), ...listEquipment(each)]);
+        // Tasks may wait for such a node, which can return without its equipment.
+        const away = this.offerings(name).filter(({ state }) => state === 'away');
+        const awaited = away.flatMap(listEquipment).map((each) => `away: ${each}`);
+        return [...available.flatMap((each) => [formatTarget(each), ...listEquipment(each)]), ...awaited];
       });
     return new Map([...generals].map((general) => [general, [...new Set(listTargets(general))].sort().join(' ')]));
   }
@@ -229,14 +265,23 @@ export class ClusterView {
     this.#readRosterIfStale();
     const known = this.#offeringCache.get(general);
     if (known !== undefined) return known;
-    const present = [...this.#members.values()].flatMap((member) => this.#fromMember(member, general));
-    const absent = [...this.#cards.values()]
-      .filter(({ card, at }) => !this.#members.has(card.peer) && this.#parts.runtime.wall() - at < CARD_TTL_MS)
-      .flatMap(({ card }) => this.#fromCard(card, general));
-    // A node whose names form no valid slot id cannot get work. The configuration refuses such names.
-    const all = [...present, ...absent].filter(({ cluster }) => isSlot(general, cluster));
+    const present = [...this.#members.values()]
+      .filter(({ peer, live }) => live || !isForgotten(peer, this.#parts.tables))
+      .flatMap((member) => this.#fromMember(member, general))
+      // A node whose names form no valid slot id cannot get work. The configuration refuses such names.
+      .filter(({ cluster }) => isSlot(general, cluster));
+    const all = [...present, ...this.#listAbsent(general, (age) => age < CARD_TTL_MS)];
     this.#offeringCache.set(general, all);
     return all;
+  }
+
+  /** Returns the nodes that are known only by their cards. */
+  #listAbsent(general: string, hasAge: (milliseconds: number) => boolean): readonly ReportedOffering[] {
+    const { runtime, tables } = this.#parts;
+    return [...this.#cards.values()]
+      .filter(({ card, at }) => !this.#members.has(card.peer) && hasAge(runtime.wall() - at))
+      .flatMap(({ card }) => this.#fromCard(card, general))
+      .filter(({ peer, cluster }) => isSlot(general, cluster) && !isForgotten(peer, tables));
   }
 
   #fromMember(member: Member, general: string): ReportedOffering[] {
@@ -268,7 +313,7 @@ export class ClusterView {
     ];
   }
 
-  #staticFields(card: NodeCard, { name: general, specialisations, own }: OfferedGeneral) {
+  #staticFields(card: NodeCard, { name: general, specialisations, own, usesTools }: OfferedGeneral) {
     const { peer, name, cluster, region, org, tools = [], models, asksGitHub, forges } = card;
     const { opensTexts, knowsAsking, answersQuestions } = card;
     const status = getRow(this.#parts.tables, 'generals', tableKey(cluster, general))?.status ?? 'active';
@@ -289,6 +334,17 @@ export class ClusterView {
       asksGitHub,
       forges,
       own,
+      usesTools,
+      ...this.#describeEquipment(card),
+    };
+  }
+
+  #describeEquipment({ peer, models, sandbox, writes = [], knowsCodes }: NodeCard) {
+    return {
+      hasModel: models === undefined ? hasNodeRecordedModel(peer, this.#parts.tables) || undefined : models.length > 0,
+      hasSandbox: sandbox,
+      writesComments: writes.includes('comment'),
+      hidesForge: knowsCodes === undefined && models === undefined,
     };
   }
 }
@@ -303,10 +359,11 @@ function formatTarget({ cluster, opensTexts, knowsAsking, answersQuestions }: Of
   return answersQuestions === true ? `${build} with answers` : build;
 }
 
-/** A cluster's first node with a model, a forge or proofs counts as a change for the tasks that wait for one. */
-function listEquipment({ cluster, models = [], forges = [], asksGitHub, proves }: Offering): string[] {
-  const equipment = [...models, ...forges, ...(asksGitHub ? ['GitHub'] : []), ...(proves ? ['proofs'] : [])];
-  return equipment.map((each) => `${each} in ${cluster}`);
+/** A cluster's first node with some combination of equipment counts as a change for the tasks that wait for one. */
+function listEquipment({ cluster, models = [], forges = [], ...offering }: Offering): string[] {
+  const flags = ['asksGitHub', 'proves', 'hasModel', 'hasSandbox', 'hasTools', 'writesComments'] as const;
+  const equipment = [...models, ...forges, ...flags.filter((flag) => offering[flag])];
+  return equipment.length === 0 ? [] : [`${equipment.join('+')} in ${cluster}`];
 }
 
 function isSlot(general: string, cluster: string): boolean {

@@ -155,6 +155,12 @@ export class EventFlow {
     scheduler.wake();
   }
 
+  /** Decides again about all events that wait for a general, because the node that they wait for may have changed. */
+  reconsiderAwaited(): void {
+    this.#openings.clear();
+    this.refresh();
+  }
+
   async #resume(): Promise<void> {
     try {
       for (const id of await this.#loadOpenIds()) {

@@ -241,6 +241,7 @@ export class EventWorker {
         task,
         {
           ...(head && !isReview && { head }),
+          needs: history.event && this.#parts.planner.needsOf(history.event, task.general, model),
           deadlines: () => ({
             giveUpAt: this.#retryDeadline(event, task, history),
             abandonAt: this.#abandonDeadline(history, task.retried?.at),

@@ -304,7 +304,7 @@ export class Orchestrator {
   }
 
   #onCommit(entries: readonly CommittedRecord[]): void {
-    let isStatusNew = false;
+    let hasNodeChanged = false;
     this.#detectRivalOwner(entries);
     const ended = this.#flow.closeSettled(listSettledIds(entries));
     for (const entry of entries) this.#pendingReviews.onCommit(entry);
@@ -318,7 +318,7 @@ export class Orchestrator {
       const eventId = getRecordEventId(record);
       if (eventId !== undefined && !ended.has(eventId)) this.#flow.applyRecord(eventId, position, record);
       if (record.type === 'card') this.#clusterView.addCard(record.card, record.at);
-      if (record.type === 'general-status') isStatusNew = true;
+      if (record.type === 'general-status' || record.type === 'node-forgotten') hasNodeChanged = true;
       // The decision about the event may have waited for this answer.
       if (record.type === 'action' && ANSWER_TYPES.includes(record.actionType))
         this.#flow.change(record.eventId, () => undefined);
@@ -328,7 +328,7 @@ export class Orchestrator {
         if (record.review !== undefined) this.#reconsider(record);
       }
     }
-    if (isStatusNew) this.#flow.refresh();
+    if (hasNodeChanged) this.#flow.reconsiderAwaited();
   }
 
   /** A node that begins at a floor knows the older records of an open event only from their copies (L10). */

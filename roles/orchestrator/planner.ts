@@ -1,12 +1,10 @@
 import type { RouteTestView } from '../../protocols/api/operator.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
-import { hasTrait } from '../../protocols/generals.ts';
 import type { SlotId } from '../../protocols/ids.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
 import type { DistributionRecord } from '../../protocols/records/record.ts';
 import { timestamp } from '../../protocols/time.ts';
-import { asksForProofs } from '../policy/proof.ts';
-import { getHeadToReview, parseReviewCommand, type ReviewedHead } from '../policy/review.ts';
+import { getHeadToReview, parseReviewCommand, parseReviewRetry, type ReviewedHead } from '../policy/review.ts';
 import { getTrustLevel } from '../policy/trust.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -24,6 +22,7 @@ import {
 } from './routing/distribution.ts';
 import type { RouteLearner } from './routing/learning/route-learner.ts';
 import type { MeshView } from './routing/mesh-view.ts';
+import type { TaskNeeds } from './routing/needs.ts';
 import { createSharingCheck } from './routing/partners.ts';
 import { type Demand, type RoutingResult, routeEvent } from './routing/routes.ts';
 import type { RouteRule } from './routing/rule.ts';
@@ -119,6 +118,11 @@ export class Planner {
     return endWaiting(previous, timestamp(this.#parts.runtime), ended);
   }
 
+  /** @param model the model of a route's variant */
+  needsOf(event: MeshEvent, general: string, model?: string): TaskNeeds {
+    return this.#parts.clusterView.needsOf(event, general, { clusterLabel: this.#options.clusterLabel, model });
+  }
+
   /** Dry run: returns what `decideFirst` would decide now, without changing any state. */
   test(event: MeshEvent): RouteTestView {
     const routing = this.#route(event, this.#parts.people?.findDevelopment(event));
@@ -152,17 +156,19 @@ export class Planner {
     );
     // Most replies are not for the mesh, so none waits for a general that no node offers.
     const demands = routing.demands.filter(
-      (demand) => !this.#isQuestion(demand) || clusterView.eligibleOfferings(event, demand.general, true).length > 0,
+      (demand) =>
+        !this.#isQuestion(demand) ||
+        clusterView.eligibleOfferings(event, demand.general, { isQuestion: true }).length > 0,
     );
     const narrow = (demand: Demand) => narrowAlertBroadcast(demand, event, this.#buildOutlook(event), this.#options);
     return { ...routing, demands: this.#resolveOneOf(isMonitoringAlert(event) ? demands.map(narrow) : demands, event) };
   }
 
   #place(demands: readonly Demand[], event: MeshEvent, isQuestion?: boolean): Placement {
-    const view = this.#buildOutlook(event, isQuestion);
-    return isMonitoringAlert(event)
-      ? planAlertPlacement(demands, event, view, this.#options)
-      : planPlacement(demands, event.subject, view);
+    const view = this.#buildOutlook(event, isQuestion, demands);
+    if (isMonitoringAlert(event)) return planAlertPlacement(demands, event, view, this.#options);
+    const isRetry = parseReviewRetry(event) !== undefined;
+    return planPlacement(isRetry ? demands.map((each) => unpinIfUnfit(each, view)) : demands, event.subject, view);
   }
 
   #hasQuestion({ demands }: RoutingResult): boolean {
@@ -181,8 +187,8 @@ export class Planner {
     if (alternatives.length === 0) return demands;
     const { clusterView } = this.#parts;
     const isAvailable = (demand: Demand) =>
-      clusterView
-        .eligibleOfferings(event, demand.general, this.#isQuestion(demand))
+      this.#buildOutlook(event, this.#isQuestion(demand))
+        .offerings(demand.general)
         .some((each) => clusterView.canTake(each));
     const chosen =
       alternatives.find((demand) => isAvailable(demand) && clusterView.canComment(demand.general)) ??
@@ -211,13 +217,11 @@ export class Planner {
     };
   }
 
-  #buildOutlook(event: MeshEvent, isQuestion = false): MeshView {
+  #buildOutlook(event: MeshEvent, isQuestion = false, demands: readonly Demand[] = []): MeshView {
     const { clusterView, isShared } = this.#parts;
     const listOfferings = (general: string) => {
-      const offerings = clusterView.eligibleOfferings(event, general, isQuestion);
-      // compat: 17d5b54b cannot prove findings.
-      const isProof = hasTrait(general, 'develops') && asksForProofs(event);
-      return isProof ? offerings.filter(({ proves }) => proves) : offerings;
+      const needs = this.needsOf(event, general, demands.find((each) => each.general === general)?.model);
+      return clusterView.eligibleOfferings(event, general, { isQuestion, needs });
     };
     return {
       isShared: isShared && ((org, general) => isShared(org, general, event)),
@@ -234,6 +238,13 @@ export class Planner {
       if (strategy === 'round_robin') this.#cursors.set(general, (this.#cursors.get(general) ?? 0) + 1);
     }
   }
+}
+
+/** A review is retried in its cluster, unless only other clusters can do it (W13). */
+function unpinIfUnfit(demand: Demand, view: MeshView): Demand {
+  const fit = view.offerings(demand.general).filter(({ missing }) => missing === undefined);
+  const isStuck = fit.length > 0 && !fit.some(({ cluster }) => demand.clusters?.includes(cluster));
+  return isStuck ? { ...demand, clusters: undefined } : demand;
 }
 
 function toReviewedHead(pull: ReviewSnapshot['pull']): ReviewedHead | undefined {

@@ -109,6 +109,7 @@ const ROUTES: readonly RouteCase[] = [
   },
   { method: 'POST', path: OPERATOR_API.auditFeed.path, body: { since: 7 }, gives: { cursor: { since: 7 } } },
   { path: `${OPERATOR_API.lessons.path}?repository=acme/api`, gives: [{ repository: 'acme/api' }] },
+  { method: 'POST', path: OPERATOR_API.forgetNode.path, body: { node: 'gone' }, gives: [{ name: 'gone' }] },
   { method: 'POST', path: OPERATOR_API.forgetLesson.path, body: { id: '0123abcd' }, gives: { id: '0123abcd' } },
   { path: `${OPERATOR_API.experiments.path}?since=2023-11-01`, gives: { since: '2023-11-01', experiments: [] } },
   { path: `${OPERATOR_API.outcomes.path}?by=language`, gives: { by: 'language', total: { fixedShare: 0.25 } } },

@@ -293,6 +293,7 @@ export function operatorApi(): FakeOperator {
       ),
     peers: async () => buildPeerViews(members, card.peer, 0),
     doctor: async () => [{ name: 'clock', state: 'ok', about: 'in sync with the other nodes' }],
+    forgetNode: async ({ node }) => [{ peer: peerNamed(node), name: node }],
     ping: async (peer) => {
       if (peer !== 'boss') throw new MeshError('not-found', { what: 'peer', id: peer });
       return { peer: peerNamed('boss'), name: 'boss', rttMs: 1 };

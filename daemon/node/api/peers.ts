@@ -1,5 +1,6 @@
 import type { PeerView } from '../../../protocols/api/operator.ts';
 import { isMissingRevocations } from '../../../roles/operator/concerns/revocations.ts';
+import { forgetNode } from '../../../roles/operator/forget-node.ts';
 import { attachLinks, buildForeignViews, type LinkFacts, toAbsentView } from '../../../roles/operator/peer-views.ts';
 import { pingPeer } from '../../../roles/operator/ping.ts';
 import type { Queries } from '../../../roles/operator/queries.ts';
@@ -9,13 +10,14 @@ import type { Core } from '../core.ts';
 import { collectRevocationFacts, describeCredential, listLoggedNodes } from '../orgs/org-nodes.ts';
 
 /** Lists the nodes of the mesh and how this one reaches them. */
-export function composePeers(core: Core, queries: Queries): Pick<OperatorApi, 'peers' | 'ping'> {
-  const { mesh, runtime } = core;
+export function composePeers(core: Core, queries: Queries): Pick<OperatorApi, 'peers' | 'ping' | 'forgetNode'> {
+  const { mesh, runtime, replica, roster } = core;
   return {
     peers: async ({ all = false }) => {
       const own = await listOwnNodes(core, queries, all);
       return attachLinks([...own, ...buildForeignViews(mesh.foreign(), runtime.monotonic())], await listLinks(core));
     },
+    forgetNode: (request) => forgetNode(request, { journal: replica, tables: replica.tables, runtime, roster }),
     ping: (target) => pingPeer(target, queries.peers(), (peer) => mesh.ping(peer)),
   };
 }

@@ -17,6 +17,7 @@ export type RepositoryAccess = Pick<HandlerParts, 'search' | 'git' | 'workspaces
 
 interface RepositoryAccessParts {
   readonly platform: Platforms;
+  readonly sandbox: Sandbox | undefined;
   readonly runtime: Runtime;
   readonly redact: Redact;
 }
@@ -27,7 +28,7 @@ interface RepositoryAccessParts {
  */
 export async function composeRepositoryAccess(
   config: Config,
-  { platform: { of, client }, runtime, redact }: RepositoryAccessParts,
+  { platform: { of, client }, sandbox, runtime, redact }: RepositoryAccessParts,
 ): Promise<RepositoryAccess> {
   if (client === undefined) return {};
   const { CloneCache } = await import('../../workspace/reader/clone-cache.ts');
@@ -37,7 +38,6 @@ export async function composeRepositoryAccess(
     { credentials: (repository) => client.git.credentials(repository, 'read'), clock: runtime },
   );
   const { search, git, syntax } = await composeCodeReaders(config, clones, { runtime, redact });
-  const sandbox = await composeSandbox(config, runtime.log);
   if (sandbox === undefined) return { search, git, syntax };
   const { GitWorkspaces } = await import('../../workspace/git-workspaces.ts');
   const workspaces = new GitWorkspaces(

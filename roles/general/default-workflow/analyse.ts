@@ -27,6 +27,7 @@ import { assessCompleteness, buildFinalAnswer, MAX_BATCHES, MAX_REVIEW_BYTES, wi
 import { type AnalysisPrompt, buildPrompt, listToolSpecs } from './prompt.ts';
 import { markCheckPending } from './publish.ts';
 import type { AnalysisState } from './state.ts';
+import { NO_DIFF } from './unread-diff.ts';
 
 /** The next step of the loop, or with `analysis` its result. */
 export type ThinkResult = { readonly transcript: AnalysisState; readonly actions?: readonly AuditedAction[] } & (
@@ -130,8 +131,7 @@ function toAnalysisWithoutDiff(
   const analysis = { engine: 'model', model: turn.model, usage: turn.transcript.usage } as const;
   if (!isReview) return { ...analysis, answer: fitAnswer(answer) };
   const { settled: _, ...unsettled } = answer;
-  const problem = 'this node has no access to the forge, or the forge denied access to the diff';
-  return { ...analysis, answer: fitAnswer(unsettled), incomplete: { state: 'not-done', cause: 'diff', problem } };
+  return { ...analysis, answer: fitAnswer(unsettled), incomplete: NO_DIFF };
 }
 
 /** Ends with the batches that were answered, or with rules if there is none. */
@@ -151,6 +151,7 @@ async function concludeReview(
     engine: 'model',
     model: batches.model,
     usage,
+    ...(reviewing && incomplete?.state !== 'not-done' && { read: 'model' }),
     ...(incomplete && { incomplete: { ...incomplete, ...(stop && { problem: stop.reason }) } }),
     ...(skipped.length > 0 && { skipped }),
     ...(caveats.length > 0 && { caveats: [...caveats] }),

@@ -31,6 +31,7 @@ import { describeDirectory } from './asking/directory-text.ts';
 import { adaptToQuestion, withAskTool, withInheritedBudget } from './asking/step.ts';
 import { needsCheckpoint, PUBLISHED_ELSEWHERE, performPlan, planApproval, planEffects } from './publish.ts';
 import { type AnalysisState, decodeState } from './state.ts';
+import { markUnreadDiff, startWithoutForge } from './unread-diff.ts';
 
 /**
  * Default workflow of a general: think, call tools, think again, answer, publish the answer. Each model turn is
@@ -52,7 +53,8 @@ export function createDefaultWorkflow(parts: AgentParts): Workflow<AnalysisState
 async function askModel(before: AnalysisState, initial: StepContext): Promise<StepResult<AnalysisState>> {
   const { manifest, trust } = initial;
   if (!manifest.trust.includes(trust)) return completeWithAnswer(before, toUntrustedAnalysis(initial), initial);
-  const start = before.turns === 0 && before.reviewing === undefined ? await startReview(initial) : undefined;
+  const isNew = before.turns === 0 && before.reviewing === undefined;
+  const start = isNew ? ((await startReview(initial)) ?? (await startWithoutForge(initial))) : undefined;
   // Leaves no visible trace, not even a check.
   if (start?.skip !== undefined && start.reviewing === undefined) {
     return { end: { ...createNoteAnalysis(start.skip), ...(start.leftOut && { leftOut: start.leftOut }) } };
@@ -63,7 +65,9 @@ async function askModel(before: AnalysisState, initial: StepContext): Promise<St
   if (start?.skip !== undefined) return completeWithAnswer(transcript, createNoteAnalysis(start.skip), step);
   const withheld = await withholdIfExclusionsUnknown(transcript, step);
   if (withheld !== undefined) return completeWithAnswer(transcript, withheld, step);
-  if (parts.model === undefined) return completeWithAnswer(transcript, await answerOffline(step), step);
+  const conclude = async (state: AnalysisState, analysis: Analysis) =>
+    completeWithAnswer(state, await markUnreadDiff(analysis, state.reviewing, step), step);
+  if (parts.model === undefined) return conclude(transcript, await answerOffline(step));
   const opened =
     transcript.turns === 0
       ? await openTranscript(transcript, step)
@@ -71,7 +75,7 @@ async function askModel(before: AnalysisState, initial: StepContext): Promise<St
   const thought = await analyse(opened, withInheritedBudget(step, opened), parts.model);
   const next =
     'analysis' in thought
-      ? completeWithAnswer(thought.transcript, thought.analysis, step)
+      ? await conclude(thought.transcript, thought.analysis)
       : { to: thought.to, state: thought.transcript };
   return { ...next, actions: thought.actions };
 }

@@ -15,7 +15,7 @@ const TRANSIENT_CAUSES: ReadonlySet<string> = new Set(['model', 'answer', 'budge
 /** Schedules the retry of an incomplete review (W10), unless the failure is permanent. */
 export function withRetry(
   analysis: Analysis,
-  { isUnconfirmed }: ReviewSession,
+  { isUnconfirmed }: Pick<ReviewSession, 'isUnconfirmed'>,
   { task, parts }: StepContext,
 ): Analysis {
   const { incomplete } = analysis;

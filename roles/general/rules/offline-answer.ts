@@ -1,10 +1,11 @@
 import { plural } from '../../../lib/plural.ts';
 import type { IncompleteCause } from '../../../protocols/work/incomplete.ts';
+import { fitAnswer } from '../../policy/fit-answer.ts';
 import type { Listing } from '../../ports/forge/forge.ts';
 import { maskSecrets } from '../../text/secrets/redact.ts';
 import type { StepContext } from '../context/step-context.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
-import { fetchChangedFiles } from '../diff/changed-files.ts';
+import { fetchChangedFiles, findSkipReason, lacksPatch } from '../diff/changed-files.ts';
 import type { Analysis } from '../workflow/analysis.ts';
 import type { ChangeUnderReview, LineFinding } from './facts/change.ts';
 import { ALL_FACT_TOPICS, type FactTopic, findFacts, selectFullTextFiles } from './facts/facts.ts';
@@ -33,27 +34,68 @@ export async function answerOffline(step: StepContext, failure?: FallbackReason)
   const cause = failure?.cause;
   // Noise matters only in public answers: a client with a direct request has asked for everything.
   const isPublic = task.assignment !== undefined && task.event.repository !== '';
-  if (offline === 'all' || !isPublic) return { ...analyseOffline(task, failure), ...markNotDone(cause) };
-  const facts = offline === 'off' ? [] : await loadChangeFacts(step);
-  const findings = facts?.map(maskFact) ?? [];
-  const why = formatFallbackCause(failure);
-  const summary = facts === undefined ? 'fixed rules could not read the diff' : describeFacts(findings, step);
-  const what = offline === 'off' ? 'fixed rules are disabled on this node (effects.offline)' : summary;
+  if (!isPublic) return { ...analyseOffline(task, failure), ...markNotDone(cause) };
+  if (offline === 'all') return answerWithEverything(step, failure);
+  const scan = offline === 'off' ? DISABLED : await scanChange(step);
   return {
-    answer: { summary: `${why}: ${what}.`, findings, recommendations: [], confidence: 0.5 },
+    answer: {
+      summary: `${formatFallbackCause(failure)}: ${scan.summary}.`,
+      findings: scan.findings,
+      recommendations: [],
+      confidence: 0.5,
+    },
     ...describeFallback(failure),
-    ...markNotDone(cause ?? (offline === 'off' ? 'no-model' : facts === undefined ? 'diff' : undefined)),
+    ...scan.coverage,
+    ...markNotDone(cause),
   };
+}
+
+/** What the rules found in the changed lines, and how many of these they saw. */
+interface Scan {
+  readonly summary: string;
+  readonly findings: LineFinding[];
+  readonly coverage?: Pick<Analysis, 'read' | 'incomplete'>;
+}
+
+const DISABLED: Scan = {
+  summary: 'fixed rules are disabled on this node (effects.offline)',
+  findings: [],
+  coverage: markNotDone('no-model'),
+};
+
+/** The observations about the event are no review of its lines, so a pull request without a model gets both. */
+async function answerWithEverything(step: StepContext, failure: FallbackReason | undefined): Promise<Analysis> {
+  const observed = analyseOffline(step.task, failure);
+  if (failure !== undefined || !step.toolContext.isPullRequest) return { ...observed, ...markNotDone(failure?.cause) };
+  const { findings, coverage } = await scanChange(step);
+  const answer = { ...observed.answer, findings: [...findings, ...observed.answer.findings] };
+  return { ...observed, answer: fitAnswer(answer), ...coverage };
 }
 
 function markNotDone(cause: IncompleteCause | undefined): Pick<Analysis, 'incomplete'> {
   return cause === undefined ? {} : { incomplete: { state: 'not-done', cause } };
 }
 
-function describeFacts({ length }: readonly LineFinding[], step: StepContext): string {
-  if (!hasOpenChange(step)) return 'fixed rules check only pushes and open pull requests';
-  if (length === 0) return 'fixed rules found nothing in the changed lines';
-  return `fixed rules found ${plural(length, 'problem')} in the changed lines, and nothing else was reviewed`;
+async function scanChange(step: StepContext): Promise<Scan> {
+  const { forge, isPullRequest, signal } = step.toolContext;
+  const topics = TOPICS_BY_GENERAL[step.task.general.name] ?? ALL_FACT_TOPICS;
+  if (!hasOpenChange(step)) return { summary: 'fixed rules check only pushes and open pull requests', findings: [] };
+  if (topics.length === 0) return { summary: 'this general has no fixed rules for changed lines', findings: [] };
+  // Whether that leaves the review undone depends on the other nodes, which the workflow knows.
+  if (forge === undefined)
+    return { summary: 'fixed rules did not read the diff, because this node has no forge credential', findings: [] };
+  const change = await unlessRefused(loadChange(step, forge), signal);
+  if (change === undefined)
+    return { summary: 'fixed rules could not read the diff', findings: [], coverage: markNotDone('diff') };
+  const findings = findFacts(change, topics).map(maskFact);
+  const isPartial = change.isCut || change.files.some((file) => lacksPatch(file) && findSkipReason(file) === undefined);
+  const lines = isPartial ? 'the part of the diff that they could read' : 'the changed lines';
+  const summary =
+    findings.length === 0
+      ? `fixed rules found nothing in ${lines}`
+      : `fixed rules found ${plural(findings.length, 'problem')} in ${lines}, and nothing else was reviewed`;
+  const gap = isPartial && markNotDone(change.isCut ? 'size' : 'diff');
+  return { summary, findings, coverage: { ...(isPullRequest && { read: 'rules' }), ...gap } };
 }
 
 function hasOpenChange({ task, toolContext }: StepContext): boolean {
@@ -65,21 +107,12 @@ function maskFact({ title, detail, ...rest }: LineFinding): LineFinding {
   return { ...rest, title: maskSecrets(title), detail: maskSecrets(detail) };
 }
 
-/** Undefined if the forge denies access. */
-async function loadChangeFacts(step: StepContext): Promise<readonly LineFinding[] | undefined> {
-  const { task, toolContext } = step;
-  const topics = TOPICS_BY_GENERAL[task.general.name] ?? ALL_FACT_TOPICS;
-  if (toolContext.forge === undefined || topics.length === 0 || !hasOpenChange(step)) return [];
-  const change = await unlessRefused(loadChange(step, toolContext.forge), toolContext.signal);
-  return change && findFacts(change, topics);
-}
-
 async function loadChange(
   { task, toolContext }: StepContext,
   forge: NonNullable<StepContext['toolContext']['forge']>,
-): Promise<ChangeUnderReview> {
+): Promise<ChangeUnderReview & { readonly isCut: boolean }> {
   const { repository, ref, signal } = toolContext;
-  const { items: files } = await fetchChangedFiles(toolContext, forge);
+  const { items: files, cut: isCut } = await fetchChangedFiles(toolContext, forge);
   const none: Listing<string> = { items: [], cut: false };
   const { items: paths } = files.length === 0 ? none : await forge.paths({ repository, ref }, signal);
   const texts = new Map<string, string>();
@@ -87,5 +120,5 @@ async function loadChange(
     const file = await forge.file({ repository, path, ref }, signal);
     if (file?.cut === false) texts.set(path, file.text);
   }
-  return { title: task.event.data.pullRequest?.title, files, paths, texts };
+  return { title: task.event.data.pullRequest?.title, files, paths, texts, isCut };
 }

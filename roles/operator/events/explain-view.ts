@@ -28,6 +28,8 @@ export interface ExplainFacts {
   readonly runs?: readonly RunLine[];
   /** Returns, for each node with this general, its open circuit, or undefined if it accepts work. */
   readonly circuitsOf?: (general: string) => readonly (CircuitStatus | undefined)[];
+  /** Says which nodes a task waits for, if all that can do it are down. */
+  readonly describeWait?: (task: Task) => string | undefined;
   /** Tasks that wait for a person. */
   readonly awaited?: ReadonlyMap<SlotId, NonNullable<TaskView['awaits']>>;
   /** Tasks that have asked other generals. */
@@ -121,7 +123,8 @@ function toTaskView(task: Task, facts: ExplainFacts): TaskView {
   const { offers, runs = [] } = facts;
   const { slot, general, state, plan, accepted, attempts, effects, done, dead, superseded, handedBack, round } = task;
   const { rule, strategy, priority } = plan;
-  const fix = findFix(task);
+  const wait = facts.describeWait?.(task);
+  const fix = wait === undefined ? findFix(task) : `The task is ${wait}.`;
   const postponedUntil = getRetryTime(task);
   const waits = findWaitReason(task, facts);
   const run = runs.find((each) => each.slot === slot);

@@ -3,11 +3,11 @@ import type { PeerId } from '../../../protocols/ids.ts';
 import { type EventHistory, findLastFailure, getRetryTime, type Task } from '../../replica/tables/event-history.ts';
 
 /** Returns one line for each slot of an event, then one for each general that no node offers. */
-export function buildTaskLines(history: EventHistory): TaskLine[] {
+export function buildTaskLines(history: EventHistory, describeWait?: (task: Task) => string | undefined): TaskLine[] {
   const { event, distribution, receivedAt = 0 } = history;
   if (event === undefined || distribution === undefined) return [];
   const eventFields = { eventId: history.eventId, kind: event.kind, subject: event.subject };
-  const tasks = history.tasks.map((task) => toTaskLine(task, eventFields, distribution.at));
+  const tasks = history.tasks.map((task) => toTaskLine(task, eventFields, distribution.at, describeWait?.(task)));
   const waiting = distribution.waiting.map(({ general, cluster, reason, priority }) => ({
     ...eventFields,
     slot: cluster === undefined ? general : `${general}@${cluster}`,
@@ -28,10 +28,10 @@ export function isOpenLine({ state }: TaskLine): boolean {
 
 type EventFields = Pick<TaskLine, 'eventId' | 'kind' | 'subject'>;
 
-function toTaskLine(task: Task, eventFields: EventFields, decidedAt: number): TaskLine {
+function toTaskLine(task: Task, eventFields: EventFields, decidedAt: number, wait?: string): TaskLine {
   const { slot, general, state, plan, attempts } = task;
   const node = findLastNode(task);
-  const note = formatNote(task);
+  const note = wait ?? formatNote(task);
   const nextAttemptAt = getRetryTime(task);
   return {
     ...eventFields,

@@ -5,7 +5,7 @@ import type { Journal } from '../../ports/store/journal.ts';
 import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { loadEventHistory } from '../../replica/queries/event-histories.ts';
 import type { ReviewStateParts } from '../../replica/queries/review-state.ts';
-import type { EventHistory } from '../../replica/tables/event-history.ts';
+import type { EventHistory, Task } from '../../replica/tables/event-history.ts';
 import { eachRow, getRow } from '../../replica/tables/rows.ts';
 import { type KeyedItem, paginate, sortAfter } from '../paging.ts';
 import { listReviewLines } from '../reviews/review-lines.ts';
@@ -14,6 +14,8 @@ import { buildTaskLines, isOpenLine } from './task-lines.ts';
 export interface TaskListParts {
   readonly journal: Journal;
   readonly tables: Tables;
+  /** Says which nodes a task waits for, if all that can do it are down. */
+  readonly describeWait?: (task: Task) => string | undefined;
 }
 
 export type TasksFilter = TasksQuery & { readonly limit: number };
@@ -40,7 +42,8 @@ export function listTasksAndReviews(
 }
 
 function iterateTasks(filter: TasksFilter, after: string, parts: TaskListParts, maxEvents?: number) {
-  const toLines = (history: EventHistory) => buildTaskLines(history).filter((line) => isWanted(line, filter));
+  const toLines = (history: EventHistory) =>
+    buildTaskLines(history, parts.describeWait).filter((line) => isWanted(line, filter));
   return iterateOpenEventLines(toLines, after, parts, maxEvents);
 }
 

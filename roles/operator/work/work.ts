@@ -26,7 +26,8 @@ export function createWorkApi({ queries, routing, ...logs }: WorkParts): Handler
   const letters = new DeadLetters({ ...logs, findEvent: (id) => queries.findEvent(id) });
   const retries = { ...logs, letters, mayWriteEvents: routing.mayWriteEvents };
   return {
-    tasks: async (filter) => mapPage(await listTasksAndReviews(filter, logs), queries.withNodeName),
+    tasks: async (filter) =>
+      mapPage(await listTasksAndReviews(filter, { ...logs, describeWait: queries.describeWait }), queries.withNodeName),
     deadLetters: (filter) => letters.list(filter),
     locks: ({ repository }) => loadLocks(repository, logs.tables),
     retry: ({ id, slot }) =>

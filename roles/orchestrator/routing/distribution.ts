@@ -4,6 +4,7 @@ import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { borrowedName } from '../../../protocols/orgs/lent-work.ts';
 import type { Candidate, DistributionRecord, SlotPlan } from '../../../protocols/records/record.ts';
 import { type Strategy, StrategySchema } from '../../../protocols/work/dispatch.ts';
+import { describeAwaitedNodes } from '../../policy/awaited-nodes.ts';
 import { parsePriority } from '../../policy/priority.ts';
 import { NOBODY_OFFERS } from '../../policy/review.ts';
 import type { MeshView } from './mesh-view.ts';
@@ -80,9 +81,11 @@ function formatWaitReason(offerings: readonly Offering[], candidates: readonly C
   if (candidates.length === 0) return NOBODY_OFFERS;
   const nameOf = (candidate: Candidate) =>
     offerings.find(({ peer }) => peer === candidate.peer)?.node ?? candidate.peer;
-  return candidates
-    .map((candidate) => `${nameOf(candidate)} in ${candidate.cluster} is ${candidate.reason}`)
-    .join('; ');
+  const reasons = candidates.map((candidate) => `${nameOf(candidate)} in ${candidate.cluster} is ${candidate.reason}`);
+  const isAway = ({ peer }: Candidate) => offerings.some((each) => each.peer === peer && each.state === 'away');
+  const away = candidates.filter((each) => each.missing === undefined && isAway(each));
+  const awaited = describeAwaitedNodes(away.map(nameOf), candidates);
+  return [...reasons, ...(awaited === undefined ? [] : [awaited])].join('; ');
 }
 
 export interface FirstDecision {
@@ -153,7 +156,7 @@ function parseStrategy(text: string): Strategy {
 
 /**
  * Repeats a decision because new nodes have appeared: adds slots that had to wait and nodes that were not ranked. Slots
- * in `taken` (in progress or ended) are unchanged. Returns undefined if the new decision would add nothing.
+ * in `taken` (in progress or ended) are unchanged. Returns undefined if the new decision would change nothing.
  */
 export function reviseDistribution(
   previous: DistributionRecord,
@@ -166,8 +169,9 @@ export function reviseDistribution(
     return revised !== undefined && !taken.has(old.slot) && hasNewCandidate(old, revised) ? revised : old;
   });
   const added = placement.slots.filter(({ slot }) => !previous.slots.some((old) => old.slot === slot));
-  if (added.length === 0 && retained.every((plan) => previous.slots.includes(plan))) return undefined;
   const slots = [...retained, ...added];
+  const isUnchanged = added.length === 0 && retained.every((plan) => previous.slots.includes(plan));
+  if (isUnchanged && !previous.waiting.some((each) => isObsolete(each, placement))) return undefined;
   return {
     ...previous,
     at: times.at,
@@ -178,6 +182,12 @@ export function reviseDistribution(
       (each) => !slots.some(({ slot }) => slot === buildSlotId(each.general, each.cluster)),
     ),
   };
+}
+
+/** True if a broadcast no longer includes the cluster, for example because it cannot do the work. */
+function isObsolete({ general, cluster }: Placement['waiting'][number], { slots, waiting }: Placement): boolean {
+  const clusters = [...slots, ...waiting].flatMap((each) => (each.general === general ? (each.cluster ?? []) : []));
+  return cluster !== undefined && clusters.length > 0 && !clusters.includes(cluster);
 }
 
 function hasNewCandidate(old: SlotPlan, revised: SlotPlan): boolean {

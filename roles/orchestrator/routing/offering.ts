@@ -42,6 +42,15 @@ export interface Offering extends ForgeAccess {
   readonly models?: readonly string[];
   /** The model that the task needs, if the node does not have it. */
   readonly lackedModel?: string;
+  /** compat: b05bbc6 does not announce its models, so this is undefined until a model has answered there. */
+  readonly hasModel?: boolean;
+  /** compat: 78c75dc7 does not announce it. */
+  readonly hasSandbox?: boolean;
+  readonly writesComments?: boolean;
+  /** compat: 1b75ea3 announces neither a credential nor what it writes. */
+  readonly hidesForge?: boolean;
+  /** What the task needs, if another node has it and this one does not (W13). */
+  readonly missing?: string;
   /** Median duration of its last tasks, milliseconds. */
   readonly latencyMs?: number;
   /** Share of failures among its last tasks, 0–1. */
@@ -56,6 +65,7 @@ export function findUnavailableReason(offering: Offering, org: string): string |
     return offering.models
       ? `missing the model ${offering.lackedModel}`
       : 'running an older version without route variants';
+  if (offering.missing !== undefined) return `missing ${offering.missing}`;
   switch (offering.state) {
     case 'away':
       return 'unreachable: no recent heartbeat';

@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import type { Candidate } from '../../../protocols/records/record.ts';
 import { rendezvousWeight } from '../../policy/rendezvous.ts';
@@ -79,8 +80,8 @@ function byScore(subject: string): (a: Candidate, b: Candidate) => number {
     b.score - a.score || compareText(rendezvousWeight(subject, b.peer), rendezvousWeight(subject, a.peer));
 }
 
-function toCandidate({ peer, cluster }: Offering, score: number, reason: string): Candidate {
-  return { peer, cluster, score, reason };
+function toCandidate({ peer, cluster, missing }: Offering, score: number, reason: string): Candidate {
+  return { peer, cluster, score, reason, ...omitUndefined({ missing }) };
 }
 
 function formatFull({ load, capacity, isCircuitOpen }: Offering): string {

@@ -73,8 +73,10 @@ function selectBroadcast(offerings: readonly Offering[], context: SelectionConte
     const here = own.filter((each) => each.cluster === cluster);
     return { cluster, here, candidates: rankOfferings(here, scoreByLoad, context) };
   });
-  // A cluster where a person deactivated the general is neither chosen nor waited for.
-  const active = parts.filter(({ here }) => here.some(({ status }) => status !== 'inactive'));
+  // A cluster that cannot do the work, or where a person deactivated the general, is neither chosen nor waited for.
+  const active = parts.filter(({ here }) =>
+    here.some(({ status, missing }) => status !== 'inactive' && missing === undefined),
+  );
   const unranked = [
     ...parts.filter((part) => !active.includes(part)).flatMap((part) => part.candidates),
     ...listForeignCandidates(offerings, context),

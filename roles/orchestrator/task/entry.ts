@@ -1,6 +1,7 @@
 import type { EventId, SlotId } from '../../../protocols/ids.ts';
 import type { Priority } from '../../../protocols/work/dispatch.ts';
 import type { HeadState } from '../../policy/supersede.ts';
+import type { TaskNeeds } from '../routing/needs.ts';
 import type { Assignment } from './offer-sender.ts';
 import type { TaskState } from './state.ts';
 
@@ -12,6 +13,7 @@ export interface TaskEntry {
   /** Set if only the newest event of its kind counts (W2). */
   readonly head: HeadState | undefined;
   readonly priority: Priority;
+  needs: TaskNeeds | undefined;
   /** Monotonic time since which no node has held the task. Unsuccessful offers do not reset it. */
   since: number;
   assignment: Assignment;
@@ -23,6 +25,8 @@ export interface TaskEntry {
 /** What the scheduler needs to know about a task besides its records. */
 export interface TaskTerms {
   readonly head?: HeadState;
+  /** Absent until the event itself has arrived. */
+  readonly needs?: TaskNeeds;
   /** Monotonic deadlines for retries; called only for a new task. */
   readonly deadlines: () => { readonly giveUpAt: number; readonly abandonAt: number };
 }

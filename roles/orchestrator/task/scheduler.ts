@@ -64,6 +64,7 @@ export class TaskScheduler {
     const known = this.#findCurrent(taskKey(assignment.eventId, task.slot), task.round);
     const entry = known ?? this.#store.open(assignment, task, terms);
     entry.assignment = assignment;
+    entry.needs = terms.needs;
     this.#apply(entry, { type: 'recorded', task });
     if (known === undefined && entry.state.phase === 'ready') this.#store.enqueue(entry);
     if (known === undefined) for (const each of [entry, ...this.#store.findSuperseded(entry)]) this.#supersede(each);
@@ -215,22 +216,32 @@ export class TaskScheduler {
   }
 
   #buildView(entry: TaskEntry, includeFull: boolean): PeerAvailability {
-    const { state, cluster } = entry;
     const { clusterView } = this.#parts;
     // The task may have lost its turn while its offer was out. After a refusal it must not overtake tasks that go
     // first.
     const gate = this.#resolveGate(entry);
     const only = pinnedPeer(gate);
-    const { eventId: id, subject, isQuestion } = entry.assignment;
-    const offerings = clusterView
-      .eligibleOfferings({ id, subject }, state.general, isQuestion)
-      .filter((each) => each.org === clusterView.org && (cluster === undefined || each.cluster === cluster));
+    const offerings = this.#listFit(entry);
     const takers = offerings.filter((each) => clusterView.canTake(each, entry.assignment.model));
     const isInTurn = gate !== 'wait' && !this.#isBehind(entry, takers);
     const askable = (isInTurn ? takers : []).filter(
       (each) => (includeFull ? !isKnownFull(each) : hasCapacity(each)) && (only === undefined || each.peer === only),
     );
     return { askable: askable.map(({ peer }) => peer), known: offerings.map(({ peer }) => peer) };
+  }
+
+  /**
+   * Returns the nodes that have what the task needs (W13). A slot cannot move to another cluster, so if it was given to
+   * one that cannot do the work, that cluster does what it can.
+   */
+  #listFit({ state, cluster, needs, assignment }: TaskEntry): readonly Offering[] {
+    const { clusterView } = this.#parts;
+    const { eventId: id, subject, isQuestion } = assignment;
+    const offerings = clusterView
+      .eligibleOfferings({ id, subject }, state.general, { isQuestion, needs })
+      .filter((each) => each.org === clusterView.org && (cluster === undefined || each.cluster === cluster));
+    const fit = offerings.filter(({ missing }) => missing === undefined);
+    return fit.length > 0 ? fit : offerings.map((each) => ({ ...each, missing: undefined }));
   }
 
   /**

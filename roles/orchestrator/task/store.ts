@@ -47,13 +47,13 @@ export class TaskStore {
     return this.#entries.get(key);
   }
 
-  open(assignment: Assignment, task: Task, { head, deadlines }: TaskTerms): TaskEntry {
+  open(assignment: Assignment, task: Task, { head, needs, deadlines }: TaskTerms): TaskEntry {
     const { slot, cluster, plan } = task;
     const key = taskKey(assignment.eventId, slot);
     const since = this.#parts.runtime.monotonic();
     const state = createTaskState(task, deadlines());
     const priority = parsePriority(plan.priority);
-    const entry = { key, slot, cluster, head, priority, since, assignment, state, isParked: false };
+    const entry = { key, slot, cluster, head, needs, priority, since, assignment, state, isParked: false };
     this.#entries.set(key, entry);
     this.#keys.set(assignment.eventId, (this.#keys.get(assignment.eventId) ?? new Set()).add(key));
     return entry;

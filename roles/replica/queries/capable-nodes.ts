@@ -1,4 +1,6 @@
 import { comparePositions, type PeerId, type Position } from '../../../protocols/ids.ts';
+import type { NodeCard } from '../../../protocols/presence.ts';
+import { hasForgeAccess } from '../../policy/forge-access.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { getRow, type Row, rangeRows } from '../tables/rows.ts';
 
@@ -15,10 +17,16 @@ export function hasNodeRecordedModel(peer: PeerId, tables: Pick<Tables, 'get'>):
   return recordsModel(getRow(tables, 'nodes', peer) ?? {});
 }
 
-/** True if an operator has forgotten the node, and its log has no newer card. */
+/** True if an operator has forgotten the node, and its log has no newer card or result of a model. */
 export function isForgotten(peer: PeerId, tables: Pick<Tables, 'get'>): boolean {
-  const forgotten = getRow(tables, 'nodes', peer)?.forgotten;
-  return forgotten !== undefined && !isAfter(getRow(tables, 'cards', peer), forgotten);
+  const { model, forgotten } = getRow(tables, 'nodes', peer) ?? {};
+  return forgotten !== undefined && !isAfter(model, forgotten) && !isAfter(getRow(tables, 'cards', peer), forgotten);
+}
+
+/** Returns the nodes that have a credential for the forge of a repository, except forgotten ones. */
+export async function listNodesWithForge(repository: string, tables: Tables): Promise<readonly NodeCard[]> {
+  const cards = (await rangeRows(tables, 'cards')).map(([, { card }]) => card);
+  return cards.filter((card) => hasForgeAccess(card, repository) && !isForgotten(card.peer, tables));
 }
 
 function recordsModel({ model, forgotten }: Row<'nodes'>): boolean {

@@ -1,6 +1,8 @@
 import { ACCESS_ROLES } from '../../../../protocols/api/access.ts';
+import { getString } from '../../args.ts';
 import type { CommandTable } from '../../command.ts';
-import { CONFIG_FILE, DAEMON_OPTIONS, QUERY_OPTIONS, WATCHABLE_QUERY_OPTIONS } from '../options.ts';
+import { BY, CONFIG_FILE, DAEMON_OPTIONS, QUERY_OPTIONS, WATCHABLE_QUERY_OPTIONS } from '../options.ts';
+import { resolveActor } from '../requests.ts';
 import { createViewLoader } from '../view-command.ts';
 
 /** Start nodes and inspect the mesh. */
@@ -87,6 +89,20 @@ export const NODE_COMMANDS: CommandTable = [
     load: createViewLoader(
       (client) => client.peers(),
       async () => (await import('./peers-view.ts')).peersRendering,
+    ),
+  },
+  {
+    name: 'peers forget',
+    summary: 'Stop waiting for a node that was removed',
+    about:
+      'Tasks wait for a node that is down if only that node has what they need, and the check `mindmesh` does not accept fixed rules after a node has had a model. This command ends both. It also works for a running node whose model you removed. A forgotten node counts again when it restarts. To lock a node out, use `mindmesh org revoke`.',
+    operands: [{ name: 'node', help: 'node name or peer id', required: true }],
+    options: [BY, ...QUERY_OPTIONS],
+    listedBy: 'peers',
+    load: createViewLoader(
+      (client, args, terminal) =>
+        client.forgetNode({ node: getString(args, 'node') ?? '', ...resolveActor(args, terminal) }),
+      async () => (await import('./peers-view.ts')).forgottenRendering,
     ),
   },
   {

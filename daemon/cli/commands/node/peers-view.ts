@@ -1,8 +1,9 @@
-import type { PeerView } from '../../../../protocols/api/operator.ts';
+import type { ForgottenNode, PeerView } from '../../../../protocols/api/operator.ts';
 import { formatBuild } from '../../../../protocols/build.ts';
 import { formatShortDuration } from '../../output/humanize.ts';
 import type { Paint } from '../../output/paint.ts';
 import type { Rendering } from '../../output/rendering.ts';
+import { sanitize } from '../../output/sanitize.ts';
 import { type Column, renderTable } from '../../output/table.ts';
 
 /** Clock drift beyond this is highlighted (docs/rules.md, time). */
@@ -68,3 +69,8 @@ function formatConnection({ self, live, connected, way, relay }: PeerView): stri
   if (!connected) return live && !self ? 'no connection' : '';
   return [way, relay].filter((part) => part !== undefined).join(' ');
 }
+
+export const forgottenRendering: Rendering<readonly ForgottenNode[]> = {
+  names: (nodes) => nodes.map(({ peer }) => peer),
+  table: (nodes) => nodes.map(({ name, peer }) => `${sanitize(`Forgot ${name} (${peer}).`)}\n`).join(''),
+};

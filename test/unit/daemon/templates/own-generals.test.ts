@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { findCustomReviewers, loadGenerals } from '../../../../daemon/templates/generals.ts';
+import { findCustomReviewers, findCustomToolUsers, loadGenerals } from '../../../../daemon/templates/generals.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
 import { renderCustomPrompts, renderReviewPrompts } from '../../../../roles/general/prompts/prompt.ts';
 import { maskSecrets } from '../../../../roles/text/secrets/redact.ts';
@@ -222,6 +222,16 @@ test('generals / own / generals that publish reviews or check runs judge each co
   const offered = ['billing-general', 'greeter-general', 'security-general'];
   assert.deepEqual([...findCustomReviewers(offered, { own })], ['billing-general']);
   assert.deepEqual([...findCustomReviewers(offered, {})], []);
+});
+
+test('generals / own / a general needs cluster tools if its manifest grants one that a node must configure', (t) => {
+  const tools = { pods: ['kube_list'], history: ['recent_changes'], code: ['read_file'] };
+  const files = Object.entries(tools).map(([name, granted]) => {
+    const manifest = { ...JSON.parse(MANIFEST), name: `${name}-general`, tools: granted };
+    return [`${name}-general/manifest.json`, JSON.stringify(manifest)];
+  });
+  const own = folderWith(t, Object.fromEntries(files));
+  assert.deepEqual([...findCustomToolUsers({ own })].sort(), ['pods-general', 'triage-general']);
 });
 
 test('generals / own / a reviewer with templates or a module of the org keeps its prompt in the system message', async (t) => {

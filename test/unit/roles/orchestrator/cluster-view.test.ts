@@ -5,6 +5,7 @@ import type { NodeCard } from '../../../../protocols/presence.ts';
 import { ClusterView } from '../../../../roles/orchestrator/cluster-view.ts';
 import type { Member } from '../../../../roles/ports/mesh/roster.ts';
 import { cardOf, epochNumber, idleLoad, presenceOf } from '../../../fakes/cards.ts';
+import { meshEvent } from '../../../fakes/events.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
 
 const SELF = cardOf('orc');
@@ -157,7 +158,9 @@ test('orchestrator / cluster view / work goes to nodes with its forge, and waits
   ];
   const nodesFor = async (subject: string, live: NodeCard[]) => {
     const { clusterView } = await see({ members: live.map((card) => member(card)), cards: [[gitea, 1]] });
-    const eligible = clusterView.eligibleOfferings({ id: buildEventId('api', '1'), subject }, 'triage-general');
+    const event = meshEvent({ subject, repository: subject.includes('#') ? subject.replace(/#.*/, '') : '' });
+    const needs = clusterView.needsOf(event, 'triage-general');
+    const eligible = clusterView.eligibleOfferings(event, 'triage-general', { needs });
     return eligible.filter((each) => clusterView.canTake(each)).map(({ node }) => node);
   };
   assert.deepEqual(await nodesFor('git.example/acme/app#1', [gitea, github, GEN]), ['gitea']);
@@ -172,7 +175,7 @@ test('orchestrator / cluster view / questions go only to nodes that answer them'
   const { clusterView } = await see({ members: [member(GEN), member(answering)] });
   const nodesFor = (isQuestion: boolean) =>
     clusterView
-      .eligibleOfferings({ id: buildEventId('github', '1'), subject: 'acme/app#1' }, 'triage-general', isQuestion)
+      .eligibleOfferings({ id: buildEventId('github', '1'), subject: 'acme/app#1' }, 'triage-general', { isQuestion })
       .map(({ node }) => node);
   assert.deepEqual([nodesFor(false), nodesFor(true)], [['gen', 'new'], ['new']]);
 });

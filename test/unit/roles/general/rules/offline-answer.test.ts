@@ -4,7 +4,15 @@ import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import type { OfflineMode } from '../../../../../roles/general/context/agent-parts.ts';
 import type { ChangedFile } from '../../../../../roles/ports/forge/forge.ts';
 import { issueEvent, pullRequestEvent } from '../../../../fakes/events.ts';
-import { bootGeneral, OWNER, offerOf, recordsOn, storyOn, until } from '../../../../fakes/general-node.ts';
+import {
+  type BootOptions,
+  bootGeneral,
+  OWNER,
+  offerOf,
+  recordsOn,
+  storyOn,
+  until,
+} from '../../../../fakes/general-node.ts';
 import { MemoryForge } from '../../../../fakes/memory-forge.ts';
 
 const UNCHECKED: ChangedFile = {
@@ -16,16 +24,19 @@ const UNCHECKED: ChangedFile = {
 };
 
 /** What a general without a model records of an event. */
-async function answered(offline: OfflineMode | undefined, event: MeshEvent, changed = [UNCHECKED]) {
-  const forge = new MemoryForge({ changed });
-  const node = await bootGeneral({ forge, ...(offline && { offline }) });
+async function record(event: MeshEvent, options: BootOptions) {
+  const node = await bootGeneral(options);
   await node.general.start();
   void node.general.offer(OWNER, offerOf({ event, eventId: event.id, subject: event.subject }));
   await until('it is done', async () => (await storyOn(node.disk)).includes('done'));
-  const done = (await recordsOn(node.disk)).find((record) => record.type === 'done');
+  const done = (await recordsOn(node.disk)).find((each) => each.type === 'done');
   assert.ok(done?.type === 'done');
   assert.deepEqual([done.result.engine, done.result.degraded], ['offline-rules', 'no model is configured']);
-  return done.result.answer;
+  return done.result;
+}
+
+async function answered(offline: OfflineMode, event: MeshEvent) {
+  return (await record(event, { offline, forge: new MemoryForge({ changed: [UNCHECKED] }) })).answer;
 }
 
 test('general / offline / findings: facts with their lines, without advice', async () => {
@@ -62,4 +73,23 @@ test('general / offline / all: everything that rules notice about the event', as
 test('general / offline / the answer on an issue does not speak of changed lines', async () => {
   const { summary } = await answered('findings', issueEvent());
   assert.equal(summary, 'No model was used: fixed rules check only pushes and open pull requests.');
+});
+
+test('general / offline / all: the rules also read the lines of a pull request', async () => {
+  const forge = new MemoryForge({ changed: [UNCHECKED] });
+  const { answer, read, incomplete } = await record(pullRequestEvent(), { offline: 'all', forge });
+  assert.deepEqual([read, incomplete], ['rules', undefined]);
+  assert.ok(answer.findings.some(({ where }) => where === UNCHECKED.path));
+});
+
+test('general / offline / a file without its patch leaves the review not done, with the other findings', async () => {
+  const forge = new MemoryForge({ changed: [UNCHECKED, { ...UNCHECKED, path: 'src/b.ts', patch: undefined }] });
+  const { answer, incomplete } = await record(pullRequestEvent(), { offline: 'findings', forge });
+  assert.deepEqual([incomplete?.state, incomplete?.cause, answer.findings.length], ['not-done', 'diff', 1]);
+});
+
+test('general / offline / a mesh without a credential answers, and does not claim to have read lines', async () => {
+  const { answer, read, incomplete } = await record(pullRequestEvent(), { offline: 'findings' });
+  assert.deepEqual([read, incomplete], ['nothing', undefined]);
+  assert.match(answer.summary, /did not read the diff/);
 });

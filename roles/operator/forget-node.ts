@@ -1,0 +1,68 @@
+import type { ForgetNodeRequest, ForgottenNode } from '../../protocols/api/operator.ts';
+import { MeshError } from '../../protocols/errors.ts';
+import { buildEventId, comparePositions, type PeerId, PeerIdSchema, type Position } from '../../protocols/ids.ts';
+import { WIRE_VERSION } from '../../protocols/names.ts';
+import { timestamp } from '../../protocols/time.ts';
+import type { Member, Roster } from '../ports/mesh/roster.ts';
+import type { Tables } from '../ports/store/tables.ts';
+import { hasNodeRecordedModel } from '../replica/queries/capable-nodes.ts';
+import { getRow, rangeRows } from '../replica/tables/rows.ts';
+import { type OperatorActionParts, recordOperatorAction } from './people/operator-actions.ts';
+
+export interface ForgetNodeParts extends OperatorActionParts {
+  readonly roster: Pick<Roster, 'members'>;
+}
+
+/**
+ * Ends the waiting for what a node had (W13). A name stands for every node that has had it, because a node that loses
+ * its disk returns with a new key. Resolves once the records are on disk.
+ * @throws MeshError `not-found`, or `not-allowed` for a running node
+ */
+export async function forgetNode(
+  { node, by = 'operator' }: ForgetNodeRequest,
+  parts: ForgetNodeParts,
+): Promise<ForgottenNode[]> {
+  const { journal, tables, runtime } = parts;
+  const members = new Map(parts.roster.members().map((member) => [member.peer, member]));
+  const names = await loadNames(members, tables);
+  const matches = [...names].filter(([peer, name]) => peer === node || name === node);
+  if (matches.length === 0) {
+    const withModel = new Set([...names].flatMap(([peer, name]) => (hasNodeRecordedModel(peer, tables) ? [name] : [])));
+    const known = withModel.size === 0 ? '' : ` These nodes have had a model: ${[...withModel].sort().join(', ')}.`;
+    throw new MeshError('not-found', { what: 'node', id: node }, { fix: `Use a node's name or peer id.${known}` });
+  }
+  const targets = matches.flatMap(([peer, name]) => {
+    const through = findLastPosition(peer, members.get(peer), tables);
+    return through === undefined ? [] : [{ peer, name, through }];
+  });
+  if (targets.length === 0) {
+    const facts = { who: 'an operator', action: `forget the running node ${node}` };
+    throw new MeshError('not-allowed', facts, { fix: 'Stop the node, wait until it is offline, and try again.' });
+  }
+  for (const { peer, name, through } of targets) {
+    await journal.append({ v: WIRE_VERSION, type: 'node-forgotten', at: timestamp(runtime), through });
+    // The audit lists actions by event, and this one has none, so it gets a synthetic id.
+    const answer = { eventId: buildEventId('node', peer), subject: name };
+    await recordOperatorAction({ name: 'forgetNode', by, request: { node }, answer }, parts);
+  }
+  return targets.map(({ peer, name }) => ({ peer, name }));
+}
+
+/** A node whose card is below the floor has only its peer id. */
+async function loadNames(members: ReadonlyMap<PeerId, Member>, tables: Tables): Promise<ReadonlyMap<PeerId, string>> {
+  return new Map([
+    ...(await rangeRows(tables, 'nodes')).map(([peer]) => [PeerIdSchema.parse(peer), peer] as const),
+    ...(await rangeRows(tables, 'cards')).map(([, { card }]) => [card.peer, card.name] as const),
+    ...[...members].map(([peer, { presence }]) => [peer, presence.card.name] as const),
+  ]);
+}
+
+/** Of a running node, only a model that it no longer has can be forgotten. */
+function findLastPosition(origin: PeerId, member: Member | undefined, tables: Tables): Position | undefined {
+  const { model, forgotten } = getRow(tables, 'nodes', origin) ?? {};
+  if (member?.live) return member.presence.card.models?.length === 0 ? model : undefined;
+  const boot = member && { origin, epoch: member.presence.epoch, seq: 0 };
+  const known = [model, forgotten, boot, getRow(tables, 'cards', origin)].filter((each) => each !== undefined);
+  const last = known.sort(comparePositions).at(-1);
+  return last && { origin, epoch: last.epoch, seq: last.seq };
+}

@@ -1,0 +1,130 @@
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { hasTrait } from '../../../protocols/generals.ts';
+import { isMonitoringAlert } from '../../../protocols/node-tools.ts';
+import { listAlertClusters } from '../../policy/alerts.ts';
+import { mayUseNodeTools } from '../../policy/allowed-tools.ts';
+import { hasForgeAccess } from '../../policy/forge-access.ts';
+import { asksForProofs } from '../../policy/proof.ts';
+import { parseReviewCommand, parseReviewRetry } from '../../policy/review.ts';
+import { findUnavailableReason, type Offering, requireModel } from './offering.ts';
+
+type Need = 'forge' | 'model' | 'comments' | 'sandbox' | 'tools';
+
+/** What a node must have for a task (W13). */
+export interface TaskNeeds {
+  /** The most important first, for a mesh in which no node has everything. */
+  readonly needs: readonly Need[];
+  readonly repository: string;
+  /** Clusters that an alert or a person names. Each does the work with the best node that it has. */
+  readonly namedClusters: readonly string[];
+  readonly isAlert: boolean;
+  /** The event is about an open pull request. */
+  readonly isOnPull: boolean;
+  readonly isProof: boolean;
+  /** The model of a route's variant. */
+  readonly model?: string;
+}
+
+export interface NeedsContext {
+  /** The general's manifest grants tools that see a cluster. */
+  readonly usesTools: boolean;
+  /** Another org runs the general. This node only reads what it sends there. */
+  readonly isBorrowed: boolean;
+  readonly clusterLabel?: string;
+  readonly model?: string;
+}
+
+interface NeedRule {
+  /** Continues "is missing". */
+  readonly label: string;
+  /** Undefined if the node is too old to announce it. */
+  isMet(offering: Offering, repository: string): boolean | undefined;
+}
+
+const NEED_RULES: Readonly<Record<Need, NeedRule>> = {
+  forge: {
+    label: 'a credential for the forge',
+    isMet: (offering, repository) => (offering.hidesForge ? undefined : hasForgeAccess(offering, repository)),
+  },
+  model: { label: 'a model', isMet: ({ hasModel }) => hasModel },
+  comments: {
+    label: 'write access to the forge (effects.comments)',
+    isMet: (offering, repository) =>
+      offering.hidesForge ? undefined : offering.writesComments === true && hasForgeAccess(offering, repository),
+  },
+  sandbox: { label: 'a sandbox', isMet: ({ hasSandbox }) => hasSandbox },
+  tools: { label: 'cluster tools', isMet: ({ hasTools }) => hasTools === true },
+};
+
+export function deriveNeeds(event: MeshEvent, general: string, context: NeedsContext): TaskNeeds {
+  const { clusterLabel, model } = context;
+  const isAlert = isMonitoringAlert(event);
+  // A retry names the cluster of the failed review, which may be the very reason that it failed.
+  const chosen = parseReviewRetry(event) === undefined ? (event.data.asked?.clusters ?? []) : [];
+  const namedClusters = [...chosen, ...(isAlert ? listAlertClusters(event, clusterLabel) : [])];
+  return {
+    needs: listNeeds(event, general, context),
+    repository: event.repository,
+    namedClusters,
+    isAlert,
+    isOnPull: isOnOpenPull(event),
+    isProof: hasTrait(general, 'develops') && asksForProofs(event),
+    model,
+  };
+}
+
+function listNeeds(event: MeshEvent, general: string, { usesTools, isBorrowed }: NeedsContext): readonly Need[] {
+  const { question, run } = event.data;
+  const onForge = (...needs: Need[]) => (event.repository === '' || isMonitoringAlert(event) ? [] : needs);
+  // A coding agent gets its model from the orchestrator.
+  if (isBorrowed || run !== undefined) return onForge('forge');
+  if (mayUseNodeTools(event)) return usesTools ? ['model', 'tools'] : ['model'];
+  if (question !== undefined) return ['model', ...onForge('forge')];
+  // It explains why a review is pending, so it must not wait for the model too.
+  if (parseReviewCommand(event)?.name === 'why') return onForge('forge', 'comments');
+  if (hasTrait(general, 'develops')) return [...onForge('forge'), 'model', ...onForge('comments', 'sandbox')];
+  // The results on an open pull request are records, which any node with write access publishes.
+  return [...onForge('forge'), 'model', ...(isOnOpenPull(event) ? [] : onForge('comments'))];
+}
+
+function isOnOpenPull({ data: { pullRequest, issue } }: MeshEvent): boolean {
+  return pullRequest === undefined ? issue?.isPullRequest === true : pullRequest.state !== 'closed';
+}
+
+/**
+ * Marks the nodes that are missing something that another node has, even one that is down. A need that no node meets
+ * excludes nobody (W9).
+ */
+export function markUnfit(offerings: readonly Offering[], needs: TaskNeeds, org: string): readonly Offering[] {
+  const isNamed = ({ cluster }: Offering) => needs.namedClusters.includes(cluster);
+  const marks = new Map<Offering, string>();
+  const markAmong = (pool: readonly Offering[], isJudged: (offering: Offering) => boolean) => {
+    for (const [offering, label] of findUnfit(pool, needs, org)) if (isJudged(offering)) marks.set(offering, label);
+  };
+  // No node waits for a named cluster: an alert may be about that very outage.
+  const unnamed = offerings.filter((each) => !isNamed(each) || isLive(each, org));
+  markAmong(unnamed, (each) => !isNamed(each));
+  for (const group of Map.groupBy(offerings.filter(isNamed), ({ cluster }) => cluster).values())
+    markAmong(group, () => true);
+  return offerings.map((each) => (marks.has(each) ? { ...each, missing: marks.get(each) } : each));
+}
+
+function findUnfit(pool: readonly Offering[], task: TaskNeeds, org: string): ReadonlyMap<Offering, string> {
+  const unfit = new Map<Offering, string>();
+  // Only its state may keep such a node from the task, so waiting for it helps.
+  const canReturn = (each: Offering) => isLive({ ...requireModel(each, task.model), state: 'live' }, org);
+  let fit = pool.filter(canReturn);
+  for (const need of task.needs) {
+    const { label, isMet } = NEED_RULES[need];
+    // The text of an alert is worth more now than the state of its cluster later.
+    const counts = (each: Offering) => !(task.isAlert && need === 'tools') || isLive(each, org);
+    if (!fit.some((each) => isMet(each, task.repository) === true && counts(each))) continue;
+    for (const each of fit) if (isMet(each, task.repository) === false) unfit.set(each, label);
+    fit = fit.filter((each) => !unfit.has(each));
+  }
+  return unfit;
+}
+
+function isLive(offering: Offering, org: string): boolean {
+  return findUnavailableReason(offering, org) === undefined;
+}

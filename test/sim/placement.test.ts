@@ -1,0 +1,228 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { MeshEvent } from '../../protocols/events/event.ts';
+import { buildSlotId, type EventId } from '../../protocols/ids.ts';
+import type { NodeCard } from '../../protocols/presence.ts';
+import { DAY_MS } from '../../protocols/time.ts';
+import { type Strategy, StrategySchema } from '../../protocols/work/dispatch.ts';
+import { forgetNode } from '../../roles/operator/forget-node.ts';
+import { Queries } from '../../roles/operator/queries.ts';
+import { buildTaskLines } from '../../roles/operator/work/task-lines.ts';
+import { createRetryEvent } from '../../roles/policy/review-retry.ts';
+import { hasRecordedModel } from '../../roles/replica/queries/capable-nodes.ts';
+import { cardOf, peerNamed } from '../fakes/cards.ts';
+import { issueEvent, pullRequestEvent } from '../fakes/events.ts';
+import { doneRecord, eventId } from '../fakes/records.ts';
+import { replyEvent } from '../fakes/replies.ts';
+import { SimMesh } from '../fakes/sim-mesh.ts';
+import { alertEvent } from '../support/alerting/alert-event.ts';
+
+const REVIEWER = 'code-review-general';
+const OFFERS = [REVIEWER, 'triage-general', 'developer-general'];
+const MODEL = { models: ['local/coder'] };
+const FORGE = { asksGitHub: true } as const;
+const BOTH = { ...MODEL, ...FORGE };
+/** compat: b05bbc6 */
+const WITHOUT_MODELS_FIELD = { ...FORGE, knowsCodes: true, models: undefined } as const;
+/** compat: 1b75ea3 */
+const ANNOUNCES_NOTHING = { models: undefined };
+
+async function start(nodes: Record<string, Partial<NodeCard>>): Promise<SimMesh> {
+  const mesh = new SimMesh();
+  await mesh.add('agg', { roles: ['aggregator'] });
+  await mesh.add('orc', { roles: ['orchestrator'] });
+  for (const [name, card] of Object.entries(nodes)) await mesh.add(name, { offers: OFFERS, ...card });
+  await mesh.advance(3_000);
+  return mesh;
+}
+
+type Asked = NonNullable<MeshEvent['data']['asked']>;
+
+function choose(event: MeshEvent, number: number, asked: Asked): MeshEvent {
+  return { ...event, id: eventId(number), subject: `acme/app#${number}`, data: { ...event.data, asked } };
+}
+
+function review(number: number, strategy: Strategy = 'round_robin'): MeshEvent {
+  return choose(pullRequestEvent({ number }), number, { generals: [REVIEWER], strategy });
+}
+
+async function listWorkers(mesh: SimMesh, id: EventId, general?: string): Promise<(string | undefined)[]> {
+  const { tasks } = await mesh.settle(id, 600_000, 1_000);
+  return tasks.filter((task) => task.general === (general ?? task.general)).map(({ done }) => mesh.nameOf(done?.by));
+}
+
+/** Returns the nodes that got any of several reviews. */
+async function spread(mesh: SimMesh, strategy?: Strategy): Promise<(string | undefined)[]> {
+  const workers = [];
+  for (const number of [1, 2, 3]) workers.push(...(await listWorkers(mesh, await mesh.emit(review(number, strategy)))));
+  return [...new Set(workers)].sort();
+}
+
+function operate(mesh: SimMesh) {
+  const { boot, disk, runtime, card } = mesh.node('orc');
+  const parts = { journal: boot.replica, tables: disk, roster: boot.roster, runtime };
+  const queries = new Queries({ self: card.peer }, { ...parts, openEvents: () => 0 });
+  return {
+    queries,
+    forget: (node: string) => forgetNode({ node }, parts),
+    note: async (id: EventId) => buildTaskLines(await mesh.story(id), queries.describeWait)[0]?.note ?? '',
+  };
+}
+
+for (const strategy of StrategySchema.options) {
+  test(`placement / ${strategy}: a review goes only to the node with a model and a credential`, async () => {
+    const mesh = await start({
+      home: BOTH,
+      thinks: MODEL,
+      reads: { ...FORGE, cluster: 'eu' },
+      bare: { cluster: 'lab' },
+    });
+    assert.deepEqual(await spread(mesh, strategy), ['home']);
+  });
+}
+
+const MESHES: readonly [id: string, nodes: Record<string, Partial<NodeCard>>, workers: string[]][] = [
+  ['if no node has anything, all of them work', { one: {}, two: {} }, ['one', 'two']],
+  ['if no node has both, the diff counts more than the model', { thinks: MODEL, reads: FORGE }, ['reads']],
+  ['a node that does not offer the general is not waited for', { home: { ...BOTH, generals: [] }, bare: {} }, ['bare']],
+  ['an older node is not excluded', { home: BOTH, old: ANNOUNCES_NOTHING, bare: {} }, ['home', 'old']],
+  ['an older node excludes nobody by its silence', { old: WITHOUT_MODELS_FIELD, reads: FORGE }, ['old', 'reads']],
+];
+for (const [id, nodes, workers] of MESHES) {
+  test(`placement / ${id}`, async () => assert.deepEqual(await spread(await start(nodes)), workers));
+}
+
+test('placement / a result shows that an older node has a model', async () => {
+  const mesh = await start({ old: WITHOUT_MODELS_FIELD, reads: FORGE });
+  assert.equal(await hasRecordedModel(mesh.node('orc').disk), false);
+  const done = doneRecord(99);
+  await mesh.append('old', { ...done, result: { ...done.result, engine: 'model' } });
+  await mesh.advance(6_000);
+  assert.equal(await hasRecordedModel(mesh.node('orc').disk), true);
+  assert.deepEqual(await spread(mesh), ['old']);
+});
+
+for (const strategy of ['round_robin', 'broadcast'] as const) {
+  test(`placement / ${strategy}: a task waits for the node that is down, also across a takeover`, async () => {
+    const mesh = await start({ home: BOTH, invited: { ...FORGE, cluster: 'lab' } });
+    await mesh.crash('home');
+    await mesh.advance(20_000);
+    const id = await mesh.emit(review(1, strategy));
+    await mesh.advance(5_000);
+    assert.match(await operate(mesh).note(id), /waiting for home, .* missing a model\. .*`mindmesh peers forget home`/);
+    await mesh.crash('orc');
+    await mesh.add('next', { roles: ['orchestrator'] });
+    await mesh.advance(120_000);
+    assert.deepEqual(mesh.executions(), []);
+    await mesh.restart('home');
+    assert.deepEqual(await listWorkers(mesh, id), ['home']);
+  });
+
+  test(`placement / ${strategy}: forgetting that node gives its task to the others`, async () => {
+    const mesh = await start({ home: BOTH, invited: { ...FORGE, cluster: 'lab' } });
+    const { forget } = operate(mesh);
+    await assert.rejects(forget('home'), { code: 'not-allowed' });
+    await assert.rejects(forget('typo'), { code: 'not-found', fix: /have had a model: home/ });
+    await mesh.crash('home');
+    await mesh.advance(20_000);
+    const id = await mesh.emit(review(1, strategy));
+    await mesh.advance(5_000);
+    assert.equal(await hasRecordedModel(mesh.node('agg').disk), true);
+    assert.deepEqual(await forget('home'), [{ peer: peerNamed('home'), name: 'home' }]);
+    assert.deepEqual(await listWorkers(mesh, id), ['invited']);
+    assert.equal(await hasRecordedModel(mesh.node('agg').disk), false);
+    await mesh.restart('home');
+    await mesh.advance(3_000);
+    assert.equal(await hasRecordedModel(mesh.node('agg').disk), true);
+  });
+}
+
+test('placement / a task whose node dies fails over only to a node that can do it, and says so until then', async () => {
+  const mesh = await start({ home: BOTH, invited: MODEL });
+  mesh.general('home').behaviour.isMute = true;
+  const id = await mesh.emit(review(1));
+  await mesh.advance(2_000);
+  const { note, queries } = operate(mesh);
+  assert.equal(await note(id), '');
+  await mesh.crash('home');
+  await mesh.advance(150_000);
+  assert.match(await note(id), /^waiting for home, because the other nodes are missing a credential for the forge/);
+  assert.match((await queries.explain(id)).tasks[0]?.fix ?? '', /`mindmesh peers forget home`/);
+  await mesh.add('spare', { offers: OFFERS, ...BOTH });
+  assert.deepEqual(await listWorkers(mesh, id), ['spare']);
+});
+
+test('placement / a review waits for the only model even after the card of its node has expired', async () => {
+  const mesh = await start({ reads: FORGE, home: BOTH });
+  const at = Math.round(mesh.node('home').runtime.wall()) - 8 * DAY_MS;
+  await mesh.append('home', { v: 1, type: 'card', at, card: cardOf('home', { offers: OFFERS, ...BOTH }) });
+  await mesh.crash('home');
+  await mesh.crash('orc');
+  await mesh.restart('orc');
+  const id = await mesh.emit(review(1));
+  const other = await mesh.emit(choose(issueEvent(), 2, { generals: ['triage-general'] }));
+  assert.deepEqual(await listWorkers(mesh, other), ['reads']);
+  assert.match(await operate(mesh).note(id), /waiting for home/);
+});
+
+test('placement / a broadcast stops waiting for a cluster that cannot do the work', async () => {
+  const mesh = await start({ bare: { cluster: 'lab' } });
+  await mesh.crash('bare');
+  await mesh.advance(20_000);
+  await mesh.add('early', { offers: OFFERS, cluster: 'eu', ...ANNOUNCES_NOTHING });
+  const id = await mesh.emit(review(1, 'broadcast'));
+  await mesh.advance(10_000);
+  await mesh.add('home', { offers: OFFERS, cluster: 'eu', ...BOTH });
+  assert.deepEqual(await listWorkers(mesh, id), ['early']);
+});
+
+test('placement / a retry leaves a cluster that cannot do the review, unless a person chose the cluster', async () => {
+  const mesh = await start({ home: BOTH, invited: { cluster: 'lab' } });
+  const pin = (number: number) =>
+    choose(pullRequestEvent({ number }), number, { generals: [REVIEWER], clusters: ['lab'] });
+  const first = pin(1);
+  assert.deepEqual(await listWorkers(mesh, await mesh.emit(first)), ['invited']);
+  const task = {
+    eventId: first.id,
+    slot: buildSlotId(REVIEWER),
+    general: REVIEWER,
+    cluster: 'lab',
+    head: 'b'.repeat(40),
+  };
+  assert.deepEqual(await listWorkers(mesh, await mesh.emit(createRetryEvent(first, task))), ['home']);
+});
+
+test('placement / `/mindmesh why` does not wait for the model', async () => {
+  const mesh = await start({ home: BOTH, reads: FORGE });
+  await mesh.crash('home');
+  await mesh.advance(20_000);
+  assert.deepEqual(await listWorkers(mesh, await mesh.emit(replyEvent('/mindmesh why', { id: eventId(1) }))), [
+    'reads',
+  ]);
+});
+
+test('placement / a general that posts its own answer needs write access, and the developer a sandbox', async () => {
+  const writer = { ...BOTH, writes: ['comment'] };
+  const mesh = await start({
+    reads: { ...BOTH, sandbox: true, cluster: 'a' },
+    writes: { ...writer, sandbox: false, cluster: 'b' },
+    builds: { ...writer, sandbox: true, cluster: 'c' },
+  });
+  const id = await mesh.emit(choose(issueEvent(), 1, { generals: OFFERS.slice(1), strategy: 'broadcast' }));
+  assert.deepEqual(await listWorkers(mesh, id, 'triage-general'), ['writes', 'builds']);
+  assert.deepEqual(await listWorkers(mesh, id, 'developer-general'), ['builds']);
+  assert.deepEqual(await spread(mesh, 'broadcast'), ['builds', 'reads', 'writes']);
+});
+
+test('placement / an alert stays in the cluster that it names, and does not wait for it', async () => {
+  const offers = { generals: cardOf('any', { offers: ['triage-general', 'priority-general'] }).generals };
+  const home = { ...offers, ...MODEL, tools: ['kubernetes'], cluster: 'eu' };
+  const mesh = await start({ home, bare: { ...offers, cluster: 'lab' } });
+  const investigate = async (cluster: string) =>
+    listWorkers(mesh, await mesh.emit(alertEvent([{ cluster }], { group: cluster })), 'triage-general');
+  assert.deepEqual(await investigate('lab'), ['bare']);
+  assert.deepEqual(await investigate('unknown'), ['home']);
+  await mesh.crash('home');
+  await mesh.advance(20_000);
+  assert.deepEqual(await investigate('eu'), ['bare']);
+});
