@@ -96,12 +96,12 @@ export const NODE_COMMANDS: CommandTable = [
     summary: 'Stop waiting for a node that was removed',
     about:
       'Tasks wait for a node that is down if only that node has what they need, and the check `mindmesh` does not accept fixed rules after a node has had a model. This command ends both. It also works for a running node whose model you removed. A forgotten node counts again when it restarts. To lock a node out, use `mindmesh org revoke`.',
-    operands: [{ name: 'node', help: 'node name or peer id', required: true }],
+    operands: [{ name: 'peer', help: 'node name or peer id', required: true }],
     options: [BY, ...QUERY_OPTIONS],
     listedBy: 'peers',
     load: createViewLoader(
       (client, args, terminal) =>
-        client.forgetNode({ node: getString(args, 'node') ?? '', ...resolveActor(args, terminal) }),
+        client.forgetNode({ node: getString(args, 'peer') ?? '', ...resolveActor(args, terminal) }),
       async () => (await import('./peers-view.ts')).forgottenRendering,
     ),
   },
