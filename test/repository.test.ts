@@ -99,7 +99,7 @@ const MAY_BE_RANDOM = [
   ...NEEDS_MORE_THAN_PACKAGES,
   'test/torture/',
   // They choose a seed, which a failure prints.
-  ...['test/support/seeded-data.ts', 'test/fuzz/main.ts', 'test/sim/whole/main.ts', 'test/sim/month.test.ts'],
+  ...['test/support/seeded-data.ts', 'test/fuzz/main.ts', 'test/sim/whole/main.ts'],
   // They only name the functions.
   ...['test/repository.test.ts', 'test/unit/scripts/layers/'],
 ];

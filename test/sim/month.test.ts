@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { randomInt } from 'node:crypto';
 import { before, describe, it, test } from 'node:test';
 import type { EventId } from '../../protocols/ids.ts';
 import type { RecordType } from '../../protocols/records/record.ts';
+import { SEED } from '../support/seeded-data.ts';
 import { NODES, OfficeMesh } from './month/office.ts';
 import { BOT } from './month/payloads.ts';
 import { monthOf, REVIEWERS } from './month/plan.ts';
@@ -32,14 +32,13 @@ function seenOf({ github }: OfficeMesh): readonly string[] {
 
 test('sim / month / people see the same, without duplicates, if daemons are killed in every round', async () => {
   const month = monthOf(2, { pulls: 10, issues: 10 });
-  const seed = randomInt(2 ** 31);
-  const chance = chanceOf(seed);
+  const chance = chanceOf(SEED);
   const [calm, rough] = [await OfficeMesh.open(), await OfficeMesh.open()];
   await new Team(month, calm).work();
   await new Team(month, rough).work(() => {
     for (const { name } of NODES) rough.killIn(chance.whole(0, 8_000), name);
   });
-  assert.deepEqual(seenOf(rough), seenOf(calm), `to repeat it: chanceOf(${seed})`);
+  assert.deepEqual(seenOf(rough), seenOf(calm), `SEED=${SEED}`);
 });
 
 describe('a month of a team', () => {
