@@ -66,3 +66,24 @@ test('e2e / polling / a fine-grained token gives one warning and one refused req
     [['warning', 'github']],
   );
 });
+
+test('e2e / polling / an override is executed on a pull request from before the node, without a model', async (t) => {
+  const node = await OrgNode.create(t, 'poller');
+  const lab = await startGitHubLab({ repositories: [{ name: 'acme/app', files: { 'README.md': '# App\n' } }] });
+  t.after(() => lab.stop());
+  const alice = lab.as('alice');
+  const sha = await alice.push({ branch: 'topic', files: { 'a.ts': 'a\n' } });
+  const number = await alice.openPull({ head: 'topic' });
+  await node.write('token', ACCOUNTS['mesh-bot'].token);
+  await node.configure({
+    node: { roles: ['aggregator', 'orchestrator', 'general'] },
+    github: { baseUrl: lab.url, token: { file: 'token' }, throttle: false },
+    ingest: { poll: { repositories: ['acme/app'], interval: '500ms' } },
+    effects: { comments: 'on', checks: 'on' },
+  });
+  await node.start();
+  await waitFor('the first poll', () => existsSync(join(node.dir, 'data/poll')));
+  await alice.comment(number, `/mindmesh override ${sha.slice(0, 12)} hotfix`);
+  const read = async (path: string) => JSON.stringify(await alice.all(`GET /repos/{owner}/{repo}/${path}`));
+  await waitFor('the reply', async () => (await read(`issues/${number}/comments`)).includes('Overrode the check'));
+});

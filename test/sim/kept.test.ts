@@ -10,6 +10,7 @@ import { tableKey } from '../../roles/ports/store/tables.ts';
 import { rebuildProjections } from '../../roles/replica/log/rebuild.ts';
 import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
 import { buildForgetRecord, loadLessons } from '../../roles/replica/queries/lessons.ts';
+import { listOverrides } from '../../roles/replica/queries/overrides.ts';
 import { expireOutcomes } from '../../roles/replica/retention/retain-outcomes.ts';
 import { DEAD_LETTER_RETENTION } from '../../roles/replica/retention/retained-dead-letters.ts';
 import { readCount } from '../../roles/replica/tables/events.ts';
@@ -17,7 +18,13 @@ import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';
 import { getRow, rangeRows } from '../../roles/replica/tables/rows.ts';
 import { createSpendReader, toUtcDay } from '../../roles/replica/tables/usage.ts';
-import { conversationRecord, lessonRecord, outcomesRecord, usageRecord } from '../fakes/agent-records.ts';
+import {
+  conversationRecord,
+  lessonRecord,
+  outcomesRecord,
+  overrideRecord,
+  usageRecord,
+} from '../fakes/agent-records.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import * as records from '../fakes/records.ts';
 import { type SimReplica, SimReplicas } from '../fakes/sim-replicas.ts';
@@ -349,6 +356,22 @@ describe('sim / what outlives the retention', () => {
     assert.deepEqual(await countAt(d), [2, 1, 1, 1]);
     await expireOutcomes(Number.POSITIVE_INFINITY, records.AT + 402 * DAY_MS, { tables: d.disk, replica: d.replica });
     assert.deepEqual([d.disk.rows('outcomes'), d.disk.rows('remarks'), d.disk.rows('proved_remarks')], [[], [], []]);
+  });
+
+  test('an override outlives the retention and its writer, once and with its time', async () => {
+    const { sim, sweeps } = await meshOf('a', 'b', 'c');
+    const overrides = [overrideRecord(), overrideRecord({ target: { remark: 'abc123' } })];
+    const listAt = ({ disk }: SimReplica) => listOverrides(overrideRecord().subject, disk);
+    await sim.append('c', ...overrides);
+    const before = listAt(sim.node('c'));
+    assert.equal(before.length, 2);
+    for (const first of [10, 20, 30]) {
+      await finish(sim, first);
+      await sweeps.later();
+      if (first === 10) await sim.kill('c');
+    }
+    await join(sim, 'd');
+    for (const node of sim.nodes) assert.deepEqual(listAt(node), before);
   });
 
   test('a lesson outlives the retention and its writer, and a node that was away does not bring it back', async () => {

@@ -21,7 +21,10 @@ export const FIRST_FILES: Files = {
 export type ForgePerson = Pick<
   Person,
   'openIssue' | 'comment' | 'reply' | 'push' | 'openPull' | 'editPull' | 'review' | 'merge' | 'status' | 'request'
->;
+> & {
+  /** Resets a branch to a commit. @returns its sha */
+  forcePush(reset: { branch: string; to: string }): Promise<string>;
+};
 
 /** What one node has of a forge, as the account `mesh-bot`. */
 export interface ForgeNode {

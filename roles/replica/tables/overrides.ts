@@ -4,7 +4,7 @@ import { isNewerRecord, isRowCut } from './nodes.ts';
 import { byType, type Projection, put } from './projection.ts';
 import { decodeRow, type Row } from './rows.ts';
 
-export type StoredOverride = Row<'overrides'>[number];
+type StoredOverride = Row<'overrides'>[number];
 
 /** The overrides of each pull request, oldest first, each with the position of its newest record (W13). */
 export const OVERRIDES: Projection = {

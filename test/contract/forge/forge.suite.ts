@@ -3,6 +3,7 @@ import type { ForgeLab } from '../../support/forge-lab.ts';
 import { branchesSuite } from './branches.suite.ts';
 import { filesSuite } from './files.suite.ts';
 import { issuesSuite } from './issues.suite.ts';
+import { overridesSuite } from './overrides.suite.ts';
 import { readsSuite } from './reads.suite.ts';
 import { reconciliationSuite } from './reconciliation.suite.ts';
 import { reviewsSuite } from './reviews.suite.ts';
@@ -14,5 +15,6 @@ export function forgeSuite(name: string, lab: ForgeLab): void {
   describe(`${name} / files`, () => filesSuite(lab));
   describe(`${name} / issues and checks`, () => issuesSuite(lab));
   describe(`${name} / reviews and threads`, () => reviewsSuite(lab));
+  describe(`${name} / overrides`, () => overridesSuite(lab));
   describe(`${name} / reconciliation`, () => reconciliationSuite(lab));
 }

@@ -149,19 +149,6 @@ export function readsSuite(lab: ForgeLab): void {
     );
   });
 
-  test('a pull request tells when its base was changed, and an added commit is no force push', async () => {
-    const { at, head, number } = await openChange(lab);
-    const readRewrites = async () => (await forge.rewrites?.(at, SIGNAL)) ?? assert.fail('no history');
-    const since = Math.floor(Date.now() / 1_000) * 1_000;
-    await lab.as('alice').push({ branch: head, files: { 'more.txt': 'more\n' } });
-    await waitFor('both commits', async () => (await forge.commits(at, SIGNAL)).items.length === 2, 30_000);
-    assert.deepEqual(await readRewrites(), { baseChangedAt: undefined, forcePushedAt: undefined });
-    const base = `${head}-base`;
-    await lab.as('alice').push({ branch: base, files: { 'base.txt': 'base\n' } });
-    await lab.as('alice').request('PATCH /repos/{owner}/{repo}/pulls/{pull_number}', { pull_number: number, base });
-    await waitFor('the new base', async () => ((await readRewrites()).baseChangedAt ?? 0) >= since, 30_000);
-  });
-
   test('a diff is that of the commits asked for, whatever was pushed to either branch since', async () => {
     const { at, head, sha } = await openChange(lab, { files: { 'exact.txt': 'first\n' } });
     const readLag = async () => forge.baseLag?.(at, SIGNAL);

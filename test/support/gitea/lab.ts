@@ -59,12 +59,18 @@ export async function startGiteaLab({ paginatesLike, hasDefaultPageSizes }: LabO
     new GiteaClient({ url: server.url, token: new Secret(token, 'test') }, { version: '0.0.0' });
   const sections = `github: {baseUrl: "${server.url}/no-github"}\ngitea: {url: "${url}", token: {env: TOKEN}}`;
   const connect = ({ token }: GiteaAccount) => connectNode(dir, sections, token);
-  const as = (login: 'alice' | 'bob' | 'mallory') =>
-    createPerson(client(accounts[login]), async (commit) => {
+  const as = (login: 'alice' | 'bob' | 'mallory'): ForgePerson => ({
+    forcePush: async ({ branch, to }) => {
+      const sha = (await (await bare()).commitOf(to)) ?? assert.fail(`there is no ${to}`);
+      await mirror.git(['push', '--force', remote(accounts[login]), `${sha}:refs/heads/${branch}`]);
+      return sha;
+    },
+    ...createPerson(client(accounts[login]), async (commit) => {
       const sha = await (await bare()).commit({ message: 'A change', ...commit, person: personOf(ACCOUNTS[login]) });
       await mirror.git(['push', remote(accounts[login]), commit.branch]);
       return sha;
-    });
+    }),
+  });
   const stop = async () => {
     proxy?.stop();
     await server.stop();
@@ -87,7 +93,7 @@ export async function startGiteaLab({ paginatesLike, hasDefaultPageSizes }: LabO
   };
 }
 
-function createPerson(api: GiteaClient, push: ForgePerson['push']): ForgePerson {
+function createPerson(api: GiteaClient, push: ForgePerson['push']): Omit<ForgePerson, 'forcePush'> {
   const request: ForgePerson['request'] = async (route, parameters) => {
     const { data } = await api.request(route.replace('{owner}/{repo}', NAME), parameters);
     return isJson(data) ? data : {};

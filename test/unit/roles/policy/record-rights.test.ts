@@ -3,7 +3,13 @@ import { describe, test } from 'node:test';
 import { buildSlotId } from '../../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
 import { findCopyProblem, findCredentialGap, findRecordProblem } from '../../../../roles/policy/record-rights.ts';
-import { actionRecord, approvalRecord, sessionOrderRecord, usageRecord } from '../../../fakes/agent-records.ts';
+import {
+  actionRecord,
+  approvalRecord,
+  overrideRecord,
+  sessionOrderRecord,
+  usageRecord,
+} from '../../../fakes/agent-records.ts';
 import { cardOf, peerNamed } from '../../../fakes/cards.ts';
 import {
   acceptedRecord,
@@ -45,6 +51,7 @@ const CASES: readonly (readonly [string, MeshRecord, readonly Writer[]])[] = [
   ['a card', cardRecord('a'), ['aggregator', 'orchestrator', 'general', 'other', 'issuer', 'nobody']],
   ['an event', eventRecord(1), ['aggregator', 'orchestrator']],
   ['a decision', distributionRecord(1, []), ['orchestrator']],
+  ['an override', overrideRecord(), ['orchestrator']],
   ['an end', settledRecord(1), ['orchestrator']],
   ['a dead letter', deadRecord(1, { slot }), ['orchestrator']],
   ['a retry', retriedRecord(1, { slot }), ['orchestrator']],

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { MeshRecord } from '../../../../../protocols/records/record.ts';
 import { expireReviews } from '../../../../../roles/replica/retention/expire-reviews.ts';
+import { overrideRecord } from '../../../../fakes/agent-records.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { place, projected } from '../../../../fakes/projected.ts';
@@ -10,7 +12,7 @@ const DAY = 86_400_000;
 const A = peerNamed('a');
 
 /** Two events that asked for a review. The first review came to nothing. */
-async function asked() {
+async function asked(...more: readonly MeshRecord[]) {
   const review = { base: 'main', head: 'b', generals: ['security-general'] };
   const time = new Date(AT).toISOString();
   const records = [
@@ -20,6 +22,7 @@ async function asked() {
     eventRecord(2),
     distributionRecord(2, [A], { review }),
     settledRecord(2, { outcome: 'done' }),
+    ...more,
   ];
   const disk = await projected(records.map((record, seq) => place(A, epochNumber(1), seq, record)));
   const replica = {
@@ -44,4 +47,18 @@ test('replica / reviews / a reviewed head is remembered for three months, a revi
   );
   await expire(AT + 84 * DAY, AT + 91 * DAY);
   assert.deepEqual([known(), tables.flatMap((table) => disk.rows(table))], [[], []]);
+});
+
+test('replica / reviews / an override stays while its pull request is open, and for three months otherwise', async () => {
+  const [open, old] = [eventRecord(1).event.subject, { decidedAt: AT - 100 * DAY }];
+  const { expire, disk } = await asked(
+    overrideRecord({ subject: open, ...old }),
+    overrideRecord({ subject: 'acme/closed#1', ...old }),
+    overrideRecord({ subject: 'acme/recent#1' }),
+  );
+  const listSubjects = () => disk.rows('overrides').map(([subject]) => subject);
+  await expire(AT + 8 * DAY, AT + 15 * DAY);
+  assert.deepEqual(listSubjects(), [open, 'acme/recent#1']);
+  await expire(AT + 84 * DAY, AT + 91 * DAY);
+  assert.deepEqual(listSubjects(), []);
 });

@@ -1,0 +1,83 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { MeshError } from '../../../../protocols/errors.ts';
+import { NODE_LEVEL } from '../../../../protocols/presence.ts';
+import { PERMISSION_ASKED } from '../../../../protocols/repositories/permission.ts';
+import { OVERRIDE_WAIT_MS, type OverrideLookup } from '../../../../protocols/work/override.ts';
+import { AwaitedPermissions } from '../../../../roles/orchestrator/awaited-permissions.ts';
+import { PeopleCommands } from '../../../../roles/orchestrator/people.ts';
+import { Permissions } from '../../../../roles/people/permissions.ts';
+import type { ApproverOptions } from '../../../../roles/policy/approvers.ts';
+import type { Journal } from '../../../../roles/ports/store/journal.ts';
+import { listOverrideRefusals } from '../../../../roles/replica/queries/override-lookups.ts';
+import { listOverrides } from '../../../../roles/replica/queries/overrides.ts';
+import { buildPermissionRecord } from '../../../../roles/replica/queries/permissions.ts';
+import { memberOf } from '../../../fakes/members.ts';
+import { AT, eventRecord } from '../../../fakes/records.ts';
+import { startedNode } from '../../../fakes/replica-node.ts';
+import { replyEvent } from '../../../fakes/replies.ts';
+
+const facts = { base: 'main', head: 'a'.repeat(40), findings: [] };
+const EVENT = replyEvent(`/mindmesh override ${facts.head} hotfix`, { authorassociation: 'OWNER' });
+const ALWAYS = { isAlways: () => true };
+
+const CASES: readonly (readonly [string, Partial<OverrideLookup> | undefined, ApproverOptions, string])[] = [
+  ['write permission', { permission: 'write', facts }, {}, 'overridden'],
+  ['read permission', { permission: 'read', facts }, {}, 'not-allowed'],
+  ['write permission where only owners approve', { permission: 'write', facts }, { by: ['owner'] }, 'not-allowed'],
+  ['no answer', undefined, {}, 'unconfirmed'],
+  ['no permission in the answer', { facts }, {}, 'unconfirmed'],
+  ['a pull request that cannot be read', { permission: 'admin', problem: 'refused' }, {}, 'unconfirmed'],
+  ['an account that the asking node knows as its own', { permission: 'admin' }, {}, 'not-allowed'],
+  ['approvals.never', { permission: 'admin', facts }, { ...ALWAYS, isOwn: () => true }, 'not-allowed'],
+  ['approvals.always', { facts }, ALWAYS, 'overridden'],
+  ['approvals.always and no answer', undefined, ALWAYS, 'unconfirmed'],
+];
+for (const [name, answer, approvers, expected] of CASES) {
+  test(`orchestrator / override / of an owner with ${name} is ${expected}, once`, async () => {
+    const { replica: journal, disk: tables } = await startedNode('me');
+    const lookup = { login: EVENT.actor, repository: EVENT.repository, ...answer };
+    if (answer) await journal.append(buildPermissionRecord(EVENT, 'override', lookup, AT));
+    const people = new PeopleCommands(approvers, { journal, tables });
+    assert.ok(people.needsRecords(EVENT));
+    const records = await people.buildRecords(EVENT, AT);
+    for (const record of [...records, ...records]) await journal.append(record);
+    const refusals = listOverrideRefusals(EVENT.id, tables).map(({ code }) => code);
+    assert.deepEqual([...listOverrides(EVENT.subject, tables).map(() => 'overridden'), ...refusals], [expected]);
+  });
+}
+
+test('orchestrator / override / waits for the forge up to its limit, if any node can ask', async () => {
+  const { disk: tables } = await startedNode('me');
+  let now = 0;
+  const parts = { tables, runtime: { monotonic: () => now }, canAsk: () => false };
+  assert.equal(new AwaitedPermissions({}, { ...parts, hasOverrideReader: () => false }).waitDeadline(EVENT), undefined);
+  const awaited = new AwaitedPermissions({}, { ...parts, hasOverrideReader: () => true });
+  assert.equal(awaited.waitDeadline(EVENT), OVERRIDE_WAIT_MS);
+  now = OVERRIDE_WAIT_MS;
+  assert.deepEqual([awaited.waitDeadline(EVENT), awaited.waitDeadline(EVENT)], [undefined, undefined]);
+});
+
+test('orchestrator / override / does not wait for a node whose credential cannot record the answer', async () => {
+  const { peer, replica, disk: tables, runtime } = await startedNode('me');
+  const me = { ...memberOf('me', { roles: ['general'], asksGitHub: true, level: NODE_LEVEL }), peer };
+  const journal: Journal = {
+    epoch: replica.epoch,
+    read: (position) => replica.read(position),
+    onCommit: (listener) => replica.onCommit(listener),
+    append: async (record) => {
+      if (record.type === 'action' && record.actionType === PERMISSION_ASKED)
+        throw new MeshError('record-refused', { type: record.type, problem: 'it has only the role general' });
+      return replica.append(record);
+    },
+  };
+  const forge = { permission: async () => 'write' as const };
+  const roster = { members: () => [me], onChange: () => {} };
+  const parts = { forge, readOverrideFacts: async () => facts, journal, tables, roster, runtime };
+  await new Permissions({ self: peer, org: me.presence.card.org }, parts).start();
+  await replica.append({ ...eventRecord(1), at: runtime.wall(), event: EVENT });
+  await runtime.advance(1);
+  const awaited = new AwaitedPermissions({}, { tables, runtime, canAsk: () => false, hasOverrideReader: () => true });
+  assert.deepEqual(listOverrideRefusals(EVENT.id, tables), [{ code: 'unconfirmed' }]);
+  assert.equal(awaited.waitDeadline(EVENT), undefined);
+});
