@@ -152,7 +152,11 @@ export const LAYER_RULES: LayerRules = {
     { path: 'daemon/metrics.ts', imports: [...ADAPTER, 'daemon/clock.ts', 'daemon/event-loop-lag.ts'], pure: false },
     // Both run commands in bubblewrap.
     { path: 'daemon/launcher/', imports: [...ADAPTER, 'daemon/sandbox/'], pure: false },
-    { path: 'daemon/workspace/', imports: [...ADAPTER, 'daemon/sandbox/', RANK], pure: false },
+    {
+      path: 'daemon/workspace/',
+      imports: [...ADAPTER, 'daemon/sandbox/', RANK, 'roles/policy/failure.ts'],
+      pure: false,
+    },
     // Shared by the forge adapters.
     { path: 'daemon/forge/', imports: [...ADAPTER, CUT], pure: false },
     { path: 'daemon/github/', imports: [...ADAPTER, 'daemon/forge/', RANK, 'roles/policy/failure.ts'], pure: false },
