@@ -133,9 +133,11 @@ for (const [id, prepare, reply] of REFUSALS) {
 }
 
 test('host / proof / a private member is answered if the offer arrives before the record of their permission', async () => {
-  const { run, comment, replies, results } = await start();
+  const { thread, run, comment, replies, results } = await start();
   await run(comment(PROVE, { authorassociation: 'NONE' }));
   assert.deepEqual(await results(), ['not-reproduced']);
+  // Without a comment in the thread to work from, the reply needs no model.
+  Object.assign(thread[0] ?? {}, { author: 'other[bot]', isBot: true });
   await run(comment('/mindmesh fix', { authorassociation: 'NONE' }));
   assert.equal(replies().length, 2, 'the default workflow does not reply in the thread');
 });
