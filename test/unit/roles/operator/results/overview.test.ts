@@ -149,7 +149,7 @@ test('overview / a review costs its retries, its verification, its proofs and it
   const proof = buildEventId('replay', 'proof');
   const comment = (body: string): Work['event'] => ({
     kind: 'pr_commented',
-    data: { comment: { id: 1, body, author: 'alice', url: '' } },
+    data: { ...pullRequestEvent().data, comment: { id: 1, body, author: 'alice', url: '' } },
   });
   const question = { text: 'Why?', parent: { slot: SLOT, cluster: 'prod-us' } };
   await append(
