@@ -3,14 +3,11 @@ import type { RestApi } from './rest.ts';
 /** The API and identity that an effect needs to recognise its own earlier writes. */
 export interface OwnAccount {
   readonly api: RestApi;
-  /** Returns the login; undefined if the forge does not reveal it. */
-  readonly self: () => Promise<string | undefined>;
+  /** Returns the login. @throws MeshError if the forge does not reveal it */
+  readonly self: () => Promise<string>;
 }
 
-/**
- * Whether the login is our own. If our own login is unknown, every marker counts as ours: no one else knows the key
- * before it is written.
- */
-export function isSameLogin(login: string | undefined, self: string | undefined): boolean {
-  return self === undefined || login?.toLowerCase() === self.toLowerCase();
+/** Whether two logins name one account. An unknown login matches none: anybody can copy a marker. */
+export function isSameLogin(login: string | undefined, other: string | undefined): boolean {
+  return login !== undefined && login.toLowerCase() === other?.toLowerCase();
 }

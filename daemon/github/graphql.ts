@@ -45,9 +45,9 @@ export interface GraphqlRequest {
 /** @returns GitHub's response, with `data` @throws as `mutate` */
 export async function requestGraphql(
   github: GitHub,
-  repoRef: { readonly owner: string; readonly repo: string },
+  repoRef: { readonly owner?: string; readonly repo?: string },
   { name, query, variables }: GraphqlRequest,
-  signal: AbortSignal,
+  signal?: AbortSignal,
 ): Promise<GitHubResponse> {
   const request = `POST /graphql ${name}`;
   const reply = await github.request('POST /graphql', { ...repoRef, query, variables }, signal);

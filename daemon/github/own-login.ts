@@ -1,16 +1,20 @@
 import * as z from 'zod';
-import { hasCode } from '../../protocols/errors.ts';
+import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
+import { isUnavailable } from '../../roles/policy/failure.ts';
+import type { Secret } from '../config/secret.ts';
 import type { OwnAccount } from '../forge/own-account.ts';
 import { formatRequest, type RestApi } from '../forge/rest.ts';
 import type { GitHub } from './client.ts';
 import { decodeResponse } from './decode-response.ts';
+import { requestGraphql } from './graphql.ts';
 import { fetchAllPages } from './pages.ts';
 
-const UserSchema = z.object({ login: z.string() });
+const UserSchema = z.object({ login: z.string().min(1) });
+const ViewerSchema = z.object({ data: z.object({ viewer: UserSchema }) });
 const AppSchema = z.object({ slug: z.string() });
 
-/** Returns the login of our own account on GitHub. */
-export type OwnLogin = () => Promise<string | undefined>;
+/** Returns the login of our own account on GitHub. @throws MeshError if GitHub does not reveal it */
+export type OwnLogin = () => Promise<string>;
 
 /** The client and identity that an effect needs to recognise its own earlier writes. */
 export interface OwnParts {
@@ -18,30 +22,45 @@ export interface OwnParts {
   readonly self: OwnLogin;
 }
 
-/**
- * Returns a cached lookup of the login under which GitHub shows what we write. It yields undefined if GitHub does not
- * reveal it: an installation token that is configured as a plain token may not query it.
- */
-export function createOwnLogin(
-  { as }: { readonly as: 'token' | 'app' },
-  { github }: { readonly github: GitHub },
-): OwnLogin {
-  let cached: Promise<string | undefined> | undefined;
-  return () => {
-    cached ??= (as === 'app' ? fetchAppLogin(github) : fetchTokenLogin(github)).catch((error: unknown) => {
-      cached = undefined;
-      throw error;
-    });
-    return cached;
-  };
+interface OwnLoginOptions {
+  readonly as: 'token' | 'app';
+  /** The token or private key. A new value may belong to another account. */
+  readonly key?: Secret;
 }
 
-async function fetchTokenLogin(github: GitHub): Promise<string | undefined> {
+/** Returns a cached lookup of the login under which GitHub shows what we write. */
+export function createOwnLogin({ as, key }: OwnLoginOptions, { github }: { readonly github: GitHub }): OwnLogin {
+  const logins = new WeakMap<object, Promise<string>>();
+  return () =>
+    logins.getOrInsertComputed(key?.state ?? github, (cacheKey) => {
+      const login = as === 'app' ? fetchAppLogin(github) : fetchTokenLogin(github);
+      login.catch(() => logins.delete(cacheKey));
+      return login;
+    });
+}
+
+async function fetchTokenLogin(github: GitHub): Promise<string> {
   try {
     return decodeResponse(UserSchema, await github.request('GET /user'), 'GET /user').login;
   } catch (error) {
-    if (hasCode(error, 'github-forbidden')) return undefined;
-    throw error;
+    if (!hasCode(error, 'github-forbidden')) throw error;
+    return fetchInstallationLogin(github);
+  }
+}
+
+/** The token of an App's installation, such as a workflow's token, gets 403 at `GET /user`. */
+async function fetchInstallationLogin(github: GitHub): Promise<string> {
+  try {
+    const reply = await requestGraphql(github, {}, { name: 'viewer', query: '{ viewer { login } }', variables: {} });
+    const { login } = decodeResponse(ViewerSchema, reply, 'POST /graphql viewer').data.viewer;
+    // GraphQL does not always add the suffix that REST shows.
+    return login.endsWith('[bot]') ? login : `${login}[bot]`;
+  } catch (error) {
+    if (isUnavailable(error)) throw error;
+    const problem = `the token’s login is unknown, and GraphQL did not return it either (${errorMessage(error)})`;
+    const fix =
+      'mindmesh needs its login to recognise its own comments. Allow the token to reach the GraphQL API, or use a personal access token or github.app.';
+    throw new MeshError('github-forbidden', { request: 'GET /user', problem }, { cause: error, fix });
   }
 }
 

@@ -23,7 +23,7 @@ export function createPlatformClient(
   const key = options.github.app?.privateKey ?? options.github.token;
   const reader = key === undefined ? github : rememberCheckRefusals(github, key, runtime);
   const isApp = options.github.app !== undefined;
-  const self = createOwnLogin({ as: isApp ? 'app' : 'token' }, { github });
+  const self = createOwnLogin({ as: isApp ? 'app' : 'token', key }, { github });
   const fetchToken = async (repository: string, access: GitAccess) =>
     learnSecret(await github.gitToken(repository, access));
   const git: GitAuth = {

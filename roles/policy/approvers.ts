@@ -11,7 +11,7 @@ export interface ApproverOptions {
   readonly by?: readonly Trust[];
   /** Accounts that the mesh itself writes as. Default: none; texts with the mesh's marker never count. */
   readonly isOwn?: (account: string) => boolean;
-  /** Unlike `isOwn`, false for accounts that are only configured to be ignored. Undefined: this node does not know its account. */
+  /** Unlike `isOwn`, false for accounts that are only configured to be ignored. Undefined: this node has no account there. */
   readonly isSelf?: (account: string) => boolean | undefined;
   /**
    * Whether a mention of this account addresses the mesh. Undefined, the default: this node does not know the mesh's

@@ -1,4 +1,4 @@
-import { errorMessage } from '../../../protocols/errors.ts';
+import { asMeshError } from '../../../protocols/errors.ts';
 import { hasFeature } from '../../../protocols/presence.ts';
 import type { PeopleOptions } from '../../../roles/orchestrator/people.ts';
 import { Permissions, type PermissionsParts } from '../../../roles/people/permissions.ts';
@@ -11,31 +11,31 @@ import type { Config } from '../../config/config.ts';
 import type { Core } from '../core.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
 
+const LOGIN_LOOKUP_INTERVAL_MS = 60_000;
+
 export type ApprovalPolicy = PeopleOptions & Required<Pick<PeopleOptions, 'isWanted' | 'isMergeWanted'>>;
 
 /** Reads from the configuration who may approve in comments, and where an approval is required. */
 export function buildApprovalPolicy({ approvals }: Config, core: Core): ApprovalPolicy {
-  const own = new Set<string>();
-  /** Our own mentionable login, keyed by the forge's account prefix. */
-  const mentionable = new Map<string, string>();
   const never = new Set(approvals.never.map((login) => login.toLowerCase()));
   const always = new Set(approvals.always.map((login) => login.toLowerCase()));
   const { github, others } = core.platform;
-  const learn = async (platform: Platform, prefix: string) => {
-    const login = await loadOwnLogin(platform, core);
-    if (login === undefined) return;
-    own.add(`${prefix}${login}`.toLowerCase());
-    mentionable.set(prefix, prefix + toMentionedLogin(login));
+  /** Keyed by the forge's account prefix. */
+  const logins = new Map([['', trackOwnLogin(github, core)]]);
+  for (const [host, platform] of others) logins.set(`${host}/`, trackOwnLogin(platform, core));
+  const isSelf = (account: string) => {
+    const { prefix, login } = splitAccount(account);
+    const getOwnLogin = logins.get(prefix);
+    return getOwnLogin && getOwnLogin() === login;
   };
-  void learn(github, '');
-  for (const [host, platform] of others) void learn(platform, `${host}/`);
   // An entry without a host applies to every forge.
-  const isOwn = (account: string) => own.has(account) || never.has(account) || never.has(account.replace(/^.*\//, ''));
-  const isSelf = (account: string) => (mentionable.has(account.replace(/[^/]*$/, '')) ? own.has(account) : undefined);
+  const isOwn = (account: string) =>
+    isSelf(account) === true || never.has(account) || never.has(splitAccount(account).login);
   const isAskable = (account: string) => {
     if (!canAllAnswerMentions(core)) return false;
-    const known = mentionable.get(account.replace(/[^/]*$/, ''));
-    return known === undefined ? undefined : known === account;
+    const { prefix, login } = splitAccount(account);
+    const own = logins.get(prefix)?.();
+    return own === undefined ? undefined : toMentionedLogin(own) === login;
   };
   return {
     isWanted: createApprovalPredicate({ approvals }),
@@ -91,18 +91,34 @@ export function createApprovalPredicate({ approvals }: Pick<Config, 'approvals'>
   return (repository) => approvals.wanted.some((pattern) => restrictsRepository(pattern, repository));
 }
 
+function splitAccount(account: string): { readonly prefix: string; readonly login: string } {
+  const end = account.lastIndexOf('/') + 1;
+  return { prefix: account.slice(0, end), login: account.slice(end) };
+}
+
 /**
- * The mesh's own account is no approver. Comments that the mesh writes carry a marker and never count; this
- * covers those that people write with the same account.
+ * Returns a getter of our own login in lower case; undefined without a credential. Its use repeats the lookup in the
+ * background, because the forge may have been unavailable, or the token replaced.
+ *
+ * The mesh's own account is no approver. Comments that the mesh writes carry a marker and never count; this covers
+ * those that people write with the same account.
  */
-async function loadOwnLogin(platform: Platform, { runtime }: Core): Promise<string | undefined> {
-  try {
-    return await platform.client?.ownLogin();
-  } catch (error) {
-    runtime.log.warn(
-      { problem: errorMessage(error) },
-      `cannot look up the login of the ${platform.name} account; add the login to approvals.never`,
-    );
-    return undefined;
-  }
+function trackOwnLogin({ client, name }: Platform, { runtime }: Core): (() => string | undefined) | undefined {
+  if (client === undefined) return undefined;
+  let login: string | undefined;
+  let lookedUpAt = 0;
+  const lookUp = async () => {
+    lookedUpAt = runtime.monotonic();
+    try {
+      login = (await client.ownLogin()).toLowerCase();
+    } catch (error) {
+      const { message: problem, fix } = asMeshError(error);
+      runtime.log.warn({ problem, fix }, `cannot look up the login of the ${name} account`);
+    }
+  };
+  void lookUp();
+  return () => {
+    if (runtime.monotonic() - lookedUpAt >= LOGIN_LOOKUP_INTERVAL_MS) void lookUp();
+    return login;
+  };
 }

@@ -58,8 +58,8 @@ export interface PlatformClient {
   readonly lookups?: WebhookLookups;
   /** Absent if the forge has no webhooks for resolved threads and merge queues. */
   readonly subscriptions?: Subscriptions;
-  /** Returns the account that this node writes as; undefined if the forge does not reveal it. */
-  ownLogin(): Promise<string | undefined>;
+  /** Returns the account that this node writes as. */
+  ownLogin(): Promise<string>;
   /** Tests the credentials with a request that costs nothing. */
   probe(): Promise<void>;
   /** Loaded on demand: only aggregators that poll need it. */

@@ -15,7 +15,7 @@ export interface Account {
  * Accounts of every lab. `alice` and `bob` are members of the organisation that owns the repositories, privately unless
  * a test calls `lab.memberships.publicize`. `mallory` is a stranger, and so is `eli` until a test gives a permission.
  * `mesh-bot` is the account of a mesh that uses a token instead of an App. `ci` and `linter` are other Apps that check
- * commits.
+ * commits. `ci` has a workflow's token, which `lab.permissions.workflow` restricts.
  */
 export const ACCOUNTS = {
   alice: account('alice', true),

@@ -61,6 +61,7 @@ export function graphqlRoutes(
   return {
     'POST /graphql': async (ask) => {
       const query = textOf(ask.body.query);
+      if (/\bviewer\s*\{/.test(query)) return ok({ data: { viewer: { login: accountOf(ask).login } } });
       const [, first] = /reviewThreads\(first: (\d+)/.exec(query) ?? [];
       if (first !== undefined)
         return ok(threads(isJson(ask.body.variables) ? ask.body.variables : {}, Number(first), query));

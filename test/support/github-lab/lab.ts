@@ -211,6 +211,8 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
     const isOfHook = at.pathname.startsWith('/app/hook/');
     if (isOfHook && (await inner.ask('GET', '/app', authorization, undefined)).status !== 200)
       throw new LabProblem(401, 'A JSON web token could not be decoded');
+    const refusal = permissions.refuseApp(accounts.of(headers), method, at.pathname, raw.toString());
+    if (refusal !== undefined) return refusal;
     const found = findRoute(routes, method, at.pathname);
     if (found === undefined) {
       if (OTHER_GIT.test(at.pathname)) throw new LabProblem(501, `The lab does not answer ${method} ${at.pathname}`);

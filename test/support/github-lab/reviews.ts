@@ -150,7 +150,7 @@ export class Reviews {
             .map(({ body, by, commit_id: oid }) => ({
               // Apps have no `[bot]` suffix there.
               body,
-              author: { login: by.login.replace('[bot]', '') },
+              author: { __typename: by.login.endsWith('[bot]') ? 'Bot' : 'User', login: by.login.replace('[bot]', '') },
               originalCommit: { oid },
             })),
         },

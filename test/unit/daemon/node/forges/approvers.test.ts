@@ -6,12 +6,13 @@ import { buildApprovalPolicy } from '../../../../../daemon/node/forges/approvers
 import { NODE_LEVEL } from '../../../../../protocols/presence.ts';
 import type { Member } from '../../../../../roles/ports/mesh/roster.ts';
 import { memberOf } from '../../../../fakes/members.ts';
+import { silentLogger } from '../../../../fakes/runtime-lite.ts';
 import { configOf } from '../../config/loading.ts';
 
 const NEW = memberOf('new', { answersQuestions: true, level: NODE_LEVEL });
 
 /** The node is an App at GitHub, has a token for one Gitea and none for another. */
-async function loadPolicy(members: readonly Member[]) {
+async function loadPolicy(members: readonly Member[], ownLogin = async () => 'mesh[bot]', monotonic = () => 0) {
   const { config } = await configOf({ yaml: 'approvals: {never: [renovate]}\n' });
   const as = (login: string) => ({ client: { ownLogin: async () => login } });
   const others = new Map<string, object>([
@@ -21,7 +22,8 @@ async function loadPolicy(members: readonly Member[]) {
   const core = {
     card: NEW.presence.card,
     roster: { members: () => members },
-    platform: { github: as('mesh[bot]'), others },
+    platform: { github: { client: { ownLogin } }, others },
+    runtime: { monotonic, log: silentLogger },
   };
   const policy = buildApprovalPolicy(config, core as unknown as Core);
   await nextTurn();
@@ -51,4 +53,14 @@ test('node / approvers / an ignored account is not the node’s own', async () =
     accounts.map((account) => isSelf?.(account)),
     [true, true, false, undefined],
   );
+});
+
+test('node / approvers / no account is the node’s own while its login is unknown, and the lookup is repeated', async () => {
+  let now = 0;
+  const ownLogin = async () => (now === 0 ? Promise.reject(new Error('down')) : 'mesh[bot]');
+  const { isSelf } = await loadPolicy([NEW], ownLogin, () => now);
+  now = 60_000;
+  assert.deepEqual([isSelf?.('renovate'), isSelf?.('mesh[bot]')], [false, false]);
+  await nextTurn();
+  assert.equal(isSelf?.('mesh[bot]'), true);
 });
