@@ -33,7 +33,7 @@ const ComparisonSchema = z.object({
   merge_base_commit: ShaSchema.optional(),
   total_commits: z.int(),
   commits: z.array(CommitSchema),
-  files: z.array(FileSchema).default([]),
+  files: z.array(FileSchema).optional(),
 });
 const PullSchema = z.object({ base: ShaSchema, head: ShaSchema, changed_files: z.int().optional() });
 
@@ -60,7 +60,7 @@ export async function readComparison(
   }
   return {
     commits: { items: commits, cut: commits.length < total },
-    files: { items: files.map(toChangedFile), cut: files.length >= MAX_COMPARED_FILES },
+    files: { items: files?.map(toChangedFile) ?? [], cut: files ? files.length >= MAX_COMPARED_FILES : total > 0 },
     mergeBase: mergeBase?.sha,
     ...((status === 'diverged' || status === 'behind') && { hasDiverged: true }),
   };
@@ -94,7 +94,8 @@ export async function readPullFilesInRange(
   const matchesRange = (pull: z.infer<typeof PullSchema>) => pull.base.sha === base && pull.head.sha === head;
   if (!matchesRange(await readPull(github, ref, signal))) return undefined;
   const items = (await ifDiffAvailable(readPullFiles(github, ref, signal)))?.items;
-  if (items === undefined) return undefined;
+  // The comparison was withheld or truncated, so an empty list may be a diff that GitHub did not compute.
+  if (items === undefined || items.length === 0) return undefined;
   const pull = await readPull(github, ref, signal);
   const total = pull.changed_files ?? Number.NaN;
   // The URL of a removed file refers to the base.
