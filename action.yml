@@ -40,6 +40,10 @@ runs:
         INPUT_OUTPUT_FILE: ${{ inputs.output-file }}
         GITHUB_TOKEN: ${{ inputs.github-token }}
         PULL_REQUEST_URL: ${{ github.event.pull_request.html_url }}
+        PULL_REQUEST_HEAD: ${{ github.event.pull_request.head.sha }}
+        MERGE_GROUP_REF: ${{ github.event.merge_group.head_ref }}
+        COMMENTED_PULL_REQUEST_URL: ${{ github.event.issue.pull_request.html_url }}
+        COMMENTER_ASSOCIATION: ${{ github.event.comment.author_association }}
       run: |
         fail() { echo "::error::$1" >&2; exit 2; }
         add_switch() {
@@ -49,13 +53,29 @@ runs:
             *) fail "The input $1 must be true or false." ;;
           esac
         }
+        # On pull_request_target, GITHUB_SHA is not a commit of the pull request.
+        is_event_checked_out() {
+          [ "$GITHUB_EVENT_NAME" != pull_request_target ] && [ "$(git rev-parse HEAD)" = "$GITHUB_SHA" ]
+        }
 
         # A mindmesh.yaml in the checkout may come from the pull request.
         args=("--config=${MINDMESH_CONFIG:-/dev/null}" "--output=$INPUT_FORMAT")
+        queue_ref='gh-readonly-queue/.+/pr-([0-9]+)-[0-9a-f]+$'
+        # The job's result belongs to the commit of its event, even if the job runs after a later push.
         if [ -n "$INPUT_BASE" ]; then
           args+=("--base=$INPUT_BASE")
+          if [ -n "$PULL_REQUEST_HEAD" ] && ! is_event_checked_out; then args+=("--head=$PULL_REQUEST_HEAD"); fi
         elif [ -n "$PULL_REQUEST_URL" ]; then
-          args+=("$PULL_REQUEST_URL")
+          args+=("$PULL_REQUEST_URL" ${PULL_REQUEST_HEAD:+"--head=$PULL_REQUEST_HEAD"})
+        elif [[ $MERGE_GROUP_REF =~ $queue_ref ]]; then
+          # A push removes a pull request from the queue, so its head is the commit that will be merged.
+          args+=("$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/pull/${BASH_REMATCH[1]}")
+        elif [ -n "$COMMENTED_PULL_REQUEST_URL" ]; then
+          # Anybody can comment, and this job has the repository's secrets.
+          case $COMMENTER_ASSOCIATION in
+            OWNER | MEMBER | COLLABORATOR) args+=("$COMMENTED_PULL_REQUEST_URL") ;;
+            *) fail 'Only an owner, member or collaborator may request a review in a comment. Skip this job with if.' ;;
+          esac
         else
           fail 'This event has no pull request. Check out the repository, and set the input base.'
         fi

@@ -10,7 +10,10 @@ const ReviewShape = z.object({
     .describe('A directory in the git checkout. Default: the server’s working directory.'),
   staged: z.boolean().optional().describe('Review only what is staged for the next commit.'),
   base: z.string().optional().describe('Base branch or commit: review the commits that are not in it.'),
-  head: z.string().optional().describe('Last commit to review with base. Default: HEAD.'),
+  head: z
+    .string()
+    .optional()
+    .describe('Last commit to review with base. Default: HEAD. With url: the full hash of its expected head.'),
   url: z.string().optional().describe('URL of a pull request to review instead of the checkout.'),
   generals: z
     .array(z.string())

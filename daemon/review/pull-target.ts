@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { ReviewRequest } from '../../protocols/api/review.ts';
 import { formatAuthorPermission } from '../../protocols/display/explain-text.ts';
 import { errorMessage, hasCategory, MeshError } from '../../protocols/errors.ts';
 import type { AuthorPermission } from '../../protocols/repositories/permission.ts';
@@ -12,7 +13,8 @@ import type { ReviewTarget, TargetParts } from './target.ts';
 const SET_TOKEN = 'Set GITHUB_TOKEN, for example to the output of `gh auth token`';
 
 /** @throws MeshError `usage`, or a forge error */
-export async function openPullTarget(url: string, post: boolean, parts: TargetParts): Promise<ReviewTarget> {
+export async function openPullTarget(request: ReviewRequest, parts: TargetParts): Promise<ReviewTarget> {
+  const { url = '', post, head: expectedHead } = request;
   const { dir, runtime, signal } = parts;
   const { at, siteUrl, client, isAnonymous } = await connectToPull(url, parts);
   if (post && isAnonymous)
@@ -28,6 +30,8 @@ export async function openPullTarget(url: string, post: boolean, parts: TargetPa
     const problem = `${url} is ${current.state === 'open' ? 'locked' : 'closed'}, so nothing can be posted`;
     throw new MeshError('usage', { problem }, { fix: 'Omit --post to print the review instead.' });
   }
+  // Nothing can be posted with an unknown login, so fail before the first model call.
+  if (post) await client.ownLogin();
   // GitHub does not return permissions to anonymous callers.
   const author: AuthorTrust = isAnonymous ? current : await resolveAuthorTrust(current, client.forge, signal);
   // Generals skip closed pull requests and follow new commits, so pin the state that they should review.
@@ -48,8 +52,8 @@ export async function openPullTarget(url: string, post: boolean, parts: TargetPa
     { credentials, clock: runtime },
   );
   const name = `${repository}#${number}`;
-  return {
-    change: { kind: 'pull-request', name, repository, url: pull.url, base: base.sha, head: head.sha },
+  const target: ReviewTarget = {
+    change: { kind: 'pull-request', name, repository, url: pull.url, base: base.sha, head: expectedHead ?? head.sha },
     pull,
     forge,
     directories: clones,
@@ -57,6 +61,9 @@ export async function openPullTarget(url: string, post: boolean, parts: TargetPa
     ...(destination && { destination }),
     notes: post && author.note !== undefined ? [author.note] : [],
   };
+  if (expectedHead === undefined || expectedHead === head.sha) return target;
+  const note = `The head of ${name} is ${head.sha}, not ${expectedHead}. Use the review of the newer commit, or omit --head.`;
+  return { ...target, isUnknown: true, notes: [note] };
 }
 
 function suggestToken(error: unknown): unknown {

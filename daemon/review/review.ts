@@ -42,6 +42,7 @@ export interface ReviewOptions {
 
 /** Placeholder, because no record leaves the process. */
 const PEER = parsePeerId('12D3KooWReviewReviewReviewReviewReviewReviewReviewR');
+const UNLISTED_NOTE = 'The changed files could not be listed. Run the command again, or review fewer commits.';
 const ignore = () => undefined;
 const SILENT_LOG: Logger = { debug: ignore, info: ignore, warn: ignore, error: ignore, child: () => SILENT_LOG };
 const SILENT_METER = { count: ignore, observe: ignore };
@@ -93,13 +94,16 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
   const [target, models] = await Promise.all([
     request.url === undefined
       ? openCheckoutTarget(request, targetParts)
-      : import('./pull-target.ts').then((each) => each.openPullTarget(request.url ?? '', request.post, targetParts)),
+      : import('./pull-target.ts').then((each) => each.openPullTarget(request, targetParts)),
     providers.length > 0 ? import('./attended-model.ts') : undefined,
   ]);
   const prover = request.prove ? await (await import('./proof/prover.ts')).openProver(target, targetParts) : undefined;
   const { pull, forge, destination } = target;
   const { repository, number, base, head } = pull;
-  const changed = await forge.changedFiles({ repository, number, commits: { base: base.sha, head: head.sha } }, signal);
+  const commits = { base: base.sha, head: head.sha };
+  const changed = target.isUnknown
+    ? { items: [], cut: false }
+    : await forge.changedFiles({ repository, number, commits }, signal);
   const size = measureChange(changed.items);
   const finish = (view: Omit<ReviewView, 'change' | 'usage' | 'durationMs'>): ReviewView => ({
     ...view,
@@ -110,10 +114,11 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
   if (size.files === 0) {
     const hint =
       target.change.kind === 'uncommitted' ? ['To review commits, pass their base, such as --base main.'] : [];
-    const notes = [...target.notes, ...hint];
+    const notes = [...target.notes, ...(changed.cut ? [UNLISTED_NOTE] : hint)];
+    const isUnknown = target.isUnknown === true || changed.cut;
     const view = finish({
-      state: target.isUnknown ? 'not-done' : 'complete',
-      verdict: target.isUnknown ? 'Not reviewed.' : 'No changes to review.',
+      state: isUnknown ? 'not-done' : 'complete',
+      verdict: isUnknown ? 'Not reviewed.' : 'No changes to review.',
       advice: [],
       findings: [],
       generals: [],
@@ -176,8 +181,9 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
     if (destination === undefined) return undefined;
     onProgress(`Posting ${what} to ${pull.url}`);
     const posting = { self: PEER, pull, destination, verdicts: config.effects.reviews === 'verdicts', signal };
-    const problem = await (await import('./post.ts')).tryPostReview(records, posting, parts);
+    const { problem, refusals } = await (await import('./post.ts')).tryPostReview(records, posting, parts);
     if (problem !== undefined) notes.push(`${failure}: ${problem}`);
+    notes.push(...refusals.filter((each) => !notes.includes(each)));
     return problem === undefined;
   };
   // Proofs never delay the review on a pull request.

@@ -16,7 +16,7 @@ export interface ReviewTarget {
   /** Where git finds its commits. */
   readonly directories: GitDirectories;
   readonly source: WorkspaceSource;
-  /** Set if the change cannot be determined. The diff is then empty, and a note says why. */
+  /** Set if the change cannot be determined. Nothing is reviewed then, and a note says why. */
   readonly isUnknown?: boolean;
   /** Set if the review is to be published. */
   readonly destination?: ReviewDestination;

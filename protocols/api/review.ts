@@ -9,7 +9,7 @@ export interface ReviewRequest {
   /** URL of a pull request. */
   readonly url?: string;
   readonly base?: string;
-  /** Default: `HEAD`. */
+  /** Default: `HEAD`. With `url`: the pull request is reviewed only if this hash is its head. */
   readonly head?: string;
   /** Reviews the index alone: what `git commit` would record. */
   readonly staged?: boolean;

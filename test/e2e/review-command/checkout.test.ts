@@ -179,6 +179,7 @@ test('e2e / review command / wrong input is named, with its fix', async (t) => {
     [['--base', 'nowhere'], 3, /no branch, tag or commit nowhere\nfix: List the branches with `git branch/],
     [['--base=--output=x'], 3, /no branch, tag or commit/],
     [['--head', 'main'], 2, /--head requires --base/],
+    [['http://127.0.0.1/acme/app/pull/1', '--head', 'main'], 2, /--head must be a full commit hash/],
     [['--post'], 2, /--post requires the URL/],
     [['main'], 2, /not a pull request URL\nfix: .*--base/],
     [['--general', 'nobody'], 3, /no general nobody\nfix: .*security-general/],

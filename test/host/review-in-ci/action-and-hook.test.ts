@@ -3,14 +3,21 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { after, before, test } from 'node:test';
-import { parse } from 'yaml';
 import { CACHE } from '../../../scripts/cached.ts';
 import { installActionlint } from '../../../scripts/packages/programs.ts';
 import { installPreCommit } from '../../../scripts/pre-commit/install.ts';
 import { runProgram } from '../../../scripts/run-program.ts';
+import {
+  ACTION_TEXT,
+  findStep,
+  issueWorkflowToken,
+  prepareAction,
+  type Step,
+  USES,
+  WORKFLOWS,
+} from '../../e2e/review-command/action-step.ts';
 import { DEFECT, finding, LOGIN, STRICT_LOGIN } from '../../e2e/review-command/rig.ts';
 import { fillIn, readExamples } from '../../journeys/manual.ts';
-import { ACCOUNTS } from '../../support/github-lab/accounts.ts';
 import { startGitHubLab } from '../../support/github-lab/lab.ts';
 import { newcomer } from '../newcomer.ts';
 import { startOfflineRig, type Variables } from './offline.ts';
@@ -19,18 +26,9 @@ const ROOT = resolve(import.meta.dirname, '../../..');
 const PAGE = 'docs/review-in-ci.md';
 /** Includes the installation of packages and a build. */
 const INSTALL = { timeout: 420_000 };
-const USES = 'OWNER/mindmesh@COMMIT';
-const WORKFLOWS = readExamples(PAGE, '## GitHub Actions').yaml;
-const ACTION_TEXT = readFileSync(join(ROOT, 'action.yml'), 'utf8');
 const IDENTITY = ['-c', 'user.name=Alice', '-c', 'user.email=alice@example.com'];
 
 type Rig = Awaited<ReturnType<typeof startOfflineRig>>;
-
-interface Step {
-  readonly uses?: string;
-  readonly with?: Readonly<Record<string, unknown>>;
-  readonly env?: Variables;
-}
 
 const dir = mkdtempSync(join(tmpdir(), 'mm-action-'));
 /** The last commit as a runner downloads an action: without `.git` and `node_modules`. */
@@ -55,30 +53,9 @@ before(() => {
 
 after(() => rmSync(dir, { recursive: true, force: true }));
 
-function findStep(workflow = ''): Step {
-  const steps: Step[] = parse(workflow).jobs.review.steps;
-  return steps.find(({ uses }) => uses === USES) ?? assert.fail('the example does not use the action');
-}
-
-/** Runs the action as a runner does. @param context the values of expressions; a missing one is empty */
 function runAction(rig: Rig, step: Step, context: Variables) {
-  const evaluate = (values: object, known: Variables): Variables =>
-    Object.fromEntries(
-      Object.entries(values).map(([name, value]) => [
-        name,
-        String(value).replaceAll(/\$\{\{ (\S+) \}\}/g, (_, expression) => known[expression] ?? ''),
-      ]),
-    );
-  const { inputs, runs } = parse(ACTION_TEXT);
-  const given = Object.keys(inputs).map((name) => [`inputs.${name}`, step.with?.[name] ?? inputs[name].default ?? '']);
-  const known = { ...context, ...evaluate(Object.fromEntries(given), context) };
-  const [{ run, env }] = runs.steps;
-  assert.doesNotMatch(run, /\$\{\{/);
-  return rig.shell(run, {
-    ...evaluate(step.env ?? {}, context),
-    ...evaluate(env, known),
-    GITHUB_ACTION_PATH: actionPath,
-  });
+  const { script, env } = prepareAction(step, context);
+  return rig.shell(script, { ...env, GITHUB_ACTION_PATH: actionPath });
 }
 
 test('host / reviews in CI / actionlint accepts the examples with the inputs of the action', async (t) => {
@@ -87,26 +64,30 @@ test('host / reviews in CI / actionlint accepts the examples with the inputs of 
     rig.write({ 'action.yml': ACTION_TEXT, '.github/workflows/review.yml': fillIn(workflow, { [USES]: './' }) });
     return rig.shell(await installActionlint(), {});
   };
-  assert.equal(WORKFLOWS.length, 2);
-  for (const workflow of WORKFLOWS) assert.deepEqual(await lint(workflow), { code: 0, out: '', err: '' });
-  assert.match((await lint(fillIn(WORKFLOWS[0], { 'fail-on': 'fails-on' }))).out, /input "fails-on" is not defined/);
+  for (const workflow of Object.values(WORKFLOWS))
+    assert.deepEqual(await lint(workflow), { code: 0, out: '', err: '' });
+  assert.match(
+    (await lint(fillIn(WORKFLOWS.pullRequest, { 'fail-on': 'fails-on' }))).out,
+    /input "fails-on" is not defined/,
+  );
 });
 
 test('host / reviews in CI / the action posts on the pull request, and fails on a defect', async (t) => {
   const lab = await startGitHubLab({ repositories: [{ name: 'acme/app', files: { 'src/login.ts': STRICT_LOGIN } }] });
   t.after(() => lab.stop());
   const alice = lab.as('alice');
-  await alice.push({ branch: 'loose', files: { 'src/login.ts': LOGIN } });
+  const head = await alice.push({ branch: 'loose', files: { 'src/login.ts': LOGIN } });
   const number = await alice.openPull({ head: 'loose', title: 'Accept numbers' });
   const rig = await startOfflineRig(t, finding(DEFECT), [lab.url]);
   rig.write({ 'server.yaml': `github: {baseUrl: "${lab.url}", throttle: false}\n` });
-  const step = findStep(WORKFLOWS[0]);
+  const step = findStep(WORKFLOWS.pullRequest);
   const { code, out, err } = await runAction(
     rig,
     { ...step, env: { ...step.env, MINDMESH_CONFIG: 'server.yaml' } },
     {
       'secrets.OPENAI_API_KEY': rig.key.OPENAI_API_KEY,
-      'github.token': ACCOUNTS['mesh-bot'].token,
+      'github.token': issueWorkflowToken(lab, WORKFLOWS.pullRequest),
+      'github.event.pull_request.head.sha': head,
       'github.event.pull_request.html_url': `${lab.url}/acme/app/pull/${number}`,
     },
   );
@@ -122,7 +103,7 @@ test('host / reviews in CI / the action writes SARIF, fails without a key, and r
   const branch = '$(>ran)`>ran`";>ran;"';
   rig.git('update-ref', `refs/remotes/origin/${branch}`, 'HEAD');
   rig.commit({ 'src/login.ts': LOGIN, 'mindmesh.yaml': 'model: {enabled: "off"}\n' });
-  const step = findStep(WORKFLOWS[1]);
+  const step = findStep(WORKFLOWS.codeScanning);
   const context = { 'github.base_ref': branch };
   const { code, err } = await runAction(rig, step, { ...context, 'secrets.OPENAI_API_KEY': rig.key.OPENAI_API_KEY });
   assert.equal(code, 0, err);

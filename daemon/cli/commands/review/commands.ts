@@ -12,7 +12,13 @@ export const REVIEW_COMMANDS: CommandTable = [
     options: [
       { name: 'staged', type: 'switch', help: 'review only what is staged for the next commit' },
       { name: 'base', type: 'text', value: 'REF', help: 'review the commits that are not in this branch or commit' },
-      { name: 'head', type: 'text', value: 'REF', help: 'last commit to review with --base', fallback: 'HEAD' },
+      {
+        name: 'head',
+        type: 'text',
+        value: 'REF',
+        help: 'last commit to review with --base, or the hash that the head of the pull request must have',
+        fallback: 'HEAD',
+      },
       { name: 'prove', type: 'switch', help: 'try to reproduce the most severe defects with tests, in the sandbox' },
       { name: 'post', type: 'switch', help: 'post the review on the pull request; requires a token' },
       {

@@ -9,6 +9,8 @@ import { toLoadOptions } from '../../config-flags.ts';
 import { useNetwork } from '../../network.ts';
 import type { Terminal } from '../../terminal.ts';
 
+const FULL_HASH = /^(?:[0-9a-f]{40}|[0-9a-f]{64})$/;
+
 export interface ReviewControl {
   readonly signal: AbortSignal;
   readonly onProgress: ReviewProgress;
@@ -23,7 +25,9 @@ export async function runReview(
 ): Promise<ReviewView> {
   const { url, base, head, staged, post } = request;
   if (url !== undefined && base !== undefined) throw usageError('pass either a pull request or --base, not both');
-  if (head !== undefined && base === undefined) throw usageError('--head requires --base');
+  if (head !== undefined && (base ?? url) === undefined) throw usageError('--head requires --base or a pull request');
+  if (head !== undefined && url !== undefined && !FULL_HASH.test(head))
+    throw usageError('with a pull request, --head must be a full commit hash');
   if (staged && (url !== undefined || base !== undefined))
     throw usageError('--staged cannot be combined with --base or a pull request');
   if (post && url === undefined) throw usageError('--post requires the URL of a pull request');
