@@ -25,7 +25,7 @@ const FEATURE_LEVELS = {
   mentions: 1,
   /** Proves findings. compat: 17d5b54b would answer `/mindmesh prove` with a plan. */
   proofs: 2,
-  /** Asks the forge about `/mindmesh override`. compat: 78c75dc7 does not know the command. */
+  /** Executes `/mindmesh override`, and passes the check only on evidence. compat: 78c75dc7 does neither. */
   overrides: 3,
 } as const;
 

@@ -20,6 +20,7 @@ import { composeActMatcher, composePoller } from './forges/poller.ts';
 import { composeReconciler } from './forges/reconciler.ts';
 import { composeSweeper } from './forges/sweeper.ts';
 import type { GeneralDependencies } from './general.ts';
+import { digestRoutes } from './health/settings.ts';
 import type { LifecycleStep } from './lifecycle.ts';
 import { composeAccounts } from './models/accounts.ts';
 import { composeNotices, type NoticesStep } from './notices.ts';
@@ -190,19 +191,20 @@ function createThrottledDispatcher({ dispatcher, pressure }: Core): Dispatcher {
 }
 
 function composeOrchestrator(
-  { routing, alerts: { clusterLabel } }: Config,
+  config: Config,
   core: Core,
   { routes, people }: { readonly routes: readonly Route[]; readonly people: PeopleOptions },
 ): Orchestrator {
   const { card, replica, store, roster, runtime, metrics, late } = core;
-  const { unrouted, nearFirst, deadline, waitingDeadline } = routing;
+  const { unrouted, nearFirst, deadline, waitingDeadline } = config.routing;
   const orchestrator = new Orchestrator(
     {
       self: card,
       routes,
+      routesDigest: digestRoutes(config),
       unrouted,
       nearFirst,
-      clusterLabel,
+      clusterLabel: config.alerts.clusterLabel,
       deadlineMs: deadline,
       waitingDeadlineMs: waitingDeadline,
       people,

@@ -174,6 +174,8 @@ const DistributionRecordSchema = z.object({
   review: z
     .object({ base: z.string(), head: z.string(), generals: z.array(z.string()), isFull: z.literal(true).optional() })
     .optional(),
+  /** Set if no route sends the head to a reviewer: digests of the routes and of the labels that decided so (W12). */
+  unrouted: z.object({ routes: z.string().optional(), labels: z.string() }).optional(),
   /** The event is a question. compat: b05bbc6 generals would review it as a change, so they get no offer. */
   isQuestion: z.literal(true).optional(),
   /** The variant of each matching route that has some. */

@@ -84,6 +84,10 @@ const ReviewNoteSchema = z.object({
   base: z.object({ ref: z.string(), sha: z.string() }).optional(),
   /** Digest of `reviews.paths`, if the repository sets it. */
   paths: z.string().optional(),
+  /** Changed files that reviews do not read: those outside `reviews.paths`, and generated, vendored or binary ones. */
+  otherFiles: z.object({ excluded: z.int().nonnegative(), skipped: z.int().nonnegative() }).optional(),
+  /** Ids of the general's serious remarks from earlier commits that are still open. They outlive those reviews. */
+  carried: z.array(z.string()).optional(),
   /** Minimum severity of the findings that are published. */
   least: z.enum(SEVERITIES),
   /** Whether findings may be posted as inline comments. False if an untrusted author wrote the input. */
@@ -154,6 +158,8 @@ export const ResultSchema = z.object({
    * closed. Nothing was reviewed, so a new request is processed again.
    */
   leftOut: z.string().optional(),
+  /** Digest of `reviews.paths`, if that setting is `leftOut`. */
+  leftOutPaths: z.string().optional(),
   /** Why no model was called: the change has no files that are relevant to the general. The result is complete. */
   passed: z.string().optional(),
   /** Problems in the repository's settings. For operators of the mesh, not for the public. */

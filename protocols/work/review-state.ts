@@ -9,6 +9,18 @@ export const REVIEW_CHECK = 'mindmesh';
 /** `leftOut` of a general whose manifest excludes the trust level of the pull request. */
 export const UNTRUSTED = 'trust';
 
+/** Values of `cause` that are neither a service, a setting nor a cause of an incomplete result. */
+export const REVIEW_CAUSES = {
+  /** With `dead`. */
+  cancelled: 'cancelled',
+  /** With `queued` and `running`. */
+  paused: 'paused',
+  /** With `lost`: a person requested the review, and a task skipped it nevertheless. */
+  requested: 'requested',
+  /** With `lost`, and with `incomplete` after the retries: fixed rules answered, although a node has a model. */
+  rules: 'rules',
+} as const;
+
 const REASONS = [
   /** Pending: the event is not routed yet, or its task is queued. */
   'queued',
@@ -41,6 +53,8 @@ const ProgressSchema = z.object({
   /** Absent if it is reviewed. */
   reason: z.enum(REASONS).optional(),
   cause: z.string().optional(),
+  /** Who cancelled or paused the review. */
+  by: z.string().optional(),
   /** Wall-clock milliseconds at which it entered this state. */
   since: z.int(),
   /** Wall-clock milliseconds by which the next attempt begins. Absent: as soon as possible, or never. */
@@ -70,7 +84,14 @@ export const ReviewStateSchema = ProgressSchema.extend({
 export type ReviewState = z.infer<typeof ReviewStateSchema>;
 
 /** Returns why a review is in its state, in lower case. Safe to publish: no model text and no service errors. */
-export function formatReviewReason({ reason, cause = '' }: Pick<ReviewProgress, 'reason' | 'cause'>): string {
+export function formatReviewReason({
+  reason,
+  cause = '',
+  by,
+}: Pick<ReviewProgress, 'reason' | 'cause' | 'by'>): string {
+  if (by !== undefined) return `${cause === REVIEW_CAUSES.paused ? 'paused' : 'cancelled'} by ${by}`;
+  if (cause === REVIEW_CAUSES.rules) return 'only fixed rules checked this commit, although a node has a model';
+  if (cause === REVIEW_CAUSES.requested) return 'the requested review has not started';
   switch (reason) {
     case undefined:
       return 'the review is complete';

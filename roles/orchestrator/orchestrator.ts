@@ -47,6 +47,8 @@ export interface OrchestratorOptions {
   readonly self: NodeCard;
   /** Default: the built-in routes. */
   readonly routes?: readonly Route[];
+  /** Of the routes, as this node reports it in its health. */
+  readonly routesDigest?: string;
   /** The general that gets events no route matches. Default `general-purpose-general`. */
   readonly unrouted?: string;
   /** Asks nodes of this region before others. */
@@ -152,7 +154,7 @@ export class Orchestrator {
       },
     );
     const planner = new Planner(
-      { rules, unrouted, nearFirst, clusterLabel: options.clusterLabel, ...times },
+      { rules, routesDigest: options.routesDigest, unrouted, nearFirst, clusterLabel: options.clusterLabel, ...times },
       { clusterView, numbers, learner, runtime, people, reviews, isShared: parts.isShared },
     );
     const events = new OpenEvents({ journal, tables });

@@ -4,7 +4,14 @@ import type { SlotId } from '../../protocols/ids.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
 import type { DistributionRecord } from '../../protocols/records/record.ts';
 import { timestamp } from '../../protocols/time.ts';
-import { getHeadToReview, parseReviewCommand, parseReviewRetry, type ReviewedHead } from '../policy/review.ts';
+import {
+  getHeadToReview,
+  hasReviewableChange,
+  parseReviewCommand,
+  parseReviewRetry,
+  type ReviewedHead,
+} from '../policy/review.ts';
+import { digestLabels } from '../policy/review-scope.ts';
 import { getTrustLevel } from '../policy/trust.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -31,6 +38,8 @@ import type { SubjectNumbers } from './subject-numbers.ts';
 
 export interface PlannerOptions {
   readonly rules: readonly RouteRule[];
+  /** Recorded with a head that no rule sends to a reviewer, so that a change of the rules is noticed. */
+  readonly routesDigest?: string;
   /** The general that gets events no rule matches. */
   readonly unrouted: string;
   readonly nearFirst?: boolean;
@@ -210,10 +219,13 @@ export class Planner {
     });
     const isCovered = (name: string) => covered.some(({ general }) => general === name);
     const generals = reviewing.map(({ general }) => general).filter((general) => !isCovered(general));
+    const isUnrouted = reviewing.length === 0 && (event.kind === 'pr_created' || hasReviewableChange(event));
+    const { labels = [] } = event.data.pullRequest ?? {};
     return {
       routing: { ...routing, demands: routing.demands.filter(({ general }) => !isCovered(general)) },
       review: { base: wanted.base, head: wanted.head, generals, ...(isFull && { isFull }) },
       ...(covered.length > 0 && { reviewedFor: covered }),
+      ...(isUnrouted && { unrouted: { routes: this.#options.routesDigest, labels: digestLabels(labels) } }),
     };
   }
 

@@ -104,18 +104,21 @@ test('check / the commit of a merge queue inherits the result', async () => {
     [grouped, pushed, forged].map((sha) => checkAt(sha)?.conclusion),
     ['success', 'failure', undefined],
   );
+  github.push(pulls[1] ?? 0, CLEAN);
+  await mesh.pass(MINUTE_MS);
+  assert.equal(checkAt(pushed)?.conclusion, 'failure', 'the fix is not in the commit that the queue made before');
 });
 
 test('check / a thread that a person resolves without any event counts within minutes', async () => {
   const { mesh, github, check } = await openReviewDesk();
   const number = github.openPull('ada', { branch: 'cart', files: FLAWED });
   await mesh.pass(10_000);
-  const threads = await github.threads().ours({ repository: '', number }, AbortSignal.any([]));
-  for (const { id } of threads) github.resolved.add(id);
+  mesh.weather = LOST;
+  for (const thread of github.threadsOf(number)) github.setResolved(thread, 'ada', true);
   assert.equal(check(number), 'failure');
   await mesh.pass(ROUND_MS);
   assert.equal(check(number), 'success');
-  assert.doesNotMatch(github.comments[0]?.body ?? 'serious', /serious/);
+  assert.match(github.comments[0]?.body ?? '', /1 serious finding dismissed by ada/);
 });
 
 for (const [key, more] of [
@@ -126,8 +129,9 @@ for (const [key, more] of [
     const { mesh, github, check } = await openReviewDesk();
     const number = github.openPull('ada', { branch: 'cart', files: FLAWED });
     await mesh.pass(10_000);
-    const threads = await github.threads().ours({ repository: '', number }, AbortSignal.any([]));
-    for (const { id } of threads) github.resolved.add(id);
+    mesh.weather = LOST;
+    for (const thread of github.threadsOf(number)) github.setResolved(thread, 'ada', true);
+    mesh.weather = undefined;
     assert.equal(check(number), 'failure');
     github.tellOf(key, number, 'bob', more);
     await mesh.pass(5_000);

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { DAY_MS } from '../../protocols/time.ts';
 import { RECONCILE_INTERVAL_MS, Reconciler } from '../../roles/aggregator/reconcile/reconciler.ts';
 import type { Feed } from '../../roles/ports/forge/feed.ts';
@@ -27,6 +28,9 @@ export function startReconcilingNode({ repositories, since, openFeed }: Reconcil
       roster: { members: () => [] },
       polling: { cursors, repositories: () => repositories },
       openFeed,
+      // No task runs here, so no pull request is skipped.
+      forge: { pullRequest: () => assert.fail('read a pull request') },
+      loadSettings: () => assert.fail('read the settings'),
       isReady: () => true,
     },
   );

@@ -1,6 +1,7 @@
 import type { Poller } from '../../../roles/aggregator/poll/poller.ts';
 import { canReconcile } from '../../../roles/aggregator/reconcile/connected.ts';
 import { Reconciler } from '../../../roles/aggregator/reconcile/reconciler.ts';
+import { loadSettingsWithProblems } from '../../../roles/general/settings/repository-settings.ts';
 import type { Config } from '../../config/config.ts';
 import type { Core } from '../core.ts';
 import { createFeedOpener, openCursorStore } from './poller.ts';
@@ -9,10 +10,21 @@ import { createFeedOpener, openCursorStore } from './poller.ts';
 export function composeReconciler(config: Config, core: Core, poller: Poller | undefined): Reconciler | undefined {
   const { card, replica, store, roster, runtime, platform, isReady } = core;
   if (!canReconcile(card) || platform.client === undefined) return undefined;
+  const { forge } = platform.client;
   const openFeed = createFeedOpener(platform);
   const polling = poller && { cursors: openCursorStore(config), repositories: () => poller.repositories() };
   return new Reconciler(
     { self: card, horizonMs: config.node.retention },
-    { journal: replica, tables: store.tables, roster, runtime, polling, openFeed, isReady },
+    {
+      journal: replica,
+      tables: store.tables,
+      roster,
+      runtime,
+      polling,
+      openFeed,
+      isReady,
+      forge,
+      loadSettings: (repository, signal) => loadSettingsWithProblems({ repository, forge, signal }),
+    },
   );
 }

@@ -7,16 +7,19 @@ import type { FilePolicy } from '../../orgs/file-policy.ts';
 /** Returns digests of what all orchestrators of an org must agree on; undefined on other nodes. */
 export function digestSharedSettings(config: Config, { rules }: Pick<FilePolicy, 'rules'>): Health['settings'] {
   if (!config.node.roles.includes('orchestrator')) return undefined;
-  const { routes, routing, approvals, alerts } = config;
-  // compat: 17d5b54b. The default is omitted, so that older nodes compute the same digest.
-  const clusterLabel = alerts.clusterLabel === DEFAULT_CLUSTER_LABEL ? [] : [alerts.clusterLabel];
   // Each node may reach a partner at other addresses.
   const orgs = Object.fromEntries([...rules].map(([name, { addresses: _, ...policy }]) => [name, policy]));
   return {
-    routes: digestSettings([routes, routing.defaults, routing.unrouted, ...clusterLabel]),
-    approvals: digestSettings(approvals),
+    routes: digestRoutes(config),
+    approvals: digestSettings(config.approvals),
     'orgs.yaml': digestSettings(orgs),
   };
+}
+
+export function digestRoutes({ routes, routing, alerts }: Config): string {
+  // compat: 17d5b54b. The default is omitted, so that older nodes compute the same digest.
+  const clusterLabel = alerts.clusterLabel === DEFAULT_CLUSTER_LABEL ? [] : [alerts.clusterLabel];
+  return digestSettings([routes, routing.defaults, routing.unrouted, ...clusterLabel]);
 }
 
 function digestSettings(settings: unknown): string {

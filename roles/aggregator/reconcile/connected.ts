@@ -4,7 +4,8 @@ import { rendezvousOwner } from '../../policy/rendezvous.ts';
 import type { CursorStore } from '../../ports/forge/feed.ts';
 import type { Roster } from '../../ports/mesh/roster.ts';
 import type { Tables } from '../../ports/store/tables.ts';
-import { getRow, rangeRows } from '../../replica/tables/rows.ts';
+import { listConnections } from '../../replica/tables/connections.ts';
+import { getRow } from '../../replica/tables/rows.ts';
 import { parseCursor } from '../poll/cursor.ts';
 
 export interface ConnectedRepository {
@@ -39,9 +40,10 @@ export async function listConnected(
   const polledNames = new Set(polled.map(({ name }) => name.toLowerCase()));
   const others = roster.members().flatMap(({ live, presence }) => (live && presence.ready ? [presence.card] : []));
   const cards = [self, ...others.filter(({ peer, org }) => peer !== self.peer && org === self.org)];
-  const delivering = (await rangeRows(tables, 'connections')).flatMap(([key, { name, webhookAt }]) => {
+  const delivering = (await listConnections(tables)).flatMap(([key, { name, webhookAt, urlKey }]) => {
     const peers = cards.filter((card) => canReconcile(card) && hasForgeAccess(card, name)).map(({ peer }) => peer);
-    const isOwn = webhookAt > webhookCutoff && rendezvousOwner(key, peers) === self.peer;
+    // compat: 78c75dc7 hashes the key that it derives from the URL.
+    const isOwn = webhookAt > webhookCutoff && rendezvousOwner(urlKey ?? key, peers) === self.peer;
     const since = getRow(tables, 'repositories', key)?.at ?? webhookAt;
     return isOwn && !polledNames.has(name.toLowerCase()) ? [{ name, since, key }] : [];
   });

@@ -1,17 +1,22 @@
 import { asMeshError, hasCategory } from '../../../protocols/errors.ts';
+import type { PullRequest } from '../../../protocols/events/event.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { MINUTE_MS } from '../../../protocols/time.ts';
+import { mayChangeSettings } from '../../policy/review-scope.ts';
 import type { Feed } from '../../ports/forge/feed.ts';
 import type { Runtime } from '../../ports/runtime.ts';
+import type { Tables } from '../../ports/store/tables.ts';
 import { loadReconciliationStart } from '../../replica/queries/reconciliation-start.ts';
 import type { ReviewStateParts } from '../../replica/queries/review-state.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
 import { getSubjectRepository, pullCommitKey } from '../../replica/tables/pulls.ts';
-import { resolveKnownName } from '../../replica/tables/repository-names.ts';
+import { resolveKnownName, resolveSubjectName } from '../../replica/tables/repository-names.ts';
+import type { ReviewEnd } from '../../replica/tables/review-ends.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 import type { PollProblem } from '../poll/poller.ts';
 import { type ConnectedParts, type ConnectedRepository, listConnected } from './connected.ts';
+import type { OutdatedReviewParts } from './outdated-reviews.ts';
 import { RepositoryReconciler, type RoundBudget } from './repository-reconciler.ts';
 
 export interface ReconcilerOptions {
@@ -20,7 +25,10 @@ export interface ReconcilerOptions {
   readonly horizonMs: number;
 }
 
-export interface ReconcilerParts extends ConnectedParts, ReviewStateParts {
+export interface ReconcilerParts
+  extends ConnectedParts,
+    ReviewStateParts,
+    Pick<OutdatedReviewParts, 'forge' | 'loadSettings'> {
   readonly runtime: Runtime;
   openFeed(repository: string): Promise<Feed>;
   /** True once this node has caught up with the logs, and so knows which heads have a review. */
@@ -94,8 +102,10 @@ export class Reconciler {
 
   #onRecord(record: MeshRecord): void {
     const subject = this.#findSuspect(record);
-    if (subject === undefined) return;
-    this.#suspects.add(getSubjectRepository(subject));
+    const isNewSettings = record.type === 'event' && mayChangeSettings(record.event);
+    if (isNewSettings) this.#suspects.add(resolveSubjectName(record.event, this.#parts.tables));
+    else if (subject !== undefined) this.#suspects.add(getSubjectRepository(subject));
+    else return;
     this.#schedule(DEBOUNCE_MS);
   }
 
@@ -106,8 +116,17 @@ export class Reconciler {
       const { leftOut } = record.result;
       const subject = leftOut === undefined ? undefined : getEventRow(record.eventId, tables)?.subject;
       const pull = subject === undefined ? undefined : getRow(tables, 'pulls', subject);
-      const isOutdated = leftOut === 'closed' || (leftOut === 'reviews.drafts' && !pull?.isDraft);
-      return pull?.isOpen && isOutdated ? subject : undefined;
+      if (subject === undefined || !pull?.isOpen) return undefined;
+      const isOutdated = leftOut === 'closed' || (leftOut === 'reviews.drafts' && !pull.isDraft);
+      const isRequested = getRow(tables, 'pull_commits', pullCommitKey(subject, pull))?.isRequested === true;
+      const isRelabelled = leftOut === 'reviews.labels' && pull.eventId !== record.eventId;
+      return isOutdated || isRequested || isRelabelled ? subject : undefined;
+    }
+    if (record.type === 'event') {
+      const { subject, data } = record.event;
+      return data.label !== undefined && data.pullRequest && wasSkipped(subject, data.pullRequest, tables)
+        ? subject
+        : undefined;
     }
     if (record.type !== 'distribution' || record.review === undefined) return undefined;
     const { subject, review, reviewedFor, kind } = record;
@@ -183,4 +202,13 @@ export class Reconciler {
       watch.dueAt = runtime.monotonic() + Math.max(RECONCILE_INTERVAL_MS, retryAt - runtime.wall());
     }
   }
+}
+
+/** Whether the routes or a task have skipped the head. Most labels are set on pull requests that are reviewed. */
+function wasSkipped(subject: string, { base, head }: PullRequest, tables: Tables): boolean {
+  const commit = getRow(tables, 'pull_commits', pullCommitKey(subject, { base: base.ref, head: head.sha }));
+  const ends = Object.keys(commit?.requests ?? {}).flatMap((id) =>
+    Object.values<ReviewEnd>(getRow(tables, 'review_ends', id)?.ends ?? {}),
+  );
+  return commit?.unrouted !== undefined || ends.some(({ outcome }) => outcome === 'skipped');
 }

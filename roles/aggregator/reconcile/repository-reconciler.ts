@@ -5,19 +5,23 @@ import type { NodeCard } from '../../../protocols/presence.ts';
 import { parseRepositoryName } from '../../../protocols/repositories/repository-name.ts';
 import { MINUTE_MS, timestamp } from '../../../protocols/time.ts';
 import { isUnavailable } from '../../policy/failure.ts';
-import type { Feed, FeedRepository, PullState, ThreadState } from '../../ports/forge/feed.ts';
+import { createRetryEvent, deriveRetryId, type RetriedTask } from '../../policy/review-retry.ts';
+import type { Feed, FeedRepository, FeedThread, PullState, ThreadState } from '../../ports/forge/feed.ts';
 import type { Webhook } from '../../ports/ingest.ts';
 import type { Runtime } from '../../ports/runtime.ts';
+import { listOverrides } from '../../replica/queries/overrides.ts';
 import { appendRetry } from '../../replica/queries/retry-review.ts';
 import { type HeadReview, loadHeadReview, type ReviewStateParts } from '../../replica/queries/review-state.ts';
 import { getSubjectNumber } from '../../replica/tables/pulls.ts';
-import { repositoryIdKey, resolveSubjectName, withKnownName } from '../../replica/tables/repository-names.ts';
+import { repositoryIdKey } from '../../replica/tables/repository-keys.ts';
+import { resolveSubjectName, withKnownName } from '../../replica/tables/repository-names.ts';
 import { getRow, type Row } from '../../replica/tables/rows.ts';
 import { NORMALIZERS } from '../normalize.ts';
 import { derivePolledId } from '../poll/act-matcher.ts';
 import type { PollProblem } from '../poll/poller.ts';
 import type { ConnectedRepository } from './connected.ts';
 import { OpenPulls } from './open-pulls.ts';
+import { type OutdatedReviewParts, OutdatedReviews, type Repeat } from './outdated-reviews.ts';
 
 /** The remaining budget of this round. */
 export interface RoundBudget {
@@ -27,7 +31,7 @@ export interface RoundBudget {
   reads: number;
 }
 
-export interface RepositoryReconcilerParts extends ReviewStateParts {
+export interface RepositoryReconcilerParts extends ReviewStateParts, OutdatedReviewParts {
   readonly runtime: Runtime;
   readonly signal: AbortSignal;
 }
@@ -50,6 +54,8 @@ interface Round {
   readonly now: number;
   /** Older heads are ignored. */
   readonly since: number;
+  /** Wall clock. Earlier reviews are not repeated. */
+  readonly start: number;
   readonly budget: RoundBudget;
   isUnfinished: boolean;
 }
@@ -64,6 +70,7 @@ export class RepositoryReconciler {
   readonly #options: { readonly self: NodeCard; readonly horizonMs: number };
   readonly #parts: RepositoryReconcilerParts;
   readonly #openPulls = new OpenPulls();
+  readonly #outdated: OutdatedReviews;
   /** By number: the update at which reading the pull request showed that there is nothing to do. */
   readonly #dismissed = new Map<number, number>();
   /** By number: since when the forge has shown what no event has reported. */
@@ -72,6 +79,7 @@ export class RepositoryReconciler {
   constructor(options: { readonly self: NodeCard; readonly horizonMs: number }, parts: RepositoryReconcilerParts) {
     this.#options = options;
     this.#parts = parts;
+    this.#outdated = new OutdatedReviews(options.self.org, parts);
   }
 
   /** @param start when reconciliation began in this org */
@@ -93,7 +101,8 @@ export class RepositoryReconciler {
     const connectedAt = connected.key === undefined ? Math.min(connected.since, firstEventAt) : firstEventAt;
     // Forges count whole seconds.
     const since = Math.floor(Math.max(connectedAt, toForgeTime(start), now - this.#options.horizonMs) / 1_000) * 1_000;
-    const round: Round = { feed, repository, now, since, budget, isUnfinished: false };
+    const round: Round = { feed, repository, now, since, start, budget, isUnfinished: false };
+    this.#outdated.beginRound(repository.name, now, new Set(items.map(({ number }) => number)));
     const prefix = `${resolveSubjectName(identity, tables)}#`;
     const open = items.flatMap(({ pull, ...state }) =>
       pull ? [{ ...state, pull, subject: prefix + state.number }] : [],
@@ -126,8 +135,11 @@ export class RepositoryReconciler {
     }
     const mayRequest = updatedAt >= round.since && this.#dismissed.get(number) !== updatedAt;
     if (mayRequest && isMissing(review) && (await this.#request(open, review, row, round))) return;
+    const isRecent = review.events.some(({ at }) => at >= round.start);
+    const repeat = isRecent && (await this.#outdated.find(open, review, () => spendOrWait(round, 'reads')));
+    if (repeat && (await this.#repeat(open, repeat, row, round))) return;
     // Without this, `status` and the check would show an outdated state.
-    const isWorthKnowing = row !== undefined || review.generals.length > 0;
+    const isWorthKnowing = row !== undefined || review.generals.length > 0 || listOverrides(subject, tables).length > 0;
     if (!isReported && isWorthKnowing) await this.#report(subject, row, round);
   }
 
@@ -147,14 +159,8 @@ export class RepositoryReconciler {
     const ends = review.events.flatMap((event) => event.ends.map(({ eventId }) => eventId));
     const id = deriveId(round, ['request', number, pull.base, pull.head, ...[...new Set(ends)].sort()]);
     if (tables.get('ids', id) !== undefined) return false;
-    round.isUnfinished ||= round.budget.requests === 0;
-    if (round.budget.requests === 0 || !spend(round, 'reads')) return true;
-    const thread = await round.feed.readThread({ number, isPull: true, updatedAt }, signal);
-    const { isOpen, pull: current } = thread.state;
-    if (!isOpen || current?.head !== pull.head || current.base !== pull.base) {
-      round.isUnfinished = true;
-      return true;
-    }
+    const thread = await this.#readForRequest(open, round);
+    if (thread === undefined) return true;
     const head = await (await thread.readTimeline(round.since)).describeHead();
     const hasChangedSince = row !== undefined && row.time >= round.since && row.head !== pull.head;
     const isRetargeted = row !== undefined && row.base !== pull.base;
@@ -168,6 +174,40 @@ export class RepositoryReconciler {
     await this.#append(id, head, { row, isFirst: getRow(tables, 'reviews', open.subject) === undefined }, round);
     runtime.log.info({ subject: open.subject, head: pull.head, eventId: id }, 'requested a missing review');
     return true;
+  }
+
+  /** Requests a review again, however old its head is. @returns false if these requests were already made */
+  async #repeat(
+    open: OpenPull,
+    { cause, tasks }: Repeat,
+    row: Row<'pulls'> | undefined,
+    round: Round,
+  ): Promise<boolean> {
+    const { runtime, tables } = this.#parts;
+    const { subject, number, pull } = open;
+    const id = deriveId(round, ['exclusion', number, pull.base, pull.head, cause ?? '']);
+    const isDue = cause !== undefined && tables.get('ids', id) === undefined;
+    const due = tasks.filter((task) => tables.get('ids', deriveRetryId(task)) === undefined);
+    if (!isDue && due.length === 0) return false;
+    const thread = await this.#readForRequest(open, round);
+    if (thread === undefined) return true;
+    const head = await (await thread.readTimeline(round.since)).describeHead();
+    spend(round, 'requests');
+    if (isDue) await this.#append(id, head, { row, isFirst: true }, round);
+    for (const task of due) await this.#append(deriveRetryId(task), head, { row, task }, round);
+    runtime.log.info({ subject, head: pull.head }, 'requested a review that is no longer excluded or sufficient');
+    return true;
+  }
+
+  /** Returns undefined if the budget is spent, or the pull request has changed since it was listed. */
+  async #readForRequest({ number, pull, updatedAt }: OpenPull, round: Round): Promise<FeedThread | undefined> {
+    round.isUnfinished ||= round.budget.requests === 0;
+    if (round.budget.requests === 0 || !spend(round, 'reads')) return undefined;
+    const thread = await round.feed.readThread({ number, isPull: true, updatedAt }, this.#parts.signal);
+    const { isOpen, pull: current } = thread.state;
+    if (isOpen && current?.head === pull.head && current.base === pull.base) return thread;
+    round.isUnfinished = true;
+    return undefined;
   }
 
   /** A list may skip an entry that moves between its pages, so the pull request itself is read. */
@@ -196,7 +236,11 @@ export class RepositoryReconciler {
   async #append(
     id: EventId,
     { name, payload }: Webhook,
-    { row, isFirst }: { readonly row: Row<'pulls'> | undefined; readonly isFirst?: boolean },
+    {
+      row,
+      isFirst,
+      task,
+    }: { readonly row: Row<'pulls'> | undefined; readonly isFirst?: boolean; readonly task?: RetriedTask },
     { feed, repository }: Round,
   ): Promise<void> {
     const { journal, tables, runtime } = this.#parts;
@@ -209,7 +253,9 @@ export class RepositoryReconciler {
     const pullRequest = data.pullRequest && { ...data.pullRequest, ...(isFirst && { commits: undefined }) };
     // The forge has just been read, so this is newer than any event before it.
     const time = new Date(Math.max(Date.parse(envelope.time), row?.time ?? 0)).toISOString();
-    const event = { ...envelope, time, data: { ...data, pullRequest, facts: { ...data.facts, reconciled: true } } };
+    const described = { ...envelope, time, data: { ...data, pullRequest, facts: { ...data.facts, reconciled: true } } };
+    // The event of the task may have expired.
+    const event = task === undefined ? described : createRetryEvent({ ...described, id: task.eventId }, task);
     await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
   }
 
@@ -228,7 +274,7 @@ function isDescribedBy(row: Row<'pulls'>, { base, head, isDraft }: PullState): b
 function isMissing({ commit, generals }: HeadReview): boolean {
   // compat: 17d5b54b reviews a head without recording it as a commit of the pull request.
   const isRequested = commit === undefined ? generals.length > 0 : commit.isForAll;
-  return !isRequested || generals.some(({ reason }) => reason === 'lost');
+  return !isRequested || generals.some(({ reason, end }) => reason === 'lost' && end === undefined);
 }
 
 /** The same on every node, and under every name of the repository. */
@@ -240,6 +286,11 @@ function spend({ budget }: Round, kind: keyof RoundBudget): boolean {
   if (budget[kind] === 0) return false;
   budget[kind] -= 1;
   return true;
+}
+
+function spendOrWait(round: Round, kind: keyof RoundBudget): boolean {
+  round.isUnfinished ||= round.budget[kind] === 0;
+  return spend(round, kind);
 }
 
 /** Continues after a failure, so that one pull request cannot block the others. Returns the failures. */

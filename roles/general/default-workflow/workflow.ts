@@ -62,7 +62,9 @@ async function askModel(before: AnalysisState, initial: StepContext): Promise<St
   const transcript = start?.reviewing === undefined ? before : { ...before, reviewing: start.reviewing };
   const step = pinToHead(initial, transcript.reviewing);
   const { parts } = step;
-  if (start?.skip !== undefined) return completeWithAnswer(transcript, createNoteAnalysis(start.skip), step);
+  // A model has read the same lines at an earlier commit.
+  if (start?.skip !== undefined)
+    return completeWithAnswer(transcript, { ...createNoteAnalysis(start.skip), read: 'model' }, step);
   const withheld = await withholdIfExclusionsUnknown(transcript, step);
   if (withheld !== undefined) return completeWithAnswer(transcript, withheld, step);
   const conclude = async (state: AnalysisState, analysis: Analysis) =>

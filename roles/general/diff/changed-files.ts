@@ -1,12 +1,24 @@
+import type { ReviewNote } from '../../../protocols/work/result.ts';
 import type { ChangedFile, Forge, Listing } from '../../ports/forge/forge.ts';
 import { classifyGenerated } from '../../text/diff/rank.ts';
 import { filterReviewedFiles } from '../context/reviewed-paths.ts';
 import { type ToolContext, toIssueRef } from '../context/tool-context.ts';
+import { unlessRefused } from '../context/unless-refused.ts';
 
 /** Returns the changed files without those that the repository's settings exclude from review. */
 export async function fetchChangedFiles(toolContext: ToolContext, forge: Forge): Promise<Listing<ChangedFile>> {
   const { items, cut } = await listFiles(toolContext, forge);
   return { items: await filterReviewedFiles(items, toolContext), cut };
+}
+
+/** Counts the changed files that no review reads; undefined if the change cannot be listed in full. */
+export async function countOtherFiles(toolContext: ToolContext): Promise<ReviewNote['otherFiles']> {
+  const { forge, signal } = toolContext;
+  const all = forge && (await unlessRefused(listFiles(toolContext, forge), signal));
+  const reviewed = all?.cut === false && (await unlessRefused(filterReviewedFiles(all.items, toolContext), signal));
+  if (all === undefined || !reviewed) return undefined;
+  const skipped = reviewed.filter((file) => findSkipReason(file) !== undefined).length;
+  return { excluded: all.items.length - reviewed.length, skipped };
 }
 
 async function listFiles(toolContext: ToolContext, forge: Forge): Promise<Listing<ChangedFile>> {

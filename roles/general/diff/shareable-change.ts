@@ -1,12 +1,12 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { isNewHead } from '../../policy/forges/forges.ts';
 import { parseReviewCommand } from '../../policy/review.ts';
+import { findReviewExclusion } from '../../policy/review-scope.ts';
 import type { ChangedFile, Forge } from '../../ports/forge/forge.ts';
 import type { ShareableChange } from '../../ports/forge/shareable-change.ts';
 import { isPathReadable, isPathSelected } from '../../text/patterns/selection.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import { loadSettingsWithProblems } from '../settings/repository-settings.ts';
-import { findReviewExclusion } from '../settings/review-scope.ts';
 
 const NO_FORGE = { cause: 'diff', problem: 'the orchestrator has no credentials for the forge' } as const;
 const REFUSED = { cause: 'diff', problem: 'the forge denied access to the diff' } as const;

@@ -8,13 +8,14 @@ import { rankFinding } from '../../policy/fit-answer.ts';
 import { isOwnWork } from '../../replica/tables/developed-pulls.ts';
 import type { StepContext } from '../context/step-context.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
+import { countOtherFiles } from '../diff/changed-files.ts';
 import { formatIncompleteReason } from '../markdown/incomplete.ts';
 import type { CumulativeAnalysis } from '../outputs/check.ts';
 import { hasBlockingFinding, hasFindingAtLeast } from '../outputs/output.ts';
 import type { Analysis } from '../workflow/analysis.ts';
 import { type EarlierRemark, isOwnOpen, toEarlierRemarks, toFinding } from './earlier-remarks.ts';
 import { loadPullRecords } from './pull-records.ts';
-import { collectRemarks } from './remarks.ts';
+import { collectRemarks, isSeriousRemark } from './remarks.ts';
 import { assignRemarkIds, findRepeats, type ReadFile } from './repeats.ts';
 import type { ReviewSession } from './reviewing.ts';
 
@@ -48,11 +49,17 @@ export async function buildReviewResult(
   };
   // compat: b05bbc6 knows only this sentence of an incomplete review.
   const unread = analysis.incomplete && formatIncompleteReason(analysis.incomplete, toolContext.redact);
+  const carried = earlier
+    .filter((each) => isOwnOpen(each) && isSeriousRemark(each) && !answer.settled?.includes(each.id))
+    .map(({ id }) => id);
   const review: ReviewNote = {
     title: manifest.title,
     head,
     base,
     paths,
+    otherFiles:
+      analysis.incomplete === undefined && analysis.read !== 'nothing' ? await countOtherFiles(toolContext) : undefined,
+    ...(carried.length > 0 && { carried }),
     least: minSeverityOf(step),
     onLines: allowedOutput(trust, 'review') === 'review' || isOwnWork(task.event, parts.tables),
     ...(Object.keys(repeats).length > 0 && { repeats }),

@@ -15,7 +15,7 @@ import { isOverrideRecord } from '../../replica/queries/overrides.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
 import { isThreadChangeRecord } from '../../replica/queries/thread-changes.ts';
 import { computeCheckDeadline } from './check/recorded-check.ts';
-import { isRefreshedCheck } from './merge-check/commit-check.ts';
+import { isRefreshedCheck } from './merge-check/written-check.ts';
 import { ClosedPullReader } from './outcomes/closed-pulls.ts';
 import { findAffectedPull, findOutdatedSubjects } from './outdated.ts';
 import { type PublishReviewOptions, type PublishReviewParts, publishReview } from './publish-review.ts';

@@ -31,6 +31,7 @@ export interface Review {
   readonly degraded?: string;
   /** Set if the general skipped the change because it has no relevant files. */
   readonly passed?: string;
+  readonly read?: Result['read'];
   /** Set if it represents a task that failed permanently. With `hasCheck`, that task left a check in progress. */
   readonly isDead?: true;
   /** Whether its task wrote a check. */

@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
 import { getHeadToReview, OUTDATED_REQUEST, parseReviewCommand, parseReviewRetry } from '../../policy/review.ts';
+import { digestPaths } from '../../policy/review-scope.ts';
 import type { ForgePullRequest, IssueRef } from '../../ports/forge/forge.ts';
 import { cleanJson } from '../../text/markdown/untrusted.ts';
 import { pinToHead, readSharedPull, type StepContext } from '../context/step-context.ts';
@@ -19,7 +19,7 @@ import { isFullyRead } from './gaps.ts';
 import { isLagging } from './lag.ts';
 import { readPublished } from './published.ts';
 import { loadPullRecords, type PullRecords } from './pull-records.ts';
-import { isOpenRemark, type Review } from './remarks.ts';
+import { hasId, isOpenRemark, type Review } from './remarks.ts';
 import { collectAllRemarks } from './restore-remarks.ts';
 
 /** What a general reviews in a pull request, with the earlier remarks there. */
@@ -71,7 +71,7 @@ export async function startReview(step: StepContext): Promise<ReviewStart | unde
   const target: ReviewTarget = {
     head: current.head.sha,
     base: { ref: current.base.ref, sha: current.base.sha },
-    ...(paths.length > 0 && { paths: computeDigest(paths, 12) }),
+    paths: digestPaths(paths),
   };
   const recorded = await loadPullRecords(event.subject, parts, assignment.eventId);
   const { reviews } = recorded;
@@ -81,7 +81,7 @@ export async function startReview(step: StepContext): Promise<ReviewStart | unde
   const last = findLastCompleteReview(own, target, event);
   const since = last && { base: last.note.base?.sha ?? current.base.sha, head: last.note.head };
   const session = { ...target, since, ...(pull === undefined && { isUnconfirmed: true as const }) };
-  return withEarlierRemarks(session, recorded, issueRef, pinToHead(step, target));
+  return withEarlierRemarks(session, last?.note.carried ?? [], recorded, issueRef, pinToHead(step, target));
 }
 
 /** Whether the pull request is still open at this head. If not, it gets no label and no check for it. */
@@ -114,7 +114,9 @@ function findSkipCause(own: readonly Review[], target: ReviewTarget, event: Mesh
   const retry = parseReviewRetry(event);
   if (retry !== undefined && retry.head !== target.head)
     return { skip: 'The pull request has a newer commit.', leftOut: OUTDATED_REQUEST };
-  const isWanted = retry === undefined ? isExplicitlyRequested(event) : last?.incomplete !== undefined;
+  const isInsufficient =
+    last?.incomplete !== undefined || last?.degraded !== undefined || last?.note.paths !== target.paths;
+  const isWanted = retry === undefined ? isExplicitlyRequested(event) : isInsufficient;
   if (!isKnown || isWanted) return undefined;
   const { head = target.head, base = target.base?.ref } = getHeadToReview(event) ?? {};
   const isOutdated = head !== target.head || base !== target.base?.ref;
@@ -142,15 +144,17 @@ function isManualRerun(event: MeshEvent): boolean {
 function findLastCompleteReview(own: readonly Review[], target: ReviewTarget, event: MeshEvent): Review | undefined {
   const command = parseReviewCommand(event);
   if (isManualRerun(event) || (command?.name === 'review' && command.isFull)) return undefined;
-  const last = own.findLast((each) => isFullyRead(each) && each.degraded === undefined);
+  const last = own.findLast((each) => isFullyRead(each) && each.degraded === undefined && each.read !== 'nothing');
   if (last === undefined || last.note.paths !== target.paths) return undefined;
   if (last.note.base === undefined && event.data.facts?.oldBase !== undefined) return undefined;
   // A repeated request for a known commit asks for a review of the whole change.
   return command !== undefined && isReviewOf(last, target, event) ? undefined : last;
 }
 
+/** @param carried the serious remarks that the last complete review left open */
 async function withEarlierRemarks(
-  session: Omit<ReviewSession, 'earlier' | 'news'>,
+  planned: Omit<ReviewSession, 'earlier' | 'news'>,
+  carried: readonly string[],
   { reviews, verdicts }: PullRecords,
   issueRef: IssueRef,
   { task, toolContext, manifest, parts }: StepContext,
@@ -159,11 +163,14 @@ async function withEarlierRemarks(
   const published = await readPublished(issueRef, event, parts.threads, toolContext.signal, toolContext.share);
   const titles = new Map([[general.name, manifest.title]]);
   const remarks = collectAllRemarks(reviews, published, {
-    head: session.head,
+    head: planned.head,
     titles,
     verdicts,
     redact: toolContext.redact,
   });
+  // A remark that has expired and was never posted can only be found again.
+  const isLost = carried.some((id) => !remarks.some((remark) => hasId(remark, id)));
+  const session = isLost ? { ...planned, since: undefined } : planned;
   const known = toEarlierRemarks(remarks, published.threads, general.name);
   const scope =
     session.since !== undefined || known.length > 0 ? await loadReviewScope(toolContext, session.since) : undefined;

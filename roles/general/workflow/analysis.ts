@@ -14,6 +14,7 @@ export type Analysis = Pick<
   | 'read'
   | 'skipped'
   | 'leftOut'
+  | 'leftOutPaths'
   | 'passed'
   | 'notes'
   | 'caveats'

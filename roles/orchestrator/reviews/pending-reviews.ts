@@ -1,10 +1,13 @@
 import { errorMessage } from '../../../protocols/errors.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { timestamp } from '../../../protocols/time.ts';
+import { findRerunCommit } from '../../policy/review-rerun.ts';
 import { deriveRetryId } from '../../policy/review-retry.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { CommittedRecord, Journal } from '../../ports/store/journal.ts';
+import { listOpenPullsAt } from '../../replica/queries/commit-pulls.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
-import { appendRetry } from '../../replica/queries/retry-review.ts';
+import { appendRetry, requestReviewNow } from '../../replica/queries/retry-review.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
 import { toPendingReview } from '../../replica/tables/pending-reviews.ts';
 import { getRow, type Row, rangeRows } from '../../replica/tables/rows.ts';
@@ -24,11 +27,13 @@ type PendingReview = Omit<Row<'owed_reviews'>, 'epoch' | 'seq'>;
 const MIN_WAIT_MS = 15_000;
 /** Interval at which a node that does not own the subject checks whether the owner has retried, or is down. */
 const STANDBY_POLL_MS = 60_000;
+/** Recent events that a starting node searches for a "Re-run" that no node has executed. */
+const CATCH_UP_EVENTS = 500;
 
 /**
  * Retries incomplete reviews (W10): at the time that their result names, or as soon as the model may be available
- * again. Also requests a review for a head that has returned. The request is an event whose id is derived from the
- * task, so several owners make one request.
+ * again. Also requests a review for a head that has returned, and after "Re-run" on its check. The request is an event
+ * whose id is derived from the task, so several owners make one request.
  */
 export class PendingReviews {
   readonly #parts: PendingReviewsParts;
@@ -50,6 +55,10 @@ export class PendingReviews {
       const isRestarted = (getRow(tables, 'cards', review.origin)?.at ?? 0) > review.at;
       if (getRow(tables, 'ids', deriveRetryId(review)) === undefined) this.#schedule(review, isRestarted);
     }
+    for (const [, { eventId, type, at }] of await rangeRows(tables, 'events', { limit: CATCH_UP_EVENTS })) {
+      const { event } = type.endsWith('.rerequested') ? await loadEventHistory(eventId, this.#parts) : {};
+      if (event !== undefined) this.#track(this.#rerun(event, at));
+    }
   }
 
   async stop(): Promise<void> {
@@ -61,6 +70,8 @@ export class PendingReviews {
   onCommit({ position, decoded }: CommittedRecord): void {
     if (!decoded.ok) return;
     const { record } = decoded;
+    if (record.type === 'event' && this.#isRunning && findRerunCommit(record.event))
+      this.#track(this.#rerun(record.event, record.at));
     // A node that has started again may have a new key.
     if (record.type === 'card') this.#expedite(({ origin, at }) => origin === position.origin && at < record.at);
     const isKnownHead = record.type === 'distribution' && record.reviewedFor !== undefined;
@@ -73,6 +84,13 @@ export class PendingReviews {
     const { general, cluster, engine, incomplete } = record.result;
     if (engine !== 'model' || incomplete !== undefined) return;
     this.#expedite((each) => each.general === general && each.cluster === cluster && each.at < record.at);
+  }
+
+  /** Retries only what had failed before the click, so every orchestrator can do it, and at each start. */
+  async #rerun(event: MeshEvent, at: number): Promise<void> {
+    const sha = findRerunCommit(event);
+    for (const subject of sha === undefined ? [] : await listOpenPullsAt(event, sha, this.#parts.tables))
+      await requestReviewNow(subject, this.#parts, ({ since }) => since <= at);
   }
 
   #checkReturnedHead(subject: string | undefined): void {

@@ -1,12 +1,16 @@
 import { HOUR_MS, MINUTE_MS } from '../../../protocols/time.ts';
-import type { GeneralReview } from '../../../protocols/work/review-state.ts';
+import { MAX_REVIEW_RETRIES } from '../../../protocols/work/incomplete.ts';
+import { type GeneralReview, REVIEW_CAUSES } from '../../../protocols/work/review-state.ts';
 import { serviceName } from '../../policy/failure.ts';
 import { NOBODY_OFFERS, OUTDATED_REQUEST, type ReviewedHead } from '../../policy/review.ts';
 import { deriveRetryId, type RetriedTask } from '../../policy/review-retry.ts';
+import { yieldsToRequest } from '../../policy/review-scope.ts';
 import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { type EventHistory, findLastFailure, isEnded, type Task } from '../tables/event-history.ts';
+import { deriveReader, type ReviewEnd } from '../tables/review-ends.ts';
 import { getRow } from '../tables/rows.ts';
 import { isTaskOf, type ReviewEvent, type TaskEnd } from './review-tasks.ts';
+import { getSessionOrders } from './session-orders.ts';
 
 /** A pull request as the forge shows it, or as its newest event did. */
 export interface CurrentPull extends ReviewedHead {
@@ -18,6 +22,10 @@ export interface CurrentPull extends ReviewedHead {
 export interface GeneralProgress extends GeneralReview {
   /** The decisive task result. */
   readonly end?: TaskEnd;
+  /** Who read the change, if it is reviewed. */
+  readonly read?: ReviewEnd['read'];
+  /** Why the change has no files that are relevant to the general. */
+  readonly passed?: string;
   /** The task that a retry repeats. */
   readonly retry?: RetriedTask;
   /** Set if no node offers it, or an operator has deactivated it. Many meshes run only some reviewers. */
@@ -29,6 +37,10 @@ export interface ProgressContext {
   readonly tables: Pick<Tables, 'get'>;
   /** Wall clock. */
   readonly now: number;
+  /** Whether a person has requested the review of this head. */
+  readonly isRequested: boolean;
+  /** Whether fixed rules do not suffice. */
+  readonly needsModel: boolean;
 }
 
 /** Reconciliation requests a lost review within minutes, if it can. */
@@ -51,15 +63,16 @@ export function deriveGeneralProgress(
   const asked = own.filter(({ isAsked }) => isAsked).sort((a, b) => b.at - a.at);
   const [working] = asked.flatMap((event) => describeWork(event, facts, context) ?? []);
   if (working !== undefined) return working;
-  const last = reviews.at(-1);
-  // Among several clusters, a complete review counts.
-  const end = reviews.find(({ eventId, outcome }) => eventId === last?.eventId && outcome === 'complete') ?? last;
+  const end = pickDecisiveEnd(reviews);
   if (end !== undefined) return describeEnd(end, ends, facts, context);
-  const unrecorded = asked.find(({ hasUnrecordedResult }) => hasUnrecordedResult);
-  if (unrecorded !== undefined)
-    return { ...facts, state: 'reviewed', since: unrecorded.at, eventId: unrecorded.eventId };
+  const older = asked.find(({ unrecorded }) => unrecorded !== undefined);
+  if (older !== undefined) {
+    const reviewed = { ...facts, since: older.at, eventId: older.eventId };
+    if (older.unrecorded?.read === 'rules' && context.needsModel) return { ...reviewed, ...ONLY_RULES };
+    return { ...reviewed, state: 'reviewed', ...older.unrecorded };
+  }
   const skip = ends.findLast((each) => each.outcome === 'skipped' && isStillValid(each, context.pull));
-  if (skip !== undefined) return { ...facts, ...locate(skip), state: 'skipped', reason: 'excluded', cause: skip.cause };
+  if (skip !== undefined) return describeSkip(skip, facts, context);
   const since = Math.max(0, ...asked.map(({ at }) => at), ...ends.map(({ at }) => at));
   const latest = { ...facts, since, eventId: asked[0]?.eventId };
   if (asked.some(({ isAbsent }) => isAbsent)) {
@@ -69,6 +82,17 @@ export function deriveGeneralProgress(
   const isOverdue = context.now > Math.max(since, context.pull.at) + LOST_GIVE_UP_MS;
   return { ...latest, state: isOverdue ? 'given-up' : 'pending', reason: 'lost' };
 }
+
+/** Returns the latest review, or a better one of the same event: several clusters may have reviewed the head. */
+function pickDecisiveEnd(reviews: readonly TaskEnd[]): TaskEnd | undefined {
+  const last = reviews.at(-1);
+  const complete = reviews.filter(({ outcome }) => outcome === 'complete');
+  const end = complete.find(({ eventId }) => eventId === last?.eventId) ?? last;
+  const isWeak = end?.read === 'rules' || end?.read === 'nothing';
+  return (isWeak ? complete.findLast(({ read }) => read === 'model') : undefined) ?? end;
+}
+
+const ONLY_RULES = { state: 'given-up', reason: 'incomplete', cause: REVIEW_CAUSES.rules } as const;
 
 type CommonFacts = Pick<GeneralReview, 'general' | 'attempts' | 'canRetry'>;
 type OwnEvent = ReturnType<typeof narrowTo>;
@@ -82,16 +106,29 @@ function narrowTo(general: string, { eventId, at, history, ...event }: ReviewEve
     reason === NOBODY_OFFERS || getRow(tables, 'generals', tableKey(cluster, general))?.status === 'inactive';
   const isAbsent = event.absent.includes(general) || (tasks.length === 0 && waits.length > 0 && waits.every(isOff));
   const ends = event.ends.filter((end) => isOwn(end.general) && !(isAbsent && end.outcome === 'dead'));
-  // compat: 1b75ea3 records no review with its result, and nothing is known about events that expired before an
-  // upgrade.
-  const isExpired = history?.event === undefined && history?.distribution === undefined;
-  const isDone = isExpired ? !isAbsent : tasks.some(({ done }) => done !== undefined);
-  const hasUnrecordedResult = isAsked && ends.length === 0 && isDone;
-  return { eventId, at, history, isAsked, tasks, ends, isAbsent, isWaiting: waits.length > 0, hasUnrecordedResult };
+  const unrecorded = isAsked && !isAbsent && ends.length === 0 ? findUnrecordedResult(history, tasks) : undefined;
+  return { eventId, at, history, isAsked, tasks, ends, isAbsent, isWaiting: waits.length > 0, unrecorded };
+}
+
+/**
+ * compat: 1b75ea3 records no review with its result, and nothing is known about events that expired before an upgrade.
+ */
+function findUnrecordedResult(
+  history: EventHistory | undefined,
+  tasks: readonly Task[],
+): Pick<GeneralProgress, 'read' | 'passed'> | undefined {
+  if (history?.event === undefined && history?.distribution === undefined) return { read: 'model' };
+  const results = tasks.flatMap(({ done }) => done?.result ?? []);
+  const result = results.find(({ engine }) => engine === 'model') ?? results[0];
+  return result && { read: deriveReader(result), passed: result.passed };
 }
 
 /** Returns the pending work of this event, or undefined if there is none. */
-function describeWork(event: OwnEvent, facts: CommonFacts, { now }: ProgressContext): GeneralProgress | undefined {
+function describeWork(
+  event: OwnEvent,
+  facts: CommonFacts,
+  { now, tables }: ProgressContext,
+): GeneralProgress | undefined {
   const { eventId, at, history, tasks, ends, isAbsent, isWaiting } = event;
   if (history === undefined || isAbsent || isOver(history, now)) return undefined;
   const pending = { ...facts, state: 'pending', since: at, eventId } as const;
@@ -99,9 +136,11 @@ function describeWork(event: OwnEvent, facts: CommonFacts, { now }: ProgressCont
   // When one cluster has reviewed the head, an unavailable one does not block the review.
   const isComplete = ends.some(({ outcome }) => outcome === 'complete');
   const task = tasks.find((each) => !isEnded(each) && (!isComplete || ['accepted', 'running'].includes(each.state)));
-  if (task !== undefined)
-    return { ...pending, slot: task.slot, attempts: facts.attempts + task.attempts.length, ...describeTask(task, now) };
-  return isWaiting && tasks.length === 0 ? { ...pending, reason: 'no-node' } : undefined;
+  if (task === undefined) return isWaiting && tasks.length === 0 ? { ...pending, reason: 'no-node' } : undefined;
+  const working = { ...pending, slot: task.slot, attempts: facts.attempts + task.attempts.length };
+  const { state, by } = getSessionOrders({ eventId, slot: task.slot }, tables);
+  if (state === 'paused') return { ...working, reason: 'queued', cause: REVIEW_CAUSES.paused, by };
+  return { ...working, ...describeTask(task, now) };
 }
 
 function isOver({ settled }: EventHistory, now: number): boolean {
@@ -118,14 +157,27 @@ function describeTask(task: Task, now: number): Pick<GeneralReview, 'reason' | '
     : { reason: 'unavailable', cause: serviceName(away), ...next };
 }
 
+function describeSkip(skip: TaskEnd, facts: CommonFacts, { isRequested }: ProgressContext): GeneralProgress {
+  const ended = { ...facts, ...locate(skip), end: skip };
+  // The request relied on this task, which did not know of it yet.
+  if (isRequested && yieldsToRequest(skip.cause))
+    return { ...ended, state: 'pending', reason: 'lost', cause: REVIEW_CAUSES.requested };
+  return { ...ended, state: 'skipped', reason: 'excluded', cause: skip.cause };
+}
+
 function describeEnd(
   end: TaskEnd,
   all: readonly TaskEnd[],
   facts: CommonFacts,
-  { tables, pull }: ProgressContext,
+  { tables, pull, needsModel }: ProgressContext,
 ): GeneralProgress {
   const ended = { ...facts, ...locate(end), end };
-  if (end.outcome === 'complete') return { ...ended, state: 'reviewed' };
+  if (end.outcome === 'complete') {
+    const { read = 'model', passed } = end;
+    if (read !== 'rules' || !needsModel) return { ...ended, state: 'reviewed', read, passed };
+    const mayRepeat = facts.attempts <= MAX_REVIEW_RETRIES && !tables.get('ids', deriveRetryId(end));
+    return { ...ended, ...ONLY_RULES, ...(mayRepeat && { state: 'pending', reason: 'lost' }) };
+  }
   // A retry that found the pull request closed, or at another head, is repeated in turn.
   const follow = (task: TaskEnd): TaskEnd => {
     const next = all.find(({ eventId }) => eventId === deriveRetryId(task));
@@ -134,6 +186,8 @@ function describeEnd(
   const last = follow(end);
   const canRetry = tables.get('ids', last.eventId) !== undefined && !tables.get('ids', deriveRetryId(last));
   const retriable = { ...ended, canRetry, ...(canRetry && { retry: { ...last, head: pull.head } }) };
+  if (end.by !== undefined)
+    return { ...retriable, state: 'given-up', reason: 'dead', cause: REVIEW_CAUSES.cancelled, by: end.by };
   if (end.outcome === 'dead') return { ...retriable, state: 'given-up', reason: 'dead' };
   const { cause, retryAt: nextAttemptAt } = end;
   if (nextAttemptAt === undefined || !canRetry) return { ...retriable, state: 'given-up', reason: 'incomplete', cause };

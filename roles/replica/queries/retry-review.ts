@@ -5,6 +5,7 @@ import { createRetryEvent, type RetriedTask } from '../../policy/review-retry.ts
 import { withCurrentName } from '../tables/connections.ts';
 import { getRow } from '../tables/rows.ts';
 import { loadEventHistory } from './event-histories.ts';
+import type { GeneralProgress } from './general-review.ts';
 import { loadHeadReview, type ReviewStateParts } from './review-state.ts';
 
 export interface RequestedRetry {
@@ -18,17 +19,16 @@ export interface RequestedRetry {
 /**
  * Retries the reviews of an open pull request that await a retry or failed permanently. Only orchestrators and
  * aggregators may write the events.
- * @param isWanted filters their tasks
  */
 export async function requestReviewNow(
   subject: string,
   parts: ReviewStateParts,
-  isWanted: (task: RetriedTask) => boolean = () => true,
+  isWanted: (review: GeneralProgress) => boolean = () => true,
 ): Promise<RequestedRetry[]> {
   const row = getRow(parts.tables, 'pulls', subject);
   const generals = row?.isOpen ? (await loadHeadReview(subject, row, parts)).generals : [];
   const requested: RequestedRetry[] = [];
-  for (const task of generals.flatMap(({ retry }) => retry ?? []).filter(isWanted)) {
+  for (const task of generals.filter(isWanted).flatMap(({ retry }) => retry ?? [])) {
     const eventId = await appendRetry(task, parts);
     const of = { eventId: task.eventId, slot: task.slot };
     if (eventId !== undefined) requested.push({ eventId, general: task.general, of });

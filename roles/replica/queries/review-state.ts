@@ -1,7 +1,9 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import type { ReviewProgress, ReviewState } from '../../../protocols/work/review-state.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { getRow } from '../tables/rows.ts';
+import { hasRecordedModel } from './capable-nodes.ts';
 import type { EventHistoryParts } from './event-histories.ts';
 import { type CurrentPull, deriveGeneralProgress, type GeneralProgress } from './general-review.ts';
 import { type HeadEvents, loadHeadEvents, mayReview } from './review-tasks.ts';
@@ -53,15 +55,21 @@ export async function loadHeadReview(subject: string, pull: CurrentPull, parts: 
   const { tables, runtime } = parts;
   const { events, commit } = await loadHeadEvents(subject, pull, parts);
   const names = new Set([...(commit?.generals ?? []), ...events.flatMap((event) => event.generals).filter(mayReview)]);
-  const context = { pull, tables, now: runtime.wall() };
-  const all = [...names].sort(compareText).map((name) => deriveGeneralProgress(name, events, context));
+  const context = { pull, tables, now: runtime.wall(), isRequested: commit?.isRequested === true };
+  const derive = (needsModel: boolean) =>
+    [...names].sort(compareText).map((name) => deriveGeneralProgress(name, events, { ...context, needsModel }));
+  const lenient = derive(false);
+  const needsModel = lenient.some(({ read }) => read === 'rules') && (await hasRecordedModel(tables));
+  const all = needsModel ? derive(true) : lenient;
   const generals = all.every(({ isAbsent }) => isAbsent) ? all : all.filter(({ isAbsent }) => !isAbsent);
   const state = {
     subject,
     base: pull.base,
     head: pull.head,
     ...combine(generals, { events, commit }, pull),
-    generals: generals.map(({ end: _end, retry: _retry, isAbsent: _isAbsent, ...progress }) => progress),
+    generals: generals.map(
+      ({ end: _end, retry: _retry, isAbsent: _absent, read: _read, passed: _passed, ...rest }) => rest,
+    ),
   };
   return { state, generals, events, commit };
 }
@@ -77,9 +85,18 @@ function combine(generals: readonly GeneralProgress[], known: HeadEvents, pull: 
   if (undecided !== undefined && (isNew || !known.commit?.isForAll))
     return { state: 'pending', reason: 'queued', since: undecided.at, canRetry: false };
   if (last === undefined) {
-    const reason = known.commit?.generals === undefined ? 'not-requested' : 'no-route';
+    // A submitted review or a reply has routes of its own, which say nothing about those of the pull request.
+    const reason = known.commit?.generals !== undefined && known.commit.isForAll ? 'no-route' : 'not-requested';
     return { state: 'skipped', reason, since: known.commit?.at ?? pull.at, canRetry: false };
   }
-  const { state, reason, cause, since, nextAttemptAt } = last;
-  return { state, reason, cause, since, nextAttemptAt, canRetry: generals.some(({ canRetry }) => canRetry) };
+  const { state, reason, cause, by, since, nextAttemptAt } = last;
+  return {
+    state,
+    reason,
+    cause,
+    ...omitUndefined({ by }),
+    since,
+    nextAttemptAt,
+    canRetry: generals.some(({ canRetry }) => canRetry),
+  };
 }

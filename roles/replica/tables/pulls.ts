@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import { isBorrowedName } from '../../../protocols/orgs/lent-work.ts';
@@ -14,7 +15,7 @@ const MAX_REQUESTS = 50;
 /** Pull requests as their newest events describe them, and who was asked to review each head (W12). */
 export const PULLS: Projection = {
   name: 'pulls',
-  version: 1,
+  version: 2,
   tables: ['pulls', 'open_pulls', 'pull_commits'],
   // A pull request stays open longer than any log lasts. `expireReviews` removes it.
   keeps: () => true,
@@ -73,8 +74,10 @@ function projectDecision({ record }: EntryOf<'distribution'>, rows: RowReader): 
     (!slots.some((slot) => slot.general === general) && !isBorrowedName(general)) ||
     (review.generals.length === 1 && waiting.length === 1 && reviewedFor.length === 0);
   const generals = [...review.generals, ...reviewedFor.map(({ general }) => general)].filter(isRequired);
-  const isForAll = kind === 'pr_commented' || kind === 'review_commented';
-  return merge(pullCommitKey(subject, review), { at, requests: { [eventId]: at }, isForAll, generals }, rows);
+  const isCommand = kind === 'pr_commented' || kind === 'review_commented';
+  const row = { at, requests: { [eventId]: at }, isForAll: isCommand, generals };
+  const details = { isRequested: isCommand || undefined, unrouted: record.unrouted && { at, ...record.unrouted } };
+  return merge(pullCommitKey(subject, review), { ...row, ...details }, rows);
 }
 
 function merge(key: string, next: Row<'pull_commits'>, rows: RowReader): readonly TableOp[] {
@@ -84,11 +87,15 @@ function merge(key: string, next: Row<'pull_commits'>, rows: RowReader): readonl
   for (const [id, at] of byAge) requests.set(id, at);
   const newest = [...requests].sort((a, b) => b[1] - a[1] || compareText(a[0], b[0])).slice(0, MAX_REQUESTS);
   const generals = [...new Set([...(known.generals ?? []), ...(next.generals ?? [])])].sort(compareText);
+  const [unrouted] = [known.unrouted ?? [], next.unrouted ?? []]
+    .flat()
+    .sort((a, b) => b.at - a.at || compareText(`${a.labels} ${a.routes}`, `${b.labels} ${b.routes}`));
   const row = {
     at: Math.max(known.at, next.at),
     requests: Object.fromEntries(newest),
     isForAll: known.isForAll || next.isForAll,
     ...((known.generals ?? next.generals) && { generals }),
+    ...omitUndefined({ isRequested: known.isRequested ?? next.isRequested, unrouted }),
   };
   return [put('pull_commits', key, row)];
 }

@@ -6,8 +6,6 @@ import type { Tables } from '../../ports/store/tables.ts';
 import { findRepositoryRow, type RepositoryFacts, repositoryIdKey, toIdKey } from './repository-keys.ts';
 import { getRow, type Row } from './rows.ts';
 
-export { repositoryIdKey };
-
 type TableReader = Pick<Tables, 'get'>;
 
 /**

@@ -15,7 +15,7 @@ export type ReviewEnd = Row<'review_ends'>['ends'][SlotId];
  */
 export const REVIEW_ENDS: Projection = {
   name: 'review-ends',
-  version: 1,
+  version: 2,
   tables: ['review_ends'],
   keeps: () => true,
   ignoresCopies: true,
@@ -26,6 +26,8 @@ export const REVIEW_ENDS: Projection = {
       return end === undefined ? [] : addEnd(record, { at: record.at, ...end }, rows);
     },
     dead: ({ record }, rows) => addEnd(record, { at: record.at, outcome: 'dead' }, rows),
+    'session-order': ({ record }, rows) =>
+      record.order === 'cancel' ? addEnd(record, { at: record.at, outcome: 'dead', by: record.by }, rows) : [],
     superseded: ({ record }, rows) => addEnd(record, { at: record.at, outcome: 'superseded' }, rows),
   }),
 };
@@ -45,15 +47,26 @@ export function isAboutReview({ decision, ends }: Row<'review_ends'>): boolean {
   return decision !== undefined || Object.values<ReviewEnd>(ends).some(isOfReview);
 }
 
-function describeResult({ review, leftOut, incomplete, answer, cluster }: Result): Omit<ReviewEnd, 'at'> | undefined {
+/** Returns who read the change for a complete result. compat: 78c75dc7 does not record it. */
+export function deriveReader({ read, engine, degraded, passed, review }: Result): NonNullable<ReviewEnd['read']> {
+  if (read !== undefined) return read;
+  if (engine === 'model') return 'model';
+  if (degraded !== undefined) return 'rules';
+  // What is left are new commits that do not change the diff that a model has read.
+  return passed === undefined && review !== undefined ? 'model' : 'nothing';
+}
+
+function describeResult(result: Result): Omit<ReviewEnd, 'at'> | undefined {
+  const { review, leftOut, leftOutPaths, incomplete, answer, cluster, passed } = result;
   if (review?.ofChecks === true) return undefined;
-  if (leftOut !== undefined) return { outcome: 'skipped', cause: leftOut, cluster };
+  if (leftOut !== undefined)
+    return { outcome: 'skipped', cause: leftOut, cluster, ...omitUndefined({ paths: leftOutPaths }) };
   const isSerious = answer.findings.some(
     (finding) => !isTestSuggestion(finding) && isAtLeast(finding.severity, 'high'),
   );
   // compat: b05bbc6 records no details of an incomplete review.
   const cause = incomplete?.cause ?? (review?.unread === undefined ? undefined : 'size');
-  if (review === undefined && cause === undefined && !isSerious) return undefined;
+  if (review === undefined && cause === undefined && !isSerious && result.read === undefined) return undefined;
   return {
     outcome: cause === undefined ? 'complete' : 'incomplete',
     ...omitUndefined({ cause }),
@@ -62,6 +75,9 @@ function describeResult({ review, leftOut, incomplete, answer, cluster }: Result
     ...(review?.base && { base: review.base.ref }),
     ...(incomplete?.retryAt !== undefined && { retryAt: incomplete.retryAt }),
     ...(isSerious && { isSerious }),
+    ...(review?.carried && { carried: review.carried }),
+    ...(cause === undefined &&
+      omitUndefined({ read: deriveReader(result), passed, paths: review?.paths, otherFiles: review?.otherFiles })),
   };
 }
 
@@ -76,7 +92,10 @@ function addEnd({ eventId, slot }: { eventId: EventId; slot: SlotId }, end: Revi
 }
 
 function compareEnds(a: ReviewEnd, b: ReviewEnd): number {
-  return RANKS[a.outcome] - RANKS[b.outcome] || a.at - b.at || compareText(JSON.stringify(a), JSON.stringify(b));
+  const isCancelled = ({ by }: ReviewEnd) => Number(by !== undefined);
+  const order = RANKS[a.outcome] - RANKS[b.outcome] || isCancelled(a) - isCancelled(b) || a.at - b.at;
+  // A rebuild projects a record onto the row that an older version kept, which has fewer fields.
+  return order || Object.keys(a).length - Object.keys(b).length || compareText(JSON.stringify(a), JSON.stringify(b));
 }
 
 function projectDecision({ record }: EntryOf<'distribution'>, rows: RowReader): readonly TableOp[] {

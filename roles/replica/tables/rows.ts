@@ -259,6 +259,10 @@ export const ROWS = {
     isForAll: z.boolean(),
     /** Absent until one of them is routed. */
     generals: z.array(z.string()).optional(),
+    /** A person has requested its review, so the repository's settings do not skip it. */
+    isRequested: z.literal(true).optional(),
+    /** From the latest decision that found no reviewer. */
+    unrouted: z.object({ at, routes: z.string().optional(), labels: z.string() }).optional(),
   }),
   review_ends: z.object({
     at,
@@ -276,6 +280,17 @@ export const ROWS = {
         retryAt: at.optional(),
         /** It found a defect of high or critical severity. */
         isSerious: z.literal(true).optional(),
+        /** Ids of serious remarks from earlier commits that it left open. */
+        carried: z.array(z.string()).optional(),
+        /** Who read the change, if the review is complete. compat: 78c75dc7 omits it in its rows. */
+        read: z.enum(['model', 'rules', 'nothing']).optional(),
+        /** Why the change has no relevant files. */
+        passed: z.string().optional(),
+        /** Digest of the `reviews.paths` that applied. */
+        paths: z.string().optional(),
+        otherFiles: z.object({ excluded: count, skipped: count }).optional(),
+        /** Who cancelled the task. */
+        by: z.string().optional(),
       }),
     ),
     /** The reviewers that no known node offers, by the latest decision. */

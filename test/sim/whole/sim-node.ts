@@ -17,6 +17,7 @@ import { General } from '../../../roles/general/general.ts';
 import { MergeChecks } from '../../../roles/general/review/merge-check/merge-checks.ts';
 import { createOverrideReader } from '../../../roles/general/review/overrides/read-facts.ts';
 import { ReviewPublisher } from '../../../roles/general/review/publisher.ts';
+import { loadSettingsWithProblems } from '../../../roles/general/settings/repository-settings.ts';
 import { Announcer } from '../../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../../roles/membership/roster.ts';
 import { Orchestrator } from '../../../roles/orchestrator/orchestrator.ts';
@@ -241,10 +242,18 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const checks = publishing && writesChecks ? new MergeChecks({ self: card }, { ...publishing, isReady }) : undefined;
   const feed = forge && canReconcile(card) ? office?.feed : undefined;
   const reconciler =
+    forge &&
     feed &&
     new Reconciler(
       { self: card, horizonMs: keepMs ?? 7 * DAY_MS },
-      { ...common, roster, isReady, openFeed: async () => feed },
+      {
+        ...common,
+        roster,
+        isReady,
+        forge,
+        openFeed: async () => feed,
+        loadSettings: (repository, signal) => loadSettingsWithProblems({ repository, forge, signal }),
+      },
     );
   const { branches } = github;
   const writer =

@@ -1,6 +1,7 @@
 import { MAX_HOPS } from '../../../../protocols/effects/marker.ts';
 import { canCommentApprove, scopeApprovers } from '../../../policy/approvers.ts';
 import { CHECKS_ENDED, type ChecksEnd, isFixableFailure } from '../../../policy/repair.ts';
+import { findReviewExclusion } from '../../../policy/review-scope.ts';
 import type { ForgeCheck, ForgePullRequest, ForgeReview, Listing } from '../../../ports/forge/forge.ts';
 import { type DevelopedPull, lookupDevelopedPull } from '../../../replica/tables/developed-pulls.ts';
 import { resolveKnownName } from '../../../replica/tables/repository-names.ts';
@@ -15,7 +16,6 @@ import { recordAction } from '../../development/record-action.ts';
 import type { Output } from '../../outputs/output.ts';
 import { minSeverityOf } from '../../review/note.ts';
 import { loadSettingsWithProblems } from '../../settings/repository-settings.ts';
-import { findReviewExclusion } from '../../settings/review-scope.ts';
 import { type Analysis, createNoteAnalysis } from '../../workflow/analysis.ts';
 import { isWait } from '../../workflow/waits.ts';
 import type { StepResult, Workflow } from '../../workflow/workflow.ts';

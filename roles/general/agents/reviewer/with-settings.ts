@@ -1,17 +1,24 @@
 import { REPOSITORY_SETTINGS_FILE } from '../../../../protocols/repositories/repository-settings.ts';
 import { isNewHead } from '../../../policy/forges/forges.ts';
-import { parseReviewCommand } from '../../../policy/review.ts';
+import { getHeadToReview, parseReviewCommand } from '../../../policy/review.ts';
+import {
+  digestPaths,
+  findReviewExclusion,
+  type ReviewExclusion,
+  type ReviewedPull,
+  type ReviewSettings,
+} from '../../../policy/review-scope.ts';
+import { pullCommitKey } from '../../../replica/tables/pulls.ts';
+import { getRow } from '../../../replica/tables/rows.ts';
 import type { AgentParts } from '../../context/agent-parts.ts';
 import { createStepContext, pinToHead, readSharedPull, type StepContext } from '../../context/step-context.ts';
 import { toIssueRef } from '../../context/tool-context.ts';
 import { unlessRefused } from '../../context/unless-refused.ts';
 import { fetchChangedFiles } from '../../diff/changed-files.ts';
 import { loadSettingsWithProblems } from '../../settings/repository-settings.ts';
-import { findReviewExclusion, type ReviewExclusion, type ReviewedPull } from '../../settings/review-scope.ts';
 import { type Analysis, createNoteAnalysis } from '../../workflow/analysis.ts';
 import type { AgentHandler } from '../../workflow/runner.ts';
 import { isWait } from '../../workflow/waits.ts';
-import type { TaskContext } from '../../workflow/workflow.ts';
 
 /** Applies the repository's settings first, so that an excluded change costs no model call. */
 export function withRepositorySettings(next: AgentHandler, parts: AgentParts): AgentHandler {
@@ -20,7 +27,8 @@ export function withRepositorySettings(next: AgentHandler, parts: AgentParts): A
     if (!isReview(step)) return next(runner, context, session);
     const { settings, problems } = await loadSettingsWithProblems(step.toolContext);
     const exclusion = await findExclusion(settings.reviews, step);
-    const analysis = exclusion === undefined ? await next(runner, context, session) : toSkippedAnalysis(exclusion);
+    const analysis =
+      exclusion === undefined ? await next(runner, context, session) : toSkippedAnalysis(exclusion, settings.reviews);
     return problems.length === 0 || isWait(analysis) ? analysis : { ...analysis, notes: [...problems] };
   };
 }
@@ -32,11 +40,8 @@ function isReview({ task, toolContext, parts }: StepContext): boolean {
   return task.assignment !== undefined && toolContext.isPullRequest && isOpen && parts.forge !== undefined;
 }
 
-async function findExclusion(
-  reviews: Parameters<typeof findReviewExclusion>[0],
-  step: StepContext,
-): Promise<ReviewExclusion | undefined> {
-  const exclusion = isExplicitlyRequested(step.task) ? undefined : await findCurrentExclusion(reviews, step);
+async function findExclusion(reviews: ReviewSettings, step: StepContext): Promise<ReviewExclusion | undefined> {
+  const exclusion = isExplicitlyRequested(step) ? undefined : await findCurrentExclusion(reviews, step);
   if (exclusion !== undefined || reviews.paths.length === 0 || step.toolContext.forge === undefined) return exclusion;
   const { forge, signal } = step.toolContext;
   const { base, head } = step.task.event.data.pullRequest ?? {};
@@ -47,23 +52,26 @@ async function findExclusion(
   return { setting: 'reviews.paths', because: 'it excludes every changed file' };
 }
 
-/** A draft may have been marked as ready while its task was queued. That event then relies on this task. */
-async function findCurrentExclusion(
-  reviews: Parameters<typeof findReviewExclusion>[0],
-  step: StepContext,
-): Promise<ReviewExclusion | undefined> {
+/** A draft may have been marked as ready, or a label removed, while the task was queued. */
+async function findCurrentExclusion(reviews: ReviewSettings, step: StepContext): Promise<ReviewExclusion | undefined> {
   const pull = await loadReviewedPull(step);
   const exclusion = findReviewExclusion(reviews, pull);
   const { forge, signal } = step.toolContext;
   const issueRef = toIssueRef(step.toolContext);
-  if (exclusion?.setting !== 'reviews.drafts' || issueRef === undefined) return exclusion;
+  const mayHaveEnded = exclusion?.setting === 'reviews.drafts' || exclusion?.setting === 'reviews.labels';
+  if (!mayHaveEnded || issueRef === undefined) return exclusion;
   const current = await unlessRefused(forge?.pullRequest(issueRef, signal), signal);
-  return current?.draft === false ? findReviewExclusion(reviews, { ...pull, draft: false }) : exclusion;
+  if (current === undefined) return exclusion;
+  return findReviewExclusion(reviews, { ...pull, draft: pull.draft && current.draft, labels: current.labels });
 }
 
 /** Whether a person asked for this review: the settings then do not exclude it. */
-function isExplicitlyRequested({ event }: TaskContext): boolean {
-  return event.data.asked !== undefined || parseReviewCommand(event)?.name === 'review';
+function isExplicitlyRequested({ task: { event }, parts }: StepContext): boolean {
+  if (event.data.asked !== undefined || parseReviewCommand(event)?.name === 'review') return true;
+  // A request for a head whose task is still queued gets no task of its own (W10).
+  const wanted = getHeadToReview(event);
+  const commit = wanted && getRow(parts.tables, 'pull_commits', pullCommitKey(event.subject, wanted));
+  return commit?.isRequested === true;
 }
 
 /** For a comment event, fetches the pull request from the forge, because the event carries few of its fields. */
@@ -78,7 +86,11 @@ async function loadReviewedPull({ task, toolContext }: StepContext): Promise<Rev
   return { draft, base: base?.ref ?? '', author, labels, ...(isNewHead(task.event) && { commits }) };
 }
 
-function toSkippedAnalysis({ setting, because }: ReviewExclusion): Analysis {
+function toSkippedAnalysis({ setting, because }: ReviewExclusion, { paths }: ReviewSettings): Analysis {
   const summary = `Not reviewed: ${setting} in ${REPOSITORY_SETTINGS_FILE} excludes this pull request, because ${because}.`;
-  return { ...createNoteAnalysis(summary), leftOut: setting };
+  return {
+    ...createNoteAnalysis(summary),
+    leftOut: setting,
+    ...(setting === 'reviews.paths' && { leftOutPaths: digestPaths(paths) }),
+  };
 }

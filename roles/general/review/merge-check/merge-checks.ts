@@ -1,27 +1,40 @@
 import { BoundedMap } from '../../../../lib/bounded-map.ts';
 import { asMeshError } from '../../../../protocols/errors.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import type { PeerId } from '../../../../protocols/ids.ts';
-import type { NodeCard } from '../../../../protocols/presence.ts';
+import { hasFeature, type NodeCard } from '../../../../protocols/presence.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
+import type { ParsedRepositorySettings } from '../../../../protocols/repositories/read-repository-settings.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../../protocols/time.ts';
 import { REMARK_PROVED } from '../../../../protocols/work/proof.ts';
 import { REVIEW_CHECK } from '../../../../protocols/work/review-state.ts';
 import { REMARKS_JUDGED } from '../../../../protocols/work/verdicts.ts';
 import { isPullRequestChange, isThreadChange } from '../../../policy/forges/forges.ts';
 import { parseReviewCommand } from '../../../policy/review.ts';
+import { findRerunCommit } from '../../../policy/review-rerun.ts';
+import { mayChangeSettings } from '../../../policy/review-scope.ts';
 import { StandbyRunner } from '../../../policy/standby-runner.ts';
 import { rankWriters } from '../../../policy/writing-order.ts';
 import type { Roster } from '../../../ports/mesh/roster.ts';
 import type { Runtime } from '../../../ports/runtime.ts';
+import { listOpenPullsAt } from '../../../replica/queries/commit-pulls.ts';
 import { loadEventHistory } from '../../../replica/queries/event-histories.ts';
+import { listRouteDigests } from '../../../replica/queries/exclusions.ts';
+import { type HeadOverride, isOverrideRecord, listOverrides } from '../../../replica/queries/overrides.ts';
 import { loadReconciliationStart } from '../../../replica/queries/reconciliation-start.ts';
 import { getEventRow } from '../../../replica/queries/subject-events.ts';
+import { isThreadChangeRecord } from '../../../replica/queries/thread-changes.ts';
+import { withCurrentName } from '../../../replica/tables/connections.ts';
 import { getSubjectNumber, getSubjectRepository } from '../../../replica/tables/pulls.ts';
+import { resolveSubjectName } from '../../../replica/tables/repository-names.ts';
 import { getRow, rangeRows } from '../../../replica/tables/rows.ts';
+import { loadSettingsWithProblems } from '../../settings/repository-settings.ts';
 import type { PublishReviewParts } from '../publish-review.ts';
 import { RecordDebouncer } from '../record-debouncer.ts';
 import { type CommitCheckInput, updateCommitCheck } from './commit-check.ts';
-import { findQueuedCommit, isQueueSubject, type QueuedCommit } from './merge-queue.ts';
+import { findQueuedCommit, isQueueSubject, outdatesQueuedCommit, type QueuedCommit } from './merge-queue.ts';
+import { isSummaryRecord } from './summary-anchor.ts';
+import { isCheckOfOlderNode } from './written-check.ts';
 
 export interface MergeChecksParts extends PublishReviewParts {
   readonly roster: Pick<Roster, 'members'>;
@@ -38,14 +51,21 @@ const SWEEP_INTERVAL_MS = 5 * MINUTE_MS;
 const REFUSAL_TTL_MS = HOUR_MS;
 /** Recent events that a starting node searches for commits of merge queues. */
 const CATCH_UP_EVENTS = 500;
+/** After this time, reconciliation has corrected what a late webhook reported. */
+const LATE_WEBHOOK_MS = 15 * MINUTE_MS;
 const MAX_REMEMBERED_PULLS = 1_000;
-/** When a failed check is compared with the forge, by the cause of the update. */
+/** The pull requests of a repository share one read of its settings in a sweep, or after a push that changes them. */
+const SETTINGS_TTL_MS = MINUTE_MS;
+/** When a check is compared with the forge, by the cause of the update. */
 const REFRESHES = {
   record: () => true,
   // Every event has one, also the echo of each comment that the mesh posts.
   distribution: () => false,
+  settings: () => false,
+  rerun: () => true,
   sweep: isRefreshDue,
 } satisfies Record<string, CommitCheckInput['isRefreshDue']>;
+type Cause = keyof typeof REFRESHES;
 
 /** Reconciles the `mindmesh` check on every open pull request's head with its review state and findings (W12). */
 export class MergeChecks {
@@ -58,6 +78,10 @@ export class MergeChecks {
   readonly #debouncer: RecordDebouncer;
   /** Subject → repository name, for pull requests that are known only from a review command. */
   readonly #undescribed = new BoundedMap<string, string>(MAX_REMEMBERED_PULLS);
+  /** By the repository's name in subjects. */
+  readonly #settings = new BoundedMap<string, { readonly read: ParsedRepositorySettings; readonly at: number }>(
+    MAX_REMEMBERED_PULLS,
+  );
   #sweeping: Promise<void> = Promise.resolve();
   #cancelSweep: (() => void) | undefined;
 
@@ -82,9 +106,10 @@ export class MergeChecks {
 
   async start(): Promise<void> {
     const lines = await rangeRows(this.#parts.tables, 'events', { limit: CATCH_UP_EVENTS });
-    for (const [, { eventId }] of lines.filter(([, { subject }]) => isQueueSubject(subject)).reverse()) {
+    for (const [, { eventId, subject }] of lines.toReversed()) {
+      if (!isQueueSubject(subject) && !this.#queued.has(subject)) continue;
       const { event } = await loadEventHistory(eventId, this.#parts);
-      if (event !== undefined) this.#rememberQueued(findQueuedCommit(event));
+      if (event !== undefined) this.#trackQueue(event);
     }
     this.#sweep();
   }
@@ -96,49 +121,94 @@ export class MergeChecks {
   }
 
   #sweep(): void {
-    const { tables, runtime } = this.#parts;
+    const { runtime } = this.#parts;
     if (this.#turns.isStopped) return;
     this.#cancelSweep = runtime.after(SWEEP_INTERVAL_MS, () => this.#sweep());
     for (const [subject, { until }] of this.#problems) if (until < runtime.wall()) this.#problems.delete(subject);
-    this.#sweeping = tables.range('open_pulls').then(
-      (rows) => {
-        for (const [subject] of rows) if (!this.#problems.has(subject)) this.#update(subject, 'sweep');
+    this.#updateAll(this.#listOpen(''), 'sweep');
+    this.#updateAll(this.#listOverriddenAhead(), 'sweep');
+  }
+
+  async #listOpen(prefix: string): Promise<string[]> {
+    const rows = await this.#parts.tables.range('open_pulls', { prefix });
+    return rows.map(([subject]) => subject).filter((subject) => !this.#problems.has(subject));
+  }
+
+  async #listOverriddenAhead(): Promise<string[]> {
+    const rows = await this.#parts.tables.range('overrides');
+    return rows.map(([subject]) => subject).filter((subject) => this.#findOverrideAhead(subject) !== undefined);
+  }
+
+  /** Returns a recent override of a head that no event has described, as after a lost webhook. */
+  #findOverrideAhead(subject: string): HeadOverride | undefined {
+    const { tables, runtime } = this.#parts;
+    const newest = listOverrides(subject, tables).findLast((each) => 'head' in each);
+    if (newest === undefined || newest.at < runtime.wall() - DAY_MS) return undefined;
+    const row = getRow(tables, 'pulls', subject);
+    const isDescribed = row?.isOpen && row.head === newest.head && row.base === newest.base;
+    return isDescribed || (row !== undefined && row.at > newest.at + LATE_WEBHOOK_MS) ? undefined : newest;
+  }
+
+  #updateAll(subjects: Promise<readonly string[]>, cause: Cause): void {
+    const listed = subjects.then(
+      (all) => {
+        for (const subject of all) this.#update(subject, cause);
       },
       (error: unknown) =>
-        runtime.log.warn(
+        this.#parts.runtime.log.warn(
           { problem: asMeshError(error).message },
           'cannot list open pull requests to update their checks; will retry',
         ),
     );
+    this.#sweeping = this.#sweeping.then(() => listed);
+  }
+
+  /** Handles the events that concern pull requests without being about one. */
+  #onRepositoryEvent(event: MeshEvent): void {
+    const { tables } = this.#parts;
+    const sha = findRerunCommit(event);
+    if (sha !== undefined) this.#updateAll(listOpenPullsAt(event, sha, tables), 'rerun');
+    if (!mayChangeSettings(event)) return;
+    const repository = resolveSubjectName(event, tables);
+    this.#settings.delete(repository);
+    this.#updateAll(this.#listOpen(`${repository}#`), 'settings');
   }
 
   #onRecords(records: readonly MeshRecord[]): void {
+    for (const record of records) if (record.type === 'event') this.#onRepositoryEvent(record.event);
     const bySubject = Map.groupBy(records, (record) => this.#findSubject(record));
-    const isKnown = (subject: string) => this.#undescribed.has(subject) || this.#parts.tables.get('pulls', subject);
+    const isKnown = (subject: string) =>
+      this.#undescribed.has(subject) || this.#parts.tables.get('pulls', subject) || this.#findOverrideAhead(subject);
     for (const [subject, own] of bySubject) {
       if (subject === undefined || !isKnown(subject)) continue;
-      this.#update(subject, own.every(({ type }) => type === 'distribution') ? 'distribution' : 'record');
+      this.#update(
+        subject,
+        own.every((each) => each.type === 'distribution' || isSummaryRecord(each)) ? 'distribution' : 'record',
+      );
     }
   }
 
   #findSubject(record: MeshRecord): string | undefined {
     if (record.type === 'action') return record.conversationId;
+    if (isOverrideRecord(record)) return record.subject;
     if (record.type !== 'event')
       return 'eventId' in record && record.eventId
         ? getEventRow(record.eventId, this.#parts.tables)?.subject
         : undefined;
     const { event } = record;
-    const queued = findQueuedCommit(event);
-    this.#rememberQueued(queued);
+    const queued = this.#trackQueue(event);
     if (parseReviewCommand(event)?.name === 'review') this.#undescribed.set(event.subject, event.repository);
     return queued?.subject ?? event.subject;
   }
 
-  #rememberQueued(queued: QueuedCommit | undefined): void {
+  #trackQueue(event: MeshEvent): QueuedCommit | undefined {
+    const queued = findQueuedCommit(event);
     if (queued !== undefined) this.#queued.set(queued.subject, queued);
+    if (outdatesQueuedCommit(event)) this.#queued.delete(event.subject);
+    return queued;
   }
 
-  #update(subject: string, cause: keyof typeof REFRESHES): void {
+  #update(subject: string, cause: Cause): void {
     const order = this.#rankWriters(subject);
     if (cause === 'sweep' && order[0] !== this.#self.peer) return;
     this.#turns.add({
@@ -152,27 +222,31 @@ export class MergeChecks {
         if (!this.#parts.isReady()) return NOT_READY_MS;
         // The first node retries for as long as it is live.
         if (this.#rankWriters(subject)[0] !== this.#self.peer) return undefined;
-        return this.#write(subject, REFRESHES[cause], signal);
+        return this.#write(subject, cause, signal);
       },
     });
   }
 
-  /** One node writes all checks of a repository. compat: 17d5b54b writes none, and has no `reconcilesSince`. */
+  /** One node writes all checks of a repository. compat: 78c75dc7 writes them if it ranks first, and is then corrected. */
   #rankWriters(subject: string): readonly PeerId[] {
-    const members = this.#parts.roster.members().filter(({ presence }) => presence.card.reconcilesSince !== undefined);
+    const members = this.#parts.roster.members().filter(({ presence }) => hasFeature(presence.card, 'overrides'));
     return rankWriters(getSubjectRepository(subject), { kind: 'check-run', subject }, members);
   }
 
-  async #write(
-    subject: string,
-    isRefreshDue: CommitCheckInput['isRefreshDue'],
-    signal: AbortSignal,
-  ): Promise<number | undefined> {
+  async #write(subject: string, cause: Cause, signal: AbortSignal): Promise<number | undefined> {
     const { tables, runtime } = this.#parts;
     try {
-      const pull = getRow(tables, 'pulls', subject) ?? (await this.#fetchPull(subject, signal));
+      const pull = await this.#loadPull(subject, signal);
       if (pull === undefined) return undefined;
-      const input = { subject, pull, since: await loadReconciliationStart(this.#self, tables), isRefreshDue };
+      const input: CommitCheckInput = {
+        subject,
+        pull,
+        since: await loadReconciliationStart(this.#self, tables),
+        routes: listRouteDigests(this.#parts.roster, this.#self.org),
+        isForced: cause === 'rerun',
+        isRefreshDue: REFRESHES[cause],
+        loadSettings: (event) => this.#loadSettings(subject, event, cause, signal),
+      };
       const againMs = await updateCommitCheck(input, this.#parts, signal);
       const queued = pull.isOpen ? this.#queued.get(subject) : undefined;
       if (queued !== undefined) await updateCommitCheck({ ...input, queued }, this.#parts, signal);
@@ -185,9 +259,35 @@ export class MergeChecks {
     }
   }
 
-  async #fetchPull(subject: string, signal: AbortSignal): Promise<CommitCheckInput['pull'] | undefined> {
-    const repository = this.#undescribed.get(subject);
-    if (repository === undefined) return undefined;
+  async #loadSettings(
+    subject: string,
+    event: MeshEvent,
+    cause: Cause,
+    signal: AbortSignal,
+  ): Promise<ParsedRepositorySettings> {
+    const { forge, runtime } = this.#parts;
+    const [key, at] = [getSubjectRepository(subject), runtime.wall()];
+    const known = cause === 'record' || cause === 'rerun' ? undefined : this.#settings.get(key);
+    if (known !== undefined && Math.abs(at - known.at) < SETTINGS_TTL_MS) return known.read;
+    const read = await loadSettingsWithProblems({
+      repository: event.repository,
+      branch: event.data.defaultBranch,
+      forge,
+      signal,
+    });
+    this.#settings.set(key, { read, at });
+    return read;
+  }
+
+  /** Asks the forge only if a command is about a pull request, or a head, that the tables do not describe. */
+  async #loadPull(subject: string, signal: AbortSignal): Promise<CommitCheckInput['pull'] | undefined> {
+    const { tables } = this.#parts;
+    const row = getRow(tables, 'pulls', subject);
+    const override = this.#findOverrideAhead(subject);
+    const comment = override && (await loadEventHistory(override.eventId, this.#parts)).event;
+    const requested = row === undefined ? this.#undescribed.get(subject) : undefined;
+    const repository = comment ? withCurrentName(comment, tables).repository : requested;
+    if (repository === undefined) return row;
     const pull = await this.#parts.forge.pullRequest({ repository, number: getSubjectNumber(subject) }, signal);
     const { base, head, draft: isDraft, merged: isMerged, state } = pull;
     const at = this.#parts.runtime.wall();
@@ -195,7 +295,15 @@ export class MergeChecks {
   }
 }
 
-const TASK_RECORDS: ReadonlySet<string> = new Set(['distribution', 'failed', 'done', 'dead', 'superseded', 'retried']);
+const TASK_RECORDS: ReadonlySet<string> = new Set([
+  'distribution',
+  'failed',
+  'done',
+  'dead',
+  'superseded',
+  'retried',
+  'session-order',
+]);
 /** People do these after they have resolved threads, which may cause no event of its own. */
 const REFRESHING_KINDS: ReadonlySet<string> = new Set([
   'pr_commented',
@@ -207,11 +315,15 @@ const REFRESHING_KINDS: ReadonlySet<string> = new Set([
 ]);
 
 function isRelevant(record: MeshRecord): boolean {
-  if (record.type === 'action') return record.actionType === REMARKS_JUDGED || record.actionType === REMARK_PROVED;
+  if (isOverrideRecord(record) || isSummaryRecord(record) || isCheckOfOlderNode(record)) return true;
+  if (record.type === 'action')
+    return record.actionType === REMARKS_JUDGED || record.actionType === REMARK_PROVED || isThreadChangeRecord(record);
   if (record.type !== 'event') return TASK_RECORDS.has(record.type);
   const { event } = record;
   const isRefreshing = event.hops === 0 && REFRESHING_KINDS.has(event.kind);
-  return isPullRequestChange(event) || isThreadChange(event) || isRefreshing || isQueueSubject(event.subject);
+  const isOfRepository =
+    mayChangeSettings(event) || findRerunCommit(event) !== undefined || isQueueSubject(event.subject);
+  return isPullRequestChange(event) || isThreadChange(event) || isRefreshing || isOfRepository;
 }
 
 /** Neither Gitea nor polling reports resolved threads: refresh on every sweep for an hour, then hourly for a day. */

@@ -61,14 +61,11 @@ export async function loadOpenFindings(
   // After the first review, `readPublished` also reads the summary, which has the remarks whose records expired.
   const about = isNew ? recorded.event : ({ ...event, subject, kind: 'pr_updated' } as const);
   const published: PublishedState = isClean ? { threads: [] } : await readPublished(at, about, parts.threads, signal);
-  const hasUnlisted = findUnlisted(review, recorded, published);
   const isUnreadable = published.isIncomplete === true && !(await hasAllRecords(subject, parts));
   const eventId = recorded.event?.id ?? review.events[0]?.eventId ?? event.id;
-  const found = listUnfixedAt(
-    head,
-    recorded,
-    await loadRemarks({ subject, eventId, head, recorded, published }, parts),
-  );
+  const current = await loadRemarks({ subject, eventId, head, recorded, published }, parts);
+  const found = listUnfixedAt(head, recorded, current);
+  const hasUnlisted = findUnlisted(review, recorded, published) || hasLostRemark(review, current, recorded);
   // Generals other than reviewers may add remarks too, such as the deployment general.
   const histories = review.events.flatMap(({ history }) => (history && !history.settled ? [history] : []));
   const mayGrow = computeWaitDeadline(histories, { now: runtime.wall(), isOffered: () => true }) > 0;
@@ -145,4 +142,11 @@ function findUnlisted({ generals }: HeadReview, { reviews }: PullRecords, publis
     const isRecorded = reviews.some(({ eventId, slot }) => eventId === end.eventId && slot === end.slot);
     return !isRecorded && (end.head === undefined || !isRestorable);
   });
+}
+
+/** Whether a serious remark of an earlier commit was left open, and has since expired without being posted. */
+function hasLostRemark({ generals }: HeadReview, { remarks }: CurrentRemarks, { verdicts }: PullRecords): boolean {
+  const isKnown = (id: string) =>
+    remarks.some((each) => hasId(each, id)) || verdicts.some(({ remark }) => remark === id);
+  return generals.some(({ end }) => end?.carried?.every(isKnown) === false);
 }

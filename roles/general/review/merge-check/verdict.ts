@@ -1,23 +1,51 @@
 import { plural } from '../../../../lib/plural.ts';
 import type { CheckBody } from '../../../../protocols/effects/effect-bodies.ts';
 import { isAtLeast } from '../../../../protocols/events/event-constants.ts';
-import { findGeneralKind } from '../../../../protocols/generals.ts';
-import { formatReviewReason, REVIEW_CHECK, type ReviewState } from '../../../../protocols/work/review-state.ts';
+import { REPOSITORY_SETTINGS_FILE } from '../../../../protocols/repositories/repository-settings.ts';
+import { formatReviewReason, REVIEW_CAUSES, REVIEW_CHECK, UNTRUSTED } from '../../../../protocols/work/review-state.ts';
+import { isExcludingSetting } from '../../../policy/review-scope.ts';
+import type { ExclusionStatus } from '../../../replica/queries/exclusions.ts';
+import type { GeneralProgress } from '../../../replica/queries/general-review.ts';
+import type { Override } from '../../../replica/queries/overrides.ts';
+import type { HeadReview } from '../../../replica/queries/review-state.ts';
 import type { Remark } from '../remarks.ts';
+import type { DismissedFinding } from './open-findings.ts';
+import {
+  ADVICE,
+  describeCoverage,
+  describeDismissals,
+  describeOverride,
+  listReviewers,
+  renderTitle,
+} from './verdict-text.ts';
 
 /** The open findings of a pull request. */
 export interface OpenFindings {
   readonly remarks: readonly Pick<Remark, 'severity' | 'isWish'>[];
+  readonly dismissed?: readonly DismissedFinding[];
   /** Whether verification may still reject every serious finding. */
   readonly areUnchecked?: boolean;
   /** Whether a general is still working on the pull request. */
   readonly mayGrow?: boolean;
   /** Whether a review found a serious defect that is not among the remarks. */
   readonly hasUnlisted?: boolean;
+  /** Whether findings may be missing, because the forge rejected a read of what has expired here. */
+  readonly isUnreadable?: boolean;
+  /** Number of open serious findings that `reviews.severity` hides. */
+  readonly hiddenSerious?: number;
   /** Markdown notes on what the models were not shown. A pull request without findings has no summary for them. */
   readonly caveats?: readonly string[];
   /** Markdown in place of the list of reviewers, where no comment shows the remarks. */
   readonly summary?: string;
+}
+
+/** Everything that decides about one head of a pull request on its base. */
+export interface ReviewEvidence extends Pick<HeadReview, 'state' | 'generals'> {
+  readonly override?: Pick<Override, 'by' | 'reason'>;
+  /** Absent if they were not read, as during the review. */
+  readonly findings?: OpenFindings;
+  /** Absent if the state relies on no setting, label or route. */
+  readonly exclusions?: ExclusionStatus;
 }
 
 /** Worst first. */
@@ -25,9 +53,17 @@ const VERDICTS = ['serious', 'provisional', 'given-up', 'pending', 'medium', 'pa
 
 export interface Verdict {
   readonly is: (typeof VERDICTS)[number];
+  /** Why the check passes. Absent: it does not, or the pull request is merged. */
+  readonly because?: 'read' | 'excluded' | 'overridden';
+  /** Plain text. */
   readonly title: string;
-  readonly summary: string;
+  /** Markdown: why it passes, or how to continue. */
+  readonly advice: string;
+  /** Markdown: the state of each reviewer. */
+  readonly details: string;
 }
+
+type Ruling = Omit<Verdict, 'details'>;
 
 const FIELDS: Readonly<Record<Verdict['is'], Pick<CheckBody, 'conclusion' | 'unfinished'>>> = {
   serious: { conclusion: 'failure' },
@@ -39,60 +75,120 @@ const FIELDS: Readonly<Record<Verdict['is'], Pick<CheckBody, 'conclusion' | 'unf
   passed: { conclusion: 'success' },
 };
 
-const ASK_AGAIN = 'Comment `/mindmesh review` to request a new review.';
-
-export const IN_PROGRESS: Verdict = { is: 'pending', title: 'Review in progress', summary: '' };
+const IN_PROGRESS: Ruling = { is: 'pending', title: 'Review in progress', advice: '' };
 /** The reviews have ended, but their result may change within minutes. */
-const PROVISIONAL: Verdict = { ...IN_PROGRESS, is: 'provisional' };
-export const MERGED_EARLY: Verdict = { is: 'medium', title: 'Merged before the review was finished', summary: '' };
+const PROVISIONAL: Ruling = { ...IN_PROGRESS, is: 'provisional' };
+export const MERGED_EARLY: Verdict = {
+  is: 'medium',
+  title: 'Merged before the review was finished',
+  advice: '',
+  details: '',
+};
 
-export function isSerious({ severity, isWish }: OpenFindings['remarks'][number]): boolean {
+function isSerious({ severity, isWish }: OpenFindings['remarks'][number]): boolean {
   return !isWish && isAtLeast(severity, 'high');
 }
 
-/** Returns the result for one pull request. Apart from `summary`, it has no text that a model or an author wrote. */
-export function judgeReview(state: ReviewState, findings: OpenFindings): Verdict {
-  const { remarks, areUnchecked, mayGrow, hasUnlisted } = findings;
-  const defects = remarks.filter(({ isWish }) => !isWish);
-  const serious = defects.filter(isSerious).length;
-  const details = findings.summary ?? [listReviewers(state), ...(findings.caveats ?? [])].join('\n\n');
-  const conclude = (is: Verdict['is'], title: string, advice = ''): Verdict => ({
-    is,
-    title,
-    summary: [advice, details].filter(Boolean).join('\n\n'),
-  });
-  const reason = formatReviewReason(state);
-  if (serious > 0 && areUnchecked) return PROVISIONAL;
-  if (serious > 0) {
-    const advice = 'Push a fix. If a finding is wrong, reply to it or resolve its thread.';
-    return conclude('serious', `${plural(serious, 'serious finding')} open`, advice);
-  }
-  if (hasUnlisted) return conclude('serious', 'The review of this commit found a serious defect', ASK_AGAIN);
-  if (state.state === 'pending') return conclude('pending', `Review pending: ${reason}`);
-  if (state.state === 'given-up') return conclude('given-up', `Review failed: ${reason}`, ASK_AGAIN);
-  if (mayGrow) return PROVISIONAL;
+export function isInProgress({ state: { reason, by } }: Pick<HeadReview, 'state'>): boolean {
+  return (reason === 'queued' || reason === 'running') && by === undefined;
+}
+
+export function isPassing({ is }: Pick<Verdict, 'is'>): boolean {
+  return is === 'passed' || is === 'medium';
+}
+
+/**
+ * Decides the check `mindmesh` and the answer to `/mindmesh why` for one pull request (W12). It passes only if the head
+ * was overridden, read or excluded. Apart from `findings.summary`, the result has no text that a model wrote.
+ */
+export function judgeReview(evidence: ReviewEvidence): Verdict {
+  const { state, generals, override, findings } = evidence;
+  const details = findings?.summary ?? joinParagraphs([listReviewers(generals), ...(findings?.caveats ?? [])]);
+  if (override !== undefined) return { is: 'passed', because: 'overridden', ...describeOverride(override), details };
+  const ruling =
+    findings === undefined ? IN_PROGRESS : (findObstacle(evidence, findings) ?? findReason(evidence, findings));
+  const dismissals = describeDismissals(findings?.dismissed?.filter(isSerious) ?? [], findings?.hiddenSerious);
+  return {
+    ...ruling,
+    title: [ruling.title, dismissals.title].filter(Boolean).join('; '),
+    advice: joinParagraphs([ruling.advice, isPassing(ruling) ? '' : ADVICE.override(state.head), dismissals.text]),
+    details,
+  };
+}
+
+/** Returns what holds the check whatever was read or excluded. */
+function findObstacle(evidence: ReviewEvidence, findings: OpenFindings): Ruling | undefined {
+  const { state, exclusions } = evidence;
+  const serious = findings.remarks.filter(isSerious).length;
+  if (isInProgress(evidence)) return IN_PROGRESS;
+  if (serious > 0 && findings.areUnchecked) return PROVISIONAL;
+  if (serious > 0) return { is: 'serious', title: `${plural(serious, 'serious finding')} open`, advice: ADVICE.fix };
+  if (findings.hasUnlisted)
+    return { is: 'serious', title: 'The review of this commit found a serious defect', advice: ADVICE.request };
+  if (state.state === 'pending') return pend(formatReviewReason(state), state.by === undefined ? '' : ADVICE.resume);
+  if (state.state === 'given-up')
+    return fail(formatReviewReason(state), state.cause === REVIEW_CAUSES.rules ? ADVICE.model : ADVICE.request);
+  if (findings.isUnreadable) return fail('earlier findings could not be read', ADVICE.access);
+  if (findings.mayGrow) return PROVISIONAL;
+  if (exclusions?.is === 'unknown') return pend(`${REPOSITORY_SETTINGS_FILE} could not be read`, ADVICE.settings);
+  return exclusions?.is === 'ended' ? pend('an exclusion no longer applies', ADVICE.starts) : undefined;
+}
+
+/** Returns the reason to pass, or what is missing for one. */
+function findReason({ state, generals, exclusions }: ReviewEvidence, findings: OpenFindings): Ruling {
+  const setting = exclusions?.is === 'holds' ? exclusions.setting : undefined;
+  if (isExcludingSetting(setting)) return exclude(formatReviewReason({ reason: 'excluded', cause: setting }));
+  if (state.reason === 'no-route') return exclude(formatReviewReason(state));
   // A passed check would allow a merge before the mesh learns that the draft is ready.
-  if (state.cause === 'reviews.drafts')
-    return conclude('pending', 'Review pending: starts when the draft is marked as ready');
-  if (state.state === 'skipped') return conclude('passed', `Skipped: ${reason}`);
-  if (defects.length === 0) return conclude('passed', 'No open findings');
-  const hasMedium = defects.some(({ severity }) => severity === 'medium');
-  return conclude(hasMedium ? 'medium' : 'passed', `${plural(defects.length, 'finding')} open, none serious`);
+  if (setting === 'reviews.drafts') return pend('starts when the draft is marked as ready');
+  if (setting === 'reviews.pauseAfterCommits') return pend(`paused by ${setting}`, ADVICE.request);
+  const unfinished = generals.find(({ state, cause }) => state !== 'reviewed' && cause !== UNTRUSTED);
+  if (unfinished !== undefined || generals.length === 0)
+    return pend(formatReviewReason(unfinished ?? state), ADVICE.request);
+  const readers = generals.filter(({ read }) => read === 'model' || read === 'rules');
+  if (readers.length > 0) return passAsRead(readers, findings);
+  // The operator's manifests exclude it, as routes do.
+  if (generals.every(({ cause }) => cause === UNTRUSTED)) return exclude(formatReviewReason(state));
+  if (generals.every(({ cause, passed }) => cause === UNTRUSTED || passed !== undefined))
+    return exclude('no reviewer applies to the changed files');
+  return fail('no reviewer was shown the diff', ADVICE.diff);
+}
+
+function passAsRead(readers: readonly GeneralProgress[], { remarks }: OpenFindings): Ruling {
+  const defects = remarks.filter(({ isWish }) => !isWish);
+  const { label, text } = describeCoverage(readers);
+  const count = defects.length === 0 ? 'no open findings' : `${plural(defects.length, 'finding')} open, none serious`;
+  const is = defects.some(({ severity }) => severity === 'medium') ? 'medium' : 'passed';
+  return { is, because: 'read', title: `${label}: ${count}`, advice: text };
+}
+
+function exclude(reason: string): Ruling {
+  return { is: 'passed', because: 'excluded', title: `Skipped: ${reason}`, advice: '' };
+}
+
+function pend(reason: string, advice = ''): Ruling {
+  return { is: 'pending', title: `Review pending: ${reason}`, advice };
+}
+
+function fail(reason: string, advice: string): Ruling {
+  return { is: 'given-up', title: `Review failed: ${reason}`, advice };
 }
 
 /** A check belongs to a commit, so pull requests that share one get the worst of their results. */
-export function pickWorst(verdicts: ReadonlyMap<number, Verdict>): Verdict | undefined {
+export function pickWorst(verdicts: ReadonlyMap<number, Verdict>): readonly [pull: number, Verdict] | undefined {
   const rank = ({ is }: Verdict) => VERDICTS.indexOf(is);
-  const [[number, worst] = []] = [...verdicts].sort((a, b) => rank(a[1]) - rank(b[1]) || a[0] - b[0]);
-  return worst && verdicts.size > 1 ? { ...worst, title: `#${number}: ${worst.title}` } : worst;
+  const [first, ...others] = [...verdicts].sort((a, b) => rank(a[1]) - rank(b[1]) || a[0] - b[0]);
+  if (first === undefined || others.length === 0) return first;
+  const [number, worst] = first;
+  const lines = others.map(([other, { title }]) => `- #${other}: ${renderTitle(title)}`);
+  const details = joinParagraphs([worst.details, 'Other pull requests with this commit:', lines.join('\n')]);
+  return [number, { ...worst, title: `#${number}: ${worst.title}`, details }];
 }
 
-export function toCheckBody({ is, title, summary }: Verdict): CheckBody {
-  return { name: REVIEW_CHECK, title, summary, ...FIELDS[is] };
+export function toCheckBody({ is, title, advice, details }: Verdict): CheckBody {
+  return { name: REVIEW_CHECK, title, summary: joinParagraphs([advice, details]), ...FIELDS[is] };
 }
 
-function listReviewers({ generals }: ReviewState): string {
-  const toLine = (each: ReviewState['generals'][number]) =>
-    `- ${findGeneralKind(each.general)?.title ?? each.general}: ${formatReviewReason(each)}`;
-  return generals.map(toLine).join('\n');
+function joinParagraphs(paragraphs: readonly string[]): string {
+  return paragraphs.filter(Boolean).join('\n\n');
 }

@@ -58,15 +58,15 @@ async function answerAfter(
 
 const review = { base: 'main', head: HEAD, generals: [SECURITY] };
 const asked = (self: typeof OWNER) => distributionRecord(1, [self], { review });
-const result = { ...doneRecord(1).result };
-const passed = 'no file is in its field';
+const result = { ...doneRecord(1).result, engine: 'model' } as const;
+const irrelevant = { ...result, engine: 'offline-rules', read: 'nothing', passed: 'no file is relevant' } as const;
 const noteOn = (head: string) => ({ title: 'Security', head, least: 'low', onLines: true }) as const;
 
 const CASES: readonly { id: string; records: (self: typeof OWNER) => readonly MeshRecord[]; says: RegExp }[] = [
   { id: 'nobody has heard of it', records: () => [], says: /^No review of `bbbbbbb`: mindmesh has received no event/ },
   {
     id: 'no route',
-    records: () => [opened, distributionRecord(1, [], { slots: [] })],
+    records: () => [opened, distributionRecord(1, [], { slots: [], review: { ...review, generals: [] } })],
     says: /no route/,
   },
   {
@@ -75,12 +75,12 @@ const CASES: readonly { id: string; records: (self: typeof OWNER) => readonly Me
       const waiting = [{ general: SECURITY, reason: 'node-7 in prod is away' }];
       return [opened, distributionRecord(1, [], { review, slots: [], waiting })];
     },
-    says: /^\*\*Reviews of `bbbbbbb`\*\*\n\n- Security: pending: no node runs this general/,
+    says: /^\*\*`bbbbbbb`: Review pending: .*override bbbbbbbbbbbb REASON.*- Security: no node that runs the reviewer/s,
   },
   {
     id: 'it is done',
-    records: (self) => [opened, asked(self), startedRecord(1), doneRecord(1)],
-    says: /- Security: reviewed this commit\.$/,
+    records: (self) => [opened, asked(self), startedRecord(1), doneRecord(1, { result })],
+    says: /Reviewed: no open findings.*- Security: reviewed this commit$/s,
   },
   {
     id: 'it looked at an earlier commit',
@@ -90,30 +90,34 @@ const CASES: readonly { id: string; records: (self: typeof OWNER) => readonly Me
       startedRecord(1),
       doneRecord(1, { result: { ...result, review: noteOn(EARLIER) } }),
     ],
-    says: /reviewed `ccccccc`.*no review of this commit was requested/,
+    says: /- Security: no task has reviewed this commit/,
   },
   {
     id: 'it passed',
-    records: (self) => [opened, asked(self), doneRecord(1, { result: { ...result, passed, review: noteOn(HEAD) } })],
-    says: /- Security: skipped: no file is in its field\. Use `\/mindmesh review full` to force/,
+    records: (self) => [opened, asked(self), doneRecord(1, { result: { ...irrelevant, review: noteOn(HEAD) } })],
+    says: /- Security: skipped: no file is relevant/,
   },
   {
     id: 'it passed, and has nothing to publish',
-    records: (self) => [opened, asked(self), doneRecord(1, { result: { ...result, passed } })],
-    says: new RegExp(`- Security: .*skipped.*${passed}`),
+    records: (self) => [opened, asked(self), doneRecord(1, { result: irrelevant })],
+    says: /- Security: skipped: no file is relevant/,
   },
   {
     id: 'it passed on an earlier commit',
-    records: (self) => [opened, asked(self), doneRecord(1, { result: { ...result, passed, review: noteOn(EARLIER) } })],
-    says: /skipped .*`ccccccc`.*no review of this commit was requested/,
+    records: (self) => [opened, asked(self), doneRecord(1, { result: { ...irrelevant, review: noteOn(EARLIER) } })],
+    says: /- Security: no task has reviewed this commit/,
   },
   {
-    id: 'a setting leaves it out',
-    records: (self) => [opened, asked(self), doneRecord(1, { result: { ...result, leftOut: 'reviews.drafts' } })],
-    says: /`reviews\.drafts` in `\.mindmesh\.yaml` excludes this pull request/,
+    id: 'a setting skipped it, and has been removed',
+    records: (self) => [opened, asked(self), doneRecord(1, { result: { ...result, leftOut: 'reviews.enabled' } })],
+    says: /Review pending: an exclusion no longer applies/,
   },
-  { id: 'it works', records: (self) => [opened, asked(self), startedRecord(1)], says: /review in progress/ },
-  { id: 'it waits', records: (self) => [opened, asked(self)], says: /Security: queued/ },
+  {
+    id: 'it works',
+    records: (self) => [opened, asked(self), startedRecord(1)],
+    says: /Security: the review is in progress/,
+  },
+  { id: 'it waits', records: (self) => [opened, asked(self)], says: /Security: the review is queued/ },
   {
     id: 'a person paused it',
     records: (self) => [opened, asked(self), sessionOrderRecord(1, { order: 'pause', by: 'dana' })],
@@ -122,7 +126,7 @@ const CASES: readonly { id: string; records: (self: typeof OWNER) => readonly Me
   {
     id: 'a service is away',
     records: (self) => [opened, asked(self), startedRecord(1), failedRecord(1, { away: 'openai' })],
-    says: /waiting for openai/,
+    says: /openai is not available/,
   },
   {
     id: 'it was given up',

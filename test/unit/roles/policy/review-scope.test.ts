@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import {
   DEFAULT_REPOSITORY_SETTINGS,
   type RepositorySettings,
-} from '../../../../../protocols/repositories/repository-settings.ts';
-import { findReviewExclusion, type ReviewedPull } from '../../../../../roles/general/settings/review-scope.ts';
+} from '../../../../protocols/repositories/repository-settings.ts';
+import { findReviewExclusion, type ReviewedPull } from '../../../../roles/policy/review-scope.ts';
 
 const PULL: ReviewedPull = { draft: true, base: 'release/1.2', author: 'dependabot[bot]', labels: ['Type/Bug'] };
 

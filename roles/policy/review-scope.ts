@@ -1,8 +1,13 @@
-import type { RepositorySettings } from '../../../protocols/repositories/repository-settings.ts';
-import { matchesGlob, matchesName } from '../../text/patterns/glob.ts';
-import { isSelected } from '../../text/patterns/selection.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
+import { computeDigest } from '../../protocols/ids.ts';
+import {
+  REPOSITORY_SETTINGS_FILES,
+  type RepositorySettings,
+} from '../../protocols/repositories/repository-settings.ts';
+import { matchesGlob, matchesName } from '../text/patterns/glob.ts';
+import { isSelected } from '../text/patterns/selection.ts';
 
-type ReviewSettings = RepositorySettings['reviews'];
+export type ReviewSettings = RepositorySettings['reviews'];
 
 export interface ReviewedPull {
   readonly draft: boolean;
@@ -19,6 +24,39 @@ export interface ReviewExclusion {
   readonly setting: string;
   /** Reason, which continues a sentence after "because". */
   readonly because: string;
+}
+
+/** Settings that exclude a pull request from reviews. `drafts` and `pauseAfterCommits` only postpone its review. */
+const EXCLUDING = ['reviews.enabled', 'reviews.branches', 'reviews.authors', 'reviews.labels', 'reviews.paths'];
+
+export function isExcludingSetting(setting = ''): boolean {
+  return EXCLUDING.includes(setting);
+}
+
+/** Whether `leftOut` of a result names a setting of the repository. */
+export function isReviewSetting(leftOut = ''): boolean {
+  return leftOut.startsWith('reviews.');
+}
+
+/** Whether a person's request takes precedence over a setting. No request reveals excluded files. */
+export function yieldsToRequest(leftOut?: string): boolean {
+  return isReviewSetting(leftOut) && leftOut !== 'reviews.paths';
+}
+
+/** Identifies a value of `reviews.paths` in records; undefined if the repository sets none. */
+export function digestPaths(paths: readonly string[]): string | undefined {
+  return paths.length === 0 ? undefined : computeDigest(paths, 12);
+}
+
+export function digestLabels(labels: readonly string[]): string {
+  return computeDigest(labels.toSorted(), 12);
+}
+
+/** Whether a push to the default branch lists a change of the settings. A large push lists only some commits. */
+export function mayChangeSettings({ data: { push, defaultBranch } }: MeshEvent): boolean {
+  if (push === undefined || push.ref !== `refs/heads/${defaultBranch}`) return false;
+  const paths = push.commits.flatMap(({ added, modified, removed }) => [...added, ...modified, ...removed]);
+  return paths.some((path) => REPOSITORY_SETTINGS_FILES.includes(path));
 }
 
 /** Returns the first setting that excludes a pull request from reviews. */

@@ -1,0 +1,175 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { HOUR_MS, MINUTE_MS } from '../../protocols/time.ts';
+import { RECONCILE_INTERVAL_MS } from '../../roles/aggregator/reconcile/reconciler.ts';
+import { formatOverrideCommand } from '../../roles/replica/queries/overrides.ts';
+import { filler, flaw } from '../fakes/flaw-finder.ts';
+import { BOT } from './month/payloads.ts';
+import { LOST, MODEL_FAILURES, openReviewDesk, REVIEWERS, type ReviewDesk } from './reconciliation/desk.ts';
+
+const CLEAN = { 'src/cart.ts': filler('cart', 2) };
+const FLAWED = { 'src/cart.ts': filler('cart', 2) + flaw('index') };
+const ROUND_MS = RECONCILE_INTERVAL_MS + 2 * MINUTE_MS;
+const SOON_MS = 20_000;
+
+const titleOf = ({ github, checkAt }: ReviewDesk, number: number) => checkAt(github.stateOf(number).head)?.title ?? '';
+
+/** Lets the records expire, while webhooks keep the repository connected. */
+async function expire({ mesh, github }: ReviewDesk, rounds = 4): Promise<void> {
+  for (let round = 0; round < rounds; round++) {
+    github.tellOfRepository('repository edited', { round: mesh.records.length });
+    await mesh.pass(HOUR_MS / 2);
+  }
+}
+
+async function askWhy({ mesh, github }: ReviewDesk, number: number): Promise<string> {
+  github.comment(number, 'ada', '/mindmesh why');
+  await mesh.pass(SOON_MS);
+  return github.comments.findLast(({ by }) => by === BOT)?.body ?? '';
+}
+
+test('evidence / removing the label that excluded a pull request starts its review within seconds', async () => {
+  const desk = await openReviewDesk();
+  const { mesh, github, habit, check } = desk;
+  github.settings = 'reviews:\n  labels: "!wip"\n';
+  mesh.weather = () => [2_000];
+  const number = github.openPull('ada', { branch: 'cart', files: FLAWED });
+  github.label(number, 'ada', 'wip');
+  await mesh.pass(MINUTE_MS);
+  mesh.weather = undefined;
+  github.push(number, { 'src/late.ts': flaw('late') });
+  await mesh.pass(MINUTE_MS);
+  const { head } = github.stateOf(number);
+  assert.deepEqual(desk.reviewers(number, head), []);
+  habit.delayMs = 5_000;
+  github.unlabel(number, 'ada', 'wip');
+  await mesh.pass(MINUTE_MS);
+  assert.deepEqual([check(number), desk.reviewers(number, head)], ['failure', REVIEWERS]);
+});
+
+for (const [how, isLost, ms] of [
+  ['a push', false, SOON_MS],
+  ['no webhook', true, ROUND_MS],
+] as const) {
+  test(`evidence / files that the settings no longer exclude are reviewed after ${how}`, async () => {
+    const { mesh, github, check, checkAt, reconciled } = await openReviewDesk();
+    github.settings = 'reviews:\n  paths: "!lib/**"\n';
+    const changes: readonly Record<string, string>[] = [
+      { ...CLEAN, 'lib/a.ts': flaw('a'), 'package-lock.json': '{}\n' },
+      { 'lib/b.ts': flaw('b') },
+      { 'src/c.ts': filler('c', 1) },
+    ];
+    const [partly = 0, wholly = 0, unaffected = 0] = changes.map((files, i) =>
+      github.openPull('ada', { branch: `work-${i}`, files }),
+    );
+    await mesh.pass(ROUND_MS);
+    assert.deepEqual([[partly, wholly, unaffected].map(check), reconciled()], [['success', 'success', 'success'], []]);
+    assert.match(checkAt(github.stateOf(partly).head)?.summary ?? '', /Not read: 1 file excluded .* and 1 generated/);
+    const before = mesh.records.length;
+    mesh.weather = isLost ? LOST : undefined;
+    github.pushSettings('ada', 'reviews:\n  paths: "!docs/**"\n');
+    await mesh.pass(ms);
+    assert.deepEqual([partly, wholly, unaffected].map(check), ['failure', 'failure', 'success']);
+    const subjects = mesh.records.slice(before).flatMap((each) => (each.type === 'event' ? each.event.subject : []));
+    assert.ok(!subjects.some((subject) => subject.endsWith(`#${unaffected}`)));
+  });
+}
+
+test('evidence / an exclusion ends even after its records have expired', async () => {
+  const desk = await openReviewDesk({ keepMs: HOUR_MS });
+  const { mesh, github, check } = desk;
+  github.settings = 'reviews:\n  authors: "!bob"\n  paths: "!lib/**"\n';
+  const pulls = ['ada', 'bob'].map((by) =>
+    github.openPull(by, { branch: by, files: { ...CLEAN, 'lib/a.ts': flaw(by) } }),
+  );
+  await expire(desk);
+  assert.deepEqual(pulls.map(check), ['success', 'success']);
+  github.pushSettings('ada', '');
+  await mesh.pass(ROUND_MS);
+  assert.deepEqual(pulls.map(check), ['failure', 'failure']);
+});
+
+test('evidence / why gives the verdict of the check, also after the records have expired', async () => {
+  const desk = await openReviewDesk({ keepMs: HOUR_MS });
+  const { github } = desk;
+  github.settings = 'reviews:\n  drafts: false\n';
+  const flawed = github.openPull('ada', { branch: 'flawed', files: FLAWED });
+  const draft = github.openPull('ada', { branch: 'draft', files: CLEAN, isDraft: true });
+  await expire(desk);
+  for (const [number, title] of [
+    [flawed, '1 serious finding open'],
+    [draft, 'Review pending: starts when the draft is marked as ready'],
+  ] as const) {
+    assert.ok((await askWhy(desk, number)).includes(`: ${title}**`));
+    assert.equal(titleOf(desk, number), title);
+  }
+});
+
+test('evidence / a serious finding that only the check showed is not forgotten when its review expires', async () => {
+  const desk = await openReviewDesk({ keepMs: HOUR_MS, kinds: ['check-run'] });
+  const { mesh, github, check } = desk;
+  const number = github.openPull('ada', { branch: 'cart', files: FLAWED });
+  for (let i = 0; i < 5; i++) {
+    await expire(desk, 1);
+    github.push(number, { [`src/more-${i}.ts`]: filler(`more${i}`, 1) });
+    await mesh.pass(ROUND_MS);
+    assert.equal(check(number), 'failure', `after push ${i}`);
+  }
+  assert.ok(
+    github.checks.every(
+      ({ name, conclusion, unfinished }) => name !== 'mindmesh' || conclusion === 'failure' || unfinished,
+    ),
+  );
+});
+
+test('evidence / the check says who paused and who cancelled, and "Re-run" retries the review', async () => {
+  const desk = await openReviewDesk();
+  const { mesh, github, habit, check } = desk;
+  habit.delayMs = MINUTE_MS;
+  const number = github.openPull('ada', { branch: 'cart', files: CLEAN });
+  const rerun = (name: string) => {
+    const run = { name, head_sha: github.stateOf(number).head, status: 'completed', conclusion: 'failure' };
+    github.tellOfRepository('check_run rerequested', { check_run: run });
+    return mesh.pass(SOON_MS);
+  };
+  for (const [command, title] of [
+    ['pause', 'Review pending: paused by ada'],
+    ['cancel', 'Review failed: cancelled by ada'],
+  ]) {
+    await mesh.pass(5_000);
+    github.comment(number, 'ada', `/mindmesh ${command}`);
+    await mesh.pass(5_000);
+    assert.equal(titleOf(desk, number), title);
+  }
+  habit.delayMs = 0;
+  await mesh.pass(2 * MINUTE_MS);
+  await rerun('build');
+  assert.equal(check(number), 'given-up');
+  await rerun('mindmesh');
+  assert.equal(check(number), 'success');
+});
+
+for (const [what, isKnown] of [
+  ['pull request', false],
+  ['push', true],
+] as const) {
+  test(`evidence / an override passes a ${what} that no webhook has reported, while the model is down`, async () => {
+    const desk = await openReviewDesk();
+    const { mesh, github, habit } = desk;
+    await mesh.pass(MINUTE_MS);
+    habit.failure = MODEL_FAILURES.unavailable;
+    mesh.weather = isKnown ? undefined : LOST;
+    const number = github.openPull('ada', { branch: 'cart', files: FLAWED });
+    await mesh.pass(5_000);
+    mesh.weather = LOST;
+    github.push(number, CLEAN);
+    await mesh.pass(5_000);
+    mesh.weather = undefined;
+    github.comment(number, 'ada', formatOverrideCommand(github.stateOf(number).head).replace('REASON', 'hotfix'));
+    await mesh.pass(SOON_MS);
+    assert.deepEqual([desk.check(number), titleOf(desk, number)], ['success', 'Overridden by ada: hotfix']);
+    github.push(number, FLAWED);
+    await mesh.pass(SOON_MS);
+    assert.equal(desk.check(number), 'pending');
+  });
+}
