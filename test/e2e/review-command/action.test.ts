@@ -198,6 +198,10 @@ describe('the GitHub Action, with the workflows of the manual and their token', 
     lab.gitServer.status = 403;
     lab.diffs.patches.set('src/first.ts', 'uncounted');
     assert.equal((await runJob(opened)).code, 6);
+    const withoutModel = WORKFLOWS.pullRequest
+      .replace('post: true', 'require-model: false')
+      .replace(/OPENAI_API_KEY: .*/, '{ OPENAI_API_KEY: "", OPENAI_BASE_URL: "" }');
+    assert.equal((await runJob(opened, withoutModel)).code, 6);
     lab.diffs.isTooSlow = true;
     const { code, log } = await runJob(opened);
     assert.equal(code, 1);
