@@ -13,7 +13,7 @@ const OverrideTargetSchema = z.union([
 ]);
 export type OverrideTarget = z.infer<typeof OverrideTargetSchema>;
 
-/** A person's decision that a head passes the check, or that a finding does not count (W13). */
+/** A person's decision that a head passes the check, or that a finding does not count (W14). */
 export const OverrideFieldsSchema = z.object({
   target: OverrideTargetSchema,
   /** Login of the person. */

@@ -8,7 +8,7 @@ export const OVERRIDE_WAIT_MS = DAY_MS;
 /** Milliseconds by the forge's clock, in whole seconds. */
 const time = z.int().nonnegative();
 
-/** What the forge shows of a pull request after a comment with `/mindmesh override` (W13). */
+/** What the forge shows of a pull request after a comment with `/mindmesh override` (W14). */
 const OverrideFactsSchema = z.object({
   base: z.string(),
   head: z.string(),

@@ -17,7 +17,7 @@ import { listRecordPositions } from '../replica/tables/record-positions.ts';
 import { rangeRows } from '../replica/tables/rows.ts';
 
 /**
- * Executes the `/mindmesh override` commands of a comment (W13), after the wait for the forge has ended.
+ * Executes the `/mindmesh override` commands of a comment (W14), after the wait for the forge has ended.
  * @param at wall-clock time at which the comment was received
  */
 export async function buildOverrideRecords(

@@ -43,7 +43,7 @@ export function readsOverrides(card: NodeCard, repository: string): boolean {
   return hasForgeAccess(card, repository) && hasFeature(card, 'overrides');
 }
 
-/** Decides what the command of a person who may approve overrides (W13). */
+/** Decides what the command of a person who may approve overrides (W14). */
 export function decideOverride(command: OverrideCommand, context: OverrideContext): OverrideDecision {
   const target = findTarget(command, context);
   if ('code' in target) return target;

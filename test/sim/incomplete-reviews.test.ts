@@ -122,7 +122,7 @@ test('incomplete reviews / a retry repeats the review that a comment asked for, 
 test('incomplete reviews / a general that no comment can ask again holds up nothing once it is given up', async () => {
   const habit: Habit = ({ general }) => (general === 'deployment-general' ? contextOverflowError(about) : undefined);
   const { open, check } = await office(habit, { kinds: ['check-run'] });
-  assert.equal(check(await open({ 'src/cart.ts': filler('cart', 2) }), 'mindmesh'), 'success: No open findings');
+  assert.equal(check(await open({ 'src/cart.ts': filler('cart', 2) }), 'mindmesh'), 'success: Reviewed: no open findings');
 });
 
 for (const sign of ['another review succeeds', 'its node starts again'] as const) {

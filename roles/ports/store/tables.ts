@@ -108,7 +108,7 @@ export const PROJECTION_TABLES = {
   reviewEnds: 'review_ends',
   /** (event id, slot) → its review, if that was incomplete and is to be retried (W10). */
   owedReviews: 'owed_reviews',
-  /** Subject of a pull request → the heads and findings that people have overridden (W13). */
+  /** Subject of a pull request → the heads and findings that people have overridden (W14). */
   overrides: 'overrides',
   /** (event id, slot) → people's orders to the session. */
   sessionOrders: 'session_orders',

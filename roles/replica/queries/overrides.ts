@@ -6,7 +6,7 @@ import type { ReviewedHead } from '../../policy/review.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { getRow } from '../tables/rows.ts';
 
-/** Who overrode a head or a finding, and why (W13). */
+/** Who overrode a head or a finding, and why (W14). */
 export interface Override {
   /** Login of the person. */
   readonly by: string;

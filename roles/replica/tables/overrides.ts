@@ -6,7 +6,7 @@ import { decodeRow, type Row } from './rows.ts';
 
 type StoredOverride = Row<'overrides'>[number];
 
-/** The overrides of each pull request, oldest first, each with the position of its newest record (W13). */
+/** The overrides of each pull request, oldest first, each with the position of its newest record (W14). */
 export const OVERRIDES: Projection = {
   name: 'overrides',
   version: 1,

@@ -27,7 +27,7 @@ interface Read extends OverrideReaderParts {
 }
 
 /**
- * Returns a function that reads what the `/mindmesh override` of a comment may refer to (W13). It asks the forge,
+ * Returns a function that reads what the `/mindmesh override` of a comment may refer to (W14). It asks the forge,
  * because webhooks may be late or lost. Its result is undefined for a comment of our own account.
  */
 export function createOverrideReader(parts: OverrideReaderParts) {
