@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { SERIOUS_PLACES } from '../display/repository-text.ts';
 import { ReviewStateSchema } from '../work/review-state.ts';
 import type { Endpoints } from './endpoint.ts';
+import { DismissedFindingSchema, HeadOverrideSchema } from './results.ts';
 
 /** Connected repositories. Times are wall-clock milliseconds. */
 
@@ -30,6 +31,10 @@ const RepositoryLineSchema = z.object({
   pulls: z.partialRecord(ReviewStateSchema.shape.state, z.int()),
   /** Open high and critical findings, by the status of their pull requests. Absent: none, or not requested. */
   serious: z.partialRecord(z.enum(SERIOUS_PLACES.map(([status]) => status)), z.int()).optional(),
+  /** High and critical findings that were dismissed and merged. Absent: none, or not requested. */
+  dismissed: z.array(DismissedFindingSchema.extend({ subject: z.string() })).optional(),
+  /** Pull requests that were merged at an overridden commit, newest first. Absent: none. */
+  overridden: z.array(HeadOverrideSchema.extend({ subject: z.string() })).optional(),
 });
 export type RepositoryLine = z.infer<typeof RepositoryLineSchema>;
 

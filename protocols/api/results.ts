@@ -24,8 +24,14 @@ const SubjectsQuerySchema = SearchQuerySchema.omit({ before: true }).extend({
     .stringbool()
     .optional()
     .describe('Only pull requests, issues and alerts with an open finding, of `severity` or worse if given.'),
+  dismissed: z
+    .stringbool()
+    .optional()
+    .describe('Only pull requests with a finding that a person dismissed, of `severity` or worse if given.'),
 });
 export type SubjectsQuery = z.output<typeof SubjectsQuerySchema>;
+
+export const DismissedFindingSchema = DismissalSchema.extend({ severity: SeveritySchema });
 
 const SubjectLineSchema = z.object({
   subject: z.string(),
@@ -42,7 +48,7 @@ const SubjectLineSchema = z.object({
   /** Those that are neither fixed, resolved nor dismissed. */
   findings: SeverityCountsSchema,
   /** Findings that people dismissed. Absent: none. */
-  dismissed: z.array(DismissalSchema.extend({ severity: SeveritySchema })).optional(),
+  dismissed: z.array(DismissedFindingSchema).optional(),
 });
 export type SubjectLine = z.infer<typeof SubjectLineSchema>;
 
@@ -147,6 +153,7 @@ export const HeadOverrideSchema = z.object({
   reason: z.string(),
   at: z.int(),
 });
+export type HeadOverrideLine = z.infer<typeof HeadOverrideSchema>;
 
 const SubjectViewSchema = SubjectLineSchema.extend({
   author: z.string().optional(),

@@ -9,7 +9,7 @@ const MAX_NAMES = 3;
 
 const ACTIONS: Readonly<Record<Dismissal['how'], string>> = {
   override: 'with an override',
-  resolved: 'by resolving its thread',
+  resolved: 'with a resolved thread',
   withdrawn: 'with an objection that mindmesh accepted',
 };
 

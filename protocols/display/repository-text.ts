@@ -1,5 +1,6 @@
 import type { RepositoryLine, RepositoryPoll } from '../api/repositories.ts';
 import type { ReviewState } from '../work/review-state.ts';
+import { describeDismissal, describeHeadOverride } from './dismissal-text.ts';
 
 /** Shared by the CLI and the dashboard. Loads no schema. */
 
@@ -20,6 +21,17 @@ const POLL_PROBLEMS: Readonly<Partial<Record<RepositoryPoll['state'], string>>> 
 
 export function formatReviewState(state: string): string {
   return state === 'given-up' ? 'failed permanently' : state;
+}
+
+/** Returns what people let through in the merged pull requests of a repository. The texts are not escaped. */
+export function listMergedDecisions({ overridden = [], dismissed = [] }: RepositoryLine) {
+  return [
+    ...overridden.map((each) => ({ subject: each.subject, text: `commit ${describeHeadOverride(each)}` })),
+    ...dismissed.map((each) => ({
+      subject: each.subject,
+      text: `${each.severity} finding ${describeDismissal(each)}`,
+    })),
+  ];
 }
 
 /** Returns why the events of a repository do not arrive; undefined if nothing is known to prevent it. */

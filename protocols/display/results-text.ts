@@ -21,7 +21,8 @@ export function isUnfixed({ state }: Pick<SubjectFinding, 'state'>): boolean {
   return state === 'open' || state === 'reported';
 }
 
-export function isDismissed({ state }: Pick<SubjectFinding, 'state'>): boolean {
+/** Whether it turned out to be wrong. */
+export function isRefuted({ state }: Pick<SubjectFinding, 'state'>): boolean {
   return state === 'rejected' || state === 'withdrawn';
 }
 

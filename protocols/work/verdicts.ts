@@ -24,6 +24,8 @@ export type Verdict = z.infer<typeof VerdictSchema>;
  * verification.
  */
 export const JudgementSchema = z.object({
+  /** Of a withdrawal: login of the person who objected. It repeats the record's `actor`, for readers of the audit. */
+  by: z.string().optional(),
   /**
    * Ids of the remarks that were submitted for verification. Those without a verdict are kept. None is verified twice.
    */

@@ -1,9 +1,11 @@
+import { omitUndefined } from '../../lib/omit-undefined.ts';
 import { sumBy } from '../../lib/sum.ts';
 import { MAX_PAGE_ITEMS, type Page } from '../../protocols/api/page.ts';
 import type { RepositoriesView, RepositoryLine, RepositoryPoll } from '../../protocols/api/repositories.ts';
 import type { SubjectLine } from '../../protocols/api/results.ts';
 import { SERIOUS_PLACES } from '../../protocols/display/repository-text.ts';
 import { countSerious } from '../../protocols/display/results-text.ts';
+import { isAtLeast } from '../../protocols/events/event-constants.ts';
 import { compareText } from '../../protocols/ids.ts';
 import type { NodeCard, PollReport } from '../../protocols/presence.ts';
 import { digestRepositoryName } from '../policy/repository-digest.ts';
@@ -13,6 +15,7 @@ import { listReviewStates, type ReviewStateParts } from '../replica/queries/revi
 import { listConnections } from '../replica/tables/connections.ts';
 import { getSubjectRepository } from '../replica/tables/pulls.ts';
 import { resolveKeyName, resolveKnownName } from '../replica/tables/repository-names.ts';
+import { loadMergedOverrides } from './results/head-overrides.ts';
 import { type SearchParts, searchSubjects } from './results/search.ts';
 
 export interface RepositoryFacts {
@@ -22,6 +25,8 @@ export interface RepositoryFacts {
   readonly members: readonly Member[];
   /** Pull requests with an open serious finding. Absent: they are not counted. */
   readonly unfixed?: Page<SubjectLine>;
+  /** Merged pull requests with a dismissed serious finding. */
+  readonly dismissed?: Page<SubjectLine>;
 }
 
 interface Repository extends Pick<RepositoryLine, 'name' | 'webhookAt' | 'eventAt'> {
@@ -54,24 +59,40 @@ export async function loadRepositoriesView(facts: RepositoryFacts, parts: Review
   }
   const pollsOf = Map.groupBy(polls, ({ digest }) => byDigest.get(digest));
   const { items, cut } = await listReviewStates(parts);
-  const reviewsOf = Map.groupBy(items, ({ subject }) => getSubjectRepository(subject));
-  const unfixedOf = Map.groupBy(facts.unfixed?.items ?? [], ({ subject }) => getSubjectRepository(subject));
+  const reviewsOf = groupByRepository(items);
+  const unfixedOf = groupByRepository(facts.unfixed?.items ?? []);
+  const dismissedOf = groupByRepository((facts.dismissed?.items ?? []).flatMap(listSeriousDismissals));
+  const overriddenOf = groupByRepository(await loadMergedOverrides(parts.tables));
   const repositories = [...new Set(byDigest.values())].map((repository): RepositoryLine => {
     const { name, knownAs, webhookAt, eventAt } = repository;
     const pulls: RepositoryLine['pulls'] = {};
     for (const { state } of reviewsOf.get(knownAs) ?? []) pulls[state] = (pulls[state] ?? 0) + 1;
     const serious = countSeriousFindings(unfixedOf.get(knownAs) ?? []);
-    return { name, poll: pollsOf.get(repository)?.[0]?.poll, webhookAt, eventAt, pulls, serious };
+    const decisions = omitUndefined({ dismissed: dismissedOf.get(knownAs), overridden: overriddenOf.get(knownAs) });
+    return { name, poll: pollsOf.get(repository)?.[0]?.poll, webhookAt, eventAt, pulls, serious, ...decisions };
   });
   return {
     repositories: repositories.sort((a, b) => compareText(a.name.toLowerCase(), b.name.toLowerCase())),
     unnamed: new Set(pollsOf.get(undefined)?.map(({ digest }) => digest)).size,
-    cut: cut || facts.unfixed?.next !== undefined,
+    cut: cut || facts.unfixed?.next !== undefined || facts.dismissed?.next !== undefined,
   };
 }
 
 export function searchUnfixedPulls(parts: SearchParts): Promise<Page<SubjectLine>> {
   return searchSubjects({ type: 'pull-request', severity: 'high', unfixed: true, limit: MAX_PAGE_ITEMS }, parts);
+}
+
+export function searchDismissedPulls(parts: SearchParts): Promise<Page<SubjectLine>> {
+  const query = { type: 'pull-request', status: 'merged', severity: 'high', dismissed: true } as const;
+  return searchSubjects({ ...query, limit: MAX_PAGE_ITEMS }, parts);
+}
+
+function groupByRepository<T extends { readonly subject: string }>(items: readonly T[]): Map<string, T[]> {
+  return Map.groupBy(items, ({ subject }) => getSubjectRepository(subject));
+}
+
+function listSeriousDismissals({ subject, dismissed = [] }: SubjectLine): NonNullable<RepositoryLine['dismissed']> {
+  return dismissed.flatMap((each) => (isAtLeast(each.severity, 'high') ? { subject, ...each } : []));
 }
 
 function countSeriousFindings(pulls: readonly SubjectLine[]): RepositoryLine['serious'] {

@@ -2,6 +2,7 @@ import { type EffectKey, sharedKey } from '../../protocols/effects/effects.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
+import type { OverrideRecord } from '../../protocols/records/override-record.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
 import type { OverrideFacts, OverrideLookup, OverrideRefusal } from '../../protocols/work/override.ts';
 import { type ApproverOptions, scopeApprovers } from '../policy/approvers.ts';
@@ -10,7 +11,7 @@ import { decideOverride, listOverrideCommands, type OverrideContext } from '../p
 import { MIN_HASH_PREFIX } from '../policy/text-hash.ts';
 import { KEY_SEPARATOR, tableKey } from '../ports/store/tables.ts';
 import { type EventHistoryParts, loadEventHistory } from '../replica/queries/event-histories.ts';
-import { buildRefusalRecord, getOverrideLookup } from '../replica/queries/override-lookups.ts';
+import { buildAuditRecord, buildRefusalRecord, getOverrideLookup } from '../replica/queries/override-lookups.ts';
 import { loadDecidedEventIds } from '../replica/queries/subject-events.ts';
 import { getSubjectRepository } from '../replica/tables/pulls.ts';
 import { listRecordPositions } from '../replica/tables/record-positions.ts';
@@ -35,7 +36,8 @@ export async function buildOverrideRecords(
   const source = { subject: event.subject, by: event.actor, eventId: event.id, decidedAt: at };
   const overrides = decisions
     .filter((decision) => 'target' in decision)
-    .map((decision): MeshRecord => ({ v: WIRE_VERSION, type: 'override', at, ...source, ...decision }));
+    .map((decision): OverrideRecord => ({ v: WIRE_VERSION, type: 'override', at, ...source, ...decision }))
+    .flatMap((override) => [override, buildAuditRecord(override)]);
   return refusals.length === 0 ? overrides : [...overrides, buildRefusalRecord(event, refusals, at)];
 }
 

@@ -16,6 +16,7 @@ import { GRACE_MS } from '../../roles/aggregator/reconcile/repository-reconciler
 import { MAX_ATTEMPTS, MAX_OUTPUT_CHARS, PROOF_BUDGET } from '../../roles/general/agents/developer/proof/prove.ts';
 import { MAX_SUITE_MS } from '../../roles/general/agents/developer/proof/trial.ts';
 import { NEAR_LINES } from '../../roles/general/agents/developer/proof/versions.ts';
+import { MAX_SHOWN_FINDINGS } from '../../roles/general/agents/reviewer/conversation/findings.ts';
 import { MAX_ANSWERS } from '../../roles/general/agents/reviewer/conversation/limits.ts';
 import {
   MAX_COMMENT_CHARS,
@@ -44,6 +45,7 @@ import {
   MIN_CHECK_TIMEOUT_MS,
 } from '../../roles/general/review/check/check-findings.ts';
 import { CONTEXT_LINES } from '../../roles/general/review/check/evidence.ts';
+import { MAX_LISTED_DISMISSALS } from '../../roles/general/review/dismissals/summary-text.ts';
 import { MAX_LINE_COMMENTS } from '../../roles/general/review/plan.ts';
 import { RETRY_DELAYS_MS } from '../../roles/general/review/retry.ts';
 import { MAX_RANGE_LINES } from '../../roles/general/review/suggestion.ts';
@@ -91,6 +93,11 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
         'It is truncated.',
       ],
       ['Unfolded defects in the summary', count(MAX_UNFOLDED), 'The others are folded.'],
+      [
+        'Dismissed findings that the summary lists',
+        count(MAX_LISTED_DISMISSALS),
+        'The less severe ones are only counted.',
+      ],
       [
         'Summary',
         `${count(MAX_SUMMARY_BYTES, 'bytes')}, ${count(MAX_LISTED_REMARKS, 'remarks')}`,
@@ -218,6 +225,11 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
         'Earlier comments that the model reads',
         `${MAX_EARLIER_COMMENTS}, of ${characters(MAX_COMMENT_CHARS)} each`,
         'The first and the newest are kept.',
+      ],
+      [
+        'Open findings that the model reads for a comment outside their threads',
+        count(MAX_SHOWN_FINDINGS),
+        'The most severe are kept. Name another by its id.',
       ],
       [
         'Diff and context for an answer',

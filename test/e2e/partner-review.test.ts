@@ -67,7 +67,7 @@ describe('findings of a partner at a pull request', () => {
     const text = await waitFor('the summary', async () => (await comments())[0], WAIT_MS);
     assert.match(
       text,
-      /^- \*\*high\*\* Token in a link: &lt;b>Ask&lt;\/b> @\u200balice to remove it\. .*<sub>Security at globex<\/sub>/m,
+      /^- \*\*high\*\* Token in a link: &lt;b>Ask&lt;\/b> @\u200balice to remove it\. .*<sub>`F-\w{6}`, Security at globex<\/sub>/m,
     );
     assert.doesNotMatch(text, /\u202e/);
     assert.equal((await comments()).length, 1);

@@ -12,7 +12,11 @@ import { loadOutcomesView } from '../../../roles/operator/outcomes-view.ts';
 import { loadPartnersView } from '../../../roles/operator/partners-view.ts';
 import { recordOperatorAction } from '../../../roles/operator/people/operator-actions.ts';
 import { createPeopleApi } from '../../../roles/operator/people/people.ts';
-import { loadRepositoriesView, searchUnfixedPulls } from '../../../roles/operator/repositories-view.ts';
+import {
+  loadRepositoriesView,
+  searchDismissedPulls,
+  searchUnfixedPulls,
+} from '../../../roles/operator/repositories-view.ts';
 import { createResultsApi } from '../../../roles/operator/results/results.ts';
 import type { Summaries } from '../../../roles/operator/results/summaries.ts';
 import { loadUsageView } from '../../../roles/operator/usage-view.ts';
@@ -77,9 +81,11 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
         config.routing.unrouted,
       ),
     repositories: async ({ findings }) => {
-      const unfixed = findings ? await searchUnfixedPulls({ ...logs, summaries: parts.summaries }) : undefined;
+      const sources = { ...logs, summaries: parts.summaries };
+      const unfixed = findings ? await searchUnfixedPulls(sources) : undefined;
+      const dismissed = findings ? await searchDismissedPulls(sources) : undefined;
       const polls = roles.poller?.reports() ?? [];
-      return loadRepositoriesView({ self: card, polls, members: core.roster.members(), unfixed }, logs);
+      return loadRepositoriesView({ self: card, polls, members: core.roster.members(), unfixed, dismissed }, logs);
     },
     routeTest: (request) => routing.test(request),
     ...createResultsApi(

@@ -5,13 +5,14 @@ import { resolveKnownName } from '../../replica/tables/repository-names.ts';
 import type { AgentParts } from '../context/agent-parts.ts';
 import { locateEvent } from '../context/tool-context.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
+import { withResolvedThreads } from '../review/dismissals/resolved-threads.ts';
 import { loadPullRecords } from '../review/pull-records.ts';
 import { collectRemarks, hasId, isFact, isOpenRemark, type Remark } from '../review/remarks.ts';
 import { loadRepositorySettings } from '../settings/repository-settings.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
 
 export interface BlockingRemarks {
-  /** Open, and not closed by people. */
+  /** Neither fixed nor dismissed. */
   readonly remarks: readonly Remark[];
   /** Set while they may still change: a review of the head, or the check of its findings, is in progress. */
   readonly awaits?: 'reviews' | 'check';
@@ -28,14 +29,16 @@ export async function loadBlockingRemarks(
   const subject = `${resolveKnownName(repository, parts.tables)}#${number}`;
   if (await isReviewPending(subject, head.sha, parts)) return { remarks: [], awaits: 'reviews' };
   const { reviews, verdicts, judgements } = await loadPullRecords(subject, parts);
-  const open = collectRemarks(reviews, [], verdicts).filter((remark) => remark.isBlocking && isOpenRemark(remark));
-  if (open.length === 0) return { remarks: [] };
+  const isBlocking = (remark: Remark) => remark.isBlocking && isOpenRemark(remark);
+  // A thread that is recorded as resolved may be open again.
+  const mayBlock = (remark: Remark) => isBlocking(remark) || remark.dismissal?.how === 'resolved';
+  if (!collectRemarks(reviews, [], verdicts).some(mayBlock)) return { remarks: [] };
   const threads = (await unlessRefused(parts.threads?.ours(pull, signal), signal)) ?? [];
   const findThread = (remark: Remark) => threads.find((thread) => hasId(remark, thread.remark));
   const { branch } = locateEvent(event);
   const settings = await loadRepositorySettings({ repository, branch, forge, signal });
-  const remarks = open.filter(
-    (remark) => isAtLeast(remark.severity, settings.reviews.severity) && findThread(remark)?.isResolved !== true,
+  const remarks = collectRemarks(reviews, [], withResolvedThreads(verdicts, threads)).filter(
+    (remark) => isBlocking(remark) && isAtLeast(remark.severity, settings.reviews.severity),
   );
   const checked = judgements.flatMap((judgement) => judgement.remarks);
   const isUnchecked = (remark: Remark) =>

@@ -15,7 +15,6 @@ import { isOverrideRecord } from '../../replica/queries/overrides.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
 import { isThreadChangeRecord } from '../../replica/queries/thread-changes.ts';
 import { computeCheckDeadline } from './check/recorded-check.ts';
-import { isRefreshedCheck } from './merge-check/written-check.ts';
 import { ClosedPullReader } from './outcomes/closed-pulls.ts';
 import { findAffectedPull, findOutdatedSubjects } from './outdated.ts';
 import { type PublishReviewOptions, type PublishReviewParts, publishReview } from './publish-review.ts';
@@ -111,10 +110,7 @@ export class ReviewPublisher {
 
   #onRecords(records: readonly MeshRecord[]): void {
     const { tables } = this.#parts;
-    const refreshed = records
-      .filter(isRefreshedCheck)
-      .flatMap(({ eventId }) => getEventRow(eventId, tables)?.subject ?? []);
-    const changed = new Set([...records.flatMap(extractJudgedSubjects), ...refreshed]);
+    const changed = new Set(records.flatMap(extractJudgedSubjects));
     // Only the results of checks name a pull request other than the subject of their event.
     const checked = new Set(records.flatMap((each) => (each.type === 'done' && each.result.review?.subject) || []));
     for (const line of [...new Set(records.flatMap(extractEventIds))].flatMap((id) => getEventRow(id, tables) ?? [])) {
@@ -179,7 +175,7 @@ export class ReviewPublisher {
 }
 
 function isRelevant(record: MeshRecord): boolean {
-  return extractEventIds(record).length + extractJudgedSubjects(record).length > 0 || isRefreshedCheck(record);
+  return extractEventIds(record).length + extractJudgedSubjects(record).length > 0;
 }
 
 /**

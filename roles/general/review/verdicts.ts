@@ -34,7 +34,7 @@ export function withdrawRemark(
   parts: VerdictParts,
 ): Promise<void> {
   const verdicts: Verdict[] = [{ remark, outcome: 'withdrawn', title, reason }];
-  return recordJudgement(judge, `withdrawn ${remark}`, { remarks: [], verdicts }, parts);
+  return recordJudgement(judge, `withdrawn ${remark}`, { by: judge.actor, remarks: [], verdicts }, parts);
 }
 
 /** @param name deduplicates judgements: of several with the same name on a pull request, the first applies */

@@ -37,6 +37,6 @@ export function mergeRepeats(findings: readonly SubjectFinding[]): SubjectFindin
   });
 }
 
-function identifyFinding({ severity, title, path, line, state }: SubjectFinding): string {
-  return JSON.stringify([severity, title, path, line, state]);
+function identifyFinding({ severity, title, path, line, state, dismissal }: SubjectFinding): string {
+  return JSON.stringify([severity, title, path, line, state, dismissal]);
 }

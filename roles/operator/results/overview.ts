@@ -1,5 +1,5 @@
 import type { Figures, Overview, OverviewQuery, WorkCounts } from '../../../protocols/api/results.ts';
-import { countBySeverity, isDismissed } from '../../../protocols/display/results-text.ts';
+import { countBySeverity, isRefuted } from '../../../protocols/display/results-text.ts';
 import { DAY_MS, HOUR_MS } from '../../../protocols/time.ts';
 import { sumCosts, toCost } from '../../../protocols/work/cost.ts';
 import { isInRepository } from '../../replica/tables/repository-names.ts';
@@ -58,7 +58,7 @@ export async function loadOverview(range: OverviewRange, { summaries, tables }: 
 
 function computeFigures(events: readonly EventSummary[], reviews: readonly Review[]): Figures {
   const atPulls = events.filter(({ type }) => type === 'pull-request');
-  const findings = atPulls.flatMap((each) => each.findings).filter((finding) => !isDismissed(finding));
+  const findings = atPulls.flatMap((each) => each.findings).filter((finding) => !isRefuted(finding));
   const fixed = findings.filter(({ state }) => state === 'fixed').length;
   const alerts = events.filter(({ type, status }) => type === 'alert' && status === 'firing');
   return {

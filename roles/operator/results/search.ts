@@ -1,12 +1,7 @@
 import type { EventLine, SearchQuery } from '../../../protocols/api/operator.ts';
 import type { Page } from '../../../protocols/api/page.ts';
-import type { SubjectLine, SubjectsQuery } from '../../../protocols/api/results.ts';
-import {
-  countBySeverity,
-  isDismissed,
-  isUnfixed,
-  listSeverityCounts,
-} from '../../../protocols/display/results-text.ts';
+import type { SubjectFinding, SubjectLine, SubjectsQuery } from '../../../protocols/api/results.ts';
+import { countBySeverity, isRefuted, isUnfixed, listSeverityCounts } from '../../../protocols/display/results-text.ts';
 import type { Severity } from '../../../protocols/events/event.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { parseSubjectSuffix } from '../../../protocols/repositories/subject-name.ts';
@@ -64,8 +59,9 @@ export function searchSubjects(query: SubjectsQuery, parts: SearchParts): Promis
 }
 
 /** Applies the filters that depend on more than one event. */
-export function matchesSubject(line: SubjectLine, { status, unfixed, severity }: SubjectsQuery): boolean {
+export function matchesSubject(line: SubjectLine, { status, unfixed, dismissed, severity }: SubjectsQuery): boolean {
   if (status !== undefined && line.status !== status) return false;
+  if (dismissed && !line.dismissed?.some((each) => isAtLeast(each.severity, severity ?? each.severity))) return false;
   return unfixed !== true || listSeverityCounts(line.findings).some(([each]) => isAtLeast(each, severity ?? each));
 }
 
@@ -106,7 +102,7 @@ export function createMatcher(
       (type === undefined || summary.type === type) &&
       (subject === undefined || line.subject === subject) &&
       (person === undefined || line.actor.toLowerCase() === person || author?.toLowerCase() === person) &&
-      (severity === undefined || reachesSeverity(summary, severity, query.unfixed)) &&
+      (severity === undefined || reachesSeverity(summary, severity, query)) &&
       (repository === undefined ||
         line.repository.toLowerCase() === repository.toLowerCase() ||
         parseSubjectSuffix(line.subject, knownName) !== undefined) &&
@@ -115,8 +111,14 @@ export function createMatcher(
   };
 }
 
-/** @param unfixed fixed findings do not count, so that their subjects need not be read */
-function reachesSeverity({ line, findings }: EventSummary, least: Severity, unfixed = false): boolean {
+/** With `unfixed` or `dismissed`, other findings do not count, so that their subjects need not be read. */
+function reachesSeverity(
+  { line, findings }: EventSummary,
+  least: Severity,
+  { unfixed, dismissed }: SubjectsQuery,
+): boolean {
   if (line.severity !== undefined && isAtLeast(line.severity, least)) return true;
-  return findings.some((each) => (unfixed ? isUnfixed(each) : !isDismissed(each)) && isAtLeast(each.severity, least));
+  const counts = (finding: SubjectFinding) =>
+    dismissed ? ['resolved', 'withdrawn'].includes(finding.state) : unfixed ? isUnfixed(finding) : !isRefuted(finding);
+  return findings.some((each) => counts(each) && isAtLeast(each.severity, least));
 }

@@ -22,6 +22,8 @@ export function toSubjectLine(subject: string, events: readonly EventSummary[]):
   // An event about a check has the title of that check.
   const described = events.find(({ type, line }) => type !== 'other' && line.title !== undefined) ?? events[0];
   const statuses = events.flatMap(({ status }) => status || []);
+  const findings = mergeRepeats(events.flatMap((each) => each.findings));
+  const dismissed = findings.flatMap(({ severity, dismissal }) => (dismissal ? { severity, ...dismissal } : []));
   return {
     subject,
     type: described?.type ?? 'other',
@@ -31,7 +33,8 @@ export function toSubjectLine(subject: string, events: readonly EventSummary[]):
     state: findWorstState(events),
     severity: described?.line.severity,
     at: events[0]?.line.at ?? 0,
-    findings: countBySeverity(mergeRepeats(events.flatMap(({ findings }) => findings.filter(isUnfixed)))),
+    findings: countBySeverity(findings.filter(isUnfixed)),
+    ...(dismissed.length > 0 && { dismissed }),
   };
 }
 

@@ -22,6 +22,7 @@ import { toEffectView } from '../events/explain-view.ts';
 import { loadReviewView } from '../reviews/review-view.ts';
 import type { CodeQuotes } from './code-quotes.ts';
 import { mergeRepeats } from './findings.ts';
+import { listHeadOverrides } from './head-overrides.ts';
 import { listReviews } from './reviews.ts';
 import type { SearchParts } from './search.ts';
 import { toSubjectLine } from './subject-line.ts';
@@ -66,10 +67,12 @@ export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewPar
   const own = steps.some(({ event }) => event?.data.lentTo) ? [] : steps.flatMap(({ event }) => event ?? []);
   const findings = mergeRepeats(events.flatMap((each) => each.findings)).sort(compareFindings);
   const repository = own[0]?.repository;
+  const overrides = listHeadOverrides(subject, tables);
   return {
     ...toSubjectLine(subject, events),
     ...(review && events.length === 0 && { type: 'pull-request', at: review.since }),
     ...(review && { review }),
+    ...(overrides.length > 0 && { overrides }),
     author: events.find(({ author }) => author)?.author,
     links: own.map(listLinks).find((links) => links.length > 0) ?? [],
     findings: repository ? await parts.quotes.attach(repository, findings) : findings,

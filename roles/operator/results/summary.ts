@@ -1,6 +1,6 @@
 import type { EventLine } from '../../../protocols/api/operator.ts';
 import type { Cost, SubjectFinding, SubjectType } from '../../../protocols/api/results.ts';
-import { countBySeverity, isDismissed } from '../../../protocols/display/results-text.ts';
+import { countBySeverity, isRefuted } from '../../../protocols/display/results-text.ts';
 import type { EventData, Kind, MeshEvent } from '../../../protocols/events/event.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
 import { toDisplayState } from '../../../protocols/work/incomplete.ts';
@@ -87,7 +87,7 @@ export function summarizeEvent(
   redact: Redact,
 ): EventSummary {
   const { event } = history;
-  const standing = findings.filter((finding) => !isDismissed(finding));
+  const standing = findings.filter((finding) => !isRefuted(finding));
   const severity = event?.data.alert && event.severity;
   const unmasked = toEventLine(row, history);
   const line = {

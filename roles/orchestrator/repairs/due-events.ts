@@ -1,3 +1,4 @@
+import { sumBy } from '../../../lib/sum.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
@@ -8,9 +9,11 @@ import { PROOF_TYPE, PROOFS_WANTED } from '../../policy/proof.ts';
 import { CHECKS_ENDED, type ChecksEnd, REPAIR_TYPE } from '../../policy/repair.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { loadJudgements } from '../../replica/queries/judgements.ts';
+import { listFindingOverrides } from '../../replica/queries/overrides.ts';
 import { isReviewPending } from '../../replica/queries/pending-reviews.ts';
 import { loadSubjectActions } from '../../replica/queries/subject-actions.ts';
 import { getEventRow, loadDecidedEvents } from '../../replica/queries/subject-events.ts';
+import { loadThreadChanges } from '../../replica/queries/thread-changes.ts';
 import { lookupEventPull } from '../../replica/tables/developed-pulls.ts';
 import { listRecordPositions } from '../../replica/tables/record-positions.ts';
 import { pickNewestHead } from '../../replica/tables/reviews.ts';
@@ -95,7 +98,9 @@ async function summarizeReviews(subject: string, parts: EventHistoryParts) {
       summary.isSerious ||= done.result.answer.findings.some(({ severity }) => isAtLeast(severity, 'high'));
     }
   }
-  return { ...summary, state: `${summary.count} ${judged.length} ${lines.filter(isThreadChange).length}` };
+  const recorded = sumBy(await loadThreadChanges(subject, tables), ({ number }) => number + 1);
+  const decisions = lines.filter(isThreadChange).length + recorded + listFindingOverrides(subject, tables).length;
+  return { ...summary, state: `${summary.count} ${judged.length} ${decisions}` };
 }
 
 function createRepairEvent(newest: MeshEvent, causes: readonly string[], now: number): MeshEvent {

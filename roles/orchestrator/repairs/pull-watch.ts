@@ -2,6 +2,7 @@ import { errorMessage } from '../../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { timestamp } from '../../../protocols/time.ts';
+import { FINDING_REOPENED, FINDING_RESOLVED } from '../../../protocols/work/dismissal.ts';
 import { REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
 import { PROOFS_WANTED } from '../../policy/proof.ts';
 import { CHECKS_ENDED, isRepairEvent } from '../../policy/repair.ts';
@@ -13,6 +14,8 @@ import { getRow, rangeRows } from '../../replica/tables/rows.ts';
 import { DelayQueue } from '../delay-queue.ts';
 import type { RouteRule } from '../routing/rule.ts';
 import { findDueEvents, findProofEvents, MAX_CAUSE_AGE_MS } from './due-events.ts';
+
+const AFFECTING_ACTIONS = [CHECKS_ENDED.type, REMARKS_JUDGED, FINDING_RESOLVED, FINDING_REOPENED];
 
 export interface PullWatchParts extends EventHistoryParts {
   readonly journal: EventHistoryParts['journal'] & Pick<Journal, 'append'>;
@@ -97,7 +100,9 @@ export class PullWatch {
       case 'dead':
         return [getEventRow(record.eventId, this.#parts.tables)?.subject];
       case 'action':
-        return [CHECKS_ENDED.type, REMARKS_JUDGED].includes(record.actionType) ? [record.conversationId] : [];
+        return AFFECTING_ACTIONS.includes(record.actionType) ? [record.conversationId] : [];
+      case 'override':
+        return [record.subject];
       case 'distribution': {
         if (record.kind !== 'commit_graph') return [record.subject];
         const [repository] = record.subject.split('@');

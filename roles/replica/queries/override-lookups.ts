@@ -2,6 +2,7 @@ import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildSlotId, computeDigest, type EventId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { ActionRecord } from '../../../protocols/records/agent-records.ts';
+import type { OverrideRecord } from '../../../protocols/records/override-record.ts';
 import {
   OVERRIDE_REFUSED,
   type OverrideLookup,
@@ -32,6 +33,14 @@ export function buildRefusalRecord(
   const action = { actionId: deriveRefusalId(eventId), actionType: OVERRIDE_REFUSED.type, payload: { refusals } };
   const source = { eventId, slot: SLOT, conversationId: subject, agentType: SLOT, actor };
   return { v: WIRE_VERSION, type: 'action', at, ...source, ...action };
+}
+
+/** Returns the line of the audit for an override, whose own record has another type. */
+export function buildAuditRecord({ subject, eventId, at, target, by, reason }: OverrideRecord): ActionRecord {
+  const actionType = 'remark' in target ? 'finding_overridden' : 'check_overridden';
+  const actionId = `act-${computeDigest([eventId, SLOT, actionType, ...Object.values(target)], 20)}`;
+  const source = { eventId, slot: SLOT, conversationId: subject, agentType: SLOT, actor: by };
+  return { v: WIRE_VERSION, type: 'action', at, ...source, actionId, actionType, payload: { by, reason, ...target } };
 }
 
 function deriveRefusalId(eventId: EventId): string {

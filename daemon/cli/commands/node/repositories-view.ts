@@ -1,15 +1,20 @@
 import { plural } from '../../../../lib/plural.ts';
 import type { RepositoriesView, RepositoryLine } from '../../../../protocols/api/repositories.ts';
+import { formatLogins } from '../../../../protocols/display/dismissal-text.ts';
 import {
   findRepositoryProblem,
   formatReviewState,
+  listMergedDecisions,
   REVIEW_STATES,
   SERIOUS_PLACES,
 } from '../../../../protocols/display/repository-text.ts';
 import { formatAge } from '../../output/humanize.ts';
 import type { Paint } from '../../output/paint.ts';
 import type { Rendering } from '../../output/rendering.ts';
+import { sanitize } from '../../output/sanitize.ts';
 import { type Column, renderTable } from '../../output/table.ts';
+
+const MAX_LISTED_DECISIONS = 20;
 
 const COLUMNS: readonly Column<RepositoryLine>[] = [
   { head: 'REPOSITORY', cell: ({ name }) => name },
@@ -27,15 +32,28 @@ const COLUMNS: readonly Column<RepositoryLine>[] = [
   {
     head: 'SERIOUS FINDINGS',
     flexible: true,
-    cell: ({ serious = {} }) =>
-      SERIOUS_PLACES.flatMap(([status, place]) => (serious[status] ? `${serious[status]} ${place}` : [])).join(', '),
+    cell: formatSerious,
   },
 ];
 
 export const repositoriesRendering: Rendering<RepositoriesView> = {
   names: ({ repositories }) => repositories.map(({ name }) => name),
-  table: (view, display) => [renderTable(view.repositories, COLUMNS, display), ...listNotes(view)].join('\n'),
+  table: (view, display) =>
+    [renderTable(view.repositories, COLUMNS, display), ...listDecisions(view), ...listNotes(view)].join('\n'),
 };
+
+function formatSerious({ serious = {}, dismissed = [] }: RepositoryLine): string {
+  const open = SERIOUS_PLACES.flatMap(([status, place]) => (serious[status] ? `${serious[status]} ${place}` : []));
+  const merged = `${dismissed.length} dismissed by ${formatLogins(dismissed.map(({ by }) => by))} and merged`;
+  return [...open, ...(dismissed.length > 0 ? [merged] : [])].join(', ');
+}
+
+function listDecisions({ repositories }: RepositoriesView): string[] {
+  const all = repositories.flatMap(listMergedDecisions);
+  const lines = all.slice(0, MAX_LISTED_DECISIONS).map(({ subject, text }) => `  ${sanitize(`${subject}: ${text}`)}`);
+  if (all.length > lines.length) lines.push(`  and ${all.length - lines.length} more (list all with -o json)`);
+  return lines.length === 0 ? [] : [`Merged after a dismissal or an override:\n${lines.join('\n')}\n`];
+}
 
 function formatState(line: RepositoryLine): string {
   const { poll } = line;

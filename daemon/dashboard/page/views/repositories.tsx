@@ -1,8 +1,10 @@
 import { sumBy } from '../../../../lib/sum.ts';
 import type { RepositoriesView, RepositoryLine, RepositoryPoll } from '../../../../protocols/api/repositories.ts';
+import { formatDismissed, formatLogins } from '../../../../protocols/display/dismissal-text.ts';
 import {
   findRepositoryProblem,
   formatReviewState,
+  listMergedDecisions,
   REVIEW_STATES,
   SERIOUS_PLACES,
 } from '../../../../protocols/display/repository-text.ts';
@@ -103,6 +105,7 @@ function Repository({ line }: { readonly line: RepositoryLine }) {
       <div>
         <OpenPulls line={line} />
         <SeriousFindings line={line} />
+        <MergedDecisions line={line} />
       </div>
     </li>
   );
@@ -136,6 +139,31 @@ function OpenPulls({ line: { name, pulls } }: { readonly line: RepositoryLine })
         </a>
       ))}
     </p>
+  );
+}
+
+function MergedDecisions({ line }: { readonly line: RepositoryLine }) {
+  const decisions = listMergedDecisions(line);
+  if (decisions.length === 0) return null;
+  const counts = [
+    line.dismissed && formatDismissed(line.dismissed),
+    line.overridden &&
+      `${count(line.overridden.length, 'commit')} overridden by ${formatLogins(line.overridden.map(({ by }) => by))}`,
+  ];
+  return (
+    <details>
+      <summary>
+        <Text>{`Merged: ${counts.filter(Boolean).join('; ')}`}</Text>
+      </summary>
+      {decisions.map(({ subject, text }, index) => (
+        <p key={index}>
+          <a href={buildHref('results', subject)}>
+            <Text>{subject}</Text>
+          </a>
+          : <Text>{text}</Text>
+        </p>
+      ))}
+    </details>
   );
 }
 

@@ -143,7 +143,7 @@ export class DevelopmentFailureNotifier {
       : `This ${data.review === undefined ? 'request' : 'review'} could not be answered automatically`;
     const cause = PUBLIC_CAUSES[findLastFailure(task)?.code ?? ''];
     const because = cause === undefined ? '' : `, because ${formatCause({ cause })}`;
-    const unproved = `The findings could not be proved${because}. Comment \`/mindmesh prove\` to try again.`;
+    const unproved = `The findings could not be proved${because}. A maintainer can comment \`/mindmesh prove\` to try again.`;
     const undone = isIssue
       ? `This issue could not be implemented automatically${because}. Implement it manually, or ask a mindmesh operator to retry.`
       : `${failure}${because}. Make the changes manually, or ask a mindmesh operator to retry.`;

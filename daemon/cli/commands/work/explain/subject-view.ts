@@ -7,6 +7,11 @@ import type {
   TimelineTask,
 } from '../../../../../protocols/api/results.ts';
 import {
+  describeDismissal,
+  describeHeadOverride,
+  formatDismissed,
+} from '../../../../../protocols/display/dismissal-text.ts';
+import {
   countBySeverity,
   describeProof,
   formatSeverityCounts,
@@ -52,6 +57,8 @@ function renderSubject(view: SubjectView, display: Display): string {
     ['work', state],
     ...listReviewFacts(view.review, display),
     ['findings', open === '' ? 'none open' : status === 'merged' ? `${open}, merged unfixed` : open],
+    ...(view.dismissed ? [['dismissed', formatDismissed(view.dismissed)] satisfies [string, string]] : []),
+    ...(view.overrides ?? []).map((each): [string, string] => ['override', describeHeadOverride(each)]),
     ['cost', formatCost({ tokens, nanoUsd: costUsd * 1e9, isUnpriced })],
     ...(view.reviews ?? []).map(({ head, state, cost }): [string, string] => [
       'review of',
@@ -76,10 +83,10 @@ function formatCost(cost: Cost): string {
 
 function formatFinding(finding: SubjectFinding, display: Display): string[] {
   const { paint } = display;
-  const { severity, state, title, detail, generals, codeProblem, proof } = finding;
-  const head = `${severity}  ${sanitize(title)} (${state})`;
+  const { id, severity, state, title, detail, generals, codeProblem, proof, dismissal } = finding;
+  const head = `${severity}  ${sanitize(title)} (${dismissal ? sanitize(describeDismissal(dismissal)) : state})`;
   if (!isUnfixed(finding)) return [paint.dim(head)];
-  const origin = sanitize([formatLocation(finding), generals.join(', ')].filter(Boolean).join(' · '));
+  const origin = sanitize([formatLocation(finding), generals.join(', '), id].filter(Boolean).join(' · '));
   const code = codeProblem ? [paint.dim(`code unavailable: ${sanitize(codeProblem)}`)] : formatCode(finding, paint);
   const width = textWidth(display);
   const proved = proof === undefined ? [] : wrap(sanitize(describeProof(proof)), width);

@@ -1,4 +1,5 @@
 import type { SubjectFinding } from '../../../../../protocols/api/results.ts';
+import { describeDismissal } from '../../../../../protocols/display/dismissal-text.ts';
 import { PROOF_LABELS } from '../../../../../protocols/display/proof-text.ts';
 import { describeProof, isUnfixed } from '../../../../../protocols/display/results-text.ts';
 import { sanitizeText } from '../../parts/format.ts';
@@ -9,7 +10,8 @@ import { Text } from '../../parts/text.tsx';
 
 /** A finding with its code. Collapsed when it needs no more action. */
 export function FindingCard({ finding }: { readonly finding: SubjectFinding }) {
-  const { severity, title, detail, state, generals, path, line, head, code, codeProblem, proof } = finding;
+  const { id, dismissal, severity, title, detail, state, generals, path, line, head, code, codeProblem, proof } =
+    finding;
   const place = line === undefined ? path : `${path}:${line}${head ? ` at ${head.slice(0, 7)}` : ''}`;
   return (
     <details class="card finding" open={isUnfixed(finding)}>
@@ -19,10 +21,16 @@ export function FindingCard({ finding }: { readonly finding: SubjectFinding }) {
           <Text>{title}</Text>
         </strong>{' '}
         {proof?.result === 'reproduced' && <State is={PROOF_LABELS.reproduced} />} <State is={state} />
+        {dismissal && (
+          <small class="quiet">
+            {' '}
+            <Text>{describeDismissal(dismissal)}</Text>
+          </small>
+        )}
       </summary>
       <p class="quiet">
         <small>
-          <Text>{[place, generals.join(', ')].filter(Boolean).join(' · ')}</Text>
+          <Text>{[place, generals.join(', '), id].filter(Boolean).join(' · ')}</Text>
         </small>
       </p>
       {code && (

@@ -1,4 +1,5 @@
 import type { SubjectView } from '../../../../../protocols/api/results.ts';
+import { describeHeadOverride, formatDismissed } from '../../../../../protocols/display/dismissal-text.ts';
 import { countBySeverity, countSerious, isUnfixed } from '../../../../../protocols/display/results-text.ts';
 import { count } from '../../parts/format.ts';
 import { Heading } from '../../parts/heading.tsx';
@@ -68,6 +69,16 @@ function SubjectDetails({ view }: { readonly view: SubjectView }) {
           <strong>Merged with {count(serious, 'serious finding')} open</strong>
         </p>
       )}
+      {view.dismissed && (
+        <p class="card attention medium">
+          <Text>{formatDismissed(view.dismissed)}</Text>
+        </p>
+      )}
+      {view.overrides?.map((override) => (
+        <p key={`${override.head} ${override.base} ${override.at}`} class="card attention medium">
+          <Text>{`Commit ${describeHeadOverride(override)}`}</Text>
+        </p>
+      ))}
       {(review?.state === 'pending' || review?.state === 'given-up') && <ReviewCard review={review} isOnSubject />}
       {omitted > 0 && <p class="banner">The timeline omits {count(omitted, 'older event')}.</p>}
       {findings.length > 0 && (
@@ -77,7 +88,10 @@ function SubjectDetails({ view }: { readonly view: SubjectView }) {
         </h2>
       )}
       {findings.map((finding) => (
-        <FindingCard key={[finding.title, finding.path, finding.line, finding.state].join()} finding={finding} />
+        <FindingCard
+          key={[finding.id, finding.title, finding.path, finding.line, finding.state].join()}
+          finding={finding}
+        />
       ))}
       <ReviewCosts reviews={view.reviews} total={cost} />
       <h2>Timeline</h2>

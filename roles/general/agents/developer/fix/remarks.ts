@@ -3,12 +3,13 @@ import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { isAtLeast } from '../../../../../protocols/events/event-constants.ts';
 import type { ForgePullRequest } from '../../../../ports/forge/forge.ts';
 import { unlessRefused } from '../../../context/unless-refused.ts';
+import { withResolvedThreads } from '../../../review/dismissals/resolved-threads.ts';
 import type { PullRecords } from '../../../review/pull-records.ts';
-import { collectRemarks, hasId, isOpenRemark, type Remark } from '../../../review/remarks.ts';
+import { collectRemarks, isOpenRemark, type Remark } from '../../../review/remarks.ts';
 import type { AssignedTask, ReviewParts } from '../publish.ts';
 import type { AskedPlaces } from '../pull/places.ts';
 
-/** Returns the reviewers' remarks without a resolved thread, most severe first. */
+/** Returns the reviewers' remarks that are neither fixed nor dismissed, most severe first. */
 export async function loadOpenRemarks(
   pull: ForgePullRequest,
   { reviews, verdicts }: PullRecords,
@@ -16,9 +17,8 @@ export async function loadOpenRemarks(
   parts: ReviewParts,
 ): Promise<readonly Remark[]> {
   const threads = (await unlessRefused(parts.threads?.ours(pull, signal), signal)) ?? [];
-  return collectRemarks(reviews, [], verdicts)
+  return collectRemarks(reviews, [], withResolvedThreads(verdicts, threads))
     .filter((remark) => isOpenRemark(remark) && remark.isOfChecks !== true)
-    .filter((remark) => !threads.some((thread) => thread.isResolved && hasId(remark, thread.remark)))
     .toSorted((a, b) => Number(isAtLeast(b.severity, a.severity)) - Number(isAtLeast(a.severity, b.severity)));
 }
 

@@ -15,8 +15,8 @@ import type { StepResult, TaskContext, Workflow } from '../../../workflow/workfl
 import { learn } from './lesson.ts';
 import { findReachedLimit, LIMIT_NOTICES, toQuestionTakenAction } from './limits.ts';
 import { deriveAnswerKey, openConversation } from './open.ts';
-import { formatReply } from './reply-text.ts';
-import { type Conversation, type ConversationState, decodeState } from './state.ts';
+import { type Consequences, formatReply } from './reply-text.ts';
+import { type Conversation, type ConversationState, decodeState, type Verdict } from './state.ts';
 import { askModel, callTools } from './think.ts';
 
 type State = ConversationState | null;
@@ -78,18 +78,29 @@ async function recordConsequences(state: ConversationState, step: StepContext): 
   const { assignment, event, general } = task;
   const reply = verdict?.reply ?? '';
   const isApprover = conversation.standing === 'approver';
-  const wrong = verdict?.isRemarkWrong === true ? conversation.thread?.remark : undefined;
+  const target = findTarget(conversation, verdict);
+  const wrong = verdict?.isRemarkWrong === true ? target : undefined;
   const isWithdrawn = wrong !== undefined && isApprover && assignment !== undefined;
   if (isWithdrawn) {
     const { eventId, slot } = assignment;
     const by = { subject: event.subject, eventId, slot, general: general.name, actor: event.actor };
     await withdrawRemark({ ...by, remark: wrong.id, title: wrong.title, reason: reply.slice(0, 1_000) }, parts);
   }
-  const disputed = verdict?.isObjection === true ? conversation.thread?.remark : wrong;
+  const disputed = verdict?.isObjection === true ? target : wrong;
   if (disputed !== undefined) await countObjection({ subject: event.subject, remark: disputed.id, isWithdrawn }, parts);
   const lesson = isApprover && verdict?.lesson ? await learn(verdict.lesson, conversation, step) : undefined;
-  const remark = wrong && (isWithdrawn ? 'withdrawn' : 'kept');
-  return { to: 'reply', state: { ...state, text: formatReply(reply, { remark, lesson }, toolContext.redact) } };
+  const consequences: Consequences = {
+    remark: verdict?.isRemarkWrong !== true ? undefined : isWithdrawn ? 'withdrawn' : wrong ? 'kept' : 'unknown',
+    finding: conversation.thread?.remark === undefined ? wrong?.id : undefined,
+    lesson,
+  };
+  return { to: 'reply', state: { ...state, text: formatReply(reply, consequences, toolContext.redact) } };
+}
+
+/** Returns the remark that the comment is about. One that names none must at least be an objection. */
+function findTarget({ thread, findings, target }: Conversation, verdict: Verdict | undefined) {
+  const isMeant = target?.isNamed === true || verdict?.isObjection === true;
+  return thread?.remark ?? (isMeant ? findings?.find(({ id }) => id === target?.id) : undefined);
 }
 
 async function postAnswer(state: ConversationState, step: StepContext): Promise<StepResult<State>> {

@@ -11,12 +11,14 @@ import { cleanPlain, presentMarkdown } from '../../../../text/markdown/untrusted
 import type { Redact } from '../../../../text/secrets/redact.ts';
 import type { StepContext } from '../../../context/step-context.ts';
 import { unlessRefused } from '../../../context/unless-refused.ts';
+import { loadDisputable } from './findings.ts';
 import type { Conversation, Standing } from './state.ts';
 
 export const MAX_QUESTION_CHARS = 8_000;
 export const MAX_COMMENT_CHARS = 2_000;
 export const MAX_EARLIER_COMMENTS = 12;
 const MAX_TITLE_CHARS = 200;
+const MAX_DETAIL_CHARS = 500;
 
 /** A question that may be answered, with the number of answers already on the forge. */
 export interface OpenedConversation {
@@ -65,10 +67,12 @@ export async function openConversation(
   const clean = (markdown: string, maxChars: number) =>
     fit(presentMarkdown(markdown, event.repository), maxChars, redact);
   const heading = clean(root?.body ?? '', MAX_TITLE_CHARS).split('\n', 1)[0] ?? '';
+  const text = clean(comment.body, MAX_QUESTION_CHARS);
+  const disputable = remark === undefined ? await loadDisputable(text, { ref, head: head.sha }, step) : undefined;
   const conversation: Conversation = {
     standing,
     isCommand,
-    comment: { id: comment.id, url: comment.url, text: clean(comment.body, MAX_QUESTION_CHARS) },
+    comment: { id: comment.id, url: comment.url, text },
     ...(isInThread && {
       thread: {
         root: Number(rootId),
@@ -77,6 +81,14 @@ export async function openConversation(
         ...(remark !== undefined && { remark: { id: remark, title: heading } }),
       },
     }),
+    findings: disputable?.shown.map(({ id, severity, title, path, line, detail }) => ({
+      id,
+      severity,
+      title: fit(cleanPlain(title).value, MAX_TITLE_CHARS, redact),
+      where: path && fit(cleanPlain(line ? `${path}:${line}` : path).value, MAX_TITLE_CHARS, redact),
+      detail: clean(detail, MAX_DETAIL_CHARS),
+    })),
+    target: disputable?.target,
     earlier: shown.map((each) => ({
       by: each.author,
       isOwn: isOwn(each),
@@ -95,10 +107,9 @@ export async function openConversation(
   return { conversation, answers: { inThread, inPull: own.length } };
 }
 
-/** Anybody can copy a marker. Our login is unknown only for an App installation, which is always a bot. */
+/** Anybody can copy a marker. Nothing is ours while our login is unknown. */
 function createOwnPredicate(login: string | undefined): (comment: ForgeComment) => boolean {
-  return ({ author, isBot, body }) =>
-    parseEffectKey(body) !== undefined && (login === undefined ? isBot : author.toLowerCase() === login.toLowerCase());
+  return ({ author, body }) => parseEffectKey(body) !== undefined && author.toLowerCase() === login?.toLowerCase();
 }
 
 /** Called late, so that replies in other people's threads cost no request. Undefined if the user may not ask. */
@@ -108,6 +119,7 @@ async function resolveStanding(forge: Forge, { task, parts }: StepContext): Prom
   // `approvers` loads our login in the background, and may not have it yet shortly after startup.
   if (login.toLowerCase() === (await parts.threads?.ownLogin?.(event.repository))?.toLowerCase()) return undefined;
   const permission =
+    task.actorPermission ??
     getPermissionLookup(event.id, parts.tables)?.permission ??
     (await unlessRefused(forge.permission({ repository, login }, signal), signal));
   if (canApprove(event, { author: login }, parts.approvers, permission)) return 'approver';

@@ -1,4 +1,5 @@
 import type { ToolName } from '../../../../../protocols/manifest.ts';
+import { formatFindingId } from '../../../../../protocols/work/finding-id.ts';
 import { TOOL_ACCESS } from '../../../../policy/allowed-tools.ts';
 import type { Message, ToolSpec } from '../../../../ports/models/model.ts';
 import { cleanPlain } from '../../../../text/markdown/untrusted.ts';
@@ -42,7 +43,7 @@ export async function buildPrompt(
 }
 
 function buildVariables(conversation: Conversation, tools: readonly ToolSpec[], step: StepContext) {
-  const { standing, isCommand, comment, thread, earlier, omitted, pull } = conversation;
+  const { standing, isCommand, comment, thread, earlier, omitted, pull, findings = [] } = conversation;
   const { task, manifest, toolContext, parts } = step;
   const { title, description, author } = pull;
   const fence = (label: string, value: unknown) => fenceUntrusted(label, JSON.stringify(value, null, 1));
@@ -54,6 +55,13 @@ function buildVariables(conversation: Conversation, tools: readonly ToolSpec[], 
     tools: tools.map(({ name }) => name).join(', '),
     isCommand,
     hasRemark: thread?.remark !== undefined,
+    findings:
+      findings.length === 0
+        ? ''
+        : fence(
+            'FINDINGS',
+            findings.map((each) => ({ ...each, id: formatFindingId(each.id) })),
+          ),
     mayTeach: standing === 'approver',
     pull: fence('PULL', { repository: toolContext.repository, title, description, author }),
     thread: fence('THREAD', { file, line: thread?.line, ...(omitted > 0 && { omitted }), comments }),

@@ -1,4 +1,5 @@
 import { LESSON_LIMITS, type Lesson } from '../../../../../protocols/records/lesson-record.ts';
+import { formatFindingId } from '../../../../../protocols/work/finding-id.ts';
 import type { Redact } from '../../../../text/secrets/redact.ts';
 import { renderBlocks, renderCode, renderInline, truncateMarkdown } from '../../../markdown/outgoing.ts';
 import { joinBlocks } from '../../../markdown/result-comment.ts';
@@ -11,15 +12,24 @@ export const NO_ANSWER = 'I cannot answer right now, and have not changed anythi
 
 /** What was recorded, as opposed to what the model says. */
 export interface Consequences {
-  /** `kept`: the model considers the remark wrong, but the commenter is not allowed to have it withdrawn. */
-  readonly remark?: 'withdrawn' | 'kept';
+  /**
+   * Set if the model considers a remark wrong. `kept`: the commenter is not allowed to have it withdrawn. `unknown`: the
+   * comment is not clearly about one open remark.
+   */
+  readonly remark?: 'withdrawn' | 'kept' | 'unknown';
+  /** Id of that remark, if the reply is not in its thread. */
+  readonly finding?: string;
   readonly lesson?: LessonOutcome;
 }
 
 const REMARK_NOTES = {
   withdrawn: '**This remark is withdrawn.**',
   kept: 'The remark stays open until a maintainer agrees in a reply or resolves the thread.',
+  unknown:
+    'No remark was withdrawn. A maintainer can object to one open remark by its id: `/mindmesh ask F-1a2b3c is wrong because …`.',
 } as const;
+/** The note that only a recorded withdrawal may cause. */
+const CLAIMED_WITHDRAWAL = /[*_]*This remark is withdrawn\.?[*_]*/gi;
 
 const LESSON_NOTES = {
   unquoted: `I did not save this as a lesson for future reviews. State it in your own words, in at most ${LESSON_LIMITS.textChars} characters.`,
@@ -27,14 +37,25 @@ const LESSON_NOTES = {
 } as const;
 
 /** Empty if there is nothing to say. */
-export function formatReply(reply: string, { remark, lesson }: Consequences, redact: Redact): string {
+export function formatReply(reply: string, { remark, finding, lesson }: Consequences, redact: Redact): string {
   // The suggestion has not been validated against the lines of the thread, so it becomes plain code.
-  const answer = renderBlocks(reply, redact).replaceAll(/^(`{3,})suggestion\S*$/gim, '$1');
+  const answer = renderBlocks(reply.replaceAll(CLAIMED_WITHDRAWAL, '').trim(), redact).replaceAll(
+    /^(`{3,})suggestion\S*$/gim,
+    '$1',
+  );
   return joinBlocks([
     truncateMarkdown(answer, MAX_REPLY_CHARS),
-    remark === undefined ? '' : REMARK_NOTES[remark],
+    remark === undefined ? '' : formatRemarkNote(remark, finding),
     typeof lesson === 'string' ? LESSON_NOTES[lesson] : lesson === undefined ? '' : formatLesson(lesson, redact),
   ]);
+}
+
+function formatRemarkNote(remark: keyof typeof REMARK_NOTES, finding: string | undefined): string {
+  if (finding === undefined) return REMARK_NOTES[remark];
+  const id = `\`${formatFindingId(finding)}\``;
+  return remark === 'withdrawn'
+    ? `${REMARK_NOTES.withdrawn} (${id})`
+    : `${id} stays open until a maintainer dismisses it.`;
 }
 
 function formatLesson({ id, text, paths }: Lesson, redact: Redact): string {

@@ -10,6 +10,14 @@ export type Standing = z.infer<typeof StandingSchema>;
 
 const CommentSchema = z.object({ by: z.string(), isOwn: z.boolean(), text: z.string() });
 
+const FindingSchema = z.object({
+  id: z.string(),
+  severity: z.string(),
+  title: z.string(),
+  where: z.string().optional(),
+  detail: z.string(),
+});
+
 const ConversationSchema = z.object({
   standing: StandingSchema,
   isCommand: z.boolean(),
@@ -25,6 +33,10 @@ const ConversationSchema = z.object({
       remark: z.object({ id: z.string(), title: z.string() }).optional(),
     })
     .optional(),
+  /** Outside the thread of a remark: the open findings that the comment may be about, sanitized and masked. */
+  findings: z.array(FindingSchema).optional(),
+  /** The one of them that an objection disputes, and whether the comment contains its id. */
+  target: z.object({ id: z.string(), isNamed: z.boolean() }).optional(),
   /** Sanitized and masked comments before the question, oldest first. */
   earlier: z.array(CommentSchema),
   /** Number of comments omitted from `earlier`. */
@@ -44,7 +56,7 @@ export type Conversation = z.infer<typeof ConversationSchema>;
 export const VerdictSchema = z.object({
   reply: z.string().nullable().describe('The answer, in Markdown. Null if the comment needs none.'),
   isObjection: z.boolean().optional().describe('True if the new comment disputes the remark, rightly or not.'),
-  isRemarkWrong: z.boolean().describe('True only if the remark that started the thread was wrong when it was made.'),
+  isRemarkWrong: z.boolean().describe('True only if the disputed remark was wrong when it was made.'),
   lesson: z
     .object({
       quote: z.string().describe('Whole sentences of the new comment, copied exactly.'),

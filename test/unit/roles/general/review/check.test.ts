@@ -83,6 +83,20 @@ test('review / check / one problem in other words is one remark, and two on one 
   assert.match(read(), /^1 inline comment.*^### 2 remarks, 1 serious/ms);
 });
 
+test('review / check / only a minor finding is merged into a dismissed one', async () => {
+  const model = new CheckingModel(({ id }) =>
+    id === 'aaaaaa' ? undefined : { verdict: 'duplicate', duplicateOf: 'aaaaaa' },
+  );
+  const { clock, world, node, read } = await publish(model, { note: { repeats: { 0: 'aaaaaa' } } });
+  const thread = { id: 'T1', remark: 'aaaaaa', path: 'src/login.ts', line: 2, head: HEADS[0], text: '' };
+  world.threads.push({ ...thread, isAnswered: false, isResolved: true, resolvedBy: 'bob' });
+  await asks(node, 2, ['code-review']);
+  const findings = [OTHER, { ...FAULT, title: 'Accepts an empty password', detail: 'Reject it.', line: 1 }];
+  await says(node, 2, 'code-review', { findings }, true);
+  await clock.advance(GATHERED);
+  assert.match(read(), /^### 1 serious remark · 1 serious finding dismissed by bob\n.*Accepts an empty password/ms);
+});
+
 const INJECTION: Finding = { ...FAULT, title: 'SQL injection in the user name', detail: 'Bind the name.' };
 const LEAK: Finding = { ...OTHER, line: 2, title: 'The user name is logged', detail: 'Mask it first.' };
 /** Current nodes give every finding an id of its own. */

@@ -31,7 +31,7 @@ function formatNextStep({ proofs }: ProofReport): string {
     tests.length === 1 ? ['The test is in the remark.', 'it'] : ['The tests are in the remarks.', 'them'];
   // An altered test cannot be applied again.
   if (tests.some(({ isAltered }) => isAltered)) return place;
-  return `${place} Comment \`/mindmesh fix\` to get a fix that includes ${them}.`;
+  return `${place} A maintainer can comment \`/mindmesh fix\` to get a fix that includes ${them}.`;
 }
 
 export function toProofAnalysis(report: ProofReport): Analysis {
