@@ -1,6 +1,6 @@
 import type { McpServer } from '@modelcontextprotocol/server';
 import * as z from 'zod';
-import type { ReviewProgress, ReviewView } from '../../protocols/api/review.ts';
+import type { LocalReviewProgress, LocalReviewView } from '../../protocols/api/review.ts';
 import { toToolResult } from './tools.ts';
 
 const ReviewShape = z.object({
@@ -24,8 +24,8 @@ const ReviewShape = z.object({
 /** Reviews in this process, without a node. */
 export type Reviewer = (
   request: z.output<typeof ReviewShape>,
-  control: { readonly signal: AbortSignal; readonly onProgress: ReviewProgress },
-) => Promise<ReviewView>;
+  control: { readonly signal: AbortSignal; readonly onProgress: LocalReviewProgress },
+) => Promise<LocalReviewView>;
 
 /** The tool reads this machine's files, so it is offered only to the client that started this process. */
 export function registerReviewTool(server: McpServer, review: Reviewer): void {

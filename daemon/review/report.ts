@@ -1,6 +1,6 @@
 import { plural } from '../../lib/plural.ts';
 import { sumBy } from '../../lib/sum.ts';
-import type { GeneralReview, ReviewFinding, ReviewUsage, ReviewView } from '../../protocols/api/review.ts';
+import type { LocalGeneralReview, ReviewFinding, ReviewUsage, LocalReviewView } from '../../protocols/api/review.ts';
 import { describeAssumedContext } from '../../protocols/display/context-text.ts';
 import type { ErrorCode, MeshError } from '../../protocols/errors.ts';
 import { SEVERITIES } from '../../protocols/events/event-constants.ts';
@@ -42,7 +42,7 @@ const FIX_BY_CAUSE: Readonly<Record<string, string>> = {
 export function toGeneralReview(
   { manifest, result, error }: GeneralOutcome,
   failure: MeshError | undefined,
-): GeneralReview {
+): LocalGeneralReview {
   const { engine, model, answer, incomplete, degraded } = result;
   const recommendations = engine === 'model' ? answer.recommendations : [];
   const general = { name: manifest.name, title: manifest.title, engine, ...(model && { model }), recommendations };
@@ -60,7 +60,7 @@ export function toGeneralReview(
 }
 
 /** The state is `not-done` only if none of the relevant generals reviewed anything. */
-export function combineStates(generals: readonly GeneralReview[]): ReviewView['state'] {
+export function combineStates(generals: readonly LocalGeneralReview[]): LocalReviewView['state'] {
   const concerned = generals.filter(({ state }) => state !== 'passed');
   if (concerned.every(({ state }) => state === 'reviewed')) return 'complete';
   return concerned.every(({ state }) => state === 'not-done') ? 'not-done' : 'partial';
@@ -68,7 +68,7 @@ export function combineStates(generals: readonly GeneralReview[]): ReviewView['s
 
 export function formatVerdict(
   findings: readonly ReviewFinding[],
-  generals: readonly GeneralReview[],
+  generals: readonly LocalGeneralReview[],
   hidden: number,
 ): string {
   const defects = findings.filter(({ kind }) => kind === 'defect');

@@ -2,7 +2,7 @@ import { tmpdir } from 'node:os';
 import { plural } from '../../lib/plural.ts';
 import { sumBy } from '../../lib/sum.ts';
 import { abortable } from '../../lib/timeout.ts';
-import type { ReviewProgress, ReviewRequest, ReviewView } from '../../protocols/api/review.ts';
+import type { LocalReviewProgress, ReviewRequest, LocalReviewView } from '../../protocols/api/review.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { parsePeerId } from '../../protocols/ids.ts';
 import type { AssumedContext } from '../../protocols/work/context-window.ts';
@@ -37,7 +37,7 @@ export interface ReviewOptions {
   readonly config: Config;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly signal: AbortSignal;
-  readonly onProgress: ReviewProgress;
+  readonly onProgress: LocalReviewProgress;
 }
 
 /** Placeholder, because no record leaves the process. */
@@ -48,9 +48,9 @@ const SILENT_LOG: Logger = { debug: ignore, info: ignore, warn: ignore, error: i
 const SILENT_METER = { count: ignore, observe: ignore };
 
 interface Reviewed {
-  readonly view: ReviewView;
+  readonly view: LocalReviewView;
   /** With `prove`: returns the view with its proofs. If the signal aborts, with those that are finished. */
-  readonly prove?: () => Promise<ReviewView>;
+  readonly prove?: () => Promise<LocalReviewView>;
 }
 
 /**
@@ -58,7 +58,7 @@ interface Reviewed {
  * that was only waiting for its proofs.
  * @throws MeshError `usage`, `not-found`, `git-failed`, `general-invalid`, `sandbox-missing`, or a forge error
  */
-export async function reviewChange(request: ReviewRequest, options: ReviewOptions): Promise<ReviewView> {
+export async function reviewChange(request: ReviewRequest, options: ReviewOptions): Promise<LocalReviewView> {
   options.signal.throwIfAborted();
   return withTemporaryDirectory(tmpdir(), async (dir) => {
     // The timers of a runtime do not keep the process alive.
@@ -105,7 +105,7 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
     ? { items: [], cut: false }
     : await forge.changedFiles({ repository, number, commits }, signal);
   const size = measureChange(changed.items);
-  const finish = (view: Omit<ReviewView, 'change' | 'usage' | 'durationMs'>): ReviewView => ({
+  const finish = (view: Omit<LocalReviewView, 'change' | 'usage' | 'durationMs'>): LocalReviewView => ({
     ...view,
     change: { ...target.change, ...size },
     usage: sumUsage(log.records, providers),
@@ -188,7 +188,7 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
   };
   // Proofs never delay the review on a pull request.
   const posted = await post(recorded, 'the review', 'Not posted');
-  const toView = (more: Partial<ReviewView> = {}) =>
+  const toView = (more: Partial<LocalReviewView> = {}) =>
     finish({ ...view, ...maskTexts({ generals, notes }), posted, ...more });
   if (prover === undefined) return { view: toView() };
 

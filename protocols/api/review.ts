@@ -67,7 +67,7 @@ export interface ReviewFinding {
 /** `replacement` is tested only if the proof passed with the `suggestion`. */
 export type FindingProof = Omit<Proof, 'remark' | 'head'>;
 
-export interface GeneralReview {
+export interface LocalGeneralReview {
   readonly name: string;
   readonly title: string;
   /** passed: skipped without a model call, because no file is relevant to the general. */
@@ -92,7 +92,7 @@ export interface ReviewUsage {
   readonly unpriced: readonly string[];
 }
 
-export interface ReviewView {
+export interface LocalReviewView {
   readonly state: 'complete' | Incomplete['state'];
   /** One sentence. */
   readonly verdict: string;
@@ -101,7 +101,7 @@ export interface ReviewView {
   readonly change: ReviewedChange;
   /** Reproduced defects, then the others by severity, then suggested tests. */
   readonly findings: readonly ReviewFinding[];
-  readonly generals: readonly GeneralReview[];
+  readonly generals: readonly LocalGeneralReview[];
   /** Further notes for the reader, such as skipped files. */
   readonly notes: readonly string[];
   /** With `post`: whether the pull request shows this review. */
@@ -113,4 +113,4 @@ export interface ReviewView {
 }
 
 /** Receives one line for each step of a review. It may quote a model. */
-export type ReviewProgress = (line: string) => void;
+export type LocalReviewProgress = (line: string) => void;

@@ -1,5 +1,5 @@
 import { plural } from '../../../lib/plural.ts';
-import type { GeneralReview, ReviewFinding, ReviewUsage, ReviewView } from '../../../protocols/api/review.ts';
+import type { LocalGeneralReview, ReviewFinding, ReviewUsage, LocalReviewView } from '../../../protocols/api/review.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { formatUsd } from '../../../protocols/work/cost.ts';
 import { formatUnreadFiles } from '../../../protocols/work/incomplete.ts';
@@ -13,7 +13,7 @@ import { formatProof, toVisibleCode } from './review-proof.ts';
 /** Longer lines of prose are hard to read. */
 const MAX_WIDTH = 100;
 
-export const reviewRendering: Rendering<ReviewView> = {
+export const reviewRendering: Rendering<LocalReviewView> = {
   table: (view, display) => {
     const shown = view.findings.filter(({ kind }) => kind === 'defect' || display.wide);
     const suggestedTests = view.findings.filter((finding) => !shown.includes(finding));
@@ -29,7 +29,7 @@ export const reviewRendering: Rendering<ReviewView> = {
 };
 
 /** Everything but the findings. */
-export function formatOutcome(view: ReviewView, display: Display): string {
+export function formatOutcome(view: LocalReviewView, display: Display): string {
   return joinBlocks([[...formatVerdict(view, display), ...formatFooter(view, display)]]);
 }
 
@@ -38,7 +38,7 @@ function joinBlocks(blocks: readonly (readonly string[])[]): string {
   return defuseCommands(`${texts.join('\n\n')}\n`);
 }
 
-function formatVerdict({ verdict, advice, state, findings }: ReviewView, display: Display): string[] {
+function formatVerdict({ verdict, advice, state, findings }: LocalReviewView, display: Display): string[] {
   const { paint } = display;
   const isClean = state === 'complete' && findings.every(({ kind }) => kind === 'test');
   const lines = advice.flatMap((text) => wrap(sanitize(text), widthOf(display)));
@@ -46,7 +46,7 @@ function formatVerdict({ verdict, advice, state, findings }: ReviewView, display
 }
 
 /** Lists what each model wrote besides its findings, except for the advice under the verdict. */
-function formatAnswers({ generals, advice }: ReviewView, display: Display): string[] {
+function formatAnswers({ generals, advice }: LocalReviewView, display: Display): string[] {
   const isShown = (text: string) => advice.some((each) => each.includes(text));
   const lines = generals
     .filter(({ engine }) => engine === 'model')
@@ -59,7 +59,7 @@ function formatAnswers({ generals, advice }: ReviewView, display: Display): stri
     : [display.paint.dim('Summaries, written before the findings were checked:'), ...lines];
 }
 
-function formatFinding(finding: ReviewFinding, { generals }: ReviewView, display: Display): string[] {
+function formatFinding(finding: ReviewFinding, { generals }: LocalReviewView, display: Display): string[] {
   const { paint } = display;
   const { severity, kind, title, detail } = finding;
   const colour = isAtLeast(severity, 'high') ? paint.red : severity === 'medium' ? paint.yellow : paint.dim;
@@ -115,7 +115,7 @@ function formatSuggestedTests(tests: readonly ReviewFinding[], display: Display)
   return tests.length === 0 ? [] : [`${plural(tests.length, 'suggested test')}:`, ...lines];
 }
 
-function formatFooter(view: ReviewView, display: Display): string[] {
+function formatFooter(view: LocalReviewView, display: Display): string[] {
   const { generals, notes, posted, change, usage, proofUsage, durationMs } = view;
   const passed = generals.filter(({ state }) => state === 'passed');
   const sentences = [
@@ -132,7 +132,7 @@ function formatFooter(view: ReviewView, display: Display): string[] {
 }
 
 /** Generals that failed for the same reason are listed together. */
-function formatGaps(generals: readonly GeneralReview[], display: Display): string[] {
+function formatGaps(generals: readonly LocalGeneralReview[], display: Display): string[] {
   const incomplete = generals.filter(({ problem }) => problem !== undefined);
   const groups = Map.groupBy(incomplete, ({ state, problem, unread }) => JSON.stringify([state, problem, unread]));
   return [...groups.values()].flatMap((group) => {
@@ -148,7 +148,7 @@ function formatGaps(generals: readonly GeneralReview[], display: Display): strin
   });
 }
 
-function listTitles(generals: readonly GeneralReview[]): string {
+function listTitles(generals: readonly LocalGeneralReview[]): string {
   return generals.map(({ title }) => title).join(', ');
 }
 

@@ -1,6 +1,6 @@
 import { plural } from '../../../lib/plural.ts';
 import { abortable } from '../../../lib/timeout.ts';
-import type { ReviewProgress } from '../../../protocols/api/review.ts';
+import type { LocalReviewProgress } from '../../../protocols/api/review.ts';
 import { PROOF_LABELS } from '../../../protocols/display/proof-text.ts';
 import { asMeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
@@ -29,7 +29,7 @@ export interface ProofRun {
   readonly remarks: readonly Remark[];
   readonly withWorkspaces: WithWorkspaces;
   readonly signal: AbortSignal;
-  readonly onProgress: ReviewProgress;
+  readonly onProgress: LocalReviewProgress;
 }
 
 type ProofParts = HandlerParts & Pick<ProofStep['parts'], 'model' | 'syntax'> & { readonly forge: Forge };
@@ -75,7 +75,7 @@ async function proveEach(remarks: readonly Remark[], workspaces: Workspaces, run
   }
 }
 
-async function prove(claim: Claim, pull: ForgePullRequest, step: ProofStep, report: ReviewProgress): Promise<Proof> {
+async function prove(claim: Claim, pull: ForgePullRequest, step: ProofStep, report: LocalReviewProgress): Promise<Proof> {
   const { signal } = step.task;
   let state = createProofState(claim, { head: pull.head.sha, base: pull.base.sha });
   try {

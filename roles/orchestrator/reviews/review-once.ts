@@ -17,14 +17,14 @@ import { findHolder } from '../task/holders.ts';
  * - done
  * - ended: it ended without a result and may be requested again
  */
-export type ReviewProgress = 'idle' | 'taken' | 'begun' | 'done' | 'ended';
+export type RequestProgress = 'idle' | 'taken' | 'begun' | 'done' | 'ended';
 
 /** An event that asked for a review. */
 export interface ReviewRequest extends ReviewedHead {
   readonly eventId: EventId;
   /** Position among the events of its subject. */
   readonly number: number;
-  readonly progress: ReadonlyMap<string, ReviewProgress>;
+  readonly progress: ReadonlyMap<string, RequestProgress>;
   /** Undefined if the event is no longer stored here. */
   readonly state: HeadState | undefined;
 }
@@ -90,7 +90,7 @@ export function deriveProgress(
   head: string,
   history: EventHistory,
   isGivenUp: (task: Task) => boolean = () => false,
-): ReviewProgress {
+): RequestProgress {
   const reviewers = history.distribution?.review?.generals ?? [];
   const tasks = history.tasks.filter((task) => isSlotOfReviewer(task.plan, general, reviewers));
   const isSuperseded = (task: Task) => task.superseded !== undefined || isGivenUp(task);
@@ -107,7 +107,7 @@ export function deriveProgress(
 }
 
 /** For an event whose records have expired. compat: 17d5b54b recorded no end, so a missing end counts as done. */
-export function deriveExpiredProgress(general: string, head: string, row?: Row<'review_ends'>): ReviewProgress {
+export function deriveExpiredProgress(general: string, head: string, row?: Row<'review_ends'>): RequestProgress {
   const ends = Object.entries<ReviewEnd>(row?.ends ?? {}).flatMap(([slot, end]) =>
     isTaskOf(generalOfSlot(slot as SlotId), general) ? [end] : [],
   );

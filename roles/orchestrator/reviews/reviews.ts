@@ -26,7 +26,7 @@ import {
   deriveProgress,
   findSuccessor,
   isSameHead,
-  type ReviewProgress,
+  type RequestProgress,
   type ReviewRequest,
 } from './review-once.ts';
 
@@ -176,7 +176,7 @@ export class Reviews {
   }
 
   /** An event that was decided a moment ago has no records yet; one that ended long ago has none any more. */
-  #deriveProgress(general: string, head: string, history: EventHistory | undefined): ReviewProgress {
+  #deriveProgress(general: string, head: string, history: EventHistory | undefined): RequestProgress {
     if (history === undefined) return 'idle';
     if (history.event === undefined && history.distribution === undefined)
       return deriveExpiredProgress(general, head, getRow(this.#parts.tables, 'review_ends', history.eventId));

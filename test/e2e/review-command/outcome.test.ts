@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Client } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
-import type { ReviewView } from '../../../protocols/api/review.ts';
+import type { LocalReviewView } from '../../../protocols/api/review.ts';
 import { ollama } from '../../support/model-servers/ollama.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { DEFECT, finding, isAskedAs, isCheck, LOGIN, startRig } from './rig.ts';
@@ -132,7 +132,7 @@ test('e2e / review command / is a tool of mindmesh mcp, without a node', async (
     const { content, isError } = await client.callTool({ name: 'review', arguments: given }, { onprogress });
     return { text: (content as { text: string }[])[0]?.text ?? '', isError };
   };
-  const view = JSON.parse((await call({ directory: 'app' })).text) as ReviewView;
+  const view = JSON.parse((await call({ directory: 'app' })).text) as LocalReviewView;
   assert.deepEqual([view.state, view.findings[0]?.title], ['complete', DEFECT.title]);
   assert.match(String(steps[0]), /^Reviewing uncommitted changes/);
   const wrong = await call({ directory: 'app', base: 'nowhere' });

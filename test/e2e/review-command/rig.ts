@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
-import type { ReviewView } from '../../../protocols/api/review.ts';
+import type { LocalReviewView } from '../../../protocols/api/review.ts';
 import { releasedDaemon } from '../../../scripts/released-daemon.ts';
 import { answerCheck } from '../../fakes/findings-check.ts';
 import { type Asked, type Dialect, type Mind, startModelServer } from '../../support/model-servers/model-server.ts';
@@ -86,7 +86,7 @@ export async function startRig(t: TestContext, mind: Mind = finding(DEFECT), dia
   const json = async (...[args, options]: Parameters<typeof start>) => {
     const { code, out, err } = await review([...args, '-o', 'json'], options);
     if (out === '') throw new Error(err);
-    return { code, ...(JSON.parse(out) as ReviewView) };
+    return { code, ...(JSON.parse(out) as LocalReviewView) };
   };
   const prompts = () => asked.map((each) => each.text).join('\n');
   const leftovers = () => readdirSync(tmp).filter((name) => name.startsWith('mindmesh-review'));

@@ -4,7 +4,7 @@ import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import type { ReviewView } from '../../../protocols/api/review.ts';
+import type { LocalReviewView } from '../../../protocols/api/review.ts';
 import { answerWith, LOGIN, STRICT_LOGIN, startRig } from './rig.ts';
 
 const run = promisify(execFile);
@@ -50,7 +50,7 @@ test('e2e / review command / unreadable paths are skipped and named', async (t) 
   const { stdout } = await run('env', line, { cwd: rig.root, env: rig.env }).finally(() => {
     for (const path of paths) chmodSync(path, 0o700);
   });
-  const { change, notes } = JSON.parse(stdout) as ReviewView;
+  const { change, notes } = JSON.parse(stdout) as LocalReviewView;
   assert.equal(change.files, 1);
   assert.match(notes.join(), /without read permission: tracked\.ts, container\.log, volume\/\./);
 });

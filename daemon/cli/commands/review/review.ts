@@ -1,4 +1,4 @@
-import type { ReviewView } from '../../../../protocols/api/review.ts';
+import type { LocalReviewView } from '../../../../protocols/api/review.ts';
 import { isAtLeast, SEVERITIES } from '../../../../protocols/events/event-constants.ts';
 import { getList, getString, isOn } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
@@ -24,7 +24,7 @@ export const run: CommandHandler = async (args, terminal) => {
   };
   const signal = terminal.interrupted();
   const progress = createStepProgress(terminal);
-  let view: ReviewView;
+  let view: LocalReviewView;
   try {
     view = await runReview(request, args, terminal, { signal, onProgress: progress.step });
   } catch (error) {
@@ -43,7 +43,7 @@ export const run: CommandHandler = async (args, terminal) => {
 };
 
 /** A defect fails even an incomplete review: another run would not make it go away. */
-function toExitCode({ findings, state, posted }: ReviewView, failOn: string | undefined): number {
+function toExitCode({ findings, state, posted }: LocalReviewView, failOn: string | undefined): number {
   const least = SEVERITIES.find((each) => each === failOn);
   if (least && findings.some(({ kind, severity }) => kind === 'defect' && isAtLeast(severity, least)))
     return EXIT.failed;

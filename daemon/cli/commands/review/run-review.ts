@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import type { ReviewProgress, ReviewRequest, ReviewView } from '../../../../protocols/api/review.ts';
+import type { LocalReviewProgress, ReviewRequest, LocalReviewView } from '../../../../protocols/api/review.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { CONFIG_FILE, loadClientConfig } from '../../../config/load.ts';
 import { type Args, getString, usageError } from '../../args.ts';
@@ -13,7 +13,7 @@ const FULL_HASH = /^(?:[0-9a-f]{40}|[0-9a-f]{64})$/;
 
 export interface ReviewControl {
   readonly signal: AbortSignal;
-  readonly onProgress: ReviewProgress;
+  readonly onProgress: LocalReviewProgress;
 }
 
 /** Reviews with the configuration selected on the command line. Shared by `review` and `mcp`. */
@@ -22,7 +22,7 @@ export async function runReview(
   args: Args,
   terminal: Terminal,
   control: ReviewControl,
-): Promise<ReviewView> {
+): Promise<LocalReviewView> {
   const { url, base, head, staged, post } = request;
   if (url !== undefined && base !== undefined) throw usageError('pass either a pull request or --base, not both');
   if (head !== undefined && (base ?? url) === undefined) throw usageError('--head requires --base or a pull request');

@@ -1,4 +1,4 @@
-import type { ReviewView } from '../../../../protocols/api/review.ts';
+import type { LocalReviewView } from '../../../../protocols/api/review.ts';
 import type { Severity } from '../../../../protocols/events/event.ts';
 import { toAnnotations } from './annotations.ts';
 
@@ -11,7 +11,7 @@ const SEVERITY_NAMES: Readonly<Record<Severity, string>> = {
 };
 
 /** Returns GitLab's Code Quality report. https://docs.gitlab.com/ci/testing/code_quality/#code-quality-report-format */
-export function toCodeQuality(view: ReviewView): object {
+export function toCodeQuality(view: LocalReviewView): object {
   return toAnnotations(view).map(({ rule, severity, path, line, endLine, title, detail, fingerprint }) => ({
     type: 'issue',
     check_name: rule,

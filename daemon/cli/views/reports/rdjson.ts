@@ -1,4 +1,4 @@
-import type { ReviewView } from '../../../../protocols/api/review.ts';
+import type { LocalReviewView } from '../../../../protocols/api/review.ts';
 import type { Severity } from '../../../../protocols/events/event.ts';
 import { renderBlocks } from '../../../../roles/general/markdown/outgoing.ts';
 import { defuseCommands } from '../../output/sanitize.ts';
@@ -16,7 +16,7 @@ const SEVERITY_NAMES: Readonly<Record<Severity, string>> = {
 const QUICK_ACTION = /^(?=\/[a-z])/gim;
 
 /** Returns reviewdog's `DiagnosticResult`. https://github.com/reviewdog/reviewdog/tree/master/proto/rdf */
-export function toRdjson(view: ReviewView): object {
+export function toRdjson(view: LocalReviewView): object {
   return { source: { name: 'mindmesh' }, diagnostics: toAnnotations(view).map(toDiagnostic) };
 }
 

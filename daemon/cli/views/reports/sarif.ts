@@ -1,5 +1,5 @@
 import packageJson from '../../../../package.json' with { type: 'json' };
-import type { ReviewView } from '../../../../protocols/api/review.ts';
+import type { LocalReviewView } from '../../../../protocols/api/review.ts';
 import type { Severity } from '../../../../protocols/events/event.ts';
 import { type Annotation, toAnnotations } from './annotations.ts';
 
@@ -15,7 +15,7 @@ const LEVELS: Readonly<Record<Severity, string>> = {
  * Returns a SARIF 2.1.0 log with one rule for each general.
  * https://docs.github.com/code-security/code-scanning/integrating-with-code-scanning/sarif-support-for-code-scanning
  */
-export function toSarif(view: ReviewView): object {
+export function toSarif(view: LocalReviewView): object {
   const { generals, state, advice, notes, usage } = view;
   const annotations = toAnnotations(view);
   const ruleIds = [...new Set([...generals.map(({ name }) => name), ...annotations.map(({ rule }) => rule)])];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { toReport } from '../../../../../daemon/cli/views/reports/reports.ts';
-import type { ReviewFinding, ReviewView } from '../../../../../protocols/api/review.ts';
+import type { ReviewFinding, LocalReviewView } from '../../../../../protocols/api/review.ts';
 import { computeDigest } from '../../../../../protocols/ids.ts';
 
 const RULE = 'code-review-general';
@@ -14,7 +14,7 @@ function findingAt(line: number, more: Partial<ReviewFinding> = {}): ReviewFindi
 }
 
 function report(format: string, ...findings: readonly ReviewFinding[]) {
-  const view: ReviewView = {
+  const view: LocalReviewView = {
     ...{ state: 'complete', verdict: '', advice: [], generals: [], notes: [], durationMs: 0 },
     findings,
     change: { kind: 'commits', name: '', repository: '', files: 2, additions: 2, deletions: 0, mainPath: 'main.ts' },

@@ -6,7 +6,7 @@ import {
   deriveProgress,
   findCoveringEvent,
   findSuccessor,
-  type ReviewProgress,
+  type RequestProgress,
   type ReviewRequest,
 } from '../../../../../roles/orchestrator/reviews/review-once.ts';
 import { getReviewHeadState } from '../../../../../roles/policy/supersede.ts';
@@ -40,7 +40,7 @@ function asksOf(texts: readonly string[]): ReviewRequest[] {
       number,
       base: 'main',
       head,
-      progress: new Map([[GENERAL, progress as ReviewProgress]]),
+      progress: new Map([[GENERAL, progress as RequestProgress]]),
       state: getReviewHeadState(event),
     };
   });
@@ -97,7 +97,7 @@ const SELF = peerNamed('gen');
 const HEAD = 'b'.repeat(40);
 const { result } = doneRecord(1);
 const note = { title: 'Security', least: 'low', onLines: true } as const;
-const RECORDS: readonly { id: string; records: readonly MeshRecord[]; is: ReviewProgress }[] = [
+const RECORDS: readonly { id: string; records: readonly MeshRecord[]; is: RequestProgress }[] = [
   { id: 'offered', records: [], is: 'idle' },
   { id: 'in an inbox', records: [acceptedRecord(1)], is: 'taken' },
   { id: 'begun', records: [acceptedRecord(1), startedRecord(1)], is: 'begun' },
