@@ -61,7 +61,7 @@ export function toCheckFindings(checks: readonly ForgeCheck[], redact: Redact): 
  * their findings themselves.
  */
 export function isMeshCheck({ summary = '', url = '' }: ForgeCheck): boolean {
-  return parseEffectKey(summary) !== undefined || /#mm-[0-9a-f]{20}$/.test(url);
+  return parseEffectKey(summary) !== undefined || /(?:#|[?&]mindmesh=)mm-[0-9a-f]{20}(?:#[\w-]+)?$/.test(url);
 }
 
 function hasFailed({ status, conclusion }: ForgeCheck): boolean {
