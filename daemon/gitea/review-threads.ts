@@ -61,10 +61,9 @@ export class GiteaReviewThreads implements ReviewThreads {
   }
 }
 
-function toReviewThread({ root, replies, sha }: Thread, remark: string, self: string | undefined): ReviewThread {
+function toReviewThread({ root, replies, sha }: Thread, remark: string, self: string): ReviewThread {
   const { resolver } = root;
-  const isResolvedByUs =
-    parseField(root.body, 'resolved') !== undefined || (Boolean(resolver) && isSameLogin(resolver?.login, self));
+  const isResolvedByUs = parseField(root.body, 'resolved') !== undefined || isSameLogin(resolver?.login, self);
   return {
     id: String(root.id),
     remark,
@@ -80,6 +79,6 @@ function toReviewThread({ root, replies, sha }: Thread, remark: string, self: st
   };
 }
 
-function isPerson(user: z.infer<typeof UserSchema> | null | undefined, self: string | undefined): boolean {
+function isPerson(user: z.infer<typeof UserSchema> | null | undefined, self: string): boolean {
   return Boolean(user) && !toAuthor({ user }).isBot && !isSameLogin(user?.login, self);
 }

@@ -6,6 +6,7 @@ import type { IssueRef } from '../../roles/ports/forge/forge.ts';
 import type { ReviewThread, ReviewThreads } from '../../roles/ports/forge/review-threads.ts';
 import { isBareRequest } from '../forge/bare-request.ts';
 import { listOwnComments } from '../forge/effects/comment.ts';
+import { isSameLogin } from '../forge/own-account.ts';
 import { splitRepository, toIssueParameters, toPullParameters } from '../forge/rest.ts';
 import { decodeResponse } from './decode-response.ts';
 import { requestGraphql } from './graphql.ts';
@@ -15,7 +16,7 @@ import { getReviewEffectKey, listOwnReviews } from './own-reviews.ts';
 
 const CommentSchema = z.object({
   body: z.string(),
-  author: z.object({ login: z.string() }).nullable(),
+  author: z.object({ __typename: z.string(), login: z.string() }).nullable(),
   originalCommit: z.object({ oid: z.string() }).nullish(),
 });
 /** https://docs.github.com/graphql/reference/objects#reactiongroup: the query selects the login only of a `User`. */
@@ -54,7 +55,7 @@ const QUERY = `query($owner: String!, $name: String!, $number: Int!, $after: Str
         pageInfo { hasNextPage endCursor }
         nodes {
           id isResolved resolvedBy { login } path originalLine
-          comments(first: 20) { nodes { body author { login } originalCommit { oid } } }
+          comments(first: 20) { nodes { body author { __typename login } originalCommit { oid } } }
           remark: comments(first: 1) {
             nodes { reactionGroups { content reactors(first: 10) { nodes { __typename ... on User { login } } } } }
           }
@@ -112,7 +113,7 @@ export class GitHubReviewThreads implements ReviewThreads {
   }
 }
 
-function toThread(thread: Thread, self: string | undefined): ReviewThread[] {
+function toThread(thread: Thread, self: string): ReviewThread[] {
   const { id, isResolved, path, originalLine, comments } = thread;
   const [first, ...replies] = comments.nodes;
   const remark = parseRemarkId(first?.body ?? '');
@@ -126,25 +127,24 @@ function toThread(thread: Thread, self: string | undefined): ReviewThread[] {
 
 function readFeedback(
   { isResolved, resolvedBy, remark }: Thread,
-  self: string | undefined,
+  self: string,
 ): Pick<ReviewThread, 'resolvedBy' | 'isResolvedByUs' | 'hasThumbsUp' | 'hasThumbsDown'> {
   // `resolvedBy` is a `User` for an App too, whose login then has the suffix.
   const isPerson = (login: string | undefined) =>
-    login !== undefined && !login.endsWith('[bot]') && login.toLowerCase() !== self?.toLowerCase();
+    login !== undefined && !login.endsWith('[bot]') && !isSameLogin(login, self);
   const resolver = isResolved ? resolvedBy?.login : undefined;
   const groups = remark?.nodes[0]?.reactionGroups ?? [];
   const hasReaction = (wanted: string) =>
     groups.some(({ content, reactors }) => content === wanted && reactors.nodes.some((each) => isPerson(each?.login)));
   return {
     ...(isPerson(resolver) && { resolvedBy: resolver }),
-    ...(resolver !== undefined && resolver.toLowerCase() === self?.toLowerCase() && { isResolvedByUs: true }),
+    ...(isSameLogin(resolver, self) && { isResolvedByUs: true }),
     ...(hasReaction('THUMBS_UP') && { hasThumbsUp: true }),
     ...(hasReaction('THUMBS_DOWN') && { hasThumbsDown: true }),
   };
 }
 
 /** GraphQL omits the `[bot]` suffix that REST adds to the login of an App. */
-function isOurs({ author }: z.infer<typeof CommentSchema>, self: string | undefined): boolean {
-  const normalize = (login = '') => login.toLowerCase().replace(/\[bot\]$/, '');
-  return self === undefined || normalize(author?.login) === normalize(self);
+function isOurs({ author }: z.infer<typeof CommentSchema>, self: string): boolean {
+  return isSameLogin(author?.__typename === 'Bot' ? `${author.login}[bot]` : author?.login, self);
 }

@@ -35,13 +35,15 @@ const ALERT_CAUSES = {
   'no-tools': 'the node has no tools to inspect its cluster or metrics',
   'text-only': 'the model got no cluster data or metrics from its tools, so it used only the alert’s text',
 } as const;
+/** Derived from people's orders, and never recorded. */
+const ORDER_CAUSES = { cancelled: 'a person cancelled the task' } as const;
 export type AlertCause = keyof typeof ALERT_CAUSES;
 export type IncompleteCause = keyof typeof CAUSES;
 /** Causes that only occur in work across orgs. */
 export type PartnerCause = Extract<IncompleteCause, 'shared-size' | 'quota' | 'quota-size'>;
 export type DeveloperCause = keyof typeof DEVELOPER_CAUSES;
 const ALL_CAUSES: ReadonlyMap<string, string> = new Map(
-  Object.entries({ ...CAUSES, ...DEVELOPER_CAUSES, ...ALERT_CAUSES, ...QUESTION_CAUSES }),
+  Object.entries({ ...CAUSES, ...DEVELOPER_CAUSES, ...ALERT_CAUSES, ...QUESTION_CAUSES, ...ORDER_CAUSES }),
 );
 
 /** Continues a sentence after "because". A newer version may record causes that this one does not know. */

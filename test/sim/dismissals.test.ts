@@ -15,7 +15,7 @@ import { openSummaries } from '../support/summaries.ts';
 import { OUTSIDER } from './month/accounts.ts';
 import { OfficeMesh } from './month/office.ts';
 import { BOT, REPOSITORY } from './month/payloads.ts';
-import { LOST } from './reconciliation/desk.ts';
+import { LOST, openReviewDesk } from './reconciliation/desk.ts';
 
 const STEP_MS = 20_000;
 const WITHDRAWN = '**This remark is withdrawn.**';
@@ -125,4 +125,16 @@ test('dismissals / what people let through is in the audit and in the list of re
       'high finding dismissed by bob with an override: it is checked',
     ],
   );
+});
+
+test('dismissals / the summary says who cancelled a review', async () => {
+  const { mesh, github, habit } = await openReviewDesk();
+  habit.delayMs = 10 * STEP_MS;
+  const number = github.openPull('ada', { branch: 'cart', files: { 'src/cart.ts': filler('cart', 2) } });
+  await mesh.pass(STEP_MS);
+  github.comment(number, 'bob', '/mindmesh cancel');
+  await mesh.pass(STEP_MS);
+  const summary = github.comments.find(({ body }) => body.startsWith('### '))?.body ?? '';
+  assert.match(summary, /Not reviewed: cancelled by bob\./);
+  assert.doesNotMatch(summary, /too many times/);
 });

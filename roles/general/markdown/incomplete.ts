@@ -1,7 +1,9 @@
 import { formatCause, formatUnreadFiles } from '../../../protocols/work/incomplete.ts';
 import type { Incomplete } from '../../../protocols/work/result.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
-import { renderCode } from './outgoing.ts';
+import { renderCode, renderInline } from './outgoing.ts';
+
+const RETRY_HINT = 'A maintainer can comment `/mindmesh review` to retry.';
 
 /** Returns `Not reviewed` or `Partly reviewed`. */
 export function formatIncompleteTitle({ state }: Pick<Incomplete, 'state'>): string {
@@ -14,8 +16,12 @@ export function formatIncompleteNotice(incomplete: Incomplete, redact: Redact): 
   const hint =
     cause === 'size'
       ? 'Split the pull request or exclude files with `reviews.paths` in `.mindmesh.yaml`. A maintainer can then comment `/mindmesh review`.'
-      : 'A maintainer can comment `/mindmesh review` to retry.';
+      : RETRY_HINT;
   return `${formatIncompleteReason(incomplete, redact)} ${retryAt === undefined ? hint : 'The review will be retried.'}`;
+}
+
+export function formatCancelledNotice(by: string, redact: Redact): string {
+  return `Not reviewed: cancelled by ${renderInline(by, redact)}. ${RETRY_HINT}`;
 }
 
 /** The notice without the next step, for a commit outside a pull request. */

@@ -2,7 +2,7 @@ import { findGeneralKind, hasTrait } from '../../../protocols/generals.ts';
 import { serviceName } from '../../policy/failure.ts';
 import { findLastFailure, isEnded } from '../../replica/tables/event-history.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
-import { formatIncompleteNotice } from '../markdown/incomplete.ts';
+import { formatCancelledNotice, formatIncompleteNotice } from '../markdown/incomplete.ts';
 import { titleOf } from '../prompts/prompt.ts';
 import { filterReviewTasks } from './history.ts';
 import type { PullRecords } from './pull-records.ts';
@@ -42,7 +42,7 @@ export function findReviewGaps(
 ): ReviewGap[] {
   const counted = selectReviewsForHead(head, reviews);
   const hasComplete = counted.some(isFullyRead);
-  const ended = counted.flatMap(({ general, note, incomplete }): ReviewGap[] => {
+  const ended = counted.flatMap(({ general, note, incomplete, cancelledBy }): ReviewGap[] => {
     if (incomplete === undefined) return [];
     const { state, cause, retryAt } = incomplete;
     // `/mindmesh review` triggers only reviewers, so nobody could close another general's gap.
@@ -53,7 +53,8 @@ export function findReviewGaps(
       isPending: retryAt !== undefined,
       needsNotice: cause !== 'no-model',
     };
-    return [{ title: note.title, text: formatIncompleteNotice(incomplete, redact), ...facts }];
+    const text = cancelledBy ? formatCancelledNotice(cancelledBy, redact) : formatIncompleteNotice(incomplete, redact);
+    return [{ title: note.title, text, ...facts }];
   });
   const tasks = open.flatMap(filterReviewTasks).filter((task) => !isEnded(task));
   const awaited = [...Map.groupBy(tasks, ({ general }) => general)].flatMap(([general, [task]]): ReviewGap[] => {

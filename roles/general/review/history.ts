@@ -4,6 +4,7 @@ import type { Incomplete } from '../../../protocols/work/result.ts';
 import { parseReviewRetry } from '../../policy/review.ts';
 import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
+import { getSessionOrders } from '../../replica/queries/session-orders.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
 import { type EventHistory, findLastFailure, type Task } from '../../replica/tables/event-history.ts';
 import { countEventRecords, listRecordPositions } from '../../replica/tables/record-positions.ts';
@@ -73,9 +74,18 @@ async function readFromLog(eventId: EventId, parts: EventHistoryParts): Promise<
   if (isSettled && listRecordPositions(eventId, parts.tables, { types: ['done', 'dead'] }).length === 0)
     return EMPTY_HISTORY;
   const history = await loadEventHistory(eventId, parts);
-  const reviews = extractReviews(history).map((each) => ({ ...each, review: markCheck(each.review, history) }));
+  const reviews = extractReviews(history).map((each) => ({
+    ...each,
+    review: markCancelled(markCheck(each.review, history), parts.tables),
+  }));
   const written = reviews.length === 0 ? [] : await loadRecordedEffects(eventId, parts);
   return { reviews, written, ...(history.settled === undefined && { open: history }) };
+}
+
+function markCancelled(review: Review, tables: Tables): Review {
+  const orders = review.isDead ? getSessionOrders(review, tables) : undefined;
+  if (orders?.state !== 'cancelled') return review;
+  return { ...review, incomplete: { state: 'not-done', cause: 'cancelled' }, cancelledBy: orders.by };
 }
 
 function markCheck(review: Review, { tasks }: EventHistory): Review {

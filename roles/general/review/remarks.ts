@@ -34,6 +34,8 @@ export interface Review {
   readonly read?: Result['read'];
   /** Set if it represents a task that failed permanently. With `hasCheck`, that task left a check in progress. */
   readonly isDead?: true;
+  /** Of such a task: the login of the person who cancelled it. */
+  readonly cancelledBy?: string;
   /** Whether its task wrote a check. */
   readonly hasCheck?: boolean;
 }

@@ -1,6 +1,6 @@
 import type { EffectKey } from '../../../../protocols/effects/effects.ts';
 import { buildSlotId, type EventId } from '../../../../protocols/ids.ts';
-import type { EffectRecord, MeshRecord } from '../../../../protocols/records/record.ts';
+import type { MeshRecord } from '../../../../protocols/records/record.ts';
 import { type Tables, tableKey } from '../../../ports/store/tables.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
 
@@ -27,7 +27,7 @@ export interface WrittenCheck {
 
 const CONTEXT = 'context=';
 const VOLATILE = 'volatile';
-/** compat: 78c75dc7 expects it last. */
+/** compat: 78c75dc7 updates the summary when it finds this last. */
 const REFRESHED = 'refreshed';
 
 export function encodeWrittenCheck({ inputs, is, body, at, context, isVolatile, isRefreshed }: WrittenCheck): string {
@@ -35,16 +35,11 @@ export function encodeWrittenCheck({ inputs, is, body, at, context, isVolatile, 
   return [inputs, is, body, at, ...extras.filter(Boolean)].join(' ');
 }
 
-export function decodeWrittenCheck(says: string): WrittenCheck {
+function decodeWrittenCheck(says: string): WrittenCheck {
   const [inputs = '', is = '', body = '', at = '0', ...extras] = says.split(' ');
   const context = extras.find((each) => each.startsWith(CONTEXT))?.slice(CONTEXT.length);
   const flags = { isVolatile: extras.includes(VOLATILE), isRefreshed: extras.includes(REFRESHED) };
   return { inputs, is, body, at: Number(at), context, ...flags };
-}
-
-/** Whether a check was rewritten because people resolved threads without an event. The summary must follow. */
-export function isRefreshedCheck(record: MeshRecord): record is EffectRecord {
-  return decodeRecord(record)?.isRefreshed === true;
 }
 
 /** compat: 78c75dc7 passes a check without evidence, and knows no overrides. */
