@@ -67,7 +67,7 @@ export function reviewsSuite(lab: ForgeLab): void {
     for (const node of [lab, lab.peer])
       await node.effects['resolved-thread'].create(at, MARKER, { thread: first?.id }, SIGNAL);
     assert.deepEqual(await threads.ours(at, SIGNAL), [
-      { ...first, isResolved: true },
+      { ...first, isResolved: true, isResolvedByUs: true },
       { ...second, isAnswered: true },
     ]);
   });
@@ -96,7 +96,7 @@ export function reviewsSuite(lab: ForgeLab): void {
     await effects['resolved-thread'].create(at, MARKER, { thread: thread?.id }, SIGNAL);
     assert.equal(await note(lab, 'Second.'), 'created');
     assert.match((await readBodies())[1] ?? '', /two\n```\n\n<!--.*\n\nSecond\.\n\n<!--.*\n\n<sub>high/);
-    assert.deepEqual(await threads.ours(at, SIGNAL), [{ ...thread, isResolved: true }]);
+    assert.deepEqual(await threads.ours(at, SIGNAL), [{ ...thread, isResolved: true, isResolvedByUs: true }]);
   });
 
   test('reviews / a remark on a line that does not exist moves into the text, which can be rewritten', async () => {
