@@ -75,7 +75,7 @@ test('incomplete reviews / a refused key: the pull request says so, and is revie
     summary(number),
     /^### Not reviewed\n\n.*The review is incomplete.*\n\n> .*Code review.*because the model was not available\. The review will be/,
   );
-  assert.match(await why(number), /Code review: not reviewed, because the model was not available/);
+  assert.match(await why(number), /Code review: the model was not available; the review will be retried/);
   assert.doesNotMatch(JSON.stringify([github.comments, github.checks]), /credit/);
   state.habit = () => undefined;
   await mesh.pass(2 * MINUTE);
@@ -122,7 +122,10 @@ test('incomplete reviews / a retry repeats the review that a comment asked for, 
 test('incomplete reviews / a general that no comment can ask again holds up nothing once it is given up', async () => {
   const habit: Habit = ({ general }) => (general === 'deployment-general' ? contextOverflowError(about) : undefined);
   const { open, check } = await office(habit, { kinds: ['check-run'] });
-  assert.equal(check(await open({ 'src/cart.ts': filler('cart', 2) }), 'mindmesh'), 'success: Reviewed: no open findings');
+  assert.equal(
+    check(await open({ 'src/cart.ts': filler('cart', 2) }), 'mindmesh'),
+    'success: Reviewed: no open findings',
+  );
 });
 
 for (const sign of ['another review succeeds', 'its node starts again'] as const) {

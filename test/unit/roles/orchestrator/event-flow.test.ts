@@ -31,7 +31,7 @@ async function reading() {
   const clusterView: ClusterView = Object(view);
   const read = Promise.withResolvers<{ asks: [] }>();
   const reviews = Object({ load: () => read.promise });
-  const planner: Planner = Object({});
+  const planner: Planner = Object({ needsOf: () => undefined });
   const events = new OpenEvents(stored);
   const parts = { ...stored, runtime, meter, events, scheduler, clusterView, planner, reviews };
   const deadlines = { deadlineMs: 60_000, waitingDeadlineMs: 60_000 };
