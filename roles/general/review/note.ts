@@ -57,8 +57,7 @@ export async function buildReviewResult(
     head,
     base,
     paths,
-    otherFiles:
-      analysis.incomplete === undefined && analysis.read !== 'nothing' ? await countOtherFiles(toolContext) : undefined,
+    otherFiles: hasListedFiles(analysis) ? await countOtherFiles(toolContext) : undefined,
     ...(carried.length > 0 && { carried }),
     least: minSeverityOf(step),
     onLines: allowedOutput(trust, 'review') === 'review' || isOwnWork(task.event, parts.tables),
@@ -67,6 +66,11 @@ export async function buildReviewResult(
     unread,
   };
   return { answer, review };
+}
+
+/** The list is then cached, so counting its files costs no request. */
+function hasListedFiles({ incomplete, read, passed }: Analysis): boolean {
+  return incomplete === undefined && (read !== 'nothing' || passed !== undefined);
 }
 
 /** Reviewers speak through their findings, and other generals may only set labels. */

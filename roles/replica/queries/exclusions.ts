@@ -70,8 +70,9 @@ function isSkippedBySetting({ state, cause }: GeneralProgress): boolean {
 }
 
 /** compat: 78c75dc7 does not count the excluded files. */
-function mayHaveOmittedFiles({ state, end }: GeneralProgress): boolean {
-  return state === 'reviewed' && end?.paths !== undefined && end.otherFiles?.excluded !== 0;
+function mayHaveOmittedFiles({ state, end, read, passed }: GeneralProgress): boolean {
+  const hasSeenFiles = state === 'reviewed' && (read !== 'nothing' || passed !== undefined);
+  return hasSeenFiles && end?.paths !== undefined && end.otherFiles?.excluded !== 0;
 }
 
 /** For the two settings that depend on the commits, which are not read again. */
