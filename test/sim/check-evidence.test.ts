@@ -52,7 +52,7 @@ for (const [how, isLost, ms] of [
   ['no webhook', true, ROUND_MS],
 ] as const) {
   test(`evidence / files that the settings no longer exclude are reviewed after ${how}`, async () => {
-    const { mesh, github, check, checkAt, reconciled } = await openReviewDesk();
+    const { mesh, github, check, checkAt, reconciled, reviewers } = await openReviewDesk();
     github.settings = 'reviews:\n  paths: "!lib/**"\n';
     const changes: readonly Record<string, string>[] = [
       { ...CLEAN, 'lib/a.ts': flaw('a'), 'package-lock.json': '{}\n' },
@@ -65,13 +65,11 @@ for (const [how, isLost, ms] of [
     await mesh.pass(ROUND_MS);
     assert.deepEqual([[partly, wholly, unaffected].map(check), reconciled()], [['success', 'success', 'success'], []]);
     assert.match(checkAt(github.stateOf(partly).head)?.summary ?? '', /Not read: 1 file excluded .* and 1 generated/);
-    const before = mesh.records.length;
     mesh.weather = isLost ? LOST : undefined;
     github.pushSettings('ada', 'reviews:\n  paths: "!docs/**"\n');
     await mesh.pass(ms);
     assert.deepEqual([partly, wholly, unaffected].map(check), ['failure', 'failure', 'success']);
-    const subjects = mesh.records.slice(before).flatMap((each) => (each.type === 'event' ? each.event.subject : []));
-    assert.ok(!subjects.some((subject) => subject.endsWith(`#${unaffected}`)));
+    assert.deepEqual(reviewers(unaffected), REVIEWERS, 'it is not reviewed again');
   });
 }
 
@@ -173,3 +171,23 @@ for (const [what, isKnown] of [
     assert.equal(desk.check(number), 'pending');
   });
 }
+
+test('evidence / with a person’s token, a thread that they resolve is dismissed, and one that the mesh resolves is not', async () => {
+  const desk = await openReviewDesk({ keepMs: HOUR_MS });
+  const { mesh, github, check } = desk;
+  const [resolved = 0, fixed = 0] = ['resolved', 'fixed'].map((branch) =>
+    github.openPull('ada', { branch, files: FLAWED }),
+  );
+  const { head } = github.stateOf(fixed);
+  await mesh.pass(SOON_MS);
+  for (const thread of github.threadsOf(resolved)) github.setResolved(thread, BOT, true);
+  for (const next of [CLEAN, head]) {
+    github.push(fixed, next);
+    await mesh.pass(ROUND_MS);
+  }
+  await expire(desk);
+  for (const number of [resolved, fixed]) github.label(number, 'ada', 'ready');
+  await mesh.pass(SOON_MS);
+  assert.deepEqual([resolved, fixed].map(check), ['success', 'failure']);
+  assert.match(titleOf(desk, resolved), new RegExp(`1 serious finding dismissed by ${BOT}$`));
+});

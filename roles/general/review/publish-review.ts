@@ -22,6 +22,7 @@ import { selectAdvice } from './advice.ts';
 import { checkNewFindings, type RecordedCheckParts } from './check/recorded-check.ts';
 import { correctChecks } from './corrected-checks.ts';
 import { loadRemarks } from './current-remarks.ts';
+import { attributeOwnResolutions } from './dismissals/shared-account.ts';
 import { formatLiftedRequest } from './dismissals/summary-text.ts';
 import { findReviewGaps, isFullyRead, selectReviewsForHead } from './gaps.ts';
 import { SUMMARY_SLOT } from './history.ts';
@@ -98,7 +99,11 @@ export async function publishReview(
     settings: { reviews: settings },
     lacksExclusions,
   } = await loadSettingsWithProblems(settingsSource);
-  const published = await readPublished(at, event, parts.threads, signal);
+  const atForge = await readPublished(at, event, parts.threads, signal);
+  // A command keeps no records between runs, so it cannot know what it resolved itself.
+  const published = options.isStandalone
+    ? atForge
+    : await attributeOwnResolutions(atForge, { ...at, subject, recorded: unchecked }, parts);
   const { threads } = published;
   const locate = (found: readonly Remark[]) => {
     // A check that failed at an earlier commit says nothing about this one.

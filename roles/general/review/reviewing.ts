@@ -13,6 +13,7 @@ import { loadReviewScope } from '../diff/scope.ts';
 import { fenceUntrusted } from '../prompts/fence.ts';
 import { isAboutOpenPull } from '../prompts/subject.ts';
 import { selectAdvice } from './advice.ts';
+import { attributeOwnResolutions } from './dismissals/shared-account.ts';
 import { type EarlierRemark, EarlierRemarkSchema, isOwnOpen, toEarlierRemarks } from './earlier-remarks.ts';
 import { trackFileChanges } from './follow-file.ts';
 import { isFullyRead } from './gaps.ts';
@@ -160,7 +161,9 @@ async function withEarlierRemarks(
   { task, toolContext, manifest, parts }: StepContext,
 ): Promise<ReviewStart> {
   const { event, general } = task;
-  const published = await readPublished(issueRef, event, parts.threads, toolContext.signal, toolContext.share);
+  const read = await readPublished(issueRef, event, parts.threads, toolContext.signal, toolContext.share);
+  const pull = { subject: event.subject, repository: issueRef.repository, recorded: { reviews, verdicts } };
+  const published = await attributeOwnResolutions(read, pull, parts);
   const titles = new Map([[general.name, manifest.title]]);
   const remarks = collectAllRemarks(reviews, published, {
     head: planned.head,

@@ -9,6 +9,7 @@ import { selectAdvice } from '../advice.ts';
 import { MIN_CHECK_TIMEOUT_MS } from '../check/check-findings.ts';
 import { computeCheckDeadline } from '../check/recorded-check.ts';
 import { type CurrentRemarks, loadRemarks } from '../current-remarks.ts';
+import { attributeOwnResolutions } from '../dismissals/shared-account.ts';
 import { selectReviewsForHead } from '../gaps.ts';
 import { planReview, type RemarkAtForge } from '../plan.ts';
 import { withForgeState } from '../posted-comments.ts';
@@ -60,7 +61,8 @@ export async function loadOpenFindings(
   const isClean = isNew && recorded.written.length === 0 && collectRemarks(recorded.reviews).length === 0;
   // After the first review, `readPublished` also reads the summary, which has the remarks whose records expired.
   const about = isNew ? recorded.event : ({ ...event, subject, kind: 'pr_updated' } as const);
-  const published: PublishedState = isClean ? { threads: [] } : await readPublished(at, about, parts.threads, signal);
+  const read = isClean ? { threads: [] } : await readPublished(at, about, parts.threads, signal);
+  const published = await attributeOwnResolutions(read, { ...at, subject, recorded }, parts);
   const isUnreadable = published.isIncomplete === true && !(await hasAllRecords(subject, parts));
   const eventId = recorded.event?.id ?? review.events[0]?.eventId ?? event.id;
   const current = await loadRemarks({ subject, eventId, head, recorded, published }, parts);
