@@ -138,7 +138,7 @@ test('verdict / names who dismissed each serious finding, also in the title', ()
   assert.equal(title, 'Reviewed: no open findings; 2 serious findings dismissed by ada, bob');
   assert.match(
     summary,
-    /F-aaaaaa: dismissed by ada with an override\n- F-bbbbbb: dismissed by bob by resolving its thread\n\n/,
+    /F-aaaaaa: dismissed by ada with an override\n- F-bbbbbb: dismissed by bob with a resolved thread\n\n/,
   );
 });
 
