@@ -122,6 +122,8 @@ export type ReviewNode = Awaited<ReturnType<typeof reviewNode>>;
 
 export interface Said extends ReviewFields {
   readonly findings?: readonly Finding[];
+  /** Wall-clock time of the result, where its order among people's decisions matters. */
+  readonly at?: number;
 }
 
 /** Records the `number`-th event of the pull request, assigned to these generals. */
@@ -149,13 +151,13 @@ export async function says(
   { replica }: ReviewNode,
   number: number,
   name: string,
-  { findings = [FAULT], ...fields }: Said = {},
+  { findings = [FAULT], at, ...fields }: Said = {},
   isLast = false,
 ): Promise<void> {
   const { general, slot, engine, model, answer, note: review, incomplete, degraded } = reviewOf(name, findings, fields);
   const { result, ...done } = doneRecord(number, { slot });
   const usage = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
   const said = { ...result, general, engine, model, answer, usage, review, incomplete, degraded };
-  await replica.append({ ...done, result: said });
+  await replica.append({ ...done, at: at ?? done.at, result: said });
   if (isLast) await replica.append(settledRecord(number));
 }

@@ -259,6 +259,27 @@ test('reconciliation / a draft whose skip has expired is reviewed once it is rea
   assert.deepEqual(reviewers(number), REVIEWERS);
 });
 
+test('reconciliation / an old pull request that gets another base or head without a webhook is reviewed', async () => {
+  const { mesh, github, check, reviewers } = await openReviewDesk({ keepMs: HOUR_MS / 2 });
+  const [retargeted = 0, pushed = 0, labelled = 0] = ['retargeted', 'pushed', 'labelled'].map((branch) =>
+    github.openPull('ada', { branch, files: CLEAN }),
+  );
+  for (let round = 0; round < 3; round++) {
+    await mesh.pass(HOUR_MS / 4);
+    github.tellOfRepository('repository edited', { round });
+  }
+  mesh.weather = LOST;
+  github.retarget(retargeted, 'ada', 'release');
+  github.push(pushed, FLAWED);
+  github.label(labelled, 'ada', 'stale');
+  await mesh.pass(ROUND_MS);
+  assert.deepEqual(
+    [retargeted, labelled].map((number) => reviewers(number).length / REVIEWERS.length),
+    [2, 1],
+  );
+  assert.deepEqual([retargeted, pushed].map(check), ['success', 'failure']);
+});
+
 test('reconciliation / an upgrade with 300 old open pull requests reviews none of them', async () => {
   const names = NODES.map(({ name }) => name);
   const { mesh, github, check, reviewers, reconciled } = await openReviewDesk({ older: names });

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { sharedKey } from '../../../../protocols/effects/effects.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { NODE_LEVEL } from '../../../../protocols/presence.ts';
 import { PERMISSION_ASKED } from '../../../../protocols/repositories/permission.ts';
-import { OVERRIDE_WAIT_MS, type OverrideLookup } from '../../../../protocols/work/override.ts';
+import { OVERRIDE_WAIT_MS, type OverrideFacts, type OverrideLookup } from '../../../../protocols/work/override.ts';
 import { AwaitedPermissions } from '../../../../roles/orchestrator/awaited-permissions.ts';
 import { PeopleCommands } from '../../../../roles/orchestrator/people.ts';
 import { Permissions } from '../../../../roles/people/permissions.ts';
@@ -12,8 +13,9 @@ import type { Journal } from '../../../../roles/ports/store/journal.ts';
 import { listOverrideRefusals } from '../../../../roles/replica/queries/override-lookups.ts';
 import { listOverrides } from '../../../../roles/replica/queries/overrides.ts';
 import { buildPermissionRecord } from '../../../../roles/replica/queries/permissions.ts';
+import { pullRequestEvent } from '../../../fakes/events.ts';
 import { memberOf } from '../../../fakes/members.ts';
-import { AT, eventRecord } from '../../../fakes/records.ts';
+import { AT, effectRecord, eventRecord } from '../../../fakes/records.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';
 import { replyEvent } from '../../../fakes/replies.ts';
 
@@ -44,6 +46,45 @@ for (const [name, answer, approvers, expected] of CASES) {
     for (const record of [...records, ...records]) await journal.append(record);
     const refusals = listOverrideRefusals(EVENT.id, tables).map(({ code }) => code);
     assert.deepEqual([...listOverrides(EVENT.subject, tables).map(() => 'overridden'), ...refusals], [expected]);
+  });
+}
+
+const WITHOUT_HASH = replyEvent('/mindmesh override hotfix', { authorassociation: 'OWNER' });
+const WRITTEN_AT = Date.parse(WITHOUT_HASH.time);
+const [EARLY, MIDDLE, LATE] = [WRITTEN_AT - 30_000, WRITTEN_AT - 20_000, WRITTEN_AT - 10_000];
+
+const CHECKS: readonly (readonly [string, checkedAt: number, Partial<OverrideFacts>, string])[] = [
+  ['before the comment', MIDDLE, {}, 'overridden'],
+  ['in the second of the comment', WRITTEN_AT, {}, 'unchecked-head'],
+  ['before a force push', MIDDLE, { forcePushedAt: LATE }, 'unchecked-head'],
+  ['before a change of base', MIDDLE, { baseChangedAt: LATE }, 'unchecked-head'],
+  [
+    'between a force push and a change of base',
+    MIDDLE,
+    { forcePushedAt: EARLY, baseChangedAt: LATE },
+    'unchecked-head',
+  ],
+  [
+    'between a change of base and a force push',
+    MIDDLE,
+    { baseChangedAt: EARLY, forcePushedAt: LATE },
+    'unchecked-head',
+  ],
+  ['after a force push and a change of base', LATE, { forcePushedAt: EARLY, baseChangedAt: MIDDLE }, 'overridden'],
+];
+for (const [name, at, rewrites, expected] of CHECKS) {
+  test(`orchestrator / override / without a hash, with a check from ${name}, is ${expected}`, async () => {
+    const { replica: journal, disk: tables } = await startedNode('me');
+    const { actor: login, repository, id, subject } = WITHOUT_HASH;
+    const { data } = pullRequestEvent({ head: { ref: 'work', sha: facts.head } });
+    await journal.append(eventRecord(2, {}, { data, time: new Date(EARLY).toISOString() }));
+    await journal.append(effectRecord(2, { at, kind: 'check-run', key: sharedKey(repository, `check ${facts.head}`) }));
+    const lookup = { login, repository, permission: 'write', facts: { ...facts, ...rewrites } } as const;
+    await journal.append(buildPermissionRecord(WITHOUT_HASH, 'override', lookup, AT));
+    const people = new PeopleCommands({}, { journal, tables });
+    for (const record of await people.buildRecords(WITHOUT_HASH, AT)) await journal.append(record);
+    const refusals = listOverrideRefusals(id, tables).map(({ code }) => code);
+    assert.deepEqual([...listOverrides(subject, tables).map(() => 'overridden'), ...refusals], [expected]);
   });
 }
 

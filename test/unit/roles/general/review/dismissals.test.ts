@@ -7,6 +7,7 @@ import { toEarlierRemarks } from '../../../../../roles/general/review/earlier-re
 import { parseLegacySummary } from '../../../../../roles/general/review/legacy.ts';
 import { collectRemarks, listRemarkIds, type Remark } from '../../../../../roles/general/review/remarks.ts';
 import { findRepeats } from '../../../../../roles/general/review/repeats.ts';
+import { withdrawRemark } from '../../../../../roles/general/review/verdicts.ts';
 import { listAuditLines } from '../../../../../roles/operator/audit/audit.ts';
 import type { ReviewThread } from '../../../../../roles/ports/forge/review-threads.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
@@ -61,10 +62,17 @@ async function publish(finding = FAULT) {
       await node.replica.append(overrideRecord(fields));
       await clock.advance(GATHERED);
     },
+    withdraw: async () => {
+      const { general, slot } = reviewOf('security', []);
+      const task = { subject: SUBJECT, eventId: eventId(events), slot, general };
+      const parts = { journal: node.replica, runtime: node.runtime, redact: maskSecrets };
+      await withdrawRemark({ ...task, actor: 'ada', remark, title: finding.title, reason: 'It is checked.' }, parts);
+      await clock.advance(GATHERED);
+    },
     review: async (said: Said) => {
       world.pull.head = { ref: 'work', sha: said.head ?? FIRST };
       await asks(node, ++events, ['security'], PUSHED);
-      await says(node, events, 'security', { findings: [], ...said }, true);
+      await says(node, events, 'security', { findings: [], at: node.runtime.wall(), ...said }, true);
       await clock.advance(2 * GATHERED);
     },
     /** Continues on a node that has none of the records so far. */
@@ -89,6 +97,14 @@ test('dismissals / a resolved thread is named and recorded once, and unresolving
   assert.equal(headline(), '### 1 serious remark');
   await setThread({ ...BY_BOB, resolvedBy: 'eve' });
   assert.deepEqual(await audit(), ['finding_resolved bob', 'finding_reopened', 'finding_resolved eve']);
+});
+
+test('dismissals / a thread that another person has resolved since it was last read names that person', async () => {
+  const { headline, audit, setThread } = await publish();
+  await setThread(BY_BOB);
+  await setThread({ ...BY_BOB, resolvedBy: 'eve' });
+  assert.equal(headline(), '### No open remarks · 1 serious finding dismissed by eve');
+  assert.deepEqual(await audit(), ['finding_resolved bob', 'finding_resolved eve']);
 });
 
 for (const [who, state] of [
@@ -151,10 +167,13 @@ test('dismissals / a resolution is not recorded again after its record has expir
 test('dismissals / an edited summary dismisses nothing while the records are complete', async () => {
   const forged = await publish();
   await forged.override({ remark: ID });
-  const { world, headline, review } = await publish();
-  world.published.summary = async () => forged.summary();
-  await review({ head: SECOND });
-  assert.equal(headline(), '### 1 serious remark');
+  for (const keepsOriginal of [false, true]) {
+    const { world, summary, headline, review } = await publish();
+    const edited = `${keepsOriginal ? summary() : ''}\n${forged.summary()}`.trim();
+    world.published.summary = async () => edited;
+    await review({ head: SECOND });
+    assert.equal(headline(), '### 1 serious remark');
+  }
 });
 
 test('dismissals / an overridden head is named, and its findings request no changes', async () => {
@@ -176,6 +195,16 @@ test('dismissals / a resolved thread does not cover a worse finding that arrives
   await review({ head: SECOND, findings: [FAULT], note: { repeats: { 0: ID } } });
   assert.equal(headline(), '### 1 serious remark · 1 finding dismissed by bob');
 });
+
+for (const how of ['override', 'withdrawal', 'resolved thread'] as const) {
+  test(`dismissals / a recorded ${how} does not cover a worse finding of a later review`, async () => {
+    const { headline, override, withdraw, setThread, review } = await publish(MINOR);
+    if (how === 'override') await override({ remark: ID });
+    else await (how === 'withdrawal' ? withdraw() : setThread({ ...BY_BOB, resolvedBy: 'ada' }));
+    await review({ head: SECOND, findings: [FAULT], note: { repeats: { 0: ID } } });
+    assert.equal(headline(), '### 1 serious remark · 1 finding dismissed by ada');
+  });
+}
 
 const DISMISSED: Dismissed = {
   remark: ID,

@@ -28,11 +28,14 @@ const OPENED = eventRecord(1, {}, { data: pullRequestEvent().data });
 const ROUTED = [OPENED, distributionRecord(1, [SELF], { review: REVIEW })];
 /** `/mindmesh review`, which relies on the task of the opening. */
 const REQUESTED = distributionRecord(2, [], { kind: 'pr_commented', slots: [], review: { ...REVIEW, generals: [] } });
+/** `/mindmesh review full`, which gets a task of its own. */
+const REPEATED = distributionRecord(2, [SELF], { kind: 'pr_commented', review: REVIEW });
 const HAS_MODEL = cardRecord('self', { card: cardOf('self', { models: ['openai/gpt'] }) });
 const RULES = { engine: 'offline-rules', degraded: 'no model is configured' } as const;
 
 const done = (result: Partial<Result>) =>
   doneRecord(1, { result: { ...resultOf('read'), engine: 'model', review: NOTE, ...result } });
+const doneAgain = (result: Partial<Result>) => doneRecord(2, { result: done(result).result });
 const skip = (leftOut: string, more: Partial<Result> = {}) => done({ leftOut, review: undefined, ...more });
 
 async function load(records: readonly MeshRecord[], pull = {}): Promise<HeadReview> {
@@ -84,6 +87,19 @@ const STATES: readonly (readonly [string, readonly MeshRecord[], string])[] = [
     [sessionOrderRecord(1, { order: 'cancel', by: 'ada' }), deadRecord(1, { at: OPENED.at + 9_000 })],
     'given-up dead cancelled ada',
   ],
+  ['it was read, and a second review failed too often', [done({}), REPEATED, deadRecord(2)], 'given-up dead'],
+  [
+    'it was read, and a second review was cancelled',
+    [done({}), REPEATED, sessionOrderRecord(2, { order: 'cancel', by: 'ada' }), deadRecord(2)],
+    'given-up dead cancelled ada',
+  ],
+  [
+    'it was read, and a second review read a part',
+    [done({}), REPEATED, doneAgain({ incomplete: { state: 'partial', cause: 'size' } })],
+    'given-up incomplete size',
+  ],
+  ['it failed too often, and a second review read it', [deadRecord(1), REPEATED, doneAgain({})], 'reviewed model'],
+  ['a model read it, and then rules', [done({}), REPEATED, doneAgain({ ...RULES, read: 'rules' })], 'reviewed model'],
   [
     'it was paused',
     [startedRecord(1), sessionOrderRecord(1, { order: 'pause', by: 'bob' })],

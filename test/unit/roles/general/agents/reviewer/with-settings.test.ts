@@ -162,3 +162,15 @@ test('general / settings / a change of excluded files alone is not reviewed', as
   assert.equal(model.requests.length, 0);
   assert.equal(result.leftOut, 'reviews.paths');
 });
+
+test('general / settings / a truncated list of excluded files does not exclude the change', async () => {
+  class Truncating extends MemoryForge {
+    override async changedFiles() {
+      return { items: [changed('docs/a.md')], cut: true };
+    }
+  }
+  const forge = new Truncating({ files: { '.mindmesh.yaml': 'reviews:\n  paths: src/**' } });
+  const { result } = await reviewed({ forge });
+  assert.equal(result.leftOut, undefined);
+  assert.notEqual(result.incomplete, undefined);
+});
