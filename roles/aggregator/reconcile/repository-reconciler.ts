@@ -249,11 +249,15 @@ export class RepositoryReconciler {
     const normalized = NORMALIZERS[feed.source](name, id, payload, options);
     if (normalized.status !== 'event' || tables.get('ids', id) !== undefined) return;
     const { data, ...envelope } = withKnownName(normalized.event, tables);
-    // `reviews.pauseAfterCommits` does not apply to the first review of a pull request.
+    // `reviews.pauseAfterCommits` does not apply to the first review. compat: 78c75dc7 needs `commits` omitted.
     const pullRequest = data.pullRequest && { ...data.pullRequest, ...(isFirst && { commits: undefined }) };
     // The forge has just been read, so this is newer than any event before it.
     const time = new Date(Math.max(Date.parse(envelope.time), row?.time ?? 0)).toISOString();
-    const described = { ...envelope, time, data: { ...data, pullRequest, facts: { ...data.facts, reconciled: true } } };
+    const described = {
+      ...envelope,
+      time,
+      data: { ...data, pullRequest, facts: { ...data.facts, reconciled: true, ...(isFirst && { firstReview: true }) } },
+    };
     // The event of the task may have expired.
     const event = task === undefined ? described : createRetryEvent({ ...described, id: task.eventId }, task);
     await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });

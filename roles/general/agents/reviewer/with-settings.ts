@@ -54,7 +54,7 @@ async function findExclusion(reviews: ReviewSettings, step: StepContext): Promis
 
 /** A draft may have been marked as ready, or a label removed, while the task was queued. */
 async function findCurrentExclusion(reviews: ReviewSettings, step: StepContext): Promise<ReviewExclusion | undefined> {
-  const pull = await loadReviewedPull(step);
+  const pull = await loadReviewedPull(reviews, step);
   const exclusion = findReviewExclusion(reviews, pull);
   const { forge, signal } = step.toolContext;
   const issueRef = toIssueRef(step.toolContext);
@@ -75,7 +75,7 @@ function isExplicitlyRequested({ task: { event }, parts }: StepContext): boolean
 }
 
 /** For a comment event, fetches the pull request from the forge, because the event carries few of its fields. */
-async function loadReviewedPull({ task, toolContext }: StepContext): Promise<ReviewedPull> {
+async function loadReviewedPull(reviews: ReviewSettings, { task, toolContext }: StepContext): Promise<ReviewedPull> {
   const { data } = task.event;
   const issueRef = toIssueRef(toolContext);
   if (data.pullRequest === undefined && issueRef !== undefined && toolContext.forge !== undefined) {
@@ -83,7 +83,13 @@ async function loadReviewedPull({ task, toolContext }: StepContext): Promise<Rev
     return { ...pull, base: pull.base.ref };
   }
   const { draft = false, base, author = '', labels = [], commits } = data.pullRequest ?? {};
-  return { draft, base: base?.ref ?? '', author, labels, ...(isNewHead(task.event) && { commits }) };
+  const pull = { draft, base: base?.ref ?? '', author, labels };
+  if (!isNewHead(task.event) || data.facts?.firstReview === true || reviews.pauseAfterCommits === 0) return pull;
+  // Gitea does not report the number of commits.
+  const { forge, signal } = toolContext;
+  const listed =
+    commits === undefined && issueRef ? await unlessRefused(forge?.commits(issueRef, signal), signal) : undefined;
+  return { ...pull, commits: commits ?? listed?.items.length };
 }
 
 function toSkippedAnalysis({ setting, because }: ReviewExclusion, { paths }: ReviewSettings): Analysis {

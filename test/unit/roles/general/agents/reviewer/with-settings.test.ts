@@ -174,3 +174,22 @@ test('general / settings / a truncated list of excluded files does not exclude t
   assert.equal(result.leftOut, undefined);
   assert.notEqual(result.incomplete, undefined);
 });
+
+test('general / settings / the commits are counted if the event of a push does not report them', async () => {
+  const { data } = pullRequestEvent({ commits: undefined });
+  const leftOutOf = async (count: number, facts = {}) => {
+    const forge = new MemoryForge({ files: { '.mindmesh.yaml': 'reviews:\n  pauseAfterCommits: 2' } });
+    const items = Array.from({ length: count }, (_, i) => ({ sha: `${i}`, message: '', author: 'ada' }));
+    Object.assign(forge, { commits: async () => ({ items, cut: false }) });
+    const event = meshEvent({
+      kind: 'pr_updated',
+      type: 'com.github.pull_request.synchronize',
+      data: { ...data, facts },
+    });
+    return (await reviewed({ forge, event })).result.leftOut;
+  };
+  assert.deepEqual(
+    [await leftOutOf(2), await leftOutOf(3), await leftOutOf(3, { firstReview: true })],
+    [undefined, 'reviews.pauseAfterCommits', undefined],
+  );
+});
