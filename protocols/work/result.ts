@@ -84,8 +84,10 @@ const ReviewNoteSchema = z.object({
   base: z.object({ ref: z.string(), sha: z.string() }).optional(),
   /** Digest of `reviews.paths`, if the repository sets it. */
   paths: z.string().optional(),
-  /** Changed files that reviews do not read: those outside `reviews.paths`, and generated, vendored or binary ones. */
-  otherFiles: z.object({ excluded: z.int().nonnegative(), skipped: z.int().nonnegative() }).optional(),
+  /** Changed files that reviews do not read: outside `reviews.paths`, and generated, vendored or binary; `of` all. */
+  otherFiles: z
+    .object({ excluded: z.int().nonnegative(), skipped: z.int().nonnegative(), of: z.int().nonnegative() })
+    .optional(),
   /** Ids of the general's serious remarks from earlier commits that are still open. They outlive those reviews. */
   carried: z.array(z.string()).optional(),
   /** Minimum severity of the findings that are published. */

@@ -18,7 +18,7 @@ export async function countOtherFiles(toolContext: ToolContext): Promise<ReviewN
   const reviewed = all?.cut === false && (await unlessRefused(filterReviewedFiles(all.items, toolContext), signal));
   if (all === undefined || !reviewed) return undefined;
   const skipped = reviewed.filter((file) => findSkipReason(file) !== undefined).length;
-  return { excluded: all.items.length - reviewed.length, skipped };
+  return { excluded: all.items.length - reviewed.length, skipped, of: all.items.length };
 }
 
 async function listFiles(toolContext: ToolContext, forge: Forge): Promise<Listing<ChangedFile>> {

@@ -288,7 +288,7 @@ export const ROWS = {
         passed: z.string().optional(),
         /** Digest of the `reviews.paths` that applied. */
         paths: z.string().optional(),
-        otherFiles: z.object({ excluded: count, skipped: count }).optional(),
+        otherFiles: z.object({ excluded: count, skipped: count, of: count }).optional(),
         /** Who cancelled the task. */
         by: z.string().optional(),
       }),

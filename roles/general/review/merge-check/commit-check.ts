@@ -67,7 +67,7 @@ export async function updateCommitCheck(
   const activeAt = Math.max(
     ...open.flatMap(({ events, override }) => [...events, ...(override ? [override] : [])].map(({ at }) => at)),
   );
-  if (!isMergedEarly && activeAt < since) return undefined;
+  if (last === undefined && activeAt < since) return undefined;
   const event = queued?.event ?? (await loadFirstEvent(eventIds, parts));
   if (event === undefined) return undefined;
   const current = withCurrentName(event, tables);
@@ -82,7 +82,11 @@ export async function updateCommitCheck(
   const judged = isMergedEarly ? merged : await judgeCommit(reviews, judging, parts);
   if (judged === undefined) return undefined;
   const { is } = judged.verdict;
-  const anchor = await loadSummaryAnchor(`${getSubjectRepository(subject)}#${judged.pull}`, parts);
+  // The summary may be about an earlier commit, while the reply to an override is on the pull request.
+  const isOverridden = judged.verdict.because === 'overridden';
+  const anchor = isOverridden
+    ? undefined
+    : await loadSummaryAnchor(`${getSubjectRepository(subject)}#${judged.pull}`, parts);
   const check = { ...buildCheck(judged, pull.head, open), anchor };
   const body = computeDigest([JSON.stringify(check)], 12);
   if (isChanged || last?.body !== body) {

@@ -7,7 +7,7 @@ import type { CurrentPull } from '../../../replica/queries/general-review.ts';
 import { getHeadOverride, type Override } from '../../../replica/queries/overrides.ts';
 import { type HeadReview, loadHeadReview, type ReviewStateParts } from '../../../replica/queries/review-state.ts';
 import { loadDecidedEventIds } from '../../../replica/queries/subject-events.ts';
-import { getSubjectNumber, getSubjectRepository } from '../../../replica/tables/pulls.ts';
+import { getSubjectNumber, getSubjectRepository, pullCommitKey } from '../../../replica/tables/pulls.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
 import type { PublishReviewParts } from '../publish-review.ts';
 import { loadOpenFindings } from './open-findings.ts';
@@ -65,7 +65,12 @@ export async function loadCommitReviews(
       ...[...review.events, ...(override ? [override] : [])].map(({ eventId, at }): [string, number] => [eventId, at]),
     );
     others.push(...(await loadDecidedEventIds(each, tables)));
-    if (current.isOpen && (override || review.state.reason !== 'not-requested')) open.push({ ...review, override });
+    // The result for its former base must not stay on the commit.
+    const hadOtherBase = keys.some(
+      ([key]) => key.startsWith(pullCommitKey(each, { ...pull, base: '' })) && key !== pullCommitKey(each, current),
+    );
+    if (current.isOpen && (override || hadOtherBase || review.state.reason !== 'not-requested'))
+      open.push({ ...review, override });
     if (!current.isOpen && review.generals.some(({ end }) => end?.isSerious)) closed.push(review);
   }
   const eventIds = new Set(events.sort((a, b) => b[1] - a[1]).map(([id]) => id as EventId));

@@ -51,18 +51,23 @@ export function describeDismissals(serious: readonly DismissedFinding[], hidden 
 
 /** @param readers the generals that read the change */
 export function describeCoverage(readers: readonly GeneralProgress[]) {
-  const { excluded = 0, skipped = 0 } = readers.find(({ end }) => end?.otherFiles)?.end?.otherFiles ?? {};
+  const { excluded = 0, skipped = 0, of = 0 } = readers.find(({ end }) => end?.otherFiles)?.end?.otherFiles ?? {};
   const others = [
-    ...(excluded > 0 ? [`${plural(excluded, 'file')} excluded by \`reviews.paths\``] : []),
+    ...(excluded > 0 ? [`${plural(excluded, 'file')} excluded by reviews.paths`] : []),
     ...(skipped > 0 ? [plural(skipped, 'generated, vendored or binary file')] : []),
-  ];
-  const unread = others.length === 0 ? '' : ` Not read: ${others.join(' and ')}.`;
-  return readers.some(({ read }) => read === 'model')
-    ? { label: 'Reviewed', text: `A model read every line to review.${unread}` }
-    : {
-        label: 'Checked by fixed rules only',
-        text: `No node has a model, so fixed rules checked the change.${unread}`,
-      };
+  ].join(' and ');
+  const isByModel = readers.some(({ read }) => read === 'model');
+  const who = isByModel
+    ? 'A model read every line to review.'
+    : 'No node has a model, so fixed rules checked the change.';
+  return {
+    label: isByModel ? 'Reviewed' : 'Checked by fixed rules only',
+    text: others === '' ? who : `${who} Not read: ${others}.`,
+    /** For the title, which is all that a commit status shows. */
+    unread: others === '' ? '' : `; ${excluded + skipped} of ${plural(of, 'file')} not read`,
+    /** Set if the change has no other files. */
+    only: of > 0 && excluded + skipped === of ? others : undefined,
+  };
 }
 
 export function listReviewers(generals: readonly GeneralProgress[]): string {

@@ -156,10 +156,12 @@ function findReason({ state, generals, exclusions }: ReviewEvidence, findings: O
 
 function passAsRead(readers: readonly GeneralProgress[], { remarks }: OpenFindings): Ruling {
   const defects = remarks.filter(({ isWish }) => !isWish);
-  const { label, text } = describeCoverage(readers);
+  const { label, text, unread, only } = describeCoverage(readers);
+  if (only !== undefined && defects.length === 0)
+    return exclude(`nothing was read, because the change has only ${only}`);
   const count = defects.length === 0 ? 'no open findings' : `${plural(defects.length, 'finding')} open, none serious`;
   const is = defects.some(({ severity }) => severity === 'medium') ? 'medium' : 'passed';
-  return { is, because: 'read', title: `${label}: ${count}`, advice: text };
+  return { is, because: 'read', title: `${label}: ${count}${unread}`, advice: text };
 }
 
 function exclude(reason: string): Ruling {

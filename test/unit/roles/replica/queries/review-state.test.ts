@@ -127,7 +127,9 @@ test('review state / a reply that no route sends to a reviewer does not exclude 
 
 const DIST = digestPaths(['!dist/**']);
 const readWithout = (excluded?: number) =>
-  done({ review: { ...NOTE, paths: DIST, otherFiles: excluded === undefined ? undefined : { excluded, skipped: 0 } } });
+  done({
+    review: { ...NOTE, paths: DIST, otherFiles: excluded === undefined ? undefined : { excluded, skipped: 0, of: 2 } },
+  });
 const UNROUTED = distributionRecord(1, [], {
   slots: [],
   review: { ...REVIEW, generals: [] },

@@ -168,3 +168,9 @@ for (const read of ['ours', 'summary'] as const) {
     }
   });
 }
+
+test('commit verdict / a head that was read on another base is pending, even if no review was requested', async () => {
+  const { review, judge } = await openRepository();
+  await review({});
+  assert.equal((await judge({ base: 'release' })).is, 'pending');
+});

@@ -152,7 +152,12 @@ test('verdict / names who overrode, cancelled or paused, and neutralises the rea
 });
 
 test('verdict / says who read the change, and counts the other files', () => {
-  const end = { otherFiles: { excluded: 2, skipped: 1 } } as GeneralProgress['end'];
+  const end = { otherFiles: { excluded: 2, skipped: 1, of: 4 } } as GeneralProgress['end'];
+  assert.equal(judge([{ ...READ, end }]).title, 'Reviewed: no open findings; 3 of 4 files not read');
+  const vendored = judge([
+    { ...READ, end: { otherFiles: { excluded: 0, skipped: 1, of: 1 } } as GeneralProgress['end'] },
+  ]);
+  assert.deepEqual([vendored.because, vendored.title.split(',')[0]], ['excluded', 'Skipped: nothing was read']);
   assert.match(
     judge([{ ...READ, end }]).advice,
     /model read .* 2 files excluded .* 1 generated, vendored or binary file\./,
