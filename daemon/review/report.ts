@@ -1,6 +1,6 @@
 import { plural } from '../../lib/plural.ts';
 import { sumBy } from '../../lib/sum.ts';
-import type { LocalGeneralReview, ReviewFinding, ReviewUsage, LocalReviewView } from '../../protocols/api/review.ts';
+import type { LocalGeneralReview, LocalReviewView, ReviewFinding, ReviewUsage } from '../../protocols/api/review.ts';
 import { describeAssumedContext } from '../../protocols/display/context-text.ts';
 import type { ErrorCode, MeshError } from '../../protocols/errors.ts';
 import { SEVERITIES } from '../../protocols/events/event-constants.ts';

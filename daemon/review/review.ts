@@ -2,7 +2,7 @@ import { tmpdir } from 'node:os';
 import { plural } from '../../lib/plural.ts';
 import { sumBy } from '../../lib/sum.ts';
 import { abortable } from '../../lib/timeout.ts';
-import type { LocalReviewProgress, ReviewRequest, LocalReviewView } from '../../protocols/api/review.ts';
+import type { LocalReviewProgress, LocalReviewView, ReviewRequest } from '../../protocols/api/review.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { parsePeerId } from '../../protocols/ids.ts';
 import type { AssumedContext } from '../../protocols/work/context-window.ts';

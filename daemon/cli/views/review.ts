@@ -1,5 +1,5 @@
 import { plural } from '../../../lib/plural.ts';
-import type { LocalGeneralReview, ReviewFinding, ReviewUsage, LocalReviewView } from '../../../protocols/api/review.ts';
+import type { LocalGeneralReview, LocalReviewView, ReviewFinding, ReviewUsage } from '../../../protocols/api/review.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { formatUsd } from '../../../protocols/work/cost.ts';
 import { formatUnreadFiles } from '../../../protocols/work/incomplete.ts';

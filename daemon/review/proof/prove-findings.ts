@@ -75,7 +75,12 @@ async function proveEach(remarks: readonly Remark[], workspaces: Workspaces, run
   }
 }
 
-async function prove(claim: Claim, pull: ForgePullRequest, step: ProofStep, report: LocalReviewProgress): Promise<Proof> {
+async function prove(
+  claim: Claim,
+  pull: ForgePullRequest,
+  step: ProofStep,
+  report: LocalReviewProgress,
+): Promise<Proof> {
   const { signal } = step.task;
   let state = createProofState(claim, { head: pull.head.sha, base: pull.base.sha });
   try {

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import type { LocalReviewProgress, ReviewRequest, LocalReviewView } from '../../../../protocols/api/review.ts';
+import type { LocalReviewProgress, LocalReviewView, ReviewRequest } from '../../../../protocols/api/review.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { CONFIG_FILE, loadClientConfig } from '../../../config/load.ts';
 import { type Args, getString, usageError } from '../../args.ts';

@@ -1,4 +1,4 @@
-import type { FindingProof, ReviewFinding, LocalReviewView } from '../../../../protocols/api/review.ts';
+import type { FindingProof, LocalReviewView, ReviewFinding } from '../../../../protocols/api/review.ts';
 import { PROOF_LABELS } from '../../../../protocols/display/proof-text.ts';
 import type { Severity } from '../../../../protocols/events/event.ts';
 import { computeDigest } from '../../../../protocols/ids.ts';
@@ -24,7 +24,10 @@ export interface Annotation {
 const FINGERPRINT_CHARS = 32;
 
 /** Tools reject or hide a finding without a changed file, so it is put on the first line of the main one. */
-export function toAnnotations({ findings, change }: Pick<LocalReviewView, 'findings' | 'change'>): readonly Annotation[] {
+export function toAnnotations({
+  findings,
+  change,
+}: Pick<LocalReviewView, 'findings' | 'change'>): readonly Annotation[] {
   const located = findings.map((finding) => locate(finding, change.mainPath ?? '.'));
   const alike = Map.groupBy(located.toSorted(byKindAndLine), ({ fingerprint }) => fingerprint);
   return located.map((each) => {

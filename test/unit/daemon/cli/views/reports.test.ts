@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { toReport } from '../../../../../daemon/cli/views/reports/reports.ts';
-import type { ReviewFinding, LocalReviewView } from '../../../../../protocols/api/review.ts';
+import type { LocalReviewView, ReviewFinding } from '../../../../../protocols/api/review.ts';
 import { computeDigest } from '../../../../../protocols/ids.ts';
 
 const RULE = 'code-review-general';

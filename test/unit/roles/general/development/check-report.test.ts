@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isMeshCheck, combineChecks, toCheckFindings } from '../../../../../roles/general/development/check-report.ts';
+import { combineChecks, isMeshCheck, toCheckFindings } from '../../../../../roles/general/development/check-report.ts';
 import type { ForgeCheck } from '../../../../../roles/ports/forge/forge.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 
@@ -92,6 +92,7 @@ test('general / check report / release 17d5b54b recognises every title as that o
 
 test('checks / a status is the mesh’s by the key in its link, also if that opens a comment', () => {
   const key = `mm-${'a'.repeat(20)}`;
-  const isOwn = (end: string) => isMeshCheck({ name: 'ci', status: 'completed', url: `https://forge.test/a/b/pulls/1${end}` });
+  const isOwn = (end: string) =>
+    isMeshCheck({ name: 'ci', status: 'completed', url: `https://forge.test/a/b/pulls/1${end}` });
   assert.deepEqual([`#${key}`, `?mindmesh=${key}#issuecomment-3`, '#issuecomment-3'].map(isOwn), [true, true, false]);
 });
