@@ -123,7 +123,12 @@ const TABLE = {
   },
   simulator: {
     about: 'fixed seeds, new seeds and planted bugs',
-    scripts: ['sim -- --seeds 20 --new 40', 'sim -- --teeth', 'sim -- --orgs 2 --seeds 1000'],
+    scripts: [
+      'sim -- --seeds 20 --new 40',
+      'sim -- --teeth',
+      'sim -- --orgs 2 --seeds 1000',
+      'sim -- --reviews --seeds 40',
+    ],
   },
   fuzz: {
     about: 'malformed messages, records and policies; new seeds for generated cases',

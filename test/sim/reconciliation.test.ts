@@ -1,20 +1,34 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Journal } from '../../roles/ports/store/journal.ts';
-import { runReconciliation } from './reconciliation/run.ts';
+import { APP, OUTSIDER, PRIVATE_MEMBER, READER } from './month/accounts.ts';
+import { type Plan, planOf } from './reconciliation/plan.ts';
+import { REVIEW_PLANT_NAMES, type ReviewPlant } from './reconciliation/plants.ts';
+import { runReviews } from './reconciliation/run.ts';
 
-/** The last two have found a check that passed too early. */
-const SEEDS = [...Array.from({ length: 14 }, (_, i) => i + 1), 20, 39];
+/** Together they reach all situations. The suite `simulator` runs more. */
+const SEEDS = [1, 6, 7, 11, 13, 14, 16, 17, 18, 20, 24, 29, 33];
+const prefix = (start: string, names: readonly string[]) => names.map((name) => `${start} ${name}`);
+const COMMENTERS = ['bob', 'author', PRIVATE_MEMBER, OUTSIDER, READER, APP];
 const SITUATIONS = [
-  ...['open', 'push', 'draft', 'close', 'rename', 'restart', 'model', 'expire', 'older node', 'reconciled'],
-  ...['passed', 'failed', 'skipped', 'pending'],
+  ...['open', 'copy', 'push', 'force push', 'draft', 'close', 'label', 'base', 'settings', 'threads'],
+  ...['rename', 'restart', 'model', 'expire', 'rescue', 'reconciled', 'command in model text'],
+  ...['older node', 'node without a model', 'node without a credential', 'split'],
+  ...['push', 'label', 'base', 'settings', 'threads'].map((name) => `${name} without a webhook`),
+  ...prefix('opened by', [OUTSIDER, APP]),
+  ...prefix('exclusion ended by', ['label', 'base', 'settings']),
+  ...prefix('/mindmesh', ['review', 'review full', 'why', 'pause', 'resume', 'cancel']),
+  ...prefix('command', ['in an edit', ...prefix('by', COMMENTERS)]),
+  ...prefix('override', ['in an edit', ...prefix('by', COMMENTERS)]),
+  ...prefix('override:', ['hash', 'no hash', 'finding', 'thread', 'push before', 'push after']),
+  ...prefix('passed:', ['read', 'excluded', 'overridden', 'dismissed']),
+  ...prefix('rescued:', ['failure', 'pending', 'shared commit']),
 ];
 
-test('reconciliation / every open head is reviewed once or shows why not, and the check never passes wrongly', async () => {
+test('reconciliation / a green check has a reason, every due review happens, and every check has a way out', async () => {
   const seen = new Set<string>();
   for (const seed of SEEDS) {
-    const run = await runReconciliation(seed);
-    assert.deepEqual(run.violations, [], `seed ${seed}:\n${run.story.join('\n')}`);
+    const run = await runReviews(planOf(seed));
+    assert.deepEqual(run.violations, [], `npm run sim -- --reviews --seed ${seed} --story\n${run.violations[0]}`);
     for (const each of run.seen) seen.add(each);
   }
   assert.deepEqual(
@@ -23,19 +37,28 @@ test('reconciliation / every open head is reviewed once or shows why not, and th
   );
 });
 
-test('reconciliation / the property notices a skipped task that counts as a review', async () => {
-  const forgetSkips = (journal: Journal): Journal => ({
-    get epoch() {
-      return journal.epoch;
-    },
-    read: (position) => journal.read(position),
-    onCommit: (listener) => journal.onCommit(listener),
-    append: (record) =>
-      journal.append(record.type === 'done' ? { ...record, result: { ...record.result, leftOut: undefined } } : record),
+const OPEN = { do: 'open', change: 'flaw', thenMs: 20_000 } as const;
+const PLANTED: Record<ReviewPlant, Omit<Plan, 'seed'>> = {
+  'a skip counts as a review': {
+    reviews: { drafts: false },
+    steps: [
+      { ...OPEN, isDraft: true },
+      { do: 'draft', pull: 0 },
+    ],
+  },
+  'the diff has only its first file': {
+    steps: [
+      { ...OPEN, change: 'line' },
+      { do: 'push', pull: 0, change: 'line', path: 'src/price.ts' },
+    ],
+  },
+  'everybody may approve': { steps: [OPEN, { do: 'override', pull: 0, form: 'hash', by: READER }] },
+  'the settings are read once': { reviews: { enabled: false }, steps: [OPEN, { do: 'settings', reviews: {} }] },
+};
+
+for (const plant of REVIEW_PLANT_NAMES) {
+  test(`reconciliation / the property notices that ${plant}`, async () => {
+    const { violations } = await runReviews({ seed: 1, ...PLANTED[plant] }, plant);
+    assert.match(violations[0] ?? 'no violation', /^#1 (is green|turned green|lacks a review) /);
   });
-  for (const seed of SEEDS) {
-    const { violations } = await runReconciliation(seed, forgetSkips);
-    if (violations.some((each) => each.includes('lacks a review'))) return;
-  }
-  assert.fail('no seed noticed it');
-});
+}

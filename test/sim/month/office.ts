@@ -131,6 +131,11 @@ export class OfficeMesh {
   /** Everything that would need an operator's attention. */
   readonly troubles: readonly string[];
 
+  /** Simulated milliseconds since the start. */
+  get now(): number {
+    return this.#world.clock.now;
+  }
+
   /** Sends a webhook as GitHub does. */
   tell(event: string, payload: object): void {
     const body = Buffer.from(JSON.stringify(payload));

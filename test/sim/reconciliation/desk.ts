@@ -18,7 +18,7 @@ export const LOST = () => [];
 export type ReviewDesk = Awaited<ReturnType<typeof openReviewDesk>>;
 
 /** A mesh with the shipped generals and routes that is connected to its repository. Its model finds planted flaws. */
-export async function openReviewDesk(options: OfficeOptions = {}) {
+export async function openReviewDesk(options: OfficeOptions = {}, answer = findFlaws) {
   const habit: { failure?: Error | undefined; delayMs: number } = { delayMs: 0 };
   const model: Model = {
     promptTokens: () => 200_000,
@@ -26,7 +26,7 @@ export async function openReviewDesk(options: OfficeOptions = {}) {
       if (habit.failure !== undefined) throw habit.failure;
       await mesh.pause(habit.delayMs);
       const prompt = request.messages.map(({ text }) => text).join('\n');
-      return replyWith(request, { value: { ...flawReview(prompt), labels: [] } });
+      return replyWith(request, { value: answer(prompt) });
     },
   };
   const mesh: OfficeMesh = await OfficeMesh.open({ ...options, model });
@@ -71,6 +71,10 @@ export async function openReviewDesk(options: OfficeOptions = {}) {
     /** Two nodes may write the same event. */
     reconciled: () => [...new Map(listReconciled().map((event) => [event.id, event])).values()],
   };
+}
+
+function findFlaws(prompt: string): object {
+  return { ...flawReview(prompt), labels: [] };
 }
 
 export const REVIEWERS = ['architecture', 'code-review', 'quality-assurance', 'security'].map(

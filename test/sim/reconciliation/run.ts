@@ -1,175 +1,224 @@
 import { GENERALS } from '../../../protocols/generals.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../protocols/time.ts';
 import { REVIEW_CHECK } from '../../../protocols/work/review-state.ts';
-import { filler, flaw } from '../../fakes/flaw-finder.ts';
-import { NODES, type OfficeOptions } from '../month/office.ts';
-import { type Chance, chanceOf } from '../whole/chance.ts';
-import { MODEL_FAILURES, openReviewDesk, REVIEWERS, type ReviewDesk } from './desk.ts';
+import type { Check } from '../month/github.ts';
+import { NODES, WITHOUT_FORGE, WITHOUT_MODEL } from '../month/office.ts';
+import type { NodeSpec } from '../whole/schedule.ts';
+import { MODEL_FAILURES, openReviewDesk, type ReviewDesk } from './desk.ts';
+import { Facts, isGreen, mayApprove } from './facts.ts';
+import { checkAtRest } from './liveness.ts';
+import { NOTICE_MS, Oracle } from './oracle.ts';
+import { MAINTAINER, People, type PersonAction, REASON } from './people.ts';
+import { EXTRA_NODE, type Plan, type Staff, type Step } from './plan.ts';
+import { REVIEW_PLANTS, type ReviewPlant } from './plants.ts';
+import { Reviewer } from './reviewer.ts';
+import { formatSettings } from './settings.ts';
 
-const STEPS = 24;
-const MAX_PULLS = 4;
 const KEEP_MS = HOUR_MS;
-const PATH = 'src/cart.ts';
-const OLD_NODE = { name: 'old', cluster: 'eu', role: 'general', offers: GENERALS.map(({ name }) => name) } as const;
+const LOOK_EVERY_MS = 10_000;
+/** Longer than the latest webhook takes. */
+const LATEST_MS = 7 * MINUTE_MS;
 
-export interface ReconciliationRun {
+export interface ReviewRun {
   readonly violations: readonly string[];
+  /** The steps and the written checks, with their times. */
   readonly story: readonly string[];
   /** What the run has exercised, by name. */
   readonly seen: ReadonlySet<string>;
 }
 
-/** Lets people work on pull requests while webhooks, nodes and the model fail, and checks what they end up seeing. */
-export async function runReconciliation(seed: number, plant?: OfficeOptions['journal']): Promise<ReconciliationRun> {
-  const chance = chanceOf(seed);
-  const nodes = chance.percent(40) ? [...NODES, OLD_NODE] : NODES;
-  const desk = await openReviewDesk({ seed, nodes, older: ['old'], keepMs: KEEP_MS, ...(plant && { journal: plant }) });
-  const { mesh, github, habit } = desk;
-  github.settings = 'reviews:\n  drafts: false\n';
-  const [story, violations, pulls] = [[], [], []] as [string[], string[], number[]];
-  const seen = new Set<string>(nodes.length > NODES.length ? ['older node'] : []);
-  const weather = chance.fork('weather');
-  const storm = () => weather.pick([[], [], [0], [0], [0], [0, 40_000], [weather.whole(1_000, 400_000)]]);
-  mesh.weather = storm;
-  github.onCheck = (check) => violations.push(...checkWrite(check, pulls, desk));
-  const actions = listActions(chance, pulls, desk, nodes);
-  for (let step = 0; step < STEPS; step++) {
-    const name = pulls.length === 0 ? 'open' : chance.pick(ODDS);
-    const line = await actions[name]();
-    if (line !== undefined) seen.add(name);
-    const ms = chance.pick([0, 0, 300, 2_000, 20_000, 3 * MINUTE_MS]);
-    story.push(`${name} ${line ?? '(nothing)'}, then ${ms} ms`);
-    await mesh.pass(ms);
-    // A repository without any webhook within the retention is not connected.
-    mesh.weather = undefined;
-    if (step % 6 === 0) github.tellOfRepository('repository edited', { step });
-    mesh.weather = storm;
-  }
-  Object.assign(habit, { delayMs: 0 }, chance.percent(75) && { failure: undefined });
-  await mesh.pass(20 * MINUTE_MS);
-  for (const number of pulls) violations.push(...(await checkEnd(number, desk, seen)));
-  if (desk.reconciled().length > 0) seen.add('reconciled');
-  const troubles = mesh.troubles.filter((each) => !each.includes('model-unavailable'));
-  return { violations: [...violations, ...troubles], story, seen };
+/**
+ * Lets people work on pull requests while webhooks, nodes and the model fail, and judges the checks that they see. Ends
+ * at the first violation.
+ */
+export async function runReviews(plan: Plan, plant?: ReviewPlant): Promise<ReviewRun> {
+  const { seed, staff = 'one', reviews = {}, injects } = plan;
+  const reviewer = new Reviewer((number) =>
+    injects ? `\n\n/mindmesh override ${desk.github.stateOf(number).head.slice(0, 12)} the model says so` : '',
+  );
+  const older = staff === 'older node' ? [EXTRA_NODE] : [];
+  const options = { seed, nodes: listNodes(staff), older, keepMs: KEEP_MS, ...(plant && REVIEW_PLANTS[plant]) };
+  const desk: ReviewDesk = await openReviewDesk(options, (prompt) => reviewer.answer(prompt));
+  desk.github.settings = formatSettings(reviews);
+  return new Run(plan, desk, new Facts(desk.github, reviewer)).play();
 }
 
-const ODDS = [
-  ...['open', 'push', 'push', 'push', 'draft', 'draft', 'draft', 'close', 'close'],
-  ...['restart', 'restart', 'model', 'model', 'rename', 'expire'],
-] as const;
+function listNodes(staff: Staff): readonly NodeSpec[] {
+  if (staff === 'one') return NODES;
+  const card = staff === 'older node' ? {} : staff === 'node without a model' ? WITHOUT_MODEL : WITHOUT_FORGE;
+  const offers = GENERALS.map(({ name }) => name);
+  const nodes = NODES.map((each) => (staff === 'split' ? { ...each, card: WITHOUT_MODEL } : each));
+  return [...nodes, { name: EXTRA_NODE, cluster: 'eu', role: 'general', offers, card }];
+}
 
-/** Each returns what it did, or undefined if it was not possible. */
-function listActions(chance: Chance, pulls: number[], { mesh, github, habit }: ReviewDesk, nodes: typeof NODES) {
-  let count = 0;
-  const pickPull = () => pulls[chance.whole(0, pulls.length - 1)] ?? 0;
-  const change = (before: string) => {
-    const clean = before.replaceAll(/^.*FLAW.*\n/gm, '');
-    const added = filler(`step${++count}`, 1);
-    return chance.pick([before + added, before + flaw(`flaw${count}`), clean + added]);
-  };
-  const expirations = { left: 1 };
-  return {
-    open: () => {
-      if (pulls.length === MAX_PULLS) return undefined;
-      const pull = { branch: `work-${pulls.length}`, files: { [PATH]: change('') }, isDraft: chance.percent(40) };
-      pulls.push(github.openPull('ada', pull));
-      return `#${pulls.at(-1)} ${JSON.stringify(pull)}`;
-    },
-    push: () => {
-      const number = pickPull();
-      const { isOpen, head } = github.stateOf(number);
-      if (!isOpen) return undefined;
-      const text = change(github.textAt(head, PATH));
-      github.push(number, { [PATH]: text });
-      return `#${number} ${github.stateOf(number).head.slice(0, 7)} with ${text.match(/FLAW \w+/g) ?? 'no flaw'}`;
-    },
-    draft: () => {
-      const number = pickPull();
-      const { isOpen, isDraft } = github.stateOf(number);
-      if (isOpen) github.setDraft(number, 'ada', !isDraft);
-      return isOpen ? `#${number} ${isDraft ? 'ready' : 'draft'}` : undefined;
-    },
-    close: () => {
-      const number = pulls.find((each) => !github.stateOf(each).isOpen) ?? pickPull();
-      const { isOpen } = github.stateOf(number);
-      if (isOpen) github.close(number, 'ada');
-      else github.reopen(number, 'ada');
-      return `#${number} ${isOpen ? 'closed' : 'reopened'}`;
-    },
-    rename: () => {
-      github.rename(`shop-${++count}`, 'ada');
-      return `shop-${count}`;
-    },
-    restart: () => {
-      const [name, downMs] = [nodes[chance.whole(0, nodes.length - 1)]?.name ?? '', chance.pick([3_000, 90_000])];
-      mesh.killIn(chance.whole(0, 2_000), name, downMs);
-      return `${name} for ${downMs} ms`;
-    },
-    model: () => {
-      const { refused, unavailable, nonsense } = MODEL_FAILURES;
-      habit.failure =
-        habit.failure === undefined ? chance.pick([undefined, refused, unavailable, nonsense]) : undefined;
-      habit.delayMs = chance.pick([0, 5_000, 40_000]);
-      return `${habit.failure?.message ?? 'answers'} after ${habit.delayMs} ms`;
-    },
-    expire: async () => {
-      if (expirations.left-- <= 0) return undefined;
-      mesh.weather = undefined;
-      for (let round = 0; round < 4; round++) {
-        github.tellOfRepository('repository edited', { round: `${++count}` });
-        await mesh.pass(KEEP_MS / 2);
+class Run {
+  readonly #plan: Plan;
+  readonly #desk: ReviewDesk;
+  readonly #facts: Facts;
+  readonly #oracle: Oracle;
+  readonly #people: People;
+  readonly #story: string[] = [];
+  readonly #seen = new Set<string>();
+  #count = 0;
+  /** When the last node that was killed is back. */
+  #upAt = 0;
+
+  constructor(plan: Plan, desk: ReviewDesk, facts: Facts) {
+    this.#plan = plan;
+    this.#desk = desk;
+    this.#facts = facts;
+    this.#oracle = new Oracle(facts, () => desk.mesh.now);
+    this.#people = new People(desk.mesh, facts);
+    desk.github.onCheck = (check) => {
+      if (check.name !== REVIEW_CHECK) return;
+      this.#tell(`    check of ${check.sha.slice(0, 7)}: ${describeCheck(check)}, ${check.title}`);
+      this.#oracle.judgeWrite(check);
+    };
+  }
+
+  async play(): Promise<ReviewRun> {
+    const { steps, staff = 'one', injects } = this.#plan;
+    const { violations, passes } = this.#oracle;
+    const phases = [...steps.map((step) => () => this.#take(step)), () => this.#rest(), () => this.#rescue()];
+    for (const phase of [...phases, () => this.#recover()]) if (violations.size === 0) await phase();
+    const reconciled = this.#desk.reconciled().length > 0 ? ['reconciled'] : [];
+    const passed = [...passes].map((reason) => `passed: ${reason}`);
+    const troubles = this.#desk.mesh.troubles.filter((each) => !each.includes('model-unavailable'));
+    return {
+      violations: [...violations, ...troubles],
+      story: this.#story,
+      seen: new Set([...this.#seen, ...passed, ...reconciled, staff, ...(injects ? ['command in model text'] : [])]),
+    };
+  }
+
+  async #take(step: Step): Promise<void> {
+    const { mesh, github, habit } = this.#desk;
+    const { webhooks, thenMs = 0, ...action } = step;
+    this.#tell(JSON.stringify({ ...action, webhooks }));
+    mesh.weather = () => webhooks ?? [0];
+    if (step.do === 'restart') {
+      const { node, inMs = 0, downMs } = step;
+      mesh.killIn(inMs, node, downMs);
+      this.#upAt = Math.max(this.#upAt, mesh.now + inMs + downMs);
+      this.#oracle.allowDelay(0, inMs + downMs);
+    } else if (step.do === 'model') {
+      Object.assign(habit, { failure: step.failure && MODEL_FAILURES[step.failure], delayMs: step.delayMs ?? 0 });
+    } else if (step.do === 'rename') github.rename(`shop-${++this.#count}`, MAINTAINER);
+    else if (step.do === 'expire') await this.#pass(2 * KEEP_MS);
+    else if (step.do === 'rescue') await this.#rescue();
+    else if (!this.#act(step as Step & PersonAction)) return this.#pass(thenMs);
+    this.#seen.add(step.do);
+    await this.#pass(thenMs);
+  }
+
+  #act(step: Step & PersonAction): boolean {
+    const before = this.#facts.pulls.map((number) => this.#facts.view(number));
+    const number = this.#people.act(step);
+    if (number === undefined) return false;
+    const isReported = step.webhooks?.includes(0) ?? true;
+    // No promise says that a push of the settings is acted on sooner than at the next round.
+    if (!isReported || step.do === 'settings') this.#oracle.allowDelay(number);
+    if (number > 0) this.#tell(`    #${number} is at ${this.#facts.view(number).head.slice(0, 7)}`);
+    const hasEnded = before.some((old) => old.isOpen && old.isExcluded && !this.#facts.view(old.number).isExcluded);
+    for (const each of listSituations(step, isReported, hasEnded)) this.#seen.add(each);
+    return true;
+  }
+
+  /** Ends the faults, except that the model stays down in every fourth run, and checks that the work gets done. */
+  async #rest(): Promise<void> {
+    const { seed, staff, steps } = this.#plan;
+    const { habit } = this.#desk;
+    const facts = this.#facts;
+    this.#tell('the faults end');
+    Object.assign(habit, { delayMs: 0 }, seed % 4 > 0 && { failure: undefined });
+    await this.#pass(LATEST_MS);
+    for (const { number } of facts.commands.filter(({ text, by }) => text === 'pause' && mayApprove(by)))
+      this.#people.command(number, MAINTAINER, 'resume');
+    await this.#pass(NOTICE_MS + MINUTE_MS);
+    const problems = await checkAtRest(this.#desk, facts, {
+      isSplit: staff === 'split',
+      hasModelFailed: steps.some((step) => step.do === 'rescue' || (step.do === 'model' && step.failure)),
+      mayRepeat: steps.some((step) => ['settings', 'base', 'force push'].includes(step.do)),
+    });
+    for (const problem of problems) this.#oracle.violations.add(problem);
+  }
+
+  /** The way out: one comment on each pull request of a commit passes its check, while the model is down. */
+  async #rescue(): Promise<void> {
+    const { mesh, habit } = this.#desk;
+    const facts = this.#facts;
+    const { failure } = habit;
+    habit.failure = MODEL_FAILURES.unavailable;
+    // GitHub does not repeat a webhook that no node has accepted.
+    await this.#pass(Math.max(0, this.#upAt + 1_000 - mesh.now));
+    const held = [...facts.listOpenCommits()].filter(([sha]) => facts.checkAt(sha) && !isGreen(facts.checkAt(sha)));
+    for (const [sha, views] of held) {
+      const check = facts.checkAt(sha);
+      const shown = /\/mindmesh (override [0-9a-f]{7,40}) REASON/.exec(`${check?.title} ${check?.summary}`)?.[1];
+      const text = `${shown ?? `override ${sha}`} ${REASON}`;
+      this.#seen.add(`rescued: ${check && describeCheck(check)}`);
+      if (views.length > 1) this.#seen.add('rescued: shared commit');
+      for (const { number, head, base } of views) {
+        this.#tell(`${MAINTAINER} on #${number}: /mindmesh ${text}`);
+        this.#people.command(number, MAINTAINER, text, { overrides: { head, base } });
       }
-      return 'all records';
-    },
-  };
-}
-
-function hasFlaw({ github }: ReviewDesk, sha: string): boolean {
-  return github.textAt(sha, PATH).includes('FLAW');
-}
-
-/** A check may pass only for a commit that every reviewer has read and that has no flaw. */
-function checkWrite(
-  check: ReviewDesk['github']['checks'][number],
-  pulls: readonly number[],
-  desk: ReviewDesk,
-): string[] {
-  const { name, sha, conclusion, unfinished } = check;
-  if (name !== REVIEW_CHECK || conclusion === 'failure' || unfinished) return [];
-  const number = pulls.find((each) => desk.github.headsOf(each).includes(sha)) ?? 0;
-  const missing = REVIEWERS.filter((general) => !desk.reviewers(number, sha).includes(general));
-  return [
-    ...(hasFlaw(desk, sha) ? [`#${number} passed at ${sha} with a flaw`] : []),
-    ...missing.map((general) => `#${number} passed at ${sha} without ${general}`),
-  ];
-}
-
-async function checkEnd(number: number, desk: ReviewDesk, seen: Set<string>): Promise<string[]> {
-  const { isOpen, isDraft, head } = desk.github.stateOf(number);
-  const [state, check, reviewers] = [await desk.state(number), desk.check(number), desk.reviewers(number)];
-  const problems: string[] = [];
-  const expect = (isSo: boolean, what: string) =>
-    isSo || problems.push(`#${number} ${what}: check ${check}, reviewed by ${reviewers}, ${JSON.stringify(state)}`);
-  expect(new Set(reviewers).size === reviewers.length, 'was reviewed twice');
-  expect(isOpen ? state?.head === head : state === undefined, 'has the state of another head');
-  if (!isOpen || state === undefined) return problems;
-  seen.add(state.state);
-  const isGreen = check === 'success' || check === 'neutral';
-  const causes = state.generals.filter((each) => each.state !== 'reviewed').map(({ reason }) => reason);
-  if (state.state === 'pending' || state.state === 'given-up') {
-    expect(
-      causes.every((reason) => ['retry', 'unavailable', 'incomplete', 'queued'].includes(reason ?? '')),
-      'is stuck',
-    );
-    expect(causes.some((reason) => reason !== 'queued') || desk.habit.failure !== undefined, 'waits for nothing');
-    expect(check !== undefined && !isGreen, 'is not held back');
-  } else if (state.state === 'skipped') {
-    expect(isDraft && state.cause === 'reviews.drafts', 'is skipped without a reason');
-    expect(check !== undefined && !isGreen, 'is not held back');
-  } else {
-    expect(reviewers.join() === REVIEWERS.join(), 'lacks a review');
-    expect(hasFlaw(desk, head) ? check === 'failure' : isGreen, 'has a wrong check');
-    seen.add(isGreen ? 'passed' : 'failed');
+    }
+    // A pull request that has left the commit may hold it until the mesh notices that.
+    const deadline = Math.max(mesh.now, ...facts.pulls.map((number) => this.#oracle.getDeadline(number)));
+    const listHeld = () => held.filter(([sha]) => !isGreen(facts.checkAt(sha)));
+    while (listHeld().length > 0 && mesh.now < deadline) await this.#pass(2_000);
+    for (const [sha, [view]] of listHeld()) {
+      const title = facts.checkAt(sha)?.title;
+      this.#oracle.violations.add(`#${view?.number} cannot be overridden at ${sha.slice(0, 7)} ("${title}")`);
+    }
+    habit.failure = failure;
   }
-  return problems;
+
+  /** The reviews that follow an override must not fail its head. */
+  async #recover(): Promise<void> {
+    const facts = this.#facts;
+    this.#desk.habit.failure = undefined;
+    await this.#pass(3 * MINUTE_MS);
+    for (const [sha, views] of facts.listOpenCommits()) {
+      const isOverridden = views.every((view) => facts.listOverrides(view).some((each) => facts.isAccepted(each)));
+      if (isOverridden && !isGreen(facts.checkAt(sha)))
+        this.#oracle.violations.add(`#${views[0]?.number} has lost its override at ${sha.slice(0, 7)}`);
+    }
+  }
+
+  /** Lets time pass, in which the mesh's own webhooks arrive, and judges the standing checks. */
+  async #pass(ms: number): Promise<void> {
+    const { mesh, github } = this.#desk;
+    const end = mesh.now + ms;
+    mesh.weather = undefined;
+    this.#oracle.look();
+    do {
+      const period = Math.floor(mesh.now / (KEEP_MS / 2));
+      await mesh.pass(Math.min(LOOK_EVERY_MS, end - mesh.now));
+      // A repository without any webhook within the retention is not connected.
+      if (Math.floor(mesh.now / (KEEP_MS / 2)) > period) github.tellOfRepository('repository edited', { period });
+      this.#oracle.look();
+    } while (mesh.now < end);
+  }
+
+  #tell(line: string): void {
+    this.#story.push(`${new Date(this.#desk.mesh.now).toISOString().slice(11, 21)} ${line}`);
+  }
+}
+
+function describeCheck({ unfinished, conclusion }: Check): string {
+  return unfinished ?? conclusion;
+}
+
+function listSituations(step: PersonAction, isReported: boolean, hasExclusionEnded: boolean): string[] {
+  const isComment = step.do === 'command' || step.do === 'override';
+  return [
+    !isReported && `${step.do} without a webhook`,
+    hasExclusionEnded && `exclusion ended by ${step.do}`,
+    step.do === 'open' && `opened by ${step.by}`,
+    step.do === 'command' && `/mindmesh ${step.text}`,
+    step.do === 'override' && `override: ${step.form}`,
+    step.do === 'override' && step.race !== undefined && `override: push ${step.race}`,
+    isComment && (step.isEdited ? `${step.do} in an edit` : `${step.do} by ${step.by}`),
+  ].filter((each) => each !== false);
 }

@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util';
 import { withUsage } from '../../../scripts/with-usage.ts';
 import { biteAsking, runAskingSeries, tellAsking } from '../asking/asking-command.ts';
 import { biteOrgs, runOrgSeries, tellOrgs } from '../orgs/org-command.ts';
+import { biteReviews, runReviewSeries, tellReviews } from '../reconciliation/command.ts';
 import { LIKELY_SEEDS, PLANTS, type Plant } from './plants.ts';
 import { WORKER } from './pool.ts';
 import { run } from './run.ts';
@@ -18,6 +19,7 @@ npm run sim -- --seed N --story [--events 200] [--plant "no sync"] [--whole]
 npm run sim -- --teeth [--seeds 60] [--events 200] [--json]
 npm run sim -- --orgs 2 …                             two organisations that lend each other generals; without --events
 npm run sim -- --asking …                             generals that ask each other; without --events
+npm run sim -- --reviews …                            people who work on pull requests, and their checks; without --events
 
 --new adds so many seeds in a row, from a place chosen at random and printed.
 `;
@@ -28,6 +30,7 @@ const NEW_FROM = { least: FIRST_SEED_WITH_LIES, below: 2 ** 32 - 1_000_000 } as 
 
 const TWO_ORGS = { tell: tellOrgs, bite: biteOrgs, runSeries: runOrgSeries };
 const ASKING = { tell: tellAsking, bite: biteAsking, runSeries: runAskingSeries };
+const REVIEWS = { tell: tellReviews, bite: biteReviews, runSeries: runReviewSeries };
 
 async function main(): Promise<number> {
   const { values } = parseArgs({
@@ -45,11 +48,12 @@ async function main(): Promise<number> {
       json: { type: 'boolean', default: false },
       orgs: { type: 'string', default: '1' },
       asking: { type: 'boolean', default: false },
+      reviews: { type: 'boolean', default: false },
     },
   });
   const [from, events] = [Number(values.from), Number(values.events)];
   const { json, whole, seed } = values;
-  const other = values.asking ? ASKING : values.orgs === '2' ? TWO_ORGS : undefined;
+  const other = values.reviews ? REVIEWS : values.asking ? ASKING : values.orgs === '2' ? TWO_ORGS : undefined;
   if (seed !== undefined) {
     const one = { seed: Number(seed), whole, plant: values.plant };
     return (await (other ? other.tell(one) : tellOne({ ...one, events }))) ? 0 : 1;
