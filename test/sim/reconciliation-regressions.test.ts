@@ -31,6 +31,14 @@ const STORIES: Readonly<Record<string, Omit<Plan, 'seed'>>> = {
       { do: 'settings', reviews: {} },
     ],
   },
+  'the settings exclude the remaining files of a change that was read in part': {
+    reviews: { paths: ['!tools/**'] },
+    steps: [
+      { ...OPEN, change: 'line' },
+      { do: 'push', pull: 0, change: 'line', path: 'tools/build.ts', thenMs: 20_000 },
+      { do: 'settings', reviews: { paths: ['!tools/**', '!src/**'] } },
+    ],
+  },
   'a commit comes after pauseAfterCommits': {
     reviews: { pauseAfterCommits: 1 },
     steps: [

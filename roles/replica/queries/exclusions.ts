@@ -40,8 +40,9 @@ export function reliesOnExclusions({ state, generals, commit }: HeadReview): boo
 export function checkExclusions({ state, generals, commit }: HeadReview, facts: ExclusionFacts): ExclusionStatus {
   const { reviews } = facts.settings.settings;
   const current = findReviewExclusion(reviews, facts.pull)?.setting;
+  const paths = digestPaths(reviews.paths);
   const partial = generals.filter(
-    (each) => mayHaveOmittedFiles(each) && each.end?.paths !== digestPaths(reviews.paths),
+    (each) => mayHaveOmittedFiles(each) && ![each.end?.paths, ...(each.emptyPaths ?? [])].includes(paths),
   );
   const isRead = state.state === 'reviewed' && partial.length === 0;
   if (isExcludingSetting(current) && !isRead) return { is: 'holds', setting: current };

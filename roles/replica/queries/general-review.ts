@@ -20,6 +20,8 @@ export interface CurrentPull extends ReviewedHead {
 }
 
 export interface GeneralProgress extends GeneralReview {
+  /** Digests of the `reviews.paths` with which a task found no file to review. */
+  readonly emptyPaths?: readonly string[];
   /** The decisive task result. */
   readonly end?: TaskEnd;
   /** Who read the change, if it is reviewed. */
@@ -64,7 +66,7 @@ export function deriveGeneralProgress(
   const [working] = asked.flatMap((event) => describeWork(event, facts, context) ?? []);
   if (working !== undefined) return working;
   const end = pickDecisiveEnd(reviews);
-  if (end !== undefined) return describeEnd(end, ends, facts, context);
+  if (end !== undefined) return { ...describeEnd(end, ends, facts, context), emptyPaths: listEmptyPaths(ends) };
   const older = asked.find(({ unrecorded }) => unrecorded !== undefined);
   if (older !== undefined) {
     const reviewed = { ...facts, since: older.at, eventId: older.eventId };
@@ -81,6 +83,12 @@ export function deriveGeneralProgress(
   }
   const isOverdue = context.now > Math.max(since, context.pull.at) + LOST_GIVE_UP_MS;
   return { ...latest, state: isOverdue ? 'given-up' : 'pending', reason: 'lost' };
+}
+
+function listEmptyPaths(ends: readonly TaskEnd[]): string[] {
+  return ends.flatMap(({ outcome, cause, paths }) =>
+    outcome === 'skipped' && cause === 'reviews.paths' && paths !== undefined ? [paths] : [],
+  );
 }
 
 /** Returns the latest review, or a better one of the same event: several clusters may have reviewed the head. */

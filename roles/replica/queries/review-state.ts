@@ -68,7 +68,8 @@ export async function loadHeadReview(subject: string, pull: CurrentPull, parts: 
     head: pull.head,
     ...combine(generals, { events, commit }, pull),
     generals: generals.map(
-      ({ end: _end, retry: _retry, isAbsent: _absent, read: _read, passed: _passed, ...rest }) => rest,
+      ({ end: _end, retry: _retry, isAbsent: _absent, read: _read, passed: _passed, emptyPaths: _empty, ...rest }) =>
+        rest,
     ),
   };
   return { state, generals, events, commit };
