@@ -15,7 +15,7 @@ export interface Command {
   readonly overrides?: { readonly head: string; readonly base: string };
   /** The flaw that it dismisses. */
   readonly dismisses?: string;
-  /** Set once the pull request has another head or base, or was closed. */
+  /** Set once the pull request has another head or base or was closed, or the settings changed after it was read. */
   isOutdated?: boolean;
 }
 

@@ -33,6 +33,9 @@ export class People {
     const github = this.#github;
     const { pulls } = this.#facts;
     if (action.do === 'settings') {
+      // A finished request does not extend to files that the new settings select.
+      const isRead = (number: number) => this.#facts.listUnread(this.#facts.view(number)).length === 0;
+      for (const number of pulls.filter(isRead)) this.#outdateCommands(number);
       github.pushSettings(MAINTAINER, formatSettings(action.reviews));
       return 0;
     }
