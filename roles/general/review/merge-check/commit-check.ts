@@ -82,9 +82,10 @@ export async function updateCommitCheck(
   const judged = isMergedEarly ? merged : await judgeCommit(reviews, judging, parts);
   if (judged === undefined) return undefined;
   const { is } = judged.verdict;
-  // The summary may be about an earlier commit, while the reply to an override is on the pull request.
-  const isOverridden = judged.verdict.because === 'overridden';
-  const anchor = isOverridden
+  // If this head was overridden unread, the summary is about an earlier one.
+  const isUnread =
+    judged.verdict.because === 'overridden' && !open.some(({ generals }) => generals.some(({ end }) => end));
+  const anchor = isUnread
     ? undefined
     : await loadSummaryAnchor(`${getSubjectRepository(subject)}#${judged.pull}`, parts);
   const check = { ...buildCheck(judged, pull.head, open), anchor };

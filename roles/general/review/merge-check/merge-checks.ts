@@ -146,7 +146,8 @@ export class MergeChecks {
     if (newest === undefined || newest.at < runtime.wall() - DAY_MS) return undefined;
     const row = getRow(tables, 'pulls', subject);
     const isDescribed = row?.isOpen && row.head === newest.head && row.base === newest.base;
-    return isDescribed || (row !== undefined && row.at > newest.at + LATE_WEBHOOK_MS) ? undefined : newest;
+    const isOutdated = row !== undefined && row.at > newest.at && runtime.wall() > newest.at + LATE_WEBHOOK_MS;
+    return isDescribed || isOutdated ? undefined : newest;
   }
 
   #updateAll(subjects: Promise<readonly string[]>, cause: Cause): void {
