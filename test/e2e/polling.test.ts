@@ -86,4 +86,7 @@ test('e2e / polling / an override is executed on a pull request from before the 
   await alice.comment(number, `/mindmesh override ${sha.slice(0, 12)} hotfix`);
   const read = async (path: string) => JSON.stringify(await alice.all(`GET /repos/{owner}/{repo}/${path}`));
   await waitFor('the reply', async () => (await read(`issues/${number}/comments`)).includes('Overrode the check'));
+  await waitFor('the check', async () =>
+    (await read(`commits/${sha}/statuses`)).includes('Overridden by alice: hotfix'),
+  );
 });

@@ -36,6 +36,7 @@ export class Timelines {
   #ids = 0;
   /** `owner/name before after` of each force push. */
   readonly #forced = new Set<string>();
+  readonly #editedComments = new Set<string>();
 
   constructor(lab: LabParts, pulls: Pulls) {
     this.#lab = lab;
@@ -49,9 +50,22 @@ export class Timelines {
         ask.url.searchParams.get('sort') === 'updated' ? this.#listUpdated(ask) : ask.pass(),
       'GET /repos/{owner}/{repo}/issues/{issue_number}/events': (ask) =>
         paged(ask, this.#entries.get(`${ask.repository}#${ask.params.issue_number}`) ?? []),
+      'GET /repos/{owner}/{repo}/issues/{issue_number}/comments': (ask) => this.#listComments(ask),
+      'PATCH /repos/{owner}/{repo}/issues/comments/{comment_id}': (ask) => {
+        this.#editedComments.add(ask.params.comment_id ?? '');
+        return ask.pass();
+      },
       'GET /repos/{owner}/{repo}/activity': (ask) =>
         paged(ask, this.#entries.get(`${ask.repository}@${ask.url.searchParams.get('ref')}`)?.toReversed() ?? []),
     };
+  }
+
+  /** `emulate` writes a new comment twice, which sometimes makes it look edited a millisecond later. */
+  async #listComments(ask: Ask): Promise<Answer> {
+    const answer = await ask.pass();
+    const show = (comment: Json) =>
+      this.#editedComments.has(`${comment.id}`) ? comment : { ...comment, updated_at: comment.created_at };
+    return Array.isArray(answer.json) ? { ...answer, json: answer.json.map(show) } : answer;
   }
 
   #record(event: string, payload: Json): void {
