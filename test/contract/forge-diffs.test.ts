@@ -299,18 +299,18 @@ describe('forge / diffs', () => {
     assert.deepEqual([sourcesOf(items), cut], [{ 'b.json': 'omitted', 'c.ts': 'git', 'd.ts': 'omitted' }, true]);
   });
 
-  test('forge / diffs / a git that takes too long is ended, and the gap stays', async () => {
+  test('forge / diffs / a git that takes too long is ended, and counts as an outage', async (t) => {
     const at = await opened({ 'slow.ts': '1\n' });
     lab.diffs.patches.set('slow.ts', 'omitted');
     const { forge, runtime, clone } = forgeWith();
     const stalled = Promise.withResolvers<void>();
     void lab.bare().exclusively(() => stalled.promise);
-    const reading = forge.changedFiles(at, SIGNAL);
+    t.after(() => stalled.resolve());
+    const failing = assert.rejects(forge.changedFiles(at, SIGNAL), isUnavailable);
     while (lab.gitServer.requests === 0) await runtime.advance(0);
     await runtime.advance(120_000);
-    assert.deepEqual(sourcesOf((await reading).items), { 'slow.ts': 'omitted' });
+    await failing;
     assert.deepEqual([existsSync(clone), runtime.timers()], [false, 0]);
-    stalled.resolve();
   });
 
   test('forge / diffs / five callers cost one fetch, also if the first gives up, and later ones cost nothing', async () => {
