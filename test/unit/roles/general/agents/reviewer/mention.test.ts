@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { openConversation } from '../../../../../../roles/general/agents/reviewer/conversation/open.ts';
 import type { StepContext } from '../../../../../../roles/general/context/step-context.ts';
 import { parseQuestion } from '../../../../../../roles/policy/question.ts';
+import { MemoryTables } from '../../../../../fakes/journal.ts';
 import { MemoryForge } from '../../../../../fakes/memory-forge.ts';
 import { replyEvent } from '../../../../../fakes/replies.ts';
 
@@ -10,10 +11,11 @@ import { replyEvent } from '../../../../../fakes/replies.ts';
 async function open(body: string, login: string | undefined) {
   const event = replyEvent(body, { kind: 'pr_commented' }, {});
   const forge = new MemoryForge();
+  const threads = { ownLogin: async () => login, ours: async () => [], summary: async () => undefined };
   const step = {
     task: { event, signal: new AbortController().signal },
     toolContext: { redact: String },
-    parts: { threads: { ownLogin: async () => login }, tables: { get: () => undefined } },
+    parts: { threads, tables: new MemoryTables() },
   } as unknown as StepContext;
   const ref = { repository: event.repository, number: 7 };
   const opened = await openConversation(parseQuestion(event) ?? assert.fail(), { forge, ref }, step);
