@@ -95,7 +95,9 @@ export async function loadOpenFindings(
   );
   const serious = open.filter(isSeriousRemark);
   const hiddenSerious = found.filter(isOpenRemark).filter(isSeriousRemark).length - serious.length;
-  const checked = recorded.judgements.flatMap(({ remarks }) => remarks);
+  // A posted finding is not checked again, even if the record of its check was lost with a disk.
+  const posted = published.threads.map(({ remark }) => remark);
+  const checked = [...recorded.judgements.flatMap(({ remarks }) => remarks), ...posted];
   const isUnchecked = (remark: Remark) =>
     !isFact(remark) && !remark.isRestored && !checked.some((id) => hasId(remark, id));
   const deadline = Math.max(recorded.at + UNCHECKED_MS, computeCheckDeadline(recorded, MINUTE_MS));
