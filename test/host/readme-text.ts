@@ -29,6 +29,7 @@ export function shapeOf(line: string): string {
   return line
     .replace(/\/\S*mindmesh-dev-\w+/g, 'FOLDER')
     .replace(/code=\S+/g, 'CODE')
+    .replace(/\bF-[\da-f]{6}\b/g, 'FINDING')
     .replace(/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/g, 'ID')
     .replace(/\d[\d.:,-]*( ?(ms|s|min|m|h)\b)?/g, '#')
     .replace(/# #/g, '#')
