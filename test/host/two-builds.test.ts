@@ -187,6 +187,6 @@ function factsOf({ owner: _, reviewedFor: _new, settled, tasks, ...story }: Expl
 
 function knownOf(result: ExplainView['tasks'][number]['result']): object | undefined {
   if (result === undefined) return undefined;
-  const { review: _review, leftOut: _leftOut, notes: _notes, ...known } = result;
+  const { review: _review, leftOut: _leftOut, notes: _notes, read: _read, ...known } = result;
   return known;
 }
