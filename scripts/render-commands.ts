@@ -23,7 +23,8 @@ const EXIT_MEANINGS: Readonly<Record<string, string>> = {
 
 const INTRODUCTION = `# Commands
 
-This page lists every command of \`mindmesh\`. In a terminal, \`mindmesh COMMAND --help\` shows the same text.
+This page lists every command of \`mindmesh\`. In a terminal, \`mindmesh --help\` lists the most common ones,
+\`mindmesh --help --all\` lists all, and \`mindmesh COMMAND --help\` shows the same text as this page.
 
 Options come after the command, as in \`mindmesh status -o json\`. Every list accepts both \`ls\` and \`list\`. In a terminal,
 tables show only the end of a long id, and every command accepts that short form.`;

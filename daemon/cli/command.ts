@@ -28,12 +28,21 @@ export interface Operand {
   readonly choices?: readonly string[];
 }
 
-/** One row of the command table: enough for help and completion without loading the command's code. */
-export interface Command {
+/** The headings of `mindmesh --help`, in their order. */
+export const FEATURED_HEADINGS = { start: 'Get started', mesh: 'Run a mesh', work: 'Follow the work' } as const;
+
+/** One row of the command table. If it is no `Command`, it only has subcommands, like `config`. */
+export interface CommandGroup {
   /** The words that call the command: `status`, or `config view`. */
   readonly name: string;
   /** One line that starts with a verb. */
   readonly summary: string;
+  /** Where `mindmesh --help` lists the command. Absent: only `mindmesh --help --all` lists it. */
+  readonly featured?: keyof typeof FEATURED_HEADINGS;
+}
+
+/** Enough for help and completion without loading the command's code. */
+export interface Command extends CommandGroup {
   /** Details, shown below the summary. */
   readonly about?: string;
   readonly operands?: readonly Operand[];
@@ -48,15 +57,9 @@ export interface Command {
   load(): Promise<{ readonly run: CommandHandler }>;
 }
 
-/** A word that only has subcommands, like `config`. */
-export interface CommandGroup {
-  readonly name: string;
-  readonly summary: string;
-}
-
 export type CommandTable = readonly (Command | CommandGroup)[];
 
-/** One section of `mindmesh --help`. */
+/** One section of `mindmesh --help --all`. */
 export interface HelpTopic {
   readonly title: string;
   readonly table: CommandTable;

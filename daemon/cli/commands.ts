@@ -10,9 +10,6 @@ import { REVIEW_COMMANDS } from './commands/review/commands.ts';
 import { RUNS_COMMANDS } from './commands/runs/commands.ts';
 import { WORK_COMMANDS } from './commands/work/commands.ts';
 
-/** `mindmesh --help` lists these above the topics. */
-export const FIRST_COMMANDS: readonly string[] = ['review', 'init', 'dev', 'ui', 'status', 'events', 'explain'];
-
 export const TOPICS: readonly HelpTopic[] = [
   { title: 'Nodes', table: NODE_COMMANDS },
   { title: 'Events and tasks', table: WORK_COMMANDS },

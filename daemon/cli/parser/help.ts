@@ -1,30 +1,37 @@
 import type { Argv } from 'yargs';
-import type { Operand, Option } from '../command.ts';
-import { FIRST_COMMANDS, TOPICS } from '../commands.ts';
-import { type CommandNode, findNode, loadOptions, ROOT } from './command-tree.ts';
+import { FEATURED_HEADINGS, type HelpTopic, type Operand, type Option } from '../command.ts';
+import { TOPICS } from '../commands.ts';
+import { type CommandNode, loadOptions, ROOT } from './command-tree.ts';
 import { createYargs, HELP_OPTION } from './grammar.ts';
 
+const EXIT_CODES =
+  'Exit codes: 0 ok, 1 failed, 2 usage, 3 not found, 4 not allowed, 5 daemon down, 6 review incomplete.';
+
 /** Renders the help with a separate yargs instance, in which an option's name includes its placeholder: `--config FILE`. */
-export async function renderHelp(node: CommandNode, width: number): Promise<string> {
+export async function renderHelp(node: CommandNode, width: number, showsAll: boolean): Promise<string> {
   const help = createYargs().wrap(width).updateStrings({ 'Positionals:': 'Arguments:' });
-  if (node === ROOT) describeProgram(help);
+  if (node === ROOT) describeProgram(help, showsAll);
   else describeCommand(help, node, await loadOptions(node.command));
   return `${await help.getHelp()}\n`;
 }
 
 /** yargs cannot group commands, so the topics are an epilogue, where a tab separates columns. */
-function describeProgram(help: Argv): void {
-  const topics = TOPICS.map(({ title, table }) => ({
-    title,
-    names: table.map(({ name }) => name).filter((name) => !name.includes(' ') && !FIRST_COMMANDS.includes(name)),
-  }));
+function describeProgram(help: Argv, showsAll: boolean): void {
   help.usage(`Usage: $0 COMMAND [OPTIONS]\n\n${ROOT.summary}.`);
-  for (const { title, names } of [{ title: 'Getting started', names: FIRST_COMMANDS }, ...topics]) {
-    const rows = names.map((name) => `  ${name}  \t${findNode([name]).summary}`);
+  for (const { title, table } of showsAll ? TOPICS : listFeaturedTopics()) {
+    const rows = table.filter(({ name }) => !name.includes(' ')).map(({ name, summary }) => `  ${name}  \t${summary}`);
     help.epilogue([`${title}:`, ...rows, ''].join('\n'));
   }
   help.epilogue('Run `$0 COMMAND --help` for subcommands, options and examples.');
-  help.epilogue('Exit codes: 0 ok, 1 failed, 2 usage, 3 not found, 4 not allowed, 5 daemon down, 6 review incomplete.');
+  help.epilogue(showsAll ? EXIT_CODES : `Run \`$0 --help --all\` for all ${ROOT.children.length} commands.`);
+}
+
+function listFeaturedTopics(): HelpTopic[] {
+  const rows = TOPICS.flatMap(({ table }) => table);
+  return Object.entries(FEATURED_HEADINGS).map(([key, title]) => ({
+    title,
+    table: rows.filter(({ featured }) => featured === key),
+  }));
 }
 
 function describeCommand(help: Argv, node: CommandNode, options: readonly Option[]): void {

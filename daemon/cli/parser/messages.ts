@@ -29,7 +29,7 @@ function describeUnknownWord(word: string, node: CommandNode, options: readonly 
   const words = children.flatMap(({ names }) => names);
   const guess = findNearest(word, words);
   if (guess !== undefined) return `unknown command ${prefix}${word}; did you mean ${prefix}${guess}?`;
-  return path === '' ? `unknown command ${word}: see \`mindmesh --help\`` : describeUnexpected(word, path);
+  return path === '' ? `unknown command ${word}: see \`mindmesh --help --all\`` : describeUnexpected(word, path);
 }
 
 function describeUnknownOption(name: string, node: CommandNode, options: readonly Option[]): string {

@@ -23,7 +23,10 @@ const ESCAPE = '\0';
 export async function parse(argv: readonly string[], { version, width }: ParserOptions): Promise<ParseResult> {
   const [first = '', ...rest] = argv;
   const node = findNode(first === 'help' ? rest : argv);
-  if (asksForHelp(argv)) return { text: await (await import('./help.ts')).renderHelp(node, width) };
+  if (asksForHelp(argv)) {
+    const { renderHelp } = await import('./help.ts');
+    return { text: await renderHelp(node, width, argv.includes('--all')) };
+  }
   if (['--version', '-v', '-V'].includes(first)) return { text: `${version}\n` };
   if (first.startsWith('-')) throw usageError(OPTIONS_FIRST);
   const { command } = node;

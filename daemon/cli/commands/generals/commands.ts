@@ -27,6 +27,7 @@ export const AGENTS_COMMANDS: CommandTable = [
   {
     name: 'generals',
     summary: 'List the generals of all clusters and their load',
+    featured: 'mesh',
     isList: true,
     options: WATCHABLE_QUERY_OPTIONS,
     load: createViewLoader(

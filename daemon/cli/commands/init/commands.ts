@@ -5,6 +5,7 @@ export const INIT_COMMANDS: CommandTable = [
   {
     name: 'init',
     summary: 'Connect a node to GitHub or Gitea, and to a model',
+    featured: 'start',
     about:
       'Prompts for any missing options, writes the configuration and its secrets, and waits until the first event is processed. Options of `mindmesh run` are saved in the file. Run it again to check or change the setup. Exits with 1 if a step is incomplete. See docs/getting-started.md.',
     operands: [

@@ -10,6 +10,7 @@ export const NODE_COMMANDS: CommandTable = [
   {
     name: 'run',
     summary: 'Run a node in the foreground',
+    featured: 'mesh',
     about:
       'Every configuration key has a default; `mindmesh config view` shows the values. Ctrl-C drains the node and shuts it down; a second Ctrl-C exits immediately.',
     options: [CONFIG_FILE],
@@ -23,6 +24,7 @@ export const NODE_COMMANDS: CommandTable = [
   {
     name: 'dev',
     summary: 'Run a local demo mesh and send it a sample event',
+    featured: 'start',
     options: [
       { name: 'headless', type: 'switch', help: 'suppress progress output' },
       { name: 'no-sample', type: 'switch', help: 'do not send the sample event' },
@@ -55,6 +57,7 @@ export const NODE_COMMANDS: CommandTable = [
   {
     name: 'status',
     summary: 'Show node status, and problems across the organisation',
+    featured: 'mesh',
     about: 'Each problem is shown with a fix.',
     options: [
       { name: 'check', type: 'switch', help: 'exit with 1 if any node has a problem' },
@@ -65,6 +68,7 @@ export const NODE_COMMANDS: CommandTable = [
   {
     name: 'ui',
     summary: 'Open the dashboard in a browser, signed in',
+    featured: 'work',
     about: 'Prints a single-use sign-in link. From another machine, first forward port 3000 of the node.',
     options: [
       { name: 'role', type: 'text', choices: ACCESS_ROLES, help: 'role of the browser session', fallback: 'your own' },
@@ -76,6 +80,7 @@ export const NODE_COMMANDS: CommandTable = [
   {
     name: 'doctor',
     summary: "Check the node's dependencies and suggest fixes",
+    featured: 'mesh',
     about:
       'Checks peers, clock, credential, policy and disk and, if configured, the overlay network, Kubernetes, models and GitHub. Exits with 1 if a check fails.',
     options: QUERY_OPTIONS,
@@ -84,6 +89,7 @@ export const NODE_COMMANDS: CommandTable = [
   {
     name: 'peers',
     summary: 'List the nodes of the mesh, as seen by this node',
+    featured: 'mesh',
     isList: true,
     options: WATCHABLE_QUERY_OPTIONS,
     load: createViewLoader(

@@ -30,7 +30,7 @@ const GRANT_OPTIONS: readonly Option[] = [
 
 /** Keys and credentials of this node's org. Only `org nodes`, `partners` and `org revoke NAME` need a running node. */
 export const ORG_COMMANDS: CommandTable = [
-  { name: 'org', summary: 'Manage keys, credentials and invites' },
+  { name: 'org', summary: 'Manage keys, credentials and invites', featured: 'mesh' },
   {
     name: 'org init',
     summary: "Create the organisation's root key and first issuing key",
@@ -168,6 +168,7 @@ export const ORG_COMMANDS: CommandTable = [
   {
     name: 'join',
     summary: 'Join an organisation with an invite',
+    featured: 'mesh',
     about:
       "Writes the credential and the issuer's mesh settings to the data directory. After that, `mindmesh run` needs no configuration, and the node renews its credential automatically. Repeating the command with the same invite changes nothing, and does not ask the issuer: `mindmesh status` shows whether the node is still a member.",
     operands: [{ name: 'invite', help: 'invite printed by `mindmesh org invite`', required: true }],

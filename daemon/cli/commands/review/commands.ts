@@ -6,6 +6,7 @@ export const REVIEW_COMMANDS: CommandTable = [
   {
     name: 'review',
     summary: 'Review uncommitted changes, a branch or a pull request',
+    featured: 'start',
     about:
       'Requires a model API key (OPENAI_API_KEY) but no daemon. Without a key, only the fixed rules run. If the context window of the model is unknown, a small one is assumed: set AI_CONTEXT_TOKENS. Never modifies the checkout. Exits with 1 if a defect meets --fail-on, and with 6 if the review is incomplete. See docs/review-command.md.',
     operands: [{ name: 'url', help: 'URL of a pull request (default: the changes in this checkout)' }],

@@ -74,6 +74,7 @@ export const WORK_COMMANDS: CommandTable = [
   {
     name: 'explain',
     summary: 'Show what happened to an event, pull request, issue or alert',
+    featured: 'work',
     operands: [{ ...EVENT, help: `${EVENT.help}; or a pull request or issue, e.g. acme/api#7` }],
     options: WATCHABLE_QUERY_OPTIONS,
     examples: [
@@ -99,6 +100,7 @@ export const WORK_COMMANDS: CommandTable = [
   {
     name: 'events',
     summary: 'List or search events',
+    featured: 'work',
     about:
       'Searches omit housekeeping events and events caused by the mesh itself. So does the table, unless it is filtered by kind, subject or state. The kind `question` is a question from `mindmesh ask`, a schedule or a general. What people write on the forge, questions included, is `review_commented` (in a thread on the code), `pr_commented` or `issue_commented`.',
     isList: true,
@@ -172,6 +174,7 @@ export const WORK_COMMANDS: CommandTable = [
   {
     name: 'routes',
     summary: 'List the rules that route events to generals',
+    featured: 'mesh',
     isList: true,
     options: WATCHABLE_QUERY_OPTIONS,
     load: createViewLoader(
@@ -208,6 +211,7 @@ export const WORK_COMMANDS: CommandTable = [
   {
     name: 'tasks',
     summary: 'List unfinished tasks and their assignees',
+    featured: 'work',
     about:
       'Covers every unsettled event of the organisation, and reviews that wait for a retry. Finished tasks and permanently failed reviews (given-up) are shown only with --state.',
     isList: true,
@@ -225,7 +229,7 @@ export const WORK_COMMANDS: CommandTable = [
       async () => (await import('./tasks-view.ts')).tasksRendering,
     ),
   },
-  { name: 'dlq', summary: 'List, retry and drop dead letters' },
+  { name: 'dlq', summary: 'List, retry and drop dead letters', featured: 'work' },
   {
     name: 'dlq ls',
     summary: 'List dead letters, grouped by cause',

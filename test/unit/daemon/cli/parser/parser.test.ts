@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseDevOptions } from '../../../../../daemon/cli/commands/node/dev.ts';
-import { COMMANDS, FIRST_COMMANDS } from '../../../../../daemon/cli/commands.ts';
+import { COMMANDS } from '../../../../../daemon/cli/commands.ts';
 import { parse } from '../../../../../daemon/cli/parser/parser.ts';
 import type { MeshError } from '../../../../../protocols/errors.ts';
 import { assertGolden } from '../golden.ts';
@@ -114,7 +114,7 @@ for (const [line, problem] of REFUSED) {
 
 test('cli / parser / the help of the program and of every command is as it was agreed', async () => {
   const names = new Set([...TOP_LEVEL, ...COMMANDS.map(({ name }) => name)]);
-  const lines = ['--help', ...[...names].map((name) => `${name} --help`)];
+  const lines = ['--help', '--help --all', ...[...names].map((name) => `${name} --help`)];
   const texts = [];
   for (const line of lines) {
     const result = await parsed(line);
@@ -125,13 +125,26 @@ test('cli / parser / the help of the program and of every command is as it was a
   assertGolden('help.txt', texts.join('\n'));
 });
 
-test('cli / parser / the overview has one line for each top-level command, also in 80 columns', async () => {
-  const result = await parse(['--help'], { version: '1.2.3', width: 80 });
+/** Returns the first word of each indented line in 80 columns, so a wrapped summary counts as a command. */
+async function listOverview(...argv: string[]): Promise<string[]> {
+  const result = await parse(argv, { version: '1.2.3', width: 80 });
   assert.ok('text' in result);
-  const rows = result.text.split('\n').filter((line) => line.startsWith(' '));
-  const names = rows.map((row) => row.split(' ')[2]);
-  assert.deepEqual(names.slice(0, FIRST_COMMANDS.length), FIRST_COMMANDS);
-  assert.deepEqual(names.toSorted(), TOP_LEVEL.toSorted());
+  return result.text.match(/(?<=^ +)\S+/gm) ?? [];
+}
+
+test('cli / parser / --help --all has one line for each top-level command, also in 80 columns', async () => {
+  assert.deepEqual((await listOverview('--help', '--all')).toSorted(), TOP_LEVEL.toSorted());
+  for (const line of ['help --all', '--all -h']) assert.deepEqual(await parsed(line), await parsed('--help --all'));
+  assert.deepEqual(await parsed('events --all --help'), await parsed('events --help'));
+});
+
+test('cli / parser / --help stays short, and the commands that it omits are still suggested', async () => {
+  const names = await listOverview('--help');
+  assert.ok(names.length <= 16, names.join(' '));
+  for (const name of ['init', 'status', 'peers', 'routes', 'join']) assert.ok(names.includes(name), name);
+  assert.ok(!names.includes('backup'));
+  await assert.rejects(parsed('bakup'), /did you mean backup\?/);
+  await assert.rejects(parsed('xyzzy'), /--help --all/);
 });
 
 test('cli / parser / ls and list call every command that lists', async () => {
