@@ -5,13 +5,14 @@ import { borrowedName, isBorrowedName, parseRequestingOrg } from '../../protocol
 import { hasFeature, type NodeCard, type OfferedGeneral } from '../../protocols/presence.ts';
 import { parseForgeHost } from '../../protocols/repositories/repository-name.ts';
 import { DAY_MS } from '../../protocols/time.ts';
+import { hasClusterTools } from '../../protocols/work/capabilities.ts';
 import { isQuestionSubject } from '../../protocols/work/question.ts';
 import { hasForgeAccess } from '../policy/forge-access.ts';
 import { canAnswerQuestions } from '../policy/question.ts';
 import type { Member, Roster } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/store/tables.ts';
-import { hasNodeRecordedModel, isForgotten } from '../replica/queries/capable-nodes.ts';
+import { isForgotten, readCapabilities } from '../replica/queries/capable-nodes.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import { LoadEstimate } from './load-estimate.ts';
 import { listOwners, NO_OWNERS, type Owners } from './ownership.ts';
@@ -156,8 +157,8 @@ export class ClusterView {
 
   /** Questions are about what a cluster's tools can see, so nodes without tools answer only if no other node can. */
   #preferTools(able: readonly Offering[]): readonly Offering[] {
-    const seeing = able.filter((each) => each.hasTools === true && this.canTake(each));
-    return able.filter((each) => each.hasTools === true || seeing.every(({ cluster }) => cluster !== each.cluster));
+    const seeing = able.filter((each) => hasClusterTools(each) && this.canTake(each));
+    return able.filter((each) => hasClusterTools(each) || seeing.every(({ cluster }) => cluster !== each.cluster));
   }
 
   /** True if a live node that offers the general can write comments, so that people see its answer. */
@@ -314,7 +315,7 @@ export class ClusterView {
   }
 
   #staticFields(card: NodeCard, { name: general, specialisations, own, usesTools }: OfferedGeneral) {
-    const { peer, name, cluster, region, org, tools = [], models, asksGitHub, forges } = card;
+    const { peer, name, cluster, region, org, asksGitHub, forges } = card;
     const { opensTexts, knowsAsking, answersQuestions } = card;
     const status = getRow(this.#parts.tables, 'generals', tableKey(cluster, general))?.status ?? 'active';
     return {
@@ -327,24 +328,13 @@ export class ClusterView {
       status,
       opensTexts,
       answersQuestions,
-      ...(tools.length > 0 && { hasTools: true }),
       ...(hasFeature(card, 'proofs') && { proves: true as const }),
       knowsAsking,
-      models,
       asksGitHub,
       forges,
       own,
       usesTools,
-      ...this.#describeEquipment(card),
-    };
-  }
-
-  #describeEquipment({ peer, models, sandbox, writes = [], knowsCodes }: NodeCard) {
-    return {
-      hasModel: models === undefined ? hasNodeRecordedModel(peer, this.#parts.tables) || undefined : models.length > 0,
-      hasSandbox: sandbox,
-      writesComments: writes.includes('comment'),
-      hidesForge: knowsCodes === undefined && models === undefined,
+      ...readCapabilities(card, this.#parts.tables),
     };
   }
 }
@@ -360,9 +350,9 @@ function formatTarget({ cluster, opensTexts, knowsAsking, answersQuestions }: Of
 }
 
 /** A cluster's first node with some combination of equipment counts as a change for the tasks that wait for one. */
-function listEquipment({ cluster, models = [], forges = [], ...offering }: Offering): string[] {
-  const flags = ['asksGitHub', 'proves', 'hasModel', 'hasSandbox', 'hasTools', 'writesComments'] as const;
-  const equipment = [...models, ...forges, ...flags.filter((flag) => offering[flag])];
+function listEquipment({ cluster, models = [], forgeAccess = [], tools = [], ...offering }: Offering): string[] {
+  const flags = (['proves', 'hasModel', 'hasSandbox'] as const).filter((flag) => offering[flag]);
+  const equipment = [...models, ...forgeAccess.map(({ forge, access }) => `${forge}:${access}`), ...tools, ...flags];
   return equipment.length === 0 ? [] : [`${equipment.join('+')} in ${cluster}`];
 }
 

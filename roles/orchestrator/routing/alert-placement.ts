@@ -1,5 +1,6 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { SlotPlan } from '../../../protocols/records/record.ts';
+import { hasClusterTools } from '../../../protocols/work/capabilities.ts';
 import { listAlertClusters } from '../../policy/alerts.ts';
 import { isRanked, type Placement, planPlacement } from './distribution.ts';
 import type { MeshView } from './mesh-view.ts';
@@ -68,9 +69,9 @@ function listLiveClusters(offerings: readonly Offering[], named: readonly string
 /** Excludes the nodes without tools, in each cluster that has a live one with tools. */
 function preferTools(offerings: readonly Offering[], org: string): readonly Offering[] {
   const equipped = new Set(
-    offerings.filter((each) => each.hasTools && isLive(each, org)).map(({ cluster }) => cluster),
+    offerings.filter((each) => hasClusterTools(each) && isLive(each, org)).map(({ cluster }) => cluster),
   );
-  return offerings.filter(({ cluster, hasTools }) => hasTools || !equipped.has(cluster));
+  return offerings.filter((each) => hasClusterTools(each) || !equipped.has(each.cluster));
 }
 
 function isLive(offering: Offering, org: string): boolean {

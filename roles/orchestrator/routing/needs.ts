@@ -1,20 +1,27 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
 import { isMonitoringAlert } from '../../../protocols/node-tools.ts';
+import {
+  meetsNeed,
+  NEED_LABELS,
+  type Need,
+  parseForge,
+  REPOSITORY_NEEDS,
+  WORK_NEEDS,
+  type WorkKind,
+} from '../../../protocols/work/capabilities.ts';
 import { listAlertClusters } from '../../policy/alerts.ts';
 import { mayUseNodeTools } from '../../policy/allowed-tools.ts';
-import { hasForgeAccess } from '../../policy/forge-access.ts';
 import { asksForProofs } from '../../policy/proof.ts';
 import { parseReviewCommand, parseReviewRetry } from '../../policy/review.ts';
 import { findUnavailableReason, type Offering, requireModel } from './offering.ts';
-
-type Need = 'forge' | 'model' | 'comments' | 'sandbox' | 'tools';
 
 /** What a node must have for a task (W13). */
 export interface TaskNeeds {
   /** The most important first, for a mesh in which no node has everything. */
   readonly needs: readonly Need[];
-  readonly repository: string;
+  /** The forge that the needs `forge` and `comments` refer to. */
+  readonly forge: string;
   /** Clusters that an alert or a person names. Each does the work with the best node that it has. */
   readonly namedClusters: readonly string[];
   readonly isAlert: boolean;
@@ -34,28 +41,6 @@ export interface NeedsContext {
   readonly model?: string;
 }
 
-interface NeedRule {
-  /** Continues "is missing". */
-  readonly label: string;
-  /** Undefined if the node is too old to announce it. */
-  isMet(offering: Offering, repository: string): boolean | undefined;
-}
-
-const NEED_RULES: Readonly<Record<Need, NeedRule>> = {
-  forge: {
-    label: 'a credential for the forge',
-    isMet: (offering, repository) => (offering.hidesForge ? undefined : hasForgeAccess(offering, repository)),
-  },
-  model: { label: 'a model', isMet: ({ hasModel }) => hasModel },
-  comments: {
-    label: 'write access to the forge (effects.comments)',
-    isMet: (offering, repository) =>
-      offering.hidesForge ? undefined : offering.writesComments === true && hasForgeAccess(offering, repository),
-  },
-  sandbox: { label: 'a sandbox', isMet: ({ hasSandbox }) => hasSandbox },
-  tools: { label: 'cluster tools', isMet: ({ hasTools }) => hasTools === true },
-};
-
 export function deriveNeeds(event: MeshEvent, general: string, context: NeedsContext): TaskNeeds {
   const { clusterLabel, model } = context;
   const isAlert = isMonitoringAlert(event);
@@ -64,7 +49,7 @@ export function deriveNeeds(event: MeshEvent, general: string, context: NeedsCon
   const namedClusters = [...chosen, ...(isAlert ? listAlertClusters(event, clusterLabel) : [])];
   return {
     needs: listNeeds(event, general, context),
-    repository: event.repository,
+    forge: parseForge(event.repository),
     namedClusters,
     isAlert,
     isOnPull: isOnOpenPull(event),
@@ -73,18 +58,19 @@ export function deriveNeeds(event: MeshEvent, general: string, context: NeedsCon
   };
 }
 
-function listNeeds(event: MeshEvent, general: string, { usesTools, isBorrowed }: NeedsContext): readonly Need[] {
-  const { question, run } = event.data;
-  const onForge = (...needs: Need[]) => (event.repository === '' || isMonitoringAlert(event) ? [] : needs);
-  // A coding agent gets its model from the orchestrator.
-  if (isBorrowed || run !== undefined) return onForge('forge');
-  if (mayUseNodeTools(event)) return usesTools ? ['model', 'tools'] : ['model'];
-  if (question !== undefined) return ['model', ...onForge('forge')];
-  // It explains why a review is pending, so it must not wait for the model too.
-  if (parseReviewCommand(event)?.name === 'why') return onForge('forge', 'comments');
-  if (hasTrait(general, 'develops')) return [...onForge('forge'), 'model', ...onForge('comments', 'sandbox')];
-  // The results on an open pull request are records, which any node with write access publishes.
-  return [...onForge('forge'), 'model', ...(isOnOpenPull(event) ? [] : onForge('comments'))];
+function listNeeds(event: MeshEvent, general: string, context: NeedsContext): readonly Need[] {
+  const needs: readonly Need[] = WORK_NEEDS[classifyWork(event, general, context)];
+  const isOnRepository = event.repository !== '' && !isMonitoringAlert(event);
+  return isOnRepository ? needs : needs.filter((need) => !REPOSITORY_NEEDS.includes(need));
+}
+
+function classifyWork(event: MeshEvent, general: string, { usesTools, isBorrowed }: NeedsContext): WorkKind {
+  if (isBorrowed || event.data.run !== undefined) return 'delegated';
+  if (mayUseNodeTools(event)) return usesTools ? 'investigation' : 'answer';
+  if (event.data.question !== undefined) return 'question';
+  if (parseReviewCommand(event)?.name === 'why') return 'why';
+  if (hasTrait(general, 'develops')) return 'development';
+  return isOnOpenPull(event) ? 'review' : 'issue';
 }
 
 function isOnOpenPull({ data: { pullRequest, issue } }: MeshEvent): boolean {
@@ -115,11 +101,11 @@ function findUnfit(pool: readonly Offering[], task: TaskNeeds, org: string): Rea
   const canReturn = (each: Offering) => isLive({ ...requireModel(each, task.model), state: 'live' }, org);
   let fit = pool.filter(canReturn);
   for (const need of task.needs) {
-    const { label, isMet } = NEED_RULES[need];
+    const isMet = (each: Offering) => meetsNeed(each, need, task.forge);
     // The text of an alert is worth more now than the state of its cluster later.
     const counts = (each: Offering) => !(task.isAlert && need === 'tools') || isLive(each, org);
-    if (!fit.some((each) => isMet(each, task.repository) === true && counts(each))) continue;
-    for (const each of fit) if (isMet(each, task.repository) === false) unfit.set(each, label);
+    if (!fit.some((each) => isMet(each) === true && counts(each))) continue;
+    for (const each of fit) if (isMet(each) === false) unfit.set(each, NEED_LABELS[need]);
     fit = fit.filter((each) => !unfit.has(each));
   }
   return unfit;

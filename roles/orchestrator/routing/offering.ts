@@ -1,8 +1,9 @@
 import type { PeerId } from '../../../protocols/ids.ts';
+import type { Capabilities } from '../../../protocols/work/capabilities.ts';
 import type { ForgeAccess } from '../../policy/forge-access.ts';
 
 /** One node that offers a general, as this node currently sees it. */
-export interface Offering extends ForgeAccess {
+export interface Offering extends Capabilities, ForgeAccess {
   readonly peer: PeerId;
   /** Display name. */
   readonly node: string;
@@ -32,23 +33,12 @@ export interface Offering extends ForgeAccess {
   readonly answersQuestions?: boolean;
   /** The node can prove findings. */
   readonly proves?: true;
-  /** The node has tools that see its cluster. */
-  readonly hasTools?: boolean;
   /** The node can read the questions of operators and generals. */
   readonly knowsAsking?: boolean;
   /** The general belongs to this org, although its name looks like a partner's. */
   readonly own?: true;
-  /** Models that the node has. compat: b05bbc6 does not report them. */
-  readonly models?: readonly string[];
   /** The model that the task needs, if the node does not have it. */
   readonly lackedModel?: string;
-  /** compat: b05bbc6 does not announce its models, so this is undefined until a model has answered there. */
-  readonly hasModel?: boolean;
-  /** compat: 78c75dc7 does not announce it. */
-  readonly hasSandbox?: boolean;
-  readonly writesComments?: boolean;
-  /** compat: 1b75ea3 announces neither a credential nor what it writes. */
-  readonly hidesForge?: boolean;
   /** What the task needs, if another node has it and this one does not (W13). */
   readonly missing?: string;
   /** Median duration of its last tasks, milliseconds. */

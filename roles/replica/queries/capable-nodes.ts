@@ -1,5 +1,6 @@
 import { comparePositions, type PeerId, type Position } from '../../../protocols/ids.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
+import { type Capabilities, deriveCapabilities } from '../../../protocols/work/capabilities.ts';
 import { hasForgeAccess } from '../../policy/forge-access.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { getRow, type Row, rangeRows } from '../tables/rows.ts';
@@ -15,6 +16,11 @@ export async function hasRecordedModel(tables: Tables): Promise<boolean> {
 /** The same for one node. */
 export function hasNodeRecordedModel(peer: PeerId, tables: Pick<Tables, 'get'>): boolean {
   return recordsModel(getRow(tables, 'nodes', peer) ?? {});
+}
+
+/** Returns what a node has, according to its card and its log. */
+export function readCapabilities(card: NodeCard, tables: Pick<Tables, 'get'>): Capabilities {
+  return deriveCapabilities(card, card.models === undefined && hasNodeRecordedModel(card.peer, tables));
 }
 
 /** True if an operator has forgotten the node, and its log has no newer card or result of a model. */
