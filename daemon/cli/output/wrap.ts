@@ -20,3 +20,18 @@ export function wrap(text: string, width: number): string[] {
 export function wrapHanging(mark: string, text: string, width: number, indent = stringWidth(mark)): string[] {
   return wrap(text, Math.max(30, width - indent)).map((line, i) => (i === 0 ? mark : ' '.repeat(indent)) + line);
 }
+
+/** Stands for a space at which no line may break. */
+const NO_BREAK = '\u00a0';
+
+/**
+ * Wraps a text to the window, but never within a `command`, which people copy. In a pipe it stays one line, for grep.
+ * @param hanging further indent of all lines but the first
+ */
+export function renderParagraph(text: string, display: Display, { indent = 0, hanging = 0 } = {}): string {
+  const margin = ' '.repeat(indent);
+  if (display.width === undefined) return `${margin}${text}\n`;
+  const unbreakable = text.replaceAll(/`[^`]+`/g, (command) => command.replaceAll(' ', NO_BREAK));
+  const lines = wrap(unbreakable, textWidth(display, indent + hanging));
+  return `${margin}${lines.join(`\n${margin}${' '.repeat(hanging)}`).replaceAll(NO_BREAK, ' ')}\n`;
+}

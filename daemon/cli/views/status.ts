@@ -9,21 +9,28 @@ import { formatElapsed, formatShortDuration } from '../output/humanize.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
 import { sanitize } from '../output/sanitize.ts';
 import { type Column, renderTable } from '../output/table.ts';
+import { renderParagraph } from '../output/wrap.ts';
 
-/** Shows a node at a glance. Problems come last, next to the prompt. */
+/** Shows a node at a glance. Problems come first, unless the headline itself is bad news. */
 export const statusRendering: Rendering<StatusView> = {
   names: ({ name }) => [name],
   table: (view, display) =>
     [
-      renderHeadline(view, display),
+      ...renderOpening(view, display),
       renderOverview(view, display),
       renderGenerals(view, display),
       renderAssumedContexts(view, display),
-      renderHealth(view, display),
+      renderVerdict(view, display),
     ]
       .filter((part) => part !== '')
       .join('\n'),
 };
+
+function renderOpening(view: StatusView, display: Display): string[] {
+  const problems = view.concerns.length === 0 ? '' : renderConcerns(view.concerns, display);
+  const headline = renderHeadline(view, display);
+  return view.ready && !view.isRevoked ? [problems, headline] : [headline, problems];
+}
 
 function renderHeadline({ name, ready, isRevoked, roles, uptimeMs }: StatusView, { paint }: Display): string {
   const readiness = ready ? paint.green('ready') : paint.red('not ready');
@@ -81,18 +88,16 @@ function renderGenerals(view: StatusView, display: Display): string {
   return view.generals.length === 0 ? '' : renderTable(view.generals, GENERAL_COLUMNS, display);
 }
 
-function renderAssumedContexts({ assumedContexts = [] }: StatusView, { paint }: Display): string {
-  return assumedContexts
-    .map(describeAssumedContext)
-    .map(({ problem, fix }) => `${paint.yellow('note')} (model): ${sanitize(problem)}\n  fix: ${sanitize(fix)}\n`)
-    .join('');
+function renderAssumedContexts({ assumedContexts = [] }: StatusView, display: Display): string {
+  const label = `${display.paint.yellow('note')} (model)`;
+  return assumedContexts.map((each) => renderProblem(label, describeAssumedContext(each), display)).join('');
 }
 
-function renderHealth({ concerns, unreported }: StatusView, display: Display): string {
-  if (unreported === undefined) return renderConcerns(concerns, display);
+function renderVerdict({ concerns, unreported }: StatusView, display: Display): string {
+  if (unreported === undefined) return concerns.length === 0 ? renderConcerns([], display) : '';
   // compat: b05bbc6 does not report its problems to other nodes.
-  const unknown = `Health unknown for ${sanitize(formatNodeNames(unreported, display))}: older versions do not report it. Run \`mindmesh status\` on those nodes.\n`;
-  return `${concerns.length === 0 ? 'No problems reported.\n' : renderConcerns(concerns, display)}${unknown}`;
+  const unknown = `Health unknown for ${sanitize(formatNodeNames(unreported, display))}: older versions do not report it. Run \`mindmesh status\` on those nodes.`;
+  return `${concerns.length === 0 ? 'No problems reported.\n' : ''}${renderParagraph(unknown, display)}`;
 }
 
 const MAX_LISTED_NODES = 5;
@@ -106,10 +111,18 @@ export function renderConcerns(list: readonly Concern[], display: Display): stri
   const { paint } = display;
   if (list.length === 0) return `${paint.green('No problems found.')}\n`;
   const errorsFirst = [...list].sort((a, b) => Number(b.level === 'error') - Number(a.level === 'error'));
-  const lines = errorsFirst.flatMap(({ level, about: topic, problem, fix, nodes }) => {
+  const items = errorsFirst.map((concern) => {
+    const { level, about: topic, nodes } = concern;
     const label = level === 'error' ? paint.red('error') : paint.yellow('warning');
     const where = nodes === undefined ? '' : ` on ${formatNodeNames(nodes, display)}`;
-    return [`${label}${sanitize(`${where} (${topic})`)}: ${sanitize(problem)}`, `  fix: ${sanitize(fix)}`];
+    return renderProblem(`${label}${sanitize(`${where} (${topic})`)}`, concern, display);
   });
-  return `${[`${plural(list.length, 'problem needs', 'problems need')} attention:`, ...lines].join('\n')}\n`;
+  return `${plural(list.length, 'problem needs', 'problems need')} attention:\n${items.join('')}`;
+}
+
+function renderProblem(label: string, { problem, fix }: Pick<Concern, 'problem' | 'fix'>, display: Display): string {
+  return (
+    renderParagraph(`${label}: ${sanitize(problem)}`, display, { hanging: 2 }) +
+    renderParagraph(`fix: ${sanitize(fix)}`, display, { indent: 2, hanging: 'fix: '.length })
+  );
 }

@@ -41,7 +41,7 @@ test('cli / process / the exit code and both streams are those of the command', 
     ended(mindmesh(t, ['stat'])),
   ]);
   assert.equal(well.code, 0);
-  assert.match(well.out, /^reviewers is ready/);
+  assert.match(well.out, /^reviewers is ready/m);
   assert.equal(well.err, '');
   assert.deepEqual([down.code, down.out], [5, '']);
   assert.match(down.err, errorPattern('daemon-down'));

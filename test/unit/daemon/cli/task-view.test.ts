@@ -90,3 +90,31 @@ test('cli / status / an assumed context window is a note with its fix, not a pro
     /note \(model\): .*local\/qwen.* 32768 tokens are assumed\n {2}fix: .*model\.catalog.*No problems found/s,
   );
 });
+
+const CRASH = {
+  level: 'warning',
+  about: 'mesh',
+  problem: 'no heartbeat from node worker-a for 2m5s, and it did not announce a shutdown or hand back its tasks',
+  fix: 'Start the node, or check its network. If you removed it, run `mindmesh peers forget worker-a` on an orchestrator.',
+} as const;
+
+test('cli / status / wraps problems to the window without breaking a command, and not in a pipe', () => {
+  const render = (width?: number) =>
+    statusRendering.table({ ...WELL, concerns: [CRASH] }, { paint: PLAIN, wide: false, width, now: NOW });
+  assert.deepEqual(
+    render(80)
+      .split('\n')
+      .filter((line) => line.length > 80),
+    [],
+  );
+  assert.match(render(80), /^1 problem needs attention:\nwarning \(mesh\): no heartbeat/);
+  assert.match(render(80), /\n {7}`mindmesh peers forget worker-a` on/);
+  assert.ok(render().includes(`: ${CRASH.problem}\n  fix: ${CRASH.fix}\n`));
+});
+
+test('cli / status / that the node is not ready or revoked comes before its other problems', () => {
+  const look = { paint: PLAIN, wide: false, width: 80, now: NOW };
+  const view = { ...WELL, concerns: [CRASH] };
+  assert.match(statusRendering.table({ ...view, ready: false }, look), /^reviewers is not ready: .*\n\n1 problem/);
+  assert.match(statusRendering.table({ ...view, isRevoked: true }, look), /^reviewers is revoked: .*\n\n1 problem/);
+});

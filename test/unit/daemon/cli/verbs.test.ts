@@ -20,7 +20,7 @@ test('cli / status / asks the daemon at --socket and prints what -o says', async
   assert.deepEqual(JSON.parse(terminal.out()), STATUS);
   const people = fakeTerminal({ env: { MINDMESH_SOCKET: socket } });
   assert.equal(await runCli(['status'], people), 0);
-  assert.match(people.out(), /^reviewers is ready/);
+  assert.match(people.out(), /^2 problems need attention:\n.*\n\nreviewers is ready/s);
   assert.equal(people.err(), '');
 });
 
