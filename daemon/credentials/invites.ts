@@ -1,10 +1,14 @@
 import { createHmac, hash, randomBytes, timingSafeEqual } from 'node:crypto';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { MeshError } from '../../protocols/errors.ts';
 import { type PeerId, PeerIdSchema } from '../../protocols/ids.ts';
 import { CREDENTIAL_ROLES, KeyIdSchema } from '../../protocols/orgs/credential.ts';
-import { type EnrolmentClaims, type Welcome, WelcomeSchema } from '../../protocols/orgs/enrolment.ts';
+import {
+  type EnrolmentClaims,
+  type JoinRefusalReason,
+  type Welcome,
+  WelcomeSchema,
+} from '../../protocols/orgs/enrolment.ts';
 import { createFileAtomic } from '../config/write-file.ts';
 import type { CredentialGrant } from './issue.ts';
 import { readJson } from './read-json.ts';
@@ -24,6 +28,12 @@ const InviteSchema = z.object({
 export type Invite = z.infer<typeof InviteSchema>;
 
 const RedemptionSchema = z.object({ peer: PeerIdSchema });
+
+export interface InviteRefusal {
+  readonly reason: JoinRefusalReason;
+  /** The node that has used the invite. */
+  readonly holder?: PeerId;
+}
 
 /** An invite as the new node receives it: the issuer's URL, the token, and the id of the org's root key. */
 export interface InviteLink {
@@ -50,25 +60,33 @@ export async function createInvite(dir: string, rights: NodeRights, exp: number)
   return token;
 }
 
+/** Returns the invite that a node has proven to have; undefined if it was not created here. */
+export async function findInvite(
+  dir: string,
+  { id, proof }: NonNullable<EnrolmentClaims['invite']>,
+  peer: PeerId,
+): Promise<Invite | undefined> {
+  const invite = await readJson(inviteFile(dir, id), InviteSchema);
+  return invite && isEqualConstantTime(proof, computeProof(invite.token, peer)) ? invite : undefined;
+}
+
 /**
  * Redeems an invite for one node, durably before anything is signed. Idempotent for that node, in case the response was
- * lost. Returns undefined if the invite was not created here.
- * @throws MeshError `enrolment-refused`
+ * lost. Returns undefined on success.
  */
 export async function redeemInvite(
   dir: string,
-  { id, proof }: NonNullable<EnrolmentClaims['invite']>,
+  { token, exp }: Invite,
   { peer, now }: { readonly peer: PeerId; readonly now: number },
-): Promise<Invite | undefined> {
-  const refuse = (problem: string) => new MeshError('enrolment-refused', { problem });
-  const invite = await readJson(inviteFile(dir, id), InviteSchema);
-  if (invite === undefined) return undefined;
-  if (!isEqualConstantTime(proof, computeProof(invite.token, peer))) throw refuse('this invite is unknown');
-  if (now > invite.exp) throw refuse('this invite has expired');
-  const usedFile = join(dir, 'invites', `${id}.used.json`);
-  if (await createFileAtomic(usedFile, JSON.stringify({ peer }))) return invite;
-  if ((await readJson(usedFile, RedemptionSchema))?.peer === peer) return invite;
-  throw refuse('this invite was used by another node');
+): Promise<InviteRefusal | undefined> {
+  const usedFile = join(dir, 'invites', `${deriveInviteId(token)}.used.json`);
+  const readHolder = async () => (await readJson(usedFile, RedemptionSchema))?.peer;
+  const isExpired = now > exp;
+  // Whoever has a used invite can repeat the request, which must not cause a write each time.
+  if (!isExpired && (await readHolder()) === undefined) await createFileAtomic(usedFile, JSON.stringify({ peer }));
+  const holder = await readHolder();
+  if (holder !== undefined && holder !== peer) return { reason: 'used', holder };
+  return isExpired ? { reason: 'expired' } : undefined;
 }
 
 /** Builds the claim with which a node proves that it has the invite. */

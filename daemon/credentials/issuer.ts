@@ -1,27 +1,49 @@
+import { ThrottledLog } from '../../lib/throttled-log.ts';
 import type { AskResult } from '../../protocols/api/ask.ts';
-import { MeshError } from '../../protocols/errors.ts';
+import { ERRORS, errorMessage, MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
-import { CREDENTIAL_ROLES, CREDENTIAL_TIMES, CREDENTIAL_TYPES } from '../../protocols/orgs/credential.ts';
+import {
+  CREDENTIAL_ROLES,
+  CREDENTIAL_TIMES,
+  CREDENTIAL_TYPES,
+  type Credential,
+} from '../../protocols/orgs/credential.ts';
 import {
   ENROLMENT_TYPE,
   EnrolmentClaimsSchema,
   type EnrolmentReply,
   type EnrolmentRequest,
+  type JoinRefusalReason,
   type Welcome,
 } from '../../protocols/orgs/enrolment.ts';
 import type { CredentialHolder } from '../../roles/ports/orgs/credentials.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { SignedCredentials } from './credentials.ts';
-import { type Invite, type NodeRights, redeemInvite, sealWelcome } from './invites.ts';
+import {
+  deriveInviteId,
+  findInvite,
+  type Invite,
+  type InviteRefusal,
+  type NodeRights,
+  redeemInvite,
+  sealWelcome,
+} from './invites.ts';
 import { isRenewalDue } from './issue.ts';
 import { readJws } from './jws.ts';
 import { type IssuerFile, readIssuer } from './org-files.ts';
 import { issueMemberFile, loadValidIssuer } from './org-folder.ts';
 import { openPod } from './pods.ts';
 import type { CredentialRecord } from './record.ts';
+import type { RefusedJoins } from './refused-joins.ts';
 import { readUnverifiedClaims } from './signatures.ts';
 
 const POD_FIX = 'Add the Pod’s service account to org.pods on the issuer.';
+
+const REFUSALS: Readonly<Record<JoinRefusalReason, string>> = {
+  expired: 'this invite has expired',
+  used: 'this invite was used by another node',
+  revoked: 'this node is revoked',
+};
 
 /** Permissions of the Pods of one service account. */
 interface PodRights extends Pick<NodeRights, 'roles' | 'generals'> {
@@ -51,7 +73,8 @@ export interface IssuerOptions {
 export interface IssuerParts {
   readonly credentials: SignedCredentials;
   readonly record: CredentialRecord;
-  readonly runtime: Pick<Runtime, 'wall' | 'log'>;
+  readonly runtime: Pick<Runtime, 'wall' | 'monotonic' | 'log'>;
+  readonly refusedJoins: Pick<RefusedJoins, 'add' | 'resolve'>;
   readonly welcome: () => Welcome;
   /** Returns undefined if Pods need invites like other nodes. */
   readonly pods?: () => Promise<PodReview | undefined>;
@@ -61,14 +84,23 @@ export interface IssuerParts {
   readonly others?: (request: EnrolmentRequest) => Promise<EnrolmentReply | undefined>;
 }
 
+/** A node that presents an invite. */
+interface Applicant {
+  readonly peer: PeerId;
+  readonly credential: Credential | undefined;
+  readonly isRevoked: boolean;
+}
+
 /** Issues credentials to new nodes with an invite, and renews those of the others. */
 export class Issuer {
   readonly #options: IssuerOptions;
   readonly #parts: IssuerParts;
+  readonly #log: ThrottledLog;
 
   constructor(options: IssuerOptions, parts: IssuerParts) {
     this.#options = options;
     this.#parts = parts;
+    this.#log = new ThrottledLog(parts.runtime);
   }
 
   /**
@@ -79,12 +111,15 @@ export class Issuer {
   async enrol(request: EnrolmentRequest): Promise<EnrolmentReply> {
     const reply = (await this.enrolHere(request)) ?? (await this.#parts.others?.(request));
     if (reply !== undefined) return reply;
-    throw enrolmentRefused('this invite is unknown, or the node that created it is unreachable');
+    throw this.#logged(
+      request.peer,
+      enrolmentRefused('this invite is unknown, or the node that created it is unreachable'),
+    );
   }
 
   /** Like `enrol`, without forwarding to other issuers. Returns undefined if the invite was not created here. */
   async enrolHere({ peer, signed }: EnrolmentRequest): Promise<EnrolmentReply | undefined> {
-    const { credentials, record, runtime } = this.#parts;
+    const { credentials, record } = this.#parts;
     const claims = EnrolmentClaimsSchema.safeParse(await credentials.open(signed, ENROLMENT_TYPE, peer));
     if (!claims.success)
       throw enrolmentRefused('the request is malformed', 'Run the same version of mindmesh on both nodes.');
@@ -98,18 +133,20 @@ export class Issuer {
       );
     const issuer = await loadValidIssuer(dir, issuerFile, this.#now());
     const revocations = record.lists(issuer.org).map((list) => list.signed);
-    const isNew = claimed !== undefined || pod !== undefined;
-    if ((isNew || verifyAt !== undefined) && record.revoked(issuer.org).peers.has(peer))
-      throw enrolmentRefused('this node is revoked', 'Move the node’s data directory aside, and join as a new node.');
+    const isRevoked = record.revoked(issuer.org).peers.has(peer);
     if (claimed !== undefined) {
-      const invite = await redeemInvite(dir, claimed, { peer, now: this.#now() });
+      const invite = await findInvite(dir, claimed, peer);
       if (invite === undefined) return undefined;
-      runtime.log.info({ peer, roles: invite.roles, cluster: invite.cluster }, 'a node joined with an invite');
+      await this.#redeem(invite, { peer, credential, isRevoked });
       const welcome = await sealWelcome(this.#parts.welcome(), invite.token);
       return { membership: await this.#issue(issuer, peer, invite), revocations, welcome };
     }
+    if (isRevoked && (pod !== undefined || verifyAt !== undefined)) throw this.#logged(peer, joinRefused('revoked'));
     if (pod !== undefined) {
-      return { membership: await this.#issue(issuer, peer, await this.#authorizePod(pod, peer)), revocations };
+      const rights = await this.#authorizePod(pod, peer).catch((error: unknown) => {
+        throw this.#logged(peer, error);
+      });
+      return { membership: await this.#issue(issuer, peer, rights), revocations };
     }
     if (credential === undefined) throw enrolmentRefused('the request has neither an invite nor a credential');
     // Allow a grace period: no issuer may have been available to renew it in time.
@@ -125,6 +162,40 @@ export class Issuer {
     const isSameRoot = readRootKeyId(credential.issuer) === readRootKeyId(issuer.certificate);
     if (currentClaims && isSameRoot && !isRenewalDue(currentClaims, this.#now())) return { revocations };
     return { membership: await this.#issue(issuer, peer, toRights(holder)), revocations };
+  }
+
+  /** @throws MeshError `enrolment-refused` */
+  async #redeem(invite: Invite, { peer, credential, isRevoked }: Applicant): Promise<void> {
+    const { refusedJoins, runtime } = this.#parts;
+    const { roles, cluster } = invite;
+    const id = deriveInviteId(invite.token);
+    // The invite stays unused, so that the machine can join with it as a new node.
+    const refusal: InviteRefusal | undefined = isRevoked
+      ? { reason: 'revoked' }
+      : await redeemInvite(this.#options.dir, invite, { peer, now: this.#now() });
+    if (refusal === undefined) {
+      runtime.log.info({ peer, roles, cluster }, 'a node joined with an invite');
+      return refusedJoins.resolve(id, peer);
+    }
+    // A member starts anyway, with its credential.
+    if (!(await this.#isValid(credential, peer)))
+      await refusedJoins.add({ invite: id, roles, cluster, peer, ...refusal });
+    throw joinRefused(refusal.reason);
+  }
+
+  async #isValid(credential: Credential | undefined, peer: PeerId): Promise<boolean> {
+    if (credential === undefined) return false;
+    return this.#parts.credentials.check(credential, peer, undefined, CREDENTIAL_TIMES.late).then(
+      () => true,
+      () => false,
+    );
+  }
+
+  /** Anyone can cause these refusals, so they are only logged, once a minute for each problem. */
+  #logged(peer: PeerId, error: unknown): unknown {
+    const problem = errorMessage(error);
+    this.#log.warn(problem, { peer, problem }, 'refused a join');
+    return error;
   }
 
   async #authorizePod(sealed: string, peer: PeerId): Promise<NodeRights> {
@@ -157,6 +228,10 @@ function toRights({ roles, cluster, generals }: CredentialHolder): NodeRights {
 function readRootKeyId(certificate: string): string | undefined {
   const read = readJws(certificate, CREDENTIAL_TYPES.issuer);
   return typeof read === 'string' ? undefined : read.kid;
+}
+
+function joinRefused(reason: JoinRefusalReason): MeshError {
+  return enrolmentRefused(REFUSALS[reason], reason === 'revoked' ? ERRORS['node-revoked'].fix : undefined);
 }
 
 function enrolmentRefused(problem: string, fix?: string): MeshError {

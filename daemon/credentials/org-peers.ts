@@ -86,7 +86,8 @@ export class OrgPeers {
       throw new MeshError('peer-unreachable', { peer, problem: 'it did not create the invite' });
     });
     const answer = await Promise.any(requests).catch(() => undefined);
-    if (answer?.type === 'refused') throw new MeshError('enrolment-refused', { problem: answer.problem });
+    if (answer?.type === 'refused')
+      throw new MeshError('enrolment-refused', { problem: answer.problem }, { fix: answer.fix });
     return answer?.reply;
   }
 
@@ -110,8 +111,8 @@ export class OrgPeers {
       const reply = await this.#enrolHere(question.request);
       return reply === undefined ? { type: 'unknown' } : { type: 'enrolled', reply };
     } catch (error) {
-      const { message, facts } = asMeshError(error);
-      return { type: 'refused', problem: hasCode(error, 'enrolment-refused') ? String(facts.problem) : message };
+      const { message, facts, fix } = asMeshError(error);
+      return { type: 'refused', problem: hasCode(error, 'enrolment-refused') ? String(facts.problem) : message, fix };
     }
   }
 

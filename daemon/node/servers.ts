@@ -30,7 +30,8 @@ import { Dashboard } from './dashboard.ts';
 import { composeHealth } from './health/health.ts';
 import { ServiceKeys } from './health/service-keys.ts';
 import { combineSteps, type LifecycleStep } from './lifecycle.ts';
-import { composeEnrolment, exposeEnrolment } from './orgs/enrolment.ts';
+import { composeEnrolment, exposeEnrolment, openRefusedJoins } from './orgs/enrolment.ts';
+import { findOwnRevocation } from './orgs/retirement.ts';
 import type { Roles } from './roles.ts';
 import { composeEditors } from './runs/editors.ts';
 import { SecretWatch } from './secret-watch.ts';
@@ -69,7 +70,8 @@ export async function composeServers(
   const ops = createOps(core);
   const editors = editorRoutes(composeEditors(core, roles.runs?.openEditor));
   const webhooks = roles.aggregator && composeWebhooks(config, core, roles.aggregator);
-  const health = { loaded, core, roles, queries, tokens, webhooks, keys: new ServiceKeys(config, core) };
+  const refusedJoins = await openRefusedJoins(config, core);
+  const health = { loaded, core, roles, queries, tokens, webhooks, refusedJoins, keys: new ServiceKeys(config, core) };
   const { summaries, steps: filling } = composeSummaries(core);
   const api = withResolvedNames(composeOperatorApi({ ...health, servers, summaries }), core.store.tables);
   const operator = operatorRoutes(api, core.redact);
@@ -90,7 +92,7 @@ export async function composeServers(
   const exposed: HttpServer[] = [];
   if (roles.orchestrator) {
     const { orchestrator } = roles;
-    const enrolment = composeEnrolment(config, core, (request) => api.ask(request));
+    const enrolment = composeEnrolment(config, core, refusedJoins, (request) => api.ask(request));
     exposed.push(...exposeEnrolment(config, core, enrolment));
     const server = serve('orchestrator', [
       orchestratorRoutes(composeOrchestratorApi(core, { config, orchestrator, queries, operator: api })),
@@ -144,7 +146,9 @@ function createOperatorServer(config: Config, core: Core, routes: readonly Route
   );
 }
 
-function createOps({ card, runtime, metrics, logSync, isReady, store: { damage } }: Core): OpsApi {
+function createOps(core: Core): OpsApi {
+  const { card, runtime, metrics, logSync, isReady } = core;
+  const { damage } = core.store;
   const startedAt = runtime.monotonic();
   return {
     version: card.version,
@@ -154,7 +158,8 @@ function createOps({ card, runtime, metrics, logSync, isReady, store: { damage }
         damage.problem === undefined
           ? `${plural(logSync.stats().behind, 'log is', 'logs are')} behind`
           : 'the store is damaged';
-      return [{ name: 'log', ok: isReady(), ...(!isReady() && { detail }) }];
+      const revoked = findOwnRevocation(core) ? [{ name: 'org', ok: false, detail: 'this node is revoked' }] : [];
+      return [...revoked, { name: 'log', ok: isReady(), ...(!isReady() && { detail }) }];
     },
     metrics,
   };

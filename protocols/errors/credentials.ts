@@ -23,7 +23,7 @@ export const CREDENTIAL_ERRORS = {
     retryable: false,
     http: 403,
     text: 'the org {org} has revoked this node, so the node accepts no webhooks and runs no tasks',
-    fix: 'Stop the node. To add the machine again as a new node, move its data directory aside and run `mindmesh join` with a new invite.',
+    fix: 'A revoked node can only join as a new node, without its data. On a server, stop the node and move its data directory aside. In Kubernetes, run `kubectl delete -n NAMESPACE pvc/data-POD pod/POD`. Then join with a new invite (docs/clusters.md#recover-from-an-outage).',
   },
   'node-ambiguous': {
     retryable: false,

@@ -31,11 +31,16 @@ export const EnrolmentClaimsSchema = z.object({
     .optional(),
   /** A JWE (RFC 7516) with the token of the Pod's service account, for issuers that know `mesh.secret`. */
   pod: z.string().optional(),
+  /** With an invite, it only shows that the node is already a member. */
   credential: CredentialSchema.optional(),
   /** Requests a test question to the credential's cluster instead of a renewal. Unix time in seconds, against replays. */
   verifyAt: z.number().optional(),
 });
 export type EnrolmentClaims = z.infer<typeof EnrolmentClaimsSchema>;
+
+/** Why an issuer refuses an invite that it has created. */
+export const JoinRefusalReasonSchema = z.enum(['expired', 'used', 'revoked']);
+export type JoinRefusalReason = z.infer<typeof JoinRefusalReasonSchema>;
 
 export const MembershipSchema = z.object({
   org: OrgNameSchema,

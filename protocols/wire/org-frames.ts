@@ -20,7 +20,7 @@ export type OrgRequest = z.infer<typeof OrgRequestSchema>;
 const OrgReplySchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('learnt') }),
   z.object({ type: z.literal('enrolled'), reply: EnrolmentReplySchema }),
-  z.object({ type: z.literal('refused'), problem: z.string() }),
+  z.object({ type: z.literal('refused'), problem: z.string(), fix: z.string().optional() }),
   /** The invite was created elsewhere. */
   z.object({ type: z.literal('unknown') }),
 ]);

@@ -1,5 +1,6 @@
 import type { Queries } from '../../../roles/operator/queries.ts';
 import type { LoadedConfig } from '../../config/load.ts';
+import type { RefusedJoins } from '../../credentials/refused-joins.ts';
 import type { AcceptedTokens } from '../../http/auth/accepted-tokens.ts';
 import type { Core } from '../core.ts';
 import type { Roles } from '../roles.ts';
@@ -13,5 +14,6 @@ export interface HealthParts {
   readonly queries: Queries;
   readonly tokens: AcceptedTokens;
   readonly keys: ServiceKeys;
+  readonly refusedJoins: RefusedJoins;
   readonly webhooks: Webhooks | undefined;
 }

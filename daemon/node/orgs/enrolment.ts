@@ -3,8 +3,10 @@ import { type AskRequest, type AskResult, DEFAULT_ASKED_GENERAL } from '../../..
 import type { PeerId } from '../../../protocols/ids.ts';
 import { toEnrolmentPort, type Welcome } from '../../../protocols/orgs/enrolment.ts';
 import type { CredentialHolder } from '../../../roles/ports/orgs/credentials.ts';
+import { getRow } from '../../../roles/replica/tables/rows.ts';
 import type { Config } from '../../config/config.ts';
 import { Issuer, type PodReview } from '../../credentials/issuer.ts';
+import { RefusedJoins } from '../../credentials/refused-joins.ts';
 import type { Routes } from '../../http/app.ts';
 import { enrolmentRoutes } from '../../http/routes/enrolment.ts';
 import { HttpServer } from '../../http/server.ts';
@@ -20,8 +22,21 @@ const MAX_TESTED_NODES = 1_000;
 
 type Ask = (request: AskRequest) => Promise<AskResult>;
 
+export function openRefusedJoins({ org }: Config, { runtime, roster, revoked, store }: Core): Promise<RefusedJoins> {
+  return RefusedJoins.open(org.dir, {
+    runtime,
+    findName: (peer) => getRow(store.tables, 'cards', peer)?.card.name,
+    listRunning: () =>
+      roster
+        .members()
+        .flatMap(({ peer, live, presence }) =>
+          live && !presence.draining && !revoked.has(peer) ? [presence.card] : [],
+        ),
+  });
+}
+
 /** Returns the route for enrolments and renewals. It rejects all requests until this node has an issuing key. */
-export function composeEnrolment(config: Config, core: Core, ask: Ask): Routes {
+export function composeEnrolment(config: Config, core: Core, refusedJoins: RefusedJoins, ask: Ask): Routes {
   const { org, mesh } = config;
   const { dir, issuerFile } = org;
   const { membership, record, runtime, orgPeers } = core;
@@ -39,6 +54,7 @@ export function composeEnrolment(config: Config, core: Core, ask: Ask): Routes {
       credentials: membership.credentials,
       record,
       runtime,
+      refusedJoins,
       welcome,
       pods: async () => {
         pods ??= await createPodReview(config);

@@ -1,72 +1,89 @@
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
+import { errorMessage } from '../../../../protocols/errors.ts';
 import { findGeneralKind } from '../../../../protocols/generals.ts';
-import type { PeerId } from '../../../../protocols/ids.ts';
 import { ROLES } from '../../../../protocols/names.ts';
-import type { NodeClaims } from '../../../../protocols/orgs/credential.ts';
+import type { Credential, NodeClaims } from '../../../../protocols/orgs/credential.ts';
+import type { Settings } from '../../../config/config.ts';
 import { JOINED_FILE, JOINED_SECRET_FILE } from '../../../config/joined.ts';
 import { writeFileAtomic } from '../../../config/write-file.ts';
-import { deriveInviteId, type InviteLink, parseInvite } from '../../../credentials/invites.ts';
-import { type JoinResult, joinOrg } from '../../../credentials/join.ts';
+import { deriveInviteId, parseInvite } from '../../../credentials/invites.ts';
+import { isCredentialUsable, type JoinResult, joinOrg } from '../../../credentials/join.ts';
 import { ORG_FILES, readMember, writeOrgFile } from '../../../credentials/org-files.ts';
 import { readUnverifiedClaims } from '../../../credentials/signatures.ts';
-import { type LoadedIdentity, loadIdentity } from '../../../mesh/identity.ts';
+import { loadIdentity } from '../../../mesh/identity.ts';
 import { getString, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { loadCliSettings } from '../../config-flags.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { useNetwork } from '../../network.ts';
-import { joinedRendering } from './org-view.ts';
+import { type JoinedView, joinedRendering } from './org-view.ts';
 
 /** The limit of `node.name`. */
 const MAX_NAME_CHARS = 63;
 /** As many as tables show. */
 const PEER_SUFFIX_CHARS = 8;
 
+/** What the command found or changed. */
+type Outcome = { readonly node: NodeClaims } & Pick<JoinedView, 'isNew' | 'isAdmitted' | 'shortName' | 'inviteProblem'>;
+
 /** Makes this node a member of an org: afterwards `mindmesh run` needs no configuration. */
 export const run: CommandHandler = async (args, terminal) => {
   useNetwork(terminal);
-  const invite = parseInvite(getString(args, 'invite') ?? '');
-  if (invite === undefined) {
-    const problem = 'invalid invite: copy the whole line that `mindmesh org invite` printed';
-    throw usageError(problem);
-  }
   const { settings } = await loadCliSettings(args, terminal);
   const { dir } = settings.org;
-  const { identity } = await loadIdentity(settings.node.keyFile);
-  // A Pod runs this command at each start, also while no issuer is reachable.
-  const known = await readRedeemed(invite, identity.peer, dir);
-  const { node, ...outcome } = known
-    ? { node: known, isAdmitted: settings.mesh.secret !== undefined }
-    : await redeem(invite, identity, dir);
+  const { node, ...outcome } = await ensureMember(getString(args, 'invite') ?? '', settings, terminal.now() / 1_000);
   const { iss: org, sub: peer, roles, cluster, exp } = node;
   const configured = new Set(['*', ...settings.generals.map(({ name }) => name)]);
   const missingGenerals = node.generals.filter((name) => !findGeneralKind(name) && !configured.has(name));
-  const view = { org, peer, roles, cluster, dir, endsAt: exp * 1_000, isNew: !known, missingGenerals, ...outcome };
+  const view = { org, peer, roles, cluster, dir, endsAt: exp * 1_000, missingGenerals, ...outcome };
   await print(view, joinedRendering, args, terminal);
   return EXIT.ok;
 };
 
-/** Returns the claims of the stored credential, if this key got it with this invite. */
-async function readRedeemed({ token }: InviteLink, peer: PeerId, dir: string): Promise<NodeClaims | undefined> {
+/**
+ * A Pod runs this command at each start, also while no issuer is reachable, and a rollback can give it any earlier
+ * invite. So an invite that does not work is an error only for a node that needs one.
+ * @param now Unix time in seconds
+ */
+async function ensureMember(text: string, settings: Settings, now: number): Promise<Outcome> {
+  const { dir } = settings.org;
+  const invite = parseInvite(text);
   const member = await readMember(dir);
-  if (member?.invite !== deriveInviteId(token)) return undefined;
-  const claims = readUnverifiedClaims(member.credential.node);
-  return claims?.sub === peer ? claims : undefined;
+  if (invite === undefined && member === undefined) throw invalidInviteError();
+  const { identity } = await loadIdentity(settings.node.keyFile);
+  const claims = member && readUnverifiedClaims(member.credential.node);
+  const redeem = (credential?: Credential) =>
+    invite ? joinOrg(invite, identity, credential) : Promise.reject(invalidInviteError());
+  if (member === undefined || claims?.sub !== identity.peer) return saveMembership(await redeem(), dir);
+
+  const unchanged = { node: claims, isNew: false, isAdmitted: settings.mesh.secret !== undefined };
+  if (invite !== undefined && member.invite === deriveInviteId(invite.token)) return unchanged;
+  // Another invite may bring other roles, a new address or a new root key.
+  return redeem(member.credential).then(
+    (joined) => saveMembership(joined, dir),
+    async (error: unknown) => {
+      if (!(await isCredentialUsable(member, identity, now))) throw error;
+      return { ...unchanged, inviteProblem: errorMessage(error) };
+    },
+  );
+}
+
+function invalidInviteError(): Error {
+  return usageError('invalid invite: copy the whole line that `mindmesh org invite` printed');
 }
 
 /** Writes the credential last, so that an interrupted call is repeated. */
-async function redeem(invite: InviteLink, identity: LoadedIdentity['identity'], dir: string) {
-  const joined = await joinOrg(invite, identity);
+async function saveMembership(joined: JoinResult, dir: string): Promise<Outcome> {
   const { member, node, welcome } = joined;
   const secretFile = join(dir, JOINED_SECRET_FILE);
   const { name, shortName } = (welcome.exposed && chooseName(node)) ?? {};
   if (welcome.secret !== undefined) await writeFileAtomic(secretFile, `${welcome.secret}\n`);
-  await writeFileAtomic(join(dir, JOINED_FILE), renderJoinedConfig(joined, { name, secretFile, url: invite.url }));
+  await writeFileAtomic(join(dir, JOINED_FILE), renderJoinedConfig(joined, { name, secretFile }));
   await writeOrgFile(join(dir, ORG_FILES.credential), member);
-  return { node, isAdmitted: welcome.secret !== undefined, shortName };
+  return { node, isNew: true, isAdmitted: welcome.secret !== undefined, shortName };
 }
 
 /** Pods have the same host name in every cluster. Cutting either name could make two nodes indistinguishable. */
@@ -79,8 +96,8 @@ function chooseName({ sub: peer, cluster }: NodeClaims): { name: string; shortNa
 
 /** The part of the configuration that the issuer provides. Any other source overrides it. */
 function renderJoinedConfig(
-  { node, welcome }: JoinResult,
-  { name, secretFile, url }: { readonly name?: string; readonly secretFile: string; readonly url: string },
+  { url, node, welcome }: JoinResult,
+  { name, secretFile }: { readonly name?: string; readonly secretFile: string },
 ): string {
   const { network, secret, exposed } = welcome;
   const roles = ROLES.filter((role) => node.roles.includes(role));

@@ -167,8 +167,10 @@ export interface JoinedView {
   readonly endsAt: number;
   /** False if other nodes must list this one first. */
   readonly isAdmitted: boolean;
-  /** False if the node had already used the invite. Then no issuer has confirmed that it is still a member. */
+  /** False if the node keeps its credential. Then an issuer may not have confirmed that it is still a member. */
   readonly isNew: boolean;
+  /** Why the invite was not used, if the node had joined with another one. */
+  readonly inviteProblem?: string;
   /** Custom generals that the credential allows, and the configuration lacks. */
   readonly missingGenerals: readonly string[];
   /** The default name of the node, if HOST.CLUSTER is too long. */
@@ -208,9 +210,17 @@ export const joinedRendering: Rendering<JoinedView> = {
       view.missingGenerals.length === 0
         ? ''
         : `\nwarning: the invite allows generals that are not built in: ${sanitize(view.missingGenerals.join(', '))}. To run them, list them with the others under generals in mindmesh.yaml (docs/generals.md).\n`,
-      view.isNew ? renderNextSteps(view) : REPEATED_NOTE,
+      view.isNew ? renderNextSteps(view) : renderUnchanged(view),
     ].join(''),
 };
+
+function renderUnchanged({ inviteProblem }: JoinedView): string {
+  if (inviteProblem === undefined) return REPEATED_NOTE;
+  return `
+warning: the invite was not used: ${sanitize(inviteProblem)}
+This node has already joined, and keeps its credential. To change its roles, cluster or issuer, use a new invite.
+`;
+}
 
 function renderNextSteps({ peer, roles, isAdmitted, shortName }: JoinedView): string {
   return [

@@ -4,15 +4,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { enrol } from '../../../../daemon/credentials/enrol.ts';
-import { createInvite, type InviteLink, parseInvite } from '../../../../daemon/credentials/invites.ts';
+import { createInvite, deriveInviteId, type InviteLink, parseInvite } from '../../../../daemon/credentials/invites.ts';
 import { signRevocations } from '../../../../daemon/credentials/issue.ts';
 import { Issuer, type PodReview } from '../../../../daemon/credentials/issuer.ts';
-import { joinOrg } from '../../../../daemon/credentials/join.ts';
+import { isCredentialUsable, joinOrg } from '../../../../daemon/credentials/join.ts';
 import { Membership, type MembershipOptions } from '../../../../daemon/credentials/membership.ts';
 import { MemberFileSchema, readIssuer, readRoot, writeOrgFile } from '../../../../daemon/credentials/org-files.ts';
 import { createOrg, issueMemberFile, replaceIssuer, revoke } from '../../../../daemon/credentials/org-folder.ts';
 import { claimPod, openPod } from '../../../../daemon/credentials/pods.ts';
 import { CredentialRecord } from '../../../../daemon/credentials/record.ts';
+import { RefusedJoins } from '../../../../daemon/credentials/refused-joins.ts';
+import { pickPort } from '../../../../daemon/dev/ports.ts';
 import { enrolmentRoutes } from '../../../../daemon/http/routes/enrolment.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { type PeerId, parsePeerId } from '../../../../protocols/ids.ts';
@@ -56,6 +58,9 @@ async function orgOf(t: TestContext) {
   };
   const first = await nodeOf(ISSUER);
   await first.membership.start();
+  const openRefusals = () =>
+    RefusedJoins.open(dir, { runtime: first.runtime, findName: () => undefined, listRunning: () => [] });
+  const listRefusals = async () => (await (await openRefusals()).list()).map(({ peer, reason }) => [peer, reason]);
   /** A restarted issuer reads everything from its files. */
   const serve = async (pods?: PodReview) => {
     const { record, runtime } = first;
@@ -63,6 +68,7 @@ async function orgOf(t: TestContext) {
       credentials: first.membership.credentials,
       record,
       runtime,
+      refusedJoins: await openRefusals(),
       welcome: () => WELCOME,
       pods: async () => pods,
     };
@@ -76,7 +82,7 @@ async function orgOf(t: TestContext) {
     token: await createInvite(dir, RIGHTS, NOW + ttl),
     root: computeKeyId(key),
   });
-  return { clock, dir, dirOf, first, invite, issuer, nodeOf, serve };
+  return { clock, dir, dirOf, first, invite, issuer, listRefusals, nodeOf, serve };
 }
 
 function refused(problem: RegExp) {
@@ -117,6 +123,45 @@ test('enrolment / made-up, changed and expired invites are refused, and so is an
     joinOrg({ ...given, url: given.url.replace('/enrol', '/health') }, self),
     refused(/responded with 404/),
   );
+});
+
+test('enrolment / only the refusal of a real invite is stored, and made-up ones log one line', async (t) => {
+  const { first, invite, listRefusals } = await orgOf(t);
+  const given = await invite();
+  for (const letter of 'abcde') {
+    const stranger = fakeIdentity(parsePeerId(`12D3KooW${letter.repeat(44)}`));
+    await assert.rejects(joinOrg({ ...given, token: letter.repeat(43) }, stranger), refused(/unknown/));
+    // Requests reveal the id of an invite.
+    const overheard = { id: deriveInviteId(given.token), proof: letter.repeat(43) };
+    await assert.rejects(enrol(given.url, { invite: overheard }, stranger), refused(/unknown/));
+  }
+  assert.deepEqual(await listRefusals(), []);
+  assert.equal(first.runtime.lines.filter(({ level }) => level === 'warn').length, 1);
+
+  await joinOrg(given, fakeIdentity(PEER));
+  await assert.rejects(joinOrg(given, fakeIdentity(OTHER)));
+  assert.deepEqual(await listRefusals(), [[OTHER, 'used']]);
+  await joinOrg(await invite(), fakeIdentity(OTHER));
+  assert.deepEqual(await listRefusals(), []);
+});
+
+test('enrolment / a stale invite is a problem only for a node without a usable credential', async (t) => {
+  const { dir, first, invite, listRefusals } = await orgOf(t);
+  const self = fakeIdentity(PEER);
+  const { member } = await joinOrg(await invite(), self);
+  await assert.rejects(joinOrg(await invite(-1), self, member.credential), refused(/expired/));
+  assert.deepEqual(await listRefusals(), []);
+  await assert.rejects(joinOrg(await invite(-1), fakeIdentity(OTHER), member.credential), refused(/expired/));
+  assert.deepEqual(await listRefusals(), [[OTHER, 'expired']]);
+
+  const offline = { ...member, url: `http://127.0.0.1:${await pickPort()}/enrol` };
+  const isUsableAfter = (days: number) => isCredentialUsable(offline, self, NOW + days * 24 * 3_600);
+  assert.deepEqual(await Promise.all([0, 7, 9].map(isUsableAfter)), [true, true, false]);
+  assert.equal(await isCredentialUsable(member, self, NOW), true);
+  const claims = { iss: 'acme', seq: 1, iat: NOW, peers: [PEER], credentials: [], issuers: [] };
+  const { key } = (await readRoot(dir)) ?? assert.fail();
+  await first.membership.credentials.learn({ list: await signRevocations(claims, key) });
+  assert.equal(await isCredentialUsable(member, self, NOW), false);
 });
 
 test('enrolment / a member renews its credential at half-life, until it is revoked', async (t) => {

@@ -12,6 +12,7 @@ import { readRevocations, readRoot } from '../../../../daemon/credentials/org-fi
 import { createOrg, revoke } from '../../../../daemon/credentials/org-folder.ts';
 import { OrgPeers } from '../../../../daemon/credentials/org-peers.ts';
 import { CredentialRecord } from '../../../../daemon/credentials/record.ts';
+import { RefusedJoins } from '../../../../daemon/credentials/refused-joins.ts';
 import { enrolmentRoutes } from '../../../../daemon/http/routes/enrolment.ts';
 import { parsePeerId } from '../../../../protocols/ids.ts';
 import { computeKeyId } from '../../../../protocols/orgs/credential.ts';
@@ -51,7 +52,11 @@ async function replicasOf(t: TestContext) {
     const issuers = () => REPLICAS.filter((other) => other !== peer);
     const peers = new OrgPeers({ ...parts, mesh: network.mesh(peer), issuers });
     const welcome = () => ({ network: 'mindmesh', peers: [] });
-    const issuer = new Issuer({ dir, issuerFile }, { ...parts, welcome, others: (request) => peers.enrol(request) });
+    const refusedJoins = await RefusedJoins.open(dir, { runtime, findName: () => undefined, listRunning: () => [] });
+    const issuer = new Issuer(
+      { dir, issuerFile },
+      { ...parts, welcome, refusedJoins, others: (request) => peers.enrol(request) },
+    );
     peers.serveInvites((request) => issuer.enrolHere(request));
     const { url } = await serveRoutes(t, { routes: [enrolmentRoutes((request) => issuer.enrol(request))] });
     const giveKey = () => copyFile(org.issuerFile, issuerFile);
@@ -97,6 +102,19 @@ test('org peers / without the node that made it, an invite is refused rather tha
   assert.equal((await joinOrg({ ...given, url: first.url }, other)).node.sub, other.peer);
   network.connect(first.peer, second.peer);
   await assert.rejects(joinOrg({ ...given, url: second.url }, one), /used by another node/);
+});
+
+test('org peers / a revoked node gets the same fix from every replica', async (t) => {
+  const { network, first, second, replicas, invite, root } = await replicasOf(t);
+  await Promise.all(replicas.map(({ giveKey }) => giveKey()));
+  network.connectAll(REPLICAS);
+  const [identity] = NEW_NODES;
+  assert.ok(identity && root);
+  const claims = { iss: 'acme', seq: 1, iat: NOW, peers: [identity.peer], credentials: [], issuers: [] };
+  await first.credentials.learn({ list: await signRevocations(claims, root.key) });
+  const given = await invite();
+  for (const { url } of [first, second])
+    await assert.rejects(joinOrg({ ...given, url }, identity), { fix: /kubectl delete/ });
 });
 
 test('org peers / invented invites keep the other issuers busy only within limits', async () => {
