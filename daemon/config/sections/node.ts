@@ -70,6 +70,12 @@ const schema = z
       .string()
       .default('production')
       .describe('Shown in `mindmesh status`, and read by libraries as NODE_ENV.'),
+    demo: z
+      .boolean()
+      .default(false)
+      .describe(
+        'Marks a node of the demo, which serves no real repository. The node does not warn that it has no model, GitHub credential, effects or check for missed webhooks. `mindmesh dev` sets this.',
+      ),
   })
   .prefault({});
 

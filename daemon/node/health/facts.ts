@@ -26,6 +26,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
   const offered = roster.members().flatMap(({ presence }) => presence.card.generals.map(({ name }) => name));
   return {
     self: card,
+    isDemo: config.node.demo,
     now: runtime.monotonic(),
     // A busy machine may take long to start the process, and until then the node cannot discover peers.
     uptimeMs: mesh.listeningMs(),

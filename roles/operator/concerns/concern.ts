@@ -32,6 +32,8 @@ export interface ExpiringKey {
 /** The facts that the checks of a node read. */
 export interface ConcernFacts {
   readonly self: NodeCard;
+  /** The node belongs to `mindmesh dev`. */
+  readonly isDemo?: boolean;
   /** Monotonic milliseconds. */
   readonly now: number;
   /** Time since this node could first receive messages from peers. */

@@ -35,7 +35,14 @@ import { checkAbsentPartners, checkPartnerQuotas } from './partners.ts';
 import { checkRetentionHolds } from './retention.ts';
 import { checkReconciliation, checkStalledReviews } from './reviews.ts';
 import { checkRevocations } from './revocations.ts';
-import { checkDisabledEffects, checkModel, checkNotices, checkPolicy, checkPublishing } from './services.ts';
+import {
+  checkDisabledEffects,
+  checkMissingModel,
+  checkModel,
+  checkNotices,
+  checkPolicy,
+  checkPublishing,
+} from './services.ts';
 import { checkBallast, checkDiskSpace, checkLogs, checkReadiness, checkStoreDamage } from './store.ts';
 import {
   checkContestedBranches,
@@ -64,6 +71,11 @@ function runChecks(checks: readonly ConcernCheck[], facts: ConcernFacts): Concer
   return sortErrorsFirst(checks.flatMap((check) => check(facts)));
 }
 
+/** For setup that only real repositories require. The demo omits it on purpose, and says so when it starts. */
+function exceptInDemo(check: ConcernCheck): ConcernCheck {
+  return (facts) => (facts.isDemo ? [] : check(facts));
+}
+
 const NODE_CHECKS: readonly ConcernCheck[] = [
   checkStoreDamage,
   checkIsolation,
@@ -76,12 +88,13 @@ const NODE_CHECKS: readonly ConcernCheck[] = [
   checkRefusedKeys,
   checkExpiringKeys,
   checkUnreadableChecks,
-  checkGitHubCredentials,
+  exceptInDemo(checkGitHubCredentials),
   checkGiteaCredentials,
   checkRefusedDeliveries,
-  checkMissingSweep,
+  exceptInDemo(checkMissingSweep),
+  exceptInDemo(checkMissingModel),
   checkModel,
-  checkDisabledEffects,
+  exceptInDemo(checkDisabledEffects),
   checkIngest,
   checkSweeps,
   checkPolls,

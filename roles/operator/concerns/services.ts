@@ -5,18 +5,15 @@ import { GITHUB } from '../../policy/forges/github.ts';
 import type { RetiringModel } from '../../ports/models/model.ts';
 import { type ConcernFacts, warning } from './concern.ts';
 
+export function checkMissingModel({ self, model }: ConcernFacts): Concern[] {
+  if (!self.roles.includes('general') || model.configured) return [];
+  const problem = 'no model is configured: generals use only their fixed rules';
+  return [warning('model', problem, 'Set OPENAI_API_KEY, or OPENAI_BASE_URL for a local server.')];
+}
+
 export function checkModel({ self, model }: ConcernFacts): Concern[] {
   const { unpriced = [] } = model;
   if (!self.roles.includes('general')) return [...unpriced];
-  if (!model.configured) {
-    return [
-      warning(
-        'model',
-        'no model is configured: generals use only their fixed rules',
-        'Set OPENAI_API_KEY, or OPENAI_BASE_URL for a local server.',
-      ),
-    ];
-  }
   const persistent = [...unpriced, ...(model.retiring ?? []).map(toRetirementWarning)];
   if (model.problem === undefined) return persistent;
   const problem = `the last model call failed: ${model.problem}`;

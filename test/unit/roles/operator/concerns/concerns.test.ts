@@ -50,6 +50,21 @@ test('operator / concerns / a node without a GitHub credential is named with its
   );
 });
 
+test('operator / concerns / the demo omits only the warnings about setup for real repositories', () => {
+  const health = { boot: 'first', concerns: [] };
+  const presence = { ...general.presence, health, card: { ...general.presence.card, asksGitHub: undefined } };
+  const bare: ConcernFacts = {
+    ...HEALTHY,
+    self: cardOf('me', { roles: ['aggregator', 'general'] }),
+    members: [...HEALTHY.members.slice(0, 2), { ...general, presence }],
+    ...{ model: { configured: false }, servesGitHub: true, lacksSweep: true, effects: [] },
+  };
+  const listTopics = (facts: ConcernFacts) => findConcerns(facts).map(({ about }) => about);
+  assert.deepEqual(listTopics(bare), ['github', 'ingest', 'model', 'github']);
+  assert.deepEqual(listTopics({ ...bare, isDemo: true }), []);
+  assert.deepEqual(listTopics({ ...bare, isDemo: true, model: { configured: true, problem: '401' } }), ['model']);
+});
+
 const WAITING = new Map([['security-general', 12]]);
 
 function restingOn(name: string, service?: string) {
