@@ -11,8 +11,7 @@ import type { Model } from '../../roles/ports/models/model.ts';
 import { chooseHomeCluster } from '../../roles/runs/home-cluster.ts';
 import type { Config } from '../config/config.ts';
 import { listToolNames } from '../config/node-tools.ts';
-import { SAMPLE_PULL } from '../sample/sample-change.ts';
-import { createSampleForge } from '../sample/sample-forge.ts';
+import { SAMPLE_REPOSITORY } from '../sample/sample-forge.ts';
 import { loadGenerals } from '../templates/generals.ts';
 import type { Core } from './core.ts';
 import { type ApprovalPolicy, createCodeKeyLoader } from './forges/approvers.ts';
@@ -80,7 +79,7 @@ export async function composeGeneral(
       effects: effects?.service,
       forge: platform.client?.forge,
       reads,
-      sample: { repository: SAMPLE_PULL.repository, forge: createSampleForge() },
+      sample: SAMPLE_REPOSITORY,
       addressesOf: (repository) => platform.of(repository).addresses,
       threads: await platform.client?.loadThreads(),
       ...access,

@@ -22,6 +22,14 @@ export const SAMPLE_PULL: ForgePullRequest = {
   url: `https://${REPOSITORY}/pull/1`,
 };
 
+/** Returns the sample under another number. `mindmesh dev crash` opens one such pull request each time. */
+export function copySamplePull(number: number): ForgePullRequest {
+  return { ...SAMPLE_PULL, number, url: `https://${REPOSITORY}/pull/${number}` };
+}
+
+/** How long the diff of a copy takes to load. Fixed rules would otherwise finish before their node can be killed. */
+export const COPY_DELAY_MS = 3_000;
+
 const SAMPLE_CHANGE_FILE = join(import.meta.dirname, '../../templates/samples/change.txt');
 
 /** A file of the sample's repository. A text is empty where the file does not exist. */

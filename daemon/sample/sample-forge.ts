@@ -1,9 +1,11 @@
-import { MeshError } from '../../protocols/errors.ts';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Forge, Listing } from '../../roles/ports/forge/forge.ts';
-import { loadSampleFiles, SAMPLE_PULL } from './sample-change.ts';
+import { COPY_DELAY_MS, copySamplePull, loadSampleFiles, SAMPLE_PULL } from './sample-change.ts';
 
-/** Returns the forge of the sample's repository, which has one pull request and needs neither git nor a network. */
-export function createSampleForge(): Forge {
+/** The sample's repository with its forge, which needs neither git nor a network. */
+export const SAMPLE_REPOSITORY = { repository: SAMPLE_PULL.repository, forge: createSampleForge() } as const;
+
+function createSampleForge(): Forge {
   const { number, title, author, base, head } = SAMPLE_PULL;
   const commits = toListing([{ sha: head.sha, message: title, author }]);
   const listChanges = async () => toListing((await loadSampleFiles()).flatMap(({ change }) => change ?? []));
@@ -11,20 +13,14 @@ export function createSampleForge(): Forge {
     const side = ref === head.sha || ref === head.ref ? 'head' : 'base';
     return (await loadSampleFiles()).map((file) => ({ path: file.path, text: file[side] })).filter(({ text }) => text);
   };
-  const getPull = (wanted: number) => {
-    if (wanted !== number)
-      throw new MeshError(
-        'not-found',
-        { what: 'pull request of the sample', id: `${wanted}` },
-        { fix: `The sample has only the pull request #${number}.` },
-      );
-    return SAMPLE_PULL;
-  };
   const listNothing = async () => toListing([]);
   return {
-    pullRequest: async (ref) => getPull(ref.number),
-    issue: async (ref) => ({ ...getPull(ref.number), isPullRequest: true }),
-    changedFiles: listChanges,
+    pullRequest: async (ref) => copySamplePull(ref.number),
+    issue: async (ref) => ({ ...copySamplePull(ref.number), isPullRequest: true }),
+    changedFiles: async (ref, signal) => {
+      if (ref.number !== number) await delay(COPY_DELAY_MS, undefined, { signal });
+      return listChanges();
+    },
     commits: async () => commits,
     compare: async (range) =>
       range.base === range.head

@@ -30,6 +30,7 @@ import { LentTexts } from '../../../roles/replica/queries/lent-texts.ts';
 import { findNextTime } from '../../config/cron.ts';
 import { buildConfigRows } from '../../config/view.ts';
 import type { OperatorApi } from '../../http/routes/operator.ts';
+import { SAMPLE_REPOSITORY } from '../../sample/sample-forge.ts';
 import type { Core } from '../core.ts';
 import { createApprovalPredicate } from '../forges/approvers.ts';
 import { loadOrgHealth } from '../health/health.ts';
@@ -90,7 +91,14 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     routeTest: (request) => routing.test(request),
     ...createResultsApi(
       { keepMs: config.node.retention },
-      { ...logs, queries, summaries: parts.summaries, redact: core.redact, forge: core.platform.client?.forge },
+      {
+        ...logs,
+        queries,
+        summaries: parts.summaries,
+        redact: core.redact,
+        forge: core.platform.client?.forge,
+        sample: SAMPLE_REPOSITORY,
+      },
     ),
     onEvent,
     schedule: async (request) => {

@@ -10,6 +10,8 @@ import type { Redact } from '../../text/secrets/redact.ts';
 export interface CodeQuotesParts {
   /** Absent if this node has no credentials. */
   readonly forge: Pick<Forge, 'file'> | undefined;
+  /** The demo repository, which is read from its own forge. */
+  readonly sample?: { readonly repository: string; readonly forge: Pick<Forge, 'file'> };
   readonly runtime: Pick<Runtime, 'after'>;
   readonly redact: Redact;
 }
@@ -56,7 +58,8 @@ export class CodeQuotes {
   }
 
   async #read(file: FileRef, line: number): Promise<Quote> {
-    const { forge, runtime, redact } = this.#parts;
+    const { sample, runtime, redact } = this.#parts;
+    const { forge } = file.repository === sample?.repository ? sample : this.#parts;
     if (forge === undefined) return { codeProblem: 'this node has no credentials for the forge' };
     // A model wrote the path, and it becomes part of a URL.
     if (file.path.split(/[\\/]/).includes('..')) return { codeProblem: 'the path is outside the repository' };

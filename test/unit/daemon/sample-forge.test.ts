@@ -4,13 +4,13 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { SAMPLE_PULL } from '../../../daemon/sample/sample-change.ts';
-import { createSampleForge } from '../../../daemon/sample/sample-forge.ts';
+import { SAMPLE_REPOSITORY } from '../../../daemon/sample/sample-forge.ts';
 import { temporaryFolder } from './cli/operator-server.ts';
 
 const SIGNAL = new AbortController().signal;
 
 test('sample / git turns its base into its head with its patches', async (t) => {
-  const [forge, dir] = [createSampleForge(), await temporaryFolder(t)];
+  const [forge, dir] = [SAMPLE_REPOSITORY.forge, await temporaryFolder(t)];
   const { repository, base, head } = SAMPLE_PULL;
   const list = async (ref: string) => (await forge.paths({ repository, ref }, SIGNAL)).items;
   const read = async (path: string, ref: string) => (await forge.file({ repository, path, ref }, SIGNAL))?.text;
@@ -26,5 +26,14 @@ test('sample / git turns its base into its head with its patches', async (t) => 
   const paths = await list(head.sha);
   assert.ok(paths.length > items.length, 'some files are unchanged');
   for (const path of paths) assert.equal(await readFile(join(dir, path), 'utf8'), await read(path, head.sha), path);
-  await assert.rejects(forge.pullRequest({ repository, number: 2 }, SIGNAL), { code: 'not-found' });
+});
+
+test('sample / the diff of a copy is delayed, until its reader aborts', async () => {
+  const { repository, forge } = SAMPLE_REPOSITORY;
+  const [copy, reader] = [{ repository, number: 2 }, new AbortController()];
+  assert.equal((await forge.pullRequest(copy, SIGNAL)).number, 2);
+  const delayed = forge.changedFiles(copy, reader.signal);
+  await forge.changedFiles(SAMPLE_PULL, reader.signal);
+  reader.abort();
+  await assert.rejects(delayed, { name: 'AbortError' });
 });

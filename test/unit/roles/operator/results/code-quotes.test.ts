@@ -25,3 +25,11 @@ test('code of findings / is masked, read once and only within the repository; wh
   );
   assert.deepEqual(asked, ['a.js', 'down.js']);
 });
+
+test('code of findings / a node without a credential reads the sample, and no other repository', async () => {
+  const sample = { repository: 'acme.example/shop', forge: { file: async () => ({ text: 'pay()', cut: false }) } };
+  const quotes = new CodeQuotes({ forge: undefined, sample, runtime: manualRuntime(), redact: (text) => text });
+  const findings = [{ ...FINDING, path: 'a.js', generals: [] }];
+  assert.deepEqual((await quotes.attach(sample.repository, findings))[0]?.code?.lines, ['pay()']);
+  assert.match((await quotes.attach('acme/app', findings))[0]?.codeProblem ?? '', /no credentials/);
+});
