@@ -25,7 +25,7 @@ const RefusalSchema = z.object({
   reason: JoinRefusalReasonSchema,
   /** The node that has used the invite. */
   holder: PeerIdSchema.optional(),
-  /** Of the refused node, or else of the holder, whose place a node takes after it has lost its data. */
+  /** Of the holder, whose place a node takes after it has lost its data, or else of the refused node. */
   name: z.string().optional(),
   /** Wall-clock milliseconds. */
   at: z.number(),
@@ -70,7 +70,7 @@ export class RefusedJoins {
   async add(refusal: Omit<Refusal, 'name' | 'at' | 'isForgotten'>): Promise<void> {
     const { runtime, findName } = this.#parts;
     const { invite, peer, holder, reason, cluster } = refusal;
-    const name = findName(peer) ?? (holder && findName(holder));
+    const name = findName(holder ?? peer);
     this.#log.warn(invite, { peer, node: name, cluster, reason }, 'refused a join');
     const at = runtime.wall();
     const last = this.#refusals.find((each) => each.invite === invite);

@@ -1,3 +1,4 @@
+import { MAX_REFUSED_JOINS, REFUSAL_INTERVAL_MS } from '../../daemon/credentials/refused-joins.ts';
 import { MAX_HOOKS } from '../../daemon/http/webhooks/refused-deliveries.ts';
 import { PROBE_DEADLINE_S } from '../../daemon/kube/probe-manifest.ts';
 import { MAX_IDLE_WORKSPACES, WORKSPACE_TTL_MS } from '../../daemon/kube/workspaces.ts';
@@ -24,6 +25,16 @@ export const OPERATION_LIMITS: readonly LimitTopic[] = [
         'Each list in the health report that a node sends',
         `${size(MAX_BYTES)}, checked every ${duration(CHECK_INTERVAL_MS)}`,
         'The list is truncated.',
+      ],
+      [
+        'Refused joins that an issuer reports in `status`',
+        `${count(MAX_REFUSED_JOINS)}, one for each of its own invites`,
+        'The oldest is dropped.',
+      ],
+      [
+        'Refused joins that are logged, for each invite and for all unknown invites together',
+        `one in ${duration(REFUSAL_INTERVAL_MS)}`,
+        'The others are not logged.',
       ],
       ['Rejected webhooks that `status` names', count(MAX_HOOKS), 'The oldest is omitted.'],
       [

@@ -79,6 +79,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
     ...collectCredentialFacts(core),
     partners: roles.partnerServices?.partners(),
     revocations: collectRevocationFacts(core),
+    refusedJoins: await parts.refusedJoins.list(),
     revocation: findOwnRevocation(core),
     refusal: mesh.refusal() ?? findOwnCredentialGap(core) ?? findPartnerCredentialGap(core),
     bareAgents: roles.runs?.isBare === true,

@@ -1,6 +1,7 @@
 import type { Concern, Remedy } from '../../../protocols/api/operator.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import type { QuotaState } from '../../../protocols/orgs/border.ts';
+import type { JoinRefusalReason } from '../../../protocols/orgs/enrolment.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import type { PressureStage } from '../../policy/pressure.ts';
 import type { FailingHook } from '../../ports/ingest.ts';
@@ -27,6 +28,20 @@ export interface ExpiringKey {
   readonly expiresAt: number;
   readonly leftMs: number;
   readonly fix: string;
+}
+
+/** The refusal of an invite that this node has created. */
+export interface RefusedJoin {
+  readonly reason: JoinRefusalReason;
+  readonly peer: PeerId;
+  /** The node that has used the invite. */
+  readonly holder?: PeerId;
+  /** Of the holder, or else of the refused node, if that has been a member. */
+  readonly name?: string;
+  readonly roles: readonly string[];
+  readonly cluster: string;
+  /** Wall-clock milliseconds. */
+  readonly at: number;
 }
 
 /** The facts that the checks of a node read. */
@@ -127,6 +142,7 @@ export interface ConcernFacts {
   /** Present on an orchestrator whose policy names other orgs. */
   readonly partners?: PartnerFacts;
   readonly revocations?: RevocationFacts;
+  readonly refusedJoins?: readonly RefusedJoin[];
   /** The org has revoked this node. */
   readonly revocation?: { readonly message: string; readonly fix: string };
   /** Why another node refuses the credential of this one. */

@@ -13,6 +13,7 @@ import {
   checkSweeps,
   checkUselessForward,
 } from './ingest.ts';
+import { checkRefusedJoins } from './joins.ts';
 import {
   checkExpiringKeys,
   checkGiteaCredentials,
@@ -115,6 +116,7 @@ const NODE_CHECKS: readonly ConcernCheck[] = [
   checkRetentionHolds,
   checkReadiness,
   checkUnsandboxedAgents,
+  checkRefusedJoins,
 ];
 
 /** Every node detects these from the roster. They come first, because an absent node explains many others. */
