@@ -4,7 +4,6 @@ import { omitUndefined } from '../../lib/omit-undefined.ts';
 import { errorMessage } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
 import { type GeneralLoad, type Health, NODE_LEVEL, type NodeCard } from '../../protocols/presence.ts';
-import { isAmbiguousName } from '../../protocols/reserved-names.ts';
 import { BodyReplicator } from '../../roles/aggregator/body-replicator.ts';
 import { withPolls } from '../../roles/aggregator/poll/polled-repositories.ts';
 import { Announcer } from '../../roles/membership/announcer.ts';
@@ -28,7 +27,6 @@ import { OwnSecrets } from '../../roles/text/secrets/own-secrets.ts';
 import { createRedactor, type Redact } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
 import type { LoadedConfig } from '../config/load.ts';
-import { listToolNames } from '../config/node-tools.ts';
 import { resolvePublicPeers } from '../config/public-peers.ts';
 import { OrgMembers } from '../credentials/org-members.ts';
 import { OrgPeers } from '../credentials/org-peers.ts';
@@ -46,11 +44,11 @@ import { Ballast } from '../store/ballast.ts';
 import { createDiskGauge } from '../store/disk-gauge.ts';
 import { openStore, type Store } from '../store/level.ts';
 import type { Sandbox } from '../workspace/sandbox.ts';
+import { type Equipment, inspectEquipment } from './capabilities.ts';
 import { composePlatform } from './forges/platform.ts';
 import { withSweeps } from './forges/swept-hooks.ts';
 import { ignoreDataDir } from './ignore-data-dir.ts';
 import type { LifecycleStep } from './lifecycle.ts';
-import { listModelIds } from './models/model-plan.ts';
 import { describeChannels } from './notice-channels.ts';
 import { createIntroductionStep } from './orgs/introduction.ts';
 import { composeMembership, createLoggedCredentials, type OrgMembership } from './orgs/membership.ts';
@@ -124,14 +122,8 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
     ),
   );
   const platform = await composePlatform(config, { runtime, version, learnSecret: secrets.learn });
-  const readsCode = config.node.roles.includes('general') && platform.client !== undefined;
-  const sandbox = readsCode
-    ? await (await import('./forges/repository-access.ts')).composeSandbox(config, log)
-    : undefined;
-  const configured = {
-    ...(await buildCard(config, identity, platform, version, commit)),
-    sandbox: sandbox !== undefined,
-  };
+  const { equipment, sandbox } = await inspectEquipment(config, log);
+  const configured = buildCard(config, identity, equipment, version, commit);
   const { ballast, dir } = await prepareDiskSpace(config, runtime);
   const opened = await openStore({ dir }, { runtime });
   const { disk } = opened;
@@ -359,22 +351,14 @@ async function replicateLastRecords({ logSync, mesh, runtime }: Core): Promise<v
   );
 }
 
-async function buildCard(
+function buildCard(
   config: Config,
   { peer }: Identity,
-  { client, github, others }: Platforms,
+  equipment: Equipment,
   version: string,
   commit?: string,
-): Promise<NodeCard> {
-  const { node, generals } = config;
-  const offers = node.roles.includes('general') ? generals : [];
-  const names = offers.map(({ name }) => name);
-  // Only nodes with generals need templates.
-  const templates = names.length > 0 ? await import('../templates/generals.ts') : undefined;
-  const reviewers = templates?.findCustomReviewers(names, { own: node.generalsDir });
-  const toolUsers = templates?.findCustomToolUsers({ own: node.generalsDir });
-  const tools = node.roles.includes('general') ? listToolNames(config.tools) : [];
-  const writes = client && node.roles.includes('general') ? listWritableEffects(config) : [];
+): NodeCard {
+  const { node } = config;
   return {
     peer,
     name: node.name,
@@ -382,21 +366,9 @@ async function buildCard(
     cluster: node.cluster,
     region: node.region,
     roles: [...node.roles],
-    generals: offers.map(({ name, specialisations, concurrency, capacity }) => ({
-      name,
-      specialisations: [...specialisations],
-      concurrency,
-      capacity,
-      ...(isAmbiguousName(name) && { own: true as const }),
-      ...(reviewers?.has(name) && { reviews: true as const }),
-      ...(toolUsers?.has(name) && { usesTools: true as const }),
-    })),
-    ...(github.client && { asksGitHub: true as const }),
-    forges: [...others].flatMap(([host, platform]) => (platform.client ? [host] : [])),
-    ...(writes.length > 0 && { writes }),
-    ...(writes.includes('comment') && { answersQuestions: true as const }),
+    ...equipment,
+    ...(equipment.writes?.includes('comment') && { answersQuestions: true as const }),
     ...describeChannels(config),
-    ...(tools.length > 0 && { tools }),
     ...(node.roles.includes('orchestrator') && { sharesSignIns: true as const }),
     // compat: 17d5b54b reads these flags, not `level`.
     knowsAsking: true,
@@ -404,20 +376,10 @@ async function buildCard(
     opensTexts: true,
     readsSharedDiffs: true,
     readsKept: true,
-    models: offers.length > 0 ? listModelIds(config.model) : [],
     level: NODE_LEVEL,
     version,
     ...omitUndefined({ commit }),
   };
-}
-
-/** Kinds of effects that this node may write on a pull request. */
-function listWritableEffects({ effects }: Config): string[] {
-  return [
-    ...(effects.comments === 'on' ? ['comment'] : []),
-    ...(effects.reviews === 'off' ? [] : ['review']),
-    ...(effects.checks === 'on' ? ['check-run'] : []),
-  ];
 }
 
 function createDispatchHandler(late: LateBindings): DispatchHandler {

@@ -5,6 +5,7 @@ import type { Logger } from '../../roles/ports/runtime.ts';
 import type { LoadedConfig } from '../config/load.ts';
 import { isPrettyFormat } from '../log.ts';
 import { applyNetwork } from '../network/process-wide.ts';
+import { logCapabilities } from './capabilities.ts';
 import { buildCoreSteps, type Core, composeCore, exitOnDiskFailure } from './core.ts';
 import { PollListWatch } from './forges/poll-list.ts';
 import { changePolledRepositories } from './forges/poller.ts';
@@ -35,6 +36,7 @@ export async function composeNode(loaded: LoadedConfig, version: string, commit?
   const { problems } = applyNetwork();
   const { core, steps: tracing } = await composeTracing(await composeCore(loaded, version, commit));
   core.runtime.log.info({ version, commit, roles: config.node.roles }, 'starting');
+  logCapabilities(config, core.card, core.runtime.log);
   for (const { problem, fix } of problems) core.runtime.log.warn({ problem, fix }, 'invalid network setting');
   exitOnDiskFailure(core);
   const { metrics: meter, runtime, replica: journal, store } = core;

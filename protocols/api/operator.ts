@@ -7,6 +7,7 @@ import { GeneralLoadSchema } from '../presence.ts';
 import { CandidateSchema } from '../records/record.ts';
 import { VariantSchema, WeighingSchema } from '../records/trial-records.ts';
 import { AuthorPermissionSchema } from '../repositories/permission.ts';
+import { CapabilitiesSchema, ExclusionSchema, NeedSchema } from '../work/capabilities.ts';
 import { AssumedContextSchema, ContextFullSchema } from '../work/context-window.ts';
 import { IncompleteSchema, ResultSchema } from '../work/result.ts';
 import { JudgementSchema } from '../work/verdicts.ts';
@@ -211,6 +212,10 @@ export const PeerViewSchema = z.object({
       problem: z.string().optional(),
     })
     .optional(),
+  /** Absent for refused peers. */
+  capabilities: CapabilitiesSchema.optional(),
+  /** Absent when there are none. */
+  exclusions: z.array(ExclusionSchema).optional(),
   heardAgoMs: z.number(),
   driftMs: z.number(),
   running: z.int(),
@@ -234,9 +239,24 @@ export const GeneralViewSchema = z.object({
   specialization: z.array(z.string()),
   current_load: z.int(),
   max_load: z.int(),
+  /** What its usual tasks need. */
+  needs: z.array(NeedSchema).optional(),
   /** Nodes that serve it. */
   replicas: z.array(
-    z.object({ peer: PeerIdSchema, node: z.string(), running: z.int(), queued: z.int(), live: z.boolean() }),
+    z.object({
+      peer: PeerIdSchema,
+      node: z.string(),
+      running: z.int(),
+      queued: z.int(),
+      live: z.boolean(),
+      capabilities: CapabilitiesSchema.optional(),
+      /** Why the node takes no task of this general now, for example because it is offline or full. */
+      unavailable: z.string().optional(),
+      /** Absent when there are none. */
+      exclusions: z.array(ExclusionSchema).optional(),
+      /** The node is excluded from all usual tasks of this general. */
+      isUnfit: z.literal(true).optional(),
+    }),
   ),
 });
 export type GeneralView = z.infer<typeof GeneralViewSchema>;
@@ -331,7 +351,11 @@ const TaskViewSchema = z.object({
   general: z.string(),
   ...routingFields,
   state: z.string(),
+  /** What a node must have for it, the most important first. */
+  needs: z.array(NeedSchema).optional(),
   candidates: z.array(CandidateSchema),
+  /** Live nodes with generals that were no candidates. Absent when there are none. */
+  otherNodes: z.array(z.object({ peer: PeerIdSchema, reason: z.string() })).optional(),
   /** Here and in `attempts` and `offers`: a peer id. */
   acceptedBy: z.string().optional(),
   attempts: z.array(z.object({ number: z.int(), by: z.string(), startedAt: z.int(), error: z.string().optional() })),
@@ -424,6 +448,8 @@ export const ExplainViewSchema = z.object({
   keptHome: z.array(z.object({ general: z.string(), org: z.string(), rule: z.string() })).optional(),
   waiting: z.array(WaitingGeneralSchema),
   tasks: z.array(TaskViewSchema),
+  /** Peer id → what that candidate has now. */
+  capabilities: z.record(z.string(), CapabilitiesSchema).optional(),
   /** Effects shared by all tasks, like the summary of a pull request. Absent when there are none. */
   effects: z.array(EffectViewSchema).optional(),
   /** Checks of the findings, and withdrawals of remarks. Absent when there are none. */

@@ -1,5 +1,7 @@
 import * as z from 'zod';
-import type { NodeCard } from '../presence.ts';
+import { hasTrait } from '../generals.ts';
+import { isBorrowedName } from '../orgs/lent-work.ts';
+import type { NodeCard, OfferedGeneral } from '../presence.ts';
 import { parseForgeHost } from '../repositories/repository-name.ts';
 
 // What a node has and what work needs (W13). Placement and every display use these definitions.
@@ -23,7 +25,7 @@ export const CapabilitiesSchema = z.object({
 });
 export type Capabilities = z.infer<typeof CapabilitiesSchema>;
 
-export type CapabilityCard = Pick<
+type CapabilityCard = Pick<
   NodeCard,
   'models' | 'asksGitHub' | 'forges' | 'writes' | 'sandbox' | 'tools' | 'knowsCodes'
 >;
@@ -55,8 +57,8 @@ export function parseForge(repository: string): string {
   return parseForgeHost(repository) ?? GITHUB;
 }
 
-export const NEEDS = ['forge', 'model', 'comments', 'sandbox', 'tools'] as const;
-export type Need = (typeof NEEDS)[number];
+export const NeedSchema = z.enum(['forge', 'model', 'comments', 'sandbox', 'tools']);
+export type Need = z.infer<typeof NeedSchema>;
 
 /** The needs of each kind of work, the most important first, for a mesh in which no node has everything. */
 export const WORK_NEEDS = {
@@ -105,3 +107,74 @@ export const NEED_LABELS: Readonly<Record<Need, string>> = {
   sandbox: 'a sandbox',
   tools: 'cluster tools',
 };
+
+/** The kinds of work that the built-in routes send. Displays describe a node by these. */
+export const UsualWorkSchema = z.enum(['review', 'issue', 'development', 'investigation', 'answer', 'delegated']);
+export type UsualWork = z.infer<typeof UsualWorkSchema>;
+
+/** What the cards say about a general. */
+export interface GeneralFacts {
+  /** Its manifest grants tools that see a cluster. */
+  readonly usesTools: boolean;
+  /** Another org runs the general. This node only reads what it sends there. */
+  readonly isBorrowed: boolean;
+}
+
+/** @param offers how nodes offer the general */
+export function deriveGeneralFacts(
+  general: string,
+  offers: readonly Pick<OfferedGeneral, 'own' | 'usesTools'>[],
+): GeneralFacts {
+  return {
+    usesTools: hasTrait(general, 'investigates-alerts') || offers.some(({ usesTools }) => usesTools),
+    isBorrowed: isBorrowedName(general) && !offers.some(({ own }) => own),
+  };
+}
+
+export function listUsualWork(general: string, { usesTools, isBorrowed }: GeneralFacts): readonly UsualWork[] {
+  if (isBorrowed) return ['delegated'];
+  if (hasTrait(general, 'develops')) return ['development'];
+  if (hasTrait(general, 'reviews-commits')) return ['review'];
+  if (usesTools) return ['issue', 'investigation'];
+  if (hasTrait(general, 'answers-alerts')) return ['issue', 'answer'];
+  return hasTrait(general, 'refines-issues') ? ['issue'] : ['review', 'issue'];
+}
+
+/** Work that a node does not get, because another node has something that it is missing. */
+export const ExclusionSchema = z.object({
+  work: UsualWorkSchema,
+  /** The most important need that it does not meet, worded as in a candidate. */
+  missing: z.string(),
+  /** Absent unless the mesh has several forges. */
+  forge: z.string().optional(),
+  /** Absent if it applies to all generals of the node. */
+  generals: z.array(z.string()).optional(),
+});
+export type Exclusion = z.infer<typeof ExclusionSchema>;
+
+/** A need that a node does not meet, and the work of its generals that has this need. */
+export interface Gap {
+  readonly need: Need;
+  readonly work: readonly UsualWork[];
+}
+
+export interface NodeAssessment {
+  readonly capabilities: Capabilities;
+  /** The work of its generals for which it has everything. */
+  readonly work: readonly UsualWork[];
+  readonly gaps: readonly Gap[];
+}
+
+/** Compares what a node has with what its generals need, without regard to other nodes. */
+export function assessNode(card: CapabilityCard & Pick<NodeCard, 'generals'>): NodeAssessment {
+  const capabilities = deriveCapabilities(card);
+  const offered = card.generals.flatMap((offer) => listUsualWork(offer.name, deriveGeneralFacts(offer.name, [offer])));
+  const all = UsualWorkSchema.options.filter((kind) => offered.includes(kind));
+  // A node writes to all of its forges or to none.
+  const forge = capabilities.forgeAccess?.[0]?.forge ?? GITHUB;
+  const gaps = NeedSchema.options
+    .filter((need) => meetsNeed(capabilities, need, forge) === false)
+    .map((need) => ({ need, work: all.filter((kind) => WORK_NEEDS[kind].some((each) => each === need)) }))
+    .filter(({ work }) => work.length > 0);
+  return { capabilities, gaps, work: all.filter((kind) => !gaps.some(({ work }) => work.includes(kind))) };
+}

@@ -1,11 +1,11 @@
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { findGeneralKind, hasTrait } from '../../protocols/generals.ts';
 import { type PeerId, SlotIdSchema } from '../../protocols/ids.ts';
-import { borrowedName, isBorrowedName, parseRequestingOrg } from '../../protocols/orgs/lent-work.ts';
+import { borrowedName, parseRequestingOrg } from '../../protocols/orgs/lent-work.ts';
 import { hasFeature, type NodeCard, type OfferedGeneral } from '../../protocols/presence.ts';
 import { parseForgeHost } from '../../protocols/repositories/repository-name.ts';
 import { DAY_MS } from '../../protocols/time.ts';
-import { hasClusterTools } from '../../protocols/work/capabilities.ts';
+import { deriveGeneralFacts, type GeneralFacts, hasClusterTools } from '../../protocols/work/capabilities.ts';
 import { isQuestionSubject } from '../../protocols/work/question.ts';
 import { hasForgeAccess } from '../policy/forge-access.ts';
 import { canAnswerQuestions } from '../policy/question.ts';
@@ -116,10 +116,11 @@ export class ClusterView {
 
   /** Returns what a node must have for a general's task. */
   needsOf(event: MeshEvent, general: string, terms: Pick<NeedsContext, 'clusterLabel' | 'model'> = {}): TaskNeeds {
-    const offerings = this.#listOfferings(general);
-    const usesTools = hasTrait(general, 'investigates-alerts') || offerings.some((each) => each.usesTools);
-    const isBorrowed = isBorrowedName(general) && !offerings.some(({ own }) => own);
-    return deriveNeeds(event, general, { ...terms, usesTools, isBorrowed });
+    return deriveNeeds(event, general, { ...terms, ...this.describeGeneral(general) });
+  }
+
+  describeGeneral(general: string): GeneralFacts {
+    return deriveGeneralFacts(general, this.#listOfferings(general));
   }
 
   /**

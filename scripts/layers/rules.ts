@@ -98,7 +98,7 @@ export const LAYER_RULES: LayerRules = {
     },
     {
       path: 'daemon/cli/commands/org/',
-      imports: [...COMMAND, 'daemon/credentials/', 'daemon/mesh/identity.ts'],
+      imports: [...COMMAND, 'daemon/credentials/', 'daemon/mesh/identity.ts', 'daemon/node/capabilities.ts'],
       pure: false,
     },
     {

@@ -3,6 +3,7 @@ import { sumBy } from '../../../lib/sum.ts';
 import type { Paint } from './paint.ts';
 import type { Display } from './rendering.ts';
 import { sanitize } from './sanitize.ts';
+import { wrap } from './wrap.ts';
 
 export interface Column<Row> {
   readonly head: string;
@@ -14,6 +15,10 @@ export interface Column<Row> {
   readonly id?: true;
   /** May be truncated in a narrow window. */
   readonly flexible?: true;
+  /** For the last column, if it is flexible: a long text continues on the next lines instead. */
+  readonly wraps?: true;
+  /** Omitted if the window is too narrow, the lowest number first, except with `-o wide`. */
+  readonly optional?: number;
   paint?(row: Row, paint: Paint): (text: string) => string;
 }
 
@@ -34,17 +39,41 @@ export function renderTable<Row>(rows: readonly Row[], columns: readonly Column<
     row.map((text, i) => text.slice(-(suffixLengths[i] ?? Number.POSITIVE_INFINITY))),
   );
   const widths = fitWidths(visible, cells, display.width);
+  const [leastUseful] = visible.filter(({ optional }) => optional !== undefined).sort(byUsefulness);
+  if (isShort && leastUseful !== undefined && measureLine(widths) > display.width)
+    return renderTable(
+      rows,
+      columns.filter((column) => column !== leastUseful),
+      display,
+    );
   const head = renderLine(
     visible.map((column, i) => [column, column.head, widths[i] ?? 0, display.paint.dim] as const),
   );
-  const body = rows.map((row, r) =>
-    renderLine(
-      visible.map(
-        (column, i) => [column, cells[r]?.[i] ?? '', widths[i] ?? 0, column.paint?.(row, display.paint)] as const,
+  const body = rows.flatMap((row, r) =>
+    splitRow(cells[r] ?? [], visible.at(-1)?.wraps && widths.at(-1)).map((texts) =>
+      renderLine(
+        visible.map(
+          (column, i) => [column, texts[i] ?? '', widths[i] ?? 0, column.paint?.(row, display.paint)] as const,
+        ),
       ),
     ),
   );
   return `${[head, ...body].join('\n')}\n`;
+}
+
+function byUsefulness<Row>(a: Column<Row>, b: Column<Row>): number {
+  return (a.optional ?? 0) - (b.optional ?? 0);
+}
+
+function measureLine(widths: readonly number[]): number {
+  return sumBy(widths, (each) => each + GAP.length) - GAP.length;
+}
+
+/** Returns the cells of each line of a row. @param width of the last column, if it wraps */
+function splitRow(cells: readonly string[], width: number | undefined): (readonly string[])[] {
+  const last = cells.at(-1) ?? '';
+  if (width === undefined || widthOf(last) <= width) return [cells];
+  return wrap(last, width).map((line, i) => [...cells.slice(0, -1).map((text) => (i === 0 ? text : '')), line]);
 }
 
 /** A shorter suffix would soon be ambiguous. */
@@ -84,7 +113,7 @@ function fitWidths<Row>(
   const widths = columns.map(({ head }, i) => Math.max(widthOf(head), ...cells.map((row) => widthOf(row[i] ?? ''))));
   if (width === undefined) return widths;
   for (;;) {
-    const over = sumBy(widths, (each) => each + GAP.length) - GAP.length - width;
+    const over = measureLine(widths) - width;
     if (over <= 0) return widths;
     const widest = columns.reduce(
       (best, column, i) => (column.flexible && (widths[i] ?? 0) > (widths[best] ?? MIN_COLUMN_WIDTH) ? i : best),

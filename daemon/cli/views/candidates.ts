@@ -13,7 +13,7 @@ export function renderCandidateTable(candidates: readonly Candidate[], names: Na
     { head: 'NODE', cell: ({ peer }) => nodeName(peer, names) },
     { head: 'CLUSTER', cell: ({ cluster }) => cluster },
     { head: 'SCORE', right: true, cell: ({ score }) => formatScore(score) },
-    { head: 'REASON', flexible: true, cell: ({ reason }) => reason },
+    { head: 'REASON', flexible: true, wraps: true, cell: ({ reason }) => reason },
     { head: 'PEER', wide: true, cell: ({ peer }) => peer },
   ];
   const last = Number.MAX_SAFE_INTEGER;

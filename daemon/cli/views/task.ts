@@ -1,6 +1,7 @@
 import { plural } from '../../../lib/plural.ts';
 import type { EffectView, TaskView } from '../../../protocols/api/operator.ts';
 import type { RunLine } from '../../../protocols/api/run.ts';
+import { describeOtherNodes, formatNeeds } from '../../../protocols/display/capability-text.ts';
 import { describeContextFull } from '../../../protocols/display/context-text.ts';
 import { describeEffect } from '../../../protocols/display/effect-text.ts';
 import { formatUsd } from '../../../protocols/work/cost.ts';
@@ -23,6 +24,7 @@ export function renderTask(task: TaskView, names: Names, display: Display): stri
   const state = toDisplayState(task.state, task.result?.incomplete?.state);
   const head = `${display.paint.bold(sanitize(task.slot))} ${paintState(state, display.paint)(sanitize(state))}`;
   const lines = [
+    ...placementLines(task, names, display),
     ...workLines(task, names, display.paint),
     ...offerLines(task, names, display),
     ...(task.run === undefined ? [] : [runLine(task.run, display)]),
@@ -44,6 +46,16 @@ export function renderTask(task: TaskView, names: Names, display: Display): stri
     ...lines.map((line) => `${line}\n`),
   ].join('');
   return `${head}${why === '' ? '' : ` (${sanitize(why)})`}\n${indent(body)}`;
+}
+
+/** The needs of a task matter if a node does not meet them; otherwise only `-o wide` shows them. */
+function placementLines(task: TaskView, names: Names, display: Display): string[] {
+  const { needs = [], candidates } = task;
+  const showsNeeds = needs.length > 0 && (display.wide || candidates.some(({ missing }) => missing !== undefined));
+  return [
+    ...describeOtherNodes(task, (peer) => nodeName(peer, names)),
+    ...(showsNeeds ? [`needs ${formatNeeds(needs)}`] : []),
+  ].flatMap((line) => wrapHanging('', sanitize(line), textWidth(display), 2));
 }
 
 /** One line for the common case: the node that accepted the task did it at the first attempt. */

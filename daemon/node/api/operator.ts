@@ -37,7 +37,7 @@ import { loadOrgHealth } from '../health/health.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { findOwnRevocation } from '../orgs/retirement.ts';
 import { composeDoctor } from './doctor.ts';
-import { composePeers } from './peers.ts';
+import { composeMeshApi } from './mesh.ts';
 import { composeRunsApi } from './runs.ts';
 import { composeVerifyParts } from './verifying.ts';
 
@@ -73,8 +73,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     status: () => loadStatus(parts),
     config: async () => buildConfigRows(loaded.settings, loaded.sources),
     version: async () => ({ version: card.version, commit: card.commit, node: process.version }),
-    ...composePeers(core, queries),
-    generals: async () => queries.generals(),
+    ...composeMeshApi(config, core, queries),
     ...composeDoctor(parts),
     routes: async () =>
       buildRouteViews(
@@ -114,7 +113,6 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
       return ask(request, card, { ...logs, roster: core.roster });
     },
     follow: (after, listener) => live.follow(after, listener),
-    explain: (id) => queries.explain(id),
     eventBody: (id) => loadEventBody(id, { journal, tables, blobs, findEvent }),
     ...createWorkApi({ ...logs, queries, routing }),
     ...people,

@@ -71,7 +71,7 @@ export async function composeCodeReaders(
 }
 
 /** Undefined if this node opens no pull requests, the sandbox is disabled, or the machine does not support it. */
-export async function composeSandbox(config: Config, log: Logger): Promise<Sandbox | undefined> {
+export async function composeSandbox(config: Config, log: Pick<Logger, 'warn'>): Promise<Sandbox | undefined> {
   if (config.effects.pullRequests !== 'on' || config.sandbox.enabled === 'off') return undefined;
   const sandbox = await createSandbox(config);
   try {

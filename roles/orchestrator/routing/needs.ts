@@ -2,6 +2,7 @@ import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
 import { isMonitoringAlert } from '../../../protocols/node-tools.ts';
 import {
+  type GeneralFacts,
   meetsNeed,
   NEED_LABELS,
   type Need,
@@ -32,11 +33,7 @@ export interface TaskNeeds {
   readonly model?: string;
 }
 
-export interface NeedsContext {
-  /** The general's manifest grants tools that see a cluster. */
-  readonly usesTools: boolean;
-  /** Another org runs the general. This node only reads what it sends there. */
-  readonly isBorrowed: boolean;
+export interface NeedsContext extends GeneralFacts {
   readonly clusterLabel?: string;
   readonly model?: string;
 }

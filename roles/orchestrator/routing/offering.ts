@@ -81,3 +81,8 @@ export function isKnownFull({ assigned, capacity }: Offering): boolean {
 export function hasCapacity({ load, capacity, isCircuitOpen }: Offering): boolean {
   return isCircuitOpen !== true && load < capacity;
 }
+
+/** Says why a node has no capacity. */
+export function formatFull({ load, capacity, isCircuitOpen }: Offering): string {
+  return isCircuitOpen === true ? 'backing off after failures' : `full: ${load}/${capacity}`;
+}

@@ -2,7 +2,7 @@ import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import type { Candidate } from '../../../protocols/records/record.ts';
 import { rendezvousWeight } from '../../policy/rendezvous.ts';
-import { findUnavailableReason, hasCapacity, type Offering } from './offering.ts';
+import { findUnavailableReason, formatFull, hasCapacity, type Offering } from './offering.ts';
 
 /** What a strategy knows besides the nodes. */
 export interface SelectionContext {
@@ -82,10 +82,6 @@ function byScore(subject: string): (a: Candidate, b: Candidate) => number {
 
 function toCandidate({ peer, cluster, missing }: Offering, score: number, reason: string): Candidate {
   return { peer, cluster, score, reason, ...omitUndefined({ missing }) };
-}
-
-function formatFull({ load, capacity, isCircuitOpen }: Offering): string {
-  return isCircuitOpen === true ? 'backing off after failures' : `full: ${load}/${capacity}`;
 }
 
 function truncateCandidates(candidates: readonly Candidate[]): readonly Candidate[] {

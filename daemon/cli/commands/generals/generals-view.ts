@@ -1,6 +1,8 @@
 import type { GeneralView } from '../../../../protocols/api/operator.ts';
+import { countUsableReplicas, describeIdleReplicas } from '../../../../protocols/display/capability-text.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { type Column, renderTable } from '../../output/table.ts';
+import { appendCapabilities, type CapabilityRow } from '../../views/capabilities.ts';
 
 const COLUMNS: readonly Column<GeneralView>[] = [
   { head: 'GENERAL', cell: ({ name }) => name },
@@ -14,10 +16,12 @@ const COLUMNS: readonly Column<GeneralView>[] = [
   {
     head: 'NODES',
     right: true,
-    cell: ({ replicas }) => `${replicas.filter(({ live }) => live).length}/${replicas.length}`,
-    paint: ({ replicas }, paint) => (replicas.every(({ live }) => live) ? (text) => text : paint.yellow),
+    cell: (general) => `${countUsableReplicas(general)}/${general.replicas.length}`,
+    paint: (general, paint) =>
+      countUsableReplicas(general) === general.replicas.length ? (text) => text : paint.yellow,
   },
   { head: 'SPECIALISATIONS', flexible: true, cell: ({ specialization }) => specialization.join(',') },
+  { head: 'NEEDS', wide: true, cell: ({ needs = [] }) => needs.join(',') },
   { head: 'SERVED BY', wide: true, flexible: true, cell: ({ replicas }) => replicas.map(({ node }) => node).join(',') },
   { head: 'NAMESPACE', wide: true, cell: ({ namespace }) => namespace },
   { head: 'ENDPOINT', wide: true, cell: ({ endpoint }) => endpoint },
@@ -26,5 +30,18 @@ const COLUMNS: readonly Column<GeneralView>[] = [
 /** `-o name` prints `cluster/name`, which the HTTP routes take. */
 export const generalsRendering: Rendering<readonly GeneralView[]> = {
   names: (generals) => generals.map(({ cluster, name }) => `${cluster}/${name}`),
-  table: (generals, display) => renderTable(generals, COLUMNS, display),
+  table: (generals, display) =>
+    appendCapabilities(
+      renderTable(generals, COLUMNS, display),
+      listNodes(generals),
+      describeIdleReplicas(generals),
+      display,
+    ),
 };
+
+function listNodes(generals: readonly GeneralView[]): CapabilityRow[] {
+  const replicas = new Map(generals.flatMap(({ replicas }) => replicas.map((each) => [each.peer, each] as const)));
+  return [...replicas.values()].flatMap(({ node, capabilities }) =>
+    capabilities ? [{ name: node, capabilities }] : [],
+  );
+}

@@ -1,10 +1,12 @@
 import type { ForgottenNode, PeerView } from '../../../../protocols/api/operator.ts';
 import { formatBuild } from '../../../../protocols/build.ts';
+import { describeExclusions } from '../../../../protocols/display/capability-text.ts';
 import { formatShortDuration } from '../../output/humanize.ts';
 import type { Paint } from '../../output/paint.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import { type Column, renderTable } from '../../output/table.ts';
+import { appendCapabilities, type CapabilityRow } from '../../views/capabilities.ts';
 
 /** Clock drift beyond this is highlighted (docs/rules.md, time). */
 const MAX_DRIFT_MS = 30_000;
@@ -14,21 +16,24 @@ const COLUMNS: readonly Column<PeerView>[] = [
   { head: 'STATE', cell: formatState, paint: paintState },
   { head: 'ORG', wide: true, cell: ({ org }) => org },
   { head: 'CLUSTER', cell: ({ cluster }) => cluster },
-  { head: 'REGION', cell: ({ region }) => region },
+  { head: 'REGION', optional: 1, cell: ({ region }) => region },
   { head: 'ROLES', cell: ({ roles }) => roles.join(',') },
   {
     head: 'LOAD',
+    optional: 6,
     right: true,
     cell: ({ running, queued, capacity }) => (capacity === 0 ? '' : `${running + queued}/${capacity}`),
   },
-  { head: 'CONNECTION', cell: formatConnection },
+  { head: 'CONNECTION', optional: 3, cell: formatConnection },
   {
     head: 'RTT',
+    optional: 2,
     right: true,
     cell: ({ rttMs }) => (rttMs === undefined ? '' : rttMs < 1 ? '<1ms' : `${Math.round(rttMs)}ms`),
   },
   {
     head: 'LAST SEEN',
+    optional: 5,
     right: true,
     cell: ({ self, heardAgoMs }) => (self ? '' : `${formatShortDuration(heardAgoMs)} ago`),
   },
@@ -39,7 +44,7 @@ const COLUMNS: readonly Column<PeerView>[] = [
     cell: ({ driftMs }) => `${driftMs < 0 ? '-' : '+'}${formatShortDuration(Math.abs(driftMs))}`,
     paint: ({ driftMs }, paint) => (Math.abs(driftMs) > MAX_DRIFT_MS ? paint.yellow : (text) => text),
   },
-  { head: 'VERSION', cell: formatBuild },
+  { head: 'VERSION', optional: 4, cell: formatBuild },
   {
     head: 'ADDRESS',
     wide: true,
@@ -51,8 +56,21 @@ const COLUMNS: readonly Column<PeerView>[] = [
 
 export const peersRendering: Rendering<readonly PeerView[]> = {
   names: (peers) => peers.map(({ name }) => name),
-  table: (peers, display) => renderTable(peers, COLUMNS, display),
+  table: (peers, display) =>
+    appendCapabilities(
+      renderTable(peers, COLUMNS, display),
+      peers.flatMap(toCapabilityRows),
+      describeExclusions(peers.filter(({ live }) => live)),
+      display,
+    ),
 };
+
+/** Omits the nodes that do no work any more, and those with neither generals nor a credential. */
+function toCapabilityRows({ name, state, roles, capabilities }: PeerView): CapabilityRow[] {
+  if (capabilities === undefined || state === 'left' || state === 'banned') return [];
+  const hasNoGenerals = !roles.includes('general');
+  return hasNoGenerals && !capabilities.forgeAccess?.length ? [] : [{ name, capabilities, hasNoGenerals }];
+}
 
 function formatState({ self, live, refused, org, state = live ? 'online' : 'offline' }: PeerView): string {
   if (refused) return `rejected (org ${org})`;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { errorMessage } from '../../../../protocols/errors.ts';
 import { findGeneralKind } from '../../../../protocols/generals.ts';
-import { ROLES } from '../../../../protocols/names.ts';
+import { ROLES, SOURCES } from '../../../../protocols/names.ts';
 import type { Credential, NodeClaims } from '../../../../protocols/orgs/credential.ts';
 import type { Settings } from '../../../config/config.ts';
 import { JOINED_FILE, JOINED_SECRET_FILE } from '../../../config/joined.ts';
@@ -13,12 +13,15 @@ import { isCredentialUsable, type JoinResult, joinOrg } from '../../../credentia
 import { ORG_FILES, readMember, writeOrgFile } from '../../../credentials/org-files.ts';
 import { readUnverifiedClaims } from '../../../credentials/signatures.ts';
 import { loadIdentity } from '../../../mesh/identity.ts';
-import { getString, usageError } from '../../args.ts';
+import { assessConfig } from '../../../node/capabilities.ts';
+import { type Args, getString, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
-import { loadCliSettings } from '../../config-flags.ts';
+import { loadCliConfig, loadCliSettings } from '../../config-flags.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { useNetwork } from '../../network.ts';
+import type { Terminal } from '../../terminal.ts';
+import type { Abilities } from './abilities-view.ts';
 import { type JoinedView, joinedRendering } from './org-view.ts';
 
 /** The limit of `node.name`. */
@@ -38,7 +41,9 @@ export const run: CommandHandler = async (args, terminal) => {
   const { iss: org, sub: peer, roles, cluster, exp } = node;
   const configured = new Set(['*', ...settings.generals.map(({ name }) => name)]);
   const missingGenerals = node.generals.filter((name) => !findGeneralKind(name) && !configured.has(name));
-  const view = { org, peer, roles, cluster, dir, endsAt: exp * 1_000, missingGenerals, ...outcome };
+  // Loaded again, because the invite has set the roles and the generals.
+  const abilities = await inspectAbilities(args, terminal);
+  const view = { org, peer, roles, cluster, dir, endsAt: exp * 1_000, missingGenerals, abilities, ...outcome };
   await print(view, joinedRendering, args, terminal);
   return EXIT.ok;
 };
@@ -69,6 +74,21 @@ async function ensureMember(text: string, settings: Settings, now: number): Prom
       return { ...unchanged, inviteProblem: errorMessage(error) };
     },
   );
+}
+
+/** Never fails: the node is a member by now, and a secret may be added before it starts. */
+async function inspectAbilities(args: Args, terminal: Terminal): Promise<Abilities> {
+  try {
+    const { config } = await loadCliConfig(args, terminal);
+    const { node, ingest } = config;
+    const hasSource = ingest.poll.repositories.length > 0 || SOURCES.some((each) => ingest[each].secrets.length > 0);
+    return {
+      generals: node.roles.includes('general') ? await assessConfig(config) : undefined,
+      receivesEvents: node.roles.includes('aggregator') ? hasSource : undefined,
+    };
+  } catch (error) {
+    return { problem: errorMessage(error) };
+  }
 }
 
 function invalidInviteError(): Error {

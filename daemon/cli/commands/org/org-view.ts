@@ -2,6 +2,7 @@ import { BORDER_PORT } from '../../../../protocols/orgs/border.ts';
 import { renderFacts } from '../../output/facts.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
+import { type Abilities, renderAbilities } from './abilities-view.ts';
 
 export interface OrgKeysView {
   readonly org: string;
@@ -175,6 +176,7 @@ export interface JoinedView {
   readonly missingGenerals: readonly string[];
   /** The default name of the node, if HOST.CLUSTER is too long. */
   readonly shortName?: string;
+  readonly abilities: Abilities;
 }
 
 const ORCHESTRATOR_NOTE = `
@@ -211,6 +213,8 @@ export const joinedRendering: Rendering<JoinedView> = {
         ? ''
         : `\nwarning: the invite allows generals that are not built in: ${sanitize(view.missingGenerals.join(', '))}. To run them, list them with the others under generals in mindmesh.yaml (docs/generals.md).\n`,
       view.isNew ? renderNextSteps(view) : renderUnchanged(view),
+      renderAbilities(view.abilities, display),
+      view.isNew ? '\nStart the node with `mindmesh run`.\n' : '',
     ].join(''),
 };
 
@@ -231,6 +235,5 @@ function renderNextSteps({ peer, roles, isAdmitted, shortName }: JoinedView): st
       ? ''
       : `\nThe mesh has no secret, so add this node to mesh.peers on the other nodes:\n  - ${sanitize(peer)}\n`,
     roles.includes('orchestrator') ? ORCHESTRATOR_NOTE : '',
-    '\nStart the node with `mindmesh run`.\n',
   ].join('');
 }

@@ -1,4 +1,5 @@
 import type { TaskView } from '../../../../protocols/api/operator.ts';
+import { describeOtherNodes, formatNeeds } from '../../../../protocols/display/capability-text.ts';
 import { describeContextFull } from '../../../../protocols/display/context-text.ts';
 import { formatCause, formatUnreadFiles, toDisplayState } from '../../../../protocols/work/incomplete.ts';
 import type { Finding, Result } from '../../../../protocols/work/result.ts';
@@ -102,6 +103,12 @@ export function EventTask({ eventId, task, names }: EventTaskProps) {
             ))}
           </tbody>
         </Table>
+        {task.needs?.length ? <p class="quiet">The task needs {formatNeeds(task.needs)}.</p> : undefined}
+        {describeOtherNodes(task, nodeName).map((line) => (
+          <p key={line} class="quiet">
+            <Text>{line}</Text>
+          </p>
+        ))}
       </details>
       <TaskActions eventId={eventId} task={task} />
     </section>

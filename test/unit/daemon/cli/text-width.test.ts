@@ -23,3 +23,17 @@ test('cli / text width / the colour of a mark does not count towards the indent'
   const [mark, word] = [COLOURS.red('high '), 'x'.repeat(30)];
   assert.deepEqual(wrapHanging(mark, `${word} y`, 35), [`${mark}${word}`, '     y']);
 });
+
+test('cli / text width / a narrow window omits the least useful columns, and wraps the last one', () => {
+  const columns: readonly Column<string>[] = [
+    { head: 'NODE', cell: () => 'a' },
+    { head: 'KEPT', optional: 2, cell: () => 'b' },
+    { head: 'OMITTED', optional: 1, cell: () => 'c' },
+    { head: 'REASON', flexible: true, wraps: true, cell: (reason) => reason },
+  ];
+  const render = (width: number | undefined, wide = false) =>
+    renderTable(['missing a model'], columns, { paint: PLAIN, width, wide, now: 0 });
+  assert.equal(render(22), 'NODE  KEPT  REASON\na     b     missing a\n            model\n');
+  assert.equal(render(undefined), 'NODE  KEPT  OMITTED  REASON\na     b     c        missing a model\n');
+  assert.match(render(22, true), /OMITTED/);
+});

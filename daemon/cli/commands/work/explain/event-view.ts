@@ -8,10 +8,11 @@ import { combineIncompleteStates, toDisplayState } from '../../../../../protocol
 import type { Judgement, Verdict } from '../../../../../protocols/work/verdicts.ts';
 import { optionalRow, renderFacts } from '../../../output/facts.ts';
 import { formatElapsed, formatShortDuration, formatTimestamp, shortPeer } from '../../../output/humanize.ts';
-import { indent } from '../../../output/indent.ts';
+import { indent, narrowDisplay } from '../../../output/indent.ts';
 import type { Display, Rendering } from '../../../output/rendering.ts';
 import { sanitize } from '../../../output/sanitize.ts';
 import { nodeName } from '../../../views/candidates.ts';
+import { renderCapabilities } from '../../../views/capabilities.ts';
 import { listReviewFacts } from '../../../views/review-state.ts';
 import { effectLine, renderTask } from '../../../views/task.ts';
 import { renderWaiting } from '../../../views/waiting.ts';
@@ -26,6 +27,7 @@ export const explainRendering: Rendering<ExplainViewWithText> = {
       renderEvent(view, display),
       view.sent === undefined ? '' : renderPartnerText(view.askedBy?.org ?? '', view.sent, display),
       renderDecision(view, display),
+      renderCandidates(view, display),
       ...view.tasks.map((task) => renderTask(view.askedBy ? withoutRule(task) : task, view.names ?? {}, display)),
       ...(view.judgements ?? []).map((judgement) => renderJudgement(judgement, display)),
       renderSharedEffects(view, display),
@@ -88,6 +90,17 @@ function renderDecision(view: ExplainView, display: Display): string {
     ...optionalRow('owner', view.owner === undefined ? undefined : nodeName(view.owner, names)),
   ];
   return renderFacts(rows, display);
+}
+
+/** With a single candidate there was no choice to explain. */
+function renderCandidates({ capabilities = {}, names = {} }: ExplainView, display: Display): string {
+  const rows = Object.entries(capabilities).map(([peer, each]) => ({
+    name: nodeName(peer, names),
+    capabilities: each,
+  }));
+  if (rows.length < (display.wide ? 1 : 2)) return '';
+  const table = renderCapabilities(rows, narrowDisplay(display));
+  return `${display.paint.bold('Current capabilities of the candidates')}\n${indent(table)}`;
 }
 
 /** Effects that several generals share, like the summary of a pull request. */

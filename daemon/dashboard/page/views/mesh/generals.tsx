@@ -1,38 +1,47 @@
 import type { GeneralView } from '../../../../../protocols/api/operator.ts';
+import { countUsableReplicas, describeIdleReplicas } from '../../../../../protocols/display/capability-text.ts';
 import { showToast } from '../../actions.ts';
 import { send } from '../../api.ts';
 import { ActionButton } from '../../parts/action-button.tsx';
 import { State } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
+import { Text } from '../../parts/text.tsx';
 import { buildHref } from '../../router.ts';
 
 /** One row for each general and cluster. */
 export function Generals({ generals }: { readonly generals: readonly GeneralView[] }) {
   return (
-    <Table>
-      <thead>
-        <tr>
-          <th>General</th>
-          <th>Cluster</th>
-          <th>State</th>
-          <th>Load</th>
-          <th>Nodes</th>
-          <th>
-            <span class="hidden">Actions</span>
-          </th>
-        </tr>
-      </thead>
-      <tbody>
-        {generals.map((general) => (
-          <General key={`${general.cluster} ${general.name}`} general={general} />
-        ))}
-      </tbody>
-    </Table>
+    <>
+      <Table>
+        <thead>
+          <tr>
+            <th>General</th>
+            <th>Cluster</th>
+            <th>State</th>
+            <th>Load</th>
+            <th>Nodes</th>
+            <th>
+              <span class="hidden">Actions</span>
+            </th>
+          </tr>
+        </thead>
+        <tbody>
+          {generals.map((general) => (
+            <General key={`${general.cluster} ${general.name}`} general={general} />
+          ))}
+        </tbody>
+      </Table>
+      {describeIdleReplicas(generals).map((note) => (
+        <p key={note} class="quiet">
+          <Text>{note}</Text>
+        </p>
+      ))}
+    </>
   );
 }
 
 function General({ general }: { readonly general: GeneralView }) {
-  const { name, cluster, status, current_load: load, max_load: maxLoad, replicas } = general;
+  const { name, cluster, status, current_load: load, max_load: maxLoad } = general;
   const isOff = general.isSwitchedOff === true;
   const hasNoNode = status === 'inactive' && !isOff;
   const toggle = async () => {
@@ -56,7 +65,7 @@ function General({ general }: { readonly general: GeneralView }) {
       <td>
         {load} of {maxLoad}
       </td>
-      <td>{replicas.filter(({ live }) => live).length}</td>
+      <td>{countUsableReplicas(general)}</td>
       <td>
         {hasNoNode ? (
           <span class="quiet">No node is available</span>

@@ -1,5 +1,6 @@
 import type { PeerView, StatusView } from '../../../../../protocols/api/operator.ts';
 import { formatBuild } from '../../../../../protocols/build.ts';
+import { describeExclusions, formatCapabilities } from '../../../../../protocols/display/capability-text.ts';
 import { ConcernCard } from '../../parts/concern-card.tsx';
 import { Facts } from '../../parts/facts.tsx';
 import { sanitizeText } from '../../parts/format.ts';
@@ -7,6 +8,7 @@ import { Heading } from '../../parts/heading.tsx';
 import { OpenTasks } from '../../parts/open-tasks.tsx';
 import { Empty, QueryResult } from '../../parts/query-result.tsx';
 import { State } from '../../parts/state.tsx';
+import { Text } from '../../parts/text.tsx';
 import { buildHref } from '../../router.ts';
 import { useQuery } from '../../use-query.ts';
 import { describeLink, describeLoad, getPeerState, POLLED } from './peers.ts';
@@ -35,6 +37,7 @@ function NodeDetails({ node }: { readonly node: PeerView }) {
             ['State', <State key="state" is={getPeerState(node)} />],
             ['Roles', roles.join(', ')],
             ['Location', sanitizeText(cluster ? `${org}, cluster ${cluster}, region ${region}` : org)],
+            ...listCapabilityRows(node),
             ['Load', describeLoad([node])],
             ['Link', sanitizeText(describeLink(node))],
             ['Address', address],
@@ -43,6 +46,11 @@ function NodeDetails({ node }: { readonly node: PeerView }) {
             ['Peer id', peer],
           ]}
         />
+        {describeExclusions([node]).map((note) => (
+          <p key={note}>
+            <Text>{note}</Text>
+          </p>
+        ))}
       </section>
       <QueryResult asked={useQuery('status', undefined, POLLED)}>
         {(status) => <NodeHealth node={node} status={status} />}
@@ -63,6 +71,16 @@ function NodeDetails({ node }: { readonly node: PeerView }) {
       )}
     </>
   );
+}
+
+/** A node without generals announces only its forges. */
+function listCapabilityRows({ roles, capabilities }: PeerView): (readonly [string, string])[] {
+  if (capabilities === undefined) return [];
+  const { model, forges, sandbox, tools } = formatCapabilities(capabilities, true);
+  const rows = roles.includes('general')
+    ? { Model: model, Forges: forges, Sandbox: sandbox, Tools: tools }
+    : { Forges: forges };
+  return Object.entries(rows).map(([label, text]) => [label, sanitizeText(text)]);
 }
 
 function NodeHealth({ node: { name, self, live }, status }: { readonly node: PeerView; readonly status: StatusView }) {

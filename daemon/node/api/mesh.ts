@@ -1,0 +1,27 @@
+import type { Queries } from '../../../roles/operator/queries.ts';
+import { PlacementReport } from '../../../roles/orchestrator/placement-report.ts';
+import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
+import type { Config } from '../../config/config.ts';
+import type { OperatorApi } from '../../http/routes/operator.ts';
+import type { Core } from '../core.ts';
+import { composePeers } from './peers.ts';
+
+type MeshApi = Pick<OperatorApi, 'peers' | 'ping' | 'forgetNode' | 'generals' | 'explain'>;
+
+/** Composes the views of nodes, generals and events, with what each node can do. */
+export function composeMeshApi({ alerts }: Config, core: Core, queries: Queries): MeshApi {
+  const { card, roster, runtime, replica: journal } = core;
+  const { tables } = core.store;
+  const loadReport = () => PlacementReport.load(card, { tables, roster, runtime });
+  const nodes = composePeers(core, queries);
+  return {
+    ...nodes,
+    peers: async (query) => (await loadReport()).annotatePeers(await nodes.peers(query)),
+    generals: async () => (await loadReport()).annotateGenerals(queries.generals()),
+    explain: async (id) => {
+      const view = await queries.explain(id);
+      const { event } = await loadEventHistory(view.eventId, { journal, tables });
+      return event === undefined ? view : (await loadReport()).annotateExplanation(view, event, alerts.clusterLabel);
+    },
+  };
+}

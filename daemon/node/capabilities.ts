@@ -1,0 +1,88 @@
+import { describeGap, formatCapabilities, NEED_FIXES } from '../../protocols/display/capability-text.ts';
+import type { NodeCard } from '../../protocols/presence.ts';
+import { toForgeHost } from '../../protocols/repositories/repository-name.ts';
+import { isAmbiguousName } from '../../protocols/reserved-names.ts';
+import { assessNode, type NodeAssessment } from '../../protocols/work/capabilities.ts';
+import type { Logger } from '../../roles/ports/runtime.ts';
+import type { Config } from '../config/config.ts';
+import { listToolNames } from '../config/node-tools.ts';
+import type { Sandbox } from '../workspace/sandbox.ts';
+import { listModelIds } from './models/model-plan.ts';
+
+export type Equipment = Pick<
+  NodeCard,
+  'generals' | 'asksGitHub' | 'forges' | 'writes' | 'tools' | 'models' | 'sandbox'
+>;
+
+/** Returns the part of a node's card that placement reads (W13), and the sandbox that it announces. */
+export async function inspectEquipment(
+  config: Config,
+  log: Pick<Logger, 'warn'>,
+): Promise<{ readonly equipment: Equipment; readonly sandbox?: Sandbox }> {
+  const { node, github, gitea } = config;
+  const isGeneral = node.roles.includes('general');
+  const asksGitHub = github.token !== undefined || github.app !== undefined;
+  const forges = gitea.url !== undefined && gitea.token !== undefined ? [toForgeHost(gitea.url)] : [];
+  const readsCode = isGeneral && (asksGitHub || forges.length > 0);
+  const sandbox = readsCode
+    ? await (await import('./forges/repository-access.ts')).composeSandbox(config, log)
+    : undefined;
+  const generals = isGeneral ? await listOffers(config) : [];
+  const tools = isGeneral ? listToolNames(config.tools) : [];
+  const writes = readsCode ? listWritableEffects(config) : [];
+  const equipment = {
+    generals,
+    ...(asksGitHub && { asksGitHub }),
+    forges,
+    ...(writes.length > 0 && { writes }),
+    ...(tools.length > 0 && { tools }),
+    models: generals.length > 0 ? listModelIds(config.model) : [],
+    sandbox: sandbox !== undefined,
+  };
+  return { equipment, sandbox };
+}
+
+async function listOffers({ node, generals }: Config): Promise<NodeCard['generals']> {
+  const names = generals.map(({ name }) => name);
+  // Only nodes with generals need templates.
+  const templates = names.length > 0 ? await import('../templates/generals.ts') : undefined;
+  const reviewers = templates?.findCustomReviewers(names, { own: node.generalsDir });
+  const toolUsers = templates?.findCustomToolUsers({ own: node.generalsDir });
+  return generals.map(({ name, specialisations, concurrency, capacity }) => ({
+    name,
+    specialisations: [...specialisations],
+    concurrency,
+    capacity,
+    ...(isAmbiguousName(name) && { own: true as const }),
+    ...(reviewers?.has(name) && { reviews: true as const }),
+    ...(toolUsers?.has(name) && { usesTools: true as const }),
+  }));
+}
+
+/** Kinds of effects that this node may write on a pull request. */
+function listWritableEffects({ effects }: Config): string[] {
+  return [
+    ...(effects.comments === 'on' ? ['comment'] : []),
+    ...(effects.reviews === 'off' ? [] : ['review']),
+    ...(effects.checks === 'on' ? ['check-run'] : []),
+  ];
+}
+
+/** Returns what a node with this configuration would announce, without starting it. */
+export async function assessConfig(config: Config): Promise<NodeAssessment> {
+  // A sandbox that does not work is reported as missing.
+  const { equipment } = await inspectEquipment(config, { warn: () => {} });
+  return assessNode(equipment);
+}
+
+/**
+ * Logs what the generals of this node have. A node that has peers may lose work to them, so it also logs what it is
+ * missing. That is no warning: it is often intended.
+ */
+export function logCapabilities({ mesh }: Config, card: NodeCard, log: Logger): void {
+  if (!card.roles.includes('general')) return;
+  const { capabilities, gaps } = assessNode(card);
+  log.info(formatCapabilities(capabilities, true), 'capabilities');
+  if (mesh.secret === undefined && mesh.peers.length === 0) return;
+  for (const gap of gaps) log.info({ fix: NEED_FIXES[gap.need] }, describeGap(gap));
+}

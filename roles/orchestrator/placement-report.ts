@@ -1,0 +1,195 @@
+import type { ExplainView, GeneralView, PeerView, TaskView } from '../../protocols/api/operator.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
+import { compareText, EventIdSchema, type PeerId } from '../../protocols/ids.ts';
+import type { NodeCard } from '../../protocols/presence.ts';
+import {
+  type Capabilities,
+  deriveCapabilities,
+  type Exclusion,
+  GITHUB,
+  hasClusterTools,
+  listUsualWork,
+  meetsNeed,
+  NEED_LABELS,
+  type UsualWork,
+  WORK_NEEDS,
+} from '../../protocols/work/capabilities.ts';
+import { mayUseNodeTools } from '../policy/allowed-tools.ts';
+import { readCapabilities } from '../replica/queries/capable-nodes.ts';
+import { getRow } from '../replica/tables/rows.ts';
+import { ClusterView, type ClusterViewParts } from './cluster-view.ts';
+import type { TaskNeeds } from './routing/needs.ts';
+import { findUnavailableReason, formatFull, hasCapacity, type Offering } from './routing/offering.ts';
+
+/** An event that stands for the usual work on a repository. */
+const SAMPLE_ID = EventIdSchema.parse('api:sample');
+const SAMPLE_SUBJECT = 'owner/name#1';
+
+/** Whether a node would get one kind of work of one general, on one forge. */
+interface Outlook extends Pick<Exclusion, 'work' | 'forge'> {
+  readonly general: string;
+  readonly offering: Offering;
+}
+
+/**
+ * Adds to the operator's views what each node has, and why it gets no work (W13). It works on any node, with the code
+ * that places tasks, so the two cannot disagree. An instance serves one request.
+ */
+export class PlacementReport {
+  readonly #view: ClusterView;
+  readonly #parts: ClusterViewParts;
+  /** The cards of the nodes that have sent a presence. */
+  readonly #cards: ReadonlyMap<PeerId, NodeCard>;
+  /** The forges for which any of them has a credential. */
+  readonly #forges: readonly string[];
+
+  static async load(self: NodeCard, parts: ClusterViewParts): Promise<PlacementReport> {
+    const view = new ClusterView(self, parts);
+    await view.start();
+    return new PlacementReport(view, parts);
+  }
+
+  private constructor(view: ClusterView, parts: ClusterViewParts) {
+    this.#view = view;
+    this.#parts = parts;
+    this.#cards = new Map(parts.roster.members().map(({ peer, presence }) => [peer, presence.card]));
+    const access = [...this.#cards.values()].flatMap((card) => deriveCapabilities(card).forgeAccess ?? []);
+    this.#forges = [...new Set(access.map(({ forge }) => forge))].sort(compareText);
+  }
+
+  annotatePeers(peers: readonly PeerView[]): PeerView[] {
+    const outlooks = this.#listOutlooks(peers.flatMap(({ generals }) => generals));
+    return peers.map((view) => {
+      if (view.refused) return view;
+      const exclusions = listExclusions(outlooks.get(view.peer) ?? []);
+      return { ...view, capabilities: this.#readCapabilities(view.peer), ...(exclusions.length > 0 && { exclusions }) };
+    });
+  }
+
+  annotateGenerals(generals: readonly GeneralView[]): GeneralView[] {
+    const outlooks = this.#listOutlooks(generals.map(({ name }) => name));
+    return generals.map((view) => ({
+      ...view,
+      needs: [...new Set(this.#listUsualWork(view.name).flatMap((work) => WORK_NEEDS[work]))],
+      replicas: view.replicas.map((replica) => ({
+        ...replica,
+        capabilities: this.#readCapabilities(replica.peer),
+        ...this.#describeReplica(view.name, outlooks.get(replica.peer) ?? []),
+      })),
+    }));
+  }
+
+  /** @param clusterLabel the label of an alert that names its cluster */
+  annotateExplanation(view: ExplainView, event: MeshEvent, clusterLabel?: string): ExplainView {
+    const tasks = view.tasks.map((task) => {
+      const needs = this.#view.needsOf(event, task.general, { clusterLabel });
+      const otherNodes = this.#listOtherNodes(task, view.tasks, event, needs);
+      return { ...task, needs: [...needs.needs], ...(otherNodes.length > 0 && { otherNodes }) };
+    });
+    const others = tasks.flatMap(({ otherNodes = [] }) => otherNodes.map(({ peer }) => peer));
+    const candidates = tasks.flatMap((task) => task.candidates.map(({ peer }) => peer));
+    const names = Object.fromEntries(others.map((peer) => [peer, this.#cards.get(peer)?.name ?? peer]));
+    // A node whose card has not arrived has announced nothing.
+    const capabilities = Object.fromEntries(candidates.map((peer) => [peer, this.#readCapabilities(peer) ?? {}]));
+    return { ...view, tasks, names: { ...names, ...view.names }, capabilities };
+  }
+
+  #readCapabilities(peer: PeerId): Capabilities | undefined {
+    const { tables } = this.#parts;
+    const card = this.#cards.get(peer) ?? getRow(tables, 'cards', peer)?.card;
+    return card && readCapabilities(card, tables);
+  }
+
+  #listUsualWork(general: string): readonly UsualWork[] {
+    return listUsualWork(general, this.#view.describeGeneral(general));
+  }
+
+  #listOutlooks(generals: readonly string[]): ReadonlyMap<PeerId, readonly Outlook[]> {
+    const outlooks = [...new Set(generals)].flatMap((general) =>
+      this.#listUsualWork(general).flatMap((work) => this.#place(general, work)),
+    );
+    return Map.groupBy(outlooks, ({ offering }) => offering.peer);
+  }
+
+  /** Judges the nodes as for a task of this kind, on each forge. */
+  #place(general: string, work: UsualWork): Outlook[] {
+    const needs: TaskNeeds['needs'] = WORK_NEEDS[work];
+    const forges = needs.includes('forge') && this.#forges.length > 0 ? this.#forges : [GITHUB];
+    const isAlert = work === 'investigation' || work === 'answer';
+    return forges.flatMap((forge) => {
+      const task = { needs, forge, namedClusters: [], isAlert, isOnPull: work === 'review', isProof: false };
+      const event = { id: SAMPLE_ID, subject: forge === GITHUB ? SAMPLE_SUBJECT : `${forge}/${SAMPLE_SUBJECT}` };
+      const eligible = new Map(
+        this.#view.eligibleOfferings(event, general, { needs: task }).map((each) => [each.peer, each]),
+      );
+      return this.#view.offerings(general).map((each) => ({
+        general,
+        work,
+        forge: forges.length > 1 ? forge : undefined,
+        // For such an event, only a missing credential makes a node ineligible.
+        offering: eligible.get(each.peer) ?? { ...each, missing: NEED_LABELS.forge },
+      }));
+    });
+  }
+
+  /** @param outlooks those of the node, for all its generals */
+  #describeReplica(general: string, outlooks: readonly Outlook[]): Partial<GeneralView['replicas'][number]> {
+    const own = outlooks.filter((each) => each.general === general);
+    if (own[0] === undefined) return {};
+    const offering = { ...own[0].offering, missing: undefined };
+    const full = hasCapacity(offering) ? undefined : formatFull(offering);
+    const exclusions = listExclusions(outlooks, general);
+    return {
+      unavailable: findUnavailableReason(offering, this.#view.org) ?? full,
+      ...(exclusions.length > 0 && { exclusions }),
+      ...(own.every((each) => each.offering.missing !== undefined) && { isUnfit: true }),
+    };
+  }
+
+  /** Returns the live nodes with generals that no task of this general lists as a candidate. */
+  #listOtherNodes({ general, candidates }: TaskView, tasks: readonly TaskView[], event: MeshEvent, needs: TaskNeeds) {
+    // A partner's general is offered by orchestrators, and a task without candidates was never placed.
+    if (this.#view.describeGeneral(general).isBorrowed || candidates.length === 0) return [];
+    const siblings = tasks.filter((each) => each.general === general);
+    const considered = new Set(siblings.flatMap((each) => each.candidates.map(({ peer }) => peer)));
+    const offerings = new Map(this.#view.offerings(general).map((each) => [each.peer, each]));
+    const chosen = [...considered].flatMap((peer) => offerings.get(peer) ?? []);
+    return this.#parts.roster
+      .members()
+      .filter(({ peer, live, presence }) => live && presence.card.roles.includes('general') && !considered.has(peer))
+      .map(({ peer }) => ({ peer, reason: explainOmission(offerings.get(peer), chosen, event, needs) }));
+  }
+}
+
+/** @param general only the exclusions that affect this one */
+function listExclusions(outlooks: readonly Outlook[], general?: string): Exclusion[] {
+  const byWork = Map.groupBy(outlooks, ({ work, forge }) => `${work} ${forge}`);
+  return [...byWork.values()].flatMap((all) =>
+    [...Map.groupBy(all, ({ offering }) => offering.missing)].flatMap(([missing, group]) => {
+      const own = group.find((each) => each.general === (general ?? each.general));
+      if (missing === undefined || own === undefined) return [];
+      const generals = group.length < all.length ? group.map((each) => each.general) : undefined;
+      return [{ work: own.work, missing, forge: own.forge, generals }];
+    }),
+  );
+}
+
+/**
+ * A distribution records only its candidates, so this follows from the current cards.
+ * @param offering undefined if the node does not offer the general
+ */
+function explainOmission(
+  offering: Offering | undefined,
+  candidates: readonly Offering[],
+  event: MeshEvent,
+  { namedClusters, forge }: TaskNeeds,
+): string {
+  if (offering === undefined) return 'this general is not offered there';
+  const named = new Set([...namedClusters, ...(event.data.asked?.clusters ?? [])]);
+  const isPinned = candidates.length > 0 && candidates.every(({ cluster }) => named.has(cluster));
+  if (isPinned && !named.has(offering.cluster)) return `the task is for the cluster ${[...named].join(', ')}`;
+  if (forge !== GITHUB && meetsNeed(offering, 'forge', forge) === false) return `missing ${NEED_LABELS.forge}`;
+  const hasEquippedPeer = candidates.some((each) => each.cluster === offering.cluster && hasClusterTools(each));
+  if (mayUseNodeTools(event) && hasEquippedPeer && !hasClusterTools(offering)) return `missing ${NEED_LABELS.tools}`;
+  return 'joined after the decision, or too old for this task';
+}
