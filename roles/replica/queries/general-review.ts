@@ -26,6 +26,8 @@ export interface GeneralProgress extends GeneralReview {
   readonly end?: TaskEnd;
   /** Who read the change, if it is reviewed. */
   readonly read?: ReviewEnd['read'];
+  /** Set if no record says who read the change. compat: 78c75dc7 did not store that, and its results have expired. */
+  readonly isAssumed?: true;
   /** Why the change has no files that are relevant to the general. */
   readonly passed?: string;
   /** The task that a retry repeats. */
@@ -124,8 +126,8 @@ function narrowTo(general: string, { eventId, at, history, ...event }: ReviewEve
 function findUnrecordedResult(
   history: EventHistory | undefined,
   tasks: readonly Task[],
-): Pick<GeneralProgress, 'read' | 'passed'> | undefined {
-  if (history?.event === undefined && history?.distribution === undefined) return { read: 'model' };
+): Pick<GeneralProgress, 'read' | 'isAssumed' | 'passed'> | undefined {
+  if (history?.event === undefined && history?.distribution === undefined) return { read: 'model', isAssumed: true };
   const results = tasks.flatMap(({ done }) => done?.result ?? []);
   const result = results.find(({ engine }) => engine === 'model') ?? results[0];
   return result && { read: deriveReader(result), passed: result.passed };
@@ -182,7 +184,8 @@ function describeEnd(
   const ended = { ...facts, ...locate(end), end };
   if (end.outcome === 'complete') {
     const { read = 'model', passed } = end;
-    if (read !== 'rules' || !needsModel) return { ...ended, state: 'reviewed', read, passed };
+    if (read !== 'rules' || !needsModel)
+      return { ...ended, state: 'reviewed', read, passed, ...(end.read === undefined && { isAssumed: true }) };
     const mayRepeat = facts.attempts <= MAX_REVIEW_RETRIES && !tables.get('ids', deriveRetryId(end));
     return { ...ended, ...ONLY_RULES, ...(mayRepeat && { state: 'pending', reason: 'lost' }) };
   }

@@ -57,9 +57,7 @@ export function describeCoverage(readers: readonly GeneralProgress[]) {
     ...(skipped > 0 ? [plural(skipped, 'generated, vendored or binary file')] : []),
   ].join(' and ');
   const isByModel = readers.some(({ read }) => read === 'model');
-  const who = isByModel
-    ? 'A model read every line to review.'
-    : 'No node has a model, so fixed rules checked the change.';
+  const who = describeReaders(readers);
   return {
     label: isByModel ? 'Reviewed' : 'Checked by fixed rules only',
     text: others === '' ? who : `${who} Not read: ${others}.`,
@@ -68,6 +66,14 @@ export function describeCoverage(readers: readonly GeneralProgress[]) {
     /** Set if the change has no other files. */
     only: of > 0 && excluded + skipped === of ? others : undefined,
   };
+}
+
+function describeReaders(readers: readonly GeneralProgress[]): string {
+  const models = readers.filter(({ read }) => read === 'model');
+  if (models.length === 0) return 'No node has a model, so fixed rules checked the change.';
+  return models.every(({ isAssumed }) => isAssumed)
+    ? 'An older version completed this review, and did not record whether a model read the change.'
+    : 'A model read every line to review.';
 }
 
 export function listReviewers(generals: readonly GeneralProgress[]): string {

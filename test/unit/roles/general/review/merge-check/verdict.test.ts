@@ -165,3 +165,9 @@ test('verdict / says who read the change, and counts the other files', () => {
   assert.match(judge([{ ...READ, read: 'rules' }]).title, /^Checked by fixed rules only/);
   assert.match(judge([{ ...READ, read: 'rules' }, READ]).title, /^Reviewed/);
 });
+
+test('verdict / claims that a model read the change only if a record says so', () => {
+  const assumed = { ...READ, isAssumed: true } as const;
+  assert.match(judge([assumed]).advice, /did not record whether a model read/);
+  assert.match(judge([assumed, READ]).advice, /A model read every line/);
+});
