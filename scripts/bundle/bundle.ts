@@ -3,7 +3,7 @@ import { cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { type BuildOptions, build, type OutputChunk, type Plugin } from 'rolldown';
 import { OLDEST_NODE_MAJOR } from '../install-state.js';
-import { keepSourcePaths, rejectExternals, threadName } from './plugins.ts';
+import { keepSourcePaths, rejectExternals, requireAscii, threadName } from './plugins.ts';
 
 export interface BundleOptions {
   /** Root of the repository, with package.json, templates/ and node_modules/. */
@@ -35,7 +35,7 @@ export interface BundleOptions {
  * Libraries are bundled as published: no plugin changes or replaces a file of theirs.
  *
  * @returns the chunks in app/
- * @throws Error when something cannot be resolved
+ * @throws Error when something cannot be resolved, or cannot be written in ASCII
  */
 export async function bundle(options: BundleOptions): Promise<readonly OutputChunk[]> {
   const { root, entry, threads = [], outdir, plugins = [] } = options;
@@ -44,7 +44,7 @@ export async function bundle(options: BundleOptions): Promise<readonly OutputChu
     ...OPTIONS,
     cwd: root,
     input: { main: entry, ...Object.fromEntries(threads.map((file) => [threadName(file), join(root, file)])) },
-    plugins: [keepSourcePaths(root, entry, threads), rejectExternals, ...plugins],
+    plugins: [keepSourcePaths(root, entry, threads), rejectExternals, requireAscii, ...plugins],
     output: { ...OPTIONS.output, dir: join(outdir, 'app'), dynamicImportInCjs: false },
   });
   const chunks = output.filter((file) => file.type === 'chunk');

@@ -72,7 +72,8 @@ class Chunks {
 
   #compile(name: string, filename: string): Script {
     const cachedData = this.#cache?.found.get(name);
-    const source = `${HEAD}${readFileSync(filename, 'utf8')}\n})`;
+    // The code is ASCII. As UTF-8, one umlaut in a licence comment would make the whole chunk take twice the memory.
+    const source = `${HEAD}${readFileSync(filename, 'latin1')}\n})`;
     const script = new Script(source, { filename, cachedData });
     this.#isOutdated ||= cachedData === undefined || script.cachedDataRejected === true;
     this.#cache?.scripts.set(name, script);

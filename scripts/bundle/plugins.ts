@@ -38,3 +38,15 @@ export const rejectExternals: Plugin = {
     if (external.length > 0) this.error(`the bundle would still need ${external.join(', ')}`);
   },
 };
+
+/** The loader reads chunks as Latin-1. The minifier escapes other characters, but cannot do so in a tagged template. */
+export const requireAscii: Plugin = {
+  name: 'require-ascii',
+  generateBundle(_options, files) {
+    for (const file of Object.values(files)) {
+      if (file.type !== 'chunk') continue;
+      const [found] = /[^\p{ASCII}].{0,40}/u.exec(file.code.replaceAll(/^\/\*!.*?\*\//gms, '')) ?? [];
+      if (found !== undefined) this.error(`${file.fileName} has code that is not ASCII: ${found}`);
+    }
+  },
+};

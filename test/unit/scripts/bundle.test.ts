@@ -96,6 +96,12 @@ test('scripts / bundle / a package that cannot be resolved fails the build', asy
   await assert.rejects(bundle({ root, entry, outdir: join(scratch, 'bad') }), /no-such-package/);
 });
 
+test('scripts / bundle / text that the loader would misread fails the build', async () => {
+  const entry = join(scratch, 'raw.ts');
+  writeFileSync(entry, 'console.log(String.raw`\\d → x`);\n');
+  await assert.rejects(bundle({ root, entry, outdir: join(scratch, 'raw') }), /not ASCII: → x/);
+});
+
 test('scripts / bundle / a start keeps its compiled code, which the next one uses as it is', () => {
   const home = mkdtempSync(join(scratch, 'home-'));
   const kept = () => globSync(join(home, '.cache/mindmesh/code/*/*')).map((file) => statSync(file).ino);
