@@ -35,7 +35,7 @@ export const CASES = {
   },
   latency: {
     about: 'from an event acknowledged at the aggregator to its record at the orchestrator',
-    run: ({ events, tell }) => runLatency({ events: events || 1_000, tell }),
+    run: ({ events, ...options }) => runLatency({ ...options, events: events || 1_000 }),
   },
   agents: {
     about: 'from a webhook acknowledged to the question at the model, and to the review at GitHub',
@@ -56,7 +56,7 @@ export const CASES = {
   },
   'fan-out': {
     about: 'one event to many nodes, beside NATS with as many subscribers',
-    run: ({ events, nodes, tell }) => runFanOut({ events: events || 100, nodes, tell }),
+    run: ({ events, ...options }) => runFanOut({ ...options, events: events || 100 }),
   },
   soak: {
     about: 'webhooks and reviews at a steady rate, with a short retention: memory, disk, and which objects grow',
@@ -84,7 +84,7 @@ export const CASES = {
   },
   footprint: {
     about: 'start, rejoin after a kill, `mindmesh status` and memory of the released bundle',
-    run: () => runFootprint(),
+    run: ({ against }) => runFootprint({ against }),
   },
 } as const satisfies Record<string, Case<{ readonly case: string }>>;
 

@@ -8,6 +8,8 @@ import { promisify } from 'node:util';
 import { DevMesh } from '../daemon/dev/mesh.ts';
 import { DEV_NODES, nodeFilePaths } from '../daemon/dev/plan.ts';
 import { releasedDaemon } from '../scripts/released-daemon.ts';
+import { daemonOfRelease } from '../scripts/surface/daemon-of-release.ts';
+import type { Release } from '../scripts/surface/releases.ts';
 import { median } from './median.ts';
 import { ThreadCpu } from './thread-cpu.ts';
 
@@ -15,6 +17,7 @@ const POLL_MS = 10;
 /** Within about a minute a node returns the memory of its start, and stops waiting for a scrape of its metrics. */
 const REST_MS = 90_000;
 const WATCHED_MS = 60_000;
+const STATUS_RUNS = 10;
 
 export interface FootprintReport {
   readonly case: 'footprint';
@@ -28,14 +31,42 @@ export interface FootprintReport {
   readonly restPercent: Readonly<Record<string, number>>;
   /** Resident memory at rest in MiB, by node. */
   readonly rssMib: Readonly<Record<string, number>>;
+  /** The release that rested beside this checkout. */
+  readonly against?: Pick<FootprintReport, 'rssMib'> & { readonly release: string };
+}
+
+type Launcher = Awaited<ReturnType<typeof releasedDaemon>>;
+
+interface StartedMesh extends AsyncDisposable, Pick<FootprintReport, 'meshReadyMs' | 'rejoinMs'> {
+  readonly mesh: DevMesh;
 }
 
 /** Measures the released bundle on an idle machine: startup, a command, memory. */
-export async function runFootprint({ runs = 10 } = {}): Promise<FootprintReport> {
-  const dir = await mkdtemp(join(tmpdir(), 'mindmesh-footprint-'));
+export async function runFootprint({ against }: { readonly against?: Release }): Promise<FootprintReport> {
   const launcher = await releasedDaemon();
+  await using ours = await startMesh(launcher);
+  await using released = against && (await startMesh(await daemonOfRelease(against)));
+  const { mesh, meshReadyMs, rejoinMs } = ours;
+  await delay(REST_MS);
+  const restPercent = await useAtRest(mesh);
+  const rssMib = await residentMemory(mesh);
+  const compared = against && released && { release: against, rssMib: await residentMemory(released.mesh) };
+  // Last, because nodes that have just started keep both processors busy.
+  const statusRuns: number[] = [];
+  for (let i = 0; i < STATUS_RUNS; i++) statusRuns.push(await timeStatus(mesh, launcher));
+  const statusMs = { median: Math.round(median(statusRuns)), runs: statusRuns.map(Math.round) };
+  return { case: 'footprint', meshReadyMs, rejoinMs, statusMs, restPercent, rssMib, against: compared };
+}
+
+/** Starts five nodes, and then kills and restarts each of them. */
+async function startMesh(launcher: Launcher): Promise<StartedMesh> {
+  const dir = await mkdtemp(join(tmpdir(), 'mindmesh-footprint-'));
   const env = { OPENAI_API_KEY: '', OPENAI_BASE_URL: '' };
   const mesh = await DevMesh.prepare({ dir, nodes: DEV_NODES, preferPorts: false, launcher, env });
+  const stop = async () => {
+    await mesh.stop();
+    await rm(dir, { recursive: true, force: true });
+  };
   try {
     const started = performance.now();
     mesh.startAll();
@@ -43,17 +74,10 @@ export async function runFootprint({ runs = 10 } = {}): Promise<FootprintReport>
     const meshReadyMs = Math.round(performance.now() - started);
     const rejoinMs: Record<string, number> = {};
     for (const { name } of mesh.nodes) rejoinMs[name] = await timeRejoin(mesh, name);
-    await delay(REST_MS);
-    const restPercent = await useAtRest(mesh);
-    const rssMib = await residentMemory(mesh);
-    // Last, because nodes that have just started keep both processors busy.
-    const statusRuns: number[] = [];
-    for (let i = 0; i < runs; i++) statusRuns.push(await timeStatus(mesh, launcher));
-    const statusMs = { median: Math.round(median(statusRuns)), runs: statusRuns.map(Math.round) };
-    return { case: 'footprint', meshReadyMs, rejoinMs, statusMs, restPercent, rssMib };
-  } finally {
-    await mesh.stop();
-    await rm(dir, { recursive: true, force: true });
+    return { mesh, meshReadyMs, rejoinMs, [Symbol.asyncDispose]: stop };
+  } catch (error) {
+    await stop();
+    throw error;
   }
 }
 
@@ -71,10 +95,7 @@ async function timeRejoin(mesh: DevMesh, name: string): Promise<number> {
   }
 }
 
-async function timeStatus(
-  mesh: DevMesh,
-  { command, args }: { command: string; args: readonly string[] },
-): Promise<number> {
+async function timeStatus(mesh: DevMesh, { command, args }: Launcher): Promise<number> {
   const socket = nodeFilePaths(mesh.node('orchestrator').dir).socket;
   const started = performance.now();
   await promisify(execFile)(command, [...args, 'status', '--socket', socket]);

@@ -48,8 +48,9 @@ export const OPTIONS_HELP = `  --json                      the report as one lin
   --rounds N --seconds S --warmup S     default 5 rounds of 4 s after 5 s
   --connections 1,16,64 --variants ${VARIANTS.join(',')}     ingest
   --in-flight 1,64            dispatch
-  --against RELEASE           agents, dispatch, ingest: also runs this release, in turns (${COMPARABLE.join(', ')})
-  --profile DIR               agents, dispatch, catch-up, runs: processor profiles of our processes; soak: heap snapshots
+  --against RELEASE           agents, dispatch, fan-out, footprint, ingest, latency: also runs this release
+                              (${COMPARABLE.join(', ')})
+  --profile DIR               agents, dispatch, catch-up, latency, runs: processor profiles of our processes; soak: heap snapshots
   --records N                 catch-up, default 100000
   --nodes N                   fan-out, default 30
   --events N                  latency (default 1000), runs (default 200), fan-out (default 100), soak (default 7200), dashboard (default 10000), filters (default 1000, and ten times as many), logs (lines, default 500000)

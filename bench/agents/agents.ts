@@ -1,6 +1,7 @@
 import type { Release } from '../../scripts/surface/releases.ts';
 import { type Percentiles, percentilesOf } from '../percentiles.ts';
 import { type ByThread, totalOf } from '../thread-cpu.ts';
+import { takeTurns } from '../turns.ts';
 import type { Reviewed } from './messages.ts';
 import { outsideTime } from './outside-time.ts';
 import { type ReviewMesh, startReviewMesh } from './review-mesh.ts';
@@ -44,9 +45,7 @@ export async function runAgents({ events, against, profileDir, tell }: AgentsOpt
   await using released = against && (await startReviewMesh({ release: against }));
   const meshes = released === undefined ? [ours] : [ours, released];
   for (const mesh of meshes) await mesh.warmUp(WARMUP_EVENTS);
-  for (let left = events; left > 0; left -= EVENTS_PER_TURN) {
-    for (const mesh of meshes) await mesh.measure(Math.min(left, EVENTS_PER_TURN));
-  }
+  await takeTurns(meshes, { events, perTurn: EVENTS_PER_TURN });
   const report: AgentsReport = {
     case: 'agents',
     events,

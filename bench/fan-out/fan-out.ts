@@ -1,14 +1,17 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Release } from '../../scripts/surface/releases.ts';
 import { BenchMesh } from '../nodes/bench-mesh.ts';
 import type { BenchNode } from '../nodes/bench-node.ts';
 import type { Appended } from '../nodes/messages.ts';
 import { type Percentiles, percentilesOf } from '../percentiles.ts';
 import { type ByThread, ThreadCpu } from '../thread-cpu.ts';
+import { type ReleaseTime, takeTurns } from '../turns.ts';
 import type { Arrivals } from './nats.ts';
 
 export interface FanOutOptions {
   readonly events: number;
   readonly nodes: number;
+  readonly against?: Release;
   readonly tell: (line: string) => void;
 }
 
@@ -32,6 +35,13 @@ export interface FanOutReport {
   readonly nats: { readonly core: FanOutTimes; readonly jetstream: FanOutTimes; readonly sync: string };
   /** Microseconds per event. */
   readonly threadMicros?: ByThread;
+  readonly against?: ReleaseTime;
+}
+
+/** Sends events through a mesh, and adds up their cost. */
+interface Meter extends Pick<Arrivals, 'sentAt'> {
+  readonly threads: ThreadCpu;
+  measure(events: number): Promise<void>;
 }
 
 const MIN_EVERY_MS = 100;
@@ -41,52 +51,74 @@ const EVERY_MS_PER_NODE = 20;
 const ARRIVAL_TIMEOUT_MS = 40_000;
 const BYTES = 1_024;
 const MAX_WARMUP_EVENTS = 50;
+const EVENTS_PER_TURN = 20;
 const OVERRIDES = { ingest: { github: { secrets: [] } } };
 
 /**
  * Sends events from one node to `nodes` others, each a real node in its own process, and does the same with NATS and as
- * many processes. The nodes start at once, and discover each other through two of them, as docs/operations.md shows.
+ * many processes. The nodes start at once, and discover each other through two of them.
  */
-export async function runFanOut({ events, nodes, tell }: FanOutOptions): Promise<FanOutReport> {
+export async function runFanOut(options: FanOutOptions): Promise<FanOutReport> {
+  const { events, nodes, tell } = options;
   // `npm test` loads this file without the packages of bench/.
   const { runNatsFanOut } = await import('./nats.ts');
   const everyMs = Math.max(MIN_EVERY_MS, EVERY_MS_PER_NODE * nodes);
-  const { threadMicros, ...arrivals } = await runOurs({ events, nodes, tell }, everyMs);
+  const { threadMicros, against, ...arrivals } = await runOurs(options, everyMs);
   const ours = fanOutTimes(arrivals, nodes);
   const { core, jetstream, sync } = await runNatsFanOut({ events, receivers: nodes, everyMs, bytes: BYTES });
   const nats = { core: fanOutTimes(core, nodes), jetstream: fanOutTimes(jetstream, nodes), sync };
   for (const [name, { each, last }] of Object.entries({ ours, core: nats.core, jetstream: nats.jetstream })) {
     tell(`${nodes} nodes  ${name.padEnd(9)} each p50 ${each.p50} p99 ${each.p99} ms  last p50 ${last.p50} ms`);
   }
-  return { case: 'fan-out', nodes, events, everyMs, bytes: BYTES, ours, nats, threadMicros };
+  return { case: 'fan-out', nodes, events, everyMs, bytes: BYTES, ours, nats, threadMicros, against };
 }
 
 async function runOurs(
-  { events, nodes: receivers, tell }: FanOutOptions,
+  options: FanOutOptions,
   everyMs: number,
-): Promise<Arrivals & { readonly threadMicros: ByThread }> {
+): Promise<Arrivals & Pick<FanOutReport, 'threadMicros' | 'against'>> {
+  const { events, against } = options;
+  await using ourMesh = await startMesh(options);
+  await using releasedMesh = against && (await startMesh(options, against));
+  const ours = await warmUp(ourMesh, events, everyMs);
+  const released = releasedMesh && (await warmUp(releasedMesh, events, everyMs));
+  await takeTurns(released === undefined ? [ours] : [ours, released], { events, perTurn: EVENTS_PER_TURN });
+  const traces = await Promise.all(ourMesh.nodes.slice(1).map((node) => node.ask('traced', {})));
+  return {
+    sentAt: ours.sentAt,
+    arrived: traces.map(({ events }) => new Map([...events].map(([id, { event = Number.NaN }]) => [id, event]))),
+    threadMicros: ours.threads.microsPer(events),
+    against: against && released && { release: against, threadMicros: released.threads.microsPer(events) },
+  };
+}
+
+async function startMesh({ nodes: receivers, tell }: FanOutOptions, release?: Release): Promise<BenchMesh> {
   const names = Array.from({ length: receivers + 1 }, (_, i) => `node-${i}`);
   const nodes = names.map((name) => ({ name, role: 'aggregator', generals: [] }) as const);
   const startedAt = performance.now();
-  const mesh = await BenchMesh.start({ nodes, join: names.slice(-2), overrides: OVERRIDES });
-  try {
-    tell(
-      `${names.length} nodes started and found each other in ${Math.round((performance.now() - startedAt) / 1_000)} s`,
-    );
-    const [sender, ...others] = mesh.nodes;
-    if (sender === undefined) throw new Error('there is no sender');
-    const job = { inFlight: 1, everyMs, bytes: BYTES };
-    await waitForArrival(others, await sender.ask('append', { ...job, count: Math.min(events, MAX_WARMUP_EVENTS) }));
-    await Promise.all(others.map((node) => node.ask('trace', { types: ['event'] })));
-    const threads = new ThreadCpu({ sender: sender.pid, receivers: others.map(({ pid }) => pid) });
-    const appended = await threads.during(() => sender.ask('append', { ...job, count: events }));
-    await threads.during(() => waitForArrival(others, appended));
-    const traces = await Promise.all(others.map((node) => node.ask('traced', {})));
-    const arrived = traces.map(({ events }) => new Map([...events].map(([id, { event = Number.NaN }]) => [id, event])));
-    return { sentAt: appended.calledAt, arrived, threadMicros: threads.microsPer(events) };
-  } finally {
-    await mesh.stop();
-  }
+  const mesh = await BenchMesh.start({ nodes, join: names.slice(-2), overrides: OVERRIDES, release });
+  tell(
+    `${names.length} nodes started and found each other in ${Math.round((performance.now() - startedAt) / 1_000)} s`,
+  );
+  return mesh;
+}
+
+async function warmUp(mesh: BenchMesh, events: number, everyMs: number): Promise<Meter> {
+  const [sender, ...others] = mesh.nodes;
+  if (sender === undefined) throw new Error('there is no sender');
+  const send = async (count: number) => {
+    const appended = await sender.ask('append', { inFlight: 1, everyMs, bytes: BYTES, count });
+    await waitForArrival(others, appended);
+    return appended.calledAt;
+  };
+  await send(Math.min(events, MAX_WARMUP_EVENTS));
+  await Promise.all(others.map((node) => node.ask('trace', { types: ['event'] })));
+  const threads = new ThreadCpu({ sender: sender.pid, receivers: others.map(({ pid }) => pid) });
+  const sentAt = new Map<string, number>();
+  const measure = async (count: number) => {
+    for (const [id, at] of await threads.during(() => send(count))) sentAt.set(id, at);
+  };
+  return { threads, sentAt, measure };
 }
 
 /** @throws Error that names the receivers whose copy of the log is incomplete after the timeout */

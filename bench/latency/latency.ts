@@ -1,11 +1,15 @@
+import type { Release } from '../../scripts/surface/releases.ts';
 import { BenchMesh } from '../nodes/bench-mesh.ts';
 import type { Traced } from '../nodes/messages.ts';
 import { AGGREGATOR, GENERAL, ONE_TASK_EACH, ORCHESTRATOR } from '../nodes/task-mesh.ts';
 import { type Percentiles, percentilesOf } from '../percentiles.ts';
-import type { ByThread } from '../thread-cpu.ts';
+import type { ByThread, ThreadCpu } from '../thread-cpu.ts';
+import { type ReleaseTime, takeTurns } from '../turns.ts';
 
 export interface LatencyOptions {
   readonly events: number;
+  readonly against?: Release;
+  readonly profileDir?: string;
   readonly tell: (line: string) => void;
 }
 
@@ -23,41 +27,64 @@ export interface LatencyReport {
   readonly appendToAcknowledged: Percentiles;
   /** Microseconds per event. */
   readonly threadMicros?: ByThread;
+  readonly against?: ReleaseTime;
+}
+
+/** Sends events through a mesh, and adds up their cost. */
+interface Meter {
+  readonly threads: ThreadCpu;
+  /** When each event was appended, by its id. */
+  readonly calledAt: ReadonlyMap<string, number>;
+  measure(events: number): Promise<void>;
 }
 
 const EVERY_MS = 10;
 const BYTES = 1_024;
 /** Maximum number of events for warming up, in which the code of three new processes is compiled. */
 const WARMUP_EVENTS = 500;
+const EVENTS_PER_TURN = 200;
 
 /** Runs an aggregator, an orchestrator and a general that processes every event: three processes on one machine. */
-export async function runLatency({ events, tell }: LatencyOptions): Promise<LatencyReport> {
-  const mesh = await BenchMesh.start({ nodes: [AGGREGATOR, ORCHESTRATOR, GENERAL], overrides: ONE_TASK_EACH });
-  try {
-    const [aggregator, orchestrator] = [mesh.node(AGGREGATOR.name), mesh.node(ORCHESTRATOR.name)];
-    const job = { inFlight: 1, everyMs: EVERY_MS, bytes: BYTES };
-    await aggregator.ask('append', { ...job, count: Math.min(events, WARMUP_EVENTS) });
-    for (const node of [aggregator, orchestrator]) await node.ask('trace', { types: ['event'] });
-    const threads = mesh.threadCpu();
-    const appended = await threads.during(() => aggregator.ask('append', { ...job, count: events }));
-    const { epoch, origin, length, lastEventId, calledAt } = appended;
+export async function runLatency({ events, against, profileDir, tell }: LatencyOptions): Promise<LatencyReport> {
+  const plan = { nodes: [AGGREGATOR, ORCHESTRATOR, GENERAL], overrides: ONE_TASK_EACH };
+  await using ourMesh = await BenchMesh.start({ ...plan, profileDir });
+  await using releasedMesh = against && (await BenchMesh.start({ ...plan, release: against }));
+  const ours = await warmUp(ourMesh, events);
+  const released = releasedMesh && (await warmUp(releasedMesh, events));
+  await takeTurns(released === undefined ? [ours] : [ours, released], { events, perTurn: EVENTS_PER_TURN });
+  const traceOf = async ({ name }: { name: string }) => timesOf(await ourMesh.node(name).ask('traced', {}));
+  const [acknowledged, arrived] = [await traceOf(AGGREGATOR), await traceOf(ORCHESTRATOR)];
+  const report: LatencyReport = {
+    case: 'latency',
+    events,
+    everyMs: EVERY_MS,
+    bytes: BYTES,
+    acknowledgedToOrchestrator: percentilesOf(differences(acknowledged, arrived)),
+    appendToAcknowledged: percentilesOf(differences(ours.calledAt, acknowledged)),
+    threadMicros: ours.threads.microsPer(events),
+    against: against && released && { release: against, threadMicros: released.threads.microsPer(events) },
+  };
+  const { p50, p99 } = report.acknowledgedToOrchestrator;
+  tell(`acknowledged → at the orchestrator: p50 ${p50.toFixed(2)} ms  p99 ${p99.toFixed(2)} ms, ${events} events`);
+  return report;
+}
+
+async function warmUp(mesh: BenchMesh, events: number): Promise<Meter> {
+  const [aggregator, orchestrator] = [mesh.node(AGGREGATOR.name), mesh.node(ORCHESTRATOR.name)];
+  const send = async (count: number) => {
+    const appended = await aggregator.ask('append', { inFlight: 1, everyMs: EVERY_MS, bytes: BYTES, count });
+    const { epoch, origin, length, lastEventId } = appended;
     await orchestrator.ask('reach', { epoch, origin, length, lastEventId });
-    const [there, here] = [await aggregator.ask('traced', {}), await orchestrator.ask('traced', {})];
-    const report: LatencyReport = {
-      case: 'latency',
-      events,
-      everyMs: EVERY_MS,
-      bytes: BYTES,
-      acknowledgedToOrchestrator: percentilesOf(differences(timesOf(there), timesOf(here))),
-      appendToAcknowledged: percentilesOf(differences(calledAt, timesOf(there))),
-      threadMicros: threads.microsPer(events),
-    };
-    const { p50, p99 } = report.acknowledgedToOrchestrator;
-    tell(`acknowledged → at the orchestrator: p50 ${p50.toFixed(2)} ms  p99 ${p99.toFixed(2)} ms, ${events} events`);
-    return report;
-  } finally {
-    await mesh.stop();
-  }
+    return appended.calledAt;
+  };
+  await send(Math.min(events, WARMUP_EVENTS));
+  for (const node of [aggregator, orchestrator]) await node.ask('trace', { types: ['event'] });
+  const threads = mesh.threadCpu();
+  const calledAt = new Map<string, number>();
+  const measure = async (count: number) => {
+    for (const [id, at] of await threads.during(() => send(count))) calledAt.set(id, at);
+  };
+  return { threads, calledAt, measure };
 }
 
 function timesOf({ events }: Traced): ReadonlyMap<string, number> {

@@ -160,4 +160,8 @@ export class BenchMesh {
     await Promise.all(this.nodes.map((node) => (leaves ? node.leave() : node.kill())));
     await rm(this.#dir, { recursive: true, force: true });
   }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
 }

@@ -33,24 +33,28 @@ export function latencySection({ events, everyMs, acknowledgedToOrchestrator, ..
   ];
   return `${number(events)} events, one every ${everyMs} ms.
 
-${table(['from → to', 'p50 / p99 ms'], rows)}${threadsLine('event', rest)}`;
+${table(['from → to', 'p50 / p99 ms'], rows)}${threadsLine('event', rest)}${releaseLine(rest)}`;
 }
 
 export function agentsSection({ events, acknowledgedToModel, acknowledgedToReview, ...rest }: AgentsReport): string {
-  const { requests } = rest;
+  const { requests, against } = rest;
+  const requested = against && ` and made ${number(against.requests.github)} requests to GitHub`;
   const rows = [
     ['202 → question at the model', both(acknowledgedToModel)],
     ['202 → review at GitHub', both(acknowledgedToReview)],
   ];
   return `${number(events)} pull requests, one at a time, each with ${plural(requests.model, 'request')} to the model and ${number(requests.github)} to GitHub, whose own time is not counted. Before it writes, the publisher waits 400 ms for other generals.
 
-${table(['from → to', 'p50 / p99 ms'], rows)}${threadsLine('review', rest)}${releaseLine(rest)}`;
+${table(['from → to', 'p50 / p99 ms'], rows)}${threadsLine('review', rest)}${releaseLine(rest, requested)}`;
 }
 
-function releaseLine({ threadMicros = {}, against }: Pick<AgentsReport, 'threadMicros' | 'against'>): string {
+function releaseLine(
+  { threadMicros = {}, against }: Pick<LatencyReport, 'threadMicros' | 'against'>,
+  more = '',
+): string {
   const released = totalOf(against?.threadMicros ?? {});
   if (against === undefined || released === 0) return '';
-  return ` That is ${number(totalOf(threadMicros) / released)} × the time of \`${against.release}\`, which took turns with it and made ${number(against.requests.github)} requests to GitHub.`;
+  return ` That is ${number(totalOf(threadMicros) / released)} × the time of \`${against.release}\`, which took turns with it${more}.`;
 }
 
 export function runsSection({ runs, acknowledgedToRequest, apiServer, endedToSaved, ...rest }: RunsReport): string {
@@ -77,7 +81,7 @@ export function fanOutSection({ nodes, events, everyMs, ours, nats, ...rest }: F
 ${table(
   ['who', 'one has it, p50 / p99 ms', 'all have it, p50 / p99 ms'],
   [row('mindmesh', ours), row('JetStream', nats.jetstream), row('NATS core', nats.core)],
-)}${threadsLine('event', rest)}`;
+)}${threadsLine('event', rest)}${releaseLine(rest)}`;
 }
 
 function both({ p50, p99 }: Percentiles): string {

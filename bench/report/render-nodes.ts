@@ -9,6 +9,7 @@ import type { LogsReport } from '../logs/logs.ts';
 import type { RetrievalReport } from '../retrieval/retrieval.ts';
 import type { SoakSample, Verdict } from '../soak/levelled.ts';
 import type { SoakGrowth, SoakReport } from '../soak/soak.ts';
+import { totalOf } from '../thread-cpu.ts';
 import { number, table, threadsLine } from './markdown.ts';
 
 export function ingestSection({ variants, ours }: IngestSummary): string {
@@ -98,13 +99,17 @@ export function dashboardSection(report: DashboardReport): string {
 
 const HEADS = ['node', 'killed → connected again, ms', 'at rest, % of a processor', 'memory at rest, MiB'];
 
-export function footprintSection({ meshReadyMs, rejoinMs, statusMs, restPercent, rssMib }: FootprintReport): string {
+export function footprintSection(report: FootprintReport): string {
+  const { meshReadyMs, rejoinMs, statusMs, restPercent, rssMib, against } = report;
   const rows = Object.entries(rssMib).map(([node, mib]) => {
     return [node, number(rejoinMs[node] ?? 0), number(restPercent[node] ?? 0), number(mib)];
   });
+  const compared =
+    against &&
+    `\n\nTogether, they hold ${number(totalOf(rssMib) / totalOf(against.rssMib))} × the memory of \`${against.release}\`, which rested beside them.`;
   return `five nodes are connected after ${number(meshReadyMs)} ms, and \`mindmesh status\` takes ${number(statusMs.median)} ms. Some 52 MiB of each node's memory is Node's own binary, which the processes of a machine share.
 
-${table(HEADS, rows)}`;
+${table(HEADS, rows)}${compared ?? ''}`;
 }
 
 export function retrievalSection(report: RetrievalReport): string {
