@@ -216,7 +216,7 @@ type SecretReader = (name: string, ref: SecretRef, form?: SecretForm) => Promise
 async function readIngest(ingest: Settings['ingest'], read: SecretReader): Promise<Config['ingest']> {
   const readSender = async <S extends Source>(source: S) => ({
     ...ingest[source],
-    secrets: await Promise.all(ingest[source].secrets.map((ref) => read(`ingest.${source}.secrets`, ref))),
+    secrets: await Promise.all(ingest[source].secrets.map((ref) => read(`ingest.${source}.secrets`, ref, 'password'))),
   });
   return {
     ...ingest,

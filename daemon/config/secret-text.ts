@@ -1,11 +1,12 @@
 import { createPrivateKey } from 'node:crypto';
+import { isSwitchWord } from '../../protocols/settings/off.ts';
 import { REPLACEMENT_CHARACTER } from '../../protocols/settings/text.ts';
 
 /**
- * How a secret is used. `text`: for signing or comparison; any visible text. `token`: sent in an HTTP header, so ASCII
- * only. `private-key`: a PEM key.
+ * How a secret is used. `text`: any visible text. `password`: text that admits whoever knows it to this node. `token`:
+ * sent in an HTTP header, so ASCII only. `private-key`: a PEM key.
  */
-export type SecretForm = 'text' | 'token' | 'private-key';
+export type SecretForm = 'text' | 'password' | 'token' | 'private-key';
 
 export type SecretText = { readonly value: string } | { readonly problem: string };
 
@@ -28,7 +29,7 @@ export function readSecretText(text: string, form: SecretForm = 'text'): SecretT
   const value = text.trim();
   if (value === '') return { problem: 'it is empty' };
   if (value.startsWith('-----BEGIN ') && PEM.test(value))
-    return form === 'text' ? { value } : { problem: 'it is a PEM key instead of a token' };
+    return form === 'token' ? { problem: 'it is a PEM key instead of a token' } : { value };
   const problem = findProblem(value, form);
   return problem === undefined ? { value } : { problem };
 }
@@ -60,7 +61,9 @@ function findProblem(value: string, form: SecretForm): string | undefined {
   if (value.includes(REPLACEMENT_CHARACTER)) return 'it is neither UTF-8 nor UTF-16; save it as UTF-8';
   const invisible = INVISIBLE.exec(value);
   if (invisible !== null) return `character ${invisible.index + 1} is invisible; copy the secret again`;
-  if (form === 'text') return undefined;
+  if (form === 'password' && isSwitchWord(value))
+    return 'it is a word such as off, which would admit anyone who guesses it; write a random secret, or remove the setting';
+  if (form !== 'token') return undefined;
   if (/^(bearer|token) /i.test(value)) return 'it begins with an authorization scheme; keep only the token itself';
   const nonAscii = value.search(/[^ -~]/);
   return nonAscii === -1

@@ -6,6 +6,7 @@ import {
   isOwnerAndName,
   readRepositoryPattern,
 } from '../../protocols/repositories/repository-pattern.ts';
+import { isSwitchWord, RESTRICTIONS } from '../../protocols/settings/off.ts';
 import { sizeInBytes } from '../../protocols/settings/size.ts';
 import { TYPE_HINTS } from '../../protocols/settings/type-hints.ts';
 import { resolveArgPath } from './paths.ts';
@@ -74,7 +75,16 @@ export const login = z
   .regex(/^@?(?:[\w-]+(\[bot\])?|[\w-]+\.[\w.-]+\/[\w.-]+)$/, 'is not a GitHub login, or HOST/LOGIN for Gitea')
   .transform((text) => text.replace(/^@/, ''));
 
-export const host = z.string().regex(/^(?!\d+$)[\w.:%-]+$/, 'is not an IP address like 127.0.0.1, or a host name');
+/** An address to listen on. The default is every interface. */
+export function listenHost(description: string) {
+  return z
+    .string()
+    .regex(/^(?!\d+$)[\w.:%-]+$/, { error: 'is not an IP address like 127.0.0.1, or a host name', abort: true })
+    .refine((text) => !isSwitchWord(text), 'is an address, not a switch: use 127.0.0.1 to accept only this machine')
+    .default('0.0.0.0')
+    .describe(description)
+    .register(RESTRICTIONS);
+}
 
 export const cidr = z
   .string()
@@ -94,6 +104,7 @@ export function hostAndPort(fallbackPort: number) {
   return z
     .string()
     .regex(/^[a-zA-Z0-9]([\w.-]*\w)?\.?(:\d{1,5})?$/, 'is not a host like mindmesh-peers.ops or node.example.org:7946')
+    .refine((text) => !isSwitchWord(text.split(':')[0]), 'is an address, not a switch: write a host name, or off')
     .transform((text) => {
       const [host = '', port = fallbackPort] = text.split(':');
       return { host, port: Number(port) };

@@ -17,7 +17,9 @@ import { JITLESS } from '../compiled-parser.ts';
 import { errorMessage } from '../errors.ts';
 import { coerceToSchema } from './coerce.ts';
 import { describeIssue, formatPath, isSecretPath } from './issues.ts';
+import { BLANK_MESSAGE, RESTRICTIONS } from './off.ts';
 import type { Problem, SettingSource } from './problem.ts';
+import { getSchemaAtPath } from './shapes.ts';
 import { normalizeNewlines } from './text.ts';
 import { findBlankKeys, getAtPath } from './tree.ts';
 import { INLINE_SECRET_MESSAGE } from './type-hints.ts';
@@ -103,7 +105,14 @@ export function collectProblems(document: SettingsDocument, schema: z.ZodType): 
     line: document.lineOf(path),
   });
   const valueProblems = issues.flatMap((issue) => describeIssue(issue, { schema, sourceOf, values: document.value }));
-  return [...document.problems, ...valueProblems].sort((a, b) => lineOf(a) - lineOf(b));
+  const blankProblems = document.blanks
+    .filter((path) => isRestriction(getSchemaAtPath(schema, path)))
+    .map((path) => ({ source: sourceOf(path), key: formatPath(path), text: BLANK_MESSAGE }));
+  return [...document.problems, ...valueProblems, ...blankProblems].sort((a, b) => lineOf(a) - lineOf(b));
+}
+
+function isRestriction(schema: z.ZodType | undefined): boolean {
+  return schema !== undefined && RESTRICTIONS.has(schema);
 }
 
 function lineOf({ source }: Problem): number {

@@ -43,12 +43,13 @@ function unwrap(schema: z.ZodType): unknown {
   return undefined;
 }
 
-/** Returns the schema at a path. */
+/** Returns the schema at a path, which has no index where a single item was written instead of a list. */
 export function getSchemaAtPath(root: z.ZodType, path: readonly PropertyKey[]): z.ZodType | undefined {
   let schema: z.ZodType | undefined = root;
   for (const part of path) {
     if (schema === undefined) return undefined;
-    schema = typeof part === 'number' ? getItemSchema(schema) : getChildSchema(schema, String(part));
+    schema =
+      typeof part === 'number' ? getItemSchema(schema) : getChildSchema(getItemSchema(schema) ?? schema, String(part));
   }
   return schema;
 }

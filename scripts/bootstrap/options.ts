@@ -4,6 +4,7 @@ import { parseArgs } from 'node:util';
 import { deriveNamespaces, type Layout, LayoutSchema } from '../../daemon/cli/commands/org/layout.ts';
 import { parseInvite } from '../../daemon/credentials/invites.ts';
 import { OrgNameSchema } from '../../protocols/orgs/credential.ts';
+import { isOff, isSwitchWord } from '../../protocols/settings/off.ts';
 import { describeZodError } from '../../protocols/zod-error.ts';
 
 export const USAGE = `usage: scripts/bootstrap-org.sh NAME [OPTIONS]
@@ -117,13 +118,15 @@ export function parseOptions(args: string[]): Options {
 export function overrideLayout({ expose, ...layout }: Layout, options: Options): Layout {
   const { namespaces, profile, volumes, storageClass, invite } = options;
   const address = options.expose ?? expose?.address ?? 'off';
-  if (options.exposeType && address === 'off') throw new UsageError('--expose-type requires --expose');
+  if (options.exposeType && isOff(address)) throw new UsageError('--expose-type requires --expose');
+  if (!isOff(address) && isSwitchWord(address.split(':')[0]))
+    throw new UsageError('--expose is an address, not a switch: write HOST or HOST:PORT, or off');
   const base = namespaces.findLast((name) => !name.includes('='));
   const single = namespaces.filter((name) => name.includes('=')).map((pair) => pair.split('='));
   const { data, error } = LayoutSchema.safeParse({
     ...layout,
     ...(storageClass && { storageClass }),
-    ...(address !== 'off' && { expose: { address, type: options.exposeType ?? expose?.type ?? 'LoadBalancer' } }),
+    ...(!isOff(address) && { expose: { address, type: options.exposeType ?? expose?.type ?? 'LoadBalancer' } }),
     ...(invite && { joined: true }),
     profile: profile ?? layout.profile,
     volumes: volumes ?? layout.volumes,

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { listOrOff, RESTRICTIONS } from '../../../protocols/settings/off.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
 import type { Section } from '../section.ts';
 import { login, repositoryPattern } from '../values.ts';
@@ -19,11 +20,12 @@ const schema = z
       .default(['owner', 'member'])
       .describe(
         'Roles whose `/mindmesh …` comments and reviews are accepted. A node with forge credentials looks up the person’s permission instead, and authorises anyone with write access. If you list only `owner`, it authorises only administrators. If the forge cannot be queried, the author association in the event is used, which omits private memberships. Bots are never authorised.',
-      ),
-    always: listOf(login)
+      )
+      .register(RESTRICTIONS),
+    always: listOrOff(login)
       .default([])
       .describe(
-        'Logins that are always authorised, regardless of their permission on the forge. Use this for private members when no node can query GitHub, or for approvers without write access. Write a Gitea account as `HOST/LOGIN`.',
+        'Logins that are always authorised, regardless of their permission on the forge. Use this for private members when no node can query GitHub, or for approvers without write access. Write a Gitea account as `HOST/LOGIN`, and a login such as `none` or `off` as `@none`.',
       ),
     never: listOf(login)
       .default([])

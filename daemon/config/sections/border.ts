@@ -1,21 +1,23 @@
 import * as z from 'zod';
 import { BORDER_PORT } from '../../../protocols/orgs/border.ts';
+import { listOrOff, RESTRICTIONS } from '../../../protocols/settings/off.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
 import type { Section } from '../section.ts';
-import { asNumber, asText, cidr, host, hostAndPort, port } from '../values.ts';
+import { asNumber, asText, cidr, hostAndPort, listenHost, port } from '../values.ts';
 
 const schema = z
   .strictObject({
-    host: host.default('0.0.0.0').describe('Address on which to listen for other orgs.'),
+    host: listenHost('Address on which to listen for other orgs.'),
     port: port(BORDER_PORT).describe('TCP port for other orgs; 0 picks a free one.'),
-    announce: listOf(hostAndPort(BORDER_PORT))
+    announce: listOrOff(hostAndPort(BORDER_PORT))
       .default([])
       .describe(
         'Addresses that other orgs should put in their `orgs.yaml`, as NAME or NAME:PORT, if they reach this node through a load balancer or NAT.',
       ),
     networks: listOf(cidr)
       .optional()
-      .describe('CIDR ranges from which other orgs may connect. Default: `mesh.networks`.'),
+      .describe('CIDR ranges from which other orgs may connect. Default: `mesh.networks`.')
+      .register(RESTRICTIONS),
   })
   .prefault({});
 

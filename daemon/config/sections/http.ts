@@ -2,14 +2,14 @@ import * as z from 'zod';
 import { AccessRoleSchema } from '../../../protocols/api/access.ts';
 import { PORTS } from '../../../protocols/names.ts';
 import type { Section } from '../section.ts';
-import { asNumber, asText, host, port, portNumber } from '../values.ts';
+import { asNumber, asText, listenHost, port, portNumber } from '../values.ts';
 
 const roleServerSchema = (role: 'aggregator' | 'orchestrator' | 'general') =>
   z.strictObject({ port: port(PORTS[role]).describe(`HTTP port of the ${role}; 0 picks a free one.`) }).prefault({});
 
 const schema = z
   .strictObject({
-    host: host.default('0.0.0.0').describe('Address on which the HTTP servers of all roles listen.'),
+    host: listenHost('Address on which the HTTP servers of all roles listen.'),
     port: portNumber.optional().describe('Fallback port, used if exactly one role of the node has no port configured.'),
     aggregator: roleServerSchema('aggregator'),
     orchestrator: roleServerSchema('orchestrator'),

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import packageJson from '../../../package.json' with { type: 'json' };
+import { RESTRICTIONS } from '../../../protocols/settings/off.ts';
 import { listOf, TYPE_HINTS } from '../../../protocols/settings/type-hints.ts';
 import type { Section } from '../section.ts';
 import { asNumber, asText, duration, port, repositoryPattern, slug, webUrl } from '../values.ts';
@@ -88,7 +89,8 @@ const schema = z
       .default([])
       .describe(
         'Clusters that can be a repository’s home cluster, which executes all runs that write to it. Must be the same on every node. Default: the clusters that have an orchestrator.',
-      ),
+      )
+      .register(RESTRICTIONS),
     homes: listOf(
       z.strictObject({
         repository: repositoryPattern.describe('`owner/name`, with `*` for any part.'),

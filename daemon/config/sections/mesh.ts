@@ -1,10 +1,11 @@
 import * as z from 'zod';
 import { PeerIdSchema } from '../../../protocols/ids.ts';
 import { PORTS } from '../../../protocols/names.ts';
+import { listOrOff, optionalOrOff, RESTRICTIONS } from '../../../protocols/settings/off.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
 import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
-import { asList, asNumber, asText, cidr, host, hostAndPort, multiaddr, port, slug } from '../values.ts';
+import { asList, asNumber, asText, cidr, hostAndPort, listenHost, multiaddr, port, slug } from '../values.ts';
 
 /** Loopback, private networks and overlay networks (Tailscale, RFC 6598; ULA, RFC 4193). */
 const PRIVATE_NETWORKS = [
@@ -36,16 +37,14 @@ const schema = z
     network: slug('network')
       .default('mindmesh')
       .describe('Name of the mesh. Nodes of different networks do not connect to each other.'),
-    host: host.default('0.0.0.0').describe('Address on which to listen for peers.'),
+    host: listenHost('Address on which to listen for peers.'),
     port: port(PORTS.peers).describe('TCP port for peers; 0 picks a free one.'),
     announce: listOf(multiaddr)
       .default([])
       .describe('Addresses announced to peers instead of those of the interfaces, e.g. behind a load balancer or NAT.'),
-    expose: hostAndPort(PORTS.exposed)
-      .optional()
-      .describe(
-        `Address at which nodes in other networks reach this cluster, as HOST or HOST:PORT (default port: ${PORTS.exposed}). Set it on the nodes that issue credentials, and forward the address to \`mesh.port\`. The node announces the address in addition to its own, and puts it into invites. On the next higher port it serves only /enrol. Requires \`mesh.secret\` and org.requireCredentials (docs/clusters.md).`,
-      ),
+    expose: optionalOrOff(hostAndPort(PORTS.exposed)).describe(
+      `Address at which nodes in other networks reach this cluster, as HOST or HOST:PORT (default port: ${PORTS.exposed}), or \`off\`. Set it on the nodes that issue credentials, and forward the address to \`mesh.port\`. The node announces the address in addition to its own, and puts it into invites. On the next higher port it serves only /enrol. Requires \`mesh.secret\` and org.requireCredentials (docs/clusters.md).`,
+    ),
     peers: listOf(PeerSchema)
       .default([])
       .describe(
@@ -54,7 +53,7 @@ const schema = z
     secret: SecretRefSchema.optional().describe(
       'Shared secret. Every node that knows it is accepted as a peer, even if it is not listed. Use it for nodes that generate their keys at startup. Either all nodes of the network have the same secret, of at least 32 characters, or none has one.',
     ),
-    join: listOf(hostAndPort(PORTS.peers))
+    join: listOrOff(hostAndPort(PORTS.peers))
       .default([])
       .describe(
         'DNS names that resolve to peers, as NAME or NAME:PORT. One running node is enough: the others are discovered through it. Requires `mesh.secret`.',
@@ -63,7 +62,8 @@ const schema = z
       .default(PRIVATE_NETWORKS)
       .describe(
         'CIDR ranges allowed for inbound and outbound peer connections. Unless this key is set, a node with `expose` also accepts peers from public addresses, and a node that joined it also dials them.',
-      ),
+      )
+      .register(RESTRICTIONS),
   })
   .prefault({});
 

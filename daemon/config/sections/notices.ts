@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { KindSchema } from '../../../protocols/events/event.ts';
+import { RESTRICTIONS } from '../../../protocols/settings/off.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
 import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
@@ -25,7 +26,8 @@ const ChannelSchema = z
       .describe('Kinds of event for which the answers of generals are posted.'),
     schedules: listOf(z.string().min(1))
       .default(['*'])
-      .describe('Names of the scheduled routes whose answers are posted. * matches any part.'),
+      .describe('Names of the scheduled routes whose answers are posted. * matches any part.')
+      .register(RESTRICTIONS),
     waiting: z
       .boolean()
       .default(true)

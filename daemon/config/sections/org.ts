@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { CREDENTIAL_ROLES, KeyIdSchema } from '../../../protocols/orgs/credential.ts';
+import { RESTRICTIONS } from '../../../protocols/settings/off.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
 import type { ParseText, Section } from '../section.ts';
 import { asList, asPath, asText, webUrl } from '../values.ts';
@@ -50,7 +51,10 @@ const schema = z
           .regex(/^[a-z0-9.-]+\/[a-z0-9.-]+$/, 'is not a service account like agents/mindmesh')
           .describe('NAMESPACE/NAME of the service account.'),
         roles: listOf(z.enum(CREDENTIAL_ROLES)).describe('Roles granted to its Pods.'),
-        generals: listOf(z.string()).default(['*']).describe('Generals whose results are accepted; `*` for all.'),
+        generals: listOf(z.string())
+          .default(['*'])
+          .describe('Generals whose results are accepted; `*` for all.')
+          .register(RESTRICTIONS),
       }),
     )
       .default([])

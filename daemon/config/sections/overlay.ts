@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { ROLES } from '../../../protocols/names.ts';
+import { RESTRICTIONS } from '../../../protocols/settings/off.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
 import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
@@ -24,7 +25,8 @@ const schema = z
       .default(ROLES.map((role) => `tag:mindmesh-${role}`))
       .describe(
         'This node connects to machines with one of these tags, on `mesh.port`. A machine with an org tag, like tag:org-acme, is contacted only by nodes of that org, and by partners on `border.port` if it is also tagged tag:mindmesh-orchestrator.',
-      ),
+      )
+      .register(RESTRICTIONS),
   })
   .prefault({});
 

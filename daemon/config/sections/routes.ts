@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { KindSchema, SeveritySchema, TrustSchema } from '../../../protocols/events/event.ts';
 import { READERS } from '../../../protocols/events/event-constants.ts';
 import { resolveGeneralName, UNROUTED_GENERAL } from '../../../protocols/generals.ts';
+import { RESTRICTIONS } from '../../../protocols/settings/off.ts';
 import { normalizePattern } from '../../../protocols/settings/pattern.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
@@ -67,6 +68,8 @@ const MatchSchema = z
   })
   .prefault({});
 
+for (const condition of Object.values(MatchSchema.unwrap().shape)) RESTRICTIONS.add(condition);
+
 const ScheduleSchema = z.strictObject({
   cron: z
     .string()
@@ -90,7 +93,8 @@ const ScheduleSchema = z.strictObject({
   clusters: listOf(z.string().min(1))
     .refine((clusters) => clusters.length > 0, 'is empty: omit it to allow any cluster')
     .optional()
-    .describe('Clusters whose generals may answer. Default: any.'),
+    .describe('Clusters whose generals may answer. Default: any.')
+    .register(RESTRICTIONS),
   catchUp: duration('1h')
     .refine((ms) => ms >= 60_000 && ms <= DAY_MS, 'must be between 1m and 24h')
     .describe('How long after a missed time the route still fires, if no orchestrator was running: 1m to 24h.'),
@@ -105,9 +109,11 @@ const RouteSchema = z.strictObject({
       'Shown by `mindmesh explain`. A route with the name of a built-in one replaces it. Default: route-1, route-2, …',
     ),
   match: MatchSchema.describe('Every condition must match; for a list, any item. Empty matches every event.'),
-  schedule: ScheduleSchema.optional().describe(
-    'Fires the route on a schedule instead of on `match`, once per scheduled time across the whole mesh (docs/scheduling.md).',
-  ),
+  schedule: ScheduleSchema.optional()
+    .describe(
+      'Fires the route on a schedule instead of on `match`, once per scheduled time across the whole mesh (docs/scheduling.md).',
+    )
+    .register(RESTRICTIONS),
   generals: listOf(generalNameSchema)
     .default([])
     .describe('Generals that get the event. If empty, this route sends the event to no general.'),

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { RESTRICTIONS } from '../../../protocols/settings/off.ts';
 import { listOf, TYPE_HINTS } from '../../../protocols/settings/type-hints.ts';
 import { SecretRefSchema } from '../secret.ts';
 import type { Section } from '../section.ts';
@@ -61,9 +62,9 @@ const pattern = z.string().min(1).max(300).optional();
 
 const ValueRuleSchema = z
   .strictObject({
-    namespace: pattern.describe('Namespace of the object. In each field, `*` matches any text.'),
-    kind: pattern.describe('Kind of the object, like `ConfigMap` or `*.cert-manager.io`.'),
-    key: pattern.describe('Name of the variable, option, key, annotation or field.'),
+    namespace: pattern.describe('Namespace of the object. In each field, `*` matches any text.').register(RESTRICTIONS),
+    kind: pattern.describe('Kind of the object, like `ConfigMap` or `*.cert-manager.io`.').register(RESTRICTIONS),
+    key: pattern.describe('Name of the variable, option, key, annotation or field.').register(RESTRICTIONS),
   })
   .refine((rule) => Object.values(rule).some(Boolean), 'requires namespace, kind or key');
 
@@ -77,7 +78,8 @@ const schema = z
           .describe('Let generals read the cluster of KUBECONFIG, ~/.kube/config or this Pod. Secrets are never read.'),
         namespaces: listOf(z.string().regex(/^[a-z0-9][a-z0-9-]{0,62}$/, 'is not a valid namespace name'))
           .default([])
-          .describe('Namespaces that generals may read. Default: all.'),
+          .describe('Namespaces that generals may read. Default: all.')
+          .register(RESTRICTIONS),
         apiGroups: ApiGroupsSchema.default([]).describe(
           'API groups of the custom resources that generals may read. The Helm chart and the deployment script add these groups to the RBAC role of the tools.',
         ),

@@ -16,7 +16,7 @@ const CONFIG_KEY = 'http.auth.tokenFile';
  */
 export async function loadToken(file: string): Promise<Secret> {
   if (!(await exists(file))) await createTokenFile(file);
-  return readSecretFile(CONFIG_KEY, file, REAL_FILE_SYSTEM);
+  return readSecretFile(CONFIG_KEY, file, REAL_FILE_SYSTEM, 'password');
 }
 
 function exists(file: string): Promise<boolean> {

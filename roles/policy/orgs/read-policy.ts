@@ -3,6 +3,7 @@ import { isOwnerAndName } from '../../../protocols/repositories/repository-patte
 import { collectProblems, parseSettings, type SettingsDocument } from '../../../protocols/settings/document.ts';
 import { formatPath } from '../../../protocols/settings/issues.ts';
 import { findNearest } from '../../../protocols/settings/nearest.ts';
+import { BLANK_MESSAGE } from '../../../protocols/settings/off.ts';
 import { hasEmbeddedExclusion } from '../../../protocols/settings/pattern.ts';
 import type { Problem } from '../../../protocols/settings/problem.ts';
 import { quotePatterns } from '../../../protocols/settings/quote-patterns.ts';
@@ -31,7 +32,7 @@ export function readPolicy(text: string, { file, self }: ReadPolicyOptions): Pol
   });
   const schemaProblems = [
     ...collectProblems(document, OrgsFileSchema),
-    ...findBlankConditions(document).map((path) => createProblem(path, 'has no value: set one, or delete the key')),
+    ...findBlankConditions(document).map((path) => createProblem(path, BLANK_MESSAGE)),
   ];
   const parsed = OrgsFileSchema.safeParse(document.value);
   if (schemaProblems.length > 0 || !parsed.success) return { ok: false, problems: schemaProblems };
@@ -55,7 +56,7 @@ export function readPolicy(text: string, { file, self }: ReadPolicyOptions): Pol
 const BLANK_ALLOWED = /^(?:orgs|tests|orgs\.[^.]+\.(?:addresses|share|accept))$/;
 
 /**
- * Elsewhere, a key without a value counts as not set. Here that would remove a condition from a rule, and so share more
+ * Elsewhere, a key without a value usually counts as not set. Here that would remove a condition from a rule, and so share more
  * than its author meant.
  */
 function findBlankConditions({ blanks }: SettingsDocument): (readonly PropertyKey[])[] {

@@ -41,6 +41,7 @@ export function parseRights(args: Args): GrantedRights {
   });
   if (roles.length === 0) throw usageError('--roles is required, e.g. --roles general');
   const generals = getCommaList(args, 'generals').map(resolveGeneralName);
+  if (generals.length === 0 && getList(args, 'generals').length > 0) throw usageError('--generals requires a value');
   return { roles, cluster: getString(args, 'cluster') ?? 'local', generals: generals.length === 0 ? ['*'] : generals };
 }
 

@@ -1,0 +1,191 @@
+// `off` and empty values never expose or widen anything. The tests walk the schemas, so they also cover new keys.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { isDeepStrictEqual } from 'node:util';
+import { DEFAULT_LAYOUT } from '../../../../daemon/cli/commands/org/layout.ts';
+import { parseConfig } from '../../../../daemon/config/document.ts';
+import { readEnvironment } from '../../../../daemon/config/environment.ts';
+import { readFlags } from '../../../../daemon/config/flags.ts';
+import { type KeyInfo, listAllKeys } from '../../../../daemon/config/keys.ts';
+import { type Layers, mergeLayers } from '../../../../daemon/config/merge.ts';
+import { SOURCES } from '../../../../protocols/names.ts';
+import { listSchemaKeys } from '../../../../protocols/settings/shapes.ts';
+import { getAtPath } from '../../../../protocols/settings/tree.ts';
+import { readPolicy } from '../../../../roles/policy/orgs/read-policy.ts';
+import { OrgsFileSchema } from '../../../../roles/policy/orgs/schema.ts';
+import { overrideLayout, parseOptions } from '../../../../scripts/bootstrap/options.ts';
+import { faultOf, settingsOf } from './loading.ts';
+
+const WORDS = ['off', 'OFF', 'false', 'no', 'none', 'None', 'null'];
+/** As YAML. */
+const BLANKS = ['', 'null', '~'];
+const TYPED = [...WORDS.filter((word) => word !== 'null'), ...WORDS.map((word) => `"${word}"`), '""'];
+
+/** The smallest valid item of each list of mappings. */
+const ITEMS: Readonly<Record<string, object>> = {
+  'mesh.peers': { peer: `12D3KooW${'a'.repeat(44)}` },
+  'org.pods': { serviceAccount: 'agents/mindmesh', roles: ['general'] },
+  'routes[].schedule': { cron: '0 8 * * *', ask: 'Anything new?' },
+  'tools.kubernetes.showValues': { namespace: 'shop', kind: 'ConfigMap', key: 'MODE' },
+  'tools.mcp': { name: 'flags', url: 'http://127.0.0.1/mcp', allow: ['get'], approval: ['set'] },
+  'jobs.tools.servers': { name: 'docs', command: 'serve' },
+  'jobs.homes': { repository: 'acme/*', cluster: 'eu' },
+  generals: { name: 'security' },
+  'routes[].variants': { name: 'a' },
+  runs: { repository: 'acme/*', githubUser: 'bot' },
+  'notices.channels': { slack: '#ops' },
+  'orgs.globex': { keys: ['k'.repeat(43)] },
+  'orgs.globex.accept': { generals: ['security'] },
+};
+
+/** Returns a file that has `text` as the value of a key, exactly as typed. */
+function writeKey(key: string, text: string): string {
+  const build = (done: string, [part, ...rest]: readonly string[]): unknown => {
+    if (part === undefined) return 'VALUE';
+    const name = part.replace('[]', '');
+    const path = done === '' ? name : `${done}.${name}`;
+    const child = build(part === name ? path : `${path}[]`, rest);
+    const value = rest.length === 0 ? child : { ...ITEMS[path], ...Object(child) };
+    return { [name]: part === name ? value : [value, ...(name === 'variants' ? [{ name: 'b' }] : [])] };
+  };
+  return JSON.stringify(build('', key.split('.'))).replace('"VALUE"', ` ${text} `);
+}
+
+/** Returns undefined if the value is rejected. */
+function readKey(key: string, layers: Partial<Layers>): { readonly value: unknown } | undefined {
+  const merged = mergeLayers({ files: [], environment: [], flags: [], ...layers });
+  return merged.ok ? { value: getAtPath(merged.value, key.replaceAll('[]', '.0').split('.')) } : undefined;
+}
+
+const readTyped = (key: string, text: string) => readKey(key, { files: [parseConfig(writeKey(key, text), 'file')] });
+
+/** Returns the accepted values of a key, from a file, its variables and its flags. */
+function listAccepted({ key, variables, flags }: KeyInfo): unknown[] {
+  const context = (env = {}) => ({ env, cwd: '/' });
+  return [
+    ...TYPED.map((text) => readTyped(key, text)),
+    ...WORDS.flatMap((word) => [
+      ...variables.map(({ name }) =>
+        readKey(key, { environment: readEnvironment(context({ [name]: word })).settings }),
+      ),
+      ...flags.map(({ name }) => readKey(key, { flags: readFlags({ [name]: word }, context()) })),
+    ]),
+  ].flatMap((read) => (read === undefined ? [] : [read.value]));
+}
+
+const KEYS = listAllKeys().filter(({ key }) => !/^(model|embeddings)\./.test(key));
+
+test('config / off / every list of mappings has a valid item here, so that only the tested key is rejected', () => {
+  for (const { key } of KEYS.filter(({ key }) => KEYS.some((each) => each.key.startsWith(`${key}[]`)))) {
+    const items = key.endsWith('variants') ? [ITEMS[key], { name: 'b' }] : [ITEMS[key] ?? {}];
+    assert.ok(readTyped(key, JSON.stringify(items)), key);
+  }
+});
+
+test('config / off / is never an address, a port, a network or an authorised login', () => {
+  const keys = KEYS.filter(
+    ({ key, takes }) =>
+      /port|NAME:PORT|multiaddr|CIDR|URL/i.test(takes) || /^(mesh|http|border)\.host$|\.always$/.test(key),
+  );
+  assert.ok(['mesh.expose', 'http.host', 'approvals.always'].every((name) => keys.some(({ key }) => key === name)));
+  for (const info of keys) {
+    const taken = listAccepted(info).filter((value) => value !== undefined && !isDeepStrictEqual(value, []));
+    assert.deepEqual(taken, [], info.key);
+  }
+});
+
+test('config / off / never enables a switch', () => {
+  const switches = KEYS.filter(({ takes }) => /\b(false|off)\b/.test(takes));
+  assert.ok(switches.length > 20);
+  for (const info of switches)
+    for (const value of listAccepted(info)) assert.ok(value === false || value === 'off', `${info.key}: ${value}`);
+});
+
+/** Lists that are not empty by default, or that may be absent, and yet restrict no access. */
+const UNRESTRICTING = [
+  'node.roles',
+  'generals',
+  'generals[].specialisations',
+  'ingest.github.sweep.hooks',
+  'routes[].orgs',
+  'routes[].alsoAsk',
+  'routes[].capabilities',
+  'routes[].variants',
+  'routes[].variants[].generals',
+  'notices.channels[].events',
+  'notices.channels[].results',
+  'git.gitlens.notify_to_discord.events',
+  'approvals.wanted',
+  'tools.mcp[].command',
+  'runs[].from',
+];
+
+test('config / off / a list without a value is rejected, unless it is then empty or restricts nothing', () => {
+  const lists = KEYS.filter(({ key, takes }) => takes.startsWith('list of') && !UNRESTRICTING.includes(key));
+  const isWidened = ({ key, help }: KeyInfo) =>
+    BLANKS.some((text) => {
+      const read = readTyped(key, text);
+      // Then an empty list is the default, and stands for more than nothing.
+      const hasDescribedDefault = help.includes('Default:') && key !== 'org.keys';
+      return read !== undefined && (hasDescribedDefault || !isDeepStrictEqual(read.value, []));
+    });
+  assert.deepEqual(
+    lists.filter(isWidened).map(({ key }) => key),
+    [],
+  );
+});
+
+test('config / off / a condition or a host without a value is rejected, with its line', async () => {
+  const keys = KEYS.map(({ key }) => key).filter((key) =>
+    /\.match\.|showValues\[\]|^(mesh|http|border)\.host$/.test(key),
+  );
+  for (const key of [...keys, 'routes[].schedule', 'routes[].schedule.clusters', 'org.pods[].generals']) {
+    for (const text of BLANKS)
+      assert.match((await faultOf({ yaml: writeKey(key, text) })).message, /has no value/, key);
+    assert.equal(readTyped(key, '""') === undefined || key === 'org.pods[].generals', true, key);
+  }
+  const withoutDash = 'tools:\n  kubernetes:\n    showValues:\n      namespace: shop\n      key:\n';
+  assert.match((await faultOf({ yaml: withoutDash })).message, /:5: tools\.kubernetes\.showValues\.key: has no value/);
+  await settingsOf({ texts: { '/etc/mm/discovery.yml': 'http:\n  host:\n' } });
+});
+
+test('config / off / a variable disables the exposure that the file sets, and @ marks a login', async () => {
+  const yaml = 'mesh: { expose: mesh.example.org }\napprovals: { always: [alice, none, "@off"] }';
+  const { settings } = await settingsOf({ yaml, env: { MINDMESH_EXPOSE: 'off' } });
+  assert.deepEqual([settings.mesh.expose, settings.approvals.always], [undefined, ['alice', 'off']]);
+  assert.match(
+    (await faultOf({ yaml: 'mesh: { expose: true }' })).message,
+    /mesh\.expose: .*(not a switch|must be text)/,
+  );
+});
+
+test('config / off / is no webhook secret', async () => {
+  for (const source of SOURCES) {
+    const yaml = `ingest: { ${source}: { secrets: { env: SECRET } } }`;
+    for (const SECRET of [...WORDS, ''])
+      assert.equal((await faultOf({ yaml, env: { SECRET } })).code, 'secret-unreadable');
+  }
+});
+
+test('config / off / in orgs.yaml, it neither lifts a condition nor grants anything', () => {
+  const read = (key: string, text: string) => {
+    const result = readPolicy(writeKey(`orgs.globex.${key}`, text), { file: 'orgs.yaml' });
+    return result.ok ? [getAtPath(result.policy.get('globex'), key.replaceAll('[]', '.0').split('.'))] : [];
+  };
+  const keys = listSchemaKeys('', OrgsFileSchema.shape.orgs.unwrap().valueType).filter(({ key }) =>
+    /\[\]|quota/.test(key),
+  );
+  assert.deepEqual(read('share[].private', 'yes'), [true]);
+  for (const { key } of keys) {
+    for (const text of [...BLANKS, '""']) assert.deepEqual(read(key, text), [], `${key}: ${text}`);
+    for (const value of TYPED.flatMap((text) => read(key, text)))
+      assert.ok(value === false || /^(off|false|no|none|null)(-general)?$/i.test(String(value)), `${key}: ${value}`);
+  }
+});
+
+test('config / off / the deployment script ends an exposure for each spelling', () => {
+  const exposed = { ...DEFAULT_LAYOUT, expose: { address: 'mesh.example.org', type: 'NodePort' as const } };
+  for (const word of WORDS)
+    assert.equal(overrideLayout(exposed, parseOptions(['acme', '--expose', word])).expose, undefined);
+  assert.throws(() => overrideLayout(exposed, parseOptions(['acme', '--expose', 'on'])), /not a switch/);
+});
