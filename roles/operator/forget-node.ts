@@ -11,6 +11,8 @@ import { type OperatorActionParts, recordOperatorAction } from './people/operato
 
 export interface ForgetNodeParts extends OperatorActionParts {
   readonly roster: Pick<Roster, 'members'>;
+  /** Dismisses the joins that this node has refused under a name or peer id, and returns their nodes. */
+  readonly forgetRefusedJoins?: (node: string) => Promise<ForgottenNode[]>;
 }
 
 /**
@@ -26,7 +28,8 @@ export async function forgetNode(
   const members = new Map(parts.roster.members().map((member) => [member.peer, member]));
   const names = await loadNames(members, tables);
   const matches = [...names].filter(([peer, name]) => peer === node || name === node);
-  if (matches.length === 0) {
+  const refused = (await parts.forgetRefusedJoins?.(node)) ?? [];
+  if (matches.length + refused.length === 0) {
     const withModel = new Set([...names].flatMap(([peer, name]) => (hasNodeRecordedModel(peer, tables) ? [name] : [])));
     const known = withModel.size === 0 ? '' : ` These nodes have had a model: ${[...withModel].sort().join(', ')}.`;
     throw new MeshError('not-found', { what: 'node', id: node }, { fix: `Use a node's name or peer id.${known}` });
@@ -35,17 +38,19 @@ export async function forgetNode(
     const through = findLastPosition(peer, members.get(peer), tables);
     return through === undefined ? [] : [{ peer, name, through }];
   });
-  if (targets.length === 0) {
+  const forgotten = targets.length > 0 ? targets.map(({ peer, name }) => ({ peer, name })) : refused;
+  if (forgotten.length === 0) {
     const facts = { who: 'an operator', action: `forget the running node ${node}` };
     throw new MeshError('not-allowed', facts, { fix: 'Stop the node, wait until it is offline, and try again.' });
   }
-  for (const { peer, name, through } of targets) {
+  for (const { through } of targets)
     await journal.append({ v: WIRE_VERSION, type: 'node-forgotten', at: timestamp(runtime), through });
+  for (const { peer, name } of forgotten) {
     // The audit lists actions by event, and this one has none, so it gets a synthetic id.
     const answer = { eventId: buildEventId('node', peer), subject: name };
     await recordOperatorAction({ name: 'forgetNode', by, request: { node }, answer }, parts);
   }
-  return targets.map(({ peer, name }) => ({ peer, name }));
+  return forgotten;
 }
 
 /** A node whose card is below the floor has only its peer id. */
