@@ -18,6 +18,7 @@ export const PROTOCOLS = {
   code: '/mindmesh/code/1',
   presence: '/mindmesh/presence/1',
   signIn: '/mindmesh/sign-in/1',
+  routes: '/mindmesh/routes/1',
 } as const;
 export type ProtocolId = (typeof PROTOCOLS)[keyof typeof PROTOCOLS];
 

@@ -27,6 +27,8 @@ const FEATURE_LEVELS = {
   proofs: 2,
   /** Executes `/mindmesh override`, and passes the check only on evidence. compat: 78c75dc7 does neither. */
   overrides: 3,
+  /** As an orchestrator, lists and tests its routes for other nodes. compat: 78c75dc7 does not. */
+  routes: 5,
 } as const;
 
 /** The `level` on the card of this version. */

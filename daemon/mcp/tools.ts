@@ -4,7 +4,7 @@ import * as z from 'zod';
 import { type AnswersView, buildAnswersView } from '../../protocols/api/answers.ts';
 import { type AskRequest, AskRequestSchema, type AskResult } from '../../protocols/api/ask.ts';
 import { explainEventOrSubject } from '../../protocols/api/explain-any.ts';
-import type { ExplainView } from '../../protocols/api/operator.ts';
+import type { ExplainView, RoutingView } from '../../protocols/api/operator.ts';
 import { SearchQuerySchema } from '../../protocols/api/operator.ts';
 import { type Page, type PageQuery, pageFields } from '../../protocols/api/page.ts';
 import { asMeshError } from '../../protocols/errors.ts';
@@ -13,7 +13,7 @@ import { KindSchema } from '../../protocols/events/event.ts';
 /** The API behind the tools: this node, or a remote daemon. */
 export interface McpBackend extends AskBackend {
   peers(query: Record<never, never>): Promise<unknown>;
-  routes(): Promise<unknown>;
+  routing(): Promise<RoutingView>;
   subject(query: { readonly subject: string }): Promise<unknown>;
   events(query: PageQuery & z.output<typeof EventsShape>): Promise<Page<unknown>>;
   runs(query: PageQuery & { readonly all: boolean }): Promise<Page<unknown>>;
@@ -69,11 +69,12 @@ export function createMcpServer(backend: McpBackend, version: string): McpServer
   server.registerTool(
     'routes',
     {
-      description: 'Routing rules: which generals receive which events.',
+      description:
+        'Routing rules of the orchestrators: which generals receive which events, and how often each matched.',
       inputSchema: z.object({}),
       annotations: readOnly,
     },
-    () => toToolResult(backend.routes()),
+    () => toToolResult(backend.routing(), formatRouting),
   );
   server.registerTool(
     'events',
@@ -157,6 +158,11 @@ export async function toToolResult<T>(result: Promise<T>, format = (value: T) =>
 function formatPage({ items, next }: Page<unknown>): string[] {
   const more = `There are more results. For the next page, call again with the same arguments and this cursor: ${next}`;
   return [JSON.stringify(items), ...(next === undefined ? [] : [more])];
+}
+
+/** The first text is always the bare list. */
+function formatRouting({ routes, concerns }: RoutingView): string[] {
+  return [JSON.stringify(routes), ...concerns.map(({ problem, fix }) => `Warning: ${problem}. ${fix}`)];
 }
 
 interface AskBackend {

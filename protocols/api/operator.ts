@@ -292,8 +292,17 @@ export const RouteViewSchema = z.object({
   strategy: z.string(),
   priority: z.string(),
   origin: z.enum(['default', 'file']),
+  /** Number of events that it matched since `matchedSince` (RFC 3339). compat: 78c75dc7 omits both. */
+  matched: z.int().optional(),
+  matchedSince: z.string().optional(),
+  /** Names of the orchestrators that are known to follow it. compat: 78c75dc7 omits this. */
+  orchestrators: z.array(z.string()).optional(),
 });
 export type RouteView = z.infer<typeof RouteViewSchema>;
+
+/** The routes in force, and why an event may follow others than these, or than those configured on this node. */
+const RoutingViewSchema = z.object({ routes: z.array(RouteViewSchema), concerns: z.array(ConcernSchema) });
+export type RoutingView = z.infer<typeof RoutingViewSchema>;
 
 /** Where an event would go. Nothing is sent. */
 export const RouteTestViewSchema = z.object({
@@ -305,6 +314,10 @@ export const RouteTestViewSchema = z.object({
   slots: z.array(z.object({ slot: SlotIdSchema, ...routingFields, candidates: z.array(CandidateSchema) })),
   waiting: z.array(WaitingGeneralSchema),
   ...nameFields,
+  /** Name of the orchestrator that decided. compat: 78c75dc7 omits this and `concerns`. */
+  orchestrator: z.string().optional(),
+  /** As in the list of routes. */
+  concerns: z.array(ConcernSchema).optional(),
 });
 export type RouteTestView = z.infer<typeof RouteTestViewSchema>;
 
@@ -521,12 +534,21 @@ export const NODE_ENDPOINTS = {
     argument: 'peer',
     response: PingViewSchema,
   },
+  /** @throws MeshError `not-found` without a live orchestrator that reports its routes, `peer-unreachable` */
   routes: {
     method: 'GET',
     path: '/v1/routes',
     summary: 'The effective routing rules',
     access: 'viewer',
     response: z.array(RouteViewSchema),
+  },
+  /** @throws MeshError like `routes` */
+  routing: {
+    method: 'GET',
+    path: '/v1/routing',
+    summary: 'The effective routing rules, with warnings if nodes have different ones',
+    access: 'viewer',
+    response: RoutingViewSchema,
   },
   /** @throws MeshError `not-found` for an unknown event or a payload that is not an event */
   routeTest: {

@@ -10,6 +10,7 @@ import { CATCH_UP_TIMEOUT_MS } from '../../daemon/node/access.ts';
 import { MAX_HOPS } from '../../protocols/effects/marker.ts';
 import { MAX_QUOTED_FINDINGS } from '../../roles/operator/results/code-quotes.ts';
 import { MAX_STEPS } from '../../roles/operator/results/subject-view.ts';
+import { MATCH_PERIOD_MS, MAX_COUNTED_DISTRIBUTIONS } from '../../roles/operator/routes/matches.ts';
 import { ANSWER_WAIT_MS } from '../../roles/orchestrator/awaited-trust.ts';
 import { count, duration, type LimitTopic, size } from './limit.ts';
 
@@ -37,6 +38,16 @@ export const INTERFACE_LIMITS: readonly LimitTopic[] = [
     limits: [
       ['Request body, except webhooks', size(MAX_REQUEST_BODY_BYTES), 'The request fails with `body-too-large`.'],
       ['Unread messages of `/v1/live`', size(MAX_BACKLOG_BYTES), 'The client is disconnected, with the reason.'],
+      [
+        'Period in which `mindmesh routes` counts matches',
+        duration(MATCH_PERIOD_MS),
+        'Older events are not counted, nor are those beyond `node.retention`.',
+      ],
+      [
+        'Distributions that `mindmesh routes` reads',
+        count(MAX_COUNTED_DISTRIBUTIONS),
+        'The period is shorter. The output shows its start.',
+      ],
       ['`seconds` of the MCP tool `ask`', duration(MAX_ASK_SECONDS * 1_000), 'The call is rejected.'],
       [
         'Response time of the node for most commands',

@@ -149,6 +149,7 @@ const ROUTES: readonly RouteCase[] = [
   { path: `${OPERATOR_API.ping.path}?peer=boss`, gives: { name: 'boss', rttMs: 1 } },
   { path: OPERATOR_API.generals.path, gives: [{ name: 'security-general' }] },
   { path: OPERATOR_API.routes.path, gives: [{ name: 'unrouted' }] },
+  { path: OPERATOR_API.routing.path, gives: { routes: [{ name: 'unrouted' }], concerns: [] } },
   { method: 'POST', path: OPERATOR_API.routeTest.path, body: { event: EVENT }, gives: { rules: ['pull-requests'] } },
   {
     method: 'POST',

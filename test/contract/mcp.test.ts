@@ -35,6 +35,7 @@ async function useTools(client: Client, local: readonly string[] = []): Promise<
     return { text: part?.text ?? '', isError };
   };
   assert.match((await call('peers')).text, /"name":"boss"/);
+  assert.match((await call('routes')).text, /^\[\{"name":"unrouted"/);
   assert.match((await call('events', { limit: 1 })).text, new RegExp(EVENT_ID));
   assert.match((await call('explain', { id: EVENT_ID })).text, /"tasks":/);
   assert.deepEqual(

@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
+import { runCli } from '../../daemon/cli/cli.ts';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import type { DevNode } from '../../daemon/dev/plan.ts';
+import { type DevNode, nodeFilePaths } from '../../daemon/dev/plan.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import { type HeldRefusal, heldRefusal } from '../support/broken-server.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
 import { call } from '../support/http.ts';
 import { nextUuid } from '../support/seeded-data.ts';
 import { waitFor } from '../support/wait-for.ts';
+import { fakeTerminal } from '../unit/daemon/cli/fake-terminal.ts';
 import { settledStory, testMesh } from './mesh.ts';
 
 const examples = exampleWebhooks();
@@ -38,15 +40,12 @@ describe('a mesh with two replicas of one general, and one general that no node 
     const made = await testMesh({
       nodes: [
         node('aggregator', 'aggregator'),
-        node('orchestrator', 'orchestrator'),
+        { ...node('orchestrator', 'orchestrator'), overrides: { routes } },
         node('one', 'general', ['triage-general']),
         node('two', 'general', ['triage-general']),
       ],
       env: { OPENAI_BASE_URL: refusing.url, OPENAI_API_KEY: 'test' },
-      overrides: {
-        routes,
-        routing: { defaults: false, unrouted: 'developer', waitingDeadline: '3s' },
-      },
+      overrides: { routing: { defaults: false, unrouted: 'developer', waitingDeadline: '3s' } },
     });
     mesh = made.mesh;
     stop = made.end;
@@ -95,6 +94,26 @@ describe('a mesh with two replicas of one general, and one general that no node 
     );
     mesh.start('one');
     await mesh.waitUntilReady();
+  });
+
+  it("e2e / routes / every node shows the orchestrator's own route with its count, and tests an event", async () => {
+    const [{ matched = Number.NaN } = {}] = await mesh.client('two').routes();
+    await settledStory(mesh, await send(ISSUE, 200), SETTLE_MS);
+    const cli = async (name: string, ...words: string[]) => {
+      const terminal = fakeTerminal();
+      const { config } = nodeFilePaths(mesh.node(name).dir);
+      assert.equal(await runCli(['routes', ...words, '--config', config], terminal), 0, terminal.err());
+      return terminal;
+    };
+    for (const name of ['one', 'aggregator', 'orchestrator']) {
+      const listed = await cli(name);
+      assert.match(listed.out(), /^Routes of the orchestrator orchestrator,/);
+      assert.match(listed.out(), new RegExp(`^YOUR ROUTES .*\nissues +${matched + 1} `, 'm'));
+      // Only the orchestrator has the route, so the `routing` of the others is not the one in force.
+      assert.equal(listed.err().includes(`no effect on ${name}`), name !== 'orchestrator', listed.err());
+      const tested = await cli(name, 'test', '--kind', 'issue_opened');
+      assert.match(tested.out(), /^orchestrator +orchestrator\nrules +issues$/m);
+    }
   });
 
   it('e2e / dead letters / can be listed, retried and dropped from any node', async () => {

@@ -39,6 +39,6 @@ test('e2e / schedules / a time is answered in the chat once, although its orches
   assert.equal(route?.schedule?.next, new Date(last.getTime() + 24 * HOUR_MS).toISOString());
   assert.match(
     routesRendering.table([route], { paint: PLAIN, width: undefined, wide: false, now: 0 }),
-    /cron 45 .* \d{4}-\d\d-\d\d \d\d:45 Asia\/Kathmandu/,
+    /^daily +1 .*\n +when +cron 45 .*\n +next +\d{4}-\d\d-\d\d \d\d:45 Asia\/Kathmandu/m,
   );
 });

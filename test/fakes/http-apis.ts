@@ -300,6 +300,7 @@ export function operatorApi(): FakeOperator {
     },
     generals: async () => buildGeneralViews(members, () => undefined),
     routes: async () => buildRouteViews([], 'general-purpose-general'),
+    routing: async () => ({ routes: buildRouteViews([], 'general-purpose-general'), concerns: [] }),
     routeTest: async () => ({
       kind: 'pr_created',
       subject: 'acme/app#7',

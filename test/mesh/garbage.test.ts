@@ -10,8 +10,10 @@ import { LIMITS, PROTOCOLS, type ProtocolId, TOPICS } from '../../protocols/name
 import { decodeFrame, encodeFrame } from '../../protocols/wire/frames.ts';
 import { LentCodes } from '../../roles/border/lent-codes.ts';
 import { OfferCounter } from '../../roles/border/offer-counter.ts';
+import { RoutesInForce } from '../../roles/operator/routes/routes-in-force.ts';
 import { BlobSync } from '../../roles/replica/sync/blob-sync.ts';
 import { peerNamed } from '../fakes/cards.ts';
+import { memberOf } from '../fakes/members.ts';
 import { MemoryBlobs } from '../fakes/memory-blobs.ts';
 import { runNamed } from '../fakes/runs.ts';
 import { drawBytes } from '../support/seeded-data.ts';
@@ -33,6 +35,7 @@ let listsLearnt = 0;
 let offersPassed = 0;
 let codesWanted = 0;
 let signInsMerged = 0;
+let routesListed = 0;
 const dispatched: string[] = [];
 
 before(async () => {
@@ -67,6 +70,15 @@ before(async () => {
     const browsers = { all: () => [], merge: async () => void signInsMerged++, onChange: () => {} };
     const roster = { members: () => [], onChange: () => {} };
     new SignInPeers({ ...within, roster, browsers, mayIssue: () => true }).serve(async () => undefined);
+    const list = async () => {
+      routesListed++;
+      return [];
+    };
+    const members = () => [memberOf('raw', { peer: raw.peer })];
+    new RoutesInForce(
+      { self: memberOf('any').presence.card, digest: '', isCustomised: false },
+      { mesh, runtime, roster: { members }, own: { list, test: () => assert.fail('no event is sent') } },
+    );
     const handler = {
       offer: async () => ({ type: 'accept' as const }),
       note: (from: string) => void dispatched.push(from),
@@ -153,6 +165,7 @@ const SOUND: Readonly<Record<ProtocolId, object>> = {
   [PROTOCOLS.org]: { type: 'revoked', signed: { list: 'none' } },
   [PROTOCOLS.presence]: { type: 'presence' },
   [PROTOCOLS.signIn]: { type: 'tokens', tokens: [] },
+  [PROTOCOLS.routes]: { type: 'list' },
 };
 
 /** The sender's other stream, the connection, and a third node all go on. */
@@ -160,7 +173,7 @@ async function assertUndisturbed(protocol: ProtocolId, neighbour: Stream): Promi
   const [friend, victim] = nodes;
   assert.equal(connection.status, 'open');
   const presences = () => victim.counts.get('mindmesh_gossip_messages_total') ?? 0;
-  const wanted = () => blobsWanted + editorsWanted + codesWanted + signInsMerged;
+  const wanted = () => blobsWanted + editorsWanted + codesWanted + signInsMerged + routesListed;
   const heard = () => logFrames + dispatched.length + wanted() + listsLearnt + offersPassed + presences();
 
   const before = heard();

@@ -14,10 +14,12 @@ import { createPeopleApi } from '../../roles/operator/people/people.ts';
 import { Queries } from '../../roles/operator/queries.ts';
 import { createResultsApi } from '../../roles/operator/results/results.ts';
 import { Summaries } from '../../roles/operator/results/summaries.ts';
+import { RoutesInForce } from '../../roles/operator/routes/routes-in-force.ts';
 import { RunService } from '../../roles/operator/runs/runs.ts';
 import { RoutingService } from '../../roles/operator/work/routing.ts';
 import { createWorkApi } from '../../roles/operator/work/work.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
+import { FakeNetwork } from '../fakes/fake-mesh.ts';
 import { operatorApi } from '../fakes/http-apis.ts';
 import { ADDRESSES } from '../fakes/platform.ts';
 import { AT } from '../fakes/records.ts';
@@ -34,7 +36,10 @@ export function listsOf({ replica: journal, disk: tables, runtime, peer, card }:
   const routing = new RoutingService(card, {
     ...logs,
     queries,
-    orchestrator: undefined,
+    routes: new RoutesInForce(
+      { self: card, digest: '', isCustomised: false },
+      { mesh: new FakeNetwork().mesh(peer), roster, runtime },
+    ),
     normalize: NORMALIZERS.github,
   });
   const loadRemarks = (subject: string) => loadRemarkStates(subject, logs);

@@ -33,7 +33,7 @@ interface ViewResult<T> {
 
 /** Fetches a view from the daemon and prints it, once or for as long as `--watch` runs. */
 export function createViewHandler<T>(fetchView: FetchView<T>, rendering: Rendering<T>): CommandHandler {
-  return createHandler(async (...params) => ({ view: await fetchView(...params) }), rendering);
+  return createViewAndNoticeHandler(async (...params) => ({ view: await fetchView(...params) }), rendering);
 }
 
 /** The same for one page of a list. */
@@ -43,7 +43,7 @@ export function createListHandler<Name extends ListName>(
   rendering: Rendering<ListPage<Name>['items']>,
   note?: ListNote,
 ): CommandHandler {
-  return createHandler(async (client, args) => {
+  return createViewAndNoticeHandler(async (client, args) => {
     const query = { ...pickArgs(args, 'limit', 'cursor'), ...(await buildQuery(args)) } as ListQuery<Name>;
     const { items, next } = await client.page(name, query);
     const truncationNotice = `Showing the first ${plural(items.length, 'result')}. Increase --limit, or continue with --cursor ${next}\n`;
@@ -52,7 +52,11 @@ export function createListHandler<Name extends ListName>(
   }, rendering);
 }
 
-function createHandler<T>(fetchView: FetchView<ViewResult<T>>, rendering: Rendering<T>): CommandHandler {
+/** The same for a view that comes with a notice. */
+export function createViewAndNoticeHandler<T>(
+  fetchView: FetchView<ViewResult<T>>,
+  rendering: Rendering<T>,
+): CommandHandler {
   return async (args, terminal) => {
     const client = await createClient(args, terminal);
     const load = () => fetchView(client, args, terminal);

@@ -20,14 +20,11 @@ import {
 import { createResultsApi } from '../../../roles/operator/results/results.ts';
 import type { Summaries } from '../../../roles/operator/results/summaries.ts';
 import { loadUsageView } from '../../../roles/operator/usage-view.ts';
-import { buildRouteViews, buildStatusView, type RouteFacts, type SelfFacts } from '../../../roles/operator/views.ts';
+import { buildStatusView, type SelfFacts } from '../../../roles/operator/views.ts';
 import { RoutingService } from '../../../roles/operator/work/routing.ts';
 import { schedule } from '../../../roles/operator/work/schedule.ts';
 import { createWorkApi } from '../../../roles/operator/work/work.ts';
-import { listVariants } from '../../../roles/orchestrator/routing/learning/variants.ts';
-import type { Route } from '../../../roles/orchestrator/routing/routes.ts';
 import { LentTexts } from '../../../roles/replica/queries/lent-texts.ts';
-import { findNextTime } from '../../config/cron.ts';
 import { buildConfigRows } from '../../config/view.ts';
 import type { OperatorApi } from '../../http/routes/operator.ts';
 import { SAMPLE_REPOSITORY } from '../../sample/sample-forge.ts';
@@ -38,6 +35,7 @@ import type { HealthParts } from '../health/parts.ts';
 import { findOwnRevocation } from '../orgs/retirement.ts';
 import { composeDoctor } from './doctor.ts';
 import { composeMeshApi } from './mesh.ts';
+import { composeRoutes, loadVariants } from './routes.ts';
 import { composeRunsApi } from './runs.ts';
 import { composeVerifyParts } from './verifying.ts';
 
@@ -54,7 +52,6 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
   const { tables } = core.store;
   const logs = { journal, tables, runtime };
   const findEvent = (id: string) => queries.findEvent(id);
-  const { orchestrator } = roles;
   const { addresses } = core.platform;
   const people = createPeopleApi({
     ...logs,
@@ -68,18 +65,16 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     {},
     { journal, roster: core.roster, runtime, onEvent, onConversation: people.onConversation },
   );
-  const routing = new RoutingService(card, { ...logs, queries, orchestrator, normalize: NORMALIZERS.github });
+  const routes = composeRoutes(config, core, roles);
+  const routing = new RoutingService(card, { ...logs, queries, routes, normalize: NORMALIZERS.github });
   return {
     status: () => loadStatus(parts),
     config: async () => buildConfigRows(loaded.settings, loaded.sources),
     version: async () => ({ version: card.version, commit: card.commit, node: process.version }),
     ...composeMeshApi(config, core, queries),
     ...composeDoctor(parts),
-    routes: async () =>
-      buildRouteViews(
-        roles.routes.map((route) => toRouteFacts(route, runtime.wall())),
-        config.routing.unrouted,
-      ),
+    routes: async () => (await routes.list()).routes,
+    routing: () => routes.list(),
     repositories: async ({ findings }) => {
       const sources = { ...logs, summaries: parts.summaries };
       const unfixed = findings ? await searchUnfixedPulls(sources) : undefined;
@@ -119,9 +114,9 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     ...composeRunsApi(core, roles.runs),
     usage: ({ by, since }) => loadUsageView({ by, since, now: runtime.wall() }, tables),
     outcomes: ({ by, since }) => loadOutcomesView({ by, since, now: runtime.wall() }, tables),
-    experiments: ({ since }) =>
+    experiments: async ({ since }) =>
       loadExperimentsView(
-        { since, now: runtime.wall(), configured: roles.routes.flatMap(listVariants) },
+        { since, now: runtime.wall(), configured: await loadVariants(routes, roles) },
         { ...logs, roster: core.roster },
       ),
     ...createAuditApi({
@@ -180,13 +175,4 @@ async function collectSelfFacts({ loaded, core, roles, queries, servers }: Opera
     model: roles.models ?? 'offline-rules',
     ...(orgs.length > 0 && { orgs }),
   };
-}
-
-function toRouteFacts({ schedule, ...route }: Route, now: number): RouteFacts {
-  const facts = { ...route, match: { ...route.match }, variants: route.variants && listVariants(route) };
-  if (schedule === undefined) return facts;
-  const { cron, timeZone, ask, clusters } = schedule;
-  const time = findNextTime(schedule, now);
-  const next = time === undefined ? {} : { next: new Date(time).toISOString() };
-  return { ...facts, schedule: { cron, timeZone, ask, ...(clusters && { clusters: [...clusters] }), ...next } };
 }

@@ -5,7 +5,7 @@ import { MeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { resolveGeneralName } from '../../../protocols/generals.ts';
 import type { EventId } from '../../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
+import { type RoleName, WIRE_VERSION } from '../../../protocols/names.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Journal } from '../../ports/store/journal.ts';
@@ -13,16 +13,10 @@ import type { Tables } from '../../ports/store/tables.ts';
 import { loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { eventFromPayload, type NormalizePayload } from '../events/api-event.ts';
 import { createReplayEvent } from '../events/replay.ts';
-
-/** What route tests need of an orchestrator. */
-export interface RouteTester {
-  /** Returns how routing would decide about an event now. */
-  routeTest(event: MeshEvent): RouteTestView;
-}
+import type { RoutesInForce } from '../routes/routes-in-force.ts';
 
 export interface RoutingOptions {
-  /** Name and org of this node. */
-  readonly name: string;
+  /** Org of this node. */
   readonly org: string;
   /** Default: all. */
   readonly roles?: readonly string[];
@@ -37,8 +31,7 @@ export interface RoutingParts {
     generals(): readonly Pick<GeneralView, 'name'>[];
     peers(): readonly Pick<PeerView, 'peer' | 'name'>[];
   };
-  /** Absent on nodes without that role: they cannot route events. */
-  readonly orchestrator?: RouteTester;
+  readonly routes: Pick<RoutesInForce, 'test'>;
   readonly normalize: NormalizePayload;
 }
 
@@ -56,15 +49,12 @@ export class RoutingService {
 
   /** With credentials, other nodes accept events only from orchestrators and aggregators. */
   get mayWriteEvents(): boolean {
-    return this.#options.roles?.some((role) => role === 'orchestrator' || role === 'aggregator') ?? true;
+    return this.#hasRole('orchestrator') || this.#hasRole('aggregator');
   }
 
-  /**
-   * @throws MeshError `not-found` for an unknown event, an unsupported payload, and on a node that is not an
-   * orchestrator
-   */
+  /** @throws MeshError `not-found` for an unknown event, an unsupported payload, and without a live orchestrator */
   async test(request: RouteTestRequest): Promise<RouteTestView> {
-    return this.#testRoute(this.#requireOrchestrator(), await this.#resolveEvent(request));
+    return this.#testRoute(await this.#resolveEvent(request));
   }
 
   /** Resolves once the new event is recorded. @throws MeshError `not-found` */
@@ -73,8 +63,8 @@ export class RoutingService {
     const original = await this.#find(id);
     const general = to === undefined ? {} : { to: this.#resolveGeneral(to) };
     const event = createReplayEvent(original, { unique: runtime.ulid(), ...general });
-    const orchestrator = dryRun ? this.#requireOrchestrator() : this.#parts.orchestrator;
-    const route = orchestrator && this.#testRoute(orchestrator, event);
+    // A real replay must not depend on another node.
+    const route = dryRun || this.#hasRole('orchestrator') ? await this.#testRoute(event) : undefined;
     if (!dryRun) await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
     return {
       ...(!dryRun && { eventId: event.id }),
@@ -107,19 +97,14 @@ export class RoutingService {
     return history.event;
   }
 
-  #requireOrchestrator(): RouteTester {
-    const { orchestrator } = this.#parts;
-    if (orchestrator !== undefined) return orchestrator;
-    throw new MeshError(
-      'not-found',
-      { what: 'orchestrator on the node', id: this.#options.name },
-      { fix: 'Run this command on an orchestrator (see `mindmesh peers`).' },
-    );
+  #hasRole(role: RoleName): boolean {
+    return this.#options.roles?.includes(role) ?? true;
   }
 
-  #testRoute(orchestrator: RouteTester, event: MeshEvent): RouteTestView {
+  async #testRoute(event: MeshEvent): Promise<RouteTestView> {
+    const route = await this.#parts.routes.test(event);
     const names = this.#parts.queries.peers().map(({ peer, name }) => [peer, name]);
-    return { ...orchestrator.routeTest(event), names: Object.fromEntries(names) };
+    return { ...route, names: Object.fromEntries(names) };
   }
 
   /** An event would wait a week for an unknown general, so a misspelt name fails immediately. */

@@ -34,7 +34,7 @@ export const run: CommandHandler = async (args, terminal) => {
 function createMcpBackend(client: Promise<OperatorClient>): McpBackend {
   return {
     peers: async (query) => (await client).peers(query),
-    routes: async () => (await client).routes(),
+    routing: async () => (await client).routesInForce(),
     explain: async (id) => (await client).explain(id),
     subject: async (query) => (await client).subject(query),
     schedule: async (task) => (await client).schedule(task),

@@ -175,12 +175,11 @@ export const WORK_COMMANDS: CommandTable = [
     name: 'routes',
     summary: 'List the rules that route events to generals',
     featured: 'mesh',
+    about:
+      'Shows the routes of the orchestrators, on any node: your own first, and how many events each matched in the last 7 days. Warns if the orchestrators have different routes, or if the routes of this node have no effect.',
     isList: true,
     options: WATCHABLE_QUERY_OPTIONS,
-    load: createViewLoader(
-      (client) => client.routes(),
-      async () => (await import('./routes-view.ts')).routesRendering,
-    ),
+    load: () => import('./routes.ts'),
   },
   {
     name: 'routes test',

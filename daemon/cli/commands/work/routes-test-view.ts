@@ -1,11 +1,12 @@
 import type { RouteTestView } from '../../../../protocols/api/operator.ts';
 import { describeLearning } from '../../../../protocols/display/learning-text.ts';
-import { renderFacts } from '../../output/facts.ts';
+import { optionalRow, renderFacts } from '../../output/facts.ts';
 import { indent, narrowDisplay } from '../../output/indent.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import { renderCandidateTable } from '../../views/candidates.ts';
 import { renderWaiting } from '../../views/waiting.ts';
+import { renderRouteWarnings } from './routes-view.ts';
 
 /** Where an event would go, and why. */
 export const routeTestRendering: Rendering<RouteTestView> = {
@@ -16,6 +17,7 @@ export const routeTestRendering: Rendering<RouteTestView> = {
         [
           ['kind', view.kind],
           ['subject', view.subject],
+          ...optionalRow('orchestrator', view.orchestrator),
           ['rules', view.rules.join(', ')],
           ...describeLearning(view),
           ['strategy', view.strategy],
@@ -25,6 +27,7 @@ export const routeTestRendering: Rendering<RouteTestView> = {
       ),
       ...view.slots.map((slot) => renderSlot(slot, view.names ?? {}, display)),
       renderWaiting(view.waiting, display),
+      renderRouteWarnings(view.concerns ?? [], display),
     ]
       .filter((part) => part !== '')
       .join('\n'),

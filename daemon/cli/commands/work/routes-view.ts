@@ -1,54 +1,116 @@
 import { sumBy } from '../../../../lib/sum.ts';
-import type { RouteView } from '../../../../protocols/api/operator.ts';
+import type { Concern, RouteView } from '../../../../protocols/api/operator.ts';
 import { formatVariantSetup } from '../../../../protocols/display/learning-text.ts';
-import type { Rendering } from '../../output/rendering.ts';
+import type { Display, Rendering } from '../../output/rendering.ts';
+import { sanitize } from '../../output/sanitize.ts';
 import { type Column, renderTable } from '../../output/table.ts';
+import { wrap, wrapHanging } from '../../output/wrap.ts';
+
+/** Used if the output is not a terminal. */
+const PIPE_WIDTH = 80;
+/** Of the longest label, `except`, with the spaces around it. */
+const LABEL_WIDTH = 10;
 
 const COLUMNS: readonly Column<RouteView>[] = [
-  { head: 'ROUTE', cell: ({ name }) => name },
-  {
-    head: 'WHEN',
-    flexible: true,
-    cell: ({ match, schedule }) => (schedule ? `cron ${schedule.cron}` : formatMatch(match)),
-  },
-  { head: 'GENERALS', flexible: true, cell: (route) => formatVariants(route) ?? formatGenerals(route) },
+  { head: 'MATCHED', right: true, cell: ({ matched }) => String(matched ?? '') },
   { head: 'STRATEGY', cell: ({ strategy }) => strategy },
   { head: 'PRIORITY', cell: ({ priority }) => priority },
-  { head: 'FROM', wide: true, cell: ({ origin }) => origin },
-  { head: 'EXCEPT', flexible: true, wide: true, cell: ({ except = [] }) => except.map(formatMatch).join(', or ') },
 ];
 
-const NEXT: Column<RouteView> = { head: 'NEXT', cell: formatNextTime };
-
+/** Conditions are too long for a column, so each route has a row, and its conditions and generals below it. */
 export const routesRendering: Rendering<readonly RouteView[]> = {
   names: (routes) => routes.map(({ name }) => name),
-  table: (routes, display) =>
-    renderTable(routes, routes.some(({ schedule }) => schedule) ? [...COLUMNS, NEXT] : COLUMNS, display),
+  table: (routes, display) => {
+    const { file = [], default: builtIn = [] } = Object.groupBy(routes, ({ origin }) => origin);
+    const parts = [
+      listIntroduction(routes[0]).flatMap((text) => wrap(sanitize(text), display.width ?? PIPE_WIDTH)),
+      file.length === 0 ? ['You have no routes of your own.'] : renderSection('YOUR ROUTES', file, display),
+      renderSection('BUILT-IN ROUTES', builtIn, display),
+    ];
+    return parts.flatMap((lines) => (lines.length === 0 ? [] : `${lines.join('\n')}\n`)).join('\n');
+  },
 };
 
-function formatVariants({ variants }: RouteView): string | undefined {
-  const total = sumBy(variants ?? [], ({ weight }) => weight);
-  return variants
-    ?.map((each) => `${Math.round((100 * each.weight) / total)}% ${each.name}: ${formatVariantSetup(each)}`)
-    .join('; ');
+/** Renders why the routes that are shown may not be the ones that an event follows. */
+export function renderRouteWarnings(
+  concerns: readonly Concern[],
+  { paint, width = PIPE_WIDTH }: Pick<Display, 'paint' | 'width'>,
+): string {
+  const lines = concerns.flatMap(({ problem, fix }) => [
+    ...wrapHanging(`${paint.yellow('warning')}: `, sanitize(problem), width),
+    ...wrapHanging('    fix: ', sanitize(fix), width),
+  ]);
+  return lines.map((line) => `${line}\n`).join('');
 }
 
-function formatGenerals({ generals, orgs, alsoAsk, asOpened, oneOf }: RouteView): string {
-  if (asOpened) return 'reviewers, as for pr_created';
-  const orgNote = orgs === undefined ? '' : ` (at ${orgs.join(', ')})`;
-  const opinionNote = alsoAsk === undefined ? '' : ` (also at ${alsoAsk.join(', ')})`;
-  return oneOf ? 'any available general' : `${generals.join(', ') || 'none'}${orgNote}${opinionNote}`;
+/** All routes of a list have the same orchestrators and period. */
+function listIntroduction({ orchestrators, matchedSince }: Partial<RouteView> = {}): string[] {
+  const whose =
+    orchestrators && ` of the orchestrator${orchestrators.length > 1 ? 's' : ''} ${orchestrators.join(', ')}`;
+  return [
+    `Routes${whose ?? ''}, in the order of evaluation.`,
+    'Every matching route applies. If several name a general, the first one counts.',
+    ...(matchedSince === undefined ? [] : [`MATCHED counts events since ${formatTime(matchedSince, 'UTC')}.`]),
+  ];
 }
 
-/** In the schedule's own time zone, as its expression is written. */
-function formatNextTime({ schedule }: RouteView): string {
-  if (schedule?.next === undefined) return '';
-  const { next, timeZone } = schedule;
-  // The Swedish locale formats times like ISO 8601.
-  return `${new Date(next).toLocaleString('sv-SE', { timeZone, dateStyle: 'short', timeStyle: 'short' })} ${timeZone}`;
+function renderSection(head: string, routes: readonly RouteView[], display: Display): string[] {
+  if (routes.length === 0) return [];
+  const name: Column<RouteView> = { head, cell: (route) => route.name, paint: (_route, paint) => paint.bold };
+  const [header = '', ...rows] = renderTable(routes, [name, ...COLUMNS], display).split('\n');
+  const renderDetails = (route: RouteView) => listDetails(route).flatMap((each) => renderDetail(each, display));
+  return [header, ...routes.flatMap((route, i) => [rows[i] ?? '', ...renderDetails(route)])];
+}
+
+type Detail = readonly [label: string, text: string];
+
+function listDetails(route: RouteView): Detail[] {
+  const { except = [], schedule } = route;
+  const next = schedule?.next && formatTime(schedule.next, schedule.timeZone);
+  return [
+    ['when', formatTrigger(route)],
+    ...except.map((match): Detail => ['except', formatMatch(match)]),
+    ...(next ? [['next', next] as const] : []),
+    ...listReceivers(route).map((text): Detail => ['to', text]),
+  ];
+}
+
+/** Also breaks the line after the `|` between alternatives. */
+function renderDetail([label, text]: Detail, { paint, width = PIPE_WIDTH }: Display): string[] {
+  const lines: string[] = [];
+  for (const piece of sanitize(text).split(/(?<=[ |])/)) {
+    const longer = `${lines.at(-1)}${piece}`;
+    if (lines.length > 0 && LABEL_WIDTH + longer.trimEnd().length <= width) lines[lines.length - 1] = longer;
+    else lines.push(piece);
+  }
+  const mark = `  ${paint.dim(label)}${' '.repeat(LABEL_WIDTH - 2 - label.length)}`;
+  return lines.map((line, i) => `${i === 0 ? mark : ' '.repeat(LABEL_WIDTH)}${line.trimEnd()}`);
+}
+
+function formatTrigger({ name, origin, match, schedule }: RouteView): string {
+  if (schedule !== undefined) return `cron ${schedule.cron}`;
+  return origin === 'default' && name === 'unrouted' ? 'no other route matches' : formatMatch(match);
 }
 
 function formatMatch(match: RouteView['match']): string {
-  const parts = Object.entries(match).map(([key, value]) => `${key}=${Array.isArray(value) ? value.join('|') : value}`);
+  const parts = Object.entries(match).map(([key, value]) => `${key}=${[value].flat().join('|')}`);
   return parts.join(' ') || 'always';
+}
+
+/** Returns one text for each variant, or one for the route. */
+function listReceivers({ variants, generals, orgs, alsoAsk, asOpened, oneOf }: RouteView): string[] {
+  const orgNote = orgs === undefined ? '' : ` (at ${orgs.join(', ')})`;
+  const notes = `${orgNote}${alsoAsk === undefined ? '' : ` (also at ${alsoAsk.join(', ')})`}`;
+  if (variants !== undefined) {
+    const total = sumBy(variants, ({ weight }) => weight);
+    const share = (weight: number) => `${Math.round((100 * weight) / total)}%`;
+    return variants.map((each) => `${share(each.weight)} ${each.name}: ${formatVariantSetup(each)}${notes}`);
+  }
+  if (asOpened) return ['reviewers, as for pr_created'];
+  return [`${oneOf ? 'one of ' : ''}${generals.join(', ') || 'no general'}${notes}`];
+}
+
+function formatTime(time: string, timeZone: string): string {
+  // The Swedish locale formats times like ISO 8601.
+  return `${new Date(time).toLocaleString('sv-SE', { timeZone, dateStyle: 'short', timeStyle: 'short' })} ${timeZone}`;
 }

@@ -163,6 +163,8 @@ export const GENERALS: readonly GeneralView[] = [
   },
 ];
 
+const COUNTED = { matchedSince: '2026-11-14T12:00:00.000Z', orchestrators: ['boss'] };
+
 export const ROUTES: readonly RouteView[] = [
   {
     name: 'payments',
@@ -171,6 +173,8 @@ export const ROUTES: readonly RouteView[] = [
     strategy: 'load_balanced',
     priority: 'high',
     origin: 'file',
+    matched: 3,
+    ...COUNTED,
   },
   {
     name: 'pr-created',
@@ -179,6 +183,8 @@ export const ROUTES: readonly RouteView[] = [
     strategy: 'broadcast',
     priority: 'normal',
     origin: 'default',
+    matched: 41,
+    ...COUNTED,
   },
   {
     name: 'everything',
@@ -187,6 +193,8 @@ export const ROUTES: readonly RouteView[] = [
     strategy: 'round_robin',
     priority: 'low',
     origin: 'file',
+    matched: 128,
+    ...COUNTED,
   },
 ];
 

@@ -21,7 +21,7 @@ test('config / variants / inherit from their route, and are shown with their sha
   );
   assert.match(
     routesRendering.table(views, { paint: PLAIN, width: undefined, wide: false, now: 0 }),
-    /75% a: security-general, round_robin; 25% b: triage-general, capability, model openai\/x/,
+    /75% a: security-general, round_robin\n +to +25% b: triage-general, capability, model openai\/x/,
   );
 });
 

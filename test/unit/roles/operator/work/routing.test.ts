@@ -1,25 +1,26 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hasCode } from '../../../../../protocols/errors.ts';
+import { hasCode, MeshError } from '../../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { RoutingService } from '../../../../../roles/operator/work/routing.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { eventId, eventRecord } from '../../../../fakes/records.ts';
 import { startedNode } from '../../../../fakes/replica-node.ts';
 
-/** A node with one event. As an orchestrator it notes the events whose route it is asked for. */
-async function nodeWithEvent(isOrchestrator = true) {
+/** A node with one event, which notes the events whose route it requests. */
+async function nodeWithEvent(isOrchestrator = true, reachesOrchestrator = isOrchestrator) {
   const { replica: journal, disk: tables, runtime, peer } = await startedNode('node');
   await journal.append(eventRecord(1));
   const tested: MeshEvent[] = [];
-  const orchestrator = {
-    routeTest: (event: MeshEvent) => {
+  const routes = {
+    test: async (event: MeshEvent) => {
+      if (!reachesOrchestrator) throw new MeshError('not-found', { what: 'live orchestrator in', id: 'acme' });
       tested.push(event);
       return { kind: event.kind, subject: event.subject, rules: ['r'], strategy: 'broadcast', slots: [], waiting: [] };
     },
   };
   const routing = new RoutingService(
-    { name: 'node', org: 'acme' },
+    { org: 'acme', roles: [isOrchestrator ? 'orchestrator' : 'aggregator'] },
     {
       journal,
       tables,
@@ -29,7 +30,7 @@ async function nodeWithEvent(isOrchestrator = true) {
         generals: () => [{ name: 'triage-general' }],
         peers: () => [{ peer, name: 'node' }],
       },
-      ...(isOrchestrator && { orchestrator }),
+      routes,
       normalize: (name, id) =>
         name === 'pull_request' ? { status: 'event', event: { ...pullRequestEvent(), id } } : { status: 'not-ours' },
     },
@@ -84,11 +85,17 @@ for (const { id, request, isOrchestrator, events, rules } of REPLAYS) {
   });
 }
 
+test('operator / routing / a dry replay on another node shows the route of an orchestrator', async () => {
+  const { routing, recorded } = await nodeWithEvent(false, true);
+  const { route } = await routing.replay({ id: 'event-1', dryRun: true });
+  assert.deepEqual([route?.rules, await recorded()], [['r'], 1]);
+});
+
 const REFUSED = [
   { id: 'of an unknown event', request: { id: 'none' }, isOrchestrator: true },
   { id: 'to an unknown general', request: { id: 'event-1', to: 'triaje' }, isOrchestrator: true },
   {
-    id: 'that is dry, on a node that is no orchestrator',
+    id: 'that is dry, without an orchestrator',
     request: { id: 'event-1', dryRun: true },
     isOrchestrator: false,
   },

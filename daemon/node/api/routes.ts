@@ -1,0 +1,49 @@
+import { asMeshError } from '../../../protocols/errors.ts';
+import { UNROUTED_GENERAL } from '../../../protocols/generals.ts';
+import type { Variant } from '../../../protocols/records/trial-records.ts';
+import { countMatches } from '../../../roles/operator/routes/matches.ts';
+import { type OwnRoutes, RoutesInForce } from '../../../roles/operator/routes/routes-in-force.ts';
+import { buildRouteViews, type RouteFacts } from '../../../roles/operator/views.ts';
+import { listVariants } from '../../../roles/orchestrator/routing/learning/variants.ts';
+import type { Route } from '../../../roles/orchestrator/routing/routes.ts';
+import type { Config } from '../../config/config.ts';
+import { findNextTime } from '../../config/cron.ts';
+import type { Core } from '../core.ts';
+import { digestRoutes } from '../health/settings.ts';
+import type { Roles } from '../roles.ts';
+
+/** Must be called before the mesh starts. */
+export function composeRoutes(config: Config, core: Core, { orchestrator, routes }: Roles): RoutesInForce {
+  const { card, mesh, roster, runtime, store } = core;
+  const { defaults, unrouted } = config.routing;
+  const own: OwnRoutes | undefined = orchestrator && {
+    list: () => {
+      const now = runtime.wall();
+      const facts = routes.map((route) => toRouteFacts(route, now));
+      return countMatches(buildRouteViews(facts, unrouted), { now, keepMs: config.node.retention }, store.tables);
+    },
+    test: (event) => orchestrator.routeTest(event),
+  };
+  const isCustomised = config.routes.length > 0 || !defaults || unrouted !== UNROUTED_GENERAL;
+  return new RoutesInForce({ self: card, digest: digestRoutes(config), isCustomised }, { mesh, roster, runtime, own });
+}
+
+/** Returns the variants of the routes in force. Without an orchestrator, experiments are known only from their records. */
+export async function loadVariants(inForce: RoutesInForce, { orchestrator, routes }: Roles): Promise<Variant[]> {
+  if (orchestrator !== undefined) return routes.flatMap(listVariants);
+  try {
+    return (await inForce.list()).routes.flatMap(({ variants = [] }) => variants);
+  } catch (error) {
+    if (['not-found', 'peer-unreachable'].includes(asMeshError(error).code)) return [];
+    throw error;
+  }
+}
+
+function toRouteFacts({ schedule, ...route }: Route, now: number): RouteFacts {
+  const facts = { ...route, match: { ...route.match }, variants: route.variants && listVariants(route) };
+  if (schedule === undefined) return facts;
+  const { cron, timeZone, ask, clusters } = schedule;
+  const time = findNextTime(schedule, now);
+  const next = time === undefined ? {} : { next: new Date(time).toISOString() };
+  return { ...facts, schedule: { cron, timeZone, ask, ...(clusters && { clusters: [...clusters] }), ...next } };
+}

@@ -1,0 +1,16 @@
+import * as z from 'zod';
+import { RouteTestViewSchema, RouteViewSchema } from '../api/operator.ts';
+import { MeshEventSchema } from '../events/event.ts';
+
+/** Frames on `/mindmesh/routes/1`, from any node to an orchestrator of its org. A stream carries one request. */
+export const RoutesRequestSchema = z.discriminatedUnion('type', [
+  z.object({ type: z.literal('list') }),
+  z.object({ type: z.literal('test'), event: MeshEventSchema }),
+]);
+export type RoutesRequest = z.infer<typeof RoutesRequestSchema>;
+
+/** The reply to `list`. `digest` is that of `routes` in the orchestrator's presence. */
+export const RouteListSchema = z.object({ digest: z.string(), routes: z.array(RouteViewSchema) });
+
+/** The reply to `test`. */
+export const RouteTestReplySchema = z.object({ digest: z.string(), route: RouteTestViewSchema });

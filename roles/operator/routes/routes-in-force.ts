@@ -1,0 +1,198 @@
+import type { Concern, RouteTestView, RouteView, RoutingView } from '../../../protocols/api/operator.ts';
+import { createParser, type ParseResult } from '../../../protocols/compiled-parser.ts';
+import { MeshError } from '../../../protocols/errors.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { compareText, type PeerId } from '../../../protocols/ids.ts';
+import { PROTOCOLS } from '../../../protocols/names.ts';
+import { hasFeature, type NodeCard } from '../../../protocols/presence.ts';
+import { decodeHeader, encodeFrame } from '../../../protocols/wire/frames.ts';
+import {
+  RouteListSchema,
+  type RoutesRequest,
+  RoutesRequestSchema,
+  RouteTestReplySchema,
+} from '../../../protocols/wire/routes-frames.ts';
+import type { Mesh } from '../../ports/mesh/links.ts';
+import { type RequestParts, requestOnce, respondOnce } from '../../ports/mesh/request-reply.ts';
+import type { Member, Roster } from '../../ports/mesh/roster.ts';
+import { warning } from '../concerns/concern.ts';
+
+export interface RoutesInForceOptions {
+  readonly self: Pick<NodeCard, 'peer' | 'name' | 'org'>;
+  /** Digest of the routes in this node's configuration. */
+  readonly digest: string;
+  /** Whether that configuration changes the built-in routes. */
+  readonly isCustomised: boolean;
+}
+
+/** The routes that this node follows as an orchestrator. */
+export interface OwnRoutes {
+  list(): Promise<RouteView[]>;
+  test(event: MeshEvent): RouteTestView;
+}
+
+export interface RoutesInForceParts extends RequestParts {
+  readonly mesh: Pick<Mesh, 'open' | 'serve'>;
+  readonly roster: Pick<Roster, 'members'>;
+  /** Absent on nodes without the role. */
+  readonly own?: OwnRoutes;
+}
+
+/** The orchestrator whose routes are shown. */
+interface Source {
+  readonly peer: PeerId;
+  readonly name: string;
+  readonly digest: string;
+}
+
+/** More timeouts than these would outlast that of the operator's client. */
+const MAX_ASKED_ORCHESTRATORS = 2;
+
+const parseRequest = createParser(RoutesRequestSchema);
+const parseList = createParser(RouteListSchema);
+const parseTest = createParser(RouteTestReplySchema);
+
+/** Lists and tests the routes that the org follows. Only orchestrators have them, so other nodes ask one. */
+export class RoutesInForce {
+  readonly #options: RoutesInForceOptions;
+  readonly #parts: RoutesInForceParts;
+
+  /** Registers the protocol handler immediately. */
+  constructor(options: RoutesInForceOptions, parts: RoutesInForceParts) {
+    this.#options = options;
+    this.#parts = parts;
+    const { mesh, own } = parts;
+    if (own === undefined) return;
+    mesh.serve(PROTOCOLS.routes, (link) => respondOnce(link, (bytes) => this.#respond(own, link.peer, bytes)));
+  }
+
+  /** @throws MeshError `not-found` without a live orchestrator that can respond, `peer-unreachable` */
+  async list(): Promise<RoutingView> {
+    const { own } = this.#parts;
+    const { routes, ...source } = own
+      ? { ...this.#describeSelf(), routes: await own.list() }
+      : await this.#ask({ type: 'list' }, parseList);
+    const { orchestrators, concerns } = this.#compare(source);
+    return { routes: routes.map((route) => ({ ...route, orchestrators })), concerns };
+  }
+
+  /** Returns how an event would be routed now. @throws MeshError like `list` */
+  async test(event: MeshEvent): Promise<RouteTestView> {
+    const { own } = this.#parts;
+    const { route, ...source } = own
+      ? { ...this.#describeSelf(), route: own.test(event) }
+      : await this.#ask({ type: 'test', event }, parseTest);
+    return { ...route, orchestrator: source.name, concerns: this.#compare(source).concerns };
+  }
+
+  async #respond(own: OwnRoutes, peer: PeerId, bytes: Uint8Array): Promise<Uint8Array> {
+    if (!this.#listMembers().some((member) => member.peer === peer)) {
+      throw new MeshError('credential-refused', { peer, problem: 'the node does not belong to this org' });
+    }
+    const request = decodeHeader(bytes, peer, parseRequest);
+    const reply = request.type === 'list' ? { routes: await own.list() } : { route: own.test(request.event) };
+    return encodeFrame({ ...reply, digest: this.#options.digest });
+  }
+
+  async #ask<Reply>(request: RoutesRequest, parse: (header: unknown) => ParseResult<Reply>) {
+    const orchestrators = this.#listOtherOrchestrators();
+    const asked = orchestrators
+      .filter(sharesRoutes)
+      .sort((a, b) => Number(isResponsive(b)) - Number(isResponsive(a)))
+      .slice(0, MAX_ASKED_ORCHESTRATORS);
+    if (asked.length === 0) throw createNoOrchestratorError(this.#options.self.org, orchestrators);
+    for (const { peer, presence } of asked) {
+      const bytes = await requestOnce(this.#parts, PROTOCOLS.routes, peer, encodeFrame(request));
+      if (bytes !== undefined) return { ...decodeHeader(bytes, peer, parse), peer, name: presence.card.name };
+    }
+    throw new MeshError(
+      'peer-unreachable',
+      { peer: joinNames(asked), problem: 'no orchestrator responded to the request for its routes' },
+      { fix: 'Try again, or run this command on an orchestrator. `mindmesh peers` shows their state.' },
+    );
+  }
+
+  /** Returns the orchestrators that are known to have the same routes as `source`, and warns of all other routes. */
+  #compare(source: Source): { orchestrators: string[]; concerns: Concern[] } {
+    const { self, digest, isCustomised } = this.#options;
+    const others = this.#listOtherOrchestrators().filter(({ peer }) => peer !== source.peer);
+    const older = others.filter((member) => !sharesRoutes(member));
+    const same = others.filter((member) => sharesRoutes(member) && getDigest(member) === source.digest);
+    const different = others.filter((member) => (getDigest(member) ?? source.digest) !== source.digest);
+    const concerns = [
+      different.length > 0 &&
+        warning(
+          'settings',
+          `these are the routes of ${source.name}, but other orchestrators have different ones: ${joinNames(different)}`,
+          'Run this command there to see them. Give every orchestrator the same `routes` and `routing`, and restart the nodes that you change.',
+        ),
+      older.length > 0 &&
+        warning(
+          'settings',
+          `orchestrators of an older version do not report their routes, which may differ: ${joinNames(older)}`,
+          'Run this command there, or upgrade them.',
+        ),
+      // Nodes often share one configuration, whose routes are then in force.
+      isCustomised &&
+        digest !== source.digest &&
+        warning(
+          'config',
+          `\`routes\` and \`routing\` have no effect on ${self.name}: it is not an orchestrator`,
+          'Move them to the configuration of every orchestrator, and restart those nodes.',
+        ),
+    ];
+    return {
+      orchestrators: [source.name, ...same.map(getName)].sort(compareText),
+      concerns: concerns.filter((concern) => concern !== false),
+    };
+  }
+
+  #describeSelf(): Source {
+    const { self, digest } = this.#options;
+    return { peer: self.peer, name: self.name, digest };
+  }
+
+  /** Sorted by name, so that all nodes ask the same one. */
+  #listOtherOrchestrators(): Member[] {
+    return this.#listMembers()
+      .filter(({ peer }) => peer !== this.#options.self.peer)
+      .filter(({ live, presence }) => live && !presence.draining && presence.card.roles.includes('orchestrator'))
+      .sort((a, b) => compareText(getName(a), getName(b)));
+  }
+
+  #listMembers(): Member[] {
+    return this.#parts.roster.members().filter(({ presence }) => presence.card.org === this.#options.self.org);
+  }
+}
+
+function createNoOrchestratorError(org: string, older: readonly Member[]): MeshError {
+  const [what, fix] =
+    older.length === 0
+      ? ['live orchestrator', 'Only orchestrators route events. Start one; `mindmesh peers` shows the known nodes.']
+      : [
+          'live orchestrator of this version',
+          `Older versions do not report their routes. Upgrade the orchestrators, or run this command on one: ${joinNames(older)}.`,
+        ];
+  return new MeshError('not-found', { what: `${what} in the organisation`, id: org }, { fix });
+}
+
+function sharesRoutes({ presence }: Member): boolean {
+  return hasFeature(presence.card, 'routes');
+}
+
+function isResponsive({ quiet, connected, presence }: Member): boolean {
+  return connected && !quiet && presence.ready;
+}
+
+/** Undefined while the node is starting. */
+function getDigest({ presence }: Member): string | undefined {
+  return presence.health?.settings?.routes;
+}
+
+function getName({ presence }: Member): string {
+  return presence.card.name;
+}
+
+function joinNames(members: readonly Member[]): string {
+  return members.map(getName).join(', ');
+}

@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { runCli } from '../../../../../daemon/cli/cli.ts';
+import { routesRendering } from '../../../../../daemon/cli/commands/work/routes-view.ts';
+import { PLAIN } from '../../../../../daemon/cli/output/paint.ts';
+import { warning } from '../../../../../roles/operator/concerns/concern.ts';
+import { buildRouteViews } from '../../../../../roles/operator/views.ts';
+import { mergeRoutes } from '../../../../../roles/orchestrator/routing/routes.ts';
+import { fakeTerminal } from '../fake-terminal.ts';
+import { json, operatorServer, problem } from '../operator-server.ts';
+
+const OWN = { name: 'billing', match: { kind: 'deployment_created', label: 'needs review' }, generals: ['analytics'] };
+const ROUTES = buildRouteViews(
+  mergeRoutes([OWN]).map(({ schedule: _schedule, variants: _variants, ...route }) => ({
+    ...route,
+    match: { ...route.match },
+  })),
+  'general-purpose-general',
+).map((route) => ({ ...route, matched: 12, matchedSince: '2026-12-13T11:00:00.000Z', orchestrators: ['boss'] }));
+
+for (const width of [undefined, 80, 120]) {
+  test(`cli / routes / every condition is shown in full, in ${width ?? 'a pipe with 80'} columns`, () => {
+    const text = routesRendering.table(ROUTES, { paint: PLAIN, width, wide: false, now: 0 });
+    for (const line of text.split('\n')) assert.ok(line.length <= (width ?? 80), line);
+    const names = [...text.matchAll(/^(\S+) +12 /gm)].map(([, name]) => name);
+    assert.deepEqual(names, routesRendering.names(ROUTES));
+    assert.match(text, /^YOUR ROUTES .*\nbilling .*\n(?: .*\n)+\nBUILT-IN ROUTES /m);
+    const unwrapped = text.replaceAll(/\|\n +/g, '|');
+    for (const { match, except = [] } of ROUTES) {
+      for (const [key, value] of [match, ...except].flatMap((each) => Object.entries(each))) {
+        assert.ok(unwrapped.includes(`${key}=${[value].flat().join('|')}`), `${key}=${value}`);
+      }
+    }
+    assert.match(text, /^unrouted .*\n +when +no other route matches$/m);
+  });
+}
+
+test('cli / routes / warnings go to standard error, and JSON remains a list', async (t) => {
+  const concerns = [warning('settings', `other orchestrators differ: ${'chief, '.repeat(20)}boss`, 'Align them.')];
+  const { socket } = await operatorServer(t, { '/v1/routing': json({ routes: ROUTES, concerns }) });
+  const terminal = fakeTerminal();
+  assert.equal(await runCli(['routes', '-o', 'json', '--socket', socket], terminal), 0);
+  assert.deepEqual(JSON.parse(terminal.out()), JSON.parse(JSON.stringify(ROUTES)));
+  assert.match(terminal.err(), /^warning: other orchestrators differ.*fix: Align them\.\n$/s);
+  for (const line of terminal.err().split('\n')) assert.ok(line.length <= 80, line);
+});
+
+test('cli / routes / the list of an older daemon is shown with a warning', async (t) => {
+  const { socket } = await operatorServer(t, {
+    '/v1/routing': problem(404, 'route-unknown', 'no such route', 'See the API.'),
+    '/v1/routes': json(buildRouteViews([], 'general-purpose-general')),
+  });
+  const terminal = fakeTerminal();
+  assert.equal(await runCli(['routes', '--socket', socket], terminal), 0);
+  assert.match(terminal.out(), /^unrouted +- /m);
+  assert.match(terminal.err(), /older version/);
+});
