@@ -130,7 +130,7 @@ export const StatusViewSchema = z.object({
   pid: z.int(),
   uptimeMs: z.number(),
   ready: z.boolean(),
-  /** A revoked node still passes its readiness checks. */
+  /** compat: 78c75dc7 also reports such a node as `ready`. */
   isRevoked: z.literal(true).optional(),
   dataDir: z.string(),
   addresses: z.array(z.string()),

@@ -1,19 +1,19 @@
-import type { Queries } from '../../../roles/operator/queries.ts';
 import { PlacementReport } from '../../../roles/orchestrator/placement-report.ts';
 import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import type { Config } from '../../config/config.ts';
 import type { OperatorApi } from '../../http/routes/operator.ts';
-import type { Core } from '../core.ts';
+import type { HealthParts } from '../health/parts.ts';
 import { composePeers } from './peers.ts';
 
 type MeshApi = Pick<OperatorApi, 'peers' | 'ping' | 'forgetNode' | 'generals' | 'explain'>;
 
 /** Composes the views of nodes, generals and events, with what each node can do. */
-export function composeMeshApi({ alerts }: Config, core: Core, queries: Queries): MeshApi {
+export function composeMeshApi(parts: HealthParts): MeshApi {
+  const { loaded, core, queries } = parts;
+  const { alerts } = loaded.config;
   const { card, roster, runtime, replica: journal } = core;
   const { tables } = core.store;
   const loadReport = () => PlacementReport.load(card, { tables, roster, runtime });
-  const nodes = composePeers(core, queries);
+  const nodes = composePeers(parts);
   return {
     ...nodes,
     peers: async (query) => (await loadReport()).annotatePeers(await nodes.peers(query)),

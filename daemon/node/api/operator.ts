@@ -71,7 +71,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     status: () => loadStatus(parts),
     config: async () => buildConfigRows(loaded.settings, loaded.sources),
     version: async () => ({ version: card.version, commit: card.commit, node: process.version }),
-    ...composeMeshApi(config, core, queries),
+    ...composeMeshApi(parts),
     ...composeDoctor(parts),
     routes: async () => (await routes.list()).routes,
     routing: () => routes.list(),
@@ -158,12 +158,13 @@ async function collectSelfFacts({ loaded, core, roles, queries, servers }: Opera
     name,
     connected: connections > 0,
   }));
+  const isRevoked = findOwnRevocation(core) && true;
   return {
     card,
     pid: process.pid,
     uptimeMs: Math.round(process.uptime() * 1_000),
-    ready: core.isReady(),
-    isRevoked: findOwnRevocation(core) && true,
+    ready: core.isReady() && !isRevoked,
+    isRevoked,
     ...(core.bodies?.pending ? { pendingBodies: core.bodies.pending } : {}),
     dataDir: config.node.dataDir,
     addresses: [...mesh.addresses()],

@@ -7,17 +7,29 @@ import type { Queries } from '../../../roles/operator/queries.ts';
 import type { OperatorApi } from '../../http/routes/operator.ts';
 import { parseHostPort, withoutPeer } from '../../mesh/addresses.ts';
 import type { Core } from '../core.ts';
+import type { HealthParts } from '../health/parts.ts';
 import { collectRevocationFacts, describeCredential, listLoggedNodes } from '../orgs/org-nodes.ts';
 
 /** Lists the nodes of the mesh and how this one reaches them. */
-export function composePeers(core: Core, queries: Queries): Pick<OperatorApi, 'peers' | 'ping' | 'forgetNode'> {
+export function composePeers({
+  core,
+  queries,
+  refusedJoins,
+}: HealthParts): Pick<OperatorApi, 'peers' | 'ping' | 'forgetNode'> {
   const { mesh, runtime, replica, roster } = core;
   return {
     peers: async ({ all = false }) => {
       const own = await listOwnNodes(core, queries, all);
       return attachLinks([...own, ...buildForeignViews(mesh.foreign(), runtime.monotonic())], await listLinks(core));
     },
-    forgetNode: (request) => forgetNode(request, { journal: replica, tables: replica.tables, runtime, roster }),
+    forgetNode: (request) =>
+      forgetNode(request, {
+        journal: replica,
+        tables: replica.tables,
+        runtime,
+        roster,
+        forgetRefusedJoins: (node) => refusedJoins.forget(node),
+      }),
     ping: (target) => pingPeer(target, queries.peers(), (peer) => mesh.ping(peer)),
   };
 }
