@@ -17,7 +17,8 @@ const prompt = readFileSync(0, 'utf8');
 const git = (...args) => spawnSync('git', args);
 const end = (result) => console.log(JSON.stringify({ type: 'result', result }));
 const [, tip] = /git merge ([0-9a-f]{40})/.exec(prompt) ?? [];
-const [, wish] = /write (\\w+) into NOTES/.exec(prompt) ?? [];
+const [earlier = ''] = /<<<REQUESTS[^]*\\nREQUESTS/.exec(prompt) ?? [];
+const [, wish] = /write (\\w+) into NOTES/.exec(prompt.replace(earlier, '')) ?? [];
 const tried = process.env.WORKSPACE_DIR + '/tried';
 if (readFileSync('task/task.md', 'utf8').includes('surcharge')) {
   setInterval(() => {}, 1_000);
@@ -28,7 +29,7 @@ if (readFileSync('task/task.md', 'utf8').includes('surcharge')) {
   end('It is merged.');
 } else if (wish !== undefined) {
   appendFileSync('NOTES', wish + '\\n');
-  end('I wrote ' + wish + '.');
+  end('I wrote ' + wish + '.' + (earlier.includes('tenth') ? ' The tenth stays.' : ''));
 } else {
   for (const [path, text] of Object.entries(${JSON.stringify(changeFor('rebate'))})) {
     writeFileSync(path, text);
@@ -86,12 +87,12 @@ describe('host / runs / the life of a coding agent’s pull request', () => {
     assert.equal((await story.lab.bare().commitsBetween(head, await pull.head())).length, 1);
   });
 
-  it('a failed check is mended from its log', async () => {
+  it('a failed check is fixed from its log, and the agent sees the earlier request', async () => {
     story.lab.jobLogs.text = '##[error]write lint into NOTES';
     await story.lab.as('ci').check(await pull.head(), { name: 'lint', conclusion: 'failure' });
     assert.match(
       (await pull.said(/I wrote lint/)).join(),
-      /Automatic repair 1 of at most 2, for the failed check `lint`/,
+      /Automatic repair 1 of at most 2, for the failed check `lint`[\s\S]*The tenth stays/,
     );
     assert.equal(await story.lab.bare().textOf(pull.branch, 'NOTES'), 'tenth\nlint\n');
   });
