@@ -1,7 +1,7 @@
 // npm run check: all checks of the source that do not run the product. Every step runs, so that one call shows all
 // errors. npm run fix (--fix): formats the code and writes the generated files instead.
 import { spawnSync } from 'node:child_process';
-import { readdirSync } from 'node:fs';
+import { globSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 interface Step {
@@ -37,13 +37,11 @@ console.log(failed.length === 0 ? 'check: passed' : `check: failed: ${failed.map
 process.exitCode = failed.length === 0 ? 0 : 1;
 
 /**
- * Each `scripts/generate-*.ts` writes files derived from the source. With `--check` it writes nothing, and fails if
- * they are out of date.
+ * Each `generate-*.ts` writes files derived from the source, or from stored measurements. With `--check` it writes
+ * nothing, and fails if they are out of date.
  */
 function findGenerators(): string[] {
-  return readdirSync(join(root, 'scripts'))
-    .filter((name) => /^generate-.*\.ts$/.test(name))
-    .map((name) => `scripts/${name}`);
+  return globSync('{scripts,bench}/generate-*.ts', { cwd: root }).sort();
 }
 
 function passes({ name, args }: Step): boolean {

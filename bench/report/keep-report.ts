@@ -1,17 +1,26 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { writeGenerated } from '../../scripts/write-generated.ts';
 import type { CaseName } from '../cases.ts';
-import { type Kept, putResults } from './render.ts';
+import { type Kept, putResults, renderResults } from './render.ts';
+import { renderFigures } from './render-figures.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 const KEPT_FILE = join(ROOT, 'bench/results.json');
-export const PAGE_FILE = join(ROOT, 'docs/performance.md');
+const PAGES = { 'docs/performance.md': renderResults, 'README.md': renderFigures } as const;
 
-/** Replaces the stored report of a case, and the results in the document. */
+/** Replaces the stored report of a case, and the results in the pages. */
 export async function keepReport(name: CaseName, report: object): Promise<void> {
   const kept: Kept = { ...(await readKept()), [name]: report };
   await writeFile(KEPT_FILE, `${JSON.stringify(kept, null, 2)}\n`);
-  await writeFile(PAGE_FILE, putResults(await readFile(PAGE_FILE, 'utf8'), kept));
+  await writePages();
+}
+
+/** Writes the stored reports into the pages. With `--check`, fails the process if a page differs from them. */
+export async function writePages(): Promise<void> {
+  const kept = await readKept();
+  for (const [path, render] of Object.entries(PAGES))
+    writeGenerated(path, putResults(await readFile(join(ROOT, path), 'utf8'), render(kept)));
 }
 
 export async function readKept(): Promise<Kept> {

@@ -17,15 +17,15 @@ import { reviewsSection } from './render-reviews.ts';
 /** The latest stored report of each case, with the machine that it was measured on. */
 export type Kept = { readonly [N in keyof Reports]?: Reports[N] & { readonly machine: Machine } };
 
-const BEGIN = '<!-- results: written by `npm run bench -- CASE --write` -->';
+const BEGIN = /(<!-- results: .* -->)/;
 const END = '<!-- end of results -->';
 
 /** Returns the page with the results between its two marks replaced. */
-export function putResults(page: string, kept: Kept): string {
-  const [before, rest] = page.split(BEGIN);
+export function putResults(page: string, results: string): string {
+  const [before, begin, rest] = page.split(BEGIN);
   const after = rest?.split(END)[1];
-  if (after === undefined) throw new Error(`the page lacks the line ${BEGIN} or ${END}`);
-  return `${before}${BEGIN}\n\n${renderResults(kept)}\n\n${END}${after}`;
+  if (after === undefined) throw new Error(`the page lacks the line <!-- results: … --> or ${END}`);
+  return `${before}${begin}\n\n${results}\n\n${END}${after}`;
 }
 
 /** Renders a section for each measured case. The machine of the first one is named once, above all. */
