@@ -4,9 +4,11 @@ import { dirname, join, resolve } from 'node:path';
 import { type DevPointer, devPointerFile, readDevPointer } from '../cli/client/dev-pointer.ts';
 import { waitForShutdownSignal } from '../node/lifecycle.ts';
 import { currentLauncher } from './child.ts';
+import { findCommandLine } from './command-line.ts';
+import { CrashServer } from './crash-server.ts';
 import { DevMesh } from './mesh.ts';
 import { buildOrgsReport, renderOrgs } from './orgs-report.ts';
-import { DEV_NODES } from './plan.ts';
+import { DEMO_NODES } from './plan.ts';
 import { buildDevReport, renderReport } from './report.ts';
 import { followEvent, sendSample } from './sample.ts';
 import { type DevSettings, loadDevSettings, withoutGithub } from './settings.ts';
@@ -38,17 +40,19 @@ export async function runDev(options: DevOptions): Promise<number> {
   const preferPorts = options.ports === 'default';
   const common = { dir, preferPorts, launcher: currentLauncher(), env };
   const twoOrgs = options.orgs === 2 ? await prepareTwoOrgs(common) : undefined;
-  const mesh = twoOrgs?.acme ?? (await DevMesh.prepare({ ...common, nodes: DEV_NODES, overrides }));
+  const mesh = twoOrgs?.acme ?? (await DevMesh.prepare({ ...common, nodes: DEMO_NODES, overrides }));
   const meshes = twoOrgs === undefined ? [mesh] : [twoOrgs.acme, twoOrgs.globex];
+  const crashes = new CrashServer(mesh, join(dir, 'crash.sock'));
   try {
     await Promise.race([
-      twoOrgs ? runOrgs(twoOrgs, dir, options, print) : runMesh(mesh, dir, options, print),
+      twoOrgs ? runOrgs(twoOrgs, dir, options, print) : runMesh(mesh, crashes, dir, options, print),
       stopRequested,
     ]);
     const code = await Promise.race([stopRequested.then(() => 0), watchExits(meshes, stopRequested)]);
     print('stopping after the work in progress has finished');
     return code;
   } finally {
+    await crashes.stop();
     await Promise.all(meshes.map((each) => each.stop()));
     await removeDevPointer();
     if (!options.keep && options.dataDir === undefined) await rm(dir, { recursive: true, force: true });
@@ -86,14 +90,23 @@ async function runOrgs(orgs: TwoOrgs, dir: string, options: DevOptions, print: (
   process.stdout.write(options.json ? `${JSON.stringify(report)}\n` : renderOrgs(report, commandLine()));
 }
 
-async function runMesh(mesh: DevMesh, dir: string, options: DevOptions, print: (text: string) => void): Promise<void> {
+async function runMesh(
+  mesh: DevMesh,
+  crashes: CrashServer,
+  dir: string,
+  options: DevOptions,
+  print: (text: string) => void,
+): Promise<void> {
   await startAll(mesh, dir, print);
   const eventId = options.sample ? await sendSample(mesh) : undefined;
   const sample = eventId === undefined ? undefined : await followEvent(mesh, eventId);
   const report = await buildDevReport(mesh, dir, eventId);
   const webhook = { url: `${report.aggregator.url}/webhook/github`, secretFile: join(dir, 'webhook-secret') };
-  await writeDevPointer({ sockets: { ...report.sockets }, webhook });
-  process.stdout.write(options.json ? `${JSON.stringify(report)}\n` : renderReport(report, sample, commandLine()));
+  await crashes.start();
+  await writeDevPointer({ sockets: { ...report.sockets }, webhook, crashSocket: crashes.socket });
+  process.stdout.write(
+    options.json ? `${JSON.stringify(report)}\n` : await renderReport(report, sample, commandLine()),
+  );
 }
 
 /** Reports each node that ends unexpectedly. The others keep running, as in any mesh. */
@@ -102,9 +115,9 @@ async function watchExits(meshes: readonly DevMesh[], stopRequested: Promise<str
   void stopRequested.then(() => {
     isStopping = true;
   });
-  const nodes = meshes.flatMap((mesh) => mesh.nodes.map(({ name }) => ({ name, child: mesh.child(name) })));
-  const exits = nodes.map(async ({ name, child }) => {
-    const exitStatus = await child?.exited;
+  const nodes = meshes.flatMap((mesh) => mesh.nodes.map(({ name }) => ({ name, mesh })));
+  const exits = nodes.map(async ({ name, mesh }) => {
+    const exitStatus = await mesh.waitForExit(name);
     if (isStopping) return;
     process.stderr.write(`node ${name} exited (${exitStatus}); the other nodes keep running. Press Ctrl-C to stop.\n`);
   });
@@ -137,7 +150,7 @@ function isUnderNpm(): boolean {
 }
 
 function commandLine(): string {
-  return isUnderNpm() ? 'npm run -s mindmesh --' : 'mindmesh';
+  return findCommandLine(process.env, currentLauncher());
 }
 
 function printProgress(text: string): void {

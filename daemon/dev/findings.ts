@@ -2,17 +2,24 @@ import { truncate } from '../../lib/truncate.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { SEVERITIES } from '../../protocols/events/event-constants.ts';
 import type { Finding } from '../../protocols/work/result.ts';
+import type { SampleFile } from '../sample/sample-change.ts';
 
 /** As many as fit on a screen with the URLs. */
-const MAX_FINDINGS = 10;
+const MAX_FINDINGS = 8;
 
 /** Returns lines that show what the generals found in the sample, and how to find more. */
-export function formatFindings({ tasks, settled, reviewedFor = [] }: ExplainView): string[] {
+export function formatFindings(
+  { tasks, settled, reviewedFor = [] }: ExplainView,
+  files: readonly SampleFile[],
+): string[] {
   const [earlier] = reviewedFor;
   if (earlier !== undefined)
     return [`The sample was already reviewed in an earlier run with this data directory: ${earlier.eventId}`];
   const results = tasks.flatMap(({ result }) => result ?? []);
-  const rows = formatRows(results.flatMap(({ answer }) => answer.findings));
+  const rows = formatRows(
+    results.flatMap(({ answer }) => answer.findings),
+    files,
+  );
   const unfinished = results.find(({ incomplete }) => incomplete !== undefined);
   if (unfinished !== undefined) {
     const why = unfinished.incomplete?.problem ?? unfinished.degraded ?? unfinished.incomplete?.cause ?? '';
@@ -26,18 +33,31 @@ export function formatFindings({ tasks, settled, reviewedFor = [] }: ExplainView
   ];
 }
 
-/** Several generals report the same finding, which is listed once. */
-function formatRows(findings: readonly Finding[]): string[] {
+/** Several generals report the same finding, which is listed once, above its line of code. */
+function formatRows(findings: readonly Finding[], files: readonly SampleFile[]): string[] {
   const cells = findings
     .toSorted((a, b) => SEVERITIES.indexOf(b.severity) - SEVERITIES.indexOf(a.severity) || comparePlaces(a, b))
-    .map((each) => ({ severity: each.severity, place: formatPlace(each), title: toOneLine(each.title) }));
+    .map((each) => ({
+      severity: each.severity,
+      place: formatPlace(each),
+      title: toOneLine(each.title),
+      code: findCode(each, files),
+    }));
   const distinct = cells.filter(
     ({ place, title }, i) => cells.findIndex((each) => each.place === place && each.title === title) === i,
   );
   const shown = distinct.slice(0, MAX_FINDINGS);
   const width = Math.max(0, ...shown.map(({ place }) => place.length));
-  const rows = shown.map(({ severity, place, title }) => `  ${severity.padEnd(8)}  ${place.padEnd(width)}  ${title}`);
+  const rows = shown.flatMap(({ severity, place, title, code }) => [
+    `  ${severity.padEnd(8)}  ${place.padEnd(width)}  ${title}`,
+    ...(code ? [`${' '.repeat(12)}> ${code}`] : []),
+  ]);
   return distinct.length > shown.length ? [...rows, `  and ${distinct.length - shown.length} more`] : rows;
+}
+
+function findCode({ where, line = 0 }: Finding, files: readonly SampleFile[]): string | undefined {
+  const file = files.find(({ path }) => path === where);
+  return file?.head.split('\n')[line - 1]?.trim();
 }
 
 function comparePlaces(a: Finding, b: Finding): number {

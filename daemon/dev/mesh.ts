@@ -36,12 +36,14 @@ export class DevMesh {
   readonly secret: string;
   readonly #options: DevMeshOptions;
   readonly #children = new Map<string, Child>();
+  readonly #exits = new Map<string, PromiseWithResolvers<number | string>>();
 
   private constructor(options: DevMeshOptions, nodes: readonly PlannedNode[], token: string, secret: string) {
     this.#options = options;
     this.nodes = nodes;
     this.token = token;
     this.secret = secret;
+    for (const { name } of nodes) this.#exits.set(name, Promise.withResolvers());
   }
 
   /** Creates keys, secrets and configuration files and picks ports, but starts nothing. */
@@ -78,10 +80,25 @@ export class DevMesh {
       env: { ...this.#options.env, ...dashboard, ...env },
     });
     this.#children.set(name, child);
-    void child.exited.then(() => {
-      if (this.#children.get(name) === child) this.#children.delete(name);
+    void child.exited.then((exitStatus) => {
+      if (this.#children.get(name) !== child) return;
+      this.#children.delete(name);
+      this.#exits.get(name)?.resolve(exitStatus);
     });
     return child;
+  }
+
+  /** Ends a node with SIGKILL, and resolves when its process has ended. */
+  async kill(name: string): Promise<void> {
+    const child = this.#children.get(name);
+    this.#children.delete(name);
+    child?.signal('SIGKILL');
+    await child?.exited;
+  }
+
+  /** Resolves with the exit code or signal when a node first ends other than by `kill`. */
+  async waitForExit(name: string): Promise<number | string | undefined> {
+    return this.#exits.get(name)?.promise;
   }
 
   startAll(): void {

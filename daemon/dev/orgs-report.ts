@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { buildDevReport, type DevReport } from './report.ts';
+import { buildDevReport, type DevReport, TO_DEMO } from './report.ts';
 import { type OrgsDemoResult, POLICY_FILE_NAME, type TwoOrgs } from './two-orgs.ts';
 
 /** Printed by `--orgs 2 --json` on one line: the first organisation as without `--orgs`, and what the other did. */
@@ -40,12 +40,12 @@ export function renderOrgs({ policies, shown, dir, dashboard }: OrgsReport, comm
   return [
     ...lines,
     'globex reviewed a pull request for acme. To see it from each side:',
-    `  ${command} explain ${answered.event}`,
+    `  ${command} explain ${answered.event} ${TO_DEMO}`,
     `  ${command} explain ${answered.atGlobex} --node globex-orchestrator`,
     'To see who signed each part of the review:',
-    `  ${command} audit verify ${answered.event}`,
+    `  ${command} audit verify ${answered.event} ${TO_DEMO}`,
     `globex rejected a second event: ${refused.reason}`,
-    `  ${command} explain ${refused.event}`,
+    `  ${command} explain ${refused.event} ${TO_DEMO}`,
     'Press Ctrl-C to stop.',
     '',
   ].join('\n');

@@ -38,6 +38,12 @@ export const DEV_NODES: readonly DevNode[] = [
   ]),
 ];
 
+/** The nodes of `mindmesh dev`. Tests and benchmarks also run `DEV_NODES` on releases, which reject `node.demo`. */
+export const DEMO_NODES: readonly DevNode[] = DEV_NODES.map((node) => ({
+  ...node,
+  overrides: { node: { demo: true } },
+}));
+
 /**
  * Two small organisations. The first has no security general. Names differ, so that `--node` finds each node.
  */

@@ -1,7 +1,12 @@
 import { join } from 'node:path';
+import { joinShellWords } from '../../lib/shell-words.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
+import { loadSampleFiles } from '../sample/sample-change.ts';
 import { formatFindings } from './findings.ts';
 import type { DevMesh } from './mesh.ts';
+
+/** Without it, a command prefers the node that is configured in its directory or environment. */
+export const TO_DEMO = '--node orchestrator';
 
 /** Printed by `--json` on one line when the mesh is ready, for scripts. */
 export interface DevReport {
@@ -43,7 +48,11 @@ async function getDashboardLinks(mesh: DevMesh): Promise<DevReport['dashboard']>
 }
 
 /** Renders the human-readable report. @param command how to invoke the CLI from here */
-export function renderReport(report: DevReport, sample: ExplainView | undefined, command: string): string {
+export async function renderReport(
+  report: DevReport,
+  sample: ExplainView | undefined,
+  command: string,
+): Promise<string> {
   const rows: [string, string][] = [
     ['dashboard', report.dashboard.link],
     ['webhooks', `${report.aggregator.url}/webhook/github`],
@@ -57,21 +66,25 @@ export function renderReport(report: DevReport, sample: ExplainView | undefined,
   const width = Math.max(...rows.map(([label]) => label.length));
   const lines = rows.map(([label, value]) => `  ${label.padEnd(width)}  ${value}`);
   return [
-    `\n${Object.keys(report.pids).length} nodes are up.`,
+    `\n${Object.keys(report.pids).length} nodes are up. This is a demo: it requires no account, and writes to no repository.`,
     ...lines,
+    ...(sample === undefined ? [] : await formatSample(sample, command)),
     '',
-    ...formatSample(sample, command),
+    'Try these in a second terminal, to see the nodes, the routes, and tasks that survive a killed node:',
+    `  ${command} peers ${TO_DEMO}`,
+    `  ${command} routes ${TO_DEMO}`,
+    `  ${command} dev crash`,
+    'Press Ctrl-C to stop.',
     '',
   ].join('\n');
 }
 
-function formatSample(sample: ExplainView | undefined, command: string): string[] {
-  if (sample === undefined) return [`Try: ${command} status`, 'Press Ctrl-C to stop.'];
+async function formatSample(sample: ExplainView, command: string): Promise<string[]> {
   const done = sample.tasks.filter(({ state }) => state === 'done').length;
   return [
+    '',
     `A sample pull request was sent to ${sample.tasks.length} generals; ${done} have answered.`,
-    ...formatFindings(sample),
-    `Try: ${command} explain ${sample.eventId}`,
-    'Press Ctrl-C to stop.',
+    ...formatFindings(sample, await loadSampleFiles()),
+    `Details: ${command} explain ${joinShellWords([sample.subject])} ${TO_DEMO}`,
   ];
 }

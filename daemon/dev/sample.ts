@@ -17,8 +17,8 @@ const POLL_MS = 50;
 type Payload = Readonly<Record<string, unknown>>;
 
 /** Opens the pull request whose diff and files the generals can read without a network. */
-export async function sendSample(mesh: DevMesh): Promise<EventId> {
-  const { repository, number, title, body, state, author, association, base, head, url } = SAMPLE_PULL;
+export async function sendSample(mesh: DevMesh, sample = SAMPLE_PULL): Promise<EventId> {
+  const { repository, number, title, body, state, author, association, base, head, url } = sample;
   const changes = (await loadSampleFiles()).flatMap(({ change }) => change ?? []);
   const repo = { full_name: repository, default_branch: base.ref, private: false };
   const user = { login: author, type: 'User' };
@@ -60,11 +60,18 @@ export async function sendPullRequestEvent(mesh: DevMesh, payload: Payload): Pro
   return buildEventId('github', delivery);
 }
 
+export interface FollowOptions {
+  readonly timeoutMs?: number;
+  /** Ends the wait before the event is settled. Is called with each explanation. */
+  readonly until?: (view: ExplainView) => boolean;
+  readonly signal?: AbortSignal;
+}
+
 /** Polls the event's explanation until it is settled; on timeout, returns what is known so far. */
 export async function followEvent(
   mesh: DevMesh,
   eventId: EventId,
-  timeoutMs = ANSWER_TIMEOUT_MS,
+  { timeoutMs = ANSWER_TIMEOUT_MS, until, signal }: FollowOptions = {},
 ): Promise<ExplainView | undefined> {
   const deadline = performance.now() + timeoutMs;
   for (;;) {
@@ -72,7 +79,7 @@ export async function followEvent(
       .client('orchestrator')
       .explain(eventId)
       .catch(() => undefined);
-    if (view?.settled !== undefined || performance.now() > deadline) return view;
-    await delay(POLL_MS);
+    if ((view && until?.(view)) || view?.settled !== undefined || performance.now() > deadline) return view;
+    await delay(POLL_MS, undefined, { signal });
   }
 }

@@ -42,7 +42,7 @@ async function prepareOrg(
 ): Promise<{ readonly mesh: DevMesh; readonly key: string }> {
   const dir = join(common.dir, org);
   const overrides = {
-    node: { org },
+    node: { org, demo: true },
     org: { policyFile: join(dir, POLICY_FILE_NAME) },
     border: { host: '127.0.0.1', port: borderPort },
     routing: { defaults: false, unrouted: UNROUTED[org] },
@@ -138,7 +138,7 @@ export async function runTwoOrgsDemo({ acme }: TwoOrgs): Promise<OrgsDemoResult>
 const SETTLE_TIMEOUT_MS = 60_000;
 
 async function waitUntilSettled(mesh: DevMesh, eventId: EventId): Promise<ExplainView> {
-  const view = await followEvent(mesh, eventId, SETTLE_TIMEOUT_MS);
+  const view = await followEvent(mesh, eventId, { timeoutMs: SETTLE_TIMEOUT_MS });
   if (view?.settled === undefined) throw new Error(`event ${eventId} did not finish within ${SETTLE_TIMEOUT_MS} ms`);
   return view;
 }

@@ -4,6 +4,7 @@ import { LLMock } from '@copilotkit/aimock';
 import { formatFindings } from '../../daemon/dev/findings.ts';
 import type { DevNode } from '../../daemon/dev/plan.ts';
 import { followEvent, sendSample } from '../../daemon/dev/sample.ts';
+import { loadSampleFiles } from '../../daemon/sample/sample-change.ts';
 import { testMesh } from './mesh.ts';
 
 const PLANTED = [
@@ -37,8 +38,10 @@ test('e2e / dev / a model gets the planted lines of the sample, and reads its fi
   t.after(end);
   mesh.startAll();
   await mesh.waitUntilReady();
-  const story = await followEvent(mesh, await sendSample(mesh), 60_000);
-  assert.deepEqual(formatFindings(story ?? assert.fail('no event')), ['  high      src/orders.js:6  SQL injection']);
+  const story = await followEvent(mesh, await sendSample(mesh), { timeoutMs: 60_000 });
+  const [finding, code = '', ...more] = formatFindings(story ?? assert.fail('no event'), await loadSampleFiles());
+  assert.deepEqual([finding, ...more], ['  high      src/orders.js:6  SQL injection']);
+  assert.match(code, /^ +> return db\.query/);
   const prompts = model.getRequests().map(({ body }) => JSON.stringify(body));
   for (const line of PLANTED) assert.ok(prompts[0]?.includes(line), line);
   assert.match(prompts.at(-1) ?? '', /Pages of a list are numbered from 1/);

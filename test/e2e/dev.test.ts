@@ -8,19 +8,10 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, describe, it } from 'node:test';
 import { OperatorClient } from '../../daemon/cli/client/client.ts';
-import { formatFindings } from '../../daemon/dev/findings.ts';
+import { isAlive } from '../../daemon/cli/client/dev-pointer.ts';
 import type { DevReport } from '../../daemon/dev/report.ts';
 import { GENERALS } from '../../protocols/generals.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
-
-function isAlive(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch {
-    // ESRCH is the expected answer.
-    return false;
-  }
-}
 
 describe('mindmesh dev --json', () => {
   let dev: ChildProcess;
@@ -62,17 +53,6 @@ describe('mindmesh dev --json', () => {
     assert.ok(slots.includes('code-review-general@prod-us') && slots.includes('code-review-general@dev'));
     const offered = new Set((await client.generals()).map(({ name }) => name));
     assert.deepEqual([...offered].sort(), GENERALS.map(({ name }) => name).sort());
-  });
-
-  it('e2e / dev / without a model, the rules find faults of the sample on their lines', async () => {
-    const story = await new OperatorClient(report.sockets.orchestrator ?? '').explain(report.sampleEventId ?? '');
-    assert.deepEqual(formatFindings(story), [
-      '  high      .github/workflows/test.yml:8  Script injection through the pull request title',
-      '  medium    migrations/0002_search.sql:2  Destructive migration drops the column `coupon`',
-      '  medium    src/payments.js:6             TLS certificate verification is disabled',
-      '  medium    test/orders.test.js:5         Focused test skips all other tests',
-      'These findings are from the fixed rules. To review with a model, set OPENAI_API_KEY or OPENAI_BASE_URL and restart.',
-    ]);
   });
 
   it('e2e / dev / the orchestrator counts generals and distributions under their documented names', async () => {

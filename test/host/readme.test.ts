@@ -56,8 +56,8 @@ describe('README and getting started, in a fresh clone', () => {
 
   const type = (line: string): Answered => typed(line, somebody, clone);
 
-  function typeWell(line: string): string {
-    const { status, stdout, stderr } = type(line);
+  function typeWell(line: string, cwd = clone): string {
+    const { status, stdout, stderr } = typed(line, somebody, cwd);
     assert.equal(status, 0, `${line}\n${stdout}${stderr}`);
     return stdout;
   }
@@ -93,13 +93,14 @@ describe('README and getting started, in a fresh clone', () => {
     assert.equal(typeWell('npm run -s runtime').trim(), wanted, `with ${system} first in PATH`);
   });
 
-  it('host / README / the line after "Try:" explains the route of the sample', async () => {
-    const [, line = ''] = /^Try: (.+)$/m.exec(mesh?.stdout() ?? '') ?? [];
-    assert.ok(line.startsWith(`${MINDMESH} explain github:`), line);
-    const story = await waitFor('the sample to settle', () => settledStory(typeWell(line)));
+  it('host / README / the three commands that the demo prints work in another directory', () => {
+    const lines = mesh?.stdout().match(/(?<=^ {2})npm .*/gm) ?? [];
+    const [peers = '', routes = '', crash = '', ...more] = lines.map((line) => typeWell(line, dir));
+    assert.match(peers, /^reviewers\b/m);
+    assert.match(routes, /pull-request-opened/);
     const [, transcript = ''] = transcripts;
-    assert.match(transcript, /decided/);
-    assert.deepEqual(missingLines(transcript, story), []);
+    assert.match(transcript, /SIGKILL/);
+    assert.deepEqual([missingLines(transcript, crash), more], [[], []]);
   });
 
   it('host / README / status, and a signed payload', async () => {

@@ -10,8 +10,14 @@ const DevPointerSchema = z.object({
   sockets: z.record(z.string(), z.string()),
   /** For `emit`. */
   webhook: z.object({ url: z.string(), secretFile: z.string() }).optional(),
+  /** For `dev crash`. Absent with two organisations. */
+  crashSocket: z.string().optional(),
 });
 export type DevPointer = z.infer<typeof DevPointerSchema>;
+
+/** One JSON line from `crashSocket`. The last one has `hasSurvived`. */
+export const CrashLineSchema = z.object({ text: z.string(), hasSurvived: z.boolean().optional() });
+export type CrashLine = z.infer<typeof CrashLineSchema>;
 
 type Env = Readonly<Record<string, string | undefined>>;
 
@@ -37,7 +43,7 @@ async function isOwnedByUser(path: string): Promise<boolean> {
   return process.getuid === undefined || (uid === process.getuid() && (mode & 0o022) === 0);
 }
 
-function isAlive(pid: number): boolean {
+export function isAlive(pid: number): boolean {
   try {
     return process.kill(pid, 0);
   } catch {

@@ -1,5 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
+import { joinShellWords } from '../../../../lib/shell-words.ts';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
 import { decodeText } from '../../../../protocols/settings/text.ts';
 import { resolveArgPath } from '../../../config/paths.ts';
@@ -40,9 +41,7 @@ export class Questions {
 
   /** The answers that were typed so far, as arguments for a shell. Never a secret. */
   get typedArguments(): string {
-    return this.#typed
-      .map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))
-      .join(' ');
+    return joinShellWords(this.#typed);
   }
 
   /** @throws MeshError `usage` if an answer is needed and nobody can be asked */

@@ -55,6 +55,13 @@ export const NODE_COMMANDS: CommandTable = [
     load: () => import('./dev.ts'),
   },
   {
+    name: 'dev crash',
+    summary: 'Kill a node of the running demo, and watch its tasks finish',
+    about:
+      'Opens a sample pull request whose diff loads slowly, kills the node that holds most of its tasks with SIGKILL, and restarts that node. Exits with 1 unless the tasks finish. Affects only the nodes of `mindmesh dev`.',
+    load: () => import('./dev-crash.ts'),
+  },
+  {
     name: 'status',
     summary: 'Show node status, and problems across the organisation',
     featured: 'mesh',
