@@ -17,7 +17,8 @@ interface Sample<N extends GaugeName> {
 }
 
 /** Reads a gauge. Called only when metrics are scraped. */
-export type ReadGauge<N extends GaugeName> = () => number | readonly Sample<N>[] | Promise<number>;
+export type ReadGauge<N extends GaugeName> = () => Reading<N> | Promise<Reading<N>>;
+type Reading<N extends GaugeName> = number | readonly Sample<N>[];
 
 /** In seconds: a synced write takes 1 ms on a good disk, a model may take a minute. */
 const DURATION_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60];

@@ -27,6 +27,8 @@ const FEATURE_LEVELS = {
   proofs: 2,
   /** Executes `/mindmesh override`, and passes the check only on evidence. compat: 78c75dc7 does neither. */
   overrides: 3,
+  /** Records its shutdown in its log. compat: 78c75dc7 announces it only in its presence. */
+  goodbyes: 4,
   /** As an orchestrator, lists and tests its routes for other nodes. compat: 78c75dc7 does not. */
   routes: 5,
 } as const;

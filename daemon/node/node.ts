@@ -7,6 +7,7 @@ import { isPrettyFormat } from '../log.ts';
 import { applyNetwork } from '../network/process-wide.ts';
 import { logCapabilities } from './capabilities.ts';
 import { buildCoreSteps, type Core, composeCore, exitOnDiskFailure } from './core.ts';
+import { createGoodbyeStep, createSightingsStep } from './departures.ts';
 import { PollListWatch } from './forges/poll-list.ts';
 import { changePolledRepositories } from './forges/poller.ts';
 import { releaseMemoryWhenIdle, tuneHeap } from './heap.ts';
@@ -63,6 +64,8 @@ export async function composeNode(loaded: LoadedConfig, version: string, commit?
         createDamageWatchStep(core, roles),
         ...(pollList ? [pollList] : []),
         ...surfaces,
+        createSightingsStep(core),
+        createGoodbyeStep(core),
         createStartedStep(core),
       ],
       log,

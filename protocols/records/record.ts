@@ -61,6 +61,11 @@ const CardRecordSchema = z.object({
    * The node's secret for approval codes (`roles/policy/approval-code.ts`). Unlike the card, logs stay within the org.
    */
   codeKey: z.string().optional(),
+  /**
+   * The node is shutting down on purpose (W8). compat: 78c75dc7 would report a new type of record as unreadable, but
+   * takes this for a repeated card.
+   */
+  isGoodbye: z.literal(true).optional(),
 });
 
 export const AlertsStateSchema = z.object({

@@ -16,8 +16,8 @@ export interface ForgetNodeParts extends OperatorActionParts {
 }
 
 /**
- * Ends the waiting for what a node had (W13). A name stands for every node that has had it, because a node that loses
- * its disk returns with a new key. Resolves once the records are on disk.
+ * Ends the waiting for what a node had (W13), and the warning that it is absent. A name stands for every node that has
+ * had it, because a node that loses its disk returns with a new key. Resolves once the records are on disk.
  * @throws MeshError `not-found`, or `not-allowed` for a running node
  */
 export async function forgetNode(
@@ -58,16 +58,20 @@ async function loadNames(members: ReadonlyMap<PeerId, Member>, tables: Tables): 
   return new Map([
     ...(await rangeRows(tables, 'nodes')).map(([peer]) => [PeerIdSchema.parse(peer), peer] as const),
     ...(await rangeRows(tables, 'cards')).map(([, { card }]) => [card.peer, card.name] as const),
+    ...(await rangeRows(tables, 'sightings')).map(([, { card }]) => [card.peer, card.name] as const),
     ...[...members].map(([peer, { presence }]) => [peer, presence.card.name] as const),
   ]);
 }
 
 /** Of a running node, only a model that it no longer has can be forgotten. */
 function findLastPosition(origin: PeerId, member: Member | undefined, tables: Tables): Position | undefined {
-  const { model, forgotten } = getRow(tables, 'nodes', origin) ?? {};
-  if (member?.live) return member.presence.card.models?.length === 0 ? model : undefined;
-  const boot = member && { origin, epoch: member.presence.epoch, seq: 0 };
-  const known = [model, forgotten, boot, getRow(tables, 'cards', origin)].filter((each) => each !== undefined);
+  const { model, forgotten, goodbye } = getRow(tables, 'nodes', origin) ?? {};
+  // A node counts as live for some seconds after its shutdown.
+  const hasLeft = goodbye !== undefined && goodbye.epoch === member?.presence.epoch && !member.connected;
+  if (member?.live && !hasLeft) return member.presence.card.models?.length === 0 ? model : undefined;
+  const epoch = (member?.presence ?? getRow(tables, 'sightings', origin))?.epoch;
+  const boot = epoch && { origin, epoch, seq: 0 };
+  const known = [model, forgotten, goodbye, boot, getRow(tables, 'cards', origin)].filter((each) => each !== undefined);
   const last = known.sort(comparePositions).at(-1);
   return last && { origin, epoch: last.epoch, seq: last.seq };
 }

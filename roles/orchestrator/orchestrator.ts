@@ -319,7 +319,7 @@ export class Orchestrator {
       if (record.type === 'kept') this.#applyCopy(record);
       const eventId = getRecordEventId(record);
       if (eventId !== undefined && !ended.has(eventId)) this.#flow.applyRecord(eventId, position, record);
-      if (record.type === 'card') this.#clusterView.addCard(record.card, record.at);
+      if (record.type === 'card' && !record.isGoodbye) this.#clusterView.addCard(record.card, record.at);
       if (record.type === 'general-status' || record.type === 'node-forgotten') hasNodeChanged = true;
       // The decision about the event may have waited for this answer.
       if (record.type === 'action' && ANSWER_TYPES.includes(record.actionType))

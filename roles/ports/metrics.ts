@@ -67,7 +67,10 @@ export const METRICS = {
     'projection',
   ),
   // health
-  mindmesh_concerns: gauge('Problems of this node that `mindmesh status` lists, by level.', 'level'),
+  mindmesh_concerns: gauge(
+    'Problems that `mindmesh status` lists for this node, and absent nodes and clusters, by level.',
+    'level',
+  ),
   mindmesh_key_expiry_timestamp_seconds: gauge(
     'When a key of this node expires, by kind: credential, issuer, github or token.',
     'kind',

@@ -8,6 +8,7 @@ import { ROUND_BYTES } from '../../daemon/store/damage/scrubber.ts';
 import { SCRUB_INTERVAL_MS } from '../../daemon/store/damage/watch.ts';
 import { MAX_PAGE_ITEMS } from '../../protocols/api/page.ts';
 import { SILENCE_TIMEOUT_MS } from '../../roles/membership/duplicate-detector.ts';
+import { MAX_ABSENT_NODES } from '../../roles/operator/concerns/absent-nodes.ts';
 import { ISSUER_EXPIRY_WARNING_MS, RENEWAL_OVERDUE_MS } from '../../roles/operator/concerns/credential.ts';
 import { KEY_EXPIRY_WARNING_MS } from '../../roles/operator/concerns/keys.ts';
 import { CHECK_INTERVAL_MS, MAX_BYTES } from '../../roles/operator/health/report.ts';
@@ -36,6 +37,7 @@ export const OPERATION_LIMITS: readonly LimitTopic[] = [
         `one in ${duration(REFUSAL_INTERVAL_MS)}`,
         'The others are not logged.',
       ],
+      ['Absent nodes that `status` lists one by one', count(MAX_ABSENT_NODES), 'The others share one warning.'],
       ['Rejected webhooks that `status` names', count(MAX_HOOKS), 'The oldest is omitted.'],
       [
         'Notice before a GitHub token or a named token expires',

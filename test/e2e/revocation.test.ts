@@ -3,6 +3,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { ExplainView } from '../../protocols/api/operator.ts';
+import { isForgotten } from '../../roles/replica/queries/capable-nodes.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { OrgNode } from './org-node.ts';
 
@@ -52,6 +53,7 @@ test('e2e / revocation / a revoked node gets no event and runs no task, also whe
   assert.equal(code, 1, text);
   assert.match(text, /only by some nodes[\s\S]*are not enforced on other:[\s\S]*still knows mesh\.secret/);
   assert.match(await issuer.text('status'), /revocations are not enforced on other/);
+  assert.ok(isForgotten(peer, issuer.core.store.tables), 'no task waits for it');
   assert.deepEqual([isConnected(issuer, gone), isConnected(other, gone)], [false, true]);
 
   await other.stop();

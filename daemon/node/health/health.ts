@@ -1,6 +1,9 @@
+import { checkAbsentNodes } from '../../../roles/operator/concerns/absent-nodes.ts';
+import type { ConcernFacts } from '../../../roles/operator/concerns/concern.ts';
 import { findConcerns, findNodeConcerns } from '../../../roles/operator/concerns/concerns.ts';
 import { mergeOrgHealth, type OrgHealth } from '../../../roles/operator/health/org-health.ts';
 import { HealthReport } from '../../../roles/operator/health/report.ts';
+import { loadKnownNodes } from '../../../roles/replica/queries/known-nodes.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
 import { readExpiryGauge } from './expiries.ts';
 import { collectNodeFacts, collectWorkFacts } from './facts.ts';
@@ -9,8 +12,19 @@ import { digestSharedSettings } from './settings.ts';
 
 /** Returns the concerns of all nodes of the org. */
 export async function loadOrgHealth(parts: HealthParts): Promise<OrgHealth> {
-  const facts = { ...(await collectNodeFacts(parts)), ...(await collectWorkFacts(parts)) };
+  const facts = { ...(await collectMeshFacts(parts)), ...(await collectWorkFacts(parts)) };
   return mergeOrgHealth(facts.self, findConcerns(facts), facts.members, parts.roles.model?.assumedContexts);
+}
+
+/** Adds the nodes that are known from the store. A revoked one counts as forgotten, wherever it was revoked. */
+async function collectMeshFacts(parts: HealthParts): Promise<ConcernFacts> {
+  const facts = await collectNodeFacts(parts);
+  const { store, revoked } = parts.core;
+  const known = await loadKnownNodes(facts.members, store.tables);
+  return {
+    ...facts,
+    known: known.map((node) => (revoked.has(node.card.peer) ? { ...node, isForgotten: true } : node)),
+  };
 }
 
 /** Announces the concerns of this node to the others. */
@@ -30,11 +44,13 @@ export function composeHealth(parts: HealthParts): LifecycleStep {
   });
   late.health = () => report.health;
   metrics.gauge('mindmesh_key_expiry_timestamp_seconds', () => readExpiryGauge(parts));
-  metrics.gauge('mindmesh_concerns', () =>
-    ['error', 'warning'].map((level) => ({
+  metrics.gauge('mindmesh_concerns', async () => {
+    const facts = await collectMeshFacts(parts);
+    const concerns = [...(report.health?.concerns ?? []), ...(facts.revocation ? [] : checkAbsentNodes(facts))];
+    return ['error', 'warning'].map((level) => ({
       labels: { level },
-      value: report.health?.concerns.filter((concern) => concern.level === level).length ?? 0,
-    })),
-  );
+      value: concerns.filter((concern) => concern.level === level).length,
+    }));
+  });
   return { name: 'health', start: () => report.start(), stop: () => report.stop() };
 }

@@ -4,6 +4,7 @@ import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import type { Identity, Runtime } from '../../../roles/ports/runtime.ts';
+import { isForgotten } from '../../../roles/replica/queries/capable-nodes.ts';
 import type { Replica } from '../../../roles/replica/replica.ts';
 import type { Membership } from '../../credentials/membership.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
@@ -24,7 +25,8 @@ const CHECK_INTERVAL_MS = 10_000;
 /**
  * Records every boot, even if there is nothing else to write. Its epoch, which presences carry, then sorts after earlier
  * ones regardless of the clock, and a node that shuts down is remembered (W6). Also records each new credential,
- * because the node's records are authorised by the last one in its log (T2).
+ * because the node's records are authorised by the last one in its log (T2), and the return of a node that was
+ * forgotten while it was only unreachable.
  */
 export function createIntroductionStep({
   replica,
@@ -42,9 +44,10 @@ export function createIntroductionStep({
     if (!isRunning) return;
     cancel();
     replica.refreshWriters();
-    const recording = replica.lacksCredential ? introduce() : Promise.resolve();
+    const recording =
+      replica.lacksCredential || isForgotten(card.peer, replica.tables) ? introduce() : Promise.resolve();
     recording.catch((error: unknown) =>
-      runtime.log.warn({ problem: errorMessage(error) }, 'cannot record the credential; will retry'),
+      runtime.log.warn({ problem: errorMessage(error) }, 'cannot record the card of this node; will retry'),
     );
     cancel = runtime.after(CHECK_INTERVAL_MS, check, 'poll');
   };

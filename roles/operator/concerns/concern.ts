@@ -8,6 +8,7 @@ import type { FailingHook } from '../../ports/ingest.ts';
 import type { DuplicateNode, Member } from '../../ports/mesh/roster.ts';
 import type { RetiringModel } from '../../ports/models/model.ts';
 import type { PartnerState } from '../../ports/orgs/border.ts';
+import type { KnownNode } from '../../replica/queries/known-nodes.ts';
 import type { RetentionHold } from '../../replica/retention/holds.ts';
 import type { PressureFacts } from '../pressure-watch.ts';
 import type { StalledReviews } from '../reviews/review-view.ts';
@@ -54,6 +55,8 @@ export interface ConcernFacts {
   /** Time since this node could first receive messages from peers. */
   readonly uptimeMs: number;
   readonly members: readonly Member[];
+  /** All nodes that this one knows of, including absent ones. Read only on request. */
+  readonly known?: readonly KnownNode[];
   /** The static list of peers. */
   readonly listed: readonly { readonly peer: PeerId; readonly name?: string }[];
   /** DNS names behind which peers are looked up. */

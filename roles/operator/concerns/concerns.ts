@@ -1,6 +1,7 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
 import { borrowedName } from '../../../protocols/orgs/lent-work.ts';
 import { isReservedName } from '../../../protocols/reserved-names.ts';
+import { checkAbsentNodes } from './absent-nodes.ts';
 import { type ConcernCheck, type ConcernFacts, error, sortErrorsFirst, warning } from './concern.ts';
 import { checkCredential } from './credential.ts';
 import {
@@ -22,7 +23,6 @@ import {
   checkUnreadableChecks,
 } from './keys.ts';
 import {
-  checkAbsentPeers,
   checkClockDrift,
   checkDuplicateNodes,
   checkIsolation,
@@ -122,7 +122,7 @@ const NODE_CHECKS: readonly ConcernCheck[] = [
 /** Every node detects these from the roster. They come first, because an absent node explains many others. */
 const ROSTER_CHECKS: readonly ConcernCheck[] = [
   checkShutdown,
-  checkAbsentPeers,
+  checkAbsentNodes,
   checkClockDrift,
   checkMissingAggregator,
   checkMissingOrchestrator,

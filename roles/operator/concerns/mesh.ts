@@ -86,32 +86,6 @@ export function checkUnlistedNodes({ self, unlisted = [] }: ConcernFacts): Conce
     );
 }
 
-export function checkAbsentPeers({ listed, members, now, uptimeMs }: ConcernFacts): Concern[] {
-  if (uptimeMs < STARTUP_GRACE_MS) return [];
-  return listed.flatMap(({ peer, name }) => {
-    const member = members.find((each) => each.peer === peer);
-    const who = member?.presence.card.name ?? name ?? peer;
-    if (member === undefined) {
-      return [
-        warning(
-          'mesh',
-          `no heartbeat from node ${who} since this node started`,
-          'Check that the node is running, that mesh.peers has its address and peer id, and that it lists this node.',
-        ),
-      ];
-    }
-    if (member.live) return [];
-    const seconds = Math.round((now - member.heardAt) / 1_000);
-    return [
-      warning(
-        'mesh',
-        `no heartbeat from node ${who} for ${seconds} s`,
-        'Check that the node is running and reachable. The connection is retried automatically.',
-      ),
-    ];
-  });
-}
-
 export function checkClockDrift({ members, self }: ConcernFacts): Concern[] {
   return members.flatMap(({ peer, live, driftMs, presence }) => {
     const offsetMs = Math.abs(driftMs);

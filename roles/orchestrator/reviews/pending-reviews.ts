@@ -73,7 +73,8 @@ export class PendingReviews {
     if (record.type === 'event' && this.#isRunning && findRerunCommit(record.event))
       this.#track(this.#rerun(record.event, record.at));
     // A node that has started again may have a new key.
-    if (record.type === 'card') this.#expedite(({ origin, at }) => origin === position.origin && at < record.at);
+    if (record.type === 'card' && !record.isGoodbye)
+      this.#expedite(({ origin, at }) => origin === position.origin && at < record.at);
     const isKnownHead = record.type === 'distribution' && record.reviewedFor !== undefined;
     if (isKnownHead && record.kind === 'pr_updated') this.#checkReturnedHead(record.subject);
     if (record.type !== 'done') return;

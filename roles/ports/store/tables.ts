@@ -135,7 +135,7 @@ export const PROJECTION_TABLES = {
   unreadable: 'unreadable',
   /** Peer → its newest card. */
   cards: 'cards',
-  /** Peer → its newest record that shows a model, and how much of its log an operator has forgotten. */
+  /** Peer → its newest record that shows a model, its last goodbye, and how much of its log an operator has forgotten. */
   nodes: 'nodes',
   /** (origin, epoch) → credentials that the log's writer presented, for logs with any. */
   credentials: 'credentials',
@@ -170,6 +170,8 @@ const META_TABLES = {
   versions: 'versions',
   /** (origin, epoch) → why this log is no longer followed (L2). */
   quarantine: 'quarantine',
+  /** Peer → its presence when this node last saw it start, leave or fall silent (W1). */
+  sightings: 'sightings',
 } as const;
 
 export const TABLES = { ...PROJECTION_TABLES, ...SUMMARY_TABLES, ...META_TABLES } as const;

@@ -39,8 +39,8 @@ export const CARDS: Projection = {
 };
 
 function projectCard({ record, position }: EntryOf<'card'>, rows: RowReader): readonly TableOp[] {
-  const { card, at, codeKey } = record;
-  if (card.peer !== position.origin) return [];
+  const { card, at, codeKey, isGoodbye } = record;
+  if (card.peer !== position.origin || isGoodbye) return [];
   const known = rows.get('cards', card.peer);
   const isLatest = known === undefined || comparePositions(position, known) > 0;
   // A node keeps its key for ever, but not every card contains it.
@@ -57,15 +57,18 @@ function projectCredential({ record, position }: EntryOf<'card'>, rows: RowReade
   return row === undefined || row === known ? [] : [put('credentials', key, row)];
 }
 
-/** Which nodes have had a model, and which ones an operator has forgotten. */
+/** Which nodes have had a model, which ones have said goodbye, and which ones an operator has forgotten. */
 export const NODES: Projection = {
   name: 'nodes',
-  version: 1,
+  version: 2,
   tables: ['nodes'],
   // One row for each node. Only an operator ends what it says, not the retention.
   keeps: () => true,
   project: byType({
-    card: ({ record, position }, rows) => (record.card.models?.length ? raiseMark('model', position, rows) : []),
+    card: ({ record: { card, at, isGoodbye }, position }, rows) => {
+      if (isGoodbye) return raiseMark('goodbye', position, rows, { at });
+      return card.models?.length ? raiseMark('model', position, rows) : [];
+    },
     // The card may be below the floor, or of a release that lists no models. Partners and coding agents use other models.
     done: ({ record: { result }, position }, rows) =>
       result.engine === 'model' && result.lentBy === undefined && result.agent === undefined
@@ -75,11 +78,16 @@ export const NODES: Projection = {
   }),
 };
 
-function raiseMark(mark: keyof Row<'nodes'>, { origin, epoch, seq }: Position, rows: RowReader): readonly TableOp[] {
+function raiseMark(
+  mark: keyof Row<'nodes'>,
+  { origin, epoch, seq }: Position,
+  rows: RowReader,
+  time?: { readonly at: number },
+): readonly TableOp[] {
   const known = rows.get('nodes', origin);
   const position = { origin, epoch, seq };
   const isHigher = known?.[mark] === undefined || comparePositions(position, known[mark]) > 0;
-  return isHigher ? [put('nodes', origin, { ...known, [mark]: position })] : [];
+  return isHigher ? [put('nodes', origin, { ...known, [mark]: { ...position, ...time } })] : [];
 }
 
 /** In the year 2128. No clock is merely skewed by that much, and a record dated later could never be overridden. */

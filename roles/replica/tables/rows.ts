@@ -350,7 +350,11 @@ export const ROWS = {
   overrides: z.array(OverrideFieldsSchema.extend({ ...positionFields, at })),
   unreadable: z.object({ problem: z.string() }),
   cards: z.object({ ...positionFields, at, card: NodeCardSchema, codeKey: z.string().optional() }),
-  nodes: z.object({ model: z.object(positionFields).optional(), forgotten: z.object(positionFields).optional() }),
+  nodes: z.object({
+    model: z.object(positionFields).optional(),
+    forgotten: z.object(positionFields).optional(),
+    goodbye: z.object({ ...positionFields, at }).optional(),
+  }),
   credentials: z.object({
     origin: PeerIdSchema,
     epoch: EpochSchema,
@@ -369,6 +373,7 @@ export const ROWS = {
   positions: z.record(z.string(), count),
   versions: z.string(),
   quarantine: z.object({ at, length: count, ours: z.string(), theirs: z.string(), from: z.string() }),
+  sightings: z.object({ card: NodeCardSchema, epoch: EpochSchema, at, state: z.enum(['live', 'left', 'silent']) }),
 } as const satisfies Record<TableName, z.ZodType>;
 
 export type Row<T extends TableName> = z.infer<(typeof ROWS)[T]>;

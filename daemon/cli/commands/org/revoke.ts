@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { PeerView } from '../../../../protocols/api/operator.ts';
-import { hasCode, MeshError } from '../../../../protocols/errors.ts';
+import { errorMessage, hasCode, MeshError } from '../../../../protocols/errors.ts';
 import { loadRevocationSigner, revoke } from '../../../credentials/org-folder.ts';
 import { CredentialRecord, RECORD_FILE } from '../../../credentials/record.ts';
 import { getList, isOn } from '../../args.ts';
@@ -9,10 +9,11 @@ import { OperatorClient } from '../../client/client.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
+import { resolveActor } from '../requests.ts';
 import { loadOrgContext } from './location.ts';
 import { revokedRendering } from './org-view.ts';
 import { buildRevocationNotes } from './revocation-notes.ts';
-import { resolveTarget } from './revocation-targets.ts';
+import { type RevocationTarget, resolveTarget } from './revocation-targets.ts';
 
 /** A node polls for new lists every 5 s. */
 const APPLY_TIMEOUT_S = 30;
@@ -39,11 +40,29 @@ export const run: CommandHandler = async (args, terminal) => {
   const hasSecret = settings.mesh.secret !== undefined;
   const keys = 'keys' in signer ? signer.keys : [signer.key.key];
   const notes = buildRevocationNotes({ targets, isChanged, isApplied, nodes, hasSecret, missing, keys });
+  if (isApplied) notes.push(...(await forgetNodes(targets, resolveActor(args, terminal), settings.node.socket)));
   const { seq, peers, credentials, issuers } = claims;
   const view = { org, seq, file, peers, credentials, issuers, changed: isChanged, applied: isApplied, missing, notes };
   await print(view, revokedRendering, args, terminal);
   return missing.length === 0 ? EXIT.ok : EXIT.failed;
 };
+
+/** A revoked node never returns, so no task may wait for it (W13). Returns a note for each that cannot be forgotten. */
+async function forgetNodes(
+  targets: readonly RevocationTarget[],
+  actor: { readonly by?: string },
+  socket: string,
+): Promise<string[]> {
+  const notes: string[] = [];
+  for (const { kind, node } of targets) {
+    if (kind !== 'node' || node === undefined) continue;
+    await new OperatorClient(socket).forgetNode({ node: node.peer, ...actor }).catch((error: unknown) => {
+      const fix = `Run \`mindmesh peers forget ${node.peer}\` on an orchestrator.`;
+      notes.push(`Tasks may still wait for ${node.name}: ${errorMessage(error)}. ${fix}`);
+    });
+  }
+  return notes;
+}
 
 /** Returns the nodes that the configured node knows; undefined if it does not respond or belongs to another org. */
 async function fetchOrgNodes(org: string, socket: string): Promise<readonly PeerView[] | undefined> {

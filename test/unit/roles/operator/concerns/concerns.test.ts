@@ -6,8 +6,10 @@ import { buildEventId } from '../../../../../protocols/ids.ts';
 import type { ConcernFacts } from '../../../../../roles/operator/concerns/concern.ts';
 import { findConcerns } from '../../../../../roles/operator/concerns/concerns.ts';
 import { listLocallyRouted } from '../../../../../roles/operator/concerns/work.ts';
+import { loadKnownNodes } from '../../../../../roles/replica/queries/known-nodes.ts';
 import { cardOf, peerNamed } from '../../../../fakes/cards.ts';
 import { memberOf } from '../../../../fakes/members.ts';
+import { MemoryDisk } from '../../../../fakes/memory-disk.ts';
 
 const MINUTE = 60_000;
 const orchestrator = memberOf('boss', { roles: ['orchestrator'] });
@@ -264,7 +266,7 @@ const cases: readonly Case[] = [
       members: [orchestrator, memberOf('gen', { offers: ['security-general'] }, { live: false, heardAt: 4 * MINUTE })],
     },
     expected: [
-      ['warning', 'mesh', /no heartbeat.* gen for 60 s/],
+      ['warning', 'mesh', /no heartbeat.* gen since 2023/],
       ['warning', 'work', /runs: security-general$/],
     ],
   },
@@ -450,8 +452,9 @@ const cases: readonly Case[] = [
 ];
 
 for (const { id, facts, expected } of cases) {
-  test(`operator / concerns / ${id}: ${expected.length === 0 ? 'nothing' : expected.map(([level, about]) => `${level} of ${about}`).join(', ')}`, () => {
-    const found = findConcerns({ ...HEALTHY, ...facts });
+  test(`operator / concerns / ${id}: ${expected.length === 0 ? 'nothing' : expected.map(([level, about]) => `${level} of ${about}`).join(', ')}`, async () => {
+    const known = await loadKnownNodes(facts.members ?? HEALTHY.members, new MemoryDisk());
+    const found = findConcerns({ ...HEALTHY, known, ...facts });
     assert.deepEqual(
       found.map(({ level, about }) => [level, about]),
       expected.map(([level, about]) => [level, about]),

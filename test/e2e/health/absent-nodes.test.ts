@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { waitFor } from '../../support/wait-for.ts';
+import { ONE_OF_EACH } from '../mesh.ts';
+import { startOrg } from './org.ts';
+
+const MINUTE_MS = 60_000;
+
+function worker(name: string, cluster = 'test') {
+  return { name, role: 'general', cluster, region: 'test', generals: ['security-general'], preferredPort: 0 } as const;
+}
+
+test('e2e / health / a crashed node and a lost cluster are problems until they return or are forgotten', async (t) => {
+  const nodes = [...ONE_OF_EACH, worker('crashing'), worker('leaving'), worker('far', 'eu')];
+  const { mesh, stop, mindmesh, end } = await startOrg({ nodes });
+  t.after(end);
+  const expectOn = (node: string, ...patterns: RegExp[]) =>
+    waitFor(
+      `${node} to report ${patterns.join(' and ') || 'nothing'}`,
+      async () => {
+        const problems = (await mesh.status(node)).concerns.map(({ problem }) => problem);
+        assert.equal(problems.length, patterns.length, problems.join('\n'));
+        return patterns.every((pattern, i) => pattern.test(problems[i] ?? ''));
+      },
+      MINUTE_MS,
+    );
+  const kill = async (name: string) => {
+    mesh.child(name)?.signal('SIGKILL');
+    await mesh.child(name)?.exited;
+  };
+  const CRASHED = /^no heartbeat from node crashing since .* UTC$/;
+  const LOST = /^cluster eu has no running node: node far shut down at /;
+  await expectOn('orchestrator');
+
+  // The aggregator misses all of it.
+  await stop('aggregator');
+  await Promise.all([kill('crashing'), stop('leaving'), stop('far')]);
+  mesh.start('aggregator');
+  await expectOn('orchestrator', LOST, CRASHED);
+  await expectOn('aggregator', LOST, /^no heartbeat from node crashing since this node started$/);
+  const check = await mindmesh('orchestrator', 'status', '--check');
+  assert.equal(check.code, 1);
+  assert.match(check.stdout, /^2 problems need attention:\n.*`mindmesh peers forget crashing`/s);
+  const headers = { authorization: `Bearer ${mesh.token}` };
+  const metrics = await (await fetch(`${mesh.url('orchestrator')}/metrics`, { headers })).text();
+  assert.match(metrics, /^mindmesh_concerns\{level="warning"\} 2$/m);
+
+  await stop('orchestrator');
+  mesh.start('orchestrator');
+  await expectOn('orchestrator', LOST, CRASHED);
+
+  assert.match((await mindmesh('orchestrator', 'peers', 'forget', 'far')).stdout, /^Forgot far \(12D3/);
+  assert.notEqual((await mindmesh('orchestrator', 'peers', 'forget', 'general')).code, 0);
+  await expectOn('aggregator', /node crashing/);
+  mesh.start('crashing');
+  await expectOn('aggregator');
+  await expectOn('orchestrator');
+});
