@@ -13,6 +13,7 @@ import { IncompleteSchema, ResultSchema } from '../work/result.ts';
 import { JudgementSchema } from '../work/verdicts.ts';
 import { AskedTreeSchema } from './ask.ts';
 import type { Endpoints } from './endpoint.ts';
+import { OfflineHolderSchema } from './offline-holder.ts';
 import { pageFields } from './page.ts';
 import { ReviewViewSchema } from './review-view.ts';
 import { RunLineSchema } from './run.ts';
@@ -385,6 +386,7 @@ const TaskViewSchema = z.object({
    * failing. Retried at `until`.
    */
   waitsFor: z.object({ service: z.string().optional(), until: z.int() }).optional(),
+  offline: OfflineHolderSchema.optional(),
   /** Awaits a person's approval: in another org, or here for the text with this hash. */
   awaits: z
     .object({ org: z.string().optional(), subject: z.string().optional(), textHash: z.string().optional() })

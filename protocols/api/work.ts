@@ -3,6 +3,7 @@ import { KindSchema } from '../events/event.ts';
 import { EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
 import { RUN_KINDS, RunIdSchema } from '../work/run.ts';
 import type { Endpoints } from './endpoint.ts';
+import { OfflineHolderSchema } from './offline-holder.ts';
 import { RouteTestViewSchema } from './operator.ts';
 import { pageFields } from './page.ts';
 import { ReviewViewSchema } from './review-view.ts';
@@ -42,6 +43,7 @@ const TaskLineSchema = z.object({
   attempts: z.int(),
   /** The reason for the state: the last failure, or what the task waits for. */
   note: z.string().optional(),
+  offline: OfflineHolderSchema.optional(),
   /** When a postponed task or a pending review is retried. */
   nextAttemptAt: z.int().optional(),
   /** What an operator can do about a review. */

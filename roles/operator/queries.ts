@@ -1,4 +1,5 @@
 import type { Distributions, MindosStatus } from '../../protocols/api/mindos.ts';
+import type { OfflineHolder } from '../../protocols/api/offline-holder.ts';
 import type { EventLine, ExplainView, GeneralView, PeerView, TaskView } from '../../protocols/api/operator.ts';
 import type { Page, PageQuery } from '../../protocols/api/page.ts';
 import type { RunLine } from '../../protocols/api/run.ts';
@@ -28,6 +29,7 @@ import { paginate } from './paging.ts';
 import { buildPeerViews } from './peer-views.ts';
 import { isUnfinished, loadReviewView } from './reviews/review-view.ts';
 import { describeRuns, type RunInspector } from './runs/run-lines.ts';
+import { findOfflineHolder } from './work/offline-holder.ts';
 
 export interface QueriesOptions {
   readonly self: PeerId;
@@ -125,6 +127,7 @@ export class Queries {
       runs,
       circuitsOf,
       describeWait: this.describeWait,
+      findOfflineHolder: this.findOfflineHolder,
       awaited,
       trees: await loadAskedTrees(history, this.#parts),
       contextFull: await loadContextFull(history, this.#parts.tables),
@@ -212,6 +215,11 @@ export class Queries {
     if (roster.members().some(({ peer, live }) => live && fit.some((each) => each.peer === peer))) return undefined;
     const names = fit.flatMap(({ peer }) => (isForgotten(peer, tables) ? [] : [this.nameOf(peer)]));
     return describeAwaitedNodes(names, candidates);
+  };
+
+  readonly findOfflineHolder = (task: Task): OfflineHolder | undefined => {
+    const holder = findOfflineHolder(task, this.#parts);
+    return holder && { nodeName: this.nameOf(holder.peer), leaseEndsAt: holder.leaseEndsAt };
   };
 
   /** Returns the names of all nodes that ever wrote here, including absent ones. */

@@ -4,6 +4,7 @@ import type { RunLine } from '../../../protocols/api/run.ts';
 import { describeOtherNodes, formatNeeds } from '../../../protocols/display/capability-text.ts';
 import { describeContextFull } from '../../../protocols/display/context-text.ts';
 import { describeEffect } from '../../../protocols/display/effect-text.ts';
+import { describeOfflineHolder } from '../../../protocols/display/offline-text.ts';
 import { formatUsd } from '../../../protocols/work/cost.ts';
 import { formatCause, formatUnreadFiles, toDisplayState } from '../../../protocols/work/incomplete.ts';
 import type { Answer, Finding, LentBy, Result } from '../../../protocols/work/result.ts';
@@ -36,6 +37,7 @@ export function renderTask(task: TaskView, names: Names, display: Display): stri
     ...(task.supersededBy === undefined ? [] : [`superseded by the newer event ${sanitize(task.supersededBy)}`]),
     ...(task.dead === undefined ? [] : [`${display.paint.red('dead letter')}: ${sanitize(task.dead)}`]),
     ...approvalLines(task, display.paint),
+    ...offlineLines(task, display),
     ...outlookLines(task, display),
     ...contextLines(task, display),
     ...(task.result === undefined ? [] : resultLines(task.result, display)),
@@ -86,6 +88,12 @@ function approvalLines({ awaits }: TaskView, { yellow }: Paint): string[] {
   const whom = org === undefined ? 'an approval' : `approval by ${org}`;
   const how = org === undefined ? `: \`mindmesh approvals approve ${subject} ${textHash.slice(0, 12)}\`` : '';
   return [`${yellow('waiting')} for ${sanitize(`${whom}${how}`)}`];
+}
+
+function offlineLines({ offline }: TaskView, display: Display): string[] {
+  if (offline === undefined) return [];
+  const text = sanitize(describeOfflineHolder(offline, display.now));
+  return wrapHanging(`${display.paint.yellow('note')} `, text, textWidth(display));
 }
 
 function contextLines({ contextFull }: TaskView, display: Display): string[] {

@@ -30,6 +30,7 @@ export interface ExplainFacts {
   readonly circuitsOf?: (general: string) => readonly (CircuitStatus | undefined)[];
   /** Says which nodes a task waits for, if all that can do it are down. */
   readonly describeWait?: (task: Task) => string | undefined;
+  readonly findOfflineHolder?: (task: Task) => TaskView['offline'];
   /** Tasks that wait for a person. */
   readonly awaited?: ReadonlyMap<SlotId, NonNullable<TaskView['awaits']>>;
   /** Tasks that have asked other generals. */
@@ -154,6 +155,7 @@ function toTaskView(task: Task, facts: ExplainFacts): TaskView {
     fix,
     putOffUntil: postponedUntil,
     waitsFor: waits,
+    offline: facts.findOfflineHolder?.(task),
     ...(done && { result: done.result, doneAt: done.at, doneBy: done.by }),
     ...(superseded && { supersededBy: superseded.by }),
     ...(dead && { dead: dead.dropped ? `${dead.reason} (dropped)` : dead.reason }),

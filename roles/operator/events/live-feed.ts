@@ -38,6 +38,7 @@ export class LiveFeed {
   /** The latest messages, oldest first. */
   #buffer: LiveMessage[] = [];
   #count = 0;
+  #offlineNodes = '';
   readonly #changed = new Set<LiveList>();
   #unsubscribe: (() => void) | undefined;
   #cancelLinger: (() => void) | undefined;
@@ -46,7 +47,7 @@ export class LiveFeed {
     this.#options = { bufferSize, batchMs, lingerMs };
     this.#parts = parts;
     parts.journal.onCommit((entries) => this.#onCommit(entries));
-    parts.roster.onChange(() => this.#markChanged(['peers', 'generals']));
+    parts.roster.onChange(() => this.#onRosterChange());
   }
 
   /**
@@ -79,6 +80,7 @@ export class LiveFeed {
     this.#cancelLinger?.();
     this.#cancelLinger = undefined;
     if (this.#unsubscribe !== undefined) return;
+    this.#offlineNodes = this.#listOfflineNodes();
     const { onEvent, onConversation } = this.#parts;
     const subscriptions = [
       onEvent((event) => this.#emit({ type: 'event', event })),
@@ -101,6 +103,21 @@ export class LiveFeed {
   #onCommit(entries: readonly CommittedRecord[]): void {
     if (this.#unsubscribe === undefined) return;
     for (const { decoded } of entries) if (decoded.ok) this.#markChanged(LISTS_BY_RECORD_TYPE[decoded.record.type]);
+  }
+
+  /** Tasks show whether their node is offline. Most changes of the roster are only changes of load. */
+  #onRosterChange(): void {
+    if (this.#unsubscribe === undefined) return;
+    const before = this.#offlineNodes;
+    this.#offlineNodes = this.#listOfflineNodes();
+    this.#markChanged(before === this.#offlineNodes ? ['peers', 'generals'] : ['peers', 'generals', 'tasks']);
+  }
+
+  #listOfflineNodes(): string {
+    return this.#parts.roster
+      .members()
+      .flatMap(({ peer, live }) => (live ? [] : [peer]))
+      .join();
   }
 
   #markChanged(lists: readonly LiveList[]): void {

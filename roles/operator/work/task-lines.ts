@@ -3,11 +3,19 @@ import type { PeerId } from '../../../protocols/ids.ts';
 import { type EventHistory, findLastFailure, getRetryTime, type Task } from '../../replica/tables/event-history.ts';
 
 /** Returns one line for each slot of an event, then one for each general that no node offers. */
-export function buildTaskLines(history: EventHistory, describeWait?: (task: Task) => string | undefined): TaskLine[] {
+export function buildTaskLines(
+  history: EventHistory,
+  describeWait?: (task: Task) => string | undefined,
+  findOfflineHolder?: (task: Task) => TaskLine['offline'],
+): TaskLine[] {
   const { event, distribution, receivedAt = 0 } = history;
   if (event === undefined || distribution === undefined) return [];
   const eventFields = { eventId: history.eventId, kind: event.kind, subject: event.subject };
-  const tasks = history.tasks.map((task) => toTaskLine(task, eventFields, distribution.at, describeWait?.(task)));
+  const tasks = history.tasks.map((task) => {
+    const line = toTaskLine(task, eventFields, distribution.at, describeWait?.(task));
+    const offline = findOfflineHolder?.(task);
+    return offline ? { ...line, offline, note: line.note ?? `${offline.nodeName} is offline` } : line;
+  });
   const waiting = distribution.waiting.map(({ general, cluster, reason, priority }) => ({
     ...eventFields,
     slot: cluster === undefined ? general : `${general}@${cluster}`,

@@ -16,6 +16,7 @@ export interface TaskListParts {
   readonly tables: Tables;
   /** Says which nodes a task waits for, if all that can do it are down. */
   readonly describeWait?: (task: Task) => string | undefined;
+  readonly findOfflineHolder?: (task: Task) => TaskLine['offline'];
 }
 
 export type TasksFilter = TasksQuery & { readonly limit: number };
@@ -43,7 +44,7 @@ export function listTasksAndReviews(
 
 function iterateTasks(filter: TasksFilter, after: string, parts: TaskListParts, maxEvents?: number) {
   const toLines = (history: EventHistory) =>
-    buildTaskLines(history, parts.describeWait).filter((line) => isWanted(line, filter));
+    buildTaskLines(history, parts.describeWait, parts.findOfflineHolder).filter((line) => isWanted(line, filter));
   return iterateOpenEventLines(toLines, after, parts, maxEvents);
 }
 

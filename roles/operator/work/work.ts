@@ -25,9 +25,10 @@ export interface WorkParts {
 export function createWorkApi({ queries, routing, ...logs }: WorkParts): Handlers<typeof WORK_ENDPOINTS> {
   const letters = new DeadLetters({ ...logs, findEvent: (id) => queries.findEvent(id) });
   const retries = { ...logs, letters, mayWriteEvents: routing.mayWriteEvents };
+  const { describeWait, findOfflineHolder } = queries;
   return {
     tasks: async (filter) =>
-      mapPage(await listTasksAndReviews(filter, { ...logs, describeWait: queries.describeWait }), queries.withNodeName),
+      mapPage(await listTasksAndReviews(filter, { ...logs, describeWait, findOfflineHolder }), queries.withNodeName),
     deadLetters: (filter) => letters.list(filter),
     locks: ({ repository }) => loadLocks(repository, logs.tables),
     retry: ({ id, slot }) =>

@@ -1,8 +1,10 @@
 import type { TaskLine } from '../../../../protocols/api/work.ts';
+import { describeOfflineHolder } from '../../../../protocols/display/offline-text.ts';
 import { formatAge, formatTimestamp, shortPeer } from '../../output/humanize.ts';
-import type { Rendering } from '../../output/rendering.ts';
+import type { Display, Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import { type Column, renderTable } from '../../output/table.ts';
+import { renderParagraph } from '../../output/wrap.ts';
 import { formatDelay } from '../../views/review-state.ts';
 
 const NEXT_ATTEMPT: Column<TaskLine> = {
@@ -39,9 +41,18 @@ export const tasksRendering: Rendering<readonly TaskLine[]> = {
   table: (tasks, display) => {
     const hasTimes = tasks.some(({ nextAttemptAt }) => nextAttemptAt !== undefined);
     const columns = COLUMNS.filter((column) => hasTimes || column !== NEXT_ATTEMPT);
-    return renderTable(tasks, columns, display) + renderFixes(tasks);
+    return renderTable(tasks, columns, display) + renderOfflineNodes(tasks, display) + renderFixes(tasks);
   },
 };
+
+/** Below the table, because a narrow window truncates the notes. */
+function renderOfflineNodes(tasks: readonly TaskLine[], display: Display): string {
+  const holders = new Map(tasks.flatMap(({ offline }) => (offline ? [[offline.nodeName, offline] as const] : [])));
+  const lines = [...holders.values()].map((holder) =>
+    renderParagraph(`${sanitize(describeOfflineHolder(holder, display.now, 'its work'))}.`, display, { hanging: 2 }),
+  );
+  return lines.length === 0 ? '' : `\n${lines.join('')}`;
+}
 
 function renderFixes(tasks: readonly TaskLine[]): string {
   const fixes = [...new Set(tasks.flatMap(({ fix }) => fix ?? []))];

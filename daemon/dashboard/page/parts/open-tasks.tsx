@@ -3,6 +3,7 @@ import { buildHref } from '../router.ts';
 import { useQuery } from '../use-query.ts';
 import { count } from './format.ts';
 import { LongList } from './long-list.tsx';
+import { OfflineNote } from './offline-note.tsx';
 import { Empty, QueryResult } from './query-result.tsx';
 import { State } from './state.tsx';
 import { Text } from './text.tsx';
@@ -30,7 +31,7 @@ export function OpenTasks({ general, peer }: { readonly general?: string; readon
   );
 }
 
-function renderTaskRow({ eventId, slot, subject, state, since, nodeName, note, nextAttemptAt }: TaskLine) {
+function renderTaskRow({ eventId, slot, subject, state, since, nodeName, note, offline, nextAttemptAt }: TaskLine) {
   return (
     <a class="row" href={buildHref('events', eventId)}>
       <span class="title">
@@ -38,7 +39,11 @@ function renderTaskRow({ eventId, slot, subject, state, since, nodeName, note, n
       </span>
       <State is={state} />
       <span class="about">
-        <Text>{note ?? (nodeName ? `on ${nodeName}` : 'unassigned')}</Text>
+        {offline ? (
+          <OfflineNote holder={offline} />
+        ) : (
+          <Text>{note ?? (nodeName ? `on ${nodeName}` : 'unassigned')}</Text>
+        )}
         {nextAttemptAt !== undefined && (
           <>
             {' · next attempt '}

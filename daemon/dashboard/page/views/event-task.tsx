@@ -10,6 +10,7 @@ import { Effects } from '../parts/effects.tsx';
 import { Fix } from '../parts/fix.tsx';
 import { count, formatElapsed } from '../parts/format.ts';
 import { Markdown } from '../parts/markdown.tsx';
+import { OfflineNote } from '../parts/offline-note.tsx';
 import { SeverityTag } from '../parts/severity.tsx';
 import { State } from '../parts/state.tsx';
 import { Table } from '../parts/table.tsx';
@@ -54,6 +55,11 @@ export function EventTask({ eventId, task, names }: EventTaskProps) {
         {run && (
           <li>
             Coding agent <a href={buildHref('runs', run.run)}>{run.run}</a> <State is={run.phase} />
+          </li>
+        )}
+        {task.offline && (
+          <li>
+            <OfflineNote holder={task.offline} />
           </li>
         )}
         {waitsFor && <li>Waiting for {waitsFor.service ?? 'its general to recover'}</li>}

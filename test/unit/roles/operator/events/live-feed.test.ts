@@ -4,6 +4,8 @@ import type { LiveMessage } from '../../../../../protocols/api/live.ts';
 import type { EventLine } from '../../../../../protocols/api/operator.ts';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
 import { LiveFeed } from '../../../../../roles/operator/events/live-feed.ts';
+import type { Member } from '../../../../../roles/ports/mesh/roster.ts';
+import { memberOf } from '../../../../fakes/members.ts';
 import { acceptedRecord, cardRecord, eventId, eventRecord } from '../../../../fakes/records.ts';
 import { startedNode } from '../../../../fakes/replica-node.ts';
 
@@ -18,7 +20,19 @@ async function feedOf(kept = 4) {
     followers.add(listener);
     return () => followers.delete(listener);
   };
-  const roster = { members: () => [], onChange: () => undefined };
+  let members: readonly Member[] = [];
+  let onRosterChange = () => {};
+  const roster = {
+    members: () => members,
+    onChange: (listener: () => void) => {
+      onRosterChange = listener;
+    },
+  };
+  const setMembers = async (...all: Member[]) => {
+    members = all;
+    onRosterChange();
+    await runtime.advance(GATHER_MS);
+  };
   const parts = { journal: replica, roster, runtime, onEvent, onConversation: () => () => undefined };
   const feed = new LiveFeed({ bufferSize: kept, batchMs: GATHER_MS, lingerMs: LINGER_MS }, parts);
   const tell = (number: number) => {
@@ -28,7 +42,7 @@ async function feedOf(kept = 4) {
     for (const record of records) await replica.append(record);
     await runtime.advance(GATHER_MS);
   };
-  return { feed, tell, write, runtime, followers };
+  return { feed, setMembers, tell, write, runtime, followers };
 }
 
 function read(feed: LiveFeed, after?: string) {
@@ -88,4 +102,16 @@ test('operator / live / nothing is followed without readers, and who returns aft
   await runtime.advance(LINGER_MS);
   assert.equal(followers.size, 0);
   assert.deepEqual(wordsOf(read(feed, heard[0]?.id).heard), ['gap']);
+});
+
+test('operator / live / tasks change when a node goes offline or returns, but not with its load', async () => {
+  const { feed, setMembers } = await feedOf();
+  const { heard } = read(feed);
+  for (const live of [true, false, false, true]) await setMembers(memberOf('worker', {}, { live }));
+  assert.deepEqual(wordsOf(heard), [
+    'peers generals',
+    'peers generals tasks',
+    'peers generals',
+    'peers generals tasks',
+  ]);
 });

@@ -1,0 +1,38 @@
+import type { PeerId } from '../../../protocols/ids.ts';
+import { presenceIntervalMs } from '../../../protocols/presence.ts';
+import { LEASE_MS } from '../../../protocols/work/dispatch.ts';
+import type { Roster } from '../../ports/mesh/roster.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import type { Tables } from '../../ports/store/tables.ts';
+import type { Task } from '../../replica/tables/event-history.ts';
+import { getRow } from '../../replica/tables/rows.ts';
+
+export interface OfflineHolderParts {
+  readonly roster: Pick<Roster, 'members'>;
+  readonly tables: Pick<Tables, 'get'>;
+  readonly runtime: Pick<Runtime, 'wall' | 'monotonic'>;
+}
+
+/** Returns the node that has accepted or runs a task if it is offline, and when its lease ends at the latest (W3). */
+export function findOfflineHolder(
+  task: Task,
+  { roster, tables, runtime }: OfflineHolderParts,
+): { readonly peer: PeerId; readonly leaseEndsAt: number } | undefined {
+  const peer = findHolder(task);
+  if (peer === undefined) return undefined;
+  const members = roster.members();
+  const member = members.find((each) => each.peer === peer);
+  const stored = getRow(tables, 'sightings', peer);
+  // Without a sighting, the node may be running where this one does not hear it.
+  if (member ? member.live : stored === undefined) return undefined;
+  const heardAt = member ? runtime.wall() - (runtime.monotonic() - member.heardAt) : (stored?.at ?? 0);
+  // It may have renewed the lease until its next heartbeat was due.
+  return { peer, leaseEndsAt: Math.round(heardAt + presenceIntervalMs(members.length) + LEASE_MS) };
+}
+
+/** A task stays `running` while it is queued on the node that took it over. */
+function findHolder({ state, accepted, attempts }: Task): PeerId | undefined {
+  if (state !== 'accepted' && state !== 'running') return undefined;
+  const last = attempts.at(-1);
+  return last === undefined || (accepted !== undefined && accepted.at > last.startedAt) ? accepted?.by : last.by;
+}
