@@ -58,7 +58,7 @@ export async function crashNode(mesh: DevMesh, print: (text: string) => void, si
   const survivors = slots.length - pending.size;
   if (survivors === 0) throw new Error(`${name} finished its tasks just before the kill. Run the command again.`);
   return [
-    `${plural(survivors, 'task')} survived the kill, and the review is complete.`,
+    `${plural(survivors, 'task')} survived the kill, and all ${view.tasks.length} are done.`,
     `If a node stays down, its tasks move after ${LEASE_MS / 1_000} s to a node that can do them.`,
   ].join('\n');
 }
