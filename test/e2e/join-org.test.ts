@@ -6,8 +6,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
+import { LLMock } from '@copilotkit/aimock';
 import { pickPort } from '../../daemon/dev/ports.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { ANSWER } from '../fakes/scripted-model.ts';
+import { ACCOUNTS } from '../support/github-lab/accounts.ts';
+import { startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 const call = promisify(execFile);
@@ -18,30 +22,44 @@ async function machine(t: TestContext, env: Readonly<Record<string, string>>) {
   const { command, args } = await releasedDaemon();
   const options = { cwd, env: { PATH: process.env.PATH, XDG_RUNTIME_DIR: cwd, ...env } };
   let node: ChildProcess | undefined;
+  let log = '';
+  const text = async (...words: string[]) => (await call(command, [...args, ...words], options)).stdout;
   t.after(async () => {
     if (node?.exitCode === null && node.kill()) await once(node, 'exit');
     await rm(cwd, { recursive: true, force: true });
   });
   return {
     cwd,
-    mindmesh: async (...words: string[]) =>
-      JSON.parse((await call(command, [...args, ...words, '-o', 'json'], options)).stdout),
+    text,
+    mindmesh: async (...words: string[]) => JSON.parse(await text(...words, '-o', 'json')),
+    log: () => log,
     start: () => {
-      node = spawn(command, [...args, 'run'], { ...options, stdio: 'ignore' });
+      node = spawn(command, [...args, 'run'], options);
+      for (const stream of [node.stdout, node.stderr])
+        stream?.on('data', (chunk) => {
+          log += chunk;
+        });
     },
   };
 }
 
-test('e2e / join / an invite is all that a new node needs to be a member of the mesh', {
+test('e2e / join / an invite makes a node a member, and the mesh shows what that node is missing', {
   timeout: 120_000,
 }, async (t) => {
   const port = await pickPort();
-  const issuer = await machine(t, {});
+  const model = new LLMock({ port: 0, host: '127.0.0.1' });
+  model.on({}, { content: JSON.stringify(ANSWER) });
+  await model.start();
+  const lab = await startGitHubLab({ repositories: [] });
+  const issuer = await machine(t, { GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token });
+  t.after(() => Promise.all([model.stop(), lab.stop()]));
   await writeFile(join(issuer.cwd, 'secret'), 'a secret of thirty-two characters', { mode: 0o600 });
   const config = {
-    node: { org: 'acme', name: 'issuer', roles: ['orchestrator'] },
+    node: { org: 'acme', name: 'issuer', cluster: 'eu', roles: ['orchestrator', 'general'] },
     mesh: { host: '127.0.0.1', port: await pickPort(), secret: { file: 'secret' } },
-    http: { host: '127.0.0.1', orchestrator: { port } },
+    http: { host: '127.0.0.1', orchestrator: { port }, general: { port: 0 } },
+    model: { baseUrl: `${model.url}/v1` },
+    github: { baseUrl: lab.url },
   };
   await writeFile(join(issuer.cwd, 'mindmesh.yaml'), JSON.stringify(config));
   await issuer.mindmesh('org', 'init', 'acme');
@@ -52,6 +70,10 @@ test('e2e / join / an invite is all that a new node needs to be a member of the 
   const newcomer = await machine(t, { ...env, MINDMESH_MESH_HOST: '127.0.0.1', SERVER_HOST: '127.0.0.1' });
   const joined = await waitFor('the issuer', () => newcomer.mindmesh('join', invite), 60_000);
   assert.deepEqual([joined.org, joined.cluster, joined.roles], ['acme', 'eu', ['general']]);
+  // As a Pod does at each start.
+  const repeated = await newcomer.text('join', invite);
+  assert.match(repeated, /missing a credential for the forge: this node gets no reviews.*\n {2}fix: Set github\.token/);
+  assert.match(repeated, /missing a model: this node gets no reviews.*\n {2}fix: Set model\.apiKey/);
   newcomer.start();
   const member = await waitFor(
     'the new member',
@@ -65,7 +87,20 @@ test('e2e / join / an invite is all that a new node needs to be a member of the 
   assert.deepEqual([member.org, member.cluster], ['acme', 'eu']);
   const { concerns } = await newcomer.mindmesh('status');
   assert.deepEqual(
-    concerns.filter(({ about }: { about: string }) => about === 'org'),
+    concerns.filter(({ about }: { about: string }) => about === 'org' || about === 'ingest'),
     [],
   );
+  await waitFor('its start-up log', () => /missing a model: this node gets no reviews/.test(newcomer.log()));
+  assert.doesNotMatch(newcomer.log(), /webhook secret/);
+
+  for (const command of ['peers', 'generals']) {
+    const output = await issuer.text(command);
+    assert.match(output, /\nissuer +yes +github:read +no +none\n/);
+    assert.match(output, /\nnewcomer +no +none +no +none\n/);
+    assert.match(output, /\nnewcomer gets no reviews, .* because it is missing a credential for the forge\.\n/);
+  }
+  const { eventId } = await issuer.mindmesh('ask', 'Ready?');
+  const explained = await issuer.text('explain', eventId);
+  assert.match(explained, /\n {2}newcomer +no +none +no +none\n/);
+  assert.match(explained, /\n {2}no +newcomer +eu +0 +missing a model\n.*accepted and started by issuer\n/s);
 });

@@ -231,10 +231,13 @@ describe('the dashboard', () => {
     await view.press('Disable', general);
     await view.confirm('Disable');
     await general.getByText('inactive').waitFor();
+    await view.page.getByText('gets no tasks for metrics-general, because it is inactive').waitFor();
     await view.press('Enable', general);
     await general.getByText('active', { exact: true }).waitFor();
     const [, act] = (await client().audit({ general: 'people' })).slice(-2);
     assert.deepEqual([act?.action, act?.subject], ['set-general-status', 'metrics-general@test']);
+    await view.page.locator('.tile', { hasText: 'general' }).first().click();
+    await view.page.getByText('github:write').waitFor();
 
     await rm(join(agents, 'story-agent'));
     await view.show('Work');
