@@ -38,7 +38,7 @@ const SOURCE_FIX = 'Set ingest.github.secrets, the secrets of another source, or
 function renderGenerals({ capabilities, work }: NodeAssessment, display: Display): string {
   const heading =
     work.length === 0
-      ? 'With its current configuration, this node is not fully equipped for any task:'
+      ? 'With its current configuration, this node cannot do any task fully:'
       : `With its current configuration, this node can take ${formatWork(work, 'and')}:`;
   return (
     renderParagraph(heading, display) + renderFacts(Object.entries(formatCapabilities(capabilities, true)), display)
