@@ -16,6 +16,17 @@ export function wrap(text: string, width: number): string[] {
   return wrapAnsi(text.replaceAll(/ {2,}/g, ' '), width).split('\n').filter(Boolean);
 }
 
+/** Like `wrap`, for values such as JSON: also breaks after `,` and `|`, and keeps repeated spaces within a line. */
+export function wrapValue(text: string, width: number): string[] {
+  const lines: string[] = [];
+  for (const piece of text.split(/(?<=[ ,|])(?! )/)) {
+    const longer = `${lines.at(-1)}${piece}`;
+    if (lines.length > 0 && stringWidth(longer.trimEnd()) <= width) lines[lines.length - 1] = longer;
+    else lines.push(piece);
+  }
+  return lines.map((line) => line.trimEnd());
+}
+
 /** Wraps a text after a mark, which may be coloured, with a hanging indent. */
 export function wrapHanging(mark: string, text: string, width: number, indent = stringWidth(mark)): string[] {
   return wrap(text, Math.max(30, width - indent)).map((line, i) => (i === 0 ? mark : ' '.repeat(indent)) + line);

@@ -18,7 +18,12 @@ export function renderWaiting(waiting: ExplainView['waiting'], { paint }: Displa
           (org) =>
             `  fix: run \`mindmesh status\` to see why ${sanitize(org)} is not connected. If it is connected, share ${sanitize(name)} in your orgs.yaml, and ask ${sanitize(org)} to accept it in theirs.`,
         ),
-        `  ${absentOrgs.length > 0 ? 'or, if the route has self in its orgs' : 'fix'}: start the general ${sanitize(where)} (\`mindmesh run --role general --general ${sanitize(general)}\`) or, if it is disabled, enable it on the dashboard; the task is then dispatched automatically.`,
+        [
+          `  ${absentOrgs.length > 0 ? 'or, if the route has self in its orgs' : 'fix'}: start the general ${sanitize(where)}:`,
+          `\`mindmesh run --role general --general ${sanitize(general)}\``,
+          'If it is disabled, enable it on the dashboard instead.',
+          'The task is then dispatched automatically.',
+        ].join('\n       '),
       ];
       return (partner === undefined ? lines : lines.slice(0, -1)).join('\n');
     })

@@ -3,6 +3,7 @@ import type { KeyInfo } from '../../../config/keys.ts';
 import { renderFacts } from '../../output/facts.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { type Column, renderTable } from '../../output/table.ts';
+import { textWidth, wrap, wrapValue } from '../../output/wrap.ts';
 
 const COLUMNS: readonly Column<ConfigRow>[] = [
   { head: 'KEY', cell: ({ key }) => key },
@@ -11,7 +12,7 @@ const COLUMNS: readonly Column<ConfigRow>[] = [
     cell: ({ source }) => source,
     paint: ({ source }, paint) => (source === 'default' ? paint.dim : paint.green),
   },
-  { head: 'VALUE', flexible: true, cell: ({ value }) => formatValue(value) },
+  { head: 'VALUE', flexible: true, long: true, cell: ({ value }) => formatValue(value) },
 ];
 
 export const configRendering: Rendering<readonly ConfigRow[]> = {
@@ -47,16 +48,19 @@ export function buildKeyView(info: KeyInfo, row: ConfigRow | undefined): KeyView
 export const keyRendering: Rendering<KeyView> = {
   names: ({ key }) => [key],
   table: (view, display) => {
+    const width = textWidth(display, '  variable  '.length);
+    const listValueRows = (label: string, value: unknown) =>
+      wrapValue(value === undefined ? '-' : formatValue(value), width).map((line): [string, string] => [label, line]);
     const rows: [string, string][] = [
-      ['value', view.value === undefined ? '-' : formatValue(view.value)],
+      ...listValueRows('value', view.value),
       ['from', view.source],
-      ['default', view.default === undefined ? '-' : formatValue(view.default)],
+      ...listValueRows('default', view.default),
       ['accepts', view.takes],
       ...view.flags.map((flag): [string, string] => ['flag', flag]),
       ...view.variables.map((name): [string, string] => ['variable', name]),
       ['file', `${view.key} in mindmesh.yaml`],
     ];
-    const help = view.help === '' ? '' : `${view.help}\n`;
+    const help = view.help === '' ? '' : `${wrap(view.help, textWidth(display, 0)).join('\n')}\n`;
     return `${display.paint.bold(view.key)}\n${help}\n${renderFacts(rows, display)}`;
   },
 };

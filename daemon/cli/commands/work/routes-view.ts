@@ -4,7 +4,7 @@ import { formatVariantSetup } from '../../../../protocols/display/learning-text.
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import { type Column, renderTable } from '../../output/table.ts';
-import { wrap, wrapHanging } from '../../output/wrap.ts';
+import { wrap, wrapHanging, wrapValue } from '../../output/wrap.ts';
 
 /** Used if the output is not a terminal. */
 const PIPE_WIDTH = 80;
@@ -75,16 +75,10 @@ function listDetails(route: RouteView): Detail[] {
   ];
 }
 
-/** Also breaks the line after the `|` between alternatives. */
 function renderDetail([label, text]: Detail, { paint, width = PIPE_WIDTH }: Display): string[] {
-  const lines: string[] = [];
-  for (const piece of sanitize(text).split(/(?<=[ |])/)) {
-    const longer = `${lines.at(-1)}${piece}`;
-    if (lines.length > 0 && LABEL_WIDTH + longer.trimEnd().length <= width) lines[lines.length - 1] = longer;
-    else lines.push(piece);
-  }
   const mark = `  ${paint.dim(label)}${' '.repeat(LABEL_WIDTH - 2 - label.length)}`;
-  return lines.map((line, i) => `${i === 0 ? mark : ' '.repeat(LABEL_WIDTH)}${line.trimEnd()}`);
+  const lines = wrapValue(sanitize(text), width - LABEL_WIDTH);
+  return lines.map((line, i) => `${i === 0 ? mark : ' '.repeat(LABEL_WIDTH)}${line}`);
 }
 
 function formatTrigger({ name, origin, match, schedule }: RouteView): string {
