@@ -45,13 +45,17 @@ export function renderRouteWarnings(
 
 /** All routes of a list have the same orchestrators and period. */
 function listIntroduction({ orchestrators, matchedSince }: Partial<RouteView> = {}): string[] {
-  const whose =
-    orchestrators && ` of the orchestrator${orchestrators.length > 1 ? 's' : ''} ${orchestrators.join(', ')}`;
   return [
-    `Routes${whose ?? ''}, in the order of evaluation.`,
+    `Routes of ${formatOwners(orchestrators)}, in the order of evaluation.`,
     'Every matching route applies. If several name a general, the first one counts.',
     ...(matchedSince === undefined ? [] : [`MATCHED counts events since ${formatTime(matchedSince, 'UTC')}.`]),
   ];
+}
+
+function formatOwners(orchestrators: readonly string[] | undefined): string {
+  if (orchestrators === undefined) return 'this node';
+  const names = orchestrators.join(', ');
+  return orchestrators.length === 1 ? `the orchestrator ${names}` : `${orchestrators.length} orchestrators (${names})`;
 }
 
 function renderSection(head: string, routes: readonly RouteView[], display: Display): string[] {
