@@ -1,4 +1,4 @@
-import { type GossipSub, gossipsub } from '@libp2p/gossipsub';
+import { type GossipSub, type GossipSubComponents, gossipsub } from '@libp2p/gossipsub';
 import { createTopicScoreParams } from '@libp2p/gossipsub/score';
 import { type Identify, identify } from '@libp2p/identify';
 import type { ConnectionGater, PrivateKey } from '@libp2p/interface';
@@ -11,6 +11,7 @@ import { TOPICS } from '../../protocols/names.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import { coalesceEncrypterWrites } from './coalesce-writes.ts';
 import { ADDRESS_DEADLINE_MS } from './dial.ts';
+import { withParallelStreams } from './gossip/parallel-streams.ts';
 import { createGuardedYamux } from './guarded-yamux.ts';
 import { formatAgentVersion } from './peer-orgs.ts';
 
@@ -50,6 +51,15 @@ export function buildLibp2pOptions(
   options: Libp2pSettingsOptions,
   parts: Libp2pSettingsParts,
 ): Libp2pOptions<MeshServices> {
+  const createGossip = gossipsub({
+    ...GOSSIP_OPTIONS,
+    floodPublish: shouldFlood(options.listed),
+    scoreParams: {
+      ...GOSSIP_OPTIONS.scoreParams,
+      appSpecificScore: (peer) => (parts.isOfOrg(peer) ? 0 : UNPUBLISHED_SCORE),
+      appSpecificWeight: 1,
+    },
+  });
   return {
     start: false,
     privateKey: parts.privateKey,
@@ -80,15 +90,7 @@ export function buildLibp2pOptions(
       // With the default limit of one stream, `mindmesh ping` could make the ping of the keepalive fail, and so close
       // the connection.
       ping: ping({ maxInboundStreams: 8, maxOutboundStreams: 8 }),
-      gossip: gossipsub({
-        ...GOSSIP_OPTIONS,
-        floodPublish: shouldFlood(options.listed),
-        scoreParams: {
-          ...GOSSIP_OPTIONS.scoreParams,
-          appSpecificScore: (peer) => (parts.isOfOrg(peer) ? 0 : UNPUBLISHED_SCORE),
-          appSpecificWeight: 1,
-        },
-      }),
+      gossip: (components: GossipSubComponents) => createGossip(withParallelStreams(components, parts.log)),
     },
   };
 }

@@ -56,6 +56,7 @@ const TABLE = {
       ),
       'e2e/review-command/failures.',
       ...['e2e/exposed.', 'contract/github-poll-quota.', 'contract/forge-diffs.', 'mesh/gossip.', 'mesh/rejoin.'],
+      'e2e/stalled-peers.',
     ],
   },
   host: {

@@ -16,16 +16,21 @@ const RECHECK_DELAY_MS = 200;
 const STREAM_SETUP_MS = 1_000;
 /** A peer without a gossip stream for this long is disconnected, because only a new connection restores it. */
 const RECONNECT_AFTER_MS = 6_000;
+/** Repairs that must have failed as well. Time alone would blame a peer for a pause of this node. */
+const MIN_FAILED_REPAIRS = 2;
 export const BAN_MS = 30 * 60_000;
 
 export interface GossipRepairParts {
-  readonly connections: Connections;
-  readonly admission: Admission;
+  readonly connections: Pick<
+    Connections,
+    'onEvent' | 'peers' | 'all' | 'preferred' | 'ageOf' | 'isIdentified' | 'hangUp'
+  >;
+  readonly admission: Pick<Admission, 'ban'>;
   readonly runtime: Runtime;
   readonly meter: Meter;
   /** Runs identify on the connection, which makes gossipsub consider the peer again. */
   readonly identify: (connection: Connection) => Promise<unknown>;
-  readonly gossip: Gossip;
+  readonly gossip: Pick<Gossip, 'isGossip' | 'isGraylisted'>;
 }
 
 /**
@@ -35,15 +40,15 @@ export interface GossipRepairParts {
  */
 export class GossipRepair {
   readonly #parts: GossipRepairParts;
-  /** When each peer was first seen without both streams, in monotonic milliseconds. */
-  readonly #brokenSince = new Map<PeerId, number>();
+  /** When each peer was first seen without both streams, in monotonic milliseconds, and the repairs since then. */
+  readonly #broken = new Map<PeerId, { readonly since: number; readonly repairs: number }>();
   #cancel: (() => void) | undefined;
   #running = false;
 
   constructor(parts: GossipRepairParts) {
     this.#parts = parts;
     parts.connections.onEvent((event) => {
-      if (event.kind !== 'opened') this.#brokenSince.delete(event.peer);
+      if (event.kind !== 'opened') this.#broken.delete(event.peer);
       if (event.kind === 'thinned') parts.runtime.after(RECHECK_DELAY_MS, () => this.#check(event.peer));
     });
   }
@@ -55,7 +60,7 @@ export class GossipRepair {
       if (this.#running) this.start();
     };
     this.#cancel = this.#parts.runtime.after(
-      this.#brokenSince.size > 0 ? BROKEN_CHECK_INTERVAL_MS : CHECK_INTERVAL_MS,
+      this.#broken.size > 0 ? BROKEN_CHECK_INTERVAL_MS : CHECK_INTERVAL_MS,
       checkAll,
       'poll',
     );
@@ -77,7 +82,7 @@ export class GossipRepair {
       connections.hangUp(peer, 'banned');
       return;
     }
-    if (this.#dropDead(peer) && connections.isIdentified(peer)) this.#brokenSince.delete(peer);
+    if (this.#dropDead(peer) && connections.isIdentified(peer)) this.#broken.delete(peer);
     else this.#restore(peer, connection);
   }
 
@@ -97,12 +102,13 @@ export class GossipRepair {
   #restore(peer: PeerId, connection: Connection): void {
     const { connections, runtime, meter, identify } = this.#parts;
     const now = runtime.monotonic();
-    const since = this.#brokenSince.get(peer) ?? now;
-    this.#brokenSince.set(peer, since);
-    const isOverdue = now - since >= (connections.isIdentified(peer) ? RECONNECT_AFTER_MS : IDENTIFY_TIMEOUT_MS);
+    const { since, repairs } = this.#broken.get(peer) ?? { since: now, repairs: 0 };
+    this.#broken.set(peer, { since, repairs: repairs + 1 });
+    const limitMs = connections.isIdentified(peer) ? RECONNECT_AFTER_MS : IDENTIFY_TIMEOUT_MS;
+    const isOverdue = now - since >= limitMs && repairs >= MIN_FAILED_REPAIRS;
     meter.count('mindmesh_gossip_repairs_total', { action: isOverdue ? 'hang-up' : 'identify' });
     if (isOverdue) {
-      this.#brokenSince.delete(peer);
+      this.#broken.delete(peer);
       runtime.log.warn({ peer }, 'gossip cannot be restored, disconnecting; will reconnect when needed');
       connections.hangUp(peer, 'gossip cannot be restored');
       return;
