@@ -9,6 +9,11 @@ export const MAX_HANDSHAKES = 2;
 const MAX_RETRIES = 1;
 /** A dial whose TCP connection is not open by then costs nothing, and must not delay those of reachable peers. */
 const CONNECT_GRACE_MS = 100;
+/**
+ * A first dial frees its slot after this time in the handshake: the kernel of a stalled peer still accepts connections.
+ * A retry keeps its slot, so that a host that is too busy for the first dials gets no more.
+ */
+export const HANDSHAKE_GRACE_MS = 1_000;
 
 /** Calls `onConnect` when the TCP connection is open and the handshake starts. Must not reject. */
 type Dial = (onConnect: () => void) => Promise<void>;
@@ -53,13 +58,15 @@ export class DialQueue {
       this.#active.delete(dial);
       this.#startNext();
     };
-    const cancelGrace = this.#runtime.after(CONNECT_GRACE_MS, release);
+    let cancelGrace = this.#runtime.after(CONNECT_GRACE_MS, release);
     let hasEnded = false;
     this.#active.add(dial);
     await dial(() => {
       cancelGrace();
       // libp2p may still report progress of a dial that was aborted.
-      if (!hasEnded) this.#active.add(dial);
+      if (hasEnded) return;
+      this.#active.add(dial);
+      if (!this.#retries.has(dial)) cancelGrace = this.#runtime.after(HANDSHAKE_GRACE_MS, release);
     });
     hasEnded = true;
     cancelGrace();

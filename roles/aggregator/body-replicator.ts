@@ -1,6 +1,7 @@
+import { KeyedMutex } from '../../lib/keyed-mutex.ts';
 import type { BlobName } from '../../protocols/blob.ts';
 import { errorMessage } from '../../protocols/errors.ts';
-import type { EventId } from '../../protocols/ids.ts';
+import type { EventId, PeerId } from '../../protocols/ids.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Blobs } from '../ports/store/blobs.ts';
 import type { Journal } from '../ports/store/journal.ts';
@@ -17,19 +18,19 @@ const RETRY_DELAYS_MS = [1_000, 4_000, 15_000, 30_000, 60_000, 60_000];
 /** Replicates the bodies of truncated events from other aggregators: this one may be about to replace them. */
 export class BodyReplicator {
   readonly #parts: BodyReplicatorParts;
-  /** Sequential, because a new node receives many at once. */
-  #queue = Promise.resolve();
+  /** Sequential, because a new node receives many at once, but for each origin, so that a stalled one delays no other. */
+  readonly #queues = new KeyedMutex();
   #pending = 0;
 
   constructor(parts: BodyReplicatorParts) {
     this.#parts = parts;
     parts.journal.onCommit((entries) => {
-      for (const { decoded, own } of entries) {
+      for (const { decoded, own, position } of entries) {
         if (own || !decoded.ok || decoded.record.type !== 'event') continue;
         const { id, dataref } = decoded.record.event;
         if (dataref === undefined) continue;
         this.#pending++;
-        this.#enqueue(dataref, id, 0);
+        this.#enqueue(position.origin, dataref, id, 0);
       }
     });
   }
@@ -39,14 +40,15 @@ export class BodyReplicator {
     return this.#pending;
   }
 
-  #enqueue(blob: BlobName, eventId: EventId, failures: number): void {
+  #enqueue(origin: PeerId, blob: BlobName, eventId: EventId, failures: number): void {
     const { blobs, runtime } = this.#parts;
-    this.#queue = this.#queue.then(async () => {
+    void this.#queues.run(origin, async () => {
       try {
         await blobs.get(blob, eventId);
       } catch (error) {
         const delayMs = RETRY_DELAYS_MS[failures];
-        if (delayMs !== undefined) return void runtime.after(delayMs, () => this.#enqueue(blob, eventId, failures + 1));
+        const retry = () => this.#enqueue(origin, blob, eventId, failures + 1);
+        if (delayMs !== undefined) return void runtime.after(delayMs, retry);
         // It can still be fetched on demand.
         runtime.log.warn(
           { eventId, blob, problem: errorMessage(error) },

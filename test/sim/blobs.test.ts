@@ -4,7 +4,7 @@ import { BLOB_PART_BYTES, MAX_BLOB_BYTES } from '../../protocols/blob.ts';
 import { computeBlobName } from '../../protocols/blob-name.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
 import { encodeFrame } from '../../protocols/wire/frames.ts';
-import { BlobSync } from '../../roles/replica/sync/blob-sync.ts';
+import { BLOB_PATIENCE_MS, BlobSync } from '../../roles/replica/sync/blob-sync.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import { FakeNetwork } from '../fakes/fake-mesh.ts';
 import { type ManualRuntime, manualRuntime, settled } from '../fakes/manual-runtime.ts';
@@ -107,14 +107,36 @@ describe('sim / blobs', () => {
     });
   }
 
-  test('a peer that sends nothing is abandoned after half a minute', async () => {
+  test('a peer that sends nothing delays the next one by a second, and its link is closed', async () => {
     const { network, nodes } = meshOf('a', 'b', 'c');
     const [a, , c] = nodes;
     lies(network, 'b', []);
     await c.blobs.keep(BODY, EVENT);
-    const pulled = a.blobs.get(NAME, EVENT);
+    void a.blobs.get(NAME, EVENT);
     await settled();
-    await a.runtime.advance(30_000);
-    assert.equal((await pulled).length, BODY.length);
+    await a.runtime.advance(BLOB_PATIENCE_MS);
+    assert.equal((await a.store.get(NAME))?.length, BODY.length);
+    assert.equal(network.links(peerNamed('a')), 0);
+    assert.deepEqual(a.runtime.lines, []);
+  });
+
+  test('a peer that sends nothing is abandoned after half a minute', async () => {
+    const { network, nodes } = meshOf('a', 'b', 'c');
+    lies(network, 'b', []);
+    const refused = assert.rejects(nodes[0].blobs.get(NAME, EVENT), { code: 'blob-missing' });
+    await settled();
+    await nodes[0].runtime.advance(30_000);
+    await refused;
+  });
+
+  test('a node that wrote about the event is asked before a stalled peer', async () => {
+    const { network, nodes } = meshOf('a', 'b', 'c');
+    lies(network, 'b', []);
+    await nodes[2].blobs.keep(BODY, EVENT);
+    const store = new MemoryBlobs();
+    const mesh = network.mesh(peerNamed('a'));
+    void new BlobSync({ store, mesh, runtime: manualRuntime(), writersOf: () => [peerNamed('c')] }).get(NAME, EVENT);
+    await settled();
+    assert.equal((await store.get(NAME))?.length, BODY.length);
   });
 });

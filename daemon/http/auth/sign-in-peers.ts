@@ -100,11 +100,17 @@ export class SignInPeers {
       throw new MeshError('overloaded', { reason: 'too many sign-ins are in progress' });
     }
     this.#lookups++;
-    const replies = await Promise.allSettled(
-      this.#listOthers().map((member) => this.#ask(member, { type: 'redeem', ...request })),
-    );
-    this.#lookups--;
-    return replies.flatMap((reply) => (reply.status === 'fulfilled' ? reply.value : []))[0];
+    const { promise, resolve } = Promise.withResolvers<BrowserToken | undefined>();
+    // Only one node has the token, so its response does not wait for those of the others.
+    const requests = this.#listOthers().map(async (member) => {
+      const [token] = await this.#ask(member, { type: 'redeem', ...request });
+      if (token !== undefined) resolve(token);
+    });
+    void Promise.allSettled(requests).then(() => {
+      this.#lookups--;
+      resolve(undefined);
+    });
+    return promise;
   }
 
   /** No timer runs while all live peers are up to date. */

@@ -1,3 +1,5 @@
+import { type Attempt, findFirst } from '../../../lib/find-first.ts';
+import { abortable } from '../../../lib/timeout.ts';
 import { type BlobKind, type BlobName, MAX_BLOB_BYTES, splitBlob } from '../../../protocols/blob.ts';
 import { computeBlobName } from '../../../protocols/blob-name.ts';
 import { asMeshError, errorMessage, MeshError } from '../../../protocols/errors.ts';
@@ -25,6 +27,8 @@ type BlobOwner = Pick<BlobMetadata, 'eventId' | 'kind'>;
 
 /** Timeout for the transfer of one blob from one peer. */
 const TRANSFER_TIMEOUT_MS = 30_000;
+/** When a peer has sent nothing for this long, the next one is asked as well. */
+export const BLOB_PATIENCE_MS = 1_000;
 
 /** Stores blobs, fetches missing ones from other nodes of the org when they are needed, and serves its own (L2). */
 export class BlobSync implements Blobs {
@@ -56,32 +60,43 @@ export class BlobSync implements Blobs {
   }
 
   async #pull(name: BlobName, owner: BlobOwner): Promise<Uint8Array> {
-    const { mesh, runtime, writersOf } = this.#parts;
-    for (const peer of new Set([...mesh.connected(), ...(writersOf?.(owner.eventId) ?? [])])) {
-      try {
-        const body = await this.#pullFrom(peer, name);
-        if (body === undefined) continue;
-        await this.#store(name, body, owner);
-        return body;
-      } catch (error) {
-        const { code } = asMeshError(error);
-        if (code === 'disk-full' || code === 'store-write-failed') throw error;
+    const { runtime } = this.#parts;
+    const body = await findFirst(runtime, BLOB_PATIENCE_MS, this.#listSources(owner.eventId), (peer, attempt) =>
+      this.#pullFrom(peer, name, attempt).catch((error: unknown) => {
+        if (attempt.signal.aborted) return undefined;
         runtime.log.warn(
-          { peer, blob: name, code, problem: errorMessage(error) },
+          { peer, blob: name, code: asMeshError(error).code, problem: errorMessage(error) },
           'cannot fetch a blob; trying the remaining peers',
         );
-      }
-    }
-    throw new MeshError('blob-missing', { blob: name });
+        return undefined;
+      }),
+    );
+    if (body === undefined) throw new MeshError('blob-missing', { blob: name });
+    await this.#store(name, body, owner);
+    return body;
   }
 
-  async #pullFrom(peer: PeerId, name: BlobName): Promise<Uint8Array | undefined> {
+  /** Writers are the most likely to have the blob, but a connected peer is cheaper to ask than a distant one. */
+  #listSources(eventId: EventId): readonly PeerId[] {
+    const connected = this.#parts.mesh.connected();
+    const writers = this.#parts.writersOf?.(eventId) ?? [];
+    return [...new Set([...writers.filter((peer) => connected.includes(peer)), ...connected, ...writers])];
+  }
+
+  async #pullFrom(peer: PeerId, name: BlobName, { signal, onProgress }: Attempt): Promise<Uint8Array | undefined> {
     const reader = new BlobReader(name, peer);
-    const link = await this.#parts.mesh.open(PROTOCOLS.blob, peer, reader);
+    const link = await this.#parts.mesh.open(PROTOCOLS.blob, peer, {
+      frame: (bytes) => {
+        onProgress();
+        reader.frame(bytes);
+      },
+      closed: () => reader.closed(),
+    });
     const cancel = this.#parts.runtime.after(TRANSFER_TIMEOUT_MS, () => link.close('transfer timed out'));
     try {
+      signal.throwIfAborted();
       await link.send(encodeWant(name));
-      return await reader.body;
+      return await abortable(reader.body, signal);
     } finally {
       cancel();
       link.close('transfer finished');

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DialQueue, MAX_HANDSHAKES } from '../../../../daemon/mesh/dial-queue.ts';
+import { DialQueue, HANDSHAKE_GRACE_MS, MAX_HANDSHAKES } from '../../../../daemon/mesh/dial-queue.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
 
 /** Queues ten dials, which run until the test ends them. */
-function setUp({ connects = true, seed = 1 } = {}) {
+function setUp({ connects = true, seed = 1, isRetry = false } = {}) {
   const runtime = manualRuntime({ seed });
   const queue = new DialQueue(runtime);
   const started: { readonly id: number; readonly connect: () => void; readonly end: () => void }[] = [];
@@ -15,6 +15,7 @@ function setUp({ connects = true, seed = 1 } = {}) {
           started.push({ id, connect, end });
           if (connects) connect();
         }),
+      isRetry,
     ),
   );
   return { runtime, started, cancels };
@@ -22,11 +23,19 @@ function setUp({ connects = true, seed = 1 } = {}) {
 
 test('mesh / dial queue / starts the next handshake only when one has ended', async () => {
   const { runtime, started } = setUp();
-  await runtime.advance(60_000);
+  await runtime.advance(HANDSHAKE_GRACE_MS - 1);
   assert.equal(started.length, MAX_HANDSHAKES);
   started[0]?.end();
-  await runtime.advance(60_000);
+  await runtime.advance(0);
   assert.equal(started.length, MAX_HANDSHAKES + 1);
+});
+
+test('mesh / dial queue / stalled handshakes free their slots, unless they are retries', async () => {
+  const [first, retries] = [setUp(), setUp({ isRetry: true })];
+  await first.runtime.advance(HANDSHAKE_GRACE_MS);
+  assert.equal(first.started.length, 2 * MAX_HANDSHAKES);
+  await retries.runtime.advance(60_000);
+  assert.equal(retries.started.length, 1);
 });
 
 test('mesh / dial queue / addresses that do not respond do not block other dials', async () => {
@@ -43,7 +52,7 @@ test('mesh / dial queue / a dial that connects late counts again, unless it has 
     if (hasEnded) for (const { end } of late) end();
     await runtime.advance(0);
     for (const { connect } of late) connect();
-    await runtime.advance(1_000);
+    await runtime.advance(HANDSHAKE_GRACE_MS - 1);
     assert.equal(started.length, hasEnded ? 10 : 2 * MAX_HANDSHAKES);
   }
 });

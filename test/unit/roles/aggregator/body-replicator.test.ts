@@ -4,6 +4,7 @@ import { computeBlobName } from '../../../../protocols/blob-name.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { BodyReplicator } from '../../../../roles/aggregator/body-replicator.ts';
 import type { Journal } from '../../../../roles/ports/store/journal.ts';
+import { peerNamed } from '../../../fakes/cards.ts';
 import { eventRecord } from '../../../fakes/records.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';
 
@@ -30,6 +31,24 @@ test('aggregator / bodies / one whose holder is not connected yet stays pending 
   assert.deepEqual([replicator.pending, asked.length], [1, 2]);
   await runtime.advance(600_000);
   assert.deepEqual([replicator.pending, asked.length], [0, 3]);
+});
+
+test('aggregator / bodies / one of a stalled aggregator does not delay those of another', async () => {
+  const { replica, runtime } = await startedNode('old');
+  const origins = ['stalled', 'healthy'].map(peerNamed);
+  const journal: Pick<Journal, 'onCommit'> = {
+    onCommit: (listener) =>
+      replica.onCommit((entries) => {
+        for (const origin of origins)
+          listener(entries.map((each) => ({ ...each, own: false, position: { ...each.position, origin } })));
+      }),
+  };
+  const responses = [new Promise<Uint8Array>(() => {})];
+  const replicator = new BodyReplicator({ journal, blobs: { get: async () => responses.shift() ?? BODY }, runtime });
+  const record = eventRecord(1);
+  await replica.append({ ...record, event: { ...record.event, dataref: computeBlobName(BODY) } });
+  await runtime.advance(0);
+  assert.equal(replicator.pending, 1);
 });
 
 test('aggregator / bodies / one that nobody has is given up with a warning', async () => {
