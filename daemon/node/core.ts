@@ -183,9 +183,10 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
   const isOfOrg = (peer: PeerId) =>
     roster.members().some((member) => member.peer === peer && member.presence.card.org === card.org);
   const others = () => roster.members().flatMap(({ peer }) => (peer === card.peer ? [] : [peer]));
+  const liveMembers = () => roster.members().flatMap(({ peer, live }) => (live && peer !== card.peer ? [peer] : []));
   const logSync = new LogSync(
     { self: identity.peer },
-    { replica, mesh, runtime, meter: metrics, isOfOrg, members: others },
+    { replica, mesh, runtime, meter: metrics, isOfOrg, members: others, liveMembers },
   );
   roster.onChange(() => logSync.onOrgChanged());
   const writersOf = (eventId: EventId) =>

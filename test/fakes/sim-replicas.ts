@@ -71,7 +71,8 @@ export class SimReplicas {
     });
     while (node === undefined) await this.clock.advance(10);
     const { peer, replica, meter } = node;
-    const sync = new LogSync({ self: peer }, { replica, mesh: this.network.mesh(peer), runtime, meter });
+    const liveMembers = () => this.peers().filter((each) => each !== peer);
+    const sync = new LogSync({ self: peer }, { replica, mesh: this.network.mesh(peer), runtime, meter, liveMembers });
     sync.start();
     const booted = { ...node, sync };
     this.#nodes.set(name, booted);

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../lib/bounded-map.ts';
 import { createThrottler, type Throttler } from '../../../lib/throttle.ts';
 import { type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
 import { TOPICS, WIRE_VERSION } from '../../../protocols/names.ts';
@@ -62,7 +63,9 @@ export class HeadsGossip {
   readonly #self: PeerId;
   readonly #parts: HeadsGossipParts;
   readonly #throttle: Throttler;
-  readonly #changed = new Map<string, LogId>();
+  /** The logs of the next message: our own, and those of other nodes that grew last. */
+  readonly #own = new Map<string, LogId>();
+  readonly #others = new BoundedMap<string, LogId>(MAX_LOGS);
   readonly #active = new Map<PeerId, number>();
   readonly #announced = new Map<string, AnnouncedHead>();
   #bytes = ENVELOPE_BYTES;
@@ -81,13 +84,15 @@ export class HeadsGossip {
     parts.mesh.onGossip(TOPICS.heads, (from, heads) => this.#receive(from, heads));
   }
 
-  /**
-   * Announces growth of our own log. Growth of other logs is only piggybacked, so that n nodes do not repeat each
-   * record n times.
-   */
+  /** Announces the lengths of logs of this node. */
+  announce(logs: readonly LogId[]): void {
+    for (const log of logs) this.#own.set(logKey(log), log);
+    if (!this.#stopped) this.#throttle.request();
+  }
+
+  /** Growth of other nodes' logs is only piggybacked, so that n nodes do not repeat each record n times. */
   onGrowth(logs: readonly LogId[]): void {
-    for (const log of logs) this.#changed.set(logKey(log), log);
-    if (!this.#stopped && logs.some(({ origin }) => origin === this.#self)) this.#throttle.request();
+    for (const log of logs) if (log.origin !== this.#self) this.#others.set(logKey(log), log);
   }
 
   /** Returns the number of logs of which the writer announced more than this node has. */
@@ -102,8 +107,9 @@ export class HeadsGossip {
   }
 
   #publish(): void {
-    const logs = [...this.#changed.values()].slice(-MAX_LOGS);
-    this.#changed.clear();
+    const logs = [...this.#others.values(), ...this.#own.values()].slice(-MAX_LOGS);
+    this.#others.clear();
+    this.#own.clear();
     const { replica } = this.#parts;
     const lengths = logs.map((log): HeadsMessage['logs'][number] => [log.origin, log.epoch, replica.lengthOf(log)]);
     const message: HeadsMessage = { v: WIRE_VERSION, logs: lengths };

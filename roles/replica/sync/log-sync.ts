@@ -17,6 +17,7 @@ import { limitListedLogs } from './frames.ts';
 import { HeadsGossip } from './heads-gossip.ts';
 import { LinkManager, openReceiver } from './link-manager.ts';
 import { PeerProgress } from './peer-progress.ts';
+import { PushWatch } from './push-watch.ts';
 import { LogReceiver } from './receiver.ts';
 import { LogSender } from './sender.ts';
 import { StoredCopies } from './stored-copies.ts';
@@ -36,6 +37,8 @@ export interface LogSyncParts {
   readonly isOfOrg?: (peer: PeerId) => boolean;
   /** Returns the other members that this node has seen. Default: none. */
   readonly members?: () => readonly PeerId[];
+  /** Returns those of them that are live. Default: all. */
+  readonly liveMembers?: () => readonly PeerId[];
 }
 
 export interface LogSyncStats {
@@ -64,6 +67,7 @@ export class LogSync {
   readonly #parts: LogSyncParts;
   readonly #links: LinkManager;
   readonly #gossip: HeadsGossip;
+  readonly #pushWatch: PushWatch;
   readonly #progress: PeerProgress;
   readonly #turn: CatchUpQueue<LogReceiver>;
   readonly #floorWait: FloorWait;
@@ -87,7 +91,7 @@ export class LogSync {
 
   /** Serves the protocol immediately, but reads only after `start`. */
   constructor({ self, without = [] }: LogSyncOptions, parts: LogSyncParts) {
-    const { mesh, replica, runtime, isOfOrg = () => true } = parts;
+    const { mesh, replica, runtime, isOfOrg = () => true, members = () => [], liveMembers = members } = parts;
     this.#self = self;
     this.#without = without;
     this.#parts = parts;
@@ -105,7 +109,7 @@ export class LogSync {
       replica,
       runtime,
       readers: () => this.#links.receivers(),
-      members: parts.members ?? (() => []),
+      members,
       remembered: () => this.#listRememberedPeers(),
       resume: (peers) => this.#resume(peers),
     });
@@ -115,6 +119,14 @@ export class LogSync {
       runtime,
       isAllAsked: () => this.#links.areAllAsked(),
       onGap: (from, tries) => this.#fillGap(from, tries),
+    });
+    this.#pushWatch = new PushWatch({
+      runtime,
+      lengthOf: (log) => replica.lengthOf(log),
+      listRecipients: () => [...mesh.connected(), ...liveMembers()],
+      listReaders: () => [...this.#senders].map(({ peer }) => peer),
+      hasAcknowledged: (peer, end) => this.#copies.isStoredBy(peer, end),
+      announce: (logs) => this.#gossip.announce(logs),
     });
     this.#links = new LinkManager(self, {
       mesh,
@@ -167,6 +179,7 @@ export class LogSync {
   }
 
   stop(): void {
+    this.#pushWatch.stop();
     this.#gossip.stop();
     this.#copies.stop();
     this.stopReading();
@@ -235,6 +248,7 @@ export class LogSync {
     for (const receiver of this.#links.receivers()) receiver.committed();
     this.#floorWait.onGrowth(logs);
     this.#gossip.onGrowth(logs);
+    this.#pushWatch.onGrowth(logs.filter(({ origin }) => origin === this.#self));
     this.#exchangeTimer.onGrowth();
   }
 
@@ -343,22 +357,25 @@ export class LogSync {
     if (orphans.length > 0 && this.#running) this.#askAny();
   }
 
+  /** Asks a random link, if possible one that responds. */
   #askAny(): void {
-    const { runtime } = this.#parts;
     const live = this.#links.receivers().filter(({ isLive }) => isLive);
-    pickRandom(live, runtime.random())?.ask();
+    const responsive = live.filter(({ isUnresponsive }) => !isUnresponsive);
+    pickRandom(responsive.length > 0 ? responsive : live, this.#parts.runtime.random())?.ask();
   }
 
   /**
    * In a large mesh hundreds of nodes notice a gap at once, and the peer that announced the records cannot answer them
-   * all. So the first try goes to one of our own links, which also makes it push everything again.
+   * all. So the first try goes to one of our own links, which also makes it push everything again. So does
+   * every try while that peer does not respond.
    */
   #fillGap(from: PeerId, tries: number): void {
     if (this.#without.includes('hints')) return;
     const receivers = this.#links.receivers();
-    const isNear = receivers.length < MAX_LINKS || receivers.some(({ peer }) => peer === from);
-    if (tries > 0 || isNear) this.#ask(from);
-    else this.#askAny();
+    const direct = receivers.find(({ peer }) => peer === from);
+    const asksAnnouncer = tries > 0 || receivers.length < MAX_LINKS || direct !== undefined;
+    if (!asksAnnouncer || (direct ?? this.#exchanges.get(from))?.isUnresponsive) this.#askAny();
+    if (asksAnnouncer) this.#ask(from);
   }
 
   /** Requests missing records from a peer, or from one of our links if that peer is not connected. */

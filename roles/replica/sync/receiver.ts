@@ -67,6 +67,7 @@ export class LogReceiver implements LinkHandler {
   readonly #pendingWrites = new Set<Promise<void>>();
   readonly #sendBacklog = new SendBacklog(MAX_UNSENT_FRAMES);
   #frames = 0;
+  #framesAtAsk = 0;
   /**
    * The peer's own logs that arrived here while another peer's copy was still being written. Reported with a `have`
    * once they are synced.
@@ -86,6 +87,11 @@ export class LogReceiver implements LinkHandler {
   /** True while the sender has yet to answer. */
   get isAsking(): boolean {
     return this.#asking && !this.#isClosed;
+  }
+
+  /** True while the sender has sent nothing at all since it was asked. It may have stalled. */
+  get isUnresponsive(): boolean {
+    return this.isAsking && this.#frames === this.#framesAtAsk;
   }
 
   get isClosed(): boolean {
@@ -118,6 +124,7 @@ export class LogReceiver implements LinkHandler {
     this.#askAgain = this.#asking;
     if (this.#asking) return;
     this.#asking = true;
+    this.#framesAtAsk = this.#frames;
     this.#sendHave('short');
   }
 

@@ -75,6 +75,10 @@ export class LogSender implements LinkHandler {
     this.#parts = parts;
   }
 
+  get peer(): PeerId {
+    return this.#parts.link.peer;
+  }
+
   /** @throws MeshError `frame-malformed`, `version-unknown`, which close the link. */
   frame(bytes: Uint8Array): Promise<void> | undefined {
     this.#handle(bytes);

@@ -70,6 +70,11 @@ export class StoredCopies implements Copies {
     }
   }
 
+  /** Whether the peer has reported that it has synced everything before this end. */
+  isStoredBy(peer: PeerId, end: OwnLogEnd): boolean {
+    return (this.#lengths.get(logKey(end))?.get(peer) ?? 0) >= end.length;
+  }
+
   /** Call when the members of the org have changed. */
   recheck(): void {
     for (const key of [...this.#waiting.keys()]) this.#settle(key);

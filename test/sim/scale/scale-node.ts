@@ -49,7 +49,8 @@ export function scaleNode(card: NodeCard, { clock, random, mesh, disk }: ScaleNo
     { redact: (text: string) => text, ...storage, identity: fakeIdentity(card.peer), runtime, meter },
   );
   const roster = new MeshRoster({ self: card.peer }, { mesh, runtime });
-  const logSync = new LogSync({ self: card.peer }, { replica, mesh, runtime, meter });
+  const liveMembers = () => roster.members().flatMap(({ peer, live }) => (live && peer !== card.peer ? [peer] : []));
+  const logSync = new LogSync({ self: card.peer }, { replica, mesh, runtime, meter, liveMembers });
   const load = () =>
     card.generals.map(({ name, capacity }, i) => ({
       name,

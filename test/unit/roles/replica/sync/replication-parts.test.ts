@@ -29,7 +29,7 @@ describe('replica / gossip of heads', () => {
     });
   }
 
-  test('the first commit is announced at once, later ones at intervals with the latest length', async () => {
+  test('the first announcement is sent at once, later ones at intervals with the latest length', async () => {
     const network = new FakeNetwork();
     const { replica, peer, runtime } = await startedNode('a');
     const heard: { at: number; heads: HeadsMessage }[] = [];
@@ -38,7 +38,7 @@ describe('replica / gossip of heads', () => {
       .onGossip(TOPICS.heads, (_from, heads) => heard.push({ at: runtime.monotonic(), heads }));
     network.connect(peer, peerNamed('b'));
     const gossip = new HeadsGossip(peer, { mesh: network.mesh(peer), replica, runtime, isAllAsked, onGap: () => {} });
-    replica.onGrowth((heads) => gossip.onGrowth(heads));
+    replica.onGrowth((heads) => gossip.announce(heads));
     for (let i = 0; i < 20; i++) {
       await replica.append(eventRecord(i));
       await runtime.advance(15);
