@@ -108,7 +108,7 @@ export const NODE_COMMANDS: CommandTable = [
     name: 'peers forget',
     summary: 'Stop waiting for a node that was removed',
     about:
-      'Tasks wait for a node that is down if only that node has what they need, and the check `mindmesh` does not accept fixed rules after a node has had a model. This command ends both, and the warning of `status` that the node or its cluster is absent. It also works for a running node whose model you removed. A forgotten node counts again when it restarts. To lock a node out, use `mindmesh org revoke`.',
+      'Tasks wait for a node that is down if only that node has what they need, and the check `mindmesh` does not accept fixed rules after a node has had a model. This command ends both, and the warning of `status` that the node or its cluster is absent. On the issuer, it dismisses the warning of a refused join. It also works for a running node whose model you removed. A forgotten node counts again when it restarts. To lock a node out, use `mindmesh org revoke`.',
     operands: [{ name: 'peer', help: 'node name or peer id', required: true }],
     options: [BY, ...QUERY_OPTIONS],
     listedBy: 'peers',
