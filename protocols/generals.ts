@@ -14,6 +14,8 @@ export interface GeneralKind {
 export type GeneralTrait =
   /** Every head of a pull request needs its review and its check run. */
   | 'reviews-commits'
+  /** Writes a check run of its own, from the node that does the review. */
+  | 'writes-check'
   /** Its summary opens the review comment. */
   | 'summarizes-change'
   /** Decides in `rollout` whether a change can ship. An objection is posted even if nothing else is. */
@@ -65,7 +67,7 @@ export const GENERALS: readonly GeneralKind[] = [
     title: 'Quality assurance',
     replicas: 1,
     specialisations: ['testing', 'qa', 'validation'],
-    traits: ['reviews-commits'],
+    traits: ['reviews-commits', 'writes-check'],
   },
   {
     name: 'analytics-general',

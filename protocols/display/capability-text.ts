@@ -27,6 +27,7 @@ export const NEED_FIXES: Readonly<Record<Need, string>> = {
   forge: 'Set github.token, github.app or gitea.token.',
   model: 'Set model.apiKey or model.baseUrl.',
   comments: 'Set effects.comments: on.',
+  checks: 'Set effects.checks: on.',
   sandbox: 'Set effects.pullRequests: on, keep sandbox.enabled on, and install bubblewrap.',
   tools: 'Set tools.kubernetes.enabled, tools.prometheus.url or tools.mcp.',
 };

@@ -19,6 +19,8 @@ export const CapabilitiesSchema = z.object({
     .array(z.object({ forge: z.string(), access: z.enum(['read', 'write']) }))
     .readonly()
     .optional(),
+  /** It writes check runs or commit statuses on those forges. */
+  writesChecks: z.boolean().optional(),
   hasSandbox: z.boolean().optional(),
   /** Tools that see its cluster: `kubernetes`, `prometheus`, `mcp:NAME`. */
   tools: z.array(z.string()).readonly().optional(),
@@ -42,6 +44,7 @@ export function deriveCapabilities(card: CapabilityCard, hasUsedModel = false): 
     forgeAccess: hidesForges
       ? undefined
       : [...(asksGitHub ? [GITHUB] : []), ...forges].map((forge) => ({ forge, access })),
+    writesChecks: hidesForges ? undefined : writes.includes('check-run'),
     // compat: 78c75dc7 does not announce it.
     hasSandbox: sandbox,
     tools,
@@ -57,16 +60,19 @@ export function parseForge(repository: string): string {
   return parseForgeHost(repository) ?? GITHUB;
 }
 
-export const NeedSchema = z.enum(['forge', 'model', 'comments', 'sandbox', 'tools']);
+export const NeedSchema = z.enum(['forge', 'model', 'comments', 'checks', 'sandbox', 'tools']);
 export type Need = z.infer<typeof NeedSchema>;
 
 /** The needs of each kind of work, the most important first, for a mesh in which no node has everything. */
 export const WORK_NEEDS = {
   /** Work on an open pull request. Its results are records, which any node with write access publishes. */
   review: ['forge', 'model'],
+  /** The same for a general that writes a check of its own. */
+  check: ['forge', 'model', 'checks'],
   /** Other work on a repository. */
   issue: ['forge', 'model', 'comments'],
-  development: ['forge', 'model', 'comments', 'sandbox'],
+  /** A developer without a model can at least reply, while one that cannot comment fails. */
+  development: ['forge', 'comments', 'model', 'sandbox'],
   /** An alert, an operator's question or a schedule, for a general whose manifest grants cluster tools. */
   investigation: ['model', 'tools'],
   /** The same for any other general. */
@@ -81,7 +87,7 @@ export const WORK_NEEDS = {
 export type WorkKind = keyof typeof WORK_NEEDS;
 
 /** Needs that apply only to work on a repository. */
-export const REPOSITORY_NEEDS: readonly Need[] = ['forge', 'comments', 'sandbox'];
+export const REPOSITORY_NEEDS: readonly Need[] = ['forge', 'comments', 'checks', 'sandbox'];
 
 /** Undefined if the node is too old to announce it. */
 export function meetsNeed(capabilities: Capabilities, need: Need, forge: string): boolean | undefined {
@@ -90,6 +96,8 @@ export function meetsNeed(capabilities: Capabilities, need: Need, forge: string)
       return capabilities.forgeAccess?.some((each) => each.forge === forge);
     case 'comments':
       return capabilities.forgeAccess?.some((each) => each.forge === forge && each.access === 'write');
+    case 'checks':
+      return capabilities.writesChecks && meetsNeed(capabilities, 'forge', forge);
     case 'model':
       return capabilities.hasModel;
     case 'sandbox':
@@ -104,6 +112,7 @@ export const NEED_LABELS: Readonly<Record<Need, string>> = {
   forge: 'a credential for the forge',
   model: 'a model',
   comments: 'write access to the forge (effects.comments)',
+  checks: 'write access to checks (effects.checks)',
   sandbox: 'a sandbox',
   tools: 'cluster tools',
 };

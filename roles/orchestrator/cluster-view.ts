@@ -1,11 +1,16 @@
 import type { MeshEvent } from '../../protocols/events/event.ts';
-import { findGeneralKind, hasTrait } from '../../protocols/generals.ts';
+import { findGeneralKind, GENERALS, hasTrait } from '../../protocols/generals.ts';
 import { type PeerId, SlotIdSchema } from '../../protocols/ids.ts';
 import { borrowedName, parseRequestingOrg } from '../../protocols/orgs/lent-work.ts';
 import { hasFeature, type NodeCard, type OfferedGeneral } from '../../protocols/presence.ts';
 import { parseForgeHost } from '../../protocols/repositories/repository-name.ts';
 import { DAY_MS } from '../../protocols/time.ts';
-import { deriveGeneralFacts, type GeneralFacts, hasClusterTools } from '../../protocols/work/capabilities.ts';
+import {
+  deriveGeneralFacts,
+  type GeneralFacts,
+  hasClusterTools,
+  meetsNeed,
+} from '../../protocols/work/capabilities.ts';
 import { isQuestionSubject } from '../../protocols/work/question.ts';
 import { hasForgeAccess } from '../policy/forge-access.ts';
 import { canAnswerQuestions } from '../policy/question.ts';
@@ -34,6 +39,8 @@ const RESTART_GRACE_MS = 120_000;
 /** The roster is read again once the last read is older than this. */
 const ROSTER_CACHE_TTL_MS = 1_000;
 
+const BUILT_IN_REVIEWERS = GENERALS.map(({ name }) => name).filter((name) => hasTrait(name, 'reviews-commits'));
+
 /** A node that offers a general, with the load that it last reported. */
 interface ReportedOffering extends Offering {
   readonly heardAt: number;
@@ -44,6 +51,8 @@ interface EligibilityTerms {
   /** The event is a question on a pull request. */
   readonly isQuestion?: boolean;
   readonly needs?: TaskNeeds;
+  /** The task has a slot, so it must end somewhere. */
+  readonly isPlaced?: boolean;
 }
 
 /** What an orchestrator knows about the mesh: who offers what, in which state and how loaded. */
@@ -131,9 +140,10 @@ export class ClusterView {
   eligibleOfferings(
     { id: eventId, subject }: Pick<MeshEvent, 'id' | 'subject'>,
     general: string,
-    { isQuestion = false, needs }: EligibilityTerms = {},
+    { isQuestion = false, isPlaced = false, needs }: EligibilityTerms = {},
   ): readonly Offering[] {
     const known = [...this.offerings(general), ...this.#listAbsentReviewers(general, needs)];
+    if (needs !== undefined && !isPlaced && this.#isUnableToReview(general, known, needs)) return [];
     const host = parseForgeHost(subject);
     // Other nodes would take the host for an owner on GitHub. Scripts may name repositories on any other host.
     const isConnected = host !== undefined && this.#forgeHosts.has(host);
@@ -154,6 +164,18 @@ export class ClusterView {
     if (!needs?.isOnPull || this.#listOfferings(general).some(({ hasModel }) => hasModel)) return [];
     const expired = this.#listAbsent(general, (age) => age >= CARD_TTL_MS).filter(({ hasModel }) => hasModel);
     return expired.length > 0 && this.isReviewer(general) ? expired : [];
+  }
+
+  /**
+   * True if no node of this reviewer can read the diff, but a node of another reviewer can. Its review would fail every
+   * check, so it counts as not offered.
+   */
+  #isUnableToReview(general: string, offerings: readonly Offering[], task: TaskNeeds): boolean {
+    const { needs, forge, isOnPull, namedClusters } = task;
+    const isReview = isOnPull && needs.includes('forge') && needs.includes('model') && namedClusters.length === 0;
+    if (!isReview || offerings.some((each) => meetsNeed(each, 'forge', forge) !== false)) return false;
+    const canRead = (reviewer: string) => this.#listOfferings(reviewer).some((each) => meetsNeed(each, 'forge', forge));
+    return BUILT_IN_REVIEWERS.some(canRead) && this.isReviewer(general);
   }
 
   /** Questions are about what a cluster's tools can see, so nodes without tools answer only if no other node can. */
@@ -352,7 +374,7 @@ function formatTarget({ cluster, opensTexts, knowsAsking, answersQuestions }: Of
 
 /** A cluster's first node with some combination of equipment counts as a change for the tasks that wait for one. */
 function listEquipment({ cluster, models = [], forgeAccess = [], tools = [], ...offering }: Offering): string[] {
-  const flags = (['proves', 'hasModel', 'hasSandbox'] as const).filter((flag) => offering[flag]);
+  const flags = (['proves', 'hasModel', 'hasSandbox', 'writesChecks'] as const).filter((flag) => offering[flag]);
   const equipment = [...models, ...forgeAccess.map(({ forge, access }) => `${forge}:${access}`), ...tools, ...flags];
   return equipment.length === 0 ? [] : [`${equipment.join('+')} in ${cluster}`];
 }

@@ -29,7 +29,7 @@ import {
 } from './routing/distribution.ts';
 import type { RouteLearner } from './routing/learning/route-learner.ts';
 import type { MeshView } from './routing/mesh-view.ts';
-import type { TaskNeeds } from './routing/needs.ts';
+import { markUnfit, type TaskNeeds } from './routing/needs.ts';
 import { createSharingCheck } from './routing/partners.ts';
 import { type Demand, type RoutingResult, routeEvent } from './routing/routes.ts';
 import type { RouteRule } from './routing/rule.ts';
@@ -190,20 +190,26 @@ export class Planner {
     return steps.every((step) => step === 'question');
   }
 
-  /** Keeps one of the `oneOf` generals: an available one, preferably on a node that can write comments. */
+  /**
+   * Keeps one of the `oneOf` generals: one whose nodes have what the task needs (W13), preferably an available one, and
+   * one that can write comments.
+   */
   #resolveOneOf(demands: readonly Demand[], event: MeshEvent): readonly Demand[] {
     const alternatives = demands.filter(({ oneOf }) => oneOf);
-    if (alternatives.length === 0) return demands;
+    const [first] = alternatives;
+    if (first === undefined) return demands;
     const { clusterView } = this.#parts;
-    const isAvailable = (demand: Demand) =>
+    const offerings = alternatives.flatMap((demand) =>
       this.#buildOutlook(event, this.#isQuestion(demand))
         .offerings(demand.general)
-        .some((each) => clusterView.canTake(each));
-    const chosen =
-      alternatives.find((demand) => isAvailable(demand) && clusterView.canComment(demand.general)) ??
-      alternatives.find(isAvailable) ??
-      alternatives[0];
-    return demands.filter((demand) => demand === chosen || !demand.oneOf);
+        .map((each) => ({ ...each, demand })),
+    );
+    const fit = markUnfit(offerings, this.needsOf(event, first.general), clusterView.org).filter(
+      ({ missing, status }) => missing === undefined && status !== 'inactive',
+    );
+    const available = fit.filter((each) => clusterView.canTake(each));
+    const best = available.find(({ demand }) => clusterView.canComment(demand.general)) ?? available[0] ?? fit[0];
+    return demands.filter((demand) => demand === (best?.demand ?? first) || !demand.oneOf);
   }
 
   /** Skips reviewers that are reviewing the same head for another event, or already have. */

@@ -79,9 +79,9 @@ const MESHES: readonly [id: string, nodes: Nodes, notes: string[]][] = [
     ],
   ],
   [
-    'an older node is not blamed for what it cannot announce',
+    'an older node is not blamed for a model or a credential that it cannot announce',
     { home: { ...EVERYTHING, tools: undefined }, old: ANNOUNCES_NOTHING },
-    [],
+    ['old gets no development tasks, because it is missing a version that announces its sandbox.'],
   ],
 ];
 for (const [id, nodes, notes] of MESHES) {

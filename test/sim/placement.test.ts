@@ -192,6 +192,28 @@ test('placement / a retry leaves a cluster that cannot do the review, unless a p
   assert.deepEqual(await listWorkers(mesh, await mesh.emit(createRetryEvent(first, task))), ['home']);
 });
 
+test('placement / a reviewer without a credential gets no more reviews once another has one, but ends its task', async () => {
+  const mesh = await start({ bare: {} });
+  const { behaviour } = mesh.general('bare');
+  behaviour.answer = { type: 'busy', retryAfterMs: 1_000 };
+  const placed = await mesh.emit(review(1));
+  await mesh.add('home', { offers: ['security-general'], ...BOTH });
+  await mesh.advance(3_000);
+  behaviour.answer = undefined;
+  const later = await mesh.emit(review(2));
+  assert.deepEqual(await listWorkers(mesh, placed), ['bare']);
+  assert.deepEqual(mesh.executions(later), []);
+});
+
+test('placement / no task waits for an older node that may have a sandbox', async () => {
+  const writer = { ...BOTH, writes: ['comment'] };
+  const mesh = await start({ old: writer, upgraded: { ...writer, sandbox: false } });
+  await mesh.crash('old');
+  await mesh.advance(20_000);
+  const id = await mesh.emit(choose(issueEvent(), 1, { generals: ['developer-general'] }));
+  assert.deepEqual(await listWorkers(mesh, id), ['upgraded']);
+});
+
 test('placement / `/mindmesh why` does not wait for the model', async () => {
   const mesh = await start({ home: BOTH, reads: FORGE });
   await mesh.crash('home');

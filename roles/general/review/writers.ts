@@ -5,7 +5,8 @@ import type { Member } from '../../ports/mesh/roster.ts';
 
 /**
  * Returns the nodes that may publish on a pull request for all generals, in failover order. Nodes that may write more
- * kinds of effects come first, so that users get both a review and a comment if any node can post both.
+ * kinds of effects come first, so that users get both a review and a comment if any node can post both. Among
+ * those, nodes with a model come first, because the publisher checks the findings.
  */
 export function rankReviewWriters(subject: string, members: readonly Member[]): readonly PeerId[] {
   const countKinds = ({ card }: Member['presence']) => card.writes?.length ?? 0;
@@ -13,7 +14,9 @@ export function rankReviewWriters(subject: string, members: readonly Member[]): 
     ({ live, presence }) =>
       live && !presence.draining && countKinds(presence) > 0 && writesToForge(presence.card, subject),
   );
-  const kinds = new Map(eligible.map(({ peer, presence }) => [peer, countKinds(presence)]));
-  const order = rendezvousOrder(subject, [...kinds.keys()]);
-  return order.sort((a, b) => (kinds.get(b) ?? 0) - (kinds.get(a) ?? 0));
+  // compat: 78c75dc7 ignores the model, so two nodes may publish at once. Their effects converge.
+  const rate = (presence: Member['presence']) => 2 * countKinds(presence) + Number(presence.card.models?.length !== 0);
+  const rates = new Map(eligible.map(({ peer, presence }) => [peer, rate(presence)]));
+  const order = rendezvousOrder(subject, [...rates.keys()]);
+  return order.sort((a, b) => (rates.get(b) ?? 0) - (rates.get(a) ?? 0));
 }

@@ -38,6 +38,9 @@ export interface NeedsContext extends GeneralFacts {
   readonly model?: string;
 }
 
+/** Continues "is missing". */
+const UNANNOUNCED_SANDBOX = 'a version that announces its sandbox';
+
 export function deriveNeeds(event: MeshEvent, general: string, context: NeedsContext): TaskNeeds {
   const { clusterLabel, model } = context;
   const isAlert = isMonitoringAlert(event);
@@ -67,7 +70,13 @@ function classifyWork(event: MeshEvent, general: string, { usesTools, isBorrowed
   if (event.data.question !== undefined) return 'question';
   if (parseReviewCommand(event)?.name === 'why') return 'why';
   if (hasTrait(general, 'develops')) return 'development';
-  return isOnOpenPull(event) ? 'review' : 'issue';
+  if (!isOnOpenPull(event)) return 'issue';
+  return hasTrait(general, 'writes-check') && !isComment(event) ? 'check' : 'review';
+}
+
+/** A comment gets a reply and no check, unless it requests a review. */
+function isComment(event: MeshEvent): boolean {
+  return event.data.comment !== undefined && parseReviewCommand(event) === undefined;
 }
 
 function isOnOpenPull({ data: { pullRequest, issue } }: MeshEvent): boolean {
@@ -78,7 +87,7 @@ function isOnOpenPull({ data: { pullRequest, issue } }: MeshEvent): boolean {
  * Marks the nodes that are missing something that another node has, even one that is down. A need that no node meets
  * excludes nobody (W9).
  */
-export function markUnfit(offerings: readonly Offering[], needs: TaskNeeds, org: string): readonly Offering[] {
+export function markUnfit<T extends Offering>(offerings: readonly T[], needs: TaskNeeds, org: string): readonly T[] {
   const isNamed = ({ cluster }: Offering) => needs.namedClusters.includes(cluster);
   const marks = new Map<Offering, string>();
   const markAmong = (pool: readonly Offering[], isJudged: (offering: Offering) => boolean) => {
@@ -101,8 +110,12 @@ function findUnfit(pool: readonly Offering[], task: TaskNeeds, org: string): Rea
     const isMet = (each: Offering) => meetsNeed(each, need, task.forge);
     // The text of an alert is worth more now than the state of its cluster later.
     const counts = (each: Offering) => !(task.isAlert && need === 'tools') || isLive(each, org);
-    if (!fit.some((each) => isMet(each) === true && counts(each))) continue;
+    const isAvailable = fit.some((each) => isMet(each) === true && counts(each));
+    // compat: 78c75dc7 may have a sandbox without announcing it. No task waits for that chance.
+    const unsure = need === 'sandbox' ? fit.filter((each) => isMet(each) === undefined) : [];
+    if (!isAvailable && !unsure.some((each) => isLive(each, org))) continue;
     for (const each of fit) if (isMet(each) === false) unfit.set(each, NEED_LABELS[need]);
+    if (isAvailable) for (const each of unsure) unfit.set(each, UNANNOUNCED_SANDBOX);
     fit = fit.filter((each) => !unfit.has(each));
   }
   return unfit;

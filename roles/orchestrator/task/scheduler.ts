@@ -238,7 +238,7 @@ export class TaskScheduler {
     const { clusterView } = this.#parts;
     const { eventId: id, subject, isQuestion } = assignment;
     const offerings = clusterView
-      .eligibleOfferings({ id, subject }, state.general, { isQuestion, needs })
+      .eligibleOfferings({ id, subject }, state.general, { isQuestion, needs, isPlaced: true })
       .filter((each) => each.org === clusterView.org && (cluster === undefined || each.cluster === cluster));
     const fit = offerings.filter(({ missing }) => missing === undefined);
     return fit.length > 0 ? fit : offerings.map((each) => ({ ...each, missing: undefined }));

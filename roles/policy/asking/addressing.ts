@@ -44,7 +44,8 @@ export function resolveAddress(address: Address, asker: Asker, directory: readon
     (each) => !asker.isGeneral || each.general !== asker.general || each.cluster !== asker.cluster,
   );
   if (others.length === 0) return { problem: 'you cannot ask yourself: specify another general or another cluster' };
-  const groups = isAll ? [...Map.groupBy(others, (each) => each.cluster).values()] : [others];
+  const marked = markWithoutModel(others);
+  const groups = isAll ? [...Map.groupBy(marked, (each) => each.cluster).values()] : [marked];
   const chosen = groups.flatMap((group) => group.toSorted((a, b) => rank(a, asker) - rank(b, asker)).slice(0, 1));
   const asked = chosen.filter(({ obstacle }) => obstacle === undefined);
   const absent = chosen.filter(({ obstacle }) => obstacle !== undefined);
@@ -63,9 +64,19 @@ function isMeant(addressee: Addressee, { general, specialisation }: Address, ask
   return isNamed && (wanted === undefined || addressee.specialisations.some((each) => each.toLowerCase() === wanted));
 }
 
-/** Lower is better: one that can be asked, then one nearby. */
-function rank({ obstacle, cluster }: Addressee, asker: Asker): number {
-  return (obstacle === undefined ? 0 : 2) + (cluster === asker.cluster ? 0 : 1);
+/** Fixed rules answer no question, so a general without a model is not asked while another can answer (W13). */
+function markWithoutModel(all: readonly Addressee[]): readonly Addressee[] {
+  if (!all.some(({ obstacle, lacksModel }) => obstacle === undefined && !lacksModel)) return all;
+  return all.map((each) =>
+    each.lacksModel ? { ...each, obstacle: each.obstacle ?? 'none of its nodes has a model' } : each,
+  );
+}
+
+/** Lower is better: one that can be asked, then one that sees its cluster, then one nearby. */
+function rank({ obstacle, lacksTools, cluster }: Addressee, asker: Asker): number {
+  // A general asks about its own cluster unless it names another.
+  const isBlind = lacksTools === true && !asker.isGeneral;
+  return (obstacle === undefined ? 0 : 4) + (isBlind ? 2 : 0) + (cluster === asker.cluster ? 0 : 1);
 }
 
 function describeUnknownPlace({ cluster, partner }: Address, directory: readonly Addressee[]): string {

@@ -1,3 +1,4 @@
+import { hasTrait } from '../../../protocols/generals.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import { borrowedName, isBorrowedName } from '../../../protocols/orgs/lent-work.ts';
 import type { NodeCard, Presence } from '../../../protocols/presence.ts';
@@ -11,6 +12,10 @@ export interface Addressee {
   readonly specialisations: readonly string[];
   /** What its nodes can see, such as `kubernetes`. */
   readonly tools: readonly string[];
+  /** None of its nodes has a model. */
+  readonly lacksModel?: boolean;
+  /** Its manifest grants cluster tools, but none of its nodes has both those and a model. */
+  readonly lacksTools?: boolean;
   /** Why it cannot be asked now. */
   readonly obstacle?: string;
 }
@@ -44,15 +49,15 @@ export function listAddressees({ org, members, cards, isDisabled }: DirectoryFac
   const offers = nodes
     .filter(({ card }) => card.org === org)
     .flatMap(({ card, live }) =>
-      card.generals.map(({ name, specialisations, own }) => {
+      card.generals.map(({ name, specialisations, own, usesTools }) => {
         const partner = own !== true && isBorrowedName(name) ? parsePartner(name) : undefined;
         const place = partner === undefined ? { cluster: card.cluster } : { partner };
         const key = `${name} ${place.cluster ?? ''}`;
-        return { key, card, live, addressee: { general: name, ...place, specialisations } };
+        return { key, card, live, usesTools, addressee: { general: name, ...place, specialisations } };
       }),
     );
   const groups = [...Map.groupBy(offers, ({ key }) => key)].sort(([a], [b]) => compareText(a, b));
-  return groups.flatMap(([, group]) => {
+  return groups.flatMap(([, group]): Addressee[] => {
     const able = group.filter(({ card, live }) => live && card.knowsAsking === true);
     const [first] = [...able, ...group];
     if (first === undefined) return [];
@@ -60,8 +65,13 @@ export function listAddressees({ org, members, cards, isDisabled }: DirectoryFac
     const isOff = able.length > 0 && able.every(({ card }) => isDisabled(card.cluster, addressee.general));
     const absence = group.some(({ live }) => live) ? 'its nodes run an older version' : 'none of its nodes is live';
     const obstacle = isOff ? 'an operator has disabled it' : able.length === 0 ? absence : undefined;
-    const tools = addressee.partner === undefined ? [...new Set(able.flatMap(({ card }) => card.tools ?? []))] : [];
-    return [{ ...addressee, tools, obstacle }];
+    if (addressee.partner !== undefined) return [{ ...addressee, tools: [], obstacle }];
+    const tools = [...new Set(able.flatMap(({ card }) => card.tools ?? []))];
+    // A question waits for a node of its cluster that is down (W13).
+    const thinking = group.filter(({ card }) => card.models?.length !== 0);
+    const usesTools = hasTrait(addressee.general, 'investigates-alerts') || group.some((each) => each.usesTools);
+    const lacksTools = usesTools && !thinking.some(({ card }) => card.tools?.length);
+    return [{ ...addressee, tools, lacksModel: thinking.length === 0, lacksTools, obstacle }];
   });
 }
 
