@@ -15,6 +15,7 @@ import { signatureOf } from '../../support/github.ts';
 import { SimClock } from '../whole/clock.ts';
 import type { Probe } from '../whole/probe.ts';
 import type { NodeSpec } from '../whole/schedule.ts';
+import type { Office, SimNode } from '../whole/sim-node.ts';
 import { wallAt } from '../whole/sim-runtime.ts';
 import { Trace } from '../whole/trace.ts';
 import { World } from '../whole/world.ts';
@@ -59,6 +60,10 @@ export interface OfficeOptions {
   readonly seed?: number;
   /** Plants a bug in what the nodes record. */
   readonly journal?: (journal: Journal) => Journal;
+  /** Changes the parts of one node. */
+  readonly equip?: (name: string, office: Office) => Office;
+  /** Names of the nodes that do not run until `start`. */
+  readonly late?: readonly string[];
 }
 
 /**
@@ -72,7 +77,10 @@ export class OfficeMesh {
   readonly records: readonly MeshRecord[];
   /** Returns the delays, in milliseconds, after which a webhook is sent once each. Default: at once, until answered. */
   weather: (() => readonly number[]) | undefined;
+  /** Name of the aggregator that receives webhooks. */
+  receiver = 'gate';
   readonly #world: World;
+  readonly #writers = new Map<MeshRecord, string>();
   #sent = 0;
   /** Number of unanswered webhooks. */
   #pending = 0;
@@ -86,12 +94,26 @@ export class OfficeMesh {
     generals: Pick<Awaited<ReturnType<typeof loadGenerals>>, 'templates' | 'manifests'>,
     options: OfficeOptions,
   ) {
-    const { model, kinds, forge = (same) => same, nodes = NODES, older = [], keepMs, seed = 1 } = options;
+    const {
+      model,
+      kinds,
+      forge = (same) => same,
+      nodes = NODES,
+      older = [],
+      late = [],
+      equip,
+      keepMs,
+      seed = 1,
+    } = options;
     const clock = new SimClock();
     const records: MeshRecord[] = [];
     const troubles: string[] = [];
     const probe: Probe = {
-      committed: (_node, record, _position, own) => own && records.push(record),
+      committed: (node, record, _position, own) => {
+        if (!own) return;
+        records.push(record);
+        this.#writers.set(record, node);
+      },
       offering: () => () => {},
       promised: () => {},
       trouble: (node, phrase, facts) => troubles.push(`${node}: ${phrase} ${JSON.stringify(facts)}`),
@@ -124,8 +146,12 @@ export class OfficeMesh {
       const version = older.includes(spec.name) ? {} : describeVersion(wallAt(0));
       return { ...spec, card: { ...describeNode(spec, 'comment' in office.adapters), ...version, ...spec.card } };
     });
-    this.#world = new World(specs, { seed, mode: 'copied', keepMs, office }, { clock, probe, trace: new Trace() });
-    this.#world.mend();
+    this.#world = new World(
+      specs,
+      { seed, mode: 'copied', keepMs, office, equip },
+      { clock, probe, trace: new Trace() },
+    );
+    for (const { name } of nodes) if (!late.includes(name)) this.start(name);
   }
 
   /** Everything that would need an operator's attention. */
@@ -151,8 +177,27 @@ export class OfficeMesh {
       this.#deliver(delivery);
     }
     for (const ms of this.weather?.() ?? []) {
-      this.#world.clock.after(ms, () => void this.#world.host('gate').node?.aggregator?.admit(delivery, 'github'));
+      this.#world.clock.after(
+        ms,
+        () => void this.#world.host(this.receiver).node?.aggregator?.admit(delivery, 'github'),
+      );
     }
+  }
+
+  start(name: string): void {
+    this.#world.boot(this.#world.host(name));
+  }
+
+  /** Returns the name of the node that wrote one of the `records`. */
+  writerOf(record: MeshRecord): string | undefined {
+    return this.#writers.get(record);
+  }
+
+  /** Returns a running node. */
+  nodeOf(name: string): SimNode {
+    const { node } = this.#world.host(name);
+    if (node === undefined) throw new Error(`${name} is down`);
+    return node;
   }
 
   /** Restarts a node with the current build. */
@@ -165,8 +210,7 @@ export class OfficeMesh {
   /** Returns what a running node knows. */
   partsOf(name: string): ReviewStateParts {
     const { clock } = this.#world;
-    const { replica } = this.#world.host(name).node ?? {};
-    if (replica === undefined) throw new Error(`${name} is down`);
+    const { replica } = this.nodeOf(name);
     return { journal: replica, tables: replica.tables, runtime: { wall: () => wallAt(clock.now) } };
   }
 
@@ -183,7 +227,7 @@ export class OfficeMesh {
   /** Sends a delivery, and repeats it if it was not answered, as the sweeper requests from GitHub. */
   #deliver(delivery: Delivery): void {
     const { clock } = this.#world;
-    const node = this.#world.host('gate').node;
+    const node = this.#world.host(this.receiver).node;
     let isAnswered = false;
     clock.after(ANSWER_MS, () => !isAnswered && this.#deliver(delivery));
     void node?.aggregator?.admit(delivery, 'github').then(() => {

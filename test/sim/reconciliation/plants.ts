@@ -1,28 +1,16 @@
 import type { Forge } from '../../../roles/ports/forge/forge.ts';
-import type { Journal } from '../../../roles/ports/store/journal.ts';
 import type { OfficeOptions } from '../month/office.ts';
+import { rewriteResults } from '../month/rewrite-results.ts';
 
 /** Bugs that the property must notice. */
 export const REVIEW_PLANTS = {
-  'a skip counts as a review': { journal: forgetSkips },
+  'a skip counts as a review': { journal: rewriteResults((result) => ({ ...result, leftOut: undefined })) },
   'the diff has only its first file': { forge: dropFiles },
   'everybody may approve': { forge: (forge) => ({ ...forge, permission: async () => 'write' }) },
   'the settings are read once': { forge: freezeSettings },
 } as const satisfies Record<string, OfficeOptions>;
 export type ReviewPlant = keyof typeof REVIEW_PLANTS;
 export const REVIEW_PLANT_NAMES = Object.keys(REVIEW_PLANTS) as ReviewPlant[];
-
-function forgetSkips(journal: Journal): Journal {
-  return {
-    get epoch() {
-      return journal.epoch;
-    },
-    read: (position) => journal.read(position),
-    onCommit: (listener) => journal.onCommit(listener),
-    append: (record) =>
-      journal.append(record.type === 'done' ? { ...record, result: { ...record.result, leftOut: undefined } } : record),
-  };
-}
 
 function dropFiles(forge: Forge): Forge {
   return {

@@ -2,6 +2,7 @@ import { randomInt } from 'node:crypto';
 import { parseArgs } from 'node:util';
 import { withUsage } from '../../../scripts/with-usage.ts';
 import { biteAsking, runAskingSeries, tellAsking } from '../asking/asking-command.ts';
+import { biteGrowth, runGrowthSeries, tellGrowth } from '../growth/command.ts';
 import { biteOrgs, runOrgSeries, tellOrgs } from '../orgs/org-command.ts';
 import { biteReviews, runReviewSeries, tellReviews } from '../reconciliation/command.ts';
 import { LIKELY_SEEDS, PLANTS, type Plant } from './plants.ts';
@@ -20,6 +21,7 @@ npm run sim -- --teeth [--seeds 60] [--events 200] [--json]
 npm run sim -- --orgs 2 …                             two organisations that lend each other generals; without --events
 npm run sim -- --asking …                             generals that ask each other; without --events
 npm run sim -- --reviews …                            people who work on pull requests, and their checks; without --events
+npm run sim -- --growth …                             a mesh, and the same mesh with one more node; without --events
 
 --new adds so many seeds in a row, from a place chosen at random and printed.
 `;
@@ -31,6 +33,7 @@ const NEW_FROM = { least: FIRST_SEED_WITH_LIES, below: 2 ** 32 - 1_000_000 } as 
 const TWO_ORGS = { tell: tellOrgs, bite: biteOrgs, runSeries: runOrgSeries };
 const ASKING = { tell: tellAsking, bite: biteAsking, runSeries: runAskingSeries };
 const REVIEWS = { tell: tellReviews, bite: biteReviews, runSeries: runReviewSeries };
+const GROWTH = { tell: tellGrowth, bite: biteGrowth, runSeries: runGrowthSeries };
 
 async function main(): Promise<number> {
   const { values } = parseArgs({
@@ -49,11 +52,16 @@ async function main(): Promise<number> {
       orgs: { type: 'string', default: '1' },
       asking: { type: 'boolean', default: false },
       reviews: { type: 'boolean', default: false },
+      growth: { type: 'boolean', default: false },
     },
   });
   const [from, events] = [Number(values.from), Number(values.events)];
   const { json, whole, seed } = values;
-  const other = values.reviews ? REVIEWS : values.asking ? ASKING : values.orgs === '2' ? TWO_ORGS : undefined;
+  const other =
+    (values.growth && GROWTH) ||
+    (values.reviews && REVIEWS) ||
+    (values.asking && ASKING) ||
+    (values.orgs === '2' && TWO_ORGS);
   if (seed !== undefined) {
     const one = { seed: Number(seed), whole, plant: values.plant };
     return (await (other ? other.tell(one) : tellOne({ ...one, events }))) ? 0 : 1;

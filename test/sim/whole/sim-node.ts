@@ -11,9 +11,10 @@ import { canReconcile } from '../../../roles/aggregator/reconcile/connected.ts';
 import { Reconciler } from '../../../roles/aggregator/reconcile/reconciler.ts';
 import { assembleEffects } from '../../../roles/effects/assemble.ts';
 import { LogLedger } from '../../../roles/effects/ledger.ts';
-import type { AgentParts } from '../../../roles/general/context/agent-parts.ts';
+import { DevelopmentFailureNotifier } from '../../../roles/general/agents/developer/failure-notifier.ts';
 import { SharedReads } from '../../../roles/general/context/shared-reads.ts';
 import { General } from '../../../roles/general/general.ts';
+import type { HandlerParts } from '../../../roles/general/handlers.ts';
 import { MergeChecks } from '../../../roles/general/review/merge-check/merge-checks.ts';
 import { createOverrideReader } from '../../../roles/general/review/overrides/read-facts.ts';
 import { ReviewPublisher } from '../../../roles/general/review/publisher.ts';
@@ -29,6 +30,7 @@ import type { EffectAdapters } from '../../../roles/ports/effects.ts';
 import type { Feed } from '../../../roles/ports/forge/feed.ts';
 import type { Forge } from '../../../roles/ports/forge/forge.ts';
 import type { Dispatcher, DispatchHandler } from '../../../roles/ports/mesh/dispatcher.ts';
+import type { Roster } from '../../../roles/ports/mesh/roster.ts';
 import type { Identity } from '../../../roles/ports/runtime.ts';
 import type { Journal } from '../../../roles/ports/store/journal.ts';
 import type { Tables } from '../../../roles/ports/store/tables.ts';
@@ -80,7 +82,12 @@ export interface Office {
   readonly approvers?: ApproverOptions;
   /** Plants a bug in what the nodes record. */
   readonly journal?: ((journal: Journal) => Journal) | undefined;
-  readonly generals: Pick<AgentParts, 'model' | 'templates' | 'manifests' | 'threads'>;
+  /** Changes the cards by which a node places tasks and ranks publishers. */
+  readonly readCard?: ((card: NodeCard) => NodeCard) | undefined;
+  readonly generals: Pick<
+    HandlerParts,
+    'model' | 'templates' | 'manifests' | 'threads' | 'workspaces' | 'syntax' | 'nodeTools'
+  >;
 }
 
 export interface SimNodeParts {
@@ -148,6 +155,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const late: { load?: () => readonly GeneralLoad[] } & Partial<DispatchHandler> = {};
   const dispatcher = createDispatcher({ self: card.peer }, { mesh, runtime, handler: handlerOf(late) });
   const roster = new MeshRoster({ self: card.peer }, { mesh, runtime });
+  const view = office?.readCard ? withCards(roster, office.readCard) : roster;
   const isOfOrg = (peer: PeerId) =>
     roster.members().some((member) => member.peer === peer && member.presence.card.org === card.org);
   const members = () => roster.members().flatMap(({ peer }) => (peer === card.peer ? [] : [peer]));
@@ -192,7 +200,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const orchestrator = has('orchestrator')
     ? new Orchestrator(
         { self: card, routes: office?.routes ?? ROUTES, people: office?.approvers },
-        { ...common, roster, dispatcher: observed(dispatcher, options, probe) },
+        { ...common, roster: view, dispatcher: observed(dispatcher, options, probe) },
       )
     : undefined;
   if (orchestrator) late.note = (from, note) => orchestrator.note(from, keepsPlaces ? withoutParking(note) : note);
@@ -213,7 +221,8 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   };
   const adapters = office?.adapters ?? simulated;
   const ledger = plantedLedger(plant, new LogLedger({ self: card.peer }, common), parts.flags);
-  const hasEffects = has('general') && (office === undefined || forge !== undefined);
+  const hasEffects =
+    has('general') && (office === undefined || forge !== undefined) && Object.keys(adapters).length > 0;
   const effects = hasEffects ? assembleEffects({ self: card.peer }, { ...common, adapters, ledger }) : undefined;
   const general = has('general')
     ? new General(
@@ -231,12 +240,13 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
     : undefined;
   const publishing = equipment &&
     forge &&
-    effects && { ...common, ...equipment, forge, roster, service: effects.service, redact: maskSecrets };
+    effects && { ...common, ...equipment, forge, roster: view, service: effects.service, redact: maskSecrets };
   const people = { self: card.peer, org: card.org, approvers: office?.approvers };
   const reading = card.asksGitHub && forge && { ...common, forge, threads: equipment?.threads, redact: maskSecrets };
   const permissions =
     reading && new Permissions(people, { ...reading, roster, readOverrideFacts: createOverrideReader(reading) });
   const replies = publishing && new CommandReplies(people, publishing);
+  const notifier = publishing && new DevelopmentFailureNotifier({ self: card.peer, cluster: card.cluster }, publishing);
   const publisher = publishing && new ReviewPublisher({ self: card.peer, verdicts: false }, publishing);
   const writesChecks = card.reconcilesSince !== undefined && publishing?.service.serves('check-run');
   const checks = publishing && writesChecks ? new MergeChecks({ self: card }, { ...publishing, isReady }) : undefined;
@@ -294,6 +304,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
       void controller?.start();
       await permissions?.start();
       await effects?.start();
+      await notifier?.start();
       await replies?.start();
       if (writer) void writer.start();
       await publisher?.start();
@@ -308,6 +319,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
       await checks?.stop();
       await publisher?.stop();
       await replies?.stop();
+      await notifier?.stop();
       await effects?.stop();
       await permissions?.stop();
       await controller?.stop();
@@ -335,6 +347,14 @@ const HOME = 'us';
 export const SWEEP = { everyMs: 60_000, horizonMs: 3 * 86_400_000 } as const;
 /** Same value as in daemon/node/core.ts. */
 const HAND_ON_MS = 4_000;
+
+function withCards(roster: Roster, read: (card: NodeCard) => NodeCard): Roster {
+  return {
+    members: () =>
+      roster.members().map((each) => ({ ...each, presence: { ...each.presence, card: read(each.presence.card) } })),
+    onChange: (listener) => roster.onChange(listener),
+  };
+}
 
 function withoutParking(note: Note): Note {
   return note.type === 'running' ? { ...note, isParked: undefined } : note;

@@ -41,6 +41,8 @@ export interface WorldOptions {
   readonly keepMs?: number | undefined;
   readonly plant?: Plant | AskingPlant | undefined;
   readonly office?: Office | undefined;
+  /** Returns the office of one node. Default: all have the same. */
+  readonly equip?: ((name: string, office: Office) => Office) | undefined;
 }
 
 export interface WorldParts {
@@ -106,11 +108,11 @@ export class World {
     if (host.node !== undefined) return;
     host.boots += 1;
     const { clock, network, github, outages } = this;
-    const { mode, keepMs, plant, office } = this.#options;
+    const { mode, keepMs, plant, office, equip } = this.#options;
     const chance = this.#chance.fork(`${host.card.name} ${host.boots}`);
     const { disk, identity, card, flags } = host;
     const parts = {
-      office,
+      office: office && (equip?.(card.name, office) ?? office),
       clock,
       chance,
       disk,

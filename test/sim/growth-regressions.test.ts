@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { judgeGrowth } from './growth/judge.ts';
+import { BARE, PROOFS, PROVERS, type Story, toPlan, twice } from './growth/stories.ts';
+
+const READER = { credential: 'read', sandbox: false } as const;
+const OLDER = { release: '78c75dc7', generals: PROVERS } as const;
+
+/** Each was worse with the added node. */
+const STORIES: Record<string, Story> = {
+  'a node without a model does not publish while one with a model can': {
+    home: { generals: ['code-review'] },
+    added: { model: false, generals: ['code-review'] },
+    work: [...twice({ is: 'pull', change: 'false alarm' }), { is: 'pull', change: 'false alarm' }],
+  },
+  'a new cluster without a model gets no question': {
+    added: { ...BARE, cluster: 'us' },
+    work: [
+      { is: 'question', clusters: [] },
+      { is: 'question', clusters: ['all'] },
+    ],
+  },
+  'a new cluster without tools gets no question that names no cluster': {
+    added: { tools: false, cluster: 'us' },
+    work: [{ is: 'question', clusters: [] }],
+  },
+  'of several generals, one with a model answers a comment': {
+    home: { generals: ['security'] },
+    added: { model: false, generals: ['code-review'] },
+    work: [{ is: 'pull', change: 'flaw', command: 'ask' }],
+  },
+  'a reviewer that only a node without a credential offers does not hold the check': {
+    home: { generals: ['code-review'] },
+    added: BARE,
+    work: [{ is: 'pull', change: 'clean' }],
+  },
+  'a general with a check of its own reviews where it can write it': {
+    home: { generals: ['quality-assurance'] },
+    added: { ...READER, generals: ['quality-assurance'] },
+    work: twice({ is: 'pull', change: 'clean' }),
+  },
+  'a developer that cannot reply gets no command while another can': {
+    home: { generals: PROVERS, model: false },
+    added: { ...READER, generals: PROVERS },
+    work: [{ is: 'pull', change: 'flaw', command: 'prove' }],
+  },
+  'an older node gets no proof while another announces a sandbox': {
+    home: { generals: PROVERS },
+    added: { ...OLDER, sandbox: false },
+    work: PROOFS,
+  },
+  'a node without a sandbox gets no proof while an older one may have it': {
+    home: OLDER,
+    added: { generals: PROVERS, sandbox: false },
+    work: PROOFS,
+  },
+};
+
+for (const [name, story] of Object.entries(STORIES)) {
+  test(`growth / ${name}`, async () => {
+    const { violations, exceptions } = await judgeGrowth(toPlan(story));
+    assert.deepEqual([...violations, ...exceptions], []);
+  });
+}
+
+test('growth / the first credential only changes how a review without the diff is labelled', async () => {
+  const { violations, exceptions } = await judgeGrowth(
+    toPlan({
+      home: { ...BARE, generals: ['code-review'] },
+      added: { ...BARE, ...READER, roles: ['aggregator'], generals: [] },
+      work: [{ is: 'pull', change: 'clean' }],
+    }),
+  );
+  assert.deepEqual([violations, exceptions], [[], ['the first credential shows that no review had the diff']]);
+});

@@ -1,0 +1,113 @@
+import type { Loss } from './compare.ts';
+import { IN_SANDBOX, type Outcome, type TaskEnd, VERIFIED } from './outcomes.ts';
+import { ADDED, CREDENTIALS, type GrowthNode, type Plan } from './plan.ts';
+
+interface Case {
+  readonly loss: Loss;
+  readonly before: Outcome;
+  readonly after: Outcome;
+  readonly plan: Plan;
+}
+
+/** A general's task that another node does in the grown mesh. */
+interface Move {
+  readonly from: GrowthNode;
+  readonly to: GrowthNode;
+  readonly owner: GrowthNode | undefined;
+  readonly task: TaskEnd;
+}
+
+/** The losses that the mesh cannot or must not prevent, as listed in docs/scheduling.md. */
+const EXCEPTIONS = {
+  'an older orchestrator ignores needs': (_, moves) =>
+    moves.some(({ from, to, owner }) => isOlder(owner) && hasMore(from, to)),
+
+  'only an older node has a sandbox': ({ loss, before, plan }, moves) =>
+    loss.kind === 'evidence' &&
+    before.evidence.some(({ text }) => text.endsWith(IN_SANDBOX)) &&
+    moves.some(({ from, to }) => isOlder(from) && !to.sandbox && (isOlder(to) || from.name === plan.down)),
+
+  'no node has everything': ({ loss, plan }, moves) =>
+    loss.kind !== 'blocked' &&
+    moves.some(({ from, to, task }) => {
+      const hasBoth = (node: GrowthNode) => !outranks(from, node) && !outranks(to, node);
+      const isForced = !listNodes(plan).some((node) => node.generals.includes(task.general) && hasBoth(node));
+      return hasMore(from, to) && outranks(to, from) && isForced && task.end !== 'dead';
+    }),
+
+  'an alert names the cluster of the added node': ({ after: { item }, plan: { added } }, moves) => {
+    const taken = moves.filter(({ to }) => to.name === ADDED);
+    const isNamed = item.work.is === 'alert' && item.work.clusters.includes(added.cluster);
+    return isNamed && taken.length > 0 && taken.every(({ from }) => from.cluster !== added.cluster);
+  },
+
+  'an alert does not wait for its cluster or for tools': ({ after: { item }, plan }, moves) => {
+    const named = item.work.is === 'alert' ? item.work.clusters : undefined;
+    return moves.some(
+      ({ from, to }) => from.name === plan.down && (named?.includes(from.cluster) || (named && to.model)),
+    );
+  },
+
+  'findings do not wait for a model': ({ loss, before, after, plan }) => {
+    const isChecked = ({ evidence }: Outcome) => evidence.some(({ text }) => text === VERIFIED);
+    const isLost = (loss.kind === 'blocked' || loss.text.endsWith(VERIFIED)) && isChecked(before) && !isChecked(after);
+    const wasDown = before.publishers.some((name) => name === plan.down);
+    return (
+      isLost &&
+      listNodes(plan).some((node) => after.publishers.includes(node.name) && !node.model && (wasDown || isOlder(node)))
+    );
+  },
+
+  'the first credential shows that no review had the diff': ({ loss, after, plan }) =>
+    loss.kind === 'task' &&
+    after.item.work.is === 'pull' &&
+    after.tasks.every(({ general, end }) => general !== loss.general || end === 'not done') &&
+    plan.added.credential !== 'none' &&
+    plan.nodes.every(({ credential }) => credential === 'none'),
+
+  'the check requires a model for each reviewer': ({ loss, after, plan }) => {
+    const thinking = listNodes(plan).filter(({ model }) => model);
+    const isServed = (general: string) =>
+      thinking.some((each) => each.credential !== 'none' && each.generals.includes(general));
+    const isByRules = ({ general, end }: TaskEnd) => end === 'answered by fixed rules' && !isServed(general);
+    return loss.kind === 'blocked' && thinking.length > 0 && after.tasks.some(isByRules);
+  },
+} as const satisfies Record<string, (each: Case, moves: readonly Move[]) => boolean>;
+export type Exception = keyof typeof EXCEPTIONS;
+
+/** Nothing excuses a check that passes with less evidence. */
+export function findException(each: Case): Exception | undefined {
+  if (each.loss.kind === 'unfounded') return undefined;
+  const moves = listMoves(each);
+  return (Object.keys(EXCEPTIONS) as Exception[]).find((name) => EXCEPTIONS[name](each, moves));
+}
+
+function listMoves({ loss, before, after, plan }: Case): Move[] {
+  const findNode = (name: string | undefined) => listNodes(plan).find((each) => each.name === name);
+  const concerned = after.tasks.filter(({ general }) => general === (loss.general ?? general));
+  return concerned.flatMap((task) =>
+    before.tasks.flatMap(({ general, worker }) => {
+      const [from, to] = [findNode(worker), findNode(task.worker)];
+      return general === task.general && from && to && from !== to
+        ? [{ from, to, owner: findNode(task.owner), task }]
+        : [];
+    }),
+  );
+}
+
+function listNodes({ nodes, added }: Plan): readonly GrowthNode[] {
+  return [...nodes, added];
+}
+
+function isOlder(node: GrowthNode | undefined): boolean {
+  return node !== undefined && node.release !== 'current';
+}
+
+function hasMore(a: GrowthNode, b: GrowthNode): boolean {
+  return outranks(a, b) || (a.sandbox && !b.sandbox);
+}
+
+/** True if `a` has more access to the forge, or a model that `b` lacks. Each of two nodes may outrank the other. */
+function outranks(a: GrowthNode, b: GrowthNode): boolean {
+  return CREDENTIALS.indexOf(a.credential) > CREDENTIALS.indexOf(b.credential) || (a.model && !b.model);
+}
