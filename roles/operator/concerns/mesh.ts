@@ -36,13 +36,10 @@ export function checkIsolation({
   const missing = ROLES.filter((role) => !self.roles.includes(role));
   if (missing.length === 0) return [];
   const problem = `this node has no peers, and does not have the ${missing.length === 1 ? 'role' : 'roles'} ${missing.join(' and ')}`;
-  return [
-    error(
-      'mesh',
-      problem,
-      'List the other nodes in mesh.peers of each node, with address and peer id, or set mesh.join and mesh.secret.',
-    ),
-  ];
+  const fix = members.some(({ peer }) => peer !== self.peer)
+    ? 'Start the other nodes, or check their network. `mindmesh peers` lists them.'
+    : 'List the other nodes in mesh.peers of each node, with address and peer id, or set mesh.join and mesh.secret.';
+  return [error('mesh', problem, fix)];
 }
 
 /** Known peers stay connected, so nothing else would reveal an expired API key. */

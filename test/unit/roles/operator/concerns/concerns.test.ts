@@ -67,6 +67,15 @@ test('operator / concerns / the demo omits only the warnings about setup for rea
   assert.deepEqual(listTopics({ ...bare, isDemo: true, model: { configured: true, problem: '401' } }), ['model']);
 });
 
+test('operator / concerns / a first node whose peers are down is not advised to configure peers', () => {
+  const fixOf = (...others: ConcernFacts['members']) =>
+    findConcerns({ ...HEALTHY, listed: [], members: [memberOf('me'), ...others] }).find(({ problem }) =>
+      problem.includes('has no peers'),
+    )?.fix ?? '';
+  assert.match(fixOf(), /mesh\.join/);
+  assert.match(fixOf({ ...general, live: false }), /^Start the other nodes/);
+});
+
 const WAITING = new Map([['security-general', 12]]);
 
 function restingOn(name: string, service?: string) {
