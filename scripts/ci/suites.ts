@@ -129,6 +129,8 @@ const TABLE = {
       'sim -- --teeth',
       'sim -- --orgs 2 --seeds 1000',
       'sim -- --reviews --seeds 40',
+      'sim -- --growth --seeds 100',
+      'sim -- --growth --teeth',
     ],
   },
   fuzz: {
