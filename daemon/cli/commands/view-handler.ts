@@ -112,17 +112,14 @@ async function watch<T>(
   return EXIT.ok;
 }
 
-/** A deeply indented line continues a wrapped row, and may equal a line of another row. */
-const ROW_END = /\n(?! {8})/;
-
 /** Returns what `next` adds to `previous`. */
 export function diffOutput(previous: string, next: string, format: Format): string {
   if (format === 'json' || format === 'yaml') {
     if (previous === next) return '';
     return format === 'yaml' ? `---\n${next}` : next;
   }
-  const before = new Set(previous.split(ROW_END));
-  const lines = next.split(ROW_END).filter((line) => !before.has(line));
+  const before = new Set(previous.split('\n'));
+  const lines = next.split('\n').filter((line) => !before.has(line));
   return lines.length === 0 ? '' : `${lines.join('\n')}\n`;
 }
 

@@ -3,7 +3,7 @@ import { sumBy } from '../../../lib/sum.ts';
 import type { Paint } from './paint.ts';
 import type { Display } from './rendering.ts';
 import { sanitize } from './sanitize.ts';
-import { wrap, wrapValue } from './wrap.ts';
+import { wrap } from './wrap.ts';
 
 export interface Column<Row> {
   readonly head: string;
@@ -17,8 +17,6 @@ export interface Column<Row> {
   readonly flexible?: true;
   /** For the last column, if it is flexible: a long text continues on the next lines instead. */
   readonly wraps?: true;
-  /** For the last column, if ordinary texts have hundreds of characters: they wrap in a pipe, except with `-o wide`. */
-  readonly long?: true;
   /** Omitted if the window is too narrow, the lowest number first, except with `-o wide`. */
   readonly optional?: number;
   paint?(row: Row, paint: Paint): (text: string) => string;
@@ -27,8 +25,6 @@ export interface Column<Row> {
 const GAP = '  ';
 /** Columns are never truncated below this width. */
 const MIN_COLUMN_WIDTH = 8;
-/** Width of a `long` column in a pipe. */
-const LONG_COLUMN_WIDTH = 80;
 
 /** Renders aligned rows below their headers, truncated to the width of the window. */
 export function renderTable<Row>(rows: readonly Row[], columns: readonly Column<Row>[], display: Display): string {
@@ -53,7 +49,7 @@ export function renderTable<Row>(rows: readonly Row[], columns: readonly Column<
   const head = renderLine(
     visible.map((column, i) => [column, column.head, widths[i] ?? 0, display.paint.dim] as const),
   );
-  const wrapLast = (text: string) => wrapCell(text, visible.at(-1), widths.at(-1) ?? 0, display);
+  const wrapLast = (text: string) => wrapCell(text, visible.at(-1), widths.at(-1) ?? 0);
   const body = rows.flatMap((row, r) =>
     splitRow(cells[r] ?? [], wrapLast).map((texts) =>
       renderLine(
@@ -80,8 +76,7 @@ function splitRow(cells: readonly string[], wrapLast: (text: string) => string[]
   return lines.map((line, i) => [...cells.slice(0, -1).map((text) => (i === 0 ? text : '')), line]);
 }
 
-function wrapCell<Row>(text: string, column: Column<Row> | undefined, width: number, display: Display): string[] {
-  if (column?.long && display.width === undefined && !display.wide) return wrapValue(text, LONG_COLUMN_WIDTH);
+function wrapCell<Row>(text: string, column: Column<Row> | undefined, width: number): string[] {
   return column?.wraps && widthOf(text) > width ? wrap(text, width) : [text];
 }
 

@@ -12,7 +12,7 @@ const COLUMNS: readonly Column<ConfigRow>[] = [
     cell: ({ source }) => source,
     paint: ({ source }, paint) => (source === 'default' ? paint.dim : paint.green),
   },
-  { head: 'VALUE', flexible: true, long: true, cell: ({ value }) => formatValue(value) },
+  { head: 'VALUE', flexible: true, cell: ({ value }) => formatValue(value) },
 ];
 
 export const configRendering: Rendering<readonly ConfigRow[]> = {

@@ -12,7 +12,7 @@ const COLUMNS: readonly Column<AuditLine>[] = [
     paint: ({ action }, paint) => (action.endsWith('-refused') ? paint.yellow : (text) => text),
   },
   { head: 'ABOUT', cell: ({ subject }) => subject ?? '' },
-  { head: 'WHAT', flexible: true, long: true, cell: ({ payload }) => JSON.stringify(payload ?? {}) },
+  { head: 'WHAT', flexible: true, cell: ({ payload }) => JSON.stringify(payload ?? {}) },
   { head: 'BY', wide: true, cell: ({ actor }) => actor ?? '' },
   { head: 'SLOT', wide: true, cell: ({ slot }) => slot ?? '' },
   { head: 'EVENT', wide: true, cell: ({ eventId }) => eventId ?? '' },

@@ -10,7 +10,7 @@ const COLUMNS: readonly Column<Lesson>[] = [
   { head: 'REPOSITORY', cell: ({ repository }) => repository },
   { head: 'PATHS', cell: ({ paths }) => paths.join(' ') || '**' },
   { head: 'BY', cell: ({ by }) => by },
-  { head: 'LESSON', flexible: true, long: true, cell: ({ text }) => text },
+  { head: 'LESSON', flexible: true, cell: ({ text }) => text },
   { head: 'COMMENT', wide: true, cell: ({ url }) => url },
 ];
 

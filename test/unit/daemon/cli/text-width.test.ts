@@ -37,19 +37,3 @@ test('cli / text width / a narrow window omits the least useful columns, and wra
   assert.equal(render(undefined), 'NODE  KEPT  OMITTED  REASON\na     b     c        missing a model\n');
   assert.match(render(22, true), /OMITTED/);
 });
-
-test('cli / text width / a long column wraps in a pipe and loses nothing, and stays on one line with -o wide', () => {
-  const columns: readonly Column<string>[] = [
-    { head: 'KEY', cell: () => 'a' },
-    { head: 'VALUE', flexible: true, long: true, cell: (value) => value },
-  ];
-  const value = JSON.stringify(Array.from({ length: 30 }, (_, i) => ({ name: `general-${i}` })));
-  const path = '/long'.repeat(30);
-  const render = (text: string, wide: boolean) =>
-    renderTable([text], columns, { paint: PLAIN, width: undefined, wide, now: 0 }).split('\n').slice(1, -1);
-  const lines = render(value, false).map((line) => line.slice('KEY  '.length));
-  assert.ok(lines.every((line) => line.length <= 80));
-  assert.equal(lines.join(''), value);
-  assert.deepEqual(render(value, true), [`a    ${value}`]);
-  assert.deepEqual(render(path, false), [`a    ${path}`]);
-});

@@ -186,8 +186,6 @@ test('cli / watch / programs get whole documents', () => {
   assert.equal(diffOutput('a: 1\n', 'a: 2\n', 'yaml'), '---\na: 2\n');
   assert.equal(diffOutput('H\na\nb\n', 'H\na\nc\n', 'table'), 'c\n');
   assert.equal(diffOutput('H\na\n', 'H\n', 'table'), '');
-  const wrapped = (row: string) => `${row}  one\n${' '.repeat(20)}two\n`;
-  assert.equal(diffOutput(wrapped('a'), wrapped('b') + wrapped('a'), 'table'), wrapped('b'));
 });
 
 test('cli / events tail / prints each event as it comes; ctrl-C ends it with 0', async (t) => {
