@@ -99,7 +99,8 @@ describe('the demo, with the installed program', () => {
       [],
     );
     assert.equal(await readDevPointer(user.env), undefined);
-    await assert.rejects(crash.says(/survived/, READY_MS), /it ended with 5:.*The demo has stopped/s);
+    assert.equal(await crash.exitCode(), 5);
+    assert.match(crash.stderr(), /The demo has stopped/);
     const { status, stderr } = typed('mindmesh dev crash', user, dir);
     assert.equal(status, 2);
     assert.match(stderr, /no demo .* is running\nfix: Start `mindmesh dev`/);

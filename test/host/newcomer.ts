@@ -57,6 +57,8 @@ export interface Running {
   says(what: RegExp, deadlineMs: number): Promise<void>;
   /** Sends the signal to the whole foreground group, as a terminal does. Resolves with exit code and signal. */
   ctrlC(): Promise<readonly [code: number | null, signal: NodeJS.Signals | null]>;
+  /** Resolves with the exit code when the program has ended. */
+  exitCode(): Promise<number | null>;
   /** Cleans up after a failed test. */
   kill(): void;
 }
@@ -87,6 +89,7 @@ export function startTyped(command: string, args: readonly string[], { env }: Ne
       const [code, signal] = await closed;
       return [code, signal];
     },
+    exitCode: async () => (await closed)[0],
     kill: () => signalAll('SIGKILL'),
   };
 }
