@@ -159,9 +159,10 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const isOfOrg = (peer: PeerId) =>
     roster.members().some((member) => member.peer === peer && member.presence.card.org === card.org);
   const members = () => roster.members().flatMap(({ peer }) => (peer === card.peer ? [] : [peer]));
+  const liveMembers = () => roster.members().flatMap(({ peer, live }) => (live && peer !== card.peer ? [peer] : []));
   const logSync = new LogSync(
     { self: card.peer, without: leftOutBy(plant) },
-    { replica, mesh, runtime, meter, isOfOrg, members },
+    { replica, mesh, runtime, meter, isOfOrg, members, liveMembers },
   );
   roster.onChange(() => logSync.onOrgChanged());
   const lowestOf = (log: LogId) => logSync.lowestOf(log);
