@@ -40,7 +40,7 @@ const TABLE = {
       'workspace.',
       'workflows.',
     ),
-    tools: ['bwrap', 'chromium', 'curl'],
+    tools: ['bwrap', 'chromium', 'curl', 'openssl'],
   },
   'cluster-journey': {
     about: 'Helm installs on one real Kubernetes cluster, and on two',
@@ -116,7 +116,7 @@ const TABLE = {
     tools: CLUSTER,
   },
   outages: { about: 'a cluster that loses its API server or its power', tests: ['cluster/outages/'], tools: CLUSTER },
-  tailnet: { about: 'Headscale, Tailscale and the Talos patches', tests: ['tailnet/'], tools: ['ip'] },
+  tailnet: { about: 'Headscale, Tailscale and the Talos patches', tests: ['tailnet/'], tools: ['ip', 'openssl'] },
   torture: {
     about: 'real daemons that are killed',
     scripts: ['torture -- ingest', 'torture -- sessions', 'torture'],

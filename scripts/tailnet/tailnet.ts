@@ -23,6 +23,10 @@ export interface Machine extends Place {
   readonly socket: string;
 }
 
+interface MachineOptions {
+  readonly isUserspace?: boolean;
+}
+
 const FOLDER = join(import.meta.dirname, 'programs');
 const TAILSCALE = /tailscale\.com v([\d.]+)/.exec(readFileSync(join(FOLDER, 'go.mod'), 'utf8'))?.[1];
 
@@ -41,6 +45,11 @@ const GUEST_ADDRESS = '10.77.0.250';
 /** Returns the directory with headscale, tailscale, tailscaled and containerboot, built once per machine. */
 export function tailnetPrograms(): Promise<string> {
   return cached('tailnet-programs', readModule(FOLDER), (to) => buildPrograms(PROGRAMS, to));
+}
+
+/** Returns the flags with which `tailscale up` leaves the host's name, DNS and firewall alone. */
+export function listLoginFlags({ number }: Machine): string[] {
+  return [`--hostname=machine-${number}`, '--accept-dns=false', '--netfilter-mode=off', '--timeout=60s'];
 }
 
 /** A Headscale server and its machines, in local network namespaces without external connectivity. */
@@ -102,10 +111,15 @@ export class Tailnet {
   }
 
   /** Adds a machine with these tags (`tag:` is added) and connects it. */
-  async addMachine(
-    tags: readonly string[],
-    { isUserspace = false }: { readonly isUserspace?: boolean } = {},
-  ): Promise<Machine> {
+  async addMachine(tags: readonly string[], options: MachineOptions = {}): Promise<Machine> {
+    const machine = await this.startMachine(options);
+    const login = [`--login-server=${SERVER_URL}`, `--auth-key=${this.createAuthKey(tags)}`];
+    this.tailscale(machine, 'up', ...login, ...listLoginFlags(machine));
+    return machine;
+  }
+
+  /** Adds a machine whose tailscaled is not logged in yet. */
+  async startMachine({ isUserspace = false }: MachineOptions = {}): Promise<Machine> {
     const number = this.machines().length + 1;
     const machine = this.#machine(number);
     mkdirSync(machine.dir, { recursive: true });
@@ -125,20 +139,15 @@ export class Tailnet {
       env: ENV,
     });
     await this.#until('tailscaled', machine, 'tailscaled', () => existsSync(machine.socket));
-    this.#logIn(machine, tags);
     return machine;
   }
 
   /** A machine without tags belongs to a person. */
-  #logIn(machine: Machine, tags: readonly string[]): void {
+  createAuthKey(tags: readonly string[]): string {
     const owner = tags.length > 0 ? ['--tags', tags.map((tag) => `tag:${tag}`).join(',')] : ['--user', this.#person()];
     const output = this.headscale('preauthkeys', 'create', '--expiration=1h', '--output=json', ...owner);
     const { key }: { key: string } = JSON.parse(output);
-    this.tailscale(
-      machine,
-      ...['up', `--login-server=${SERVER_URL}`, `--auth-key=${key}`, `--hostname=machine-${machine.number}`],
-      ...['--accept-dns=false', '--netfilter-mode=off', '--timeout=60s'],
-    );
+    return key;
   }
 
   #person(): string {

@@ -5,16 +5,16 @@ export interface ManualScript {
   readonly commands: readonly string[];
 }
 
-const BLOCK = /^```\w+\n# (add to )?(\/\S+)\n([\s\S]*?)^```$|^ *```sh\n([\s\S]*?)\n *```$/gm;
+const BLOCK = /^```\w+\n# (\/\S+)\n([\s\S]*?)^```$|^ *```sh\n([\s\S]*?)\n *```$/gm;
 
 /**
  * Turns a page into a script: each line of an `sh` block is a command, and a block that begins with the path of a file
- * is what the file contains, or is added to it.
+ * is what the file contains.
  */
 export function scriptOf(markdown: string): ManualScript {
   const commands: string[] = [];
-  const lines = [...markdown.matchAll(BLOCK)].flatMap(([, add, path = '', text = '', block]) => {
-    if (block === undefined) return `cat >${add ? '>' : ''} ${path} <<'END-OF-FILE'\n${text}END-OF-FILE`;
+  const lines = [...markdown.matchAll(BLOCK)].flatMap(([, path = '', text = '', block]) => {
+    if (block === undefined) return `cat > ${path} <<'END-OF-FILE'\n${text}END-OF-FILE`;
     return block.split('\n').map((line) => {
       commands.push(line.trim());
       return `echo '== ${commands.length}'\n${line.trim()}`;

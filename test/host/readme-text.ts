@@ -32,14 +32,14 @@ export function shapeOf(line: string): string {
     .replace(/\bF-[\da-f]{6}\b/g, 'FINDING')
     .replace(/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/g, 'ID')
     .replace(/\d[\d.:,-]*( ?(ms|s|min|m|h)\b)?/g, '#')
-    .replace(/# #/g, '#')
+    .replace(/#[ m]#/g, '#')
     .trim()
     .replace(/\s+/g, ' ');
 }
 
 /**
  * Returns the lines of a transcript that are missing in the output, or in another order; a line `…` stands for any
- * number of lines.
+ * number of lines, and `…` at the end of a line for its rest.
  */
 export function missingLines(transcript: string, output: string): string[] {
   const shapes = (text: string) =>
@@ -49,7 +49,9 @@ export function missingLines(transcript: string, output: string): string[] {
       .filter((shape) => shape !== '' && shape !== '…');
   const left = shapes(output);
   return shapes(transcript).filter((wanted) => {
-    const at = left.indexOf(wanted);
+    const at = left.findIndex((line) =>
+      wanted.endsWith(' …') ? line.startsWith(wanted.slice(0, -1)) : line === wanted,
+    );
     if (at >= 0) left.splice(0, at + 1);
     return at < 0;
   });

@@ -17,7 +17,7 @@ const READY = `ready() { for try in $(seq 100); do mindmesh status > /dev/null 2
 
 /** A certificate of Caddy's own, because nobody from the Internet can see this machine. */
 const LOCAL = `sed -i '1i {\\nlocal_certs\\n}' /etc/caddy/Caddyfile
-echo 127.0.0.1 hooks.example.com server-1 server-2 >> /etc/hosts
+echo 127.0.0.1 hooks.example.com >> /etc/hosts
 `;
 
 /** The machine has no network, so Caddy plays as much of GitHub as `init` asks with a token. */

@@ -12,20 +12,32 @@ export function blocksOf(text: string, language: string): string[] {
   return [...blocks].map(([, indent = '', block = '']) => block.replaceAll(new RegExp(`^${indent}`, 'gm'), ''));
 }
 
+/** Returns the text from a heading of the manual to the next one. */
+function readSection(page: string, heading: string): string {
+  return (
+    `\n${readPage(page)}`.split(/\n(?=##+ )/).find((each) => each.trimStart().startsWith(`${heading}\n`)) ??
+    assert.fail(`${page} lacks ${heading}`)
+  );
+}
+
 /** Returns the YAML examples and the `mindmesh` commands between a heading of the manual and the next one. */
 export function readExamples(page: string, heading: string): { yaml: string[]; commands: string[] } {
-  const section =
-    `\n${readPage(page)}`.split(/\n(?=##+ )/).find((each) => each.trimStart().startsWith(`${heading}\n`)) ??
-    assert.fail(`${page} lacks ${heading}`);
+  const section = readSection(page, heading);
   const commands = blocksOf(section, 'sh').flatMap(
     (block) => block.match(/(?<=^(?:runuser .* -- )?)mindmesh .+/gm) ?? [],
   );
   return { yaml: blocksOf(section, 'yaml'), commands };
 }
 
-/** Hands out the blocks of a tutorial, and remembers which of them the journey took. */
-export function openTutorial(name: string) {
-  const text = readPage(`docs/tutorials/${name}.md`);
+export type Tutorial = ReturnType<typeof openTutorial>;
+
+/**
+ * Hands out the blocks of a tutorial, and remembers which of them the journey took.
+ * @param without heading of a section that another journey executes
+ */
+export function openTutorial(name: string, { without }: { readonly without?: string } = {}) {
+  const page = `docs/tutorials/${name}.md`;
+  const text = without === undefined ? readPage(page) : readPage(page).replace(readSection(page, without), '');
   const unused = [...blocksOf(text, 'sh'), ...blocksOf(text, 'yaml')];
   return {
     /** Returns the first unused block of commands or YAML that contains `part`. */

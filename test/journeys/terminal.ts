@@ -16,6 +16,8 @@ export interface Running {
   /** Standard output and standard error so far. */
   printed(): string;
   stdout(): string;
+  /** Writes to standard input, if that is a pipe. */
+  write(text: string): void;
   /** Exit code, or the signal that ended it. */
   readonly ended: Promise<number | string>;
   /** Signals the command and its children, and waits for its end. */
@@ -78,21 +80,22 @@ export class Terminal {
   }
 
   /** Starts shell commands without waiting for their end. */
-  start(line: string): Running {
+  start(line: string, stdin: 'ignore' | 'pipe' = 'ignore'): Running {
     const child = spawn('bash', ['-ec', line], {
       cwd: this.dir,
       env: this.env,
       detached: true,
-      stdio: ['ignore', 'pipe', 'pipe'],
+      stdio: [stdin, 'pipe', 'pipe'],
     });
     const output = { all: '', stdout: '' };
     for (const stream of [child.stdout, child.stderr])
-      stream.setEncoding('utf8').on('data', (chunk) => (output.all += chunk));
-    child.stdout.on('data', (chunk) => (output.stdout += chunk));
+      stream?.setEncoding('utf8').on('data', (chunk) => (output.all += chunk));
+    child.stdout?.on('data', (chunk) => (output.stdout += chunk));
     const ended = once(child, 'close').then(([code, signal]) => code ?? signal);
     const running: Running = {
       printed: () => output.all,
       stdout: () => output.stdout,
+      write: (text) => void child.stdin?.write(text),
       ended,
       kill(signal) {
         if (child.pid !== undefined && child.exitCode === null && child.signalCode === null)

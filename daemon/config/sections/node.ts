@@ -74,7 +74,7 @@ const schema = z
       .boolean()
       .default(false)
       .describe(
-        'Marks a node of the demo, which serves no real repository. The node does not warn that it has no model, GitHub credential, effects or check for missed webhooks. `mindmesh dev` sets this.',
+        'Marks a node of the demo or a tutorial, which serves no real repository. The node does not warn that it has no model, GitHub credential, effects or check for missed webhooks. `mindmesh dev` sets this.',
       ),
   })
   .prefault({});
