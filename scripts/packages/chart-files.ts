@@ -5,6 +5,7 @@ import { renameNamespaces, SHIPPED_LAYOUT } from '../../daemon/cli/commands/org/
 import { GENERALS } from '../../protocols/generals.ts';
 import { PORTS } from '../../protocols/names.ts';
 import { BORDER_PORT } from '../../protocols/orgs/border.ts';
+import { OFF_WORDS, ON_WORDS } from '../../protocols/settings/off.ts';
 import { RUN_KINDS } from '../../protocols/work/run.ts';
 import { KNOWN_KEYS, SECRET_TYPES } from '../deploy/known-keys.ts';
 import { COMMON_CONTAINER, COMMON_POD } from '../deploy/workload.ts';
@@ -64,6 +65,7 @@ function shippedFacts(): object {
   return {
     namespaces: SHIPPED_LAYOUT.namespaces,
     ports: { ...PORTS, border: BORDER_PORT },
+    words: { off: OFF_WORDS, on: ON_WORDS },
     runKinds: RUN_KINDS,
     generals: GENERALS.map(({ name }) => name),
     keys: KNOWN_KEYS,

@@ -2,6 +2,8 @@ import * as z from 'zod';
 import { ExposeSchema, LayoutSchema } from '../../daemon/cli/commands/org/layout.ts';
 
 const text = z.string();
+/** Helm reads `off` and `no` in a file as false. */
+const off = z.literal(false).nullable();
 const mapping = z.record(text, z.unknown());
 
 /** Helm rejects values that do not match. Unknown top-level keys are allowed, because a parent chart adds its own. */
@@ -14,7 +16,7 @@ export const ChartValuesSchema = z
     keys: z.record(text.regex(/^[\w.-]+$/), text),
     org: z.strictObject({ issuer: text, partners: text, invite: text }).partial(),
     expose: z
-      .strictObject({ address: ExposeSchema.shape.address.or(z.literal('')), type: ExposeSchema.shape.type })
+      .strictObject({ address: ExposeSchema.shape.address.or(z.literal('')).or(off), type: ExposeSchema.shape.type })
       .partial(),
     tailnet: z.strictObject({ authKey: text, loginServer: text }).partial(),
     // Two Pods cannot be the same machine of a tailnet.
@@ -26,7 +28,7 @@ export const ChartValuesSchema = z
         enabled: z.boolean(),
         className: text,
         annotations: z.record(text, text),
-        hosts: z.strictObject({ webhooks: text, orchestrator: text }).partial(),
+        hosts: z.strictObject({ webhooks: text.or(off), orchestrator: text.or(off) }).partial(),
         tlsSecret: text,
       })
       .partial(),

@@ -380,6 +380,54 @@ test('cluster / rendering / mistakes in a folder are named', async () => {
   await assert.rejects(check({ 'generals/billing-general/manifest.json': '{' }), /manifest\.json/);
 });
 
+test('cluster / rendering / off and empty values expose and install nothing', async () => {
+  const { issuer } = await renderPlain({}, {});
+  const file = join(dir, 'home.json');
+  writeFileSync(
+    file,
+    JSON.stringify({ profile: 'small', secret: SECRET, org: { issuer }, settings: { ops: REQUIRED } }),
+  );
+  for (const helm of [helm3, helm4]) {
+    const run = (args: string[], input = '') =>
+      runProgram(helm, ['template', 'mindmesh', chart, `--values=${file}`, ...args], { input });
+    const listRefs = (yaml: string) => parseObjects(yaml).map(refOf);
+    const usual = listRefs(run([]));
+    /** Returns the objects for each spelling that the chart accepts. */
+    const renderOff = (key: string) => {
+      const asFile = (word: string) => key.split('.').reduceRight((value, name) => `{ ${name}: ${value} }`, word);
+      return [
+        ...['None', 'null', ''].map((word) => () => run([`--set=${key}=${word}`])),
+        ...['off', ''].map((word) => () => run(['--values=-'], asFile(word))),
+      ].flatMap((render) => {
+        try {
+          return [listRefs(render())];
+        } catch (error) {
+          assert.match(String(error), new RegExp(key.split('.').at(-1) ?? ''));
+          return [];
+        }
+      });
+    };
+    assert.deepEqual(renderOff('expose.address'), Array(5).fill(usual));
+    for (const key of ['tailnet.authKey', 'org.invite', 'org.partners', 'settings.agents.tools.kubernetes.enabled'])
+      for (const refs of renderOff(key)) assert.deepEqual(refs, usual, key);
+    const listIngresses = (refs: string[]) => refs.filter((ref) => ref.startsWith('ingress'));
+    assert.equal(listIngresses(usual).length, 2);
+    for (const [key, count] of [
+      ['ingress', 0],
+      ['ingress.enabled', 0],
+      ['ingress.hosts.orchestrator', 1],
+    ] as const)
+      for (const refs of renderOff(key)) assert.equal(listIngresses(refs).length, count, key);
+    for (const to of [null, [], [{ namespaceSelector: null }]])
+      assert.throws(() => template({ agentEgress: [{ to, ports: [{ port: 3128 }] }] }, helm), /agentEgress/);
+    assert.throws(() => run(['--set=expose.address=on']), /not a switch/);
+    const blank = { settings: { agents: { tools: { kubernetes: { enabled: true, namespaces: null } } } } };
+    await assert.rejects(validateAll(template({ ...blank, profile: 'small', secret: SECRET }, helm)), ({ cause }) =>
+      /namespaces: has no value/.test(String(cause)),
+    );
+  }
+});
+
 test('cluster / rendering / mistakes in values are named', () => {
   assert.throws(() => template({ profile: 'tiny' }), /profile/);
   assert.throws(() => template({ volumes: { class: 'fast' } }), /class/);

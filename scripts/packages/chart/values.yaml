@@ -26,7 +26,7 @@ keys: {}
 # {invite} installs only generals, which join the organisation of another cluster (docs/clusters.md).
 org: {}
 
-# {address, type} lets other clusters join. address: HOST or HOST:PORT (default port: 30946; the next one serves /enrol).
+# {address, type} lets other clusters join. address: HOST, HOST:PORT or off (default port: 30946; the next one serves /enrol).
 # type: LoadBalancer (default), NodePort or Tailnet. Requires org.issuer and settings.ops.org.requireCredentials.
 expose: {}
 
@@ -47,6 +47,7 @@ ingress:
   enabled: true
   className: ''
   annotations: {}
+  # A host that is off gets no Ingress.
   hosts: { webhooks: webhooks.mindmesh.example, orchestrator: orchestrator.mindmesh.example }
   # A Secret with the certificate of both hosts. Default: keys.tls-cert and keys.tls-key, if they are set.
   tlsSecret: ''

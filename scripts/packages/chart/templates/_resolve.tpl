@@ -26,17 +26,24 @@ only once, so that all templates see the same random secret.
   {{- if and (eq (get $notes "meta.helm.sh/release-name") $release.Name) (eq (get $notes "meta.helm.sh/release-namespace") $release.Namespace) }}true{{ end }}
 {{- end }}
 
+{{/* (list $ VALUE): not empty for false, null, an empty string, and words such as `off`. */}}
+{{- define "mindmesh.isOff" }}
+  {{- if or (not (last .)) (has (last . | toString | trim | lower) (first .).Values.resolved.shipped.words.off) }}true{{ end }}
+{{- end }}
+
 {{/* An upgrade that sets any value resets all others. Values whose loss would lose data are kept in a Secret. */}}
 {{- define "mindmesh.resolveKept" }}
   {{- $v := .Values.resolved }}
   {{- $name := eq .Release.Namespace "default" | ternary "mindmesh" .Release.Namespace }}
   {{- $kept := dict "profile" "small" "volumes" (dict "enabled" true "size" "10Gi") "keys" dict "org" dict "tailnet" dict }}
   {{- $_ := set $kept "namespaces" (dict "ops" $name "agents" (print $name "-agents") "jobs" (print $name "-jobs") "border" (print $name "-border")) }}
+  {{- /* Keeps the last invite. Without one, a cluster that has joined would get orchestrators and an Ingress. */}}
+  {{- if include "mindmesh.isOff" (list . (get $v.org "invite")) }}{{ $_ = unset $v.org "invite" }}{{ end }}
   {{- $stored := lookup "v1" "Secret" .Release.Namespace (print .Release.Name "-kept-values") }}
   {{- $isInOps := include "mindmesh.owns" (list . (lookup "v1" "ConfigMap" "ops" "mindmesh")) }}
   {{- if $stored }}
     {{- $kept = $stored.data.values | b64dec | fromJson }}
-  {{- else if or $isInOps (not (or $v.seesCluster (get $v.org "invite"))) }}
+  {{- else if or $isInOps (not (or $v.seesCluster $v.org.invite)) }}
     {{- /* compat: b05bbc6, whose chart had none of these values. Without cluster access, assume such a release. */}}
     {{- $_ = set $kept "profile" "full" }}
     {{- $_ = set $kept "namespaces" (deepCopy $v.shipped.namespaces) }}
@@ -53,6 +60,9 @@ only once, so that all templates see the same random secret.
   {{- $_ = set $kept "expose" ($kept.expose | default dict) }}
   {{- range $section := list "namespaces" "volumes" "keys" "org" "expose" "tailnet" }}
     {{- range $key, $value := get $v $section }}{{ $_ := set (get $kept $section) $key $value }}{{ end }}
+  {{- end }}
+  {{- range $section, $key := dict "expose" "address" "tailnet" "authKey" "org" "partners" }}
+    {{- if include "mindmesh.isOff" (list $ (dig $section $key "" $kept)) }}{{ $_ := unset (get $kept $section) $key }}{{ end }}
   {{- end }}
   {{- range $key, $value := $kept }}{{ $_ := set $v $key $value }}{{ end }}
   {{- $_ = set $v "kept" $kept }}

@@ -18,6 +18,9 @@
   {{- end }}
 {{- end }}
 {{- if $v.expose.address }}
+  {{- if has (splitList ":" $v.expose.address | first | lower) (concat $v.shipped.words.on $v.shipped.words.off) }}
+    {{- fail "expose.address is an address, not a switch: write HOST or HOST:PORT, or off" }}
+  {{- end }}
   {{- if not (has (dig "ops" "org" "requireCredentials" false $v.config | toString | lower) (list "true" "yes" "on")) }}
     {{- fail "expose.address requires credentials, because the mesh secret alone lets a node claim any role: add `org: { requireCredentials: true }` to settings.ops (docs/clusters.md)" }}
   {{- end }}
@@ -33,6 +36,10 @@
 {{- end }}
 {{- if ne (get $v.keys "tls-cert" | empty) (get $v.keys "tls-key" | empty) }}
   {{- fail "TLS requires both keys.tls-cert and keys.tls-key" }}
+{{- end }}
+
+{{- if regexMatch `:(null|"")|"(to|ports)":\[\]` (toJson ($v.agentEgress | default list)) }}
+  {{- fail "agentEgress has a key without a value, which Kubernetes would read as any address or port: set one, or delete the key" }}
 {{- end }}
 
 {{- $scalable := list }}

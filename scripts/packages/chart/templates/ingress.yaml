@@ -1,17 +1,27 @@
 {{- include "mindmesh.resolve" . }}
 {{- $v := .Values.resolved }}
-{{- /* With --reuse-values, setting one key would hide the defaults of the others. */}}
-{{- $given := mergeOverwrite (.Files.Get "files/defaults.yaml" | fromYaml).ingress $v.ingress }}
+{{- /* Helm deletes a key that is set to null. */}}
+{{- $given := .Values.ingress | default dict }}
+{{- if not (hasKey .Values "resources") }}
+  {{- /* compat: b05bbc6. With --reuse-values, the defaults are those of its chart, which has neither key. */}}
+  {{- $given = mergeOverwrite (.Files.Get "files/defaults.yaml" | fromYaml).ingress $given }}
+{{- end }}
 {{- if and $given.enabled (not $v.org.invite) }}
 {{- range $ingress := tpl (.Files.Get "files/ingress.yaml") . | fromYamlArray }}
-{{- $host := eq .metadata.name "gitlens-aggregator" | ternary $given.hosts.webhooks $given.hosts.orchestrator }}
+{{- $key := eq .metadata.name "gitlens-aggregator" | ternary "webhooks" "orchestrator" }}
+{{- $host := dig $key false ($given.hosts | default dict) }}
+{{- if eq (toString $host) "" }}
+  {{- fail (printf "ingress.hosts.%s is empty, which would match every host name: set a name, or off" $key) }}
+{{- end }}
+{{- if not (include "mindmesh.isOff" (list $ $host)) }}
 {{- $_ := set (first .spec.rules) "host" $host }}
-{{- $_ = mergeOverwrite .metadata.annotations $given.annotations }}
+{{- $_ = mergeOverwrite .metadata.annotations ($given.annotations | default dict) }}
 {{- with $given.className }}{{ $_ = set $ingress.spec "ingressClassName" . }}{{ end }}
 {{- with $given.tlsSecret | default (and (get $v.keys "tls-cert") "mindmesh-tls") }}
   {{- $_ = set $ingress.spec "tls" (list (dict "secretName" . "hosts" (list $host))) }}
 {{- end }}
 ---
 {{ toYaml $ingress }}
+{{- end }}
 {{- end }}
 {{- end }}
