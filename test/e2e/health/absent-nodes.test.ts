@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { isForgotten } from '../../../roles/replica/queries/capable-nodes.ts';
+import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { forgottenRecord } from '../../fakes/records.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { ONE_OF_EACH } from '../mesh.ts';
+import { OrgNode } from '../org-node.ts';
 import { startOrg } from './org.ts';
 
 const MINUTE_MS = 60_000;
@@ -55,4 +59,14 @@ test('e2e / health / a crashed node and a lost cluster are problems until they r
   mesh.start('crashing');
   await expectOn('aggregator');
   await expectOn('orchestrator');
+});
+
+test('e2e / health / a node that was forgotten while it was only unreachable counts again', async (t) => {
+  const node = await OrgNode.create(t, 'cut-off', { node: { roles: ['orchestrator'] } });
+  await node.start();
+  const { replica, card } = node.core;
+  const { origin, epoch, seq } = getRow(replica.tables, 'cards', card.peer) ?? assert.fail();
+  await replica.append(forgottenRecord({ origin, epoch, seq }));
+  assert.ok(isForgotten(card.peer, replica.tables));
+  await waitFor('it introduces itself again', () => !isForgotten(card.peer, replica.tables), MINUTE_MS);
 });
