@@ -69,8 +69,10 @@ export const WORK_NEEDS = {
   review: ['forge', 'model'],
   /** The same for a general that writes a check of its own. */
   check: ['forge', 'model', 'checks'],
-  /** Other work on a repository. */
-  issue: ['forge', 'model', 'comments'],
+  /** Work on a push, which cannot be reviewed without its diff. */
+  push: ['forge', 'model', 'comments'],
+  /** Other work on a repository. The event has the text, so a model can answer without a credential. */
+  issue: ['model', 'forge', 'comments'],
   /** A developer without a model can at least reply, while one that cannot comment fails. */
   development: ['forge', 'comments', 'model', 'sandbox'],
   /** An alert, an operator's question or a schedule, for a general whose manifest grants cluster tools. */

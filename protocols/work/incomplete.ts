@@ -32,6 +32,7 @@ const QUESTION_CAUSES = {
 /** What the investigation of an alert could not see. */
 const ALERT_CAUSES = {
   elsewhere: 'no general was available in the cluster where the alert fired, so a general in another cluster answered',
+  uncovered: 'the alert also fired in a cluster where no general was available',
   'no-tools': 'the node has no tools to inspect its cluster or metrics',
   'text-only': 'the model got no cluster data or metrics from its tools, so it used only the alert’s text',
 } as const;
@@ -51,10 +52,26 @@ export function formatCause({ cause }: Pick<Incomplete, 'cause'>): string {
   return ALL_CAUSES.get(cause) ?? 'of an error';
 }
 
+type Ending = Pick<Result, 'incomplete' | 'engine'> & Partial<Pick<Result, 'general' | 'cluster'>>;
+
+/** True if the node that investigated an alert could not see a cluster where it fires. */
+export function isFromStandIn({ incomplete }: Ending): boolean {
+  return ['elsewhere', 'uncovered', 'no-tools'].includes(incomplete?.cause ?? '');
+}
+
+/** True if the cluster for which a stand-in answered has investigated the alert itself. */
+function isReplaced(result: Ending, results: readonly Ending[]): boolean {
+  const isFollowUp = ({ general, cluster, engine, incomplete }: Ending) =>
+    general === result.general &&
+    engine === 'model' &&
+    incomplete === undefined &&
+    (cluster === result.cluster || result.incomplete?.cause !== 'no-tools');
+  return isFromStandIn(result) && results.some(isFollowUp);
+}
+
 /** Returns the combined state of an event's results; undefined if all are complete. */
-export function combineIncompleteStates(
-  results: readonly Pick<Result, 'incomplete' | 'engine'>[],
-): Incomplete['state'] | undefined {
+export function combineIncompleteStates(all: readonly Ending[]): Incomplete['state'] | undefined {
+  const results = all.filter((each) => !isReplaced(each, all));
   if (results.every(({ incomplete }) => incomplete === undefined)) return undefined;
   // A general for which the change has no relevant files is complete, but has read nothing.
   const isRead = results.some(({ incomplete, engine }) =>

@@ -20,6 +20,7 @@ import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import { getPermissionLookup } from '../replica/queries/permissions.ts';
 import { getRecordEventId } from '../replica/tables/event-history.ts';
 import { getRow } from '../replica/tables/rows.ts';
+import { AlertFollowUps } from './alert-follow-ups.ts';
 import { ChildKeeper } from './asking/child-keeper.ts';
 import { AwaitedPermissions } from './awaited-permissions.ts';
 import { ClusterView } from './cluster-view.ts';
@@ -111,6 +112,7 @@ export class Orchestrator {
   readonly #waits: DecisionWaits;
   readonly #reopener: EventReopener;
   readonly #pendingReviews: PendingReviews;
+  readonly #followUps: AlertFollowUps;
   readonly #pullWatch: PullWatch;
   readonly #partStarter: PartStarter;
   readonly #childKeeper: ChildKeeper;
@@ -186,6 +188,7 @@ export class Orchestrator {
     const isOwner = (subject: string) => this.ownerOf(subject) === self.peer;
     this.#reopener = new EventReopener({ graceMs }, { journal, tables, runtime, isOwner });
     this.#pendingReviews = new PendingReviews({ journal, tables, runtime, isOwner });
+    this.#followUps = new AlertFollowUps({ graceMs }, { journal, tables, runtime, clusterView, planner, isOwner });
     this.#partStarter = new PartStarter({ journal, tables, runtime });
     this.#childKeeper = new ChildKeeper({ journal, tables, runtime, isOwner });
     this.#pullWatch = new PullWatch({ rules }, { journal, tables, runtime, isOwner });
@@ -201,6 +204,7 @@ export class Orchestrator {
     this.#flow.start();
     this.#reopener.start();
     await this.#pendingReviews.start();
+    await this.#followUps.start();
     await this.#pullWatch.start();
     await this.#partStarter.start();
     await this.#childKeeper.start();
@@ -214,6 +218,7 @@ export class Orchestrator {
       this.#flow.stop(),
       this.#learner.stop(),
       this.#pendingReviews.stop(),
+      this.#followUps.stop(),
       this.#pullWatch.stop(),
       this.#partStarter.stop(),
       this.#childKeeper.stop(),
@@ -286,6 +291,7 @@ export class Orchestrator {
   #refresh(): void {
     const previous = this.#clusterView.owners;
     this.#flow.refresh();
+    this.#followUps.refresh();
     if (!areSameOwners(this.#clusterView.owners, previous)) void this.#reopener.scanRecent();
   }
 
@@ -310,6 +316,7 @@ export class Orchestrator {
     this.#detectRivalOwner(entries);
     const ended = this.#flow.closeSettled(listSettledIds(entries));
     for (const entry of entries) this.#pendingReviews.onCommit(entry);
+    for (const entry of entries) this.#followUps.onCommit(entry);
     for (const entry of entries) this.#pullWatch.onCommit(entry);
     for (const entry of entries) this.#partStarter.onCommit(entry);
     for (const entry of entries) this.#childKeeper.onCommit(entry);

@@ -1,9 +1,10 @@
 import type { RouteTestView } from '../../protocols/api/operator.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
-import type { SlotId } from '../../protocols/ids.ts';
+import type { PeerId, SlotId } from '../../protocols/ids.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
 import type { DistributionRecord } from '../../protocols/records/record.ts';
 import { timestamp } from '../../protocols/time.ts';
+import { hasClusterTools } from '../../protocols/work/capabilities.ts';
 import {
   getHeadToReview,
   hasReviewableChange,
@@ -18,7 +19,7 @@ import type { ClusterView } from './cluster-view.ts';
 import type { PeopleCommands } from './people.ts';
 import { findCoveringEvent } from './reviews/review-once.ts';
 import type { ReviewSnapshot, Reviews } from './reviews/reviews.ts';
-import { narrowAlertBroadcast, planAlertPlacement } from './routing/alert-placement.ts';
+import { narrowAlertBroadcast, planAlertPlacement, planFollowUp } from './routing/alert-placement.ts';
 import {
   buildFirstDistribution,
   endWaiting,
@@ -121,6 +122,25 @@ export class Planner {
     const next = reviseDistribution(previous, placement, taken, times);
     if (next !== undefined) this.#advanceCursors(placement);
     return next;
+  }
+
+  /** Adds a task for the clusters of those `peers` that can investigate an alert now; undefined if there are none. */
+  followUp(
+    previous: DistributionRecord,
+    event: MeshEvent,
+    general: string,
+    peers: readonly PeerId[],
+  ): DistributionRecord | undefined {
+    const demand = restoreDemands(previous, event, this.#options.rules).find((each) => each.general === general);
+    if (demand === undefined) return undefined;
+    const view = this.#buildOutlook(event, false, [demand]);
+    const able = view
+      .offerings(general)
+      .filter((each) => peers.includes(each.peer) && each.hasModel !== false && hasClusterTools(each));
+    const added = planFollowUp(demand, able, event.subject, view);
+    if (added.length === 0) return undefined;
+    const at = timestamp(this.#parts.runtime);
+    return { ...previous, at, revision: previous.revision + 1, slots: [...previous.slots, ...added] };
   }
 
   giveUpWaiting(previous: DistributionRecord, ended = previous.waiting): DistributionRecord {

@@ -18,6 +18,8 @@ export interface SimBehaviour {
   answer: OfferReply | undefined;
   /** Accepts offers and then stays silent. */
   isMute: boolean;
+  /** Replaces fields of its results. */
+  result?: Partial<Result>;
 }
 
 export interface Execution {
@@ -126,8 +128,9 @@ export class SimGeneral implements DispatchHandler {
 
   async #end(job: Job, attempt: number, isToFail: boolean): Promise<void> {
     const { eventId, slot, general } = job.offer;
+    const result = { ...resultOf(general, this.#card.cluster), ...this.behaviour.result };
     if (isToFail) await this.#append(job, { type: 'failed', attempt, ...this.behaviour.failure });
-    else await this.#append(job, { type: 'done', attempt, result: resultOf(general, this.#card.cluster) });
+    else await this.#append(job, { type: 'done', attempt, result });
     job.isOver = true;
     this.#parts.changed();
     this.#parts.note(job.owner, { type: 'result', eventId, slot, ok: !isToFail });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../protocols/events/event.ts';
+import { eventLineFromHistory } from '../../roles/operator/events/line.ts';
 import type { OrchestratorOptions } from '../../roles/orchestrator/orchestrator.ts';
 import { mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
 import { SimMesh } from '../fakes/sim-mesh.ts';
@@ -13,12 +14,12 @@ const NODES = {
   lab: { cluster: 'lab' },
 };
 
-async function startMesh(options: Partial<OrchestratorOptions> = {}): Promise<SimMesh> {
+async function startMesh(options: Partial<OrchestratorOptions> = {}, models: string[] = []): Promise<SimMesh> {
   const mesh = new SimMesh(options);
   await mesh.add('agg', { roles: ['aggregator'] });
   await mesh.add('orc', { roles: ['orchestrator'] });
   for (const [name, card] of Object.entries(NODES))
-    await mesh.add(name, { ...card, offers: ['triage-general', 'priority-general', 'latency-general'] });
+    await mesh.add(name, { ...card, models, offers: ['triage-general', 'priority-general', 'latency-general'] });
   await mesh.advance(3_000);
   return mesh;
 }
@@ -81,6 +82,44 @@ test('alert routing / a node without tools stands in for the one with tools of i
   const mesh = await startMesh();
   await mesh.crash('eu');
   assert.deepEqual(await route(mesh, alertEvent([{ cluster: 'eu' }])), ['bare']);
+});
+
+/** Returns a mesh in which another cluster has answered an alert about `us`, which is down. */
+async function answerByStandIn(options: Partial<OrchestratorOptions> = {}) {
+  const mesh = await startMesh(options, ['local/coder']);
+  mesh.general('eu').behaviour.result = { engine: 'model', incomplete: { state: 'partial', cause: 'elsewhere' } };
+  await mesh.crash('us');
+  await mesh.advance(20_000);
+  const event = alertEvent([{ cluster: 'us' }]);
+  assert.deepEqual(await route(mesh, event), ['eu']);
+  return { mesh, event };
+}
+
+test('alert routing / a cluster that returns follows up once, also after a restart of the owner', async () => {
+  const { mesh, event } = await answerByStandIn();
+  const readLine = async () => eventLineFromHistory(await mesh.story(event.id));
+  assert.equal((await readLine())?.incomplete, 'partial');
+  await mesh.crash('orc');
+  await mesh.restart('orc');
+  for (const _ of ['returns', 'restarts']) {
+    await mesh.restart('us');
+    mesh.general('us').behaviour.result = { engine: 'model' };
+    await mesh.advance(20_000);
+    assert.deepEqual(await findWorkers(mesh, event), ['eu', 'us']);
+    await mesh.crash('us');
+    await mesh.advance(20_000);
+  }
+  const line = await readLine();
+  assert.deepEqual([line?.state, line?.incomplete], ['done', undefined]);
+});
+
+test('alert routing / a cluster that returns after the deadline gets no task, and nothing is left open', async () => {
+  const { mesh, event } = await answerByStandIn({ deadlineMs: 60_000 });
+  await mesh.advance(60_000);
+  await mesh.restart('us');
+  await mesh.advance(20_000);
+  assert.deepEqual(await findWorkers(mesh, event), ['eu']);
+  assert.deepEqual([await mesh.records(event.id, 'dead'), mesh.orchestrator('orc').stats().open], [[], 0]);
 });
 
 test('alert routing / a storm that fills its cluster stays there', async () => {

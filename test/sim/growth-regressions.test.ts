@@ -4,6 +4,7 @@ import { judgeGrowth } from './growth/judge.ts';
 import { BARE, PROOFS, PROVERS, type Story, toPlan, twice } from './growth/stories.ts';
 
 const READER = { credential: 'read', sandbox: false } as const;
+const ALERT = { is: 'alert', clusters: ['eu'] } as const;
 const OLDER = { release: '78c75dc7', generals: PROVERS } as const;
 
 /** Each was worse with the added node. */
@@ -54,6 +55,34 @@ const STORIES: Record<string, Story> = {
     added: { generals: PROVERS, sandbox: false },
     work: PROOFS,
   },
+  'an alert about a new cluster without a model is still answered by a model': {
+    added: { ...BARE, cluster: 'asia' },
+    work: [{ is: 'alert', clusters: ['asia'] }],
+  },
+  'a node without a model does not stand in for the cluster of an alert': {
+    added: { ...BARE, cluster: 'us' },
+    work: [ALERT],
+    down: 'home',
+  },
+  'the cluster of an alert follows up on the answer of another cluster': {
+    added: { cluster: 'us' },
+    work: [ALERT, { is: 'alert', clusters: ['eu', 'us'] }],
+    down: 'home',
+  },
+  'an alert is investigated with tools when their node returns': {
+    added: { tools: false },
+    work: [ALERT, { is: 'alert', clusters: [] }],
+    down: 'home',
+  },
+  'an alert about two clusters was not complete before the second had a node': {
+    added: { tools: false, cluster: 'asia' },
+    work: [{ is: 'alert', clusters: ['eu', 'asia'] }],
+  },
+  'an issue stays with the model when a node with only a credential is added': {
+    home: { credential: 'none', sandbox: false },
+    added: { model: false },
+    work: twice({ is: 'issue' }),
+  },
 };
 
 for (const [name, story] of Object.entries(STORIES)) {
@@ -66,10 +95,10 @@ for (const [name, story] of Object.entries(STORIES)) {
 test('growth / the first credential only changes how a review without the diff is labelled', async () => {
   const { violations, exceptions } = await judgeGrowth(
     toPlan({
-      home: { ...BARE, generals: ['code-review'] },
+      home: BARE,
       added: { ...BARE, ...READER, roles: ['aggregator'], generals: [] },
       work: [{ is: 'pull', change: 'clean' }],
     }),
   );
-  assert.deepEqual([violations, exceptions], [[], ['the first credential shows that no review had the diff']]);
+  assert.deepEqual([violations, exceptions], [[], ['the added node shows what fixed rules left undone']]);
 });

@@ -35,7 +35,10 @@ test('growth / with one more node, no work ends worse and no check passes with l
 const REVIEWS = { home: { generals: ['quality-assurance'] }, work: twice({ is: 'pull', change: 'clean' }) };
 const WITHOUT_MODEL = { ...REVIEWS, added: { ...REVIEWS.home, model: false } };
 const PLANTED: Record<GrowthPlant, readonly [story: Story, symptom: RegExp]> = {
-  'placement ignores the model': [WITHOUT_MODEL, /was complete, and is answered by fixed rules/],
+  'placement ignores the model': [
+    { added: { model: false }, work: twice({ is: 'issue' }) },
+    /was done by a model, and is done by fixed rules/,
+  ],
   'placement ignores the credential': [
     { added: { credential: 'none', sandbox: false, cluster: 'us' }, work: [{ is: 'pull', change: 'clean' }] },
     /was complete, and is not done/,
@@ -46,7 +49,7 @@ const PLANTED: Record<GrowthPlant, readonly [story: Story, symptom: RegExp]> = {
   ],
   'placement ignores cluster tools': [
     { added: { tools: false, cluster: 'us' }, work: [{ is: 'alert', clusters: [] }] },
-    /triage was complete, and is partial/,
+    /was done, and is partial/,
   ],
   'fixed rules count as a model': [WITHOUT_MODEL, /the check passes, although no model has read the diff/],
 };

@@ -236,15 +236,27 @@ test('placement / a general that posts its own answer needs write access, and th
   assert.deepEqual(await spread(mesh, 'broadcast'), ['builds', 'reads', 'writes']);
 });
 
-test('placement / an alert stays in the cluster that it names, and does not wait for it', async () => {
-  const offers = { generals: cardOf('any', { offers: ['triage-general', 'priority-general'] }).generals };
-  const home = { ...offers, ...MODEL, tools: ['kubernetes'], cluster: 'eu' };
-  const mesh = await start({ home, bare: { ...offers, cluster: 'lab' } });
+const ALERT_OFFERS = { generals: cardOf('any', { offers: ['triage-general', 'priority-general'] }).generals };
+const INVESTIGATOR = { ...ALERT_OFFERS, ...MODEL, tools: ['kubernetes'], cluster: 'eu' };
+
+test('placement / an alert stays in the cluster that it names, and also gets a model if that has none', async () => {
+  const mesh = await start({ home: INVESTIGATOR, bare: { ...ALERT_OFFERS, cluster: 'lab' } });
   const investigate = async (cluster: string) =>
     listWorkers(mesh, await mesh.emit(alertEvent([{ cluster }], { group: cluster })), 'triage-general');
-  assert.deepEqual(await investigate('lab'), ['bare']);
+  assert.deepEqual((await investigate('lab')).sort(), ['bare', 'home']);
   assert.deepEqual(await investigate('unknown'), ['home']);
+  assert.deepEqual(await investigate('eu'), ['home']);
+});
+
+test('placement / an alert waits for a model and says so, but not for its cluster', async () => {
+  const mesh = await start({ home: INVESTIGATOR, bare: { ...ALERT_OFFERS, cluster: 'lab' } });
   await mesh.crash('home');
   await mesh.advance(20_000);
-  assert.deepEqual(await investigate('eu'), ['bare']);
+  const id = await mesh.emit(alertEvent([{ cluster: 'eu' }]));
+  await mesh.advance(5_000);
+  const { tasks, distribution } = await mesh.story(id);
+  assert.deepEqual(tasks, []);
+  assert.match(distribution?.waiting[0]?.reason ?? '', /bare in lab is missing a model/);
+  await mesh.add('spare', { ...ALERT_OFFERS, ...MODEL, cluster: 'us' });
+  assert.deepEqual(await listWorkers(mesh, id), ['spare', 'spare']);
 });

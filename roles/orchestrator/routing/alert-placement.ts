@@ -1,5 +1,5 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { SlotPlan } from '../../../protocols/records/record.ts';
+import type { Candidate, SlotPlan } from '../../../protocols/records/record.ts';
 import { hasClusterTools } from '../../../protocols/work/capabilities.ts';
 import { listAlertClusters } from '../../policy/alerts.ts';
 import { isRanked, type Placement, planPlacement } from './distribution.ts';
@@ -13,6 +13,17 @@ export interface AlertRouting {
   /** The label of an alert that names its cluster. */
   readonly clusterLabel?: string;
 }
+
+/** Keeps the record small. */
+const MAX_ABSENT = 48;
+
+/** Why a node is a candidate for an alert that names a cluster. */
+const NOTES = {
+  firing: 'the alert is firing in this cluster',
+  absent: "this general is not available in the alert's cluster",
+  noModel: "the alert's cluster has no model",
+  returned: 'the alert fired in this cluster while the node was unavailable',
+} as const;
 
 /**
  * Turns a broadcast into one task, unless the alert names several clusters that each get one. That task is not pinned
@@ -35,25 +46,62 @@ export function planAlertPlacement(
   view: MeshView,
   routing: AlertRouting,
 ): Placement {
-  const named = listAlertClusters(event, routing.clusterLabel);
   const following = demands.filter((demand) => followsAlert(demand, routing));
   const others = demands.filter((demand) => !following.includes(demand));
-  const local = following.map((demand): Placement => {
-    const all = view.offerings(demand.general).map((each) => requireModel(each, demand.model));
-    const reachable = listLiveClusters(all, named, view.org);
-    const near = reachable.length === 0 ? all : all.filter(({ cluster }) => reachable.includes(cluster));
-    const chosen = preferTools(near, view.org);
-    const offerings = (general: string) => (general === demand.general ? chosen : view.offerings(general));
-    const narrowed = narrowAlertBroadcast(demand, event, view, routing);
-    const { slots, waiting } = planPlacement([narrowed], event.subject, { ...view, offerings });
-    const note =
-      reachable.length > 0
-        ? 'the alert is firing in this cluster'
-        : "this general is not available in the alert's cluster";
-    return { slots: named.length === 0 ? slots : slots.map((slot) => withNote(slot, note)), waiting };
-  });
-  const placements = [...local, planPlacement(others, event.subject, view)];
+  const placements = [
+    ...following.flatMap((demand) => planNearAlert(demand, event, view, routing)),
+    planPlacement(others, event.subject, view),
+  ];
   return { slots: placements.flatMap(({ slots }) => slots), waiting: placements.flatMap(({ waiting }) => waiting) };
+}
+
+/** Gives a task to each cluster of these nodes, after a stand-in has answered for them. */
+export function planFollowUp(demand: Demand, nodes: readonly Offering[], subject: string, view: MeshView): SlotPlan[] {
+  return [...withNote(planInEachCluster(demand, nodes, subject, view), NOTES.returned).slots];
+}
+
+function planNearAlert(demand: Demand, event: MeshEvent, view: MeshView, routing: AlertRouting): Placement[] {
+  const named = listAlertClusters(event, routing.clusterLabel);
+  const all = view.offerings(demand.general).map((each) => requireModel(each, demand.model));
+  const reachable = listLiveClusters(all, named, view.org);
+  const narrowed = narrowAlertBroadcast(demand, event, view, routing);
+  if (reachable.length === 0) {
+    const placement = planAmong(narrowed, all, event.subject, view);
+    return [named.length === 0 ? placement : withNote(placement, NOTES.absent)];
+  }
+  const near = all.filter(({ cluster }) => reachable.includes(cluster));
+  const absent = all.filter((each) => named.includes(each.cluster) && !near.includes(each));
+  const standIns = all.filter((each) => !near.includes(each) && each.hasModel === true);
+  const hasModelNearby = near.some((each) => each.hasModel !== false && isLive(each, view.org));
+  if (hasModelNearby || !standIns.some((each) => isLive({ ...each, state: 'live' }, view.org)))
+    return [withAbsent(withNote(planAmong(narrowed, near, event.subject, view), NOTES.firing), absent, view.org)];
+  const single: Demand = demand.strategy === 'broadcast' ? { ...demand, strategy: 'load_balanced' } : demand;
+  return [
+    withNote(planInEachCluster(narrowed, near, event.subject, view), NOTES.firing),
+    withNote(planAmong(single, standIns, event.subject, view), NOTES.noModel),
+  ];
+}
+
+/** Records the nodes of the alert's other clusters, so that they follow up when they return. */
+function withAbsent({ slots, waiting }: Placement, absent: readonly Offering[], org: string): Placement {
+  const listed = absent.slice(0, MAX_ABSENT).map((each): Candidate => {
+    const { peer, cluster } = each;
+    return { peer, cluster, score: 0, reason: findUnavailableReason(each, org) ?? '' };
+  });
+  const extend = (slot: SlotPlan) => ({ ...slot, candidates: [...slot.candidates, ...listed] });
+  return { slots: slots.map((slot, index) => (index === 0 ? extend(slot) : slot)), waiting };
+}
+
+function planAmong(demand: Demand, nodes: readonly Offering[], subject: string, view: MeshView): Placement {
+  const chosen = preferTools(nodes, view.org);
+  const offerings = (general: string) => (general === demand.general ? chosen : view.offerings(general));
+  return planPlacement([demand], subject, { ...view, offerings });
+}
+
+/** The slots keep the strategy of the demand, because a revision restores the demand from them. */
+function planInEachCluster(demand: Demand, nodes: readonly Offering[], subject: string, view: MeshView): Placement {
+  const { slots } = planAmong({ ...demand, strategy: 'broadcast' }, nodes, subject, view);
+  return { slots: slots.map((slot) => ({ ...slot, strategy: demand.strategy })), waiting: [] };
 }
 
 /** Caller-chosen clusters, partners and an org's own broadcasts are never redirected to the alert's cluster. */
@@ -78,9 +126,7 @@ function isLive(offering: Offering, org: string): boolean {
   return findUnavailableReason(offering, org) === undefined;
 }
 
-function withNote(slot: SlotPlan, note: string): SlotPlan {
-  const candidates = slot.candidates.map((each) =>
-    isRanked(each) ? { ...each, reason: `${each.reason}; ${note}` } : each,
-  );
-  return { ...slot, candidates };
+function withNote({ slots, waiting }: Placement, note: string): Placement {
+  const annotate = (each: Candidate) => (isRanked(each) ? { ...each, reason: `${each.reason}; ${note}` } : each);
+  return { slots: slots.map((slot) => ({ ...slot, candidates: slot.candidates.map(annotate) })), waiting };
 }

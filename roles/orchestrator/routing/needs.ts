@@ -70,7 +70,7 @@ function classifyWork(event: MeshEvent, general: string, { usesTools, isBorrowed
   if (event.data.question !== undefined) return 'question';
   if (parseReviewCommand(event)?.name === 'why') return 'why';
   if (hasTrait(general, 'develops')) return 'development';
-  if (!isOnOpenPull(event)) return 'issue';
+  if (!isOnOpenPull(event)) return event.data.push === undefined ? 'issue' : 'push';
   return hasTrait(general, 'writes-check') && !isComment(event) ? 'check' : 'review';
 }
 
@@ -93,9 +93,7 @@ export function markUnfit<T extends Offering>(offerings: readonly T[], needs: Ta
   const markAmong = (pool: readonly Offering[], isJudged: (offering: Offering) => boolean) => {
     for (const [offering, label] of findUnfit(pool, needs, org)) if (isJudged(offering)) marks.set(offering, label);
   };
-  // No node waits for a named cluster: an alert may be about that very outage.
-  const unnamed = offerings.filter((each) => !isNamed(each) || isLive(each, org));
-  markAmong(unnamed, (each) => !isNamed(each));
+  markAmong(offerings, (each) => !isNamed(each));
   for (const group of Map.groupBy(offerings.filter(isNamed), ({ cluster }) => cluster).values())
     markAmong(group, () => true);
   return offerings.map((each) => (marks.has(each) ? { ...each, missing: marks.get(each) } : each));
@@ -105,11 +103,12 @@ function findUnfit(pool: readonly Offering[], task: TaskNeeds, org: string): Rea
   const unfit = new Map<Offering, string>();
   // Only its state may keep such a node from the task, so waiting for it helps.
   const canReturn = (each: Offering) => isLive({ ...requireModel(each, task.model), state: 'live' }, org);
+  const isLocalAlert = task.isAlert && task.namedClusters.length > 0;
   let fit = pool.filter(canReturn);
   for (const need of task.needs) {
     const isMet = (each: Offering) => meetsNeed(each, need, task.forge);
-    // The text of an alert is worth more now than the state of its cluster later.
-    const counts = (each: Offering) => !(task.isAlert && need === 'tools') || isLive(each, org);
+    // An alert may be about the very outage of its cluster. A model answers now, and the cluster follows up.
+    const counts = (each: Offering) => !(isLocalAlert && need === 'tools') || isLive(each, org);
     const isAvailable = fit.some((each) => isMet(each) === true && counts(each));
     // compat: 78c75dc7 may have a sandbox without announcing it. No task waits for that chance.
     const unsure = need === 'sandbox' ? fit.filter((each) => isMet(each) === undefined) : [];

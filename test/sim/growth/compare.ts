@@ -1,15 +1,16 @@
-import { ENDS, type Outcome, READ_DIFF, type TaskEnd } from './outcomes.ts';
+import { ENDS, type Outcome, READ_DIFF } from './outcomes.ts';
 import type { Plan } from './plan.ts';
 
 /** One way in which an item ended worse with the added node. */
 export interface Loss {
   /**
+   * - event: the events were complete, and one is incomplete, dead or open
    * - task: a general's worst task ended worse
    * - evidence: a model was shown less, or the forge shows less
    * - blocked: the check no longer passes
    * - unfounded: the check passes with less evidence
    */
-  readonly kind: 'task' | 'evidence' | 'blocked' | 'unfounded';
+  readonly kind: 'event' | 'task' | 'evidence' | 'blocked' | 'unfounded';
   readonly text: string;
   /** Absent if it does not depend on one general. */
   readonly general?: string;
@@ -18,23 +19,41 @@ export interface Loss {
 export function listLosses(before: Outcome, after: Outcome, plan: Plan): Loss[] {
   const missing = before.evidence.filter(({ text }) => after.evidence.every((each) => each.text !== text));
   return [
-    ...compareTasks(before.tasks, after.tasks),
+    ...compareEvents(before, after),
+    ...compareTasks(before, after),
     ...missing.map(({ text, general }): Loss => ({ kind: 'evidence', general, text: `no longer: ${text}` })),
     ...compareChecks(before, after, plan),
   ];
 }
 
+/** Complete is what an operator sees as `done`. Fixed rules show that too, but are no substitute for a model. */
+function compareEvents(before: Outcome, after: Outcome): Loss[] {
+  const isDone = ({ states }: Outcome) => states.length > 0 && states.every((state) => state === 'done');
+  if (!isDone(before) || before.tasks.length === 0) return [];
+  if (!isDone(after)) return [{ kind: 'event', text: `was done, and is ${after.states.join(' and ') || 'missing'}` }];
+  const isLeftToRules = usesModel(before) && !usesModel(after);
+  return isLeftToRules ? [{ kind: 'event', text: 'was done by a model, and is done by fixed rules' }] : [];
+}
+
+/** True if no general had to answer by fixed rules alone. */
+export function usesModel(outcome: Outcome): boolean {
+  return outcome.tasks.every(({ general }) => ENDS[rankEnd(outcome, general)] !== 'answered by fixed rules');
+}
+
 /** Stricter than a comparison of events: what one general gains does not make up for what another loses. */
-function compareTasks(before: readonly TaskEnd[], after: readonly TaskEnd[]): Loss[] {
-  return [...new Set(before.map(({ general }) => general))].flatMap((general): Loss[] => {
-    const [was, is] = [rankWorst(before, general), rankWorst(after, general)];
+function compareTasks(before: Outcome, after: Outcome): Loss[] {
+  return [...new Set(before.tasks.map(({ general }) => general))].flatMap((general): Loss[] => {
+    const [was, is] = [rankEnd(before, general), rankEnd(after, general)];
     return is < was ? [{ kind: 'task', general, text: `${general} was ${ENDS[was]}, and is ${ENDS[is]}` }] : [];
   });
 }
 
-function rankWorst(tasks: readonly TaskEnd[], general: string): number {
+/** A general's worst task counts. For an alert that names a cluster, the best answer does, as in its thread. */
+function rankEnd({ item, tasks }: Outcome, general: string): number {
   const ranks = tasks.filter((each) => each.general === general).map(({ end }) => ENDS.indexOf(end));
-  return ranks.length === 0 ? 0 : Math.min(...ranks);
+  const worst = ranks.length === 0 ? 0 : Math.min(...ranks);
+  const isNamed = item.work.is === 'alert' && item.work.clusters.length > 0;
+  return isNamed && worst >= ENDS.indexOf('answered by fixed rules') ? Math.max(...ranks) : worst;
 }
 
 function compareChecks(before: Outcome, after: Outcome, { nodes, added }: Plan): Loss[] {

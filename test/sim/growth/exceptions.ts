@@ -1,6 +1,6 @@
-import type { Loss } from './compare.ts';
+import { type Loss, usesModel } from './compare.ts';
 import { IN_SANDBOX, type Outcome, type TaskEnd, VERIFIED } from './outcomes.ts';
-import { ADDED, CREDENTIALS, type GrowthNode, type Plan } from './plan.ts';
+import { CREDENTIALS, type GrowthNode, type Plan } from './plan.ts';
 
 interface Case {
   readonly loss: Loss;
@@ -17,10 +17,34 @@ interface Move {
   readonly task: TaskEnd;
 }
 
-/** The losses that the mesh cannot or must not prevent, as listed in docs/scheduling.md. */
-const EXCEPTIONS = {
+type Excuse = (each: Case, moves: readonly Move[]) => boolean;
+
+/** Work that ended complete may end worse only for these reasons. */
+const EVENT_EXCEPTIONS = {
   'an older orchestrator ignores needs': (_, moves) =>
     moves.some(({ from, to, owner }) => isOlder(owner) && hasMore(from, to)),
+
+  // Without a model, or without any credential, `done` only says that fixed rules have answered (W9).
+  'the added node shows what fixed rules left undone': ({ loss, before, after, plan }) => {
+    const isFirstCredential =
+      after.item.work.is === 'pull' &&
+      plan.added.credential !== 'none' &&
+      plan.nodes.every(({ credential }) => credential === 'none');
+    const isFirstModel = after.item.work.is === 'alert' && after.states.every((state) => state === 'partial');
+    return (
+      (loss.kind === 'event' || loss.kind === 'task') &&
+      !usesModel(before) &&
+      (isFirstCredential || (isFirstModel && loss.kind === 'event')) &&
+      after.tasks.every(
+        ({ general, end }) => general !== (loss.general ?? general) || (end !== 'dead' && end !== 'unfinished'),
+      )
+    );
+  },
+} as const satisfies Record<string, Excuse>;
+
+/** The losses that the mesh cannot or must not prevent, as listed in docs/scheduling.md. */
+const EXCEPTIONS = {
+  ...EVENT_EXCEPTIONS,
 
   'only an older node has a sandbox': ({ loss, before, plan }, moves) =>
     loss.kind === 'evidence' &&
@@ -28,24 +52,17 @@ const EXCEPTIONS = {
     moves.some(({ from, to }) => isOlder(from) && !to.sandbox && (isOlder(to) || from.name === plan.down)),
 
   'no node has everything': ({ loss, plan }, moves) =>
-    loss.kind !== 'blocked' &&
+    loss.kind === 'evidence' &&
     moves.some(({ from, to, task }) => {
       const hasBoth = (node: GrowthNode) => !outranks(from, node) && !outranks(to, node);
       const isForced = !listNodes(plan).some((node) => node.generals.includes(task.general) && hasBoth(node));
       return hasMore(from, to) && outranks(to, from) && isForced && task.end !== 'dead';
     }),
 
-  'an alert names the cluster of the added node': ({ after: { item }, plan: { added } }, moves) => {
-    const taken = moves.filter(({ to }) => to.name === ADDED);
-    const isNamed = item.work.is === 'alert' && item.work.clusters.includes(added.cluster);
-    return isNamed && taken.length > 0 && taken.every(({ from }) => from.cluster !== added.cluster);
-  },
-
-  'an alert does not wait for its cluster or for tools': ({ after: { item }, plan }, moves) => {
-    const named = item.work.is === 'alert' ? item.work.clusters : undefined;
-    return moves.some(
-      ({ from, to }) => from.name === plan.down && (named?.includes(from.cluster) || (named && to.model)),
-    );
+  'an alert about several clusters does not wait for tools': ({ loss, after: { item }, plan }, moves) => {
+    const named = item.work.is === 'alert' && item.work.clusters.length > 1 ? item.work.clusters : [];
+    const isTaken = ({ from, to }: Move) => from.name === plan.down && named.includes(to.cluster);
+    return loss.kind === 'evidence' && moves.some(isTaken);
   },
 
   'findings do not wait for a model': ({ loss, before, after, plan }) => {
@@ -58,13 +75,6 @@ const EXCEPTIONS = {
     );
   },
 
-  'the first credential shows that no review had the diff': ({ loss, after, plan }) =>
-    loss.kind === 'task' &&
-    after.item.work.is === 'pull' &&
-    after.tasks.every(({ general, end }) => general !== loss.general || end === 'not done') &&
-    plan.added.credential !== 'none' &&
-    plan.nodes.every(({ credential }) => credential === 'none'),
-
   'the check requires a model for each reviewer': ({ loss, after, plan }) => {
     const thinking = listNodes(plan).filter(({ model }) => model);
     const isServed = (general: string) =>
@@ -72,14 +82,15 @@ const EXCEPTIONS = {
     const isByRules = ({ general, end }: TaskEnd) => end === 'answered by fixed rules' && !isServed(general);
     return loss.kind === 'blocked' && thinking.length > 0 && after.tasks.some(isByRules);
   },
-} as const satisfies Record<string, (each: Case, moves: readonly Move[]) => boolean>;
+} as const satisfies Record<string, Excuse>;
 export type Exception = keyof typeof EXCEPTIONS;
 
 /** Nothing excuses a check that passes with less evidence. */
 export function findException(each: Case): Exception | undefined {
   if (each.loss.kind === 'unfounded') return undefined;
   const moves = listMoves(each);
-  return (Object.keys(EXCEPTIONS) as Exception[]).find((name) => EXCEPTIONS[name](each, moves));
+  const names = Object.keys(each.loss.kind === 'event' ? EVENT_EXCEPTIONS : EXCEPTIONS) as Exception[];
+  return names.find((name) => EXCEPTIONS[name](each, moves));
 }
 
 function listMoves({ loss, before, after, plan }: Case): Move[] {

@@ -23,7 +23,7 @@ export async function judgeGrowth(plan: Plan, plant?: GrowthPlant): Promise<Judg
   const story = formatPlan(plan);
   const seen = new Set(describePlan(plan));
   for (const [name, before] of small.outcomes) {
-    const after = grown.outcomes.get(name) ?? { ...before, tasks: [], evidence: [], check: undefined };
+    const after = grown.outcomes.get(name) ?? { ...before, states: [], tasks: [], evidence: [], check: undefined };
     story.push(name, `  before: ${formatOutcome(before)}`, `  after:  ${formatOutcome(after)}`);
     for (const each of describeOutcomes(before, after)) seen.add(each);
     for (const loss of listLosses(before, after, plan)) {
@@ -36,9 +36,14 @@ export async function judgeGrowth(plan: Plan, plant?: GrowthPlant): Promise<Judg
   return { violations, exceptions: [...exceptions], story, seen: [...seen] };
 }
 
-function formatOutcome({ tasks, evidence, check }: Outcome): string {
+function formatOutcome({ states, tasks, evidence, check }: Outcome): string {
   const ends = tasks.map(({ general, end, worker }) => `${general} ${end}${worker ? ` on ${worker}` : ''}`);
-  return [...ends, ...evidence.map(({ text }) => text), ...(check ? [`check "${check.title}"`] : [])].join(', ');
+  return [
+    `events ${states.join(' and ')}`,
+    ...ends,
+    ...evidence.map(({ text }) => text),
+    ...(check ? [`check "${check.title}"`] : []),
+  ].join(', ');
 }
 
 function describePlan({ nodes, added, joinsAt, down }: Plan): string[] {

@@ -1,8 +1,10 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
+import { toDisplayState } from '../../../protocols/work/incomplete.ts';
 import type { Result } from '../../../protocols/work/result.ts';
 import { REVIEW_CHECK } from '../../../protocols/work/review-state.ts';
 import { REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
+import { listEvents } from '../../../roles/operator/events/list.ts';
 import type { TeamGitHub } from '../month/github.ts';
 import type { OfficeMesh } from '../month/office.ts';
 import { BOT } from '../month/payloads.ts';
@@ -44,6 +46,8 @@ export interface Evidence {
 
 export interface Outcome {
   readonly item: Item;
+  /** The states of its events, as `mindmesh events` shows them. */
+  readonly states: readonly string[];
   readonly tasks: readonly TaskEnd[];
   readonly evidence: readonly Evidence[];
   /** The check `mindmesh` of a pull request. */
@@ -52,12 +56,22 @@ export interface Outcome {
   readonly publishers: readonly string[];
 }
 
+const MAX_EVENTS = 200;
+
 export const READ_DIFF = 'read the diff';
 export const IN_SANDBOX = 'worked in a sandbox';
 export const VERIFIED = 'a model checked the findings';
 
-/** Reads the results, the prompts and the forge, without the product's views of them. */
-export function observe(items: readonly Item[], mesh: OfficeMesh, answered: readonly Answered[]): Map<string, Outcome> {
+/** Reads the results, the prompts and the forge. Only the states come from a view of the product. */
+export async function observe(
+  items: readonly Item[],
+  mesh: OfficeMesh,
+  answered: readonly Answered[],
+): Promise<Map<string, Outcome>> {
+  const { replica } = mesh.nodeOf('gate');
+  const { items: lines } = await mesh.during(
+    listEvents({ limit: MAX_EVENTS }, { journal: replica, tables: replica.tables }),
+  );
   const events = mesh.records.flatMap((each) => (each.type === 'event' ? [each.event] : []));
   const findItem = ({ subject, data }: MeshEvent) =>
     items.find((each) => each.subject === subject && each.comment === String(data.comment?.id)) ??
@@ -73,6 +87,9 @@ export function observe(items: readonly Item[], mesh: OfficeMesh, answered: read
       );
       const outcome = {
         item,
+        states: lines
+          .filter(({ eventId }) => ids.has(eventId))
+          .map(({ state, incomplete }) => toDisplayState(state, incomplete)),
         tasks: listTasks(item, records, mesh),
         evidence: [...new Map(evidence.map((each) => [each.text, each])).values()],
         check: findCheck(item, mesh.github),

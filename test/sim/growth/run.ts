@@ -75,7 +75,7 @@ export async function runMesh(plan: Plan, nodes: readonly GrowthNode[], plant?: 
     });
   // Such a task counts by how it ends.
   const troubles = mesh.troubles.filter((each) => !each.includes('developer-unequipped'));
-  return { outcomes: observe(items, mesh, model.answered), troubles };
+  return { outcomes: await observe(items, mesh, model.answered), troubles };
 }
 
 /** Acts during the plan's outage, and waits until nothing more is recorded. */

@@ -26,11 +26,37 @@ export function createInvestigator(parts: InvestigatorParts): AgentHandler {
     const answered = await runner.run(loop, context, session);
     if (isWait(answered)) return answered;
     const clusters = listAlertClusters(context.event, parts.alerts.clusterLabel);
-    const gap = answered.engine === 'model' ? findBlindSpot(clusters, parts.self) : undefined;
+    const gap = answered.engine === 'model' ? findGap(answered, clusters, context.general.name, parts) : undefined;
     const analysis = { ...answered, ...(gap && { incomplete: gap }) };
     const issue = await openAlertIssue(analysis, createStepContext(context, parts));
     return { ...analysis, answer: fitAnswer(withIssue(analysis.answer, issue)) };
   };
+}
+
+function findGap(
+  { incomplete }: Analysis,
+  clusters: readonly string[],
+  general: string,
+  parts: InvestigatorParts,
+): Incomplete | undefined {
+  return findBlindSpot(clusters, parts.self) ?? incomplete ?? findUncovered(clusters, general, parts);
+}
+
+/** An alert that fires in several clusters is not fully investigated while one of them has no node for it. */
+function findUncovered(
+  clusters: readonly string[],
+  general: string,
+  { self, roster }: InvestigatorParts,
+): Incomplete | undefined {
+  if (roster === undefined) return undefined;
+  const covered = roster
+    .members()
+    .filter(({ live, presence }) => live && presence.card.generals.some(({ name }) => name === general))
+    .map(({ presence }) => presence.card.cluster);
+  const uncovered = clusters.filter((each) => each !== self.cluster && !covered.includes(each));
+  return uncovered.length === 0
+    ? undefined
+    : markPartial('uncovered', `no node runs ${general} in ${uncovered.join(', ')}`);
 }
 
 /** Returns why this node cannot see where an alert fires. */
