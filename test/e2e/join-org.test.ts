@@ -97,7 +97,7 @@ test('e2e / join / an invite makes a node a member, and the mesh shows what that
     const output = await issuer.text(command);
     assert.match(output, /\nissuer +yes +github:read +no +none\n/);
     assert.match(output, /\nnewcomer +no +none +no +none\n/);
-    assert.match(output, /\nnewcomer gets no reviews, .* because it is missing a credential for the forge\.\n/);
+    assert.match(output, /\nnewcomer gets no reviews .* because it is missing a credential for the forge\.\n/);
   }
   const { eventId } = await issuer.mindmesh('ask', 'Ready?');
   const explained = await issuer.text('explain', eventId);
