@@ -92,6 +92,32 @@ export async function assertRevocationHolds({ home, eu }: Pair): Promise<void> {
   assert.equal((await awaitTriage(home, await sendAlert('AfterRevocation'))).cluster, 'acme');
   assert.equal(await holds('AfterRevocation'), false);
   await assert.rejects(eu.mindmesh('org verify'), /revoked/);
+  await eu.type('kubectl wait --for=condition=Ready=false --timeout=2m -n mindmesh-agents pod/generals-0');
+  assert.match(await eu.type(eu.inPod('mindmesh status')), /^generals-0\.eu is revoked/);
+  assert.equal(await eu.readPod('.status.containerStatuses[0].restartCount'), '0');
+}
+
+/**
+ * Deletes the volume. The home cluster reports that the Pod's invite is used, until the cluster has joined with a new one.
+ * @param start the first words of the printed command with which it joins
+ */
+export async function assertRejoins(pair: Pair, start: string): Promise<void> {
+  const { home, eu } = pair;
+  const listProblems = async () =>
+    (await home.mindmesh<StatusView>('status')).concerns.map(({ problem }) => problem).join('\n');
+  await eu.type(page('kubectl delete'));
+  const refusal = /cluster eu: its invite was already used by generals-0\.eu/;
+  await waitFor('the refusal in the status at home', async () => refusal.test(await listProblems()), WAIT_MS);
+  assert.match(await home.type('kubectl logs -n mindmesh mindos-orchestrator-0'), /refused a join/);
+  assert.match(await eu.type(await pair.invite(start)), /No cause was found/);
+  assert.doesNotMatch(await listProblems(), /tried to join|cluster eu/);
+}
+
+/** The Pod has started with its credential, although another node has used its invite. */
+export async function assertKeptCredential({ home, eu }: Pair): Promise<void> {
+  assert.match(await eu.type('kubectl logs -n mindmesh-agents generals-0 -c join'), /the invite was not used/);
+  await eu.mindmesh('org verify');
+  assert.doesNotMatch(JSON.stringify((await home.mindmesh<StatusView>('status')).concerns), /tried to join/);
 }
 
 /**
@@ -100,7 +126,7 @@ export async function assertRevocationHolds({ home, eu }: Pair): Promise<void> {
  * @param joining the command with which the cluster joined
  */
 export async function assertNewKeyRefused({ home, eu }: Pair, joining: string): Promise<void> {
-  const invite = /'http[^']+'/.exec(joining)?.[0] ?? assert.fail(joining);
+  const invite = readInvite(joining);
   const dir = `${DATA}/new-key`;
   const config = JSON.stringify({ mesh: { port: 0 }, http: { host: '127.0.0.1', general: { port: 0 } } });
   const variables = `MINDMESH_DATA_DIR=${dir} MINDMESH_CONFIG=${dir}/mindmesh.yaml MINDMESH_SOCKET=${dir}/socket`;
@@ -122,6 +148,11 @@ export async function assertNewKeyRefused({ home, eu }: Pair, joining: string): 
   const { stdout, stderr } = await eu.attempt(eu.inPod(`${newNode} join ${invite} -o json`));
   assert.match(stdout + stderr, /enrolment-refused/);
   assert.equal((await readStatus()).log.logs, 1);
+}
+
+/** Returns the quoted invite in a printed command. */
+export function readInvite(command: string): string {
+  return /'http[^']+'/.exec(command)?.[0] ?? assert.fail(command);
 }
 
 export async function assertRemoved({ eu }: Pair): Promise<void> {

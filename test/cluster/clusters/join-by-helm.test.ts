@@ -9,11 +9,14 @@ import {
   assertAnswers,
   assertCannotApprove,
   assertInvestigated,
+  assertKeptCredential,
   assertNewKeyRefused,
+  assertRejoins,
   assertRemoved,
   assertRevocationHolds,
   assertSeparated,
   assertSurvivesDeletion,
+  readInvite,
 } from './checks.ts';
 import { IMAGE, NEXT_IMAGE, openPair, page, REQUIRED } from './pair.ts';
 
@@ -85,6 +88,20 @@ describe('cluster / clusters / join by Helm', { timeout: 1_800_000 }, () => {
   test('after its revocation it gets nothing more, also with a new key', async () => {
     await assertRevocationHolds(pair);
     await assertNewKeyRefused(pair, joining);
+  });
+
+  test('without its volume it is a problem at home, until it joins with a new invite', () =>
+    assertRejoins(pair, 'helm upgrade'));
+
+  test('it starts with its credential when an upgrade brings back the old invite, or none', async () => {
+    const upgrade = page('helm upgrade mindmesh mindmesh-chart-0.2.0.tgz --reuse-values').trim();
+    await eu.type(`${upgrade} --set org.invite=${readInvite(joining)}`);
+    await assertKeptCredential(pair);
+    await eu.type(`${upgrade} --set org.invite=`);
+    assert.equal(
+      await eu.type('kubectl get statefulsets,ingresses --all-namespaces --output=name'),
+      'statefulset.apps/generals\n',
+    );
   });
 
   test('uninstalling deletes its copy of the logs', async () => {

@@ -2,7 +2,13 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { manual } from '../installs/operator.ts';
-import { assertInvestigated, assertRemoved, assertRevocationHolds } from './checks.ts';
+import {
+  assertInvestigated,
+  assertKeptCredential,
+  assertRejoins,
+  assertRemoved,
+  assertRevocationHolds,
+} from './checks.ts';
 import { NEXT_IMAGE, openPair, page, REQUIRED } from './pair.ts';
 
 const pair = await openPair(import.meta.filename);
@@ -13,6 +19,8 @@ const {
 } = pair;
 
 describe('cluster / clusters / join by script', { timeout: 1_800_000 }, () => {
+  let command = '';
+
   test('an upgrade exposes the home cluster', async () => {
     const node = { cluster: 'acme' };
     const ops = { ...settings.ops, ...REQUIRED, node };
@@ -25,7 +33,7 @@ describe('cluster / clusters / join by script', { timeout: 1_800_000 }, () => {
   });
 
   test('the printed command joins, and proves it once the cluster has a model', async () => {
-    const command = `${await pair.invite('scripts/bootstrap-org.sh')} --cluster-tools`;
+    command = `${await pair.invite('scripts/bootstrap-org.sh')} --cluster-tools`;
     assert.match(await eu.type(command), /eu has joined, but cannot answer questions without a model/);
     pair.configure('../acme-eu', keys.eu, {}, settings.eu);
     assert.match(await eu.type(command), /No cause was found.*The cluster eu works/s);
@@ -41,6 +49,24 @@ describe('cluster / clusters / join by script', { timeout: 1_800_000 }, () => {
   });
 
   test('after its revocation it gets nothing more', () => assertRevocationHolds(pair));
+
+  test('without its volume it is a problem at home, until it joins with a new invite', () =>
+    assertRejoins(pair, 'scripts/bootstrap-org.sh'));
+
+  test('it starts with its credential when the script is given the old invite', async () => {
+    assert.match(await eu.type(command), /The cluster eu works/);
+    await assertKeptCredential(pair);
+  });
+
+  test('null and off end the exposure of the home cluster', async () => {
+    const listServices = () => home.type('kubectl get services -n mindmesh');
+    for (const off of ['null', 'off']) {
+      await home.type(page('expose.address').replace('--wait', ''));
+      assert.match(await listServices(), /mindmesh-exposed/);
+      await home.type(`${manual('helm upgrade').trim().replace('--wait', '')} --set expose.address=${off}`);
+      assert.doesNotMatch(await listServices(), /mindmesh-exposed/, off);
+    }
+  });
 
   test('undo.sh deletes its copy of the logs', async () => {
     await eu.type(page('undo.sh'));
