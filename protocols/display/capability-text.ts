@@ -1,14 +1,6 @@
 import { plural } from '../../lib/plural.ts';
 import type { GeneralView, TaskView } from '../api/operator.ts';
-import {
-  type Capabilities,
-  type Exclusion,
-  type Gap,
-  NEED_LABELS,
-  type Need,
-  type UsualWork,
-  UsualWorkSchema,
-} from '../work/capabilities.ts';
+import type { Capabilities, Exclusion, Gap, Need, UsualWork } from '../work/capabilities.ts';
 
 const UNKNOWN = 'unknown';
 /** Longer lists of nodes or generals end with their number. */
@@ -21,6 +13,16 @@ const WORK_LABELS: Readonly<Record<UsualWork, string>> = {
   investigation: 'investigations',
   answer: 'alerts',
   delegated: 'tasks for partners',
+};
+
+/** Each continues "is missing". */
+export const NEED_LABELS: Readonly<Record<Need, string>> = {
+  forge: 'a credential for the forge',
+  model: 'a model',
+  comments: 'write access to the forge (effects.comments)',
+  checks: 'write access to checks (effects.checks)',
+  sandbox: 'a sandbox',
+  tools: 'cluster tools',
 };
 
 export const NEED_FIXES: Readonly<Record<Need, string>> = {
@@ -57,7 +59,9 @@ function formatItems(items: readonly string[] | undefined): string {
 }
 
 export function formatWork(work: readonly UsualWork[], conjunction: 'and' | 'or'): string {
-  const labels = UsualWorkSchema.options.filter((kind) => work.includes(kind)).map((kind) => WORK_LABELS[kind]);
+  const labels = Object.entries(WORK_LABELS).flatMap(([kind, label]) =>
+    work.some((each) => each === kind) ? label : [],
+  );
   return formatList(labels, conjunction);
 }
 

@@ -109,16 +109,6 @@ export function meetsNeed(capabilities: Capabilities, need: Need, forge: string)
   }
 }
 
-/** Each continues "is missing". */
-export const NEED_LABELS: Readonly<Record<Need, string>> = {
-  forge: 'a credential for the forge',
-  model: 'a model',
-  comments: 'write access to the forge (effects.comments)',
-  checks: 'write access to checks (effects.checks)',
-  sandbox: 'a sandbox',
-  tools: 'cluster tools',
-};
-
 /** The kinds of work that the built-in routes send. Displays describe a node by these. */
 export const UsualWorkSchema = z.enum(['review', 'issue', 'development', 'investigation', 'answer', 'delegated']);
 export type UsualWork = z.infer<typeof UsualWorkSchema>;

@@ -1,4 +1,5 @@
 import type { ExplainView, GeneralView, PeerView, TaskView } from '../../protocols/api/operator.ts';
+import { NEED_LABELS } from '../../protocols/display/capability-text.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { compareText, EventIdSchema, type PeerId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
@@ -10,7 +11,6 @@ import {
   hasClusterTools,
   listUsualWork,
   meetsNeed,
-  NEED_LABELS,
   type UsualWork,
   WORK_NEEDS,
 } from '../../protocols/work/capabilities.ts';

@@ -49,9 +49,8 @@ export function missingLines(transcript: string, output: string): string[] {
       .filter((shape) => shape !== '' && shape !== '…');
   const left = shapes(output);
   return shapes(transcript).filter((wanted) => {
-    const at = left.findIndex((line) =>
-      wanted.endsWith(' …') ? line.startsWith(wanted.slice(0, -1)) : line === wanted,
-    );
+    const start = wanted.endsWith(' …') ? wanted.slice(0, -1) : undefined;
+    const at = start === undefined ? left.indexOf(wanted) : left.findIndex((line) => line.startsWith(start));
     if (at >= 0) left.splice(0, at + 1);
     return at < 0;
   });

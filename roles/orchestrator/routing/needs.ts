@@ -1,10 +1,10 @@
+import { NEED_LABELS } from '../../../protocols/display/capability-text.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
 import { isMonitoringAlert } from '../../../protocols/node-tools.ts';
 import {
   type GeneralFacts,
   meetsNeed,
-  NEED_LABELS,
   type Need,
   parseForge,
   REPOSITORY_NEEDS,
