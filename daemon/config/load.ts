@@ -4,6 +4,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import { SOURCES, type Source } from '../../protocols/names.ts';
 import type { SettingsDocument } from '../../protocols/settings/document.ts';
+import { formatPath } from '../../protocols/settings/issues.ts';
 import { formatProblem, type Problem } from '../../protocols/settings/problem.ts';
 import { decodeText } from '../../protocols/settings/text.ts';
 import type { Config, Settings } from './config.ts';
@@ -41,6 +42,8 @@ export interface LoadedSettings {
   readonly file?: string;
   /** Its text. */
   readonly text?: string;
+  /** Its keys without a value, except empty sections. */
+  readonly blankKeys?: readonly string[];
 }
 
 export interface LoadedConfig extends LoadedSettings {
@@ -121,7 +124,8 @@ export async function loadSettings(options: LoadOptions): Promise<LoadedSettings
   const roots = { bases: [folder, options.cwd, settings.node.dataDir], home: getHomeDir(options.env) };
   const stranded = await findStrandedState(settings, roots, files);
   if (stranded.length > 0) throw invalidConfigError(withSources(stranded, sources));
-  return { settings, sources, file: main?.path, text: main?.text };
+  const blankKeys = main?.document.blanks.filter((path) => path.length > 1).map(formatPath);
+  return { settings, sources, file: main?.path, text: main?.text, blankKeys };
 }
 
 /** Merges the layers, and returns a function that resolves them to settings. */

@@ -65,8 +65,10 @@ const SYNTAX = `## Syntax
 - Booleans are \`on\`, \`yes\`, \`true\`, \`off\`, \`no\` or \`false\`.
 - Numbers may be quoted, but must not contain a comma: \`1000\`, \`0.15\`.
 - Instead of a list, you can write a single value, or several names in one string: \`acme/api, acme/web\`.
-- A key without a value counts as not set. It is an error if that would lift a restriction: for an address to listen on,
-  a condition of a route or of \`showValues\`, and a list such as \`namespaces\` or \`networks\`.
+- A key without a value counts as not set. It is an error for an address to listen on, a route's conditions and
+  schedule, a condition of \`showValues\`, and a list that restricts, such as \`namespaces\` or \`networks\`. Any other key
+  in a section gets its default, which for a budget or \`org.requireCredentials\` is no restriction, and
+  \`mindmesh config validate\` and the log of the node warn of it.
 - \`off\`, \`false\`, \`no\`, \`none\` and \`null\` are never a host, a login in \`approvals.always\` or a webhook secret.
 - An unknown key is an error, which suggests the nearest known key.
 

@@ -3,6 +3,7 @@ import { errorMessage } from '../../protocols/errors.ts';
 import { DAMAGE_FIX } from '../../roles/operator/concerns/store.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import type { LoadedConfig } from '../config/load.ts';
+import { findUnclearValues } from '../config/unclear-values.ts';
 import { isPrettyFormat } from '../log.ts';
 import { applyNetwork } from '../network/process-wide.ts';
 import { logCapabilities } from './capabilities.ts';
@@ -39,6 +40,7 @@ export async function composeNode(loaded: LoadedConfig, version: string, commit?
   core.runtime.log.info({ version, commit, roles: config.node.roles }, 'starting');
   logCapabilities(config, core.card, core.runtime.log);
   for (const { problem, fix } of problems) core.runtime.log.warn({ problem, fix }, 'invalid network setting');
+  for (const { problem, fix } of findUnclearValues(loaded)) core.runtime.log.warn({ problem, fix }, 'unclear setting');
   exitOnDiskFailure(core);
   const { metrics: meter, runtime, replica: journal, store } = core;
   if (isPrettyFormat(config.log.format)) logAcceptedEvents(core);

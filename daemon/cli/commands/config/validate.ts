@@ -1,4 +1,5 @@
 import { findSettingsConcerns } from '../../../config/concerns.ts';
+import { findUnclearValues } from '../../../config/unclear-values.ts';
 import { resolveConfigTarget, runAsServiceUser } from '../../client/service.ts';
 import type { CommandHandler } from '../../command.ts';
 import { loadCliConfig } from '../../config-flags.ts';
@@ -14,10 +15,14 @@ import { configValidationRendering } from './validate-view.ts';
 export const run: CommandHandler = async (args, terminal) => {
   const { loadPolicy } = await import('../../../orgs/load-policy.ts');
   const target = await resolveConfigTarget(args, terminal);
-  const { config, settings, file, policy } = await runAsServiceUser(target.service, async () => {
+  const { config, settings, file, policy, unclear } = await runAsServiceUser(target.service, async () => {
     const loaded = await loadCliConfig(target.args, target.environment);
     const { org, node } = loaded.config;
-    return { ...loaded, policy: await loadPolicy({ file: org.policyFile, self: node.org }) };
+    return {
+      ...loaded,
+      unclear: findUnclearValues(loaded),
+      policy: await loadPolicy({ file: org.policyFile, self: node.org }),
+    };
   });
   const { name, org, cluster, roles, generalsDir } = config.node;
   if (generalsDir !== undefined && roles.includes('general')) {
@@ -26,7 +31,12 @@ export const run: CommandHandler = async (args, terminal) => {
   }
   warnAboutNetworkSettings(terminal);
   const { findPriceConcerns } = await import('../../../node/models/model-concerns.ts');
-  const concerns = [...findPriceConcerns(config), ...findSettingsConcerns(settings), ...(policy?.concerns ?? [])];
+  const concerns = [
+    ...findPriceConcerns(config),
+    ...findSettingsConcerns(settings),
+    ...unclear,
+    ...(policy?.concerns ?? []),
+  ];
   const view = { valid: true, file, name, org, cluster, roles };
   await print({ ...view, ...(concerns.length > 0 && { concerns }) }, configValidationRendering, args, terminal);
   return EXIT.ok;
