@@ -127,7 +127,7 @@ describe('e2e / health / joins', { timeout: 180_000 }, () => {
     }
     assert.match(
       (await eu.run('join', used)).text,
-      /warning: the invite was not used.*another node.*keeps its credential/s,
+      /as they are now.*warning: the invite was not used.*another node.*keeps its credential[^\n]*\s*$/s,
     );
     assert.deepEqual(await listRefusals(), []);
     await startEu();

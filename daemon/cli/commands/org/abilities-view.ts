@@ -21,7 +21,9 @@ export interface Abilities {
 }
 
 export function renderAbilities({ generals, receivesEvents, problem }: Abilities, display: Display): string {
+  const isAssessed = generals !== undefined || receivesEvents !== undefined;
   const blocks = [
+    isAssessed && renderParagraph(SCOPE_NOTE, display),
     problem && renderProblem(`warning: cannot check what this node can do: ${problem}`, CONFIG_FIX, display),
     receivesEvents === true && 'This node can receive events.\n',
     receivesEvents === false &&
@@ -32,14 +34,14 @@ export function renderAbilities({ generals, receivesEvents, problem }: Abilities
   return blocks.map((block) => (block ? `\n${block}` : '')).join('');
 }
 
+const SCOPE_NOTE =
+  'The following is based on the configuration file and the environment variables as they are now. The node may be started with others, or with flags.';
 const CONFIG_FIX = 'Run `mindmesh config validate` before you start the node.';
 const SOURCE_FIX = 'Set ingest.github.secrets, the secrets of another source, or ingest.poll.repositories.';
 
 function renderGenerals({ capabilities, work }: NodeAssessment, display: Display): string {
   const heading =
-    work.length === 0
-      ? 'With its current configuration, this node cannot do any task fully:'
-      : `With its current configuration, this node can take ${formatWork(work, 'and')}:`;
+    work.length === 0 ? 'This node cannot do any task fully:' : `This node can take ${formatWork(work, 'and')}:`;
   return (
     renderParagraph(heading, display) + renderFacts(Object.entries(formatCapabilities(capabilities, true)), display)
   );

@@ -212,9 +212,10 @@ export const joinedRendering: Rendering<JoinedView> = {
       view.missingGenerals.length === 0
         ? ''
         : `\nwarning: the invite allows generals that are not built in: ${sanitize(view.missingGenerals.join(', '))}. To run them, list them with the others under generals in mindmesh.yaml (docs/generals.md).\n`,
-      view.isNew ? renderNextSteps(view) : renderUnchanged(view),
+      view.isNew ? renderNextSteps(view) : '',
       renderAbilities(view.abilities, display),
-      view.isNew ? '\nStart the node with `mindmesh run`.\n' : '',
+      // Last, because the exit code does not show that the invite was not used.
+      view.isNew ? '\nStart the node with `mindmesh run`.\n' : renderUnchanged(view),
     ].join(''),
 };
 
