@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { plural } from '../../lib/plural.ts';
 import { joinShellWords } from '../../lib/shell-words.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { loadSampleFiles } from '../sample/sample-change.ts';
@@ -80,10 +81,11 @@ export async function renderReport(
 }
 
 async function formatSample(sample: ExplainView, command: string): Promise<string[]> {
+  const generals = new Set(sample.tasks.map(({ general }) => general));
   const done = sample.tasks.filter(({ state }) => state === 'done').length;
   return [
     '',
-    `A sample pull request was sent to ${sample.tasks.length} generals; ${done} have answered.`,
+    `A sample pull request was sent to ${plural(generals.size, 'general')}, as ${plural(sample.tasks.length, 'task')}; ${done} are done.`,
     ...formatFindings(sample, await loadSampleFiles()),
     `Details: ${command} explain ${joinShellWords([sample.subject])} ${TO_DEMO}`,
   ];

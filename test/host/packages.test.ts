@@ -8,7 +8,7 @@ import { type Newcomer, newcomer, startTyped, typed } from './newcomer.ts';
 import { onSystemdMachine } from './systemd-machine.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
-const ANSWERED = /A sample pull request was sent to 7 generals; 7 have answered/;
+const ANSWERED = /A sample pull request was sent to 5 generals, as 7 tasks; 7 are done/;
 const MEGABYTE = 1e6;
 
 describe('what people install', () => {
@@ -137,7 +137,7 @@ dpkg --install /root/mindmesh.deb
 echo '== upgraded'; systemctl is-active mindmesh
 systemctl stop mindmesh
 mindmesh dev > dev 2>&1 &
-for try in $(seq 300); do grep -q 'have answered' dev && break; sleep 0.1; done
+for try in $(seq 300); do grep -q 'are done' dev && break; sleep 0.1; done
 kill -INT $!; wait $! || true
 echo '== dev'; cat dev
 dpkg --purge mindmesh
