@@ -100,3 +100,9 @@ export function abbreviatesId(id: string, shortId: string): boolean {
   const unprefixed = id.slice(id.search(/[:-]/) + 1);
   return id.startsWith(shortId) || unprefixed.startsWith(shortId) || id.endsWith(shortId);
 }
+
+/** Returns the only id that `shortId` abbreviates. Among several, a whole name wins: `job-1` is not `github:job-10`. */
+export function resolveShortId<Id extends string>(ids: Iterable<Id>, shortId: string): Id | undefined {
+  const matches = [...new Set(ids)].filter((id) => abbreviatesId(id, shortId));
+  return matches.length === 1 ? matches[0] : matches.find((id) => id.endsWith(`:${shortId}`));
+}

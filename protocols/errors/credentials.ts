@@ -31,6 +31,12 @@ export const CREDENTIAL_ERRORS = {
     text: '{name} matches several nodes: {nodes}',
     fix: 'Specify the node by its peer id. `mindmesh org nodes -o wide` lists the ids.',
   },
+  'node-running': {
+    retryable: false,
+    http: 409,
+    text: 'cannot forget the node {name}: it is still running',
+    fix: 'Stop the node, wait until `mindmesh peers` shows it as left or offline, and try again. To lock out a running node, use `mindmesh org revoke`.',
+  },
   'revocation-unapplied': {
     retryable: true,
     http: 409,

@@ -6,6 +6,7 @@ import { timestamp } from '../../protocols/time.ts';
 import type { Member, Roster } from '../ports/mesh/roster.ts';
 import type { Tables } from '../ports/store/tables.ts';
 import { hasNodeRecordedModel } from '../replica/queries/capable-nodes.ts';
+import { hasLeft } from '../replica/queries/current-members.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import { type OperatorActionParts, recordOperatorAction } from './people/operator-actions.ts';
 
@@ -18,7 +19,7 @@ export interface ForgetNodeParts extends OperatorActionParts {
 /**
  * Ends the waiting for what a node had (W13), and the warning that it is absent. A name stands for every node that has
  * had it, because a node that loses its disk returns with a new key. Resolves once the records are on disk.
- * @throws MeshError `not-found`, or `not-allowed` for a running node
+ * @throws MeshError `not-found`, `node-running`
  */
 export async function forgetNode(
   { node, by = 'operator' }: ForgetNodeRequest,
@@ -39,10 +40,7 @@ export async function forgetNode(
     return through === undefined ? [] : [{ peer, name, through }];
   });
   const forgotten = targets.length > 0 ? targets.map(({ peer, name }) => ({ peer, name })) : refused;
-  if (forgotten.length === 0) {
-    const facts = { who: 'an operator', action: `forget the running node ${node}` };
-    throw new MeshError('not-allowed', facts, { fix: 'Stop the node, wait until it is offline, and try again.' });
-  }
+  if (forgotten.length === 0) throw new MeshError('node-running', { name: node });
   for (const { through } of targets)
     await journal.append({ v: WIRE_VERSION, type: 'node-forgotten', at: timestamp(runtime), through });
   for (const { peer, name } of forgotten) {
@@ -66,9 +64,7 @@ async function loadNames(members: ReadonlyMap<PeerId, Member>, tables: Tables): 
 /** Of a running node, only a model that it no longer has can be forgotten. */
 function findLastPosition(origin: PeerId, member: Member | undefined, tables: Tables): Position | undefined {
   const { model, forgotten, goodbye } = getRow(tables, 'nodes', origin) ?? {};
-  // A node counts as live for some seconds after its shutdown.
-  const hasLeft = goodbye !== undefined && goodbye.epoch === member?.presence.epoch && !member.connected;
-  if (member?.live && !hasLeft) return member.presence.card.models?.length === 0 ? model : undefined;
+  if (member?.live && !hasLeft(member, tables)) return member.presence.card.models?.length === 0 ? model : undefined;
   const epoch = (member?.presence ?? getRow(tables, 'sightings', origin))?.epoch;
   const boot = epoch && { origin, epoch, seq: 0 };
   const known = [model, forgotten, goodbye, boot, getRow(tables, 'cards', origin)].filter((each) => each !== undefined);

@@ -76,7 +76,7 @@ function toGeneralView(
       node: member.presence.card.name,
       running,
       queued,
-      live: member.live,
+      live: member.live && !member.presence.draining,
     })),
   };
 }

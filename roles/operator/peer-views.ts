@@ -60,9 +60,9 @@ function toCardView({ peer, name, org, cluster, region, roles, generals, version
 /** What is shown of a node without a presence. */
 const ABSENT_DEFAULTS = { self: false, live: false, connected: false, driftMs: 0, running: 0, queued: 0, capacity: 0 };
 
-/** Returns the view of a node that is known only from its logs. */
-export function toAbsentView(card: NodeCard, heardAgoMs: number): PeerView {
-  return { ...toCardView(card), ...ABSENT_DEFAULTS, state: 'offline', heardAgoMs };
+/** Returns the view of a node that is known only from the store. */
+export function toAbsentView(card: NodeCard, heardAgoMs: number, hasLeft: boolean): PeerView {
+  return { ...toCardView(card), ...ABSENT_DEFAULTS, state: hasLeft ? 'left' : 'offline', heardAgoMs };
 }
 
 /** The connection to a peer, or why there is none. */

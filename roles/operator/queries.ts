@@ -5,14 +5,15 @@ import type { Page, PageQuery } from '../../protocols/api/page.ts';
 import type { RunLine } from '../../protocols/api/run.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { EventId, PeerId, SlotId } from '../../protocols/ids.ts';
-import { abbreviatesId, EventIdSchema } from '../../protocols/ids.ts';
+import { EventIdSchema, resolveShortId } from '../../protocols/ids.ts';
 import type { CircuitStatus } from '../../protocols/presence.ts';
 import { describeAwaitedNodes } from '../policy/awaited-nodes.ts';
-import type { Roster } from '../ports/mesh/roster.ts';
+import type { Member, Roster } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';
 import { type Tables, tableKey } from '../ports/store/tables.ts';
 import { isForgotten } from '../replica/queries/capable-nodes.ts';
+import { selectCurrentMembers } from '../replica/queries/current-members.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import { loadEventJudgements } from '../replica/queries/judgements.ts';
 import { type EventHistory, isEnded, type Task } from '../replica/tables/event-history.ts';
@@ -71,14 +72,21 @@ export class Queries {
     this.#watch = new EventWatch({}, parts);
   }
 
-  peers(): PeerView[] {
-    return buildPeerViews(this.#parts.roster.members(), this.#self, this.#parts.runtime.monotonic());
+  /** Returns this node, and the others except forgotten and replaced ones. */
+  members(): Member[] {
+    return selectCurrentMembers(this.#parts.roster.members(), this.#parts.tables);
+  }
+
+  /** @param isAll include forgotten and replaced nodes */
+  peers(isAll = false): PeerView[] {
+    const { roster, runtime } = this.#parts;
+    return buildPeerViews(isAll ? roster.members() : this.members(), this.#self, runtime.monotonic());
   }
 
   generals(): GeneralView[] {
-    const { roster, tables } = this.#parts;
+    const { tables } = this.#parts;
     return buildGeneralViews(
-      roster.members(),
+      this.members(),
       (cluster, name) => getRow(tables, 'generals', tableKey(cluster, name))?.status,
     );
   }
@@ -237,12 +245,12 @@ export class Queries {
   }
 }
 
-/** Finds an event by its id, or by a unique prefix or suffix of a recent event id. */
+/** Finds an event by its id, or by a unique prefix or suffix of the id of a recent or open event. */
 export async function findEvent(id: string, tables: Tables): Promise<EventId | undefined> {
   const fullId = EventIdSchema.safeParse(id);
   if (fullId.success && getRow(tables, 'ids', fullId.data) !== undefined) return fullId.data;
   const recent = await rangeRows(tables, 'events', { limit: SCAN_LIMIT });
-  const matches = recent.map(([, row]) => row.eventId).filter((eventId) => abbreviatesId(eventId, id));
-  // A task of another org and the event that follows its approval share a prefix.
-  return matches.length === 1 ? matches[0] : matches.find((eventId) => eventId.endsWith(`:${id}`));
+  const open = await tables.range('open', { limit: MAX_EXACT_COUNT });
+  const ids = [...recent.map(([, row]) => row.eventId), ...open.map(([key]) => EventIdSchema.parse(key))];
+  return resolveShortId(ids, id);
 }

@@ -19,7 +19,13 @@ export interface SelfFacts extends Pick<StatusView, 'pid' | 'uptimeMs' | 'ready'
 
 const BYTES_IN_MB = 1_000_000;
 
-export function buildStatusView(facts: SelfFacts, members: readonly Member[], health: OrgHealth): StatusView {
+/** @param absent number of absent nodes that are not among the members */
+export function buildStatusView(
+  facts: SelfFacts,
+  members: readonly Member[],
+  health: OrgHealth,
+  absent = 0,
+): StatusView {
   const { card, rssBytes, generals, ...rest } = facts;
   const {
     generals: _,
@@ -36,16 +42,18 @@ export function buildStatusView(facts: SelfFacts, members: readonly Member[], he
     ...node
   } = card;
   const others = members.filter(({ peer }) => peer !== card.peer);
+  // `peers` shows a draining node as left.
+  const live = others.filter(({ live, presence }) => live && !presence.draining);
   return {
     ...node,
     ...rest,
     roles: [...card.roles],
     generals: [...generals],
     peers: {
-      known: others.length,
-      live: others.filter(({ live }) => live).length,
+      known: others.length + absent,
+      live: live.length,
       connected: others.filter(({ connected }) => connected).length,
-      ready: others.filter(({ live, presence }) => live && presence.ready).length,
+      ready: live.filter(({ presence }) => presence.ready).length,
     },
     rssMb: Math.round(rssBytes / BYTES_IN_MB),
     ...health,

@@ -16,6 +16,7 @@ import {
 } from '../../protocols/work/capabilities.ts';
 import { mayUseNodeTools } from '../policy/allowed-tools.ts';
 import { readCapabilities } from '../replica/queries/capable-nodes.ts';
+import { hasLeft } from '../replica/queries/current-members.ts';
 import { getRow } from '../replica/tables/rows.ts';
 import { ClusterView, type ClusterViewParts } from './cluster-view.ts';
 import type { TaskNeeds } from './routing/needs.ts';
@@ -24,6 +25,11 @@ import { findUnavailableReason, formatFull, hasCapacity, type Offering } from '.
 /** An event that stands for the usual work on a repository. */
 const SAMPLE_ID = EventIdSchema.parse('api:sample');
 const SAMPLE_SUBJECT = 'owner/name#1';
+
+export interface PlacementReportParts extends ClusterViewParts {
+  /** Default: no node is revoked. */
+  readonly isRevoked?: (peer: PeerId) => boolean;
+}
 
 /** Whether a node would get one kind of work of one general, on one forge. */
 interface Outlook extends Pick<Exclusion, 'work' | 'forge'> {
@@ -37,22 +43,25 @@ interface Outlook extends Pick<Exclusion, 'work' | 'forge'> {
  */
 export class PlacementReport {
   readonly #view: ClusterView;
-  readonly #parts: ClusterViewParts;
+  readonly #parts: PlacementReportParts;
   /** The cards of the nodes that have sent a presence. */
   readonly #cards: ReadonlyMap<PeerId, NodeCard>;
   /** The forges for which any of them has a credential. */
   readonly #forges: readonly string[];
+  readonly #left: ReadonlySet<PeerId>;
 
-  static async load(self: NodeCard, parts: ClusterViewParts): Promise<PlacementReport> {
+  static async load(self: NodeCard, parts: PlacementReportParts): Promise<PlacementReport> {
     const view = new ClusterView(self, parts);
     await view.start();
     return new PlacementReport(view, parts);
   }
 
-  private constructor(view: ClusterView, parts: ClusterViewParts) {
+  private constructor(view: ClusterView, parts: PlacementReportParts) {
     this.#view = view;
     this.#parts = parts;
-    this.#cards = new Map(parts.roster.members().map(({ peer, presence }) => [peer, presence.card]));
+    const members = parts.roster.members();
+    this.#left = new Set(members.filter((member) => hasLeft(member, parts.tables)).map(({ peer }) => peer));
+    this.#cards = new Map(members.map(({ peer, presence }) => [peer, presence.card]));
     const access = [...this.#cards.values()].flatMap((card) => deriveCapabilities(card).forgeAccess ?? []);
     this.#forges = [...new Set(access.map(({ forge }) => forge))].sort(compareText);
   }
@@ -140,10 +149,16 @@ export class PlacementReport {
     const full = hasCapacity(offering) ? undefined : formatFull(offering);
     const exclusions = listExclusions(outlooks, general);
     return {
-      unavailable: findUnavailableReason(offering, this.#view.org) ?? full,
+      unavailable: this.#describeDeparture(offering.peer) ?? findUnavailableReason(offering, this.#view.org) ?? full,
       ...(exclusions.length > 0 && { exclusions }),
       ...(own.every((each) => each.offering.missing !== undefined) && { isUnfit: true }),
     };
+  }
+
+  /** Placement knows such a node only as draining or unreachable. */
+  #describeDeparture(peer: PeerId): string | undefined {
+    if (this.#parts.isRevoked?.(peer)) return 'revoked';
+    return this.#left.has(peer) ? 'stopped: left the mesh' : undefined;
   }
 
   /** Returns the live nodes with generals that no task of this general lists as a candidate. */

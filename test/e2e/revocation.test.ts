@@ -95,6 +95,7 @@ test('e2e / revocation / a node returns with a new credential, or with a new key
   await issuer.cli('org', 'revoke', 'worker');
   await waitFor('it has verified the list', async () => /has revoked this node/.test(await worker.text('status')));
   assert.match(await worker.text('status'), /^worker is revoked: /);
+  assert.match(await worker.text('generals'), /worker gets no tasks, because it is revoked\./);
   assert.equal((await worker.post('issues')).status, 503);
   await worker.stop();
   await rm(join(worker.dir, 'data'), { recursive: true });

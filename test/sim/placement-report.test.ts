@@ -11,6 +11,7 @@ import {
 } from '../../protocols/display/capability-text.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
+import { forgetNode } from '../../roles/operator/forget-node.ts';
 import { Queries } from '../../roles/operator/queries.ts';
 import { PlacementReport } from '../../roles/orchestrator/placement-report.ts';
 import { issueEvent, pullRequestEvent } from '../fakes/events.ts';
@@ -139,6 +140,30 @@ test('placement report / generals names a node that is offline or disabled', asy
     'far gets no tasks for triage-general, because it is inactive: disabled by an operator in eu.',
     'stopped gets no tasks, because it is unreachable: no recent heartbeat.',
   ]);
+});
+
+test('placement report / a node that has left says so, and a forgotten or replaced one is not listed', async () => {
+  const mesh = await start({ home: BOTH, leaving: BOTH, lost: BOTH });
+  mesh.node('leaving').boot.announcer.announceShutdown();
+  await mesh.advance(1_000);
+  await Promise.all([mesh.crash('leaving'), mesh.crash('lost')]);
+  await mesh.add('successor', { ...BOTH, name: 'lost', offers: [REVIEWER, TRIAGE, DEVELOPER] });
+  await mesh.advance(20_000);
+  const list = async () => {
+    const { peers, generals } = await observe(mesh);
+    const workers = peers.filter(({ generals }) => generals.length > 0).map(({ name, state }) => `${name} ${state}`);
+    return [workers, generals[0]?.replicas.length, describeIdleReplicas(generals)];
+  };
+  assert.deepEqual(await list(), [
+    ['home online', 'leaving left', 'lost online'],
+    3,
+    ['leaving gets no tasks, because it is stopped: left the mesh.'],
+  ]);
+
+  const { boot, disk, runtime } = mesh.node('orc');
+  await forgetNode({ node: 'leaving' }, { journal: boot.replica, tables: disk, roster: boot.roster, runtime });
+  await mesh.advance(1_000);
+  assert.deepEqual(await list(), [['home online', 'lost online'], 2, []]);
 });
 
 test('placement report / explain says why a node was no candidate', async () => {

@@ -121,7 +121,7 @@ for (const strategy of ['round_robin', 'broadcast'] as const) {
   test(`placement / ${strategy}: forgetting that node gives its task to the others`, async () => {
     const mesh = await start({ home: BOTH, invited: { ...FORGE, cluster: 'lab' } });
     const { forget } = operate(mesh);
-    await assert.rejects(forget('home'), { code: 'not-allowed' });
+    await assert.rejects(forget('home'), { code: 'node-running' });
     await assert.rejects(forget('typo'), { code: 'not-found', fix: /have had a model: home/ });
     await mesh.crash('home');
     await mesh.advance(20_000);

@@ -11,7 +11,7 @@ export interface Column<Row> {
   /** Shown only with `-o wide`. */
   readonly wide?: true;
   readonly right?: true;
-  /** Holds ids: on a terminal, only the shortest unique suffix is shown. Commands accept such suffixes. */
+  /** Holds ids: on a terminal, only a short unique suffix is shown. Commands accept such suffixes. */
   readonly id?: true;
   /** May be truncated in a narrow window. */
   readonly flexible?: true;
@@ -25,27 +25,15 @@ export interface Column<Row> {
 const GAP = '  ';
 /** Columns are never truncated below this width. */
 const MIN_COLUMN_WIDTH = 8;
+/** Optional columns are omitted before a flexible one is truncated below this width. */
+const READABLE_COLUMN_WIDTH = 24;
 
 /** Renders aligned rows below their headers, truncated to the width of the window. */
 export function renderTable<Row>(rows: readonly Row[], columns: readonly Column<Row>[], display: Display): string {
   if (rows.length === 0) return '(none)\n';
-  const visible = columns.filter((column) => display.wide || column.wide !== true);
-  const fullCells = rows.map((row) => visible.map((column) => sanitize(column.cell(row, display)) || '-'));
-  const isShort = display.width !== undefined && !display.wide;
-  const suffixLengths = visible.map(({ id }, i) =>
-    id && isShort ? findUniqueSuffixLength(fullCells.map((row) => row[i] ?? '')) : Number.POSITIVE_INFINITY,
-  );
-  const cells = fullCells.map((row) =>
-    row.map((text, i) => text.slice(-(suffixLengths[i] ?? Number.POSITIVE_INFINITY))),
-  );
+  const visible = selectColumns(rows, columns, display);
+  const cells = formatCells(rows, visible, display);
   const widths = fitWidths(visible, cells, display.width);
-  const [leastUseful] = visible.filter(({ optional }) => optional !== undefined).sort(byUsefulness);
-  if (isShort && leastUseful !== undefined && measureLine(widths) > display.width)
-    return renderTable(
-      rows,
-      columns.filter((column) => column !== leastUseful),
-      display,
-    );
   const head = renderLine(
     visible.map((column, i) => [column, column.head, widths[i] ?? 0, display.paint.dim] as const),
   );
@@ -60,6 +48,32 @@ export function renderTable<Row>(rows: readonly Row[], columns: readonly Column<
     ),
   );
   return `${[head, ...body].join('\n')}\n`;
+}
+
+/** Returns the columns that a table shows in this window. */
+export function selectColumns<Row>(
+  rows: readonly Row[],
+  columns: readonly Column<Row>[],
+  display: Display,
+): readonly Column<Row>[] {
+  if (display.wide) return columns;
+  const visible = columns.filter(({ wide }) => wide !== true);
+  const [leastUseful] = visible.filter(({ optional }) => optional !== undefined).sort(byUsefulness);
+  if (display.width === undefined || leastUseful === undefined) return visible;
+  const widths = fitWidths(visible, formatCells(rows, visible, display), display.width, READABLE_COLUMN_WIDTH);
+  if (measureLine(widths) <= display.width) return visible;
+  return selectColumns(
+    rows,
+    visible.filter((column) => column !== leastUseful),
+    display,
+  );
+}
+
+function formatCells<Row>(rows: readonly Row[], columns: readonly Column<Row>[], display: Display): string[][] {
+  const cells = rows.map((row) => columns.map((column) => sanitize(column.cell(row, display)) || '-'));
+  if (display.width === undefined || display.wide) return cells;
+  const suffixLengths = columns.map(({ id }, i) => id && findUniqueSuffixLength(cells.map((row) => row[i] ?? '')));
+  return cells.map((row) => row.map((text, i) => shortenId(text, suffixLengths[i] ?? text.length)));
 }
 
 function byUsefulness<Row>(a: Column<Row>, b: Column<Row>): number {
@@ -82,6 +96,14 @@ function wrapCell<Row>(text: string, column: Column<Row> | undefined, width: num
 
 /** A shorter suffix would soon be ambiguous. */
 const MIN_ID_LENGTH = 8;
+/** Generated ids are longer. */
+const MAX_NAME_LENGTH = 20;
+
+/** Keeps a name that a person chose, as in `github:discussion-4`, because a part of a word looks corrupt. */
+function shortenId(id: string, length: number): string {
+  const name = id.slice(id.indexOf(':') + 1);
+  return id.slice(-Math.max(length, name.length <= MAX_NAME_LENGTH ? name.length : 0));
+}
 
 /** Returns the shortest suffix length at which all distinct texts still differ. */
 function findUniqueSuffixLength(texts: readonly string[]): number {
@@ -113,6 +135,7 @@ function fitWidths<Row>(
   columns: readonly Column<Row>[],
   cells: readonly (readonly string[])[],
   width?: number,
+  minWidth = MIN_COLUMN_WIDTH,
 ): number[] {
   const widths = columns.map(({ head }, i) => Math.max(widthOf(head), ...cells.map((row) => widthOf(row[i] ?? ''))));
   if (width === undefined) return widths;
@@ -120,11 +143,11 @@ function fitWidths<Row>(
     const over = measureLine(widths) - width;
     if (over <= 0) return widths;
     const widest = columns.reduce(
-      (best, column, i) => (column.flexible && (widths[i] ?? 0) > (widths[best] ?? MIN_COLUMN_WIDTH) ? i : best),
+      (best, column, i) => (column.flexible && (widths[i] ?? 0) > (widths[best] ?? minWidth) ? i : best),
       -1,
     );
     if (widest === -1) return widths;
-    widths[widest] = Math.max(MIN_COLUMN_WIDTH, (widths[widest] ?? 0) - over);
+    widths[widest] = Math.max(minWidth, (widths[widest] ?? 0) - over);
   }
 }
 

@@ -61,13 +61,14 @@ function placementLines(task: TaskView, names: Names, display: Display): string[
 }
 
 /** One line for the common case: the node that accepted the task did it at the first attempt. */
-function workLines({ acceptedBy, attempts }: TaskView, names: Names, paint: Paint): string[] {
+function workLines({ state, acceptedBy, attempts }: TaskView, names: Names, paint: Paint): string[] {
   const [only, ...others] = attempts;
   if (only !== undefined && others.length === 0 && only.by === acceptedBy && only.error === undefined) {
     return [`accepted and started by ${nodeName(only.by, names)}`];
   }
   const accepted = acceptedBy === undefined ? [] : [`accepted by ${nodeName(acceptedBy, names)}`];
-  return [...accepted, ...attempts.map((attempt) => attemptLine(attempt, names, paint))];
+  const attempted = attempts.map((attempt) => attemptLine(attempt, names, paint));
+  return state === 'accepted' ? [...attempted, ...accepted] : [...accepted, ...attempted];
 }
 
 function attemptLine({ number, by, error }: TaskView['attempts'][number], names: Names, paint: Paint): string {

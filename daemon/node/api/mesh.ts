@@ -12,7 +12,8 @@ export function composeMeshApi(parts: HealthParts): MeshApi {
   const { alerts } = loaded.config;
   const { card, roster, runtime, replica: journal } = core;
   const { tables } = core.store;
-  const loadReport = () => PlacementReport.load(card, { tables, roster, runtime });
+  const loadReport = () =>
+    PlacementReport.load(card, { tables, roster, runtime, isRevoked: (peer) => core.revoked.has(peer) });
   const nodes = composePeers(parts);
   return {
     ...nodes,

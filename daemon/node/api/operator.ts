@@ -30,7 +30,7 @@ import type { OperatorApi } from '../../http/routes/operator.ts';
 import { SAMPLE_REPOSITORY } from '../../sample/sample-forge.ts';
 import type { Core } from '../core.ts';
 import { createApprovalPredicate } from '../forges/approvers.ts';
-import { loadOrgHealth } from '../health/health.ts';
+import { loadOrgHealth, loadUnheardNodes } from '../health/health.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { findOwnRevocation } from '../orgs/retirement.ts';
 import { composeDoctor } from './doctor.ts';
@@ -148,7 +148,9 @@ function buildScheduleContext({ card, runtime, orgPolicy, platform }: Core) {
 }
 
 async function loadStatus(parts: OperatorParts): Promise<StatusView> {
-  return buildStatusView(await collectSelfFacts(parts), parts.core.roster.members(), await loadOrgHealth(parts));
+  const [facts, health] = [await collectSelfFacts(parts), await loadOrgHealth(parts)];
+  const unheard = await loadUnheardNodes(parts);
+  return buildStatusView(facts, parts.queries.members(), health, unheard.length);
 }
 
 async function collectSelfFacts({ loaded, core, roles, queries, servers }: OperatorParts): Promise<SelfFacts> {

@@ -3,23 +3,20 @@ import { isMissingRevocations } from '../../../roles/operator/concerns/revocatio
 import { forgetNode } from '../../../roles/operator/forget-node.ts';
 import { attachLinks, buildForeignViews, type LinkFacts, toAbsentView } from '../../../roles/operator/peer-views.ts';
 import { pingPeer } from '../../../roles/operator/ping.ts';
-import type { Queries } from '../../../roles/operator/queries.ts';
 import type { OperatorApi } from '../../http/routes/operator.ts';
 import { parseHostPort, withoutPeer } from '../../mesh/addresses.ts';
 import type { Core } from '../core.ts';
+import { loadUnheardNodes } from '../health/health.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { collectRevocationFacts, describeCredential, listLoggedNodes } from '../orgs/org-nodes.ts';
 
 /** Lists the nodes of the mesh and how this one reaches them. */
-export function composePeers({
-  core,
-  queries,
-  refusedJoins,
-}: HealthParts): Pick<OperatorApi, 'peers' | 'ping' | 'forgetNode'> {
+export function composePeers(parts: HealthParts): Pick<OperatorApi, 'peers' | 'ping' | 'forgetNode'> {
+  const { core, queries, refusedJoins } = parts;
   const { mesh, runtime, replica, roster } = core;
   return {
     peers: async ({ all = false }) => {
-      const own = await listOwnNodes(core, queries, all);
+      const own = await listOwnNodes(parts, all);
       return attachLinks([...own, ...buildForeignViews(mesh.foreign(), runtime.monotonic())], await listLinks(core));
     },
     forgetNode: (request) =>
@@ -42,16 +39,24 @@ async function listLinks({ mesh, overlay }: Core): Promise<readonly LinkFacts[]>
   });
 }
 
-/** Returns the members, plus the absent nodes whose logs are stored here: the revoked ones, or all with `isAll`. */
-async function listOwnNodes(core: Core, queries: Queries, isAll: boolean): Promise<PeerView[]> {
+/** Returns the members, the absent nodes that `status` reports, and revoked ones. `isAll` adds all whose logs are here. */
+async function listOwnNodes(parts: HealthParts, isAll: boolean): Promise<PeerView[]> {
+  const { core, queries } = parts;
   const { roster, revoked, runtime } = core;
   const logged = await listLoggedNodes(core);
   const present = new Map(roster.members().map(({ peer, presence }) => [peer, presence.card]));
-  const absent = logged.filter(({ card: { peer } }) => !present.has(peer) && (isAll || revoked.has(peer)));
+  const unheard = await loadUnheardNodes(parts);
+  const listed = new Set([...present.keys(), ...unheard.map(({ card }) => card.peer)]);
+  const absent = [
+    ...unheard.map(({ card, aliveAt, state }) => ({ card, at: aliveAt, hasLeft: state === 'left' })),
+    ...logged
+      .filter(({ card: { peer } }) => !listed.has(peer) && (isAll || revoked.has(peer)))
+      .map(({ card, at }) => ({ card, at, hasLeft: false })),
+  ];
   const cards = new Map([...present, ...absent.map(({ card }) => [card.peer, card] as const)]);
   const views = [
-    ...queries.peers(),
-    ...absent.map(({ card, at }) => toAbsentView(card, Math.max(0, runtime.wall() - at))),
+    ...queries.peers(isAll),
+    ...absent.map(({ card, at, hasLeft }) => toAbsentView(card, Math.max(0, runtime.wall() - at), hasLeft)),
   ];
   const facts = collectRevocationFacts(core);
   const missing = new Set(

@@ -1,9 +1,9 @@
-import { checkAbsentNodes } from '../../../roles/operator/concerns/absent-nodes.ts';
+import { checkAbsentNodes, listAbsentNodes } from '../../../roles/operator/concerns/absent-nodes.ts';
 import type { ConcernFacts } from '../../../roles/operator/concerns/concern.ts';
 import { findConcerns, findNodeConcerns } from '../../../roles/operator/concerns/concerns.ts';
 import { mergeOrgHealth, type OrgHealth } from '../../../roles/operator/health/org-health.ts';
 import { HealthReport } from '../../../roles/operator/health/report.ts';
-import { loadKnownNodes } from '../../../roles/replica/queries/known-nodes.ts';
+import { type KnownNode, loadKnownNodes } from '../../../roles/replica/queries/known-nodes.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
 import { readExpiryGauge } from './expiries.ts';
 import { collectNodeFacts, collectWorkFacts } from './facts.ts';
@@ -14,6 +14,13 @@ import { digestSharedSettings } from './settings.ts';
 export async function loadOrgHealth(parts: HealthParts): Promise<OrgHealth> {
   const facts = { ...(await collectMeshFacts(parts)), ...(await collectWorkFacts(parts)) };
   return mergeOrgHealth(facts.self, findConcerns(facts), facts.members, parts.roles.model?.assumedContexts);
+}
+
+/** Returns the absent nodes that `status` reports, and that the roster has dropped after a day or a restart. */
+export async function loadUnheardNodes(parts: HealthParts): Promise<KnownNode[]> {
+  const facts = await collectMeshFacts(parts);
+  const members = new Set(facts.members.map(({ peer }) => peer));
+  return listAbsentNodes(facts).filter(({ card }) => !members.has(card.peer));
 }
 
 /** Adds the nodes that are known from the store. A revoked one counts as forgotten, wherever it was revoked. */

@@ -6,12 +6,12 @@ import type { Roles } from '../roles.ts';
 
 /** Registers the gauges that this node's roles can fill. They are read at each scrape. */
 export function registerGauges(
-  { metrics, roster, card, pressure, store }: Core,
+  { metrics, card, pressure, store }: Core,
   { orchestrator, aggregator }: Roles,
   queries: Queries,
 ): void {
   metrics.gauge('mindmesh_mesh_peers', () => {
-    const others = roster.members().filter(({ peer }) => peer !== card.peer);
+    const others = queries.members().filter(({ peer }) => peer !== card.peer);
     const live = others.filter((member) => member.live).length;
     const connected = others.filter((member) => member.connected).length;
     return Object.entries({ known: others.length, live, connected }).map(([state, value]) => ({

@@ -20,6 +20,21 @@ const POD_NAME = /^(.+)-[bcdfghj-np-tv-xz24-9]{5,10}-[a-z0-9]{5}(?:\..+)?$/;
 
 /** Reports nodes that stopped without a goodbye, and clusters without a node, until they return or are forgotten (W1). */
 export function checkAbsentNodes(facts: ConcernFacts): Concern[] {
+  const { lost, silent, unmet } = findAbsences(facts);
+  return [
+    ...lost.map(({ name, first, others }) => describeLostCluster(name, first, others)),
+    ...describeSilentNodes(silent, facts.self),
+    ...unmet.map(describeUnmetPeer),
+  ];
+}
+
+/** Returns the known nodes that `checkAbsentNodes` reports. */
+export function listAbsentNodes(facts: ConcernFacts): KnownNode[] {
+  const { lost, silent } = findAbsences(facts);
+  return [...lost.flatMap(({ first, others }) => [first, ...others]), ...silent];
+}
+
+function findAbsences(facts: ConcernFacts) {
   const { self, listed, members, uptimeMs, awaited, known = [], unlisted = [] } = facts;
   // Until then, peers may be on their way, and so may their goodbyes.
   const isSettled = uptimeMs >= GRACE_INTERVALS * presenceIntervalMs(members.length) && awaited === undefined;
@@ -41,12 +56,12 @@ export function checkAbsentNodes(facts: ConcernFacts): Concern[] {
     // Earlier nodes of the cluster were scaled down or rescheduled, so only the last one has to be forgotten.
     const last = nodes.reduce((a, b) => (b.aliveAt > a.aliveAt ? b : a));
     const [first = isSettled && !last.isForgotten ? last : undefined, ...others] = silent;
-    return first === undefined ? [] : [describeLostCluster(name, first, others)];
+    return first === undefined ? [] : [{ name, first, others }];
   });
   const silent = clusters.flatMap(({ isDown, silent }) => (isDown ? [] : silent));
   const met = new Set([...members, ...known.map(({ card }) => card)].map(({ peer }) => peer));
   const unmet = isSettled ? listed.filter(({ peer }) => !met.has(peer)) : [];
-  return [...lost, ...describeSilentNodes(silent, self), ...unmet.map(describeUnmetPeer)];
+  return { lost, silent, unmet };
 }
 
 /** A node without its old disk has a new key. It keeps its name, unless it is a Pod of a Deployment. */

@@ -22,7 +22,8 @@ export function checkMissingOrchestrator(facts: ConcernFacts): Concern[] {
 
 export function lacksOrchestrator({ members, self, uptimeMs }: ConcernFacts): boolean {
   const isLive = members.some(
-    ({ live, presence: { card } }) => live && card.org === self.org && card.roles.includes('orchestrator'),
+    ({ live, presence: { card, draining } }) =>
+      live && !draining && card.org === self.org && card.roles.includes('orchestrator'),
   );
   return !isLive && !self.roles.includes('orchestrator') && uptimeMs >= STARTUP_GRACE_MS;
 }
@@ -30,7 +31,9 @@ export function lacksOrchestrator({ members, self, uptimeMs }: ConcernFacts): bo
 export function checkUnofferedGenerals({ members, routed, uptimeMs }: ConcernFacts): Concern[] {
   if (uptimeMs < STARTUP_GRACE_MS) return [];
   const offered = new Set(
-    members.filter(({ live }) => live).flatMap(({ presence }) => presence.card.generals.map(({ name }) => name)),
+    members
+      .filter(({ live, presence }) => live && !presence.draining)
+      .flatMap(({ presence }) => presence.card.generals.map(({ name }) => name)),
   );
   const missing = [...new Set(routed)].filter((general) => !offered.has(general));
   if (missing.length === 0) return [];

@@ -14,7 +14,7 @@ import { isReply, parseReviewRetry } from '../../policy/review.ts';
 import { loadEventHistory } from '../../replica/queries/event-histories.ts';
 import type { ReviewStateParts } from '../../replica/queries/review-state.ts';
 import { loadSubjectEventIds } from '../../replica/queries/subject-events.ts';
-import { type EventHistory, findLastFailure, type Task } from '../../replica/tables/event-history.ts';
+import { type EventHistory, findLastFailure, findLastNode, type Task } from '../../replica/tables/event-history.ts';
 import { resolveKnownSubject } from '../../replica/tables/repository-names.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { loadAskedTrees } from '../asking/tree.ts';
@@ -137,7 +137,7 @@ function summarize(general: string, { summary, findings }: Result['answer']): st
 
 function describeTask(task: Task, { nameOf }: SubjectViewParts): TimelineTask {
   const { general, attempts, done, dead, superseded } = task;
-  const peer = done?.by ?? attempts.at(-1)?.by;
+  const peer = findLastNode(task);
   const incomplete = done?.result.incomplete;
   return {
     general,

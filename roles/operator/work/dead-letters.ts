@@ -7,11 +7,11 @@ import type {
 } from '../../../protocols/api/work.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import {
-  abbreviatesId,
   computeDigest,
   type EventId,
   EventIdSchema,
   generalOfSlot,
+  resolveShortId,
   type SlotId,
 } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
@@ -170,8 +170,7 @@ export class DeadLetters {
 
   async #findByShortId(tables: Tables, id: string): Promise<EventId | undefined> {
     const ids = (await rangeRows(tables, 'dead')).map(([key]) => key.split(KEY_SEPARATOR)[0] ?? '');
-    const matches = [...new Set(ids)].filter((each) => abbreviatesId(each, id));
-    return matches.length === 1 ? EventIdSchema.parse(matches[0]) : undefined;
+    return EventIdSchema.optional().parse(resolveShortId(ids, id));
   }
 }
 

@@ -4,7 +4,7 @@ import { LEASE_MS } from '../../../protocols/work/dispatch.ts';
 import type { Roster } from '../../ports/mesh/roster.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/store/tables.ts';
-import type { Task } from '../../replica/tables/event-history.ts';
+import { findLastNode, type Task } from '../../replica/tables/event-history.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 
 export interface OfflineHolderParts {
@@ -18,7 +18,7 @@ export function findOfflineHolder(
   task: Task,
   { roster, tables, runtime }: OfflineHolderParts,
 ): { readonly peer: PeerId; readonly leaseEndsAt: number } | undefined {
-  const peer = findHolder(task);
+  const peer = task.state === 'accepted' || task.state === 'running' ? findLastNode(task) : undefined;
   if (peer === undefined) return undefined;
   const members = roster.members();
   const member = members.find((each) => each.peer === peer);
@@ -28,11 +28,4 @@ export function findOfflineHolder(
   const heardAt = member ? runtime.wall() - (runtime.monotonic() - member.heardAt) : (stored?.at ?? 0);
   // It may have renewed the lease until its next heartbeat was due.
   return { peer, leaseEndsAt: Math.round(heardAt + presenceIntervalMs(members.length) + LEASE_MS) };
-}
-
-/** A task stays `running` while it is queued on the node that took it over. */
-function findHolder({ state, accepted, attempts }: Task): PeerId | undefined {
-  if (state !== 'accepted' && state !== 'running') return undefined;
-  const last = attempts.at(-1);
-  return last === undefined || (accepted !== undefined && accepted.at > last.startedAt) ? accepted?.by : last.by;
 }

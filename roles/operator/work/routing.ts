@@ -29,7 +29,7 @@ export interface RoutingParts {
   readonly queries: {
     findEvent(id: string): Promise<EventId | undefined>;
     generals(): readonly Pick<GeneralView, 'name'>[];
-    peers(): readonly Pick<PeerView, 'peer' | 'name'>[];
+    peers(isAll: boolean): readonly Pick<PeerView, 'peer' | 'name'>[];
   };
   readonly routes: Pick<RoutesInForce, 'test'>;
   readonly normalize: NormalizePayload;
@@ -103,7 +103,7 @@ export class RoutingService {
 
   async #testRoute(event: MeshEvent): Promise<RouteTestView> {
     const route = await this.#parts.routes.test(event);
-    const names = this.#parts.queries.peers().map(({ peer, name }) => [peer, name]);
+    const names = this.#parts.queries.peers(true).map(({ peer, name }) => [peer, name]);
     return { ...route, names: Object.fromEntries(names) };
   }
 

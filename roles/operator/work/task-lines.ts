@@ -1,6 +1,11 @@
 import type { DeadLetter, TaskLine } from '../../../protocols/api/work.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import { type EventHistory, findLastFailure, getRetryTime, type Task } from '../../replica/tables/event-history.ts';
+import {
+  type EventHistory,
+  findLastFailure,
+  findLastNode,
+  getRetryTime,
+  type Task,
+} from '../../replica/tables/event-history.ts';
 
 /** Returns one line for each slot of an event, then one for each general that no node offers. */
 export function buildTaskLines(
@@ -53,11 +58,6 @@ function toTaskLine(task: Task, eventFields: EventFields, decidedAt: number, wai
     note,
     nextAttemptAt,
   };
-}
-
-/** Returns the node that has the task, or had it last. */
-function findLastNode({ done, attempts, accepted }: Task): PeerId | undefined {
-  return done?.by ?? attempts.at(-1)?.by ?? accepted?.by;
 }
 
 function findStateTime(task: Task): number | undefined {

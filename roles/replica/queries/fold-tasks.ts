@@ -171,6 +171,9 @@ function deriveTaskState({
   if (superseded) return 'superseded';
   if (dead) return 'dead';
   const last = attempts.at(-1);
-  if (last) return last.failed ? 'failed' : 'running';
-  return accepted ? 'accepted' : 'offered';
+  if (last === undefined) return accepted ? 'accepted' : 'offered';
+  if (last.failed) return 'failed';
+  // A node that crashed never ends its attempt, and the node that took over may queue the task.
+  const hasMoved = accepted && accepted.by !== last.by && attempts.every(({ startedAt }) => startedAt < accepted.at);
+  return hasMoved ? 'accepted' : 'running';
 }

@@ -163,6 +163,11 @@ export function isEnded(task: Task): boolean {
   return task.state === 'done' || task.state === 'superseded' || task.state === 'dead';
 }
 
+/** Returns the node that has the task, or had it last. */
+export function findLastNode({ state, done, attempts, accepted }: Task): PeerId | undefined {
+  return state === 'accepted' ? accepted?.by : (done?.by ?? attempts.at(-1)?.by ?? accepted?.by);
+}
+
 /** Returns the latest failure. Failures from before an operator's retry do not count. */
 export function findLastFailure({ attempts, retried }: Pick<Task, 'attempts' | 'retried'>): Attempt['failed'] {
   return attempts.slice(retried?.attempts ?? 0).findLast(({ failed }) => failed !== undefined)?.failed;

@@ -52,9 +52,18 @@ test('e2e / health / a crashed node and a lost cluster are problems until they r
   await stop('orchestrator');
   mesh.start('orchestrator');
   await expectOn('orchestrator', LOST, CRASHED);
+  const listAbsent = async () => {
+    const peers = await mesh.client('orchestrator').peers();
+    assert.equal((await mesh.status('orchestrator')).peers.known, peers.length - 1);
+    return peers.filter(({ live }) => !live).map(({ name, state }) => `${name} ${state}`);
+  };
+  assert.deepEqual(await listAbsent(), ['far left', 'crashing offline']);
 
   assert.match((await mindmesh('orchestrator', 'peers', 'forget', 'far')).stdout, /^Forgot far \(12D3/);
-  assert.notEqual((await mindmesh('orchestrator', 'peers', 'forget', 'general')).code, 0);
+  assert.deepEqual(await listAbsent(), ['crashing offline']);
+  const running = await mindmesh('orchestrator', 'peers', 'forget', 'general');
+  assert.equal(running.code, 1);
+  assert.match(running.stderr, /cannot forget the node general: it is still running/);
   await expectOn('aggregator', /node crashing/);
   mesh.start('crashing');
   await expectOn('aggregator');

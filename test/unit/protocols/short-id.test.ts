@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { abbreviatesId } from '../../../protocols/ids.ts';
+import { abbreviatesId, resolveShortId } from '../../../protocols/ids.ts';
 
 const EVENT = 'github:117043f9-a6e8-4e0d-98d6-e6402d982e73';
 const CASES: readonly [given: string, expected: boolean][] = [
@@ -22,5 +22,13 @@ test('ids / short / a run is abbreviated by its beginning, with or without its p
   assert.deepEqual(
     ['mm-3f2a', '3f2a', '9c'].map((given) => abbreviatesId('mm-3f2a000000000000009c', given)),
     [true, true, true],
+  );
+});
+
+test('short id / a whole name is found although longer ones start with it', () => {
+  const ids = ['github:discussion-10', 'github:discussion-1', 'github:discussion-11'];
+  assert.deepEqual(
+    ['discussion-1', 'sion-11', 'discussion'].map((given) => resolveShortId(ids, given)),
+    ['github:discussion-1', 'github:discussion-11', undefined],
   );
 });

@@ -3,18 +3,21 @@ import { describeOfflineHolder } from '../../../../protocols/display/offline-tex
 import { formatAge, formatTimestamp, shortPeer } from '../../output/humanize.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
-import { type Column, renderTable } from '../../output/table.ts';
+import { type Column, renderTable, selectColumns } from '../../output/table.ts';
 import { renderParagraph } from '../../output/wrap.ts';
 import { formatDelay } from '../../views/review-state.ts';
 
 const NEXT_ATTEMPT: Column<TaskLine> = {
   head: 'NEXT ATTEMPT',
+  optional: 4,
   cell: ({ nextAttemptAt: at }, { now }) => (at === undefined ? '' : formatDelay(at, now)),
 };
-const MAX_FIXES = 5;
+const NOTE: Column<TaskLine> = { head: 'NOTE', flexible: true, optional: 3, cell: ({ note }) => note ?? '' };
+/** For the notes and for the fixes below the table. */
+const MAX_LISTED = 5;
 
 const COLUMNS: readonly Column<TaskLine>[] = [
-  { head: 'AGE', right: true, cell: ({ since }, { now }) => formatAge(since, now) },
+  { head: 'AGE', optional: 5, right: true, cell: ({ since }, { now }) => formatAge(since, now) },
   { head: 'SINCE', wide: true, cell: ({ since }) => formatTimestamp(since) },
   {
     head: 'STATE',
@@ -26,12 +29,12 @@ const COLUMNS: readonly Column<TaskLine>[] = [
   },
   { head: 'SLOT', cell: ({ slot }) => slot },
   { head: 'SUBJECT', flexible: true, cell: ({ subject }) => subject },
-  { head: 'PRIORITY', cell: ({ priority }) => priority ?? '' },
+  { head: 'PRIORITY', optional: 1, cell: ({ priority }) => priority ?? '' },
   { head: 'NODE', cell: ({ node, nodeName }) => nodeName ?? (node === undefined ? '' : shortPeer(node)) },
-  { head: 'ATTEMPTS', right: true, cell: ({ attempts }) => String(attempts) },
+  { head: 'ATTEMPTS', optional: 2, right: true, cell: ({ attempts }) => String(attempts) },
   NEXT_ATTEMPT,
   { head: 'KIND', wide: true, cell: ({ kind }) => kind },
-  { head: 'NOTE', flexible: true, cell: ({ note }) => note ?? '' },
+  NOTE,
   { head: 'EVENT', id: true, cell: ({ eventId }) => eventId },
 ];
 
@@ -41,9 +44,21 @@ export const tasksRendering: Rendering<readonly TaskLine[]> = {
   table: (tasks, display) => {
     const hasTimes = tasks.some(({ nextAttemptAt }) => nextAttemptAt !== undefined);
     const columns = COLUMNS.filter((column) => hasTimes || column !== NEXT_ATTEMPT);
-    return renderTable(tasks, columns, display) + renderOfflineNodes(tasks, display) + renderFixes(tasks);
+    const notes = selectColumns(tasks, columns, display).includes(NOTE) ? '' : renderNotes(tasks, display);
+    return renderTable(tasks, columns, display) + notes + renderOfflineNodes(tasks, display) + renderFixes(tasks);
   },
 };
+
+/** Replaces the column in a narrow window. Offline nodes have their own lines. */
+function renderNotes(tasks: readonly TaskLine[], display: Display): string {
+  const noted = tasks.filter(({ note, offline }) => note !== undefined && offline === undefined);
+  const notes = [...Map.groupBy(noted, ({ note }) => note)].map(([note, group]) => {
+    const more = group.length > 1 ? ` and ${group.length - 1} more` : '';
+    return `${group[0]?.slot} for ${group[0]?.subject}${more}: ${note}`;
+  });
+  const lines = limitLines(notes, 'notes').map((line) => renderParagraph(sanitize(line), display, { hanging: 2 }));
+  return lines.length === 0 ? '' : `\n${lines.join('')}`;
+}
 
 /** Below the table, because a narrow window truncates the notes. */
 function renderOfflineNodes(tasks: readonly TaskLine[], display: Display): string {
@@ -56,7 +71,14 @@ function renderOfflineNodes(tasks: readonly TaskLine[], display: Display): strin
 
 function renderFixes(tasks: readonly TaskLine[]): string {
   const fixes = [...new Set(tasks.flatMap(({ fix }) => fix ?? []))];
-  const more = fixes.length > MAX_FIXES ? [`${fixes.length - MAX_FIXES} more: use -o json to see all fixes.`] : [];
-  const lines = [...fixes.slice(0, MAX_FIXES).map((fix) => `fix: ${sanitize(fix)}`), ...more];
+  const lines = limitLines(
+    fixes.map((fix) => `fix: ${sanitize(fix)}`),
+    'fixes',
+  );
   return lines.length === 0 ? '' : `\n${lines.join('\n')}\n`;
+}
+
+function limitLines(lines: readonly string[], what: string): readonly string[] {
+  if (lines.length <= MAX_LISTED) return lines;
+  return [...lines.slice(0, MAX_LISTED), `${lines.length - MAX_LISTED} more: use -o json to see all ${what}.`];
 }

@@ -40,7 +40,6 @@ export function EventTask({ eventId, task, names }: EventTaskProps) {
         </p>
       )}
       <ul class="plain">
-        {task.acceptedBy && attempts.length === 0 && <li>Accepted by {nodeName(task.acceptedBy)}</li>}
         {attempts.map(({ number, by, startedAt, error }) => (
           <li key={number}>
             Attempt {number} on {nodeName(by)}, <Ago at={startedAt} />
@@ -52,6 +51,9 @@ export function EventTask({ eventId, task, names }: EventTaskProps) {
             )}
           </li>
         ))}
+        {task.acceptedBy && (attempts.length === 0 || state === 'accepted') && (
+          <li>Accepted by {nodeName(task.acceptedBy)}</li>
+        )}
         {run && (
           <li>
             Coding agent <a href={buildHref('runs', run.run)}>{run.run}</a> <State is={run.phase} />

@@ -34,6 +34,12 @@ test('operator / status view / counts the other nodes, and fits its schema', () 
   assert.deepEqual(StatusViewSchema.parse(view), view);
 });
 
+test('operator / status view / a node that has just left is not live, and an absent one is known', () => {
+  const members = [memberOf('me'), memberOf('a', {}, { connected: false, presence: { draining: true } })];
+  const { peers } = buildStatusView(SELF, members, { concerns: [] }, 1);
+  assert.deepEqual(peers, { known: 2, live: 0, connected: 0, ready: 0 });
+});
+
 test('operator / route views / keep the order, leave out what a rule does not name, and end with the unrouted one', () => {
   const views = buildRouteViews(
     [

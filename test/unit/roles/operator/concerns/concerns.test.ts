@@ -303,6 +303,11 @@ const cases: readonly Case[] = [
     ],
   },
   {
+    id: 'the only orchestrator has just left',
+    facts: { members: [memberOf('boss', {}, { presence: { draining: true } }), general] },
+    expected: [['error', 'work', /no orchestrator.* acme/]],
+  },
+  {
     id: 'only a stranger is an orchestrator',
     facts: { members: [memberOf('boss', { org: 'other' }), general] },
     expected: [['error', 'work', /no orchestrator of acme/]],

@@ -140,3 +140,20 @@ test('operator / task lines / a dead letter is of a slot that is given up now', 
   assert.deepEqual(letters(deadRecord(1), doneRecord(1)), []);
   assert.equal(letters(deadRecord(1), droppedRecord(1))[0]?.dropped, true);
 });
+
+test('operator / task lines / a task that is queued on the node that took it over is accepted there', () => {
+  const spare = peerNamed('spare');
+  const show = (...onSpare: MeshRecord[]) => {
+    const onWorker = [eventRecord(1), distributionRecord(1, [WORKER, spare]), startedRecord(1, { at: AT })];
+    const toFacts = (origin: typeof spare, records: MeshRecord[]): Fact[] =>
+      records.map((record, seq) => ({ position: { origin, epoch: epochNumber(1), seq }, record }));
+    const [line] = buildTaskLines(
+      foldEventHistory(eventId(1), [...toFacts(WORKER, onWorker), ...toFacts(spare, onSpare)]),
+    );
+    return [line?.state, line?.node, line?.since];
+  };
+  const accepted = acceptedRecord(1, { at: AT + 90_000 });
+  assert.deepEqual(show(), ['running', WORKER, AT]);
+  assert.deepEqual(show(accepted), ['accepted', spare, AT + 90_000]);
+  assert.deepEqual(show(accepted, startedRecord(1, { attempt: 2, at: AT + 95_000 })), ['running', spare, AT + 95_000]);
+});
