@@ -29,6 +29,8 @@ const RepositoryLineSchema = z.object({
   eventAt: z.int().optional(),
   /** Open pull requests by the state of their review. */
   pulls: z.partialRecord(ReviewStateSchema.shape.state, z.int()),
+  /** How many of the pending ones wait for a node that is offline. Absent: none. */
+  waitingForOfflineNode: z.int().optional(),
   /** Open high and critical findings, by the status of their pull requests. Absent: none, or not requested. */
   serious: z.partialRecord(z.enum(SERIOUS_PLACES.map(([status]) => status)), z.int()).optional(),
   /** High and critical findings that were dismissed and merged. Absent: none, or not requested. */

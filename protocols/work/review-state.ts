@@ -19,6 +19,10 @@ export const REVIEW_CAUSES = {
   requested: 'requested',
   /** With `lost`, and with `incomplete` after the retries: fixed rules answered, although a node has a model. */
   rules: 'rules',
+  /** With `no-node`: the same, and no node that runs the reviewer has both a model and a credential for the forge. */
+  unequipped: 'unequipped',
+  /** With `queued` and `running`: the nodes that can do the task have been offline for longer than a lease. */
+  offline: 'offline',
 } as const;
 
 const REASONS = [
@@ -32,7 +36,7 @@ const REASONS = [
   'unavailable',
   /** Pending: the review was incomplete because of `cause`, and is retried. */
   'retry',
-  /** Pending: no live node offers the general. */
+  /** Pending: no live node offers the general, or none has what `cause` says. */
   'no-node',
   /** Pending, and failed after an hour: the tasks that should have reviewed this head ended without doing so. */
   'lost',
@@ -91,6 +95,8 @@ export function formatReviewReason({
 }: Pick<ReviewProgress, 'reason' | 'cause' | 'by'>): string {
   if (by !== undefined) return `${cause === REVIEW_CAUSES.paused ? 'paused' : 'cancelled'} by ${by}`;
   if (cause === REVIEW_CAUSES.rules) return 'only fixed rules checked this commit, although a node has a model';
+  if (cause === REVIEW_CAUSES.unequipped) return 'no reviewing node has both a model and a credential for this forge';
+  if (cause === REVIEW_CAUSES.offline) return 'waiting for a node that is offline';
   if (cause === REVIEW_CAUSES.requested) return 'the requested review has not started';
   switch (reason) {
     case undefined:

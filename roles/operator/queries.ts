@@ -16,6 +16,7 @@ import { isForgotten } from '../replica/queries/capable-nodes.ts';
 import { selectCurrentMembers } from '../replica/queries/current-members.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import { loadEventJudgements } from '../replica/queries/judgements.ts';
+import { withOfflineNodes } from '../replica/queries/offline-nodes.ts';
 import { type EventHistory, isEnded, type Task } from '../replica/tables/event-history.ts';
 import { COUNTERS, readCount } from '../replica/tables/events.ts';
 import { eachRow, getRow, rangeRows } from '../replica/tables/rows.ts';
@@ -128,7 +129,7 @@ export class Queries {
     const circuitsOf = (general: string) => this.#listCircuits(general);
     const names = await this.#loadNames();
     const awaited = await this.#findAwaitedApprovals(history);
-    const review = history.event && (await loadReviewView(history.event.subject, this.#parts));
+    const review = history.event && (await loadReviewView(history.event.subject, withOfflineNodes(this.#parts)));
     const view = buildExplainView(history, {
       names,
       offers,

@@ -8,6 +8,7 @@ import { countSerious } from '../../protocols/display/results-text.ts';
 import { isAtLeast } from '../../protocols/events/event-constants.ts';
 import { compareText } from '../../protocols/ids.ts';
 import type { NodeCard, PollReport } from '../../protocols/presence.ts';
+import { REVIEW_CAUSES } from '../../protocols/work/review-state.ts';
 import { digestRepositoryName } from '../policy/repository-digest.ts';
 import type { Member } from '../ports/mesh/roster.ts';
 import type { Tables } from '../ports/store/tables.ts';
@@ -69,7 +70,10 @@ export async function loadRepositoriesView(facts: RepositoryFacts, parts: Review
     for (const { state } of reviewsOf.get(knownAs) ?? []) pulls[state] = (pulls[state] ?? 0) + 1;
     const serious = countSeriousFindings(unfixedOf.get(knownAs) ?? []);
     const decisions = omitUndefined({ dismissed: dismissedOf.get(knownAs), overridden: overriddenOf.get(knownAs) });
-    return { name, poll: pollsOf.get(repository)?.[0]?.poll, webhookAt, eventAt, pulls, serious, ...decisions };
+    const offline = reviewsOf.get(knownAs)?.filter(({ cause }) => cause === REVIEW_CAUSES.offline) ?? [];
+    const waiting = offline.length > 0 && { waitingForOfflineNode: offline.length };
+    const poll = pollsOf.get(repository)?.[0]?.poll;
+    return { name, poll, webhookAt, eventAt, pulls, ...waiting, serious, ...decisions };
   });
   return {
     repositories: repositories.sort((a, b) => compareText(a.name.toLowerCase(), b.name.toLowerCase())),

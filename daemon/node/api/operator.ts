@@ -25,6 +25,7 @@ import { RoutingService } from '../../../roles/operator/work/routing.ts';
 import { schedule } from '../../../roles/operator/work/schedule.ts';
 import { createWorkApi } from '../../../roles/operator/work/work.ts';
 import { LentTexts } from '../../../roles/replica/queries/lent-texts.ts';
+import { withOfflineNodes } from '../../../roles/replica/queries/offline-nodes.ts';
 import { buildConfigRows } from '../../config/view.ts';
 import type { OperatorApi } from '../../http/routes/operator.ts';
 import { SAMPLE_REPOSITORY } from '../../sample/sample-forge.ts';
@@ -50,7 +51,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
   const { config } = loaded;
   const { card, replica: journal, blobs, runtime } = core;
   const { tables } = core.store;
-  const logs = { journal, tables, runtime };
+  const logs = withOfflineNodes({ journal, tables, runtime, roster: core.roster });
   const findEvent = (id: string) => queries.findEvent(id);
   const { addresses } = core.platform;
   const people = createPeopleApi({
@@ -105,7 +106,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     },
     ask: async (request) => {
       core.store.damage.assertNone();
-      return ask(request, card, { ...logs, roster: core.roster });
+      return ask(request, card, logs);
     },
     follow: (after, listener) => live.follow(after, listener),
     eventBody: (id) => loadEventBody(id, { journal, tables, blobs, findEvent }),
@@ -115,10 +116,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     usage: ({ by, since }) => loadUsageView({ by, since, now: runtime.wall() }, tables),
     outcomes: ({ by, since }) => loadOutcomesView({ by, since, now: runtime.wall() }, tables),
     experiments: async ({ since }) =>
-      loadExperimentsView(
-        { since, now: runtime.wall(), configured: await loadVariants(routes, roles) },
-        { ...logs, roster: core.roster },
-      ),
+      loadExperimentsView({ since, now: runtime.wall(), configured: await loadVariants(routes, roles) }, logs),
     ...createAuditApi({
       ...composeVerifyParts(core, { org: card.org, network: config.mesh.network }),
       replica: journal,

@@ -3,12 +3,13 @@ import type { PullRequest } from '../../../protocols/events/event.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { MINUTE_MS } from '../../../protocols/time.ts';
+import { REVIEW_CAUSES } from '../../../protocols/work/review-state.ts';
 import { mayChangeSettings } from '../../policy/review-scope.ts';
 import type { Feed } from '../../ports/forge/feed.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { loadReconciliationStart } from '../../replica/queries/reconciliation-start.ts';
-import type { ReviewStateParts } from '../../replica/queries/review-state.ts';
+import { listReviewStates, type ReviewStateParts } from '../../replica/queries/review-state.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
 import { getSubjectRepository, pullCommitKey } from '../../replica/tables/pulls.ts';
 import { resolveKnownName, resolveSubjectName } from '../../replica/tables/repository-names.ts';
@@ -67,6 +68,8 @@ export class Reconciler {
   #round: Promise<void> = Promise.resolve();
   #timer: { readonly at: number; readonly cancel: () => void } | undefined;
   #isStarted = false;
+  /** A node with a model has started, and may be the one that reviews wait for. */
+  #hasNewModel = false;
 
   constructor(options: ReconcilerOptions, parts: ReconcilerParts) {
     this.#options = options;
@@ -102,9 +105,11 @@ export class Reconciler {
 
   #onRecord(record: MeshRecord): void {
     const subject = this.#findSuspect(record);
+    const isNewModel = record.type === 'card' && !record.isGoodbye && Boolean(record.card.models?.length);
     const isNewSettings = record.type === 'event' && mayChangeSettings(record.event);
     if (isNewSettings) this.#suspects.add(resolveSubjectName(record.event, this.#parts.tables));
     else if (subject !== undefined) this.#suspects.add(getSubjectRepository(subject));
+    else if (isNewModel) this.#hasNewModel = true;
     else return;
     this.#schedule(DEBOUNCE_MS);
   }
@@ -165,6 +170,7 @@ export class Reconciler {
     const connected = await listConnected(self, runtime.wall() - horizonMs, this.#parts);
     const names = new Set(connected.map(({ name }) => name));
     for (const name of this.#watches.keys()) if (!names.has(name)) this.#watches.delete(name);
+    if (this.#hasNewModel) await this.#suspectRuleReviews();
     const suspects = new Set(this.#suspects);
     this.#suspects.clear();
     const start = await loadReconciliationStart(self, tables);
@@ -174,6 +180,14 @@ export class Reconciler {
     for (const repository of connected.toSorted((a, b) => dueAt(a) - dueAt(b))) {
       const isDue = dueAt(repository) <= runtime.monotonic() || suspects.has(resolveKnownName(repository.name, tables));
       if (isDue && !this.#shutdown.signal.aborted) await this.#compare(repository, start, budget);
+    }
+  }
+
+  async #suspectRuleReviews(): Promise<void> {
+    this.#hasNewModel = false;
+    for (const { subject, generals } of (await listReviewStates(this.#parts)).items) {
+      const isDue = generals.some(({ reason, cause }) => reason === 'lost' && cause === REVIEW_CAUSES.rules);
+      if (isDue) this.#suspects.add(getSubjectRepository(subject));
     }
   }
 

@@ -43,6 +43,7 @@ import {
   checkNotices,
   checkPolicy,
   checkPublishing,
+  checkSplitReviewers,
 } from './services.ts';
 import { checkBallast, checkDiskSpace, checkLogs, checkReadiness, checkStoreDamage } from './store.ts';
 import {
@@ -127,6 +128,7 @@ const ROSTER_CHECKS: readonly ConcernCheck[] = [
   checkMissingAggregator,
   checkMissingOrchestrator,
   checkSettingsDrift,
+  checkSplitReviewers,
 ];
 
 /** Every node detects these from its own tables. */

@@ -1,14 +1,56 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
+import { hasTrait } from '../../../protocols/generals.ts';
+import type { NodeCard } from '../../../protocols/presence.ts';
 import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
+import { deriveCapabilities, GITHUB as GITHUB_FORGE, meetsNeed } from '../../../protocols/work/capabilities.ts';
 import { GITEA } from '../../policy/forges/gitea.ts';
 import { GITHUB } from '../../policy/forges/github.ts';
+import { formatNames } from '../../policy/format-names.ts';
 import type { RetiringModel } from '../../ports/models/model.ts';
+import { mayReviewWithModel } from '../../replica/queries/capable-nodes.ts';
 import { type ConcernFacts, warning } from './concern.ts';
 
-export function checkMissingModel({ self, model }: ConcernFacts): Concern[] {
+/** A general that also runs on a node with a model gets no work here that needs one (W13). */
+export function checkMissingModel(facts: ConcernFacts): Concern[] {
+  const { self, model } = facts;
   if (!self.roles.includes('general') || model.configured) return [];
-  const problem = 'no model is configured: generals use only their fixed rules';
-  return [warning('model', problem, 'Set OPENAI_API_KEY, or OPENAI_BASE_URL for a local server.')];
+  const fix = 'Set OPENAI_API_KEY, or OPENAI_BASE_URL for a local server.';
+  const others = listGeneralNodes(facts).filter((card) => card.peer !== self.peer && deriveCapabilities(card).hasModel);
+  if (others.length === 0)
+    return [warning('model', 'no model is configured: generals use only their fixed rules', fix)];
+  const covered = new Set(others.flatMap(({ generals }) => generals.map(({ name }) => name)));
+  const names = self.generals.map(({ name }) => name).filter((name) => !covered.has(name));
+  if (names.length === 0) return [];
+  const problem = `no model is configured, and no node with a model runs ${formatNames(names)}: only fixed rules answer`;
+  return [warning('model', problem, fix)];
+}
+
+/** A review goes to a node with the credential, and its check waits for one with a model (W12). */
+export function checkSplitReviewers(facts: ConcernFacts): Concern[] {
+  const nodes = listGeneralNodes(facts)
+    .filter(({ generals }) => generals.some(({ name, reviews }) => reviews || hasTrait(name, 'reviews-commits')))
+    .map((card) => ({ name: card.name, ...deriveCapabilities(card) }));
+  const nameNodes = (some: typeof nodes) => formatNames([...new Set(some.map(({ name }) => name))].sort());
+  const withModel = nameNodes(nodes.filter(({ hasModel }) => hasModel));
+  const forges = new Set(nodes.flatMap(({ forgeAccess = [] }) => forgeAccess.map(({ forge }) => forge)));
+  return [...forges].sort().flatMap((forge) => {
+    if (withModel === '' || nodes.some((node) => mayReviewWithModel(node, forge))) return [];
+    const withForge = nameNodes(nodes.filter((node) => meetsNeed(node, 'forge', forge)));
+    const [name, keys] = forge === GITHUB_FORGE ? [GITHUB.name, 'github.token or github.app'] : [forge, 'gitea.token'];
+    return warning(
+      'reviews',
+      `no node has both a model and a credential for ${name}, so reviews stay pending (model: ${withModel}; credential: ${withForge})`,
+      `Set ${keys} on a node with a model, or model.apiKey or model.baseUrl on a node with the credential, and restart that node. Pending reviews then start automatically.`,
+    );
+  });
+}
+
+/** Includes nodes that are down, because work waits for them. */
+function listGeneralNodes({ self, members, known = [] }: ConcernFacts): NodeCard[] {
+  const forgotten = new Set(known.flatMap(({ card, isForgotten }) => (isForgotten ? card.peer : [])));
+  return members
+    .map(({ presence }) => presence.card)
+    .filter(({ peer, org, roles }) => org === self.org && roles.includes('general') && !forgotten.has(peer));
 }
 
 export function checkModel({ self, model }: ConcernFacts): Concern[] {

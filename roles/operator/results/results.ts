@@ -14,7 +14,7 @@ type ResultsApi = Pick<Handlers<typeof OPERATOR_API>, 'events' | 'subjects' | 's
 
 interface ResultsParts extends SearchParts, EventHistoryParts, CodeQuotesParts {
   readonly runtime: Pick<Runtime, 'wall' | 'after'>;
-  readonly queries: Pick<Queries, 'events' | 'nameOf'>;
+  readonly queries: Pick<Queries, 'events' | 'nameOf' | 'findOfflineHolder'>;
 }
 
 /** Serves searches, subjects and the overview. */
@@ -24,6 +24,7 @@ export function createResultsApi(options: { readonly keepMs: number }, given: Re
     ...given,
     quotes: new CodeQuotes(given),
     nameOf: queries.nameOf,
+    findOfflineHolder: queries.findOfflineHolder,
   };
   return {
     events: (query) => (isSearch(query) ? searchEvents(query, parts) : queries.events(query)),

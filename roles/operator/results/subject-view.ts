@@ -1,5 +1,7 @@
 import { truncate } from '../../../lib/truncate.ts';
+import type { OfflineHolder } from '../../../protocols/api/offline-holder.ts';
 import type { SubjectFinding, SubjectView, TimelineEntry, TimelineTask } from '../../../protocols/api/results.ts';
+import { describeOfflineHolder } from '../../../protocols/display/offline-text.ts';
 import { isUnfixed } from '../../../protocols/display/results-text.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
@@ -32,6 +34,7 @@ export interface SubjectViewParts extends SearchParts, ReviewStateParts {
   readonly quotes: CodeQuotes;
   readonly redact: Redact;
   nameOf(peer: PeerId): string;
+  findOfflineHolder(task: Task): OfflineHolder | undefined;
 }
 
 interface SubjectQuery {
@@ -135,10 +138,12 @@ function summarize(general: string, { summary, findings }: Result['answer']): st
   return [summary, ...questions].join('\n');
 }
 
-function describeTask(task: Task, { nameOf }: SubjectViewParts): TimelineTask {
+function describeTask(task: Task, { nameOf, findOfflineHolder, runtime }: SubjectViewParts): TimelineTask {
   const { general, attempts, done, dead, superseded } = task;
   const peer = findLastNode(task);
   const incomplete = done?.result.incomplete;
+  const offline = findOfflineHolder(task);
+  const obstacle = offline ? describeOfflineHolder(offline, runtime.wall()) : findLastFailure(task)?.message;
   return {
     general,
     state: done?.result.passed === undefined ? describeTaskState(task) : 'not needed',
@@ -147,7 +152,7 @@ function describeTask(task: Task, { nameOf }: SubjectViewParts): TimelineTask {
     endedAt: (done ?? dead ?? superseded)?.at,
     ...(attempts.length > 1 && { attempts: attempts.length }),
     summary: done && summarize(general, done.result.answer),
-    problem: done ? incomplete && formatCause(incomplete) : (dead?.reason ?? findLastFailure(task)?.message),
+    problem: done ? incomplete && formatCause(incomplete) : (dead?.reason ?? obstacle),
   };
 }
 

@@ -1,5 +1,10 @@
 import type { TaskLine } from '../../../protocols/api/work.ts';
-import { formatReviewReason, type GeneralReview, type ReviewState } from '../../../protocols/work/review-state.ts';
+import {
+  formatReviewReason,
+  type GeneralReview,
+  REVIEW_CAUSES,
+  type ReviewState,
+} from '../../../protocols/work/review-state.ts';
 import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { listReviewStates, type ReviewStateParts } from '../../replica/queries/review-state.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
@@ -20,8 +25,8 @@ export async function listReviewLines(parts: ReviewStateParts): Promise<KeyedIte
   );
 }
 
-function lacksTask({ state, reason }: GeneralReview): boolean {
-  return state === 'given-up' || reason === 'retry' || reason === 'lost';
+function lacksTask({ state, reason, cause }: GeneralReview): boolean {
+  return state === 'given-up' || reason === 'retry' || reason === 'lost' || cause === REVIEW_CAUSES.unequipped;
 }
 
 function toTaskLine(review: GeneralReview, { subject }: ReviewState, tables: Tables): TaskLine | undefined {

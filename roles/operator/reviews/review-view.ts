@@ -2,6 +2,7 @@ import type { ReviewView } from '../../../protocols/api/review-view.ts';
 import {
   formatReviewReason,
   type GeneralReview,
+  REVIEW_CAUSES,
   type ReviewProgress,
   type ReviewState,
 } from '../../../protocols/work/review-state.ts';
@@ -16,6 +17,8 @@ export interface StalledReviews {
 /** Omits `lost`: reconciliation either repairs such a review or marks it as failed. */
 const WAITING_REASONS: readonly ReviewProgress['reason'][] = ['retry', 'failed', 'unavailable', 'no-node'];
 const ASK_AGAIN = 'Comment `/mindmesh review` on the pull request.';
+const EQUIP_NODE =
+  'Give one node that runs the reviewers both a model and a credential for the forge. The review then starts automatically. If you removed the model on purpose, run `mindmesh peers forget` for each node that had one.';
 
 /** Whether a review has failed permanently, or is pending for any reason other than a queue. */
 export function isStalled({ state, reason }: ReviewProgress): boolean {
@@ -50,6 +53,7 @@ function toReviewView(state: ReviewState): ReviewView {
 
 /** Returns what an operator can do about a stalled review. */
 export function suggestFix({ state, reason, cause, canRetry }: GeneralReview, subject: string): string {
+  if (cause === REVIEW_CAUSES.unequipped) return EQUIP_NODE;
   if (reason === 'no-node') {
     const start =
       'Start a node that runs the general, or enable the general on the Mesh page of the dashboard (`mindmesh ui`).';

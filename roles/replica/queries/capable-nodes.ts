@@ -1,6 +1,12 @@
 import { comparePositions, type PeerId, type Position } from '../../../protocols/ids.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
-import { type Capabilities, deriveCapabilities } from '../../../protocols/work/capabilities.ts';
+import {
+  type Capabilities,
+  deriveCapabilities,
+  meetsNeed,
+  parseForge,
+  WORK_NEEDS,
+} from '../../../protocols/work/capabilities.ts';
 import { hasForgeAccess } from '../../policy/forge-access.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { getRow, type Row, rangeRows } from '../tables/rows.ts';
@@ -33,6 +39,22 @@ export function isForgotten(peer: PeerId, tables: Pick<Tables, 'get'>): boolean 
 export async function listNodesWithForge(repository: string, tables: Tables): Promise<readonly NodeCard[]> {
   const cards = (await rangeRows(tables, 'cards')).map(([, { card }]) => card);
   return cards.filter((card) => hasForgeAccess(card, repository) && !isForgotten(card.peer, tables));
+}
+
+/**
+ * Returns the latest cards of the nodes on which a model may review a pull request, except forgotten ones. A node that
+ * is too old to announce what it has counts.
+ */
+export async function listEquippedNodes(subject: string, tables: Tables): Promise<readonly Row<'cards'>[]> {
+  const rows = (await rangeRows(tables, 'cards')).map(([, row]) => row);
+  return rows.filter(
+    ({ card }) =>
+      mayReviewWithModel(readCapabilities(card, tables), parseForge(subject)) && !isForgotten(card.peer, tables),
+  );
+}
+
+export function mayReviewWithModel(capabilities: Capabilities, forge: string): boolean {
+  return WORK_NEEDS.review.every((need) => meetsNeed(capabilities, need, forge) !== false);
 }
 
 function recordsModel({ model, forgotten }: Row<'nodes'>): boolean {

@@ -1,3 +1,4 @@
+import type { PeerId } from '../../../protocols/ids.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../protocols/time.ts';
 import { MAX_REVIEW_RETRIES } from '../../../protocols/work/incomplete.ts';
 import { type GeneralReview, REVIEW_CAUSES } from '../../../protocols/work/review-state.ts';
@@ -6,9 +7,9 @@ import { NOBODY_OFFERS, OUTDATED_REQUEST, type ReviewedHead } from '../../policy
 import { deriveRetryId, type RetriedTask } from '../../policy/review-retry.ts';
 import { yieldsToRequest } from '../../policy/review-scope.ts';
 import { type Tables, tableKey } from '../../ports/store/tables.ts';
-import { type EventHistory, findLastFailure, isEnded, type Task } from '../tables/event-history.ts';
+import { type EventHistory, findLastFailure, findLastNode, isEnded, type Task } from '../tables/event-history.ts';
 import { deriveReader, type ReviewEnd } from '../tables/review-ends.ts';
-import { getRow } from '../tables/rows.ts';
+import { getRow, type Row } from '../tables/rows.ts';
 import { isTaskOf, type ReviewEvent, type TaskEnd } from './review-tasks.ts';
 import { getSessionOrders } from './session-orders.ts';
 
@@ -45,6 +46,9 @@ export interface ProgressContext {
   readonly isRequested: boolean;
   /** Whether fixed rules do not suffice. */
   readonly needsModel: boolean;
+  /** If so, the nodes that have a model and a credential for the forge. */
+  readonly equipped: readonly Row<'cards'>[];
+  readonly isLongOffline?: (peer: PeerId) => boolean;
 }
 
 /** Reconciliation requests a lost review within minutes, if it can. */
@@ -137,7 +141,7 @@ function findUnrecordedResult(
 function describeWork(
   event: OwnEvent,
   facts: CommonFacts,
-  { now, tables }: ProgressContext,
+  { now, tables, isLongOffline }: ProgressContext,
 ): GeneralProgress | undefined {
   const { eventId, at, history, tasks, ends, isAbsent, isWaiting } = event;
   if (history === undefined || isAbsent || isOver(history, now)) return undefined;
@@ -150,7 +154,18 @@ function describeWork(
   const working = { ...pending, slot: task.slot, attempts: facts.attempts + task.attempts.length };
   const { state, by } = getSessionOrders({ eventId, slot: task.slot }, tables);
   if (state === 'paused') return { ...working, reason: 'queued', cause: REVIEW_CAUSES.paused, by };
-  return { ...working, ...describeTask(task, now) };
+  const progress = describeTask(task, now);
+  const awaited = progress.reason === 'queued' || progress.reason === 'running' ? listAwaitedNodes(task) : [];
+  const isOffline = awaited.length > 0 && awaited.every((peer) => isLongOffline?.(peer));
+  return { ...working, ...progress, ...(isOffline && { cause: REVIEW_CAUSES.offline }) };
+}
+
+/** Returns the node that has the task, or else those that may take it. */
+function listAwaitedNodes(task: Task): PeerId[] {
+  const holder = findLastNode(task);
+  if (holder !== undefined) return [holder];
+  const fit = task.plan.candidates.filter(({ missing, cluster }) => !missing && cluster === (task.cluster ?? cluster));
+  return fit.map(({ peer }) => peer);
 }
 
 function isOver({ settled }: EventHistory, now: number): boolean {
@@ -179,14 +194,20 @@ function describeEnd(
   end: TaskEnd,
   all: readonly TaskEnd[],
   facts: CommonFacts,
-  { tables, pull, needsModel }: ProgressContext,
+  { tables, pull, needsModel, equipped }: ProgressContext,
 ): GeneralProgress {
   const ended = { ...facts, ...locate(end), end };
   if (end.outcome === 'complete') {
     const { read = 'model', passed } = end;
     if (read !== 'rules' || !needsModel)
       return { ...ended, state: 'reviewed', read, passed, ...(end.read === undefined && { isAssumed: true }) };
-    const mayRepeat = facts.attempts <= MAX_REVIEW_RETRIES && !tables.get('ids', deriveRetryId(end));
+    const nodes = equipped.filter(({ card }) => card.generals.some(({ name }) => name === facts.general));
+    // A retry would end with fixed rules again.
+    if (nodes.length === 0) return { ...ended, state: 'pending', reason: 'no-node', cause: REVIEW_CAUSES.unequipped };
+    // Reviews from before such a node started use up no retry.
+    const equippedAt = Math.min(...nodes.map(({ at }) => at));
+    const attempts = all.filter((each) => isReviewOf(each, pull) && each.at >= equippedAt).length;
+    const mayRepeat = attempts <= MAX_REVIEW_RETRIES && !tables.get('ids', deriveRetryId(end));
     return { ...ended, ...ONLY_RULES, ...(mayRepeat && { state: 'pending', reason: 'lost' }) };
   }
   // A retry that found the pull request closed, or at another head, is repeated in turn.

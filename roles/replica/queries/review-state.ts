@@ -1,15 +1,22 @@
 import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import { compareText } from '../../../protocols/ids.ts';
-import type { ReviewProgress, ReviewState } from '../../../protocols/work/review-state.ts';
+import { compareText, type PeerId } from '../../../protocols/ids.ts';
+import { REVIEW_CAUSES, type ReviewProgress, type ReviewState } from '../../../protocols/work/review-state.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { getRow } from '../tables/rows.ts';
-import { hasRecordedModel } from './capable-nodes.ts';
+import { hasRecordedModel, listEquippedNodes } from './capable-nodes.ts';
 import type { EventHistoryParts } from './event-histories.ts';
-import { type CurrentPull, deriveGeneralProgress, type GeneralProgress } from './general-review.ts';
+import {
+  type CurrentPull,
+  deriveGeneralProgress,
+  type GeneralProgress,
+  type ProgressContext,
+} from './general-review.ts';
 import { type HeadEvents, loadHeadEvents, mayReview } from './review-tasks.ts';
 
 export interface ReviewStateParts extends EventHistoryParts {
   readonly runtime: Pick<Runtime, 'wall'>;
+  /** See `withOfflineNodes`. Absent: the state does not say that a node is offline. */
+  readonly isLongOffline?: (peer: PeerId) => boolean;
 }
 
 /** The state of a head, with what it is derived from. */
@@ -52,15 +59,15 @@ export async function listReviewStates(
 }
 
 export async function loadHeadReview(subject: string, pull: CurrentPull, parts: ReviewStateParts): Promise<HeadReview> {
-  const { tables, runtime } = parts;
+  const { tables, runtime, isLongOffline } = parts;
   const { events, commit } = await loadHeadEvents(subject, pull, parts);
   const names = new Set([...(commit?.generals ?? []), ...events.flatMap((event) => event.generals).filter(mayReview)]);
-  const context = { pull, tables, now: runtime.wall(), isRequested: commit?.isRequested === true };
-  const derive = (needsModel: boolean) =>
-    [...names].sort(compareText).map((name) => deriveGeneralProgress(name, events, { ...context, needsModel }));
-  const lenient = derive(false);
+  const context = { pull, tables, now: runtime.wall(), isRequested: commit?.isRequested === true, isLongOffline };
+  const derive = (model: Pick<ProgressContext, 'needsModel' | 'equipped'>) =>
+    [...names].sort(compareText).map((name) => deriveGeneralProgress(name, events, { ...context, ...model }));
+  const lenient = derive({ needsModel: false, equipped: [] });
   const needsModel = lenient.some(({ read }) => read === 'rules') && (await hasRecordedModel(tables));
-  const all = needsModel ? derive(true) : lenient;
+  const all = needsModel ? derive({ needsModel, equipped: await listEquippedNodes(subject, tables) }) : lenient;
   const generals = all.every(({ isAbsent }) => isAbsent) ? all : all.filter(({ isAbsent }) => !isAbsent);
   const state = {
     subject,
@@ -76,7 +83,11 @@ export async function loadHeadReview(subject: string, pull: CurrentPull, parts: 
 }
 
 function combine(generals: readonly GeneralProgress[], known: HeadEvents, pull: CurrentPull): ReviewProgress {
-  const rank = ({ reason }: GeneralProgress) => (REASON_ORDER.indexOf(reason) + 1 || REASON_ORDER.length + 1) - 1;
+  const rank = ({ reason, cause }: GeneralProgress) =>
+    // Just before `running`.
+    cause === REVIEW_CAUSES.offline
+      ? REASON_ORDER.indexOf('running') - 0.5
+      : (REASON_ORDER.indexOf(reason) + 1 || REASON_ORDER.length + 1) - 1;
   const [last] = generals.toSorted(
     (a, b) => STATE_ORDER.indexOf(a.state) - STATE_ORDER.indexOf(b.state) || rank(a) - rank(b) || b.since - a.since,
   );

@@ -202,8 +202,13 @@ export class OfficeMesh {
 
   /** Restarts a node with the current build. */
   upgrade(name: string): void {
+    this.reconfigure(name, describeVersion(wallAt(this.#world.clock.now)));
+  }
+
+  /** Restarts a node with other settings. */
+  reconfigure(name: string, changes: Partial<NodeCard>): void {
     const host = this.#world.host(name);
-    host.card = { ...host.card, ...describeVersion(wallAt(this.#world.clock.now)) };
+    host.card = { ...host.card, ...changes };
     this.killIn(0, name);
   }
 

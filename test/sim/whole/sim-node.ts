@@ -31,7 +31,7 @@ import type { Feed } from '../../../roles/ports/forge/feed.ts';
 import type { Forge } from '../../../roles/ports/forge/forge.ts';
 import type { Dispatcher, DispatchHandler } from '../../../roles/ports/mesh/dispatcher.ts';
 import type { Roster } from '../../../roles/ports/mesh/roster.ts';
-import type { Identity } from '../../../roles/ports/runtime.ts';
+import type { Identity, Runtime } from '../../../roles/ports/runtime.ts';
 import type { Journal } from '../../../roles/ports/store/journal.ts';
 import type { Tables } from '../../../roles/ports/store/tables.ts';
 import { Replica } from '../../../roles/replica/replica.ts';
@@ -112,6 +112,7 @@ export interface SimNode {
   readonly card: NodeCard;
   readonly replica: Replica;
   readonly roster: MeshRoster;
+  readonly runtime: Runtime;
   readonly aggregator: Aggregator | undefined;
   readonly orchestrator: Orchestrator | undefined;
   readonly general: General | undefined;
@@ -288,6 +289,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
     card,
     replica,
     roster,
+    runtime,
     aggregator,
     orchestrator,
     general,

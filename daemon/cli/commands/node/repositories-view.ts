@@ -80,6 +80,11 @@ function listNotes({ repositories, unnamed, cut }: RepositoriesView): string[] {
   const notes = [
     repositories.length + unnamed === 0 && 'Connect a repository with: mindmesh init',
     repositories.some(findRepositoryProblem) && 'For causes and fixes, run: mindmesh status',
+    ...repositories.map(
+      ({ name, waitingForOfflineNode: count }) =>
+        count &&
+        `${sanitize(name)}: ${plural(count, 'review waits', 'reviews wait')} for an offline node. Run: mindmesh tasks`,
+    ),
     repositories.some(({ serious }) => serious) && 'List the serious findings with: mindmesh events --severity high',
     unnamed > 0 && `Not listed: ${plural(unnamed, 'polled repository', 'polled repositories')} without an event.`,
     cut && 'There are too many pull requests to count them all.',

@@ -1,5 +1,6 @@
 import { canRequestReview, parseReviewCommand } from '../../../policy/review.ts';
 import { listRouteDigests } from '../../../replica/queries/exclusions.ts';
+import { withOfflineNodes } from '../../../replica/queries/offline-nodes.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
 import type { AgentParts } from '../../context/agent-parts.ts';
 import { createStepContext, type StepContext } from '../../context/step-context.ts';
@@ -59,7 +60,7 @@ async function explainReview({ task: { event }, toolContext, parts }: StepContex
   const pull = { base: base.ref, head: head.sha, isDraft, isOpen: true, at };
   const routes = listRouteDigests(parts.roster, parts.self.org);
   const context = { event, routes, signal, loadSettings: () => loadSettingsWithProblems(toolContext) };
-  const reviews = await loadCommitReviews(event.subject, pull, parts);
+  const reviews = await loadCommitReviews(event.subject, pull, withOfflineNodes(parts));
   const judged = await judgeCommit(reviews, context, { ...parts, forge, service });
   if (judged === undefined) {
     const reason = `No review of ${commit}: mindmesh has received no event that triggers one.`;

@@ -3,12 +3,14 @@ import { MAX_HOPS } from '../../../../protocols/effects/marker.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { computeDigest, type EventId } from '../../../../protocols/ids.ts';
 import type { ParsedRepositorySettings } from '../../../../protocols/repositories/read-repository-settings.ts';
+import { REVIEW_CAUSES } from '../../../../protocols/work/review-state.ts';
 import { isThreadChange } from '../../../policy/forges/forges.ts';
 import { loadEventHistory } from '../../../replica/queries/event-histories.ts';
 import { reliesOnExclusions } from '../../../replica/queries/exclusions.ts';
 import type { CurrentPull } from '../../../replica/queries/general-review.ts';
 import { loadJudgements } from '../../../replica/queries/judgements.ts';
 import { formatOverrideCommand, listFindingOverrides } from '../../../replica/queries/overrides.ts';
+import type { ReviewStateParts } from '../../../replica/queries/review-state.ts';
 import { loadDecidedEvents } from '../../../replica/queries/subject-events.ts';
 import { loadThreadChanges } from '../../../replica/queries/thread-changes.ts';
 import { withCurrentName } from '../../../replica/tables/connections.ts';
@@ -51,7 +53,7 @@ const IN_PROGRESS_INPUTS = 'in-progress';
  */
 export async function updateCommitCheck(
   input: CommitCheckInput,
-  parts: PublishReviewParts,
+  parts: PublishReviewParts & ReviewStateParts,
   signal: AbortSignal,
 ): Promise<number | undefined> {
   const { subject, pull, queued, since, routes } = input;
@@ -122,7 +124,8 @@ function buildCheck({ verdict, pull }: CommitVerdict, head: string, open: readon
 
 /** Differs whenever the state of a review, or a decision about its findings, may lead to another result. */
 async function digestInputs(reviews: readonly PullReview[], { tables }: PublishReviewParts): Promise<string> {
-  if (reviews.length === 1 && reviews.every(isInProgress)) return IN_PROGRESS_INPUTS;
+  const isAdvancing = (review: PullReview) => isInProgress(review) && review.state.cause !== REVIEW_CAUSES.offline;
+  if (reviews.length === 1 && reviews.every(isAdvancing)) return IN_PROGRESS_INPUTS;
   const inputs: unknown[] = [];
   for (const review of reviews) {
     const { subject, state, reason, cause, generals } = review.state;
@@ -132,7 +135,7 @@ async function digestInputs(reviews: readonly PullReview[], { tables }: PublishR
     const threadChange = (await loadDecidedEvents(subject, tables)).find(isThreadChange);
     const ends = generals.map(({ general, eventId, state }) => [general, eventId, state]);
     inputs.push(
-      isInProgress(review) ? subject : [subject, state, reason, cause, ends, judged?.at, threadChange?.eventId],
+      isAdvancing(review) ? subject : [subject, state, reason, cause, ends, judged?.at, threadChange?.eventId],
     );
   }
   return computeDigest([JSON.stringify(inputs)], 12);

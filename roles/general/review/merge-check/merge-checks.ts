@@ -20,6 +20,7 @@ import type { Runtime } from '../../../ports/runtime.ts';
 import { listOpenPullsAt } from '../../../replica/queries/commit-pulls.ts';
 import { loadEventHistory } from '../../../replica/queries/event-histories.ts';
 import { listRouteDigests } from '../../../replica/queries/exclusions.ts';
+import { isLongOffline, withOfflineNodes } from '../../../replica/queries/offline-nodes.ts';
 import { type HeadOverride, isOverrideRecord, listOverrides } from '../../../replica/queries/overrides.ts';
 import { loadReconciliationStart } from '../../../replica/queries/reconciliation-start.ts';
 import { getEventRow } from '../../../replica/queries/subject-events.ts';
@@ -38,7 +39,7 @@ import { isCheckOfOlderNode } from './written-check.ts';
 
 export interface MergeChecksParts extends PublishReviewParts {
   readonly roster: Pick<Roster, 'members'>;
-  readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'log'>;
+  readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'monotonic' | 'log'>;
   /** A node with missing records might mistake a pending review for a finished one. */
   isReady(): boolean;
 }
@@ -47,6 +48,8 @@ const TURN_MS = 20_000;
 const NOT_READY_MS = 2_000;
 /** Picks up work left by unavailable nodes, and states that change with time. Reads only this node's tables. */
 const SWEEP_INTERVAL_MS = 5 * MINUTE_MS;
+/** No record reports that a node is offline, or reachable again. */
+const NODES_INTERVAL_MS = 10_000;
 /** A write that the forge rejects is retried after this time, or on the next record about its pull request. */
 const REFUSAL_TTL_MS = HOUR_MS;
 /** Recent events that a starting node searches for commits of merge queues. */
@@ -62,6 +65,7 @@ const REFRESHES = {
   // Every event has one, also the echo of each comment that the mesh posts.
   distribution: () => false,
   settings: () => false,
+  nodes: () => false,
   rerun: () => true,
   sweep: isRefreshDue,
 } satisfies Record<string, CommitCheckInput['isRefreshDue']>;
@@ -84,6 +88,7 @@ export class MergeChecks {
   );
   #sweeping: Promise<void> = Promise.resolve();
   #cancelSweep: (() => void) | undefined;
+  #cancelWatch: (() => void) | undefined;
 
   constructor({ self }: { readonly self: NodeCard }, parts: MergeChecksParts) {
     this.#self = self;
@@ -112,11 +117,13 @@ export class MergeChecks {
       if (event !== undefined) this.#trackQueue(event);
     }
     this.#sweep();
+    this.#watchNodes();
   }
 
   async stop(): Promise<void> {
     this.#debouncer.stop();
     this.#cancelSweep?.();
+    this.#cancelWatch?.();
     await Promise.all([this.#turns.stop(), this.#sweeping]);
   }
 
@@ -127,6 +134,16 @@ export class MergeChecks {
     for (const [subject, { until }] of this.#problems) if (until < runtime.wall()) this.#problems.delete(subject);
     this.#updateAll(this.#listOpen(''), 'sweep');
     this.#updateAll(this.#listOverriddenAhead(), 'sweep');
+  }
+
+  /** Compares the checks with the tables after a long absence begins or ends. Only those that wait for it are written. */
+  #watchNodes(before?: string): void {
+    const { roster, runtime } = this.#parts;
+    if (this.#turns.isStopped) return;
+    const peers = roster.members().flatMap(({ peer, live }) => (live || !isLongOffline(peer, this.#parts) ? peer : []));
+    const present = peers.sort().join();
+    this.#cancelWatch = runtime.after(NODES_INTERVAL_MS, () => this.#watchNodes(present));
+    if (before !== undefined && before !== present) this.#updateAll(this.#listOpen(''), 'nodes');
   }
 
   async #listOpen(prefix: string): Promise<string[]> {
@@ -211,7 +228,7 @@ export class MergeChecks {
 
   #update(subject: string, cause: Cause): void {
     const order = this.#rankWriters(subject);
-    if (cause === 'sweep' && order[0] !== this.#self.peer) return;
+    if ((cause === 'sweep' || cause === 'nodes') && order[0] !== this.#self.peer) return;
     this.#turns.add({
       // An update that may not refresh must not replace one that does.
       key: `${cause} ${subject}`,
@@ -248,9 +265,10 @@ export class MergeChecks {
         isRefreshDue: REFRESHES[cause],
         loadSettings: (event) => this.#loadSettings(subject, event, cause, signal),
       };
-      const againMs = await updateCommitCheck(input, this.#parts, signal);
+      const parts = withOfflineNodes(this.#parts);
+      const againMs = await updateCommitCheck(input, parts, signal);
       const queued = pull.isOpen ? this.#queued.get(subject) : undefined;
-      if (queued !== undefined) await updateCommitCheck({ ...input, queued }, this.#parts, signal);
+      if (queued !== undefined) await updateCommitCheck({ ...input, queued }, parts, signal);
       this.#problems.delete(subject);
       return againMs;
     } catch (error) {

@@ -20,6 +20,10 @@ export const ADVICE = {
   access: 'An operator must let mindmesh read the comments and reviews of this pull request.',
   model:
     'An operator must run the reviewers on a node with a model, or run `mindmesh peers forget` for each node that had one. A maintainer can then comment `/mindmesh review`.',
+  equip:
+    'An operator must give one node that runs the reviewers both a model and a credential for this forge: see `mindmesh status`. The review then starts automatically.',
+  offline:
+    'The review continues when that node returns, or another one can take it. An operator can see the node with `mindmesh tasks`.',
   diff: 'An operator must route this pull request to a reviewer that can read its diff.',
   override: (head: string) =>
     `To pass the check for this commit anyway, a maintainer can comment:\n\n\`\`\`\n${formatOverrideCommand(head)}\n\`\`\``,

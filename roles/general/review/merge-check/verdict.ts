@@ -106,7 +106,9 @@ export function judgeReview(evidence: ReviewEvidence): Verdict {
   const details = findings?.summary ?? joinParagraphs([listReviewers(generals), ...(findings?.caveats ?? [])]);
   if (override !== undefined) return { is: 'passed', because: 'overridden', ...describeOverride(override), details };
   const ruling =
-    findings === undefined ? IN_PROGRESS : (findObstacle(evidence, findings) ?? findReason(evidence, findings));
+    findings === undefined
+      ? describeProgress(state)
+      : (findObstacle(evidence, findings) ?? findReason(evidence, findings));
   const dismissals = describeDismissals(findings?.dismissed?.filter(isSerious) ?? [], findings?.hiddenSerious);
   return {
     ...ruling,
@@ -120,18 +122,28 @@ export function judgeReview(evidence: ReviewEvidence): Verdict {
 function findObstacle(evidence: ReviewEvidence, findings: OpenFindings): Ruling | undefined {
   const { state, exclusions } = evidence;
   const serious = findings.remarks.filter(isSerious).length;
-  if (isInProgress(evidence)) return IN_PROGRESS;
+  if (isInProgress(evidence)) return describeProgress(state);
   if (serious > 0 && findings.areUnchecked) return PROVISIONAL;
   if (serious > 0) return { is: 'serious', title: `${plural(serious, 'serious finding')} open`, advice: ADVICE.fix };
   if (findings.hasUnlisted)
     return { is: 'serious', title: 'The review of this commit found a serious defect', advice: ADVICE.request };
-  if (state.state === 'pending') return pend(formatReviewReason(state), state.by === undefined ? '' : ADVICE.resume);
+  if (state.state === 'pending') return pend(formatReviewReason(state), advisePending(state));
   if (state.state === 'given-up')
     return fail(formatReviewReason(state), state.cause === REVIEW_CAUSES.rules ? ADVICE.model : ADVICE.request);
   if (findings.isUnreadable) return fail('earlier findings could not be read', ADVICE.access);
   if (findings.mayGrow) return PROVISIONAL;
   if (exclusions?.is === 'unknown') return pend(`${REPOSITORY_SETTINGS_FILE} could not be read`, ADVICE.settings);
   return exclusions?.is === 'ended' ? pend('an exclusion no longer applies', ADVICE.starts) : undefined;
+}
+
+function describeProgress(state: ReviewEvidence['state']): Ruling {
+  return state.cause === REVIEW_CAUSES.offline ? pend(formatReviewReason(state), ADVICE.offline) : IN_PROGRESS;
+}
+
+function advisePending({ by, cause }: ReviewEvidence['state']): string {
+  if (by !== undefined) return ADVICE.resume;
+  if (cause === REVIEW_CAUSES.unequipped) return ADVICE.equip;
+  return cause === REVIEW_CAUSES.rules ? ADVICE.starts : '';
 }
 
 /** Returns the reason to pass, or what is missing for one. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { NodeCard } from '../../../../../protocols/presence.ts';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
 import { readRepositorySettings } from '../../../../../protocols/repositories/read-repository-settings.ts';
 import type { Result } from '../../../../../protocols/work/result.ts';
@@ -24,13 +25,16 @@ import {
 const HEAD = 'b'.repeat(40);
 const NOTE = { title: 'Security', head: HEAD, base: { ref: 'main', sha: 'a' }, least: 'low', onLines: true } as const;
 const REVIEW = { base: 'main', head: HEAD, generals: ['security-general'] };
+const SECURITY = { name: 'security-general', specialisations: [], concurrency: 1, capacity: 1 };
 const OPENED = eventRecord(1, {}, { data: pullRequestEvent().data });
 const ROUTED = [OPENED, distributionRecord(1, [SELF], { review: REVIEW })];
 /** `/mindmesh review`, which relies on the task of the opening. */
 const REQUESTED = distributionRecord(2, [], { kind: 'pr_commented', slots: [], review: { ...REVIEW, generals: [] } });
 /** `/mindmesh review full`, which gets a task of its own. */
 const REPEATED = distributionRecord(2, [SELF], { kind: 'pr_commented', review: REVIEW });
-const HAS_MODEL = cardRecord('self', { card: cardOf('self', { models: ['openai/gpt'] }) });
+const EQUIPPED: Partial<NodeCard> = { models: ['openai/gpt'], asksGitHub: true, generals: [SECURITY] };
+const announce = (card: Partial<NodeCard>) => cardRecord('self', { card: cardOf('self', { ...EQUIPPED, ...card }) });
+const HAS_MODEL = announce({});
 const RULES = { engine: 'offline-rules', degraded: 'no model is configured' } as const;
 
 const done = (result: Partial<Result>) =>
@@ -38,7 +42,7 @@ const done = (result: Partial<Result>) =>
 const doneAgain = (result: Partial<Result>) => doneRecord(2, { result: done(result).result });
 const skip = (leftOut: string, more: Partial<Result> = {}) => done({ leftOut, review: undefined, ...more });
 
-async function load(records: readonly MeshRecord[], pull = {}): Promise<HeadReview> {
+async function load(records: readonly MeshRecord[], pull = {}, isOffline = false): Promise<HeadReview> {
   const placed = records.map((record, seq) => place(SELF, epochNumber(1), seq, record));
   const journal = new MemoryJournal();
   for (const record of records) await journal.append(record);
@@ -47,6 +51,7 @@ async function load(records: readonly MeshRecord[], pull = {}): Promise<HeadRevi
     journal,
     tables: await projected(placed),
     runtime: { wall: () => OPENED.at },
+    isLongOffline: () => isOffline,
   });
 }
 
@@ -60,6 +65,13 @@ const STATES: readonly (readonly [string, readonly MeshRecord[], string])[] = [
   ['an older node found the diff unchanged', [done({ engine: 'offline-rules' })], 'reviewed model'],
   ['rules read it in a mesh without a model', [done({ ...RULES, read: 'rules' })], 'reviewed rules'],
   ['rules read it in a mesh with a model', [HAS_MODEL, done({ ...RULES, read: 'rules' })], 'pending lost rules'],
+  ['the model has no credential', [announce({ asksGitHub: undefined }), done(RULES)], 'pending no-node unequipped'],
+  [
+    'the model’s node does not run the reviewer',
+    [announce({ generals: [] }), done(RULES)],
+    'pending no-node unequipped',
+  ],
+  ['the model was removed', [HAS_MODEL, announce({ models: [] }), done(RULES)], 'pending no-node unequipped'],
   ['rules of an older node read it in such a mesh', [HAS_MODEL, done(RULES)], 'pending lost rules'],
   [
     'rules of the first release read it in such a mesh',
@@ -114,6 +126,15 @@ for (const [name, records, expected] of STATES) {
     assert.equal(words.filter(Boolean).join(' '), expected);
   });
 }
+
+test('review state / only an open task waits for an offline node, also before a node has accepted it', async () => {
+  const stories = [[], [startedRecord(1)], [startedRecord(1), done({})]];
+  const reviews = await Promise.all(stories.map((records) => load([...ROUTED, ...records], {}, true)));
+  assert.deepEqual(
+    reviews.map(({ state }) => [state.state, state.reason, state.cause].filter(Boolean).join(' ')),
+    ['pending queued offline', 'pending running offline', 'reviewed'],
+  );
+});
 
 test('review state / a reply that no route sends to a reviewer does not exclude the pull request', async () => {
   const nobody = distributionRecord(1, [], { slots: [], review: { ...REVIEW, generals: [] } });

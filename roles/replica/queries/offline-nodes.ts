@@ -1,0 +1,36 @@
+import type { PeerId } from '../../../protocols/ids.ts';
+import { presenceIntervalMs } from '../../../protocols/presence.ts';
+import { LEASE_MS } from '../../../protocols/work/dispatch.ts';
+import type { Roster } from '../../ports/mesh/roster.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import type { Tables } from '../../ports/store/tables.ts';
+import { getRow } from '../tables/rows.ts';
+
+export interface OfflineNodeParts {
+  readonly roster?: Pick<Roster, 'members'>;
+  readonly tables: Pick<Tables, 'get'>;
+  readonly runtime: Pick<Runtime, 'wall' | 'monotonic'>;
+}
+
+/** Returns the wall-clock time by which the leases of an offline node end (W3); undefined for any other node. */
+export function findLeaseEnd(peer: PeerId, { roster, tables, runtime }: OfflineNodeParts): number | undefined {
+  if (roster === undefined) return undefined;
+  const members = roster.members();
+  const member = members.find((each) => each.peer === peer);
+  const stored = getRow(tables, 'sightings', peer);
+  // Without a sighting, the node may be running where this one does not hear it.
+  if (member ? member.live : stored === undefined) return undefined;
+  const heardAt = member ? runtime.wall() - (runtime.monotonic() - member.heardAt) : (stored?.at ?? 0);
+  // It may have renewed the lease until its next heartbeat was due.
+  return Math.round(heardAt + presenceIntervalMs(members.length) + LEASE_MS);
+}
+
+/** Whether a node has been offline for longer than a lease. A restart or a takeover ends sooner. */
+export function isLongOffline(peer: PeerId, parts: OfflineNodeParts): boolean {
+  return (findLeaseEnd(peer, parts) ?? Number.POSITIVE_INFINITY) <= parts.runtime.wall();
+}
+
+/** Adds what the state of a review needs to report offline nodes. */
+export function withOfflineNodes<Parts extends OfflineNodeParts>(parts: Parts) {
+  return { ...parts, isLongOffline: (peer: PeerId) => isLongOffline(peer, parts) };
+}
