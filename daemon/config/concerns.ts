@@ -19,6 +19,7 @@ export function findSettingsConcerns(settings: Settings, offered: readonly strin
     ...checkUnexpandedPaths(settings),
     ...checkTools(settings),
     ...checkForgeHosts(settings),
+    ...checkGiteaToken(settings),
     ...checkGiteaWebhooks(settings),
   ];
 }
@@ -64,6 +65,11 @@ function checkForgeHosts({ gitea, github, ingest, approvals, runs, routes, model
     ];
   };
   return Object.entries(names).flatMap(([key, list]) => list.flatMap((name) => findProblem(key, name)));
+}
+
+function checkGiteaToken({ gitea }: Settings): Concern[] {
+  if (gitea.token === undefined || gitea.url !== undefined) return [];
+  return [warning('gitea.token has no effect without a URL', 'Set gitea.url, or remove the token.')];
 }
 
 function checkGiteaWebhooks({ node, gitea, ingest }: Settings): Concern[] {

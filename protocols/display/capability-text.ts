@@ -26,7 +26,7 @@ export const NEED_LABELS: Readonly<Record<Need, string>> = {
 };
 
 export const NEED_FIXES: Readonly<Record<Need, string>> = {
-  forge: 'Set github.token, github.app or gitea.token.',
+  forge: 'Set github.token or github.app, or gitea.url and gitea.token.',
   model: 'Set model.apiKey or model.baseUrl.',
   comments: 'Set effects.comments: on.',
   checks: 'Set effects.checks: on.',

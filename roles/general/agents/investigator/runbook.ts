@@ -60,7 +60,8 @@ export async function loadRunbook(
   const { repository } = link;
   if (alerts.runbooks?.some((pattern) => matchesRepository(pattern, repository)) !== true)
     return skip(`its repository is not listed. Add ${repository} to alerts.runbooks on ${self.name}.`);
-  if (forge === undefined) return skip(`${self.name} has no forge credential. Set github.token or gitea.token there.`);
+  if (forge === undefined)
+    return skip(`${self.name} has no forge credential. Set github.token, or gitea.url and gitea.token, there.`);
   const limits = { ms: FORGE_TIMEOUT_MS, signal, late: (problem: string) => new Error(problem) };
   const file = await runWithTimeout((within) => fetchRunbook(link, forge, within), limits, runtime).catch(
     (error: unknown) => ({ problem: `cannot read ${repository}: ${errorMessage(error)}` }),

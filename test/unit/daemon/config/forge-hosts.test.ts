@@ -26,3 +26,10 @@ test('config / forge hosts / webhooks of Gitea without its token are named', asy
     ['Set gitea.url and gitea.token on this node.'],
   );
 });
+
+test('config / forge hosts / a token for Gitea without its URL is named', async () => {
+  const listProblems = async (yaml: string) =>
+    findSettingsConcerns((await configOf({ yaml, env: { TOKEN: 'a-token' } })).settings).map(({ problem }) => problem);
+  assert.deepEqual(await listProblems('gitea: { token: { env: TOKEN } }'), ['gitea.token has no effect without a URL']);
+  assert.deepEqual(await listProblems('gitea: { url: "https://git.example", token: { env: TOKEN } }'), []);
+});
