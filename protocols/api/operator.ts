@@ -155,6 +155,8 @@ export const StatusViewSchema = z.object({
   assumedContexts: z.array(AssumedContextSchema).optional(),
   /** Names of live nodes that do not report their concerns. Absent if there are none. */
   unreported: z.array(z.string()).optional(),
+  /** Names of live nodes whose version lacks features of this one. Absent if there are none. */
+  olderNodes: z.array(z.string()).optional(),
 });
 export type StatusView = z.infer<typeof StatusViewSchema>;
 

@@ -20,6 +20,7 @@ export const statusRendering: Rendering<StatusView> = {
       renderOverview(view, display),
       renderGenerals(view, display),
       renderAssumedContexts(view, display),
+      renderOlderNodes(view, display),
       renderVerdict(view, display),
     ]
       .filter((part) => part !== '')
@@ -91,6 +92,13 @@ function renderGenerals(view: StatusView, display: Display): string {
 function renderAssumedContexts({ assumedContexts = [] }: StatusView, display: Display): string {
   const label = `${display.paint.yellow('note')} (model)`;
   return assumedContexts.map((each) => renderProblem(label, describeAssumedContext(each), display)).join('');
+}
+
+/** Not a problem, because every rolling upgrade passes through this state. */
+function renderOlderNodes({ olderNodes }: StatusView, display: Display): string {
+  if (olderNodes === undefined) return '';
+  const text = `An older version runs on ${formatNodeNames(olderNodes, display)}. Until you upgrade it, reviews and checks may be published in their older form: see docs/compatibility.md.`;
+  return renderParagraph(sanitize(text), display);
 }
 
 function renderVerdict({ concerns, unreported }: StatusView, display: Display): string {

@@ -5,7 +5,7 @@ import type { AssumedContext } from '../../../protocols/work/context-window.ts';
 import type { Member } from '../../ports/mesh/roster.ts';
 import { sortErrorsFirst, warning } from '../concerns/concern.ts';
 
-export type OrgHealth = Pick<StatusView, 'concerns' | 'assumedContexts' | 'unreported'>;
+export type OrgHealth = Pick<StatusView, 'concerns' | 'assumedContexts' | 'unreported' | 'olderNodes'>;
 
 /** Merges the concerns of this node with those that the others announce, without duplicates. */
 export function mergeOrgHealth(
@@ -30,12 +30,15 @@ export function mergeOrgHealth(
     return group.slice(0, 1).map(({ concern }) => (isOwn ? concern : { ...concern, nodes }));
   });
   const unreported = others.filter(({ health }) => health === undefined).map(({ card }) => card.name);
+  // Builds of one version number may differ, so the level decides.
+  const older = others.filter(({ card }) => (card.level ?? 0) < (self.level ?? 0)).map(({ card }) => card.name);
   const assumed = [...others.flatMap(({ health }) => health?.assumedContexts ?? []), ...ownAssumed];
   const assumedContexts = [...new Map(assumed.map((each) => [each.model, each])).values()];
   return {
     concerns: sortErrorsFirst(concerns),
     ...(assumedContexts.length > 0 && { assumedContexts }),
     ...(unreported.length > 0 && { unreported: unreported.sort() }),
+    ...(older.length > 0 && { olderNodes: older.sort() }),
   };
 }
 

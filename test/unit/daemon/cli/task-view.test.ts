@@ -91,6 +91,14 @@ test('cli / status / an assumed context window is a note with its fix, not a pro
   );
 });
 
+test('cli / status / older nodes are named, and are no problem', () => {
+  const text = statusRendering.table(
+    { ...WELL, olderNodes: ['a', 'b'] },
+    { paint: PLAIN, wide: false, width: undefined, now: NOW },
+  );
+  assert.match(text, /\nAn older version runs on a, b\. Until you upgrade it, .*\n\nNo problems found/);
+});
+
 const CRASH = {
   level: 'warning',
   about: 'mesh',

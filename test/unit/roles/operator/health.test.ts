@@ -83,3 +83,19 @@ test('operator / health / assumed context windows of all nodes are listed once, 
   assert.deepEqual(mergeOrgHealth(cardOf('me'), [], members), { concerns: [], assumedContexts: [both] });
   assert.deepEqual(mergeOrgHealth(cardOf('me'), [], members, [both, own]).assumedContexts, [both, own]);
 });
+
+test('operator / health / live nodes of an older version are named, and are no concern', () => {
+  const atLevel = (name: string, level: number | undefined, live = true) =>
+    memberOf(name, {}, { live, presence: { ...reporting(), card: { ...cardOf(name), level } } });
+  const members = [
+    atLevel('old', 2),
+    atLevel('first', undefined),
+    atLevel('same', 5),
+    atLevel('next', 6),
+    atLevel('dead', 2, false),
+  ];
+  assert.deepEqual(mergeOrgHealth({ ...cardOf('me'), level: 5 }, [], members), {
+    concerns: [],
+    olderNodes: ['first', 'old'],
+  });
+});
