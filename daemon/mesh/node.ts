@@ -26,7 +26,7 @@ import { Keepalive, type KeepaliveParts } from './keepalive.ts';
 import { buildLibp2pOptions, type MeshServices, REPEATED_IDENTIFY_TIMEOUT_MS, shouldFlood } from './libp2p-settings.ts';
 import { Members } from './members.ts';
 import { createNetworks, DEFAULT_NETWORKS, ROUTABLE } from './networks.ts';
-import { OwnAddresses } from './own-addresses.ts';
+import { hasOnlyLoopback, OwnAddresses } from './own-addresses.ts';
 import { PeerConnector, type PeerConnectorParts } from './peer-connector.ts';
 import { PeerOrgs } from './peer-orgs.ts';
 import { pingPeer } from './ping.ts';
@@ -204,7 +204,8 @@ class Libp2pNode implements MeshNode {
     this.#repair = new GossipRepair({ connections, admission, runtime, meter, identify, gossip: this.#gossip });
     const onLoopback = isLoopback(options.listen.host);
     // An announced loopback address would lead back to this machine.
-    const mayDial = (address: string) => outbound.contain(address) && (onLoopback || !isLoopback(address));
+    const mayDial = (address: string) =>
+      outbound.contain(address) && (onLoopback || !isLoopback(address) || hasOnlyLoopback());
     const addressBook = new AddressBook(self, { mayDial, runtime });
     const contacts = new Contacts({ discovery, book: addressBook });
     const queue = new DialQueue(runtime);

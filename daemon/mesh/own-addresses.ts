@@ -27,16 +27,26 @@ export function computeOwnAddresses({ listen, announce, interfaces, observed }: 
   if (announce.length > 0) return announce.map(withoutPeer).slice(0, MAX_ADDRESSES);
   const { host, port } = listen;
   if (!isWildcardHost(host)) return [toMultiaddr(listen)];
+  if (hasOnlyLoopback(interfaces)) return [toMultiaddr({ host: '127.0.0.1', port })];
   const hosts = (areBridges: boolean) =>
     Object.entries(interfaces)
       .filter(([name]) => BRIDGE_INTERFACE.test(name) === areBridges)
       .flatMap(([, addresses = []]) => addresses)
-      .filter(({ internal, address }) => !internal && !LINK_LOCAL.contain(address))
+      .filter(isRoutable)
       .map(({ address }) => ({ host: address, port }));
   const candidates = [...hosts(false), ...observed, ...hosts(true)]
     .filter((address) => !isLoopback(address.host))
     .filter((address) => host === '::' || !isIPv6(address.host));
   return [...new Set(candidates.map(toMultiaddr))].slice(0, MAX_ADDRESSES);
+}
+
+/** On a machine without a network, all peers are on the same machine. */
+export function hasOnlyLoopback(interfaces: AddressSources['interfaces'] = networkInterfaces()): boolean {
+  return !Object.values(interfaces).some((addresses = []) => addresses.some(isRoutable));
+}
+
+function isRoutable({ internal, address }: NetworkInterfaceInfo): boolean {
+  return !internal && !LINK_LOCAL.contain(address);
 }
 
 interface OwnAddressesOptions extends Pick<AddressSources, 'announce'> {

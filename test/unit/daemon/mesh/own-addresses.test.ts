@@ -62,7 +62,11 @@ const cases: readonly Case[] = [
     sources: { announce: ['/dns4/mesh.example/tcp/443', '/ip4/10.9.9.9/tcp/7946/p2p/12D3KooW'] },
     announced: ['/dns4/mesh.example/tcp/443', '/ip4/10.9.9.9/tcp/7946'],
   },
-  { id: 'without a network: none', sources: { interfaces: { lo: [v4('127.0.0.1', true)] } }, announced: [] },
+  {
+    id: 'without a network: loopback, for the nodes on this machine',
+    sources: { interfaces: { lo: [v4('127.0.0.1', true)], eth0: [v6('fe80::1')] } },
+    announced: ['/ip4/127.0.0.1/tcp/7946'],
+  },
 ];
 
 for (const { id, sources, announced } of cases) {
