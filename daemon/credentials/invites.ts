@@ -1,4 +1,5 @@
 import { createHmac, hash, randomBytes, timingSafeEqual } from 'node:crypto';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { type PeerId, PeerIdSchema } from '../../protocols/ids.ts';
@@ -27,6 +28,7 @@ const InviteSchema = z.object({
 });
 export type Invite = z.infer<typeof InviteSchema>;
 
+const USED_SUFFIX = '.used.json';
 const RedemptionSchema = z.object({ peer: PeerIdSchema });
 
 export interface InviteRefusal {
@@ -79,7 +81,7 @@ export async function redeemInvite(
   { token, exp }: Invite,
   { peer, now }: { readonly peer: PeerId; readonly now: number },
 ): Promise<InviteRefusal | undefined> {
-  const usedFile = join(dir, 'invites', `${deriveInviteId(token)}.used.json`);
+  const usedFile = join(dir, 'invites', deriveInviteId(token) + USED_SUFFIX);
   const readHolder = async () => (await readJson(usedFile, RedemptionSchema))?.peer;
   const isExpired = now > exp;
   // Whoever has a used invite can repeat the request, which must not cause a write each time.
@@ -87,6 +89,15 @@ export async function redeemInvite(
   const holder = await readHolder();
   if (holder !== undefined && holder !== peer) return { reason: 'used', holder };
   return isExpired ? { reason: 'expired' } : undefined;
+}
+
+/** Returns those of the peers that have redeemed an invite of this issuer. Skips unreadable files. */
+export async function filterInvited(dir: string, peers: readonly PeerId[]): Promise<PeerId[]> {
+  if (peers.length === 0) return [];
+  const folder = join(dir, 'invites');
+  const names = (await readdir(folder).catch(() => [])).filter((name) => name.endsWith(USED_SUFFIX));
+  const used = await Promise.all(names.map((name) => readJson(join(folder, name), RedemptionSchema).catch(() => {})));
+  return peers.filter((peer) => used.some((each) => each?.peer === peer));
 }
 
 /** Builds the claim with which a node proves that it has the invite. */

@@ -75,7 +75,7 @@ export interface IssuerParts {
   readonly record: CredentialRecord;
   readonly runtime: Pick<Runtime, 'wall' | 'monotonic' | 'log'>;
   readonly refusedJoins: Pick<RefusedJoins, 'add' | 'resolve'>;
-  readonly welcome: () => Welcome;
+  readonly welcome: () => Welcome | Promise<Welcome>;
   /** Returns undefined if Pods need invites like other nodes. */
   readonly pods?: () => Promise<PodReview | undefined>;
   /** Asks a general in the holder's cluster a test question. */
@@ -138,7 +138,7 @@ export class Issuer {
       const invite = await findInvite(dir, claimed, peer);
       if (invite === undefined) return undefined;
       await this.#redeem(invite, { peer, credential, isRevoked });
-      const welcome = await sealWelcome(this.#parts.welcome(), invite.token);
+      const welcome = await sealWelcome(await this.#parts.welcome(), invite.token);
       return { membership: await this.#issue(issuer, peer, invite), revocations, welcome };
     }
     if (isRevoked && (pod !== undefined || verifyAt !== undefined)) throw this.#logged(peer, joinRefused('revoked'));

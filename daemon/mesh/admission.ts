@@ -2,7 +2,7 @@ import type { ConnectionGater, PeerId as Libp2pPeerId } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr';
 import { BoundedMap } from '../../lib/bounded-map.ts';
 import { MeshError } from '../../protocols/errors.ts';
-import { type PeerId, parsePeerId } from '../../protocols/ids.ts';
+import { type PeerId, PeerIdSchema, parsePeerId } from '../../protocols/ids.ts';
 import type { Meter, Runtime } from '../../roles/ports/runtime.ts';
 import type { Discovery } from './discovery/discovery.ts';
 import type { Networks } from './networks.ts';
@@ -18,13 +18,15 @@ const FOREIGN_INBOUND_BLOCK_MS = 60_000;
  * A node without a valid credential may connect again, and is dialled again, after this time: it may have one by then.
  */
 const UNVERIFIED_BLOCK_MS = 10_000;
+/** A running node dials a listed peer much more often than this. */
+const UNLISTED_TTL_MS = 60_000;
 /** A node of another org is not dialled for this time. */
 export const FOREIGN_DIAL_BLOCK_MS = 10 * 60_000;
 
 export interface AdmissionOptions {
   readonly self: PeerId;
   /** Only peers that know the mesh secret can finish a handshake, so none has to be listed. */
-  readonly secret: boolean;
+  readonly hasSecret: () => boolean;
 }
 
 /** A peer that named another org (T0). */
@@ -54,6 +56,7 @@ export class Admission {
   readonly #bannedUntil = new Map<PeerId, number>();
   readonly #foreign = new BoundedMap<PeerId, ForeignPeer>(MAX_FOREIGN_PEERS);
   readonly #unverified = new BoundedMap<PeerId, { readonly at: number; readonly problem: string }>(MAX_FOREIGN_PEERS);
+  readonly #unlistedAt = new BoundedMap<PeerId, number>(MAX_FOREIGN_PEERS);
   readonly #lastLogged = new BoundedMap<string, number>(MAX_LOG_THROTTLE_ENTRIES);
   #listed: ReadonlySet<string> = new Set();
 
@@ -85,12 +88,18 @@ export class Admission {
 
   /** True for members, and for listed peers and those with the secret that named another org. */
   mayBelong(peer: string): boolean {
-    return this.#listed.has(peer) || (this.#options.secret && peer !== this.#options.self);
+    return this.#listed.has(peer) || (this.#options.hasSecret() && peer !== this.#options.self);
   }
 
   /** Peers that named another org, although this node lists them or they know the secret. */
   foreign(): readonly ForeignPeer[] {
     return [...this.#foreign.values()].filter(({ peer }) => this.mayBelong(peer));
+  }
+
+  /** Peers that were refused recently, because they are not listed. Anyone can be among them. */
+  unlisted(): readonly PeerId[] {
+    const since = this.#parts.runtime.monotonic() - UNLISTED_TTL_MS;
+    return [...this.#unlistedAt].flatMap(([peer, at]) => (at > since && !this.mayBelong(peer) ? [peer] : []));
   }
 
   /** Refuses a peer because it named another org. Logged once, and again if the org changes. */
@@ -169,7 +178,12 @@ export class Admission {
     const peer = id.toString();
     // A name may resolve to this node.
     if (peer === this.#options.self) return false;
-    if (!this.mayBelong(peer)) return this.#refuse(peer, 'unlisted', { address });
+    if (!this.mayBelong(peer)) {
+      // A caller may have a key of another type than nodes have.
+      const { data: node } = PeerIdSchema.safeParse(peer);
+      if (node !== undefined) this.#unlistedAt.set(node, this.#parts.runtime.monotonic());
+      return this.#refuse(peer, 'unlisted', { address });
+    }
     if (this.banRemainingMs(parsePeerId(peer)) > 0) return this.#refuse(peer, 'banned', { address });
     if (this.#unverifiedRemainingMs(parsePeerId(peer)) > 0) return false;
     if (this.#foreignRemainingMs(parsePeerId(peer), foreignMs) > 0) {

@@ -63,6 +63,16 @@ async function resolveNames(addresses: readonly string[], mayDial: (address: str
   return (await Promise.all(lookups)).flat();
 }
 
+export const HANDSHAKE_FAILED = 'the handshake failed: set the same mesh.secret and mesh.network on both nodes';
+export const NOT_ADMITTED =
+  'the peer disconnected after the handshake: check that its mesh.peers lists the peer id of this node';
+
+/** Returns how a running node has rejected this one, if that is why a dial failed. */
+export function findRejection(problem: string | undefined): 'handshake' | 'admission' | undefined {
+  if (problem?.includes(HANDSHAKE_FAILED)) return 'handshake';
+  return problem === NOT_ADMITTED ? 'admission' : undefined;
+}
+
 /** Human-readable dial errors. The first pattern that matches the name, code or message wins. */
 const DIAL_PROBLEMS: readonly (readonly [RegExp, string])[] = [
   [/ECONNREFUSED/, 'connection refused, nothing is listening on the port'],
@@ -79,7 +89,7 @@ const DIAL_PROBLEMS: readonly (readonly [RegExp, string])[] = [
     /Unexpected EOF/,
     'the response is truncated or not from a mindmesh node: check that the port is the mesh.port of the peer',
   ],
-  [/EncryptionFailed/, 'the handshake failed: set the same mesh.secret and mesh.network on both nodes'],
+  [/EncryptionFailed/, HANDSHAKE_FAILED],
 ];
 
 export function explainDialError(error: unknown): string {

@@ -2,7 +2,6 @@ import { type GossipSub, type GossipSubComponents, gossipsub } from '@libp2p/gos
 import { createTopicScoreParams } from '@libp2p/gossipsub/score';
 import { type Identify, identify } from '@libp2p/identify';
 import type { ConnectionGater, PrivateKey } from '@libp2p/interface';
-import { noise } from '@libp2p/noise';
 import { type Ping, ping } from '@libp2p/ping';
 import { tcp } from '@libp2p/tcp';
 import type { Libp2pOptions } from 'libp2p';
@@ -13,6 +12,7 @@ import { coalesceEncrypterWrites } from './coalesce-writes.ts';
 import { ADDRESS_DEADLINE_MS } from './dial.ts';
 import { withParallelStreams } from './gossip/parallel-streams.ts';
 import { createGuardedYamux } from './guarded-yamux.ts';
+import { createEncrypter } from './handshake.ts';
 import { formatAgentVersion } from './peer-orgs.ts';
 
 export interface MeshServices {
@@ -35,7 +35,7 @@ export interface Libp2pSettingsOptions {
   readonly listen: readonly string[];
   readonly announce: readonly string[];
   readonly network: string;
-  readonly secret: string | undefined;
+  readonly getSecret: () => string | undefined;
   /** Connections that one address may open per second. A handshake costs about a millisecond of CPU time. */
   readonly inboundPerSecond: number;
   /** Number of listed peers at start-up. */
@@ -51,6 +51,7 @@ export function buildLibp2pOptions(
   options: Libp2pSettingsOptions,
   parts: Libp2pSettingsParts,
 ): Libp2pOptions<MeshServices> {
+  const getPrologue = () => buildPrologue({ network: options.network, secret: options.getSecret() });
   const createGossip = gossipsub({
     ...GOSSIP_OPTIONS,
     floodPublish: shouldFlood(options.listed),
@@ -67,7 +68,7 @@ export function buildLibp2pOptions(
     addresses: { listen: [...options.listen], announce: [...options.announce] },
     // Nagle's algorithm is disabled, because it delays small frames and a request is a single frame.
     transports: [tcp({ dialOpts: SOCKET_OPTIONS, listenOpts: SOCKET_OPTIONS })],
-    connectionEncrypters: [coalesceEncrypterWrites(noise({ prologueBytes: buildPrologue(options) }))],
+    connectionEncrypters: [coalesceEncrypterWrites(createEncrypter(getPrologue))],
     streamMuxers: [createGuardedYamux(parts.log, { enableKeepAlive: false })],
     connectionGater: parts.gater,
     connectionManager: {
@@ -99,7 +100,7 @@ export function buildLibp2pOptions(
  * Returns the prologue of every Noise handshake. Noise authenticates the prologue, so with a different network name or
  * secret the handshake fails before any data from the peer is read (T3).
  */
-export function buildPrologue({ network, secret }: Pick<Libp2pSettingsOptions, 'network' | 'secret'>): Uint8Array {
+export function buildPrologue({ network, secret }: { network: string; secret: string | undefined }): Uint8Array {
   return Buffer.from(secret === undefined ? `mindmesh/${network}` : `mindmesh/${network}/${secret}`);
 }
 

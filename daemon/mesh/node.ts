@@ -112,6 +112,10 @@ export interface MeshNode extends Mesh {
   listeningMs(): number;
   /** Nodes whose gossip members forward but which this node does not list. */
   strangers(): readonly NodeCard[];
+  /** Peers that tried to connect recently, and are refused because they are not listed. */
+  refusedUnlisted(): readonly PeerId[];
+  /** Sets the secret of a node that has neither a secret nor peers. */
+  adoptSecret(secret: string): void;
   /** Peers that are refused because they named another org. */
   foreign(): readonly ForeignPeer[];
   /** Why another node refuses the credential of this one; undefined if none did in the last minute. */
@@ -153,16 +157,18 @@ class Libp2pNode implements MeshNode {
   #libp2p: Libp2p<MeshServices> | undefined;
   #startedAt: number | undefined;
   #floods = false;
+  #secret: string | undefined;
 
   constructor(options: MeshNodeOptions, parts: MeshNodeParts) {
     const { runtime, meter, discovery, identity } = parts;
     const self = { self: identity.peer };
     this.#options = options;
     this.#parts = parts;
+    this.#secret = options.secret;
     const networks = createNetworks(options.networks ?? DEFAULT_NETWORKS);
     const inbound = options.publicPeers?.accepts ? ROUTABLE : networks;
     const outbound = options.publicPeers?.dials ? ROUTABLE : networks;
-    const membership = { ...self, secret: options.secret !== undefined };
+    const membership = { ...self, hasSecret: () => this.#secret !== undefined };
     const admission = new Admission(membership, { inbound, outbound, discovery, runtime, meter });
     const isProven = (peer: PeerId) => this.#members.isProven(peer);
     const orgs = new PeerOrgs({ org: options.org }, { remembered: parts.orgOf, isProven });
@@ -338,6 +344,14 @@ class Libp2pNode implements MeshNode {
     return this.#gossip.strangers();
   }
 
+  refusedUnlisted(): readonly PeerId[] {
+    return this.#admission.unlisted();
+  }
+
+  adoptSecret(secret: string): void {
+    this.#secret = secret;
+  }
+
   foreign(): readonly ForeignPeer[] {
     return this.#admission.foreign();
   }
@@ -363,7 +377,7 @@ class Libp2pNode implements MeshNode {
   }
 
   #buildLibp2pOptions() {
-    const { org, listen, announce = [], network = 'mindmesh', secret, inboundPerSecond = 50 } = this.#options;
+    const { org, listen, announce = [], network = 'mindmesh', inboundPerSecond = 50 } = this.#options;
     const { privateKey, runtime } = this.#parts;
     const isOfOrg = (peer: string) => this.#orgs.getStatus(parsePeerId(peer)) === 'own';
     const parts = { privateKey, gater: this.#admission.gater, isOfOrg, log: runtime.log };
@@ -372,7 +386,7 @@ class Libp2pNode implements MeshNode {
         listen: toListenMultiaddrs(listen),
         announce,
         network,
-        secret,
+        getSecret: () => this.#secret,
         inboundPerSecond,
         listed: this.#parts.discovery.peers().length,
         org,

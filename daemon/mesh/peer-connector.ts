@@ -4,7 +4,7 @@ import type { Meter, Runtime } from '../../roles/ports/runtime.ts';
 import type { Admission } from './admission.ts';
 import { computeDialBackoffMs, LEARNT_MAX_BACKOFF_MS, LISTED_MAX_BACKOFF_MS } from './backoff.ts';
 import type { ConnectionEvent, Connections } from './connections.ts';
-import { ADDRESS_DEADLINE_MS } from './dial.ts';
+import { ADDRESS_DEADLINE_MS, NOT_ADMITTED } from './dial.ts';
 import type { DialQueue } from './dial-queue.ts';
 import type { Contact, Contacts } from './discovery/contacts.ts';
 
@@ -162,8 +162,7 @@ export class PeerConnector {
     if (target !== undefined && event.livedMs >= STABLE_MS) target.failures = 0;
     else if (target !== undefined) target.failures++;
     if (target !== undefined && !event.admitted) {
-      target.problem =
-        'the peer disconnected after the handshake: check that its mesh.peers lists the peer id of this node';
+      target.problem = NOT_ADMITTED;
       wakeWaiters(target);
     }
     this.#scheduleDial(event.peer);

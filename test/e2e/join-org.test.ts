@@ -9,6 +9,7 @@ import { promisify } from 'node:util';
 import { LLMock } from '@copilotkit/aimock';
 import { pickPort } from '../../daemon/dev/ports.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { peerNamed } from '../fakes/cards.ts';
 import { ANSWER } from '../fakes/scripted-model.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
@@ -24,13 +25,22 @@ async function machine(t: TestContext, env: Readonly<Record<string, string>>) {
   let node: ChildProcess | undefined;
   let log = '';
   const text = async (...words: string[]) => (await call(command, [...args, ...words], options)).stdout;
-  t.after(async () => {
+  const stop = async () => {
     if (node?.exitCode === null && node.kill()) await once(node, 'exit');
+  };
+  t.after(async () => {
+    await stop();
     await rm(cwd, { recursive: true, force: true });
   });
   return {
     cwd,
     text,
+    /** Returns all output, whatever the exit code is. */
+    output: async (...words: string[]): Promise<string> => {
+      const { stdout, stderr } = await call(command, [...args, ...words], options).catch((error) => error);
+      return stdout + stderr;
+    },
+    stop,
     mindmesh: async (...words: string[]) => JSON.parse(await text(...words, '-o', 'json')),
     log: () => log,
     start: () => {
@@ -103,4 +113,89 @@ test('e2e / join / an invite makes a node a member, and the mesh shows what that
   const explained = await issuer.text('explain', eventId);
   assert.match(explained, /\n {2}newcomer +no +none +no +none\n/);
   assert.match(explained, /\n {2}no +newcomer +eu +0 +missing a model\n.*accepted and started by issuer\n/s);
+});
+
+type Machine = Awaited<ReturnType<typeof machine>>;
+
+/** Starts an issuer with all roles and no mesh secret. */
+async function startHome(t: TestContext, peers: readonly string[] = []) {
+  const home = await machine(t, {});
+  const mesh = { host: '127.0.0.1', port: await pickPort(), peers };
+  const ports = { aggregator: { port: 0 }, general: { port: 0 }, dashboard: { port: 0 } };
+  const http = { host: '127.0.0.1', orchestrator: { port: await pickPort() }, ...ports };
+  const configure = (changes: object) =>
+    writeFile(
+      join(home.cwd, 'mindmesh.yaml'),
+      JSON.stringify({ node: { name: 'home' }, mesh: { ...mesh, ...changes }, http }),
+    );
+  await configure({});
+  await home.mindmesh('org', 'init', 'local');
+  home.start();
+  await waitFor('the issuer', () => home.mindmesh('status'), 60_000);
+  return { ...home, configure };
+}
+
+async function startInvited(t: TestContext, home: Machine, name: string) {
+  const ports = { MINDMESH_MESH_LISTEN_PORT: '0', MINDMESH_GENERAL_LISTEN_PORT: '0' };
+  const node = await machine(t, {
+    MINDMESH_NAME: name,
+    MINDMESH_MESH_HOST: '127.0.0.1',
+    SERVER_HOST: '127.0.0.1',
+    ...ports,
+  });
+  const { invite } = await home.mindmesh('org', 'invite', '--roles', 'general');
+  const { peer, isAdmitted } = await node.mindmesh('join', invite);
+  node.start();
+  return { ...node, peer, isAdmitted };
+}
+
+const awaitConnections = (node: Machine, count: number) =>
+  waitFor(`${count} connections`, async () => (await node.mindmesh('status')).peers.connected === count, 60_000);
+
+const awaitOutput = (node: Machine, command: string, pattern: RegExp) =>
+  waitFor(`${command} to print ${pattern}`, async () => pattern.test(await node.output(command)), 60_000);
+
+test('e2e / join / invites alone turn a single node into a mesh, and a different secret is named', {
+  timeout: 180_000,
+}, async (t) => {
+  const home = await startHome(t);
+  assert.doesNotMatch(await home.output('org', 'invite', '--roles', 'general'), /warning/);
+  const [first, second] = await Promise.all([startInvited(t, home, 'first'), startInvited(t, home, 'second')]);
+  assert.deepEqual([first.isAdmitted, second.isAdmitted], [true, true]);
+  await Promise.all([home, first].map((node) => awaitConnections(node, 2)));
+  await second.stop();
+
+  await home.stop();
+  home.start();
+  await awaitConnections(home, 1);
+
+  await home.stop();
+  await writeFile(join(home.cwd, 'secret'), 'a secret of thirty-two characters', { mode: 0o600 });
+  await home.configure({ secret: { file: 'secret' } });
+  home.start();
+  await awaitOutput(first, 'status', /^.*attention:\nerror \(mesh\): the handshake with node home fails: mesh\.secret/);
+  assert.match(await first.output('doctor'), /peers .*the handshake with node home fails/);
+  assert.equal((await home.mindmesh('status')).peers.connected, 0);
+});
+
+test('e2e / join / a mesh that lists its peers admits no invited node, and both sides say so', {
+  timeout: 180_000,
+}, async (t) => {
+  const home = await startHome(t, [peerNamed('listed')]);
+  assert.match(
+    await home.output('org', 'invite', '--roles', 'general'),
+    /warning: this mesh has no secret.*\n {2}fix: Add/,
+  );
+  const node = await startInvited(t, home, 'newcomer');
+  assert.equal(node.isAdmitted, false);
+  const fix = `Add ${node.peer} to mesh.peers`;
+  await awaitOutput(home, 'status', new RegExp(`has joined with an invite, but is refused.*\n {2}fix: ${fix}`));
+  await awaitOutput(node, 'status', new RegExp(`is running, but refuses this node\n {2}fix: ${fix}`));
+  assert.match(await node.output('doctor'), /peers .*refuses this node/);
+
+  await home.stop();
+  await home.configure({ peers: [node.peer] });
+  home.start();
+  await awaitConnections(node, 1);
+  for (const each of [home, node]) assert.doesNotMatch(await each.output('status'), /refuse/);
 });

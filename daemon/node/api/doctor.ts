@@ -6,6 +6,7 @@ import type { Handlers } from '../../../protocols/api/endpoint.ts';
 import { describeAssumedContext } from '../../../protocols/display/context-text.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import { checkOverdueRenewal } from '../../../roles/operator/concerns/credential.ts';
+import { checkRejections } from '../../../roles/operator/concerns/mesh.ts';
 import { DAMAGE_FIX } from '../../../roles/operator/concerns/store.ts';
 import { CheckFailure, type DoctorCheck, runDoctorChecks } from '../../../roles/operator/doctor.ts';
 import type { Platform } from '../../../roles/ports/forge/platform.ts';
@@ -14,6 +15,7 @@ import { fetchModelIds } from '../../model/fetch-models.ts';
 import { detectEncryption } from '../../store/encryption.ts';
 import type { Core } from '../core.ts';
 import { listConnected } from '../forges/join-platforms.ts';
+import { listRejections } from '../health/facts.ts';
 import { loadOrgHealth } from '../health/health.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { fetchAssumedContexts } from '../models/assumed-contexts.ts';
@@ -102,7 +104,17 @@ function buildOverlayChecks({ overlay }: Core): readonly DoctorCheck[] {
 
 const MAX_PINGED_PEERS = 16;
 
-async function checkPeers({ roster, mesh, card }: Core): Promise<string> {
+async function checkPeers(core: Core): Promise<string> {
+  const { roster, mesh, card } = core;
+  const [rejection] = checkRejections({
+    self: card,
+    members: roster.members(),
+    rejections: listRejections(core),
+    refusal: mesh.refusal(),
+    uptimeMs: mesh.listeningMs(),
+  });
+  if (rejection !== undefined)
+    throw new CheckFailure(rejection.problem, rejection.fix, { isWarning: rejection.level === 'warning' });
   const others = roster.members().filter(({ peer, live }) => live && peer !== card.peer);
   const pinged = others.filter(({ peer }) => mesh.connected().includes(peer)).slice(0, MAX_PINGED_PEERS);
   const times = await Promise.allSettled(pinged.map(({ peer }) => mesh.ping(peer)));

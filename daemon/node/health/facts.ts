@@ -8,6 +8,8 @@ import { countWaitingTasks } from '../../../roles/operator/work/waiting-work.ts'
 import { loadOpenRuns } from '../../../roles/replica/queries/open-runs.ts';
 import { findSettingsConcerns } from '../../config/concerns.ts';
 import { listEnabledWrites } from '../../config/sections/effects.ts';
+import { filterInvited } from '../../credentials/invites.ts';
+import { findRejection } from '../../mesh/dial.ts';
 import type { Core } from '../core.ts';
 import { pollsGitHub, servesGitHub } from '../forges/swept-hooks.ts';
 import { findPriceConcerns } from '../models/model-concerns.ts';
@@ -42,6 +44,11 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
       .links()
       .flatMap(({ peer, unreachedSince: since, problem = '' }) => (since ? [{ peer, since, problem }] : [])),
     unlisted: mesh.strangers(),
+    rejections: listRejections(core),
+    refusedInvitees: await filterInvited(
+      config.org.dir,
+      mesh.refusedUnlisted().filter((peer) => !core.revoked.has(peer)),
+    ),
     routed: roles.orchestrator ? [...listLocallyRouted(roles.routes, roster.members()), config.routing.unrouted] : [],
     model: {
       configured: roles.model !== undefined,
@@ -100,6 +107,13 @@ export async function collectWorkFacts({ core, queries }: HealthParts): Promise<
     stalledReviews: await listStalledReviews({ journal, tables, runtime }),
     ...(oldest && { oldestOpen: { eventId: oldest.eventId, ageMs: runtime.wall() - oldest.at } }),
   };
+}
+
+export function listRejections({ mesh, revoked }: Core): ConcernFacts['rejections'] {
+  return mesh.links().flatMap(({ peer, connected, problem }) => {
+    const stage = findRejection(problem);
+    return stage === undefined || connected || revoked.has(peer) ? [] : [{ peer, stage }];
+  });
 }
 
 function collectCredentialFacts({ membership, runtime }: Core): Pick<ConcernFacts, 'credential'> {

@@ -5,6 +5,7 @@ import { toEnrolmentPort, type Welcome } from '../../../protocols/orgs/enrolment
 import type { CredentialHolder } from '../../../roles/ports/orgs/credentials.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import type { Config } from '../../config/config.ts';
+import { createFirstSecret } from '../../config/first-secret.ts';
 import { Issuer, type PodReview } from '../../credentials/issuer.ts';
 import { RefusedJoins } from '../../credentials/refused-joins.ts';
 import type { Routes } from '../../http/app.ts';
@@ -40,12 +41,12 @@ export function composeEnrolment(config: Config, core: Core, refusedJoins: Refus
   const { org, mesh } = config;
   const { dir, issuerFile } = org;
   const { membership, record, runtime, orgPeers } = core;
-  const secret = mesh.secret && { secret: mesh.secret.reveal() };
-  const welcome = (): Welcome => ({
+  const getSecret = createSecretSource(config, core);
+  const welcome = async (): Promise<Welcome> => ({
     network: mesh.network,
     peers: listAddresses(core),
     exposed: mesh.expose,
-    ...secret,
+    secret: await getSecret(),
   });
   let pods: PodReview | undefined;
   const issuer = new Issuer(
@@ -66,6 +67,29 @@ export function composeEnrolment(config: Config, core: Core, refusedJoins: Refus
   );
   orgPeers.serveInvites((request) => issuer.enrolHere(request));
   return enrolmentRoutes((request) => issuer.enrol(request));
+}
+
+/**
+ * Returns the secret that a redeemed invite passes on. A single node generates it for its first member. One that lists
+ * its peers does not, because a secret would disconnect them.
+ */
+function createSecretSource({ mesh, org }: Config, core: Core): () => Promise<string | undefined> {
+  if (mesh.secret !== undefined || mesh.peers.length > 0) return async () => mesh.secret?.reveal();
+  const adopt = async () => {
+    const secret = await createFirstSecret(org.dir);
+    core.secrets.add(secret);
+    core.mesh.adoptSecret(secret);
+    core.runtime.log.info({ dir: org.dir }, 'generated mesh.secret for the first invited node');
+    return secret;
+  };
+  let adopted: Promise<string> | undefined;
+  return () => {
+    adopted ??= adopt().catch((error: unknown) => {
+      adopted = undefined;
+      throw error;
+    });
+    return adopted;
+  };
 }
 
 /** Returns the server that has only that route, for other networks; none unless `mesh.expose` is set. */

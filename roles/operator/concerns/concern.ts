@@ -71,6 +71,10 @@ export interface ConcernFacts {
   readonly unreached?: readonly { readonly peer: PeerId; readonly since: number; readonly problem: string }[];
   /** Nodes that members know but that are missing from this node's peer list. */
   readonly unlisted?: readonly NodeCard[];
+  /** Peers that run, but end each connection: during the handshake, or after it. */
+  readonly rejections?: readonly { readonly peer: PeerId; readonly stage: 'handshake' | 'admission' }[];
+  /** Nodes that have used an invite of this one, and that it refuses because it does not list them. */
+  readonly refusedInvitees?: readonly PeerId[];
   /** Generals that receive events, by a route or as the fallback; only an orchestrator knows them. */
   readonly routed: readonly string[];
   readonly model: {

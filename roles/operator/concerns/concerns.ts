@@ -27,6 +27,8 @@ import {
   checkDuplicateNodes,
   checkIsolation,
   checkOverlay,
+  checkRefusedInvitees,
+  checkRejections,
   checkSettingsDrift,
   checkShutdown,
   checkUndeliveredWork,
@@ -118,11 +120,13 @@ const NODE_CHECKS: readonly ConcernCheck[] = [
   checkReadiness,
   checkUnsandboxedAgents,
   checkRefusedJoins,
+  checkRefusedInvitees,
 ];
 
-/** Every node detects these from the roster. They come first, because an absent node explains many others. */
+/** Every node detects these from its roster and connections. They come first, because they explain many others. */
 const ROSTER_CHECKS: readonly ConcernCheck[] = [
   checkShutdown,
+  checkRejections,
   checkAbsentNodes,
   checkClockDrift,
   checkMissingAggregator,

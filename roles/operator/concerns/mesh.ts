@@ -42,6 +42,40 @@ export function checkIsolation({
   return [error('mesh', problem, fix)];
 }
 
+type RejectionFacts = Pick<ConcernFacts, 'self' | 'members' | 'rejections' | 'refusal' | 'uptimeMs'>;
+
+/** A peer that rejects this node looks absent, but starting it would not help. */
+export function checkRejections({ self, members, rejections = [], refusal, uptimeMs }: RejectionFacts): Concern[] {
+  // A refused credential also ends connections, and has its own concern.
+  if (uptimeMs < STARTUP_GRACE_MS || refusal !== undefined) return [];
+  const isAlone = !members.some(({ peer, live }) => live && peer !== self.peer);
+  const level = isAlone ? error : warning;
+  return rejections.map(({ peer, stage }) => {
+    const name = members.find((member) => member.peer === peer)?.presence.card.name ?? peer;
+    return stage === 'handshake'
+      ? level(
+          'mesh',
+          `the handshake with node ${name} fails: mesh.secret or mesh.network differs`,
+          'Set the same mesh.secret and mesh.network on both nodes, and restart them. A node that joined with an invite gets both from a new invite.',
+        )
+      : level(
+          'mesh',
+          `node ${name} is running, but refuses this node`,
+          `Add ${self.peer} to mesh.peers on that node, and restart it. If it is listed, that node’s log has the reason.`,
+        );
+  });
+}
+
+export function checkRefusedInvitees({ refusedInvitees = [] }: ConcernFacts): Concern[] {
+  return refusedInvitees.map((peer) =>
+    warning(
+      'mesh',
+      `node ${peer} has joined with an invite, but is refused: the mesh has no secret, and this node does not list it`,
+      `Add ${peer} to mesh.peers on every node, and restart them. If it should not be a member, run \`mindmesh org revoke ${peer}\`.`,
+    ),
+  );
+}
+
 /** Known peers stay connected, so nothing else would reveal an expired API key. */
 export function checkOverlay({ overlayProblems = [], uptimeMs }: ConcernFacts): Concern[] {
   if (uptimeMs < STARTUP_GRACE_MS) return [];

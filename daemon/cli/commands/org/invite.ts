@@ -24,6 +24,11 @@ import { inviteRendering } from './org-view.ts';
 const REQUIREMENT_TIMEOUT_MS = 60_000;
 const POLL_MS = 1_000;
 
+const UNLISTED_WARNING = `
+warning: this mesh has no secret, so its nodes refuse the new node until they list it.
+  fix: Add the peer id that \`mindmesh join\` prints to mesh.peers on every node, and restart them. Or set the same mesh.secret on all nodes, and restart them before you use the invite.
+`;
+
 /** Writes an invite where the running issuer finds it. */
 export const run: CommandHandler = async (args, terminal) => {
   const given = parseRights(args);
@@ -51,6 +56,7 @@ export const run: CommandHandler = async (args, terminal) => {
   await print({ org, invite, ...rights, endsAt: terminal.now() + ms, commands }, inviteRendering, args, terminal);
   if (nodes && isForGenerals && !addsCluster)
     terminal.stderr.write(`\nThis adds a node to the home cluster ${cluster}. For another one, pass --cluster NAME.\n`);
+  if (settings.mesh.secret === undefined && settings.mesh.peers.length > 0) terminal.stderr.write(UNLISTED_WARNING);
   return EXIT.ok;
 };
 
