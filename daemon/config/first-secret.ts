@@ -1,8 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { parseDocument } from 'yaml';
-import { JOINED_FILE, JOINED_SECRET_FILE } from './joined.ts';
+import { JOINED_FILE, JOINED_SECRET_FILE, setSecretFile } from './joined.ts';
 import { writeFileAtomic } from './write-file.ts';
 
 const HEADER = '# Written when the first node joined this one. mindmesh.yaml overrides it.\n';
@@ -19,9 +18,7 @@ export async function createFirstSecret(dir: string): Promise<string> {
     if (error.code === 'ENOENT') return HEADER;
     throw error;
   });
-  const document = parseDocument(text);
-  document.setIn(['mesh', 'secret', 'file'], secretFile);
   await writeFileAtomic(secretFile, `${secret}\n`);
-  await writeFileAtomic(file, document.toString());
+  await writeFileAtomic(file, setSecretFile(text, secretFile));
   return secret;
 }

@@ -7,12 +7,18 @@ export const JOINED_FILE = 'joined.yaml';
 /** File in `org.dir` with `mesh.secret`. */
 export const JOINED_SECRET_FILE = 'mesh-secret';
 
+const SECRET_FILE_KEY = ['mesh', 'secret', 'file'];
+
 /** Rewrites a joined file whose directory has moved: it refers to the secret by an absolute path. */
 export function withSecretFile(text: string, file: string): string {
   const document = parseDocument(text);
-  const key = ['mesh', 'secret', 'file'];
-  const current = document.errors.length === 0 ? document.getIn(key) : undefined;
+  const current = document.errors.length === 0 ? document.getIn(SECRET_FILE_KEY) : undefined;
   if (typeof current !== 'string' || current === file || basename(current) !== JOINED_SECRET_FILE) return text;
-  document.setIn(key, file);
+  return setSecretFile(text, file);
+}
+
+export function setSecretFile(text: string, file: string): string {
+  const document = parseDocument(text);
+  document.setIn(SECRET_FILE_KEY, file);
   return document.toString();
 }

@@ -18,7 +18,7 @@ export interface RevocationOutcome {
 }
 
 const ROTATE_SECRET_HINT =
-  'Replace mesh.secret on all other nodes (DATA_DIR/org/mesh-secret on those that joined with an invite) and restart them, or require credentials: docs/credentials.md#revoke-a-node.';
+  'Replace mesh.secret on all other nodes (DATA_DIR/org/mesh-secret where an invite has set it) and restart them, or require credentials: docs/credentials.md#revoke-a-node.';
 
 /** Describes what `org revoke` did, and what remains to be done to keep the revoked nodes out. */
 export function buildRevocationNotes(outcome: RevocationOutcome): string[] {
