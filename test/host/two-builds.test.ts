@@ -177,11 +177,11 @@ async function completeConfig({ name, role, dir }: PlannedNode): Promise<void> {
 }
 
 /** Removes what only the queried node knows, and what a release does not read. */
-function factsOf({ owner: _, reviewedFor: _new, settled, tasks, ...story }: ExplainView): object {
+function factsOf({ owner: _, reviewedFor: _new, capabilities: _cards, settled, tasks, ...story }: ExplainView): object {
   return {
     ...story,
     settled: settled && { at: settled.at, outcome: settled.outcome },
-    tasks: tasks.map(({ doneBy: _by, ...task }) => ({ ...task, offers: [], result: knownOf(task.result) })),
+    tasks: tasks.map(({ doneBy: _by, needs: _needs, otherNodes: _others, ...task }) => ({ ...task, offers: [], result: knownOf(task.result) })),
   };
 }
 
