@@ -61,6 +61,8 @@ export interface MembershipStatus {
   readonly problem?: string;
   /** When the certificate of this node's issuing key expires. */
   readonly issuerEndsAt?: number;
+  /** The org of that key. */
+  readonly issuerOrg?: string;
 }
 
 /** Interval of the file check: a new key or revocation must take effect within seconds. */
@@ -128,7 +130,7 @@ export class Membership {
       org: this.#member?.org ?? this.#options.org,
       ...(this.#member && { endsAt: this.#endsAt() }),
       problem,
-      ...(this.#issuer && { issuerEndsAt: readIssuerExpiry(this.#issuer) * 1_000 }),
+      ...(this.#issuer && { issuerEndsAt: readIssuerExpiry(this.#issuer) * 1_000, issuerOrg: this.#issuer.org }),
     };
   }
 

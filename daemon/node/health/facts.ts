@@ -119,14 +119,14 @@ export function listRejections({ mesh, revoked }: Core): ConcernFacts['rejection
 function collectCredentialFacts({ membership, runtime }: Core): Pick<ConcernFacts, 'credential'> {
   const facts = membership.facts();
   if (facts === undefined) return {};
-  const { org, problem, endsAt, issuerEndsAt } = facts;
+  const { org, problem, endsAt, issuerEndsAt, issuerOrg } = facts;
   const now = runtime.wall();
   return {
     credential: {
       org,
       ...(endsAt !== undefined && { leftMs: endsAt - now }),
       problem,
-      ...(issuerEndsAt !== undefined && { issuerLeftMs: issuerEndsAt - now }),
+      ...(issuerEndsAt !== undefined && { issuerLeftMs: issuerEndsAt - now, issuerOrg }),
     },
   };
 }

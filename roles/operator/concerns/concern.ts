@@ -145,6 +145,8 @@ export interface ConcernFacts {
     readonly problem?: string;
     /** Remaining lifetime of this node's issuing key. */
     readonly issuerLeftMs?: number;
+    /** The org of that key. */
+    readonly issuerOrg?: string;
   };
   /** Present on an orchestrator whose policy names other orgs. */
   readonly partners?: PartnerFacts;

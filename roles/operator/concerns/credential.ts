@@ -16,6 +16,11 @@ export function checkCredential({ self, credential, refusal }: ConcernFacts): Co
   if (credential === undefined) return refused;
   const { org, leftMs = Number.POSITIVE_INFINITY, problem, issuerLeftMs = ISSUER_EXPIRY_WARNING_MS } = credential;
   const why = problem === undefined ? '' : `: ${problem}`;
+  const { issuerOrg = self.org } = credential;
+  const obtainFix =
+    issuerOrg === self.org
+      ? RENEW_FIX
+      : `Set \`node.org: ${issuerOrg}\` on this node and the others of its mesh, and restart them. Or remove the issuing key, if it is not meant for this node.`;
   return [
     ...refused,
     ...(org === self.org
@@ -27,7 +32,7 @@ export function checkCredential({ self, credential, refusal }: ConcernFacts): Co
             `Set node.org to ${org}.`,
           ),
         ]),
-    ...(credential.leftMs === undefined ? [warning('org', `this node cannot get a credential${why}`, RENEW_FIX)] : []),
+    ...(credential.leftMs === undefined ? [warning('org', `this node cannot get a credential${why}`, obtainFix)] : []),
     ...(leftMs <= 0
       ? [error('org', `the credential of this node has expired, so other orgs reject this node${why}`, RENEW_FIX)]
       : []),

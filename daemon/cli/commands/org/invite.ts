@@ -17,7 +17,7 @@ import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import type { Terminal } from '../../terminal.ts';
 import { buildInstallCommands } from './install-commands.ts';
-import { loadOrgContext, parseRights } from './location.ts';
+import { loadOrgContext, parseRights, warnOfOrgMismatch } from './location.ts';
 import { inviteRendering } from './org-view.ts';
 
 /** An issuer checks every 10 seconds, and after a restart it must replicate first. */
@@ -57,6 +57,7 @@ export const run: CommandHandler = async (args, terminal) => {
   if (nodes && isForGenerals && !addsCluster)
     terminal.stderr.write(`\nThis adds a node to the home cluster ${cluster}. For another one, pass --cluster NAME.\n`);
   if (settings.mesh.secret === undefined && settings.mesh.peers.length > 0) terminal.stderr.write(UNLISTED_WARNING);
+  warnOfOrgMismatch(org, issuerFile, settings, terminal);
   return EXIT.ok;
 };
 

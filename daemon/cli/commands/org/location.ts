@@ -49,3 +49,12 @@ function getCommaList(args: Args, name: string): string[] {
   const items = getList(args, name).flatMap((text) => text.split(','));
   return items.map((item) => item.trim()).filter((item) => item !== '');
 }
+
+/** A node rejects the nodes that it invites to another org. Keys that are kept elsewhere say nothing about this node. */
+export function warnOfOrgMismatch(org: string, issuerFile: string, settings: Settings, terminal: Terminal): void {
+  if (issuerFile !== settings.org.issuerFile || org === settings.node.org) return;
+  terminal.stderr.write(`
+warning: the keys belong to the org ${org}, but node.org is ${settings.node.org}, so this node would reject invited nodes.
+  fix: Set \`node.org: ${org}\` on this node and the others of its mesh, and restart them.
+`);
+}

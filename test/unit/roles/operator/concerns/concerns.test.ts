@@ -492,3 +492,10 @@ test('operator / concerns / a general that another org lends for the same route 
   assert.deepEqual(listLocallyRouted(routes, members), ['triage-general']);
   assert.deepEqual(listLocallyRouted([{ generals }], members), generals);
 });
+
+test('operator / concerns / an issuing key of another org needs a change of node.org, not a new credential', () => {
+  const listFixes = (issuerOrg: string) =>
+    findConcerns({ ...HEALTHY, credential: { org: 'acme', issuerOrg } }).map(({ fix }) => fix);
+  assert.match(listFixes('globex').join(), /^Set `node\.org: globex`.*restart/);
+  assert.match(listFixes('acme').join(), /^Start an issuer/);
+});

@@ -119,3 +119,18 @@ test('cli / org / a clone of the folder, which has no keys, gets no new root key
   assert.equal((await call('init', 'acme', '--folder', 'acme')).view.code, 'org-exists');
   assert.equal((await call('init', 'acme', '--folder', 'acme', '--new-root')).code, 0);
 });
+
+test('cli / org / init and invite warn if the keys of this node belong to another org than node.org', async (t) => {
+  const cwd = await temporaryFolder(t);
+  const readWarnings = async (env: Record<string, string>, ...args: string[]) => {
+    const terminal = fakeTerminal({ cwd, env });
+    assert.equal(await runCli(['org', ...args], terminal), 0);
+    return terminal.err();
+  };
+  const warning = /org acme, but node\.org is local.*\n {2}fix: Set `node\.org: acme`.*restart/;
+  const invite = ['invite', '--roles', 'general', '--url', 'http://127.0.0.1:8090'];
+  assert.match(await readWarnings({}, 'init', 'acme'), warning);
+  assert.match(await readWarnings({}, ...invite), warning);
+  assert.equal(await readWarnings({ MINDMESH_ORG: 'acme' }, ...invite), '');
+  assert.equal(await readWarnings({}, 'init', 'globex', '--dir', 'elsewhere'), '');
+});
