@@ -201,7 +201,10 @@ function checkEffects({ effects, github, gitea, node }: Settings): ConfigConflic
   const hasCredentials = (github.token ?? github.app ?? gitea.token) !== undefined;
   if (hasCredentials || !node.roles.includes('general')) return [];
   return listEnabledWrites(effects).map((name) => {
-    return { key: `effects.${name}`, text: 'is set to "on", but requires github.token, github.app or gitea.token' };
+    return {
+      key: `effects.${name}`,
+      text: 'is set to "on", but requires github.token or github.app, or gitea.url and gitea.token',
+    };
   });
 }
 

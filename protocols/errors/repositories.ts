@@ -5,7 +5,7 @@ export const REPOSITORY_ERRORS = {
     retryable: false,
     http: 501,
     text: 'this node is not configured to perform effects (external writes) of kind {kind}',
-    fix: 'Configure credentials for the target service. Comments, for example, need github.app, github.token or gitea.token.',
+    fix: 'Configure credentials for the target service. Comments, for example, need github.app or github.token, or gitea.url and gitea.token.',
   },
   'forge-unconfigured': {
     retryable: false,

@@ -36,7 +36,8 @@ export function checkSplitReviewers(facts: ConcernFacts): Concern[] {
   return [...forges].sort().flatMap((forge) => {
     if (withModel === '' || nodes.some((node) => mayReviewWithModel(node, forge))) return [];
     const withForge = nameNodes(nodes.filter((node) => meetsNeed(node, 'forge', forge)));
-    const [name, keys] = forge === GITHUB_FORGE ? [GITHUB.name, 'github.token or github.app'] : [forge, 'gitea.token'];
+    const [name, keys] =
+      forge === GITHUB_FORGE ? [GITHUB.name, 'github.token or github.app'] : [forge, 'gitea.url and gitea.token'];
     return warning(
       'reviews',
       `no node has both a model and a credential for ${name}, so reviews stay pending (model: ${withModel}; credential: ${withForge})`,

@@ -47,7 +47,9 @@ test('node / effects / an effect that needs missing access to GitHub is a mistak
     const { message } = await faultOf({ yaml: `node: {roles: [general]}\neffects: {${name}: on}\n` });
     assert.match(
       message,
-      new RegExp(`effects\\.${name}: is set to "on", but requires github\\.token, github\\.app or gitea\\.token`),
+      new RegExp(
+        `effects\\.${name}: is set to "on", but requires github\\.token or github\\.app, or gitea\\.url and gitea\\.token`,
+      ),
     );
   }
 });

@@ -12,8 +12,8 @@ const offer = (...names: string[]) => ({
 const MODEL = { models: ['openai/gpt'] };
 const GITEA = { forges: ['git.acme.test'] };
 
-/** Returns the problems that the first node reports. */
-function listProblems(nodes: Record<string, Partial<NodeCard>>): string[] {
+/** Returns the concerns that the first node reports. */
+function listConcerns(nodes: Record<string, Partial<NodeCard>>) {
   const members = Object.entries(nodes).map(([name, own]) => {
     const member = memberOf(name);
     const card = cardOf(name, { roles: ['general'], models: [], ...offer('security-general'), ...own });
@@ -21,7 +21,7 @@ function listProblems(nodes: Record<string, Partial<NodeCard>>): string[] {
   });
   const self = members[0]?.presence.card;
   const facts = { self, members, model: { configured: Boolean(self?.models?.length) } } as unknown as ConcernFacts;
-  return [...checkMissingModel(facts), ...checkSplitReviewers(facts)].map(({ problem }) => problem);
+  return [...checkMissingModel(facts), ...checkSplitReviewers(facts)];
 }
 
 const SPLIT = 'no node has both a model and a credential for';
@@ -47,4 +47,13 @@ const CASES: readonly (readonly [string, Record<string, Partial<NodeCard>>, read
 ];
 
 for (const [name, nodes, expected] of CASES)
-  test(`model concerns / ${name}`, () => assert.deepEqual(listProblems(nodes), expected));
+  test(`model concerns / ${name}`, () =>
+    assert.deepEqual(
+      listConcerns(nodes).map(({ problem }) => problem),
+      expected,
+    ));
+
+test('model concerns / the fix for Gitea names both settings that a node needs', () => {
+  const [concern] = listConcerns({ home: GITEA, eu1: MODEL });
+  assert.match(concern?.fix ?? '', /^Set gitea\.url and gitea\.token on a node with a model/);
+});
