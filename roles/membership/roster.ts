@@ -49,6 +49,7 @@ export class MeshRoster implements Roster {
   readonly #parts: RosterParts;
   readonly twins: DuplicateDetector;
   readonly #entries = new Map<PeerId, MemberEntry>();
+  readonly #revokedAliveAt = new Map<PeerId, number>();
   readonly #listeners: (() => void)[] = [];
   #live = new Set<PeerId>();
   #cancelExpiry: (() => void) | undefined;
@@ -76,11 +77,18 @@ export class MeshRoster implements Roster {
 
   /** Removes revoked nodes at once, so that their events and tasks are reassigned (T2). */
   dropRevoked(): void {
-    const revoked = [...this.#entries.keys()].filter(
-      (peer) => peer !== this.#options.self && this.#parts.isRevoked?.(peer),
-    );
-    for (const peer of revoked) this.#drop(peer);
+    const revoked = [...this.#entries].filter(([peer]) => peer !== this.#options.self && this.#parts.isRevoked?.(peer));
+    for (const [peer, { aliveAt }] of revoked) {
+      this.#revokedAliveAt.set(peer, aliveAt);
+      this.#drop(peer);
+    }
     if (revoked.length > 0) this.#notify();
+  }
+
+  /** Returns the milliseconds since a node that `dropRevoked` removed was last heard. */
+  revokedHeardAgoMs(peer: PeerId): number | undefined {
+    const aliveAt = this.#revokedAliveAt.get(peer);
+    return aliveAt === undefined ? undefined : Math.round(this.#parts.runtime.monotonic() - aliveAt);
   }
 
   members(): readonly Member[] {

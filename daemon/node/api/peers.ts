@@ -56,7 +56,9 @@ async function listOwnNodes(parts: HealthParts, isAll: boolean): Promise<PeerVie
   const cards = new Map([...present, ...absent.map(({ card }) => [card.peer, card] as const)]);
   const views = [
     ...queries.peers(isAll),
-    ...absent.map(({ card, at, hasLeft }) => toAbsentView(card, Math.max(0, runtime.wall() - at), hasLeft)),
+    ...absent.map(({ card, at, hasLeft }) =>
+      toAbsentView(card, roster.revokedHeardAgoMs(card.peer) ?? Math.max(0, runtime.wall() - at), hasLeft),
+    ),
   ];
   const facts = collectRevocationFacts(core);
   const missing = new Set(

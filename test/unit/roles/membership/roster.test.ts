@@ -258,3 +258,19 @@ test('membership / roster / twins are reported, and the original counts again wh
   hear(original());
   assert.partialDeepStrictEqual(member(), { live: true, presence: { draining: false } });
 });
+
+test('membership / roster / a revoked node is dropped, but not the time at which it was last heard', async () => {
+  const [runtime, bus, revoked] = [manualRuntime(), new GossipBus(), new Set<PeerId>()];
+  const isRevoked = (peer: PeerId) => revoked.has(peer);
+  const roster = new MeshRoster({ self: SELF.peer }, { mesh: bus.mesh(SELF.peer), runtime, isRevoked });
+  bus.connect(SELF.peer, OTHER.peer);
+  await runtime.advance(60_000);
+  bus.deliver(OTHER.peer, TOPICS.presence, presenceOf(OTHER));
+  await runtime.advance(4_000);
+  assert.equal(roster.revokedHeardAgoMs(OTHER.peer), undefined);
+  revoked.add(OTHER.peer);
+  roster.dropRevoked();
+  await runtime.advance(10_000);
+  assert.deepEqual(roster.members(), []);
+  assert.equal(roster.revokedHeardAgoMs(OTHER.peer), 14_000);
+});
