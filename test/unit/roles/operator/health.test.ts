@@ -89,7 +89,7 @@ test('operator / health / live nodes of an older version are named, and are no c
     memberOf(name, {}, { live, presence: { ...reporting(), card: { ...cardOf(name), level } } });
   const members = [
     atLevel('old', 2),
-    atLevel('first', undefined),
+    { ...atLevel('first', undefined), connected: false },
     atLevel('same', 5),
     atLevel('next', 6),
     atLevel('dead', 2, false),
