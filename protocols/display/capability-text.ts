@@ -139,6 +139,15 @@ export function countUsableReplicas({ replicas }: GeneralView): number {
   return replicas.filter(({ live, isUnfit }) => live && !isUnfit).length;
 }
 
+/** Names the generals that are not inactive, although no cluster has a usable node for them. */
+export function describeUnservedGenerals(generals: readonly GeneralView[]): string[] {
+  const names = groupBy(generals, ({ name }) => name)
+    .filter((rows) => rows.some(({ status }) => status !== 'inactive'))
+    .filter((rows) => rows.every((row) => countUsableReplicas(row) === 0))
+    .map(([{ name }]) => name);
+  return names.length === 0 ? [] : [`No node can take tasks for ${abbreviate(names, 'or')} now, so they wait.`];
+}
+
 /** Returns a line for each reason why nodes with generals were no candidates for a task. */
 export function describeOtherNodes({ otherNodes = [] }: TaskView, nameOf: (peer: string) => string): string[] {
   return groupBy(otherNodes, ({ reason }) => reason).map((group) => {

@@ -1,5 +1,9 @@
 import type { OfflineHolder } from '../api/offline-holder.ts';
 
+export function formatOfflineNote({ nodeName }: Pick<OfflineHolder, 'nodeName'>): string {
+  return `${nodeName} is offline`;
+}
+
 /** Says that the node of a task is offline, and when the task moves. */
 export function describeOfflineHolder(
   { nodeName, leaseEndsAt }: OfflineHolder,
@@ -8,5 +12,5 @@ export function describeOfflineHolder(
 ): string {
   const seconds = Math.ceil((leaseEndsAt - now) / 1_000);
   const when = seconds > 0 ? `within ${seconds} s, if one can take it` : 'as soon as one can take it';
-  return `${nodeName} is offline: ${what} moves to another node ${when}`;
+  return `${formatOfflineNote({ nodeName })}: ${what} moves to another node ${when}`;
 }

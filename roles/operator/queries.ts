@@ -4,15 +4,17 @@ import type { EventLine, ExplainView, GeneralView, PeerView, TaskView } from '..
 import type { Page, PageQuery } from '../../protocols/api/page.ts';
 import type { RunLine } from '../../protocols/api/run.ts';
 import { MeshError } from '../../protocols/errors.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId, PeerId, SlotId } from '../../protocols/ids.ts';
 import { EventIdSchema, resolveShortId } from '../../protocols/ids.ts';
 import type { CircuitStatus } from '../../protocols/presence.ts';
-import { describeAwaitedNodes } from '../policy/awaited-nodes.ts';
+import { parseForge } from '../../protocols/work/capabilities.ts';
+import { canReplaceAwaited, describeAwaitedNodes } from '../policy/awaited-nodes.ts';
 import type { Member, Roster } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';
 import { type Tables, tableKey } from '../ports/store/tables.ts';
-import { isForgotten } from '../replica/queries/capable-nodes.ts';
+import { isForgotten, readCapabilities } from '../replica/queries/capable-nodes.ts';
 import { selectCurrentMembers } from '../replica/queries/current-members.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import { loadEventJudgements } from '../replica/queries/judgements.ts';
@@ -135,7 +137,7 @@ export class Queries {
       offers,
       runs,
       circuitsOf,
-      describeWait: this.describeWait,
+      describeWait: (task) => this.describeWait(task, history.event),
       findOfflineHolder: this.findOfflineHolder,
       awaited,
       trees: await loadAskedTrees(history, this.#parts),
@@ -214,7 +216,7 @@ export class Queries {
   });
 
   /** Says which nodes an open task waits for, if all that can do it have gone down since the decision (W13). */
-  readonly describeWait = (task: Task): string | undefined => {
+  readonly describeWait = (task: Task, event?: MeshEvent): string | undefined => {
     const { candidates } = task.plan;
     if (isEnded(task) || candidates.every(({ missing }) => missing === undefined)) return undefined;
     const { roster, tables } = this.#parts;
@@ -222,9 +224,29 @@ export class Queries {
       (each) => each.missing === undefined && each.cluster === (task.cluster ?? each.cluster),
     );
     if (roster.members().some(({ peer, live }) => live && fit.some((each) => each.peer === peer))) return undefined;
+    const awaited = fit.map(({ peer }) => peer);
+    if (event !== undefined && this.#hasReplacement(task, event, awaited)) return undefined;
     const names = fit.flatMap(({ peer }) => (isForgotten(peer, tables) ? [] : [this.nameOf(peer)]));
     return describeAwaitedNodes(names, candidates);
   };
+
+  /** The candidates are those of the last decision. A node may have joined or been equipped since. */
+  #hasReplacement(
+    { general, cluster, plan }: Task,
+    { data, repository }: MeshEvent,
+    peers: readonly PeerId[],
+  ): boolean {
+    const { roster, tables } = this.#parts;
+    const cards = peers.flatMap((peer) => getRow(tables, 'cards', peer)?.card ?? []);
+    const awaited = cards.map((card) => readCapabilities(card, tables));
+    const isPinned = data.alert !== undefined || Boolean(data.asked?.clusters?.length);
+    return roster.members().some(({ live, presence: { card } }) => {
+      if (!live || card.cluster !== (cluster ?? card.cluster)) return false;
+      if (isPinned && !plan.candidates.some((each) => each.cluster === card.cluster)) return false;
+      if (!card.generals.some(({ name }) => name === general)) return false;
+      return canReplaceAwaited(readCapabilities(card, tables), awaited, plan.candidates, parseForge(repository));
+    });
+  }
 
   readonly findOfflineHolder = (task: Task): OfflineHolder | undefined => {
     const holder = findOfflineHolder(task, this.#parts);

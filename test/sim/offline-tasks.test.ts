@@ -65,3 +65,18 @@ test('offline tasks / the note ends when the node is reachable again', async () 
   await mesh.advance(6_000);
   assert.equal((await show()).task.offline, undefined);
 });
+
+test('offline tasks / the countdown includes the lease that a restarted orchestrator grants', async () => {
+  const { mesh, id, runtime, show } = await startTask();
+  await mesh.crash('worker');
+  await mesh.advance(120_000);
+  await mesh.crash('orc');
+  await mesh.restart('orc');
+  await mesh.add('spare', { offers: [REVIEWER] });
+  await mesh.advance(60_000);
+  const { task, tasks } = await show();
+  assert.match(tasks, /its work moves to another node within 3\d s/);
+  await mesh.advance((task.offline?.leaseEndsAt ?? 0) - runtime.wall());
+  await mesh.settle(id, 10_000);
+  assert.equal((await show()).task.offline, undefined);
+});

@@ -142,6 +142,16 @@ test('placement report / generals names a node that is offline or disabled', asy
   ]);
 });
 
+test('placement report / generals says that no node can take the tasks of an active general', async () => {
+  const mesh = await start({ home: { ...BOTH, offers: [REVIEWER] }, bare: { offers: [REVIEWER] } });
+  const render = async () =>
+    generalsRendering.table((await observe(mesh)).generals, { paint: PLAIN, width: 80, wide: false, now: 0 });
+  assert.doesNotMatch(await render(), /No node/);
+  await mesh.crash('home');
+  await mesh.advance(20_000);
+  assert.match(await render(), /active .* 0\/2 .*\nNo node can take tasks for code-review-general now, so they wait/s);
+});
+
 test('placement report / a node that has left says so, and a forgotten or replaced one is not listed', async () => {
   const mesh = await start({ home: BOTH, leaving: BOTH, lost: BOTH });
   mesh.node('leaving').boot.announcer.announceShutdown();

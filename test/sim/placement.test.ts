@@ -152,6 +152,22 @@ test('placement / a task whose node dies fails over only to a node that can do i
   assert.deepEqual(await listWorkers(mesh, id), ['spare']);
 });
 
+test('placement / while a lease runs, a task stops blaming the other nodes once one of them can do it', async () => {
+  const mesh = await start({ home: BOTH, invited: FORGE });
+  mesh.general('home').behaviour.isMute = true;
+  const id = await mesh.emit(review(1));
+  await mesh.advance(2_000);
+  await mesh.crash('home');
+  await mesh.add('thinks', { offers: OFFERS, ...MODEL });
+  await mesh.advance(20_000);
+  const { note, queries } = operate(mesh);
+  assert.match(await note(id), /^waiting for home/);
+  await mesh.add('spare', { offers: OFFERS, ...BOTH });
+  await mesh.advance(3_000);
+  const [task] = (await queries.explain(id)).tasks;
+  assert.deepEqual([await note(id), task?.fix, task?.offline?.nodeName], ['', undefined, 'home']);
+});
+
 test('placement / a review waits for the only model even after the card of its node has expired', async () => {
   const mesh = await start({ reads: FORGE, home: BOTH });
   const at = Math.round(mesh.node('home').runtime.wall()) - 8 * DAY_MS;

@@ -33,11 +33,22 @@ async function openSplitDesk(card = {}) {
     await mesh.pass(10_000);
     return github.comments.at(-1)?.body ?? '';
   };
-  return { ...desk, listChecks, askWhy };
+  const explain = async (number: number) => {
+    const { card, replica, roster, runtime } = mesh.nodeOf('desk');
+    const parts = withOfflineNodes({ journal: replica, tables: replica.tables, roster, runtime });
+    const queries = new Queries({ self: card.peer }, { ...parts, openEvents: () => 0 });
+    const loadRemarks = (subject: string) => loadRemarkStates(subject, parts);
+    const summaries = new Summaries({ ...parts, redact: maskSecrets, loadRemarks });
+    const sources = { ...parts, queries, redact: maskSecrets, forge: undefined, summaries };
+    const loading = createResultsApi({ keepMs: HOUR_MS }, sources).subject({ subject: desk.subjectOf(number) });
+    const display = { paint: PLAIN, width: 120, wide: false, now: runtime.wall() };
+    return { card, parts, display, explained: eventOrSubjectRendering.table(await mesh.during(loading), display) };
+  };
+  return { ...desk, listChecks, askWhy, explain };
 }
 
 test('waiting reviews / a model without a credential: every advice names that, and no retry is used', async () => {
-  const { mesh, github, check, listChecks, askWhy } = await openSplitDesk(WITHOUT_FORGE);
+  const { mesh, github, check, listChecks, askWhy, explain } = await openSplitDesk(WITHOUT_FORGE);
   const numbers = ['cart', 'shop'].map((branch) => github.openPull('ada', { branch, files: CLEAN }));
   const [requested = 0] = numbers;
   await mesh.pass(MINUTE_MS);
@@ -58,16 +69,18 @@ test('waiting reviews / a model without a credential: every advice names that, a
     assert.match(text ?? '', /one node that runs the reviewers both a model and a credential/);
     assert.doesNotMatch(text ?? '', /mindmesh review/);
   }
+  assert.match((await explain(requested)).explained, /review of +\w{7}: only fixed rules checked it/);
 
   const { asksGitHub, writes } = mesh.nodeOf('staff').card;
   mesh.reconfigure('thinker', { asksGitHub, writes });
   await mesh.pass(30_000);
   assert.deepEqual(numbers.map(check), ['success', 'success']);
   assert.match(JSON.stringify(listChecks().at(-1)), /A model read every line/);
+  assert.match((await explain(requested)).explained, /review of +\w{7}: complete/);
 });
 
 test('waiting reviews / the only node with a model is killed: all views say so after the lease', async () => {
-  const { mesh, github, habit, check, subjectOf, listChecks, askWhy } = await openSplitDesk();
+  const { mesh, github, habit, check, listChecks, askWhy, explain } = await openSplitDesk();
   habit.delayMs = 20_000;
   const number = github.openPull('ada', { branch: 'cart', files: CLEAN });
   await mesh.pass(5_000);
@@ -80,15 +93,7 @@ test('waiting reviews / the only node with a model is killed: all views say so a
     assert.match(text, /Review pending: waiting for a node that is offline/);
     assert.doesNotMatch(text, /thinker/);
   }
-  const { card, replica, roster, runtime } = mesh.nodeOf('desk');
-  const parts = withOfflineNodes({ journal: replica, tables: replica.tables, roster, runtime });
-  const queries = new Queries({ self: card.peer }, { ...parts, openEvents: () => 0 });
-  const loadRemarks = (subject: string) => loadRemarkStates(subject, parts);
-  const summaries = new Summaries({ ...parts, redact: maskSecrets, loadRemarks });
-  const sources = { ...parts, queries, redact: maskSecrets, forge: undefined, summaries };
-  const loading = createResultsApi({ keepMs: HOUR_MS }, sources).subject({ subject: subjectOf(number) });
-  const display = { paint: PLAIN, width: 120, wide: false, now: runtime.wall() };
-  const explained = eventOrSubjectRendering.table(await mesh.during(loading), display);
+  const { card, parts, display, explained } = await explain(number);
   assert.match(explained, /security-general pending: waiting for a node that is offline/);
   assert.match(explained, /thinker is offline: the task moves to another node as soon as one can take it/);
   const view = await mesh.during(loadRepositoriesView({ self: card, polls: [], members: [] }, parts));

@@ -23,9 +23,19 @@ export async function loadUnheardNodes(parts: HealthParts): Promise<KnownNode[]>
   return listAbsentNodes(facts).filter(({ card }) => !members.has(card.peer));
 }
 
-/** Adds the nodes that are known from the store. A revoked one counts as forgotten, wherever it was revoked. */
 async function collectMeshFacts(parts: HealthParts): Promise<ConcernFacts> {
+  return addKnownNodes(await collectNodeFacts(parts), parts);
+}
+
+/** Only a general without a model needs the stored nodes here. A store that cannot be read must still be announced. */
+async function collectAnnouncedFacts(parts: HealthParts): Promise<ConcernFacts> {
   const facts = await collectNodeFacts(parts);
+  if (facts.model.configured || !facts.self.roles.includes('general')) return facts;
+  return addKnownNodes(facts, parts).catch(() => facts);
+}
+
+/** Adds the nodes that are known from the store. A revoked one counts as forgotten, wherever it was revoked. */
+async function addKnownNodes(facts: ConcernFacts, parts: HealthParts): Promise<ConcernFacts> {
   const { store, revoked } = parts.core;
   const known = await loadKnownNodes(facts.members, store.tables);
   return {
@@ -40,7 +50,7 @@ export function composeHealth(parts: HealthParts): LifecycleStep {
   const report = new HealthReport({
     concerns: async () => {
       parts.keys.probe();
-      return findNodeConcerns(await collectNodeFacts(parts));
+      return findNodeConcerns(await collectAnnouncedFacts(parts));
     },
     assumedContexts: () => parts.roles.model?.assumedContexts,
     polls: () => parts.roles.poller?.reports(),

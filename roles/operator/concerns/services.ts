@@ -49,9 +49,11 @@ export function checkSplitReviewers(facts: ConcernFacts): Concern[] {
 /** Includes nodes that are down, because work waits for them. */
 function listGeneralNodes({ self, members, known = [] }: ConcernFacts): NodeCard[] {
   const forgotten = new Set(known.flatMap(({ card, isForgotten }) => (isForgotten ? card.peer : [])));
-  return members
-    .map(({ presence }) => presence.card)
-    .filter(({ peer, org, roles }) => org === self.org && roles.includes('general') && !forgotten.has(peer));
+  // After a restart, the roster has only the nodes that have been heard since.
+  const cards = [...known.map(({ card }) => card), ...members.map(({ presence }) => presence.card)];
+  return [...new Map(cards.map((card) => [card.peer, card])).values()].filter(
+    ({ peer, org, roles }) => org === self.org && roles.includes('general') && !forgotten.has(peer),
+  );
 }
 
 export function checkModel({ self, model }: ConcernFacts): Concern[] {

@@ -1,4 +1,7 @@
 import type { PeerId } from '../../../protocols/ids.ts';
+import { presenceIntervalMs } from '../../../protocols/presence.ts';
+import { LEASE_MS } from '../../../protocols/work/dispatch.ts';
+import { decodeEpochTime } from '../../replica/log/next-epoch.ts';
 import { findLeaseEnd, type OfflineNodeParts } from '../../replica/queries/offline-nodes.ts';
 import { findLastNode, type Task } from '../../replica/tables/event-history.ts';
 
@@ -9,5 +12,14 @@ export function findOfflineHolder(
 ): { readonly peer: PeerId; readonly leaseEndsAt: number } | undefined {
   const peer = task.state === 'accepted' || task.state === 'running' ? findLastNode(task) : undefined;
   const leaseEndsAt = peer && findLeaseEnd(peer, parts);
-  return peer === undefined || leaseEndsAt === undefined ? undefined : { peer, leaseEndsAt };
+  if (peer === undefined || leaseEndsAt === undefined) return undefined;
+  return { peer, leaseEndsAt: Math.max(leaseEndsAt, ...listFirstLeaseEnds(parts)) };
+}
+
+/** An orchestrator that has just started grants a whole lease for each task that it takes over (W5). */
+function listFirstLeaseEnds({ roster }: OfflineNodeParts): number[] {
+  const members = roster?.members() ?? [];
+  return members
+    .filter(({ live, presence }) => live && presence.card.roles.includes('orchestrator'))
+    .map(({ presence }) => decodeEpochTime(presence.epoch) + presenceIntervalMs(members.length) + LEASE_MS);
 }

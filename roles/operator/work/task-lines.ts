@@ -1,4 +1,6 @@
 import type { DeadLetter, TaskLine } from '../../../protocols/api/work.ts';
+import { formatOfflineNote } from '../../../protocols/display/offline-text.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import {
   type EventHistory,
   findLastFailure,
@@ -10,16 +12,16 @@ import {
 /** Returns one line for each slot of an event, then one for each general that no node offers. */
 export function buildTaskLines(
   history: EventHistory,
-  describeWait?: (task: Task) => string | undefined,
+  describeWait?: (task: Task, event: MeshEvent) => string | undefined,
   findOfflineHolder?: (task: Task) => TaskLine['offline'],
 ): TaskLine[] {
   const { event, distribution, receivedAt = 0 } = history;
   if (event === undefined || distribution === undefined) return [];
   const eventFields = { eventId: history.eventId, kind: event.kind, subject: event.subject };
   const tasks = history.tasks.map((task) => {
-    const line = toTaskLine(task, eventFields, distribution.at, describeWait?.(task));
+    const line = toTaskLine(task, eventFields, distribution.at, describeWait?.(task, event));
     const offline = findOfflineHolder?.(task);
-    return offline ? { ...line, offline, note: line.note ?? `${offline.nodeName} is offline` } : line;
+    return offline ? { ...line, offline, note: line.note ?? formatOfflineNote(offline) } : line;
   });
   const waiting = distribution.waiting.map(({ general, cluster, reason, priority }) => ({
     ...eventFields,

@@ -1,5 +1,6 @@
 import type { Page } from '../../../protocols/api/page.ts';
 import type { TaskLine, TasksQuery } from '../../../protocols/api/work.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { type EventId, EventIdSchema } from '../../../protocols/ids.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../../ports/store/tables.ts';
@@ -15,7 +16,7 @@ export interface TaskListParts {
   readonly journal: Journal;
   readonly tables: Tables;
   /** Says which nodes a task waits for, if all that can do it are down. */
-  readonly describeWait?: (task: Task) => string | undefined;
+  readonly describeWait?: (task: Task, event: MeshEvent) => string | undefined;
   readonly findOfflineHolder?: (task: Task) => TaskLine['offline'];
 }
 

@@ -1,5 +1,9 @@
 import type { GeneralView } from '../../../../protocols/api/operator.ts';
-import { countUsableReplicas, describeIdleReplicas } from '../../../../protocols/display/capability-text.ts';
+import {
+  countUsableReplicas,
+  describeIdleReplicas,
+  describeUnservedGenerals,
+} from '../../../../protocols/display/capability-text.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { type Column, renderTable } from '../../output/table.ts';
 import { appendCapabilities, type CapabilityRow } from '../../views/capabilities.ts';
@@ -34,7 +38,7 @@ export const generalsRendering: Rendering<readonly GeneralView[]> = {
     appendCapabilities(
       renderTable(generals, COLUMNS, display),
       listNodes(generals),
-      describeIdleReplicas(generals),
+      [...describeUnservedGenerals(generals), ...describeIdleReplicas(generals)],
       display,
     ),
 };

@@ -1,5 +1,5 @@
 import type { TaskLine } from '../../../../protocols/api/work.ts';
-import { describeOfflineHolder } from '../../../../protocols/display/offline-text.ts';
+import { describeOfflineHolder, formatOfflineNote } from '../../../../protocols/display/offline-text.ts';
 import { formatAge, formatTimestamp, shortPeer } from '../../output/humanize.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
@@ -49,9 +49,11 @@ export const tasksRendering: Rendering<readonly TaskLine[]> = {
   },
 };
 
-/** Replaces the column in a narrow window. Offline nodes have their own lines. */
+/** Replaces the column in a narrow window. That a node is offline has its own line. */
 function renderNotes(tasks: readonly TaskLine[], display: Display): string {
-  const noted = tasks.filter(({ note, offline }) => note !== undefined && offline === undefined);
+  const noted = tasks.filter(
+    ({ note, offline }) => note !== undefined && note !== (offline && formatOfflineNote(offline)),
+  );
   const notes = [...Map.groupBy(noted, ({ note }) => note)].map(([note, group]) => {
     const more = group.length > 1 ? ` and ${group.length - 1} more` : '';
     return `${group[0]?.slot} for ${group[0]?.subject}${more}: ${note}`;

@@ -1,6 +1,7 @@
 import { plural } from '../../../../../lib/plural.ts';
 import type {
   Cost,
+  ReviewLine,
   SubjectFinding,
   SubjectView,
   TimelineEntry,
@@ -19,6 +20,7 @@ import {
   REVIEW_STATE_LABELS,
 } from '../../../../../protocols/display/results-text.ts';
 import { formatAmount, formatNanoUsd } from '../../../../../protocols/work/cost.ts';
+import { REVIEW_CAUSES } from '../../../../../protocols/work/review-state.ts';
 import { renderFacts } from '../../../output/facts.ts';
 import { formatElapsed, formatTimestamp } from '../../../output/humanize.ts';
 import type { Display, Rendering } from '../../../output/rendering.ts';
@@ -60,9 +62,9 @@ function renderSubject(view: SubjectView, display: Display): string {
     ...(view.dismissed ? [['dismissed', formatDismissed(view.dismissed)] satisfies [string, string]] : []),
     ...(view.overrides ?? []).map((each): [string, string] => ['override', describeHeadOverride(each)]),
     ['cost', formatCost({ tokens, nanoUsd: costUsd * 1e9, isUnpriced })],
-    ...(view.reviews ?? []).map(({ head, state, cost }): [string, string] => [
+    ...(view.reviews ?? []).map((line): [string, string] => [
       'review of',
-      `${head.slice(0, 7)}: ${REVIEW_STATE_LABELS[state ?? 'none']}, ${formatCost(cost)}`,
+      `${line.head.slice(0, 7)}: ${formatReviewState(line, view.review)}, ${formatCost(line.cost)}`,
     ]),
     ...links.map(({ name, url }): [string, string] => [name, url]),
   ];
@@ -73,6 +75,13 @@ function renderSubject(view: SubjectView, display: Display): string {
   ];
   const head = `${display.paint.bold(sanitize(subject))}${title && `: ${sanitize(title)}`}\n${renderFacts(facts, display)}`;
   return [head, ...blocks.filter((lines) => lines.length > 0).map((lines) => `${lines.join('\n')}\n`)].join('\n');
+}
+
+/** The tasks of a head may be done while its review still waits for a model. */
+function formatReviewState({ head, state }: ReviewLine, review: SubjectView['review']): string {
+  const cause = review?.head === head ? review.cause : undefined;
+  const isByRules = cause === REVIEW_CAUSES.rules || cause === REVIEW_CAUSES.unequipped;
+  return state === 'done' && isByRules ? 'only fixed rules checked it' : REVIEW_STATE_LABELS[state ?? 'none'];
 }
 
 function formatCost(cost: Cost): string {

@@ -24,6 +24,16 @@ function listConcerns(nodes: Record<string, Partial<NodeCard>>) {
   return [...checkMissingModel(facts), ...checkSplitReviewers(facts)];
 }
 
+test('model concerns / after a restart, a stored node with a model counts until it is forgotten', () => {
+  const self = cardOf('home', { roles: ['general'], models: [], ...offer('security-general') });
+  const card = cardOf('eu1', { roles: ['general'], ...MODEL, ...offer('security-general') });
+  const countProblems = (isForgotten: boolean) => {
+    const facts = { self, members: [], known: [{ card, isForgotten }], model: { configured: false } };
+    return checkMissingModel(facts as unknown as ConcernFacts).length;
+  };
+  assert.deepEqual([countProblems(false), countProblems(true)], [0, 1]);
+});
+
 const SPLIT = 'no node has both a model and a credential for';
 const CASES: readonly (readonly [string, Record<string, Partial<NodeCard>>, readonly string[]])[] = [
   ['no node has a model', { home: GITEA, eu1: {} }, ['no model is configured: generals use only their fixed rules']],

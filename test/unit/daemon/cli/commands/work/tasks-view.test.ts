@@ -53,3 +53,10 @@ test('cli / tasks / a wide window and a pipe have all columns', () => {
   }
   assert.match(render(), / github:discussion-4\n/);
 });
+
+test('cli / tasks / at 80 columns, a task on an offline node keeps the reason why it waits', () => {
+  const note = 'waiting for b, because the other nodes are missing a model. Run `mindmesh peers forget b`';
+  const task = lineOf(4, { note, offline: { nodeName: 'b', leaseEndsAt: 0 } });
+  const text = tasksRendering.table([task], { paint: PLAIN, width: 80, wide: false, now: 36_000 });
+  assert.ok(text.replace(/\s+/g, ' ').includes(`${note} b is offline: its work moves`), text);
+});
