@@ -82,9 +82,8 @@ function projectDecision({ record }: EntryOf<'distribution'>, rows: RowReader): 
 
 function merge(key: string, next: Row<'pull_commits'>, rows: RowReader): readonly TableOp[] {
   const known = rows.get('pull_commits', key) ?? next;
-  const requests = new Map<string, number>();
-  const byAge = [known, next].flatMap((each) => Object.entries<number>(each.requests)).sort((a, b) => a[1] - b[1]);
-  for (const [id, at] of byAge) requests.set(id, at);
+  const requests = new Map(Object.entries<number>(known.requests));
+  for (const [id, at] of Object.entries<number>(next.requests)) requests.set(id, Math.max(at, requests.get(id) ?? at));
   const newest = [...requests].sort((a, b) => b[1] - a[1] || compareText(a[0], b[0])).slice(0, MAX_REQUESTS);
   const generals = [...new Set([...(known.generals ?? []), ...(next.generals ?? [])])].sort(compareText);
   const [unrouted] = [known.unrouted ?? [], next.unrouted ?? []]
