@@ -63,7 +63,7 @@ async function resolveNames(addresses: readonly string[], mayDial: (address: str
   return (await Promise.all(lookups)).flat();
 }
 
-export const HANDSHAKE_FAILED = 'the handshake failed: set the same mesh.secret and mesh.network on both nodes';
+const HANDSHAKE_FAILED = 'the handshake failed: set the same mesh.secret and mesh.network on both nodes';
 export const NOT_ADMITTED =
   'the peer disconnected after the handshake: check that its mesh.peers lists the peer id of this node';
 

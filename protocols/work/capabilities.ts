@@ -110,7 +110,7 @@ export function meetsNeed(capabilities: Capabilities, need: Need, forge: string)
 }
 
 /** The kinds of work that the built-in routes send. Displays describe a node by these. */
-export const UsualWorkSchema = z.enum(['review', 'issue', 'development', 'investigation', 'answer', 'delegated']);
+const UsualWorkSchema = z.enum(['review', 'issue', 'development', 'investigation', 'answer', 'delegated']);
 export type UsualWork = z.infer<typeof UsualWorkSchema>;
 
 /** What the cards say about a general. */

@@ -181,7 +181,11 @@ function factsOf({ owner: _, reviewedFor: _new, capabilities: _cards, settled, t
   return {
     ...story,
     settled: settled && { at: settled.at, outcome: settled.outcome },
-    tasks: tasks.map(({ doneBy: _by, needs: _needs, otherNodes: _others, ...task }) => ({ ...task, offers: [], result: knownOf(task.result) })),
+    tasks: tasks.map(({ doneBy: _by, needs: _needs, otherNodes: _others, ...task }) => ({
+      ...task,
+      offers: [],
+      result: knownOf(task.result),
+    })),
   };
 }
 
