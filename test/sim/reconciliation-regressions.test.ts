@@ -50,6 +50,14 @@ const STORIES: Readonly<Record<string, Omit<Plan, 'seed'>>> = {
     reviews: { branches: ['main'] },
     steps: [...BUSY, { ...OPEN, base: 'release' }, { do: 'command', pull: 3, text: 'review' }],
   },
+  'a request on an unknown pull request finds only excluded files, and a push without a webhook adds another': {
+    reviews: { paths: ['!src/**'] },
+    steps: [
+      { ...OPEN, path: 'src/cart.ts', webhooks: [], thenMs: 1_000 },
+      { do: 'command', pull: 0, text: 'review', thenMs: 780_000 },
+      { do: 'push', pull: 0, change: 'flaw', path: 'tools/build.ts', webhooks: [] },
+    ],
+  },
   'one of two nodes has no model': { staff: 'node without a model', steps: [OPEN, OPEN] },
   'one of two nodes has no credential': { staff: 'node without a credential', steps: [OPEN, OPEN] },
   'no node has both a model and a credential': { staff: 'split', steps: [OPEN, OPEN] },

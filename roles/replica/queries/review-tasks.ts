@@ -124,7 +124,10 @@ function listAskedReviewers(history: EventHistory, { isRequest }: Candidate, wan
   const reviewers = names.map(({ general }) => general).filter((name) => retry !== undefined || mayReview(name));
   // A command is about the head that its tasks found.
   const heads = tasks.flatMap(({ done }) => done?.result.review?.head ?? []);
-  return isCommand && heads.length > 0 && !heads.includes(wanted.head) ? [] : [...new Set(reviewers)];
+  // This skip names no head, and another head may change other files.
+  const foundNoFiles = tasks.some(({ done }) => done?.result.leftOut === 'reviews.paths');
+  const isOfOtherHead = heads.length > 0 ? !heads.includes(wanted.head) : foundNoFiles && retry === undefined;
+  return isCommand && isOfOtherHead ? [] : [...new Set(reviewers)];
 }
 
 /** Whether a review by this general counts although no route asked for it as a reviewer. */
