@@ -32,8 +32,12 @@ test('cli / text width / a narrow window omits the least useful columns, and wra
     { head: 'REASON', flexible: true, wraps: true, cell: (reason) => reason },
   ];
   const render = (width: number | undefined, wide = false) =>
-    renderTable(['missing a model'], columns, { paint: PLAIN, width, wide, now: 0 });
-  assert.equal(render(22), 'NODE  KEPT  REASON\na     b     missing a\n            model\n');
-  assert.equal(render(undefined), 'NODE  KEPT  OMITTED  REASON\na     b     c        missing a model\n');
-  assert.match(render(22, true), /OMITTED/);
+    renderTable(['missing a model and a credential'], columns, { paint: PLAIN, width, wide, now: 0 });
+  assert.equal(render(38), 'NODE  KEPT  REASON\na     b     missing a model and a\n            credential\n');
+  assert.equal(render(35), 'NODE  REASON\na     missing a model and a\n      credential\n');
+  assert.equal(
+    render(undefined),
+    'NODE  KEPT  OMITTED  REASON\na     b     c        missing a model and a credential\n',
+  );
+  assert.match(render(38, true), /OMITTED/);
 });
