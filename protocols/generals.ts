@@ -14,6 +14,10 @@ export interface GeneralKind {
 export type GeneralTrait =
   /** Every head of a pull request needs its review and its check run. */
   | 'reviews-commits'
+  /** With `routing.reviewers: one`, it reads every change, and may request specialists. */
+  | 'reads-first'
+  /** With `routing.reviewers: one`, it reads a change only on a signal or on request. */
+  | 'specialist'
   /** Writes a check run of its own, from the node that does the review. */
   | 'writes-check'
   /** Its summary opens the review comment. */
@@ -39,35 +43,35 @@ export const GENERALS: readonly GeneralKind[] = [
     title: 'Code review',
     replicas: 2,
     specialisations: ['code_review', 'quality', 'best_practices'],
-    traits: ['reviews-commits', 'summarizes-change'],
+    traits: ['reviews-commits', 'reads-first', 'summarizes-change'],
   },
   {
     name: 'architecture-general',
     title: 'Architecture',
     replicas: 2,
     specialisations: ['design', 'architecture', 'patterns'],
-    traits: ['reviews-commits'],
+    traits: ['reviews-commits', 'specialist'],
   },
   {
     name: 'security-general',
     title: 'Security',
     replicas: 2,
     specialisations: ['security', 'vulnerabilities', 'compliance'],
-    traits: ['reviews-commits'],
+    traits: ['reviews-commits', 'specialist'],
   },
   {
     name: 'deployment-general',
     title: 'Deployment',
     replicas: 1,
     specialisations: ['deployment', 'release', 'cicd'],
-    traits: ['advises-rollout'],
+    traits: ['specialist', 'advises-rollout'],
   },
   {
     name: 'quality-assurance-general',
     title: 'Quality assurance',
     replicas: 1,
     specialisations: ['testing', 'qa', 'validation'],
-    traits: ['reviews-commits', 'writes-check'],
+    traits: ['reviews-commits', 'specialist', 'writes-check'],
   },
   {
     name: 'analytics-general',

@@ -1,6 +1,7 @@
 import type { Severity } from '../events/event.ts';
 import type { Proof } from '../work/proof.ts';
 import type { Incomplete } from '../work/result.ts';
+import type { ReviewerMode } from '../work/review-team.ts';
 
 /** What `mindmesh review` reviews. Nothing set: the uncommitted changes of the checkout. */
 export interface ReviewRequest {
@@ -15,6 +16,8 @@ export interface ReviewRequest {
   readonly staged?: boolean;
   /** Empty: the generals that the routes assign to a new pull request. */
   readonly generals: readonly string[];
+  /** Default: `routing.reviewers`, or else `one`. */
+  readonly reviewers?: ReviewerMode;
   /** Publishes the review on the pull request. */
   readonly post: boolean;
   /** Fails before any work if no model is configured, instead of applying the fixed rules. */
@@ -70,12 +73,14 @@ export type FindingProof = Omit<Proof, 'remark' | 'head'>;
 export interface LocalGeneralReview {
   readonly name: string;
   readonly title: string;
-  /** passed: skipped without a model call, because no file is relevant to the general. */
+  /** passed: skipped without a model call, because the change does not need the general. */
   readonly state: 'reviewed' | 'passed' | Incomplete['state'];
   readonly engine: 'model' | 'offline-rules';
   readonly model?: string;
   readonly summary: string;
   readonly recommendations: readonly string[];
+  /** Why a specialist read the change. */
+  readonly joined?: string;
   /** Why it is `partial` or `not-done`, and what to do. */
   readonly problem?: string;
   readonly fix?: string;
@@ -104,6 +109,8 @@ export interface LocalReviewView {
   readonly generals: readonly LocalGeneralReview[];
   /** Further notes for the reader, such as skipped files. */
   readonly notes: readonly string[];
+  /** The review was stopped. Its findings are those of the generals that had finished, and are not verified. */
+  readonly interrupted?: true;
   /** With `post`: whether the pull request shows this review. */
   readonly posted?: boolean;
   readonly usage: ReviewUsage;

@@ -3,6 +3,7 @@ import { BlobNameSchema } from '../blob.ts';
 import { SEVERITIES } from '../events/event-constants.ts';
 import { PeerIdSchema } from '../ids.ts';
 import { ProofSchema } from '../orgs/proof.ts';
+import { SpecialistRequestSchema } from './review-team.ts';
 import { RunIdSchema } from './run.ts';
 
 /** One finding of a general. */
@@ -162,8 +163,12 @@ export const ResultSchema = z.object({
   leftOut: z.string().optional(),
   /** Digest of `reviews.paths`, if that setting is `leftOut`. */
   leftOutPaths: z.string().optional(),
-  /** Why no model was called: the change has no files that are relevant to the general. The result is complete. */
+  /** Why no model was called: the change does not need this general. The result is complete. */
   passed: z.string().optional(),
+  /** Why a specialist read the change. It may quote a path or a model. */
+  joined: z.string().optional(),
+  /** The specialists that the code reviewer requested. The review is complete only when they have read the change. */
+  requested: z.array(SpecialistRequestSchema).optional(),
   /** Problems in the repository's settings. For operators of the mesh, not for the public. */
   notes: z.array(z.string()).optional(),
   /** For the author: whose requests the model got, and which parts of the review's context it did not get. */

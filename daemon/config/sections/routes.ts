@@ -13,6 +13,7 @@ import {
   RouteStrategySchema,
 } from '../../../protocols/work/dispatch.ts';
 import { MAX_QUESTION_CHARS } from '../../../protocols/work/question.ts';
+import { REVIEWER_MODES } from '../../../protocols/work/review-team.ts';
 import { findCronProblem, isTimeZone } from '../cron.ts';
 import type { Section } from '../section.ts';
 import { asText, duration, eventRepositoryPattern } from '../values.ts';
@@ -158,6 +159,12 @@ const routingSchema = z
     unrouted: generalNameSchema
       .prefault(UNROUTED_GENERAL)
       .describe('General that gets the events that no route matches. Its instances take turns.'),
+    reviewers: z
+      .enum(REVIEWER_MODES)
+      .optional()
+      .describe(
+        'Who reads a pull request. `one`: the code reviewer, joined by specialists on a signal or on request. `all`: all five reviewers. Default: `all` on a node, `one` in `mindmesh review`. `mindmesh init` writes `one`.',
+      ),
     nearFirst: z
       .boolean()
       .default(false)

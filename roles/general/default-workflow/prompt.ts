@@ -129,6 +129,7 @@ function renderPrompts(
     templates,
     customisations,
     manifest,
+    team: task.team,
     tools: names,
     redact,
     eventChars,

@@ -1,11 +1,12 @@
 import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { truncate } from '../../../lib/truncate.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { findGeneralKind, UNROUTED_GENERAL } from '../../../protocols/generals.ts';
+import { findGeneralKind, hasTrait, UNROUTED_GENERAL } from '../../../protocols/generals.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
 import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
 import { getQuestionText } from '../../../protocols/work/question.ts';
+import type { ReviewTeam } from '../../../protocols/work/review-team.ts';
 import { isFiringAlert } from '../../policy/alerts.ts';
 import type { Customisation, Templates } from '../../ports/templates.ts';
 import { formatRemovals } from '../../text/markdown/removals.ts';
@@ -31,6 +32,7 @@ export interface PromptOptions {
   readonly tools?: readonly string[];
   /** Whether the diff follows the user prompt. */
   readonly hasDiff?: boolean;
+  readonly team?: ReviewTeam;
   /** Maximum characters of the event, for a model with a small context window. */
   readonly eventChars?: number;
   /** Masks secrets, because models are outside the mesh too. */
@@ -116,7 +118,7 @@ export function buildPromptContext(
   options: Omit<PromptOptions, 'templates'>,
   shared = false,
 ) {
-  const { self, manifest, tools = [], redact, hasDiff = false, eventChars = MAX_PAYLOAD_CHARS } = options;
+  const { self, manifest, team, tools = [], redact, hasDiff = false, eventChars = MAX_PAYLOAD_CHARS } = options;
   const review = classifyTopic(event) === 'change' && isAboutOpenPull(event);
   const facts = shared && review ? selectReviewFacts(event) : selectFacts(event);
   const { payload, ...losses } = buildPayload(facts, event.repository, redact, Math.min(eventChars, MAX_PAYLOAD_CHARS));
@@ -145,6 +147,8 @@ export function buildPromptContext(
     diff: hasDiff,
     review,
     shared,
+    oneReviewer: team !== undefined,
+    specialists: hasTrait(general.name, 'reads-first') ? (team?.specialists ?? []).join(', ') : '',
     lent: event.data.lentTo !== undefined,
     labels: manifest?.output === 'label' ? manifest.labels.join(', ') : '',
     lines: manifest !== undefined && showsLines(manifest, event, hasDiff),

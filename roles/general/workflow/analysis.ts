@@ -16,6 +16,8 @@ export type Analysis = Pick<
   | 'leftOut'
   | 'leftOutPaths'
   | 'passed'
+  | 'joined'
+  | 'requested'
   | 'notes'
   | 'caveats'
   | 'usage'
@@ -38,6 +40,8 @@ export const StoredAnalysisSchema: z.ZodType<Analysis> = ResultSchema.pick({
   read: true,
   skipped: true,
   passed: true,
+  joined: true,
+  requested: true,
   caveats: true,
   usage: true,
   childTokens: true,

@@ -2,6 +2,7 @@ import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId, SlotId } from '../../../protocols/ids.ts';
 import type { OfferedGeneral } from '../../../protocols/presence.ts';
 import type { Permission } from '../../../protocols/repositories/permission.ts';
+import type { ReviewTeam } from '../../../protocols/work/review-team.ts';
 import type { Tracer } from '../../ports/tracer.ts';
 import type { SessionOrders } from '../../replica/queries/session-orders.ts';
 import type { Analysis } from './analysis.ts';
@@ -24,6 +25,8 @@ export interface TaskContext {
     /** `PROVIDER/MODEL` of a variant: the only model to ask. */
     readonly model?: string;
   };
+  /** Set if the code reviewer reads the change first (`routing.reviewers: one`). */
+  readonly team?: ReviewTeam;
   /** Texts that the default workflow shows below the event. */
   readonly documents?: readonly PromptDocument[];
   readonly signal: AbortSignal;

@@ -1,0 +1,38 @@
+import * as z from 'zod';
+import { hasTrait } from '../generals.ts';
+
+/** one: the code reviewer reads a change, and specialists join when needed · all: every reviewer reads it. */
+export const REVIEWER_MODES = ['one', 'all'] as const;
+export type ReviewerMode = (typeof REVIEWER_MODES)[number];
+
+/** The code reviewer's request for a specialist. */
+export const SpecialistRequestSchema = z.object({
+  general: z.string(),
+  /** Written by a model, about untrusted text. */
+  reason: z.string(),
+});
+export type SpecialistRequest = z.infer<typeof SpecialistRequestSchema>;
+
+/** Given to each task of a review in which the code reviewer reads first. */
+export const ReviewTeamSchema = z.object({
+  /** The generals that call a model only on a signal or on request. The code reviewer may request any of them. */
+  specialists: z.array(z.string()),
+  /** The code reviewer's requests, once it has answered. */
+  requested: z.array(SpecialistRequestSchema).optional(),
+});
+export type ReviewTeam = z.infer<typeof ReviewTeamSchema>;
+
+/**
+ * Returns the team of a review. Undefined: each general reads the change, because nobody would read it first.
+ * @param named generals that a person or a custom route chose, which never wait for a signal
+ */
+export function formReviewTeam(
+  mode: ReviewerMode,
+  generals: readonly string[],
+  named: readonly string[] = [],
+): ReviewTeam | undefined {
+  if (mode === 'all' || !generals.some((name) => hasTrait(name, 'reads-first'))) return undefined;
+  return {
+    specialists: [...new Set(generals)].filter((name) => hasTrait(name, 'specialist') && !named.includes(name)),
+  };
+}
