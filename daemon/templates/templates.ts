@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { Script } from 'node:vm';
 import Handlebars from 'handlebars';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
+import { computeDigest } from '../../protocols/ids.ts';
 import { type Manifest, ManifestSchema } from '../../protocols/manifest.ts';
 import { checkJson, parseJsonObject } from '../../protocols/settings/json.ts';
 import { findNearest } from '../../protocols/settings/nearest.ts';
@@ -108,6 +109,13 @@ export function loadTemplates({ dir = SHIPPED_DIR, own, runs }: TemplateSources 
       }
     },
   };
+}
+
+/** Returns a digest of the shipped and custom files whose paths, such as `generals/_fix/user.hbs`, are selected. */
+export function digestTemplates(own: string | undefined, isSelected: (file: string) => boolean): string {
+  const files = [...listShippedFiles(SHIPPED_DIR), ...(own === undefined ? [] : listCustomGeneralFiles(own))];
+  const selected = files.filter(({ file }) => /\.(?:hbs|json|mjs)$/.test(file) && isSelected(file));
+  return computeDigest(selected.flatMap(({ file, path }) => [file, readText(path)]));
 }
 
 /**

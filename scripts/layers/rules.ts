@@ -84,6 +84,7 @@ export const LAYER_RULES: LayerRules = {
     { path: 'daemon/node/', ...COMPOSITION },
     { path: 'daemon/offline/', ...COMPOSITION, imports: [...COMPOSITION.imports, 'package.json'] },
     { path: 'daemon/review/', ...COMPOSITION, imports: [...COMPOSITION.imports, 'package.json'] },
+    { path: 'daemon/backtest/', ...COMPOSITION, imports: [...COMPOSITION.imports, 'package.json'] },
     // Custom templates are tried out before a node uses them.
     { path: 'daemon/templates/', imports: [...ADAPTER, 'roles/general/eval/try-templates.ts'], pure: false },
     { path: 'daemon/dev/', imports: DEV, pure: false },
@@ -130,6 +131,7 @@ export const LAYER_RULES: LayerRules = {
     },
     { path: 'daemon/cli/commands/node/mcp.ts', imports: [...COMMAND, 'daemon/mcp/'], pure: false },
     { path: 'daemon/cli/commands/review/', imports: [...COMMAND, 'daemon/review/review.ts'], pure: false },
+    { path: 'daemon/cli/commands/backtest/', imports: [...COMMAND, 'daemon/backtest/backtest.ts'], pure: false },
     {
       path: 'daemon/cli/commands/init/',
       imports: [

@@ -152,7 +152,7 @@ function listTitles(generals: readonly LocalGeneralReview[]): string {
   return generals.map(({ title }) => title).join(', ');
 }
 
-function formatCost({ calls, promptTokens, completionTokens, costUsd, models, unpriced }: ReviewUsage): string {
+export function formatCost({ calls, promptTokens, completionTokens, costUsd, models, unpriced }: ReviewUsage): string {
   if (calls === 0) return '$0';
   const dollars = formatUsd(costUsd, costUsd < 0.1 ? 4 : 2);
   const note = `no price for ${unpriced.join(', ')}`;

@@ -49,7 +49,7 @@ export class CheckoutForge implements Forge {
   }
 
   changedFiles({ commits }: { readonly commits?: CommitRange }, signal: AbortSignal): Promise<Listing<ChangedFile>> {
-    return this.#diff(commits ?? this.#range(), signal);
+    return diffCommits(this.#checkout, commits ?? this.#range(), signal);
   }
 
   commits(): Promise<Listing<ForgeCommit>> {
@@ -59,16 +59,13 @@ export class CheckoutForge implements Forge {
   async compare(query: CommitRange, signal: AbortSignal): Promise<Comparison> {
     const range = { base: this.#resolve(query.base), head: this.#resolve(query.head) };
     const base = (await this.#checkout.query(['merge-base', range.base, range.head])) ?? range.base;
-    const files = await this.#diff({ base, head: range.head }, signal);
+    const files = await diffCommits(this.#checkout, { base, head: range.head }, signal);
     return { commits: await this.#listCommits(range), files, hasDiverged: base !== range.base };
   }
 
   async file({ path, ref }: { readonly path: string; readonly ref: string }): Promise<ForgeFile | undefined> {
     const entry = (await this.#loadTree(ref)).get(path);
-    if (entry === undefined) return undefined;
-    if (Number(await this.#checkout.run(['cat-file', '-s', entry.id])) > MAX_FILE_BYTES) return UNREADABLE_FILE;
-    const bytes = await this.#checkout.runForBytes(['cat-file', 'blob', entry.id]);
-    return entry.isLink ? toLinkFile(bytes.toString()) : decodeFile(bytes);
+    return entry && readEntry(this.#checkout, entry);
   }
 
   async paths({ ref }: { readonly ref: string }): Promise<Listing<string>> {
@@ -109,24 +106,43 @@ export class CheckoutForge implements Forge {
   }
 
   #loadTree(ref: string): Promise<ReadonlyMap<string, TreeEntry>> {
-    return this.#trees.getOrInsertComputed(this.#resolve(ref), async (sha) => {
-      const rows = await this.#checkout.run(['ls-tree', '-r', '-z', '--full-tree', sha]);
-      const blobs = rows.matchAll(/(\d+) (\w+) (\w+)\t([^\0]+)\0/g).filter(([, , type]) => type === 'blob');
-      return new Map(blobs.map(([, mode, , id = '', path = '']) => [path, { id, isLink: mode === '120000' }]));
-    });
+    return this.#trees.getOrInsertComputed(this.#resolve(ref), (sha) => listBlobs(this.#checkout, [sha]));
   }
 
   #listCommits(range: CommitRange): Promise<Listing<ForgeCommit>> {
     return listCommitsBetween({ run: (args, input = '') => this.#checkout.run(args, { input }) }, range);
   }
+}
 
-  async #diff({ base, head }: CommitRange, signal: AbortSignal): Promise<Listing<ChangedFile>> {
-    // A partial clone fetches the changed files for this, into the scratch repository.
-    if (await this.#checkout.query(['config', '--get-regexp', '^(remote\\..*\\.promisor|extensions\\.partialclone)$']))
-      await this.#checkout.run(['diff-tree', '-r', '--shortstat', base, head]);
-    const git = new Git(this.#checkout.scratch);
-    const run = (args: readonly [string, ...string[]], input = '') => git.run(args, { input, signal });
-    const request = { repository: this.#pull.repository, base, head, isWanted: () => true };
-    return computeChanges({ run, read: (files) => readBlobs(git, files, signal) }, request, DEFAULT_DIFF_BOUNDS);
-  }
+/** Lists the changed files between two commits, with their patches. */
+export async function diffCommits(
+  checkout: Checkout,
+  { base, head }: CommitRange,
+  signal: AbortSignal,
+): Promise<Listing<ChangedFile>> {
+  // A partial clone fetches the changed files for this, into the scratch repository.
+  if (await checkout.query(['config', '--get-regexp', '^(remote\\..*\\.promisor|extensions\\.partialclone)$']))
+    await checkout.run(['diff-tree', '-r', '--shortstat', base, head]);
+  const git = new Git(checkout.scratch);
+  const run = (args: readonly [string, ...string[]], input = '') => git.run(args, { input, signal });
+  const request = { repository: '', base, head, isWanted: () => true };
+  return computeChanges({ run, read: (files) => readBlobs(git, files, signal) }, request, DEFAULT_DIFF_BOUNDS);
+}
+
+/** Reads one file of a commit, without listing the others. */
+export async function readCommitFile(checkout: Checkout, sha: string, path: string): Promise<ForgeFile | undefined> {
+  const entry = (await listBlobs(checkout, [sha, '--', `:(literal)${path}`])).get(path);
+  return entry && readEntry(checkout, entry);
+}
+
+async function listBlobs(checkout: Checkout, operands: readonly string[]): Promise<ReadonlyMap<string, TreeEntry>> {
+  const rows = await checkout.run(['ls-tree', '-r', '-z', '--full-tree', ...operands]);
+  const blobs = rows.matchAll(/(\d+) (\w+) (\w+)\t([^\0]+)\0/g).filter(([, , type]) => type === 'blob');
+  return new Map(blobs.map(([, mode, , id = '', path = '']) => [path, { id, isLink: mode === '120000' }]));
+}
+
+async function readEntry(checkout: Checkout, { id, isLink }: TreeEntry): Promise<ForgeFile> {
+  if (Number(await checkout.run(['cat-file', '-s', id])) > MAX_FILE_BYTES) return UNREADABLE_FILE;
+  const bytes = await checkout.runForBytes(['cat-file', 'blob', id]);
+  return isLink ? toLinkFile(bytes.toString()) : decodeFile(bytes);
 }

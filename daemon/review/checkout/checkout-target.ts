@@ -190,7 +190,9 @@ async function findBranchName(checkout: Checkout, name: string): Promise<string>
 }
 
 /** Returns `owner/name` of the remote `origin`, for routes and budgets; without one, `local/DIRECTORY`. */
-async function findOrigin(checkout: Checkout): Promise<{ readonly repository: string; readonly siteUrl?: string }> {
+export async function findOrigin(
+  checkout: Checkout,
+): Promise<{ readonly repository: string; readonly siteUrl?: string }> {
   const url = (await checkout.query(['config', 'remote.origin.url'])) ?? '';
   const name = /^[^/.].*[:/]([A-Za-z0-9][A-Za-z0-9-]*\/[\w.-]+?)(?:\.git)?\/?$/.exec(url)?.[1];
   const host = URL.parse(url)?.hostname || /^(?:[^@/]+@)?([\w.-]+):(?!\/\/)/.exec(url)?.[1];

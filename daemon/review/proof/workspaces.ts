@@ -1,4 +1,3 @@
-import { accessSync, constants, mkdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { Workspaces } from '../../../roles/ports/code/workspace.ts';
@@ -6,6 +5,7 @@ import { toSiteUrl } from '../../github/addresses.ts';
 import { createSandbox, PACKAGE_ACCESS } from '../../node/forges/repository-access.ts';
 import { removeAbandoned } from '../../workspace/abandoned.ts';
 import { GitWorkspaces } from '../../workspace/git-workspaces.ts';
+import { openCacheDirectory } from '../cache-directory.ts';
 import type { ReviewTarget, TargetParts } from '../target.ts';
 import { TEMPORARY_PREFIX, withTemporaryDirectory } from '../temporary-directory.ts';
 
@@ -28,7 +28,7 @@ export async function prepareWorkspaces({ source }: ReviewTarget, parts: TargetP
   await sandbox.check();
   return async (work) => {
     // Workspaces hold hard links to cached packages, so both must be on one file system.
-    const parent = openCacheDirectory(env) ?? parts.dir;
+    const parent = openCacheDirectory(env, 'workspaces') ?? parts.dir;
     await removeAbandoned(parent, new RegExp(`^${TEMPORARY_PREFIX}`));
     const options = {
       siteUrlOf: () => siteUrl,
@@ -40,19 +40,4 @@ export async function prepareWorkspaces({ source }: ReviewTarget, parts: TargetP
       work(new GitWorkspaces({ ...options, dir }, { sandbox, credentials })),
     );
   };
-}
-
-/** Undefined if this user has none. Another user's is never used: `sudo` may have kept HOME. */
-function openCacheDirectory({ XDG_CACHE_HOME, HOME }: TargetParts['env']): string | undefined {
-  const base = XDG_CACHE_HOME || HOME;
-  if (!base) return undefined;
-  const dir = join(base, XDG_CACHE_HOME ? '' : '.cache', 'mindmesh', 'workspaces');
-  try {
-    if ((statSync(base, { throwIfNoEntry: false })?.uid ?? process.getuid?.()) !== process.getuid?.()) return undefined;
-    mkdirSync(dir, { recursive: true, mode: 0o700 });
-    accessSync(dir, constants.W_OK);
-    return dir;
-  } catch {
-    return undefined;
-  }
 }

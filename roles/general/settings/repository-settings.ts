@@ -66,7 +66,7 @@ export interface SettingsFile {
 
 /** Reads the file of a commit or branch; undefined if there is none. */
 export async function fetchSettingsFile(
-  { repository, forge, signal }: { repository: string; forge: Forge; signal: AbortSignal },
+  { repository, forge, signal }: { repository: string; forge: Pick<Forge, 'file'>; signal: AbortSignal },
   ref: string,
 ): Promise<SettingsFile | undefined> {
   for (const path of REPOSITORY_SETTINGS_FILES) {

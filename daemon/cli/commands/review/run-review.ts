@@ -3,6 +3,7 @@ import { devNull } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import type { LocalReviewProgress, LocalReviewView, ReviewRequest } from '../../../../protocols/api/review.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
+import type { Config } from '../../../config/config.ts';
 import { CONFIG_FILE, loadClientConfig } from '../../../config/load.ts';
 import { type Args, getString, usageError } from '../../args.ts';
 import { toLoadOptions } from '../../config-flags.ts';
@@ -31,12 +32,17 @@ export async function runReview(
   if (staged && (url !== undefined || base !== undefined))
     throw usageError('--staged cannot be combined with --base or a pull request');
   if (post && url === undefined) throw usageError('--post requires the URL of a pull request');
+  const config = await loadReviewConfig(args, terminal);
+  const { reviewChange } = await import('../../../review/review.ts');
+  return reviewChange(request, { config, env: terminal.env, ...control });
+}
+
+/** Loads the configuration of a command that reviews without a node. */
+export async function loadReviewConfig(args: Args, terminal: Terminal): Promise<Config> {
   useNetwork(terminal);
   // As a configuration flag, `--general` would set the generals that a node offers.
   const flags = { ...args, general: undefined, config: chooseConfigFile(args, terminal) };
-  const { config } = await loadClientConfig(toLoadOptions(flags, terminal));
-  const { reviewChange } = await import('../../../review/review.ts');
-  return reviewChange(request, { config, env: terminal.env, ...control });
+  return (await loadClientConfig(toLoadOptions(flags, terminal))).config;
 }
 
 /**
