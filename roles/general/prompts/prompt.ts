@@ -91,7 +91,8 @@ export async function renderReviewPrompts(
   const { templates, customisations } = options;
   const folder = `generals/${general.name}`;
   const isCustom = templates.isCustom?.(folder) === true || customisations?.has(general.name) === true;
-  if (isCustom || findGeneralKind(general.name) === undefined) return renderCustomPrompts(general, event, options);
+  if (isCustom || findGeneralKind(general.name) === undefined)
+    return withReviewerDuties(await renderCustomPrompts(general, event, options), general, event, options);
   const context = buildPromptContext(general, event, options, true);
   const render = (name: string) => templates.render(name, context).trim();
   return {
@@ -99,6 +100,20 @@ export async function renderReviewPrompts(
     user: render('generals/_shared/event'),
     task: `${render(`${folder}/system`)}\n\n${render(`${folder}/user`)}`,
   };
+}
+
+/** An org's own prompt for the code reviewer may leave vulnerabilities to a specialist, which may not join. */
+function withReviewerDuties(
+  prompts: Prompts,
+  general: OfferedGeneral,
+  event: MeshEvent,
+  options: PromptOptions,
+): Prompts {
+  if (options.team === undefined || !hasTrait(general.name, 'reads-first')) return prompts;
+  const context = buildPromptContext(general, event, options);
+  const duties = options.templates.render('generals/_shared/one-reviewer', context).trim();
+  if (prompts.system.includes(duties)) return prompts;
+  return { ...prompts, system: `${prompts.system.trimEnd()}\n\n${duties}\n` };
 }
 
 /** Falls back to the general-purpose prompt if a general has none of its own. */
