@@ -154,6 +154,16 @@ export function resolveGeneralName(text: string): string {
   return findGeneralKind(long) === undefined ? name : long;
 }
 
+/** Like `resolveGeneralName`, for a text that may also be a title, such as `Quality assurance`. */
+export function parseGeneralName(text: string): string {
+  return resolveGeneralName(
+    text
+      .trim()
+      .toLowerCase()
+      .replaceAll(/[\s_]+/g, '-'),
+  );
+}
+
 /** False for an org's own generals. */
 export function hasTrait(name: string, trait: GeneralTrait): boolean {
   return findGeneralKind(name)?.traits.includes(trait) === true;

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { TrustSchema } from './events/event.ts';
+import { SeveritySchema, TrustSchema } from './events/event.ts';
 import { TRUST_LEVELS } from './events/event-constants.ts';
 import { ModelClassSchema } from './records/agent-records.ts';
 import { compileDataSchema, type DataSchema } from './work/answer-data.ts';
@@ -68,6 +68,26 @@ const BudgetSchema = z.strictObject({
 });
 export type Budget = z.infer<typeof BudgetSchema>;
 
+/** Patterns as in `reviews.paths`. */
+const PathsSchema = z.array(z.string().min(1).max(200)).max(200);
+
+/** A reason for a specialist to read a change: one changed file meets all conditions. */
+const ReviewSignalSchema = z.strictObject({
+  /** Completes "the change has". */
+  about: z.string().min(1).max(100),
+  paths: PathsSchema.default([]),
+  /** Source code without tests, or tests. */
+  kind: z.enum(['code', 'test']).optional(),
+  /** A new line contains one of these texts. */
+  adds: z.array(z.string().min(1).max(200)).min(1).max(200).optional(),
+  deleted: z.boolean().optional(),
+  /** The author of the pull request has no write permission. */
+  externalAuthor: z.boolean().optional(),
+  /** The general's fixed rules find a problem of at least this severity. */
+  ruleFinding: SeveritySchema.optional(),
+});
+export type ReviewSignal = z.infer<typeof ReviewSignalSchema>;
+
 export const GENERAL_NAME = /^[a-z0-9][a-z0-9-]{0,62}$/;
 
 /** `manifest.json` in a general's directory: everything about the general except its prompts. */
@@ -84,12 +104,13 @@ export const ManifestSchema = z
     /** The changes that need its review. Other changes are skipped without calling a model. Default: all changes. */
     appliesTo: z
       .strictObject({
-        /** Patterns as in `reviews.paths`. */
-        paths: z.array(z.string().min(1).max(200)).max(200),
+        paths: PathsSchema,
         /** A change with at least this many files is reviewed, whatever their paths. */
         minFiles: z.int().positive().optional(),
       })
       .optional(),
+    /** For a built-in specialist, replaces `appliesTo` if the code reviewer reads first (`routing.reviewers: one`). */
+    signals: z.array(ReviewSignalSchema).max(50).optional(),
     /** Trust levels of the people whose events it processes. Default: all. */
     trust: z
       .array(TrustSchema)

@@ -69,7 +69,10 @@ export function loadTemplates({ dir = SHIPPED_DIR, own, runs }: TemplateSources 
       const text = wrapTemplateError(source, () => readText(path));
       const json = { ...rawManifests.get(folder), ...wrapTemplateError(source, () => parseJsonObject(text)) };
       // A customised general may cover other files than the shipped one.
-      if (!isOwn && ownFolders.has(folder)) delete json.appliesTo;
+      if (!isOwn && ownFolders.has(folder)) {
+        delete json.appliesTo;
+        delete json.signals;
+      }
       rawManifests.set(folder, json);
       manifests.set(
         folder,

@@ -69,10 +69,10 @@ const PATTERN_LIST_KEYS = ['branches', 'paths', 'labels', 'authors'];
 
 /**
  * Keys where a mistake may drop an exclusion: `reviews` itself, a merge into it, `paths`, and other tools' names for
- * it. The paths of an instruction exclude nothing.
+ * it. The paths of an instruction or a specialist exclude nothing.
  */
 const PATH_RELATED_KEY =
-  /^(?:reviews|(?:reviews\.)?<<.*)$|^(?!tests|reviews\.instructions\b).*(?:\bpaths?\b|ignore|exclu)/i;
+  /^(?:reviews|(?:reviews\.)?<<.*)$|^(?!tests|reviews\.(?:instructions|specialists)\b).*(?:\bpaths?\b|ignore|exclu)/i;
 
 /** Whether an unknown key has an exclusion below it, unless the key is a misspelling of one that is not about files. */
 function hasStrayExclusion({ value }: SettingsDocument): boolean {

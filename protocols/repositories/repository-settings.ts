@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { isObject } from '../../lib/json.ts';
 import { SEVERITIES } from '../events/event-constants.ts';
+import { GENERALS, parseGeneralName } from '../generals.ts';
 import { findNearest } from '../settings/nearest.ts';
 import { hasEmbeddedExclusion, mapPattern, normalizePattern } from '../settings/pattern.ts';
 import { listOf } from '../settings/type-hints.ts';
@@ -81,6 +82,21 @@ const InstructionSchema = z.preprocess(
   }),
 );
 
+const SPECIALISTS = GENERALS.filter(({ traits }) => traits.includes('specialist')).map(({ name }) => name);
+const NOT_A_SPECIALIST_MESSAGE = `is not a specialist: use ${SPECIALISTS.map((name) => name.replace(/-general$/, '')).join(', ')}`;
+
+/** A plain name applies to all files. */
+const SpecialistSchema = z.preprocess(
+  (value) => (typeof value === 'string' ? { general: value } : value),
+  z.strictObject({
+    general: z
+      .string()
+      .transform(parseGeneralName)
+      .refine((name) => SPECIALISTS.includes(name), NOT_A_SPECIALIST_MESSAGE),
+    paths: boundedPaths,
+  }),
+);
+
 const ReviewsSchema = z.strictObject({
   enabled: z.boolean().default(true),
   /** Base branches of pull requests. */
@@ -97,6 +113,8 @@ const ReviewsSchema = z.strictObject({
   prove: z.preprocess((value) => (isNever(value) ? undefined : value), z.enum(SEVERITIES).optional()),
   /** 0: never. */
   pauseAfterCommits: z.preprocess((value) => (isNever(value) ? 0 : value), z.int().nonnegative().default(0)),
+  /** Specialists that read a change without a signal. */
+  specialists: listOf(SpecialistSchema).prefault([]),
   instructions: listOf(InstructionSchema).prefault([]),
   /** Language of the remarks. It goes into the prompt unfenced, so it must be too short for an instruction. */
   language: z

@@ -21,6 +21,8 @@ export const FindingSchema = z.object({
   replacement: z.string().optional(),
   /** defect, the default: something is wrong · test: a suggested test. */
   kind: z.enum(['defect', 'test']).optional(),
+  /** Fixed rules found it, although a model wrote the rest of the answer. Set by the node, never by a model. */
+  isByRules: z.literal(true).optional(),
 });
 export type Finding = z.infer<typeof FindingSchema>;
 

@@ -91,7 +91,7 @@ export function rankFinding(finding: Pick<Finding, 'severity' | 'kind'>): number
 
 /** A replacement is kept whole or not at all. */
 function truncateFinding(finding: Finding, detailChars: number): Finding {
-  const { severity, title, detail, where, line, endLine, replacement, kind } = finding;
+  const { severity, title, detail, where, line, endLine, replacement, kind, isByRules } = finding;
   return {
     severity,
     title: clipMarkdown(title, ANSWER_LIMITS.line),
@@ -99,7 +99,7 @@ function truncateFinding(finding: Finding, detailChars: number): Finding {
     ...(where !== undefined && { where: truncate(where, ANSWER_LIMITS.line) }),
     ...omitUndefined({ line, endLine }),
     ...(replacement !== undefined && replacement.length <= detailChars && { replacement }),
-    ...omitUndefined({ kind }),
+    ...omitUndefined({ kind, isByRules }),
   };
 }
 

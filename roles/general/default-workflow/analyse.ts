@@ -2,12 +2,10 @@ import { CONTEXT_FULL, type ContextFull } from '../../../protocols/work/context-
 import type { Answer } from '../../../protocols/work/result.ts';
 import { isUnavailable } from '../../policy/failure.ts';
 import { fitAnswer } from '../../policy/fit-answer.ts';
-import { parseReviewCommand } from '../../policy/review.ts';
 import type { Model } from '../../ports/models/model.ts';
-import { isPathSelected } from '../../text/patterns/selection.ts';
 import { redactJson } from '../../text/secrets/redact.ts';
 import { type StepContext, shouldReadDiff } from '../context/step-context.ts';
-import { findSkipReason, listSkippedFiles } from '../diff/changed-files.ts';
+import { listSkippedFiles } from '../diff/changed-files.ts';
 import { listUnreadFiles } from '../diff/pages.ts';
 import { loadReviewScope, type ReviewScope } from '../diff/scope.ts';
 import { getSharedScope } from '../diff/shared-scope.ts';
@@ -20,12 +18,13 @@ import { hasOpenRemarks } from '../review/reviewing.ts';
 import { answerOffline } from '../rules/offline-answer.ts';
 import { toFallbackReason } from '../rules/offline-rules.ts';
 import type { Analysis } from '../workflow/analysis.ts';
-import { createNoteAnalysis } from '../workflow/analysis.ts';
 import type { AuditedAction } from '../workflow/workflow.ts';
-import { getAnswerForm } from './answer-form.ts';
+import { getAnswerForm, type ModelAnswer } from './answer-form.ts';
 import { assessCompleteness, buildFinalAnswer, MAX_BATCHES, MAX_REVIEW_BYTES, withBatch } from './batches.ts';
+import { selectRequests } from './first-reviewer.ts';
 import { type AnalysisPrompt, buildPrompt, listToolSpecs } from './prompt.ts';
 import { markCheckPending } from './publish.ts';
+import { judgeRelevance } from './relevance.ts';
 import type { AnalysisState } from './state.ts';
 import { NO_DIFF } from './unread-diff.ts';
 
@@ -35,27 +34,28 @@ export type ThinkResult = { readonly transcript: AnalysisState; readonly actions
   | { readonly analysis: Analysis }
 );
 
-type AnalysisTurn = Turn<Answer, AnalysisState, AnalysisPrompt>;
+type AnalysisTurn = Turn<ModelAnswer, AnalysisState, AnalysisPrompt>;
 
 /**
  * Asks the model once. A review has a page of the diff in its first prompt, and a page counts as read only with the
  * answer to that prompt.
  */
-export async function analyse(transcript: AnalysisState, step: StepContext, model: Model): Promise<ThinkResult> {
-  const isReview = shouldReadDiff(step, transcript);
+export async function analyse(before: AnalysisState, step: StepContext, model: Model): Promise<ThinkResult> {
+  const isReview = shouldReadDiff(step, before);
   const scope = isReview
-    ? await loadReviewScope(step.toolContext, transcript.reviewing?.since)
+    ? await loadReviewScope(step.toolContext, before.reviewing?.since)
     : getSharedScope(step.task.event);
-  if (scope === undefined && transcript.batches !== undefined)
-    return concludeReview(transcript, scope, DIFF_GONE, step);
+  if (scope === undefined && before.batches !== undefined) return concludeReview(before, scope, DIFF_GONE, step);
   const unreviewed = isReview ? undefined : await loadUnreviewedChange(step);
   // A push may matter without any file, as that of a tag does.
   const judged = scope ?? (step.toolContext.isPullRequest ? unreviewed : undefined);
-  const passed = judged && skipIfIrrelevant(judged, transcript, step);
-  if (passed !== undefined) return { transcript, analysis: passed };
+  const { skipped, joined } = judged && before.turns === 0 ? await judgeRelevance(judged, before, step) : {};
+  if (skipped !== undefined) return { transcript: before, analysis: skipped };
+  const transcript = joined === undefined ? before : { ...before, joined };
   const agent = {
     form: getAnswerForm(step.manifest, {
       settles: hasOpenRemarks(transcript),
+      hasTeam: step.task.team !== undefined,
       hasLines: showsLines(step.manifest, step.task.event, scope !== undefined),
     }),
     tools: () => listToolSpecs(transcript, step),
@@ -93,14 +93,15 @@ async function continueAfter(
     return { to: 'act', transcript: { ...turn.transcript, ...(isReview && { hasUnread: !hasSeenAll }) } };
   }
   // Redact before the answer is truncated: a partial secret is not recognised.
-  const answer = redactJson(turn.answer, step.toolContext.redact) as Answer;
+  const { specialists = [], ...answer } = redactJson(turn.answer, step.toolContext.redact) as ModelAnswer;
   if (scope === undefined || page === undefined) {
     const analysis = toAnalysisWithoutDiff(answer, turn, isReview);
     return { transcript: turn.transcript, analysis };
   }
   const { earlier = [] } = transcript.reviewing ?? {};
   const batches = withBatch(transcript.batches, { scope, page, answer, model: turn.model }, earlier);
-  const read = { ...turn.transcript, batches };
+  const requested = selectRequests([...(transcript.requested ?? []), ...specialists], step.task);
+  const read = { ...turn.transcript, batches, requested };
   if (page.isLast) return concludeReview(read, scope, undefined, step, caveats);
   if (batches.count >= MAX_BATCHES || batches.bytes >= MAX_REVIEW_BYTES)
     return concludeReview(read, scope, TOO_LARGE, step, caveats);
@@ -157,38 +158,4 @@ async function concludeReview(
     ...(caveats.length > 0 && { caveats: [...caveats] }),
   };
   return { transcript, analysis };
-}
-
-/** Returns the result of a general for which the change has no relevant files; undefined if a model must read it. */
-function skipIfIrrelevant(
-  { files, isCut, since }: ReviewScope,
-  transcript: AnalysisState,
-  step: StepContext,
-): Analysis | undefined {
-  const { appliesTo } = step.manifest;
-  // Only a model can settle a remark, and a truncated file list may hide a relevant file.
-  if (
-    appliesTo === undefined ||
-    isCut ||
-    transcript.turns > 0 ||
-    hasOpenRemarks(transcript) ||
-    isExplicitlyRequested(step)
-  )
-    return undefined;
-  const { paths, minFiles = Number.POSITIVE_INFINITY } = appliesTo;
-  const source = files.filter((file) => findSkipReason(file) === undefined);
-  const isRelevant = source.some(({ path, previousPath = path }) =>
-    [path, previousPath].some((each) => isPathSelected(paths, each)),
-  );
-  if (isRelevant || source.length >= minFiles) return undefined;
-  const range = since === undefined ? '' : ` since ${since.slice(0, 7)}`;
-  const size = Number.isFinite(minFiles) ? `, and fewer than ${minFiles} files in total` : '';
-  const reason = `no relevant files changed${range}${size}`;
-  return { ...createNoteAnalysis(`Skipped: ${reason} (see appliesTo in the general’s manifest).`), passed: reason };
-}
-
-/** Whether a person chose the generals, or asked for a full review. */
-function isExplicitlyRequested({ task: { event } }: StepContext): boolean {
-  const command = parseReviewCommand(event);
-  return event.data.asked?.generals !== undefined || (command?.name === 'review' && command.isFull);
 }

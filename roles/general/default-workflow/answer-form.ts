@@ -2,13 +2,22 @@ import * as z from 'zod';
 import type { Manifest } from '../../../protocols/manifest.ts';
 import { compileDataSchema } from '../../../protocols/work/answer-data.ts';
 import { type Answer, AnswerSchema, FindingSchema } from '../../../protocols/work/result.ts';
+import type { SpecialistRequest } from '../../../protocols/work/review-team.ts';
 import type { OutputFormat } from '../../ports/models/model.ts';
 
+/** An answer as the model writes it. */
+export type ModelAnswer = Answer & { readonly specialists?: readonly SpecialistRequest[] };
+
+/** Only the node can say that fixed rules found something. */
+const ModelFindingSchema = FindingSchema.omit({ isByRules: true });
 const { kind, endLine } = FindingSchema.shape;
 /** Servers that do not enforce the schema let the model invent kinds, which is no reason to lose a finding. */
-const LenientFindingSchema = FindingSchema.extend({ kind: kind.catch(undefined), endLine: endLine.catch(undefined) });
+const LenientFindingSchema = ModelFindingSchema.extend({
+  kind: kind.catch(undefined),
+  endLine: endLine.catch(undefined),
+});
 /** An answer that has these fields anyway loses only them. */
-const LinelessFindingSchema = FindingSchema.omit({ line: true, endLine: true, replacement: true, kind: true });
+const LinelessFindingSchema = ModelFindingSchema.omit({ line: true, endLine: true, replacement: true, kind: true });
 const BaseAnswerSchema = AnswerSchema.omit({
   labels: true,
   rollout: true,
@@ -25,14 +34,27 @@ const ReviewAnswerSchema = BaseAnswerSchema.extend({
 });
 /** Servers that do not enforce the schema let the model omit an empty list. */
 const SettledSchema = z.preprocess((ids) => ids ?? [], z.array(z.string()));
+/** Servers that do not enforce the schema let the model list bare names, which still are requests. */
+const SpecialistsSchema = z
+  .array(
+    z.preprocess(
+      (each) => (typeof each === 'string' ? { general: each } : each),
+      z.object({ general: z.string().catch(''), reason: z.string().catch('') }),
+    ),
+  )
+  .optional()
+  .catch(undefined)
+  .describe('Code review agent only: the specialists that must read this change too. Usually none.');
 /** One form per manifest and options, so that anything derived from a form is cached too. */
-const FORMS = new WeakMap<Manifest, Map<string, OutputFormat<Answer>>>();
+const FORMS = new WeakMap<Manifest, Map<string, OutputFormat<ModelAnswer>>>();
 
 interface FormOptions {
   /** Whether the general has open remarks to settle. */
   readonly settles?: boolean;
   /** Whether findings are about lines. Default: true. */
   readonly hasLines?: boolean;
+  /** Whether the code reviewer of this review may request specialists. */
+  readonly hasTeam?: boolean;
 }
 
 /**
@@ -41,19 +63,23 @@ interface FormOptions {
  */
 export function getAnswerForm(
   manifest: Manifest,
-  { settles = false, hasLines = true }: FormOptions = {},
-): OutputFormat<Answer> {
-  const forms = FORMS.get(manifest) ?? new Map<string, OutputFormat<Answer>>();
-  const key = `${settles} ${hasLines}`;
-  const form = forms.get(key) ?? { name: 'answer', schema: buildSchema(manifest, { settles, hasLines }) };
+  { settles = false, hasLines = true, hasTeam = false }: FormOptions = {},
+): OutputFormat<ModelAnswer> {
+  const forms = FORMS.get(manifest) ?? new Map<string, OutputFormat<ModelAnswer>>();
+  const key = `${settles} ${hasLines} ${hasTeam}`;
+  const form = forms.get(key) ?? { name: 'answer', schema: buildSchema(manifest, { settles, hasLines, hasTeam }) };
   FORMS.set(manifest, forms.set(key, form));
   return form;
 }
 
-function buildSchema({ output, labels, data }: Manifest, { settles, hasLines }: FormOptions): z.ZodType<Answer> {
+function buildSchema(
+  { output, labels, data }: Manifest,
+  { settles, hasLines, hasTeam }: FormOptions,
+): z.ZodType<ModelAnswer> {
   const hasLabels = output === 'label' && labels.length > 0;
   const own = hasLines ? ReviewAnswerSchema : BaseAnswerSchema.extend({ findings: z.array(LinelessFindingSchema) });
-  const base = settles ? own.extend({ settled: SettledSchema }) : own;
+  const shared = hasTeam ? own.extend({ specialists: SpecialistsSchema }) : own;
+  const base = settles ? shared.extend({ settled: SettledSchema }) : shared;
   const schema = hasLabels ? base.extend({ labels: z.array(z.enum(labels)).max(5) }) : base;
   return data === undefined ? schema : z.object({ ...schema.shape, data: compileDataSchema(data) });
 }

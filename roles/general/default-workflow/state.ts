@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { EffectTargetSchema } from '../../../protocols/effects/effects.ts';
+import { SpecialistRequestSchema } from '../../../protocols/work/review-team.ts';
 import { EFFECT_CLASSES, type EffectKind } from '../../ports/effects.ts';
 import { TranscriptSchema } from '../loop/transcript.ts';
 import type { PlannedEffect } from '../outputs/output.ts';
@@ -30,6 +31,10 @@ const StateSchema = TranscriptSchema.extend({
   /** The last prompt and those before it do not hold the whole diff. */
   hasUnread: z.boolean().optional(),
   batches: BatchesSchema.optional(),
+  /** Why this specialist reads the change. */
+  joined: z.string().optional(),
+  /** The specialists that the answered batches requested. */
+  requested: z.array(SpecialistRequestSchema).optional(),
   /** For a pull request: what is reviewed, and the earlier remarks. */
   reviewing: ReviewSessionSchema.optional(),
   /** Effects that must be identical when a step is repeated. */

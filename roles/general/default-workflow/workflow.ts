@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { CheckBodySchema } from '../../../protocols/effects/effect-bodies.ts';
 import { formatCause } from '../../../protocols/work/incomplete.ts';
 import { UNTRUSTED } from '../../../protocols/work/review-state.ts';
@@ -29,6 +30,7 @@ import { requestWriteApproval, requiresApproval } from './approval.ts';
 import { consult } from './asking/consult.ts';
 import { describeDirectory } from './asking/directory-text.ts';
 import { adaptToQuestion, withAskTool, withInheritedBudget } from './asking/step.ts';
+import { withRuleFindings } from './first-reviewer.ts';
 import { needsCheckpoint, PUBLISHED_ELSEWHERE, performPlan, planApproval, planEffects } from './publish.ts';
 import { type AnalysisState, decodeState } from './state.ts';
 import { markUnreadDiff, startWithoutForge } from './unread-diff.ts';
@@ -67,8 +69,11 @@ async function askModel(before: AnalysisState, initial: StepContext): Promise<St
     return completeWithAnswer(transcript, { ...createNoteAnalysis(start.skip), read: 'model' }, step);
   const withheld = await withholdIfExclusionsUnknown(transcript, step);
   if (withheld !== undefined) return completeWithAnswer(transcript, withheld, step);
-  const conclude = async (state: AnalysisState, analysis: Analysis) =>
-    completeWithAnswer(state, await markUnreadDiff(analysis, state.reviewing, step), step);
+  const conclude = async (state: AnalysisState, analysis: Analysis) => {
+    const { joined, requested, reviewing } = state;
+    const full = await withRuleFindings({ ...analysis, ...omitUndefined({ joined, requested }) }, reviewing, step);
+    return completeWithAnswer(state, await markUnreadDiff(full, reviewing, step), step);
+  };
   if (parts.model === undefined) return conclude(transcript, await answerOffline(step));
   const opened =
     transcript.turns === 0

@@ -113,10 +113,10 @@ export function extractReviews(history: EventHistory): RecordedReview[] {
   const { eventId, tasks } = history;
   const done = tasks.flatMap(({ slot, done }): RecordedReview[] => {
     if (done?.result.review === undefined) return [];
-    const { general, engine, model, answer, review: note, degraded, passed, read, caveats } = done.result;
+    const { general, engine, model, answer, review: note, degraded, passed, joined, read, caveats } = done.result;
     const incomplete = done.result.incomplete ?? (note.unread === undefined ? undefined : PARTLY_READ);
-    const review = { eventId, slot, general, engine, model, answer, note, incomplete, degraded, passed, read, caveats };
-    return [{ at: done.at, review }];
+    const review = { eventId, slot, general, engine, model, answer, note, incomplete, degraded, read, caveats };
+    return [{ at: done.at, review: { ...review, passed, joined } }];
   });
   return [...done, ...filterReviewTasks(history).flatMap((task) => toDeadReview(task, history))];
 }

@@ -15,7 +15,7 @@ export interface OpeningFacts {
 
 /** A model may praise a change in which it has found a defect. */
 const ALL_CLEAR =
-  /\b(lgtm|looks? (good|fine|correct)|all is well|(ready|safe|good|ok) to (merge|go|ship)|no (\w+ )?(issue|problem|defect|concern|bug)s?|nothing (\w+ )?(wrong|found))\b/i;
+  /^\W*ship\b|\b(ship it|(can|may) (ship|be (shipped|merged))|lgtm|looks? (good|fine|correct)|all is well|(ready|safe|good|ok) to (merge|go|ship)|no (\w+ )?(issue|problem|defect|concern|bug)s?|nothing (\w+ )?(wrong|found))\b/i;
 
 /** Returns the one-sentence verdict as plain text: the code reviewer's if it is still accurate, else a fixed one. */
 export function chooseOpeningSentence(facts: OpeningFacts): string {

@@ -29,8 +29,10 @@ export interface Review {
   readonly caveats?: Result['caveats'];
   /** Set if rules answered. */
   readonly degraded?: string;
-  /** Set if the general skipped the change because it has no relevant files. */
+  /** Set if the general skipped the change because it was not needed. */
   readonly passed?: string;
+  /** Why a specialist read the change. */
+  readonly joined?: string;
   readonly read?: Result['read'];
   /** Set if it represents a task that failed permanently. With `hasCheck`, that task left a check in progress. */
   readonly isDead?: true;
@@ -261,10 +263,10 @@ function settlePassedChecks(drafts: ReadonlyMap<string, RemarkDraft>, review: Re
 }
 
 function toRemarkFields(finding: Finding, { engine, answer, note }: Review): Omit<DraftRemark, 'id'> {
-  const isByRules = engine === 'offline-rules';
+  const isByRules = engine === 'offline-rules' || finding.isByRules === true;
   const { severity, title, detail, where, line } = isByRules ? withCurrentTitle(finding) : finding;
   const fix = toFix(finding);
-  const isConfident = engine === 'model' && answer.confidence >= 0.5;
+  const isConfident = !isByRules && answer.confidence >= 0.5;
   return {
     head: note.head,
     ...(where !== undefined && where !== '' && { path: where, line }),

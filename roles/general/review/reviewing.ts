@@ -12,7 +12,8 @@ import { listUnreadFiles } from '../diff/pages.ts';
 import { loadReviewScope } from '../diff/scope.ts';
 import { fenceUntrusted } from '../prompts/fence.ts';
 import { isAboutOpenPull } from '../prompts/subject.ts';
-import { selectAdvice } from './advice.ts';
+import type { TaskContext } from '../workflow/workflow.ts';
+import { listCurrentAdvice } from './advice.ts';
 import { attributeOwnResolutions } from './dismissals/shared-account.ts';
 import { type EarlierRemark, EarlierRemarkSchema, isOwnOpen, toEarlierRemarks } from './earlier-remarks.ts';
 import { trackFileChanges } from './follow-file.ts';
@@ -77,7 +78,7 @@ export async function startReview(step: StepContext): Promise<ReviewStart | unde
   const recorded = await loadPullRecords(event.subject, parts, assignment.eventId);
   const { reviews } = recorded;
   const own = reviews.filter((each) => each.general === general.name && !each.note.ofChecks && !each.isDead);
-  const skipped = findSkipCause(own, target, event);
+  const skipped = findSkipCause(own, target, task);
   if (skipped !== undefined) return skipped;
   const last = findLastCompleteReview(own, target, event);
   const since = last && { base: last.note.base?.sha ?? current.base.sha, head: last.note.head };
@@ -109,7 +110,8 @@ function resolveCurrentPull(pull: ForgePullRequest | undefined, { task: { event 
 }
 
 /** @param own the general's earlier reviews, oldest first */
-function findSkipCause(own: readonly Review[], target: ReviewTarget, event: MeshEvent): ReviewStart | undefined {
+function findSkipCause(own: readonly Review[], target: ReviewTarget, task: TaskContext): ReviewStart | undefined {
+  const { event, team, general } = task;
   const last = own.at(-1);
   const isKnown = last !== undefined && isReviewOf(last, target, event);
   const retry = parseReviewRetry(event);
@@ -118,7 +120,9 @@ function findSkipCause(own: readonly Review[], target: ReviewTarget, event: Mesh
   const isInsufficient =
     last?.incomplete !== undefined || last?.degraded !== undefined || last?.note.paths !== target.paths;
   const isWanted = retry === undefined ? isExplicitlyRequested(event) : isInsufficient;
-  if (!isKnown || isWanted) return undefined;
+  // compat: 78c75dc7 drops the team of a request for a specialist, but keeps its number, 0.
+  const isRequested = retry?.number === 0 || team?.requested?.some((each) => each.general === general.name) === true;
+  if (!isKnown || isWanted || (isRequested && last.passed !== undefined)) return undefined;
   const { head = target.head, base = target.base?.ref } = getHeadToReview(event) ?? {};
   const isOutdated = head !== target.head || base !== target.base?.ref;
   return { skip: 'This commit is already reviewed.', ...(isOutdated && { leftOut: OUTDATED_REQUEST }) };
@@ -185,7 +189,7 @@ async function withEarlierRemarks(
   const isUnchanged = scope?.since !== undefined && listUnreadFiles(scope.files, {}).length === 0;
   if (!isUnchanged) {
     const own = scope?.since === undefined ? [] : reviews.filter((each) => each.general === general.name);
-    const [advice] = selectAdvice(own, remarks.filter(isOpenRemark));
+    const [advice] = listCurrentAdvice(own, remarks.filter(isOpenRemark));
     const last = hasTrait(general.name, 'summarizes-change')
       ? own.findLast(({ engine }) => engine === 'model')
       : undefined;

@@ -1,5 +1,6 @@
 import { plural } from '../../../lib/plural.ts';
 import { formatDismissed } from '../../../protocols/display/dismissal-text.ts';
+import { formatJoined } from '../../../protocols/display/specialist-text.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { formatFindingId } from '../../../protocols/work/finding-id.ts';
 import type { Override } from '../../replica/queries/overrides.ts';
@@ -173,9 +174,10 @@ function formatAdvice({ title, head, text }: Advice, { head: current, redact }: 
   return `**${renderInline(title, redact)}${commit}:** ${truncateMarkdown(renderInline(text, redact), MAX_ADVICE_CHARS)}`;
 }
 
-/** Tells the author what the models were not shown. */
+/** Tells the author why specialists joined, and what the models were not shown. */
 export function formatCaveats(reviews: readonly Review[], redact: Redact): string[] {
-  const caveats = new Set(reviews.flatMap((review) => review.caveats ?? []));
+  const joins = reviews.flatMap(({ note, joined }) => (joined === undefined ? [] : formatJoined(note.title, joined)));
+  const caveats = new Set([...joins, ...reviews.flatMap((review) => review.caveats ?? [])]);
   return [...caveats].map((text) => `<sub>${truncateMarkdown(renderInline(text, redact), MAX_SENTENCE_CHARS)}</sub>`);
 }
 

@@ -50,6 +50,17 @@ export async function answerOffline(step: StepContext, failure?: FallbackReason)
   };
 }
 
+/** Returns what the general's rules find in the change, and whether they saw all of it. */
+export async function findRuleFindings(step: StepContext): Promise<RuleFindings> {
+  const { findings, coverage } = step.parts.offline === 'off' ? DISABLED : await scanChange(step);
+  return { findings, isComplete: coverage?.read === 'rules' && coverage.incomplete === undefined };
+}
+
+interface RuleFindings {
+  readonly findings: readonly LineFinding[];
+  readonly isComplete: boolean;
+}
+
 /** What the rules found in the changed lines, and how many of these they saw. */
 interface Scan {
   readonly summary: string;

@@ -1,0 +1,83 @@
+import { truncate } from '../../../lib/truncate.ts';
+import { isAtLeast } from '../../../protocols/events/event-constants.ts';
+import type { ReviewSignal } from '../../../protocols/manifest.ts';
+import type { ChangedFile } from '../../ports/forge/forge.ts';
+import { isPathSelected } from '../../text/patterns/selection.ts';
+import { isTrustedAuthor } from '../context/author-trust.ts';
+import { readSharedPull, type StepContext } from '../context/step-context.ts';
+import { toIssueRef } from '../context/tool-context.ts';
+import { unlessRefused } from '../context/unless-refused.ts';
+import { findSkipReason } from '../diff/changed-files.ts';
+import type { ReviewScope } from '../diff/scope.ts';
+import { NewLines } from '../rules/facts/change.ts';
+import { findRuleFindings } from '../rules/offline-answer.ts';
+import { classifyPath } from '../rules/paths.ts';
+
+const MAX_PATH_CHARS = 200;
+
+/** Describes the first of a manifest's signals that the change shows, with its file. */
+export async function findSignal(
+  signals: readonly ReviewSignal[],
+  scope: ReviewScope,
+  step: StepContext,
+): Promise<string | undefined> {
+  // The whole patches, but only of files that changed since the general's last review.
+  const unread = new Set(scope.files.map(({ path }) => path));
+  const files = scope.change.filter(({ path }) => unread.has(path));
+  const lines = new NewLines(scope.change);
+  for (const signal of signals) {
+    let found = files.filter((file) => matchesSignal(signal, file, lines));
+    if (found.length > 0 && signal.ruleFinding !== undefined)
+      found = await filterByRules(found, signal.ruleFinding, step);
+    const [file] = found;
+    if (file !== undefined && (!signal.externalAuthor || (await hasExternalAuthor(step))))
+      return `${signal.about} (${truncate(file.path, MAX_PATH_CHARS)})`;
+  }
+  return undefined;
+}
+
+/** A rename counts for both paths, so that it cannot move a file out of sight. */
+export function touchesPaths(patterns: readonly string[], { path, previousPath = path }: ChangedFile): boolean {
+  return [path, previousPath].some((each) => isPathSelected(patterns, each));
+}
+
+function matchesSignal(signal: ReviewSignal, file: ChangedFile, lines: NewLines): boolean {
+  const { paths, kind, adds, deleted, externalAuthor } = signal;
+  if (!touchesPaths(paths, file) || (kind !== undefined && !classifyPath(file.path).has(kind))) return false;
+  if (deleted && file.status !== 'removed') return false;
+  // Nobody reads a lock file, but who changed it matters.
+  if (!externalAuthor && (findSkipReason(file) !== undefined || isVersionBump(file))) return false;
+  return adds === undefined || lines.of(file).some(({ text }) => adds.some((each) => text.includes(each)));
+}
+
+/** `1.2.3`, `@v4`, `:3.12`, or the hash of a commit or an image. */
+const VERSION = /(?<![\d.])\d+\.\d+\.\d+(?![\d.])|(?<=@v)\d+|(?<=:)\d+\.\d+|\b[0-9a-f]{40}(?:[0-9a-f]{24})?\b/g;
+
+/** Whether the changed lines differ in versions only. */
+function isVersionBump({ patch = '' }: ChangedFile): boolean {
+  const lines = patch.split('\n');
+  const select = (sign: string) => lines.flatMap((line) => (line.startsWith(sign) ? line.slice(1) : [])).join('\n');
+  const [before, after] = [select('-'), select('+')];
+  return before !== after && before.replaceAll(VERSION, '0') === after.replaceAll(VERSION, '0');
+}
+
+async function filterByRules(
+  files: readonly ChangedFile[],
+  least: NonNullable<ReviewSignal['ruleFinding']>,
+  step: StepContext,
+): Promise<ChangedFile[]> {
+  const { findings } = await findRuleFindings(step);
+  return files.filter(({ path }) =>
+    findings.some(({ where, severity }) => where === path && isAtLeast(severity, least)),
+  );
+}
+
+/** Asks the forge, because the event may be a member's comment. A bot in the repository was installed by its owners. */
+async function hasExternalAuthor({ toolContext }: StepContext): Promise<boolean> {
+  const { forge, signal } = toolContext;
+  const issueRef = toIssueRef(toolContext);
+  const pull = forge && issueRef && (await unlessRefused(readSharedPull(issueRef, forge, toolContext), signal));
+  if (forge === undefined || pull === undefined) return true;
+  const isOwnBot = pull.author.endsWith('[bot]') && pull.head.repository === pull.repository;
+  return !isOwnBot && !(await isTrustedAuthor(pull, forge, signal));
+}
