@@ -1,9 +1,9 @@
 /** How sure it is that a change introduced the bug that a fix corrected, the surest first. */
 export const CONFIDENCES = ['named', 'likely', 'possible'] as const;
 /**
- * - `named`: the fix's message names the change, or reverts it.
+ * - `named`: the fix's message names the change, or reverts it and says why.
  * - `likely`: the change wrote most of the lines that a small fix corrected.
- * - `possible`: it wrote some of them, or only lines next to those that the fix added.
+ * - `possible`: it wrote some of them or only lines next to those that the fix added, or was reverted without a reason.
  */
 export type Confidence = (typeof CONFIDENCES)[number];
 
@@ -42,6 +42,7 @@ export type SkipReason =
   | 'not-a-bug'
   | 'fix-too-large'
   | 'no-culprit'
+  | 'same-branch'
   | 'culprit-too-large'
   | 'initial-import'
   | 'beyond-history'

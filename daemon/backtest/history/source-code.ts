@@ -1,0 +1,44 @@
+import { isTestPath } from '../../../roles/general/code/changed-names.ts';
+import { classifyGenerated } from '../../../roles/text/diff/rank.ts';
+
+const NOT_SOURCE = [
+  // Tests and their data.
+  /(^|\/)(\w+[_-]tests|__mocks__|mocks?|fixtures?|testing|benches|benchmarks?|cassettes)\/|(^|\/)(conftest\.py|tests?\.rs)$|_tests\.\w+$|\.(stories\.\w+|ambr|golden)$/,
+  // Documentation, translations and images.
+  /(^|\/)(docs?|documentation|examples?|changelog\.d|\.changeset|locales?)\/|\.(mdx?|rst|adoc|pot?|svg)$|(?<!CMakeLists)\.txt$|(^|\/)(LICEN[CS]E|NOTICE|AUTHORS|CHANGE(LOG|S)|README|VERSION|CODEOWNERS)$|\.example$/,
+  // CI and the settings of tools.
+  /^\.[^/]+\/|(^|\/)(\.[^/]+|Jenkinsfile|azure-pipelines\.ya?ml|renovate\.json5?|tsconfig[^/]*\.json)$/,
+  // Dependencies.
+  /(^|\/)(package\.json|go\.mod|Cargo\.toml|pyproject\.toml|Pipfile|Gemfile|composer\.json|pom\.xml|[^/]+\.lock)$/,
+  /[._](gen|generated)\.\w+$|(^|\/)zz_generated/,
+];
+/** `#` and `*` need a space: `#include`, `#field` and `*pointer` are code. */
+const COMMENT = /^(\/\/|\/\*|\*\/|\*( |$)|#( |$)|-- |<!--|"""|''')/;
+const IMPORT =
+  /^(import\b|from \S+ import\b|(pub )?use [\w:]+(::\{.*|;)$|using [\w.]+;|#include\b|(\w+ )?"[\w.-]+(\/[\w.-]+)*"$)/;
+const STRUCTURE = /^[^\p{L}\p{N}]*(else|end|try|fi|done)?[^\p{L}\p{N}]*$/u;
+
+/** Whether a bug in this file is a bug of the product. */
+export function isSourcePath(path: string): boolean {
+  return classifyGenerated(path) === undefined && !isTestPath(path) && !NOT_SOURCE.some((form) => form.test(path));
+}
+
+/** Whether a line is neither blank nor a comment. */
+export function isCode(line: string): boolean {
+  return line.trim() !== '' && !COMMENT.test(line.trim());
+}
+
+/** Whether a line can hold a bug, unlike an import or a closing bracket, whose author says little. */
+export function isStatement(line: string): boolean {
+  return isCode(line) && !IMPORT.test(line.trim()) && !STRUCTURE.test(line.trim());
+}
+
+/** Returns code without everything that a formatter changes. */
+export function stripFormatting(lines: readonly string[]): string {
+  return lines
+    .filter(isCode)
+    .map((line) => line.replace(/\s(\/\/|#) [^'"`]*$/, ''))
+    .join('')
+    .replaceAll(/[\s;]|,(?=\s*[)\]}])/g, '')
+    .replaceAll("'", '"');
+}
