@@ -1,4 +1,5 @@
 import { asList, asObject, isObject, type JsonObject } from '../../lib/json.ts';
+import { parseTokenUsage } from '../../roles/ports/models/token-usage.ts';
 import type { Assembler } from './protocol.ts';
 
 /** Fields that identify something instead of continuing it. Servers repeat them in every delta. */
@@ -17,21 +18,34 @@ export class ChatAssembler implements Assembler {
   #envelope: JsonObject = {};
   #message: JsonObject = {};
   #finishReason: unknown;
+  /** The other fields of the choice, such as the details of a refusal. */
+  #details: JsonObject = {};
+  #endsWithUsage = false;
   readonly #calls: JsonObject[] = [];
 
   add({ choices, model, usage }: JsonObject): void {
-    this.#envelope = { model: model || this.#envelope.model, usage: usage ?? this.#envelope.usage };
-    const { delta, finish_reason: reason } = asObject(asList(choices)[0]);
+    const { delta, finish_reason: reason, ...details } = asObject(asList(choices)[0]);
     const { tool_calls: calls, ...rest } = asObject(delta);
+    // Gemini repeats the usage with every piece of its answer, so there it does not mark the end.
+    const isRunningTotal = isObject(this.#envelope.usage) && (Boolean(rest.content) || asList(calls).length > 0);
+    this.#endsWithUsage = isObject(usage) && !isRunningTotal;
+    this.#envelope = { model: model || this.#envelope.model, usage: usage ?? this.#envelope.usage };
+    if (reason) this.#details = details;
     this.#message = mergeFields(this.#message, rest);
     for (const call of asList(calls)) this.#addCall(asObject(call));
     this.#finishReason = reason || this.#finishReason;
   }
 
+  /** Snowflake Cortex sends no finish reason. A gateway also ends a broken stream with `[DONE]`, but without usage. */
+  done(maxTokens: number): void {
+    const tokens = parseTokenUsage(this.#envelope.usage)?.completionTokens ?? 0;
+    if (this.#endsWithUsage && tokens > 0) this.#finishReason ??= tokens < maxTokens ? 'stop' : 'length';
+  }
+
   get response(): unknown {
     const calls = this.#calls.map(({ index: _, ...call }) => call);
     const message = { ...this.#message, tool_calls: calls };
-    return { ...this.#envelope, choices: [{ message, finish_reason: this.#finishReason }] };
+    return { ...this.#envelope, choices: [{ ...this.#details, message, finish_reason: this.#finishReason }] };
   }
 
   get state(): Assembler['state'] {

@@ -1,11 +1,16 @@
 import type { ChatCompletionCreateParamsBase, ChatCompletionFunctionTool } from 'openai/resources/chat/completions';
 import * as z from 'zod';
+import { asList, asObject } from '../../lib/json.ts';
 import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/models/model.ts';
-import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/models/model-provider.ts';
+import type { ModelCall } from '../../roles/ports/models/model-provider.ts';
+import { parseTokenUsage } from '../../roles/ports/models/token-usage.ts';
+import { buildCacheOptions, planCache } from './caching/cache-plan.ts';
+import { needsCacheMarks, toMarkedMessages } from './caching/chat-marks.ts';
 import { readChatMessage, toMessageParam } from './chat-message.ts';
 import { ChatAssembler } from './chat-stream.ts';
-import { readOutput, toTokenCount } from './model-output.ts';
-import type { Protocol, RequestTerms } from './protocol.ts';
+import { findChatRefusal } from './errors/policy-refusals.ts';
+import { readOutput } from './model-output.ts';
+import type { Protocol, RequestTerms, ServerCompletion } from './protocol.ts';
 import { withSchemaInPrompt } from './schema-in-prompt.ts';
 import { toStrictSchema } from './strict-schema.ts';
 
@@ -28,9 +33,13 @@ function buildBody(original: ModelCall, terms: RequestTerms): Record<string, unk
   const hasForm = !without.has('form') && !(hasCompatTools && canCallTools(original));
   const { model, maxTokens, temperature, messages, tools = [], toolChoice, form } = call;
   const effort = without.has('effort') ? (without.has('no effort') ? undefined : 'none') : call.effort;
+  const cache = planCache(call, terms);
   return {
     model,
-    messages: joinSharedMessage(messages).map((message) => toMessageParam(message, without.has('reasoning'))),
+    messages: needsCacheMarks(call, terms)
+      ? toMarkedMessages(messages, cache, terms)
+      : joinSharedMessage(messages).map((message) => toMessageParam(message, without.has('reasoning'))),
+    ...buildCacheOptions(call, cache),
     ...(tools.length > 0 && {
       tools: tools.map(toToolParam),
       ...(toolChoice && !without.has('choice') && { tool_choice: toolChoice }),
@@ -57,7 +66,7 @@ function canCallTools({ toolChoice, messages }: ModelCall): boolean {
   return toolChoice === 'required' || (toolChoice !== 'none' && !hasTried);
 }
 
-/** The chat templates of Mistral and Gemma refuse two user messages in a row. Such servers cache any common prefix. */
+/** The chat templates of Mistral and Gemma refuse two user messages in a row. */
 function joinSharedMessage(messages: readonly Message[]): readonly Message[] {
   const at = messages.findIndex((message) => message.role === 'user' && message.isShared === true);
   const [shared, next] = [messages[at], messages[at + 1]];
@@ -79,50 +88,19 @@ function toResponseFormat({
 /** The fields of a chat completion that are needed; servers differ in the rest. */
 const CompletionSchema = z.object({
   model: z.string().optional().catch(undefined),
-  choices: z
-    .array(
-      z.object({
-        finish_reason: z.string().nullish(),
-        message: z.looseObject({ refusal: z.string().nullish() }),
-      }),
-    )
-    .min(1),
-  usage: z
-    .object({
-      prompt_tokens: z.number(),
-      completion_tokens: z.number(),
-      prompt_tokens_details: z
-        .object({ cached_tokens: z.number().nullish(), cache_write_tokens: z.number().nullish() })
-        .nullish(),
-    })
-    .nullish()
-    // Unreadable token counts are ignored, because the answer is still good.
-    .catch(undefined),
+  choices: z.array(z.object({ finish_reason: z.string().nullish(), message: z.looseObject({}) })).min(1),
 });
 
-function readCompletion<T>(response: unknown, form?: OutputFormat<T>): Completion<T> {
+function readCompletion<T>(response: unknown, form?: OutputFormat<T>): ServerCompletion<T> {
+  const { usage, choices } = asObject(response);
+  // Gemini's refusal has no message.
+  const common = { tokens: parseTokenUsage(usage), refusal: findChatRefusal(asObject(asList(choices)[0])) };
   const parsed = CompletionSchema.safeParse(response);
   const [choice] = parsed.data?.choices ?? [];
   if (!parsed.success || choice === undefined) {
-    return { reading: { ok: false, problem: 'the response is not a chat completion' } };
+    return { ...common, reading: { ok: false, problem: 'the response is not a chat completion' } };
   }
-  const { usage, model } = parsed.data;
   const { finish_reason: reason, message } = choice;
-  const output = {
-    ...readChatMessage(message),
-    refusal: message.refusal,
-    isCut: reason === 'length' || reason === 'model_length',
-    isFiltered: reason === 'content_filter',
-  };
-  return { reading: readOutput(output, form), model, tokens: usage ? toTokenCounts(usage) : undefined };
-}
-
-function toTokenCounts(usage: NonNullable<z.infer<typeof CompletionSchema>['usage']>): TokenCounts {
-  const { prompt_tokens, completion_tokens, prompt_tokens_details: details } = usage;
-  return {
-    promptTokens: toTokenCount(prompt_tokens),
-    completionTokens: toTokenCount(completion_tokens),
-    cachedTokens: toTokenCount(details?.cached_tokens),
-    ...(details?.cache_write_tokens && { cacheWriteTokens: toTokenCount(details.cache_write_tokens) }),
-  };
+  const output = { ...readChatMessage(message), isCut: reason === 'length' || reason === 'model_length' };
+  return { ...common, reading: readOutput(output, form), model: parsed.data.model };
 }

@@ -1,11 +1,14 @@
 import * as z from 'zod';
 import { asObject, parseJson } from '../../lib/json.ts';
 import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/models/model.ts';
-import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/models/model-provider.ts';
+import type { ModelCall } from '../../roles/ports/models/model-provider.ts';
+import { parseTokenUsage } from '../../roles/ports/models/token-usage.ts';
+import { CACHE_MARK, planCache } from './caching/cache-plan.ts';
 import { isChatReasoning } from './chat-message.ts';
+import { findMessagesRefusal } from './errors/policy-refusals.ts';
 import { MessagesAssembler } from './messages-stream.ts';
-import { normalizeToolCalls, readOutput, toTokenCount } from './model-output.ts';
-import type { Protocol, RequestTerms } from './protocol.ts';
+import { normalizeToolCalls, readOutput } from './model-output.ts';
+import type { Protocol, RequestTerms, ServerCompletion } from './protocol.ts';
 import { withSchemaInPrompt } from './schema-in-prompt.ts';
 import { toAnthropicSchema } from './strict-schema.ts';
 
@@ -23,23 +26,18 @@ interface Turn {
   readonly content: readonly Block[];
 }
 
-/**
- * Everything before a mark is read from the cache at a tenth of the price if it was sent within the last five minutes.
- */
-const CACHE_MARK = { cache_control: { type: 'ephemeral' } } as const;
-
-function buildBody(original: ModelCall, { without }: RequestTerms): Record<string, unknown> {
+function buildBody(original: ModelCall, terms: RequestTerms): Record<string, unknown> {
+  const { without } = terms;
   const call = without.has('form') ? withSchemaInPrompt(original) : original;
   const { model, maxTokens, temperature, effort, messages, tools = [], toolChoice = 'auto', form } = call;
-  const mark = without.has('cache') ? {} : CACHE_MARK;
+  const cache = planCache(call, terms);
+  const mark = cache.instructions ? CACHE_MARK : {};
   const system = messages.flatMap(({ role, text }) =>
     role === 'system' && text !== '' ? [{ type: 'text', text }] : [],
   );
   const turns = messages
     .filter(({ role }) => role !== 'system')
-    .map((each) => toTurn(each, without.has('reasoning'), mark));
-  // Another request follows only if the model can call tools.
-  const continues = tools.length > 0 && toolChoice !== 'none';
+    .map((each) => toTurn(each, without.has('reasoning'), cache.shared ? CACHE_MARK : {}));
   const output = {
     ...(form && !without.has('form') && { format: { type: 'json_schema', schema: toAnthropicSchema(form.schema) } }),
     ...(effort !== undefined && !without.has('effort') && { effort }),
@@ -49,7 +47,9 @@ function buildBody(original: ModelCall, { without }: RequestTerms): Record<strin
     max_tokens: maxTokens,
     ...(system.length > 0 && { system: markLast(system, mark) }),
     messages: mergeTurns(turns).map((turn, position, all) => {
-      return continues && position === all.length - 1 ? { ...turn, content: markLast(turn.content, mark) } : turn;
+      return cache.conversation && position === all.length - 1
+        ? { ...turn, content: markLast(turn.content, mark) }
+        : turn;
     }),
     ...(tools.length > 0 && {
       tools: markLast(tools.map(toToolParam), mark),
@@ -124,27 +124,18 @@ const ResponseSchema = z.object({
   model: z.string().optional(),
   stop_reason: z.string().nullish(),
   content: z.array(z.unknown()),
-  usage: z
-    .object({
-      input_tokens: z.number(),
-      output_tokens: z.number(),
-      cache_read_input_tokens: z.number().nullish(),
-      cache_creation_input_tokens: z.number().nullish(),
-    })
-    .nullish()
-    .catch(undefined),
 });
 
 const TRUNCATION_REASONS: ReadonlySet<string> = new Set(['max_tokens', 'model_context_window_exceeded']);
 /** Anthropic asks to discard such a response, and not to run its calls. */
 const DISCARDED = { ok: false, problem: 'the server could not enforce the output schema' } as const;
 
-function readCompletion<T>(response: unknown, form?: OutputFormat<T>): Completion<T> {
+function readCompletion<T>(response: unknown, form?: OutputFormat<T>): ServerCompletion<T> {
   const parsed = ResponseSchema.safeParse(response);
   const blocks = z.array(BlockSchema).safeParse(parsed.data?.content);
   if (!parsed.success || !blocks.success)
     return { reading: { ok: false, problem: 'the response is not a valid Messages API response' } };
-  const { content, usage, model, stop_reason: reason } = parsed.data;
+  const { content, model, stop_reason: reason } = parsed.data;
   const rawCalls = blocks.data.flatMap((block) =>
     'name' in block ? [{ id: block.id, name: block.name, arguments: block.input }] : [],
   );
@@ -154,25 +145,12 @@ function readCompletion<T>(response: unknown, form?: OutputFormat<T>): Completio
     text: blocks.data.map((block) => ('text' in block ? block.text : '')).join(''),
     calls,
     ...(isReplayable && blocks.data.some(({ type }) => type.includes('thinking')) && { reasoning: content }),
-    refusal: reason === 'refusal' ? 'no reason given' : undefined,
     isCut: TRUNCATION_REASONS.has(reason ?? ''),
-    isFiltered: false,
   };
   return {
     reading: reason === 'schema_enforcement_failed' ? DISCARDED : readOutput(output, form),
     model,
-    tokens: usage ? toTokenCounts(usage) : undefined,
-  };
-}
-
-/** `input_tokens` does not include tokens read from or written to the cache. */
-function toTokenCounts(usage: NonNullable<z.infer<typeof ResponseSchema>['usage']>): TokenCounts {
-  const cachedTokens = toTokenCount(usage.cache_read_input_tokens);
-  const cacheWriteTokens = toTokenCount(usage.cache_creation_input_tokens);
-  return {
-    promptTokens: toTokenCount(usage.input_tokens) + cachedTokens + cacheWriteTokens,
-    completionTokens: toTokenCount(usage.output_tokens),
-    cachedTokens,
-    ...(cacheWriteTokens > 0 && { cacheWriteTokens }),
+    tokens: parseTokenUsage(asObject(response).usage),
+    refusal: findMessagesRefusal(asObject(response)),
   };
 }

@@ -1,5 +1,5 @@
 import { APIError, OpenAI } from 'openai';
-import { asList, isObject, parseJson } from '../../lib/json.ts';
+import { parseJson } from '../../lib/json.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Message } from '../../roles/ports/models/model.ts';
 import type { TokenCounts } from '../../roles/ports/models/model-provider.ts';
@@ -8,20 +8,27 @@ import {
   contextOverflowError,
   idleTimeoutError,
   type ModelCall,
+  policyRefusalError,
 } from '../../roles/ports/models/model-provider.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Config } from '../config/config.ts';
 import { isOfficialEndpoint } from '../config/sections/model-defaults.ts';
 import { buildProviderUrl } from './addresses.ts';
-import { toModelError } from './model-error.ts';
+import { toModelError } from './errors/model-error.ts';
+import { describeRefusal } from './errors/policy-refusals.ts';
+import {
+  findExceededTokenRate,
+  isPaymentRequired,
+  unwrapError,
+  withProviderRetryAfter,
+} from './errors/server-errors.ts';
+import { isBrokenCall } from './errors/server-quirks.ts';
 import { MAX_LISTED_MODELS, ModelListSchema } from './model-list.ts';
-import type { ProtocolName } from './protocol.ts';
+import type { ProtocolName, ServerCompletion } from './protocol.ts';
 import { PROTOCOLS, resolveProtocol } from './protocols.ts';
 import { ANTHROPIC_VERSION } from './provider-wire.ts';
 import { type RequestPlan, RequestPlans } from './request-plans.ts';
 import { ResponseReader } from './response-reader.ts';
-import { isPaymentRequired } from './server-errors.ts';
-import { isBrokenCall } from './server-quirks.ts';
 import { MAX_TIMER_MS, ResponseTooLargeError, WatchedRequest } from './watched-request.ts';
 
 export interface ModelClientOptions extends Pick<Config['model'], 'provider' | 'timeout' | 'protocol'> {
@@ -70,8 +77,9 @@ export class ModelClient {
   async complete<T>(original: ModelCall<T>): Promise<Completion<T>> {
     const { model, messages, maxTokens } = original;
     const call = { ...original, maxTokens: Math.min(maxTokens, this.#maxTokens.get(model) ?? maxTokens) };
-    const completion = await this.#send(call, this.#plans.first(call));
+    const { refusal, ...completion } = await this.#send(call, this.#plans.first(call));
     const { tokens } = completion;
+    if (refusal !== undefined) throw policyRefusalError({ model, problem: describeRefusal(refusal), tokens });
     if (tokens === undefined || isOfficialEndpoint(this.#options) || !isPromptTruncated(messages, tokens))
       return completion;
     const problem = `the server truncated the prompt and read only ${tokens.promptTokens} tokens`;
@@ -90,7 +98,7 @@ export class ModelClient {
     return new Map(data.flatMap(({ id, retires_at, shutdown_date: day = retires_at }) => (day ? [[id, day]] : [])));
   }
 
-  async #send<T>(call: ModelCall<T>, plan: RequestPlan): Promise<Completion<T>> {
+  async #send<T>(call: ModelCall<T>, plan: RequestPlan): Promise<ServerCompletion<T>> {
     const { model, signal, timeoutMs = this.#options.timeout } = call;
     const protocol = PROTOCOLS[plan.protocol];
     const request = new WatchedRequest({ timeoutMs, signal });
@@ -99,7 +107,7 @@ export class ModelClient {
       const options = { body: plan.body, headers: this.#buildHeaders(plan.protocol), signal: request.signal };
       const completion = await reader.read(await this.#createClient(request).post(protocol.path, options).asResponse());
       this.#plans.remember(plan);
-      return completion;
+      return completion.refusal ? { ...completion, tokens: completion.tokens ?? reader.spent } : completion;
     } catch (error) {
       const isServerError = error instanceof APIError && error.status !== undefined;
       const tokens = (isServerError ? reader.hasOutput : request.isAccepted) ? reader.spent : undefined;
@@ -159,25 +167,20 @@ const BROKEN_CALL = { ok: false, problem: 'the server could not parse a tool cal
 
 /**
  * Normalizes a response for the `openai` SDK, which reads errors only from the field `error`, as OpenAI sends them, and
- * retries every 429: also at a spend limit, and after half a second if `retry-after` exceeds a minute.
+ * retries every 429: also if waiting cannot help, and after half a second if `retry-after` exceeds a minute.
  */
 async function normalizeErrorResponse(response: Response): Promise<Response> {
   if (response.ok) return response;
   const text = await response.text();
-  const error = extractError(parseJson(text));
-  const headers = new Headers(response.headers);
+  const error = unwrapError(parseJson(text));
+  const headers = withProviderRetryAfter(response.headers);
   // The body is already decoded.
   for (const name of ['content-encoding', 'content-length']) headers.delete(name);
   const retryAfter = Number(headers.get('retry-after') ?? 0);
-  if (retryAfter > MAX_RETRY_AFTER_S || isPaymentRequired(error)) headers.set('x-should-retry', 'false');
+  const isPermanent = isPaymentRequired(error) || findExceededTokenRate(text) !== undefined;
+  if (retryAfter > MAX_RETRY_AFTER_S || isPermanent) headers.set('x-should-retry', 'false');
   const { status, statusText } = response;
   return new Response(error === undefined ? text : JSON.stringify({ error }), { status, statusText, headers });
-}
-
-/** Gemini puts its error into a list; Mistral and older vLLM send it bare. */
-function extractError(json: unknown): unknown {
-  const body = asList(json)[0] ?? json;
-  return isObject(body) ? body.error || body : undefined;
 }
 
 /**

@@ -10,16 +10,12 @@ export interface ModelOutput {
   readonly text: string;
   readonly calls: readonly ToolCall[];
   readonly reasoning?: readonly unknown[];
-  readonly refusal?: string | null;
   /** The answer reached the token limit. */
   readonly isCut: boolean;
-  readonly isFiltered: boolean;
 }
 
 export function readOutput<T>(output: ModelOutput, form: OutputFormat<T> | undefined): ParsedReply<T> {
-  const { text, calls, reasoning, refusal, isCut, isFiltered } = output;
-  if (refusal) return { ok: false, problem: `the model refused: ${truncateProblem(refusal)}` };
-  if (isFiltered) return { ok: false, problem: 'the answer was blocked by a content filter on the server' };
+  const { text, calls, reasoning, isCut } = output;
   // The model would have continued, so the arguments of the last call are incomplete.
   if (calls.length > 0) return isCut ? { ...TRUNCATED_READING, text } : { ok: true, text, calls, reasoning };
   const reading = readText(text, form);
@@ -61,11 +57,6 @@ export function normalizeToolCalls(rawCalls: readonly Readonly<Record<keyof Tool
 /** Servers parse the arguments of earlier calls and fail on broken ones. The result of the call says what was wrong. */
 export function ensureObjectArguments(text: string): string {
   return isObject(parseJson(text)) ? text : '{}';
-}
-
-/** Normalizes a provider's token count, which may be anything, to a non-negative integer. */
-export function toTokenCount(count: number | null | undefined): number {
-  return count !== undefined && count !== null && count > 0 ? Math.round(count) : 0;
 }
 
 /** Long enough to act on, short enough for a log line or a record. */

@@ -2,6 +2,7 @@ import type { JsonObject } from '../../lib/json.ts';
 import type { OutputFormat } from '../../roles/ports/models/model.ts';
 import type { Completion, ModelCall } from '../../roles/ports/models/model-provider.ts';
 import type { Config } from '../config/config.ts';
+import type { PolicyRefusal } from './errors/policy-refusals.ts';
 
 export type ProtocolName = NonNullable<Config['model']['protocol']>;
 
@@ -29,6 +30,8 @@ export type OptionalPart =
   | 'no effort'
   | 'choice'
   | 'cache'
+  /** A cache mark inside a tool result. The fallback is a mark on the result's message. */
+  | 'result cache'
   /** The request to return the reasoning in encrypted form, so that it can be sent back. */
   | 'encrypted'
   /** Earlier reasoning, which is valid only in the transcript in which it was created. */
@@ -43,12 +46,19 @@ export interface Protocol {
   body(call: ModelCall, terms: RequestTerms): JsonObject;
   assembler(): Assembler;
   /** Reads the complete response of a server, whatever it contains. */
-  read<T>(response: unknown, form?: OutputFormat<T>): Completion<T>;
+  read<T>(response: unknown, form?: OutputFormat<T>): ServerCompletion<T>;
+}
+
+export interface ServerCompletion<T> extends Completion<T> {
+  /** If present, `reading` is at most the start of an answer, and must not be used. */
+  readonly refusal?: PolicyRefusal;
 }
 
 /** Assembles the events of one stream into a response. */
 export interface Assembler {
   add(event: JsonObject): void;
+  /** Handles the `[DONE]` that ends a stream. @param maxTokens the limit of the answer */
+  done?(maxTokens: number): void;
   /** What has arrived so far, as the server would have sent it without streaming. */
   readonly response: unknown;
   /** `answered`: the answer is complete, but its usage may follow. `ended`: nothing follows. */

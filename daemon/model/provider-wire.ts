@@ -14,6 +14,7 @@ import {
 import type { Config } from '../config/config.ts';
 import { isOfficialEndpoint } from '../config/sections/model-defaults.ts';
 import { buildProviderUrl } from './addresses.ts';
+import { withProviderRetryAfter } from './errors/server-errors.ts';
 import { WatchedRequest } from './watched-request.ts';
 
 export interface WireProvider extends Pick<Config['model'], 'provider'> {
@@ -75,9 +76,10 @@ export class ProviderWire implements ModelWire {
       const problem = `the provider ${name} returned HTTP ${response.status}: ${detail}`;
       throw new MeshError('model-unknown', { model, path: `/v1${WIRE_PATHS[protocol]}`, problem });
     }
+    const headers = [...withProviderRetryAfter(response.headers)];
     return {
       status: response.status,
-      headers: Object.fromEntries([...response.headers].filter(([header]) => FORWARDED_HEADERS.test(header))),
+      headers: Object.fromEntries(headers.filter(([header]) => FORWARDED_HEADERS.test(header))),
       body: response.body === null ? Readable.from([]) : Readable.fromWeb(response.body as ReadableStream<Uint8Array>),
     };
   }

@@ -6,10 +6,11 @@ import type { ModelCall } from '../../roles/ports/models/model-provider.ts';
 import { MCP_TOOL_PREFIX } from '../../roles/ports/node-tools.ts';
 import type { Config } from '../config/config.ts';
 import { isOfficialEndpoint } from '../config/sections/model-defaults.ts';
+import { findErrorRefusal } from './errors/policy-refusals.ts';
+import type { ServerError } from './errors/server-errors.ts';
+import { detectContextOverflow, findRefusedParts, findRefusedTools } from './errors/server-quirks.ts';
 import type { OptionalPart, ProtocolName } from './protocol.ts';
 import { getConfiguredProtocol, PROTOCOLS, resolveProtocol } from './protocols.ts';
-import type { ServerError } from './server-errors.ts';
-import { detectContextOverflow, findRefusedParts, findRefusedTools } from './server-quirks.ts';
 
 /** The request to send for a call. */
 export interface RequestPlan {
@@ -51,7 +52,7 @@ export class RequestPlans {
 
   /** Returns a request without the part that an error is about; undefined if no other request would help. */
   next(call: ModelCall, failed: RequestPlan, error: ServerError): RequestPlan | undefined {
-    if (detectContextOverflow(error) !== undefined) return undefined;
+    if (detectContextOverflow(error) !== undefined || findErrorRefusal(error) !== undefined) return undefined;
     const tools = findRefusedTools(error, failed.tools).filter(isMcpTool);
     if (tools.length > 0) {
       const scope = computeScope('tool', call, failed.protocol);

@@ -1,8 +1,8 @@
 import { asList, asObject, isObject, parseJson } from '../../lib/json.ts';
 import { sumBy } from '../../lib/sum.ts';
-import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/models/model-provider.ts';
-import type { Assembler, Protocol } from './protocol.ts';
-import { extractServerError } from './server-errors.ts';
+import type { ModelCall, TokenCounts } from '../../roles/ports/models/model-provider.ts';
+import { extractServerError } from './errors/server-errors.ts';
+import type { Assembler, Protocol, ServerCompletion } from './protocol.ts';
 import { readEventsOrBody } from './server-events.ts';
 
 /** Typical of most text and code. */
@@ -22,11 +22,14 @@ export class ResponseReader<T> {
   }
 
   /** @throws APIError for an error in the body; any other error if the response was interrupted */
-  async read({ body, headers }: Response): Promise<Completion<T>> {
+  async read({ body, headers }: Response): Promise<ServerCompletion<T>> {
     const assembler = this.#assembler;
     for await (const part of readEventsOrBody(body ?? ReadableStream.from([]))) {
       if ('body' in part) return this.#readUnstreamed(parseJson(part.body), headers);
-      if (part.event.trim() === '[DONE]') break;
+      if (part.event.trim() === '[DONE]') {
+        assembler.done?.(this.#call.maxTokens);
+        break;
+      }
       this.#add(part.event, headers);
       if (assembler.state === 'ended') break;
     }
@@ -52,7 +55,7 @@ export class ResponseReader<T> {
     };
   }
 
-  #readUnstreamed(json: unknown, headers: Headers): Completion<T> {
+  #readUnstreamed(json: unknown, headers: Headers): ServerCompletion<T> {
     if (json === undefined) return { reading: { ok: false, problem: 'the response is not JSON' } };
     const error = extractServerError(json, headers);
     if (error !== undefined) throw error;

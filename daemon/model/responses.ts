@@ -2,10 +2,13 @@ import type { FunctionTool, ResponseCreateParamsBase, ResponseInputItem } from '
 import * as z from 'zod';
 import { asList, asObject, type JsonObject } from '../../lib/json.ts';
 import type { Message, OutputFormat, ToolSpec } from '../../roles/ports/models/model.ts';
-import type { Completion, ModelCall, TokenCounts } from '../../roles/ports/models/model-provider.ts';
+import type { ModelCall } from '../../roles/ports/models/model-provider.ts';
+import { parseTokenUsage } from '../../roles/ports/models/token-usage.ts';
+import { buildCacheOptions, type CachePlan, planCache } from './caching/cache-plan.ts';
 import { isChatReasoning } from './chat-message.ts';
-import { ensureObjectArguments, normalizeToolCalls, readOutput, toTokenCount } from './model-output.ts';
-import type { Assembler, Protocol, RequestTerms } from './protocol.ts';
+import { findResponsesRefusal } from './errors/policy-refusals.ts';
+import { ensureObjectArguments, normalizeToolCalls, readOutput } from './model-output.ts';
+import type { Assembler, Protocol, RequestTerms, ServerCompletion } from './protocol.ts';
 import { withSchemaInPrompt } from './schema-in-prompt.ts';
 import { toStrictSchema } from './strict-schema.ts';
 
@@ -41,12 +44,15 @@ export const RESPONSES: Protocol = {
   read: readCompletion,
 };
 
-function buildBody(original: ModelCall, { without }: RequestTerms): Record<string, unknown> {
+function buildBody(original: ModelCall, terms: RequestTerms): Record<string, unknown> {
+  const { without } = terms;
   const call = without.has('form') ? withSchemaInPrompt(original) : original;
   const { model, maxTokens, temperature, effort, messages, tools = [], toolChoice, form } = call;
+  const cache = planCache(call, terms);
   return {
     model,
-    input: messages.flatMap((message) => toItems(message, without)),
+    input: messages.flatMap((message) => toItems(message, cache, without)),
+    ...buildCacheOptions(call, cache),
     store: false,
     // Returns the reasoning in encrypted form, so that it can be sent back:
     // https://developers.openai.com/api/docs/guides/reasoning
@@ -63,12 +69,12 @@ function buildBody(original: ModelCall, { without }: RequestTerms): Record<strin
   } satisfies ResponseCreateParamsBase;
 }
 
-function toItems(message: Message, without: RequestTerms['without']): ResponseInputItem[] {
+function toItems(message: Message, cache: CachePlan, without: RequestTerms['without']): ResponseInputItem[] {
   if (message.role === 'tool') {
     return [{ type: 'function_call_output', call_id: message.callId, output: message.text }];
   }
   // From GPT-5.6 on, a prefix is cached only up to a breakpoint: https://developers.openai.com/api/docs/guides/prompt-caching
-  if (message.role === 'user' && message.isShared === true && !without.has('cache')) {
+  if (message.role === 'user' && message.isShared === true && cache.shared) {
     const part = { type: 'input_text', text: message.text, prompt_cache_breakpoint: { mode: 'explicit' } } as const;
     return [{ role: 'user', content: [part] }];
   }
@@ -98,7 +104,7 @@ const CallSchema = z.object({
   name: z.string(),
   arguments: z.unknown().optional(),
 });
-const PartSchema = z.object({ text: z.string().optional(), refusal: z.string().optional() });
+const PartSchema = z.object({ text: z.string().optional() });
 const ItemSchema = z.union([
   CallSchema,
   z.object({ type: z.literal('message'), phase: z.string().nullish(), content: z.array(PartSchema) }),
@@ -112,24 +118,14 @@ const ResponseSchema = z.object({
   status: z.string().nullish(),
   incomplete_details: z.object({ reason: z.string().nullish() }).nullish(),
   output: z.array(z.unknown()),
-  usage: z
-    .object({
-      input_tokens: z.number(),
-      output_tokens: z.number(),
-      input_tokens_details: z
-        .object({ cached_tokens: z.number().nullish(), cache_write_tokens: z.number().nullish() })
-        .nullish(),
-    })
-    .nullish()
-    .catch(undefined),
 });
 
-function readCompletion<T>(response: unknown, form?: OutputFormat<T>): Completion<T> {
+function readCompletion<T>(response: unknown, form?: OutputFormat<T>): ServerCompletion<T> {
   const parsed = ResponseSchema.safeParse(response);
   const items = z.array(ItemSchema).safeParse(parsed.data?.output);
   if (!parsed.success || !items.success)
     return { reading: { ok: false, problem: 'the response is not a valid Responses API response' } };
-  const { output, usage, model, status, incomplete_details: incomplete } = parsed.data;
+  const { output, model, status, incomplete_details: incomplete } = parsed.data;
   const messages = items.data.filter((item) => 'content' in item);
   const rawCalls = items.data.flatMap((item) =>
     'name' in item ? [{ id: item.call_id, name: item.name, arguments: item.arguments }] : [],
@@ -143,25 +139,17 @@ function readCompletion<T>(response: unknown, form?: OutputFormat<T>): Completio
       id === rawCalls[index]?.id && ensureObjectArguments(text) === rawCalls[index]?.arguments,
   );
   const hasState = items.data.some(({ type }) => type === 'reasoning') || messages.some(({ phase }) => phase);
-  const isFiltered = incomplete?.reason === 'content_filter';
   const modelOutput = {
     text: visible.flatMap(({ content }) => content.map(({ text = '' }) => text)).join(''),
     calls,
     ...(isReplayable && hasState && { reasoning: output }),
-    refusal: messages.flatMap(({ content }) => content).find(({ refusal }) => refusal)?.refusal,
     // Besides tokens, the time for reasoning and the number of messages have limits.
-    isCut: !isFiltered && (status === 'incomplete' || Boolean(incomplete?.reason)),
-    isFiltered,
+    isCut: status === 'incomplete' || Boolean(incomplete?.reason),
   };
-  return { reading: readOutput(modelOutput, form), model, tokens: usage ? toTokenCounts(usage) : undefined };
-}
-
-function toTokenCounts(usage: NonNullable<z.infer<typeof ResponseSchema>['usage']>): TokenCounts {
-  const { input_tokens, output_tokens, input_tokens_details: details } = usage;
   return {
-    promptTokens: toTokenCount(input_tokens),
-    completionTokens: toTokenCount(output_tokens),
-    cachedTokens: toTokenCount(details?.cached_tokens),
-    ...(details?.cache_write_tokens && { cacheWriteTokens: toTokenCount(details.cache_write_tokens) }),
+    reading: readOutput(modelOutput, form),
+    model,
+    tokens: parseTokenUsage(asObject(response).usage),
+    refusal: findResponsesRefusal(asObject(response)),
   };
 }

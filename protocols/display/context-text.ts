@@ -1,7 +1,16 @@
 import { plural } from '../../lib/plural.ts';
 import type { AssumedContext, ContextFull } from '../work/context-window.ts';
 
-export function describeAssumedContext({ model, tokens }: AssumedContext): { problem: string; fix: string } {
+export const TOKEN_RATE_FIX = 'Raise the limit of tokens per minute at the provider, or use a model with a higher one.';
+
+export function describeAssumedContext({ model, tokens, isRateLimit }: AssumedContext): {
+  problem: string;
+  fix: string;
+} {
+  if (isRateLimit) {
+    const problem = `the provider allows ${tokens} tokens per minute for ${model}, so requests are limited to that size`;
+    return { problem, fix: TOKEN_RATE_FIX };
+  }
   const name = JSON.stringify(model.slice(model.indexOf('/') + 1));
   return {
     problem: `the context window of ${model} is unknown, so ${tokens} tokens are assumed`,

@@ -1,10 +1,12 @@
 import * as z from 'zod';
 
-/** A context window that neither a catalog nor the model's server states. */
+/** A context window that neither a catalog nor the model's server states: a guess, or the account's rate limit. */
 export const AssumedContextSchema = z.object({
   /** `PROVIDER/MODEL` */
   model: z.string(),
   tokens: z.int(),
+  /** `tokens` is the account's limit of tokens per minute, which is lower than the model's window. */
+  isRateLimit: z.boolean().optional(),
 });
 export type AssumedContext = z.infer<typeof AssumedContextSchema>;
 

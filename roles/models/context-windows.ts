@@ -1,5 +1,6 @@
 import { HOUR_MS } from '../../protocols/time.ts';
 import type { AssumedContext } from '../../protocols/work/context-window.ts';
+import type { ContextOverflow } from '../ports/models/model-provider.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type ModelChoice, modelIdOf } from './model-plan.ts';
 import type { ReportedContexts } from './reported-contexts.ts';
@@ -18,12 +19,10 @@ const SHRINK_FACTOR = 0.7;
 const LEARNED_LIMIT_TTL_MS = HOUR_MS;
 
 /** A request that a server refused as too long. */
-export interface RefusedRequest {
+export interface RefusedRequest extends ContextOverflow {
   /** Estimated. */
   readonly promptTokens: number;
   readonly maxTokens: number;
-  /** The limit that the server named, if it did. */
-  readonly contextTokens: number | undefined;
 }
 
 /** Infinite where nothing was learned. */
@@ -33,6 +32,8 @@ interface LearnedLimit {
   readonly answer: number;
   /** The server named `context`. */
   readonly isStated: boolean;
+  /** The account's limit of tokens per minute, if a request exceeded it. */
+  readonly tokensPerMinute?: number;
   /** Monotonic milliseconds. */
   readonly until: number;
 }
@@ -48,8 +49,10 @@ export class ContextWindows {
     this.#reported = reported;
   }
 
-  /** Returns the window of a model if that is only a guess. */
+  /** Returns the window of a model if that is only a guess, or a rate limit. */
   findAssumed(choice: ModelChoice): AssumedContext | undefined {
+    const tokens = this.#learnedLimit(choice)?.tokensPerMinute;
+    if (tokens !== undefined) return { model: modelIdOf(choice), tokens, isRateLimit: true };
     if (this.#statedContext(choice) !== undefined || this.#learnedLimit(choice)?.isStated === true) return undefined;
     return { model: modelIdOf(choice), tokens: this.#effectiveContext(choice) ?? DEFAULT_CONTEXT_TOKENS };
   }
@@ -71,12 +74,13 @@ export class ContextWindows {
   }
 
   /** Learns from a refusal. Returns true if the same prompt may fit with a lower answer limit. */
-  refused(choice: ModelChoice, { promptTokens, maxTokens, contextTokens }: RefusedRequest): boolean {
+  refused(choice: ModelChoice, { promptTokens, maxTokens, contextTokens, isRateLimit }: RefusedRequest): boolean {
     // If the request should have fitted the named limit, its text has more tokens than estimated.
     const isExplained = contextTokens !== undefined && contextTokens < withMargin(promptTokens) + maxTokens;
     this.#learn(choice, {
       context: isExplained ? contextTokens : Math.floor((promptTokens + maxTokens) * SHRINK_FACTOR),
       isStated: isExplained,
+      tokensPerMinute: isRateLimit && contextTokens,
     });
     if (promptTokens <= this.promptTokens(choice) && this.answerTokens(choice, promptTokens) < maxTokens) return true;
     const isTooLong = isExplained && promptTokens > this.promptTokens(choice);
@@ -102,6 +106,7 @@ export class ContextWindows {
       prompt: lowest('prompt'),
       answer: lowest('answer'),
       isStated: limits.isStated === true || before?.isStated === true,
+      tokensPerMinute: limits.tokensPerMinute ?? before?.tokensPerMinute,
       until: this.#runtime.monotonic() + LEARNED_LIMIT_TTL_MS,
     });
   }

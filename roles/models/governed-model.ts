@@ -13,18 +13,18 @@ import {
   type TurnRequest,
 } from '../ports/models/model.ts';
 import type { ModelCache } from '../ports/models/model-cache.ts';
-import { isKeyRefused, type ModelProvider } from '../ports/models/model-provider.ts';
+import { isKeyRefused, isPolicyRefusal, type ModelProvider } from '../ports/models/model-provider.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';
 import type { Tables } from '../ports/store/tables.ts';
 import { type Accounts, openAccounts } from './accounts.ts';
 import { AnswerCache } from './answer-cache.ts';
 import type { Budgets } from './budget.ts';
-import { CacheWarmup } from './cache-warmup.ts';
 import { ContextWindows } from './context-windows.ts';
 import { getEscalationChain, type ModelChoice, type ModelPlan, modelIdOf, narrowPlan } from './model-plan.ts';
 import { askModel, type OneModelParts } from './one-model.ts';
 import { PaidCalls } from './paid-calls.ts';
+import { CacheWarmup } from './provider-cache/cache-warmup.ts';
 import { ReportedContexts } from './reported-contexts.ts';
 import { Retirements } from './retirements.ts';
 import type { SpendingParts } from './spending.ts';
@@ -102,8 +102,10 @@ export class GovernedModel implements Model {
     const choices = this.#listChoices('small');
     for (const choice of choices) this.#reported.refresh(choice);
     // A server that is down, or has not loaded the model, may still report the window before the first prompt.
-    const unstated = choices.filter((choice) => this.#reported.get(choice) === 'unstated');
-    return unstated.flatMap((choice) => this.#windows.findAssumed(choice) ?? []);
+    return choices.flatMap((choice) => {
+      const assumed = this.#windows.findAssumed(choice);
+      return assumed && (assumed.isRateLimit || this.#reported.get(choice) === 'unstated') ? [assumed] : [];
+    });
   }
 
   async prepare({ modelClass, model, signal }: ModelQuery): Promise<void> {
@@ -222,7 +224,9 @@ interface ChainFailure {
 const ERROR_PRECEDENCE = ['budget-exceeded', 'model-nonsense', 'model-cut', 'model-refused'] as const;
 
 function isTaskSpecific(error: MeshError): boolean {
-  return hasCode(error, 'session-over-budget') || isContextOverflow(error) || isTooSlow(error);
+  return (
+    hasCode(error, 'session-over-budget') || isContextOverflow(error) || isTooSlow(error) || isPolicyRefusal(error)
+  );
 }
 
 /**

@@ -1,13 +1,13 @@
 import { hasCode, MeshError } from '../../protocols/errors.ts';
 import { isUnusableAnswer } from '../policy/failure.ts';
 import type { Message, TurnReply, TurnRequest } from '../ports/models/model.ts';
-import type { UnusableReply, UsableReply } from '../ports/models/model-provider.ts';
+import { isPolicyRefusal, type UnusableReply, type UsableReply } from '../ports/models/model-provider.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { AnswerCache, CachedAnswer } from './answer-cache.ts';
-import type { CacheWarmup } from './cache-warmup.ts';
 import { rejectForbiddenCalls } from './forbidden-calls.ts';
 import { type ModelChoice, modelIdOf } from './model-plan.ts';
 import type { PaidCall, PaidCalls, PaidCompletion } from './paid-calls.ts';
+import type { CacheWarmup } from './provider-cache/cache-warmup.ts';
 import { untilAborted } from './until-aborted.ts';
 
 export interface OneModelParts {
@@ -32,7 +32,9 @@ export async function askModel<T>(call: PaidCall<T>, parts: OneModelParts): Prom
   const started = parts.runtime.monotonic();
   try {
     const work = (signal: AbortSignal) =>
-      parts.warmup.run(choice, request, () => askWithRetry({ ...paid, request: { ...request, signal } }, parts));
+      parts.warmup.run(choice, request, (isSingleUse) =>
+        askWithRetry({ ...paid, isSingleUse, request: { ...request, signal } }, parts),
+      );
     const answer = await untilAborted(work, { signal: request.signal, model: choice.model });
     await parts.cache.store(choice, request, answer);
     recordMetrics(choice, 'answered', started, parts);
@@ -77,7 +79,7 @@ async function retryWithHigherLimit<T>(
     return requireUsable(await parts.calls.call({ ...paid, choice, cutAt }), paid);
   } catch (error) {
     // The model answered a moment ago, so the refusal is about the higher limit.
-    throw hasCode(error, 'model-refused') ? cut : error;
+    throw hasCode(error, 'model-refused') && !isPolicyRefusal(error) ? cut : error;
   }
 }
 

@@ -6,6 +6,7 @@ import {
   getContextOverflow,
   getSpentTokens,
   isIdleTimeout,
+  isPolicyRefusal,
   type ModelCall,
   type ModelProvider,
   type TokenCounts,
@@ -45,6 +46,8 @@ export interface PaidCall<T> {
   readonly tally: Tally;
   /** The limit at which an earlier answer was truncated. Without a higher one the request is not made. */
   readonly cutAt?: number;
+  /** As in `ModelCall`. */
+  readonly isSingleUse?: boolean;
 }
 
 export interface PaidCompletion<T> extends Completion<T> {
@@ -57,8 +60,8 @@ export const MAX_RATE_WAIT_MS = 30_000;
 /** Proxies end a slow request with 504 or a closed connection, the strictest after 29 s. */
 const MIN_PROXY_TIMEOUT_MS = 25_000;
 
-/** How refusals name the answer limit: `max_tokens`, `maxOutputTokens`, "the maximum tokens". */
-const ANSWER_LIMIT = /max(imum)?[ _]?(output|completion|new)?[ _]?tokens/i;
+/** How refusals name the answer limit: `max_tokens`, `maxOutputTokens`, "the maximum tokens", Groq's "(OTPM)". */
+const ANSWER_LIMIT = /max(imum)?[ _]?(output|completion|new)?[ _]?tokens|\(OTPM\)/i;
 
 const NO_TOKENS: TokenCounts = { promptTokens: 0, completionTokens: 0, cachedTokens: 0 };
 
@@ -93,12 +96,13 @@ export class PaidCalls {
   }
 
   /** Returns true if the same prompt is worth another try with a lower answer limit. */
-  #learnFrom(error: unknown, choice: ModelChoice, sent: Omit<RefusedRequest, 'contextTokens'>): boolean {
+  #learnFrom(error: unknown, choice: ModelChoice, sent: RefusedRequest): boolean {
     const { windows } = this.#parts;
     const overflow = getContextOverflow(error);
-    if (overflow !== undefined) return windows.refused(choice, { ...sent, contextTokens: overflow.contextTokens });
+    if (overflow !== undefined) return windows.refused(choice, { ...sent, ...overflow });
     // A configured limit has no `retryMaxTokens`. Its rejection is reported, so that the operator can correct it.
-    const isLimitRefusal = hasCode(error, 'model-refused') && ANSWER_LIMIT.test(String(error.facts.problem));
+    const isLimitRefusal =
+      hasCode(error, 'model-refused') && !isPolicyRefusal(error) && ANSWER_LIMIT.test(String(error.facts.problem));
     return isLimitRefusal && choice.retryMaxTokens !== undefined && windows.answerRefused(choice, sent.maxTokens);
   }
 
@@ -119,7 +123,7 @@ export class PaidCalls {
     return completion;
   }
 
-  async #ask<T>({ choice, request }: PaidCall<T>): Promise<Completion<T>> {
+  async #ask<T>({ choice, request, isSingleUse }: PaidCall<T>): Promise<Completion<T>> {
     const { provider, rate } = this.#parts.providers.get(choice.provider) ?? {};
     if (provider === undefined) throw new TypeError(`unknown provider ${choice.provider}`);
     const waitedMs = (await rate?.take(Math.min(choice.timeoutMs / 2, MAX_RATE_WAIT_MS), request.signal)) ?? 0;
@@ -138,6 +142,7 @@ export class PaidCalls {
       timeoutMs,
       temperature,
       effort,
+      isSingleUse,
     });
   }
 

@@ -1,33 +1,7 @@
 import { createParser, type EventSourceParser } from 'eventsource-parser';
-import * as z from 'zod';
-import { parseJson } from '../../lib/json.ts';
+import { asObject, type JsonObject, parseJson } from '../../lib/json.ts';
 import type { TokenCounts } from '../ports/models/model-provider.ts';
-
-const count = z.number().int().nonnegative().catch(0);
-const DetailsSchema = z.object({ cached_tokens: count, cache_write_tokens: count }).nullish().catch(undefined);
-const UsageSchema = z.object({
-  // Chat completions.
-  prompt_tokens: count.optional(),
-  completion_tokens: count.optional(),
-  prompt_tokens_details: DetailsSchema,
-  // Messages and responses. Anthropic's `input_tokens` excludes tokens read from or written to the cache.
-  input_tokens: count.optional(),
-  output_tokens: count.optional(),
-  cache_read_input_tokens: count.nullish(),
-  cache_creation_input_tokens: count.nullish(),
-  input_tokens_details: DetailsSchema,
-});
-type Usage = z.infer<typeof UsageSchema>;
-
-/**
- * Where usage appears: in the answer itself, in the message at the start of a stream, or in the response at the end of
- * one.
- */
-const CarrierSchema = z.object({
-  usage: UsageSchema.nullish().catch(undefined),
-  message: z.object({ usage: UsageSchema }).optional().catch(undefined),
-  response: z.object({ usage: UsageSchema.nullish() }).optional().catch(undefined),
-});
+import { parseTokenUsage } from '../ports/models/token-usage.ts';
 
 /** A stream may end with one event that contains the whole response of thousands of lines. */
 const MAX_BUFFERED_CHARS = 16 * 2 ** 20;
@@ -51,7 +25,7 @@ export class WireUsage {
     },
   });
   #body = '';
-  #usage: Usage | undefined;
+  #usage: JsonObject = {};
   #events = 0;
 
   /** @param isStream true for server-sent events; otherwise the answer is one JSON value */
@@ -71,7 +45,7 @@ export class WireUsage {
     if (this.#isStream) this.#parser.feed('\n\n');
     else this.#read(this.#body);
     this.#body = '';
-    return this.#usage && toTokenCounts(this.#usage);
+    return parseTokenUsage(this.#usage);
   }
 
   /** Number of events in a stream, mostly one per token. */
@@ -81,23 +55,11 @@ export class WireUsage {
 
   #read(json: string): void {
     if (!json.includes('"usage"')) return;
-    const { usage, message, response } = CarrierSchema.safeParse(parseJson(json)).data ?? {};
-    const found = usage ?? message?.usage ?? response?.usage;
-    // A stream of messages reports the prompt at its start and the answer at its end.
-    if (found) this.#usage = { ...this.#usage, ...found };
+    // The usage is in the answer itself, in the message that starts a stream, or in the response that ends one.
+    const { usage, message, response } = asObject(parseJson(json));
+    const found = asObject(usage ?? asObject(message).usage ?? asObject(response).usage);
+    // A stream of messages reports the prompt at its start. At its end, that count may be null.
+    const reported = Object.entries(found).filter(([, count]) => count !== null);
+    this.#usage = { ...this.#usage, ...Object.fromEntries(reported) };
   }
-}
-
-function toTokenCounts(usage: Usage): TokenCounts {
-  const { prompt_tokens, completion_tokens, input_tokens = 0, output_tokens = 0 } = usage;
-  const details = usage.prompt_tokens_details ?? usage.input_tokens_details;
-  const read = usage.cache_read_input_tokens ?? 0;
-  const written = usage.cache_creation_input_tokens ?? 0;
-  const cacheWriteTokens = details?.cache_write_tokens || written;
-  return {
-    promptTokens: prompt_tokens ?? input_tokens + read + written,
-    completionTokens: completion_tokens ?? output_tokens,
-    cachedTokens: details?.cached_tokens ?? read,
-    ...(cacheWriteTokens > 0 && { cacheWriteTokens }),
-  };
 }

@@ -69,9 +69,13 @@ export function isTooSlow(error: unknown): boolean {
   return hasCode(error, 'model-unavailable') && error.facts.reason === 'slow';
 }
 
-/** The model answered, but in the wrong format or truncated. It pauses no other task. */
+/** The model answered, but in the wrong format, truncated, or with a refusal of the content. It pauses no other task. */
 export function isUnusableAnswer(error: unknown): boolean {
-  return hasCode(error, 'model-nonsense') || hasCode(error, 'model-cut');
+  return (
+    hasCode(error, 'model-nonsense') ||
+    hasCode(error, 'model-cut') ||
+    (hasCode(error, 'model-refused') && error.facts.reason === 'policy')
+  );
 }
 
 /** Returns the outage behind an error; undefined for any other failure. */

@@ -27,6 +27,7 @@ export function describeOperation(
     'gen_ai.response.model': model,
     'gen_ai.usage.input_tokens': tokens?.promptTokens,
     'gen_ai.usage.cache_read.input_tokens': tokens?.cachedTokens,
+    'gen_ai.usage.cache_creation.input_tokens': tokens?.cacheWriteTokens,
     'gen_ai.usage.output_tokens': tokens?.completionTokens,
   };
   return { name: `chat ${operation.model}`, kind: 'CLIENT', attributes };

@@ -36,7 +36,8 @@ for (const server of SERVERS) {
     const { path, body } = (await ask(server)).at(-1) ?? assert.fail();
     const text = JSON.stringify(body);
     if (path.endsWith('/responses')) assert.match(text, /"The diff\.","prompt_cache_breakpoint":\{"mode":"explicit"\}/);
-    else if (path.endsWith('/messages')) assert.match(text, /"The diff\.","cache_control"/);
+    else if (path.endsWith('/messages') || String(body.model).includes('claude'))
+      assert.match(text, /"The diff\.","cache_control"/);
     else
       assert.deepEqual(
         listOf(body.messages).map(({ role }) => role),

@@ -64,10 +64,11 @@ export interface Received {
   readonly body: Json;
 }
 
-/** Starts a server that leaves every byte of the response to `respond`. */
+/** Starts a server that leaves every byte of the response to `respond`. It lists no models. */
 export async function startServer(t: TestContext, respond: (response: ServerResponse, request: Received) => unknown) {
   const requests: Received[] = [];
   const server = createServer(async (request, response) => {
+    if (request.method === 'GET') return sendJson(response, { data: [] });
     const received = { path: request.url ?? '', body: (await json(request)) as Json };
     requests.push(received);
     respond(response, received);

@@ -13,7 +13,7 @@ import {
   type TurnReply,
 } from '../../ports/models/model.ts';
 import type { StepContext } from '../context/step-context.ts';
-import { classifyModelFailure, type FallbackReason } from '../rules/offline-rules.ts';
+import { describeModelFailure, type FallbackReason } from '../rules/offline-rules.ts';
 import { runWithTimeout } from '../workflow/analysis.ts';
 import type { AuditedAction, TaskContext } from '../workflow/workflow.ts';
 import type { Agent, Prompt } from './agent.ts';
@@ -200,7 +200,7 @@ function shrink<S extends Transcript>(transcript: S, tokens: number, now: number
 }
 
 function toFailure(error: MeshError): { readonly next: 'stop' } & StopReason {
-  return { next: 'stop', reason: error.message, cause: classifyModelFailure(error), error };
+  return { next: 'stop', ...describeModelFailure(error), error };
 }
 
 /** Drops `isError`, which is no part of the prompt and so must not affect the key of the answer cache. */

@@ -1,7 +1,8 @@
 import { hasCode, type MeshError } from '../../../protocols/errors.ts';
 import type { IncompleteCause } from '../../../protocols/work/incomplete.ts';
-import { isUnavailable, shutdownError } from '../../policy/failure.ts';
+import { isUnavailable, isUnusableAnswer, shutdownError } from '../../policy/failure.ts';
 import { isContextOverflow, isModelFailure } from '../../ports/models/model.ts';
+import { isPolicyRefusal } from '../../ports/models/model-provider.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { type Analysis, NO_USAGE } from '../workflow/analysis.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
@@ -53,11 +54,17 @@ export function toFallbackReason(error: unknown, context: TaskContext, { log }: 
   if (!isModelFailure(error) || (assignment !== undefined && isUnavailable(error))) throw error;
   const { code, message } = error;
   log.warn({ general: general.name, eventId: event.id, code, problem: message }, 'model failed; continuing without it');
-  return { reason: message, cause: classifyModelFailure(error) };
+  return describeModelFailure(error);
 }
 
-export function classifyModelFailure(error: MeshError): IncompleteCause {
-  if (hasCode(error, 'model-nonsense') || hasCode(error, 'model-cut')) return 'answer';
+export function describeModelFailure(error: MeshError): FallbackReason {
+  // `mindmesh status` shows the fix for other failures, but a refusal concerns one task alone.
+  const reason = isPolicyRefusal(error) ? `${error.message}. ${error.fix}` : error.message;
+  return { reason, cause: classifyModelFailure(error) };
+}
+
+function classifyModelFailure(error: MeshError): IncompleteCause {
+  if (isUnusableAnswer(error)) return 'answer';
   // The budget is the quota of the org that asked.
   if (String(error.facts.key).startsWith('orgs.')) return hasCode(error, 'budget-too-small') ? 'quota-size' : 'quota';
   if (hasCode(error, 'budget-exceeded')) return 'budget';

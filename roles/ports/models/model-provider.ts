@@ -1,3 +1,4 @@
+import { TOKEN_RATE_FIX } from '../../../protocols/display/context-text.ts';
 import { hasCode, MeshError } from '../../../protocols/errors.ts';
 import type { ToolCall, TurnRequest } from './model.ts';
 
@@ -15,6 +16,8 @@ export interface ModelCall<T = unknown>
   readonly effort?: Effort;
   /** Idle timeout. Only `signal` limits the total duration. Default: the provider's. */
   readonly timeoutMs?: number;
+  /** The prompt is unlikely to be sent again, so writing it to the provider's cache would not pay off. */
+  readonly isSingleUse?: boolean;
 }
 
 /** A usable answer. */
@@ -62,7 +65,7 @@ export interface ModelProvider {
   /**
    * @throws MeshError `model-unavailable` if no answer came because of the server, the network, an idle timeout
    * (`isIdleTimeout`) or the signal; `model-refused` if none will come until somebody changes the key, the account or
-   * the request (`getContextOverflow`). Either may have cost tokens (`getSpentTokens`).
+   * the request (`getContextOverflow`, `isPolicyRefusal`). Either may have cost tokens (`getSpentTokens`).
    */
   complete<T>(call: ModelCall<T>): Promise<Completion<T>>;
   /**
@@ -92,21 +95,37 @@ export interface CallFailure {
 export interface ContextOverflow {
   /** Size of the context window; absent if the server does not name it. */
   readonly contextTokens?: number;
+  /** `contextTokens` is the account's limit of tokens per minute, which no request can exceed. */
+  readonly isRateLimit?: true;
 }
+
+const CONTEXT_FIX =
+  "Set the model's context window (`context` in model.catalog), raise it on the server (Ollama: OLLAMA_CONTEXT_LENGTH), or use a larger model.";
 
 /** The prompt exceeds the model's context window: the server rejected or truncated it. */
 export function contextOverflowError(failure: CallFailure & ContextOverflow, cause?: unknown): MeshError {
-  const { model, problem, tokens, contextTokens } = failure;
-  const facts = { model, problem, reason: 'context', ...tokens, ...(contextTokens && { contextTokens }) };
-  const fix =
-    "Set the model's context window (`context` in model.catalog), raise it on the server (Ollama: OLLAMA_CONTEXT_LENGTH), or use a larger model.";
-  return new MeshError('model-refused', facts, { cause, fix });
+  const { model, problem, tokens, contextTokens, isRateLimit } = failure;
+  const limit = contextTokens && { contextTokens, ...(isRateLimit && { limit: 'rate' }) };
+  const facts = { model, problem, reason: 'context', ...tokens, ...limit };
+  return new MeshError('model-refused', facts, { cause, fix: isRateLimit ? TOKEN_RATE_FIX : CONTEXT_FIX });
 }
 
 export function getContextOverflow(error: unknown): ContextOverflow | undefined {
   if (!hasCode(error, 'model-refused') || error.facts.reason !== 'context') return undefined;
-  const { contextTokens } = error.facts;
-  return typeof contextTokens === 'number' ? { contextTokens } : {};
+  const { contextTokens, limit } = error.facts;
+  return typeof contextTokens === 'number' ? { contextTokens, ...(limit === 'rate' && { isRateLimit: true }) } : {};
+}
+
+/** A safety classifier or the model declined the content. It would do so again, but another model may answer. */
+export function policyRefusalError({ model, problem, tokens }: CallFailure, cause?: unknown): MeshError {
+  const fix =
+    'Add a fallback model: in mindmesh.yaml, list a second PROVIDER/MODEL in model.classes.small and model.classes.large. Older models often have no such filter.';
+  const facts = { model, problem, reason: 'policy', ...tokens };
+  return new MeshError('model-refused', facts, { cause, fix });
+}
+
+export function isPolicyRefusal(error: unknown): boolean {
+  return hasCode(error, 'model-refused') && error.facts.reason === 'policy';
 }
 
 /** The server accepted the request and then sent nothing for `timeoutMs`. It may well answer other requests. */
@@ -121,7 +140,7 @@ export function isIdleTimeout(error: unknown): boolean {
   return hasCode(error, 'model-unavailable') && error.facts.reason === 'silence';
 }
 
-/** Returns the usage of a failed call: one that timed out, was interrupted or aborted, or had its prompt truncated. */
+/** Returns the usage of a failed call: one that timed out, was interrupted, aborted or refused, or was truncated. */
 export function getSpentTokens(error: unknown): TokenCounts | undefined {
   if (!(error instanceof MeshError) || error.facts.promptTokens === undefined) return undefined;
   const { promptTokens, completionTokens = 0, cachedTokens = 0, cacheWriteTokens } = error.facts;

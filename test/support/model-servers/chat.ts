@@ -5,7 +5,9 @@ export function askedByChat({ messages, tools, tool_choice: choice, response_for
   const said = listOf(messages);
   const form = (format as { readonly json_schema?: { readonly schema?: Json } } | undefined)?.json_schema;
   return {
-    text: said.map(({ content }) => String(content ?? '')).join('\n'),
+    text: said
+      .flatMap(({ content }) => (Array.isArray(content) ? listOf(content).map(({ text }) => text) : content))
+      .join('\n'),
     tools: listOf(choice === 'none' ? [] : tools).map((tool) => String((tool.function as Json).name)),
     schema: form?.schema,
     isToldResults: said.some(({ role }) => role === 'tool'),

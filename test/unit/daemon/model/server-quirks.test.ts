@@ -17,6 +17,7 @@ import {
 } from '../../../support/model-servers/model-server.ts';
 import { ollama, ollamaWith } from '../../../support/model-servers/ollama.ts';
 import { chatGateway, openAi } from '../../../support/model-servers/openai.ts';
+import { DONE, dataEvent } from '../../../support/model-servers/streams.ts';
 import { vllm } from '../../../support/model-servers/vllm.ts';
 import {
   ANSWERS,
@@ -140,6 +141,7 @@ const OVERFLOWS: Readonly<Record<string, readonly [status: number, body: unknown
     },
     131_072,
   ],
+  Perplexity: [400, { error: { message: 'The messages are too large.', type: 'too_many_prompt_tokens', code: 400 } }],
   OpenRouter: [
     200,
     {
@@ -465,4 +467,30 @@ test('model / habits / a gateway that serves only chat completions below /anthro
     path.endsWith('/messages') ? sendJson(response, { detail: 'Not Found' }, 404) : sendJson(response, ANSWERS.chat),
   );
   assert.deepEqual(answerOf(await providerAt(url.replace('/v1', '/anthropic/v1')).complete(CALL)), VALUE);
+});
+
+for (const raw of ['No such region for key.', '{"error":{"message":"No such region for key."}}']) {
+  test(`model / habits / the reason behind OpenRouter is shown, without the key: ${raw}`, async (t) => {
+    const { url } = await answering(t, { error: { message: 'Provider returned error', metadata: { raw } } }, 400);
+    const { message } = await failureOf(providerAt(url).complete(CALL));
+    assert.match(message, /HTTP 400 Provider returned error: No such region for \*\*\*\.$/);
+  });
+}
+
+test('model / habits / a stream without a finish reason is complete only if it ends with its usage and [DONE]', async (t) => {
+  const piece = (content: string, tokens?: number) =>
+    dataEvent({ choices: [{ delta: { content } }], usage: tokens && { prompt_tokens: 90, completion_tokens: tokens } });
+  const complete = async (...events: string[]) => {
+    const { url } = await startServer(t, (response) => response.end(events.join('')));
+    return providerAt(url).complete({ ...CALL, form: undefined });
+  };
+  assert.equal(usable(await complete(piece('Good'), piece('', 1), DONE)).text, 'Good');
+  const { reading } = await complete(piece('Go'), piece('', CALL.maxTokens), DONE);
+  assert.ok(!reading.ok && reading.isCut);
+  for (const broken of [
+    [piece('Go'), DONE],
+    [piece('Go'), piece('', 1)],
+    [piece('G', 1), piece('o', 2), DONE],
+  ])
+    assert.equal((await failureOf(complete(...broken))).code, 'model-unavailable');
 });

@@ -25,7 +25,7 @@ function setUp(prices: Prices = { input: 2, output: 10, cachedInput: 0.1 }) {
     await settled();
     return provider.calls.map(({ messages }) => messages.at(-1)?.text);
   };
-  return { runtime, first, ask, sent };
+  return { runtime, provider, first, ask, sent };
 }
 
 test('cache warm-up / requests with the same prefix follow the first, and others do not wait', async () => {
@@ -56,4 +56,20 @@ test('cache warm-up / nobody waits for a model whose cache saves nothing', async
   assert.deepEqual(await sent(), ['first', 'second']);
   first.resolve();
   await Promise.all(turns);
+});
+
+test('cache warm-up / a new prefix is written only while enough prefixes are sent again', async () => {
+  const { runtime, provider, ask } = setUp({ input: 2, output: 10, cachedInput: 0.2, cacheWrite: 2.5 });
+  /** Returns for each request whether it may write. */
+  const review = async (requests: number) => {
+    const diff = `diff ${provider.calls.length}`;
+    for (let turn = 0; turn < requests; turn++) await ask(diff, `turn ${turn}`);
+    await runtime.advance(600_000);
+    return provider.calls.slice(-requests).map(({ isSingleUse }) => !isSingleUse);
+  };
+  for (let reviews = 0; reviews < 10; reviews++) assert.deepEqual(await review(1), [true]);
+  assert.deepEqual(await review(1), [false]);
+  // At these prices, writing pays off if 22 % are read again.
+  for (let reviews = 0; reviews < 4; reviews++) assert.deepEqual(await review(3), [false, true, true]);
+  assert.deepEqual(await review(1), [true]);
 });

@@ -1,8 +1,8 @@
-import { asObject } from '../../lib/json.ts';
-import type { ToolSpec } from '../../roles/ports/models/model.ts';
-import type { ContextOverflow } from '../../roles/ports/models/model-provider.ts';
-import type { OptionalPart, ProtocolName } from './protocol.ts';
-import { getErrorText, type ServerError } from './server-errors.ts';
+import { asObject } from '../../../lib/json.ts';
+import type { ToolSpec } from '../../../roles/ports/models/model.ts';
+import type { ContextOverflow } from '../../../roles/ports/models/model-provider.ts';
+import type { OptionalPart, ProtocolName } from '../protocol.ts';
+import { findExceededTokenRate, getErrorText, type ServerError } from './server-errors.ts';
 
 /** A way in which servers refuse a part of a request. */
 interface RefusalPattern {
@@ -62,7 +62,10 @@ const REFUSAL_PATTERNS: readonly RefusalPattern[] = [
   // Bedrock knows `output_config` only for some models.
   { part: 'form', protocols: MESSAGES, parameter: /\boutput_config(\.format\b|:)|\boutput_format\b|\bschema\b/ },
   { part: 'effort', protocols: MESSAGES, parameter: /\beffort\b|\boutput_config:/ },
-  { part: 'cache', protocols: MESSAGES, parameter: /\bcache_control\b/ },
+
+  // Gateways differ in where the mark of a tool result belongs.
+  { part: 'result cache', protocols: CHAT, message: /\bcache_control\b.*\btool_result\b/ },
+  { part: 'cache', message: /\bcache_control\b|\bprompt_cache_/ },
 
   { part: 'choice', parameter: /\btool_choice\b/ },
 
@@ -82,8 +85,8 @@ const REFUSAL_PATTERNS: readonly RefusalPattern[] = [
   // Others reject the fields that they sent, each with its own message.
   { part: 'reasoning', protocols: CHAT, message: /./ },
 
-  // Older models and other servers do not know cache breakpoints, and not all of them say so.
-  { part: 'cache', protocols: RESPONSES, message: /./ },
+  // Older models and other servers do not know cache marks, and not all of them say so.
+  { part: 'cache', protocols: [...CHAT, ...RESPONSES], message: /./ },
 
   // Not every gateway serves the protocol that was guessed.
   { part: 'protocol', protocols: RESPONSES, statuses: [400, 403, 404, 405, 501], message: /./ },
@@ -130,13 +133,17 @@ const OVERFLOW_PATTERNS: readonly RegExp[] = [
   /too large for model with (\d+) maximum context length/i,
   // Gemini
   /input token count.{0,20} exceeds the maximum number of tokens allowed \(?(\d+)/i,
-  // Without a size: OpenAI's responses, Anthropic, Bedrock, Ollama, older llama.cpp
-  /context_length_exceeded|request_too_large|(?:prompt|input) (?:is )?too long/i,
+  // Perplexity
+  /user input tokens exceeds (\d+) tokens/i,
+  // Without a size: OpenAI's responses, Anthropic, Perplexity, Bedrock, Ollama, older llama.cpp
+  /context_length_exceeded|request_too_large|too_many_prompt_tokens|(?:prompt|input) (?:is )?too long/i,
   /exceeds the (?:available )?context (?:window|length|size)/i,
 ];
 
 export function detectContextOverflow(error: ServerError): ContextOverflow | undefined {
   const errorText = `${error.code} ${error.type} ${getErrorText(error)}`;
+  const rate = findExceededTokenRate(errorText);
+  if (rate?.isOutput === false) return { contextTokens: rate.tokens, isRateLimit: true };
   const match = OVERFLOW_PATTERNS.map((pattern) => pattern.exec(errorText)).find((each) => each !== null);
   if (match === undefined) return undefined;
   const contextTokens = Number(match[1] ?? asObject(error.error).n_ctx);

@@ -1,10 +1,24 @@
 import { APIConnectionError, APIConnectionTimeoutError, APIError } from 'openai';
-import { sumBy } from '../../lib/sum.ts';
-import { truncate } from '../../lib/truncate.ts';
-import { errorMessage, MeshError } from '../../protocols/errors.ts';
-import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
-import { contextOverflowError, keyRefusedError, type TokenCounts } from '../../roles/ports/models/model-provider.ts';
-import { isPaymentRequired } from './server-errors.ts';
+import { asObject, parseJson } from '../../../lib/json.ts';
+import { sumBy } from '../../../lib/sum.ts';
+import { truncate } from '../../../lib/truncate.ts';
+import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { DAY_MS, HOUR_MS } from '../../../protocols/time.ts';
+import {
+  contextOverflowError,
+  keyRefusedError,
+  policyRefusalError,
+  type TokenCounts,
+} from '../../../roles/ports/models/model-provider.ts';
+import { describeRefusal, findErrorRefusal } from './policy-refusals.ts';
+import {
+  findExceededTokenRate,
+  getErrorText,
+  getUpstreamError,
+  isPaymentRequired,
+  type ServerError,
+  unwrapError,
+} from './server-errors.ts';
 import { detectContextOverflow } from './server-quirks.ts';
 
 export interface FailedCall {
@@ -31,6 +45,9 @@ export function toModelError(error: unknown, { model, key, now, tokens }: Failed
   const problem = formatProblem(error, key);
   const overflow = error instanceof APIError ? detectContextOverflow(error) : undefined;
   if (overflow !== undefined) return contextOverflowError({ model, problem, ...overflow }, error);
+  const refusal = error instanceof APIError ? findErrorRefusal(error) : undefined;
+  if (refusal !== undefined)
+    return policyRefusalError({ model, problem: describeRefusal({ ...refusal, explanation: problem }), tokens }, error);
   if (key !== undefined && error instanceof APIError && error.status === 401) {
     return keyRefusedError({ model, problem }, error);
   }
@@ -43,7 +60,7 @@ const TRANSIENT_STATUSES: ReadonlySet<number> = new Set([408, 409, 425, 429]);
 
 function isRefusal(error: unknown): boolean {
   if (!(error instanceof APIError) || error.status === undefined) return false;
-  if (isPaymentRequired(error.error)) return true;
+  if (isPaymentRequired(error.error) || findExceededTokenRate(getErrorText(error)) !== undefined) return true;
   return error.status >= 400 && error.status < 500 && !TRANSIENT_STATUSES.has(error.status);
 }
 
@@ -58,8 +75,15 @@ function formatProblem(error: unknown, key: string | undefined): string {
 function describeError(error: unknown): string {
   if (error instanceof APIConnectionTimeoutError) return 'connection timed out';
   if (error instanceof APIConnectionError) return `connection failed: ${findRootMessage(error)}`;
-  if (error instanceof APIError && error.status !== undefined) return `HTTP ${error.message}`;
+  if (error instanceof APIError && error.status !== undefined) return describeServerError(error);
   return `the response was interrupted: ${findRootMessage(error)}`;
+}
+
+function describeServerError(error: ServerError): string {
+  const upstream = getUpstreamError(error);
+  const { message } = asObject(unwrapError(parseJson(upstream)));
+  const reason = typeof message === 'string' ? message : upstream;
+  return `HTTP ${error.message}${reason === '' ? '' : `: ${reason}`}`;
 }
 
 /**
