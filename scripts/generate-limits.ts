@@ -1,5 +1,6 @@
 // Generates docs/limits.md from the constants that scripts/limits/ lists.
 import { ALERT_LIMITS } from './limits/alerts.ts';
+import { BACKTEST_LIMITS } from './limits/backtest.ts';
 import { DEVELOPER_LIMITS } from './limits/developer.ts';
 import { FORGE_LIMITS } from './limits/forges.ts';
 import { GENERAL_LIMITS } from './limits/generals.ts';
@@ -13,6 +14,7 @@ import { writeGenerated } from './write-generated.ts';
 const TOPICS = [
   ...FORGE_LIMITS,
   ...REVIEW_LIMITS,
+  ...BACKTEST_LIMITS,
   ...DEVELOPER_LIMITS,
   ...ALERT_LIMITS,
   ...INTERFACE_LIMITS,

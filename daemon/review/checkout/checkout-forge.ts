@@ -121,8 +121,7 @@ export async function diffCommits(
   signal: AbortSignal,
 ): Promise<Listing<ChangedFile>> {
   // A partial clone fetches the changed files for this, into the scratch repository.
-  if (await checkout.query(['config', '--get-regexp', '^(remote\\..*\\.promisor|extensions\\.partialclone)$']))
-    await checkout.run(['diff-tree', '-r', '--shortstat', base, head]);
+  if (await checkout.isPartial()) await checkout.run(['diff-tree', '-r', '--shortstat', base, head]);
   const git = new Git(checkout.scratch);
   const run = (args: readonly [string, ...string[]], input = '') => git.run(args, { input, signal });
   const request = { repository: '', base, head, isWanted: () => true };

@@ -117,6 +117,12 @@ export class Checkout {
     return code === 0 ? stdout.toString().trim() : undefined;
   }
 
+  /** Whether git fetches the contents of files only when it needs them. */
+  async isPartial(): Promise<boolean> {
+    const keys = String.raw`^(remote\..*\.promisor|extensions\.partialclone)$`;
+    return Boolean(await this.query(['config', '--get-regexp', keys]));
+  }
+
   /** Returns the sha of the commit that a revision names, if any. */
   async findCommit(revision: string): Promise<string | undefined> {
     const sha = await this.query(['rev-parse', '--verify', '--quiet', '--end-of-options', `${revision}^{commit}`]);

@@ -228,7 +228,7 @@ export const WORK_COMMANDS: CommandTable = [
       async () => (await import('./tasks-view.ts')).tasksRendering,
     ),
   },
-  { name: 'dlq', summary: 'List, retry and drop dead letters', featured: 'work' },
+  { name: 'dlq', summary: 'List, retry and drop dead letters' },
   {
     name: 'dlq ls',
     summary: 'List dead letters, grouped by cause',

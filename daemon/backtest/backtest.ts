@@ -1,0 +1,81 @@
+import type { BacktestCommit, BacktestProblem, BacktestRequest, BacktestView } from '../../protocols/api/backtest.ts';
+import { MeshError } from '../../protocols/errors.ts';
+import { modelIdOf } from '../../roles/models/model-plan.ts';
+import { createRedactor, redactTexts } from '../../roles/text/secrets/redact.ts';
+import { collectSecrets } from '../node/secrets.ts';
+import type { ReviewOptions } from '../review/review.ts';
+import { findMainModel } from './models.ts';
+import { type RunResult, runTrials } from './run-trials.ts';
+import { selectCommits } from './select-commits.ts';
+import { combineUsage, deriveLimit, sumSpending } from './spending.ts';
+import { Steps } from './steps.ts';
+import { computeTotals } from './totals.ts';
+import { Trial } from './trial.ts';
+
+export interface Backtest {
+  /** The commits, what earlier runs have found, and the cost of the rest. */
+  readonly plan: BacktestView;
+  /** Spends money. If the signal aborts, returns what is finished. */
+  run(): Promise<BacktestView>;
+}
+
+const NOT_KEPT_NOTE =
+  'Results cannot be saved, so another run pays for them again. Set XDG_CACHE_HOME to a writable directory.';
+const NOTHING_JUDGED = {
+  problem: 'every bug is in excluded files, or was linked to the wrong commit',
+  fix: 'Raise --limit, or name the commits that fixed bugs: `mindmesh backtest COMMIT...`.',
+};
+
+/**
+ * Prepares reviews of the past commits that introduced bugs, and of some others. Calls no model.
+ * @throws MeshError `usage`, `exclusions-unknown`, `git-failed`
+ */
+export async function planBacktest(request: BacktestRequest, options: ReviewOptions): Promise<Backtest> {
+  const redact = createRedactor(collectSecrets(options.config));
+  const { repository, head, commits: selected, notes } = await selectCommits(request, options);
+  const steps = new Steps(repository, request, options);
+  const trials = selected.map((commit) => new Trial(commit, steps));
+  const estimate = sumSpending(trials.map((trial) => trial.estimate));
+  const { limit = deriveLimit(estimate) } = request;
+  const { reviewers, model, judgeModel, resultsDir } = steps;
+  const unpriced = [model, judgeModel].find((each) => each?.isUnpriced);
+  if (limit.usd !== undefined && request.limit && unpriced) {
+    const problem = `--max-cost cannot be enforced, because the price of ${unpriced.model} is unknown`;
+    throw new MeshError('usage', { problem }, { fix: 'Use --max-tokens, or set the price in model.catalog.' });
+  }
+  const toView = (result?: RunResult): BacktestView => {
+    const commits = trials.map((trial) => trial.toRow());
+    const totals = computeTotals(commits);
+    const failure =
+      result && (result.stop ?? findFailure(commits) ?? (totals.caught === undefined ? NOTHING_JUDGED : undefined));
+    return {
+      state: result ? (failure ? 'incomplete' : 'complete') : 'planned',
+      failure,
+      repository,
+      head,
+      reviewers,
+      model: model && modelIdOf(model),
+      judge: judgeModel && modelIdOf(judgeModel),
+      commits: redactTexts(commits, redact) as typeof commits,
+      totals,
+      estimate,
+      limit,
+      spent: result?.spent ?? combineUsage([]),
+      resultsDir,
+      notes: [...notes, ...(steps.hasLostResults ? [NOT_KEPT_NOTE] : [])],
+    };
+  };
+  return { plan: toView(), run: async () => toView(await runTrials(trials, limit, options)) };
+}
+
+/** @throws MeshError `usage` */
+export function requireModel({ model }: ReviewOptions['config']): void {
+  if (findMainModel(model) !== undefined) return;
+  const fix =
+    'Set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and AI_API_KEY. To list the commits without a model, add --dry-run.';
+  throw new MeshError('usage', { problem: 'a backtest measures a model, but none is configured' }, { fix });
+}
+
+function findFailure(commits: readonly BacktestCommit[]): BacktestProblem | undefined {
+  return commits.flatMap((commit) => [commit, ...commit.bugs]).find(({ failure }) => failure)?.failure;
+}

@@ -1,0 +1,72 @@
+import type { BacktestProblem, Spending, SpendingLimit } from '../../protocols/api/backtest.ts';
+import type { ReviewUsage } from '../../protocols/api/review.ts';
+import type { ReviewOptions } from '../review/review.ts';
+import { combineUsage, isAffordable, sumSpending } from './spending.ts';
+import type { Trial } from './trial.ts';
+
+export interface RunResult {
+  readonly spent: ReviewUsage;
+  /** Why some trials were not started or not finished. */
+  readonly stop?: BacktestProblem;
+}
+
+export const CONCURRENT_COMMITS = 3;
+export const MAX_FAILURES_IN_A_ROW = 3;
+
+const INTERRUPTED = { problem: 'the backtest was interrupted', fix: 'Run the same command again to continue.' };
+const OVER_LIMIT = {
+  problem: 'the next commit would exceed the spending limit',
+  fix: 'Run the command again to continue, or raise the limit with --max-cost or --max-tokens.',
+};
+
+/**
+ * Runs the unfinished trials in order, a few at a time, until the signal aborts, the limit is reached or the model keeps
+ * failing. @throws MeshError for settings that no commit can be reviewed with
+ */
+export async function runTrials(
+  trials: readonly Trial[],
+  limit: SpendingLimit,
+  { signal, onProgress }: Pick<ReviewOptions, 'signal' | 'onProgress'>,
+): Promise<RunResult> {
+  const queue = trials.filter(({ estimate }) => estimate.tokens > 0);
+  const running = new Map<Trial, { readonly expected: Spending; readonly ended: Promise<void> }>();
+  const usages: ReviewUsage[] = [];
+  const errors: unknown[] = [];
+  let failures: BacktestProblem[] = [];
+  let done = trials.length - queue.length;
+
+  const run = async (trial: Trial) => {
+    try {
+      const failure = await trial.run((usage) => usages.push(usage));
+      failures = failure ? [...failures, failure] : [];
+      const { outcome, bugs } = trial.toRow();
+      const outcomes = bugs.length > 0 ? bugs.map((bug) => bug.outcome) : [outcome];
+      onProgress(`[${++done}/${trials.length}] ${trial.name} ${outcomes.join(', ').replaceAll('-', ' ')}`);
+    } catch (error) {
+      if (!signal.aborted) errors.push(error);
+    }
+    running.delete(trial);
+  };
+  const findObstacle = (next: Trial): BacktestProblem | undefined => {
+    if (signal.aborted || errors.length > 0) return INTERRUPTED;
+    const last = failures.at(-1);
+    // After a failure, the trials in progress may be the next ones to fail.
+    if (last && failures.length + running.size >= MAX_FAILURES_IN_A_ROW)
+      return { ...last, problem: `stopped after ${failures.length} failures in a row: ${last.problem}` };
+    const expected = sumSpending([next.estimate, ...running.values().map((each) => each.expected)]);
+    return isAffordable(limit, combineUsage(usages), expected) ? undefined : OVER_LIMIT;
+  };
+  const listRunning = () => [...running.values()].map(({ ended }) => ended);
+
+  let stop: BacktestProblem | undefined;
+  for (const trial of queue) {
+    while (running.size >= CONCURRENT_COMMITS || (running.size > 0 && findObstacle(trial)))
+      await Promise.race(listRunning());
+    stop = findObstacle(trial);
+    if (stop) break;
+    running.set(trial, { expected: trial.estimate, ended: run(trial) });
+  }
+  await Promise.all(listRunning());
+  if (errors.length > 0) throw errors[0];
+  return { spent: combineUsage(usages), stop: signal.aborted ? INTERRUPTED : stop };
+}

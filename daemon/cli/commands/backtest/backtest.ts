@@ -1,0 +1,104 @@
+import {
+  BACKTEST_COMMITS,
+  type BacktestRequest,
+  type BacktestView,
+  type SpendingLimit,
+} from '../../../../protocols/api/backtest.ts';
+import { MeshError } from '../../../../protocols/errors.ts';
+import { REVIEWER_MODES } from '../../../../protocols/work/review-team.ts';
+import { planBacktest, requireModel } from '../../../backtest/backtest.ts';
+import { type Args, getList, getString, isOn, usageError } from '../../args.ts';
+import type { CommandHandler } from '../../command.ts';
+import { EXIT, REVIEW_EXIT } from '../../exit-codes.ts';
+import { createDisplay, parseFormat, print } from '../../format.ts';
+import { render } from '../../output/render.ts';
+import { createStepProgress } from '../../progress.ts';
+import type { Terminal } from '../../terminal.ts';
+import { loadReviewConfig } from '../review/run-review.ts';
+import { backtestRendering, summaryRendering } from './backtest-view.ts';
+
+export const run: CommandHandler = async (args, terminal) => {
+  const request = parseRequest(args, terminal.cwd);
+  const isDryRun = isOn(args, 'dry-run');
+  const config = await loadReviewConfig(args, terminal);
+  if (!isDryRun) requireModel(config);
+  const signal = terminal.interrupted();
+  let progress = createStepProgress(terminal);
+  const onProgress = (line: string) => progress.step(line);
+  try {
+    const backtest = await planBacktest(request, { config, env: terminal.env, signal, onProgress }).finally(
+      progress.end,
+    );
+    if (isDryRun) {
+      await print(backtest.plan, backtestRendering, args, terminal);
+      return EXIT.ok;
+    }
+    if (backtest.plan.estimate.tokens > 0) {
+      await printToStderr(backtest.plan, backtestRendering, terminal);
+      if (!isOn(args, 'yes') && !(await confirm(terminal, signal))) return EXIT.failed;
+      terminal.stderr.write('\n');
+    }
+    progress = createStepProgress(terminal);
+    const view = await backtest.run().finally(progress.end);
+    await print(view, backtestRendering, args, terminal);
+    // The output is for a program, but its log should still show the outcome.
+    if (!['table', 'wide'].includes(parseFormat(args))) await printToStderr(view, summaryRendering, terminal);
+    if (signal.aborted) return REVIEW_EXIT.interrupted;
+    return view.state === 'complete' ? EXIT.ok : REVIEW_EXIT.incomplete;
+  } catch (error) {
+    if (signal.aborted) return REVIEW_EXIT.interrupted;
+    throw error;
+  }
+};
+
+function parseRequest(args: Args, cwd: string): BacktestRequest {
+  const { culprits, others, max } = BACKTEST_COMMITS;
+  const fixes = getList(args, 'fix');
+  if (fixes.length > max) throw usageError(`a backtest takes at most ${max} fixes, not ${fixes.length}`);
+  const parseCount = (name: string, least: number, fallback: number) => {
+    const count = Number(getString(args, name) ?? fallback);
+    if (count >= least && count <= max) return count;
+    throw usageError(`--${name} takes a number from ${least} to ${max}, not ${count}`);
+  };
+  return {
+    cwd,
+    fixes,
+    culprits: parseCount('limit', 1, fixes.length > 0 ? max : culprits),
+    others: parseCount('others', 0, fixes.length > 0 ? 0 : others),
+    generals: getList(args, 'general').flatMap((text) => text.split(',')),
+    reviewers: REVIEWER_MODES.find((mode) => mode === getString(args, 'reviewers')),
+    judge: getString(args, 'judge') || undefined,
+    limit: parseLimit(args),
+  };
+}
+
+function parseLimit(args: Args): SpendingLimit | undefined {
+  const [usd, tokens] = ['max-cost', 'max-tokens'].map((name) => {
+    const text = getString(args, name);
+    if (text === undefined) return undefined;
+    if (/^\d*\.?\d+$/.test(text) && Number(text) > 0) return Number(text);
+    throw usageError(`--${name} takes a number above 0, without a unit, not ${text || 'an empty value'}`);
+  });
+  return (usd ?? tokens) === undefined ? undefined : { usd, tokens };
+}
+
+/** @throws MeshError `usage` without a terminal */
+async function confirm({ stdin, stderr }: Terminal, signal: AbortSignal): Promise<boolean> {
+  if (!stdin.isTTY || !stderr.isTTY) {
+    const problem = 'a backtest costs money, and there is no terminal to ask for confirmation';
+    throw new MeshError('usage', { problem }, { fix: 'Check the estimate, and add --yes.' });
+  }
+  const answer = await stdin.prompt('\nStart the backtest? [y/N] ', { isSecret: false, signal });
+  const isConfirmed = /^y(?:es)?$/i.test(answer?.trim() ?? '');
+  if (!isConfirmed) stderr.write(`${answer === undefined ? '\n' : ''}Not started. No model was called.\n`);
+  return isConfirmed;
+}
+
+async function printToStderr(
+  view: BacktestView,
+  rendering: typeof backtestRendering,
+  terminal: Terminal,
+): Promise<void> {
+  const { stderr } = terminal;
+  stderr.write(await render(view, 'table', rendering, createDisplay({ ...terminal, stdout: stderr })));
+}
