@@ -16,6 +16,9 @@ inputs:
   require-model:
     description: Fails if no model is configured. With `false`, fixed rules check the change instead.
     default: 'true'
+  reviewers:
+    description: With `one`, the code reviewer reads the change, and specialists join as needed. With `all`, all five reviewers read it. Defaults to `routing.reviewers` of MINDMESH_CONFIG, or else `one`.
+    required: false
   format:
     description: Output format, such as table, json, sarif or rdjson.
     default: table
@@ -36,6 +39,7 @@ runs:
         INPUT_POST: ${{ inputs.post }}
         INPUT_FAIL_ON: ${{ inputs.fail-on }}
         INPUT_REQUIRE_MODEL: ${{ inputs.require-model }}
+        INPUT_REVIEWERS: ${{ inputs.reviewers }}
         INPUT_FORMAT: ${{ inputs.format }}
         INPUT_OUTPUT_FILE: ${{ inputs.output-file }}
         GITHUB_TOKEN: ${{ inputs.github-token }}
@@ -82,5 +86,6 @@ runs:
         add_switch post "$INPUT_POST"
         add_switch require-model "$INPUT_REQUIRE_MODEL"
         if [ -n "$INPUT_FAIL_ON" ]; then args+=("--fail-on=$INPUT_FAIL_ON"); fi
+        if [ -n "$INPUT_REVIEWERS" ]; then args+=("--reviewers=$INPUT_REVIEWERS"); fi
         if [ -n "$INPUT_OUTPUT_FILE" ]; then exec >"$INPUT_OUTPUT_FILE"; fi
         exec "$GITHUB_ACTION_PATH/scripts/mindmesh.sh" review "${args[@]}"

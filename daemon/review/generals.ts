@@ -1,12 +1,15 @@
+import { abortable } from '../../lib/timeout.ts';
+import type { ReviewRequest } from '../../protocols/api/review.ts';
 import { asMeshError, MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
-import { resolveGeneralName } from '../../protocols/generals.ts';
+import { hasTrait, resolveGeneralName } from '../../protocols/generals.ts';
 import { buildSlotId } from '../../protocols/ids.ts';
 import type { Manifest } from '../../protocols/manifest.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { ActionRecord } from '../../protocols/records/agent-records.ts';
 import { timestamp } from '../../protocols/time.ts';
 import type { Result } from '../../protocols/work/result.ts';
+import { formReviewTeam, type ReviewTeam } from '../../protocols/work/review-team.ts';
 import { createAgentHandler, type HandlerParts } from '../../roles/general/handlers.ts';
 import { type Analysis, createNoteAnalysis } from '../../roles/general/workflow/analysis.ts';
 import { WorkflowRunner } from '../../roles/general/workflow/runner.ts';
@@ -19,6 +22,8 @@ const FAILED_ANALYSIS: Analysis = {
   incomplete: { state: 'not-done', cause: 'failures' },
 };
 
+const INTERRUPTED_ANALYSIS: Analysis = { ...FAILED_ANALYSIS, incomplete: { state: 'not-done', cause: 'cancelled' } };
+
 /** The result of one general's review. */
 export interface GeneralOutcome {
   readonly manifest: Manifest;
@@ -27,18 +32,25 @@ export interface GeneralOutcome {
   readonly error?: MeshError;
 }
 
+export interface Selection {
+  readonly manifests: readonly Manifest[];
+  /** Set if the code reviewer reads first. */
+  readonly team?: ReviewTeam;
+}
+
 /**
  * Returns the named generals, or else those that the routes select.
  * @throws MeshError `not-found`, `usage` if no route matches
  */
 export function selectGenerals(
-  named: readonly string[],
+  { generals: named, reviewers }: Pick<ReviewRequest, 'generals' | 'reviewers'>,
   event: MeshEvent,
   { routes, routing }: Pick<Config, 'routes' | 'routing'>,
   manifests: ReadonlyMap<string, Manifest>,
-): readonly Manifest[] {
-  const route = () => routeEvent(event, mergeRoutes(routes, routing), routing.unrouted).demands;
-  const names = named.length > 0 ? named.map(resolveGeneralName) : route().map(({ general }) => general);
+): Selection {
+  const rules = mergeRoutes(routes, routing);
+  const { demands } = routeEvent(event, rules, routing.unrouted);
+  const names = named.length > 0 ? named.map(resolveGeneralName) : demands.map(({ general }) => general);
   if (names.length === 0) {
     const problem = 'no route selects a general for this change';
     throw new MeshError(
@@ -53,7 +65,12 @@ export function selectGenerals(
     const fix = `Set --general to one or more of: ${[...manifests.keys()].join(', ')}.`;
     throw new MeshError('not-found', { what: 'general', id: name }, { fix });
   });
-  return [...new Set(found)];
+  const isCustom = (rule: string) => rules.some(({ name, origin }) => name === rule && origin === 'file');
+  const chosen = named.length > 0 ? names : demands.flatMap(({ general, rule }) => (isCustom(rule) ? general : []));
+  return {
+    manifests: [...new Set(found)],
+    team: formReviewTeam(reviewers ?? routing.reviewers ?? 'one', names, chosen),
+  };
 }
 
 /** Approvals guard publishing, so they do not block a review that is only printed. */
@@ -67,16 +84,19 @@ export function withoutForgeTools(manifests: ReadonlyMap<string, Manifest>): Rea
   return new Map([...manifests].map(([name, each]) => [name, { ...each, tools: each.tools.filter(isUseful) }]));
 }
 
-export interface GeneralsRun {
+export interface GeneralsRun extends Selection {
   readonly event: MeshEvent;
-  readonly manifests: readonly Manifest[];
   readonly signal: AbortSignal;
+  readonly onRequested: (manifest: Manifest) => void;
   readonly onDone: (outcome: GeneralOutcome) => void;
 }
 
-/** Runs the generals concurrently, and writes the records that an orchestrator and their nodes would write. */
+/**
+ * Runs the generals concurrently, then the specialists that the code reviewer requested, and writes the records that an
+ * orchestrator and their nodes would write. If the signal aborts, the unfinished generals are cancelled.
+ */
 export async function runGenerals(run: GeneralsRun, parts: HandlerParts): Promise<readonly GeneralOutcome[]> {
-  const { event, manifests, signal, onDone } = run;
+  const { event, manifests, team, signal, onRequested, onDone } = run;
   const { self, journal, runtime } = parts;
   const header = () => ({ v: WIRE_VERSION, at: timestamp(runtime), eventId: event.id }) as const;
   await journal.append({ v: WIRE_VERSION, at: timestamp(runtime), type: 'event', event });
@@ -88,21 +108,28 @@ export async function runGenerals(run: GeneralsRun, parts: HandlerParts): Promis
   const handler = createAgentHandler(parts);
   const actions: ActionRecord[] = [];
   const runner = new WorkflowRunner({ ...parts, onActions: (each) => actions.push(...each) });
-  const runOne = async (manifest: Manifest): Promise<GeneralOutcome> => {
+  const runOne = async (manifest: Manifest, requested?: ReviewTeam['requested']): Promise<GeneralOutcome> => {
     const { name, specialisations } = manifest;
     const startedAt = runtime.monotonic();
     const general = { name, specialisations, concurrency: 1, capacity: 1 };
     const assignment = { eventId: event.id, slot: buildSlotId(name), attempt: 1, isRepeat: false };
     const answer = async () => {
-      const analysis = await handler(runner, { general, event, assignment, signal });
+      const analysis = await handler(runner, {
+        general,
+        event,
+        assignment,
+        team: team && { ...team, requested },
+        signal,
+      });
       if (!isWait(analysis)) return { analysis: withoutRetry(analysis), error: undefined };
       const fix = 'Only a running mesh can request approval. Omit --post, or choose other generals with --general.';
       throw new MeshError('approval-wanted', { what: `the answer of ${name}` }, { fix });
     };
-    const { analysis, error } = await answer().catch((thrown: unknown) => {
-      signal.throwIfAborted();
-      return { analysis: FAILED_ANALYSIS, error: asMeshError(thrown) };
-    });
+    const { analysis, error } = await abortable(answer(), signal).catch((thrown: unknown) =>
+      signal.aborted
+        ? { analysis: INTERRUPTED_ANALYSIS, error: undefined }
+        : { analysis: FAILED_ANALYSIS, error: asMeshError(thrown) },
+    );
     const durationMs = Math.round(runtime.monotonic() - startedAt);
     // Without this note the publisher would overlook a failure, or the answer of a general with its own workflow.
     const review = {
@@ -112,11 +139,25 @@ export async function runGenerals(run: GeneralsRun, parts: HandlerParts): Promis
       onLines: false,
     } as const;
     const result = { general: name, cluster: self.cluster, specialisations, review, ...analysis, durationMs };
-    const outcome = { manifest, result, error };
-    onDone(outcome);
-    return outcome;
+    return { manifest, result, error };
   };
-  const outcomes = await Promise.all(manifests.map(runOne));
+  const started = manifests.map((manifest) => runOne(manifest));
+  const reviewer = started[manifests.findIndex(({ name }) => hasTrait(name, 'reads-first'))];
+  const runIfRequested = async (first: GeneralOutcome): Promise<GeneralOutcome> => {
+    const { manifest, result } = first;
+    if (result.passed === undefined || team?.specialists.includes(manifest.name) !== true) return first;
+    const requested = (await reviewer)?.result.requested;
+    if (requested?.some(({ general }) => general === manifest.name) !== true) return first;
+    onRequested(manifest);
+    return runOne(manifest, requested);
+  };
+  const outcomes = await Promise.all(
+    started.map(async (first) => {
+      const outcome = await runIfRequested(await first);
+      onDone(outcome);
+      return outcome;
+    }),
+  );
   for (const action of actions) await journal.append(action);
   for (const { result } of outcomes)
     await journal.append({ ...header(), type: 'done', slot: buildSlotId(result.general), attempt: 1, result });

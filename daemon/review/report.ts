@@ -14,6 +14,9 @@ import type { GeneralOutcome } from './generals.ts';
 export const NO_MODEL_NOTE =
   'No model was used, so only fixed rules checked the change. For a full review, set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and AI_API_KEY.';
 
+export const INTERRUPTED_NOTE =
+  'The review was interrupted: its findings were not verified against the code, and nothing was posted.';
+
 const USE_OTHER_MODEL = 'Run the command again, or choose a stronger model with --model.';
 
 /** The default fixes of these errors describe what a node does next, which does not apply here. */
@@ -38,18 +41,32 @@ const FIX_BY_CAUSE: Readonly<Record<string, string>> = {
   failures: 'Run the command again.',
 } satisfies Record<Exclude<IncompleteCause, PartnerCause>, string>;
 
+const INTERRUPTED = {
+  state: 'not-done',
+  problem: 'the review was interrupted',
+  fix: 'Run the command again.',
+} as const;
+
 /** @param failure the error of the general's last model call */
 export function toGeneralReview(
   { manifest, result, error }: GeneralOutcome,
   failure: MeshError | undefined,
 ): LocalGeneralReview {
-  const { engine, model, answer, incomplete, degraded } = result;
+  const { engine, model, answer, incomplete, degraded, joined } = result;
   const recommendations = engine === 'model' ? answer.recommendations : [];
-  const general = { name: manifest.name, title: manifest.title, engine, ...(model && { model }), recommendations };
+  const general = {
+    name: manifest.name,
+    title: manifest.title,
+    engine,
+    ...(model && { model }),
+    recommendations,
+    joined,
+  };
   if (incomplete === undefined) {
     const isPassed = engine !== 'model' && degraded === undefined;
     return { ...general, state: isPassed ? 'passed' : 'reviewed', summary: result.passed ?? answer.summary };
   }
+  if (incomplete.cause === 'cancelled') return { ...general, ...INTERRUPTED, summary: answer.summary };
   const cause = error ?? failure;
   const detail = incomplete.problem ?? degraded;
   const problem = cause?.message ?? [formatCause(incomplete), detail].filter(Boolean).join(': ');
@@ -72,13 +89,7 @@ export function formatVerdict(
   hidden: number,
 ): string {
   const defects = findings.filter(({ kind }) => kind === 'defect');
-  const counts = SEVERITIES.toReversed().flatMap((severity) => {
-    const { length } = defects.filter((each) => each.severity === severity);
-    return length === 0 ? [] : [`${length} ${severity}`];
-  });
-  const reproduced = defects.filter(({ proof }) => proof?.result === 'reproduced').length;
-  const proved = defects.some(({ proof }) => proof) ? `; ${reproduced} reproduced` : '';
-  const count = `${plural(defects.length, 'defect')}: ${counts.join(', ')}${proved}`;
+  const count = countDefects(defects);
   const isByModel = generals.some(({ engine }) => engine === 'model');
   const state = combineStates(generals);
   if (state === 'not-done') return defects.length === 0 ? 'Not reviewed.' : `Not reviewed; fixed rules found ${count}.`;
@@ -87,6 +98,24 @@ export function formatVerdict(
   if (defects.length === 0 && hidden > 0) return 'No defects at or above this repository’s severity threshold.';
   if (!isByModel) return `Fixed rules found ${defects.length === 0 ? 'nothing' : count}; no model was used.`;
   return defects.length === 0 ? 'No defects found.' : `Found ${count}.`;
+}
+
+function countDefects(defects: readonly ReviewFinding[]): string {
+  const counts = SEVERITIES.toReversed().flatMap((severity) => {
+    const { length } = defects.filter((each) => each.severity === severity);
+    return length === 0 ? [] : [`${length} ${severity}`];
+  });
+  const reproduced = defects.filter(({ proof }) => proof?.result === 'reproduced').length;
+  const proved = defects.some(({ proof }) => proof) ? `; ${reproduced} reproduced` : '';
+  return `${plural(defects.length, 'defect')}: ${counts.join(', ')}${proved}`;
+}
+
+export function describeInterruption(
+  findings: readonly ReviewFinding[],
+): Pick<LocalReviewView, 'state' | 'verdict' | 'interrupted'> {
+  const defects = findings.filter(({ kind }) => kind === 'defect');
+  const found = defects.length === 0 ? 'no defect so far' : countDefects(defects);
+  return { state: 'partial', verdict: `Interrupted, with ${found}.`, interrupted: true };
 }
 
 /** Reports which findings the verification rejected, and which it could not verify. */

@@ -3,8 +3,10 @@ import { plural } from '../../lib/plural.ts';
 import { sumBy } from '../../lib/sum.ts';
 import { abortable } from '../../lib/timeout.ts';
 import type { LocalReviewProgress, LocalReviewView, ReviewRequest } from '../../protocols/api/review.ts';
+import { formatJoined } from '../../protocols/display/specialist-text.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { parsePeerId } from '../../protocols/ids.ts';
+import type { Manifest } from '../../protocols/manifest.ts';
 import type { AssumedContext } from '../../protocols/work/context-window.ts';
 import { createDefaultParts } from '../../roles/general/handlers.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
@@ -20,11 +22,14 @@ import { openCheckoutTarget } from './checkout/checkout-target.ts';
 import { createOpenedEvent, measureChange, toRequestedEvent } from './event.ts';
 import { collectFindings } from './findings.ts';
 import { type GeneralOutcome, runGenerals, selectGenerals, withoutApprovals, withoutForgeTools } from './generals.ts';
+import { Interruption } from './interruption.ts';
 import { MemoryLog } from './memory-log.ts';
 import {
   combineStates,
+  describeInterruption,
   formatAssumedNote,
   formatVerdict,
+  INTERRUPTED_NOTE,
   listCheckNotes,
   NO_MODEL_NOTE,
   sumUsage,
@@ -54,8 +59,8 @@ interface Reviewed {
 }
 
 /**
- * Reviews a change in this process, with the code of a node. Stops as soon as the signal aborts, but returns a review
- * that was only waiting for its proofs.
+ * Reviews a change in this process, with the code of a node. Stops as soon as the signal aborts, but returns what the
+ * finished generals found as `interrupted`, and a review that was only waiting for its proofs.
  * @throws MeshError `usage`, `not-found`, `git-failed`, `general-invalid`, `sandbox-missing`, or a forge error
  */
 export async function reviewChange(request: ReviewRequest, options: ReviewOptions): Promise<LocalReviewView> {
@@ -63,20 +68,25 @@ export async function reviewChange(request: ReviewRequest, options: ReviewOption
   return withTemporaryDirectory(tmpdir(), async (dir) => {
     // The timers of a runtime do not keep the process alive.
     const keepAlive = setInterval(ignore, 60_000);
-    const ended = new AbortController();
-    const signal = AbortSignal.any([options.signal, ended.signal]);
+    const interruption = new Interruption(options.signal);
     try {
-      const { view, prove } = await abortable(reviewIn(dir, request, { ...options, signal }), signal);
+      const { view, prove } = await abortable(reviewIn(dir, request, options, interruption), interruption.reading);
       return (await prove?.()) ?? view;
     } finally {
-      ended.abort();
+      interruption.end();
       clearInterval(keepAlive);
     }
   });
 }
 
-async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOptions): Promise<Reviewed> {
-  const { config, env, signal } = options;
+async function reviewIn(
+  dir: string,
+  request: ReviewRequest,
+  options: ReviewOptions,
+  interruption: Interruption,
+): Promise<Reviewed> {
+  const { config, env } = options;
+  const { work: signal, reading } = interruption;
   const runtime = createRuntime(SILENT_LOG);
   const startedAt = runtime.monotonic();
   const secrets = new OwnSecrets(collectSecrets(config));
@@ -89,7 +99,7 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
     const flag = request.prove ? '--prove' : '--require-model';
     throw new MeshError('usage', { problem: `${flag} is set, but no model is configured` }, { fix });
   }
-  const targetParts = { config, env, dir, runtime, redact, learnSecret: secrets.learn, signal };
+  const targetParts = { config, env, dir, runtime, redact, learnSecret: secrets.learn, signal: reading };
   // Loads the model client while git runs.
   const [target, models] = await Promise.all([
     request.url === undefined
@@ -97,7 +107,9 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
       : import('./pull-target.ts').then((each) => each.openPullTarget(request, targetParts)),
     providers.length > 0 ? import('./attended-model.ts') : undefined,
   ]);
-  const prover = request.prove ? await (await import('./proof/prover.ts')).openProver(target, targetParts) : undefined;
+  const prover = request.prove
+    ? await (await import('./proof/prover.ts')).openProver(target, { ...targetParts, signal })
+    : undefined;
   const { pull, forge, destination } = target;
   const { repository, number, base, head } = pull;
   const commits = { base: base.sha, head: head.sha };
@@ -131,7 +143,7 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
   const offered = request.url === undefined ? withoutForgeTools(loaded.manifests) : loaded.manifests;
   const folders = { ...loaded, manifests: destination ? offered : withoutApprovals(offered) };
   const opened = createOpenedEvent(pull, size, config.node.org, runtime);
-  const manifests = selectGenerals(request.generals, opened, config, folders.manifests);
+  const { manifests, team } = selectGenerals(request, opened, config, folders.manifests);
   const event = toRequestedEvent(opened, request.generals.length > 0 ? manifests.map(({ name }) => name) : []);
   const onStep = (general: string, step: string) =>
     onProgress(`${folders.manifests.get(general)?.title ?? 'Check'}: ${step}`);
@@ -155,20 +167,25 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
 
   if (target.warning !== undefined) onProgress(target.warning);
   const files = `${plural(size.files, 'file')}, +${size.additions} -${size.deletions}`;
-  onProgress(`Reviewing ${target.change.name} (${files}): ${manifests.map(({ title }) => title).join(', ')}`);
+  const certain = manifests.filter(({ name, signals }) => signals === undefined || !team?.specialists.includes(name));
+  const others = certain.length < manifests.length ? ', and specialists as needed' : '';
+  onProgress(`Reviewing ${target.change.name} (${files}): ${certain.map(({ title }) => title).join(', ')}${others}`);
   const toReview = (outcome: GeneralOutcome) => toGeneralReview(outcome, model?.getFailure(outcome.manifest.name));
   const onDone = (outcome: GeneralOutcome) => {
     const { state } = toReview(outcome);
+    if (state === 'reviewed' || state === 'partial') interruption.noteResult();
     onStep(outcome.manifest.name, state === 'passed' ? 'skipped' : state.replace('-', ' '));
   };
-  const outcomes = await runGenerals({ event, manifests, signal, onDone }, parts);
+  const onRequested = ({ name }: Manifest) => onStep(name, 'requested by the code reviewer');
+  const outcomes = await runGenerals({ event, manifests, team, signal, onRequested, onDone }, parts);
+  reading.throwIfAborted();
   const generals = outcomes.map(toReview);
 
   const onCheck = () => onProgress('Checking the findings against the code');
-  const { findings, remarks, hidden, recorded, ...collected } = await collectFindings(
-    { pull, event, signal, onCheck },
-    parts,
-  );
+  const source = { pull, event, signal, onCheck };
+  const checked = signal.aborted ? undefined : await unlessAborted(collectFindings(source, parts), signal);
+  const { findings, remarks, hidden, recorded, ...collected } =
+    checked ?? (await collectFindings({ ...source, signal: reading }, { ...parts, model: undefined }));
   const advice = collected.advice.map(({ title, text }) => `${title}: ${text}`);
   const notes = model === undefined ? [NO_MODEL_NOTE] : listCheckNotes(recorded);
   const assumedNotes = (model?.assumedContexts ?? []).map((each) => formatAssumedNote(each, wasSplit(log.records)));
@@ -177,6 +194,11 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
     notes.push(`Findings hidden by reviews.severity in .mindmesh.yaml, and ignored by --fail-on: ${hidden}.`);
   const verdict = formatVerdict(findings, generals, hidden);
   const view = { state: combineStates(generals), verdict, advice: maskTexts(advice), findings, generals };
+  if (checked === undefined) {
+    notes.push(INTERRUPTED_NOTE);
+    const posted = destination === undefined ? undefined : false;
+    return { view: finish({ ...view, ...describeInterruption(findings), ...maskTexts({ generals, notes }), posted }) };
+  }
   const post = async (records: typeof recorded, what: string, failure: string) => {
     if (destination === undefined) return undefined;
     onProgress(`Posting ${what} to ${pull.url}`);
@@ -210,11 +232,20 @@ async function reviewIn(dir: string, request: ReviewRequest, options: ReviewOpti
   }
 }
 
+/** Returns undefined as soon as the signal aborts. */
+function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
+  return abortable(work, signal).catch((error: unknown) => {
+    if (!signal.aborted) throw error;
+    return undefined;
+  });
+}
+
 function listNotes(outcomes: readonly GeneralOutcome[]): readonly string[] {
   const results = outcomes.map(({ result }) => result);
   const skipped = [...new Set(results.flatMap((result) => result.skipped ?? []))];
   const omitted = sumBy(results, ({ answer }) => answer.omitted ?? 0);
   return [
+    ...outcomes.flatMap(({ manifest, result: { joined } }) => (joined ? formatJoined(manifest.title, joined) : [])),
     ...new Set(results.flatMap(({ notes = [], leftOut, answer }) => (leftOut ? [...notes, answer.summary] : notes))),
     ...new Set(results.flatMap(({ caveats = [] }) => caveats)),
     ...(skipped.length > 0 ? [`Skipped generated, vendored or binary files: ${skipped.join(', ')}.`] : []),

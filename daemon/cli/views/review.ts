@@ -1,6 +1,7 @@
 import { plural } from '../../../lib/plural.ts';
 import type { LocalGeneralReview, LocalReviewView, ReviewFinding, ReviewUsage } from '../../../protocols/api/review.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
+import { hasTrait } from '../../../protocols/generals.ts';
 import { formatUsd } from '../../../protocols/work/cost.ts';
 import { formatUnreadFiles } from '../../../protocols/work/incomplete.ts';
 import { formatElapsed } from '../output/humanize.ts';
@@ -46,10 +47,12 @@ function formatVerdict({ verdict, advice, state, findings }: LocalReviewView, di
 }
 
 /** Lists what each model wrote besides its findings, except for the advice under the verdict. */
-function formatAnswers({ generals, advice }: LocalReviewView, display: Display): string[] {
+function formatAnswers({ generals, advice, findings }: LocalReviewView, display: Display): string[] {
+  const hasSerious = findings.some(({ kind, severity }) => kind === 'defect' && isAtLeast(severity, 'high'));
   const isShown = (text: string) => advice.some((each) => each.includes(text));
   const lines = generals
-    .filter(({ engine }) => engine === 'model')
+    // Below a serious finding, only a hold is advice about the rollout, and that is under the verdict.
+    .filter(({ name, engine }) => engine === 'model' && !(hasSerious && hasTrait(name, 'advises-rollout')))
     .flatMap(({ title, summary, recommendations }) => {
       const texts = [summary, ...recommendations].filter((text) => !isShown(text));
       return texts.length === 0 ? [] : wrap(sanitize(`${title}: ${texts.join(' ')}`), widthOf(display));
@@ -117,9 +120,14 @@ function formatSuggestedTests(tests: readonly ReviewFinding[], display: Display)
 
 function formatFooter(view: LocalReviewView, display: Display): string[] {
   const { generals, notes, posted, change, usage, proofUsage, durationMs } = view;
-  const passed = generals.filter(({ state }) => state === 'passed');
+  const passed = Map.groupBy(
+    generals.filter(({ state }) => state === 'passed'),
+    ({ summary }) => summary,
+  );
   const sentences = [
-    ...(passed.length > 0 ? [`Skipped without calling a model: ${listTitles(passed)}.`] : []),
+    ...[...passed].map(
+      ([why, same]) => `Skipped without calling a model: ${listTitles(same)} (${why.replace(/\.$/, '')}).`,
+    ),
     ...notes,
     ...(posted === true ? [`${change.url} is up to date with this review.`] : []),
   ];

@@ -159,7 +159,7 @@ test('e2e / review command / an assumed context window is named, with its fix', 
 test('e2e / review command / all reviewers get the same tools, and in a checkout none for a forge', async (t) => {
   const rig = await startRig(t, finding());
   rig.write({ 'src/login.ts': LOGIN, 'migrations/2.sql': 'alter table users add column note text;\n' });
-  await rig.review([]);
+  await rig.review(['--reviewers', 'all']);
   const lists = rig.asked.map(({ tools }) => tools.join());
   assert.deepEqual([lists.length, new Set(lists).size], [5, 1]);
   assert.doesNotMatch(lists.join(), /read_comments|read_checks/);

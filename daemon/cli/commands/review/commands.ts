@@ -1,4 +1,5 @@
 import { SEVERITIES } from '../../../../protocols/events/event-constants.ts';
+import { REVIEWER_MODES } from '../../../../protocols/work/review-team.ts';
 import type { CommandTable } from '../../command.ts';
 import { FORMATS } from '../../output/rendering.ts';
 
@@ -33,6 +34,13 @@ export const REVIEW_COMMANDS: CommandTable = [
         name: 'require-model',
         type: 'switch',
         help: 'exit with 2 if no model is configured, as with an empty API key',
+      },
+      {
+        name: 'reviewers',
+        type: 'text',
+        choices: REVIEWER_MODES,
+        help: 'one: the code reviewer, and specialists as needed; all: all five reviewers',
+        fallback: 'routing.reviewers, or one',
       },
       {
         name: 'general',

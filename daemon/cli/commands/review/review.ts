@@ -1,5 +1,6 @@
 import type { LocalReviewView } from '../../../../protocols/api/review.ts';
 import { isAtLeast, SEVERITIES } from '../../../../protocols/events/event-constants.ts';
+import { REVIEWER_MODES } from '../../../../protocols/work/review-team.ts';
 import { getList, getString, isOn } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT, REVIEW_EXIT } from '../../exit-codes.ts';
@@ -18,6 +19,7 @@ export const run: CommandHandler = async (args, terminal) => {
     head: getString(args, 'head'),
     staged: isOn(args, 'staged'),
     generals: getList(args, 'general').flatMap((text) => text.split(',')),
+    reviewers: REVIEWER_MODES.find((each) => each === getString(args, 'reviewers')),
     post: isOn(args, 'post'),
     prove: isOn(args, 'prove'),
     requireModel: isOn(args, 'require-model'),

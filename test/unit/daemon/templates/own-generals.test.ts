@@ -273,6 +273,8 @@ test('generals / own / a general that the org changed reads every change, unless
   assert.equal(manifests.get('architecture-general')?.appliesTo, undefined);
   assert.deepEqual(manifests.get('deployment-general')?.appliesTo, { paths: ['ship/'] });
   assert.ok(manifests.get('quality-assurance-general')?.appliesTo);
+  const withSignals = [...manifests.values()].filter(({ signals }) => signals).map(({ name }) => name);
+  assert.deepEqual(withSignals.sort(), ['quality-assurance-general', 'security-general']);
 });
 
 test('generals / own / hints for a language can be replaced, and a broken one is named at the start', async (t) => {

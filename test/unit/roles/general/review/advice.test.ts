@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Finding } from '../../../../../protocols/work/result.ts';
 import { selectAdvice } from '../../../../../roles/general/review/advice.ts';
 import { planReview } from '../../../../../roles/general/review/plan.ts';
 import { collectRemarks, type Review } from '../../../../../roles/general/review/remarks.ts';
@@ -14,6 +15,8 @@ const HOLD = {
   rollout: 'hold',
   recommendations: ['Migrate first, @ops.'],
 } satisfies Said;
+
+const MINOR = { ...FAULT, severity: 'medium' } as const;
 
 async function publish(general: string, said: Said): Promise<string> {
   const [clock, world] = [new ManualClock(), new PullWorld()];
@@ -31,13 +34,26 @@ test('review / advice / a hold appears under the verdict, even without findings,
 });
 
 test('review / advice / other advice is shown with remarks, but causes no comment by itself', async () => {
-  assert.match(await publish('deployment', SHIP), /\*\*Rollout advice:\*\* Ship/);
+  assert.match(await publish('deployment', { ...SHIP, findings: [MINOR] }), /\*\*Rollout advice:\*\* Ship/);
   assert.equal(await publish('deployment', { ...SHIP, findings: [] }), '');
   assert.equal(await publish('metrics', { ...HOLD, findings: [] }), '');
 });
 
+test('review / advice / while a serious finding is open, only a hold is shown, in any language', () => {
+  const select = (general: string, said: Said, finding: Finding = FAULT) => {
+    const reviews = [reviewOf('code-review', [finding]), reviewOf(general, [], said)];
+    return selectAdvice(reviews, collectRemarks(reviews)).length;
+  };
+  for (const rollout of ['ship', 'ship-in-steps', undefined] as const)
+    assert.equal(select('deployment', { ...SHIP, summary: 'Ausliefern.', rollout }), 0);
+  assert.equal(select('release', SHIP), 0);
+  assert.equal(select('deployment', { ...HOLD, summary: 'Zurückhalten.' }), 1);
+  assert.equal(select('metrics', { ...SHIP, summary: 'Adds a counter.' }), 1);
+  assert.equal(select('deployment', SHIP, { ...FAULT, kind: 'test' }), 1);
+});
+
 test('review / advice / the newest of a model counts, while its findings are open', () => {
-  const hold = reviewOf('deployment', [FAULT], HOLD);
+  const hold = reviewOf('deployment', [MINOR], HOLD);
   const select = (...reviews: Review[]) => selectAdvice(reviews, collectRemarks(reviews)).map(({ head }) => head);
   assert.deepEqual(select(hold, reviewOf('deployment', [], { ...SHIP, head: HEADS[1] })), [HEADS[1]]);
   assert.deepEqual(select(hold, reviewOf('deployment', [], { engine: 'offline-rules', head: HEADS[1] })), [HEADS[0]]);
