@@ -1,7 +1,7 @@
-import { truncate } from '../../../lib/truncate.ts';
 import { type Section, splitSections } from '../../text/markdown/sections.ts';
 import { formatShortList } from '../diff/page-text.ts';
 import { truncateAtLine } from './document.ts';
+import { formatHeading, removeProcess, splitBlocks, statesCodeRule } from './process-rules.ts';
 
 /** `process`: how people take part, which says nothing about a change. */
 type Topic = 'code' | 'unknown' | 'process';
@@ -22,30 +22,30 @@ const TOPICS: readonly (readonly [Topic, RegExp])[] = [
     /\b(?:licen[cs]|legal|sign(?:ing|-off)?\b|report|issue|feature request|question|help\b|communit|contact|set(?:ting)?[ -]?up|install|prerequisite|getting started|releas|translat|sponsor|donat|thank|credit|governance)/i,
   ],
 ];
-/** Before a paragraph or a list item that is not indented. Fenced code is matched so that it can be skipped. */
-const BLOCK_START = /^```[\s\S]*?^```|(?<=\n\n)(?=[^\s`])|^(?=(?:[-*+]|\d+\.) )/gm;
 const LIST_ITEM = /^(?:[-*+]|\d+\.) /;
 /** A shorter part of a section is useless. */
 const MIN_PART_CHARS = 300;
-const MAX_HEADING_CHARS = 60;
 
 /**
  * Keeps the sections, paragraphs and list items of a guide for contributors that are about code, style, tests or review.
  * The text ends with the headings of the omitted sections.
+ * @param keepsProcess whether commands and the like stay in these parts
  * @returns `isTruncated` if something was omitted because of the limit
  */
 export function excerptGuide(
   guide: string,
   maxChars: number,
+  keepsProcess: boolean,
 ): { readonly text: string; readonly isTruncated: boolean } {
-  const sections = classifySections(splitSections(guide));
+  const all = splitSections(guide);
+  const sections = classifySections(keepsProcess ? all : removeProcess(all));
   // Without a known heading, as in another language, nothing shows what is irrelevant.
   const isUnderstood = sections.some(({ topic }) => topic !== 'unknown');
-  const wanted = ['code', 'unknown']
+  const wanted = ['code', 'unknown', 'process']
     .flatMap((topic) => sections.filter((section) => section.topic === topic))
     .map((section) => ({
       section,
-      text: section.topic === 'unknown' && isUnderstood ? selectBlocks(section) : section.text,
+      text: section.topic !== 'code' && isUnderstood ? selectBlocks(section) : section.text,
     }))
     .filter(({ text }) => text !== '');
   const shown = new Map<Section, string>();
@@ -56,9 +56,7 @@ export function excerptGuide(
     shown.set(section, part);
     remaining -= part.length + 1;
   }
-  const omitted = sections
-    .filter((section) => !shown.has(section))
-    .map(({ heading }) => truncate(heading || 'the introduction', MAX_HEADING_CHARS));
+  const omitted = sections.filter((section) => !shown.has(section)).map(formatHeading);
   const note = omitted.length === 0 ? [] : [`[Omitted sections: ${formatShortList(omitted)}.]`];
   return {
     text: [...sections.flatMap((section) => shown.get(section) ?? []), ...note].join('\n'),
@@ -71,20 +69,19 @@ function findTopic(line: string): Topic | undefined {
 }
 
 /** Returns the heading with the paragraphs and list items about code; empty if there are none. */
-function selectBlocks({ heading, text }: Section): string {
-  const body = heading === '' ? text : text.replace(/.*\n?/, '');
-  const starts = [...body.matchAll(BLOCK_START)].filter(([code]) => code === '').map(({ index }) => index);
+function selectBlocks(section: Section & { readonly topic: Topic }): string {
+  const { head, blocks } = splitBlocks(section);
   let isInCodeList = false;
-  const blocks = [0, ...starts]
-    .map((start, index) => body.slice(start, starts[index]).trim())
+  const kept = blocks
+    .map((block) => block.trim())
     .filter((block) => {
       // Links, markup and commands do not show the topic.
-      const isAboutCode =
-        findTopic(block.replace(/\n[\s\S]*/, '').replace(/https?:\S+|<[^<>]*>|`[^`]*`/g, '')) === 'code';
+      const start = block.replace(/\n[\s\S]*/, '').replace(/https?:\S+|<[^<>]*>|`[^`]*`/g, '');
+      const isAboutCode = (section.topic === 'unknown' && findTopic(start) === 'code') || statesCodeRule(block);
       if (!LIST_ITEM.test(block)) isInCodeList = isAboutCode && block.endsWith(':');
       return isAboutCode || isInCodeList;
     });
-  return blocks.length === 0 ? '' : [text.slice(0, text.length - body.length).trim(), ...blocks].join('\n').trim();
+  return kept.length === 0 ? '' : [head.trim(), ...kept].join('\n').trim();
 }
 
 /** A section without a topic of its own has that of its parent. The title names the project, and has none. */
