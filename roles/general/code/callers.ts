@@ -11,7 +11,9 @@ import { type ChangedName, isTestPath, listChangedNames, type NameChange } from 
 import { loadChangedSources } from './changed-sources.ts';
 import { detectLanguage, isCode, parseDefinition } from './definitions.ts';
 import { maskMatches } from './mask-matches.ts';
-import { checkInFiles, classifyLine, importsNamesake, isNamedAfter, rankUses, type Use, WORD } from './rank-uses.ts';
+import { isNamedAfter, listManifests, toDirectory } from './modules.ts';
+import { checkInFiles, classifyLine, listReferences, rankUses, type Use, WORD } from './rank-uses.ts';
+import { Resolver, type Target, VERDICTS, type Verdict } from './resolver.ts';
 
 /** Where the definitions that a change touches are used. Masked, but untrusted: it belongs inside a fence. */
 export interface Callers {
@@ -21,7 +23,7 @@ export interface Callers {
   readonly names: readonly UsedName[];
   /** Changed names, except those of tests, that no unchanged line uses. */
   readonly unused: readonly string[];
-  /** Changed names that are not listed because they are too common or too many. */
+  /** Changed names that are not listed because they are too common or too many, or their uses are unclear. */
   readonly omitted: readonly string[];
 }
 
@@ -42,7 +44,9 @@ export const MAX_USES = 15;
 /** A changed body breaks fewer callers than a changed signature. Of more than `total` uses, any sample is arbitrary. */
 const MAX_BODY_USES = { shown: 8, total: 50 } as const;
 const MAX_TEST_USES = 2;
-/** Uses of a name whose files are read. Some of them turn out to be none. */
+/** Files that are read to see which definition their lines mean. The names share them. */
+export const MAX_READ_FILES = 400;
+/** Uses of a name whose files are parsed. Some of them turn out to be none. */
 const MAX_CANDIDATES = 25;
 /** Namesakes and mentions of a name are rarely what a reviewer looks for. */
 const MAX_DOUBTFUL_USES = 2;
@@ -51,9 +55,11 @@ export const MAX_LIST_CHARS = 6_000;
 const FRAME_CHARS = { name: 50, use: 10 } as const;
 /** A longer line is minified, or data. */
 const MAX_LINE_CHARS = 500;
-/** A name with more uses, or more definitions in other files, is too common for a list to be useful. */
+/** A name with more uses, or a method with more definitions in other files, is too common for a list to be useful. */
 export const MAX_TOTAL = 300;
 const MAX_NAMESAKES = 5;
+/** `const total = require('./total')` defines nothing. */
+const IMPORTED = /= (?:require|await import)\(/;
 const UNKNOWN: Callers = { isKnown: false, names: [], unused: [], omitted: [] };
 
 /** Finds the uses, outside the changed lines, of what a change modifies, removes or renames. */
@@ -88,19 +94,22 @@ async function searchCallers(
   if (cut) return UNKNOWN;
   const matchesByName = groupByName(items.filter(await createUseFilter(files, toolContext)), names);
   const changedPaths = new Set(files.map(({ path }) => path));
-  const used = names
-    .map((name) => ({ ...name, uses: selectUses(name, matchesByName.get(name.name) ?? [], changedPaths) }))
-    .filter(({ uses }) => uses?.length !== 0);
-  const listed = used.flatMap(({ uses, ...name }) => (uses ? [{ ...name, uses }] : [])).slice(0, MAX_LISTED_NAMES);
-  const candidates = new Map(listed.map((each) => [each.name, rankUses(each.uses, each).slice(0, MAX_CANDIDATES)]));
-  const read = new Set([...candidates.values()].flat().map(({ path }) => path));
-  const texts = await git.readFiles({ repository, ref: sha, paths: [...read] }, signal);
+  const lines = new Map(names.map((each) => [each, listLines(each, matchesByName.get(each.name) ?? [])]));
+  const texts = await git.readFiles({ repository, ref: sha, paths: selectFiles(lines) }, signal);
+  const resolver = new Resolver(texts);
+  const selected = [...lines].map(([name, inReach]) => ({
+    ...name,
+    ...selectUses(name, inReach, { changedPaths, resolver, texts }),
+  }));
+  const used = selected.filter(({ uses }) => uses.length > 0);
+  const listed = used.slice(0, MAX_LISTED_NAMES);
+  const candidates = new Map(
+    listed.map((each) => [each.name, rankUses(each.uses, each, texts).slice(0, MAX_CANDIDATES)]),
+  );
   const checked = await checkInFiles(candidates, texts, syntax);
   const found = listed.flatMap((each) => {
     const { name, path, change } = each;
-    const ranked = rankUses(checked.get(name) ?? [], each, texts).filter(
-      (use) => isWorthListing(use, each) && !importsNamesake(use.path, texts.get(use.path) ?? '', each),
-    );
+    const ranked = rankUses(checked.get(name) ?? [], each, texts).filter((use) => isWorthListing(use, each));
     const total = ranked.length + Math.max(0, each.uses.length - MAX_CANDIDATES);
     const shown = sampleUses(ranked, change, total);
     const sure = shown.filter((use) => !isDoubtful(use)).length;
@@ -108,12 +117,16 @@ async function searchCallers(
     return total === 0 ? [] : [{ name: redact(name), path: redact(path), change, total, uses, sure }];
   });
   const isIn = (list: readonly { readonly name: string }[], name: string) => list.some((each) => each.name === name);
-  const omitted = [...used.filter(({ name }) => !isIn(listed, name)), ...changed.slice(MAX_SEARCHED_NAMES)];
+  const omitted = [
+    ...used.slice(MAX_LISTED_NAMES),
+    ...selected.filter(({ name, isUnclear }) => isUnclear && !isIn(found, redact(name))),
+    ...changed.slice(MAX_SEARCHED_NAMES),
+  ];
   const unused = names.filter(
     ({ name, path }) => !isTestPath(path) && !isIn(omitted, name) && !isIn(found, redact(name)),
   );
   const toNames = (list: readonly ChangedName[]) => list.map(({ name }) => redact(name));
-  return { isKnown: true, names: fitUses(found), unused: toNames(unused), omitted: toNames(omitted) };
+  return { isKnown: true, names: fitUses(found), unused: toNames(unused), omitted: [...new Set(toNames(omitted))] };
 }
 
 function sampleUses(ranked: readonly Use[], change: NameChange, total: number): Use[] {
@@ -185,22 +198,47 @@ function groupByName(matches: readonly LineMatch[], names: readonly ChangedName[
   return byName;
 }
 
-/** Returns undefined if the name is too common. */
-function selectUses(
-  changed: ChangedName,
-  matches: readonly LineMatch[],
-  changedPaths: ReadonlySet<string>,
-): Use[] | undefined {
-  const { name, path, line, change, language, isLocal } = changed;
-  const inReach = matches
+function listLines(changed: ChangedName, matches: readonly LineMatch[]): Use[] {
+  const { name, path, language, isLocal } = changed;
+  return matches
     .filter((match) => (isLocal ? match.path === path : detectLanguage(match.path) === language))
     .map((match): Use => ({ ...match, kind: classifyLine(match, name) }))
     .filter((use) => isWorthListing(use, changed));
+}
+
+/** Each name gets one file before any gets a second, and first those whose lines point to its definition. */
+function selectFiles(lines: ReadonlyMap<ChangedName, readonly Use[]>): string[] {
+  const queue = [...lines].flatMap(([{ name, path, owner }, uses]) => {
+    const isNear = (use: Use) =>
+      toDirectory(use.path) === toDirectory(path) ||
+      listReferences(use, name).some(
+        ({ qualifier }) => qualifier && (qualifier.word === owner?.name || isNamedAfter(path, qualifier.word)),
+      );
+    const paths = new Set([...uses.filter(isNear), ...uses].map((use) => use.path));
+    return [...paths].map((each, turn) => ({ path: each, turn }));
+  });
+  const own = [...lines.keys()].flatMap(({ path, language }) => [path, ...listManifests(path, language)]);
+  const others = queue.sort((a, b) => a.turn - b.turn).map(({ path }) => path);
+  return [...new Set([...own, ...others])].slice(0, MAX_READ_FILES);
+}
+
+interface Surroundings {
+  readonly changedPaths: ReadonlySet<string>;
+  readonly texts: ReadonlyMap<string, string>;
+  readonly resolver: Resolver;
+}
+
+/** @returns `isUnclear` if lines that are not among the uses may mean the definition all the same */
+function selectUses(
+  changed: ChangedName,
+  inReach: readonly Use[],
+  { changedPaths, resolver, texts }: Surroundings,
+): { readonly uses: readonly Use[]; readonly isUnclear: boolean } {
+  const { name, path, line, change, language, owner } = changed;
   const inCode = inReach.filter(({ kind }) => kind !== 'mention');
-  if (inCode.length > MAX_TOTAL) return undefined;
-  const definitions = new Set(inCode.filter(({ text }) => parseDefinition(text, language)?.name === name));
+  const isDefinition = ({ text }: Use) => parseDefinition(text, language)?.name === name && !IMPORTED.test(text);
+  const definitions = new Set(inCode.filter(isDefinition));
   const namesakes = change === 'moved' ? [] : [...definitions].filter((match) => match.path !== path);
-  if (namesakes.length > MAX_NAMESAKES) return undefined;
   // A top-level definition shadows the name in its file. A method of the same name is kept: it may be an override.
   const shadowed = new Set(
     namesakes.filter(({ text }) => /^(?!func \()\S/.test(text) && !text.includes('::')).map((match) => match.path),
@@ -218,18 +256,27 @@ function selectUses(
     use.kind !== 'mention' &&
     !onOtherObject.test(use.text) &&
     (withNamesake.has(use.path) || (use.kind === 'reference' && withVariable.has(use.path)));
-  const onClass = new RegExp(`\\b([A-Z]\\w*)(?:\\.|::)${word}\\b`);
-  const isOnOtherClass = ({ text }: Use) => {
-    const owner = onClass.exec(text)?.[1];
-    return (
-      owner !== undefined && !isNamedAfter(path, owner) && namesakes.some((each) => isNamedAfter(each.path, owner))
-    );
-  };
   // An import says nothing that a use in the same file does not, and the diff shows the uses that changed.
   const using = new Set(inCode.filter(({ kind }) => kind !== 'import').map((use) => use.path));
   const isImplied = (use: Use) => using.has(use.path) || (changedPaths.has(use.path) && !isGone(changed));
-  return inReach
-    .filter((use) => (use.path === path ? use.line !== line && !definitions.has(use) : !shadowed.has(use.path)))
-    .filter((use) => !(use.kind === 'import' && isImplied(use)) && !isOnOtherClass(use))
-    .map((use) => (isNamesake(use) ? { ...use, kind: 'namesake' } : use));
+  const target: Target = { ...changed, namesakes: [...withNamesake] };
+  const judge = (use: Use): Verdict => {
+    if (use.kind === 'mention') return 'possible';
+    if (!texts.has(use.path)) return 'unlikely';
+    // A definition in a file that names the class may be an override.
+    if (definitions.has(use)) return resolver.namesOwner(use.path, target) ? 'possible' : 'other';
+    const verdicts = listReferences(use, name).map((reference) => resolver.judge(reference, target));
+    const verdict = VERDICTS.find((each) => verdicts.includes(each)) ?? 'other';
+    return verdict === 'possible' && owner !== undefined && withNamesake.size > MAX_NAMESAKES ? 'unlikely' : verdict;
+  };
+  const isShadowed = (use: Use) => shadowed.has(use.path) && !onOtherObject.test(use.text);
+  const judged = inReach
+    .filter((use) => (use.path === path ? use.line !== line && !definitions.has(use) : !isShadowed(use)))
+    .filter((use) => !(use.kind === 'import' && isImplied(use)))
+    .map((use) => ({ use, verdict: judge(use) }));
+  const uses = judged
+    .filter(({ verdict }) => verdict === 'sure' || verdict === 'possible')
+    .map(({ use }): Use => (isNamesake(use) ? { ...use, kind: 'namesake' } : use));
+  if (uses.filter(({ kind }) => kind !== 'mention').length > MAX_TOTAL) return { uses: [], isUnclear: true };
+  return { uses, isUnclear: judged.some(({ verdict }) => verdict === 'unlikely') };
 }

@@ -1,7 +1,15 @@
 import type { ChangedFile } from '../../ports/forge/forge.ts';
 import type { ChangedSource } from './changed-sources.ts';
-import { detectLanguage, findEnclosing, isCode, type Language, parseDefinition } from './definitions.ts';
-import { type Edit, listEdits, listSide } from './hunks.ts';
+import {
+  detectLanguage,
+  findEnclosing,
+  findOwner,
+  isCode,
+  type Language,
+  type Owner,
+  parseDefinition,
+} from './definitions.ts';
+import { type Edit, listEdits, listSide, revertPatch } from './hunks.ts';
 
 /** The most important first. A renamed definition is `removed` under its old name. */
 const CHANGES = ['removed', 'signature', 'moved', 'body'] as const;
@@ -15,6 +23,8 @@ export interface ChangedName {
   /** Its first line at the head, if the change lies below that. */
   readonly line?: number;
   readonly language: Language;
+  /** Absent at the top level. */
+  readonly owner?: Owner;
   /** Whether only its own file can use it. */
   readonly isLocal: boolean;
 }
@@ -54,6 +64,11 @@ function listAddedDefinitions(
   return Map.groupBy(added, ({ name }) => name);
 }
 
+/** Whether the first line of a definition shows that other files cannot use it. */
+export function isLocalDefinition(line: string, path: string, { local }: Language): boolean {
+  return local?.test(line) === true || (/\.(?:c|cc|cpp|cxx)$/.test(path) && line.startsWith('static '));
+}
+
 const UNEXPORTED = /^(?:const|let|var|async|function|class|interface|type|enum)\b/;
 
 /** Whether this is a JavaScript module without a list of exports, so that a definition shows if it is exported. */
@@ -69,12 +84,17 @@ function listNamesOf(source: ChangedSource, added: ReturnType<typeof listAddedDe
   const { file, language, hunks, lines } = source;
   const { path } = file;
   const hidesRest = exportsInPlace(lines ?? hunks.flatMap((hunk) => listSide(hunk, '-')));
-  const toName = (name: string, change: NameChange, line: string): ChangedName => ({
+  const before = (lines && revertPatch(file.patch ?? '', lines)) ?? hunks.flatMap((hunk) => listSide(hunk, '-'));
+  const toName = (name: string, change: NameChange, line: string, start?: number): ChangedName => ({
     name,
     change,
     path,
     language,
-    isLocal: language.local?.test(line) === true || (hidesRest && UNEXPORTED.test(line)),
+    owner:
+      lines && start !== undefined
+        ? findOwner(lines, start, language)
+        : findOwner(before, before.indexOf(line), language),
+    isLocal: isLocalDefinition(line, path, language) || (hidesRest && UNEXPORTED.test(line)),
   });
   const listRemoved = ({ removed }: Edit) =>
     removed.flatMap((line) => {
@@ -94,7 +114,12 @@ function listNamesOf(source: ChangedSource, added: ReturnType<typeof listAddedDe
     const around = enclosing.findLast(({ kind }) => kind === 'function') ?? enclosing[0];
     // Adding or removing a method does not affect the users of its class.
     if (around === undefined || (around.kind === 'type' && parseDefinition(first, language) !== undefined)) return [];
-    const changed = toName(around.name, around.isInSignature ? 'signature' : 'body', lines[around.start] ?? '');
+    const changed = toName(
+      around.name,
+      around.isInSignature ? 'signature' : 'body',
+      lines[around.start] ?? '',
+      around.start,
+    );
     return [{ ...changed, line: around.start + 1 }];
   };
   return hunks.flatMap(listEdits).flatMap((edit) => [...listRemoved(edit), ...listEnclosing(edit)]);

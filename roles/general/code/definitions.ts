@@ -7,6 +7,8 @@ export interface Definition {
 }
 
 export interface Language {
+  /** Selects the rules for imports and for the visibility of names. */
+  readonly family: 'javascript' | 'python' | 'go' | 'rust' | 'other';
   /** Extensions of files that can use each other's definitions. */
   readonly extensions: readonly string[];
   /** The first that matches a line counts; its group is the name. */
@@ -17,6 +19,7 @@ export interface Language {
 
 const LANGUAGES: readonly Language[] = [
   {
+    family: 'javascript',
     extensions: ['ts', 'tsx', 'mts', 'cts', 'js', 'jsx', 'mjs', 'cjs', 'vue', 'svelte', 'es6'],
     forms: [
       ['function', /^\s*(?:(?:export|default|declare|async) )*function\b[ *]*([\w$]+)/],
@@ -38,6 +41,7 @@ const LANGUAGES: readonly Language[] = [
     local: /^\s*(?:private |(?:(?:static|async|readonly) )*#)|^\s+(?:const|let|var) /,
   },
   {
+    family: 'python',
     extensions: ['py', 'pyi'],
     forms: [
       ['function', /^\s*(?:async )?def (\w+)/],
@@ -46,6 +50,7 @@ const LANGUAGES: readonly Language[] = [
     ],
   },
   {
+    family: 'go',
     extensions: ['go'],
     forms: [
       ['function', /^func (?:\([^)]*\) )?(\w+)/],
@@ -54,6 +59,7 @@ const LANGUAGES: readonly Language[] = [
     ],
   },
   {
+    family: 'other',
     extensions: ['rb', 'rake', 'erb', 'haml', 'slim'],
     forms: [
       ['function', /^\s*(?:(?:private|protected) )?def (?:self\.)?(\w+)/],
@@ -62,6 +68,7 @@ const LANGUAGES: readonly Language[] = [
     ],
   },
   {
+    family: 'rust',
     extensions: ['rs'],
     forms: [
       ['function', /^\s*(?:(?:pub(?:\([^)]*\))?|default|const|async|unsafe|extern(?: "\w+")?) )*fn (\w+)/],
@@ -78,6 +85,7 @@ const LANGUAGES: readonly Language[] = [
     ['dart'],
   ].map(
     (extensions): Language => ({
+      family: 'other',
       extensions,
       forms: [
         [
@@ -166,6 +174,36 @@ export function findEnclosing(
   });
 }
 
+/** The class, object or function to which a definition belongs. */
+export interface Owner {
+  /** Empty if it is unknown. */
+  readonly name: string;
+  /** False for a function, an object or a callback, whose definitions can be used without a qualifier. */
+  readonly isType: boolean;
+}
+
+/** A receiver of Go, a prototype of JavaScript, or the class before a method of C++. */
+const OWNER_IN_LINE = /^func \((?:\w+ )?\*?(\w+)|(\w+)\.prototype\.|^[^(=]*\b([A-Z]\w*)::\w+ ?\(/;
+const IMPLEMENTATION = /^\s*(?:(?:unsafe )?impl(?:<.*?>)?(?: .* for)?|extension) (?:\w+::)*(\w+)/;
+
+/** Returns undefined if the definition at the index `start` is at the top level, or only in a namespace. */
+export function findOwner(lines: readonly string[], start: number, language: Language): Owner | undefined {
+  const readLine = (index: number) => (lines[index] ?? '').slice(0, MAX_LINE_CHARS);
+  const inLine = OWNER_IN_LINE.exec(readLine(start))?.slice(1).find(Boolean);
+  if (inLine !== undefined) return { name: inLine, isType: true };
+  const blocks = listBlockStarts(lines, start, readLine(start));
+  for (const block of blocks) {
+    const implemented = IMPLEMENTATION.exec(readLine(block))?.[1];
+    if (implemented !== undefined) return { name: implemented, isType: true };
+    const definition = parseDefinitionAt(lines, block, language);
+    if (definition !== undefined) return { name: definition.name, isType: definition.kind === 'type' };
+  }
+  // The class may start too far above.
+  if (measureIndent(readLine(blocks.at(-1) ?? start)) > 0) return { name: '', isType: true };
+  const isNested = language.family === 'javascript' && measureIndent(readLine(start)) > 0;
+  return isNested && !readLine(start).includes('exports.') ? { name: '', isType: false } : undefined;
+}
+
 /** Indexes of lines; `end` is the first that is outside. */
 export interface LineSpan {
   readonly start: number;
@@ -230,7 +268,8 @@ function listBlockStarts(lines: readonly string[], at: number, text: string): nu
   return starts;
 }
 
-function parseDefinitionAt(lines: readonly string[], start: number, language: Language): Definition | undefined {
+/** Also recognises a method whose parameters are on the following lines. */
+export function parseDefinitionAt(lines: readonly string[], start: number, language: Language): Definition | undefined {
   return parseDefinition(lines[start] ?? '', language) ?? parseWrappedMethod(lines, start, language);
 }
 

@@ -2,10 +2,12 @@ import { MeshError } from '../../../protocols/errors.ts';
 import type { ChangedFile } from '../../ports/forge/forge.ts';
 import type { ToolContext } from '../context/tool-context.ts';
 import type { PagedFile } from '../diff/pages.ts';
+import { isTestPath } from './changed-names.ts';
 import { type ChangedSource, loadChangedSources } from './changed-sources.ts';
 import { type FunctionSpan, findFunctions, isCode, type LineSpan } from './definitions.ts';
 import { addContext, type Edit, formatHunks, listEdits } from './hunks.ts';
 import { mayHoldPrivateKey } from './mask-matches.ts';
+import { createMechanicalTest } from './mechanical.ts';
 
 interface Width {
   /** A function of up to this many lines is shown whole. */
@@ -14,7 +16,10 @@ interface Width {
   readonly around: number;
 }
 
-const NARROW: Width = { whole: 30, around: 10 };
+/** For a mechanical edit, at every width. */
+export const MINIMAL: Width = { whole: 15, around: 3 };
+/** Also the widest for tests, whose long functions are mostly lists of cases. */
+export const NARROW: Width = { whole: 30, around: 10 };
 export const WIDE: Width = { whole: 150, around: 25 };
 /** The narrowest first. */
 const WIDTHS: readonly Width[] = [NARROW, WIDE];
@@ -31,7 +36,8 @@ export async function widenPatches(
 ): Promise<ReadonlyMap<string, readonly PagedFile[]>> {
   const short = files.filter(({ patch = '' }) => patch.length <= MAX_PATCH_CHARS);
   const sources = await loadSources(short, toolContext);
-  return new Map(sources.map((source) => [source.file.path, widenPatch(source)]));
+  const isMechanical = createMechanicalTest(sources);
+  return new Map(sources.map((source) => [source.file.path, widenPatch(source, (edit) => isMechanical(edit, source))]));
 }
 
 async function loadSources(files: readonly ChangedFile[], toolContext: ToolContext): Promise<readonly ChangedSource[]> {
@@ -43,15 +49,22 @@ async function loadSources(files: readonly ChangedFile[], toolContext: ToolConte
   }
 }
 
-function widenPatch({ file, hunks, lines, language }: ChangedSource): PagedFile[] {
+function widenPatch(
+  { file, hunks, lines, language }: ChangedSource,
+  isMechanical: (edit: Edit) => boolean,
+): PagedFile[] {
   // Context that begins within a private key could not be recognised as one.
   if (lines === undefined || lines.some(mayHoldPrivateKey)) return [];
-  const places = hunks
-    .flatMap(listEdits)
-    .flatMap(listEdges)
-    .map(({ at, text }) => ({ at, functions: findFunctions(lines, at, text, language) }));
-  return WIDTHS.map((width) => {
-    const contexts = places.map(({ at, functions }) => selectContext(at, functions, width));
+  const places = hunks.flatMap(listEdits).flatMap((edit) => {
+    const fixedWidth = isMechanical(edit) ? MINIMAL : undefined;
+    return listEdges(edit).map(({ at, text }) => ({
+      at,
+      fixedWidth,
+      functions: findFunctions(lines, at, text, language),
+    }));
+  });
+  return (isTestPath(file.path) ? [NARROW] : WIDTHS).map((width) => {
+    const contexts = places.map(({ at, functions, fixedWidth }) => selectContext(at, functions, fixedWidth ?? width));
     const spans = contexts.flatMap((context) => context.spans);
     const hasWholeFunctions = spans.length > 0 && contexts.every(({ isWhole }) => isWhole);
     return { ...file, patch: formatHunks(addContext(hunks, lines, spans)), hasWholeFunctions };
@@ -74,12 +87,12 @@ function selectContext(
 ): { readonly spans: readonly LineSpan[]; readonly isWhole: boolean } {
   // A callback is only a part of the function that a reader would name.
   const own = functions?.find(({ isNamed }) => isNamed) ?? functions?.[0];
-  const { whole, around } = own?.isBlock ? NARROW : width;
+  const { whole, around } = own?.isBlock && width === WIDE ? NARROW : width;
   const near = { start: at - around, end: at + around + 1 };
   if (functions === undefined) return { spans: [near], isWhole: false };
   // The blocks around that function, such as a namespace or a test suite, matter less.
   const fits = (each: FunctionSpan) =>
-    each.end - each.start <= (each.start < (own?.start ?? 0) && !each.isNamed ? NARROW.whole : whole);
+    each.end - each.start <= (each.start < (own?.start ?? 0) && !each.isNamed ? Math.min(NARROW.whole, whole) : whole);
   const spans = functions.map((each) => (fits(each) ? each : { start: each.start, end: each.bodyStart }));
   if (own === undefined || fits(own)) return { spans, isWhole: true };
   return {

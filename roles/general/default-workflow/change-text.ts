@@ -1,4 +1,6 @@
-import { type Briefing, formatBriefing, listCaveats, loadBriefing } from '../briefing/briefing.ts';
+import type { CodePlace } from '../../../protocols/work/code-place.ts';
+import { type Briefing, formatBriefing, listCaveats, loadBriefing, withCallees } from '../briefing/briefing.ts';
+import { fitCallees, selectCallees } from '../briefing/called-functions.ts';
 import type { StepContext } from '../context/step-context.ts';
 import { formatDiffPage } from '../diff/page-text.ts';
 import {
@@ -8,6 +10,7 @@ import {
   listHiddenFiles,
   listUnreadFiles,
   nextPage,
+  type PagedFile,
   type PageOptions,
 } from '../diff/pages.ts';
 import type { ReviewScope } from '../diff/scope.ts';
@@ -36,20 +39,29 @@ interface Room {
   readonly canWrite: boolean;
 }
 
+interface PresentedChange {
+  readonly text: string;
+  readonly page: DiffPage;
+  readonly caveats: readonly string[];
+  /** The code outside the diff that the text shows: called functions, then callers. */
+  readonly places: readonly CodePlace[];
+}
+
 /** Returns the briefing and the next page of the diff, as the first prompt of a conversation has them. */
 export async function presentChange(
   scope: ReviewScope,
   transcript: AnalysisState,
   { tokens, mostTokens, canWrite }: Room,
   step: StepContext,
-): Promise<{ readonly text: string; readonly page: DiffPage; readonly caveats: readonly string[] }> {
+): Promise<PresentedChange> {
   const { redact } = step.toolContext;
   const loaded = await loadBriefing(scope, step);
   // An agent with write tools gets no text by untrusted authors (T6).
   const documents = loaded.documents.filter(({ isByStranger }) => !(canWrite && isByStranger));
   const maxChars = tokens * BRIEFING_SHARE * BYTES_PER_TOKEN;
-  const briefing = formatBriefing({ ...loaded, documents }, maxChars);
-  const toBytes = (limit: number) => limit * BYTES_PER_TOKEN - Buffer.byteLength(briefing);
+  // The page decides which called functions it needs, so their space is reserved first.
+  const reserved = formatBriefing(withCallees({ ...loaded, documents }, fitCallees(loaded.callees)), maxChars);
+  const toBytes = (limit: number) => limit * BYTES_PER_TOKEN - Buffer.byteLength(reserved);
   const cursor = transcript.batches?.cursor ?? {};
   const readPage = (limit: number) => {
     const bytes = Math.max(
@@ -63,17 +75,27 @@ export async function presentChange(
   // More context is never worth another batch.
   const shown = widenPage(scope, loaded, { page, cursor }, { bytes: toBytes(mostTokens), redact });
   const diff = formatDiff(scope, shown, transcript, step);
-  const caveats = listCaveats({ ...loaded, documents }, maxChars);
-  return { text: briefing === '' ? diff : `${briefing}\n\n${diff}`, page, caveats };
+  const callees = selectCallees(loaded.callees, shown.files);
+  const briefing = withCallees({ ...loaded, documents }, callees);
+  return {
+    text: [formatBriefing(briefing, maxChars), diff].filter(Boolean).join('\n\n'),
+    page,
+    caveats: listCaveats(briefing, maxChars),
+    places: [...callees.map(({ place }) => place), ...loaded.callerPlaces],
+  };
 }
 
-/** Returns a page again, with as much of the changed functions as fits. @param cursor the position before it */
+/**
+ * Returns a page again, with as much of the changed functions as fits. Of its `files`, those that it shows only in part
+ * have no patch.
+ * @param cursor the position before it
+ */
 function widenPage(
   { files }: ReviewScope,
   { widened }: Briefing,
   { page, cursor }: { readonly page: DiffPage; readonly cursor: Cursor },
   { bytes, redact }: PageOptions,
-): DiffPage {
+): DiffPage & { readonly files: readonly PagedFile[] } {
   const used = Buffer.byteLength(page.text);
   const maxGrowth = Math.max(MIN_GROWTH_TOKENS * BYTES_PER_TOKEN, used * MAX_GROWTH);
   const spareBytes = Math.min(bytes - used - WHOLE_FUNCTIONS.length, maxGrowth);
@@ -84,13 +106,16 @@ function widenPage(
   const started = finished.filter((file) => !isUnseen(file, cursor));
   const unlimited = { bytes: Number.POSITIVE_INFINITY, redact };
   const narrow = nextPage(finished, cursor, unlimited);
-  const wide = nextPage([...started, ...fitWiderFiles(unseen, widened, { spareBytes, redact })], cursor, unlimited);
+  const whole = fitWiderFiles(unseen, widened, { spareBytes, redact });
+  const wide = nextPage([...started, ...whole], cursor, unlimited);
+  const partial = files.filter((file) => page.paths.includes(file.path) && !unseen.includes(file));
   // The page may end with a part of a file that the next batch continues.
   return {
     ...page,
     text: wide.text + page.text.slice(narrow.text.length),
     hidden: [...wide.hidden, ...page.hidden.slice(narrow.hidden.length)],
     hasWholeFunctions: wide.hasWholeFunctions,
+    files: [...whole, ...partial.map((file) => ({ ...file, patch: undefined }))],
   };
 }
 

@@ -3,7 +3,8 @@ import { formatFindingId } from '../../../../../protocols/work/finding-id.ts';
 import { TOOL_ACCESS } from '../../../../policy/allowed-tools.ts';
 import type { Message, ToolSpec } from '../../../../ports/models/model.ts';
 import { cleanPlain } from '../../../../text/markdown/untrusted.ts';
-import { formatBriefing, loadBriefing } from '../../../briefing/briefing.ts';
+import { formatBriefing, loadBriefing, withCallees } from '../../../briefing/briefing.ts';
+import { selectCallees } from '../../../briefing/called-functions.ts';
 import type { StepContext } from '../../../context/step-context.ts';
 import { formatChange } from '../../../diff/page-text.ts';
 import { loadReviewScope, type ReviewScope } from '../../../diff/scope.ts';
@@ -72,7 +73,11 @@ function buildVariables(conversation: Conversation, tools: readonly ToolSpec[], 
 /** The thread's file comes first, however unimportant it is for the change. */
 async function formatContext(scope: ReviewScope, { thread }: Conversation, bytes: number, step: StepContext) {
   const { redact } = step.toolContext;
-  const briefing = formatBriefing(await loadBriefing(scope, step), Math.max(0, bytes * BRIEFING_SHARE));
+  const loaded = await loadBriefing(scope, step);
+  const briefing = formatBriefing(
+    withCallees(loaded, selectCallees(loaded.callees, scope.files)),
+    Math.max(0, bytes * BRIEFING_SHARE),
+  );
   const isNamed = (path: string) => path === thread?.path;
   const { text } = formatChange(scope.files, { bytes: bytes - Buffer.byteLength(briefing), redact, isNamed });
   return `${briefing}\n\n${text}`.trim();

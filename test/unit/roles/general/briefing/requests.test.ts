@@ -166,7 +166,16 @@ test('briefing / requests / the newest are kept, and only authors whose request 
   const requests = formatRequests({ requests: MANY }, PULL.repository, maskSecrets);
   assert.ok(requests.text.startsWith('=== dev11\n') && requests.text.length <= MAX_REQUESTS_CHARS);
   const documents = [{ heading: 'Requests.', label: 'REQUESTS', text: requests.text }];
-  const briefing = { documents, requests, caveats: [], hints: [], language: undefined, widened: new Map() };
+  const briefing = {
+    documents,
+    requests,
+    caveats: [],
+    hints: [],
+    language: undefined,
+    widened: new Map(),
+    callees: [],
+    callerPlaces: [],
+  };
   assert.deepEqual(formatBriefing(briefing, 2_000).match(/dev\d+/g), ['dev11', 'dev10']);
   assert.deepEqual(listCaveats(briefing, 2_000), [
     'Requests by dev10 and dev11 were taken into account.',

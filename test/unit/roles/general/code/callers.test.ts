@@ -116,9 +116,9 @@ test('general / callers / calls come first, and strings, comments, bundles and g
   checkout.commit({ 'lib/stock.js': 'export function reserve(id, count) {\n  return id;\n}\n' });
   const find = (parser: typeof syntax | undefined) =>
     findCallers(checkout.listChanges(), checkout.toToolContext(), parser);
-  const expected = ['z/order.js:2', 'a/seat.js:4', 'a/table.js:1', 'a/seat.js:2', 'a/seat.js:3'];
+  const expected = ['z/order.js:2', 'a/table.js:1'];
   const callers = await find(syntax);
-  assert.deepEqual([listPlaces(callers), summarize(callers)], [expected, ['reserve signature 5']]);
+  assert.deepEqual([listPlaces(callers), summarize(callers)], [expected, ['reserve signature 2']]);
   // Only a syntax tree shows that a line is within a longer string or comment.
   assert.deepEqual(
     listPlaces(await find(undefined)).filter((place) => !place.startsWith('a/help.js')),
@@ -156,8 +156,8 @@ test('general / callers / other classes, other modules, imports, prose and most 
   });
   checkout.commit({ ...write(2), 'old.rb': '\n' });
   const callers = await findCallers(checkout.listChanges(), checkout.toToolContext(), syntax);
-  assert.deepEqual(listPlaces(callers), ['use.rb:2', 'spec/photo_spec.rb:1', 'spec/photo_spec.rb:2', 'text_box.rb:2']);
-  assert.deepEqual(summarize(callers), ['shrink body 11', 'popular body 60']);
+  assert.deepEqual(listPlaces(callers), ['use.rb:2', 'spec/photo_spec.rb:1', 'spec/photo_spec.rb:2']);
+  assert.deepEqual(summarize(callers), ['shrink body 10', 'popular body 60']);
   assert.deepEqual(callers.unused, ['bounds', 'send']);
 });
 
