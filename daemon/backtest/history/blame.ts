@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Commit, CommitGraph } from './commit-graph.ts';
+import type { CommitGraph } from './commit-graph.ts';
 import { type Diffs, exceeds, unquotePath } from './diffs.ts';
 import { MAX_CHANGE } from './limits.ts';
 import { isMechanical } from './messages.ts';
@@ -33,6 +33,8 @@ const PORCELAIN_ENTRY =
   /(?<sha>[0-9a-f]{40,64}) \d+ (?<number>\d+)[^\n]*\n(?:[^\t\n][^\n]*\n)*?filename (?<path>[^\n]+)\n\t(?<text>[^\n]*)\n/gy;
 /** How many reverts, and how many unannounced formatting commits, a line is followed through. */
 const MAX_HOPS = 3;
+/** Git recognises a move only in 40 or more characters of the blamed lines, and one line is often shorter. */
+const CONTEXT_LINES = 3;
 
 /** Finds the commits that wrote lines, looking through moves, copies, formatting and reverts. */
 export class Blame {
@@ -62,19 +64,21 @@ export class Blame {
   async trace(revision: string, lines: readonly SuspectLine[]): Promise<BlamedLine[]> {
     const blamed: BlamedLine[] = [];
     for (const [path, ofFile] of Map.groupBy(lines, (line) => line.path)) {
-      const ranges = ofFile.map(({ number }) => `-L${number},${number}`);
-      const origins = await this.#followReverts(await this.#blameAuthors(revision, path, ranges), MAX_HOPS);
+      const numbers = ofFile.map(({ number }) => number);
+      const origins = await this.#followReverts(await this.#blameAuthors(revision, path, numbers), MAX_HOPS);
       for (const { sha, number } of origins) if (!this.#ignored.has(sha)) blamed.push({ path, number, sha });
     }
     return blamed;
   }
 
   /** Repeats the blame while it ends at commits that turn out to change only formatting. */
-  async #blameAuthors(revision: string, path: string, ranges: readonly string[]): Promise<Origin[]> {
+  async #blameAuthors(revision: string, path: string, numbers: readonly number[]): Promise<Origin[]> {
+    const ranges = numbers.map((number) => `-L${Math.max(1, number - CONTEXT_LINES)},${number + CONTEXT_LINES}`);
     const formatters = new Set<string>();
     for (let hops = 0; ; hops++) {
       const ignore = [...formatters].map((sha) => `--ignore-rev=${sha}`);
-      const origins = await this.#blame(revision, path, [...ranges, ...ignore]);
+      const all = await this.#blame(revision, path, [...ranges, ...ignore]);
+      const origins = all.filter(({ number }) => numbers.includes(number));
       const known = formatters.size;
       for (const sha of new Set(origins.map((origin) => origin.sha)))
         if (await this.#onlyFormats(sha)) formatters.add(sha);
@@ -106,7 +110,7 @@ export class Blame {
 
   async #blameBeforeRevert({ sha, path }: Origin): Promise<Origin[]> {
     const { graph, repository } = this.#parts;
-    const commit: Commit | undefined = graph.get(sha);
+    const commit = graph.get(sha);
     const before = commit && graph.listReverted(commit)[0]?.parents[0];
     if (before === undefined || (await repository.query(['cat-file', '-e', `${before}:${path}`])) === undefined)
       return [];

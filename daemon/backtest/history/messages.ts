@@ -94,10 +94,11 @@ export function announcesFix(message: string): boolean {
   const subject = readSubject(message);
   const { type, scope = '' } = CONVENTIONAL_TYPE.exec(subject)?.groups ?? {};
   if (CHORE_SCOPE.test(scope) || CHORE_SUBJECT.test(subject) || isMechanical(subject)) return false;
+  // "Use the helper introduced in #4" blames nothing.
+  const isBlame = ({ quote }: Reference) => !/^introduced/i.test(quote) || FIX_WORD.test(message);
+  if (listNamedCulprits(message).some(isBlame)) return true;
   if (type !== undefined) return /fix$/i.test(type);
-  return (
-    FIX_WORD.test(subject) || FIX_BRANCH.test(message.split('\n', 1)[0] ?? '') || listNamedCulprits(message).length > 0
-  );
+  return FIX_WORD.test(subject) || FIX_BRANCH.test(message.split('\n', 1)[0] ?? '');
 }
 
 /** Whether a subject says that its commit only formats or renames. */

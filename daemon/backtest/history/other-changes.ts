@@ -18,6 +18,7 @@ export interface OtherChangesOptions {
 
 /** The first culprits define the period and the size, however many of them a user asks for. */
 const SAMPLE_SIZE = 20;
+/** Unless the median culprit is smaller. */
 const MIN_SOURCE_LINES = 20;
 
 /** Picks changes of code that resemble the culprits in age and size, and that no known fix points to. */
@@ -31,7 +32,8 @@ export async function pickOtherChanges(parts: BlameParts, options: OtherChangesO
   const candidates = listCandidates(parts, options).sort(
     (a, b) => distance(a) - distance(b) || (a.sha < b.sha ? -1 : 1),
   );
-  const minLines = Math.min(MIN_SOURCE_LINES, ...sample.map(({ lines }) => lines));
+  const sizes = sample.map(({ lines }) => lines).sort((a, b) => a - b);
+  const minLines = Math.min(MIN_SOURCE_LINES, sizes[Math.floor((sizes.length - 1) / 2)] ?? 1);
   const picked: Commit[] = [];
   for (const commit of candidates.slice(0, MAX_OTHER_CANDIDATES)) {
     if (picked.length >= options.count) break;

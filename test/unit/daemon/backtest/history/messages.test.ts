@@ -1,0 +1,87 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  announcesFix,
+  isMechanical,
+  listNamedCulprits,
+  listReverted,
+  readPullRequest,
+  readSubject,
+} from '../../../../../daemon/backtest/history/messages.ts';
+
+const listTargets = (references: readonly { target: string }[]) => references.map(({ target }) => target);
+
+test('history messages / a culprit is named by a hash, or by a pull request with a word of cause', () => {
+  const cases = {
+    'Fixes: 1A2b3c4d5e6f ("Add the tax")': ['1a2b3c4d5e6f'],
+    'A regression from #12.': ['#12'],
+    'This was introduced in\ncommit `abc1234`': ['abc1234'],
+    'Caused by PR 7': ['#7'],
+    'It broke in https://example.org/acme/shop/pull/31': ['#31'],
+    'Commit abc1234 broke the scrolling': ['abc1234'],
+    'Fixes #12': [],
+    'Fixes: #12, see abc1234': [],
+    'Caused by acme/library#4': [],
+    'Introduced in 1.2.3': [],
+  };
+  for (const [message, targets] of Object.entries(cases))
+    assert.deepEqual(listTargets(listNamedCulprits(message)), targets, message);
+});
+
+test('history messages / reverts of git and of forges', () => {
+  assert.deepEqual(listTargets(listReverted('Undo\n\nThis reverts commit abc1234, reversing\nchanges')), ['abc1234']);
+  assert.deepEqual(listTargets(listReverted('Undo\n\nReverts acme/shop#4')), ['#4']);
+  assert.deepEqual(listTargets(listReverted('Revert "Add the tax (#4)" (#5)')), ['#4']);
+});
+
+test('history messages / fixes of the product count, and chores do not', () => {
+  const fixes = [
+    'fix(cart)!: keep the order',
+    'cart: Fixed the order',
+    'Fix a crash in the test runner',
+    'Fix comment threads that lose replies',
+    'Prevent a second payment',
+    'refactor: sort once\n\nThe bug was introduced in #4.',
+    'Keep the order\n\nRegression from #4.',
+    'Merge pull request #5 from ada/fix/order\n\nKeep the order',
+  ];
+  const chores = [
+    'feat: fix prices for a day',
+    'Add a prefix and a fixture',
+    'Use fixed-width numbers',
+    'Use the helper introduced in #4',
+    'docs: fix the example',
+    'fix(deps): update zod',
+    'fix(ci): use Node 26',
+    'Fix typo in an error',
+    'fix: lint errors',
+    'Fix the flaky test',
+    'fix cart integration tests',
+    'fix: bump zod to 4.1',
+    'fixup! Fix the order',
+  ];
+  assert.deepEqual([...fixes, ...chores].filter(announcesFix), fixes);
+});
+
+test('history messages / only a subject about nothing else announces formatting', () => {
+  const mechanical = [
+    'style: wrap lines',
+    'chore: cargo fmt',
+    'Run prettier (#4)',
+    'Reformat the cart',
+    'Rename a to b',
+  ];
+  const others = ['Format dates in UTC', 'Rename files on upload', 'Rename a to b and cache it', 'Black Friday prices'];
+  assert.deepEqual([...mechanical, ...others].filter(isMechanical), mechanical);
+});
+
+test('history messages / title and number of a pull request on GitHub, Gitea and GitLab', () => {
+  const read = (message: string) => [readSubject(message), readPullRequest(message)];
+  assert.deepEqual(read('Add the tax (#4)\n\nSee #3'), ['Add the tax (#4)', 4]);
+  assert.deepEqual(read('Merge pull request #4 from ada/tax\n\nAdd the tax'), ['Add the tax', 4]);
+  assert.deepEqual(read("Merge pull request 'Add the tax' (#4) from tax into main"), ['Add the tax', 4]);
+  assert.deepEqual(read("Merge branch 'tax' into 'main'\n\nAdd the tax\n\nSee merge request a/b!4"), [
+    'Add the tax',
+    undefined,
+  ]);
+});
