@@ -8,6 +8,7 @@ import type { MeshRecord } from '../../protocols/records/record.ts';
 import { type AssumedContext, CONTEXT_FULL, ContextFullSchema } from '../../protocols/work/context-window.ts';
 import { formatCause, type IncompleteCause, type PartnerCause } from '../../protocols/work/incomplete.ts';
 import type { PullRecords } from '../../roles/general/review/pull-records.ts';
+import { getContextOverflow, isPolicyRefusal } from '../../roles/ports/models/model-provider.ts';
 import type { ConfiguredProvider } from '../node/models/model-plan.ts';
 import type { GeneralOutcome } from './generals.ts';
 
@@ -70,10 +71,14 @@ export function toGeneralReview(
   const cause = error ?? failure;
   const detail = incomplete.problem ?? degraded;
   const problem = cause?.message ?? [formatCause(incomplete), detail].filter(Boolean).join(': ');
-  const fix =
-    (cause && FIX_BY_CODE[cause.code]) ?? error?.fix ?? FIX_BY_CAUSE[incomplete.cause] ?? 'Run the command again.';
+  const fix = (cause && findFix(cause)) ?? error?.fix ?? FIX_BY_CAUSE[incomplete.cause] ?? 'Run the command again.';
   const { state, unread } = incomplete;
   return { ...general, state, summary: answer.summary, problem, fix, unread };
+}
+
+function findFix(error: MeshError): string | undefined {
+  if (isPolicyRefusal(error)) return `${error.fix} For one review, choose another model with --model.`;
+  return getContextOverflow(error) === undefined ? FIX_BY_CODE[error.code] : error.fix;
 }
 
 /** The state is `not-done` only if none of the relevant generals reviewed anything. */
@@ -142,9 +147,12 @@ export function wasSplit(records: readonly MeshRecord[]): boolean {
 
 /** @param isSplit whether the diff did not fit into the window */
 export function formatAssumedNote(assumed: AssumedContext, isSplit = false): string {
-  const { problem } = describeAssumedContext(assumed);
+  const { problem, fix } = describeAssumedContext(assumed);
   const effect = isSplit ? ', which split the review into batches' : '';
-  return `${problem.charAt(0).toUpperCase()}${problem.slice(1)}${effect}. Set AI_CONTEXT_TOKENS to the size of the window, or context in model.catalog.`;
+  const advice = assumed.isRateLimit
+    ? fix
+    : 'Set AI_CONTEXT_TOKENS to the size of the window, or context in model.catalog.';
+  return `${problem.charAt(0).toUpperCase()}${problem.slice(1)}${effect}. ${advice}`;
 }
 
 /** Counts every billed call, including those with an unusable response. */
