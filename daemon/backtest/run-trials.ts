@@ -28,7 +28,9 @@ export async function runTrials(
   limit: SpendingLimit,
   { signal, onProgress }: Pick<ReviewOptions, 'signal' | 'onProgress'>,
 ): Promise<RunResult> {
-  const queue = trials.filter(({ estimate }) => estimate.tokens > 0);
+  // Trials before the last reviewed one failed in an earlier run. They come last, so that they cannot stop every run.
+  const next = trials.findLastIndex((trial) => trial.toRow().findings !== undefined) + 1;
+  const queue = [...trials.slice(next), ...trials.slice(0, next)].filter(({ estimate }) => estimate.tokens > 0);
   const running = new Map<Trial, { readonly expected: Spending; readonly ended: Promise<void> }>();
   const usages: ReviewUsage[] = [];
   const errors: unknown[] = [];
@@ -47,13 +49,13 @@ export async function runTrials(
     }
     running.delete(trial);
   };
-  const findObstacle = (next: Trial): BacktestProblem | undefined => {
+  const findObstacle = (trial: Trial): BacktestProblem | undefined => {
     if (signal.aborted || errors.length > 0) return INTERRUPTED;
     const last = failures.at(-1);
     // After a failure, the trials in progress may be the next ones to fail.
     if (last && failures.length + running.size >= MAX_FAILURES_IN_A_ROW)
       return { ...last, problem: `stopped after ${failures.length} failures in a row: ${last.problem}` };
-    const expected = sumSpending([next.estimate, ...running.values().map((each) => each.expected)]);
+    const expected = sumSpending([trial.estimate, ...running.values().map((each) => each.expected)]);
     return isAffordable(limit, combineUsage(usages), expected) ? undefined : OVER_LIMIT;
   };
   const listRunning = () => [...running.values()].map(({ ended }) => ended);

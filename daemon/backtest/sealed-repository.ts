@@ -1,9 +1,7 @@
 import { appendFile, mkdir, writeFile } from 'node:fs/promises';
 import { devNull, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { REPOSITORY_SETTINGS_FILE } from '../../protocols/repositories/repository-settings.ts';
 import { Checkout, type CheckoutOptions } from '../review/checkout/checkout.ts';
-import { commitEmptyTree, commitTree } from '../review/checkout/snapshot.ts';
 import { withTemporaryDirectory } from '../review/temporary-directory.ts';
 
 export interface SealedChange {
@@ -11,8 +9,6 @@ export interface SealedChange {
   readonly repository: string;
   readonly base: string;
   readonly commit: string;
-  /** Replaces `.mindmesh.yaml` of the base branch. */
-  readonly settingsText?: string;
 }
 
 /** A checkout with two branches, and the environment in which git finds nothing else. */
@@ -38,8 +34,7 @@ export function withSealedRepository<T>(
   return withTemporaryDirectory(tmpdir(), async (dir) => {
     const checkout = await Checkout.open({ ...options, dir });
     const { gitDir, workTree } = checkout.scratch;
-    await fetchMissingFiles(checkout, change);
-    const tips = { [BASE_BRANCH]: await commitSettings(checkout, change), [HEAD_BRANCH]: change.commit };
+    const tips = { [BASE_BRANCH]: change.base, [HEAD_BRANCH]: change.commit };
     await mkdir(join(gitDir, 'refs', 'heads'), { recursive: true });
     for (const [branch, sha] of Object.entries(tips))
       await writeFile(join(gitDir, 'refs', 'heads', branch), `${sha}\n`);
@@ -51,22 +46,4 @@ export function withSealedRepository<T>(
     const env = { ...Object.fromEntries(neutral), GIT_CONFIG_GLOBAL: devNull, GIT_CONFIG_NOSYSTEM: '1' };
     return work({ cwd: workTree, env, base: BASE_BRANCH, head: HEAD_BRANCH });
   });
-}
-
-/** The sealed repository cannot fetch, so a partial clone gets the files of both commits first. */
-async function fetchMissingFiles(checkout: Checkout, { base, commit }: SealedChange): Promise<void> {
-  if (!(await checkout.isPartial())) return;
-  // Without the remote, the review fails only if it needs a missing file.
-  for (const from of [await commitEmptyTree(checkout), base])
-    await checkout.attempt(['diff-tree', '-r', '--shortstat', from, commit]);
-}
-
-/** A review reads its settings from the tip of the base branch, and its diff from the merge base. */
-async function commitSettings(checkout: Checkout, { base, settingsText }: SealedChange): Promise<string> {
-  if (settingsText === undefined) return base;
-  const blob = (await checkout.run(['hash-object', '-w', '--stdin'], { input: settingsText })).trim();
-  const entries = (await checkout.run(['ls-tree', '-z', base])).split('\0').slice(0, -1);
-  const others = entries.filter((entry) => !entry.endsWith(`\t${REPOSITORY_SETTINGS_FILE}`));
-  const input = [...others, `100644 blob ${blob}\t${REPOSITORY_SETTINGS_FILE}`, ''].join('\0');
-  return commitTree(checkout, (await checkout.run(['mktree', '-z', '--missing'], { input })).trim(), [base]);
 }

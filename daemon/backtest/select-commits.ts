@@ -41,6 +41,7 @@ export const MAX_BUGS_PER_COMMIT = 3;
 const PROGRESS_STEP = 50;
 const UNSHALLOW =
   'Run `git fetch --unshallow`. In CI, set `fetch-depth: 0` (GitHub Actions) or `GIT_DEPTH: 0` (GitLab).';
+const FULL_CLONE = 'Clone the repository without --filter.';
 const NAME_FIXES = 'Name the commits that fixed bugs: `mindmesh backtest COMMIT...`.';
 
 /**
@@ -81,6 +82,7 @@ export function selectCommits(
     }
     const notes = [
       ...(history.isShallow ? [`This clone is shallow, so older bugs are missing. ${UNSHALLOW}`] : []),
+      ...(history.isPartial ? [`This clone is partial, so reviewers may miss files. ${FULL_CLONE}`] : []),
       ...(isNamed ? listSkippedFixes(history).map((text) => `Skipped ${text}.`) : []),
     ];
     return { repository, head: history.tip, commits, notes };
@@ -105,7 +107,7 @@ async function loadCommit(
     const evidence = { repository, change: show(change, visible), fix: show(fix, fixed), paths };
     const isHidden =
       [evidence.change, evidence.fix].some(({ files }) => files.length === 0) ||
-      fix.paths.slice(0, 1).some((path) => !isPathReadable(paths, path));
+      (fix.paths.length > 0 && !fix.paths.some((path) => isPathReadable(paths, path)));
     bugs.push(isHidden ? { fix } : { fix, evidence });
   }
   const isExcluded = visible.files.length === 0 || (bugs.length > 0 && bugs.every(({ evidence }) => !evidence));
@@ -124,11 +126,7 @@ function explainNoBugs(history: History, isNamed: boolean): MeshError {
     return explain('this repository has no commits', 'Run the command in a checkout with a history.');
   if (outcome === 'shallow')
     return explain('this clone is shallow, and has no fix with the commit that introduced its bug', UNSHALLOW);
-  if (outcome === 'partial')
-    return explain(
-      'this partial clone is missing the files of older commits',
-      'Clone the repository without --filter.',
-    );
+  if (outcome === 'partial') return explain('this partial clone is missing the files of older commits', FULL_CLONE);
   if (isNamed)
     return explain(
       `skipped ${listSkippedFixes(history).join('; ')}`,

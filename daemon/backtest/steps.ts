@@ -4,6 +4,7 @@ import type { ReviewerMode } from '../../protocols/work/review-team.ts';
 import type { ModelChoice } from '../../roles/models/model-plan.ts';
 import type { Config } from '../config/config.ts';
 import { openCacheDirectory } from '../review/cache-directory.ts';
+import type { CheckoutRequest } from '../review/checkout/checkout-target.ts';
 import { type ReviewOptions, reviewChange } from '../review/review.ts';
 import { digestTemplates } from '../templates/templates.ts';
 import type { VisibleChange } from './exclusions.ts';
@@ -96,9 +97,16 @@ export class Steps {
   ): Promise<KeptReview | FailedReview> {
     const { cwd, generals } = this.#request;
     const options = this.#label(name);
-    const change = { repository: this.#repository, base, commit, settingsText };
+    const change = { repository: this.#repository, base, commit };
     const view = await withSealedRepository(change, { ...options, cwd }, ({ env, ...sealed }) => {
-      const request = { ...sealed, generals, reviewers: this.reviewers, post: false, requireModel: true };
+      const request: CheckoutRequest = {
+        ...sealed,
+        settingsText,
+        generals,
+        reviewers: this.reviewers,
+        post: false,
+        requireModel: true,
+      };
       return reviewChange(request, { ...options, env });
     }).finally(() => options.signal.throwIfAborted());
     const failed = findFailure(view);

@@ -3,17 +3,28 @@ import { join } from 'node:path';
 
 export const TEMPORARY_PREFIX = 'mindmesh-review-';
 
+/** Directories in use, and those of failed work. */
+const REMOVE_AT_EXIT = new Set<string>();
+
 /** Removes the directory when the work ends. Work that fails may have been abandoned, and may still write to it. */
 export async function withTemporaryDirectory<T>(parent: string, work: (dir: string) => Promise<T>): Promise<T> {
   const dir = mkdtempSync(join(parent, TEMPORARY_PREFIX));
-  const remove = () => rmSync(dir, { recursive: true, force: true, maxRetries: 5 });
   // Also removes what a killed git wrote last.
-  process.once('exit', remove);
+  if (!process.listeners('exit').includes(removeAll)) process.once('exit', removeAll);
+  REMOVE_AT_EXIT.add(dir);
   try {
     const result = await work(dir);
-    process.off('exit', remove);
+    REMOVE_AT_EXIT.delete(dir);
     return result;
   } finally {
-    remove();
+    remove(dir);
   }
+}
+
+function removeAll(): void {
+  for (const dir of REMOVE_AT_EXIT) remove(dir);
+}
+
+function remove(dir: string): void {
+  rmSync(dir, { recursive: true, force: true, maxRetries: 5 });
 }

@@ -1,4 +1,5 @@
 import { MeshError } from '../../../protocols/errors.ts';
+import { REPOSITORY_SETTINGS_FILE } from '../../../protocols/repositories/repository-settings.ts';
 import type {
   ChangedFile,
   CommitRange,
@@ -17,6 +18,7 @@ import { DEFAULT_DIFF_BOUNDS } from '../../workspace/diffs/git-diffs.ts';
 import { listCommitsBetween } from '../../workspace/diffs/history.ts';
 import { Git } from '../../workspace/git.ts';
 import { readBlobs } from '../../workspace/reader/blobs.ts';
+import { isSha } from '../../workspace/refs.ts';
 import type { Checkout } from './checkout.ts';
 
 const MAX_FILE_BYTES = 2 ** 20;
@@ -32,16 +34,19 @@ export class CheckoutForge implements Forge {
   readonly #checkout: Checkout;
   readonly #pull: ForgePullRequest;
   readonly #baseTip: string;
+  readonly #settingsText: string | undefined;
   readonly #trees = new Map<string, Promise<ReadonlyMap<string, TreeEntry>>>();
 
   /**
    * @param pull its base is the commit that the head is compared with
    * @param baseTip the commit that the base ref points to
+   * @param settingsText replaces `.mindmesh.yaml` of the base branch
    */
-  constructor(checkout: Checkout, pull: ForgePullRequest, baseTip: string) {
+  constructor(checkout: Checkout, pull: ForgePullRequest, baseTip: string, settingsText?: string) {
     this.#checkout = checkout;
     this.#pull = pull;
     this.#baseTip = baseTip;
+    this.#settingsText = settingsText;
   }
 
   async pullRequest(): Promise<ForgePullRequest> {
@@ -64,6 +69,9 @@ export class CheckoutForge implements Forge {
   }
 
   async file({ path, ref }: { readonly path: string; readonly ref: string }): Promise<ForgeFile | undefined> {
+    // Settings are read from a branch, and the files for a model from a commit.
+    if (this.#settingsText !== undefined && path === REPOSITORY_SETTINGS_FILE && !isSha(ref))
+      return { text: this.#settingsText, cut: false };
     const entry = (await this.#loadTree(ref)).get(path);
     return entry && readEntry(this.#checkout, entry);
   }

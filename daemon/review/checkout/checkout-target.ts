@@ -16,6 +16,11 @@ import { describeStaleBase, findMergeBase } from './merge-base.ts';
 import { replayOperation } from './operation.ts';
 import { commitEmptyTree, commitIndex, commitWorkingTree, listDifferences } from './snapshot.ts';
 
+export interface CheckoutRequest extends ReviewRequest {
+  /** Is used in place of `.mindmesh.yaml` of the base branch. No commit contains it, so no model can read it. */
+  readonly settingsText?: string;
+}
+
 interface CheckoutChange extends Pick<ForgePullRequest, 'base' | 'head' | 'title' | 'body'> {
   readonly change: Omit<ReviewTarget['change'], 'repository'>;
   readonly baseTip: string;
@@ -31,7 +36,7 @@ const MAX_NAMED_FILES = 20;
 
 /** @throws MeshError `not-found` for an unknown commit, `usage`, `git-failed` */
 export async function openCheckoutTarget(
-  { cwd, staged = false, base, head = 'HEAD' }: ReviewRequest,
+  { cwd, staged = false, base, head = 'HEAD', settingsText }: CheckoutRequest,
   parts: TargetParts,
 ): Promise<ReviewTarget> {
   const checkout = await Checkout.open({ ...parts, cwd });
@@ -51,7 +56,7 @@ export async function openCheckoutTarget(
     labels: [],
     url: '',
   };
-  const forge = new CheckoutForge(checkout, pull, baseTip);
+  const forge = new CheckoutForge(checkout, pull, baseTip, settingsText);
   const scratch = new LocalDirectory({ gitDir: checkout.scratch.gitDir });
   // The scratch repository has the commits, but no branches.
   const directories: GitDirectories = {

@@ -1,7 +1,7 @@
 import { SEVERITIES } from '../../../../protocols/events/event-constants.ts';
-import { REVIEWER_MODES } from '../../../../protocols/work/review-team.ts';
 import type { CommandTable } from '../../command.ts';
 import { FORMATS } from '../../output/rendering.ts';
+import { REVIEW_CONFIG, REVIEWER_OPTIONS } from './options.ts';
 
 export const REVIEW_COMMANDS: CommandTable = [
   {
@@ -35,22 +35,7 @@ export const REVIEW_COMMANDS: CommandTable = [
         type: 'switch',
         help: 'exit with 2 if no model is configured, as with an empty API key',
       },
-      {
-        name: 'reviewers',
-        type: 'text',
-        choices: REVIEWER_MODES,
-        help: 'one: the code reviewer, and specialists as needed; all: all five reviewers',
-        fallback: 'routing.reviewers, or one',
-      },
-      {
-        name: 'general',
-        type: 'list',
-        value: 'NAME',
-        help: 'general to review with',
-        fallback: 'the generals that review a new pull request',
-      },
-      { name: 'model', type: 'text', value: 'NAME', help: 'model name' },
-      { name: 'model-url', type: 'text', value: 'URL', help: 'URL of an OpenAI-compatible server' },
+      ...REVIEWER_OPTIONS,
       {
         name: 'output',
         short: 'o',
@@ -59,7 +44,7 @@ export const REVIEW_COMMANDS: CommandTable = [
         help: 'output format',
         fallback: 'table',
       },
-      { name: 'config', type: 'text', value: 'FILE', help: 'configuration file', fallback: 'none' },
+      REVIEW_CONFIG,
     ],
     examples: [
       ['mindmesh review', 'Review uncommitted changes'],
