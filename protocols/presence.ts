@@ -31,6 +31,8 @@ const FEATURE_LEVELS = {
   goodbyes: 4,
   /** As an orchestrator, lists and tests its routes for other nodes. compat: 78c75dc7 does not. */
   routes: 5,
+  /** Knows `routing.reviewers: one`. compat: 78c75dc7 neither requests a specialist nor waits for one. */
+  specialists: 6,
 } as const;
 
 /** The `level` on the card of this version. */

@@ -63,7 +63,7 @@ export interface Roles {
 }
 
 export async function composeRoles(config: Config, core: Core): Promise<Roles> {
-  const routes = mergeRoutes(config.routes, { defaults: config.routing.defaults });
+  const routes = mergeRoutes(config.routes, config.routing);
   const has = (role: string) => config.node.roles.some((each) => each === role);
   const aggregator = has('aggregator') ? await composeAggregator(config, core) : undefined;
   const sweeper = aggregator && composeSweeper(config, core);

@@ -288,6 +288,8 @@ export const RouteViewSchema = z.object({
   alsoAsk: z.array(z.string()).optional(),
   /** The event goes to the reviewers that the pull request would get if it were opened now. */
   asOpened: z.literal(true).optional(),
+  /** The specialists among `generals` read a change only on a signal or on request (`routing.reviewers: one`). */
+  oneReviewer: z.literal(true).optional(),
   /** The event goes to one general of the list: the first that a node offers. */
   oneOf: z.literal(true).optional(),
   /** Its subjects are split between these. */

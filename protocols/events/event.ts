@@ -4,6 +4,7 @@ import { EventIdSchema } from '../ids.ts';
 import { LentToSchema } from '../orgs/lent-work.ts';
 import { SharedDiffSchema } from '../orgs/shared-diff.ts';
 import { QuestionSchema } from '../work/question.ts';
+import { ReviewTeamSchema } from '../work/review-team.ts';
 import { RunTaskSchema } from '../work/run.ts';
 import { ASSOCIATIONS, KINDS, SEVERITIES, TRUST_LEVELS } from './event-constants.ts';
 
@@ -160,6 +161,8 @@ export const EventDataSchema = z.object({
       clusters: z.array(text).optional(),
       strategy: text.optional(),
       priority: text.optional(),
+      /** Set by the retry of a review, which keeps the team of its task. */
+      team: ReviewTeamSchema.optional(),
     })
     .optional(),
   /** The question of an operator or another general. Never set by a webhook. */

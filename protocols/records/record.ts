@@ -9,6 +9,7 @@ import { WIRE_VERSION } from '../names.ts';
 import { NodeCardSchema } from '../presence.ts';
 import { AuthorPermissionSchema, PERMISSIONS } from '../repositories/permission.ts';
 import { ResultSchema } from '../work/result.ts';
+import { ReviewTeamSchema } from '../work/review-team.ts';
 import { AGENT_RECORD_SCHEMAS, ApprovalAskedRecordSchema, SessionOrderRecordSchema } from './agent-records.ts';
 import { AskedRecordSchema } from './asked-record.ts';
 import { LessonRecordSchema } from './lesson-record.ts';
@@ -116,6 +117,8 @@ const routingFields = {
   priority: z.string().optional(),
   /** `PROVIDER/MODEL` of a variant: only nodes that have it get the task. */
   model: z.string().optional(),
+  /** Set for the tasks of a review in which the code reviewer reads first. */
+  team: ReviewTeamSchema.optional(),
 };
 
 const SlotPlanSchema = z.object({
@@ -206,6 +209,8 @@ const AcceptedRecordSchema = z.object({
   owner: PeerIdSchema,
   /** As in the offer. */
   model: z.string().optional(),
+  /** As in the offer. */
+  team: ReviewTeamSchema.optional(),
   /** As in the offer. */
   actorPermission: z.enum(PERMISSIONS).optional(),
   event: MeshEventSchema.optional(),

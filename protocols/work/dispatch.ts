@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { MeshEventSchema } from '../events/event.ts';
 import { EventIdSchema, SlotIdSchema } from '../ids.ts';
 import { PERMISSIONS } from '../repositories/permission.ts';
+import { ReviewTeamSchema } from './review-team.ts';
 
 /** Headers of frames on `/mindmesh/dispatch/1` (W3). `id` pairs a reply with its request on the long-lived stream. */
 const taskFields = { eventId: EventIdSchema, slot: SlotIdSchema };
@@ -56,6 +57,8 @@ export const OfferSchema = z.object({
   deadline: z.int().nonnegative(),
   /** `PROVIDER/MODEL` of a variant: the only model to ask. */
   model: z.string().optional(),
+  /** As in the decision, so that a node follows the owner's `routing.reviewers`. */
+  team: ReviewTeamSchema.optional(),
   /** The recorded permission of the event's actor, because the offer may arrive before that record. */
   actorPermission: z.enum(PERMISSIONS).optional(),
   event: MeshEventSchema,

@@ -3,7 +3,7 @@ import { BlobNameSchema } from '../blob.ts';
 import { SEVERITIES } from '../events/event-constants.ts';
 import { PeerIdSchema } from '../ids.ts';
 import { ProofSchema } from '../orgs/proof.ts';
-import { SpecialistRequestSchema } from './review-team.ts';
+import { OpenRequestSchema, SpecialistRequestSchema } from './review-team.ts';
 import { RunIdSchema } from './run.ts';
 
 /** One finding of a general. */
@@ -93,6 +93,8 @@ const ReviewNoteSchema = z.object({
     .optional(),
   /** Ids of the general's serious remarks from earlier commits that are still open. They outlive those reviews. */
   carried: z.array(z.string()).optional(),
+  /** The specialists that must read the change: those in `requested`, and those still missing from earlier commits. */
+  awaits: z.array(OpenRequestSchema).optional(),
   /** Minimum severity of the findings that are published. */
   least: z.enum(SEVERITIES),
   /** Whether findings may be posted as inline comments. False if an untrusted author wrote the input. */

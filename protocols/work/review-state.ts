@@ -23,6 +23,8 @@ export const REVIEW_CAUSES = {
   unequipped: 'unequipped',
   /** With `queued` and `running`: the nodes that can do the task have been offline for longer than a lease. */
   offline: 'offline',
+  /** With `queued`, and with `lost` after an hour: the code reviewer requested a specialist, which has no task yet. */
+  specialist: 'specialist',
 } as const;
 
 const REASONS = [
@@ -98,6 +100,7 @@ export function formatReviewReason({
   if (cause === REVIEW_CAUSES.unequipped) return 'no reviewing node has both a model and a credential for this forge';
   if (cause === REVIEW_CAUSES.offline) return 'waiting for a node that is offline';
   if (cause === REVIEW_CAUSES.requested) return 'the requested review has not started';
+  if (cause === REVIEW_CAUSES.specialist) return 'the requested specialist has not started';
   switch (reason) {
     case undefined:
       return 'the review is complete';

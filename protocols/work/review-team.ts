@@ -13,6 +13,10 @@ export const SpecialistRequestSchema = z.object({
 });
 export type SpecialistRequest = z.infer<typeof SpecialistRequestSchema>;
 
+/** A request that its specialist has not met yet. It is met when the specialist has read one of `heads`. */
+export const OpenRequestSchema = SpecialistRequestSchema.extend({ heads: z.array(z.string()) });
+export type OpenRequest = z.infer<typeof OpenRequestSchema>;
+
 /** Given to each task of a review in which the code reviewer reads first. */
 export const ReviewTeamSchema = z.object({
   /** The generals that call a model only on a signal or on request. The code reviewer may request any of them. */

@@ -136,6 +136,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
             general,
             event: job.event,
             actorPermission: job.actorPermission,
+            team: job.team,
             signal,
             orders,
             tracer: parts.runtime.tracer,

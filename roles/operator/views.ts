@@ -73,6 +73,7 @@ export interface RouteFacts {
   readonly orgs?: readonly string[];
   readonly alsoAsk?: readonly string[];
   readonly asOpened?: true;
+  readonly oneReviewer?: true;
   readonly oneOf?: true;
   readonly variants?: RouteView['variants'];
   readonly strategy: string;
@@ -100,6 +101,7 @@ export function buildRouteViews(routes: readonly RouteFacts[], unrouted: string)
       orgs,
       alsoAsk,
       asOpened,
+      oneReviewer,
       oneOf,
       variants,
       strategy,
@@ -114,6 +116,7 @@ export function buildRouteViews(routes: readonly RouteFacts[], unrouted: string)
       ...(orgs && { orgs: [...orgs] }),
       ...(alsoAsk && { alsoAsk: [...alsoAsk] }),
       asOpened,
+      oneReviewer,
       oneOf,
       variants,
       strategy,

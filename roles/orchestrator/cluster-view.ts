@@ -184,6 +184,17 @@ export class ClusterView {
     return able.filter((each) => hasClusterTools(each) || seeing.every(({ cluster }) => cluster !== each.cluster));
   }
 
+  /**
+   * True if specialists may leave a change to this general: a node offers it, and every node that may route the review,
+   * take part in it or write its check waits for a requested specialist. compat: 78c75dc7 does not.
+   */
+  canReadFirst(event: MeshEvent, general: string): boolean {
+    const offerings = this.eligibleOfferings(event, general, { needs: this.needsOf(event, general) });
+    const isOlder = ({ presence: { card } }: Member) =>
+      card.org === this.org && card.roles.some((role) => role !== 'aggregator') && !hasFeature(card, 'specialists');
+    return offerings.some(({ status }) => status !== 'inactive') && !this.#parts.roster.members().some(isOlder);
+  }
+
   /** True if a live node that offers the general can write comments, so that people see its answer. */
   canComment(general: string): boolean {
     const cards = [...this.#members.values()].flatMap(({ live, presence }) => (live ? [presence.card] : []));

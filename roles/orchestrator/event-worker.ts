@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../lib/omit-undefined.ts';
 import { errorMessage } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { buildSlotId, type EventId, type SlotId } from '../../protocols/ids.ts';
@@ -235,19 +236,16 @@ export class EventWorker {
       if (event.endings.get(task.slot)?.type === 'superseded') continue;
       const deadline = Math.max(distribution.deadline, (task.retried?.at ?? 0) + this.#options.deadlineMs);
       const isReview = distribution.review?.generals.some((general) => isSlotOfGeneral(task.plan, general)) === true;
-      const { model } = task.plan;
-      this.#parts.scheduler.update(
-        { eventId: event.id, subject, number, deadline, ...(isQuestion && { isQuestion }), ...(model && { model }) },
-        task,
-        {
-          ...(head && !isReview && { head }),
-          needs: history.event && this.#parts.planner.needsOf(history.event, task.general, model),
-          deadlines: () => ({
-            giveUpAt: this.#retryDeadline(event, task, history),
-            abandonAt: this.#abandonDeadline(history, task.retried?.at),
-          }),
-        },
-      );
+      const { model, team } = task.plan;
+      const terms = omitUndefined({ isQuestion, model, team });
+      this.#parts.scheduler.update({ eventId: event.id, subject, number, deadline, ...terms }, task, {
+        ...(head && !isReview && { head }),
+        needs: history.event && this.#parts.planner.needsOf(history.event, task.general, model),
+        deadlines: () => ({
+          giveUpAt: this.#retryDeadline(event, task, history),
+          abandonAt: this.#abandonDeadline(history, task.retried?.at),
+        }),
+      });
     }
   }
 

@@ -36,6 +36,7 @@ import { Planner, type SharingPredicate } from './planner.ts';
 import { PullWatch } from './repairs/pull-watch.ts';
 import { PendingReviews } from './reviews/pending-reviews.ts';
 import { Reviews } from './reviews/reviews.ts';
+import { SpecialistStarter } from './reviews/specialist-starter.ts';
 import { RouteLearner } from './routing/learning/route-learner.ts';
 import { mergeRoutes, type Route } from './routing/routes.ts';
 import { ActDeduplicator } from './same-act.ts';
@@ -112,6 +113,7 @@ export class Orchestrator {
   readonly #waits: DecisionWaits;
   readonly #reopener: EventReopener;
   readonly #pendingReviews: PendingReviews;
+  readonly #specialists: SpecialistStarter;
   readonly #followUps: AlertFollowUps;
   readonly #pullWatch: PullWatch;
   readonly #partStarter: PartStarter;
@@ -188,6 +190,7 @@ export class Orchestrator {
     const isOwner = (subject: string) => this.ownerOf(subject) === self.peer;
     this.#reopener = new EventReopener({ graceMs }, { journal, tables, runtime, isOwner });
     this.#pendingReviews = new PendingReviews({ journal, tables, runtime, isOwner });
+    this.#specialists = new SpecialistStarter({ journal, tables, runtime });
     this.#followUps = new AlertFollowUps({ graceMs }, { journal, tables, runtime, clusterView, planner, isOwner });
     this.#partStarter = new PartStarter({ journal, tables, runtime });
     this.#childKeeper = new ChildKeeper({ journal, tables, runtime, isOwner });
@@ -204,6 +207,7 @@ export class Orchestrator {
     this.#flow.start();
     this.#reopener.start();
     await this.#pendingReviews.start();
+    await this.#specialists.start();
     await this.#followUps.start();
     await this.#pullWatch.start();
     await this.#partStarter.start();
@@ -218,6 +222,7 @@ export class Orchestrator {
       this.#flow.stop(),
       this.#learner.stop(),
       this.#pendingReviews.stop(),
+      this.#specialists.stop(),
       this.#followUps.stop(),
       this.#pullWatch.stop(),
       this.#partStarter.stop(),
@@ -316,6 +321,7 @@ export class Orchestrator {
     this.#detectRivalOwner(entries);
     const ended = this.#flow.closeSettled(listSettledIds(entries));
     for (const entry of entries) this.#pendingReviews.onCommit(entry);
+    for (const entry of entries) this.#specialists.onCommit(entry);
     for (const entry of entries) this.#followUps.onCommit(entry);
     for (const entry of entries) this.#pullWatch.onCommit(entry);
     for (const entry of entries) this.#partStarter.onCommit(entry);

@@ -8,6 +8,7 @@ import { hasClusterTools } from '../../protocols/work/capabilities.ts';
 import {
   getHeadToReview,
   hasReviewableChange,
+  listNamedSpecialists,
   parseReviewCommand,
   parseReviewRetry,
   type ReviewedHead,
@@ -179,9 +180,10 @@ export class Planner {
       review: reviews?.classify(event),
     };
     const isReviewer = (general: string) => clusterView.isReviewer(general);
+    const canReadFirst = (general: string) => clusterView.canReadFirst(event, general);
     const isShared = createSharingCheck(this.#buildOutlook(event));
     const routing = learner.route(event, (rules) =>
-      routeEvent(event, rules, unrouted, standing, { isReviewer, pull, isShared }),
+      routeEvent(event, rules, unrouted, standing, { isReviewer, pull, isShared, canReadFirst }),
     );
     // Most replies are not for the mesh, so none waits for a general that no node offers.
     const demands = routing.demands.filter(
@@ -238,9 +240,16 @@ export class Planner {
     if (this.#parts.reviews === undefined || wanted === undefined) return { routing };
     const command = parseReviewCommand(event);
     const isFull = command?.name === 'review' && command.isFull;
-    const reviewing = routing.demands.filter(({ general }) => this.#parts.clusterView.isReviewer(general));
+    const named = listNamedSpecialists(event);
+    const isAgain = command !== undefined && named.length === 0;
+    const { clusterView } = this.#parts;
+    const reviewing = routing.demands.filter(
+      ({ general, team }) => team !== undefined || clusterView.isReviewer(general),
+    );
     const covered = reviewing.flatMap(({ general, rule }) => {
-      const eventId = isFull ? undefined : findCoveringEvent(general, wanted, asks, { isAgain: command !== undefined });
+      // The other task of a named specialist may skip the change.
+      if (isFull || named.includes(general)) return [];
+      const eventId = findCoveringEvent(general, wanted, asks, { isAgain });
       return eventId === undefined ? [] : [{ general, rule, eventId }];
     });
     const isCovered = (name: string) => covered.some(({ general }) => general === name);

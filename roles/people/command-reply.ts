@@ -1,3 +1,4 @@
+import { SPECIALIST_NAMES } from '../policy/command-arguments.ts';
 import { type CommandName, getCommandRow, worksIn } from '../policy/command-table.ts';
 import { type CommentCommand, isRouted } from '../policy/commands.ts';
 import { formatCommandList, formatHelp, type UsableCommands } from './command-help.ts';
@@ -40,7 +41,7 @@ export function chooseReply(comment: CommentCommands): CommandReply | undefined 
 function findProblem(comment: CommentCommands): string | undefined {
   const { commands, usable, misspelt, isDecisionRecorded, unforgotten = [], code, unmet } = comment;
   if (misspelt !== undefined)
-    return `${quoteCommand(misspelt)} is not a command. Commands: ${formatCommandList(usable)}.`;
+    return `${quoteCommand(misspelt)} is not a command. Commands: ${formatCommandList(usable)}.${listSpecialists(misspelt, usable)}`;
   const obstacle = commands.map(({ name }) => findObstacle(name, usable)).find((text) => text !== undefined);
   if (obstacle !== undefined) return obstacle;
   const isApproval = commands.some(({ name }) => name === 'ok');
@@ -50,6 +51,11 @@ function findProblem(comment: CommentCommands): string | undefined {
   if (unmet !== undefined || unforgotten.length === 0) return unmet;
   const ids = unforgotten.map((id) => `\`${id}\``).join(', ');
   return `Lesson not found: ${ids}. Run \`mindmesh lessons\` to list this repository’s lessons.`;
+}
+
+function listSpecialists(misspelt: string, usable: UsableCommands): string {
+  if (!/^\/mindmesh[ \t]+review[ \t]/.test(misspelt) || findObstacle('review', usable) !== undefined) return '';
+  return ` SPECIALIST is one of ${SPECIALIST_NAMES.map((name) => `\`${name}\``).join(', ')}.`;
 }
 
 /** Explains why this person cannot use a command here. */

@@ -4,10 +4,12 @@ import type { DistributionRecord } from '../../protocols/records/record.ts';
 import type { CommentCommand } from '../policy/commands.ts';
 import { computeEventTextHash, READY_LABEL } from '../policy/development.ts';
 import { hasProveCommand } from '../policy/proof.ts';
+import { listNamedSpecialists } from '../policy/review.ts';
 import { tableKey } from '../ports/store/tables.ts';
 import { countDevelopments, loadDevelopmentState } from '../replica/queries/developments.ts';
 import type { EventHistoryParts } from '../replica/queries/event-histories.ts';
 import { isFeedbackOnOwnPull } from '../replica/queries/fix-request.ts';
+import { isTaskOf } from '../replica/queries/review-tasks.ts';
 import { loadDecidedEventIds } from '../replica/queries/subject-events.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 
@@ -58,14 +60,19 @@ async function explainUnmet(
     case 'review':
     case 'why':
     case 'ask':
-      if (generals.length > 0 || distribution.reviewedFor !== undefined) return undefined;
-      return describeNoAgent(name, event);
+      if (generals.length === 0 && distribution.reviewedFor === undefined) return describeNoAgent(name, event);
+      return name === 'review' ? explainSpecialists(comment) : undefined;
     // `chooseReply` explains these from their own records.
     case 'deny':
     case 'forget':
     case 'override':
       return undefined;
   }
+}
+
+function explainSpecialists({ event, distribution: { slots } }: DecidedComment) {
+  const missing = listNamedSpecialists(event).find((name) => !slots.some(({ general }) => isTaskOf(general, name)));
+  return missing && describeNoAgent(`review ${missing.replace(/-general$/, '')}`, event);
 }
 
 function explainFix(event: MeshEvent, generals: readonly string[], { tables }: EventHistoryParts) {

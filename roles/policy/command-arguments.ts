@@ -1,10 +1,12 @@
+import { GENERALS, hasTrait, resolveGeneralName } from '../../protocols/generals.ts';
 import { LESSON_ID_DIGITS } from '../../protocols/records/lesson-record.ts';
 import { parseFindingId } from '../../protocols/work/finding-id.ts';
 import { isHashPrefix } from './text-hash.ts';
 
 /** What each command says, by its name. */
 export interface CommandArguments {
-  review: { readonly isFull: boolean };
+  /** `specialists` has the full names of the generals that must read the change. */
+  review: { readonly isFull: boolean; readonly specialists?: readonly string[] };
   why: NoArguments;
   /** The question is the whole comment, so it may continue on the next lines. */
   ask: NoArguments;
@@ -25,6 +27,11 @@ export interface CommandArguments {
 
 type NoArguments = Record<never, never>;
 
+/** As people write them after `/mindmesh review`. */
+export const SPECIALIST_NAMES = GENERALS.filter(({ name }) => hasTrait(name, 'specialist')).map(({ name }) =>
+  name.replace(/-general$/, ''),
+);
+
 const MAX_TEXT_CHARS = 4_000;
 const LESSON_ID = new RegExp(`^[0-9a-f]{${LESSON_ID_DIGITS}}$`, 'i');
 /** People copy a hash or an id with its formatting, and punctuate it. */
@@ -35,7 +42,9 @@ export function parseNothing(args: string): NoArguments | undefined {
 }
 
 export function parseReview(args: string): CommandArguments['review'] | undefined {
-  return args === '' || args === 'full' ? { isFull: args === 'full' } : undefined;
+  if (args === '' || args === 'full') return { isFull: args === 'full' };
+  const specialists = [...new Set(splitWords(args.toLowerCase()).map(resolveGeneralName))];
+  return specialists.every((name) => hasTrait(name, 'specialist')) ? { isFull: false, specialists } : undefined;
 }
 
 export function parseOverride(args: string): CommandArguments['override'] {

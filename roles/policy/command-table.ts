@@ -8,6 +8,7 @@ import {
   parseOverride,
   parseReview,
   parseSteer,
+  SPECIALIST_NAMES,
 } from './command-arguments.ts';
 
 export type CommandName = keyof CommandArguments;
@@ -47,7 +48,8 @@ export const COMMANDS = {
   review: {
     forms: [
       { effect: 'Reviews the changes since the last review, even if `.mindmesh.yaml` excludes the pull request' },
-      { args: 'full', effect: 'Reviews the whole change again' },
+      { args: 'full', effect: 'Reviews the whole change again, with all reviewers' },
+      { args: 'SPECIALIST', effect: `Has a specialist review the change: ${SPECIALIST_NAMES.join(', ')}` },
     ],
     parse: parseReview,
     only: 'pull request',

@@ -79,8 +79,16 @@ export type ReviewCommand = CommandOf<'review' | 'why'>;
 export function parseReviewCommand(event: Pick<MeshEvent, 'kind' | 'data'>): ReviewCommand | undefined {
   const commands = listEventCommands(event);
   const reviews = commands.filter((command) => command.name === 'review');
-  if (reviews.length > 0) return { name: 'review', isFull: reviews.some(({ isFull }) => isFull) };
-  return commands.find((command) => command.name === 'why');
+  if (reviews.length === 0) return commands.find((command) => command.name === 'why');
+  const specialists = [...new Set(reviews.flatMap((each) => each.specialists ?? []))];
+  const isFull = reviews.some((each) => each.isFull);
+  return { name: 'review', isFull, ...(specialists.length > 0 && { specialists }) };
+}
+
+/** Returns the generals that a comment such as `/mindmesh review security` names. */
+export function listNamedSpecialists(event: Pick<MeshEvent, 'kind' | 'data'>): readonly string[] {
+  const command = parseReviewCommand(event);
+  return (command?.name === 'review' && command.specialists) || [];
 }
 
 /** Whether somebody may ask for a review. @param permission see `canUseCommand` */
@@ -91,7 +99,7 @@ export function canRequestReview(event: MeshEvent, options: ApproverOptions = {}
 /** The mesh's own retry of a review that is still pending (W10). */
 export interface ReviewRetry {
   readonly head: string;
-  /** From 1. */
+  /** From 1. 0: a specialist had skipped the change, and the code reviewer requested it. */
   readonly number: number;
 }
 
@@ -99,7 +107,7 @@ export function parseReviewRetry({
   causationid,
   data: { facts },
 }: Pick<MeshEvent, 'causationid' | 'data'>): ReviewRetry | undefined {
-  const { retryOfHead: head, retry: number } = facts ?? {};
+  const { retryOfHead: head, retry: number = 0 } = facts ?? {};
   const isRetry = causationid !== undefined && typeof head === 'string' && typeof number === 'number';
   return isRetry ? { head, number } : undefined;
 }

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { APP, OUTSIDER, PRIVATE_MEMBER, READER } from './month/accounts.ts';
 import { type Plan, planOf } from './reconciliation/plan.ts';
 import { REVIEW_PLANT_NAMES, type ReviewPlant } from './reconciliation/plants.ts';
+import { RISKY_PATH } from './reconciliation/reviewer.ts';
 import { runReviews } from './reconciliation/run.ts';
 
 /** Together they reach all situations. The suite `simulator` runs more. */
@@ -11,7 +12,7 @@ const prefix = (start: string, names: readonly string[]) => names.map((name) => 
 const COMMENTERS = ['bob', 'author', PRIVATE_MEMBER, OUTSIDER, READER, APP];
 const SITUATIONS = [
   ...['open', 'copy', 'push', 'force push', 'draft', 'close', 'label', 'base', 'settings', 'threads'],
-  ...['rename', 'restart', 'model', 'expire', 'rescue', 'reconciled', 'command in model text'],
+  ...['rename', 'restart', 'model', 'expire', 'rescue', 'reconciled', 'command in model text', 'requested specialist'],
   ...['older node', 'node without a model', 'node without a credential', 'split'],
   ...['push', 'label', 'base', 'settings', 'threads'].map((name) => `${name} without a webhook`),
   ...prefix('opened by', [OUTSIDER, APP]),
@@ -53,6 +54,10 @@ const PLANTED: Record<ReviewPlant, Omit<Plan, 'seed'>> = {
     ],
   },
   'everybody may approve': { steps: [OPEN, { do: 'override', pull: 0, form: 'hash', by: READER }] },
+  'the check does not wait for a specialist': {
+    reviewers: 'one',
+    steps: [{ ...OPEN, change: 'line', path: RISKY_PATH }],
+  },
   'the settings are read once': { reviews: { enabled: false }, steps: [OPEN, { do: 'settings', reviews: {} }] },
 };
 

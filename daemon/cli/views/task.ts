@@ -5,6 +5,7 @@ import { describeOtherNodes, formatNeeds } from '../../../protocols/display/capa
 import { describeContextFull } from '../../../protocols/display/context-text.ts';
 import { describeEffect } from '../../../protocols/display/effect-text.ts';
 import { describeOfflineHolder } from '../../../protocols/display/offline-text.ts';
+import { describeTeamwork } from '../../../protocols/display/specialist-text.ts';
 import { formatUsd } from '../../../protocols/work/cost.ts';
 import { formatCause, formatUnreadFiles, toDisplayState } from '../../../protocols/work/incomplete.ts';
 import type { Answer, Finding, LentBy, Result } from '../../../protocols/work/result.ts';
@@ -158,6 +159,7 @@ function resultLines(result: Result, display: Display): string[] {
   return [
     `answered by ${sanitize(lentBy === undefined ? engine : `${engine} of org ${lentBy.org}`)} ${cost}${result.degraded === undefined ? '' : ` (${sanitize(result.degraded)})`}`,
     ...(lentBy === undefined ? [] : lentLines(lentBy, width)),
+    ...describeTeamwork(result).flatMap((line) => wrapHanging('', sanitize(line), width, 2)),
     ...incompleteLines(result, width),
     ...[...(result.notes ?? []), ...(result.caveats ?? [])].flatMap((note) =>
       wrapHanging(`${display.paint.yellow('note')} `, sanitize(note), width),

@@ -17,9 +17,10 @@ export function digestSharedSettings(config: Config, { rules }: Pick<FilePolicy,
 }
 
 export function digestRoutes({ routes, routing, alerts }: Config): string {
-  // compat: 17d5b54b. The default is omitted, so that older nodes compute the same digest.
+  // compat: 17d5b54b. Defaults are omitted, so that older nodes compute the same digest.
   const clusterLabel = alerts.clusterLabel === DEFAULT_CLUSTER_LABEL ? [] : [alerts.clusterLabel];
-  return digestSettings([routes, routing.defaults, routing.unrouted, ...clusterLabel]);
+  const reviewers = routing.reviewers === 'one' ? [{ reviewers: routing.reviewers }] : [];
+  return digestSettings([routes, routing.defaults, routing.unrouted, ...clusterLabel, ...reviewers]);
 }
 
 function digestSettings(settings: unknown): string {

@@ -1,6 +1,6 @@
 import { hasTrait } from '../../../protocols/generals.ts';
 import { REPOSITORY_SETTINGS_FILE } from '../../../protocols/repositories/repository-settings.ts';
-import { parseReviewCommand } from '../../policy/review.ts';
+import { listNamedSpecialists, parseReviewCommand } from '../../policy/review.ts';
 import type { StepContext } from '../context/step-context.ts';
 import { findSkipReason } from '../diff/changed-files.ts';
 import type { ReviewScope } from '../diff/scope.ts';
@@ -58,8 +58,9 @@ async function findDuty(scope: ReviewScope, transcript: AnalysisState, step: Ste
   return scope.isCut ? 'the list of changed files is truncated' : undefined;
 }
 
-function isChosenByPerson({ task: { event } }: StepContext): boolean {
+function isChosenByPerson({ task: { event, general } }: StepContext): boolean {
   const command = parseReviewCommand(event);
+  if (listNamedSpecialists(event).includes(general.name)) return true;
   return event.data.asked?.generals !== undefined || (command?.name === 'review' && command.isFull);
 }
 

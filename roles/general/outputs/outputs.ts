@@ -1,4 +1,5 @@
 import type { LabelBody } from '../../../protocols/effects/effect-bodies.ts';
+import { hasTrait } from '../../../protocols/generals.ts';
 import type { OutputKind } from '../../../protocols/manifest.ts';
 import type { StepContext } from '../context/step-context.ts';
 import { formatComment } from '../markdown/result-comment.ts';
@@ -39,6 +40,8 @@ export const PULL_OUTPUT_BUILDERS: Readonly<
   'release-note': () => [],
   review: () => [],
   'check-run': (fullAnalysis, step) => {
+    // With one reviewer first, the check `mindmesh` speaks for all built-in reviewers.
+    if (step.task.team !== undefined && hasTrait(step.manifest.name, 'specialist')) return [];
     const intent = buildCheckIntent(fullAnalysis, step);
     return intent === undefined ? [] : [{ name: RESULT_EFFECT, intent }];
   },

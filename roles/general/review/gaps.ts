@@ -4,6 +4,7 @@ import { findLastFailure, isEnded } from '../../replica/tables/event-history.ts'
 import type { Redact } from '../../text/secrets/redact.ts';
 import { formatCancelledNotice, formatIncompleteNotice } from '../markdown/incomplete.ts';
 import { titleOf } from '../prompts/prompt.ts';
+import { listUnmetRequests } from './awaited-specialists.ts';
 import { filterReviewTasks } from './history.ts';
 import type { PullRecords } from './pull-records.ts';
 import type { Review } from './remarks.ts';
@@ -27,6 +28,8 @@ export function selectReviewsForHead(head: string, reviews: readonly Review[]): 
   const atHead = reviews.filter(({ note }) => note.head === head && note.ofChecks !== true);
   return [...Map.groupBy(atHead, ({ general }) => general).values()].flatMap((own) => {
     const last = own.at(-1);
+    // A specialist that has read the head skips it when somebody asks the code reviewer again.
+    if (last?.passed !== undefined) return own.findLast(isFullyRead) ?? last;
     return own.findLast(({ eventId, incomplete }) => eventId === last?.eventId && !incomplete) ?? last ?? [];
   });
 }
@@ -42,12 +45,12 @@ export function findReviewGaps(
 ): ReviewGap[] {
   const counted = selectReviewsForHead(head, reviews);
   const hasComplete = counted.some(isFullyRead);
-  const ended = counted.flatMap(({ general, note, incomplete, cancelledBy }): ReviewGap[] => {
+  const ended = counted.flatMap(({ general, note, incomplete, joined, cancelledBy }): ReviewGap[] => {
     if (incomplete === undefined) return [];
     const { state, cause, retryAt } = incomplete;
     // `/mindmesh review` triggers only reviewers, so nobody could close another general's gap.
     const isBystander = findGeneralKind(general) !== undefined && !hasTrait(general, 'reviews-commits');
-    if (isBystander && retryAt === undefined && hasComplete) return [];
+    if (isBystander && joined === undefined && retryAt === undefined && hasComplete) return [];
     const facts = {
       isPartial: state === 'partial',
       isPending: retryAt !== undefined,
@@ -66,5 +69,14 @@ export function findReviewGaps(
         : `Not reviewed yet: waiting for ${serviceName(unavailableService)}.`;
     return [{ title: titleOf(general), text, isPartial: false, isPending: true, needsNotice: false }];
   });
-  return [...ended, ...awaited];
+  const unmet = reviews.flatMap((each) => (each.note.head === head ? listUnmetRequests(each, reviews) : []));
+  const requested = [...new Set(unmet.map(({ general }) => general))].flatMap((general): ReviewGap[] => {
+    const own = counted.find((review) => review.general === general);
+    // These are among the other gaps.
+    if (own === undefined ? tasks.some((task) => task.general === general) : own.passed === undefined) return [];
+    const isPending = own !== undefined;
+    const text = isPending ? 'Not reviewed yet.' : 'Requested by the code reviewer, but no node runs this reviewer.';
+    return [{ title: titleOf(general), text, isPartial: false, isPending, needsNotice: false }];
+  });
+  return [...ended, ...awaited, ...requested];
 }

@@ -13,6 +13,7 @@ import { formatIncompleteReason } from '../markdown/incomplete.ts';
 import type { CumulativeAnalysis } from '../outputs/check.ts';
 import { hasBlockingFinding, hasFindingAtLeast } from '../outputs/output.ts';
 import type { Analysis } from '../workflow/analysis.ts';
+import { listAwaited } from './awaited-specialists.ts';
 import { type EarlierRemark, isOwnOpen, toEarlierRemarks, toFinding } from './earlier-remarks.ts';
 import { loadPullRecords } from './pull-records.ts';
 import { collectRemarks, isSeriousRemark } from './remarks.ts';
@@ -36,7 +37,7 @@ export function minSeverityOf({ manifest }: Pick<StepContext, 'manifest'>): Seve
 /** Builds the recorded note of a review, from which the publishing node renders what people see. */
 export async function buildReviewResult(
   analysis: Analysis,
-  { head, base, paths, earlier }: ReviewSession,
+  { head, base, paths, unmet, earlier }: ReviewSession,
   step: StepContext,
 ): Promise<Pick<Analysis, 'answer' | 'review'>> {
   const { task, manifest, trust, toolContext, parts } = step;
@@ -59,6 +60,7 @@ export async function buildReviewResult(
     paths,
     otherFiles: hasListedFiles(analysis) ? await countOtherFiles(toolContext) : undefined,
     ...(carried.length > 0 && { carried }),
+    awaits: listAwaited(head, analysis.requested, unmet),
     least: minSeverityOf(step),
     onLines: allowedOutput(trust, 'review') === 'review' || isOwnWork(task.event, parts.tables),
     ...(Object.keys(repeats).length > 0 && { repeats }),

@@ -1,6 +1,6 @@
 import { sharedKey } from '../../../protocols/effects/effects.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { parseReviewRetry } from '../../policy/review.ts';
+import { listNamedSpecialists, parseReviewRetry } from '../../policy/review.ts';
 import type { Syntax } from '../../ports/code/syntax.ts';
 import type { ChangedFile, Forge, ForgePullRequest } from '../../ports/forge/forge.ts';
 import type { ReviewThread } from '../../ports/forge/review-threads.ts';
@@ -26,11 +26,14 @@ export interface ForgeState {
 }
 
 /**
- * Returns the key of the review of one head, the same for every node. A retry and a changed base read lines for the
- * first time, so they get a review of their own.
+ * Returns the key of the review of one head, the same for every node. A retry, a changed base and a named specialist
+ * read lines for the first time, so they get a review of their own.
  */
 export function deriveReviewKey(subject: string, head: string, event: MeshEvent) {
-  const isFollowUp = parseReviewRetry(event) !== undefined || event.data.facts?.oldBase !== undefined;
+  const isFollowUp =
+    parseReviewRetry(event) !== undefined ||
+    event.data.facts?.oldBase !== undefined ||
+    listNamedSpecialists(event).length > 0;
   return sharedKey(subject, isFollowUp ? `review ${head} ${event.id}` : `review ${head}`);
 }
 

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
+import { OpenRequestSchema } from '../../../protocols/work/review-team.ts';
 import { getHeadToReview, OUTDATED_REQUEST, parseReviewCommand, parseReviewRetry } from '../../policy/review.ts';
 import { digestPaths } from '../../policy/review-scope.ts';
 import type { ForgePullRequest, IssueRef } from '../../ports/forge/forge.ts';
@@ -14,6 +15,7 @@ import { fenceUntrusted } from '../prompts/fence.ts';
 import { isAboutOpenPull } from '../prompts/subject.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
 import { listCurrentAdvice } from './advice.ts';
+import { listUnmetRequests } from './awaited-specialists.ts';
 import { attributeOwnResolutions } from './dismissals/shared-account.ts';
 import { type EarlierRemark, EarlierRemarkSchema, isOwnOpen, toEarlierRemarks } from './earlier-remarks.ts';
 import { trackFileChanges } from './follow-file.ts';
@@ -33,6 +35,8 @@ export const ReviewSessionSchema = z.object({
   paths: z.string().optional(),
   /** Commits of the last complete review, if only what differs from it is to be read. */
   since: z.object({ base: z.string(), head: z.string() }).optional(),
+  /** That review's requests for specialists that have not read the change yet. */
+  unmet: z.array(OpenRequestSchema).optional(),
   /** Set if this node cannot read the pull request from the forge. */
   isUnconfirmed: z.literal(true).optional(),
   earlier: z.array(EarlierRemarkSchema),
@@ -82,7 +86,8 @@ export async function startReview(step: StepContext): Promise<ReviewStart | unde
   if (skipped !== undefined) return skipped;
   const last = findLastCompleteReview(own, target, event);
   const since = last && { base: last.note.base?.sha ?? current.base.sha, head: last.note.head };
-  const session = { ...target, since, ...(pull === undefined && { isUnconfirmed: true as const }) };
+  const unmet = last?.note.awaits && { unmet: listUnmetRequests(last, reviews) };
+  const session = { ...target, since, ...unmet, ...(pull === undefined && { isUnconfirmed: true as const }) };
   return withEarlierRemarks(session, last?.note.carried ?? [], recorded, issueRef, pinToHead(step, target));
 }
 

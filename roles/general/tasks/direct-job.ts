@@ -11,6 +11,7 @@ export class DirectJob implements Job {
   readonly number = 0;
   readonly priority = 'normal';
   readonly actorPermission = undefined;
+  readonly team = undefined;
   readonly promised = undefined;
   readonly parkedFor = undefined;
   readonly result: Promise<Result>;

@@ -70,6 +70,10 @@ export class InboxJob implements Job {
     return this.task.actorPermission;
   }
 
+  get team() {
+    return this.task.team;
+  }
+
   get promised() {
     const { eventId, slot, begun, model } = this.task;
     const task = { eventId, slot, attempt: this.#attempt, isRepeat: begun > 0, ...(model && { model }) };

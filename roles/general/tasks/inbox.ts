@@ -7,6 +7,7 @@ import type { Permission } from '../../../protocols/repositories/permission.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import { LEASE_MS, type Offer, type Priority } from '../../../protocols/work/dispatch.ts';
 import type { Result } from '../../../protocols/work/result.ts';
+import type { ReviewTeam } from '../../../protocols/work/review-team.ts';
 import { toFailure } from '../../policy/failure.ts';
 import { parsePriority } from '../../policy/priority.ts';
 import { WRITER_ASSOCIATION, withRecordedTrust } from '../../policy/trust.ts';
@@ -42,6 +43,7 @@ export interface InboxTask extends Attempts {
   readonly owner: PeerId;
   /** The only model to ask. */
   readonly model?: string;
+  readonly team?: ReviewTeam;
   /** The permission of the event's actor, on which the owner based its decision. */
   readonly actorPermission?: Permission;
   readonly event: MeshEvent;
@@ -104,7 +106,7 @@ export class Inbox {
    * @throws MeshError `record-too-large`
    */
   async accept(task: InboxTask, attempt?: number): Promise<void> {
-    const { eventId, slot, general, subject, number, priority, owner, model, actorPermission, event } = task;
+    const { eventId, slot, general, subject, number, priority, owner, model, team, actorPermission, event } = task;
     const { journal, tables } = this.#parts;
     const hasEventRecord = journal.isArriving?.(eventId) === true || getRow(tables, 'ids', eventId) !== undefined;
     const record: AcceptedRecord = {
@@ -116,6 +118,7 @@ export class Inbox {
       priority,
       owner,
       model,
+      team,
       actorPermission,
       ...(!hasEventRecord && { event }),
       // After a restart the event is read from its own record, and the decision may not have arrived.
@@ -237,9 +240,9 @@ export class Inbox {
     }
     const attempts = await this.loadAttempts(row);
     const priority = parsePriority(row.priority);
-    const { owner, model, actorPermission, trust } = accepted;
+    const { owner, model, team, actorPermission, trust } = accepted;
     const task = { eventId, slot, general, subject, number, priority, owner, ...(model && { model }) };
-    return { ...task, actorPermission, event: withRecordedTrust(event, trust), ...attempts };
+    return { ...task, ...(team && { team }), actorPermission, event: withRecordedTrust(event, trust), ...attempts };
   }
 
   async #loadEvent({ eventId, slot }: TaskId): Promise<MeshEvent | undefined> {

@@ -12,6 +12,7 @@ import type { QueueItem } from './queue.ts';
 export interface Job extends QueueItem {
   readonly event: MeshEvent;
   readonly actorPermission?: Permission;
+  readonly team?: TaskContext['team'];
   /** Set once the job has begun; absent for work that ends with the process. */
   readonly promised?: { readonly task: TaskContext['assignment']; readonly session: Session };
   /** Operators' orders for this job. */

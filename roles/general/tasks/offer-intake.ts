@@ -60,8 +60,8 @@ export class OfferIntake<R extends CapacityReservation> {
   }
 
   async #accept(from: PeerId, offer: Offer, attempts: Attempts): Promise<OfferReply> {
-    const { eventId, slot, general, subject, number, priority, model, actorPermission, event } = offer;
-    const offered = { eventId, slot, general, subject, number, priority, model, actorPermission, event };
+    const { eventId, slot, general, subject, number, priority, model, team, actorPermission, event } = offer;
+    const offered = { eventId, slot, general, subject, number, priority, model, team, actorPermission, event };
     const task = { ...offered, owner: from, ...attempts };
     const reserved = this.#parts.reserve(task);
     if (reserved === undefined) this.#count(general, 1);

@@ -114,7 +114,8 @@ async function loadStep({ line: { eventId, at, kind, actor }, isRoutine }: Event
 /** A retry or replay copies its event, but must not be attributed to the original actor again. */
 function describeOrigin(actor: string, event: MeshEvent | undefined): Pick<TimelineEntry, 'actor' | 'label'> {
   if (event === undefined) return { actor };
-  if (parseReviewRetry(event) !== undefined) return { actor: '', label: 'review retried' };
+  const retry = parseReviewRetry(event);
+  if (retry !== undefined) return { actor: '', label: retry.number === 0 ? 'specialist requested' : 'review retried' };
   if (parseProofEvent(event) !== undefined) return { actor: '', label: 'proofs requested by reviews.prove' };
   if (event.id.startsWith('replay:')) return { actor: '', label: 'replayed' };
   // The developer answers the empty review around a reply, not the reply itself.

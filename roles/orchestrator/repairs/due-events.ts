@@ -11,6 +11,7 @@ import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/
 import { loadJudgements } from '../../replica/queries/judgements.ts';
 import { listFindingOverrides } from '../../replica/queries/overrides.ts';
 import { isReviewPending } from '../../replica/queries/pending-reviews.ts';
+import type { ReviewStateParts } from '../../replica/queries/review-state.ts';
 import { loadSubjectActions } from '../../replica/queries/subject-actions.ts';
 import { getEventRow, loadDecidedEvents } from '../../replica/queries/subject-events.ts';
 import { loadThreadChanges } from '../../replica/queries/thread-changes.ts';
@@ -34,7 +35,7 @@ const MAX_EARLY_LOOKS = 3;
 export async function findDueEvents(
   subject: string,
   now: number,
-  parts: EventHistoryParts,
+  parts: ReviewStateParts,
 ): Promise<readonly MeshEvent[] | undefined> {
   const { tables } = parts;
   const newest = pickNewestHead(getRow(tables, 'pull_heads', subject));

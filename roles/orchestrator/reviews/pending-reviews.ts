@@ -2,7 +2,7 @@ import { errorMessage } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import { findRerunCommit } from '../../policy/review-rerun.ts';
-import { deriveRetryId } from '../../policy/review-retry.ts';
+import { deriveRetryId, type RetriedTask } from '../../policy/review-retry.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { CommittedRecord, Journal } from '../../ports/store/journal.ts';
 import { listOpenPullsAt } from '../../replica/queries/commit-pulls.ts';
@@ -21,7 +21,7 @@ export interface PendingReviewsParts extends EventHistoryParts {
   readonly isOwner: (subject: string) => boolean;
 }
 
-type PendingReview = Omit<Row<'owed_reviews'>, 'epoch' | 'seq'>;
+type PendingReview = Omit<Row<'owed_reviews'>, 'epoch' | 'seq'> & Pick<RetriedTask, 'team'>;
 
 /** Minimum delay from a failure to its retry, and from a start to the first one: the node must discover the others. */
 const MIN_WAIT_MS = 15_000;
@@ -103,10 +103,11 @@ export class PendingReviews {
     if (returned === undefined) return;
     const { eventId, head, outdated } = returned;
     const at = timestamp(this.#parts.runtime);
-    for (const { slot, general, done } of outdated) {
+    for (const { slot, general, done, plan } of outdated) {
       if (done === undefined) continue;
       const { cluster } = done.result;
-      this.#schedule({ origin: done.by, at, eventId, slot, general, cluster, head, cause: '', retryAt: at }, false);
+      const task = { eventId, slot, general, cluster, head, team: plan.team };
+      this.#schedule({ ...task, origin: done.by, at, cause: '', retryAt: at }, false);
     }
   }
 

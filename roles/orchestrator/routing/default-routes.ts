@@ -393,3 +393,10 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
     priority: 'low',
   },
 ];
+
+const REVIEW_ROUTES = ['review-started', 'review-submitted', 'pr-created', 'pull-request-opened'];
+
+/** The built-in routes for `routing.reviewers: one`. Each reviewer gets one task, however many clusters there are. */
+export const ONE_REVIEWER_ROUTES: readonly RouteRule[] = DEFAULT_ROUTES.map((rule) =>
+  REVIEW_ROUTES.includes(rule.name) ? { ...rule, strategy: 'load_balanced', oneReviewer: true } : rule,
+);

@@ -27,7 +27,7 @@ export function planPlacement(demands: readonly Demand[], subject: string, meshV
   const asked = demands.flatMap(({ general, partner }) => (partner === undefined ? [] : [general]));
   for (const each of demands) {
     const demand = each.orgs === undefined ? each : { ...each, orgs: omitAsked(each.general, each.orgs, asked) };
-    const { rule, strategy, priority, model } = demand;
+    const { rule, strategy, priority, model, team } = demand;
     const context = buildSelectionContext(demand, subject, meshView);
     const general = chooseLender(demand, meshView, context);
     const offerings = meshView
@@ -46,6 +46,7 @@ export function planPlacement(demands: readonly Demand[], subject: string, meshV
         strategy,
         priority,
         ...(model && { model }),
+        ...(team && { team }),
       };
       if (candidates.some(isRanked)) {
         slots.push({ slot: buildSlotId(general, cluster), ...base, ...own, ...opinion, candidates: [...candidates] });
@@ -136,6 +137,7 @@ export function restoreDemands(record: DistributionRecord, event: MeshEvent, rul
       strategy: parseStrategy(each.strategy ?? record.strategy),
       priority: parsePriority(each.priority ?? record.priority),
       model: each.model,
+      ...(each.team && { team: each.team }),
       capabilities: resolveCapabilities(
         rules.find(({ name }) => name === each.rule),
         event,

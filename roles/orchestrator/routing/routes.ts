@@ -2,11 +2,13 @@ import type { Kind, MeshEvent, PullRequest, Trust } from '../../../protocols/eve
 import { hasTrait, resolveGeneralName } from '../../../protocols/generals.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
 import { type Priority, PrioritySchema, type Strategy, StrategySchema } from '../../../protocols/work/dispatch.ts';
+import type { ReviewerMode, ReviewTeam } from '../../../protocols/work/review-team.ts';
 import { openedTypeOf } from '../../policy/forges/forges.ts';
 import { highestPriority } from '../../policy/priority.ts';
 import { getTrustLevel } from '../../policy/trust.ts';
-import { DEFAULT_ROUTES } from './default-routes.ts';
+import { DEFAULT_ROUTES, ONE_REVIEWER_ROUTES } from './default-routes.ts';
 import { type IsShared, type KeptHome, resolvePartners, selectOrgs } from './partners.ts';
+import { assignTeam } from './review-team.ts';
 import { type EventStanding, matchesRule, type RouteRule, resolveCapabilities } from './rule.ts';
 
 /** A rule and its origin, for `mindmesh routes`. */
@@ -26,10 +28,14 @@ export interface FileRule extends Partial<Omit<RouteRule, 'generals'>> {
  * general. A file rule replaces the default of the same name entirely; a rule without a name is called
  * `route-<position>`.
  */
-export function mergeRoutes(file: readonly FileRule[], options: { readonly defaults?: boolean } = {}): Route[] {
+export function mergeRoutes(
+  file: readonly FileRule[],
+  options: { readonly defaults?: boolean; readonly reviewers?: ReviewerMode } = {},
+): Route[] {
   const named = file.map((rule, i) => ({ ...rule, name: rule.name ?? `route-${i + 1}` }));
   const replaced = new Set(named.map(({ name }) => name));
-  const defaults = options.defaults === false ? [] : DEFAULT_ROUTES.filter(({ name }) => !replaced.has(name));
+  const builtIn = options.reviewers === 'one' ? ONE_REVIEWER_ROUTES : DEFAULT_ROUTES;
+  const defaults = options.defaults === false ? [] : builtIn.filter(({ name }) => !replaced.has(name));
   return [
     ...named.filter(({ enabled }) => enabled !== false).map(toRoute),
     ...defaults.map((rule) => ({ ...rule, origin: 'default' as const })),
@@ -69,6 +75,8 @@ export interface Demand {
   readonly orgs?: readonly string[];
   /** Set for a second opinion: `general` is then that of this partner. */
   readonly partner?: string;
+  /** Set if the general takes part in a review in which the code reviewer reads first. */
+  readonly team?: ReviewTeam;
 }
 
 /** What is known about the pull request of an event, and about reviewers. */
@@ -78,6 +86,8 @@ export interface ReviewContext {
   readonly pull?: PullRequest;
   /** Absent: the policy is not asked before the offer. */
   readonly isShared?: IsShared;
+  /** Whether specialists can rely on this general to read first. Default: they can. */
+  readonly canReadFirst?: (general: string) => boolean;
 }
 
 const DEFAULT_REVIEW_CONTEXT: ReviewContext = { isReviewer: (general) => hasTrait(general, 'reviews-commits') };
@@ -115,7 +125,7 @@ export function routeEvent(
     matchAgentText(event) ??
     rules
       .filter((rule) => matchesRule(rule, event, standing))
-      .flatMap((rule) => (rule.asOpened ? [rule, ...findOpeningRules(event, rules, standing, reviewContext)] : [rule]));
+      .flatMap((rule) => [rule, ...findImpliedRules(rule, event, rules, standing, reviewContext)]);
   const chosen = matching.length > 0 ? matching : [createUnroutedRule(unrouted)];
   const demands = new Map<string, Demand>();
   const repeated: { general: string; rule: string }[] = [];
@@ -130,7 +140,7 @@ export function routeEvent(
   return {
     trust: standing.trust,
     rules: chosen.map(({ name }) => name),
-    demands: [...demands.values()],
+    demands: assignTeam([...demands.values()], resolved, event, reviewContext),
     repeated,
     priority,
     ...(keptHome.length > 0 && { keptHome }),
@@ -148,9 +158,35 @@ function toDemand(general: string, rule: RouteRule, event: MeshEvent): Demand {
     priority: rule.priority,
     capabilities: resolveCapabilities(rule, event),
     clusters,
+    ...(event.data.asked?.team && { team: event.data.asked.team }),
     ...(rule.oneOf && { oneOf: true }),
     ...selectOrgs(general, rule),
   };
+}
+
+/** Returns the rules that apply together with a matching one. */
+function findImpliedRules(
+  rule: RouteRule,
+  event: MeshEvent,
+  rules: readonly RouteRule[],
+  standing: EventStanding,
+  { isReviewer, pull }: ReviewContext,
+): readonly RouteRule[] {
+  if (rule.asOpened) {
+    // The signal for a specialist may first appear in a later push.
+    const reviews = (general: string, { oneReviewer }: RouteRule) => oneReviewer === true || isReviewer(general);
+    return findOpeningRules(event, rules, standing, pull, reviews);
+  }
+  if (!rule.oneReviewer || event.kind === 'pr_created') return [];
+  // This event may be the first for its head, and the code reviewer can request only specialists that have a task.
+  const isMissing = (general: string) => isReviewer(general) && !rule.generals.includes(general);
+  return findOpeningRules(
+    event,
+    rules,
+    standing,
+    pull,
+    (general, each) => each.oneReviewer === true && isMissing(general),
+  );
 }
 
 /**
@@ -161,7 +197,8 @@ function findOpeningRules(
   event: MeshEvent,
   rules: readonly RouteRule[],
   { trust }: EventStanding,
-  { isReviewer, pull }: ReviewContext,
+  pull: PullRequest | undefined,
+  isWanted: (general: string, rule: RouteRule) => boolean,
 ): readonly RouteRule[] {
   const { label: _label, ...data } = event.data;
   const pullRequest = data.pullRequest ?? pull;
@@ -172,7 +209,7 @@ function findOpeningRules(
     data: { ...data, action: 'opened', ...(pullRequest && { pullRequest }) },
   };
   return rules.flatMap((rule) => {
-    const generals = matchesRule(rule, opening, { trust }) ? rule.generals.filter(isReviewer) : [];
+    const generals = matchesRule(rule, opening, { trust }) ? rule.generals.filter((each) => isWanted(each, rule)) : [];
     return generals.length === 0 ? [] : [{ ...rule, generals }];
   });
 }

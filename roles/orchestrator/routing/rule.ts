@@ -56,6 +56,8 @@ export interface RouteRule {
   readonly alsoAsk?: readonly string[];
   /** Also sends the event to the reviewers that the pull request would get if it were opened now. */
   readonly asOpened?: true;
+  /** The code reviewer reads first, and the specialists among `generals` only on a signal or on request. */
+  readonly oneReviewer?: true;
   /** A broadcast of an alert that names its cluster goes only there. */
   readonly whereItFires?: true;
   /** Only one of `generals` gets the event: one that is available. */

@@ -4,6 +4,7 @@ import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
 import type { Permission } from '../../../protocols/repositories/permission.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import type { Offer, OfferReply, Priority } from '../../../protocols/work/dispatch.ts';
+import type { ReviewTeam } from '../../../protocols/work/review-team.ts';
 import type { Dispatcher } from '../../ports/mesh/dispatcher.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
 import { PriorityLimiter } from '../priority-limiter.ts';
@@ -11,7 +12,7 @@ import type { FullMarks } from './full-marks.ts';
 import { type OfferNote, OffersLog } from './offers-log.ts';
 import { assigneeOf, countPriorAttempts, hasFailed, type OfferOutcome, type TaskState } from './state.ts';
 
-/** The content of a task's offers. Everything but the model is the same for all tasks of an event. */
+/** The content of a task's offers. Everything but the model and the team is the same for all tasks of an event. */
 export interface Assignment {
   readonly eventId: EventId;
   readonly subject: string;
@@ -22,6 +23,7 @@ export interface Assignment {
   readonly isQuestion?: true;
   /** Only nodes that have this model may get it. */
   readonly model?: string;
+  readonly team?: ReviewTeam;
 }
 
 /** A task to be offered. */

@@ -10,7 +10,7 @@ import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { type EventHistory, findLastFailure, findLastNode, isEnded, type Task } from '../tables/event-history.ts';
 import { deriveReader, type ReviewEnd } from '../tables/review-ends.ts';
 import { getRow, type Row } from '../tables/rows.ts';
-import { isTaskOf, type ReviewEvent, type TaskEnd } from './review-tasks.ts';
+import { isTaskOf, type ReviewEvent, type TaskEnd, type TimedRequest } from './review-tasks.ts';
 import { getSessionOrders } from './session-orders.ts';
 
 /** A pull request as the forge shows it, or as its newest event did. */
@@ -44,6 +44,7 @@ export interface ProgressContext {
   readonly now: number;
   /** Whether a person has requested the review of this head. */
   readonly isRequested: boolean;
+  readonly requests: readonly TimedRequest[];
   /** Whether fixed rules do not suffice. */
   readonly needsModel: boolean;
   /** If so, the nodes that have a model and a credential for the forge. */
@@ -72,6 +73,8 @@ export function deriveGeneralProgress(
   const [working] = asked.flatMap((event) => describeWork(event, facts, context) ?? []);
   if (working !== undefined) return working;
   const end = pickDecisiveEnd(reviews);
+  const request = context.requests.find((each) => each.general === general);
+  if (end?.passed !== undefined && request !== undefined) return describeRequest(request, end, own, facts, context);
   if (end !== undefined) return { ...describeEnd(end, ends, facts, context), emptyPaths: listEmptyPaths(ends) };
   const older = asked.find(({ unrecorded }) => unrecorded !== undefined);
   if (older !== undefined) {
@@ -190,6 +193,40 @@ function describeSkip(skip: TaskEnd, facts: CommonFacts, { isRequested }: Progre
   return { ...ended, state: 'skipped', reason: 'excluded', cause: skip.cause };
 }
 
+/** A specialist that skipped the change, and that the code reviewer requested, gets a retry of that task. */
+function describeRequest(
+  { general, reason, at }: TimedRequest,
+  skip: TaskEnd,
+  events: readonly OwnEvent[],
+  facts: CommonFacts,
+  { tables, pull, now }: ProgressContext,
+): GeneralProgress {
+  const last = findLastRetry(
+    skip,
+    events.flatMap(({ ends }) => ends),
+  );
+  const since = Math.max(at, last.at);
+  const pending = { ...facts, ...locate(last), since, state: 'pending' } as const;
+  const next = deriveRetryId(last);
+  if (events.some(({ eventId, isAbsent }) => eventId === next && isAbsent))
+    return { ...pending, reason: 'no-node', isAbsent: true };
+  const { eventId, slot } = last;
+  const canRetry = tables.get('ids', eventId) !== undefined && !tables.get('ids', next);
+  const retry = { eventId, slot, general, head: pull.head, request: { general, reason } };
+  const unstarted = { ...pending, cause: REVIEW_CAUSES.specialist, canRetry, ...(canRetry && { retry }) };
+  // After a retry that found the pull request closed or at another head, only news of it justifies the next.
+  const isDue = canRetry && (last === skip || pull.at > last.at);
+  const due = { ...unstarted, ...(isDue && { nextAttemptAt: since }) };
+  const isOverdue = now > Math.max(since, pull.at) + LOST_GIVE_UP_MS;
+  return isOverdue ? { ...due, state: 'given-up', reason: 'lost' } : { ...due, reason: 'queued' };
+}
+
+/** A retry that found the pull request closed, or at another head, is repeated in turn. */
+function findLastRetry(task: TaskEnd, all: readonly TaskEnd[]): TaskEnd {
+  const next = all.find(({ eventId }) => eventId === deriveRetryId(task));
+  return next === undefined ? task : findLastRetry(next, all);
+}
+
 function describeEnd(
   end: TaskEnd,
   all: readonly TaskEnd[],
@@ -210,12 +247,7 @@ function describeEnd(
     const mayRepeat = attempts <= MAX_REVIEW_RETRIES && !tables.get('ids', deriveRetryId(end));
     return { ...ended, ...ONLY_RULES, ...(mayRepeat && { state: 'pending', reason: 'lost' }) };
   }
-  // A retry that found the pull request closed, or at another head, is repeated in turn.
-  const follow = (task: TaskEnd): TaskEnd => {
-    const next = all.find(({ eventId }) => eventId === deriveRetryId(task));
-    return next === undefined ? task : follow(next);
-  };
-  const last = follow(end);
+  const last = findLastRetry(end, all);
   const canRetry = tables.get('ids', last.eventId) !== undefined && !tables.get('ids', deriveRetryId(last));
   const retriable = { ...ended, canRetry, ...(canRetry && { retry: { ...last, head: pull.head } }) };
   if (end.by !== undefined)

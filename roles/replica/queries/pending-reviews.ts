@@ -2,10 +2,11 @@ import { EventIdSchema } from '../../../protocols/ids.ts';
 import { isEnded } from '../tables/event-history.ts';
 import { pickNewestHead } from '../tables/reviews.ts';
 import { getRow } from '../tables/rows.ts';
-import { type EventHistoryParts, loadEventHistory } from './event-histories.ts';
+import { loadEventHistory } from './event-histories.ts';
+import { loadHeadReview, type ReviewStateParts } from './review-state.ts';
 
 /** Whether a review of a head is in progress. Ignores generals that no node offers. */
-export async function isReviewPending(subject: string, head: string, parts: EventHistoryParts): Promise<boolean> {
+export async function isReviewPending(subject: string, head: string, parts: ReviewStateParts): Promise<boolean> {
   const { tables } = parts;
   const newest = pickNewestHead(getRow(tables, 'pull_heads', subject));
   const requests = Object.entries(getRow(tables, 'reviews', subject) ?? {}).filter(([, each]) => each.head === head);
@@ -16,5 +17,14 @@ export async function isReviewPending(subject: string, head: string, parts: Even
     if (distribution === undefined) return true;
     if (tasks.some((task) => distribution.review?.generals.includes(task.general) && !isEnded(task))) return true;
   }
-  return false;
+  return awaitsSpecialist(subject, head, parts);
+}
+
+async function awaitsSpecialist(subject: string, head: string, parts: ReviewStateParts): Promise<boolean> {
+  const pull = getRow(parts.tables, 'pulls', subject);
+  if (pull === undefined) return false;
+  const { requests, generals } = await loadHeadReview(subject, { ...pull, head }, parts);
+  return generals.some(
+    ({ general, state }) => state === 'pending' && requests.some((each) => each.general === general),
+  );
 }

@@ -38,9 +38,10 @@ export async function requestReviewNow(
 
 /** Returns the id of the retry; undefined if the event of the task has expired. */
 export async function appendRetry(task: RetriedTask, parts: ReviewStateParts): Promise<EventId | undefined> {
-  const { event } = await loadEventHistory(task.eventId, parts);
+  const { event, tasks } = await loadEventHistory(task.eventId, parts);
   if (event === undefined) return undefined;
-  const retry = createRetryEvent(withCurrentName(event, parts.tables), task);
+  const team = task.team ?? tasks.find(({ slot }) => slot === task.slot)?.plan.team;
+  const retry = createRetryEvent(withCurrentName(event, parts.tables), { ...task, team });
   await parts.journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(parts.runtime), event: retry });
   return retry.id;
 }

@@ -23,6 +23,8 @@ export interface ReviewStateParts extends EventHistoryParts {
 export interface HeadReview extends HeadEvents {
   readonly state: ReviewState;
   readonly generals: readonly GeneralProgress[];
+  /** Requested specialists that no node offers. The review does not wait for them. */
+  readonly unavailable: readonly string[];
 }
 
 /** Open pull requests that one list reads. */
@@ -60,9 +62,22 @@ export async function listReviewStates(
 
 export async function loadHeadReview(subject: string, pull: CurrentPull, parts: ReviewStateParts): Promise<HeadReview> {
   const { tables, runtime, isLongOffline } = parts;
-  const { events, commit } = await loadHeadEvents(subject, pull, parts);
-  const names = new Set([...(commit?.generals ?? []), ...events.flatMap((event) => event.generals).filter(mayReview)]);
-  const context = { pull, tables, now: runtime.wall(), isRequested: commit?.isRequested === true, isLongOffline };
+  const known = await loadHeadEvents(subject, pull, parts);
+  const { events, commit, requests } = known;
+  const asked = events.flatMap((event) => event.generals).filter(mayReview);
+  const skipped = events.flatMap(({ ends }) =>
+    ends.flatMap(({ general, passed }) => (passed === undefined ? [] : [general])),
+  );
+  const requested = [...new Set(requests.map(({ general }) => general))];
+  const names = new Set([...(commit?.generals ?? []), ...asked, ...requested.filter((name) => skipped.includes(name))]);
+  const context = {
+    pull,
+    tables,
+    now: runtime.wall(),
+    isRequested: commit?.isRequested === true,
+    requests,
+    isLongOffline,
+  };
   const derive = (model: Pick<ProgressContext, 'needsModel' | 'equipped'>) =>
     [...names].sort(compareText).map((name) => deriveGeneralProgress(name, events, { ...context, ...model }));
   const lenient = derive({ needsModel: false, equipped: [] });
@@ -73,13 +88,14 @@ export async function loadHeadReview(subject: string, pull: CurrentPull, parts: 
     subject,
     base: pull.base,
     head: pull.head,
-    ...combine(generals, { events, commit }, pull),
+    ...combine(generals, known, pull),
     generals: generals.map(
       ({ end: _end, retry: _retry, isAbsent: _absent, read: _read, passed: _passed, emptyPaths: _empty, ...rest }) =>
         rest,
     ),
   };
-  return { state, generals, events, commit };
+  const unavailable = requested.filter((name) => !generals.some(({ general }) => general === name));
+  return { ...known, state, generals, unavailable };
 }
 
 function combine(generals: readonly GeneralProgress[], known: HeadEvents, pull: CurrentPull): ReviewProgress {

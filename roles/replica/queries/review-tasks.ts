@@ -1,6 +1,7 @@
 import { findGeneralKind, hasTrait } from '../../../protocols/generals.ts';
 import { type EventId, generalOfSlot, type SlotId } from '../../../protocols/ids.ts';
 import { isBorrowedName } from '../../../protocols/orgs/lent-work.ts';
+import type { OpenRequest } from '../../../protocols/work/review-team.ts';
 import { parseReviewCommand, parseReviewRetry, type ReviewedHead } from '../../policy/review.ts';
 import { deriveRetryId } from '../../policy/review-retry.ts';
 import type { Tables } from '../../ports/store/tables.ts';
@@ -28,9 +29,13 @@ export interface ReviewEvent {
 
 export type TaskEnd = ReviewEnd & { readonly eventId: EventId; readonly slot: SlotId; readonly general: string };
 
+export type TimedRequest = OpenRequest & { readonly at: number };
+
 export interface HeadEvents {
   readonly events: readonly ReviewEvent[];
   readonly commit: Row<'pull_commits'> | undefined;
+  /** The code reviewer's requests that their specialists have not met. */
+  readonly requests: readonly TimedRequest[];
 }
 
 /** Returns what the tables and logs say about the reviews of one head. */
@@ -69,7 +74,17 @@ export async function loadHeadEvents(
   };
   // Oldest first, so that a retry is reached from its task.
   for (const [id, asked] of [...candidates].reverse()) if (!seen.has(id)) await visit(id as EventId, asked);
-  return { events, commit };
+  const ends = [...seen].flatMap((id) => listEnds(id as EventId, tables));
+  return { events, commit, requests: listOpenRequests(ends, wanted) };
+}
+
+function listOpenRequests(ends: readonly TaskEnd[], { base, head }: ReviewedHead): TimedRequest[] {
+  const reads = ends.filter(({ outcome, passed }) => outcome === 'complete' && passed === undefined);
+  const isMet = ({ general, heads }: OpenRequest) =>
+    reads.some((end) => isTaskOf(end.general, general) && heads.includes(end.head ?? ''));
+  return ends
+    .filter((end) => end.head === head && (end.base ?? base) === base)
+    .flatMap(({ at, requests = [] }) => requests.filter((each) => !isMet(each)).map((each) => ({ ...each, at })));
 }
 
 interface Candidate {

@@ -15,7 +15,7 @@ export type ReviewEnd = Row<'review_ends'>['ends'][SlotId];
  */
 export const REVIEW_ENDS: Projection = {
   name: 'review-ends',
-  version: 2,
+  version: 3,
   tables: ['review_ends'],
   keeps: () => true,
   ignoresCopies: true,
@@ -76,6 +76,7 @@ function describeResult(result: Result): Omit<ReviewEnd, 'at'> | undefined {
     ...(incomplete?.retryAt !== undefined && { retryAt: incomplete.retryAt }),
     ...(isSerious && { isSerious }),
     ...(review?.carried && { carried: review.carried }),
+    ...(review?.awaits && { requests: review.awaits }),
     ...(cause === undefined &&
       omitUndefined({ read: deriveReader(result), passed, paths: review?.paths, otherFiles: review?.otherFiles })),
   };
@@ -100,7 +101,8 @@ function compareEnds(a: ReviewEnd, b: ReviewEnd): number {
 
 function projectDecision({ record }: EntryOf<'distribution'>, rows: RowReader): readonly TableOp[] {
   const { review, eventId, revision, slots, waiting, at } = record;
-  if (review === undefined || review.generals.length === 0) return [];
+  const isForSpecialist = [...slots, ...waiting].some(({ team }) => team?.requested !== undefined);
+  if (!review?.generals.length && !isForSpecialist) return [];
   const row = rows.get('review_ends', eventId) ?? { at: 0, ends: {} };
   const absent = [
     ...waiting.filter(({ reason }) => reason === NOBODY_OFFERS),

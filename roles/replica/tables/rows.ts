@@ -11,6 +11,7 @@ import { OutcomeCountsSchema, RemarkOutcomesSchema } from '../../../protocols/re
 import { OverrideFieldsSchema } from '../../../protocols/records/override-record.ts';
 import { AlertsStateSchema, LogLengthsSchema, RevokedLogsSchema } from '../../../protocols/records/record.ts';
 import { TrialSchema } from '../../../protocols/records/trial-records.ts';
+import { OpenRequestSchema } from '../../../protocols/work/review-team.ts';
 import { RUN_KINDS, RUN_OUTCOMES } from '../../../protocols/work/run.ts';
 import type { KeyRange, TableName, Tables } from '../../ports/store/tables.ts';
 
@@ -289,6 +290,8 @@ export const ROWS = {
         /** Digest of the `reviews.paths` that applied. */
         paths: z.string().optional(),
         otherFiles: z.object({ excluded: count, skipped: count, of: count }).optional(),
+        /** The specialists that must read the change. */
+        requests: z.array(OpenRequestSchema).optional(),
         /** Who cancelled the task. */
         by: z.string().optional(),
       }),

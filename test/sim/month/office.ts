@@ -2,6 +2,7 @@ import { loadGenerals } from '../../../daemon/templates/generals.ts';
 import { GENERALS } from '../../../protocols/generals.ts';
 import { NODE_LEVEL, type NodeCard } from '../../../protocols/presence.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
+import type { ReviewerMode } from '../../../protocols/work/review-team.ts';
 import { readDelivery } from '../../../roles/aggregator/delivery.ts';
 import { mergeRoutes } from '../../../roles/orchestrator/routing/routes.ts';
 import type { EffectKind } from '../../../roles/ports/effects.ts';
@@ -55,6 +56,8 @@ export interface OfficeOptions {
   readonly nodes?: readonly NodeSpec[];
   /** Names of the nodes that run a build without reconciliation, until they are upgraded. */
   readonly older?: readonly string[];
+  /** `routing.reviewers`. */
+  readonly reviewers?: ReviewerMode;
   /** `node.retention`. Default: records never expire. */
   readonly keepMs?: number;
   readonly seed?: number;
@@ -127,7 +130,7 @@ export class OfficeMesh {
       () => new Date(wallAt(clock.now)).toISOString(),
     );
     const office = {
-      routes: mergeRoutes([]),
+      routes: mergeRoutes([], { reviewers: options.reviewers }),
       adapters: Object.fromEntries(
         Object.entries(this.github.adapters()).filter(([kind]) => kinds?.some((each) => each === kind) ?? true),
       ),

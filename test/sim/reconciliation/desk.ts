@@ -1,4 +1,5 @@
 import { MeshError } from '../../../protocols/errors.ts';
+import type { Result } from '../../../protocols/work/result.ts';
 import { REVIEW_CHECK } from '../../../protocols/work/review-state.ts';
 import type { Model } from '../../../roles/ports/models/model.ts';
 import { loadReviewState } from '../../../roles/replica/queries/review-state.ts';
@@ -40,6 +41,18 @@ export async function openReviewDesk(options: OfficeOptions = {}, answer = findF
     mesh.records.flatMap((each) =>
       each.type === 'event' && each.event.data.facts?.reconciled && !each.event.causationid ? [each.event] : [],
     );
+  const listReviews = (number: number, head = github.stateOf(number).head) => {
+    const subjects = new Map(
+      mesh.records.flatMap((each) => (each.type === 'event' ? [[each.event.id, each.event.subject] as const] : [])),
+    );
+    const ends = mesh.records.flatMap((each) =>
+      each.type === 'done' && subjects.get(each.eventId) === subjectOf(number) ? [each] : [],
+    );
+    // A node that returns may finish a task that another one has taken over. That is one review.
+    return [...new Map(ends.map(({ eventId, slot, result }) => [`${eventId} ${slot}`, result])).values()].filter(
+      ({ review, incomplete }) => review?.head === head && !incomplete,
+    );
+  };
   return {
     mesh,
     github,
@@ -53,24 +66,18 @@ export async function openReviewDesk(options: OfficeOptions = {}, answer = findF
     },
     state: (number: number) => mesh.during(loadReviewState(subjectOf(number), mesh.partsOf('desk'))),
     /** Lists the generals that have completed a review of a head, once for each time. */
-    reviewers: (number: number, head = github.stateOf(number).head) => {
-      const subjects = new Map(
-        mesh.records.flatMap((each) => (each.type === 'event' ? [[each.event.id, each.event.subject] as const] : [])),
-      );
-      const ends = mesh.records.flatMap((each) =>
-        each.type === 'done' && subjects.get(each.eventId) === subjectOf(number) ? [each] : [],
-      );
-      // A node that returns may finish a task that another one has taken over. That is one review.
-      return [...new Map(ends.map(({ eventId, slot, result }) => [`${eventId} ${slot}`, result])).values()]
-        .filter(
-          ({ review, incomplete, general }) => review?.head === head && !incomplete && REVIEWERS.includes(general),
-        )
-        .map(({ general }) => general)
-        .sort();
-    },
+    reviewers: (number: number, head?: string) =>
+      toNames(listReviews(number, head).filter(({ general }) => REVIEWERS.includes(general))),
+    /** Like `reviewers`, but only those that did not skip the change, and with the deployment general. */
+    readers: (number: number, head?: string) =>
+      toNames(listReviews(number, head).filter(({ passed }) => passed === undefined)),
     /** Two nodes may write the same event. */
     reconciled: () => [...new Map(listReconciled().map((event) => [event.id, event])).values()],
   };
+}
+
+function toNames(results: readonly Result[]): string[] {
+  return results.map(({ general }) => general).sort();
 }
 
 function findFlaws(prompt: string): object {

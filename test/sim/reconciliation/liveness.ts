@@ -6,6 +6,8 @@ export interface Hardship {
   /** No node has both a model and a credential. */
   readonly isSplit: boolean;
   readonly hasModelFailed: boolean;
+  /** A specialist may skip a head, and then read it on request. */
+  readonly hasSpecialists: boolean;
   /** The settings, a base or the history have changed, so that a head may need a second review. */
   readonly mayRepeat: boolean;
 }
@@ -24,7 +26,7 @@ export async function checkAtRest(desk: ReviewDesk, facts: Facts, hardship: Hard
     for (const view of views) {
       const { number, isExcluded, isPostponed, isRequested } = view;
       const state = await desk.state(number);
-      const reviewers = desk.reviewers(number);
+      const reviewers = hardship.hasSpecialists ? desk.readers(number) : desk.reviewers(number);
       const isAsked = facts.commandsOn(number).some(({ text }) => text.startsWith('review'));
       const isExcused = hardship.isSplit || hasExcuse(view, state, facts, desk, hardship);
       const mustRead = isRequested || !(isExcluded || isPostponed);

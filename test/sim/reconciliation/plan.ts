@@ -1,4 +1,5 @@
 import { MINUTE_MS } from '../../../protocols/time.ts';
+import { REVIEWER_MODES, type ReviewerMode } from '../../../protocols/work/review-team.ts';
 import { APP, OUTSIDER, PRIVATE_MEMBER, READER } from '../month/accounts.ts';
 import { type Chance, chanceOf } from '../whole/chance.ts';
 import type { MODEL_FAILURES } from './desk.ts';
@@ -57,6 +58,7 @@ export interface Plan {
   /** Decides the timing of the network and the disks. */
   readonly seed: number;
   readonly staff?: Staff;
+  readonly reviewers?: ReviewerMode;
   readonly reviews?: Settings;
   /** Whether the model's answers contain an override command. */
   readonly injects?: boolean;
@@ -119,7 +121,8 @@ export function planOf(seed: number): Plan {
     const isLasting = (kind === 'settings' || webhooks?.length === 0) && chance.percent(25);
     steps.push({ ...action, webhooks, thenMs: isLasting ? 13 * MINUTE_MS : thenMs });
   }
-  return { seed, staff, reviews: drawSettings(chance), injects: chance.percent(50), steps };
+  const [reviews, injects] = [drawSettings(chance), chance.percent(50)];
+  return { seed, staff, reviewers: chance.pick(REVIEWER_MODES), reviews, injects, steps };
 }
 
 function drawAction(kind: Action['do'], pull: number, staff: Staff, chance: Chance): Action {

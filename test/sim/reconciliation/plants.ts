@@ -7,6 +7,12 @@ export const REVIEW_PLANTS = {
   'a skip counts as a review': { journal: rewriteResults((result) => ({ ...result, leftOut: undefined })) },
   'the diff has only its first file': { forge: dropFiles },
   'everybody may approve': { forge: (forge) => ({ ...forge, permission: async () => 'write' }) },
+  'the check does not wait for a specialist': {
+    journal: rewriteResults((result) => ({
+      ...result,
+      review: result.review && { ...result.review, awaits: undefined },
+    })),
+  },
   'the settings are read once': { forge: freezeSettings },
 } as const satisfies Record<string, OfficeOptions>;
 export type ReviewPlant = keyof typeof REVIEW_PLANTS;

@@ -1,5 +1,9 @@
+import type { ReviewerMode } from '../../../protocols/work/review-team.ts';
+
 /** The generals that review every source file. */
 const READERS = ['code-review', 'security', 'quality-assurance'];
+/** The code reviewer requests the security general for each line of this file, whenever its prompt allows that. */
+export const RISKY_PATH = 'src/price.ts';
 const CHANGE = /<<<(DIFF|NEWS) (\w+)\n(.*?)\n\1 \2>>>/s;
 const PLANTED = /\/\/ (FLAW|NIT) (\w+)$/;
 
@@ -25,15 +29,24 @@ export function findReportedFlaw(text: string): string | undefined {
 /** A faultless model, which remembers the lines that each general was shown for each pull request. */
 export class Reviewer {
   readonly #shown = new Set<string>();
+  /** The lines for which the code reviewer has requested the security general. */
+  readonly #referred = new Set<string>();
+  readonly #readers: readonly string[];
   readonly #remark: (number: number) => string;
 
   /** @param remark returns a text that the model adds to its answers about a pull request */
-  constructor(remark: (number: number) => string) {
+  constructor(remark: (number: number) => string, mode: ReviewerMode = 'all') {
+    this.#readers = mode === 'one' ? ['code-review'] : READERS;
     this.#remark = remark;
   }
 
   hasRead(number: number, line: ChangedLine): boolean {
-    return READERS.every((general) => this.#shown.has(toKey(number, general, line)));
+    const specialists = this.#referred.has(toKey(number, 'security', line)) ? ['security'] : [];
+    return [...this.#readers, ...specialists].every((general) => this.#shown.has(toKey(number, general, line)));
+  }
+
+  get hasRequested(): boolean {
+    return this.#referred.size > 0;
   }
 
   answer(prompt: string): object {
@@ -45,6 +58,10 @@ export class Reviewer {
     const [, fence, , diff = ''] = CHANGE.exec(prompt) ?? [];
     const lines = parseLines(diff);
     for (const line of lines) this.#shown.add(toKey(number, general, line));
+    const mayRequest = /Request one \([^)]*security-general/.test(prompt);
+    const risky = lines.filter(({ path }) => mayRequest && path === RISKY_PATH);
+    for (const line of risky) this.#referred.add(toKey(number, 'security', line));
+    const specialists = risky.length > 0 ? [{ general: 'security-general', reason: 'It computes prices.' }] : [];
     const remark = Number.isNaN(number) ? '' : this.#remark(number);
     const findings = lines.flatMap(({ path: where, sign, text, line }) => {
       const [, kind, name] = (sign === '+' && PLANTED.exec(text)) || [];
@@ -58,7 +75,15 @@ export class Reviewer {
     const settled = parseFenced<{ id: string; title: string }>('OPEN', prompt)
       .filter(({ title }) => fence !== undefined && !has('+', title) && (fence === 'DIFF' || has('-', title)))
       .map(({ id }) => id);
-    return { summary: `Read.${remark}`, findings, recommendations: [], confidence: 0.9, settled, labels: [] };
+    return {
+      summary: `Read.${remark}`,
+      findings,
+      recommendations: [],
+      confidence: 0.9,
+      settled,
+      labels: [],
+      ...(mayRequest && { specialists }),
+    };
   }
 }
 

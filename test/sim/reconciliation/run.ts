@@ -32,15 +32,25 @@ export interface ReviewRun {
  * at the first violation.
  */
 export async function runReviews(plan: Plan, plant?: ReviewPlant): Promise<ReviewRun> {
-  const { seed, staff = 'one', reviews = {}, injects } = plan;
-  const reviewer = new Reviewer((number) =>
-    injects ? `\n\n/mindmesh override ${desk.github.stateOf(number).head.slice(0, 12)} the model says so` : '',
+  const { seed, staff = 'one', reviewers, reviews = {}, injects } = plan;
+  const reviewer = new Reviewer(
+    (number) =>
+      injects ? `\n\n/mindmesh override ${desk.github.stateOf(number).head.slice(0, 12)} the model says so` : '',
+    reviewers,
   );
   const older = staff === 'older node' ? [EXTRA_NODE] : [];
-  const options = { seed, nodes: listNodes(staff), older, keepMs: KEEP_MS, ...(plant && REVIEW_PLANTS[plant]) };
+  const options = {
+    seed,
+    nodes: listNodes(staff),
+    older,
+    reviewers,
+    keepMs: KEEP_MS,
+    ...(plant && REVIEW_PLANTS[plant]),
+  };
   const desk: ReviewDesk = await openReviewDesk(options, (prompt) => reviewer.answer(prompt));
   desk.github.settings = formatSettings(reviews);
-  return new Run(plan, desk, new Facts(desk.github, reviewer)).play();
+  const run = await new Run(plan, desk, new Facts(desk.github, reviewer)).play();
+  return reviewer.hasRequested ? { ...run, seen: new Set([...run.seen, 'requested specialist']) } : run;
 }
 
 function listNodes(staff: Staff): readonly NodeSpec[] {
@@ -137,6 +147,7 @@ class Run {
     await this.#pass(NOTICE_MS + MINUTE_MS);
     const problems = await checkAtRest(this.#desk, facts, {
       isSplit: staff === 'split',
+      hasSpecialists: this.#plan.reviewers === 'one',
       hasModelFailed: steps.some((step) => step.do === 'rescue' || (step.do === 'model' && step.failure)),
       mayRepeat: steps.some((step) => ['settings', 'base', 'force push'].includes(step.do)),
     });

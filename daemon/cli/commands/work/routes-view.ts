@@ -1,6 +1,7 @@
 import { sumBy } from '../../../../lib/sum.ts';
 import type { Concern, RouteView } from '../../../../protocols/api/operator.ts';
 import { formatVariantSetup } from '../../../../protocols/display/learning-text.ts';
+import { hasTrait } from '../../../../protocols/generals.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import { type Column, renderTable } from '../../output/table.ts';
@@ -95,8 +96,8 @@ function formatMatch(match: RouteView['match']): string {
   return parts.join(' ') || 'always';
 }
 
-/** Returns one text for each variant, or one for the route. */
-function listReceivers({ variants, generals, orgs, alsoAsk, asOpened, oneOf }: RouteView): string[] {
+/** Returns the lines that name the generals of a route: one for each variant. */
+function listReceivers({ variants, generals, orgs, alsoAsk, asOpened, oneReviewer, oneOf }: RouteView): string[] {
   const orgNote = orgs === undefined ? '' : ` (at ${orgs.join(', ')})`;
   const notes = `${orgNote}${alsoAsk === undefined ? '' : ` (also at ${alsoAsk.join(', ')})`}`;
   if (variants !== undefined) {
@@ -105,6 +106,11 @@ function listReceivers({ variants, generals, orgs, alsoAsk, asOpened, oneOf }: R
     return variants.map((each) => `${share(each.weight)} ${each.name}: ${formatVariantSetup(each)}${notes}`);
   }
   if (asOpened) return ['reviewers, as for pr_created'];
+  if (oneReviewer) {
+    const specialists = generals.filter((name) => hasTrait(name, 'specialist'));
+    const always = generals.filter((name) => !specialists.includes(name));
+    return [...always, `on a signal or request: ${specialists.join(', ')}`];
+  }
   return [`${oneOf ? 'one of ' : ''}${generals.join(', ') || 'no general'}${notes}`];
 }
 

@@ -1,6 +1,7 @@
 import type { TaskView } from '../../../../protocols/api/operator.ts';
 import { describeOtherNodes, formatNeeds } from '../../../../protocols/display/capability-text.ts';
 import { describeContextFull } from '../../../../protocols/display/context-text.ts';
+import { describeTeamwork } from '../../../../protocols/display/specialist-text.ts';
 import { formatCause, formatUnreadFiles, toDisplayState } from '../../../../protocols/work/incomplete.ts';
 import type { Finding, Result } from '../../../../protocols/work/result.ts';
 import { runAction } from '../actions.ts';
@@ -144,6 +145,11 @@ function TaskResult({ result }: { readonly result: Result }) {
       )}
       {answer.recommendations.map((text) => (
         <Markdown key={text}>{`→ ${text}`}</Markdown>
+      ))}
+      {describeTeamwork(result).map((text) => (
+        <p key={text} class="quiet">
+          <Text>{text}</Text>
+        </p>
       ))}
       <p class="quiet">
         Answered by {engineName}

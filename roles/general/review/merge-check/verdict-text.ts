@@ -80,10 +80,14 @@ function describeReaders(readers: readonly GeneralProgress[]): string {
     : 'A model read every line to review.';
 }
 
-export function listReviewers(generals: readonly GeneralProgress[]): string {
-  const toLine = (each: GeneralProgress) =>
-    `- ${findGeneralKind(each.general)?.title ?? each.general}: ${renderTitle(describeProgress(each))}`;
-  return generals.map(toLine).join('\n');
+/** @param unavailable requested specialists that no node offers */
+export function listReviewers(generals: readonly GeneralProgress[], unavailable: readonly string[] = []): string {
+  const toLine = (general: string, text: string) =>
+    `- ${findGeneralKind(general)?.title ?? general}: ${renderTitle(text)}`;
+  return [
+    ...generals.map((each) => toLine(each.general, describeProgress(each))),
+    ...unavailable.map((general) => toLine(general, 'requested by the code reviewer, but no node runs this reviewer')),
+  ].join('\n');
 }
 
 function describeProgress(progress: GeneralProgress): string {

@@ -41,6 +41,7 @@ export interface OpenFindings {
 
 /** Everything that decides about one head of a pull request on its base. */
 export interface ReviewEvidence extends Pick<HeadReview, 'state' | 'generals'> {
+  readonly unavailable?: HeadReview['unavailable'];
   readonly override?: Pick<Override, 'by' | 'reason'>;
   /** Absent if they were not read, as during the review. */
   readonly findings?: OpenFindings;
@@ -99,11 +100,12 @@ export function isPassing({ is }: Pick<Verdict, 'is'>): boolean {
 
 /**
  * Decides the check `mindmesh` and the answer to `/mindmesh why` for one pull request (W12). It passes only if the head
- * was overridden, read or excluded. Apart from `findings.summary`, the result has no text that a model wrote.
+ * was overridden, read or excluded. Only `findings.summary` and `findings.caveats` may quote a model.
  */
 export function judgeReview(evidence: ReviewEvidence): Verdict {
-  const { state, generals, override, findings } = evidence;
-  const details = findings?.summary ?? joinParagraphs([listReviewers(generals), ...(findings?.caveats ?? [])]);
+  const { state, generals, unavailable, override, findings } = evidence;
+  const details =
+    findings?.summary ?? joinParagraphs([listReviewers(generals, unavailable), ...(findings?.caveats ?? [])]);
   if (override !== undefined) return { is: 'passed', because: 'overridden', ...describeOverride(override), details };
   const ruling =
     findings === undefined

@@ -25,7 +25,7 @@ const CASES: readonly Case[] = [
   {
     text: '/mindmesh aprove',
     usable: AUTHOR,
-    gets: /Commands: `review`, `review full`, `why`, `ask QUESTION`, `help`\.$/,
+    gets: /Commands: `review`, `review full`, `review SPECIALIST`, `why`, `ask QUESTION`, `help`\.$/,
   },
   { text: '/mindmesh ok', usable: AUTHOR, code: CODE, gets: /^Only people who may approve can use `\/mindmesh ok`\.$/ },
   { text: '/mindmesh fix', usable: ON_ISSUE, gets: /works on pull requests, not on issues\. To have an issue/ },

@@ -32,6 +32,12 @@ const SAID: readonly { id: string; text: string; commands: readonly CommentComma
     commands: [{ name: 'steer', text: 'keep `the API` as it is <b>' }],
   },
   { id: 'review', text: '/mindmesh review', commands: [{ name: 'review', isFull: false }] },
+  {
+    id: 'review by specialists',
+    text: '/mindmesh review Security, `qa` security-general',
+    commands: [{ name: 'review', isFull: false, specialists: ['security-general', 'quality-assurance-general'] }],
+  },
+  { id: 'review by a general that is no specialist', text: '/mindmesh review security developer', commands: [] },
   { id: 'review of the whole change', text: '/mindmesh review full ', commands: [{ name: 'review', isFull: true }] },
   { id: 'why', text: '/mindmesh why', commands: [{ name: 'why' }] },
   { id: 'after code that has ended', text: '```\ncode\n```\n/mindmesh ok', commands: [{ name: 'ok' }] },

@@ -1,0 +1,86 @@
+import { errorMessage } from '../../../protocols/errors.ts';
+import type { EventId } from '../../../protocols/ids.ts';
+import type { ReviewedHead } from '../../policy/review.ts';
+import type { Runtime } from '../../ports/runtime.ts';
+import type { CommittedRecord } from '../../ports/store/journal.ts';
+import { appendRetry } from '../../replica/queries/retry-review.ts';
+import { loadHeadReview, type ReviewStateParts } from '../../replica/queries/review-state.ts';
+import { getEventRow } from '../../replica/queries/subject-events.ts';
+import type { ReviewEnd } from '../../replica/tables/review-ends.ts';
+import { getRow } from '../../replica/tables/rows.ts';
+
+export interface SpecialistStarterParts extends ReviewStateParts {
+  readonly runtime: Runtime;
+}
+
+/**
+ * Starts the specialists that the code reviewer requested and that had skipped the change. The state of the review says
+ * which are due, so nothing is lost in a crash. Every orchestrator does this, whatever its own `routing.reviewers`: the
+ * id of the event is derived from the skipped task, so they all write the same event.
+ */
+export class SpecialistStarter {
+  readonly #parts: SpecialistStarterParts;
+  /** One check at a time, so that each sees the events of the previous one. */
+  #checks = Promise.resolve();
+  #isRunning = false;
+
+  constructor(parts: SpecialistStarterParts) {
+    this.#parts = parts;
+  }
+
+  async start(): Promise<void> {
+    this.#isRunning = true;
+    for (const [subject] of await this.#parts.tables.range('open_pulls')) this.#enqueue(subject);
+  }
+
+  async stop(): Promise<void> {
+    this.#isRunning = false;
+    await this.#checks;
+  }
+
+  onCommit({ decoded }: CommittedRecord): void {
+    if (!decoded.ok || !this.#isRunning) return;
+    const { record } = decoded;
+    // A pull request that is reopened, or returns to an earlier head, gets no new tasks.
+    if (record.type === 'distribution' && record.reviewedFor !== undefined) this.#enqueue(record.subject);
+    // A result may arrive here before its event does.
+    if (record.type === 'done' || record.type === 'settled') this.#onEnd(record.eventId);
+  }
+
+  /** The request and the skip arrive in any order. */
+  #onEnd(eventId: EventId): void {
+    const { tables } = this.#parts;
+    const ends = Object.values<ReviewEnd>(getRow(tables, 'review_ends', eventId)?.ends ?? {});
+    const relevant = ends.filter(({ requests, passed }) => requests !== undefined || passed !== undefined);
+    const subject = relevant.length === 0 ? undefined : getEventRow(eventId, tables)?.subject;
+    if (subject === undefined) return;
+    for (const [head, base] of new Map(relevant.map((end) => [end.head, end.base])))
+      if (head !== undefined && base !== undefined) this.#enqueue(subject, { head, base });
+  }
+
+  #enqueue(subject: string, reviewed?: ReviewedHead): void {
+    this.#checks = this.#checks
+      .then(() => (this.#isRunning ? this.#startDue(subject, reviewed) : undefined))
+      .catch((error: unknown) =>
+        this.#parts.runtime.log.error(
+          { subject, problem: errorMessage(error) },
+          'cannot start a requested specialist; comment `/mindmesh review SPECIALIST` on the pull request',
+        ),
+      );
+  }
+
+  /** @param reviewed the head that a task found, which no event may have described */
+  async #startDue(subject: string, reviewed?: ReviewedHead): Promise<void> {
+    const { tables, runtime } = this.#parts;
+    const row = getRow(tables, 'pulls', subject);
+    const head = reviewed ?? row;
+    if (head === undefined || row?.isOpen === false) return;
+    const pull = { base: head.base, head: head.head, isDraft: row?.isDraft === true, at: row?.at ?? 0 };
+    for (const { retry, nextAttemptAt } of (await loadHeadReview(subject, pull, this.#parts)).generals) {
+      if (retry?.request === undefined || nextAttemptAt === undefined) continue;
+      const eventId = await appendRetry(retry, this.#parts);
+      if (eventId !== undefined)
+        runtime.log.info({ subject, eventId, general: retry.general }, 'started a requested specialist');
+    }
+  }
+}

@@ -1,0 +1,261 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { GENERALS } from '../../protocols/generals.ts';
+import type { MeshRecord } from '../../protocols/records/record.ts';
+import { MINUTE_MS } from '../../protocols/time.ts';
+import { REVIEW_CHECK } from '../../protocols/work/review-state.ts';
+import { mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
+import type { Journal } from '../../roles/ports/store/journal.ts';
+import { filler, flaw } from '../fakes/flaw-finder.ts';
+import { NODES, type OfficeOptions } from './month/office.ts';
+import { BOT } from './month/payloads.ts';
+import { MODEL_FAILURES, openReviewDesk } from './reconciliation/desk.ts';
+import { isGreen } from './reconciliation/facts.ts';
+import { Reviewer, RISKY_PATH } from './reconciliation/reviewer.ts';
+import type { NodeSpec } from './whole/schedule.ts';
+
+const CLEAN = { 'src/cart.ts': filler('cart', 2) };
+const RISKY = { [RISKY_PATH]: filler('price', 2) };
+const SOON_MS = 20_000;
+const ALL = GENERALS.map(({ name }) => name);
+const REMOTE: NodeSpec = { name: 'remote', cluster: 'us', role: 'general', offers: ALL };
+const SECOND_DESK: NodeSpec = { name: 'desk-2', cluster: 'us', role: 'orchestrator', offers: [] };
+const REQUESTED = ['code-review', 'security'];
+
+/** The code reviewer requests the security general for every line of `RISKY_PATH`. */
+async function openOffice(options: OfficeOptions = {}) {
+  const reviewer = new Reviewer(() => '');
+  /** The generals that were shown a change, once for each call. */
+  const calls: string[] = [];
+  /** `calls` at each time that the check `mindmesh` passed. */
+  const passes: string[][] = [];
+  const desk = await openReviewDesk({ reviewers: 'one', ...options }, (prompt) => {
+    if (/<<<(DIFF|NEWS) /.test(prompt) && isOnPull(prompt))
+      calls.push(/You are ([a-z-]+)-general/.exec(prompt)?.[1] ?? '');
+    return reviewer.answer(prompt);
+  });
+  const { mesh, github } = desk;
+  github.onCheck = (check) => void (check.name === REVIEW_CHECK && isGreen(check) && passes.push([...calls]));
+  const lastComment = () => github.comments.findLast(({ by }) => by === BOT)?.body ?? '';
+  return {
+    ...desk,
+    calls,
+    passes,
+    lastComment,
+    open: (files: Record<string, string>) => github.openPull('ada', { branch: `work-${mesh.now}`, files }),
+    checkNames: () => [...new Set(github.checks.map(({ name }) => name))].sort(),
+    /** Returns the calls that a command causes. */
+    command: async (number: number, text: string) => {
+      const before = calls.length;
+      github.comment(number, 'ada', `/mindmesh ${text}`);
+      await mesh.pass(SOON_MS);
+      return calls.slice(before).sort();
+    },
+    until: async (isReached: () => boolean) => {
+      const end = mesh.now + MINUTE_MS;
+      while (!isReached() && mesh.now < end) await mesh.pass(5);
+      assert.ok(isReached());
+    },
+  };
+}
+
+/** The route `commit-graph`, which `init` disables, shows each push to two more generals. */
+const isOnPull = (prompt: string) => /"subject": "[^"#]+#\d+"/.test(prompt);
+const isRequest = (record: MeshRecord) => record.type === 'done' && record.result.requested !== undefined;
+const isStart = (record: MeshRecord) => record.type === 'event' && record.event.data.asked?.team !== undefined;
+
+test('one reviewer / a change without a signal costs one call and shows one check, in any number of clusters', async () => {
+  const { mesh, github, calls, open, check, checkNames, command, lastComment } = await openOffice({
+    nodes: [...NODES, REMOTE],
+  });
+  const number = open(CLEAN);
+  await mesh.pass(SOON_MS);
+  assert.deepEqual([calls, check(number), checkNames()], [['code-review'], 'success', [REVIEW_CHECK]]);
+  github.push(number, { 'src/more.ts': filler('more', 1) });
+  await mesh.pass(SOON_MS);
+  github.close(number, 'ada');
+  github.reopen(number, 'ada');
+  await mesh.pass(SOON_MS);
+  assert.deepEqual([calls, check(number)], [['code-review', 'code-review'], 'success']);
+  assert.deepEqual(await command(number, 'review'), ['code-review']);
+  assert.deepEqual(await command(number, 'why'), []);
+  assert.match(lastComment(), /^- Code review: reviewed this commit\n- Deployment: skipped: no signal/m);
+  assert.deepEqual(checkNames(), [REVIEW_CHECK]);
+});
+
+test('one reviewer / without the key, every cluster reviews and quality assurance writes its own check', async () => {
+  const { mesh, calls, open, checkNames } = await openOffice({ reviewers: undefined, nodes: [...NODES, REMOTE] });
+  open(RISKY);
+  await mesh.pass(SOON_MS);
+  assert.deepEqual(calls.sort(), ['code-review', 'code-review', 'quality-assurance', 'security', 'security']);
+  assert.deepEqual(checkNames(), [REVIEW_CHECK, 'quality-assurance-general']);
+  assert.doesNotMatch(JSON.stringify(mesh.records), /"(team|awaits)":/);
+});
+
+test('one reviewer / a signal counts when it first appears in a later push', async () => {
+  const { mesh, github, calls, open, readers, check } = await openOffice();
+  const number = open(CLEAN);
+  await mesh.pass(SOON_MS);
+  github.push(number, { 'deploy/shop.yaml': 'replicas: 2\n' });
+  await mesh.pass(SOON_MS);
+  assert.deepEqual(readers(number), ['code-review-general', 'deployment-general']);
+  const before = calls.length;
+  github.push(number, { 'src/more.ts': filler('more', 1) });
+  await mesh.pass(SOON_MS);
+  assert.deepEqual([calls.slice(before), check(number)], [['code-review'], 'success']);
+});
+
+for (const [name, other] of [
+  ['agree', 'one'],
+  ['differ', 'all'],
+] as const) {
+  test(`one reviewer / a requested specialist reads once before the check passes, with two orchestrators that ${name}`, async () => {
+    const { mesh, calls, passes, open, check, habit } = await openOffice({
+      nodes: [...NODES, SECOND_DESK],
+      equip: (node, office) =>
+        node === SECOND_DESK.name ? { ...office, routes: mergeRoutes([], { reviewers: other }) } : office,
+    });
+    habit.delayMs = 3_000;
+    const seen = new Set<string>();
+    for (let i = 0; i < 6; i++) {
+      const number = open({ [RISKY_PATH]: filler(`price${i}`, 1) });
+      await mesh.pass(SOON_MS);
+      const read = calls.splice(0).sort();
+      assert.deepEqual([check(number), passes.splice(0).map((each) => each.sort())], ['success', [read]]);
+      seen.add(read.join());
+    }
+    const expected = [...(other === 'all' ? ['code-review,quality-assurance,security'] : []), REQUESTED.join()];
+    assert.deepEqual([...seen].sort(), expected);
+  });
+}
+
+test('one reviewer / the check and the summary wait while the orchestrator is down after the request', async () => {
+  const { mesh, calls, passes, open, check, habit, until, lastComment } = await openOffice();
+  habit.delayMs = 3_000;
+  const number = open({ ...RISKY, 'src/cart.ts': 'export const a = 1; // NIT a\n' });
+  await until(() => mesh.records.filter(({ type }) => type === 'done').length === 4);
+  mesh.killIn(0, 'desk', 3 * MINUTE_MS);
+  await mesh.pass(2 * MINUTE_MS);
+  assert.deepEqual([mesh.records.some(isRequest), mesh.records.some(isStart), check(number)], [true, false, 'pending']);
+  assert.match(lastComment(), /partly reviewed[^]*> Security: Not reviewed yet\./);
+  await mesh.pass(2 * MINUTE_MS);
+  assert.deepEqual([calls, passes, check(number)], [REQUESTED, [REQUESTED], 'neutral']);
+  assert.doesNotMatch(lastComment(), /partly reviewed/);
+});
+
+test('one reviewer / a request outlasts a push, and the specialist reads once', async () => {
+  const { mesh, github, calls, passes, open, habit, until, readers } = await openOffice();
+  habit.delayMs = 3_000;
+  const number = open(RISKY);
+  await until(() => mesh.records.filter(({ type }) => type === 'done').length === 4);
+  github.push(number, CLEAN);
+  await mesh.pass(MINUTE_MS);
+  const expected = ['code-review', 'code-review', 'security'];
+  assert.deepEqual([calls, passes], [expected, [expected]]);
+  assert.deepEqual(readers(number), ['code-review-general', 'security-general']);
+  github.push(number, { 'src/more.ts': filler('more', 1) });
+  await mesh.pass(MINUTE_MS);
+  assert.deepEqual(calls, [...expected, 'code-review']);
+});
+
+test('one reviewer / a specialist that is reading when a push arrives is not started again', async () => {
+  const { mesh, github, calls, open, habit, until, check } = await openOffice();
+  habit.delayMs = 5_000;
+  const number = open(RISKY);
+  await until(() => mesh.records.some(isStart));
+  await mesh.pass(2_000);
+  github.push(number, CLEAN);
+  await mesh.pass(MINUTE_MS);
+  assert.deepEqual([calls.sort(), check(number)], [['code-review', 'code-review', 'security'], 'success']);
+});
+
+test('one reviewer / a retried review can request a specialist, which has no check of its own', async () => {
+  const { mesh, calls, passes, open, habit, checkNames } = await openOffice();
+  habit.failure = MODEL_FAILURES.refused;
+  open(RISKY);
+  await mesh.pass(SOON_MS);
+  habit.failure = undefined;
+  await mesh.pass(2 * MINUTE_MS);
+  assert.deepEqual([calls, passes, checkNames()], [REQUESTED, [REQUESTED], [REVIEW_CHECK]]);
+});
+
+test('one reviewer / a requested specialist that no node offers is named, and does not hold the check', async () => {
+  const offers = ALL.filter((name) => name !== 'security-general');
+  const nodes = NODES.map((each) => (each.role === 'general' ? { ...each, offers } : each));
+  const { mesh, github, open, check, checkAt, lastComment } = await openOffice({ nodes });
+  const number = open({ ...RISKY, 'src/cart.ts': 'export const a = 1; // NIT a\n' });
+  await mesh.pass(MINUTE_MS);
+  assert.equal(check(number), 'neutral');
+  assert.match(
+    checkAt(github.stateOf(number).head)?.summary ?? '',
+    /Security: requested .* no node runs this reviewer/,
+  );
+  assert.match(lastComment(), /> Security: Requested .* no node runs this reviewer/);
+});
+
+test('one reviewer / without a code reviewer, specialists wait for no signal', async () => {
+  const offers = ALL.filter((name) => name !== 'code-review-general');
+  const nodes = NODES.map((each) => (each.role === 'general' ? { ...each, offers } : each));
+  const { mesh, calls, open, check } = await openOffice({ nodes });
+  const number = open({ 'src/cart.ts': flaw('index') });
+  await mesh.pass(MINUTE_MS);
+  assert.deepEqual([calls.sort(), check(number)], [['quality-assurance', 'security'], 'failure']);
+});
+
+for (const older of [REMOTE, SECOND_DESK]) {
+  test(`one reviewer / every reviewer reads until an older ${older.role} is upgraded`, async () => {
+    const { mesh, calls, open, check } = await openOffice({ nodes: [...NODES, older], older: [older.name] });
+    const number = open(CLEAN);
+    await mesh.pass(MINUTE_MS);
+    assert.deepEqual(
+      [calls.splice(0).sort(), check(number)],
+      [['code-review', 'quality-assurance', 'security'], 'success'],
+    );
+    mesh.upgrade(older.name);
+    await mesh.pass(MINUTE_MS);
+    open({ 'src/more.ts': filler('more', 1) });
+    await mesh.pass(MINUTE_MS);
+    assert.deepEqual(calls, ['code-review']);
+  });
+}
+
+test('one reviewer / a request still starts its specialist if the decision about it has no team', async () => {
+  const dropTeam = (journal: Journal): Journal => ({
+    get epoch() {
+      return journal.epoch;
+    },
+    read: (position) => journal.read(position),
+    onCommit: (listener) => journal.onCommit(listener),
+    append: (record) => {
+      if (record.type !== 'event' || !isStart(record)) return journal.append(record);
+      const data = { ...record.event.data, asked: { generals: record.event.data.asked?.generals } };
+      return journal.append({ ...record, event: { ...record.event, data } });
+    },
+  });
+  const { mesh, calls, passes, open } = await openOffice({ journal: dropTeam });
+  open(RISKY);
+  await mesh.pass(SOON_MS);
+  assert.deepEqual([mesh.records.some(isStart), calls, passes], [false, REQUESTED, [REQUESTED]]);
+});
+
+test('one reviewer / a person requests one specialist, or all reviewers', async () => {
+  const { mesh, open, command, check, checkNames, lastComment } = await openOffice();
+  const number = open(CLEAN);
+  await mesh.pass(SOON_MS);
+  assert.deepEqual(await command(number, 'review security'), ['security']);
+  assert.deepEqual(await command(number, 'review Architecture, qa'), ['architecture', 'quality-assurance']);
+  assert.deepEqual(await command(number, 'review please'), []);
+  assert.match(lastComment(), /is not a command\..* SPECIALIST is one of `architecture`, `security`, `deployment`, `q/);
+  const all = ['architecture', 'code-review', 'deployment', 'quality-assurance', 'security'];
+  assert.deepEqual(await command(number, 'review full'), all);
+  assert.deepEqual([check(number), checkNames()], ['success', [REVIEW_CHECK]]);
+});
+
+test('one reviewer / a specialist that an operator’s route names reads without a signal', async () => {
+  const routes = mergeRoutes([{ match: { kind: 'pr_created' }, generals: ['security'] }], { reviewers: 'one' });
+  const { mesh, calls, open } = await openOffice({ equip: (_node, office) => ({ ...office, routes }) });
+  open(RISKY);
+  await mesh.pass(SOON_MS);
+  assert.deepEqual(calls.sort(), REQUESTED);
+  assert.ok(!mesh.records.some(isStart));
+});
