@@ -34,8 +34,9 @@ import { MAX_ISSUE_CHARS, MAX_ISSUES } from '../../roles/general/briefing/linked
 import { MAX_REQUESTS_CHARS } from '../../roles/general/briefing/requests/text.ts';
 import { MAX_FILES as MAX_GUIDELINE_FILES } from '../../roles/general/briefing/rule-files.ts';
 import { MAX_CHARS as MAX_CALLEE_CHARS, MAX_LINES as MAX_CALLEE_LINES } from '../../roles/general/code/callees.ts';
-import { MAX_LIST_CHARS, MAX_LISTED_NAMES, MAX_TOTAL, MAX_USES } from '../../roles/general/code/callers.ts';
-import { WIDE } from '../../roles/general/code/widen.ts';
+import { MAX_LIST_CHARS, MAX_LISTED_NAMES, MAX_USES } from '../../roles/general/code/callers.ts';
+import { MAX_READ_FILES, MAX_TOTAL } from '../../roles/general/code/select-uses.ts';
+import { MINIMAL, NARROW, WIDE } from '../../roles/general/code/widen.ts';
 import { MAX_BATCHES, MAX_REVIEW_BYTES } from '../../roles/general/default-workflow/batches.ts';
 import { BRIEFING_SHARE, MAX_PAGE_TOKENS } from '../../roles/general/default-workflow/change-text.ts';
 import { MAX_RECOMMENDATIONS } from '../../roles/general/review/advice.ts';
@@ -188,15 +189,30 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
         `Its signature and ${WIDE.around} lines around each change are shown. A large diff gets less.`,
       ],
       [
+        'Changed test function that is shown whole',
+        count(NARROW.whole, 'lines'),
+        `Its signature and ${NARROW.around} lines around each change are shown.`,
+      ],
+      [
+        'Function with a mechanical change that is shown whole',
+        count(MINIMAL.whole, 'lines'),
+        `Its signature and ${MINIMAL.around} lines around each change are shown.`,
+      ],
+      [
         'Callers',
         `${MAX_LISTED_NAMES} names with ${MAX_USES} uses each, ${characters(MAX_LIST_CHARS)} in total`,
         'Removed names and changed signatures take priority.',
+      ],
+      [
+        'Files that are checked for callers',
+        count(MAX_READ_FILES),
+        'The nearest are checked, and the others are not listed.',
       ],
       ['Uses of one name', count(MAX_TOTAL), 'The prompt names it, without its callers.'],
       [
         'Called functions',
         `${MAX_CALLEE_LINES} lines each, ${characters(MAX_CALLEE_CHARS)} in total`,
-        'A function that does not fit is omitted entirely.',
+        'New and removed calls take priority, then short functions. One that does not fit is omitted entirely.',
       ],
       ['Languages with hints', count(MAX_LANGUAGES), 'The others get no hints.'],
     ],

@@ -44,9 +44,8 @@ type Site = Pick<LineMatch, 'path' | 'line'>;
 const KEYWORD = String.raw`(def|function\*?|func|fn|fun|const|let|var) (self\.|\([^)]*\) )?`;
 /** Lines that may define a function without a keyword, in the languages that allow it. */
 const WITHOUT_KEYWORD: Partial<Record<Language['family'], (names: string) => string>> = {
-  javascript: (names) =>
-    String.raw`^[[:space:]]+([a-z]+ )*${names}((<.*>)?\(| = |: ).*[{(]$|^[[:space:]]+([a-z]+ )*${names}\($`,
-  other: (names) => String.raw`^[^=(.]*${names} ?\(([^;]*|.*\{.*\})$`,
+  javascript: (names) => `^[[:space:]]+([a-z]+ )*${names}([(]|(<.*>[(]|[(]| = |: ).*[{(])[[:space:]]*$`,
+  other: (names) => String.raw`^[^=(.]*${names} ?\(([^;]*|.*\{.*\}[[:space:]]*)$`,
 };
 const MAX_CALLS = 60;
 /** Definitions of one name whose files are read, the nearest first. */
@@ -115,7 +114,7 @@ async function grepDefinitions(calls: readonly Call[], { repository, ref, signal
     const { items } = await git.grep({ repository, ref, pattern, syntax: 'regex', paths }, signal);
     return items.flatMap((match) => {
       // The line alone does not show whether `name(` starts a call or a method: `resolveCall` decides.
-      const line = match.text.endsWith('(') && language.family === 'javascript' ? `${match.text}) {` : match.text;
+      const line = language.family === 'javascript' ? match.text.replace(/\(\s*$/, '() {') : match.text;
       const definition = parseDefinition(match.text, language) ?? parseDefinition(line, language);
       const isLocal = isLocalDefinition(match.text, match.path, language);
       return definition?.kind === 'function' ? [{ ...match, name: definition.name, language, isLocal }] : [];

@@ -9,11 +9,11 @@ import type { ToolContext } from '../context/tool-context.ts';
 import { parseDiffLines } from '../diff/lines.ts';
 import { type ChangedName, isTestPath, listChangedNames, type NameChange } from './changed-names.ts';
 import { loadChangedSources } from './changed-sources.ts';
-import { detectLanguage, isCode, parseDefinition } from './definitions.ts';
+import { isCode } from './definitions.ts';
 import { maskMatches } from './mask-matches.ts';
-import { isNamedAfter, listManifests, toDirectory } from './modules.ts';
-import { checkInFiles, classifyLine, listReferences, rankUses, type Use, WORD } from './rank-uses.ts';
-import { Resolver, type Target, VERDICTS, type Verdict } from './resolver.ts';
+import { checkInFiles, rankUses, type Use, WORD } from './rank-uses.ts';
+import { Resolver } from './resolver.ts';
+import { isWorthListing, listLines, selectFiles, selectUses } from './select-uses.ts';
 
 /** Where the definitions that a change touches are used. Masked, but untrusted: it belongs inside a fence. */
 export interface Callers {
@@ -44,8 +44,6 @@ export const MAX_USES = 15;
 /** A changed body breaks fewer callers than a changed signature. Of more than `total` uses, any sample is arbitrary. */
 const MAX_BODY_USES = { shown: 8, total: 50 } as const;
 const MAX_TEST_USES = 2;
-/** Files that are read to see which definition their lines mean. The names share them. */
-export const MAX_READ_FILES = 400;
 /** Uses of a name whose files are parsed. Some of them turn out to be none. */
 const MAX_CANDIDATES = 25;
 /** Namesakes and mentions of a name are rarely what a reviewer looks for. */
@@ -55,11 +53,6 @@ export const MAX_LIST_CHARS = 6_000;
 const FRAME_CHARS = { name: 50, use: 10 } as const;
 /** A longer line is minified, or data. */
 const MAX_LINE_CHARS = 500;
-/** A name with more uses, or a method with more definitions in other files, is too common for a list to be useful. */
-export const MAX_TOTAL = 300;
-const MAX_NAMESAKES = 5;
-/** `const total = require('./total')` defines nothing. */
-const IMPORTED = /= (?:require|await import)\(/;
 const UNKNOWN: Callers = { isKnown: false, names: [], unused: [], omitted: [] };
 
 /** Finds the uses, outside the changed lines, of what a change modifies, removes or renames. */
@@ -142,18 +135,6 @@ function isDoubtful({ kind }: Use): boolean {
   return kind === 'namesake' || kind === 'mention';
 }
 
-function isGone({ change }: ChangedName): boolean {
-  return change === 'removed' || change === 'moved';
-}
-
-/** A string can refer to a definition, as in reflection or a mock. That matters only if the definition is gone. */
-function isWorthListing({ kind, text }: Use, changed: ChangedName): boolean {
-  if (kind !== 'mention') return true;
-  const word = RegExp.escape(changed.name);
-  const inProse = new RegExp(`\\w ${word}(?![\\w(])|\\b${word} \\w`);
-  return isGone(changed) && !inProse.test(text);
-}
-
 /**
  * Shares the size of the list among the names: each gets one use before any gets a second, and doubtful uses get what
  * remains.
@@ -196,87 +177,4 @@ function groupByName(matches: readonly LineMatch[], names: readonly ChangedName[
     for (const word of new Set(match.text.match(WORD))) byName.get(word)?.push(match);
   }
   return byName;
-}
-
-function listLines(changed: ChangedName, matches: readonly LineMatch[]): Use[] {
-  const { name, path, language, isLocal } = changed;
-  return matches
-    .filter((match) => (isLocal ? match.path === path : detectLanguage(match.path) === language))
-    .map((match): Use => ({ ...match, kind: classifyLine(match, name) }))
-    .filter((use) => isWorthListing(use, changed));
-}
-
-/** Each name gets one file before any gets a second, and first those whose lines point to its definition. */
-function selectFiles(lines: ReadonlyMap<ChangedName, readonly Use[]>): string[] {
-  const queue = [...lines].flatMap(([{ name, path, owner }, uses]) => {
-    const isNear = (use: Use) =>
-      toDirectory(use.path) === toDirectory(path) ||
-      listReferences(use, name).some(
-        ({ qualifier }) => qualifier && (qualifier.word === owner?.name || isNamedAfter(path, qualifier.word)),
-      );
-    const paths = new Set([...uses.filter(isNear), ...uses].map((use) => use.path));
-    return [...paths].map((each, turn) => ({ path: each, turn }));
-  });
-  const own = [...lines.keys()].flatMap(({ path, language }) => [path, ...listManifests(path, language)]);
-  const others = queue.sort((a, b) => a.turn - b.turn).map(({ path }) => path);
-  return [...new Set([...own, ...others])].slice(0, MAX_READ_FILES);
-}
-
-interface Surroundings {
-  readonly changedPaths: ReadonlySet<string>;
-  readonly texts: ReadonlyMap<string, string>;
-  readonly resolver: Resolver;
-}
-
-/** @returns `isUnclear` if lines that are not among the uses may mean the definition all the same */
-function selectUses(
-  changed: ChangedName,
-  inReach: readonly Use[],
-  { changedPaths, resolver, texts }: Surroundings,
-): { readonly uses: readonly Use[]; readonly isUnclear: boolean } {
-  const { name, path, line, change, language, owner } = changed;
-  const inCode = inReach.filter(({ kind }) => kind !== 'mention');
-  const isDefinition = ({ text }: Use) => parseDefinition(text, language)?.name === name && !IMPORTED.test(text);
-  const definitions = new Set(inCode.filter(isDefinition));
-  const namesakes = change === 'moved' ? [] : [...definitions].filter((match) => match.path !== path);
-  // A top-level definition shadows the name in its file. A method of the same name is kept: it may be an override.
-  const shadowed = new Set(
-    namesakes.filter(({ text }) => /^(?!func \()\S/.test(text) && !text.includes('::')).map((match) => match.path),
-  );
-  const withNamesake = new Set(namesakes.map((match) => match.path));
-  // A file with a method of the same name means that one, unless it calls the name on another object.
-  const word = RegExp.escape(name);
-  const onOtherObject = new RegExp(`(?<!\\b(?:this|self))(?:\\.|->)${word}\\b`);
-  // So does a file with a parameter or a variable of that name, unless it calls the name.
-  const parameter = new RegExp(`\\b(?:def|function|fn|fun)\\b.*[(,] *[*&]*${word} *[,):=]`);
-  const variable = new RegExp(`^\\s+(?:(?:var|let|const) )?${word} :?= `);
-  const bindings = inCode.filter((use) => parameter.test(use.text) || (use.path !== path && variable.test(use.text)));
-  const withVariable = new Set(bindings.map((use) => use.path));
-  const isNamesake = (use: Use) =>
-    use.kind !== 'mention' &&
-    !onOtherObject.test(use.text) &&
-    (withNamesake.has(use.path) || (use.kind === 'reference' && withVariable.has(use.path)));
-  // An import says nothing that a use in the same file does not, and the diff shows the uses that changed.
-  const using = new Set(inCode.filter(({ kind }) => kind !== 'import').map((use) => use.path));
-  const isImplied = (use: Use) => using.has(use.path) || (changedPaths.has(use.path) && !isGone(changed));
-  const target: Target = { ...changed, namesakes: [...withNamesake] };
-  const judge = (use: Use): Verdict => {
-    if (use.kind === 'mention') return 'possible';
-    if (!texts.has(use.path)) return 'unlikely';
-    // A definition in a file that names the class may be an override.
-    if (definitions.has(use)) return resolver.namesOwner(use.path, target) ? 'possible' : 'other';
-    const verdicts = listReferences(use, name).map((reference) => resolver.judge(reference, target));
-    const verdict = VERDICTS.find((each) => verdicts.includes(each)) ?? 'other';
-    return verdict === 'possible' && owner !== undefined && withNamesake.size > MAX_NAMESAKES ? 'unlikely' : verdict;
-  };
-  const isShadowed = (use: Use) => shadowed.has(use.path) && !onOtherObject.test(use.text);
-  const judged = inReach
-    .filter((use) => (use.path === path ? use.line !== line && !definitions.has(use) : !isShadowed(use)))
-    .filter((use) => !(use.kind === 'import' && isImplied(use)))
-    .map((use) => ({ use, verdict: judge(use) }));
-  const uses = judged
-    .filter(({ verdict }) => verdict === 'sure' || verdict === 'possible')
-    .map(({ use }): Use => (isNamesake(use) ? { ...use, kind: 'namesake' } : use));
-  if (uses.filter(({ kind }) => kind !== 'mention').length > MAX_TOTAL) return { uses: [], isUnclear: true };
-  return { uses, isUnclear: judged.some(({ verdict }) => verdict === 'unlikely') };
 }

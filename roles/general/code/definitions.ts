@@ -97,7 +97,7 @@ const LANGUAGES: readonly Language[] = [
         // A type, a name and a parenthesis: a call has no type before it.
         [
           'function',
-          /^\s*(?!(?:return|new|throw|else|await|yield|case|goto|assert|delete|if|for|while)\b)(?:[\w<[][\w.:<>[\],?*&]* +|\? ){1,10}[*&]*(?:\w+::)*(\w+) ?\((?:[^;]*|.*\{.*\})$/,
+          /^\s*(?!(?:return|new|throw|else|await|yield|case|goto|assert|delete|try|if|for|while)\b)(?:[\w<[][\w.:<>[\],?*&]* +|\? ){1,10}[*&]*(?:\w+::)*(\w+) ?\((?:[^;]*|.*\{.*\})$/,
         ],
         ['function', /^(?:\w+::)*([a-z_]\w*)\([^;]*$/],
       ],

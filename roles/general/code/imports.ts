@@ -11,16 +11,19 @@ export interface Imports {
 type Binding = readonly [name: string, source: string];
 
 const WILDCARD = '*';
-const JS_IMPORT = /^[ \t]*(?:import|export)\b([\w$\s{},*]{1,2000}?)\bfrom ['"]([^'"\n]+)['"]/gm;
+// A list of names ends before the next statement, so that unclosed lists do not take quadratic time.
+const JS_IMPORT =
+  /^[ \t]*(?:import|export)\b((?:(?!\b(?:import|export)\b)[\w$\s{},*]|\/\/.*\r?\n|\/\*[^*]*\*\/){1,3000}?)\bfrom ?['"]([^'"\n]+)['"]/gm;
+const JS_COMMENT = /\/\/.*|\/\*[^*]*\*\//g;
 const JS_REQUIRE =
   /\b(?:const|let|var|import) ([\w$]+|\{[^{}]{1,2000}\}) = (?:require|await import)\(['"]([^'"\n]+)['"]/g;
-const PYTHON_FROM = /^[ \t]*from (\.*)([\w.]*) import (\([^()]{1,5000}\)|(?:\\\n|.)+)/gm;
+const PYTHON_FROM = /^[ \t]*from (\.*)([\w.]*) import (\((?:[^()#]|#.*\r?\n){1,5000}\)|(?:\\\n|.)+)/gm;
 const PYTHON_IMPORT = /^[ \t]*import ([\w., ]+)/gm;
-const GO_IMPORTS = /^import (?:\([^()]*\)|.*)/gm;
+const GO_IMPORTS = /^import (?:\([ \t]*(?:\/\/.*)?$(?:(?!^import)[\s\S]){0,20000}?^\)|.*)/gm;
 const GO_IMPORT = /(?:^|^import|\()[ \t]*(?:([\w.]+) +)?"([^"\n]+)"/gm;
 /** `import a.b.C`, `use a::b::{c, d}` and `use A\B\C`. */
 const QUALIFIED_IMPORT =
-  /^[ \t]*(?:pub )?(?:import|use) (?:static |function )?\\?(\w+(?:(?:\.|::|\\)\w+)*)(?:(?:\.|::|\\)(\*|\{[^;]{1,2000}?\}(?=;|$))| as (\w+))?/gm;
+  /^[ \t]*(?:pub )?(?:import|use) (?:static |function )?\\?(\w+(?:(?:\.|::|\\)\w+)*)(?:(?:\.|::|\\)(\*|\{(?:(?!\b(?:import|use) )[^;]){1,2000}?\}(?=;|$))| as (\w+))?/gm;
 
 /** Recognises imports by patterns, which needs no grammar to be loaded. */
 export function parseImports(text: string, { family }: Language): Imports {
@@ -39,7 +42,7 @@ const PARSERS: Partial<Record<Language['family'], (text: string) => Binding[]>> 
 
 function parseJavaScript(text: string): Binding[] {
   return [...text.matchAll(JS_IMPORT), ...text.matchAll(JS_REQUIRE)].flatMap(([, names = '', source = '']) =>
-    bindNames(names, () => source),
+    bindNames(names.replace(JS_COMMENT, ''), () => source),
   );
 }
 

@@ -12,7 +12,7 @@ interface Replacement {
 const MIN_REPEATS = 3;
 /** A longer line is data. */
 const MAX_LINE_CHARS = 500;
-const TOKEN = /"(?:\\.|[^\\"])*"|'(?:\\.|[^\\'])*'|\d[\w.]*|[\w$]+|::|->|\S/g;
+const TOKEN = /"(?:\\.|[^\\"\n])*"|'(?:\\.|[^\\'\n])*'|\d[\w.]*|[\w$]+|::|->|\S/g;
 const LITERAL = /^(?:\d|["'].)/;
 const NAME = /^[A-Za-z_$][\w$]*$/;
 /** Operators and keywords decide what happens, however often they are replaced. */
@@ -78,12 +78,11 @@ function compareTokens(from: readonly string[], to: readonly string[]): Replacem
   return [{ from: from.slice(start, from.length - end), to: to.slice(start, to.length - end) }];
 }
 
-/** Formatters also add commas before a closing bracket, and change quotes. */
+/** Formatters also add a comma after the last line of a list, and change quotes. */
 function toLayoutFree(lines: readonly string[]): string {
-  return lines
-    .flatMap(splitTokens)
-    .join('\n')
-    .replace(/,\n(?=[)\]}])/g, '')
+  const code = lines.map((line) => line.trim()).join('\n');
+  return splitTokens(code.replace(/,\n(?=[)\]}])/g, ''))
+    .join(' ')
     .replaceAll("'", '"');
 }
 

@@ -54,6 +54,7 @@ export class Resolver {
   readonly #texts: ReadonlyMap<string, string>;
   readonly #imports = new Map<string, Imports>();
   readonly #modules = new Map<string, Module>();
+  readonly #searches = new Map<string, boolean>();
 
   /** @param texts by path: the files of references and targets, and the manifests of their packages */
   constructor(texts: ReadonlyMap<string, string>) {
@@ -75,7 +76,7 @@ export class Resolver {
 
   /** Whether a file names the owner of a member, as a subclass does. */
   namesOwner(path: string, { owner }: Target): boolean {
-    return owner !== undefined && owner.name !== '' && toWordPattern(owner.name).test(this.#read(path));
+    return owner !== undefined && owner.name !== '' && this.#contains(path, `\\b${RegExp.escape(owner.name)}\\b`);
   }
 
   #judgeInGo(path: string, qualifier: Qualifier | undefined, target: Target): Verdict {
@@ -130,7 +131,9 @@ export class Resolver {
     )
       return 'unlikely';
     if (this.#isInstance(path, word, target, owner)) return 'sure';
-    if (COMMON_METHOD.test(target.name)) return 'unlikely';
+    if (imported === 'sure') return 'possible';
+    const isVariable = imported === undefined && operator !== '::' && !/^[A-Z]/.test(word);
+    if (COMMON_METHOD.test(target.name)) return isVariable && this.#dependsOn(path, target) ? 'possible' : 'unlikely';
     if (imported !== undefined) return target.language.family === 'go' ? judgeByName(target) : 'possible';
     // Another class inherits the member at best, and Rust has no inheritance.
     if (operator === '::' && (target.language.family === 'rust' || word === 'std')) return 'unlikely';
@@ -151,6 +154,14 @@ export class Resolver {
     return mayReexport(source, this.#describe(path, language), language) ? 'possible' : 'other';
   }
 
+  /** Whether another file names the owner of a member, or imports the very file of the member. */
+  #dependsOn(path: string, target: Target): boolean {
+    if (path === target.path) return false;
+    const module = this.#describe(target.path, target.language);
+    const isExact = (source: string) => measureFit(source, path, module, target.language) === FIT.exact;
+    return this.namesOwner(path, target) || this.#listImports(path, target).sources.values().some(isExact);
+  }
+
   /** Whether a variable is named after the owner or its file, or is declared with the owner, as in `c = new Cart()`. */
   #isInstance(path: string, word: string, target: Target, { name }: Owner): boolean {
     if (word === '' || name === '') return false;
@@ -159,12 +170,16 @@ export class Resolver {
       return true;
     const [variable, type] = [RegExp.escape(word), RegExp.escape(name)];
     const declaration = `\\b${variable}\\b[ :=*&(]+(?:new |mut |\\w+\\.)?(?:New)?${type}\\b|\\b${type}[ *&$]+${variable}\\b`;
-    return new RegExp(declaration).test(this.#read(path));
+    return this.#contains(path, declaration);
   }
 
   #declaresNamespace(path: string, word: string): boolean {
-    const declaration = new RegExp(`\\b(?:namespace|mod|module|package) [\\w.:]*\\b${RegExp.escape(word)}\\b`);
-    return word !== '' && declaration.test(this.#read(path));
+    const declaration = `\\b(?:namespace|mod|module|package) [\\w.:]*\\b${RegExp.escape(word)}\\b`;
+    return word !== '' && this.#contains(path, declaration);
+  }
+
+  #contains(path: string, pattern: string): boolean {
+    return this.#searches.getOrInsertComputed(`${path}\n${pattern}`, () => new RegExp(pattern).test(this.#read(path)));
   }
 
   #listImports(path: string, { language }: Target): Imports {
@@ -187,8 +202,4 @@ function judgeByName({ name, namesakes }: Target): Verdict {
 
 function splitWords(name: string): string[] {
   return (name.match(/[A-Z]+(?![a-z])|[A-Z]?[a-z\d]+/g) ?? []).map((word) => word.toLowerCase());
-}
-
-function toWordPattern(word: string): RegExp {
-  return new RegExp(`\\b${RegExp.escape(word)}\\b`);
 }

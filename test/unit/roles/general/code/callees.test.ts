@@ -42,6 +42,7 @@ test('general / callees / a helper in the same file is found in each language', 
   const sources = {
     'a.go': `func run() {\n\tCALL\n}${GAP}func stem(s string) bool {\n\treturn true\n}\n`,
     'a.ts': `class A {\n  run() {\n    this.CALL;\n  }${GAP}  private stem(\n    s: string,\n  ): boolean {\n    return true;\n  }\n}\n`,
+    'crlf.js': `class A {\n  run() {\n    this.CALL;\n  }${GAP}  stem(s) {\n  }\n}\n`.replaceAll('\n', '\r\n'),
     'a.py': `class A:\n  def run(self):\n    self.CALL${GAP}  def stem(self):\n    pass\nclass B:\n  def stem(self):\n    pass\n`,
     'a.rs': `impl A {\n  fn run() {\n    Self::CALL;\n  }${GAP}  fn stem() {\n  }\n}\n`,
     'A.java': `class A {\n  void run() {\n    CALL;\n  }${GAP}  private boolean stem(String s) {\n    return true;\n  }\n}\n`,
@@ -57,6 +58,7 @@ test('general / callees / a helper in the same file is found in each language', 
     'a.py:13-14',
     'a.rs:14-15',
     'a.ts:14-18',
+    'crlf.js:14-15',
   ]);
 });
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findCallers, MAX_READ_FILES } from '../../../../../roles/general/code/callers.ts';
+import { findCallers } from '../../../../../roles/general/code/callers.ts';
+import { MAX_READ_FILES } from '../../../../../roles/general/code/select-uses.ts';
 import { Checkout } from '../../../../support/checkout.ts';
 
 type Files = Readonly<Record<string, string>>;
@@ -22,7 +23,7 @@ const CASES: Readonly<Record<string, Files>> = {
     'svc/url/url.go': 'package url\nfunc Parse(OLD string) {\n}\n',
     'svc/url/yes.go': 'package url\nvar a = Parse("")\n',
     'svc/yes1.go': 'import "example.com/shop/url"\nvar a = url.Parse("")\n',
-    'svc/yes2.go': 'import (\n\t"net/url"\n\town "example.com/shop/url"\n)\nvar a = own.Parse("")\n',
+    'svc/yes2.go': 'import (\n\t"net/url" // (for Parse)\n\town "example.com/shop/url"\n)\nvar a = own.Parse("")\n',
     'svc/yes3.go': 'import . "example.com/shop/url"\nvar a = Parse("")\n',
     'svc/library.go': 'import "net/url"\nvar a = url.Parse("")\n',
     'svc/method.go': 'import "example.com/shop/url"\nvar a = flags.Parse("")\n',
@@ -36,7 +37,7 @@ const CASES: Readonly<Record<string, Files>> = {
   'a function of TypeScript': {
     'lib/package.json': '{ "name": "@acme/core" }',
     'lib/src/rules.ts': 'export function parse(OLD) {\n}\n',
-    'yes1.ts': "import {\n  a,\n  parse,\n} from './lib/src/rules.js';\nparse(1);\n",
+    'yes1.ts': "import {\n  a, // it's old\n  parse,\n} from './lib/src/rules.js';\nparse(1);\n",
     'yes2.ts': "import * as all from '@acme/core';\nall.parse(1);\n",
     'yes3.ts': "import { parse } from '@/rules';\nparse(1);\n",
     'yes4.js': "const { parse } = require('./barrel');\nparse(1);\n",
@@ -50,7 +51,7 @@ const CASES: Readonly<Record<string, Files>> = {
   'a function of Python': {
     'src/shop/rules.py': 'def parse(OLD):\n    pass\n',
     'src/shop/yes1.py': 'from . import rules\nrules.parse(1)\n',
-    'yes2.py': 'from shop.rules import (\n    a,  # why\n    parse,\n)\nparse(1)\n',
+    'yes2.py': 'from shop.rules import (\n    a,  # (why)\n    parse,\n)\nparse(1)\n',
     'yes3.py': 'import shop.rules as r\nr.parse(1)\n',
     'yes4.py': 'import os\nfrom shop import *\nparse(1)\n',
     'library.py': 'import ast\nfrom dateutil.parser import parse\nast.parse(parse(1))\n',
@@ -62,6 +63,8 @@ const CASES: Readonly<Record<string, Files>> = {
     'yes1.py': 'request.session.update(1)\n',
     'yes2.py': 's = CookieSession()\ns.update(1)\n',
     'yes3.py': 'class Signed(CookieSession):\n    def sign(self):\n        self.update(1)\n',
+    'yes4.py': 'from session import open_session\nopen_session().update(1)\ncurrent.update(1)\n',
+    'yes5.py': 'from session import shared\nshared.update(1)\n',
     'dictionary.py': 'options.update(a=1)\n',
     'own.py': 'class Bar:\n    def update(self):\n        self.update()\n',
   },

@@ -164,6 +164,7 @@ const EDITS: Readonly<Record<string, readonly [readonly string[], readonly strin
   'operator.js': [['a < 1;', 'b < 2;', 'c < 3;'], ['a <= 1;', 'b <= 2;', 'c <= 3;'], false],
   'disabled.js': [['check();'], ['// check();'], false],
   'mixed.js': [['wait(30, early);'], ['wait(60, late);'], false],
+  'tuple.py': [['use((a,))'], ['use((a))'], false],
   'indentation.py': [['  save()'], ['save()'], false],
 };
 
