@@ -8,7 +8,7 @@ import type { Repository } from './repository.ts';
 import { isSourcePath } from './source-code.ts';
 import type { SuspectLine } from './suspect-lines.ts';
 
-export interface BlamedLine extends SuspectLine {
+export interface BlamedLine extends Omit<SuspectLine, 'text'> {
   /** The commit that wrote the line. */
   readonly sha: string;
 }
@@ -33,7 +33,8 @@ const PORCELAIN_ENTRY =
   /(?<sha>[0-9a-f]{40,64}) \d+ (?<number>\d+)[^\n]*\n(?:[^\t\n][^\n]*\n)*?filename (?<path>[^\n]+)\n\t(?<text>[^\n]*)\n/gy;
 /** How many reverts, and how many unannounced formatting commits, a line is followed through. */
 const MAX_HOPS = 3;
-/** Git recognises a move only in 40 or more characters of the blamed lines, and one line is often shorter. */
+/** `git blame -C` recognises a move only in this many letters and digits. */
+const MIN_MOVE_CHARS = 40;
 const CONTEXT_LINES = 3;
 
 /** Finds the commits that wrote lines, looking through moves, copies, formatting and reverts. */
@@ -64,21 +65,20 @@ export class Blame {
   async trace(revision: string, lines: readonly SuspectLine[]): Promise<BlamedLine[]> {
     const blamed: BlamedLine[] = [];
     for (const [path, ofFile] of Map.groupBy(lines, (line) => line.path)) {
-      const numbers = ofFile.map(({ number }) => number);
-      const origins = await this.#followReverts(await this.#blameAuthors(revision, path, numbers), MAX_HOPS);
+      const origins = await this.#followReverts(await this.#blameAuthors(revision, path, ofFile), MAX_HOPS);
       for (const { sha, number } of origins) if (!this.#ignored.has(sha)) blamed.push({ path, number, sha });
     }
     return blamed;
   }
 
   /** Repeats the blame while it ends at commits that turn out to change only formatting. */
-  async #blameAuthors(revision: string, path: string, numbers: readonly number[]): Promise<Origin[]> {
-    const ranges = numbers.map((number) => `-L${Math.max(1, number - CONTEXT_LINES)},${number + CONTEXT_LINES}`);
+  async #blameAuthors(revision: string, path: string, lines: readonly SuspectLine[]): Promise<Origin[]> {
+    const numbers = new Set(lines.map(({ number }) => number));
     const formatters = new Set<string>();
     for (let hops = 0; ; hops++) {
       const ignore = [...formatters].map((sha) => `--ignore-rev=${sha}`);
-      const all = await this.#blame(revision, path, [...ranges, ...ignore]);
-      const origins = all.filter(({ number }) => numbers.includes(number));
+      const all = await this.#blame(revision, path, [...lines.map(toRange), ...ignore]);
+      const origins = all.filter(({ number }) => numbers.has(number));
       const known = formatters.size;
       for (const sha of new Set(origins.map((origin) => origin.sha)))
         if (await this.#onlyFormats(sha)) formatters.add(sha);
@@ -127,4 +127,10 @@ export class Blame {
       text: text.trim(),
     }));
   }
+}
+
+/** Only a short line gets context: in a larger range, git misses some moves that it finds for the line alone. */
+function toRange({ number, text }: SuspectLine): string {
+  const context = text.replaceAll(/[^a-z\d]/gi, '').length > MIN_MOVE_CHARS ? 0 : CONTEXT_LINES;
+  return `-L${Math.max(1, number - context)},${number + context}`;
 }

@@ -23,9 +23,7 @@ export class Repository {
   readonly #signal: AbortSignal;
 
   static async open(checkout: Checkout, signal: AbortSignal): Promise<Repository> {
-    const keys = String.raw`^(remote\..*\.promisor|extensions\.partialclone)$`;
-    const promisors = await checkout.query(['config', '--local', '--get-regexp', keys]);
-    return new Repository(checkout, promisors?.split('\n').some((line) => !line.endsWith(' false')) ?? false, signal);
+    return new Repository(checkout, await checkout.isPartial(), signal);
   }
 
   private constructor(checkout: Checkout, isPartial: boolean, signal: AbortSignal) {

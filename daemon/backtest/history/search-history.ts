@@ -28,7 +28,14 @@ const NOTHING = { scannedCommits: 0, isTruncated: false, examinedFixes: 0, culpr
  * @throws MeshError `usage` for an unknown revision, `git-failed`
  */
 export async function searchHistory(checkout: Checkout, options: HistoryOptions): Promise<History> {
-  const repository = await Repository.open(checkout, options.signal);
+  const history = await catchSkip(search(await Repository.open(checkout, options.signal), options));
+  if (!(history instanceof Skip)) return history;
+  // Outside the examination of a fix, only the list of commits can fail in this way.
+  const fix = 'Run `git gc` and try again, or run the command in a complete clone.';
+  throw new MeshError('git-failed', { what: 'log', problem: history.message }, { fix });
+}
+
+async function search(repository: Repository, options: HistoryOptions): Promise<History> {
   const { isShallow, isPartial } = repository;
   const tip = await repository.findCommit(options.revision ?? 'HEAD');
   if (tip === undefined && options.revision !== undefined) throw toUnknownRevision(options.revision);

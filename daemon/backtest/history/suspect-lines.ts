@@ -6,6 +6,7 @@ import { isCode, isStatement } from './source-code.ts';
 export interface SuspectLine {
   readonly path: string;
   readonly number: number;
+  readonly text: string;
 }
 
 export interface Suspects {
@@ -16,7 +17,6 @@ export interface Suspects {
 
 interface DiffLine extends SuspectLine {
   readonly sign: string;
-  readonly text: string;
 }
 
 const TOKEN = /[\p{L}\p{N}_]+|[-+*/%<>=!&|^?]+/gu;
