@@ -73,6 +73,16 @@ describe('the GitHub Action, with the workflows of the manual and their token', 
     return { head, number, url, opened: eventOf(head), push, readComments };
   }
 
+  it('e2e / action / the input reviewers brings back the specialists', async (t) => {
+    const { rig, runJob } = await startRunner(t);
+    const { opened } = await openFlawedPull('all-five');
+    const { log } = await runJob(opened, WORKFLOWS.pullRequest.replace('post: true', 'reviewers: all'));
+    assert.ok(
+      rig.asked.some((asked) => isAskedAs(asked, 'security')),
+      log,
+    );
+  });
+
   it('e2e / action / neither changes nor believes a comment or a thread with a copied marker', async (t) => {
     const { runJob } = await startRunner(t);
     const mallory = lab.as('mallory');

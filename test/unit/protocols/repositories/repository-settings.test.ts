@@ -347,6 +347,15 @@ test('repository settings / a mistake in an instruction or the language is named
   assert.match(problems.join('\n'), /:3: reviews\.language: .*language.*:5: .*paths/s);
 });
 
+test('repository settings / a mistake in a specialist is named, and keeps the others and the review', () => {
+  const text =
+    'reviews:\n  paths: "!dist"\n  specialists:\n    - Quality assurance\n    - securty\n    - general: security\n      path: a/**\n';
+  const { settings, problems, lacksExclusions } = readRepositorySettings(text);
+  assert.equal(lacksExclusions, undefined);
+  assert.deepEqual(settings.reviews.specialists[0], { general: 'quality-assurance-general', paths: [] });
+  assert.match(problems.join('\n'), /:5: .*is not a specialist: use architecture, security.*:7: .*paths/s);
+});
+
 test('repository settings / an instruction does not end at #12, but at a comment', () => {
   const text = [
     'reviews:',
