@@ -1,6 +1,6 @@
 import { hasTrait } from '../../../protocols/generals.ts';
 import { REPOSITORY_SETTINGS_FILE } from '../../../protocols/repositories/repository-settings.ts';
-import { listNamedSpecialists, parseReviewCommand } from '../../policy/review.ts';
+import { listNamedSpecialists, parseReviewCommand, parseReviewRetry } from '../../policy/review.ts';
 import type { StepContext } from '../context/step-context.ts';
 import { findSkipReason } from '../diff/changed-files.ts';
 import type { ReviewScope } from '../diff/scope.ts';
@@ -47,9 +47,11 @@ function isStandingBy({ task: { team, general }, trust, parts }: StepContext): b
 
 /** Returns why a general has to read the change, whatever its manifest says. */
 async function findDuty(scope: ReviewScope, transcript: AnalysisState, step: StepContext): Promise<string | undefined> {
-  const { team, general } = step.task;
+  const { team, general, event } = step.task;
   const request = team?.requested?.find((each) => each.general === general.name);
   if (request !== undefined) return ['requested by the code reviewer', request.reason].filter(Boolean).join(': ');
+  // A retry names its general, as a person does.
+  if (parseReviewRetry(event) !== undefined) return 'an unfinished review is retried';
   if (isChosenByPerson(step)) return 'requested by a person';
   if (await isRequiredByRepository(scope, step))
     return `requested by reviews.specialists in ${REPOSITORY_SETTINGS_FILE}`;

@@ -21,6 +21,7 @@ const FOUND = saying(`${OWN} More follows.`, reviewOf('code-review', [FAULT, NIT
 const CASES: Readonly<Record<string, readonly [OpeningFacts, string]>> = {
   'the first sentence of the code reviewer': [factsOf(FOUND), OWN],
   'not if it praises what it blocks': [factsOf(saying('Looks good to me.', FOUND)), BLOCKED],
+  'not if it would ship what it blocks': [factsOf(saying('Ship: a small change.', FOUND)), BLOCKED],
   'not if it denies a lesser defect': [
     factsOf(saying('No issues found.', reviewOf('code-review', [NIT]))),
     'No serious remarks are open.',
