@@ -69,7 +69,7 @@ export function isTooSlow(error: unknown): boolean {
   return hasCode(error, 'model-unavailable') && error.facts.reason === 'slow';
 }
 
-/** The model answered, but in the wrong format, truncated, or with a refusal of the content. It pauses no other task. */
+/** The model answered, but in the wrong format, truncated, or with a refusal. It pauses no other task. */
 export function isUnusableAnswer(error: unknown): boolean {
   return (
     hasCode(error, 'model-nonsense') ||

@@ -84,7 +84,7 @@ export function getUpstreamError({ error }: ServerError): string {
   return typeof raw === 'string' ? raw : JSON.stringify(raw);
 }
 
-/** Returns the error in the body of a failed response. Gemini puts it into a list; Mistral and older vLLM send it bare. */
+/** Returns the error in a failed response. Gemini puts it into a list; Mistral and older vLLM send it bare. */
 export function unwrapError(json: unknown): unknown {
   const body = asList(json)[0] ?? json;
   return isObject(body) ? body.error || body : undefined;

@@ -21,7 +21,8 @@ interface SentPrefix {
 
 /**
  * Sends one request of a shared prefix ahead of the others. A provider's cache has the prefix only once it has read
- * it, so simultaneous requests would each pay for writing it. If prefixes are rarely sent again, only the second request writes.
+ * it, so simultaneous requests would each pay for writing it. If prefixes are rarely sent again, only the second
+ * request writes.
  */
 export class CacheWarmup {
   readonly #runtime: Pick<Runtime, 'monotonic' | 'after'>;
