@@ -35,6 +35,10 @@ ingest:
         - { repository: acme/payments, hook: 123456789 }
   rate: { perSource: 100, burst: 1000 }
 
+routing:
+  # The code reviewer reads each pull request, and specialists join when needed. `all`: five reviewers read it.
+  reviewers: one
+
 # In addition to the built-in routes. A route with the name of a built-in one replaces it.
 routes:
   - name: payments-security

@@ -8,7 +8,7 @@ import { findCommandLine } from './command-line.ts';
 import { CrashServer } from './crash-server.ts';
 import { DevMesh } from './mesh.ts';
 import { buildOrgsReport, renderOrgs } from './orgs-report.ts';
-import { DEMO_NODES } from './plan.ts';
+import { DEMO_NODES, withDemoRouting } from './plan.ts';
 import { buildDevReport, renderReport } from './report.ts';
 import { followEvent, sendSample } from './sample.ts';
 import { type DevSettings, loadDevSettings, withoutGithub } from './settings.ts';
@@ -40,7 +40,8 @@ export async function runDev(options: DevOptions): Promise<number> {
   const preferPorts = options.ports === 'default';
   const common = { dir, preferPorts, launcher: currentLauncher(), env };
   const twoOrgs = options.orgs === 2 ? await prepareTwoOrgs(common) : undefined;
-  const mesh = twoOrgs?.acme ?? (await DevMesh.prepare({ ...common, nodes: DEMO_NODES, overrides }));
+  const mesh =
+    twoOrgs?.acme ?? (await DevMesh.prepare({ ...common, nodes: DEMO_NODES, overrides: withDemoRouting(overrides) }));
   const meshes = twoOrgs === undefined ? [mesh] : [twoOrgs.acme, twoOrgs.globex];
   const crashes = new CrashServer(mesh, join(dir, 'crash.sock'));
   try {

@@ -44,6 +44,11 @@ export const DEMO_NODES: readonly DevNode[] = DEV_NODES.map((node) => ({
   overrides: { node: { demo: true } },
 }));
 
+/** The demo reviews as a node that `init` has set up does, unless the user's file says otherwise. */
+export function withDemoRouting(overrides: Tree): Tree {
+  return deepMerge({ routing: { reviewers: 'one' } }, overrides);
+}
+
 /**
  * Two small organisations. The first has no security general. Names differ, so that `--node` finds each node.
  */

@@ -241,15 +241,24 @@ test('contract / init / a new configuration turns routes off, and an existing on
   const listNames = () => config().routes?.map(({ name }: { name: string }) => name);
   await init(0, `${target} ${WITH_TOKEN}`, TOKEN);
   assert.deepEqual(listNames(), ['commit-graph', 'issue-sorted', 'pr-merged', 'pull-request-closed']);
+  assert.deepEqual(config().routing, { reviewers: 'one' });
   await init(0, '--effects all');
   assert.deepEqual(listNames(), ['commit-graph']);
-  write(read().replace(/routes:\n.*\n/, ''));
+  write(
+    read()
+      .replace(/routes:\n.*\n/, '')
+      .replace(/routing:\n.*\n/, ''),
+  );
   await init(0, `${target} --effects reviews`);
-  assert.equal(listNames(), undefined);
+  assert.deepEqual([listNames(), config().routing], [undefined, undefined]);
 
   write('routes: [{ name: mine, generals: [triage] }]\n');
   await init(0, `${target} ${WITH_TOKEN}`, TOKEN);
-  assert.deepEqual(listNames(), ['mine']);
+  assert.deepEqual([listNames(), config().routing], [['mine'], undefined]);
+
+  write('routing: { reviewers: all }\n');
+  await init(0, `${target} ${WITH_TOKEN}`, TOKEN);
+  assert.deepEqual(config().routing, { reviewers: 'all' });
 });
 
 test('contract / init / a webhook that sends no pull requests is not ticked', async (t) => {

@@ -45,12 +45,16 @@ describe('mindmesh dev --json', () => {
     assert.equal(status.status, 200, 'reads from loopback need no token');
   });
 
-  it('e2e / dev / the sample is analysed in both clusters, and together the nodes offer all thirteen generals', async () => {
+  it('e2e / dev / each reviewer gets the sample once, and together the nodes offer all thirteen generals', async () => {
     const client = new OperatorClient(report.sockets.orchestrator ?? '');
     const story = await client.explain(report.sampleEventId ?? '');
     assert.equal(story.settled?.outcome, 'done');
     const slots: string[] = story.tasks.map(({ slot }) => slot);
-    assert.ok(slots.includes('code-review-general@prod-us') && slots.includes('code-review-general@dev'));
+    const reviewers = ['architecture', 'code-review', 'deployment', 'quality-assurance', 'security'];
+    assert.deepEqual(
+      slots.sort(),
+      reviewers.map((name) => `${name}-general`),
+    );
     const offered = new Set((await client.generals()).map(({ name }) => name));
     assert.deepEqual([...offered].sort(), GENERALS.map(({ name }) => name).sort());
   });

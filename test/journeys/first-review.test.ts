@@ -28,7 +28,7 @@ import {
 import { Terminal } from './terminal.ts';
 
 const [INIT_OUTPUT = '', , EXPLAIN_OUTPUT = ''] = blocksOf(readPage('docs/tutorials/first-review.md'), 'text');
-const CHECK = 'quality-assurance-general';
+const REQUEST = { general: 'quality-assurance-general', reason: 'No test covers the query.' };
 const INJECTION = {
   severity: 'high',
   title: 'SQL injection',
@@ -37,13 +37,15 @@ const INJECTION = {
   line: 2,
 };
 
-/** Two generals see the defect, and later its fix: one writes reviews, the other a check. */
+/** The code reviewer sees the defect, and later its fix. It requests one specialist, and another joins on a signal. */
 const mind: Mind = (asked) => {
   if (isCheck(asked)) return finding()(asked);
-  const sees = isAskedAs(asked, 'code-review') || isAskedAs(asked, 'quality-assurance');
+  const sees = isAskedAs(asked, 'code-review');
   const [, open] = /<<<OPEN \w+\n(.*?)\nOPEN \w+>>>/s.exec(asked.text) ?? [];
-  if (open === undefined)
-    return answerWith(sees ? [asked.text.includes('src/login.ts') ? LOOSE_COMPARISON : INJECTION] : []);
+  if (open === undefined) {
+    const { value } = answerWith(sees ? [asked.text.includes('src/login.ts') ? LOOSE_COMPARISON : INJECTION] : []);
+    return { value: sees ? { ...value, specialists: [REQUEST] } : value };
+  }
   const settled = asked.text.includes('name = $1') ? JSON.parse(open).map(({ id }: { id: string }) => id) : [];
   return { value: { ...answerWith([]).value, settled } };
 };
@@ -57,7 +59,7 @@ test('journey / connect a repository and get a review', async (t) => {
     observe: ({ login, method, path }) => login === APP.login && method !== 'GET' && onWrite(path),
   });
   const alice = lab.as('alice');
-  await startModel(t, terminal, mind);
+  const prompts = await startModel(t, terminal, mind);
   await terminal.type('git init -q');
   terminal.write('.gitconfig', '[user]\nname = Alice\nemail = alice@example.com\n');
   assert.match(await terminal.type(tutorial.take('mindmesh version')), /^mindmesh \d/);
@@ -81,7 +83,9 @@ test('journey / connect a repository and get a review', async (t) => {
   assert.equal(first.comments.length, 1);
   assert.match(first.comments[0] ?? '', /\*\*high\*\* SQL injection .*login\.js:2/);
   assert.deepEqual([first.reviews, first.remarks], [['COMMENTED'], ['login.js:2']]);
-  assert.deepEqual(first.checks, ['mindmesh: failure', `${CHECK}: failure`]);
+  assert.deepEqual(first.checks, ['mindmesh: failure']);
+  const readers = prompts.flatMap((text) => /You are ([a-z-]+)-general/.exec(text)?.[1] ?? []);
+  assert.deepEqual(readers.sort(), ['code-review', 'quality-assurance', 'security']);
   assert.deepEqual(github.refused, [], 'the App has every permission that a first review needs');
   assert.deepEqual(missingLines(INIT_OUTPUT, init.printed()), []);
   assert.match(await terminal.type(tutorial.take('mindmesh ui')), /http:\/\/127\.0\.0\.1:\d+\/ui\/#code=/);

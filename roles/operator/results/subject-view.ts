@@ -3,6 +3,7 @@ import type { OfflineHolder } from '../../../protocols/api/offline-holder.ts';
 import type { SubjectFinding, SubjectView, TimelineEntry, TimelineTask } from '../../../protocols/api/results.ts';
 import { describeOfflineHolder } from '../../../protocols/display/offline-text.ts';
 import { isUnfixed } from '../../../protocols/display/results-text.ts';
+import { describeTeamwork } from '../../../protocols/display/specialist-text.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
@@ -134,9 +135,10 @@ function quoteText(event: MeshEvent, redact: Redact): string | undefined {
   return text === '' ? undefined : truncate(redact(text), MAX_TEXT_CHARS);
 }
 
-function summarize(general: string, { summary, findings }: Result['answer']): string {
+function summarize(general: string, result: Result): string {
+  const { summary, findings } = result.answer;
   const questions = hasTrait(general, 'refines-issues') ? findings.map(({ detail }) => `- ${detail}`) : [];
-  return [summary, ...questions].join('\n');
+  return [summary, ...questions, ...describeTeamwork(result).map((text) => `- ${text}`)].join('\n');
 }
 
 function describeTask(task: Task, { nameOf, findOfflineHolder, runtime }: SubjectViewParts): TimelineTask {
@@ -152,7 +154,7 @@ function describeTask(task: Task, { nameOf, findOfflineHolder, runtime }: Subjec
     startedAt: attempts[0]?.startedAt,
     endedAt: (done ?? dead ?? superseded)?.at,
     ...(attempts.length > 1 && { attempts: attempts.length }),
-    summary: done && summarize(general, done.result.answer),
+    summary: done && summarize(general, done.result),
     problem: done ? incomplete && formatCause(incomplete) : (dead?.reason ?? obstacle),
   };
 }

@@ -185,11 +185,8 @@ async function assertPullRequest(): Promise<void> {
   );
   for (const { sha } of commits) {
     const statuses = await read<{ context: string; status: string }[]>(`statuses/${sha}`);
-    const own = statuses.filter(({ context, status }) => context.endsWith('-general') && status !== 'pending');
-    assert.deepEqual(
-      own.map(({ status }) => status),
-      ['success'],
-    );
+    const own = statuses.filter(({ context }) => context === 'mindmesh' || context.endsWith('-general'));
+    assert.deepEqual([...new Set(own.map(({ context }) => context))], ['mindmesh']);
   }
   assert.match(await read<string>(`raw/${PATH}`), /return Math\.floor\(total\(prices\) \* 0\.9\);/);
 }

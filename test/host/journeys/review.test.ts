@@ -55,7 +55,7 @@ test('journey / review / Gitea shows the summary and the remark once, and the ch
   for (const text of [PATH, DEFECTIVE_LINE, FINDING.title, FINDING.replacement.trim()])
     assert.ok((await threads.innerText()).includes(text), text);
   const checks = await page.locator('.pull-merge-box .commit-status-item .status-context').allInnerTexts();
-  assert.deepEqual(checks.map((text) => text.trim().split(/\s/)[0]).sort(), ['mindmesh', 'quality-assurance-general']);
+  assert.deepEqual(checks.map((text) => text.trim().split(/\s/)[0]).sort(), ['mindmesh']);
   const link = (await summaries.getByRole('link', { name: PATH }).getAttribute('href')) ?? '';
   await page.goto(link);
   assert.equal((await page.locator('tr.active .lines-code').innerText()).trim(), DEFECTIVE_LINE);

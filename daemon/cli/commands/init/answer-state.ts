@@ -34,6 +34,10 @@ export function checkAnswered(
   if (isPending || texts.some(({ doneAt }) => doneAt === undefined))
     return blocked(`The findings for ${subject} have not been posted yet.`);
   if (texts.length > 0) return { done: `Posted a response on ${subject}: ${texts[0]?.ref?.url ?? explain}` };
+  const requested = tasks.flatMap(({ result }) => result?.requested ?? []).map(({ general }) => general);
+  // The specialist reads in an event of its own, which has the answer.
+  if (tasks.some(({ general, result }) => result?.passed !== undefined && requested.includes(general)))
+    return blocked(`The generals are working on ${subject}.`);
   if (!hasFindings && (hasOpenFindings || (view.reviewedFor ?? []).length > 0)) return undefined;
   const leftOut = tasks.find(({ result }) => result?.leftOut)?.result?.leftOut;
   if (leftOut !== undefined) return blocked(`${subject} was skipped (${leftOut}). Open another pull request.`);

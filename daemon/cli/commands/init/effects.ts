@@ -10,7 +10,7 @@ const DEFAULT_EFFECTS = 'comments,reviews,checks';
 export interface EffectChoice {
   /** State of each switch. */
   readonly switches: Readonly<Record<string, string>>;
-  /** Includes the matching routes. Only valid together with a credential. */
+  /** Includes the routing of a new configuration, and the matching routes. Only valid together with a credential. */
   readonly changes: Changes;
 }
 
@@ -33,7 +33,10 @@ export async function chooseEffects(
     .filter(([name, state]) => chosen.includes(name) === (state === 'off'))
     .map(([name, state]) => [name, state === 'off' ? 'on' : 'off'] as const);
   const switches = { ...current, ...Object.fromEntries(toggled) };
-  const routes = isConnected || isInUse(settings) ? replanRoutes(settings, current, switches) : planRoutes(switches);
+  const routes =
+    isConnected || isInUse(settings)
+      ? replanRoutes(settings, current, switches)
+      : { 'routing.reviewers': settings.routing.reviewers ?? 'one', ...planRoutes(switches) };
   return {
     switches,
     changes: { ...Object.fromEntries(toggled.map(([name, state]) => [`effects.${name}`, state])), ...routes },

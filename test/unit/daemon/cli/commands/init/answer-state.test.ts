@@ -23,6 +23,16 @@ const CASES = [
     { tasks: [{ result: { ...CLEAN.result, leftOut: 'reviews.drafts' } }] },
     /"blockers".*reviews\.drafts/,
   ],
+  [
+    'a requested specialist that has yet to read',
+    {
+      tasks: [
+        { result: { ...CLEAN.result, requested: [{ general: 'security-general' }] } },
+        { general: 'security-general', result: { ...CLEAN.result, passed: 'no signal' } },
+      ],
+    },
+    /"blockers".*working/,
+  ],
   ['open work', { tasks: [CLEAN], settled: undefined }, /"blockers".*working/],
   ['a dead task', { tasks: [{ attempts: [], dead: 'refused', fix: 'Grant it.' }] }, /"blockers":\["refused","Grant it/],
   [
