@@ -2,6 +2,7 @@ import type { BacktestCommit, BacktestProblem, BacktestRequest, BacktestView } f
 import { MeshError } from '../../protocols/errors.ts';
 import { modelIdOf } from '../../roles/models/model-plan.ts';
 import { createRedactor, redactTexts } from '../../roles/text/secrets/redact.ts';
+import { listModelIds } from '../node/models/model-plan.ts';
 import { collectSecrets } from '../node/secrets.ts';
 import type { ReviewOptions } from '../review/review.ts';
 import { findMainModel } from './models.ts';
@@ -38,6 +39,10 @@ export async function planBacktest(request: BacktestRequest, options: ReviewOpti
   const estimate = sumSpending(trials.map((trial) => trial.estimate));
   const { limit = deriveLimit(estimate) } = request;
   const { reviewers, model, judgeModel, resultsDir } = steps;
+  if (model !== undefined && judgeModel === undefined) {
+    const fix = `Set --judge to one of: ${listModelIds(options.config.model).join(', ')}.`;
+    throw new MeshError('usage', { problem: `no configured provider has the model ${request.judge}` }, { fix });
+  }
   const unpriced = [model, judgeModel].find((each) => each?.isUnpriced);
   if (limit.usd !== undefined && request.limit && unpriced) {
     const problem = `--max-cost cannot be enforced, because the price of ${unpriced.model} is unknown`;

@@ -3,6 +3,7 @@ import { truncate } from '../../lib/truncate.ts';
 import type { BacktestProblem, BugVerdict } from '../../protocols/api/backtest.ts';
 import type { ReviewFinding, ReviewUsage } from '../../protocols/api/review.ts';
 import { buildEventId, buildSlotId } from '../../protocols/ids.ts';
+import type { AssumedContext } from '../../protocols/work/context-window.ts';
 import { formatChange } from '../../roles/general/diff/page-text.ts';
 import { fenceUntrusted } from '../../roles/general/prompts/fence.ts';
 import type { ChangedFile } from '../../roles/ports/forge/forge.ts';
@@ -15,7 +16,7 @@ import { listConfiguredProviders } from '../node/models/model-plan.ts';
 import { collectSecrets } from '../node/secrets.ts';
 import { composeAttendedModel } from '../review/attended-model.ts';
 import { MemoryLog } from '../review/memory-log.ts';
-import { sumUsage } from '../review/report.ts';
+import { formatAssumedNote, sumUsage } from '../review/report.ts';
 import { keepAlive, PEER, SILENT_LOG, SILENT_METER } from '../review/standalone.ts';
 import { createRuntime } from '../runtime.ts';
 import { loadTemplates } from '../templates/templates.ts';
@@ -77,7 +78,8 @@ export async function judgeFindings(
   const log = new MemoryLog(PEER, runtime.ulid(), redact);
   const stores = { journal: log, tables: log, runtime, meter: SILENT_METER, redact };
   const onStep = (_general: string, step: string) => onProgress(`Judge: ${step}`);
-  const model = composeAttendedModel(config.model, { ...stores, onStep, onAssumed: () => undefined });
+  const onAssumed = (assumed: AssumedContext) => onProgress(`Judge: ${formatAssumedNote(assumed)}`);
+  const model = composeAttendedModel(config.model, { ...stores, onStep, onAssumed });
   const measure = () => sumUsage(log.records, listConfiguredProviders(config.model));
 
   await model.prepare({ modelClass: 'large', signal });

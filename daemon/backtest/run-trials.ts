@@ -28,9 +28,11 @@ export async function runTrials(
   limit: SpendingLimit,
   { signal, onProgress }: Pick<ReviewOptions, 'signal' | 'onProgress'>,
 ): Promise<RunResult> {
-  // Trials before the last reviewed one failed in an earlier run. They come last, so that they cannot stop every run.
-  const next = trials.findLastIndex((trial) => trial.toRow().findings !== undefined) + 1;
-  const queue = [...trials.slice(next), ...trials.slice(0, next)].filter(({ estimate }) => estimate.tokens > 0);
+  // A gap before the last reviewed commit failed in an earlier run. It comes last, so that it cannot stop every run.
+  const lastReviewed = trials.findLastIndex(({ isReviewed }) => isReviewed);
+  const retried = trials.filter(({ isReviewed }, at) => !isReviewed && at < lastReviewed);
+  const ordered = [...trials.filter((trial) => !retried.includes(trial)), ...retried];
+  const queue = ordered.filter(({ estimate }) => estimate.tokens > 0);
   const running = new Map<Trial, { readonly expected: Spending; readonly ended: Promise<void> }>();
   const usages: ReviewUsage[] = [];
   const errors: unknown[] = [];

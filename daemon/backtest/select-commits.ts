@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
 import { plural } from '../../lib/plural.ts';
 import type { BacktestProblem, BacktestRequest } from '../../protocols/api/backtest.ts';
-import { MeshError } from '../../protocols/errors.ts';
+import { hasCode, MeshError } from '../../protocols/errors.ts';
 import { isPathReadable } from '../../roles/text/patterns/selection.ts';
 import { Checkout } from '../review/checkout/checkout.ts';
 import { findOrigin } from '../review/checkout/checkout-target.ts';
@@ -53,7 +53,10 @@ export function selectCommits(
   { env, signal, onProgress }: Omit<ReviewOptions, 'config'>,
 ): Promise<Selection> {
   return withTemporaryDirectory(tmpdir(), async (dir) => {
-    const checkout = await Checkout.open({ cwd, env, dir, signal });
+    const checkout = await Checkout.open({ cwd, env, dir, signal }).catch((error: unknown) => {
+      if (!hasCode(error, 'usage')) throw error;
+      throw new MeshError('usage', { problem: error.message }, { fix: 'Run the command in a git checkout.' });
+    });
     const isNamed = fixes.length > 0;
     onProgress(`Searching the history for the commits that introduced ${isNamed ? 'these' : 'fixed'} bugs`);
     const onExamined = ({ done, total }: HistoryProgress) =>

@@ -27,6 +27,10 @@ export class Trial {
     this.#loadJudgements();
   }
 
+  get isReviewed(): boolean {
+    return this.#review !== undefined;
+  }
+
   /** The expected cost of what is left; no tokens if nothing is. */
   get estimate(): Spending {
     const { visible, bugs } = this.#commit;
