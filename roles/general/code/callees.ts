@@ -178,8 +178,8 @@ function resolveCall(call: Call, sites: readonly Site[], caller: Version, defini
     const namesakes = definitions.map((each) => each.path).filter((each) => each !== path);
     return caller.resolver.judge(call, { name, path, language, owner, namesakes });
   });
-  // A short method name on an unknown object is more likely that of a library.
-  const mayGuess = qualifier === undefined || isSelf(qualifier) || isCompound(name);
+  // A short method name on an unknown object or an unknown base class is more likely that of a library.
+  const mayGuess = qualifier === undefined || isCompound(name);
   const likely = byVerdict.get('sure') ?? (mayGuess ? byVerdict.get('possible') : undefined) ?? [];
   const around = findEnclosing(caller.readLines(call.path), call.index, call.text, language).map((each) => each.name);
   const inFile = qualifier === undefined || isSelf(qualifier) ? likely.filter(({ path }) => path === call.path) : [];

@@ -11,11 +11,12 @@ test('general / callees / only short, unambiguous and readable functions are sho
     'list.rb': 'class List\n  def add(item)\n  end\n  def where(item)\n  end\nend\n',
     'a.py': 'def twice():\n    pass\ndef login():\n    run(password="hunter2-Zq81x")\n',
     'b.py': 'def twice():\n    pass\ndef format():\n    pass\n',
+    'view.py': 'class View:\n    def render(self):\n        pass\n',
     'private/c.py': 'def hidden():\n    pass\n',
   });
   checkout.commit({
     'use.rb': 'cart.add(1)\ncart.pay(1)\nrows.where(1)\n',
-    'use.py': 'twice()\nhidden()\nlogin().format()\n',
+    'use.py': 'twice()\nhidden()\nsuper().render()\nlogin().format()\n',
   });
   const toolContext = checkout.toToolContext({ reviewedPaths: async () => ['!private/**'] });
   const callees = (await findCallees(checkout.listChanges(), toolContext)).map(({ text }) => text).toSorted();
