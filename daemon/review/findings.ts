@@ -1,8 +1,7 @@
 import type { ReviewFinding } from '../../protocols/api/review.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
+import type { MeshEvent, Severity } from '../../protocols/events/event.ts';
 import type { HandlerParts } from '../../roles/general/handlers.ts';
 import { type Advice, selectAdvice } from '../../roles/general/review/advice.ts';
-import { needsCheck } from '../../roles/general/review/check/check-findings.ts';
 import { checkNewFindings } from '../../roles/general/review/check/recorded-check.ts';
 import { createFileReader } from '../../roles/general/review/note.ts';
 import { bySeverityDesc, planReview, type RemarkAtForge } from '../../roles/general/review/plan.ts';
@@ -22,6 +21,8 @@ export interface FindingsSource {
   readonly pull: ForgePullRequest;
   readonly event: MeshEvent;
   readonly signal: AbortSignal;
+  /** A defect of this severity fails the command, so it is checked like a serious one. */
+  readonly failOn?: Severity;
   /** Called before a model checks the findings. */
   readonly onCheck: () => void;
 }
@@ -40,7 +41,7 @@ export interface CollectedFindings {
 
 /** Merges and checks what the generals have recorded, and validates its fixes, as the publisher does. */
 export async function collectFindings(
-  { pull, event, signal, onCheck }: FindingsSource,
+  { pull, event, signal, failOn, onCheck }: FindingsSource,
   parts: HandlerParts & { readonly forge: Forge },
 ): Promise<CollectedFindings> {
   const { forge, syntax, redact } = parts;
@@ -58,8 +59,7 @@ export async function collectFindings(
   };
   const unchecked = await load();
   const paths = loaded.lacksExclusions ? undefined : settings.paths;
-  const scope = { repository, number, subject, commits: { base: base.sha, head: head.sha }, paths };
-  if (needsCheck(unchecked.remarks.filter(({ posted }) => posted === undefined))) onCheck();
+  const scope = { repository, number, subject, commits: { base: base.sha, head: head.sha }, paths, failOn, onCheck };
   const isChecked = await checkNewFindings(scope, { ...unchecked.recorded, all: unchecked.remarks }, parts, signal);
   const { recorded, remarks } = isChecked ? await load() : unchecked;
   const allowed = { comment: true, review: true, check: false, verdicts: false };

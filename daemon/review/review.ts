@@ -182,7 +182,7 @@ async function reviewIn(
   const generals = outcomes.map(toReview);
 
   const onCheck = () => onProgress('Checking the findings against the code');
-  const source = { pull, event, signal, onCheck };
+  const source = { pull, event, signal, failOn: request.failOn, onCheck };
   const checked = signal.aborted ? undefined : await unlessAborted(collectFindings(source, parts), signal);
   const { findings, remarks, hidden, recorded, ...collected } =
     checked ?? (await collectFindings({ ...source, signal: reading }, { ...parts, model: undefined }));

@@ -9,3 +9,12 @@ export const CodePlaceSchema = z.object({
   isBase: z.literal(true).optional(),
 });
 export type CodePlace = z.infer<typeof CodePlaceSchema>;
+
+/** The code outside the diff that a reviewer was shown. The check of findings reads it again. */
+export const ShownCodeSchema = z.object({
+  /** In its prompt. */
+  given: z.array(CodePlaceSchema),
+  /** In the results of its tools. */
+  fetched: z.array(CodePlaceSchema),
+});
+export type ShownCode = z.infer<typeof ShownCodeSchema>;

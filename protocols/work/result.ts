@@ -3,6 +3,7 @@ import { BlobNameSchema } from '../blob.ts';
 import { SEVERITIES } from '../events/event-constants.ts';
 import { PeerIdSchema } from '../ids.ts';
 import { ProofSchema } from '../orgs/proof.ts';
+import { ShownCodeSchema } from './code-place.ts';
 import { OpenRequestSchema, SpecialistRequestSchema } from './review-team.ts';
 import { RunIdSchema } from './run.ts';
 
@@ -104,6 +105,10 @@ const ReviewNoteSchema = z.object({
    * finding's location.
    */
   repeats: z.record(z.string(), z.string()).optional(),
+  /** Set if there are findings, for their check. */
+  shown: ShownCodeSchema.optional(),
+  /** The code reviewer read first, so minor findings may be published without a check. */
+  oneReviewer: z.literal(true).optional(),
   /** The summary and the recommendations of the answer appear under the verdict. */
   advises: z.literal(true).optional(),
   /** One sentence on what was not read. compat: b05bbc6 reads this instead of `incomplete`. */

@@ -37,6 +37,8 @@ export const JudgementSchema = z.object({
   timeoutMs: z.number().positive().optional(),
   /** How many of the remarks no model has verified, and why. */
   unchecked: z.object({ count: z.int().positive(), problem: z.string() }).optional(),
+  /** No model was asked, because a verification could neither have unblocked a merge nor found a duplicate. */
+  isSkipped: z.literal(true).optional(),
   model: z.string().optional(),
   usage: UsageSchema.optional(),
 });

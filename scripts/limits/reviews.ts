@@ -45,7 +45,10 @@ import {
   MAX_PROMPT_TOKENS,
   MIN_CHECK_TIMEOUT_MS,
 } from '../../roles/general/review/check/check-findings.ts';
-import { CONTEXT_LINES } from '../../roles/general/review/check/evidence.ts';
+import { MAX_CITED_LINES } from '../../roles/general/review/check/cited-code.ts';
+import { EVIDENCE_SIZES, MAX_CITATIONS } from '../../roles/general/review/check/evidence.ts';
+import { MAX_SHOWN_PLACES } from '../../roles/general/review/check/shown-code.ts';
+import { MAX_SUPPORT_FILES } from '../../roles/general/review/check/supporting-code.ts';
 import { MAX_LISTED_DISMISSALS } from '../../roles/general/review/dismissals/summary-text.ts';
 import { MAX_LINE_COMMENTS } from '../../roles/general/review/plan.ts';
 import { RETRY_DELAYS_MS } from '../../roles/general/review/retry.ts';
@@ -108,7 +111,17 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
       [
         'Prompt of the check of findings',
         count(MAX_PROMPT_TOKENS, 'tokens'),
-        `The code around each finding shrinks (${CONTEXT_LINES.join(', ')} lines). Then the least severe are posted unchecked.`,
+        `The code around each finding shrinks (${EVIDENCE_SIZES.map(({ contextLines }) => contextLines).join(', ')} lines), and so does the other code that reviewers read. Then the least severe are posted unchecked.`,
+      ],
+      [
+        'Cited code in the check of findings',
+        `${count(MAX_CITATIONS, 'places')} of ${count(MAX_CITED_LINES, 'lines')}`,
+        'Those of the least severe findings are omitted.',
+      ],
+      [
+        'Other code that reviewers read, in the check of findings',
+        `${count(EVIDENCE_SIZES[0].supportChars, 'characters')} from ${count(MAX_SUPPORT_FILES, 'files')}`,
+        `The code that has least in common with a finding is omitted. A result records the last ${MAX_SHOWN_PLACES} places from tools, and as many from the prompt.`,
       ],
       [
         'Time for the check of findings',

@@ -14,6 +14,7 @@ import { type StopReason, type Turn, think } from '../loop/think.ts';
 import { restartConversation } from '../loop/transcript.ts';
 import { showsLines } from '../prompts/prompt.ts';
 import { classifyTopic } from '../prompts/subject.ts';
+import { withShownCode } from '../review/check/shown-code.ts';
 import { hasOpenRemarks } from '../review/reviewing.ts';
 import { answerOffline } from '../rules/offline-answer.ts';
 import { toFallbackReason } from '../rules/offline-rules.ts';
@@ -84,7 +85,7 @@ async function continueAfter(
   step: StepContext,
 ): Promise<ThinkResult> {
   const isReview = shouldReadDiff(step, transcript);
-  const { page, caveats } = turn.prompt;
+  const { page, caveats, places } = turn.prompt;
   if (turn.next === 'stop')
     return concludeReview(transcript, scope, await fallBack(turn, transcript, step), step, caveats);
   if (turn.next === 'think') return { to: 'think', transcript: turn.transcript };
@@ -101,7 +102,8 @@ async function continueAfter(
   const { earlier = [] } = transcript.reviewing ?? {};
   const batches = withBatch(transcript.batches, { scope, page, answer, model: turn.model }, earlier);
   const requested = selectRequests([...(transcript.requested ?? []), ...specialists], step.task);
-  const read = { ...turn.transcript, batches, requested };
+  const given = answer.findings.length > 0 ? places : [];
+  const read = withShownCode({ ...turn.transcript, batches, requested }, 'given', given);
   if (page.isLast) return concludeReview(read, scope, undefined, step, caveats);
   if (batches.count >= MAX_BATCHES || batches.bytes >= MAX_REVIEW_BYTES)
     return concludeReview(read, scope, TOO_LARGE, step, caveats);

@@ -1,3 +1,4 @@
+import type { CodePlace } from '../../../protocols/work/code-place.ts';
 import { TOOL_ACCESS } from '../../policy/allowed-tools.ts';
 import type { Message, ToolSpec } from '../../ports/models/model.ts';
 import { formatDocuments } from '../briefing/document.ts';
@@ -21,6 +22,8 @@ export interface AnalysisPrompt extends Prompt {
   readonly page?: DiffPage;
   /** Notes on missing parts of the briefing. */
   readonly caveats?: readonly string[];
+  /** The code outside the diff that the briefing shows. */
+  readonly places?: readonly CodePlace[];
 }
 
 /** Share of the context window that the event may take. */
@@ -61,7 +64,9 @@ export async function buildPrompt(
   const directory = names.includes('ask_general') ? transcript.directory : undefined;
   const documents = formatDocuments(step.task.documents ?? [], maxTokens * DOCUMENT_SHARE * BYTES_PER_TOKEN);
   const place = formatPlace(transcript, step.parts.self.cluster, directory !== undefined);
-  const earlier = [documents, formatEarlier(transcript), place, directory].filter(Boolean).join('\n\n');
+  const earlier = [documents, formatRequest(step), formatEarlier(transcript), place, directory]
+    .filter(Boolean)
+    .join('\n\n');
   const fixed = arrangeMessages(prompts, small, earlier);
   const affordable = remainingBudget(transcript, step) - countPromptTokens(fixed, tools);
   const tokens = Math.min(spareTokens(fixed), affordable) - PAGE_FRAME_TOKENS;
@@ -75,6 +80,7 @@ export async function buildPrompt(
     messages: arrangeMessages(prompts, change?.text ?? small, earlier),
     page: change?.page,
     caveats: change?.caveats,
+    places: change?.places,
   };
 }
 
@@ -103,6 +109,13 @@ function formatPlace({ beganIn, turns }: AnalysisState, cluster: string, hasDire
   const here = `You are in cluster ${cluster}.`;
   if (beganIn === undefined || beganIn === cluster || turns === 0) return hasDirectory ? here : '';
   return `${here} You took this task over from cluster ${beganIn}: tool results from before the takeover come from there, and your tools may differ now.`;
+}
+
+/** A model wrote the reason about untrusted text, so it is fenced. */
+function formatRequest({ task: { team, general } }: StepContext): string {
+  const reason = team?.requested?.find((each) => each.general === general.name)?.reason;
+  if (!reason) return '';
+  return `The code reviewer requested you for this reason. Examine it, and the rest of your field:\n${fenceUntrusted('REASON', reason)}`;
 }
 
 function formatEarlier({ memory, reviewing }: AnalysisState): string {

@@ -16,6 +16,7 @@ import { act } from '../loop/act.ts';
 import { grantTools, type WriteGuard } from '../loop/toolbox.ts';
 import { EMPTY_TRANSCRIPT, listPendingCalls, resumeTranscript } from '../loop/transcript.ts';
 import { loadMemory } from '../prompts/memory.ts';
+import { withShownCode } from '../review/check/shown-code.ts';
 import { buildReviewResult } from '../review/note.ts';
 import { withRetry } from '../review/retry.ts';
 import { isHeadCurrent, isReview, startReview } from '../review/reviewing.ts';
@@ -114,7 +115,8 @@ async function callTools(transcript: AnalysisState, initial: StepContext): Promi
   const acted = await act(resumed, grantTools(listCallableTools(step, transcript), answered, guard), step);
   if (isWait(acted)) return acted;
   const childTokens = asked === undefined ? resumed.childTokens : (resumed.childTokens ?? 0) + asked.tokens;
-  return { to: 'think', state: { ...acted.transcript, childTokens }, actions: acted.actions };
+  const state = withShownCode({ ...acted.transcript, childTokens }, 'fetched', acted.places);
+  return { to: 'think', state, actions: acted.actions };
 }
 
 /** A neutral check satisfies a required one, too. */

@@ -1,5 +1,6 @@
 import { asMeshError, errorMessage, MeshError } from '../../../protocols/errors.ts';
 import { TOOL_NAMES } from '../../../protocols/manifest.ts';
+import type { CodePlace } from '../../../protocols/work/code-place.ts';
 import type { Message, ToolCall } from '../../ports/models/model.ts';
 import type { StepContext } from '../context/step-context.ts';
 import { isAskCall } from '../tools/ask-general.ts';
@@ -22,6 +23,13 @@ interface ToolResult extends TextResult {
   readonly outcome: 'done' | 'refused' | 'failed';
 }
 
+interface Acted<S> {
+  readonly transcript: S;
+  readonly actions: readonly AuditedAction[];
+  /** The lines of the repository that the results show. */
+  readonly places: readonly CodePlace[];
+}
+
 /**
  * The second step of the loop: executes the calls of the model's last turn in order. A refused call is recorded, and
  * the model gets the refusal as its result.
@@ -30,7 +38,7 @@ export async function act<S extends Transcript>(
   before: S,
   tools: Toolbox,
   { task, parts: { runtime } }: StepContext,
-): Promise<{ readonly transcript: S; readonly actions: readonly AuditedAction[] } | Wait> {
+): Promise<Acted<S> | Wait> {
   const transcript = resumeTranscript(before, runtime.wall());
   const calls = listPendingCalls(transcript);
   const results = new TurnResults(transcript.turns, transcript.room);
@@ -47,13 +55,14 @@ export async function act<S extends Transcript>(
   }
   const messages = calls.flatMap((call) => results.messages[ordered.indexOf(call)] ?? []);
   const next = { ...appendMessages(transcript, ...messages), writes, leftAt: runtime.wall() };
-  return { transcript: next, actions: results.actions };
+  return { transcript: next, actions: results.actions, places: results.places };
 }
 
 /** Collects the results of one turn, within its limits. */
 class TurnResults {
   readonly messages: Message[] = [];
   readonly actions: AuditedAction[] = [];
+  readonly places: CodePlace[] = [];
   readonly #turn: number;
   #bytesLeft: number;
   #chars = 0;
@@ -75,6 +84,7 @@ class TurnResults {
     const isTooLong = done.outcome === 'done' && done.wrote !== true && Buffer.byteLength(done.text) > this.#bytesLeft;
     const report = isTooLong ? CONTEXT_FULL : done;
     report.onShown?.();
+    this.places.push(...(report.places ?? []));
     this.#bytesLeft -= Buffer.byteLength(report.text);
     this.#chars += report.text.length;
     this.actions.push(toAuditedAction(call, this.nextName, report));

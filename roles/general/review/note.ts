@@ -37,7 +37,7 @@ export function minSeverityOf({ manifest }: Pick<StepContext, 'manifest'>): Seve
 /** Builds the recorded note of a review, from which the publishing node renders what people see. */
 export async function buildReviewResult(
   analysis: Analysis,
-  { head, base, paths, unmet, earlier }: ReviewSession,
+  { head, base, paths, unmet, shown, earlier }: ReviewSession,
   step: StepContext,
 ): Promise<Pick<Analysis, 'answer' | 'review'>> {
   const { task, manifest, trust, toolContext, parts } = step;
@@ -64,6 +64,8 @@ export async function buildReviewResult(
     least: minSeverityOf(step),
     onLines: allowedOutput(trust, 'review') === 'review' || isOwnWork(task.event, parts.tables),
     ...(Object.keys(repeats).length > 0 && { repeats }),
+    shown: answer.findings.length > 0 ? shown : undefined,
+    ...(task.team && { oneReviewer: true }),
     ...(givesAdvice(analysis, step) && { advises: true }),
     unread,
   };

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
+import { ShownCodeSchema } from '../../../protocols/work/code-place.ts';
 import { OpenRequestSchema } from '../../../protocols/work/review-team.ts';
 import { getHeadToReview, OUTDATED_REQUEST, parseReviewCommand, parseReviewRetry } from '../../policy/review.ts';
 import { digestPaths } from '../../policy/review-scope.ts';
@@ -39,6 +40,8 @@ export const ReviewSessionSchema = z.object({
   unmet: z.array(OpenRequestSchema).optional(),
   /** Set if this node cannot read the pull request from the forge. */
   isUnconfirmed: z.literal(true).optional(),
+  /** The code outside the diff that the model was shown so far. */
+  shown: ShownCodeSchema.optional(),
   earlier: z.array(EarlierRemarkSchema),
   /** For the model: the earlier remarks. Empty at the first review. */
   news: z.string(),

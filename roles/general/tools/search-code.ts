@@ -31,7 +31,10 @@ export const SEARCH_CODE = defineFileTool(
       changed.has(hit.path) ? { path: hit.path, note: OUTDATED_NOTE } : shortenHit(hit),
     );
     const notes = toolContext.sha === undefined ? [] : ['From the default branch, without the change.'];
-    return { text: formatListResult('PLACES', shown, redact, { kept: 'best', notes }) };
+    const places = shown.flatMap((hit) =>
+      'snippets' in hit ? hit.snippets.map(({ from, to }) => ({ path: hit.path, from, to })) : [],
+    );
+    return { text: formatListResult('PLACES', shown, redact, { kept: 'best', notes }), places };
   },
 );
 

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { isObject, type JsonObject, parseJson } from '../../../lib/json.ts';
 import { omitNulls } from '../../../protocols/omit-nulls.ts';
+import type { CodePlace } from '../../../protocols/work/code-place.ts';
 import { describeZodError } from '../../../protocols/zod-error.ts';
 import type { Effect } from '../../ports/effects.ts';
 import type { ToolSpec } from '../../ports/models/model.ts';
@@ -16,6 +17,8 @@ export interface TextResult {
   readonly text: string;
   /** The call changed something, so the model gets its result even if the context window is full. */
   readonly wrote?: boolean;
+  /** The lines of the repository that the text shows. */
+  readonly places?: readonly CodePlace[];
   /** Called if the model gets the text. */
   readonly onShown?: () => void;
 }

@@ -1,4 +1,5 @@
 import type { LocalReviewView } from '../../../../protocols/api/review.ts';
+import type { Severity } from '../../../../protocols/events/event.ts';
 import { isAtLeast, SEVERITIES } from '../../../../protocols/events/event-constants.ts';
 import { REVIEWER_MODES } from '../../../../protocols/work/review-team.ts';
 import { getList, getString, isOn } from '../../args.ts';
@@ -20,6 +21,7 @@ export const run: CommandHandler = async (args, terminal) => {
     staged: isOn(args, 'staged'),
     generals: getList(args, 'general').flatMap((text) => text.split(',')),
     reviewers: REVIEWER_MODES.find((each) => each === getString(args, 'reviewers')),
+    failOn: SEVERITIES.find((each) => each === getString(args, 'fail-on')),
     post: isOn(args, 'post'),
     prove: isOn(args, 'prove'),
     requireModel: isOn(args, 'require-model'),
@@ -41,13 +43,12 @@ export const run: CommandHandler = async (args, terminal) => {
   // The output is for a program, but its log should still show the outcome.
   if (!['table', 'wide'].includes(getString(args, 'output') ?? 'table'))
     terminal.stderr.write(formatOutcome(view, { ...createDisplay(terminal), paint: PLAIN, wide: false }));
-  return signal.aborted ? REVIEW_EXIT.interrupted : toExitCode(view, getString(args, 'fail-on'));
+  return signal.aborted ? REVIEW_EXIT.interrupted : toExitCode(view, request.failOn);
 };
 
 /** A defect fails even an incomplete review: another run would not make it go away. */
-function toExitCode({ findings, state, posted }: LocalReviewView, failOn: string | undefined): number {
-  const least = SEVERITIES.find((each) => each === failOn);
-  if (least && findings.some(({ kind, severity }) => kind === 'defect' && isAtLeast(severity, least)))
+function toExitCode({ findings, state, posted }: LocalReviewView, failOn: Severity | undefined): number {
+  if (failOn && findings.some(({ kind, severity }) => kind === 'defect' && isAtLeast(severity, failOn)))
     return EXIT.failed;
   return state === 'complete' && posted !== false ? EXIT.ok : REVIEW_EXIT.incomplete;
 }

@@ -13,8 +13,10 @@ import { runWithTimeout } from '../../workflow/analysis.ts';
 import { isWorse } from '../dismissals/dismissed.ts';
 import { createFileReader } from '../note.ts';
 import { bySeverityDesc } from '../plan.ts';
-import { isFact, isSeriousRemark, listIds, type Remark } from '../remarks.ts';
-import { CONTEXT_LINES, type EvidenceSource, formatEvidence } from './evidence.ts';
+import { isFact, isSeriousRemark, listIds, type Remark, type Review } from '../remarks.ts';
+import { EVIDENCE_SIZES, type EvidenceInput, formatEvidence, isJudgedByCode } from './evidence.ts';
+import type { EvidenceSource } from './source.ts';
+import { rankSupport } from './supporting-code.ts';
 
 export interface CheckInput extends IssueRef {
   readonly commits: CommitRange;
@@ -22,6 +24,8 @@ export interface CheckInput extends IssueRef {
   readonly remarks: readonly Remark[];
   /** Open or withdrawn remarks, which a new one may duplicate. */
   readonly earlier?: readonly Remark[];
+  /** The reviews that found them, which name the code that their reviewers read. */
+  readonly reviews?: readonly Review[];
   /** `reviews.paths`; undefined if the repository's exclusions are unknown, so that nothing may be shown. */
   readonly paths: readonly string[] | undefined;
   readonly spender?: Spender;
@@ -92,34 +96,27 @@ export async function checkFindings(input: CheckInput, parts: CheckParts, signal
 }
 
 async function judgeFindings(input: CheckInput, parts: CheckParts, signal: AbortSignal) {
-  const { repository, number, commits, remarks, paths, spender } = input;
-  const { forge, model, redact } = parts;
+  const { repository, number, commits, remarks, reviews = [], paths, spender } = input;
+  const { model } = parts;
   const skip = (count: number, problem: string) => (count === 0 ? {} : { unchecked: { count, problem } });
   if (paths === undefined) return { verdicts: [], ...skip(remarks.length, 'reviews.paths could not be read') };
   const isReadable = ({ path }: Remark) => path === undefined || isPathReadable(paths, path);
-  const { items: files } = await forge.changedFiles({ repository, number, commits }, signal);
-  let readable: Promise<readonly string[]> | undefined;
-  const listPaths = () => {
-    readable ??= unlessRefused(forge.paths({ repository, ref: commits.head }, signal), signal).then(
-      (listing) => listing?.items.filter((path) => isPathReadable(paths, path)) ?? [],
-    );
-    return readable;
-  };
-  const read = createFileReader({ forge, repository, signal });
-  const source = { head: commits.head, files, read, listPaths, redact };
+  const source = await openSource({ repository, number, commits, paths }, parts, signal);
   const system = parts.templates.render(TEMPLATE, { repository });
   await model.prepare?.({ modelClass: 'large', signal });
   const tokens = Math.min(MAX_PROMPT_TOKENS, model.promptTokens?.('large') ?? MAX_PROMPT_TOKENS);
   const maxBytes = tokens * BYTES_PER_TOKEN - Buffer.byteLength(system) - FORM_BYTES;
   const known = (input.earlier ?? []).filter((each) => !isFact(each) && isReadable(each));
-  const shown = await fitEvidence(remarks.filter(isReadable), known, maxBytes, source);
+  const findings = remarks.filter(isReadable).slice(0, MAX_FINDINGS);
+  const support = await rankSupport(findings.filter(isJudgedByCode), reviews, source);
+  const shown = await fitEvidence({ findings, earlier: known, support }, maxBytes, source);
   if (shown === undefined) return { verdicts: [], ...skip(remarks.length, NOT_SHOWN) };
   const messages = [
     { role: 'system', text: system },
     { role: 'user', text: shown.text },
   ] as const;
   const reply = await model.turn({ messages, form: CHECK_FORM, modelClass: 'large', spender, signal });
-  const answers = selectAnswers(reply.value?.verdicts ?? [], shown.findings, files);
+  const answers = selectAnswers(reply.value?.verdicts ?? [], shown.findings, source.files);
   const problems = [
     ...(shown.findings.length < remarks.length ? [NOT_SHOWN] : []),
     ...(answers.size < shown.findings.length ? ['the model returned no usable verdict'] : []),
@@ -129,6 +126,26 @@ async function judgeFindings(input: CheckInput, parts: CheckParts, signal: Abort
   return { verdicts: toVerdicts(answers, shown), compared, ...left, model: reply.model, usage: reply.usage };
 }
 
+async function openSource(
+  { paths, ...pull }: IssueRef & { readonly commits: CommitRange; readonly paths: readonly string[] },
+  { forge, redact }: CheckParts,
+  signal: AbortSignal,
+): Promise<EvidenceSource> {
+  const { repository, commits } = pull;
+  const isReadable = (path: string) => isPathReadable(paths, path);
+  const { items } = await forge.changedFiles(pull, signal);
+  // The diff of a renamed file shows lines of its old path.
+  const files = items.filter(({ path, previousPath = path }) => isReadable(path) && isReadable(previousPath));
+  let readable: Promise<readonly string[]> | undefined;
+  const listPaths = () => {
+    readable ??= unlessRefused(forge.paths({ repository, ref: commits.head }, signal), signal).then((listing) => [
+      ...new Set([...(listing?.items.filter(isReadable) ?? []), ...files.map(({ path }) => path)]),
+    ]);
+    return readable;
+  };
+  return { head: commits.head, files, read: createFileReader({ forge, repository, signal }), listPaths, redact };
+}
+
 interface Evidence {
   readonly findings: readonly Remark[];
   readonly earlier: readonly Remark[];
@@ -136,12 +153,12 @@ interface Evidence {
 }
 
 /** Shows less code first, and then fewer findings. */
-async function fitEvidence(all: readonly Remark[], known: readonly Remark[], maxBytes: number, source: EvidenceSource) {
-  for (let count = Math.min(all.length, MAX_FINDINGS); count > 0; count = Math.floor(count * 0.7)) {
-    const findings = all.slice(0, count);
-    const earlier = known.filter(({ path }) => findings.some((each) => each.path === path)).slice(-MAX_EARLIER);
-    for (const contextLines of CONTEXT_LINES) {
-      const text = await formatEvidence({ findings, earlier }, contextLines, source);
+async function fitEvidence(all: EvidenceInput, maxBytes: number, source: EvidenceSource) {
+  for (let count = all.findings.length; count > 0; count = Math.floor(count * 0.7)) {
+    const findings = all.findings.slice(0, count);
+    const earlier = all.earlier.filter(({ path }) => findings.some((each) => each.path === path)).slice(-MAX_EARLIER);
+    for (const size of EVIDENCE_SIZES) {
+      const text = await formatEvidence({ ...all, findings, earlier }, size, source);
       if (Buffer.byteLength(text) <= maxBytes) return { findings, earlier, text } satisfies Evidence;
     }
   }
@@ -156,10 +173,11 @@ function selectAnswers(
 ): ReadonlyMap<string, FindingAnswer> {
   const byId = Map.groupBy(answers, ({ id }) => id);
   return new Map(
-    findings.flatMap(({ id, path, isWish, fix }) => {
+    findings.flatMap((finding) => {
+      const { id, path } = finding;
       const [answer, ...more] = byId.get(id) ?? [];
       if (answer === undefined || more.length > 0) return [];
-      const isShown = (!isWish || fix !== undefined) && files.some((file) => file.path === path);
+      const isShown = isJudgedByCode(finding) && files.some((file) => file.path === path);
       const isFounded = answer.reason.trim() !== '' && isShown;
       return answer.verdict === 'rejected' && !isFounded ? [] : [[id, answer] as const];
     }),

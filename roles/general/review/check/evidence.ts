@@ -1,57 +1,62 @@
 import { truncateWithCount } from '../../../../lib/truncate.ts';
-import type { ChangedFile } from '../../../ports/forge/forge.ts';
 import { cleanJson, cleanPlain } from '../../../text/markdown/untrusted.ts';
 import { type Redact, redactTexts } from '../../../text/secrets/redact.ts';
 import { parseDiffLines } from '../../diff/lines.ts';
 import { fenceUntrusted } from '../../prompts/fence.ts';
 import type { Remark } from '../remarks.ts';
-import type { ReadFile } from '../repeats.ts';
+import { locateCitedCode, MAX_FINDING_CHARS } from './cited-code.ts';
+import { type EvidenceSource, findChange, type Place, readVersion, toVersionKey } from './source.ts';
+import { type Support, selectSupport } from './supporting-code.ts';
 
-export interface EvidenceSource {
-  /** The commit that `files` lead to. */
-  readonly head: string;
-  readonly files: readonly ChangedFile[];
-  readonly read: ReadFile;
-  /** Returns the repository's files, except the excluded ones. */
-  readonly listPaths: () => Promise<readonly string[]>;
-  readonly redact: Redact;
+export interface EvidenceInput {
+  readonly findings: readonly Remark[];
+  readonly earlier: readonly Remark[];
+  /** The result of `rankSupport`, which may cover more findings. */
+  readonly support: readonly Support[];
 }
 
-/** Lines of a file at a commit. */
-interface Place {
-  readonly path: string;
-  readonly head: string;
-  readonly from: number;
-  readonly to: number;
-}
-
-/** Lines above and below a finding that are shown. */
-export const CONTEXT_LINES = [30, 15, 8] as const;
-const CITATION = /([\w@+./[\]-]+):(\d+)(?:[-–](\d+))?/g;
-const CITED_CONTEXT_LINES = 5;
-const MAX_CITED_LINES = 30;
-const MAX_CITATIONS = 20;
+/**
+ * Tried in this order until the prompt fits: the lines above and below each finding, and the characters of other code
+ * that its reviewer read.
+ */
+export const EVIDENCE_SIZES = [
+  { contextLines: 30, supportChars: 9_000 },
+  { contextLines: 15, supportChars: 4_000 },
+  { contextLines: 8, supportChars: 0 },
+] as const;
+export const MAX_CITATIONS = 20;
 /** Minified code has lines of any length. */
 const MAX_LINE_CHARS = 400;
-const MAX_DETAIL_CHARS = { finding: 1_500, earlier: 300 } as const;
+const MAX_DETAIL_CHARS = { finding: MAX_FINDING_CHARS, earlier: 300 } as const;
 
-/** Returns the findings with their code and the lines that they cite, masked and fenced. Excluded files must not be among them. */
+/** The code at a suggested test does not show whether the test is missing. */
+export function isJudgedByCode({ isWish, fix }: Remark): boolean {
+  return !isWish || fix !== undefined;
+}
+
+/**
+ * Returns the findings with their code, the code that they cite, and other code that their reviewers read, masked and
+ * fenced. No finding may be about an excluded file.
+ */
 export async function formatEvidence(
-  { findings, earlier }: { readonly findings: readonly Remark[]; readonly earlier: readonly Remark[] },
-  contextLines: number,
+  { findings, earlier, support }: EvidenceInput,
+  { contextLines, supportChars }: (typeof EVIDENCE_SIZES)[number],
   source: EvidenceSource,
 ): Promise<string> {
   const fenceJson = (label: string, list: readonly object[]) =>
     fenceUntrusted(label, JSON.stringify(redactTexts(cleanJson(list).value, source.redact), null, 1));
-  // The code at a suggested test does not show whether the test is missing.
-  const judged = findings.filter(({ isWish, fix }) => !isWish || fix !== undefined);
-  const cited = await Promise.all(judged.map((each) => locateCitations(each, source)));
+  const judged = findings.filter(isJudgedByCode);
+  const cited = await Promise.all(judged.map((each) => locateCitedCode(each, source)));
   const places = [
     ...judged.flatMap((each) => locateRemark(each, contextLines, source)),
     ...cited.flat().slice(0, MAX_CITATIONS),
   ];
+  const ranked = support.filter(({ remark }) => judged.some(({ id }) => id === remark));
   const code: string[] = [];
-  for (const inFile of Map.groupBy(places, ({ head, path }) => `${head} ${path}`).values()) {
+  for (const inFile of Map.groupBy(
+    [...places, ...selectSupport(ranked, places, supportChars)],
+    toVersionKey,
+  ).values()) {
     code.push(await formatFile(inFile, source));
   }
   const describeEarlier = (remark: Remark) => describeRemark(remark, MAX_DETAIL_CHARS.earlier, source.redact);
@@ -87,34 +92,19 @@ function locateRemark({ path, head, line, fix }: Remark, contextLines: number, {
   return [{ path: file.path, head, from: at - contextLines, to: (fix?.endLine ?? at) + contextLines }];
 }
 
-/** Resolves each `path:line` in a finding's text. The path may be the end of one, such as a file name. */
-async function locateCitations({ detail, head }: Remark, { files, listPaths }: EvidenceSource): Promise<Place[]> {
-  const citations = [...detail.slice(0, MAX_DETAIL_CHARS.finding).matchAll(CITATION)];
-  const paths = citations.length === 0 ? [] : await listPaths();
-  return citations.flatMap(([, name, first, last = first]) => {
-    const named = paths.filter((each) => `/${each}`.endsWith(`/${name}`));
-    const likely = named.length > 1 ? named.filter((each) => files.some((file) => file.path === each)) : named;
-    const path = named.find((each) => each === name) ?? (likely.length === 1 ? likely[0] : undefined);
-    const from = Number(first) - CITED_CONTEXT_LINES;
-    const to = Math.min(Number(last) + CITED_CONTEXT_LINES, from + MAX_CITED_LINES - 1);
-    return path === undefined ? [] : [{ path, head, from, to }];
-  });
-}
-
-/** @param places in one file at one commit */
+/** @param places in one version of one file */
 async function formatFile(places: readonly Place[], source: EvidenceSource): Promise<string> {
-  const [{ path, head } = { path: '', head: '' }] = places;
+  const [{ path, head, isBase } = { path: '', head: '', isBase: undefined }] = places;
   const clean = (text: string) => source.redact(cleanPlain(text).value);
-  // The lines of a finding about an earlier commit are not those of this diff.
-  const file = head === source.head ? source.files.find((each) => each.path === path) : undefined;
+  const file = isBase ? undefined : findChange({ path, head }, source);
   // Every line of a new file is in its diff.
-  const text = file?.status === 'added' && file.patch ? undefined : await source.read({ path, ref: head });
-  const lines = text === undefined ? [] : clean(text).replace(/\n$/, '').split('\n');
+  const text = file?.status === 'added' && file.patch ? undefined : await readVersion({ path, head, isBase }, source);
+  const lines = !text ? [] : clean(text).replace(/\n$/, '').split('\n');
   const rows = markChanges(lines, clean(file?.patch ?? ''));
   const shown = Array.from(rows, (each, at) =>
     places.some(({ from, to }) => at >= from && at <= to) ? each : undefined,
   );
-  return `=== ${clean(path)} at ${head.slice(0, 7)}\n${joinShown(shown.flat())}`;
+  return `=== ${clean(path)} ${isBase ? 'before the change' : `at ${head.slice(0, 7)}`}\n${joinShown(shown.flat())}`;
 }
 
 /** Returns by line number each line and the removed lines after it. Without `lines`, only those of the patch. */

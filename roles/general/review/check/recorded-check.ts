@@ -16,6 +16,7 @@ import {
   needsCheck,
   resolveCheckTimeout,
 } from './check-findings.ts';
+import { type CheckCandidates, isWorthChecking } from './need.ts';
 
 export type RecordedCheckParts = Omit<CheckParts, 'model' | 'templates'> &
   VerdictParts & {
@@ -24,22 +25,31 @@ export type RecordedCheckParts = Omit<CheckParts, 'model' | 'templates'> &
     readonly templates?: Templates;
   };
 
+interface NewFindingsInput
+  extends Pick<CheckInput, 'repository' | 'number' | 'commits' | 'paths'>,
+    Pick<CheckCandidates, 'failOn'> {
+  readonly subject: string;
+  /** Called before a model is asked. */
+  readonly onCheck?: () => void;
+}
+
 type PullRemarks = Pick<PullRecords, 'reviews' | 'judgements' | 'verdicts'> & {
   readonly all: readonly RemarkAtForge[];
 };
 
 /**
- * Verifies findings that are neither published nor verified yet, and always records the outcome.
+ * Verifies findings that are neither published nor verified yet, if that is worth a call, and always records the
+ * outcome. Otherwise another node could later reject what this one publishes.
  * @returns whether it recorded anything
  */
 export async function checkNewFindings(
-  input: Pick<CheckInput, 'repository' | 'number' | 'commits' | 'paths'> & { readonly subject: string },
+  { failOn, onCheck, ...input }: NewFindingsInput,
   recorded: PullRemarks & { readonly event: MeshEvent },
   parts: RecordedCheckParts,
   signal: AbortSignal,
 ): Promise<boolean> {
   const { model, templates } = parts;
-  const { judgements, event } = recorded;
+  const { reviews, judgements, event } = recorded;
   const checked = judgements.flatMap(({ remarks }) => remarks);
   const all = separateMatches(recorded, checked, input.commits.head);
   const isNew = (remark: RemarkAtForge) =>
@@ -50,17 +60,22 @@ export async function checkNewFindings(
   const ids = remarks.map(({ id }) => id).sort();
   const record = (name: string, judgement: Judgement) =>
     recordJudgement({ ...task, subject: input.subject, actor: event.actor }, `${name} ${ids.join()}`, judgement, parts);
+  const others = all.filter((each) => !isNew(each));
+  if (!isWorthChecking({ remarks, others, reviews, failOn })) {
+    await record('checked', { remarks: ids, verdicts: [], isSkipped: true });
+    return true;
+  }
   if (model === undefined || templates === undefined) {
-    // Otherwise a node with a model could later reject what this one publishes.
     const unchecked = { count: ids.length, problem: 'the publishing node has no model' };
     await record('checked', { remarks: ids, verdicts: [], unchecked });
     return true;
   }
+  onCheck?.();
   await record('begun', { remarks: [], verdicts: [], timeoutMs: resolveCheckTimeout(model) });
-  const earlier = all.filter((each) => !isNew(each) && !each.isSettled && !each.isRejected);
+  const earlier = others.filter((each) => !each.isSettled && !each.isRejected);
   const spender = { ...task, repository: input.repository };
   const judgement = await checkFindings(
-    { ...input, remarks, earlier, spender },
+    { ...input, remarks, earlier, reviews, spender },
     { ...parts, model, templates },
     signal,
   );

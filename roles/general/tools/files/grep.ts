@@ -18,6 +18,8 @@ import {
 export const MAX_MATCHES = 80;
 /** Limits a page of matches with their context. */
 export const MAX_LINES = 300;
+/** Matches that are reported as `places`, so that one broad search does not displace the files that were read. */
+const MAX_PLACES = 15;
 const MAX_INDENT_CHARS = 40;
 /** Rare in code, and common in regular expressions. */
 const REGEX_SYNTAX = /\S\|\S|\\[bdsw.(]|\.[*+]|^\^/;
@@ -69,8 +71,11 @@ export async function searchLines(
     ...(last < matches.length ? [`Continue with grep and skip ${last}.`] : []),
     ...incomplete,
   ];
+  const places = page
+    .slice(0, Math.min(shown.length, MAX_PLACES))
+    .map(({ path, line }) => ({ path, from: Math.max(1, line - context), to: line + context }));
   // Already masked. Masking again would mistake `password.ts:12` for a secret.
-  return { text: formatTextResult('MATCHES', shown.join('\n'), (text) => text, notes) };
+  return { text: formatTextResult('MATCHES', shown.join('\n'), (text) => text, notes), places };
 }
 
 interface MatchSource {

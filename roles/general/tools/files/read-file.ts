@@ -26,7 +26,8 @@ export const READ_FILE = defineFileTool(
     const result = formatLinesResult(file.text, { from, to }, redact);
     if ('refusal' in result) return result;
     const text = file.isLink ? `${LINK_NOTE}\n${result.text}` : result.text;
-    return { text, onShown: base ? undefined : () => files.noteRead?.(path, result.shown) };
+    const places = file.isLink ? [] : [{ path, from, to: result.shown.to, isBase: base || undefined }];
+    return { text, places, onShown: base ? undefined : () => files.noteRead?.(path, result.shown) };
   },
 );
 

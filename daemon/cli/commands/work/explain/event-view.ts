@@ -159,7 +159,8 @@ function formatOpenTasks(tasks: readonly TaskView[]): string {
 }
 
 /** Renders the verification of findings (what it rejected or merged, and why), or the withdrawal of a remark. */
-function renderJudgement({ remarks, verdicts, unchecked, model, usage }: Judgement, { paint }: Display): string {
+function renderJudgement(judgement: Judgement, { paint }: Display): string {
+  const { remarks, verdicts, unchecked, isSkipped, model, usage } = judgement;
   const cost = [
     ...(usage === undefined ? [] : [`${usage.promptTokens}+${usage.completionTokens} tokens`]),
     ...(usage?.costUsd ? [formatUsd(usage.costUsd)] : []),
@@ -168,6 +169,7 @@ function renderJudgement({ remarks, verdicts, unchecked, model, usage }: Judgeme
   const lines = [
     ...(model === undefined ? [] : [[`${checked} checked by model ${model}`, ...cost].join(', ')]),
     ...(unchecked === undefined ? [] : [`${plural(unchecked.count, 'finding')} not checked: ${unchecked.problem}`]),
+    ...(isSkipped ? [`not needed for ${plural(remarks.length, 'minor finding')} of one reviewer`] : []),
     ...verdicts.map(formatVerdict),
   ];
   const heading = remarks.length === 0 ? 'Remarks' : 'Verification of findings';

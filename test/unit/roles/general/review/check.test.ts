@@ -179,6 +179,68 @@ for (const [id, said] of Object.entries(NOT_ASKED)) {
   });
 }
 
+const ALONE = { oneReviewer: true } as const;
+
+test('review / check / with all reviewers, a minor finding of one of them is checked', async () => {
+  const model = new CheckingModel();
+  await publish(model, { findings: [OTHER] });
+  assert.equal(model.requests.length, 1);
+});
+
+test('review / check / with one reviewer, a serious finding has the minor ones checked too', async () => {
+  const model = new CheckingModel();
+  await publish(model, { findings: [FAULT, OTHER], note: ALONE });
+  assert.match(model.prompt, /Compares with ==.*Logs the name/s);
+});
+
+test('review / check / with one reviewer, minor findings are posted without a call, and not as unchecked', async () => {
+  const model = new CheckingModel();
+  for (const each of [model, undefined]) {
+    const { disk, read } = await publish(each, { findings: [OTHER, { ...FAULT, kind: 'test' }], note: ALONE });
+    assert.match(read(), /Logs the name/);
+    const judgements = await loadJudgements('acme/app#7', disk);
+    assert.deepEqual(
+      judgements.map(({ remarks, isSkipped, unchecked }) => [remarks.length, isSkipped, unchecked]),
+      [[2, true, undefined]],
+    );
+    assert.equal(computeCheckDeadline({ judgements }, 5), 0);
+  }
+  assert.deepEqual(model.requests, []);
+});
+
+test('review / check / with one reviewer, minor defects of a specialist as well are compared', async () => {
+  const model = new CheckingModel();
+  const options = { clock: new ManualClock(), world: new PullWorld(), disk: new MemoryDisk() };
+  const node = await reviewNode('a', { ...options, checking: { model, templates: TEMPLATES } });
+  await asks(node, 1, ['code-review', 'security']);
+  await says(node, 1, 'code-review', { findings: [OTHER], note: ALONE });
+  await says(node, 1, 'security', { findings: [{ ...FAULT, severity: 'low' }], note: ALONE }, true);
+  await options.clock.advance(GATHERED);
+  assert.equal(model.requests.length, 1);
+});
+
+const LATER: Readonly<Record<string, { general: string; finding: Partial<Finding>; isChecked: boolean }>> = {
+  'beside the reviewer’s earlier remark': { general: 'security', finding: { line: 2 }, isChecked: true },
+  'far from the reviewer’s earlier remark': { general: 'security', finding: { line: 40 }, isChecked: false },
+  'in the file of another reviewer’s remark': { general: 'code-review', finding: { line: 40 }, isChecked: true },
+  'in another file': { general: 'code-review', finding: { where: 'src/other.ts' }, isChecked: false },
+  'that is serious': { general: 'security', finding: { line: 40, severity: 'high' }, isChecked: true },
+};
+for (const [id, { general, finding, isChecked }] of Object.entries(LATER)) {
+  test(`review / check / with one reviewer, a later finding ${id} is ${isChecked ? '' : 'not '}checked`, async () => {
+    const model = new CheckingModel();
+    const { node, clock, read } = await publish(model, { findings: [OTHER], note: ALONE });
+    const later = { ...OTHER, title: 'Prints personal data', detail: 'Mask it.', ...finding };
+    await asks(node, 2, [general]);
+    await says(node, 2, general, { findings: [later], note: ALONE }, true);
+    await clock.advance(GATHERED);
+    assert.match(read(), /Prints personal data/);
+    // What was posted without a check is never rejected afterwards.
+    const asked = model.requests.map(() => answerCheck(model.prompt).verdicts.length);
+    assert.deepEqual(asked, isChecked ? [1] : []);
+  });
+}
+
 const FAILING: Readonly<Record<string, () => Model | undefined>> = {
   'is not there': () => undefined,
   refuses: () => new ScriptedModel(new MeshError('model-refused', { model: 'm', problem: 'no quota' })),

@@ -1,0 +1,187 @@
+import { sumBy } from '../../../../lib/sum.ts';
+import type { CodePlace } from '../../../../protocols/work/code-place.ts';
+import { detectLanguage, findEnclosing, findFunctions, parseDefinition } from '../../code/definitions.ts';
+import { splitLines } from '../../code/hunks.ts';
+import { findSkipReason } from '../../diff/changed-files.ts';
+import { parseDiffLines } from '../../diff/lines.ts';
+import { isFoundIn, type Remark, type Review } from '../remarks.ts';
+import { getFindingText, locateDefinitions, resolvePaths } from './cited-code.ts';
+import { listCodeNames, listFileNames, listWords } from './mentions.ts';
+import { type EvidenceSource, findChange, type Place, readVersion, toVersionKey } from './source.ts';
+
+/** Code that a reviewer read, and on which one of its findings may rely. */
+export interface Support {
+  readonly remark: string;
+  readonly place: Place;
+  readonly chars: number;
+  /** Higher: the finding more likely relies on it. */
+  readonly score: number;
+}
+
+interface Passage extends Pick<Support, 'place' | 'chars'> {
+  readonly words: ReadonlySet<string>;
+  /** The name that its first line defines. */
+  readonly defines?: string;
+}
+
+/** What connects a finding with other code. */
+interface Clues {
+  /** Identifiers in its text, the functions that its lines call, and the definition around them. */
+  readonly names: ReadonlySet<string>;
+  readonly words: ReadonlySet<string>;
+  /** The other files that it names. */
+  readonly paths: readonly string[];
+}
+
+/** Each file costs a request to the forge. */
+export const MAX_SUPPORT_FILES = 15;
+const PASSAGE_LINES = 20;
+/** A reviewer that asked for this few lines wanted all of them. */
+const MAX_TARGETED_LINES = 100;
+/** Added to the number of names that a passage shares with a finding. */
+const BONUS = { definition: 3, namedFile: 2, targeted: 0.5 } as const;
+
+/**
+ * Returns the parts of the diff, of the prompt's context and of tool results that have something in common with a
+ * finding, the most likely evidence first.
+ */
+export async function rankSupport(
+  findings: readonly Remark[],
+  reviews: readonly Review[],
+  source: EvidenceSource,
+): Promise<Support[]> {
+  const diff = splitDiff(source);
+  const opened = new Set<string>();
+  const supports: Support[] = [];
+  for (const remark of findings) {
+    const { clues, around } = await inspectFinding(remark, source);
+    const add = (passages: readonly Passage[], bonus = 0) => {
+      for (const each of passages) {
+        const score = scorePassage(each, clues) + bonus;
+        if (score > 0) supports.push({ remark: remark.id, place: each.place, chars: each.chars, score });
+      }
+    };
+    add(around);
+    if (remark.head === source.head) add(diff);
+    for (const { place, isFetched } of await listShownPlaces(remark, clues, reviews, source)) {
+      if (opened.size >= MAX_SUPPORT_FILES && !opened.has(toVersionKey(place))) continue;
+      opened.add(toVersionKey(place));
+      const lines = splitLines((await readVersion(place, source)) ?? '');
+      const isTargeted = isFetched && place.to - place.from < MAX_TARGETED_LINES;
+      add(splitPlace(place, lines), isTargeted ? BONUS.targeted : 0);
+      // A passage may end in the middle of a function.
+      const definitions = locateDefinitions(place.path, lines.slice(0, place.to), clues.names);
+      add(
+        definitions.filter(({ from }) => from >= place.from).map((range) => toPassage({ ...place, ...range }, lines)),
+      );
+    }
+  }
+  return supports.sort((a, b) => b.score - a.score);
+}
+
+/** Returns the best places that fit, except for those that `shown` contains. */
+export function selectSupport(ranked: readonly Support[], shown: readonly Place[], maxChars: number): Place[] {
+  const selected: Place[] = [];
+  const files = new Set<string>();
+  let remaining = maxChars;
+  for (const { place, chars } of ranked) {
+    const key = toVersionKey(place);
+    if (chars > remaining || (files.size >= MAX_SUPPORT_FILES && !files.has(key))) continue;
+    const contains = (each: Place) => each.from <= place.from && place.to <= each.to && toVersionKey(each) === key;
+    if (shown.some(contains) || selected.some(contains)) continue;
+    selected.push(place);
+    files.add(key);
+    remaining -= chars;
+  }
+  return selected;
+}
+
+function scorePassage({ place, words, defines }: Passage, clues: Clues): number {
+  const isDefinition = defines !== undefined && (clues.names.has(defines) || clues.words.has(defines));
+  const bonus = (isDefinition ? BONUS.definition : 0) + (clues.paths.includes(place.path) ? BONUS.namedFile : 0);
+  return clues.names.intersection(words).size + bonus;
+}
+
+/** `around` is the function that contains the finding, which the reviewer got with the diff. */
+async function inspectFinding(remark: Remark, source: EvidenceSource): Promise<{ clues: Clues; around: Passage[] }> {
+  const { path = '', head, line, fix } = remark;
+  const text = getFindingText(remark);
+  const paths = (await resolvePaths(listFileNames(text), source)).filter((each) => each !== path);
+  const clues = { names: listCodeNames(text), words: listWords(text), paths };
+  const language = detectLanguage(path);
+  const isChanged = source.files.some((file) => file.path === path);
+  if (line === undefined || language === undefined || !isChanged) return { clues, around: [] };
+  const lines = splitLines((await readVersion({ path, head }, source)) ?? '');
+  const position = [lines, line - 1, lines[line - 1] ?? '', language] as const;
+  const code = lines.slice(line - 1, fix?.endLine ?? line).join('\n');
+  const enclosing = findEnclosing(...position).slice(0, 1);
+  const names = new Set([...clues.names, ...listCodeNames(code), ...enclosing.map(({ name }) => name)]);
+  const span = findFunctions(...position)?.at(-1);
+  const around = span === undefined ? [] : splitPlace({ path, head, from: span.start + 1, to: span.end }, lines);
+  return { clues: { ...clues, names }, around };
+}
+
+/** Returns what the finding's reviewers were shown and the check may read, beginning with the files that it names. */
+async function listShownPlaces(remark: Remark, clues: Clues, reviews: readonly Review[], source: EvidenceSource) {
+  const { head } = remark;
+  const shown = reviews.flatMap(
+    (each) => (each.note.head === head && isFoundIn(each, remark) && each.note.shown) || [],
+  );
+  if (shown.length === 0) return [];
+  const locate = ({ isBase, ...place }: CodePlace): Place => {
+    const renamed =
+      isBase && source.files.find((file) => file.status === 'renamed' && file.previousPath === place.path);
+    const atHead = { ...place, path: renamed ? renamed.path : place.path, head };
+    // An unchanged file has only one version.
+    return isBase && (head !== source.head || findChange(atHead, source)) ? { ...atHead, isBase } : atHead;
+  };
+  const readable = new Set(await source.listPaths());
+  const isNamed = ({ path }: Place) => Number(clues.paths.includes(path));
+  return [
+    ...shown.flatMap(({ fetched }) => fetched.map((each) => ({ place: locate(each), isFetched: true }))),
+    ...shown.flatMap(({ given }) => given.map((each) => ({ place: locate(each), isFetched: false }))),
+  ]
+    .filter(({ place }) => readable.has(place.path))
+    .sort((a, b) => isNamed(b.place) - isNamed(a.place));
+}
+
+function splitPlace(place: Place, lines: readonly string[]): Passage[] {
+  const last = Math.min(place.to, lines.length);
+  const passages: Passage[] = [];
+  for (let from = place.from; from <= last; from += PASSAGE_LINES) {
+    passages.push(toPassage({ ...place, from, to: Math.min(last, from + PASSAGE_LINES - 1) }, lines));
+  }
+  return passages;
+}
+
+function toPassage(place: Place, lines: readonly string[]): Passage {
+  const rows = lines.slice(place.from - 1, place.to);
+  const language = detectLanguage(place.path);
+  return { place, ...measure(rows), defines: language && parseDefinition(rows[0] ?? '', language)?.name };
+}
+
+/** Removed lines count as part of the line before them, which is where the check shows them. */
+function splitDiff({ head, files }: EvidenceSource): Passage[] {
+  const reviewed = files.filter((file) => findSkipReason(file) === undefined);
+  return reviewed.flatMap(({ path, patch = '' }) =>
+    patch.split(/^(?=@@ )/m).flatMap((hunk) => {
+      const parsed = parseDiffLines(hunk.replace(/\n$/, '')).slice(1);
+      const first = parsed.find(({ line }) => line !== undefined)?.line ?? 1;
+      let at = first - 1;
+      const rows = parsed.map(({ text, line }) => {
+        at = line ?? at;
+        return { text, at };
+      });
+      const groups = Map.groupBy(rows, (row) => Math.floor(Math.max(0, row.at - first) / PASSAGE_LINES));
+      return Array.from(groups.values(), (group) => ({
+        place: { path, head, from: group[0]?.at ?? 0, to: group.at(-1)?.at ?? 0 },
+        ...measure(group.map(({ text }) => text)),
+      }));
+    }),
+  );
+}
+
+function measure(rows: readonly string[]): Pick<Passage, 'chars' | 'words'> {
+  // Each row is shown with its number.
+  return { chars: sumBy(rows, (row) => row.length + '1234\t \n'.length), words: listWords(rows.join('\n')) };
+}
