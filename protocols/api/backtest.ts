@@ -36,10 +36,10 @@ export const BUG_VERDICTS = ['caught', 'missed', 'unrelated'] as const;
 export type BugVerdict = (typeof BUG_VERDICTS)[number];
 
 /** excluded: by `reviews.paths` · pending: not started yet. */
-export type Unmeasured = 'excluded' | 'not-reviewed' | 'pending';
+type Unmeasured = 'excluded' | 'not-reviewed' | 'pending';
 export type BugOutcome = BugVerdict | Unmeasured | 'not-judged';
 /** blocked: the review found a serious defect, which would have failed the check. */
-export type CommitOutcome = 'blocked' | 'passed' | Unmeasured;
+type CommitOutcome = 'blocked' | 'passed' | Unmeasured;
 
 export interface BacktestProblem {
   readonly problem: string;

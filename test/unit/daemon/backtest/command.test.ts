@@ -117,7 +117,7 @@ test('backtest / command / a failing model, a failing judge and an incomplete re
 
 test('backtest / command / spends nothing without consent, and stops at the limit', async (t) => {
   const { history, server, bare, run, json } = await startRig(t);
-  plantBugs(history);
+  const [, second, third] = plantBugs(history);
   const plans = await Promise.all(
     [history.dir, history.clone('copy')].map((cwd) => run(['--dry-run'], { cwd, env: bare })),
   );
@@ -138,11 +138,12 @@ test('backtest / command / spends nothing without consent, and stops at the limi
   assert.match((await run([...ONE_BUG, '--model', 'own', '--max-cost', '1', '--yes'])).err, /price of own is unknown/);
   assert.equal(server.requests.length, 0);
 
-  const { estimate } = await json([...ONE_BUG, '--dry-run']);
-  const limited = await json(['--limit', '2', '--others', '0', '--max-tokens', String(estimate.tokens)]);
-  assert.deepEqual([limited.code, ...listOutcomes(limited)], [6, 'missed', 'pending']);
+  assert.equal((await run([second.fix], answering('y'))).code, 0);
+  const { estimate } = await json([third.fix, '--dry-run']);
+  const limited = await json(['--limit', '3', '--others', '0', '--max-tokens', String(estimate.tokens)]);
+  // A gap before a reviewed commit comes last.
+  assert.deepEqual([limited.code, ...listOutcomes(limited)], [6, 'pending', 'missed', 'missed']);
   assert.match(limited.failure?.fix ?? '', /--max-cost or --max-tokens/);
-  assert.equal((await run(['--limit', '2', '--others', '0'], answering('y'))).code, 0);
 });
 
 test('backtest / command / without a model, a history or a fix, it says what to do', async (t) => {
