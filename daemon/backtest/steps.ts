@@ -4,7 +4,6 @@ import type { ReviewerMode } from '../../protocols/work/review-team.ts';
 import type { ModelChoice } from '../../roles/models/model-plan.ts';
 import type { Config } from '../config/config.ts';
 import { openCacheDirectory } from '../review/cache-directory.ts';
-import type { CheckoutRequest } from '../review/checkout/checkout-target.ts';
 import { type ReviewOptions, reviewChange } from '../review/review.ts';
 import { digestTemplates } from '../templates/templates.ts';
 import type { VisibleChange } from './exclusions.ts';
@@ -99,7 +98,7 @@ export class Steps {
     const options = this.#label(name);
     const change = { repository: this.#repository, base, commit };
     const view = await withSealedRepository(change, { ...options, cwd }, ({ env, ...sealed }) => {
-      const request: CheckoutRequest = {
+      const request = {
         ...sealed,
         settingsText,
         generals,

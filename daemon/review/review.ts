@@ -2,14 +2,12 @@ import { tmpdir } from 'node:os';
 import { plural } from '../../lib/plural.ts';
 import { sumBy } from '../../lib/sum.ts';
 import { abortable } from '../../lib/timeout.ts';
-import type { LocalReviewProgress, LocalReviewView, ReviewRequest } from '../../protocols/api/review.ts';
+import type { LocalReviewProgress, LocalReviewView } from '../../protocols/api/review.ts';
 import { formatJoined } from '../../protocols/display/specialist-text.ts';
 import { MeshError } from '../../protocols/errors.ts';
-import { parsePeerId } from '../../protocols/ids.ts';
 import type { Manifest } from '../../protocols/manifest.ts';
 import type { AssumedContext } from '../../protocols/work/context-window.ts';
 import { createDefaultParts } from '../../roles/general/handlers.ts';
-import type { Logger } from '../../roles/ports/runtime.ts';
 import { OwnSecrets } from '../../roles/text/secrets/own-secrets.ts';
 import { createRedactor, redactJson } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
@@ -18,7 +16,7 @@ import { buildModelPlan, listConfiguredProviders } from '../node/models/model-pl
 import { collectSecrets } from '../node/secrets.ts';
 import { createRuntime } from '../runtime.ts';
 import { loadGenerals } from '../templates/generals.ts';
-import { openCheckoutTarget } from './checkout/checkout-target.ts';
+import { type CheckoutRequest, openCheckoutTarget } from './checkout/checkout-target.ts';
 import { createOpenedEvent, measureChange, toRequestedEvent } from './event.ts';
 import { collectFindings } from './findings.ts';
 import { type GeneralOutcome, runGenerals, selectGenerals, withoutApprovals, withoutForgeTools } from './generals.ts';
@@ -36,6 +34,7 @@ import {
   toGeneralReview,
   wasSplit,
 } from './report.ts';
+import { keepAlive, PEER, SILENT_LOG, SILENT_METER } from './standalone.ts';
 import { withTemporaryDirectory } from './temporary-directory.ts';
 
 export interface ReviewOptions {
@@ -45,12 +44,7 @@ export interface ReviewOptions {
   readonly onProgress: LocalReviewProgress;
 }
 
-/** Placeholder, because no record leaves the process. */
-const PEER = parsePeerId('12D3KooWReviewReviewReviewReviewReviewReviewReviewR');
 const UNLISTED_NOTE = 'The changed files could not be listed. Run the command again, or review fewer commits.';
-const ignore = () => undefined;
-const SILENT_LOG: Logger = { debug: ignore, info: ignore, warn: ignore, error: ignore, child: () => SILENT_LOG };
-const SILENT_METER = { count: ignore, observe: ignore };
 
 interface Reviewed {
   readonly view: LocalReviewView;
@@ -63,25 +57,23 @@ interface Reviewed {
  * finished generals found as `interrupted`, and a review that was only waiting for its proofs.
  * @throws MeshError `usage`, `not-found`, `git-failed`, `general-invalid`, `sandbox-missing`, or a forge error
  */
-export async function reviewChange(request: ReviewRequest, options: ReviewOptions): Promise<LocalReviewView> {
+export async function reviewChange(request: CheckoutRequest, options: ReviewOptions): Promise<LocalReviewView> {
   options.signal.throwIfAborted();
   return withTemporaryDirectory(tmpdir(), async (dir) => {
-    // The timers of a runtime do not keep the process alive.
-    const keepAlive = setInterval(ignore, 60_000);
+    using _ = keepAlive();
     const interruption = new Interruption(options.signal);
     try {
       const { view, prove } = await abortable(reviewIn(dir, request, options, interruption), interruption.reading);
       return (await prove?.()) ?? view;
     } finally {
       interruption.end();
-      clearInterval(keepAlive);
     }
   });
 }
 
 async function reviewIn(
   dir: string,
-  request: ReviewRequest,
+  request: CheckoutRequest,
   options: ReviewOptions,
   interruption: Interruption,
 ): Promise<Reviewed> {
