@@ -113,7 +113,10 @@ test('journey / connect a repository and get a review', async (t) => {
   );
 
   await awaitEnd(terminal, 'pr_labeled', `acme/app#${number}`);
-  const events = await terminal.json<EventLine[]>('mindmesh events');
+  // The event of the requested specialist is a copy of `opened`.
+  const events = (await terminal.json<EventLine[]>('mindmesh events')).filter(
+    ({ eventId }) => !eventId.startsWith('replay:'),
+  );
   assert.deepEqual(
     events.flatMap(({ type }) => /(?<=\.pull_request\.)(?:opened|synchronize|labeled)$/.exec(type) ?? []),
     ['labeled', 'synchronize', 'opened'],

@@ -137,7 +137,7 @@ test('one reviewer / the check and the summary wait while the orchestrator is do
   mesh.killIn(0, 'desk', 3 * MINUTE_MS);
   await mesh.pass(2 * MINUTE_MS);
   assert.deepEqual([mesh.records.some(isRequest), mesh.records.some(isStart), check(number)], [true, false, 'pending']);
-  assert.match(lastComment(), /partly reviewed[^]*> Security: Not reviewed yet\./);
+  assert.match(lastComment(), /partly reviewed.*> Security: Not reviewed yet\./s);
   await mesh.pass(2 * MINUTE_MS);
   assert.deepEqual([calls, passes, check(number)], [REQUESTED, [REQUESTED], 'neutral']);
   assert.doesNotMatch(lastComment(), /partly reviewed/);
