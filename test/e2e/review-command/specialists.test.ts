@@ -64,6 +64,7 @@ test('e2e / review command / a requested specialist reads afterwards, and the ou
   const view = await rig.json([]);
   assert.deepEqual([view.code, view.state, listReaders(view)], [0, 'complete', ['code-review', 'security']]);
   assert.ok(view.notes.includes('Security joined: requested by the code reviewer: The id reaches a query.'));
+  assert.match(rig.prompts(), /You are security-general.*<<<REASON \w+\nThe id reaches a query\./s);
 });
 
 test('e2e / review command / a requested specialist that fails makes the review incomplete', async (t) => {
