@@ -82,6 +82,14 @@ test('cli / explain / a viewer learns why the text of another org is missing', (
   assert.match(explainRendering.table({ ...EXPLAIN_MODEL, askedBy, withheld }, look), /text +token ada .*role/);
 });
 
+test('cli / explain / findings that needed no verification are not reported as unchecked', () => {
+  const judgements = [{ remarks: ['aaaaaa', 'bbbbbb'], verdicts: [], isSkipped: true as const }];
+  const look = { paint: PLAIN, wide: false, width: 200, now: NOW };
+  const text = explainRendering.table({ ...EXPLAIN_MODEL, judgements }, look);
+  assert.match(text, /Verification of findings\n +not needed for 2 minor findings of one reviewer\n/);
+  assert.doesNotMatch(text, /not checked/);
+});
+
 test('cli / status / an assumed context window is a note with its fix, not a problem', () => {
   const view = { ...WELL, assumedContexts: [{ model: 'local/qwen', tokens: 32_768 }] };
   const text = statusRendering.table(view, { paint: PLAIN, wide: false, width: undefined, now: NOW });
