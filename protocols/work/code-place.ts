@@ -1,7 +1,7 @@
 import * as z from 'zod';
 
 /** Lines of a file at the reviewed commit. They count from 1, and include `to`. */
-export const CodePlaceSchema = z.object({
+const CodePlaceSchema = z.object({
   path: z.string(),
   from: z.int().positive(),
   to: z.int().positive(),

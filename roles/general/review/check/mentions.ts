@@ -1,5 +1,5 @@
 /** Lines that a text cites. */
-export interface Citation {
+interface Citation {
   /** The files that it may mean, as they are written: a path, or the end of one. */
   readonly files: readonly string[];
   /** Whether it may mean the finding's own file. */
