@@ -193,8 +193,8 @@ test('incomplete reviews / a batch that fails leaves the findings of the others,
     },
   );
   const number = await open({
-    'src/auth.ts': flaw('first') + filler('auth', 300),
-    'docs/rest.md': filler('rest', 300),
+    'src/auth.ts': flaw('first') + filler('auth', 220),
+    'docs/rest.md': filler('rest', 220),
   });
   assert.equal(check(number), 'failure: high: Flaw first');
   assert.match(
