@@ -52,11 +52,9 @@ export async function formatEvidence(
     ...cited.flat().slice(0, MAX_CITATIONS),
   ];
   const ranked = support.filter(({ remark }) => judged.some(({ id }) => id === remark));
+  const supporting = selectSupport(ranked, places, supportChars);
   const code: string[] = [];
-  for (const inFile of Map.groupBy(
-    [...places, ...selectSupport(ranked, places, supportChars)],
-    toVersionKey,
-  ).values()) {
+  for (const inFile of Map.groupBy([...places, ...supporting], toVersionKey).values()) {
     code.push(await formatFile(inFile, source));
   }
   const describeEarlier = (remark: Remark) => describeRemark(remark, MAX_DETAIL_CHARS.earlier, source.redact);
@@ -97,8 +95,7 @@ async function formatFile(places: readonly Place[], source: EvidenceSource): Pro
   const [{ path, head, isBase } = { path: '', head: '', isBase: undefined }] = places;
   const clean = (text: string) => source.redact(cleanPlain(text).value);
   const file = isBase ? undefined : findChange({ path, head }, source);
-  // Every line of a new file is in its diff.
-  const text = file?.status === 'added' && file.patch ? undefined : await readVersion({ path, head, isBase }, source);
+  const text = await readVersion({ path, head, isBase }, source);
   const lines = !text ? [] : clean(text).replace(/\n$/, '').split('\n');
   const rows = markChanges(lines, clean(file?.patch ?? ''));
   const shown = Array.from(rows, (each, at) =>

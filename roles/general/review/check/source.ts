@@ -1,6 +1,7 @@
 import type { CodePlace } from '../../../../protocols/work/code-place.ts';
 import type { ChangedFile } from '../../../ports/forge/forge.ts';
 import type { Redact } from '../../../text/secrets/redact.ts';
+import { parseDiffLines } from '../../diff/lines.ts';
 import { revertChange } from '../../tools/files/base-file.ts';
 import type { ReadFile } from '../repeats.ts';
 
@@ -34,7 +35,15 @@ export function findChange({ path, head }: FileVersion, source: EvidenceSource):
 /** Returns the text of a file, unmasked; undefined if it cannot be read. */
 export async function readVersion(version: FileVersion, source: EvidenceSource): Promise<string | undefined> {
   const file = findChange(version, source);
-  const text = file?.status === 'removed' ? '' : await source.read({ path: version.path, ref: version.head });
+  const text = (file && deriveText(file)) ?? (await source.read({ path: version.path, ref: version.head }));
   if (version.isBase !== true || text === undefined) return text;
   return file && revertChange(file, text);
+}
+
+/** A new or a removed file needs no request to the forge. */
+function deriveText({ status, patch }: ChangedFile): string | undefined {
+  if (status === 'removed') return '';
+  if (status !== 'added' || !patch) return undefined;
+  const added = parseDiffLines(patch).filter(({ text }) => text.startsWith('+'));
+  return added.map(({ text }) => `${text.slice(1)}\n`).join('');
 }
