@@ -9,6 +9,7 @@ import { AGENT_FILES, COPILOT_FILE } from '../settings/agent-files.ts';
 import { excerptGuide } from './contributing-guide.ts';
 import { type LoadedDocuments, truncateAtLine } from './document.ts';
 import { omitProcess } from './process-rules.ts';
+import { selectRelevant } from './relevant-rules.ts';
 import { readRuleFiles } from './rule-files.ts';
 
 const CONTRIBUTING_FILE = 'CONTRIBUTING.md';
@@ -24,7 +25,7 @@ const HEADING =
 
 /**
  * Loads the instructions that apply to the changed files. The base is read, so a change cannot write its own rules.
- * @param reader a reviewer gets no rules about process, such as commit messages and commands
+ * @param reader a reviewer gets no rules about process, such as commit messages and commands, and no inventories
  */
 export async function loadGuidelines(
   changed: readonly string[],
@@ -54,7 +55,10 @@ export async function loadGuidelines(
     const isGuide = name.endsWith(CONTRIBUTING_FILE);
     const maxChars = isGuide ? MAX_GUIDE_CHARS : MAX_AGENT_CHARS;
     const whole = clean(text);
-    const excerpt = (isGuide ? excerptGuide : excerptInstructions)(whole, maxChars, reader === 'author');
+    const isAuthor = reader === 'author';
+    const excerpt = isGuide
+      ? excerptGuide(whole, maxChars, isAuthor)
+      : excerptInstructions(isAuthor ? { text: whole, note: '' } : selectForReviewer(whole, changed), maxChars);
     const caveats = excerpt.isTruncated ? [`Only ${maxChars} characters of ${name} were read.`] : [];
     return { text: `${clean(`=== ${name}`)}\n${excerpt.text}`, caveats };
   });
@@ -69,8 +73,15 @@ export async function loadGuidelines(
   };
 }
 
-function excerptInstructions(whole: string, maxChars: number, keepsProcess: boolean): ReturnType<typeof excerptGuide> {
-  const { text, note } = keepsProcess ? { text: whole, note: '' } : omitProcess(whole);
+function selectForReviewer(whole: string, changed: readonly string[]): ReturnType<typeof omitProcess> {
+  const { text, note } = omitProcess(whole);
+  return { text: selectRelevant(text, changed), note };
+}
+
+function excerptInstructions(
+  { text, note }: ReturnType<typeof omitProcess>,
+  maxChars: number,
+): ReturnType<typeof excerptGuide> {
   return {
     text: [truncateAtLine(text, maxChars), note].filter(Boolean).join('\n'),
     isTruncated: text.length > maxChars,
