@@ -13,6 +13,8 @@ const SETTINGS = {
   'acme/broken': 'reviews:\n\tpaths: ["!private/**", "!secrets/"]\n',
 };
 
+const DRAFT = 'stays();\n'.repeat(10);
+
 /** Asks for an excluded file before it answers. */
 const curious: Mind = ({ tools, isToldResults }) =>
   tools.includes('read_file') && !isToldResults
@@ -26,7 +28,10 @@ describe('repositories that exclude files, and a mesh with a model', () => {
   let stop: (() => Promise<void>) | undefined;
 
   before(async () => {
-    const repositories = Object.entries(SETTINGS).map(([name, text]) => ({ name, files: { '.mindmesh.yaml': text } }));
+    const repositories = Object.entries(SETTINGS).map(([name, text]) => ({
+      name,
+      files: { '.mindmesh.yaml': text, 'private/draft.ts': `${DRAFT}forNobody();\n` },
+    }));
     lab = await startGitHubLab({ repositories });
     model = await startModelServer(vllm, curious);
     ({ mesh, end: stop } = await testNode({
@@ -53,7 +58,8 @@ describe('repositories that exclude files, and a mesh with a model', () => {
     const earlier = model.requests.length;
     const alice = lab.as('alice', repository);
     const files = { 'src/a.ts': 'forAll();\n', 'private/plan.ts': 'forNobody();\n', 'secrets/a.ts': 'forNobody();\n' };
-    await alice.push({ branch: 'plan', files });
+    const moved = { 'private/draft.ts': null, 'src/draft.ts': `${DRAFT}afterTheMove();\n` };
+    await alice.push({ branch: 'plan', files: { ...files, ...moved } });
     await alice.openPull({ head: 'plan', title: 'Make a plan', body: 'It does.' });
     const client = mesh.client(NODE);
     const result = await waitFor(`the review in ${repository}`, async () => {
@@ -67,8 +73,9 @@ describe('repositories that exclude files, and a mesh with a model', () => {
     const { result, received } = await reviewIn('acme/windows');
     assert.deepEqual([result.engine, result.degraded, result.notes], ['model', undefined, undefined]);
     assert.match(received, /forAll/);
+    assert.match(received, /afterTheMove/);
     assert.match(received, /private\/plan\.ts is excluded by the settings/);
-    assert.doesNotMatch(received, /forNobody/);
+    assert.doesNotMatch(received, /forNobody|private\/draft/);
   });
 
   it('e2e / exclusions / the model gets nothing if the settings cannot be read, and the review says why', async () => {

@@ -1,14 +1,22 @@
 import type { ChangedFile } from '../../ports/forge/forge.ts';
 import { isPathReadable, isPathSelected } from '../../text/patterns/selection.ts';
+import { replaceExcludedOrigins } from './moved-files.ts';
 import type { ToolContext } from './tool-context.ts';
+import { unlessRefused } from './unless-refused.ts';
 
 /** Selects the changed files that the repository's settings include in reviews. */
-export async function filterReviewedFiles<T extends { readonly path: string }>(
-  files: readonly T[],
+export async function filterReviewedFiles(
+  files: readonly ChangedFile[],
   toolContext: ToolContext,
-) {
+): Promise<ChangedFile[]> {
+  const { repository, commits, sha, forge, signal } = toolContext;
   const paths = (await toolContext.reviewedPaths?.()) ?? [];
-  return files.filter(({ path }) => isPathSelected(paths, path));
+  const ref = commits?.head ?? sha ?? toolContext.ref;
+  return replaceExcludedOrigins(
+    files.filter(({ path }) => isPathSelected(paths, path)),
+    (path) => isPathReadable(paths, path),
+    (path) => unlessRefused(forge?.file({ repository, path, ref }, signal), signal),
+  );
 }
 
 /**

@@ -2,9 +2,10 @@ import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { isNewHead } from '../../policy/forges/forges.ts';
 import { parseReviewCommand } from '../../policy/review.ts';
 import { findReviewExclusion } from '../../policy/review-scope.ts';
-import type { ChangedFile, Forge } from '../../ports/forge/forge.ts';
+import type { Forge } from '../../ports/forge/forge.ts';
 import type { ShareableChange } from '../../ports/forge/shareable-change.ts';
 import { isPathReadable, isPathSelected } from '../../text/patterns/selection.ts';
+import { replaceExcludedOrigins } from '../context/moved-files.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import { loadSettingsWithProblems } from '../settings/repository-settings.ts';
 
@@ -37,17 +38,17 @@ export async function loadShareableChange(
   const commits = { base: pull.base.sha, head: pull.head.sha };
   const changed = await unlessRefused(forge.changedFiles({ repository, number, commits }, signal), signal);
   if (changed === undefined) return REFUSED;
-  const items = changed.items.filter((file) => isReviewed(file, reviews.paths));
+  const items = await replaceExcludedOrigins(
+    changed.items.filter(({ path }) => isPathSelected(reviews.paths, path)),
+    (path) => isPathReadable(reviews.paths, path),
+    // What was excluded does not leave the org. The file counts as unread, so that the partner's review cannot pass it.
+    async () => undefined,
+  );
   if (items.length === 0 && changed.items.length > 0 && !changed.cut) {
     return { leftOut: 'reviews.paths', because: 'it excludes every changed file' };
   }
   const current = data.pullRequest === undefined ? await refreshEvent(event, pull.labels, forge, signal) : event;
   return { head: commits.head, files: { items, cut: changed.cut }, current };
-}
-
-/** The patch of a file that was moved out of an excluded directory shows lines of the excluded file. */
-function isReviewed({ path, previousPath = path }: ChangedFile, patterns: readonly string[]): boolean {
-  return isPathSelected(patterns, path) && isPathReadable(patterns, previousPath);
 }
 
 /** A comment event has no commit. Since the comment, the head may have moved or the repository become private. */

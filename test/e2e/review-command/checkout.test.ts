@@ -72,6 +72,19 @@ test('e2e / review command / --base reads what the branch added, with the settin
   assert.equal((await rig.json(['--base', 'main', '--head', 'login', '--fail-on', 'critical'])).code, 0);
 });
 
+test('e2e / review command / a file that leaves an excluded path is read as a new one', async (t) => {
+  const rig = await startRig(t);
+  const kept = 'keptLine();\n'.repeat(10);
+  rig.commit({ '.mindmesh.yaml': 'reviews: {paths: "!private/**"}\n', 'private/a.ts': `${kept}privateLine();\n` });
+  rig.git('mv', 'private/a.ts', 'a.ts');
+  rig.write({ 'a.ts': `${kept}newLine();\n` });
+
+  assert.equal((await rig.json([])).state, 'complete');
+
+  assert.match(rig.prompts(), /\+keptLine.*\+newLine/s);
+  assert.doesNotMatch(rig.prompts(), /privateLine|private\/a/);
+});
+
 test('e2e / review command / works in a linked worktree, and in shallow, partial and sparse clones', async (t) => {
   const rig = await startRig(t);
   rig.commit({ 'src/login.ts': 'export {};\n', 'web/page.ts': 'page();\n' });

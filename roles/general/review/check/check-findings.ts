@@ -8,6 +8,7 @@ import type { Runtime } from '../../../ports/runtime.ts';
 import type { Templates } from '../../../ports/templates.ts';
 import { isPathReadable } from '../../../text/patterns/selection.ts';
 import type { Redact } from '../../../text/secrets/redact.ts';
+import { replaceExcludedOrigins } from '../../context/moved-files.ts';
 import { unlessRefused } from '../../context/unless-refused.ts';
 import { runWithTimeout } from '../../workflow/analysis.ts';
 import { isWorse } from '../dismissals/dismissed.ts';
@@ -134,8 +135,11 @@ async function openSource(
   const { repository, commits } = pull;
   const isReadable = (path: string) => isPathReadable(paths, path);
   const { items } = await forge.changedFiles(pull, signal);
-  // The diff of a renamed file shows lines of its old path.
-  const files = items.filter(({ path, previousPath = path }) => isReadable(path) && isReadable(previousPath));
+  const files = await replaceExcludedOrigins(
+    items.filter(({ path }) => isReadable(path)),
+    isReadable,
+    (path) => unlessRefused(forge.file({ repository, path, ref: commits.head }, signal), signal),
+  );
   let readable: Promise<readonly string[]> | undefined;
   const listPaths = () => {
     readable ??= unlessRefused(forge.paths({ repository, ref: commits.head }, signal), signal).then((listing) => [

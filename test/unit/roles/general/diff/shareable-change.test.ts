@@ -26,9 +26,10 @@ async function loadForComment(isPrivate: boolean, { signal }: { readonly signal:
   return change !== undefined && 'files' in change ? change : assert.fail(JSON.stringify(change));
 }
 
-test('shareable change / has the newest head, and no file that is or was excluded', async (t) => {
+test('shareable change / has the newest head, no excluded file, and only the new name of one that was excluded', async (t) => {
   const { head, files } = await loadForComment(false, t);
-  assert.deepEqual([head, files.items.map(({ path }) => path)], [HEAD, ['src/a.ts']]);
+  assert.deepEqual([head, files.items.map(({ path }) => path)], [HEAD, ['src/a.ts', 'src/c.ts']]);
+  assert.deepEqual(files.items[1], { path: 'src/c.ts', status: 'added', additions: 1, deletions: 0, isOmitted: true });
 });
 
 test('shareable change / the policy gets the labels and the visibility of now, not those of the comment', async (t) => {
