@@ -15,8 +15,18 @@ export function getFindingText({ title, detail }: Remark): string {
   return `${title}\n${detail.slice(0, MAX_FINDING_CHARS)}`;
 }
 
-/** Returns the lines that a finding cites, and then the definitions that it names in its file and in the files that it names. */
-export async function locateCitedCode(remark: Remark, source: EvidenceSource): Promise<Place[]> {
+/** Returns the lines that findings cite, and then the definitions that they name. Each gets one before any gets a second. */
+export async function locateCitedCode(remarks: readonly Remark[], source: EvidenceSource): Promise<Place[]> {
+  const collect = async (locate: typeof locateCitations) =>
+    (await Promise.all(remarks.map((each) => locate(each, source))))
+      .flatMap((places) => places.map((place, turn) => ({ place, turn })))
+      .sort((a, b) => a.turn - b.turn)
+      .map(({ place }) => place);
+  const all = [...(await collect(locateCitations)), ...(await collect(locateNamedDefinitions))];
+  return [...new Map(all.map((place) => [JSON.stringify(place), place])).values()];
+}
+
+async function locateCitations(remark: Remark, source: EvidenceSource): Promise<Place[]> {
   const { head } = remark;
   const text = getFindingText(remark);
   const own = await resolvePaths(remark.path === undefined ? [] : [remark.path], source);
@@ -24,11 +34,22 @@ export async function locateCitedCode(remark: Remark, source: EvidenceSource): P
   for (const citation of listCitations(text)) {
     const from = citation.from - CITED_CONTEXT_LINES;
     const to = Math.min(Math.max(citation.from, citation.to) + CITED_CONTEXT_LINES, from + MAX_CITED_LINES - 1);
-    const paths = new Set([...(await resolvePaths(citation.files, source)), ...(citation.mayBeOwn ? own : [])]);
+    const named = await resolvePaths(citation.files, source, remark.path);
+    const implied = named.length > 0 ? [] : (await resolvePaths(citation.before, source, remark.path)).slice(0, 1);
+    const paths = new Set([...named, ...implied, ...(citation.mayBeOwn ? own : [])]);
     places.push(...Array.from(paths, (path) => ({ path, head, from, to })));
   }
+  return places;
+}
+
+/** Searches the finding's file, and the files that it names. */
+async function locateNamedDefinitions(remark: Remark, source: EvidenceSource): Promise<Place[]> {
+  const { head } = remark;
+  const text = getFindingText(remark);
   const names = listCodeNames(text);
-  if (names.size === 0) return places;
+  if (names.size === 0) return [];
+  const own = await resolvePaths(remark.path === undefined ? [] : [remark.path], source);
+  const places: Place[] = [];
   const named = await resolvePaths(listFileNames(text), source);
   for (const path of new Set([...own, ...named.slice(0, MAX_NAMED_FILES)])) {
     const lines = splitLines((await readVersion({ path, head }, source)) ?? '');
@@ -49,14 +70,19 @@ export function locateDefinitions(path: string, lines: readonly string[], names:
   });
 }
 
-/** A name may be the end of a path. If several paths end like that, it means the changed one, or else none. */
-export async function resolvePaths(names: readonly string[], { files, listPaths }: EvidenceSource): Promise<string[]> {
+/** A name may be the end of a path. If several paths end like that, it means `own`, the changed one, or else none. */
+export async function resolvePaths(
+  names: readonly string[],
+  { files, listPaths }: EvidenceSource,
+  own?: string,
+): Promise<string[]> {
   const isChanged = (path: string) => files.some((file) => file.path === path);
   const paths = names.every(isChanged) ? names : await listPaths();
   return names.flatMap((written) => {
     const name = written.replace(/^\.\//, '');
     const matches = paths.filter((each) => each === name || each.endsWith(`/${name}`));
     if (matches.includes(name)) return [name];
+    if (own !== undefined && matches.includes(own)) return [own];
     const likely = matches.length > 1 ? matches.filter(isChanged) : matches;
     return likely.length === 1 ? likely : [];
   });

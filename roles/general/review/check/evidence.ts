@@ -46,10 +46,10 @@ export async function formatEvidence(
   const fenceJson = (label: string, list: readonly object[]) =>
     fenceUntrusted(label, JSON.stringify(redactTexts(cleanJson(list).value, source.redact), null, 1));
   const judged = findings.filter(isJudgedByCode);
-  const cited = await Promise.all(judged.map((each) => locateCitedCode(each, source)));
+  const cited = await locateCitedCode(judged, source);
   const places = [
     ...judged.flatMap((each) => locateRemark(each, contextLines, source)),
-    ...cited.flat().slice(0, MAX_CITATIONS),
+    ...cited.slice(0, MAX_CITATIONS),
   ];
   const ranked = support.filter(({ remark }) => judged.some(({ id }) => id === remark));
   const supporting = selectSupport(ranked, places, supportChars);

@@ -2,6 +2,8 @@
 interface Citation {
   /** The files that it may mean, as they are written: a path, or the end of one. */
   readonly files: readonly string[];
+  /** The files of earlier sentences, the nearest first. */
+  readonly before: readonly string[];
   /** Whether it may mean the finding's own file. */
   readonly mayBeOwn: boolean;
   readonly from: number;
@@ -15,7 +17,7 @@ const RANGES = new RegExp(RANGE, 'g');
 const WITH_PATH = new RegExp(`(${PATH})(?::|#(?=L))(${RANGE}(?:,${RANGE})*)`, 'g');
 /** `line 12`, `lines 12-14 and 20`, `L12` */
 const WITHOUT_PATH = new RegExp(
-  String.raw`\b(?:[Ll]ines? |(?=L\d))(${RANGE}(?:(?:,? (?:and|or) |, ?|/)${RANGE})*)`,
+  String.raw`\b(?:[Ll]ines? ~?|(?=L\d))(${RANGE}(?:(?:,? (?:and|or) |, ?|/)${RANGE})*)`,
   'g',
 );
 const FILE = new RegExp(String.raw`${PATH}\.[A-Za-z]\w*`, 'g');
@@ -29,19 +31,24 @@ const COMMON_NAMES: ReadonlySet<string> = new Set(
 );
 const MIN_NAME_CHARS = 3;
 
-/** A line without a path belongs to the finding's file, or to a file that its sentence names. */
+/** A line without a path belongs to the finding's file, or to a file that its sentence names, or else an earlier one. */
 export function listCitations(text: string): Citation[] {
-  const toCitations = (ranges: string, where: Pick<Citation, 'files' | 'mayBeOwn'>) =>
+  const toCitations = (ranges: string, where: Pick<Citation, 'files' | 'before' | 'mayBeOwn'>) =>
     Array.from(ranges.matchAll(RANGES), ([, from, to = from]) => ({ ...where, from: Number(from), to: Number(to) }));
+  const earlier: string[] = [];
   return text.split(/[.!?;]\s|\n/).flatMap((sentence) => {
+    const before = earlier.toReversed();
+    earlier.push(...listFileNames(sentence));
     const [withPath, withoutPath] = [
       sentence.matchAll(WITH_PATH),
       sentence.replaceAll(WITH_PATH, '$1').matchAll(WITHOUT_PATH),
     ];
     return [
-      ...withPath.flatMap(([, file = '', ranges = '']) => toCitations(ranges, { files: [file], mayBeOwn: false })),
+      ...withPath.flatMap(([, file = '', ranges = '']) =>
+        toCitations(ranges, { files: [file], before: [], mayBeOwn: false }),
+      ),
       ...withoutPath.flatMap(([, ranges = '']) =>
-        toCitations(ranges, { files: listFileNames(sentence), mayBeOwn: true }),
+        toCitations(ranges, { files: listFileNames(sentence), before, mayBeOwn: true }),
       ),
     ];
   });

@@ -1,5 +1,6 @@
 import { sumBy } from '../../../../lib/sum.ts';
 import type { CodePlace } from '../../../../protocols/work/code-place.ts';
+import { isTestPath } from '../../code/changed-names.ts';
 import { detectLanguage, findEnclosing, findFunctions, parseDefinition } from '../../code/definitions.ts';
 import { splitLines } from '../../code/hunks.ts';
 import { findSkipReason } from '../../diff/changed-files.ts';
@@ -36,10 +37,13 @@ interface Clues {
 /** Each file costs a request to the forge. */
 export const MAX_SUPPORT_FILES = 15;
 const PASSAGE_LINES = 20;
-/** A reviewer that asked for this few lines wanted all of them. */
-const MAX_TARGETED_LINES = 100;
+/** An import has a name, but shows nothing about it. A row of a diff starts with its sign. */
+const IMPORT = /^[+-]?\s*(?:import|from \S+ import|(?:pub )?use|using|#include) /;
+/** A name in more passages than this does not show which of them a finding relies on. */
+const MAX_PASSAGES_PER_NAME = 4;
+const MAX_PASSAGES_PER_FINDING = 6;
 /** Added to the number of names that a passage shares with a finding. */
-const BONUS = { definition: 3, namedFile: 2, targeted: 0.5 } as const;
+const BONUS = { definition: 3, namedFile: 2 } as const;
 
 /**
  * Returns the parts of the diff, of the prompt's context and of tool results that have something in common with a
@@ -55,26 +59,21 @@ export async function rankSupport(
   const supports: Support[] = [];
   for (const remark of findings) {
     const { clues, around } = await inspectFinding(remark, source);
-    const add = (passages: readonly Passage[], bonus = 0) => {
-      for (const each of passages) {
-        const score = scorePassage(each, clues) + bonus;
-        if (score > 0) supports.push({ remark: remark.id, place: each.place, chars: each.chars, score });
-      }
-    };
-    add(around);
-    if (remark.head === source.head) add(diff);
-    for (const { place, isFetched } of await listShownPlaces(remark, clues, reviews, source)) {
+    const passages = [...around, ...(remark.head === source.head ? diff : [])];
+    for (const place of await listShownPlaces(remark, clues, reviews, source)) {
       if (opened.size >= MAX_SUPPORT_FILES && !opened.has(toVersionKey(place))) continue;
       opened.add(toVersionKey(place));
       const lines = splitLines((await readVersion(place, source)) ?? '');
-      const isTargeted = isFetched && place.to - place.from < MAX_TARGETED_LINES;
-      add(splitPlace(place, lines), isTargeted ? BONUS.targeted : 0);
+      passages.push(...splitPlace(place, lines));
       // A passage may end in the middle of a function.
       const definitions = locateDefinitions(place.path, lines.slice(0, place.to), clues.names);
-      add(
-        definitions.filter(({ from }) => from >= place.from).map((range) => toPassage({ ...place, ...range }, lines)),
+      passages.push(
+        ...definitions
+          .filter(({ from }) => from >= place.from)
+          .map((range) => toPassage({ ...place, ...range }, lines)),
       );
     }
+    supports.push(...selectRelated(passages, remark, clues));
   }
   return supports.sort((a, b) => b.score - a.score);
 }
@@ -96,10 +95,35 @@ export function selectSupport(ranked: readonly Support[], shown: readonly Place[
   return selected;
 }
 
-function scorePassage({ place, words, defines }: Passage, clues: Clues): number {
+/** A test is evidence only for a finding that is in it, or names its file. */
+function selectRelated(all: readonly Passage[], remark: Remark, clues: Clues): Support[] {
+  const isEligible = ({ place: { path } }: Passage) =>
+    !isTestPath(path) || path === remark.path || clues.paths.includes(path);
+  const passages = [
+    ...new Map(
+      all.filter(isEligible).map((each) => [`${toVersionKey(each.place)} ${each.place.from}-${each.place.to}`, each]),
+    ).values(),
+  ];
+  const isRare = (name: string) => passages.filter(({ words }) => words.has(name)).length <= MAX_PASSAGES_PER_NAME;
+  const telling = new Set([...clues.names].filter((name) => clues.words.has(name) || isRare(name)));
+  return passages
+    .map((each) => ({
+      remark: remark.id,
+      place: each.place,
+      chars: each.chars,
+      score: scorePassage(each, clues, telling),
+    }))
+    .filter(({ score }) => score > 0)
+    .sort((a, b) => b.score - a.score)
+    .slice(0, MAX_PASSAGES_PER_FINDING);
+}
+
+/** @param telling the names whose mere use connects a passage with the finding */
+function scorePassage({ place, words, defines }: Passage, clues: Clues, telling: ReadonlySet<string>): number {
+  if (words.size === 0) return 0;
   const isDefinition = defines !== undefined && (clues.names.has(defines) || clues.words.has(defines));
   const bonus = (isDefinition ? BONUS.definition : 0) + (clues.paths.includes(place.path) ? BONUS.namedFile : 0);
-  return clues.names.intersection(words).size + bonus;
+  return telling.intersection(words).size + bonus;
 }
 
 /** `around` is the function that contains the finding, which the reviewer got with the diff. */
@@ -137,12 +161,10 @@ async function listShownPlaces(remark: Remark, clues: Clues, reviews: readonly R
   };
   const readable = new Set(await source.listPaths());
   const isNamed = ({ path }: Place) => Number(clues.paths.includes(path));
-  return [
-    ...shown.flatMap(({ fetched }) => fetched.map((each) => ({ place: locate(each), isFetched: true }))),
-    ...shown.flatMap(({ given }) => given.map((each) => ({ place: locate(each), isFetched: false }))),
-  ]
-    .filter(({ place }) => readable.has(place.path))
-    .sort((a, b) => isNamed(b.place) - isNamed(a.place));
+  return [...shown.flatMap(({ fetched }) => fetched), ...shown.flatMap(({ given }) => given)]
+    .map(locate)
+    .filter(({ path }) => readable.has(path))
+    .sort((a, b) => isNamed(b) - isNamed(a));
 }
 
 function splitPlace(place: Place, lines: readonly string[]): Passage[] {
@@ -183,5 +205,8 @@ function splitDiff({ head, files }: EvidenceSource): Passage[] {
 
 function measure(rows: readonly string[]): Pick<Passage, 'chars' | 'words'> {
   // Each row is shown with its number.
-  return { chars: sumBy(rows, (row) => row.length + '1234\t \n'.length), words: listWords(rows.join('\n')) };
+  return {
+    chars: sumBy(rows, (row) => row.length + '1234\t \n'.length),
+    words: listWords(rows.filter((row) => !IMPORT.test(row)).join('\n')),
+  };
 }

@@ -4,7 +4,7 @@ import { loadTemplates } from '../../../../../daemon/templates/templates.ts';
 import type { ShownCode } from '../../../../../protocols/work/code-place.ts';
 import type { Finding } from '../../../../../protocols/work/result.ts';
 import { checkFindings } from '../../../../../roles/general/review/check/check-findings.ts';
-import { EVIDENCE_SIZES } from '../../../../../roles/general/review/check/evidence.ts';
+import { EVIDENCE_SIZES, MAX_CITATIONS } from '../../../../../roles/general/review/check/evidence.ts';
 import { MAX_SHOWN_PLACES, withShownCode } from '../../../../../roles/general/review/check/shown-code.ts';
 import { collectRemarks } from '../../../../../roles/general/review/remarks.ts';
 import type { ChangedFile } from '../../../../../roles/ports/forge/forge.ts';
@@ -98,7 +98,9 @@ const CITATIONS: Readonly<Record<string, readonly string[]>> = {
     'src/login.ts:95-105',
     'src/login.ts:145-155',
     'jobs/resize.rb:95-105',
+    'jobs/resize.rb:145-155',
   ],
+  'It waits at line ~100.': ['src/login.ts:95-105'],
   'Line 100 of key.ts is excluded.': ['src/login.ts:95-105'],
   'The deadline 100, URL100 and 100 lines cite nothing, and line 900 does not exist.': [],
 };
@@ -132,18 +134,20 @@ test('review / evidence / of the context in the prompt, only what a finding has 
   assert.deepEqual(listRanges(code), ['lib/a.ts:1-3', 'lib/b.ts:1-1']);
 });
 
-test('review / evidence / a short read is shown whole, and of a long one what the finding names', async () => {
+test('review / evidence / of what a reviewer read, only what the finding names is shown', async () => {
   const fetched = [
     { path: 'jobs/resize.rb', from: 1, to: 200 },
     { path: 'a/x.ts', from: 1, to: 1 },
   ];
   const code = await showCode([{ ...FAULT, detail: 'It skips `step150`.' }], { shown: { fetched } });
-  assert.deepEqual(listRanges(code), ['jobs/resize.rb:141-160', 'a/x.ts:1-1']);
+  assert.deepEqual(listRanges(code), ['jobs/resize.rb:141-160']);
 });
 
 test('review / evidence / what a reviewer read is masked again, and obeys the exclusions of now', async () => {
   const paths = ['jobs/resize.rb', 'private/key.ts', 'src/../private/key.ts', 'gone.ts'];
-  const code = await showCode([FAULT], { shown: { fetched: paths.map((path) => ({ path, from: 9, to: 11 })) } });
+  const code = await showCode([{ ...FAULT, detail: 'See `step9`.' }], {
+    shown: { fetched: paths.map((path) => ({ path, from: 9, to: 11 })) },
+  });
   assert.deepEqual(listRanges(code), ['jobs/resize.rb:9-11']);
   assert.doesNotMatch(code, /ghp_|private/);
 });
@@ -154,7 +158,11 @@ test('review / evidence / a file that was read as it was before the change is sh
     { path: 'new.ts', previousPath: 'old.ts', status: 'renamed', additions: 1, deletions: 1, patch } as const,
   ];
   const fetched = [{ path: 'old.ts', from: 1, to: 2, isBase: true } as const];
-  const code = await showCode([FAULT], { files: { 'new.ts': 'keep\nafter\n' }, changed, shown: { fetched } });
+  const code = await showCode([{ ...FAULT, detail: 'It was `before`.' }], {
+    files: { 'new.ts': 'keep\nafter\n' },
+    changed,
+    shown: { fetched },
+  });
   assert.match(code, /=== new\.ts before the change\n\.{3}\n1\t keep\n2\t before$/);
 });
 
@@ -173,6 +181,31 @@ test('review / evidence / other hunks that share a name with the finding are sho
   assert.match(code, /\t-takeLock\(\);\n1\t\+run\(\);\n.*\t-takeLock\(1\);/s);
 });
 
+test('review / evidence / imports, and tests that the finding does not name, are no evidence', async () => {
+  const files = {
+    'lib/a.ts': "import { takeLock } from './lock';",
+    'test/b.ts': 'takeLock();',
+    'test/c.ts': 'takeLock();',
+  };
+  const fetched = Object.keys(files).map((path) => ({ path, from: 1, to: 1 }));
+  const code = await showCode([{ ...FAULT, detail: 'Only c.ts calls takeLock.' }], { files, shown: { fetched } });
+  assert.deepEqual(listRanges(code), ['test/c.ts:1-1']);
+});
+
+test('review / evidence / the definitions that one finding names do not displace the lines that another cites', async () => {
+  const files = { 'lib/a.ts': define('pad').repeat(MAX_CITATIONS) };
+  const other = { ...FAULT, title: 'A job waits forever', detail: 'See resize.rb:100.', line: 150 };
+  const code = await showCode([{ ...FAULT, detail: 'See pad() of a.ts.' }, other], { files });
+  assert.ok(listRanges(code).includes('jobs/resize.rb:95-105'));
+});
+
+test('review / evidence / a file from an excluded path is shown as a new one', async () => {
+  const moved = { path: 'm.ts', previousPath: 'private/m.ts', patch: '@@ -1 +1 @@\n-hidden\n+run();' };
+  const changed = [{ ...moved, status: 'renamed', additions: 1, deletions: 1 } as const];
+  const code = await showCode([{ ...FAULT, where: 'm.ts', line: 1 }], { files: { 'm.ts': 'run();\n' }, changed });
+  assert.match(code, /^=== m\.ts at \w+\n1\t\+run\(\);$/);
+});
+
 test('review / evidence / much reading makes neither the result nor the prompt large', async () => {
   const paths = Array.from({ length: 3 * MAX_SHOWN_PLACES }, (_, i) => `lib/f${i}.ts`);
   let state: { readonly reviewing: { readonly shown?: ShownCode } } = { reviewing: {} };
@@ -184,7 +217,8 @@ test('review / evidence / much reading makes neither the result nor the prompt l
     paths.slice(-MAX_SHOWN_PLACES),
   );
   const files = Object.fromEntries(paths.map((path) => [path, LINES]));
-  const growth = (await showCode([FAULT], { files, shown })).length - (await showCode([FAULT])).length;
+  const finding = { ...FAULT, detail: 'See `step30`.' };
+  const growth = (await showCode([finding], { files, shown })).length - (await showCode([FAULT])).length;
   const [{ supportChars }] = EVIDENCE_SIZES;
-  assert.ok(growth > supportChars / 2 && growth < supportChars, `${growth}`);
+  assert.ok(growth > 0 && growth < supportChars / 2, `${growth}`);
 });
