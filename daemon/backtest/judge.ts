@@ -134,9 +134,9 @@ function formatEvidence(
   redact: Redact,
 ) {
   const clean = (text: string, share: number) => truncate(redact(cleanPlain(text).value), Math.ceil(bytes * share));
-  const format = ({ message, files }: ShownCommit, other: ShownCommit) => {
+  const format = ({ message, files }: ShownCommit, other: ShownCommit, title: string) => {
     const isNamed = (path: string) => other.files.some((file) => file.path === path);
-    const diff = formatChange(files, { bytes: Math.floor(bytes * SHARES.diff), redact, isNamed }).text;
+    const diff = formatChange(files, { bytes: Math.floor(bytes * SHARES.diff), redact, isNamed }, title).text;
     return { message: fenceUntrusted('MESSAGE', clean(message, SHARES.message)), diff };
   };
   const texts = [...remarks].map(([id, { kind, path = 'no file', line, title, detail }]) => {
@@ -144,8 +144,8 @@ function formatEvidence(
     return `${id} (${redact(place)}): ${clean(`${title}\n${detail}`, SHARES.remarks / remarks.size)}`;
   });
   return {
-    change: format(change, fix),
-    fix: format(fix, change),
+    change: format(change, fix, 'the diff of the change'),
+    fix: format(fix, change, 'the diff of the later fix'),
     remarks: texts.length === 0 ? '' : fenceUntrusted('REMARKS', texts.join('\n\n')),
   };
 }

@@ -20,10 +20,11 @@ const MIN_PAGE_BYTES = 1_200;
 export function formatChange(
   files: readonly PagedFile[],
   options: PageOptions,
+  title = 'the current diff',
 ): { readonly text: string; readonly unread: readonly string[] } {
   const page = nextPage(files, {}, { ...options, bytes: Math.max(MIN_PAGE_BYTES, options.bytes) });
   const unread = listUnreadFiles(files, page.cursor).map(({ path }) => path);
-  const notes = ['This is the current diff, with the line numbers of the new version.'];
+  const notes = [`This is ${title}, with the line numbers of the new version.`];
   const generated = listHiddenFiles(files.filter(({ path }) => !unread.includes(path)));
   const lists = { 'Not shown in full': unread, 'Not shown': generated };
   return { text: formatDiffPage('DIFF', page, { notes, lists, redact: options.redact }), unread };
