@@ -132,12 +132,14 @@ export class Resolver {
       return 'unlikely';
     if (this.#isInstance(path, word, target, owner)) return 'sure';
     if (imported === 'sure') return 'possible';
-    const isVariable = imported === undefined && operator !== '::' && !/^[A-Z]/.test(word);
+    // In Go, a capital letter marks an exported field.
+    const isClass = target.language.family !== 'go' && /^[A-Z]/.test(word);
+    const isVariable = imported === undefined && operator !== '::' && !isClass;
     if (COMMON_METHOD.test(target.name)) return isVariable && this.#dependsOn(path, target) ? 'possible' : 'unlikely';
     if (imported !== undefined) return target.language.family === 'go' ? judgeByName(target) : 'possible';
     // Another class inherits the member at best, and Rust has no inheritance.
     if (operator === '::' && (target.language.family === 'rust' || word === 'std')) return 'unlikely';
-    return /^[A-Z]/.test(word) && target.namesakes.length > 0 ? 'unlikely' : 'possible';
+    return isClass && target.namesakes.length > 0 ? 'unlikely' : 'possible';
   }
 
   #judgeInherited(path: string, target: Target): Verdict {

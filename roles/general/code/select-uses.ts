@@ -79,7 +79,8 @@ export function selectUses(
   const judge = (use: Use): Verdict => {
     if (use.kind === 'mention') return 'possible';
     if (!texts.has(use.path)) return 'unlikely';
-    if (definitions.has(use) && owner === undefined) return 'other';
+    // A new body demands nothing of an override.
+    if (definitions.has(use) && (owner === undefined || change === 'body')) return 'other';
     // A method in a file that names the class may be an override.
     if (definitions.has(use)) return resolver.namesOwner(use.path, target) ? 'possible' : 'unlikely';
     const verdicts = listReferences(use, name).map((reference) => resolver.judge(reference, target));

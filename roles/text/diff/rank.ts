@@ -27,6 +27,7 @@ const GENERATED_PATTERNS: readonly (readonly [GeneratedKind, RegExp])[] = [
     'generated',
     /(^|\/)(generated|__generated__|__snapshots__)\/|\.(min\.(js|css)|map|snap|pb\.go)$|_pb2?\.(js|ts|py)$/,
   ],
+  ['generated', /(^|\/)\.sqlx\/query-[\da-f]+\.json$/],
 ];
 
 /** Kinds of files, the most relevant first; a file has the first kind that matches. */

@@ -18,6 +18,8 @@ import {
 export const MAX_MATCHES = 80;
 /** Limits a page of matches with their context. */
 export const MAX_LINES = 300;
+/** If fewer fit with their context, the rest of these is listed without it. */
+const MAX_LISTED_WITH_CONTEXT = 30;
 /** Matches that are reported as `places`, so that one broad search does not displace the files that were read. */
 const MAX_PLACES = 15;
 const MAX_INDENT_CHARS = 40;
@@ -59,13 +61,15 @@ export async function searchLines(
   const incomplete = found.cut ? ['The search did not cover all files. Narrow it down.'] : [];
   const page = matches.slice(skip, skip + Math.min(MAX_MATCHES, Math.floor(MAX_LINES / (2 * context + 1))));
   if (page.length === 0) return { refusal: [`There are ${total} matches.`, ...incomplete].join(' ') };
-  const source = { texts: await found.readFiles(page.map(({ path }) => path)), redact, sought: pattern };
-  const blocks =
-    context === 0
-      ? maskMatches(page, source.texts, source).map(({ path, line, text }) => `${path}:${line}: ${text}`)
-      : formatWithContext(page, context, source);
-  const shown = blocks.slice(0, Math.max(1, countFitting(blocks)));
-  const last = skip + shown.length;
+  // Much context leaves room for few matches. The next ones show whether another page is worth a call.
+  const further = matches.slice(skip + page.length, skip + MAX_LISTED_WITH_CONTEXT);
+  const texts = await found.readFiles([...page, ...further].map(({ path }) => path));
+  const source = { texts, redact, sought: pattern };
+  const blocks = context === 0 ? formatLines(page, source) : formatWithContext(page, context, source);
+  const preview = formatLines(further, source).map((line, index) => (index === 0 ? `Further matches:\n${line}` : line));
+  const all = [...blocks, ...preview];
+  const shown = all.slice(0, Math.max(1, countFitting(all)));
+  const last = skip + Math.min(shown.length, blocks.length);
   const notes = [
     `Matches ${skip + 1} to ${last} of ${total}; files: ${readable.size}.`,
     ...(last < matches.length ? [`Continue with grep and skip ${last}.`] : []),
@@ -82,6 +86,10 @@ interface MatchSource {
   readonly texts: ReadonlyMap<string, string>;
   readonly redact: Redact;
   readonly sought: string;
+}
+
+function formatLines(matches: readonly LineMatch[], source: MatchSource): string[] {
+  return maskMatches(matches, source.texts, source).map(({ path, line, text }) => `${path}:${line}: ${text}`);
 }
 
 /** Returns one block for each match, as `rg --heading` prints them: `12:` marks a match, and no line is repeated. */

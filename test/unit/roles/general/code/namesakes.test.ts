@@ -34,6 +34,17 @@ const CASES: Readonly<Record<string, Files>> = {
     'yes.go': 'func f(all *rules.RuleSet) {\n\tall.Parse("")\n}\n',
     'library.go': 'import "time"\nvar a = time.Parse("")\nvar b = tmpl.Parse("")\n',
   },
+  'a method of Go that is called through an exported field': {
+    'go.mod': 'module example.com/shop\n',
+    'stock/shelf.go': 'package stock\nfunc (s *Shelf) Reset(OLD string) {\n}\n',
+    'yes.go': 'import "example.com/shop/stock"\nfunc f(a *App) {\n\ta.Front.Reset("")\n}\n',
+    'library.go': 'import "time"\nfunc g(a *App) {\n\ta.Timer.Reset(1)\n}\n',
+  },
+  'the body of a method with an override': {
+    'cart.py': 'class Cart:\n    def settle(self):\n        return OLD\n',
+    'yes.py': 'from cart import Cart\nCart().settle()\n',
+    'gift.py': 'from cart import Cart\nclass Gift(Cart):\n    def settle(self):\n        return 0\n',
+  },
   'a function of TypeScript': {
     'lib/package.json': '{ "name": "@acme/core" }',
     'lib/src/rules.ts': 'export function parse(OLD) {\n}\n',

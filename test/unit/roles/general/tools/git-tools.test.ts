@@ -86,6 +86,14 @@ test('general / git tools / context lines keep their indentation, are masked, an
   );
 });
 
+test('general / git tools / matches that do not fit with their context are listed without it', async () => {
+  using checkout = new Checkout();
+  checkout.commit({ 'a.py': 'needle\n'.repeat(5) });
+  const found = await call('grep', { pattern: 'needle', context: 40 }, checkout.toToolContext());
+  assert.match(unfence(found), /\n3: needle\n.*Further matches:\na\.py:4: needle\na\.py:5: needle$/s);
+  assert.match(JSON.stringify(found), /Continue with grep and skip 3/);
+});
+
 test('general / git tools / the developer sees its pull request and its uncommitted edits as one change', async (t) => {
   using checkout = new Checkout();
   const rows = repeat(20, (line) => `row ${line}`);

@@ -64,7 +64,9 @@ const MADE = {
   '.go/pkg/mod/golang.org/x/net@v0.1.0/idna.go': 'vendored',
   'infra/.terraform/modules/vpc/main.tf': 'vendored',
   'yarn.lock': 'lock file',
+  'api/.sqlx/query-0a1b.json': 'generated',
   // Sources in folders of those names.
+  '.sqlx/setup.sh': undefined,
   'mathlib/dist/normal.py': undefined,
   'dist/gamma.go': undefined,
   'pkg/mod/parse.go': undefined,
