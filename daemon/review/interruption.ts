@@ -9,6 +9,7 @@ export class Interruption {
   readonly reading: AbortSignal;
   readonly #ended = new AbortController();
   #hasResult = false;
+  #onEnd: (() => void) | undefined;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(signal: AbortSignal) {
@@ -27,8 +28,13 @@ export class Interruption {
     this.#hasResult = true;
   }
 
+  onEnd(listener: () => void): void {
+    this.#onEnd = listener;
+  }
+
   end(): void {
     clearTimeout(this.#timer);
     this.#ended.abort();
+    this.#onEnd?.();
   }
 }

@@ -18,6 +18,9 @@ export const NO_MODEL_NOTE =
 export const INTERRUPTED_NOTE =
   'The review was interrupted: its findings were not verified against the code, and nothing was posted.';
 
+const CONTEXT_FULL_NOTE =
+  'The model’s context window was full, so a reviewer lost tool results or could not use tools. Choose a model with a larger window.';
+
 const USE_OTHER_MODEL = 'Run the command again, or choose a stronger model with --model.';
 
 /** The default fixes of these errors describe what a node does next, which does not apply here. */
@@ -136,8 +139,20 @@ export function listCheckNotes({ judgements, verdicts }: Pick<PullRecords, 'judg
   ];
 }
 
+/** Returns why the check of findings decided none of them, if so. */
+export function findCheckFailure({ judgements }: Pick<PullRecords, 'judgements'>): string | undefined {
+  return judgements.find(({ remarks, unchecked }) => unchecked?.count === remarks.length)?.unchecked?.problem;
+}
+
+/** Reports the context windows that limited prompts. */
+export function listContextLimits(assumed: readonly AssumedContext[], records: readonly MeshRecord[]): string[] {
+  if (assumed.length > 0) return assumed.map((each) => formatAssumedNote(each, wasSplit(records)));
+  const wasFull = records.some((record) => record.type === 'action' && record.actionType === CONTEXT_FULL);
+  return wasFull ? [CONTEXT_FULL_NOTE] : [];
+}
+
 /** Whether an assumed context window split a diff into batches. */
-export function wasSplit(records: readonly MeshRecord[]): boolean {
+function wasSplit(records: readonly MeshRecord[]): boolean {
   return records
     .filter((record) => record.type === 'action')
     .some(

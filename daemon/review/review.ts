@@ -2,7 +2,7 @@ import { tmpdir } from 'node:os';
 import { plural } from '../../lib/plural.ts';
 import { sumBy } from '../../lib/sum.ts';
 import { abortable } from '../../lib/timeout.ts';
-import type { LocalReviewProgress, LocalReviewView } from '../../protocols/api/review.ts';
+import type { LocalReviewProgress, LocalReviewView, ReviewUsage } from '../../protocols/api/review.ts';
 import { formatJoined } from '../../protocols/display/specialist-text.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Manifest } from '../../protocols/manifest.ts';
@@ -25,14 +25,15 @@ import { MemoryLog } from './memory-log.ts';
 import {
   combineStates,
   describeInterruption,
+  findCheckFailure,
   formatAssumedNote,
   formatVerdict,
   INTERRUPTED_NOTE,
   listCheckNotes,
+  listContextLimits,
   NO_MODEL_NOTE,
   sumUsage,
   toGeneralReview,
-  wasSplit,
 } from './report.ts';
 import { keepAlive, PEER, SILENT_LOG, SILENT_METER } from './standalone.ts';
 import { withTemporaryDirectory } from './temporary-directory.ts';
@@ -42,6 +43,8 @@ export interface ReviewOptions {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly signal: AbortSignal;
   readonly onProgress: LocalReviewProgress;
+  /** Receives the usage at the end, also of work that was interrupted or failed. */
+  readonly onUsage?: (usage: ReviewUsage) => void;
 }
 
 const UNLISTED_NOTE = 'The changed files could not be listed. Run the command again, or review fewer commits.';
@@ -86,6 +89,7 @@ async function reviewIn(
   const onProgress = (line: string) => signal.aborted || options.onProgress(redact(line));
   const log = new MemoryLog(PEER, runtime.ulid(), redact);
   const providers = listConfiguredProviders(config.model);
+  interruption.onEnd(() => options.onUsage?.(sumUsage(log.records, providers)));
   if ((request.requireModel || request.prove) && buildModelPlan(config.model, providers).classes.small.length === 0) {
     const fix = 'Set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and AI_API_KEY. An empty variable counts as unset.';
     const flag = request.prove ? '--prove' : '--require-model';
@@ -157,7 +161,7 @@ async function reviewIn(
     threads: destination?.threads,
   };
 
-  if (target.warning !== undefined) onProgress(target.warning);
+  for (const warning of target.warnings ?? []) onProgress(warning);
   const files = `${plural(size.files, 'file')}, +${size.additions} -${size.deletions}`;
   const certain = manifests.filter(({ name, signals }) => signals === undefined || !team?.specialists.includes(name));
   const others = certain.length < manifests.length ? ', and specialists as needed' : '';
@@ -179,13 +183,17 @@ async function reviewIn(
   const { findings, remarks, hidden, recorded, ...collected } =
     checked ?? (await collectFindings({ ...source, signal: reading }, { ...parts, model: undefined }));
   const advice = collected.advice.map(({ title, text }) => `${title}: ${text}`);
-  const notes = model === undefined ? [NO_MODEL_NOTE] : listCheckNotes(recorded);
-  const assumedNotes = (model?.assumedContexts ?? []).map((each) => formatAssumedNote(each, wasSplit(log.records)));
-  notes.push(...target.notes, ...listNotes(outcomes), ...assumedNotes);
+  // After an interruption, the records blame the missing check on a missing model.
+  const check = checked && model ? recorded : { judgements: [], verdicts: [] };
+  const notes = model === undefined ? [NO_MODEL_NOTE] : listCheckNotes(check);
+  const contextLimits = listContextLimits(model?.assumedContexts ?? [], log.records);
+  notes.push(...target.notes, ...listNotes(outcomes), ...contextLimits);
   if (hidden > 0)
     notes.push(`Findings hidden by reviews.severity in .mindmesh.yaml, and ignored by --fail-on: ${hidden}.`);
   const verdict = formatVerdict(findings, generals, hidden);
-  const view = { state: combineStates(generals), verdict, advice: maskTexts(advice), findings, generals };
+  const checkFailure = findCheckFailure(check);
+  const texts = { advice, ...(checkFailure && { checkFailure }), ...(contextLimits.length > 0 && { contextLimits }) };
+  const view = { state: combineStates(generals), verdict, ...maskTexts(texts), findings, generals };
   if (checked === undefined) {
     notes.push(INTERRUPTED_NOTE);
     const posted = destination === undefined ? undefined : false;

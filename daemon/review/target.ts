@@ -20,8 +20,8 @@ export interface ReviewTarget {
   readonly isUnknown?: boolean;
   /** Set if the review is to be published. */
   readonly destination?: ReviewDestination;
-  /** A note that is also shown before the first model call, because the user may want to start again. */
-  readonly warning?: string;
+  /** Notes that are also shown before the first model call, because the user may want to start again. */
+  readonly warnings?: readonly string[];
   readonly notes: readonly string[];
 }
 

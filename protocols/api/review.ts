@@ -113,6 +113,10 @@ export interface LocalReviewView {
   readonly notes: readonly string[];
   /** The review was stopped. Its findings are those of the generals that had finished, and are not verified. */
   readonly interrupted?: true;
+  /** Why the check of findings decided none of them. */
+  readonly checkFailure?: string;
+  /** How the context window or a limit of tokens per minute restricted the review, with the fix. Also in `notes`. */
+  readonly contextLimits?: readonly string[];
   /** With `post`: whether the pull request shows this review. */
   readonly posted?: boolean;
   readonly usage: ReviewUsage;

@@ -21,7 +21,7 @@ import { readBlobs } from '../../workspace/reader/blobs.ts';
 import { isSha } from '../../workspace/refs.ts';
 import type { Checkout } from './checkout.ts';
 
-const MAX_FILE_BYTES = 2 ** 20;
+export const MAX_FILE_BYTES = 2 ** 20;
 const NONE = { items: [], cut: false } as const;
 
 interface TreeEntry {

@@ -14,6 +14,7 @@ import { CheckoutForge } from './checkout-forge.ts';
 import { exposeMarkers, listUnmerged, listUnresolved, rejectConflicts } from './conflicts.ts';
 import { describeStaleBase, findMergeBase } from './merge-base.ts';
 import { replayOperation } from './operation.ts';
+import { describeIgnoredPaths } from './settings.ts';
 import { commitEmptyTree, commitIndex, commitWorkingTree, listDifferences } from './snapshot.ts';
 
 export interface CheckoutRequest extends ReviewRequest {
@@ -56,6 +57,7 @@ export async function openCheckoutTarget(
     labels: [],
     url: '',
   };
+  const ignored = await describeIgnoredPaths(checkout, { ref: base ?? 'HEAD', sha: baseTip }, parts.signal);
   const forge = new CheckoutForge(checkout, pull, baseTip, settingsText);
   const scratch = new LocalDirectory({ gitDir: checkout.scratch.gitDir });
   // The scratch repository has the commits, but no branches.
@@ -71,8 +73,8 @@ export async function openCheckoutTarget(
     directories,
     source,
     isUnknown,
-    warning,
-    notes,
+    warnings: [warning, ignored].filter((each) => each !== undefined),
+    notes: ignored === undefined ? notes : [...notes, ignored],
   };
 }
 

@@ -120,7 +120,9 @@ test('e2e / review command / ctrl-C during the check of findings prints them unc
   const { child, ended } = rig.start(['-o', 'json', '--fail-on', 'high']);
   await waitFor('the check', () => rig.asked.some(isCheck), 60_000);
   child.kill('SIGINT');
-  const { code, out } = await ended;
-  const { state, interrupted, findings } = JSON.parse(out) as LocalReviewView;
+  const { code, out, err } = await ended;
+  const { state, interrupted, findings, notes } = JSON.parse(out) as LocalReviewView;
+  assert.doesNotMatch(notes.join(), /has no model/);
+  assert.match(err, /Interrupted after spending .* calls? to /);
   assert.deepEqual([code, state, interrupted, findings[0]?.title], [130, 'partial', true, DEFECT.title]);
 });

@@ -1,4 +1,4 @@
-import type { LocalReviewView } from '../../../../protocols/api/review.ts';
+import type { LocalReviewView, ReviewUsage } from '../../../../protocols/api/review.ts';
 import type { Severity } from '../../../../protocols/events/event.ts';
 import { isAtLeast, SEVERITIES } from '../../../../protocols/events/event-constants.ts';
 import { REVIEWER_MODES } from '../../../../protocols/work/review-team.ts';
@@ -9,7 +9,7 @@ import { createDisplay, print } from '../../format.ts';
 import { PLAIN } from '../../output/paint.ts';
 import { createStepProgress } from '../../progress.ts';
 import { toReport } from '../../views/reports/reports.ts';
-import { formatOutcome, reviewRendering } from '../../views/review.ts';
+import { formatCost, formatOutcome, reviewRendering } from '../../views/review.ts';
 import { runReview } from './run-review.ts';
 
 export const run: CommandHandler = async (args, terminal) => {
@@ -28,9 +28,12 @@ export const run: CommandHandler = async (args, terminal) => {
   };
   const signal = terminal.interrupted();
   const progress = createStepProgress(terminal);
+  const onUsage = (usage: ReviewUsage) => {
+    if (signal.aborted && usage.calls > 0) progress.step(`Interrupted after spending ${formatCost(usage)}`);
+  };
   let view: LocalReviewView;
   try {
-    view = await runReview(request, args, terminal, { signal, onProgress: progress.step });
+    view = await runReview(request, args, terminal, { signal, onProgress: progress.step, onUsage });
   } catch (error) {
     if (signal.aborted) return REVIEW_EXIT.interrupted;
     throw error;

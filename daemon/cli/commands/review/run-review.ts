@@ -1,7 +1,12 @@
 import { existsSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import type { LocalReviewProgress, LocalReviewView, ReviewRequest } from '../../../../protocols/api/review.ts';
+import type {
+  LocalReviewProgress,
+  LocalReviewView,
+  ReviewRequest,
+  ReviewUsage,
+} from '../../../../protocols/api/review.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import type { Config } from '../../../config/config.ts';
 import { CONFIG_FILE, loadClientConfig } from '../../../config/load.ts';
@@ -15,6 +20,7 @@ const FULL_HASH = /^(?:[0-9a-f]{40}|[0-9a-f]{64})$/;
 export interface ReviewControl {
   readonly signal: AbortSignal;
   readonly onProgress: LocalReviewProgress;
+  readonly onUsage?: (usage: ReviewUsage) => void;
 }
 
 /** Reviews with the configuration selected on the command line. Shared by `review` and `mcp`. */
@@ -40,6 +46,11 @@ export async function runReview(
 /** Loads the configuration of a command that reviews without a node. */
 export async function loadReviewConfig(args: Args, terminal: Terminal): Promise<Config> {
   useNetwork(terminal);
+  return readReviewConfig(args, terminal);
+}
+
+/** The same, for a command that makes no request. */
+export async function readReviewConfig(args: Args, terminal: Terminal): Promise<Config> {
   // As a configuration flag, `--general` would set the generals that a node offers.
   const flags = { ...args, general: undefined, config: chooseConfigFile(args, terminal) };
   return (await loadClientConfig(toLoadOptions(flags, terminal))).config;
