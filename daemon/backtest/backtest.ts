@@ -1,14 +1,14 @@
 import type { BacktestCommit, BacktestProblem, BacktestRequest, BacktestView } from '../../protocols/api/backtest.ts';
 import { MeshError } from '../../protocols/errors.ts';
-import { modelIdOf } from '../../roles/models/model-plan.ts';
+import { type ModelChoice, modelIdOf } from '../../roles/models/model-plan.ts';
 import { createRedactor, redactTexts } from '../../roles/text/secrets/redact.ts';
 import { listModelIds } from '../node/models/model-plan.ts';
 import { collectSecrets } from '../node/secrets.ts';
 import type { ReviewOptions } from '../review/review.ts';
 import { findMainModel } from './models.ts';
-import { type RunResult, runTrials } from './run-trials.ts';
+import { runTrials } from './run-trials.ts';
 import { selectCommits } from './select-commits.ts';
-import { combineUsage, deriveLimit, sumSpending } from './spending.ts';
+import { deriveLimit, sumSpending } from './spending.ts';
 import { Steps } from './steps.ts';
 import { computeTotals } from './totals.ts';
 import { Trial } from './trial.ts';
@@ -20,6 +20,8 @@ export interface Backtest {
   run(): Promise<BacktestView>;
 }
 
+/** Below this many tokens, an ordinary commit and the code around it do not fit into one prompt. */
+const SMALL_CONTEXT = 32_000;
 const NOT_KEPT_NOTE =
   'Results cannot be saved, so another run pays for them again. Set XDG_CACHE_HOME to a writable directory.';
 const NOTHING_JUDGED = {
@@ -48,7 +50,7 @@ export async function planBacktest(request: BacktestRequest, options: ReviewOpti
     const problem = `--max-cost cannot be enforced, because the price of ${unpriced.model} is unknown`;
     throw new MeshError('usage', { problem }, { fix: 'Use --max-tokens, or set the price in model.catalog.' });
   }
-  const toView = (result?: RunResult): BacktestView => {
+  const toView = (result?: { readonly stop?: BacktestProblem }): BacktestView => {
     const commits = trials.map((trial) => trial.toRow());
     const totals = computeTotals(commits);
     const failure =
@@ -65,22 +67,44 @@ export async function planBacktest(request: BacktestRequest, options: ReviewOpti
       totals,
       estimate,
       limit,
-      spent: result?.spent ?? combineUsage([]),
+      spent: steps.spent,
       resultsDir,
-      notes: [...notes, ...(steps.hasLostResults ? [NOT_KEPT_NOTE] : [])],
+      notes: [
+        ...notes,
+        ...listContextNotes(commits, model).map((note) => redact(note)),
+        ...(steps.hasLostResults ? [NOT_KEPT_NOTE] : []),
+      ],
     };
   };
-  return { plan: toView(), run: async () => toView(await runTrials(trials, limit, options)) };
+  return { plan: toView(), run: async () => toView({ stop: await runTrials(trials, limit, steps, options) }) };
+}
+
+export function hasModel({ model }: ReviewOptions['config']): boolean {
+  return findMainModel(model) !== undefined;
 }
 
 /** @throws MeshError `usage` */
-export function requireModel({ model }: ReviewOptions['config']): void {
-  if (findMainModel(model) !== undefined) return;
+export function requireModel(config: ReviewOptions['config']): void {
+  if (hasModel(config)) return;
   const fix =
     'Set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and AI_API_KEY. To list the commits without a model, add --dry-run.';
   throw new MeshError('usage', { problem: 'a backtest measures a model, but none is configured' }, { fix });
 }
 
 function findFailure(commits: readonly BacktestCommit[]): BacktestProblem | undefined {
-  return commits.flatMap((commit) => [commit, ...commit.bugs]).find(({ failure }) => failure)?.failure;
+  const failed = commits.flatMap((commit) => [commit, ...commit.bugs]).find(({ failure }) => failure);
+  const problem = commits.find(({ checkFailure }) => checkFailure)?.checkFailure;
+  if (failed !== undefined || problem === undefined) return failed?.failure;
+  return {
+    problem: `the check of findings failed: ${problem}`,
+    fix: 'Run the command again to repeat the unchecked reviews, or choose a stronger model with --model.',
+  };
+}
+
+function listContextNotes(commits: readonly BacktestCommit[], model: ModelChoice | undefined): string[] {
+  const notes = new Set(commits.flatMap(({ contextLimits = [] }) => contextLimits));
+  if (notes.size > 0 || model?.context === undefined || model.context >= SMALL_CONTEXT) return [...notes];
+  return [
+    `${modelIdOf(model)} has a context window of only ${model.context} tokens, so reviews may be split into batches and see less code. Choose a model with a larger window, or correct AI_CONTEXT_TOKENS.`,
+  ];
 }

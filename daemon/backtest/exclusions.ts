@@ -1,15 +1,10 @@
 import { MeshError } from '../../protocols/errors.ts';
-import {
-  MAX_CHARS,
-  type ParsedRepositorySettings,
-  readRepositorySettings,
-} from '../../protocols/repositories/read-repository-settings.ts';
-import { DEFAULT_REPOSITORY_SETTINGS } from '../../protocols/repositories/repository-settings.ts';
-import { fetchSettingsFile } from '../../roles/general/settings/repository-settings.ts';
+import { MAX_CHARS, readRepositorySettings } from '../../protocols/repositories/read-repository-settings.ts';
 import type { ChangedFile } from '../../roles/ports/forge/forge.ts';
 import { isPathReadable, isPathSelected } from '../../roles/text/patterns/selection.ts';
 import type { Checkout } from '../review/checkout/checkout.ts';
-import { diffCommits, readCommitFile } from '../review/checkout/checkout-forge.ts';
+import { diffCommits } from '../review/checkout/checkout-forge.ts';
+import { readSettings } from '../review/checkout/settings.ts';
 import type { Change } from './history/history.ts';
 
 /** A past change, within `reviews.paths` of its time and of today. */
@@ -20,21 +15,25 @@ export interface VisibleChange {
   readonly settingsText?: string;
 }
 
-/** Applies the exclusions of the newest commit to older ones, because they say what may be sent to a model now. */
+/** Applies the exclusions of `HEAD` and the working tree to older commits: they say what may be sent to a model now. */
 export class Exclusions {
   readonly #checkout: Checkout;
   readonly #tip: string;
-  readonly #today: readonly string[];
+  /** The lists of `reviews.paths`. A file must pass each. */
+  readonly #today: readonly (readonly string[])[];
   readonly #signal: AbortSignal;
 
   /** @throws MeshError `exclusions-unknown` */
   static async load(checkout: Checkout, tip: string, signal: AbortSignal): Promise<Exclusions> {
     const { settings, problems, lacksExclusions } = await readSettings(checkout, tip, signal);
     if (lacksExclusions) throw unknownExclusions('HEAD', problems.join('; '), 'Fix .mindmesh.yaml and commit it.');
-    return new Exclusions(checkout, tip, settings.reviews.paths, signal);
+    const working = await readSettings(checkout, undefined, signal);
+    if (working.lacksExclusions)
+      throw unknownExclusions('the working tree', working.problems.join('; '), 'Fix .mindmesh.yaml.');
+    return new Exclusions(checkout, tip, [settings.reviews.paths, working.settings.reviews.paths], signal);
   }
 
-  private constructor(checkout: Checkout, tip: string, today: readonly string[], signal: AbortSignal) {
+  private constructor(checkout: Checkout, tip: string, today: readonly (readonly string[])[], signal: AbortSignal) {
     this.#checkout = checkout;
     this.#tip = tip;
     this.#today = today;
@@ -47,11 +46,11 @@ export class Exclusions {
     const { settings, problems, lacksExclusions } = await readSettings(this.#checkout, base, this.#signal);
     if (lacksExclusions) throw refuse(problems.join('; '));
     const { items } = await diffCommits(this.#checkout, { base, head: commit }, this.#signal);
-    const exclusions = this.#today.filter((pattern) => pattern.startsWith('!'));
+    const exclusions = this.#today.flat().filter((pattern) => pattern.startsWith('!'));
     // One list cannot hold two selections, so the files that today's does not select are excluded by name.
     const unselected = items
       .map(({ path }) => path)
-      .filter((path) => isPathReadable(exclusions, path) && !isPathSelected(this.#today, path));
+      .filter((path) => isPathReadable(exclusions, path) && !this.#today.every((each) => isPathSelected(each, path)));
     const moved = exclusions.length > 0 ? await this.#listMoved(commit) : [];
     const added = [...exclusions, ...[...unselected, ...moved].map(toExclusion)];
     const paths = [...new Set([...settings.reviews.paths, ...added])];
@@ -69,7 +68,7 @@ export class Exclusions {
   async #listMoved(commit: string): Promise<string[]> {
     const options = ['-r', '-z', '--find-renames', '--diff-filter=R', '--name-status'];
     const renames = await this.#checkout.run(['diff-tree', ...options, commit, this.#tip]);
-    const isReadable = (path: string) => isPathReadable(this.#today, path);
+    const isReadable = (path: string) => isPathReadable(this.#today.flat(), path);
     const moved = new Set(
       renames
         .matchAll(/R\d+\0([^\0]+)\0([^\0]+)\0/g)
@@ -85,12 +84,6 @@ export class Exclusions {
 /** The patch of a moved file shows lines of its old version. */
 export function isFileReadable(paths: readonly string[], { path, previousPath = path }: ChangedFile): boolean {
   return isPathReadable(paths, path) && isPathReadable(paths, previousPath);
-}
-
-async function readSettings(checkout: Checkout, sha: string, signal: AbortSignal): Promise<ParsedRepositorySettings> {
-  const forge = { file: ({ path }: { readonly path: string }) => readCommitFile(checkout, sha, path) };
-  const file = await fetchSettingsFile({ repository: '', forge, signal }, sha);
-  return file?.read ?? { settings: DEFAULT_REPOSITORY_SETTINGS, problems: [] };
 }
 
 function unknownExclusions(revision: string, problem: string, fix: string): MeshError {

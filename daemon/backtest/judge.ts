@@ -52,6 +52,8 @@ export interface JudgeOptions {
   readonly config: Config;
   readonly signal: AbortSignal;
   readonly onProgress: (line: string) => void;
+  /** Receives the usage at the end, also after an interruption. */
+  readonly onUsage?: (usage: ReviewUsage) => void;
 }
 
 export const JUDGE_TEMPLATES = 'generals/_judge/';
@@ -70,7 +72,7 @@ const MODEL_FIX = 'Check the API key, the URL and the judge’s model (--judge),
 export async function judgeFindings(
   evidence: BugEvidence,
   findings: readonly ReviewFinding[],
-  { config, signal, onProgress }: JudgeOptions,
+  { config, signal, onProgress, onUsage }: JudgeOptions,
 ): Promise<Judgement | FailedJudgement> {
   using _ = keepAlive();
   const runtime = createRuntime(SILENT_LOG);
@@ -123,6 +125,8 @@ export async function judgeFindings(
     if (!isModelFailure(error)) throw error;
     const problem = redact((model.getFailure(spender.general) ?? error).message);
     return { failure: { problem, fix: MODEL_FIX }, usage: measure() };
+  } finally {
+    onUsage?.(measure());
   }
 }
 

@@ -1,5 +1,6 @@
 import { type ModelChoice, modelIdOf } from '../../roles/models/model-plan.ts';
 import type { Config } from '../config/config.ts';
+import { isOfficialEndpoint } from '../config/sections/model-defaults.ts';
 import { buildModelPlan, listConfiguredProviders } from '../node/models/model-plan.ts';
 
 type ModelConfig = Config['model'];
@@ -16,7 +17,12 @@ export function findMainModel(config: ModelConfig): ModelChoice | undefined {
 export function selectModel(config: ModelConfig, name: string): ModelConfig {
   const configured = listConfiguredProviders(config).flatMap(({ models }) => models);
   const known = configured.find((each) => modelIdOf(each) === name) ?? configured.find(({ model }) => model === name);
-  const chain = [modelIdOf(known ?? { provider: config.provider, model: name })];
+  // Only gateways have models with a slash in their names.
+  const hasProvider = isOfficialEndpoint(config)
+    ? name.includes('/')
+    : config.providers.some((each) => name.startsWith(`${each.name}/`));
+  const other = hasProvider ? name : modelIdOf({ provider: config.provider, model: name });
+  const chain = [known ? modelIdOf(known) : other];
   return { ...config, classes: { ...config.classes, small: chain, large: chain } };
 }
 

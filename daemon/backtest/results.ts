@@ -13,6 +13,8 @@ const UsageSchema = z.custom<ReviewUsage>(isObject);
 export const KeptReviewSchema = z.object({
   findings: z.array(z.custom<ReviewFinding>(isObject)).readonly(),
   notes: z.array(z.string()).readonly(),
+  checkFailure: z.string().optional(),
+  contextLimits: z.array(z.string()).readonly().optional(),
   usage: UsageSchema,
 });
 export type KeptReview = z.infer<typeof KeptReviewSchema>;

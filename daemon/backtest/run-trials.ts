@@ -1,47 +1,38 @@
 import type { BacktestProblem, Spending, SpendingLimit } from '../../protocols/api/backtest.ts';
-import type { ReviewUsage } from '../../protocols/api/review.ts';
 import type { ReviewOptions } from '../review/review.ts';
-import { combineUsage, isAffordable, sumSpending } from './spending.ts';
+import { describeOverLimit, isAffordable, sumSpending } from './spending.ts';
+import type { Steps } from './steps.ts';
 import type { Trial } from './trial.ts';
-
-export interface RunResult {
-  readonly spent: ReviewUsage;
-  /** Why some trials were not started or not finished. */
-  readonly stop?: BacktestProblem;
-}
 
 export const CONCURRENT_COMMITS = 3;
 export const MAX_FAILURES_IN_A_ROW = 3;
 
 const INTERRUPTED = { problem: 'the backtest was interrupted', fix: 'Run the same command again to continue.' };
-const OVER_LIMIT = {
-  problem: 'the next commit would exceed the spending limit',
-  fix: 'Run the command again to continue, or raise the limit with --max-cost or --max-tokens.',
-};
 
 /**
  * Runs the unfinished trials in order, a few at a time, until the signal aborts, the limit is reached or the model keeps
- * failing. @throws MeshError for settings that no commit can be reviewed with
+ * failing. Returns why some were not started or not finished.
+ * @throws MeshError for settings that no commit can be reviewed with
  */
 export async function runTrials(
   trials: readonly Trial[],
   limit: SpendingLimit,
+  steps: Pick<Steps, 'spent'>,
   { signal, onProgress }: Pick<ReviewOptions, 'signal' | 'onProgress'>,
-): Promise<RunResult> {
+): Promise<BacktestProblem | undefined> {
   // A gap before the last reviewed commit failed in an earlier run. It comes last, so that it cannot stop every run.
   const lastReviewed = trials.findLastIndex(({ isReviewed }) => isReviewed);
   const retried = trials.filter(({ isReviewed }, at) => !isReviewed && at < lastReviewed);
   const ordered = [...trials.filter((trial) => !retried.includes(trial)), ...retried];
   const queue = ordered.filter(({ estimate }) => estimate.tokens > 0);
   const running = new Map<Trial, { readonly expected: Spending; readonly ended: Promise<void> }>();
-  const usages: ReviewUsage[] = [];
   const errors: unknown[] = [];
   let failures: BacktestProblem[] = [];
   let done = trials.length - queue.length;
 
   const run = async (trial: Trial) => {
     try {
-      const failure = await trial.run((usage) => usages.push(usage));
+      const failure = await trial.run();
       failures = failure ? [...failures, failure] : [];
       const { outcome, bugs } = trial.toRow();
       const outcomes = bugs.length > 0 ? bugs.map((bug) => bug.outcome) : [outcome];
@@ -58,7 +49,7 @@ export async function runTrials(
     if (last && failures.length + running.size >= MAX_FAILURES_IN_A_ROW)
       return { ...last, problem: `stopped after ${failures.length} failures in a row: ${last.problem}` };
     const expected = sumSpending([trial.estimate, ...running.values().map((each) => each.expected)]);
-    return isAffordable(limit, combineUsage(usages), expected) ? undefined : OVER_LIMIT;
+    return isAffordable(limit, steps.spent, expected) ? undefined : describeOverLimit(limit, trial.estimate);
   };
   const listRunning = () => [...running.values()].map(({ ended }) => ended);
 
@@ -72,5 +63,5 @@ export async function runTrials(
   }
   await Promise.all(listRunning());
   if (errors.length > 0) throw errors[0];
-  return { spent: combineUsage(usages), stop: signal.aborted ? INTERRUPTED : stop };
+  return signal.aborted ? INTERRUPTED : stop;
 }

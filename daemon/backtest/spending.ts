@@ -1,5 +1,5 @@
 import { sumBy } from '../../lib/sum.ts';
-import type { Spending, SpendingLimit } from '../../protocols/api/backtest.ts';
+import type { BacktestProblem, Spending, SpendingLimit } from '../../protocols/api/backtest.ts';
 import type { ReviewUsage } from '../../protocols/api/review.ts';
 import { findSkipReason } from '../../roles/general/diff/changed-files.ts';
 import { computeCost } from '../../roles/models/cost.ts';
@@ -11,8 +11,11 @@ import { type BugEvidence, MAX_JUDGE_TOKENS } from './judge.ts';
 export const LIMIT_FACTOR = 3;
 /** Calls besides one for each reviewer: a round of tool calls, and the check of findings. */
 const FURTHER_CALLS = 2;
-/** Tokens of a call besides the diff. An answer includes some reasoning. */
-const REVIEW_TOKENS = { prompt: 4_500, answer: 1_500 } as const;
+/**
+ * Tokens of a call besides the diff. An answer includes some reasoning. Real commits of about 110 changed lines took a
+ * mean of 32 000 prompt tokens with one reviewer, 69 000 with all, and 5 000 for a judgement.
+ */
+const REVIEW_TOKENS = { prompt: 6_500, answer: 1_500 } as const;
 const JUDGE_TOKENS = { prompt: 1_500, answer: 700 } as const;
 /** A prompt has line numbers and the code around a patch too. */
 const PATCH_BYTES_PER_TOKEN = 2;
@@ -54,6 +57,23 @@ export function isAffordable(limit: SpendingLimit, spent: ReviewUsage, expected:
     spent.costUsd + (expected.usd ?? 0) <= usd &&
     spent.promptTokens + spent.completionTokens + expected.tokens <= tokens
   );
+}
+
+/** Another run starts with nothing spent, which helps only if the limit covers the next commit alone. */
+export function describeOverLimit(limit: SpendingLimit, next: Spending): BacktestProblem {
+  const { usd = 0, tokens } = next;
+  const dollars = (Math.ceil(usd * 100) / 100).toFixed(2);
+  const needed = [
+    ...(usd > (limit.usd ?? usd) ? [`--max-cost to at least ${dollars}`] : []),
+    ...(tokens > (limit.tokens ?? tokens) ? [`--max-tokens to at least ${tokens}`] : []),
+  ];
+  return {
+    problem: `the next commit needs about ${limit.usd === undefined ? `${tokens} tokens` : `$${dollars}`}, which would exceed the spending limit`,
+    fix:
+      needed.length > 0
+        ? `Raise ${needed.join(' and ')}.`
+        : 'Run the command again to continue, or raise the limit with --max-cost or --max-tokens.',
+  };
 }
 
 /** @param divisor for a mean */

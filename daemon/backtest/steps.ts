@@ -12,7 +12,7 @@ import { type BugEvidence, type FailedJudgement, JUDGE_TEMPLATES, type Judgement
 import { describeModels, findMainModel, selectModel } from './models.ts';
 import { KeptJudgementSchema, type KeptReview, KeptReviewSchema, ResultStore } from './results.ts';
 import { withSealedRepository } from './sealed-repository.ts';
-import { estimateJudgement, estimateReview } from './spending.ts';
+import { combineUsage, estimateJudgement, estimateReview } from './spending.ts';
 
 export interface FailedReview {
   readonly failure: BacktestProblem;
@@ -36,6 +36,7 @@ export class Steps {
   readonly #reviews: ResultStore<KeptReview>;
   readonly #judgements: ResultStore<Judgement>;
   readonly #repository: string;
+  readonly #usages: ReviewUsage[] = [];
   #hasLostResults = false;
 
   constructor(repository: string, request: BacktestRequest, options: ReviewOptions) {
@@ -70,6 +71,11 @@ export class Steps {
   /** Whether the next run will have to pay for a result again. */
   get hasLostResults(): boolean {
     return this.#hasLostResults || this.resultsDir === undefined;
+  }
+
+  /** What this run has used, including failed and interrupted steps. */
+  get spent(): ReviewUsage {
+    return combineUsage(this.#usages);
   }
 
   estimateReview({ files }: VisibleChange): Spending {
@@ -110,8 +116,9 @@ export class Steps {
     }).finally(() => options.signal.throwIfAborted());
     const failed = findFailure(view);
     if (failed !== undefined) return failed;
-    const review = { findings: view.findings, notes: view.notes, usage: view.usage };
-    if (!this.#reviews.set([commit, paths], review)) this.#hasLostResults = true;
+    const { findings, notes, checkFailure, contextLimits, usage } = view;
+    const review = { findings, notes, checkFailure, contextLimits, usage };
+    if (checkFailure === undefined && !this.#reviews.set([commit, paths], review)) this.#hasLostResults = true;
     return review;
   }
 
@@ -126,7 +133,11 @@ export class Steps {
   }
 
   #label(name: string): ReviewOptions {
-    return { ...this.#options, onProgress: (line) => this.#options.onProgress(`  ${name} ${line}`) };
+    return {
+      ...this.#options,
+      onProgress: (line) => this.#options.onProgress(`  ${name} ${line}`),
+      onUsage: (usage) => this.#usages.push(usage),
+    };
   }
 }
 

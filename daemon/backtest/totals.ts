@@ -32,6 +32,8 @@ export function computeTotals(commits: readonly BacktestCommit[]): BacktestTotal
     },
     reviews: reviews.length,
     perReview: reviews.length > 0 ? combineUsage(reviews, reviews.length) : undefined,
+    unchecked: reviewed.filter(({ checkFailure }) => checkFailure).length,
+    contextLimited: reviewed.filter(({ contextLimits }) => contextLimits).length,
     usage: { reviews: combineUsage(reviews), judge: combineUsage(bugs.flatMap(({ usage }) => usage ?? [])) },
   };
 }

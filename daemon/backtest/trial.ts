@@ -1,5 +1,4 @@
 import type { BacktestBug, BacktestCommit, BacktestProblem, Spending } from '../../protocols/api/backtest.ts';
-import type { ReviewUsage } from '../../protocols/api/review.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import type { FailedJudgement, Judgement } from './judge.ts';
 import type { KeptReview } from './results.ts';
@@ -44,7 +43,7 @@ export class Trial {
    * Does what is left. Returns the failure of a model, if any.
    * @throws the reason of the signal, or a MeshError that every commit would have
    */
-  async run(onUsage: (usage: ReviewUsage) => void): Promise<BacktestProblem | undefined> {
+  async run(): Promise<BacktestProblem | undefined> {
     const { change, visible, bugs } = this.#commit;
     if (visible === undefined) return undefined;
     if (this.#review === undefined) {
@@ -53,7 +52,6 @@ export class Trial {
         this.#failure = { problem: error.message, fix: error.fix };
       });
       if (result === undefined) return undefined;
-      onUsage(result.usage);
       if ('failure' in result) {
         this.#failedReview = result;
         return result.isUnanswered ? result.failure : undefined;
@@ -64,7 +62,6 @@ export class Trial {
     for (const bug of bugs) {
       if (bug.evidence === undefined || this.#judgements.get(bug)) continue;
       const result = await this.#steps.judge(bug.evidence, this.#review.findings, this.name);
-      onUsage(result.usage);
       this.#judgements.set(bug, result);
       if ('failure' in result) return result.failure;
     }
@@ -73,11 +70,25 @@ export class Trial {
 
   toRow(): BacktestCommit {
     const { commit, base, subject, date, lines } = this.#commit.change;
-    const { findings, notes, usage = this.#failedReview?.usage } = this.#review ?? {};
+    const { findings, notes, checkFailure, contextLimits, usage = this.#failedReview?.usage } = this.#review ?? {};
     const outcome = findings ? (findings.some(isSeriousFinding) ? 'blocked' : 'passed') : this.#unmeasured();
     const bugs = this.#commit.bugs.map((bug) => this.#toBug(bug));
     const failure = this.#failure ?? this.#failedReview?.failure;
-    return { commit, base, subject, date, lines, outcome, bugs, findings, notes, usage, failure };
+    return {
+      commit,
+      base,
+      subject,
+      date,
+      lines,
+      outcome,
+      bugs,
+      findings,
+      notes,
+      checkFailure,
+      contextLimits,
+      usage,
+      failure,
+    };
   }
 
   #toBug(bug: SelectedBug): BacktestBug {

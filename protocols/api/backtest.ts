@@ -72,6 +72,9 @@ export interface BacktestCommit {
   /** Of a complete review. */
   readonly findings?: readonly ReviewFinding[];
   readonly notes?: readonly string[];
+  /** Why its findings are unchecked. Such a review counts, but is not saved. */
+  readonly checkFailure?: string;
+  readonly contextLimits?: readonly string[];
   readonly usage?: ReviewUsage;
   readonly failure?: BacktestProblem;
 }
@@ -93,6 +96,9 @@ export interface BacktestTotals {
   /** The number of complete reviews, and their mean usage. */
   readonly reviews: number;
   readonly perReview?: ReviewUsage;
+  /** How many of them have a `checkFailure`, and `contextLimits`. */
+  readonly unchecked: number;
+  readonly contextLimited: number;
   /** Of the results that the report shows, including those of earlier runs. */
   readonly usage: { readonly reviews: ReviewUsage; readonly judge: ReviewUsage };
 }
@@ -106,7 +112,7 @@ export interface BacktestView {
   /** The commit whose history was searched. */
   readonly head: string;
   readonly reviewers: ReviewerMode;
-  /** As `PROVIDER/MODEL`; absent if no model is configured. */
+  /** As `PROVIDER/MODEL`; absent if models are turned off. */
   readonly model?: string;
   readonly judge?: string;
   readonly commits: readonly BacktestCommit[];
@@ -114,7 +120,7 @@ export interface BacktestView {
   /** Of the work that earlier runs had left. */
   readonly estimate: Spending;
   readonly limit: SpendingLimit;
-  /** What this run used, including failed reviews. */
+  /** What this run used, including failed and interrupted work. */
   readonly spent: ReviewUsage;
   /** Where results are kept for the next run. */
   readonly resultsDir?: string;

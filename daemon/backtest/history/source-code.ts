@@ -5,11 +5,14 @@ const NOT_SOURCE = [
   // Tests and their data.
   /(^|\/)(\w+[_-]tests|__mocks__|mocks?|fixtures?|testing|benches|benchmarks?|cassettes)\/|(^|\/)(conftest\.py|tests?\.rs)$|_tests\.\w+$|\.(stories\.\w+|ambr|golden)$/,
   // Documentation, translations and images.
-  /(^|\/)(docs?|documentation|examples?|changelog\.d|\.changeset|locales?)\/|\.(mdx?|rst|adoc|pot?|svg)$|(?<!CMakeLists)\.txt$|(^|\/)(LICEN[CS]E|NOTICE|AUTHORS|CHANGE(LOG|S)|README|VERSION|CODEOWNERS)$|\.example$/,
+  /(^|\/)(docs?|documentation|examples?|changelog\.d|\.changeset|locales?)\/|\.(mdx?|rst|adoc|pot?|svg)$|\.txt$|(^|\/)(LICEN[CS]E|NOTICE|AUTHORS|CHANGE(LOG|S)|README|VERSION|CODEOWNERS)$|\.example$/,
   // CI and the settings of tools.
   /^\.[^/]+\/|(^|\/)(\.[^/]+|Jenkinsfile|azure-pipelines\.ya?ml|renovate\.json5?|tsconfig[^/]*\.json)$/,
   // Dependencies.
   /(^|\/)(package\.json|go\.mod|Cargo\.toml|pyproject\.toml|Pipfile|Gemfile|composer\.json|pom\.xml|[^/]+\.lock)$/,
+  // Build and packaging.
+  /(^|\/)((GNU)?[Mm]akefile|[Jj]ustfile|Taskfile\.ya?ml|Rakefile|CMakeLists\.txt|meson\.build|configure\.ac|(BUILD|WORKSPACE)(\.bazel)?|(Docker|Container)file(\.\w+)?|PKGBUILD|APKBUILD|snapcraft\.yaml|setup\.(py|cfg)|MANIFEST\.in)$/,
+  /\.(nix|mk|cmake|bzl|gradle(\.kts)?|gemspec|csproj)$|^(debian|packaging|nix)\//,
   /[._](gen|generated)\.\w+$|(^|\/)zz_generated/,
 ];
 /** `#` and `*` need a space: `#include`, `#field` and `*pointer` are code. */

@@ -94,6 +94,7 @@ function formatRow(row: Row, display: Display): string {
     ...remarks.flatMap((remark) => field('remark', formatRemark(remark))),
     ...field('judge', wide || bug?.outcome !== 'caught' ? bug?.reason : undefined),
     ...field('why', (commit.failure ?? bug?.failure)?.problem),
+    ...field('unchecked', commit.checkFailure),
     ...others.flatMap((remark) => field('also', formatRemark(remark))),
     ...(wide ? (commit.notes ?? []) : []).flatMap((note) => field('note', note)),
     ...field('cost', commit.usage?.calls ? formatCost(commit.usage) : undefined),
@@ -106,6 +107,7 @@ function formatSummary(view: BacktestView, display: Display): string {
   const { others, perReview, usage } = totals;
   const { paint } = display;
   const count = (label: string, n: number | undefined, text = '') => optionalRow(label, n ? `${n}${text}` : undefined);
+  const reviews = plural(totals.reviews, 'review');
   const unreviewed = others.commits > others.reviewed ? `; ${others.commits - others.reviewed} more not reviewed` : '';
   const blocked = `${others.blocked} of ${plural(others.reviewed, 'commit')} without a known bug${unreviewed}`;
   const facts = [
@@ -116,6 +118,8 @@ function formatSummary(view: BacktestView, display: Display): string {
     ...count('Not reviewed', totals.notReviewed),
     ...count('Not judged', totals.notJudged),
     ...optionalRow('Blocked', others.blocked === undefined ? undefined : blocked),
+    ...count('Unchecked', totals.unchecked, ` of ${reviews} (the check of findings failed; not saved)`),
+    ...count('Less context', totals.contextLimited, ` of ${reviews} (see below)`),
     ...listSettings(view),
     ...optionalRow('Each review', perReview && formatCost(perReview)),
     ...optionalRow('Judging', usage.judge.calls > 0 ? formatCost(usage.judge) : undefined),
@@ -128,7 +132,7 @@ function formatSummary(view: BacktestView, display: Display): string {
         ]
       : []),
     ...view.notes,
-    ...(resultsDir && totals.reviews > 0
+    ...(resultsDir && totals.reviews > totals.unchecked
       ? [`Results are saved in ${resultsDir}. To start afresh, delete that directory.`]
       : []),
   ];

@@ -6,7 +6,9 @@ import {
 } from '../../../../protocols/api/backtest.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { REVIEWER_MODES } from '../../../../protocols/work/review-team.ts';
-import { planBacktest, requireModel } from '../../../backtest/backtest.ts';
+import { hasModel, planBacktest, requireModel } from '../../../backtest/backtest.ts';
+import type { Config } from '../../../config/config.ts';
+import { DEFAULT_MODELS, isOfficialEndpoint } from '../../../config/sections/model-defaults.ts';
 import { type Args, getList, getString, isOn, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT, REVIEW_EXIT } from '../../exit-codes.ts';
@@ -14,14 +16,20 @@ import { createDisplay, parseFormat, print } from '../../format.ts';
 import { render } from '../../output/render.ts';
 import { createStepProgress } from '../../progress.ts';
 import type { Terminal } from '../../terminal.ts';
-import { loadReviewConfig } from '../review/run-review.ts';
+import { loadReviewConfig, readReviewConfig } from '../review/run-review.ts';
 import { backtestRendering, summaryRendering } from './backtest-view.ts';
+
+const NO_KEY_NOTE =
+  'No model is configured yet. To start, set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and AI_API_KEY.';
 
 export const run: CommandHandler = async (args, terminal) => {
   const request = parseRequest(args, terminal.cwd);
   const isDryRun = isOn(args, 'dry-run');
-  const config = await loadReviewConfig(args, terminal);
-  if (!isDryRun) requireModel(config);
+  const loaded = await loadReviewConfig(args, terminal);
+  if (!isDryRun) requireModel(loaded);
+  // A dry run calls no model, so it can plan for the one that a key would select.
+  const withKey = { ...terminal, env: { ...terminal.env, AI_API_KEY: 'placeholder-of-a-dry-run' } };
+  const config = hasModel(loaded) ? loaded : await readReviewConfig(args, withKey);
   const signal = terminal.interrupted();
   let progress = createStepProgress(terminal);
   const onProgress = (line: string) => progress.step(line);
@@ -29,12 +37,14 @@ export const run: CommandHandler = async (args, terminal) => {
     const backtest = await planBacktest(request, { config, env: terminal.env, signal, onProgress }).finally(
       progress.end,
     );
+    const notes = hasModel(loaded) ? listDefaultModelNotes(backtest.plan, args, terminal, config) : [NO_KEY_NOTE];
+    const plan = { ...backtest.plan, notes: [...notes, ...backtest.plan.notes] };
     if (isDryRun) {
-      await print(backtest.plan, backtestRendering, args, terminal);
+      await print(plan, backtestRendering, args, terminal);
       return EXIT.ok;
     }
-    if (backtest.plan.estimate.tokens > 0) {
-      await printToStderr(backtest.plan, backtestRendering, terminal);
+    if (plan.estimate.tokens > 0) {
+      await printToStderr(plan, backtestRendering, terminal);
       if (!isOn(args, 'yes') && !(await confirm(terminal, signal))) return EXIT.failed;
       terminal.stderr.write('\n');
     }
@@ -50,6 +60,15 @@ export const run: CommandHandler = async (args, terminal) => {
     throw error;
   }
 };
+
+function listDefaultModelNotes(plan: BacktestView, args: Args, { env }: Terminal, { model }: Config): string[] {
+  const { small, large } = DEFAULT_MODELS[model.provider];
+  const isNamed = Boolean(getString(args, 'model') ?? env.AI_MODEL_NAME);
+  if (isNamed || isOfficialEndpoint(model) || plan.model !== `${model.provider}/${small}`) return [];
+  return [
+    `With a custom URL, the default is the small model ${small}. To measure another, add --model, such as --model ${large}.`,
+  ];
+}
 
 function parseRequest(args: Args, cwd: string): BacktestRequest {
   const { culprits, others, max } = BACKTEST_COMMITS;

@@ -33,6 +33,7 @@ test('backtest / command / reports each bug and the totals, and pays only for wh
     out,
     /\nCaught 2 of 3 bugs; 1 more not counted\.\n[\s\S]*Missed +1\n +Unrelated +1 .*\n +Blocked +1 of 1 commit without a known bug/,
   );
+  assert.match(err, /custom URL, the default is the small model \S+\s+To measure\s+another,\s+add\s+--model/);
   assert.match(out, /A model \(openai\/\S+\) judged .* may remember public code/);
 
   const paid = asked.reviewers.length + asked.judge.length;
@@ -60,6 +61,15 @@ test('backtest / command / reports each bug and the totals, and pays only for wh
 test('backtest / command / Ctrl-C prints what is finished, and the next run does only the rest', async (t) => {
   const { history, script, asked, run, json } = await startRig(t);
   plantBugs(history);
+  const early = new AbortController();
+  script.review = ({ isToldResults }) => {
+    if (isToldResults) early.abort();
+    return { calls: [{ name: 'list_paths', arguments: '{}' }] };
+  };
+  const { spent } = await json(ONE_BUG, { interrupted: () => early.signal });
+  assert.ok(spent.calls >= 1 && spent.costUsd > 0, 'the calls of an interrupted review count');
+
+  script.review = () => answerReview();
   const interrupt = new AbortController();
   script.judge = () => {
     interrupt.abort();
@@ -115,6 +125,24 @@ test('backtest / command / a failing model, a failing judge and an incomplete re
   assert.deepEqual([partial.code, ...listOutcomes(partial)], [6, 'not-reviewed']);
 });
 
+test('backtest / command / reports a failed check and a limited context, and saves no unchecked review', async (t) => {
+  const { history, script, env, run, json } = await startRig(t, { review: findDefect });
+  plantBugs(history);
+  const { check } = script;
+  const args = [...ONE_BUG, '--model', 'own'];
+  script.check = () => ({ value: 'banana' });
+  const { code, out } = await run([...args, '--yes']);
+  assert.equal(code, 6);
+  assert.match(out, /Incomplete: the check of findings failed[\s\S]*Unchecked +1 of 1 review/);
+  assert.match(out, /Less context +1 of 1 review[\s\S]*AI_CONTEXT_TOKENS/);
+
+  script.check = check;
+  const again = await json(args);
+  assert.deepEqual([again.code, again.totals.unchecked, again.spent.calls > 1], [0, 0, true]);
+  const small = await json([...args, '--dry-run'], { env: { ...env, AI_CONTEXT_TOKENS: '16000' } });
+  assert.match(small.notes.join(), /window of only 16000 tokens/);
+});
+
 test('backtest / command / spends nothing without consent, and stops at the limit', async (t) => {
   const { history, server, bare, run, json } = await startRig(t);
   const [, second, third] = plantBugs(history);
@@ -123,9 +151,17 @@ test('backtest / command / spends nothing without consent, and stops at the limi
   );
   assert.match(
     plans[0]?.out ?? '',
-    /4 bugs and \d commits without a known bug[\s\S]*about \d+ tokens; no model is configured/,
+    /4 bugs and \d commits without a known bug[\s\S]*with openai\/gpt-6\.2-sol[\s\S]*about \$[\d.]+ for[\s\S]*No model is configured/,
   );
   assert.deepEqual(plans[1], plans[0]);
+
+  const named = await json([...ONE_BUG, '--dry-run', '--model', 'gpt-6-luna'], { env: bare });
+  assert.deepEqual([named.model, Boolean(named.estimate.usd)], ['openai/gpt-6-luna', true]);
+  const judge = [...ONE_BUG, '--dry-run', '--judge', 'claude/foo'];
+  assert.match((await run(judge, { env: bare })).err, /no configured provider has the model claude\/foo/);
+  assert.equal((await json(judge)).judge, 'openai/claude/foo', 'a gateway may have this model');
+  const tooLow = await json([...ONE_BUG, '--max-cost', '0.0001']);
+  assert.match(tooLow.failure?.fix ?? '', /^Raise --max-cost to at least 0\.\d\d\.$/);
 
   const piped = await run(ONE_BUG);
   assert.equal(piped.code, 2);
@@ -143,7 +179,7 @@ test('backtest / command / spends nothing without consent, and stops at the limi
   const limited = await json(['--limit', '3', '--others', '0', '--max-tokens', String(estimate.tokens)]);
   // A gap before a reviewed commit comes last.
   assert.deepEqual([limited.code, ...listOutcomes(limited)], [6, 'pending', 'missed', 'missed']);
-  assert.match(limited.failure?.fix ?? '', /--max-cost or --max-tokens/);
+  assert.match(limited.failure?.fix ?? '', /--max-tokens/);
 });
 
 test('backtest / command / without a model, a history or a fix, it says what to do', async (t) => {

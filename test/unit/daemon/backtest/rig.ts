@@ -19,6 +19,7 @@ import { fakeTerminal } from '../cli/fake-terminal.ts';
 
 interface Script {
   review: Mind;
+  check: Mind;
   judge: Mind;
   /** Whether the server rejects a request with this body. */
   refuses: (body: string) => boolean;
@@ -42,6 +43,7 @@ export async function startRig(t: TestContext, given: Partial<Script> = {}) {
   t.after(() => history[Symbol.dispose]());
   const script: Script = {
     review: () => answerReview(),
+    check: ({ text }) => ({ value: answerCheck(text) }),
     judge: () => answerJudge('none'),
     refuses: () => false,
     ...given,
@@ -54,7 +56,7 @@ export async function startRig(t: TestContext, given: Partial<Script> = {}) {
   const server = await startModelServer(dialect, (question) => {
     const isJudge = hasField(question, 'isBugOfChange');
     asked[isJudge ? 'judge' : 'reviewers'].push(question.text);
-    if (hasField(question, 'verdicts')) return { value: answerCheck(question.text) };
+    if (hasField(question, 'verdicts')) return script.check(question);
     return isJudge ? script.judge(question) : script.review(question);
   });
   t.after(() => server.close());

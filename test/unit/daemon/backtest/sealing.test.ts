@@ -71,7 +71,7 @@ test('backtest / sealing / no tool shows a reviewer anything newer than the comm
 });
 
 test('backtest / sealing / files that are excluded today or were excluded then reach neither reviewer nor judge', async (t) => {
-  const hidden = ['then/a.js', 'today/b.js', 'moved/c.js', 'unselected/d e.js'];
+  const hidden = ['then/a.js', 'today/b.js', 'moved/c.js', 'unselected/d e.js', 'src/uncommitted.js'];
   const { history, asked, json } = await startRig(t, {
     review: calling([
       ['grep', { pattern: 'PRIVATE_' }],
@@ -100,6 +100,8 @@ test('backtest / sealing / files that are excluded today or were excluded then r
     '.mindmesh.yaml': 'reviews:\n  paths: [src/**, then/**, moved/**, "!today/**"]\n',
   });
 
+  writeFileSync(join(history.dir, '.mindmesh.yaml'), 'reviews:\n  paths: ["!src/uncommitted.js"]\n');
+
   const view = await json([fix, hiddenFix]);
 
   assert.deepEqual([view.code, ...listOutcomes(view)], [0, 'missed', 'excluded']);
@@ -109,6 +111,8 @@ test('backtest / sealing / files that are excluded today or were excluded then r
   for (const text of ['PRIVATE_TEXT', token]) assert.ok(!sent.includes(text), text);
   assert.ok(!JSON.stringify(view).includes(token));
 
-  history.commit('Break the settings', { '.mindmesh.yaml': 'reviews:\n  paths: ["!today/**"\n' });
+  writeFileSync(join(history.dir, '.mindmesh.yaml'), 'reviews:\n  paths: ["!today/**"\n');
+  await assert.rejects(json([fix]), /exclusions-unknown.*the working tree/);
+  history.git(['commit', '--quiet', '--all', '--message', 'Break the settings']);
   await assert.rejects(json([fix]), /exclusions-unknown.*Fix \.mindmesh\.yaml and commit it/);
 });

@@ -8,6 +8,7 @@ import {
   readPullRequest,
   readSubject,
 } from '../../../../../daemon/backtest/history/messages.ts';
+import { isSourcePath } from '../../../../../daemon/backtest/history/source-code.ts';
 
 const listTargets = (references: readonly { target: string }[]) => references.map(({ target }) => target);
 
@@ -84,4 +85,9 @@ test('history messages / title and number of a pull request on GitHub, Gitea and
     'Add the tax',
     undefined,
   ]);
+});
+
+test('backtest / history / build and packaging files are not product code', () => {
+  const paths = ['flake.nix', 'Makefile', 'ci/Dockerfile.arm', 'debian/rules', 'app/build.gradle.kts', 'src/build.ts'];
+  assert.deepEqual(paths.filter(isSourcePath), ['src/build.ts']);
 });
