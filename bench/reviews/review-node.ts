@@ -35,7 +35,8 @@ export async function prepareReviewNode(options: ReviewNodeOptions, lab: GitHubL
       node: { roles: ['aggregator', 'orchestrator', 'general'] },
       http: { orchestrator: { port: 0 }, general: { port: 0 } },
       generals: generals?.map((name) => name.replace(/(-general)?$/, '-general')) ?? GENERALS.map(({ name }) => name),
-      ...(generals && { routing: { defaults: false }, routes: [{ match: { kind: ['pr_created'] }, generals }] }),
+      routing: { reviewers: 'one', defaults: generals === undefined },
+      routes: generals && [{ match: { kind: ['pr_created'] }, generals }],
       effects: { comments: 'on', reviews: 'on', checks: 'on' },
       github: { baseUrl: lab.url, throttle: false, app: { id: lab.app.id, privateKey: { env: 'APP_KEY' } } },
       model: {
