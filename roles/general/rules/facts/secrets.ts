@@ -1,11 +1,15 @@
+import { PRIVATE_KEY_KIND, replacePrivateKeys } from '../../../text/secrets/private-keys.ts';
 import { detectBlockedSecrets } from '../../../text/secrets/redact.ts';
+import { parseDiffLines } from '../../diff/lines.ts';
 import { classifyPath } from '../paths.ts';
 import type { FactRule, LineFinding, NewLine } from './change.ts';
 
-const KEY_HEADER = /^\W*-----BEGIN (?:[A-Z0-9]+ )*PRIVATE KEY-----/;
-const KEY_BODY = /^\W*[A-Za-z0-9+/=]{40,}/;
-/** Placeholders that people write instead of a secret. */
-const PLACEHOLDER = /example|sample|dummy|fake|placeholder|changeme|your[-_]|x{6}|0{8}|1234567|<[^>]+>|\.\.\./i;
+const KEY_HEADER = /-----BEGIN |Private-Lines: /;
+const KEY_DATA = /[A-Za-z0-9+/]{40,}/g;
+/** Words that mark a line as an example. */
+const EXAMPLE = /example|sample|dummy|fake|placeholder|changeme|your[-_]/i;
+/** What people write instead of a secret. Elsewhere in the line, it is ordinary code. */
+const PLACEHOLDER = /x{6}|0{8}|1234567|<[^<>]+>|\.\.\./i;
 
 /** Finds hardcoded secrets in new lines. */
 export const findSecretFacts: FactRule = ({ files }, lines) =>
@@ -14,23 +18,40 @@ export const findSecretFacts: FactRule = ({ files }, lines) =>
     // Examples in these files look like secrets.
     if (kinds.has('test') || kinds.has('docs') || kinds.has('lock') || kinds.has('generated')) return [];
     const added = lines.of(file);
-    return added.flatMap((line, index) => {
-      const [kind] = detectPrivateKey(added, index) ?? detectSecrets(line);
+    const keys = findPrivateKeys(file.patch ?? '', added);
+    const others = added.flatMap((line) => {
+      const [kind] = keys.has(line.line) ? [] : detectSecrets(line);
       return kind === undefined ? [] : [toSecretFact(kind, file.path, line.line)];
     });
+    return [...[...keys].map((line) => toSecretFact(PRIVATE_KEY_KIND, file.path, line)), ...others];
   });
 
-function detectPrivateKey(added: readonly NewLine[], index: number): readonly string[] | undefined {
-  const isKey = KEY_HEADER.test(added[index]?.text ?? '') && KEY_BODY.test(added[index + 1]?.text ?? '');
-  return isKey ? ['a private key'] : undefined;
+/** Returns the first line of each key that has data in a new line. The header of a replaced key is not new. */
+function findPrivateKeys(patch: string, added: readonly NewLine[]): ReadonlySet<number> {
+  const headers = new Set<number>();
+  if (!KEY_HEADER.test(patch)) return headers;
+  const rows = parseDiffLines(patch).flatMap(({ text, line }) =>
+    line === undefined ? [] : { text: text.slice(1), line },
+  );
+  const masked = replacePrivateKeys(rows.map(({ text }) => text).join('\n'), () => '[key]').split('\n');
+  const newLines = new Set(added.map(({ line }) => line));
+  let header: number | undefined;
+  for (const [index, { text, line }] of rows.entries()) {
+    if (KEY_HEADER.test(text)) header = line;
+    const rest = masked[index] ?? text;
+    const hasData = rest !== text && text.match(KEY_DATA)?.some((data) => !rest.includes(data));
+    if (hasData && newLines.has(line)) headers.add(header ?? line);
+  }
+  return headers;
 }
 
 /** Cheap prefilter: every secret contains one, and most lines do not. */
 const LONG_TOKEN = /[\w+/=.~-]{16}/;
 
 function detectSecrets({ text }: NewLine): readonly string[] {
-  const isCandidate = LONG_TOKEN.test(text) && /\d/.test(text) && !PLACEHOLDER.test(text);
-  return isCandidate ? detectBlockedSecrets(text, (same) => same) : [];
+  if (!LONG_TOKEN.test(text) || !/\d/.test(text) || EXAMPLE.test(text)) return [];
+  const withoutPlaceholders = text.replace(/[^\s"'`]+/g, (word) => (PLACEHOLDER.test(word) ? 'x' : word));
+  return detectBlockedSecrets(withoutPlaceholders, (same) => same);
 }
 
 function toSecretFact(kind: string, where: string, line: number): LineFinding {

@@ -4,6 +4,7 @@ import type { ChangeUnderReview } from '../../../../../../roles/general/rules/fa
 import { findFacts, selectFullTextFiles } from '../../../../../../roles/general/rules/facts/facts.ts';
 import { withCurrentTitle } from '../../../../../../roles/general/rules/legacy.ts';
 import type { ChangedFile } from '../../../../../../roles/ports/forge/forge.ts';
+import { drawPrivateKey } from '../../../../../support/seeded-data.ts';
 
 type Status = ChangedFile['status'];
 
@@ -50,6 +51,8 @@ function changeOf({ files, others = {}, title }: Pick<Case, 'files' | 'others' |
 // Put together here, so that nobody takes them for real ones.
 const TOKEN = ['ghp', 'a1B2c3D4e5F6g7H8i9J0k1L2m3N4o5P6q7R8'].join('_');
 const KEY = ['-----BEGIN RSA', 'PRIVATE KEY-----'].join(' ');
+const PEM = drawPrivateKey('committed', 'ed25519');
+const [PEM_BEGIN, PEM_DATA, PEM_END] = PEM.split('\n');
 
 const workflow = (on: string, steps: readonly string[], rest: readonly string[] = []) =>
   added(
@@ -75,6 +78,34 @@ const CASES: readonly Case[] = [
     files: [added('deploy/id', `${KEY}\n${'MIIEpAIBAAKCAQEA'.repeat(4)}`)],
     facts: ['1 Hardcoded secret that looks like a private key'],
   },
+  ...Object.entries({
+    'a template literal': `const k = \`${PEM}\`;`,
+    'triple quotes': `k = """${PEM}"""`,
+    'one string': `const k = ${JSON.stringify(PEM)};`,
+    'joined strings': `k = "${PEM_BEGIN}\\n" +\n  "${PEM_DATA}\\n" +\n  "${PEM_END}"`,
+    'a block with headers': `${KEY}\nProc-Type: 4,ENCRYPTED\n\n${PEM_DATA}`,
+  }).map(([form, text]) => ({
+    id: `a private key in ${form}`,
+    files: [added('src/a.ts', text)],
+    facts: ['1 Hardcoded secret that looks like a private key'],
+  })),
+  {
+    id: 'a private key that replaces another',
+    files: [file('deploy/id', [` ${PEM_BEGIN}`, '-old', `+${PEM_DATA}`, ` ${PEM_END}`])],
+    facts: ['1 Hardcoded secret that looks like a private key'],
+  },
+  {
+    id: 'a line after an old key',
+    files: [file('src/a.ts', [` ${PEM_BEGIN}`, ` ${PEM_DATA}`, ` ${PEM_END}`, '+run();'])],
+    facts: [],
+  },
+  { id: 'a key without data', files: [added('src/a.ts', `k = \`${PEM_BEGIN}\n...\n${PEM_END}\``)], facts: [] },
+  {
+    id: 'a token beside a spread and a type argument',
+    files: [added('src/a.ts', `connect<Api>({ ...options, auth: "${TOKEN}" });`)],
+    facts: ['1 Hardcoded secret that looks like a GitHub token'],
+  },
+  { id: 'a shortened token', files: [added('src/a.ts', `const key = "${TOKEN}...";`)], facts: [] },
   { id: 'the name of the form of a key', files: [added('src/a.ts', `const begin = '${KEY}';`)], facts: [] },
   {
     id: 'the code of strangers beside secrets',
