@@ -10,6 +10,7 @@ import type { Analysis } from '../workflow/analysis.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
 
 const MAX_REASON_CHARS = 200;
+const RULES_GAP = 'The fixed rules could not read everything that they check.';
 
 function isFirstReviewer({ team, general }: TaskContext): boolean {
   return team !== undefined && hasTrait(general.name, 'reads-first');
@@ -37,7 +38,7 @@ export async function withRuleFindings(
   step: StepContext,
 ): Promise<Analysis> {
   if (reviewing === undefined || analysis.engine !== 'model' || !isFirstReviewer(step.task)) return analysis;
-  const { findings, isComplete } = await findRuleFindings(step);
+  const { findings, isComplete, hasGap } = await findRuleFindings(step);
   const isFound = ({ title, path, pathNow = path }: EarlierRemark) =>
     findings.some((finding) => finding.title === title && finding.where === pathNow);
   const own = reviewing.earlier.filter((each) => isOwnOpen(each) && each.isByRules);
@@ -47,6 +48,7 @@ export async function withRuleFindings(
   const all = [...answer.findings, ...findings.map((each) => ({ ...each, isByRules: true as const }))];
   return {
     ...analysis,
+    ...(hasGap && { caveats: [...(analysis.caveats ?? []), RULES_GAP] }),
     answer: fitAnswer({ ...answer, findings: all, settled: settled.length > 0 ? settled : undefined }),
   };
 }

@@ -9,7 +9,7 @@ import { toIssueRef } from '../context/tool-context.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import { findSkipReason } from '../diff/changed-files.ts';
 import type { ReviewScope } from '../diff/scope.ts';
-import { NewLines } from '../rules/facts/change.ts';
+import { type LineFinding, NewLines } from '../rules/facts/change.ts';
 import { findRuleFindings } from '../rules/offline-answer.ts';
 import { classifyPath } from '../rules/paths.ts';
 
@@ -27,11 +27,17 @@ export async function findSignal(
   const lines = new NewLines(scope.change);
   for (const signal of signals) {
     let found = files.filter((file) => matchesSignal(signal, file, lines));
-    if (found.length > 0 && signal.ruleFinding !== undefined)
-      found = await filterByRules(found, signal.ruleFinding, step);
+    let { about } = signal;
+    if (found.length > 0 && signal.ruleFinding !== undefined) {
+      const { findings, hasGap } = await findRuleFindings(step);
+      const flagged = filterByFindings(found, findings, signal.ruleFinding);
+      // Rules that could not look have not ruled the signal out.
+      if (flagged.length === 0 && hasGap) about = 'files that the fixed rules could not check';
+      else found = flagged;
+    }
     const [file] = found;
     if (file !== undefined && (!signal.externalAuthor || (await hasExternalAuthor(step))))
-      return `${signal.about} (${truncate(file.path, MAX_PATH_CHARS)})`;
+      return `${about} (${truncate(file.path, MAX_PATH_CHARS)})`;
   }
   return undefined;
 }
@@ -61,12 +67,11 @@ function isVersionBump({ patch = '' }: ChangedFile): boolean {
   return before !== after && before.replaceAll(VERSION, '0') === after.replaceAll(VERSION, '0');
 }
 
-async function filterByRules(
+function filterByFindings(
   files: readonly ChangedFile[],
+  findings: readonly LineFinding[],
   least: NonNullable<ReviewSignal['ruleFinding']>,
-  step: StepContext,
-): Promise<ChangedFile[]> {
-  const { findings } = await findRuleFindings(step);
+): ChangedFile[] {
   return files.filter(({ path }) =>
     findings.some(({ where, severity }) => where === path && isAtLeast(severity, least)),
   );

@@ -8,7 +8,7 @@ import { unlessRefused } from '../context/unless-refused.ts';
 import { fetchChangedFiles, findSkipReason, lacksPatch } from '../diff/changed-files.ts';
 import type { Analysis } from '../workflow/analysis.ts';
 import type { ChangeUnderReview, LineFinding } from './facts/change.ts';
-import { ALL_FACT_TOPICS, type FactTopic, findFacts, selectFullTextFiles } from './facts/facts.ts';
+import { ALL_FACT_TOPICS, type FactTopic, findFacts, needsPaths, selectFullTextFiles } from './facts/facts.ts';
 import { analyseOffline, describeFallback, type FallbackReason, formatFallbackCause } from './offline-rules.ts';
 
 /** Facts that concern each general. An org's own generals look for all of them. */
@@ -52,13 +52,17 @@ export async function answerOffline(step: StepContext, failure?: FallbackReason)
 
 /** Returns what the general's rules find in the change, and whether they saw all of it. */
 export async function findRuleFindings(step: StepContext): Promise<RuleFindings> {
-  const { findings, coverage } = step.parts.offline === 'off' ? DISABLED : await scanChange(step);
-  return { findings, isComplete: coverage?.read === 'rules' && coverage.incomplete === undefined };
+  if (step.parts.offline === 'off') return { findings: [], isComplete: false, hasGap: false };
+  const { findings, coverage } = await scanChange(step);
+  const hasGap = coverage?.incomplete !== undefined;
+  return { findings, isComplete: coverage?.read === 'rules' && !hasGap, hasGap };
 }
 
 interface RuleFindings {
   readonly findings: readonly LineFinding[];
   readonly isComplete: boolean;
+  /** Whether the rules ran, but could not read everything that they need. */
+  readonly hasGap: boolean;
 }
 
 /** What the rules found in the changed lines, and how many of these they saw. */
@@ -95,11 +99,14 @@ async function scanChange(step: StepContext): Promise<Scan> {
   // Whether that leaves the review undone depends on the other nodes, which the workflow knows.
   if (forge === undefined)
     return { summary: 'fixed rules did not read the diff, because this node has no forge credential', findings: [] };
-  const change = await unlessRefused(loadChange(step, forge), signal);
+  const change = await unlessRefused(loadChange(step, forge, topics), signal);
   if (change === undefined)
     return { summary: 'fixed rules could not read the diff', findings: [], coverage: markNotDone('diff') };
   const findings = findFacts(change, topics).map(maskFact);
-  const isPartial = change.isCut || change.files.some((file) => lacksPatch(file) && findSkipReason(file) === undefined);
+  const isPartial =
+    change.isCut ||
+    change.lacksContext ||
+    change.files.some((file) => lacksPatch(file) && findSkipReason(file) === undefined);
   const lines = isPartial ? 'the part of the diff that they could read' : 'the changed lines';
   const summary =
     findings.length === 0
@@ -118,18 +125,23 @@ function maskFact({ title, detail, ...rest }: LineFinding): LineFinding {
   return { ...rest, title: maskSecrets(title), detail: maskSecrets(detail) };
 }
 
+/** If the forge refuses the tree or a file, the rules that need only the diff still run. */
 async function loadChange(
   { task, toolContext }: StepContext,
   forge: NonNullable<StepContext['toolContext']['forge']>,
-): Promise<ChangeUnderReview & { readonly isCut: boolean }> {
+  topics: readonly FactTopic[],
+): Promise<ChangeUnderReview & { readonly isCut: boolean; readonly lacksContext: boolean }> {
   const { repository, ref, signal } = toolContext;
   const { items: files, cut: isCut } = await fetchChangedFiles(toolContext, forge);
   const none: Listing<string> = { items: [], cut: false };
-  const { items: paths } = files.length === 0 ? none : await forge.paths({ repository, ref }, signal);
+  const isTreeNeeded = files.length > 0 && needsPaths(topics);
+  const paths = (isTreeNeeded ? await unlessRefused(forge.paths({ repository, ref }, signal), signal) : none)?.items;
+  let lacksContext = paths === undefined;
   const texts = new Map<string, string>();
-  for (const path of selectFullTextFiles(files, paths)) {
-    const file = await forge.file({ repository, path, ref }, signal);
+  for (const path of selectFullTextFiles(files, paths ?? [])) {
+    const file = await unlessRefused(forge.file({ repository, path, ref }, signal), signal);
+    lacksContext ||= file === undefined;
     if (file?.cut === false) texts.set(path, file.text);
   }
-  return { title: task.event.data.pullRequest?.title, files, paths, texts, isCut };
+  return { title: task.event.data.pullRequest?.title, files, paths, texts, isCut, lacksContext };
 }

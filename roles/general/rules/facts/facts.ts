@@ -23,6 +23,11 @@ const RULES = {
 export type FactTopic = keyof typeof RULES;
 export const ALL_FACT_TOPICS = Object.keys(RULES) as readonly FactTopic[];
 
+/** Whether one of these rules looks at the paths of unchanged files. */
+export function needsPaths(topics: readonly FactTopic[]): boolean {
+  return topics.includes('dependencies') || topics.includes('migrations');
+}
+
 /** More than people would read. */
 const MAX_FACTS = 20;
 

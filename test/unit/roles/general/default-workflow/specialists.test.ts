@@ -62,7 +62,7 @@ function toScope(files: readonly ChangedFile[]) {
 async function listReaders(file: ChangedFile, content: ForgeContent = {}, mode?: 'all'): Promise<string[]> {
   const readers: string[] = [];
   for (const name of SPECIALISTS) {
-    const step = createStep(name, { ...content, changed: [file] }, {}, mode);
+    const step = createStep(name, { files: { [file.path]: '' }, ...content, changed: [file] }, {}, mode);
     if ((await judgeRelevance(toScope([file]), EMPTY_TRANSCRIPT, step)).skipped === undefined) readers.push(name);
   }
   return readers;
@@ -168,4 +168,19 @@ test('general / specialists / the rules decide whether their remark is fixed, an
     findings.map(({ isByRules }) => isByRules),
     [undefined],
   );
+});
+
+test('general / specialists / rules that could not look say so, and still check the diff', async () => {
+  const forge = new MemoryForge({ repository: pullRequestEvent().repository, changed: [UNSAFE] });
+  forge.paths = () => Promise.reject(new Error('404'));
+  const analysis = { ...createNoteAnalysis('Read.'), engine: 'model' } as const;
+  const { answer, caveats } = await withRuleFindings(analysis, REVIEWING, createStep('code-review', {}, { forge }));
+  assert.deepEqual(
+    answer.findings.map(({ title }) => title),
+    [REMARK.title],
+  );
+  assert.match(caveats?.join() ?? '', /fixed rules could not read/);
+  const { joined } = await judgeRelevance(toScope([UNSAFE]), EMPTY_TRANSCRIPT, createStep('security', {}, { forge }));
+  assert.match(joined ?? '', /a finding of the fixed security rules/);
+  assert.deepEqual(await listReaders(edit(WORKFLOW), { files: {} }), ['security']);
 });
