@@ -37,6 +37,7 @@ import { MAX_CHARS as MAX_CALLEE_CHARS, MAX_LINES as MAX_CALLEE_LINES } from '..
 import { MAX_LIST_CHARS, MAX_LISTED_NAMES, MAX_USES } from '../../roles/general/code/callers.ts';
 import { MAX_READ_FILES, MAX_TOTAL } from '../../roles/general/code/select-uses.ts';
 import { MINIMAL, NARROW, WIDE } from '../../roles/general/code/widen.ts';
+import { MAX_MOVED_FILES } from '../../roles/general/context/moved-files.ts';
 import { MAX_BATCHES, MAX_REVIEW_BYTES } from '../../roles/general/default-workflow/batches.ts';
 import { BRIEFING_SHARE, MAX_PAGE_TOKENS } from '../../roles/general/default-workflow/change-text.ts';
 import { MAX_RECOMMENDATIONS } from '../../roles/general/review/advice.ts';
@@ -48,7 +49,7 @@ import {
 import { MAX_CITED_LINES } from '../../roles/general/review/check/cited-code.ts';
 import { EVIDENCE_SIZES, MAX_CITATIONS } from '../../roles/general/review/check/evidence.ts';
 import { MAX_SHOWN_PLACES } from '../../roles/general/review/check/shown-code.ts';
-import { MAX_SUPPORT_FILES } from '../../roles/general/review/check/supporting-code.ts';
+import { MAX_PASSAGES_PER_FINDING, MAX_SUPPORT_FILES } from '../../roles/general/review/check/supporting-code.ts';
 import { MAX_LISTED_DISMISSALS } from '../../roles/general/review/dismissals/summary-text.ts';
 import { MAX_LINE_COMMENTS } from '../../roles/general/review/plan.ts';
 import { RETRY_DELAYS_MS } from '../../roles/general/review/retry.ts';
@@ -81,6 +82,11 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
         'Diff in one review',
         `${count(MAX_REVIEW_BYTES, 'bytes')}, ${count(MAX_BATCHES, 'batches')}`,
         'The review is partial, and is not retried.',
+      ],
+      [
+        'Files moved out of excluded paths',
+        count(MAX_MOVED_FILES),
+        'The others count as not read, so the review is partial.',
       ],
       [
         'Retries of an incomplete review',
@@ -122,6 +128,11 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
         'Other code that reviewers read, in the check of findings',
         `${count(EVIDENCE_SIZES[0].supportChars, 'characters')} from ${count(MAX_SUPPORT_FILES, 'files')}`,
         `The code that has least in common with a finding is omitted. A result records the last ${MAX_SHOWN_PLACES} places from tools, and as many from the prompt.`,
+      ],
+      [
+        'Passages of that code for one finding',
+        count(MAX_PASSAGES_PER_FINDING),
+        'Those that have least in common with it are omitted.',
       ],
       [
         'Time for the check of findings',

@@ -41,7 +41,7 @@ const PASSAGE_LINES = 20;
 const IMPORT = /^[+-]?\s*(?:import|from \S+ import|(?:pub )?use|using|#include) /;
 /** A name in more passages than this does not show which of them a finding relies on. */
 const MAX_PASSAGES_PER_NAME = 4;
-const MAX_PASSAGES_PER_FINDING = 6;
+export const MAX_PASSAGES_PER_FINDING = 6;
 /** Added to the number of names that a passage shares with a finding. */
 const BONUS = { definition: 3, namedFile: 2 } as const;
 
