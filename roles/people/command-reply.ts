@@ -41,7 +41,7 @@ export function chooseReply(comment: CommentCommands): CommandReply | undefined 
 function findProblem(comment: CommentCommands): string | undefined {
   const { commands, usable, misspelt, isDecisionRecorded, unforgotten = [], code, unmet } = comment;
   if (misspelt !== undefined)
-    return `${quoteCommand(misspelt)} is not a command. Commands: ${formatCommandList(usable)}.${listSpecialists(misspelt, usable)}`;
+    return `${quoteCommand(misspelt)} is not a command. ${listAlternatives(misspelt, usable)}`;
   const obstacle = commands.map(({ name }) => findObstacle(name, usable)).find((text) => text !== undefined);
   if (obstacle !== undefined) return obstacle;
   const isApproval = commands.some(({ name }) => name === 'ok');
@@ -53,9 +53,11 @@ function findProblem(comment: CommentCommands): string | undefined {
   return `Lesson not found: ${ids}. Run \`mindmesh lessons\` to list this repository’s lessons.`;
 }
 
-function listSpecialists(misspelt: string, usable: UsableCommands): string {
-  if (!/^\/mindmesh[ \t]+review[ \t]/.test(misspelt) || findObstacle('review', usable) !== undefined) return '';
-  return ` SPECIALIST is one of ${SPECIALIST_NAMES.map((name) => `\`${name}\``).join(', ')}.`;
+function listAlternatives(misspelt: string, usable: UsableCommands): string {
+  if (!/^\/mindmesh[ \t]+review[ \t]/.test(misspelt) || findObstacle('review', usable) !== undefined)
+    return `Commands: ${formatCommandList(usable)}.`;
+  const names = SPECIALIST_NAMES.map((name) => `\`${name}\``).join(', ');
+  return `After \`review\`, write a specialist (${names}), \`full\` or nothing. \`/mindmesh help\` lists all commands.`;
 }
 
 /** Explains why this person cannot use a command here. */

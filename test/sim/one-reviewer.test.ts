@@ -182,7 +182,7 @@ test('one reviewer / a retried review can request a specialist, which has no che
 test('one reviewer / a requested specialist that no node offers is named, and does not hold the check', async () => {
   const offers = ALL.filter((name) => name !== 'security-general');
   const nodes = NODES.map((each) => (each.role === 'general' ? { ...each, offers } : each));
-  const { mesh, github, open, check, checkAt, lastComment } = await openOffice({ nodes });
+  const { mesh, github, open, check, checkAt, command, lastComment } = await openOffice({ nodes });
   const number = open({ ...RISKY, 'src/cart.ts': 'export const a = 1; // NIT a\n' });
   await mesh.pass(MINUTE_MS);
   assert.equal(check(number), 'neutral');
@@ -191,6 +191,12 @@ test('one reviewer / a requested specialist that no node offers is named, and do
     /Security: requested .* no node runs this reviewer/,
   );
   assert.match(lastComment(), /> Security: Requested .* no node runs this reviewer/);
+  const clean = open(RISKY);
+  await mesh.pass(MINUTE_MS);
+  const title = 'Reviewed: no open findings; requested, but run by no node: Security';
+  assert.deepEqual([check(clean), checkAt(github.stateOf(clean).head)?.title], ['success', title]);
+  await command(clean, 'why');
+  assert.match(lastComment(), /^- Security: requested .* no node runs this reviewer/m);
 });
 
 test('one reviewer / without a code reviewer, specialists wait for no signal', async () => {
@@ -245,7 +251,7 @@ test('one reviewer / a person requests one specialist, or all reviewers', async 
   assert.deepEqual(await command(number, 'review security'), ['security']);
   assert.deepEqual(await command(number, 'review Architecture, qa'), ['architecture', 'quality-assurance']);
   assert.deepEqual(await command(number, 'review please'), []);
-  assert.match(lastComment(), /is not a command\..* SPECIALIST is one of `architecture`, `security`, `deployment`, `q/);
+  assert.match(lastComment(), /is not a command\. After `review`, write a specialist \(`architecture`, `security`, `d/);
   const all = ['architecture', 'code-review', 'deployment', 'quality-assurance', 'security'];
   assert.deepEqual(await command(number, 'review full'), all);
   assert.deepEqual([check(number), checkNames()], ['success', [REVIEW_CHECK]]);
@@ -258,4 +264,13 @@ test('one reviewer / a specialist that an operator’s route names reads without
   await mesh.pass(SOON_MS);
   assert.deepEqual(calls.sort(), REQUESTED);
   assert.ok(!mesh.records.some(isStart));
+});
+
+test('one reviewer / why names a misspelt specialist in the repository’s settings', async () => {
+  const { mesh, github, open, command, lastComment } = await openOffice();
+  github.settings = 'reviews:\n  specialists:\n    - general: architecure\n';
+  const number = open(CLEAN);
+  await mesh.pass(SOON_MS);
+  await command(number, 'why');
+  assert.match(lastComment(), /Mistakes in the settings.*\.mindmesh\.yaml:3.*is not a specialist: use architecture/s);
 });

@@ -156,8 +156,11 @@ function resultLines(result: Result, display: Display): string[] {
       : [`${usage.promptTokens}+${usage.completionTokens} tokens`]),
     ...(usage.costUsd === 0 ? [] : [formatUsd(usage.costUsd)]),
   ].join(', ');
+  const outcome = result.passed === undefined ? `answered by ${engine}` : 'skipped without a model call';
+  const who =
+    lentBy === undefined ? outcome : `${outcome} ${result.passed === undefined ? 'of' : 'by'} org ${lentBy.org}`;
   return [
-    `answered by ${sanitize(lentBy === undefined ? engine : `${engine} of org ${lentBy.org}`)} ${cost}${result.degraded === undefined ? '' : ` (${sanitize(result.degraded)})`}`,
+    `${sanitize(who)} ${cost}${result.degraded === undefined ? '' : ` (${sanitize(result.degraded)})`}`,
     ...(lentBy === undefined ? [] : lentLines(lentBy, width)),
     ...describeTeamwork(result).flatMap((line) => wrapHanging('', sanitize(line), width, 2)),
     ...incompleteLines(result, width),

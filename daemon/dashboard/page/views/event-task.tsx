@@ -152,7 +152,7 @@ function TaskResult({ result }: { readonly result: Result }) {
         </p>
       ))}
       <p class="quiet">
-        Answered by {engineName}
+        {result.passed === undefined ? `Answered by ${engineName}` : 'Skipped without a model call'}
         {lentBy && ` of the partner ${lentBy.org}`} in {formatElapsed(durationMs)}
         {degraded && ` (${degraded})`}
       </p>

@@ -2,12 +2,13 @@ import { canRequestReview, parseReviewCommand } from '../../../policy/review.ts'
 import { listRouteDigests } from '../../../replica/queries/exclusions.ts';
 import { withOfflineNodes } from '../../../replica/queries/offline-nodes.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
+import type { Redact } from '../../../text/secrets/redact.ts';
 import type { AgentParts } from '../../context/agent-parts.ts';
 import { createStepContext, type StepContext } from '../../context/step-context.ts';
 import { toIssueRef } from '../../context/tool-context.ts';
 import { filterServedOutputs, performPlan } from '../../default-workflow/publish.ts';
 import { checkActor } from '../../development/actor-permission.ts';
-import { renderCode } from '../../markdown/outgoing.ts';
+import { renderCode, renderInline } from '../../markdown/outgoing.ts';
 import { judgeCommit, loadCommitReviews } from '../../review/merge-check/commit-verdict.ts';
 import { toCheckBody } from '../../review/merge-check/verdict.ts';
 import { ADVICE, renderTitle } from '../../review/merge-check/verdict-text.ts';
@@ -67,5 +68,13 @@ async function explainReview({ task: { event }, toolContext, parts }: StepContex
     return [reason, ADVICE.request, ADVICE.override(head.sha)].join('\n\n');
   }
   const { title, summary } = toCheckBody(judged.verdict);
-  return [`**${commit}: ${renderTitle(title)}**`, summary].filter(Boolean).join('\n\n');
+  const mistakes = formatMistakes((await context.loadSettings()).problems, redact);
+  return [`**${commit}: ${renderTitle(title)}**`, summary, mistakes].filter(Boolean).join('\n\n');
+}
+
+/** A mistake in the settings may be why a reviewer was skipped. */
+function formatMistakes(problems: readonly string[], redact: Redact): string {
+  if (problems.length === 0) return '';
+  const lines = problems.map((problem) => `- ${renderInline(problem, redact)}`);
+  return ['Mistakes in the settings on the default branch:', '', ...lines].join('\n');
 }

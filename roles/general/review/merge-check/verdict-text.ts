@@ -80,10 +80,18 @@ function describeReaders(readers: readonly GeneralProgress[]): string {
     : 'A model read every line to review.';
 }
 
+/** For the title, which is all that a commit status shows. */
+export function describeUnavailable(unavailable: readonly string[] = []): string {
+  return unavailable.length === 0 ? '' : `requested, but run by no node: ${unavailable.map(toTitle).join(', ')}`;
+}
+
+function toTitle(general: string): string {
+  return findGeneralKind(general)?.title ?? general;
+}
+
 /** @param unavailable requested specialists that no node offers */
 export function listReviewers(generals: readonly GeneralProgress[], unavailable: readonly string[] = []): string {
-  const toLine = (general: string, text: string) =>
-    `- ${findGeneralKind(general)?.title ?? general}: ${renderTitle(text)}`;
+  const toLine = (general: string, text: string) => `- ${toTitle(general)}: ${renderTitle(text)}`;
   return [
     ...generals.map((each) => toLine(each.general, describeProgress(each))),
     ...unavailable.map((general) => toLine(general, 'requested by the code reviewer, but no node runs this reviewer')),

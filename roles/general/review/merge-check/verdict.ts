@@ -15,6 +15,7 @@ import {
   describeCoverage,
   describeDismissals,
   describeOverride,
+  describeUnavailable,
   listReviewers,
   renderTitle,
 } from './verdict-text.ts';
@@ -114,7 +115,7 @@ export function judgeReview(evidence: ReviewEvidence): Verdict {
   const dismissals = describeDismissals(findings?.dismissed?.filter(isSerious) ?? [], findings?.hiddenSerious);
   return {
     ...ruling,
-    title: [ruling.title, dismissals.title].filter(Boolean).join('; '),
+    title: [ruling.title, describeUnavailable(unavailable), dismissals.title].filter(Boolean).join('; '),
     advice: joinParagraphs([ruling.advice, isPassing(ruling) ? '' : ADVICE.override(state.head), dismissals.text]),
     details,
   };

@@ -134,3 +134,11 @@ test('cli / status / that the node is not ready or revoked comes before its othe
   assert.match(statusRendering.table({ ...view, ready: false }, look), /^reviewers is not ready: .*\n\n1 problem/);
   assert.match(statusRendering.table({ ...view, isRevoked: true }, look), /^reviewers is revoked: .*\n\n1 problem/);
 });
+
+test('cli / explain / a skipped task is not called an answer of the fixed rules', () => {
+  const [task = assert.fail('no task')] = EXPLAIN_MODEL.tasks;
+  const result = Object.assign({}, task.result, { engine: 'offline-rules', passed: 'no signal' } as const);
+  const text = renderTask({ ...task, result }, {}, { paint: PLAIN, wide: false, width: undefined, now: NOW });
+  assert.match(text, /skipped without a model call in 2/);
+  assert.doesNotMatch(text, /answered by/);
+});
