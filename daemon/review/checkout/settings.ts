@@ -31,7 +31,12 @@ export async function describeIgnoredPaths(
   const applied = (await readSettings(checkout, base.sha, signal)).settings.reviews.paths;
   const ignored = paths.filter((pattern) => !applied.includes(pattern));
   if (ignored.length === 0) return undefined;
-  return `Warning: reviews.paths is read from ${base.ref}, so these patterns of your .mindmesh.yaml do not apply yet: ${ignored.join(', ')}. To keep files from the model, commit the patterns to ${base.ref} first.`;
+  // The base may be a past commit or a remote branch. A branch that starts there gives the same diff.
+  const fix =
+    base.ref === 'HEAD'
+      ? 'commit the patterns first'
+      : `commit the patterns to a branch that starts at ${base.ref}, and pass that branch to --base`;
+  return `Warning: reviews.paths is read from ${base.ref}, so these patterns of your .mindmesh.yaml do not apply yet: ${ignored.join(', ')}. To keep files from the model, ${fix}.`;
 }
 
 async function readWorkingFile(path: string): Promise<ForgeFile | undefined> {

@@ -48,7 +48,15 @@ test('review command / warns of exclusions that the base does not have yet', asy
   repository.git(['add', '.mindmesh.yaml']);
   repository.git(['commit', '--message', 'Exclude']);
   assert.equal((await readChange(repository)).notes, '');
-  assert.match((await readChange(repository, { base: 'HEAD~' })).notes, /read from HEAD~, /);
+  assert.match(
+    (await readChange(repository, { base: 'HEAD~' })).notes,
+    /read from HEAD~, .* a branch that starts at HEAD~, /,
+  );
+  repository.git(['switch', '--create', 'excluding', 'HEAD~']);
+  repository.git(['checkout', '@{-1}', '--', '.mindmesh.yaml']);
+  repository.git(['commit', '--message', 'Exclude at the base']);
+  repository.git(['switch', '-']);
+  assert.doesNotMatch((await readChange(repository, { base: 'excluding' })).notes, /do not apply yet/);
 });
 
 test('review command / --staged reads the index alone, also before the first commit', async () => {
