@@ -1,4 +1,12 @@
-import type { BacktestCommit, BacktestProblem, BacktestRequest, BacktestView } from '../../protocols/api/backtest.ts';
+import { join } from 'node:path';
+import { plural } from '../../lib/plural.ts';
+import type {
+  BacktestCommit,
+  BacktestProblem,
+  BacktestRequest,
+  BacktestTotals,
+  BacktestView,
+} from '../../protocols/api/backtest.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { type ModelChoice, modelIdOf } from '../../roles/models/model-plan.ts';
 import { createRedactor, redactTexts } from '../../roles/text/secrets/redact.ts';
@@ -9,7 +17,7 @@ import { findMainModel } from './models.ts';
 import { runTrials } from './run-trials.ts';
 import { selectCommits } from './select-commits.ts';
 import { deriveLimit, sumSpending } from './spending.ts';
-import { Steps } from './steps.ts';
+import { LIMITED_PREFIX, Steps } from './steps.ts';
 import { computeTotals } from './totals.ts';
 import { Trial } from './trial.ts';
 
@@ -24,10 +32,6 @@ export interface Backtest {
 const SMALL_CONTEXT = 32_000;
 const NOT_KEPT_NOTE =
   'Results cannot be saved, so another run pays for them again. Set XDG_CACHE_HOME to a writable directory.';
-const NOTHING_JUDGED = {
-  problem: 'every bug is in excluded files, or was linked to the wrong commit',
-  fix: 'Raise --limit, or name the commits that fixed bugs: `mindmesh backtest COMMIT...`.',
-};
 
 /**
  * Prepares reviews of the past commits that introduced bugs, and of some others. Calls no model.
@@ -53,8 +57,7 @@ export async function planBacktest(request: BacktestRequest, options: ReviewOpti
   const toView = (result?: { readonly stop?: BacktestProblem }): BacktestView => {
     const commits = trials.map((trial) => trial.toRow());
     const totals = computeTotals(commits);
-    const failure =
-      result && (result.stop ?? findFailure(commits) ?? (totals.caught === undefined ? NOTHING_JUDGED : undefined));
+    const failure = result && (result.stop ?? findFailure(commits) ?? explainNoResult(totals, request));
     return {
       state: result ? (failure ? 'incomplete' : 'complete') : 'planned',
       failure,
@@ -72,6 +75,7 @@ export async function planBacktest(request: BacktestRequest, options: ReviewOpti
       notes: [
         ...notes,
         ...listContextNotes(commits, model).map((note) => redact(note)),
+        ...(totals.contextLimited > 0 && resultsDir !== undefined ? [describeRepeat(resultsDir)] : []),
         ...(steps.hasLostResults ? [NOT_KEPT_NOTE] : []),
       ],
     };
@@ -99,6 +103,31 @@ function findFailure(commits: readonly BacktestCommit[]): BacktestProblem | unde
     problem: `the check of findings failed: ${problem}`,
     fix: 'Run the command again to repeat the unchecked reviews, or choose a stronger model with --model.',
   };
+}
+
+function explainNoResult(
+  { caught, unrelated, excluded }: BacktestTotals,
+  { fixes }: BacktestRequest,
+): BacktestProblem | undefined {
+  if (caught !== undefined) return undefined;
+  const causes = [
+    ...(unrelated > 0 ? [`the judge found ${plural(unrelated, 'fix', 'fixes')} unrelated to the reviewed commit`] : []),
+    ...(excluded > 0
+      ? [
+          `${plural(excluded, 'bug is', 'bugs are')} in files that reviews.paths excludes, today or in the reviewed commit`,
+        ]
+      : []),
+  ];
+  const next =
+    fixes.length > 0
+      ? 'Name other fixes, or none to search the history.'
+      : 'Raise --limit, or name the commits that fixed bugs: `mindmesh backtest COMMIT...`.';
+  return { problem: causes.join(', and '), fix: unrelated > 0 ? `Add -o wide for the judge’s reasons. ${next}` : next };
+}
+
+function describeRepeat(resultsDir: string): string {
+  const files = join(resultsDir, `${LIMITED_PREFIX}*`);
+  return `Reviews with less context are saved and reused. To repeat them after you raise a limit at the provider, delete ${files}`;
 }
 
 function listContextNotes(commits: readonly BacktestCommit[], model: ModelChoice | undefined): string[] {

@@ -5,11 +5,13 @@ import { isPathReadable, isPathSelected } from '../../roles/text/patterns/select
 import type { Checkout } from '../review/checkout/checkout.ts';
 import { diffCommits } from '../review/checkout/checkout-forge.ts';
 import { readSettings } from '../review/checkout/settings.ts';
-import type { Change } from './history/history.ts';
+import type { Change, Fix } from './history/history.ts';
 
 /** A past change, within `reviews.paths` of its time and of today. */
 export interface VisibleChange {
   readonly files: readonly ChangedFile[];
+  /** The paths of the other changed files. */
+  readonly omitted: readonly string[];
   readonly paths: readonly string[];
   /** The text of `.mindmesh.yaml` with those paths; absent if today's settings add nothing. */
   readonly settingsText?: string;
@@ -55,25 +57,37 @@ export class Exclusions {
     const added = [...exclusions, ...[...unselected, ...moved].map(toExclusion)];
     const paths = [...new Set([...settings.reviews.paths, ...added])];
     const files = items.filter((file) => isPathSelected(paths, file.path) && isFileReadable(paths, file));
-    if (added.every((pattern) => settings.reviews.paths.includes(pattern))) return { files, paths };
+    const omitted = items.filter((file) => !files.includes(file)).map(({ path }) => path);
+    if (added.every((pattern) => settings.reviews.paths.includes(pattern))) return { files, omitted, paths };
     const settingsText = JSON.stringify({ reviews: { ...settings.reviews, paths } });
     if (readRepositorySettings(settingsText).problems.length > 0)
       throw refuse(
         `the exclusions of that time and of today do not fit into ${MAX_CHARS} characters of valid patterns`,
       );
-    return { files, paths, settingsText };
+    return { files, omitted, paths, settingsText };
+  }
+
+  /** Returns the files of a bug under their names in the commit that introduced it. */
+  async locateBug({ commit }: Change, fix: Fix): Promise<readonly string[]> {
+    if (fix.origins !== undefined) return fix.origins;
+    // In two steps, because the fix may rewrite a file beyond recognition.
+    const byFix = await this.#findRenames(fix.base, fix.commit);
+    const earlier = await this.#findRenames(commit, fix.base);
+    return fix.paths.map((path) => byFix.get(path) ?? path).map((path) => earlier.get(path) ?? path);
+  }
+
+  /** Returns the old paths by the new ones. */
+  async #findRenames(older: string, newer: string): Promise<Map<string, string>> {
+    const options = ['-r', '-z', '--find-renames', '--diff-filter=R', '--name-status'];
+    const renames = await this.#checkout.run(['diff-tree', ...options, older, newer]);
+    return new Map(renames.matchAll(/R\d+\0([^\0]+)\0([^\0]+)\0/g).map(([, from = '', to = '']) => [to, from]));
   }
 
   /** Returns the files of a commit that have moved to an excluded path, or their directories if all files have. */
   async #listMoved(commit: string): Promise<string[]> {
-    const options = ['-r', '-z', '--find-renames', '--diff-filter=R', '--name-status'];
-    const renames = await this.#checkout.run(['diff-tree', ...options, commit, this.#tip]);
+    const renames = await this.#findRenames(commit, this.#tip);
     const isReadable = (path: string) => isPathReadable(this.#today.flat(), path);
-    const moved = new Set(
-      renames
-        .matchAll(/R\d+\0([^\0]+)\0([^\0]+)\0/g)
-        .flatMap(([, from = '', to = '']) => (isReadable(from) && !isReadable(to) ? [from] : [])),
-    );
+    const moved = new Set([...renames].flatMap(([to, from]) => (isReadable(from) && !isReadable(to) ? [from] : [])));
     if (moved.size === 0) return [];
     const all = (await this.#checkout.run(['ls-tree', '-r', '-z', '--name-only', commit])).split('\0');
     const kept = new Set(all.filter((path) => !moved.has(path)).flatMap(listPrefixes));

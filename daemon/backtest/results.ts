@@ -31,12 +31,15 @@ export class ResultStore<T> {
   readonly #dir: string | undefined;
   readonly #schema: z.ZodType<T>;
   readonly #settings: string;
+  readonly #prefix: string;
 
   /**
    * @param dir undefined: nothing is kept
    * @param settings what all results depend on
+   * @param prefix of the files' names
    */
-  constructor(dir: string | undefined, schema: z.ZodType<T>, settings: unknown) {
+  constructor(dir: string | undefined, schema: z.ZodType<T>, settings: unknown, prefix = '') {
+    this.#prefix = prefix;
     this.#dir = dir;
     this.#schema = schema;
     this.#settings = JSON.stringify([packageJson.version, settings]);
@@ -68,6 +71,8 @@ export class ResultStore<T> {
   }
 
   #toFile(input: unknown): string | undefined {
-    return this.#dir && join(this.#dir, `${computeDigest([this.#settings, JSON.stringify(input)], 32)}.json`);
+    return (
+      this.#dir && join(this.#dir, `${this.#prefix}${computeDigest([this.#settings, JSON.stringify(input)], 32)}.json`)
+    );
   }
 }

@@ -49,7 +49,9 @@ export async function runTrials(
     if (last && failures.length + running.size >= MAX_FAILURES_IN_A_ROW)
       return { ...last, problem: `stopped after ${failures.length} failures in a row: ${last.problem}` };
     const expected = sumSpending([trial.estimate, ...running.values().map((each) => each.expected)]);
-    return isAffordable(limit, steps.spent, expected) ? undefined : describeOverLimit(limit, trial.estimate);
+    if (isAffordable(limit, steps.spent, expected)) return undefined;
+    const rest = queue.slice(queue.indexOf(trial)).map(({ estimate }) => estimate);
+    return describeOverLimit(limit, trial.estimate, rest);
   };
   const listRunning = () => [...running.values()].map(({ ended }) => ended);
 

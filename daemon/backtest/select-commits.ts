@@ -108,9 +108,11 @@ async function loadCommit(
       files: files.filter((file) => isFileReadable(paths, file)),
     });
     const evidence = { repository, change: show(change, visible), fix: show(fix, fixed), paths };
+    const isSeen = (path: string) => isPathReadable(paths, path) && !visible.omitted.includes(path);
+    const names = [fix.paths, await exclusions.locateBug(change, fix)];
     const isHidden =
       [evidence.change, evidence.fix].some(({ files }) => files.length === 0) ||
-      (fix.paths.length > 0 && !fix.paths.some((path) => isPathReadable(paths, path)));
+      names.some((each) => each.length > 0 && !each.some(isSeen));
     bugs.push(isHidden ? { fix } : { fix, evidence });
   }
   const isExcluded = visible.files.length === 0 || (bugs.length > 0 && bugs.every(({ evidence }) => !evidence));

@@ -59,20 +59,26 @@ export function isAffordable(limit: SpendingLimit, spent: ReviewUsage, expected:
   );
 }
 
-/** Another run starts with nothing spent, which helps only if the limit covers the next commit alone. */
-export function describeOverLimit(limit: SpendingLimit, next: Spending): BacktestProblem {
-  const { usd = 0, tokens } = next;
-  const dollars = (Math.ceil(usd * 100) / 100).toFixed(2);
-  const needed = [
-    ...(usd > (limit.usd ?? usd) ? [`--max-cost to at least ${dollars}`] : []),
-    ...(tokens > (limit.tokens ?? tokens) ? [`--max-tokens to at least ${tokens}`] : []),
-  ];
+/**
+ * Another run starts with nothing spent, which helps only if the limit covers the next commit alone.
+ * @param rest the estimates of all commits that were not started, including the next
+ */
+export function describeOverLimit(limit: SpendingLimit, next: Spending, rest: readonly Spending[]): BacktestProblem {
+  const toDollars = (usd: number) => (Math.ceil(usd * 100) / 100).toFixed(2);
+  const format = ({ usd = 0, tokens }: Spending) =>
+    limit.usd === undefined ? `${tokens} tokens` : `$${toDollars(usd)}`;
+  const listRaises = ({ usd = 0, tokens }: Spending) =>
+    [
+      ...(usd > (limit.usd ?? usd) ? [`--max-cost to at least ${toDollars(usd)}`] : []),
+      ...(tokens > (limit.tokens ?? tokens) ? [`--max-tokens to at least ${tokens}`] : []),
+    ].join(' and ');
+  const all = sumSpending(rest);
+  const problem = `the next commit needs about ${format(next)}, which would exceed the spending limit`;
+  const forAll = listRaises(all);
+  const again = `Run the command again to continue, or raise ${forAll || 'the limit with --max-cost or --max-tokens'}.`;
   return {
-    problem: `the next commit needs about ${limit.usd === undefined ? `${tokens} tokens` : `$${dollars}`}, which would exceed the spending limit`,
-    fix:
-      needed.length > 0
-        ? `Raise ${needed.join(' and ')}.`
-        : 'Run the command again to continue, or raise the limit with --max-cost or --max-tokens.',
+    problem: rest.length > 1 ? `${problem}; all ${rest.length} remaining commits need about ${format(all)}` : problem,
+    fix: listRaises(next) ? `Raise ${forAll}.` : again,
   };
 }
 

@@ -24,6 +24,9 @@ export interface FailedReview {
 /** The reviewers that usually read a change, for the estimate. */
 const READERS: Readonly<Record<ReviewerMode, number>> = { one: 1, all: 4 };
 
+/** Marks the files of reviews with less context. A provider's limit is no setting, so only the user knows when it rises. */
+export const LIMITED_PREFIX = 'limited-';
+
 /** The two steps that cost money, with the settings of one backtest. Keeps their results, but no failures. */
 export class Steps {
   readonly reviewers: ReviewerMode;
@@ -34,6 +37,7 @@ export class Steps {
   readonly #options: ReviewOptions;
   readonly #judgeConfig: Config;
   readonly #reviews: ResultStore<KeptReview>;
+  readonly #limitedReviews: ResultStore<KeptReview>;
   readonly #judgements: ResultStore<Judgement>;
   readonly #repository: string;
   readonly #usages: ReviewUsage[] = [];
@@ -52,7 +56,7 @@ export class Steps {
     this.judgeModel = findMainModel(this.#judgeConfig.model);
     this.resultsDir = openCacheDirectory(env, 'backtest');
     const isForJudge = (file: string) => file.startsWith(JUDGE_TEMPLATES);
-    this.#reviews = new ResultStore(this.resultsDir, KeptReviewSchema, {
+    const settings = {
       repository,
       generals,
       routes,
@@ -61,7 +65,9 @@ export class Steps {
       offline: effects.offline,
       models: describeModels(model),
       prompts: digestTemplates(node.generalsDir, (file) => file.startsWith('generals/') && !isForJudge(file)),
-    });
+    };
+    this.#reviews = new ResultStore(this.resultsDir, KeptReviewSchema, settings);
+    this.#limitedReviews = new ResultStore(this.resultsDir, KeptReviewSchema, settings, LIMITED_PREFIX);
     this.#judgements = new ResultStore(this.resultsDir, KeptJudgementSchema, {
       models: describeModels(this.#judgeConfig.model),
       prompts: digestTemplates(node.generalsDir, isForJudge),
@@ -87,7 +93,7 @@ export class Steps {
   }
 
   findReview({ commit }: Change, { paths }: VisibleChange): KeptReview | undefined {
-    return this.#reviews.get([commit, paths]);
+    return this.#reviews.get([commit, paths]) ?? this.#limitedReviews.get([commit, paths]);
   }
 
   findJudgement(evidence: BugEvidence, findings: readonly ReviewFinding[]): Judgement | undefined {
@@ -118,7 +124,8 @@ export class Steps {
     if (failed !== undefined) return failed;
     const { findings, notes, checkFailure, contextLimits, usage } = view;
     const review = { findings, notes, checkFailure, contextLimits, usage };
-    if (checkFailure === undefined && !this.#reviews.set([commit, paths], review)) this.#hasLostResults = true;
+    const store = contextLimits === undefined ? this.#reviews : this.#limitedReviews;
+    if (checkFailure === undefined && !store.set([commit, paths], review)) this.#hasLostResults = true;
     return review;
   }
 

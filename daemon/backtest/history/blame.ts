@@ -11,6 +11,8 @@ import type { SuspectLine } from './suspect-lines.ts';
 export interface BlamedLine extends Omit<SuspectLine, 'text'> {
   /** The commit that wrote the line. */
   readonly sha: string;
+  /** The file that it wrote the line in. */
+  readonly origin: string;
 }
 
 /** A line as `git blame` reports it. */
@@ -66,7 +68,8 @@ export class Blame {
     const blamed: BlamedLine[] = [];
     for (const [path, ofFile] of Map.groupBy(lines, (line) => line.path)) {
       const origins = await this.#followReverts(await this.#blameAuthors(revision, path, ofFile), MAX_HOPS);
-      for (const { sha, number } of origins) if (!this.#ignored.has(sha)) blamed.push({ path, number, sha });
+      for (const { sha, number, path: origin } of origins)
+        if (!this.#ignored.has(sha)) blamed.push({ path, number, sha, origin });
     }
     return blamed;
   }

@@ -29,6 +29,8 @@ export interface Fix extends Change {
   readonly reason: string;
   /** The source files that the fix changed, those with lines of the culprit first. */
   readonly paths: readonly string[];
+  /** The files in which the culprit wrote those lines, under their names of that time. Absent if the fix names it. */
+  readonly origins?: readonly string[];
 }
 
 /** A change that introduced at least one bug. */

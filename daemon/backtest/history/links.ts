@@ -18,6 +18,7 @@ export interface Link {
   readonly confidence: Confidence;
   readonly reason: string;
   readonly paths: readonly string[];
+  readonly origins?: readonly string[];
 }
 
 interface NamedCulprit extends Pick<Link, 'confidence' | 'reason'> {
@@ -112,6 +113,7 @@ export class Linker {
       confidence: isBystander ? 'possible' : rateBlame(lines.length, suspects, sources),
       reason: `${describeShare(lines.length, suspects)} (${place})${isBystander ? ', but edited another part than the fix' : ''}`,
       paths: sources.toSorted((a, b) => isBlamed(b) - isBlamed(a)).map(({ path }) => path),
+      origins: [...new Set(lines.map(({ origin }) => origin))],
     };
   }
 

@@ -126,11 +126,12 @@ async function rankCulprits(diffs: Diffs, links: readonly Link[]): Promise<Culpr
   const ranked = links.toSorted(
     (a, b) => CONFIDENCES.indexOf(a.confidence) - CONFIDENCES.indexOf(b.confidence) || b.culprit.time - a.culprit.time,
   );
-  const toFix = async ({ fix, confidence, reason, paths }: Link): Promise<Fix> => ({
+  const toFix = async ({ fix, confidence, reason, paths, origins }: Link): Promise<Fix> => ({
     ...(await toChange(diffs, fix)),
     confidence,
     reason,
     paths,
+    ...(origins && { origins }),
   });
   const culprits: Culprit[] = [];
   for (const [commit, ofCulprit] of Map.groupBy(ranked, ({ culprit }) => culprit)) {

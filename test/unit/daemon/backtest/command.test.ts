@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { plantBugs } from '../../../support/generated-history.ts';
@@ -52,6 +52,10 @@ test('backtest / command / reports each bug and the totals, and pays only for wh
     ['--reviewers', 'all'],
   ])
     assert.equal((await json([...ONE_BUG, ...other, '--dry-run'])).commits[0]?.outcome, 'pending', other.join(' '));
+
+  const { failure } = await json([again.commits[2]?.bugs[0]?.fix.commit ?? assert.fail()]);
+  assert.equal(failure?.problem, 'the judge found 1 fix unrelated to the reviewed commit');
+  assert.match(failure.fix, /-o wide.*Name other fixes/);
 
   const dir = again.resultsDir ?? assert.fail();
   for (const name of readdirSync(dir)) writeFileSync(join(dir, name), '{"findings":');
@@ -139,6 +143,11 @@ test('backtest / command / reports a failed check and a limited context, and sav
   script.check = check;
   const again = await json(args);
   assert.deepEqual([again.code, again.totals.unchecked, again.spent.calls > 1], [0, 0, true]);
+  const dir = again.resultsDir ?? assert.fail();
+  const reused = await json(args);
+  assert.deepEqual([reused.spent.calls, reused.notes.at(-1)?.endsWith(`delete ${dir}/limited-*`)], [0, true]);
+  for (const name of readdirSync(dir)) if (name.startsWith('limited-')) rmSync(join(dir, name));
+  assert.deepEqual(listOutcomes(await json([...args, '--dry-run'])), ['pending']);
   const small = await json([...args, '--dry-run'], { env: { ...env, AI_CONTEXT_TOKENS: '16000' } });
   assert.match(small.notes.join(), /window of only 16000 tokens/);
 });
@@ -160,8 +169,10 @@ test('backtest / command / spends nothing without consent, and stops at the limi
   const judge = [...ONE_BUG, '--dry-run', '--judge', 'claude/foo'];
   assert.match((await run(judge, { env: bare })).err, /no configured provider has the model claude\/foo/);
   assert.equal((await json(judge)).judge, 'openai/claude/foo', 'a gateway may have this model');
-  const tooLow = await json([...ONE_BUG, '--max-cost', '0.0001']);
-  assert.match(tooLow.failure?.fix ?? '', /^Raise --max-cost to at least 0\.\d\d\.$/);
+  const tooLow = await json(['--others', '0', '--max-cost', '0.0001']);
+  const total = (Math.ceil((tooLow.estimate.usd ?? 0) * 100) / 100).toFixed(2);
+  assert.match(tooLow.failure?.problem ?? '', /^the next commit needs .*; all 4 remaining commits need about \$/);
+  assert.equal(tooLow.failure?.fix, `Raise --max-cost to at least ${total}.`);
 
   const piped = await run(ONE_BUG);
   assert.equal(piped.code, 2);

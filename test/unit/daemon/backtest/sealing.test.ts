@@ -70,6 +70,28 @@ test('backtest / sealing / no tool shows a reviewer anything newer than the comm
   assert.deepEqual(describeFiles(history.dir), before);
 });
 
+test('backtest / sealing / a bug in a file that has left an excluded path is excluded, not missed', async (t) => {
+  const { history, server, json } = await startRig(t);
+  history.commit('Initial commit', { 'src/a.js': writeFunction('first', '0') });
+  const culprit = history.commit('Add prices', {
+    'priv/price.js': writeFunction('price', 'priceItems[1]'),
+    'priv/rate.js': writeFunction('rate', 'rateItems[1]'),
+    'src/entry.js': writeFunction('entry', '1'),
+  });
+  history.commit('Exclude files', { '.mindmesh.yaml': 'reviews:\n  paths: ["!priv/**"]\n' });
+  history.git(['mv', 'priv/price.js', 'priv/rate.js', 'src']);
+  history.commit('Publish prices', {});
+  const blamed = history.commit('Fix the price', { 'src/price.js': ['priceItems[1]', 'priceItems[0]'] });
+  const named = history.commit(`Fix the rate\n\nFixes: ${culprit}`, {
+    'src/rate.js': ['rateItems[1]', 'rateItems[0]'],
+  });
+
+  const view = await json([blamed, named]);
+
+  assert.deepEqual([...listOutcomes(view), server.requests.length], ['excluded', 'excluded', 0]);
+  assert.match(view.failure?.problem ?? '', /^2 bugs are in files that reviews\.paths excludes/);
+});
+
 test('backtest / sealing / files that are excluded today or were excluded then reach neither reviewer nor judge', async (t) => {
   const hidden = ['then/a.js', 'today/b.js', 'moved/c.js', 'unselected/d e.js', 'src/uncommitted.js'];
   const { history, asked, json } = await startRig(t, {
