@@ -11,6 +11,7 @@ import { AuthorPermissionSchema, PERMISSIONS } from '../repositories/permission.
 import { ResultSchema } from '../work/result.ts';
 import { ReviewTeamSchema } from '../work/review-team.ts';
 import { AGENT_RECORD_SCHEMAS, ApprovalAskedRecordSchema, SessionOrderRecordSchema } from './agent-records.ts';
+import { AlertDecisionSchema } from './alert-decision.ts';
 import { AskedRecordSchema } from './asked-record.ts';
 import { LessonRecordSchema } from './lesson-record.ts';
 import { OutcomesRecordSchema } from './outcome-records.ts';
@@ -192,6 +193,8 @@ const DistributionRecordSchema = z.object({
   weighings: z.array(WeighingSchema).optional(),
   /** Reviewers without a slot, because they review this head for another event or have done so. */
   reviewedFor: z.array(z.object({ general: z.string(), rule: z.string(), eventId: EventIdSchema })).optional(),
+  /** The incident of an alert group, and whether the group is investigated. compat: 78c75dc7 investigates each. */
+  alert: AlertDecisionSchema.optional(),
 });
 export type DistributionRecord = z.infer<typeof DistributionRecordSchema>;
 

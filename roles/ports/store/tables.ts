@@ -15,6 +15,10 @@ export const PROJECTION_TABLES = {
   acts: 'acts',
   /** Subject of a group of alerts → its state in the newest event. */
   alertGroups: 'alert_groups',
+  /** Event id of an alert → its incident, and whether it is investigated. */
+  alertDecisions: 'alert_decisions',
+  /** (first event id of an incident, event id) → nothing. */
+  incidentEvents: 'incident_events',
   /** (host, id) of a repository → its first known name, which its subjects keep (W1). */
   repositories: 'repositories',
   /** Name of a repository in lower case → repositories that have had it, oldest first. */
@@ -187,6 +191,7 @@ export const EVENT_TABLES: readonly TableName[] = [
   'stale_events',
   'summarized',
   'unpriced_calls',
+  'alert_decisions',
 ];
 
 /** Tables whose keys begin with an event id. */

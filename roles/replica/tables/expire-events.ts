@@ -9,6 +9,7 @@ import {
   type Tables,
   tableKey,
 } from '../../ports/store/tables.ts';
+import { listIncidentKeys } from './alerts.ts';
 import { isEventClosed, isEventKnown, isWithoutRecords, loadActiveEventIds } from './closed.ts';
 import { macId } from './events.ts';
 import { getKeptCopies, getNewestPosition } from './kept.ts';
@@ -125,6 +126,7 @@ function buildOwnRowDeletions(eventId: EventId, tables: Tables): readonly TableO
     // Other events that report the same act are just as old.
     ...(act === undefined ? [] : [remove('acts', act)]),
     ...(isNewest ? [remove('alert_groups', subject)] : []),
+    ...listIncidentKeys(getRow(tables, 'alert_decisions', eventId)).map((key) => remove('incident_events', key)),
     // Left over if this node jumped over the copies.
     ...listRecordPositions(eventId, tables)
       .filter((position) => getKeptCopies(position, tables).length > 0)

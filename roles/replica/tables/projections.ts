@@ -1,4 +1,5 @@
 import { AGENTS } from './agents.ts';
+import { ALERT_DECISIONS } from './alerts.ts';
 import { CONNECTIONS } from './connections.ts';
 import { DEVELOPMENTS } from './developments.ts';
 import { EFFECTS } from './effects.ts';
@@ -33,6 +34,7 @@ export const PROJECTIONS: readonly Projection[] = [
   PROGRESS,
   DEAD_LETTERS,
   DISTRIBUTIONS,
+  ALERT_DECISIONS,
   SUBJECTS,
   INBOX,
   EFFECTS,

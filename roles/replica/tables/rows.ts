@@ -6,6 +6,7 @@ import { KindSchema } from '../../../protocols/events/event.ts';
 import { EpochSchema, EventIdSchema, PeerIdSchema, SlotIdSchema } from '../../../protocols/ids.ts';
 import { NodeCardSchema } from '../../../protocols/presence.ts';
 import { CONVERSATION_STATES, GENERATION_STATES, SESSION_ORDERS } from '../../../protocols/records/agent-records.ts';
+import { AlertDecisionSchema } from '../../../protocols/records/alert-decision.ts';
 import { LessonRecordSchema, LessonSchema } from '../../../protocols/records/lesson-record.ts';
 import { OutcomeCountsSchema, RemarkOutcomesSchema } from '../../../protocols/records/outcome-records.ts';
 import { OverrideFieldsSchema } from '../../../protocols/records/override-record.ts';
@@ -34,6 +35,8 @@ export const ROWS = {
     /** compat: 1b75ea3 records no state, and gives the same state the same event id. */
     alerts: AlertsStateSchema.optional(),
   }),
+  alert_decisions: AlertDecisionSchema.extend({ ...positionFields, at, eventId: EventIdSchema, subject: z.string() }),
+  incident_events: z.literal(true),
   /** `reviewed`: the name in the newest event that opened a Gitea pull request or pushed to one. */
   repositories: z.object({ name: z.string(), at, reviewed: z.object({ name: z.string(), at }).optional() }),
   repository_names: z.array(z.object({ repository: z.string(), at })),

@@ -1,0 +1,30 @@
+import { tableKey } from '../../ports/store/tables.ts';
+import { isLowerPosition } from './events.ts';
+import { byType, type Projection, put, remove } from './projection.ts';
+import type { Row } from './rows.ts';
+
+/** Decisions about alert groups, and an index of them by incident. Of rival decisions, the lowest position counts. */
+export const ALERT_DECISIONS: Projection = {
+  name: 'alert-decisions',
+  version: 1,
+  tables: ['alert_decisions', 'incident_events'],
+  isRebuiltAfterDowngrade: true,
+  project: byType({
+    distribution: ({ record: { alert, eventId, subject, revision, at }, position }, rows) => {
+      if (alert === undefined || revision > 0) return [];
+      const known = rows.get('alert_decisions', eventId);
+      if (!isLowerPosition(position, known)) return [];
+      const row = { ...position, ...alert, eventId, subject, at };
+      return [
+        ...listIncidentKeys(known).map((key) => remove('incident_events', key)),
+        ...listIncidentKeys(row).map((key) => put('incident_events', key, true)),
+        put('alert_decisions', eventId, row),
+      ];
+    },
+  }),
+};
+
+/** Returns the key that links a decision to its incident, if it has one. */
+export function listIncidentKeys(row: Row<'alert_decisions'> | undefined): string[] {
+  return row?.incident === undefined ? [] : [tableKey(row.incident, row.eventId)];
+}
