@@ -104,11 +104,24 @@ export function collectProblems(document: SettingsDocument, schema: z.ZodType): 
     file: document.file,
     line: document.lineOf(path),
   });
-  const valueProblems = issues.flatMap((issue) => describeIssue(issue, { schema, sourceOf, values: document.value }));
+  const valueProblems = issues.flatMap((issue) => {
+    const problems = describeIssue(issue, { schema, sourceOf, values: document.value });
+    const written = findShortForm(document.value, issue.path);
+    return written === undefined || issue.code === 'invalid_type'
+      ? problems
+      : problems.map((problem) => ({ ...problem, key: formatPath(written) }));
+  });
   const blankProblems = document.blanks
     .filter((path) => isRestriction(getSchemaAtPath(schema, path)))
     .map((path) => ({ source: sourceOf(path), key: formatPath(path), text: BLANK_MESSAGE }));
   return [...document.problems, ...valueProblems, ...blankProblems].sort((a, b) => lineOf(a) - lineOf(b));
+}
+
+/** If a schema expanded a plain value to an object, returns its path without the key, which the file does not have. */
+function findShortForm(values: unknown, path: readonly PropertyKey[]): readonly PropertyKey[] | undefined {
+  const isPlain = (length: number) =>
+    ['string', 'number', 'boolean'].includes(typeof getAtPath(values, path.slice(0, length)));
+  return typeof path.at(-1) === 'string' && path.keys().some(isPlain) ? path.slice(0, -1) : undefined;
 }
 
 function isRestriction(schema: z.ZodType | undefined): boolean {

@@ -166,7 +166,7 @@ const BROKEN: readonly { readonly id: string; readonly yaml: string; readonly sa
   {
     id: 'an unknown general',
     yaml: 'generals: [codereview]\n',
-    says: /generals\[0\]\.name: .*code-review-general/,
+    says: /generals\[0\]: .*code-review-general/,
   },
   {
     id: 'more at once than it takes',

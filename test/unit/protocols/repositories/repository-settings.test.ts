@@ -201,7 +201,7 @@ const CASES: readonly Case[] = [
     id: 'tests as a switch',
     text: 'tests: false',
     problems: [
-      '.mindmesh.yaml:1: tests[0].command: is not a command: this key cannot enable or disable tests; omit it to detect them automatically',
+      '.mindmesh.yaml:1: tests[0]: is not a command: this key cannot enable or disable tests; omit it to detect them automatically',
     ],
   },
 ];
@@ -353,7 +353,10 @@ test('repository settings / a mistake in a specialist is named, and keeps the ot
   const { settings, problems, lacksExclusions } = readRepositorySettings(text);
   assert.equal(lacksExclusions, undefined);
   assert.deepEqual(settings.reviews.specialists[0], { general: 'quality-assurance-general', paths: [] });
-  assert.match(problems.join('\n'), /:5: .*is not a specialist: use architecture, security.*:7: .*paths/s);
+  assert.match(
+    problems.join('\n'),
+    /:5: reviews\.specialists\[1]: is not a specialist: use architecture, security.*:7: .*paths/s,
+  );
 });
 
 test('repository settings / an instruction does not end at #12, but at a comment', () => {
