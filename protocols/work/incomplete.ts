@@ -87,6 +87,15 @@ export function toDisplayState(state: string, incomplete?: Incomplete['state']):
   return incomplete === 'partial' ? 'partial' : 'not done';
 }
 
+/** Display state of a task whose general skipped the change without a model call. */
+export const NOT_NEEDED = 'not needed';
+
+export function toTaskDisplayState(state: string, result?: Pick<Result, 'incomplete' | 'passed'>): string {
+  return state === 'done' && result?.passed !== undefined
+    ? NOT_NEEDED
+    : toDisplayState(state, result?.incomplete?.state);
+}
+
 /** Returns `3 of 12 files: a, b, and 1 more`; empty if no file is known to be unread. */
 export function formatUnreadFiles(
   { unread }: Pick<Incomplete, 'unread'>,

@@ -1,5 +1,5 @@
 import { SPECIALIST_NAMES } from '../policy/command-arguments.ts';
-import { type CommandName, getCommandRow, worksIn } from '../policy/command-table.ts';
+import { COMMAND_NAMES, type CommandName, getCommandRow, worksIn } from '../policy/command-table.ts';
 import { type CommentCommand, isRouted } from '../policy/commands.ts';
 import { formatCommandList, formatHelp, type UsableCommands } from './command-help.ts';
 
@@ -40,8 +40,7 @@ export function chooseReply(comment: CommentCommands): CommandReply | undefined 
 
 function findProblem(comment: CommentCommands): string | undefined {
   const { commands, usable, misspelt, isDecisionRecorded, unforgotten = [], code, unmet } = comment;
-  if (misspelt !== undefined)
-    return `${quoteCommand(misspelt)} is not a command. ${listAlternatives(misspelt, usable)}`;
+  if (misspelt !== undefined) return explainMisspelt(misspelt, usable);
   const obstacle = commands.map(({ name }) => findObstacle(name, usable)).find((text) => text !== undefined);
   if (obstacle !== undefined) return obstacle;
   const isApproval = commands.some(({ name }) => name === 'ok');
@@ -53,11 +52,15 @@ function findProblem(comment: CommentCommands): string | undefined {
   return `Lesson not found: ${ids}. Run \`mindmesh lessons\` to list this repository’s lessons.`;
 }
 
-function listAlternatives(misspelt: string, usable: UsableCommands): string {
-  if (!/^\/mindmesh[ \t]+review[ \t]/.test(misspelt) || findObstacle('review', usable) !== undefined)
-    return `Commands: ${formatCommandList(usable)}.`;
+function explainMisspelt(line: string, usable: UsableCommands): string {
+  const [, word] = /^\/mindmesh[ \t]+(\S+)[ \t]+\S/.exec(line) ?? [];
+  const name = COMMAND_NAMES.find((each) => each === word);
+  const commands = `Commands: ${formatCommandList(usable)}.`;
+  if (name === undefined) return `${quoteCommand(line)} is not a command. ${commands}`;
+  const problem = `The text after \`/mindmesh ${name}\` was not understood.`;
+  if (name !== 'review' || findObstacle(name, usable) !== undefined) return `${problem} ${commands}`;
   const names = SPECIALIST_NAMES.map((name) => `\`${name}\``).join(', ');
-  return `After \`review\`, write a specialist (${names}), \`full\` or nothing. \`/mindmesh help\` lists all commands.`;
+  return `${problem} After \`review\`, write a specialist (${names}), \`full\` or nothing. \`/mindmesh help\` lists all commands.`;
 }
 
 /** Explains why this person cannot use a command here. */

@@ -70,9 +70,11 @@ async function explainUnmet(
   }
 }
 
-function explainSpecialists({ event, distribution: { slots } }: DecidedComment) {
+function explainSpecialists({ event, distribution: { slots, waiting } }: DecidedComment) {
   const missing = listNamedSpecialists(event).find((name) => !slots.some(({ general }) => isTaskOf(general, name)));
-  return missing && describeNoAgent(`review ${missing.replace(/-general$/, '')}`, event);
+  if (missing === undefined) return undefined;
+  const isQueued = waiting.some(({ general }) => general === missing);
+  return describeNoAgent(`review ${missing.replace(/-general$/, '')}`, event, isQueued);
 }
 
 function explainFix(event: MeshEvent, generals: readonly string[], { tables }: EventHistoryParts) {
@@ -86,12 +88,12 @@ function explainProof({ event, distribution: { slots, waiting } }: DecidedCommen
   if (!hasProveCommand(event)) return 'Nothing was proved. Post `/mindmesh prove` as a separate comment.';
   const isProver = ({ general }: { readonly general: string }) => hasTrait(general, 'develops');
   if (slots.some(isProver)) return undefined;
-  const missing = describeNoAgent('prove', event);
-  return waiting.some(isProver) ? `${missing} The request is queued until an agent is available.` : missing;
+  return describeNoAgent('prove', event, waiting.some(isProver));
 }
 
-function describeNoAgent(command: string, { id }: MeshEvent): string {
-  return `No agent is available for \`/mindmesh ${command}\` here. An operator can see why with \`mindmesh explain ${id}\`.`;
+function describeNoAgent(command: string, { id }: MeshEvent, isQueued = false): string {
+  const text = `No agent is available for \`/mindmesh ${command}\` here. An operator can see why with \`mindmesh explain ${id}\`.`;
+  return isQueued ? `${text} The request is queued until an agent is available.` : text;
 }
 
 /** Explains why the approval of an issue does not start development. */

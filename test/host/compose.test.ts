@@ -75,7 +75,8 @@ describe('docker-compose.yml', () => {
     const emit = ['mindmesh', 'emit', '--event', 'pull_request', '-'];
     const { stdout } = containers.exec(AGGREGATOR, emit, payload);
     const [id = ''] = /github:[\w-]+/.exec(stdout) ?? assert.fail(stdout);
-    const isDone = (text: string) => REVIEWERS.every((name) => new RegExp(`${name}-general\\S* done`).test(text));
+    const isDone = (text: string) =>
+      REVIEWERS.every((name) => new RegExp(`${name}-general\\S* (done|not needed)`).test(text));
     const story = await waitFor('it to be reviewed', () => {
       const text = containers?.exec('mindos-orchestrator', ['mindmesh', 'explain', id]).stdout ?? '';
       return isDone(text) ? text : undefined;

@@ -251,7 +251,7 @@ test('one reviewer / a person requests one specialist, or all reviewers', async 
   assert.deepEqual(await command(number, 'review security'), ['security']);
   assert.deepEqual(await command(number, 'review Architecture, qa'), ['architecture', 'quality-assurance']);
   assert.deepEqual(await command(number, 'review please'), []);
-  assert.match(lastComment(), /is not a command\. After `review`, write a specialist \(`architecture`, `security`, `d/);
+  assert.match(lastComment(), /not understood\. After `review`, write a specialist \(`architecture`, `security`, `d/);
   const all = ['architecture', 'code-review', 'deployment', 'quality-assurance', 'security'];
   assert.deepEqual(await command(number, 'review full'), all);
   assert.deepEqual([check(number), checkNames()], ['success', [REVIEW_CHECK]]);
@@ -273,4 +273,20 @@ test('one reviewer / why names a misspelt specialist in the repository’s setti
   await mesh.pass(SOON_MS);
   await command(number, 'why');
   assert.match(lastComment(), /Mistakes in the settings.*\.mindmesh\.yaml:3.*is not a specialist: use architecture/s);
+});
+
+test('one reviewer / why names a person’s request that waits for a node', async () => {
+  const offers = ALL.filter((name) => name !== 'security-general');
+  const nodes = NODES.map((each) => (each.role === 'general' ? { ...each, offers } : each));
+  const { mesh, open, check, command, lastComment } = await openOffice({ nodes });
+  const number = open(CLEAN);
+  await mesh.pass(SOON_MS);
+  await command(number, 'review');
+  await command(number, 'why');
+  assert.doesNotMatch(lastComment(), /Security/);
+  await command(number, 'review security');
+  assert.match(lastComment(), /^No agent is available.* The request is queued/);
+  await command(number, 'why');
+  assert.match(lastComment(), /^- Security: requested by a person, and queued/m);
+  assert.equal(check(number), 'success');
 });

@@ -7,7 +7,13 @@ import { describeEffect } from '../../../protocols/display/effect-text.ts';
 import { describeOfflineHolder } from '../../../protocols/display/offline-text.ts';
 import { describeTeamwork } from '../../../protocols/display/specialist-text.ts';
 import { formatUsd } from '../../../protocols/work/cost.ts';
-import { formatCause, formatUnreadFiles, toDisplayState } from '../../../protocols/work/incomplete.ts';
+import {
+  formatCause,
+  formatUnreadFiles,
+  NOT_NEEDED,
+  toDisplayState,
+  toTaskDisplayState,
+} from '../../../protocols/work/incomplete.ts';
 import type { Answer, Finding, LentBy, Result } from '../../../protocols/work/result.ts';
 import { formatElapsed, formatShortDuration, formatTimestamp, shortPeer } from '../output/humanize.ts';
 import { indent, narrowDisplay } from '../output/indent.ts';
@@ -23,7 +29,7 @@ type Names = Readonly<Record<string, string>>;
 /** Renders one slot of an event: the candidates, the attempts and the result. */
 export function renderTask(task: TaskView, names: Names, display: Display): string {
   const why = [task.rule && `rule ${task.rule}`, task.strategy, task.priority].filter(Boolean).join(', ');
-  const state = toDisplayState(task.state, task.result?.incomplete?.state);
+  const state = toTaskDisplayState(task.state, task.result);
   const head = `${display.paint.bold(sanitize(task.slot))} ${paintState(state, display.paint)(sanitize(state))}`;
   const lines = [
     ...placementLines(task, names, display),
@@ -220,6 +226,6 @@ function findingLines({ severity, title, detail, where, line }: Finding, paint: 
 }
 
 export function paintState(state: string, paint: Paint): (text: string) => string {
-  if (state === 'done' || state === 'superseded') return paint.green;
+  if (state === 'done' || state === 'superseded' || state === NOT_NEEDED) return paint.green;
   return state === 'dead' || state === 'failed' || state === 'not done' ? paint.red : paint.yellow;
 }

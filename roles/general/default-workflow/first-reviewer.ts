@@ -10,22 +10,59 @@ import type { Analysis } from '../workflow/analysis.ts';
 import type { TaskContext } from '../workflow/workflow.ts';
 
 const MAX_REASON_CHARS = 200;
+const MAX_NAME_CHARS = 40;
+const MAX_IGNORED_REQUESTS = 3;
 const RULES_GAP = 'The fixed rules could not read everything that they check.';
 
 function isFirstReviewer({ team, general }: TaskContext): boolean {
   return team !== undefined && hasTrait(general.name, 'reads-first');
 }
 
-/** Returns the first request for each specialist of the team. Only the code reviewer may request one. */
+/**
+ * Returns the first request for each specialist of the team, and for a few other names. Only the code reviewer may
+ * request one.
+ */
 export function selectRequests(
   requests: readonly SpecialistRequest[],
   task: TaskContext,
 ): SpecialistRequest[] | undefined {
-  const selected = (isFirstReviewer(task) ? (task.team?.specialists ?? []) : []).flatMap((general) => {
-    const request = requests.find((each) => parseGeneralName(each.general) === general);
-    return request === undefined ? [] : { general, reason: truncate(request.reason.trim(), MAX_REASON_CHARS) };
-  });
+  if (!isFirstReviewer(task)) return undefined;
+  const team = task.team?.specialists ?? [];
+  const cleaned = requests.map(({ general, reason }) => ({
+    general: team.find((name) => name === parseGeneralName(general)) ?? toPlainName(general),
+    reason: truncate(reason.replace(/[\s\p{Cc}]+/gu, ' ').trim(), MAX_REASON_CHARS),
+  }));
+  // Some models write `none` for an empty list.
+  const others = cleaned
+    .map(({ general }) => general)
+    .filter((name) => !team.includes(name) && !/^(?:none)?$/i.test(name));
+  const names = [...team, ...[...new Set(others)].slice(0, MAX_IGNORED_REQUESTS)];
+  const selected = names.flatMap((name) => cleaned.find(({ general }) => general === name) ?? []);
   return selected.length === 0 ? undefined : selected;
+}
+
+function toPlainName(text: string): string {
+  return truncate(text.replace(/[^\p{L}\p{N}-]+/gu, ' ').trim(), MAX_NAME_CHARS);
+}
+
+/** Adds the requests for specialists of the team. Nobody can meet the others, so they become notes. */
+export function withRequests(
+  analysis: Analysis,
+  requests: readonly SpecialistRequest[],
+  { team }: TaskContext,
+): Analysis {
+  const requested = requests.filter(({ general }) => team?.specialists.includes(general));
+  const notes = requests.filter((each) => !requested.includes(each)).map(describeIgnoredRequest);
+  return {
+    ...analysis,
+    ...(requested.length > 0 && { requested }),
+    ...(notes.length > 0 && { caveats: [...(analysis.caveats ?? []), ...notes] }),
+  };
+}
+
+function describeIgnoredRequest({ general, reason }: SpecialistRequest): string {
+  const note = `The code reviewer asked for “${general}”, which is not a specialist that it can request.`;
+  return reason === '' ? note : `${note} Its reason: ${reason}`;
 }
 
 /**

@@ -17,6 +17,11 @@ export interface Relevance {
   readonly joined?: string;
 }
 
+const HELP = {
+  signals: 'the signals in docs/reference/reviews.md#reviewers',
+  appliesTo: 'appliesTo in docs/reference/generals.md#the-manifest',
+} as const;
+
 /** Decides whether a general needs a model for a change: a specialist by its `signals`, others by `appliesTo`. */
 export async function judgeRelevance(
   scope: ReviewScope,
@@ -82,8 +87,6 @@ function formatRange({ since }: ReviewScope): string {
   return since === undefined ? '' : ` since ${since.slice(0, 7)}`;
 }
 
-function skip(reason: string, key: 'appliesTo' | 'signals'): Relevance {
-  return {
-    skipped: { ...createNoteAnalysis(`Skipped: ${reason} (see ${key} in the general’s manifest).`), passed: reason },
-  };
+function skip(reason: string, key: keyof typeof HELP): Relevance {
+  return { skipped: { ...createNoteAnalysis(`Skipped: ${reason} (see ${HELP[key]}).`), passed: reason } };
 }

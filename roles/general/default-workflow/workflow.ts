@@ -31,7 +31,7 @@ import { requestWriteApproval, requiresApproval } from './approval.ts';
 import { consult } from './asking/consult.ts';
 import { describeDirectory } from './asking/directory-text.ts';
 import { adaptToQuestion, withAskTool, withInheritedBudget } from './asking/step.ts';
-import { withRuleFindings } from './first-reviewer.ts';
+import { withRequests, withRuleFindings } from './first-reviewer.ts';
 import { needsCheckpoint, PUBLISHED_ELSEWHERE, performPlan, planApproval, planEffects } from './publish.ts';
 import { type AnalysisState, decodeState } from './state.ts';
 import { markUnreadDiff, startWithoutForge } from './unread-diff.ts';
@@ -71,8 +71,9 @@ async function askModel(before: AnalysisState, initial: StepContext): Promise<St
   const withheld = await withholdIfExclusionsUnknown(transcript, step);
   if (withheld !== undefined) return completeWithAnswer(transcript, withheld, step);
   const conclude = async (state: AnalysisState, analysis: Analysis) => {
-    const { joined, requested, reviewing } = state;
-    const full = await withRuleFindings({ ...analysis, ...omitUndefined({ joined, requested }) }, reviewing, step);
+    const { joined, requested = [], reviewing } = state;
+    const answered = withRequests({ ...analysis, ...omitUndefined({ joined }) }, requested, step.task);
+    const full = await withRuleFindings(answered, reviewing, step);
     return completeWithAnswer(state, await markUnreadDiff(full, reviewing, step), step);
   };
   if (parts.model === undefined) return conclude(transcript, await answerOffline(step));

@@ -1,5 +1,6 @@
 import type { Cost, ReviewLine, WorkCounts } from '../../../protocols/api/results.ts';
 import { sumCosts } from '../../../protocols/work/cost.ts';
+import { REVIEW_CAUSES, type ReviewState } from '../../../protocols/work/review-state.ts';
 import type { EventSummary, TaskSummary } from './summary.ts';
 
 /** All work on one head of a pull request, however many events it took. */
@@ -35,6 +36,18 @@ export function listReviews(events: readonly EventSummary[]): Review[] {
     ...(questions.get(line.eventId) ?? []).flatMap(listCosts),
   ];
   return [...byHead.values()].map((same) => ({ ...describeReview(same), cost: sumCosts(same.flatMap(listCosts)) }));
+}
+
+/** Every reviewer may have answered once while the head still waits, as for a requested specialist. */
+export function withCurrentState(
+  line: ReviewLine,
+  current?: Pick<ReviewState, 'head' | 'state' | 'cause'>,
+): ReviewLine {
+  if (line.state !== 'done' || current?.head !== line.head) return line;
+  // The fixed rules did finish, which views say in their own words.
+  const isByRules = current.cause === REVIEW_CAUSES.rules || current.cause === REVIEW_CAUSES.unequipped;
+  const isOpen = current.state === 'pending' || current.state === 'given-up';
+  return isOpen && !isByRules ? { ...line, state: undefined } : line;
 }
 
 function isReviewing({ isReview, state }: TaskSummary): boolean {

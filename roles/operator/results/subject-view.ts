@@ -10,7 +10,7 @@ import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import { sumCosts } from '../../../protocols/work/cost.ts';
-import { formatCause } from '../../../protocols/work/incomplete.ts';
+import { formatCause, NOT_NEEDED } from '../../../protocols/work/incomplete.ts';
 import type { Result } from '../../../protocols/work/result.ts';
 import { parseProofEvent } from '../../policy/proof.ts';
 import { isReply, parseReviewRetry } from '../../policy/review.ts';
@@ -26,7 +26,7 @@ import { loadReviewView } from '../reviews/review-view.ts';
 import type { CodeQuotes } from './code-quotes.ts';
 import { mergeRepeats } from './findings.ts';
 import { listHeadOverrides } from './head-overrides.ts';
-import { listReviews } from './reviews.ts';
+import { listReviews, withCurrentState } from './reviews.ts';
 import type { SearchParts } from './search.ts';
 import { toSubjectLine } from './subject-line.ts';
 import { describeTaskState, type EventSummary, listWaiting } from './summary.ts';
@@ -89,7 +89,7 @@ export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewPar
     tokens,
     costUsd: nanoUsd / 1e9,
     isUnpriced,
-    reviews: listReviews(work).map(({ durationMs: _, ...line }) => line),
+    reviews: listReviews(work).map(({ durationMs: _, ...line }) => withCurrentState(line, review)),
   };
 }
 
@@ -138,7 +138,8 @@ function quoteText(event: MeshEvent, redact: Redact): string | undefined {
 function summarize(general: string, result: Result): string {
   const { summary, findings } = result.answer;
   const questions = hasTrait(general, 'refines-issues') ? findings.map(({ detail }) => `- ${detail}`) : [];
-  return [summary, ...questions, ...describeTeamwork(result).map((text) => `- ${text}`)].join('\n');
+  const notes = [...describeTeamwork(result), ...(result.caveats ?? [])];
+  return [summary, ...questions, ...notes.map((text) => `- ${text}`)].join('\n');
 }
 
 function describeTask(task: Task, { nameOf, findOfflineHolder, runtime }: SubjectViewParts): TimelineTask {
@@ -149,7 +150,7 @@ function describeTask(task: Task, { nameOf, findOfflineHolder, runtime }: Subjec
   const obstacle = offline ? describeOfflineHolder(offline, runtime.wall()) : findLastFailure(task)?.message;
   return {
     general,
-    state: done?.result.passed === undefined ? describeTaskState(task) : 'not needed',
+    state: done?.result.passed === undefined ? describeTaskState(task) : NOT_NEEDED,
     node: peer && nameOf(peer),
     startedAt: attempts[0]?.startedAt,
     endedAt: (done ?? dead ?? superseded)?.at,

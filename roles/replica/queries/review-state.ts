@@ -11,7 +11,7 @@ import {
   type GeneralProgress,
   type ProgressContext,
 } from './general-review.ts';
-import { type HeadEvents, loadHeadEvents, mayReview } from './review-tasks.ts';
+import { type HeadEvents, listQueuedRequests, loadHeadEvents, mayReview } from './review-tasks.ts';
 
 export interface ReviewStateParts extends EventHistoryParts {
   readonly runtime: Pick<Runtime, 'wall'>;
@@ -25,6 +25,8 @@ export interface HeadReview extends HeadEvents {
   readonly generals: readonly GeneralProgress[];
   /** Requested specialists that no node offers. The review does not wait for them. */
   readonly unavailable: readonly string[];
+  /** Reviewers that a person has requested, and that have no task until a node offers them. */
+  readonly queued?: readonly string[];
 }
 
 /** Open pull requests that one list reads. */
@@ -95,7 +97,7 @@ export async function loadHeadReview(subject: string, pull: CurrentPull, parts: 
     ),
   };
   const unavailable = requested.filter((name) => !generals.some(({ general }) => general === name));
-  return { ...known, state, generals, unavailable };
+  return { ...known, state, generals, unavailable, queued: listQueuedRequests(events) };
 }
 
 function combine(generals: readonly GeneralProgress[], known: HeadEvents, pull: CurrentPull): ReviewProgress {

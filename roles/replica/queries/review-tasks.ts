@@ -2,7 +2,7 @@ import { findGeneralKind, hasTrait } from '../../../protocols/generals.ts';
 import { type EventId, generalOfSlot, type SlotId } from '../../../protocols/ids.ts';
 import { isBorrowedName } from '../../../protocols/orgs/lent-work.ts';
 import type { OpenRequest } from '../../../protocols/work/review-team.ts';
-import { parseReviewCommand, parseReviewRetry, type ReviewedHead } from '../../policy/review.ts';
+import { listNamedSpecialists, parseReviewCommand, parseReviewRetry, type ReviewedHead } from '../../policy/review.ts';
 import { deriveRetryId } from '../../policy/review-retry.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import type { EventHistory } from '../tables/event-history.ts';
@@ -85,6 +85,21 @@ function listOpenRequests(ends: readonly TaskEnd[], { base, head }: ReviewedHead
   return ends
     .filter((end) => end.head === head && (end.base ?? base) === base)
     .flatMap(({ at, requests = [] }) => requests.filter((each) => !isMet(each)).map((each) => ({ ...each, at })));
+}
+
+/** Returns the reviewers that a person has requested, by name or with `full`, and that still wait for a node. */
+export function listQueuedRequests(events: readonly ReviewEvent[]): string[] {
+  const queued = events.flatMap(({ generals, history }) => {
+    if (history?.event === undefined || history.settled !== undefined) return [];
+    const command = parseReviewCommand(history.event);
+    const named = command?.name === 'review' && command.isFull ? generals : listNamedSpecialists(history.event);
+    return named.filter(
+      (name) =>
+        history.distribution?.waiting.some(({ general }) => general === name) &&
+        !history.tasks.some(({ general }) => isTaskOf(general, name)),
+    );
+  });
+  return [...new Set(queued)];
 }
 
 interface Candidate {

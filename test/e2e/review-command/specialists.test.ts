@@ -17,7 +17,7 @@ function listReaders({ generals }: LocalReviewView): string[] {
 
 /** The code reviewer finds the injection, and requests security. */
 function requesting(security: Mind): Mind {
-  const specialists = [{ general: 'security-general', reason: 'The id reaches a query.' }];
+  const specialists = [{ general: 'security-general', reason: 'The id reaches a query.' }, 'performance'];
   return (asked) => {
     if (isCheck(asked)) return finding()(asked);
     return isAskedAs(asked, 'security')
@@ -64,6 +64,7 @@ test('e2e / review command / a requested specialist reads afterwards, and the ou
   const view = await rig.json([]);
   assert.deepEqual([view.code, view.state, listReaders(view)], [0, 'complete', ['code-review', 'security']]);
   assert.ok(view.notes.includes('Security joined: requested by the code reviewer: The id reaches a query.'));
+  assert.match(view.notes.join(), /asked for “performance”, which is not a specialist/);
   assert.match(rig.prompts(), /You are security-general.*<<<REASON \w+\nThe id reaches a query\./s);
 });
 

@@ -2,7 +2,7 @@ import type { TaskView } from '../../../../protocols/api/operator.ts';
 import { describeOtherNodes, formatNeeds } from '../../../../protocols/display/capability-text.ts';
 import { describeContextFull } from '../../../../protocols/display/context-text.ts';
 import { describeTeamwork } from '../../../../protocols/display/specialist-text.ts';
-import { formatCause, formatUnreadFiles, toDisplayState } from '../../../../protocols/work/incomplete.ts';
+import { formatCause, formatUnreadFiles, toTaskDisplayState } from '../../../../protocols/work/incomplete.ts';
 import type { Finding, Result } from '../../../../protocols/work/result.ts';
 import { runAction } from '../actions.ts';
 import { ActionButton } from '../parts/action-button.tsx';
@@ -33,7 +33,7 @@ export function EventTask({ eventId, task, names }: EventTaskProps) {
   return (
     <section class="card">
       <h3>
-        {slot} <State is={toDisplayState(state, task.result?.incomplete?.state)} />
+        {slot} <State is={toTaskDisplayState(state, result)} />
       </h3>
       {rule && (
         <p class="quiet">

@@ -89,11 +89,20 @@ function toTitle(general: string): string {
   return findGeneralKind(general)?.title ?? general;
 }
 
-/** @param unavailable requested specialists that no node offers */
-export function listReviewers(generals: readonly GeneralProgress[], unavailable: readonly string[] = []): string {
+/**
+ * @param unavailable specialists that the code reviewer requested, and that no node offers
+ * @param queued reviewers that a person requested, and that wait for a node
+ */
+export function listReviewers(
+  generals: readonly GeneralProgress[],
+  unavailable: readonly string[] = [],
+  queued: readonly string[] = [],
+): string {
   const toLine = (general: string, text: string) => `- ${toTitle(general)}: ${renderTitle(text)}`;
+  const isOutdatedSkip = ({ general, passed }: GeneralProgress) => passed !== undefined && queued.includes(general);
   return [
-    ...generals.map((each) => toLine(each.general, describeProgress(each))),
+    ...generals.filter((each) => !isOutdatedSkip(each)).map((each) => toLine(each.general, describeProgress(each))),
+    ...queued.map((general) => toLine(general, 'requested by a person, and queued until a node runs this reviewer')),
     ...unavailable.map((general) => toLine(general, 'requested by the code reviewer, but no node runs this reviewer')),
   ].join('\n');
 }

@@ -41,7 +41,7 @@ export interface OpenFindings {
 }
 
 /** Everything that decides about one head of a pull request on its base. */
-export interface ReviewEvidence extends Pick<HeadReview, 'state' | 'generals'> {
+export interface ReviewEvidence extends Pick<HeadReview, 'state' | 'generals' | 'queued'> {
   readonly unavailable?: HeadReview['unavailable'];
   readonly override?: Pick<Override, 'by' | 'reason'>;
   /** Absent if they were not read, as during the review. */
@@ -104,9 +104,9 @@ export function isPassing({ is }: Pick<Verdict, 'is'>): boolean {
  * was overridden, read or excluded. Only `findings.summary` and `findings.caveats` may quote a model.
  */
 export function judgeReview(evidence: ReviewEvidence): Verdict {
-  const { state, generals, unavailable, override, findings } = evidence;
+  const { state, generals, unavailable, queued, override, findings } = evidence;
   const details =
-    findings?.summary ?? joinParagraphs([listReviewers(generals, unavailable), ...(findings?.caveats ?? [])]);
+    findings?.summary ?? joinParagraphs([listReviewers(generals, unavailable, queued), ...(findings?.caveats ?? [])]);
   if (override !== undefined) return { is: 'passed', because: 'overridden', ...describeOverride(override), details };
   const ruling =
     findings === undefined

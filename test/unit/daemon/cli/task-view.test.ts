@@ -142,3 +142,10 @@ test('cli / explain / a skipped task is not called an answer of the fixed rules'
   assert.match(text, /skipped without a model call in 2/);
   assert.doesNotMatch(text, /answered by/);
 });
+
+test('cli / explain / a task that skipped the change is not needed, as in the timeline', () => {
+  const [task = assert.fail('no task')] = EXPLAIN_MODEL.tasks;
+  const result = Object.assign({}, task.result, { passed: 'no signal' });
+  const text = renderTask({ ...task, result }, {}, { paint: PLAIN, wide: false, width: 200, now: NOW });
+  assert.match(text, /^\S+ not needed /);
+});

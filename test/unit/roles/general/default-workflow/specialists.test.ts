@@ -6,7 +6,11 @@ import { formReviewTeam } from '../../../../../protocols/work/review-team.ts';
 import type { AgentParts } from '../../../../../roles/general/context/agent-parts.ts';
 import { createStepContext } from '../../../../../roles/general/context/step-context.ts';
 import { getAnswerForm } from '../../../../../roles/general/default-workflow/answer-form.ts';
-import { selectRequests, withRuleFindings } from '../../../../../roles/general/default-workflow/first-reviewer.ts';
+import {
+  selectRequests,
+  withRequests,
+  withRuleFindings,
+} from '../../../../../roles/general/default-workflow/first-reviewer.ts';
 import { judgeRelevance } from '../../../../../roles/general/default-workflow/relevance.ts';
 import { EMPTY_TRANSCRIPT } from '../../../../../roles/general/loop/transcript.ts';
 import type { EarlierRemark } from '../../../../../roles/general/review/earlier-remarks.ts';
@@ -141,7 +145,7 @@ test('general / specialists / only the code reviewer requests them, once each, h
   const specialists = ['Quality assurance', { general: 'security', reason: 'Why.' }, 'security-general', 'developer'];
   const answer = { ...createNoteAnalysis('Read.').answer, specialists };
   const requests = getAnswerForm(manifest, { hasTeam: true }).schema.parse(answer).specialists ?? [];
-  assert.deepEqual(selectRequests(requests, task), [
+  assert.deepEqual(withRequests(createNoteAnalysis('Read.'), selectRequests(requests, task) ?? [], task).requested, [
     { general: 'quality-assurance-general', reason: '' },
     { general: 'security-general', reason: 'Why.' },
   ]);
@@ -183,4 +187,18 @@ test('general / specialists / rules that could not look say so, and still check 
   const { joined } = await judgeRelevance(toScope([UNSAFE]), EMPTY_TRANSCRIPT, createStep('security', {}, { forge }));
   assert.match(joined ?? '', /a finding of the fixed security rules/);
   assert.deepEqual(await listReaders(edit(WORKFLOW), { files: {} }), ['security']);
+});
+
+test('general / specialists / requests for others become a few short notes, and are not awaited', () => {
+  const { task } = createStep('code-review', {});
+  const ask = (...names: string[]) => names.map((general) => ({ general, reason: 'A slow\n\u001bloop.' }));
+  const first = selectRequests(ask('none', '', '@performance-general`', 'performance-general'), task) ?? [];
+  const long = ['a', 'b', 'c'].map((letter) => ({ general: letter.repeat(999), reason: letter.repeat(999) }));
+  const all = selectRequests([...first, ...long], task) ?? [];
+  const { requested, caveats = [] } = withRequests(createNoteAnalysis('Read.'), all, task);
+  assert.deepEqual([requested, caveats.length, caveats.every(({ length }) => length < 400)], [undefined, 3, true]);
+  assert.equal(
+    caveats[0],
+    'The code reviewer asked for “performance-general”, which is not a specialist that it can request. Its reason: A slow loop.',
+  );
 });

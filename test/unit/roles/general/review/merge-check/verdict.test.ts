@@ -7,6 +7,7 @@ import {
   toCheckBody,
   type Verdict,
 } from '../../../../../../roles/general/review/merge-check/verdict.ts';
+import { listReviewers } from '../../../../../../roles/general/review/merge-check/verdict-text.ts';
 import type { GeneralProgress } from '../../../../../../roles/replica/queries/general-review.ts';
 
 const HEAD = '0123456789ab'.padEnd(40, 'c');
@@ -170,4 +171,13 @@ test('verdict / claims that a model read the change only if a record says so', (
   const assumed = { ...READ, isAssumed: true } as const;
   assert.match(judge([assumed]).advice, /did not record whether a model read/);
   assert.match(judge([assumed, READ]).advice, /A model read every line/);
+});
+
+test('verdict / a person’s queued request replaces an earlier skip in the list of reviewers', () => {
+  const general = 'security-general';
+  const skipped = { general, state: 'reviewed', passed: 'no signal', since: 0, attempts: 1, canRetry: false } as const;
+  assert.equal(
+    listReviewers([skipped], [], [general]),
+    '- Security: requested by a person, and queued until a node runs this reviewer',
+  );
 });
