@@ -1,8 +1,15 @@
+import { setTimeout } from 'node:timers/promises';
 import * as z from 'zod';
-import type { ClusterKind } from '../../roles/ports/node-tools.ts';
+import type { ClusterKind, ClusterLocation } from '../../roles/ports/node-tools.ts';
 import { clusterUnavailableError, toClusterError } from './cluster-errors.ts';
 import { formatApiPath } from './discovery.ts';
-import { type Connections, createConfiguration, type KubeConfig, RequestContext } from './package.js';
+import {
+  type Connections,
+  createConfiguration,
+  type HttpResponse,
+  type KubeConfig,
+  RequestContext,
+} from './package.js';
 import { RUN_GROUP, RUN_VERSION } from './run-resource.ts';
 
 /** API path of each resource: https://kubernetes.io/docs/reference/using-api/api-concepts/#resource-uris */
@@ -54,6 +61,11 @@ export interface KubeClientOptions {
 
 /** Deadline for a complete response. A busy API server takes seconds. */
 const TIMEOUT_MS = 30_000;
+/** A read that gets 429 with Retry-After is repeated. Writes are not delayed: their callers retry, and hold leases. */
+export const MAX_THROTTLED_RETRIES = 3;
+export const MAX_RETRY_AFTER_MS = 5_000;
+/** The library's name for the context of a service account. */
+const POD_CONTEXT = 'inClusterContext';
 
 /**
  * Client for the API server of one cluster. Objects are plain JSON as Kubernetes documents it, because the library's
@@ -70,6 +82,12 @@ export class KubeClient {
   constructor({ namespace }: KubeClientOptions, { config }: { readonly config: KubeConfig }) {
     this.namespace = namespace;
     this.#config = config;
+  }
+
+  get location(): ClusterLocation {
+    const context = this.#config.getCurrentContext();
+    if (context === POD_CONTEXT) return 'pod';
+    return { context, host: URL.parse(this.#config.getCurrentCluster()?.server ?? '')?.host ?? 'an invalid URL' };
   }
 
   read(request: KubeRequest): Promise<unknown> {
@@ -103,7 +121,8 @@ export class KubeClient {
   async *stream(request: KubeRequest): AsyncGenerator<Uint8Array> {
     const { body } = await this.#send('GET', request);
     try {
-      yield* body.stream();
+      // The log of a Pod without a node is a 204, which has no body.
+      yield* body.stream() ?? [];
     } catch (error) {
       throw clusterUnavailableError(describeRequest('GET', request), error);
     }
@@ -132,14 +151,19 @@ export class KubeClient {
     }
   }
 
-  async #send(method: Method, request: KubeRequest, body?: RequestBody) {
+  async #send(method: Method, request: KubeRequest, body?: RequestBody, retries = 0): Promise<HttpResponse> {
     const response = await this.#fetch(method, request, body).catch((error: unknown) => {
       // These connections may use a certificate that has been renewed since.
       this.#connections = undefined;
       throw clusterUnavailableError(describeRequest(method, request), error);
     });
     if (response.httpStatusCode < 300) return response;
-    throw toClusterError(describeRequest(method, request), response.httpStatusCode, await response.body.text());
+    const error = toClusterError(describeRequest(method, request), response.httpStatusCode, await response.body.text());
+    const waitMs = response.httpStatusCode === 429 ? Number(response.headers['retry-after']) * 1_000 : Number.NaN;
+    const canWait = method === 'GET' && retries < MAX_THROTTLED_RETRIES && waitMs >= 0 && waitMs <= MAX_RETRY_AFTER_MS;
+    if (!canWait) throw error;
+    await setTimeout(waitMs, undefined, { signal: request.signal }).catch(() => Promise.reject(error));
+    return await this.#send(method, request, body, retries + 1);
   }
 
   async #fetch(method: Method, { query = {}, signal, ...target }: KubeRequest, body?: RequestBody) {

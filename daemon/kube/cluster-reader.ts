@@ -5,6 +5,7 @@ import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
 import type { Listing } from '../../roles/ports/forge/forge.ts';
 import {
   type ClusterKind,
+  type ClusterLocation,
   type ClusterReader,
   COMMON_KINDS,
   type Discovery,
@@ -29,7 +30,7 @@ export interface ClusterReaderOptions {
 
 export interface ClusterReaderParts {
   /** Called at the first request. */
-  readonly connect: () => Promise<Pick<KubeClient, 'read' | 'stream'>>;
+  readonly connect: () => Promise<Pick<KubeClient, 'read' | 'stream'> & Partial<Pick<KubeClient, 'location'>>>;
 }
 
 const ALL_NAMESPACES = '';
@@ -65,6 +66,10 @@ export class KubeClusterReader implements ClusterReader {
     this.#namespaces = namespaces;
     this.#apiGroups = apiGroups;
     this.#connect = connect;
+  }
+
+  get location(): ClusterLocation | undefined {
+    return this.#client?.location;
   }
 
   discover(maxAgeMs: number, outer: AbortSignal): Promise<Discovery> {

@@ -2,6 +2,16 @@
 export declare class KubeConfig {
   loadFromDefault(): void;
   loadFromString(config: string): void;
+  loadFromFile(path: string): void;
+  loadFromOptions(options: {
+    readonly clusters: readonly object[];
+    readonly users: readonly object[];
+    readonly contexts: readonly object[];
+    readonly currentContext: string | undefined;
+  }): void;
+  getClusters(): readonly object[];
+  getUsers(): readonly object[];
+  getContexts(): readonly object[];
   getCurrentContext(): string;
   getCurrentCluster(): { readonly server: string } | null;
   /**
@@ -28,7 +38,8 @@ export declare class RequestContext {
 
 export interface HttpResponse {
   readonly httpStatusCode: number;
-  readonly body: { text(): Promise<string>; stream(): ReadableStream<Uint8Array> };
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: { text(): Promise<string>; stream(): ReadableStream<Uint8Array> | null };
 }
 
 export declare function createConfiguration(): {

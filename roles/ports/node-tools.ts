@@ -98,7 +98,12 @@ export interface ObjectQuery {
   readonly name: string;
 }
 
+/** The cluster of this node's Pod, or that of a kubeconfig. */
+export type ClusterLocation = 'pod' | { readonly context: string; readonly host: string };
+
 export interface ClusterReader extends LogReader {
+  /** Known after the first request. */
+  readonly location: ClusterLocation | undefined;
   readonly showValues: readonly ValueRule[];
   /** Returns the kinds of the cluster, from a cache unless that is older than `maxAgeMs`. */
   discover(maxAgeMs: number, signal: AbortSignal): Promise<Discovery>;

@@ -6,22 +6,27 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { parseAllDocuments } from 'yaml';
-import { KubeClient } from '../../daemon/kube/client.ts';
+import { KubeClient, MAX_THROTTLED_RETRIES } from '../../daemon/kube/client.ts';
 import { KubeClusterReader } from '../../daemon/kube/cluster-reader.ts';
 import { KubeConfig } from '../../daemon/kube/package.js';
 import { checkCluster } from '../../daemon/node/node-tools.ts';
 import { SUMMARIES } from '../../roles/general/tools/node/kube/summaries.ts';
 import { COMMON_KINDS, formatKind } from '../../roles/ports/node-tools.ts';
+import { callTool } from '../support/node-tools/call-tool.ts';
 
 const SIGNAL = new AbortController().signal;
 
 /** Serves answers that a real cluster gives only when it is large or broken. */
-async function serve(t: TestContext, namespaces: readonly string[], answer: (url: URL) => [number, unknown]) {
+async function serve(
+  t: TestContext,
+  namespaces: readonly string[],
+  answer: (url: URL) => [number, unknown, Record<string, string>?],
+) {
   const asked: string[] = [];
   const server = createServer(({ method, url = '' }, response) => {
     asked.push(`${method} ${url}`);
-    const [status, body] = answer(new URL(url, 'http://127.0.0.1'));
-    response.writeHead(status).end(typeof body === 'string' ? body : JSON.stringify(body));
+    const [status, body, headers] = answer(new URL(url, 'http://127.0.0.1'));
+    response.writeHead(status, headers).end(typeof body === 'string' ? body : JSON.stringify(body));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close().closeAllConnections());
@@ -76,6 +81,37 @@ test('cluster reader / neither a refusal nor an outage is retried, and missing r
   const { reader } = await serve(t, [], ({ pathname }) => [pathname.endsWith('pods') ? 403 : 503, { message: 'no' }]);
   await assert.rejects(reader.list({ resource: 'pods' }, SIGNAL), { retryable: false, fix: /mindmesh-cluster-reader/ });
   await assert.rejects(reader.list({ resource: 'nodes' }, SIGNAL), { code: 'tool-failed', message: /unavailable/ });
+});
+
+test('cluster reader / a 429 is repeated after its Retry-After, within limits', async (t) => {
+  const waits: Record<string, string> = { pods: '0', nodes: '0', services: '60' };
+  const { reader, asked } = await serve(t, [], ({ pathname }) => {
+    const wait = waits[pathname.split('/').at(-1) ?? ''];
+    if (pathname.endsWith('pods') && asked.length > 1) return [200, { metadata: {}, items: [] }];
+    return [429, 'Too many requests', wait ? { 'retry-after': wait } : undefined];
+  });
+  assert.deepEqual(await reader.list({ resource: 'pods' }, SIGNAL), { items: [], cut: false });
+  for (const resource of ['nodes', 'services', 'events'] as const)
+    await assert.rejects(reader.list({ resource }, SIGNAL), /Too many requests/);
+  const counts = ['pods', 'nodes', 'services', 'events'].map(
+    (kind) => asked.filter((url) => url.includes(kind)).length,
+  );
+  assert.deepEqual(counts, [2, 1 + MAX_THROTTLED_RETRIES, 1, 1]);
+});
+
+test('cluster reader / a log without a body is empty', async (t) => {
+  const { reader } = await serve(t, [], () => [204, '']);
+  const log = { namespace: 'shop', pod: 'a', container: 'a', previous: false };
+  assert.equal(await reader.streamLog(log, assert.fail, SIGNAL), 'complete');
+});
+
+test('cluster reader / results and failures name the cluster that was read', async (t) => {
+  const { reader: cluster } = await serve(t, [], ({ pathname }) =>
+    pathname.endsWith('pods') ? [200, { metadata: {}, items: [] }] : [404, { message: 'not found' }],
+  );
+  const name = /luster: kubeconfig context x at 127\.0\.0\.1:\d+, read by a node of test/;
+  assert.match(await callTool('kube_list', { kind: 'pods' }, { cluster }), name);
+  await assert.rejects(callTool('kube_rollouts', { namespace: 'shop', name: 'a' }, { cluster }), name);
 });
 
 const buildResource = (name: string, kind: string, more: object = {}) => ({

@@ -22,10 +22,11 @@ interface Report {
 
 type NodeToolContext = ToolContext & NodeAccess;
 
-interface NodeToolOptions<A> extends Pick<ToolOptions<A, ToolContext>, 'description' | 'arguments'> {
+export interface NodeToolOptions<A, More = unknown>
+  extends Pick<ToolOptions<A, ToolContext>, 'description' | 'arguments'> {
   /** Names the fence. */
   readonly label: string;
-  readonly run: (args: A, context: NodeToolContext) => Promise<Report | { readonly refusal: string }>;
+  readonly run: (args: A, context: NodeToolContext & More) => Promise<Report | { readonly refusal: string }>;
 }
 
 export const NOT_SERVED = { refusal: 'This node does not have that tool.' } as const;

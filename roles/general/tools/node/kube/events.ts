@@ -2,10 +2,11 @@ import * as z from 'zod';
 import type { JsonObject } from '../../../../../lib/json.ts';
 import { compareText } from '../../../../../protocols/ids.ts';
 import { readNumber, readText } from '../fields.ts';
-import { defineNodeTool, formatTime, joinParts, NOT_SERVED } from '../node-tool.ts';
+import { formatTime, joinParts } from '../node-tool.ts';
 import { NameSchema, NamespaceSchema } from './arguments.ts';
+import { defineKubeTool } from './kube-tool.ts';
 
-export const KUBE_EVENTS = defineNodeTool({
+export const KUBE_EVENTS = defineKubeTool({
   label: 'KUBERNETES',
   description: 'Lists Kubernetes events, warnings first. Kubernetes keeps them for about an hour.',
   arguments: z.strictObject({
@@ -13,7 +14,6 @@ export const KUBE_EVENTS = defineNodeTool({
     name: NameSchema.optional().describe('Only objects whose name begins with this, like a workload and its Pods.'),
   }),
   run: async ({ namespace, name = '' }, { cluster, signal, now }) => {
-    if (cluster === undefined) return NOT_SERVED;
     // Warnings are read on their own, so that a flood of other events cannot hide them.
     const lists = await Promise.all(
       ['type=Warning', 'type!=Warning'].map((fieldSelector) =>

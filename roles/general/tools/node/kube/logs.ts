@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { errorMessage } from '../../../../../protocols/errors.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../../../protocols/time.ts';
-import { defineNodeTool, NOT_SERVED } from '../node-tool.ts';
 import { defineKindSchema, NameSchema, NamespaceSchema } from './arguments.ts';
+import { defineKubeTool } from './kube-tool.ts';
 import { parseTimestamp } from './logs/masked-lines.ts';
 import { reportFindings } from './logs/report.ts';
 import { LogSearch } from './logs/search.ts';
@@ -34,7 +34,7 @@ const PatternSchema = z
 
 const WorkloadSchema = z.object({ resource: defineKindSchema(WORKLOAD_KINDS), name: NameSchema });
 
-export const KUBE_LOGS = defineNodeTool({
+export const KUBE_LOGS = defineKubeTool({
   label: 'LOG',
   description:
     'Searches whole logs of a pod, a workload or a selector. Without a pattern, shows the frequent, new and rare kinds of lines, and the last lines.',
@@ -59,7 +59,6 @@ export const KUBE_LOGS = defineNodeTool({
     lines: z.int().min(1).max(2_000).optional().describe('The most lines or matches to show.'),
   }),
   run: async (args, { cluster, signal, redact, now }) => {
-    if (cluster === undefined) return NOT_SERVED;
     const { pod, selector, pattern, contains, exclude, context, lines, previous = false } = args;
     if ([pod, args.workload, selector].filter(Boolean).length !== 1)
       return { refusal: 'Set exactly one of pod, workload and selector.' };

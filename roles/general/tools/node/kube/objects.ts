@@ -6,16 +6,17 @@ import { type ClusterReader, formatKind } from '../../../../ports/node-tools.ts'
 import type { Redact } from '../../../../text/secrets/redact.ts';
 import { WITHHELD } from '../../../../text/secrets/secret-patterns.ts';
 import { readObject, readObjects, readText } from '../fields.ts';
-import { defineNodeTool, formatTime, joinParts, maskText, NOT_SERVED } from '../node-tool.ts';
+import { formatTime, joinParts, maskText } from '../node-tool.ts';
 import { NamespaceSchema } from './arguments.ts';
 import { formatEvents } from './events.ts';
 import { KindSchema, resolveKind } from './kinds.ts';
+import { defineKubeTool } from './kube-tool.ts';
 import { formatManagers } from './managers.ts';
 import { renderField } from './render.ts';
 import { loadSummarizer, SUMMARIES } from './summaries.ts';
 import { createValuePolicy, WITHHELD_NOTE, withholdUnknownKind, withholdValues } from './withhold.ts';
 
-export const KUBE_LIST = defineNodeTool({
+export const KUBE_LIST = defineKubeTool({
   label: 'KUBERNETES',
   description: 'Lists objects of the Kubernetes cluster that you run in with their state, unhealthy ones first.',
   arguments: z.strictObject({
@@ -24,7 +25,6 @@ export const KUBE_LIST = defineNodeTool({
     selector: z.string().max(300).optional().describe('Label selector, like app=shop.'),
   }),
   run: async ({ kind: given, namespace, selector }, { cluster, signal, now }) => {
-    if (cluster === undefined) return NOT_SERVED;
     const resolved = await resolveKind(given, cluster, signal);
     if ('refusal' in resolved) return resolved;
     const { kind, note } = resolved;
@@ -57,12 +57,11 @@ const MAX_DESCRIBED_EVENTS = 6;
 /** Keeps a file in a ConfigMap from displacing the other keys. */
 const MAX_VALUE_LINES = 80;
 
-export const KUBE_DESCRIBE = defineNodeTool({
+export const KUBE_DESCRIBE = defineKubeTool({
   label: 'KUBERNETES',
   description: 'Shows one Kubernetes object: its state, events and specification, with probes, limits and references.',
   arguments: z.strictObject({ kind: KindSchema, namespace: NamespaceSchema.optional(), name: ObjectNameSchema }),
   run: async ({ kind: given, namespace, name }, { cluster, signal, redact }) => {
-    if (cluster === undefined) return NOT_SERVED;
     const resolved = await resolveKind(given, cluster, signal);
     if ('refusal' in resolved) return resolved;
     const { kind, note } = resolved;

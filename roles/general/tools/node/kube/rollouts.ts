@@ -1,11 +1,16 @@
 import * as z from 'zod';
-import { isObject, type JsonObject } from '../../../../../lib/json.ts';
+import type { JsonObject } from '../../../../../lib/json.ts';
 import { COMMON_KINDS } from '../../../../ports/node-tools.ts';
 import { WITHHELD } from '../../../../text/secrets/secret-patterns.ts';
 import { readNumber, readObject, readObjects, readText } from '../fields.ts';
-import { defineNodeTool, formatTime, joinParts, NOT_SERVED } from '../node-tool.ts';
+import { formatTime, joinParts } from '../node-tool.ts';
 import { defineKindSchema, NameSchema, NamespaceSchema } from './arguments.ts';
-import { listChildren, renderInline } from './render.ts';
+import { defineKubeTool } from './kube-tool.ts';
+import { describeArgo } from './rollouts/argo.ts';
+import { compareObjects } from './rollouts/changes.ts';
+import { describeConfigMaps } from './rollouts/config-maps.ts';
+import { describeFlux } from './rollouts/flux.ts';
+import { findOrigins, formatOrigins, hasCommit, type Origins } from './rollouts/origins.ts';
 import { formatSelector } from './selectors.ts';
 import { formatImages, summarizeDaemonSet, summarizeReplicas } from './summaries/workloads.ts';
 import { createValuePolicy, type ValuePolicy, WITHHELD_NOTE, withholdValues } from './withhold.ts';
@@ -16,33 +21,54 @@ interface Revision {
   readonly template: JsonObject;
   /** Only for ReplicaSets. */
   readonly readiness?: string;
+  /** The ReplicaSet or ControllerRevision, to which Kubernetes copies the annotations of the workload. */
+  readonly object: JsonObject;
 }
 
-export const KUBE_ROLLOUTS = defineNodeTool({
+type TracedRevision = Revision & { readonly origins: Origins };
+
+export const KUBE_ROLLOUTS = defineKubeTool({
   label: 'KUBERNETES',
-  description: 'Lists the revisions of a workload, newest first, and what each changed.',
+  description:
+    'Lists the revisions of a workload, newest first, with their commits and what each changed. Also shows its ConfigMaps, and syncs of Argo CD or Flux.',
   arguments: z.strictObject({
     namespace: NamespaceSchema,
     name: NameSchema,
     kind: defineKindSchema(['deployments', 'statefulsets', 'daemonsets']).optional().describe('Default: deployments.'),
   }),
   run: async ({ namespace, name, kind = 'deployments' }, { cluster, signal, now }) => {
-    if (cluster === undefined) return NOT_SERVED;
     const workload = await cluster.get({ resource: kind, namespace, name }, signal);
     const resource = kind === 'deployments' ? 'replicasets' : 'controllerrevisions';
     const labelSelector = formatSelector(readObject(workload, 'spec.selector'));
     const { items, cut } = await cluster.list({ resource, namespace, labelSelector }, signal);
     const uid = readText(workload, 'metadata.uid');
+    const policy = createValuePolicy(cluster.showValues, COMMON_KINDS[kind], namespace);
     const revisions = items
       .filter((item) => readObjects(item, 'metadata.ownerReferences').some((owner) => owner.uid === uid))
       .map(kind === 'deployments' ? fromReplicaSet : fromControllerRevision)
-      .sort((a, b) => b.number - a.number);
-    const policy = createValuePolicy(cluster.showValues, COMMON_KINDS[kind], namespace);
-    const changes = revisions.flatMap((each, at) => formatRevision(each, revisions[at + 1], policy));
+      .sort((a, b) => b.number - a.number)
+      .map((revision, at) => {
+        const described = [revision.template, revision.object, ...(at === 0 ? [workload] : [])];
+        return { ...revision, origins: findOrigins(withholdValues(revision.template, policy), described) };
+      });
+    const reading = { cluster, signal };
+    const [argo, flux, configMaps] = await Promise.all([
+      describeArgo(workload, reading),
+      describeFlux(workload, reading),
+      describeConfigMaps(
+        namespace,
+        revisions.map(({ template }) => template),
+        reading,
+      ),
+    ]);
+    const [newest = [], ...older] = revisions.map((each, at) => formatRevision(each, revisions[at + 1], policy));
+    // Older revisions come last, because the end of a long result is omitted.
+    const changes = [...newest, ...configMaps, ...argo, ...flux, ...older.flat()];
     return {
       lines: [(kind === 'daemonsets' ? summarizeDaemonSet : summarizeReplicas)(workload).text, ...changes],
       notes: [
         `The current time is ${formatTime(now())}. After a rollback, a revision keeps its original creation time.`,
+        ...describeCommits(revisions, argo.length + flux.length > 1),
         ...(changes.some((line) => line.includes(WITHHELD)) ? [WITHHELD_NOTE] : []),
         ...(cut ? ['Not all revisions were read.'] : []),
       ],
@@ -56,6 +82,7 @@ function fromReplicaSet(set: JsonObject): Revision {
     created: readText(set, 'metadata.creationTimestamp'),
     template: readObject(set, 'spec.template'),
     readiness: `${readNumber(set, 'status.readyReplicas')}/${readNumber(set, 'spec.replicas')} ready`,
+    object: set,
   };
 }
 
@@ -64,50 +91,28 @@ function fromControllerRevision(revision: JsonObject): Revision {
     number: readNumber(revision, 'revision'),
     created: readText(revision, 'metadata.creationTimestamp'),
     template: readObject(revision, 'data.spec.template'),
+    object: revision,
   };
 }
 
-function formatRevision(
-  { number, created, template, readiness }: Revision,
-  before: Revision | undefined,
-  policy: ValuePolicy,
-): string[] {
-  const head = joinParts([`revision ${number} (created ${created})`, readiness, formatImages(template)]);
-  if (before === undefined) return [head];
-  const [from, to] = [before.template, template].map((raw) => ({ raw, shown: withholdValues(raw, policy) }));
-  return [head, ...listChanges('', from, to)];
-}
-
-/** A value, and what may be shown of it. Values are compared as they are, so that a withheld change is named too. */
-interface Side {
-  readonly raw: unknown;
-  readonly shown: unknown;
-}
-
-function listChanges(path: string, from: Side | undefined, to: Side | undefined): string[] {
-  if (path.endsWith('.pod-template-hash') || JSON.stringify(from?.raw) === JSON.stringify(to?.raw)) return [];
-  if (hasFields(from?.shown) && hasFields(to?.shown)) {
-    const [before, after] = [splitSide(from), splitSide(to)];
-    return [...new Set([...before.keys(), ...after.keys()])].flatMap((name) =>
-      listChanges(
-        name.startsWith('[') || path === '' ? path + name : `${path}.${name}`,
-        before.get(name),
-        after.get(name),
-      ),
-    );
-  }
-  const [before = '', after] = [from, to].map((side) => renderInline(side?.shown) || 'none');
+function formatRevision(revision: TracedRevision, before: TracedRevision | undefined, policy: ValuePolicy): string[] {
+  const { number, created, template, readiness, origins } = revision;
   return [
-    ` ${path} ${before === after ? `changed${before.includes(WITHHELD) ? ` ${WITHHELD}` : ''}` : `was ${before}, is ${after}`}`,
+    joinParts([`revision ${number} (created ${created})`, readiness, formatImages(template)]),
+    ...formatOrigins(origins, before?.origins),
+    ...(before ? compareObjects(before.template, template, policy) : []),
   ];
 }
 
-/** A list of words, such as a command, is compared as a whole. */
-function hasFields(value: unknown): boolean {
-  return isObject(value) || (Array.isArray(value) && value.every(isObject));
-}
-
-function splitSide(side: Side | undefined): ReadonlyMap<string, Side> {
-  const raw = new Map(listChildren(side?.raw));
-  return new Map(listChildren(side?.shown).map(([name, shown]) => [name, { raw: raw.get(name), shown }]));
+/** Says what the lines cannot: which commits are unknown. */
+function describeCommits([newest, previous]: readonly TracedRevision[], hasManifests: boolean): string[] {
+  const isKnown = newest !== undefined && hasCommit(newest.origins);
+  return [
+    !isKnown && 'No application commit was found in the image tags, labels and annotations of the newest revision.',
+    isKnown &&
+      !(previous && hasCommit(previous.origins)) &&
+      'The application commit before the newest revision is unknown.',
+    hasManifests &&
+      'A manifests commit is what Argo CD or Flux applied. The image may be built from another commit or repository.',
+  ].filter((note) => note !== false);
 }

@@ -3,6 +3,8 @@ import { type ClusterKind, formatKind, type ValueRule } from '../../../../ports/
 import { matchesName } from '../../../../text/patterns/glob.ts';
 import { WITHHELD } from '../../../../text/secrets/secret-patterns.ts';
 import { readObject, readObjects } from '../fields.ts';
+import { joinParts } from '../node-tool.ts';
+import { readProvenance } from './commits.ts';
 import { isStateField } from './summaries/unknown-kind.ts';
 
 /**
@@ -192,7 +194,20 @@ function withholdArguments(field: string, words: readonly string[], policy: Allo
 function showAnnotation(key: string, value: unknown, policy: ValuePolicy): unknown {
   if (QUOTED_MANIFEST.test(key)) return WITHHELD;
   const isProse = PROSE_ANNOTATION.test(key) && !policy.isSecretKind && String(value).length <= MAX_PROSE_CHARS;
-  return isProse || SHOWN_ANNOTATIONS.has(key) ? value : showValue(key, value, policy);
+  const shown = isProse || SHOWN_ANNOTATIONS.has(key) ? value : showValue(key, value, policy);
+  return shown === WITHHELD && !policy.isSecretKind ? showProvenance(key, value) : shown;
+}
+
+/** Of a withheld annotation, only a commit, a repository and a pull request are shown. */
+function showProvenance(key: string, value: unknown): unknown {
+  const { commit, repository, pullRequest } = readProvenance(key, value);
+  if (value === commit || value === repository) return value;
+  const named = joinParts([
+    commit && `commit ${commit}`,
+    repository && `repository ${repository}`,
+    pullRequest && `pull request #${pullRequest}`,
+  ]);
+  return named === '' ? WITHHELD : `${WITHHELD} (names ${named})`;
 }
 
 function showValue(key: string, value: unknown, policy: AllowsValue): unknown {

@@ -36,6 +36,8 @@ const NOT_PLAIN = /[^\t -~]/;
 export class MaskedLines {
   /** How many lines were longer than what is searched. */
   truncated = 0;
+  /** How many lines at the end have no time. */
+  untimed = 0;
   readonly #redact: Redact;
   /** The incomplete line, without its middle if it is long. */
   #start = '';
@@ -84,6 +86,7 @@ export class MaskedLines {
   #endLine(): void {
     const timestamp = TIMESTAMP.exec(this.#start)?.[0];
     if (timestamp !== undefined) this.#time = this.#parseTime(timestamp);
+    this.untimed = timestamp === undefined ? this.untimed + 1 : 0;
     const text = timestamp === undefined ? this.#start : this.#start.slice(timestamp.length + 1);
     if (this.#end === '') this.#addLine(text);
     else {

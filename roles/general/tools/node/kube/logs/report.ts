@@ -42,9 +42,11 @@ const GAP_REASONS = {
 /** Shows all selected lines if they fit, and otherwise their shapes and the lines at the ends. */
 export function reportFindings(findings: Findings, options: ReportOptions): Section {
   const { logs } = findings;
-  const failures = logs.flatMap(({ source, failure }) =>
-    failure ? [truncate(`Cannot read ${source.name}: ${failure.facts.problem}`, 300)] : [],
-  );
+  const failures = logs.flatMap(({ source, failure, kubeletError, lines }) => {
+    const problem = failure?.facts.problem ?? (kubeletError && `the kubelet reports: ${kubeletError}`);
+    const subject = `${lines > 0 ? 'the rest of ' : ''}${source.name || 'the log'}`;
+    return problem ? [truncate(`Cannot read ${subject}: ${problem}`, 300)] : [];
+  });
   const shownFailures = failures.slice(0, MAX_FAILURES);
   const { lines, notes } = showMatches(findings, options, BUDGET_CHARS - measure(shownFailures));
   const failed = failures.length > 0 ? [`${plural(failures.length, 'log')} could not be read.`] : [];
@@ -236,7 +238,7 @@ function formatSpan(first: number, last: number): string {
 }
 
 function formatSecond(micros: number): string {
-  // The kubelet reports its own errors as lines without a time.
+  // A virtual kubelet may add no times.
   return micros === 0 ? '(no time)' : formatTime(micros / 1000);
 }
 

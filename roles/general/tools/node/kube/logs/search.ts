@@ -30,6 +30,8 @@ export interface SearchedLog {
   /** Why reading stopped early, and the time of the last line before. */
   gap?: { readonly reason: Exclude<LogEnd, 'complete'>; readonly from: number; to?: number };
   failure?: MeshError;
+  /** What the kubelet sent in place of the log, or of its rest. */
+  kubeletError?: string;
 }
 
 export interface Findings {
@@ -51,6 +53,8 @@ interface SearchParts {
 const RANGE_MARGIN_MICROS = MINUTE_MS * 1000;
 /** The newest lines matter most, so they are still read of a log that exceeds a limit. */
 export const TAIL_LINES = 2_000;
+/** More lines without a time are a log from a server that adds no times, such as a virtual kubelet. */
+const MAX_ERROR_LINES = 5;
 
 /** Searches logs side by side, so that one unreachable kubelet delays no other. */
 export class LogSearch {
@@ -95,7 +99,7 @@ export class LogSearch {
     const search = (batch: readonly LogLine[]) =>
       this.#searchBatch(
         log,
-        batch.filter(({ time }) => time >= since && time <= until),
+        batch.filter(({ time }) => time === 0 || (time >= since && time <= until)),
       );
     let isStopped = false;
     const consume = (piece: string) => {
@@ -105,7 +109,15 @@ export class LogSearch {
       return !isStopped;
     };
     const end = await cluster.streamLog(query, consume, signal);
-    search(end === 'complete' && !isStopped ? masked.end() : masked.abandon());
+    const isComplete = end === 'complete' && !isStopped;
+    const rest = isComplete ? masked.end() : masked.abandon();
+    // The kubelet has already sent status 200 when it fails, so its error ends the body, without a time.
+    const error = isComplete && masked.untimed <= MAX_ERROR_LINES ? rest.splice(rest.length - masked.untimed) : [];
+    log.kubeletError ||= error
+      .map(({ text }) => text)
+      .join(' ')
+      .trim();
+    search(rest);
     log.truncated += masked.truncated;
     return end;
   }

@@ -48,7 +48,9 @@ export async function findSources(
   const { namespace, previous } = target;
   const { items, cut } = await listPods(target, cluster, signal);
   if (items.length === 0) return { sources: [], notes: ['No Pod matches. The logs of deleted Pods are not kept.'] };
-  const ranked = items.toSorted(comparePods).map((pod) => selectContainers(pod, target));
+  const scheduled = items.filter(hasNode);
+  const unscheduled = items.length - scheduled.length;
+  const ranked = scheduled.toSorted(comparePods).map((pod) => selectContainers(pod, target));
   const readable = ranked.map((each) => each.filter((container) => hasLog(container, previous)));
   const withLogs = readable.filter((containers) => containers.length > 0);
   const candidates = withLogs.slice(0, MAX_PODS).flat();
@@ -56,14 +58,16 @@ export async function findSources(
 
   const pods = new Set(read.map(({ pod }) => pod));
   const names = new Set(read.map(({ name }) => name));
-  const others = new Set(items.flatMap(listContainers).map(({ name }) => name)).difference(names);
+  const others = new Set(scheduled.flatMap(listContainers).map(({ name }) => name)).difference(names);
   const restarts = sumBy(read, ({ status }) => readNumber(status, 'restartCount'));
-  const withoutLog = items.length - withLogs.length;
+  const withoutLog = scheduled.length - withLogs.length;
   const reason = previous ? 'has restarted' : 'has started';
   const notes = [
     read.length > 0 &&
       `The ${previous ? 'previous ' : ''}log of ${[...names].join(', ')} in ${pods.size > 1 ? `${pods.size} Pods` : [...pods].join()}.`,
     others.size > 0 && `Other containers: ${[...others].slice(0, MAX_LOGS).join(', ')}.`,
+    unscheduled > 0 &&
+      `${plural(unscheduled, 'Pod is', 'Pods are')} not scheduled to a node, so there is no log yet. kube_describe shows why.`,
     withoutLog > 0 && `In ${plural(withoutLog, 'Pod')}, no such container ${reason}.`,
     (cut || withLogs.length > MAX_PODS) &&
       `Only ${MAX_PODS} of ${withLogs.length}${cut ? ' or more' : ''} Pods were read, unhealthy and new ones first. Set pod or selector for others.`,
@@ -89,6 +93,10 @@ async function listPods(
     ? formatSelector(readObject(await cluster.get({ ...workload, namespace }, signal), 'spec.selector'))
     : selector;
   return await cluster.list({ resource: 'pods', namespace, labelSelector }, signal);
+}
+
+function hasNode(pod: JsonObject): boolean {
+  return readText(pod, 'spec.nodeName') !== '' || listContainerStatuses(pod).length > 0;
 }
 
 function comparePods(a: JsonObject, b: JsonObject): number {

@@ -37,13 +37,13 @@ function summarizeIngress(ingress: JsonObject, { ingressclasses, services }: Rel
     ...readObjects(ingress, 'spec.rules').flatMap((rule) =>
       readObjects(rule, 'http.paths').map((path) => ({
         from: `${rule.host ?? '*'}${readText(path, 'path').replace(/\?.*/s, '')}`,
-        backend: readObject(path, 'backend.service'),
+        backend: readObject(path, 'backend'),
       })),
     ),
-    { from: 'default', backend: readObject(ingress, 'spec.defaultBackend.service') },
-  ].filter(({ backend }) => backend.name !== undefined);
+    { from: 'default', backend: readObject(ingress, 'spec.defaultBackend') },
+  ].filter(({ backend }) => backend.service !== undefined || backend.resource !== undefined);
   const hosts = readObjects(ingress, 'spec.rules').map((rule) => readText(rule, 'host') || '*');
-  const targets = routes.map(({ from, backend }) => `${from}→${backend.name}:${readPort(backend)}`);
+  const targets = routes.map(({ from, backend }) => `${from}→${formatBackend(backend)}`);
   const addresses = readObjects(ingress, 'status.loadBalancer.ingress').map(({ ip, hostname }) => ip ?? hostname);
   return toSummary(
     [
@@ -53,7 +53,7 @@ function summarizeIngress(ingress: JsonObject, { ingressclasses, services }: Rel
     ],
     [
       ingressclasses && (className !== '' || annotated === undefined) && findClassProblem(className, ingressclasses),
-      ...new Set(routes.map(({ backend }) => services && findBackendProblem(backend, services))),
+      ...new Set(routes.map(({ backend }) => findBackendProblem(backend, ingress, services))),
     ],
   );
 }
@@ -68,12 +68,33 @@ function readPort(backend: JsonObject): string {
   return readText(backend, 'port.number') || readText(backend, 'port.name');
 }
 
-function findBackendProblem(backend: JsonObject, services: readonly JsonObject[]): string | false {
+/** With this port, load balancer controllers take the name for that of an action in an annotation, not of a Service. */
+const ACTION_PORT = 'use-annotation';
+
+function formatBackend(backend: JsonObject): string {
+  const service = readObject(backend, 'service');
+  if (service.name === undefined) return `${readText(backend, 'resource.kind')} ${readText(backend, 'resource.name')}`;
+  return readPort(service) === ACTION_PORT ? `action ${service.name}` : `${service.name}:${readPort(service)}`;
+}
+
+function findBackendProblem(backend: JsonObject, ingress: JsonObject, services: Related['services']): string | false {
+  const service = readObject(backend, 'service');
+  if (readPort(service) !== ACTION_PORT)
+    return service.name !== undefined && services !== undefined && findServiceProblem(service, services);
+  const annotations = Object.keys(readObject(ingress, 'metadata.annotations'));
+  return (
+    !annotations.some((key) => key.endsWith(`/actions.${service.name}`)) &&
+    `no annotation defines the action ${service.name}`
+  );
+}
+
+function findServiceProblem(backend: JsonObject, services: readonly JsonObject[]): string | false {
   const service = services.find((each) => readName(each) === backend.name);
   if (service === undefined) return `the Service ${backend.name} does not exist`;
   const ports = readObjects(service, 'spec.ports').flatMap(({ port, name }) => [String(port), name]);
   return (
     ports.length > 0 &&
+    readText(service, 'spec.type') !== 'ExternalName' &&
     !ports.includes(readPort(backend)) &&
     `the Service ${backend.name} has no port ${readPort(backend)}`
   );

@@ -300,3 +300,31 @@ test('kube_logs / omits the time of the kubelet only before a line that begins w
   const lines = (await search(log)).split('\n').filter((line) => /same|earlier|local/.test(line));
   assert.deepEqual(lines, [log[0], `2026-01-02T03:00:01Z ${log[1]}`, `2026-01-02T03:00:02Z ${log[2]}`]);
 });
+
+test('kube_logs / shows an error of the kubelet in every result, in place of the log or after it', async () => {
+  const error = `unable to retrieve container logs for containerd://0123 ${TOKEN}`;
+  const call = (body: string, given: object) => setUp([buildPod('a')], () => body).call({ pod: 'a', ...given });
+  for (const given of [{}, { since: '15m' }, { pattern: 'panic' }, { exclude: 'unable', until: '1m' }]) {
+    const lost = await call(error, given);
+    assert.match(lost, /1 log could not be read.*\nCannot read the log: the kubelet reports: unable to retrieve/s);
+    assert.doesNotMatch(lost, /ghp_|Nothing was found/);
+    assert.match(
+      await call(`${stampLines(['hello'])}${error}\n`, given),
+      /Cannot read the rest of the log: the kubelet/,
+    );
+  }
+  const untimed = await call(times(10, requestLine).join('\n'), { since: '15m', contains: '/carts/9' });
+  assert.match(untimed, /\(no time\) INFO GET \/carts\/9/);
+  assert.doesNotMatch(untimed, /Cannot read/);
+});
+
+test('kube_logs / says that a Pod without a node has no log, and reads the others', async () => {
+  const pending = { ...buildPod('b'), status: { phase: 'Pending' } };
+  const { call, requests } = setUp([buildPod('a'), pending], () => stampLines(['hello']));
+  assert.match(await call({ pod: 'b' }), /1 Pod is not scheduled to a node/);
+  assert.match(await call({ selector: 'app=a' }), /1 Pod is not scheduled to a node.*hello/s);
+  assert.deepEqual(
+    requests.map(({ name }) => name),
+    ['a'],
+  );
+});

@@ -88,6 +88,21 @@ test('node tools / summaries / an Ingress names a missing class, Service and por
   ]);
 });
 
+test('node tools / summaries / actions and resources of an Ingress are not missing Services', async () => {
+  const paths = [
+    ...['redirect', 'typo'].map((name) => ({
+      path: `/${name}`,
+      backend: { service: { name, port: { name: 'use-annotation' } } },
+    })),
+    { path: '/icons', backend: { resource: { kind: 'Bucket', name: 'icons' } } },
+  ];
+  const annotations = { 'kubernetes.io/ingress.class': 'alb', 'alb.ingress.kubernetes.io/actions.redirect': '{}' };
+  const ingress = buildObject('a', { metadata: { annotations }, spec: { rules: [{ http: { paths } }] } });
+  assert.deepEqual(await list({ 'ingresses.networking.k8s.io': [ingress] }), [
+    'a: class alb, */redirect→action redirect, */typo→action typo, */icons→Bucket icons, address none, no annotation defines the action typo',
+  ]);
+});
+
 test('node tools / summaries / bindings name subjects with their namespace, and accounts their roles', async () => {
   const bind = (name: string, namespace: string) =>
     buildObject(name, {
