@@ -23,6 +23,13 @@ export function isNodeTool(tool: string): tool is NodeToolName {
   return NODE_TOOL_NAMES.some((name) => name === tool);
 }
 
+/** Tools that read the repositories in `alerts.repositories`. Only the investigation of an alert gets them. */
+const CODE_TOOL_NAMES = ['code_changes', 'code_diff', 'code_read', 'code_grep'] as const;
+
+export function isCodeTool(tool: string): boolean {
+  return CODE_TOOL_NAMES.some((name) => name === tool);
+}
+
 /** Tools of agents. roles/policy/allowed-tools.ts defines which agent may call which tool. */
 export const TOOL_NAMES = [
   'read_diff',
@@ -35,6 +42,7 @@ export const TOOL_NAMES = [
   'grep',
   'line_history',
   ...NODE_TOOL_NAMES,
+  ...CODE_TOOL_NAMES,
   'ask_general',
   'comment',
   'review',

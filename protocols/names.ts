@@ -19,6 +19,7 @@ export const PROTOCOLS = {
   presence: '/mindmesh/presence/1',
   signIn: '/mindmesh/sign-in/1',
   routes: '/mindmesh/routes/1',
+  source: '/mindmesh/source/1',
 } as const;
 export type ProtocolId = (typeof PROTOCOLS)[keyof typeof PROTOCOLS];
 

@@ -101,6 +101,11 @@ export const NodeCardSchema = z.object({
   models: z.array(z.string()).optional(),
   /** Whether the node's generals can run builds and tests (W13). compat: 78c75dc7 omits this. */
   sandbox: z.boolean().optional(),
+  /**
+   * Names and patterns of the repositories whose code the node reads for investigations (T11). Omitted if there are
+   * none. compat: 78c75dc7 always omits this.
+   */
+  servesCode: z.array(z.string()).optional(),
   /** The newest feature level that the node supports (`hasFeature`). compat: 17d5b54b omits this, and has level 0. */
   level: z.int().nonnegative().optional(),
   /** Version of the build. */

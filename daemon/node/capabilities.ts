@@ -1,6 +1,7 @@
 import { describeGap, formatCapabilities, NEED_FIXES } from '../../protocols/display/capability-text.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
-import { toForgeHost } from '../../protocols/repositories/repository-name.ts';
+import { parseForgeHost, toForgeHost } from '../../protocols/repositories/repository-name.ts';
+import { readRepositoryName, readRepositoryPattern } from '../../protocols/repositories/repository-pattern.ts';
 import { isAmbiguousName } from '../../protocols/reserved-names.ts';
 import { assessNode, type NodeAssessment } from '../../protocols/work/capabilities.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
@@ -11,7 +12,7 @@ import { listModelIds } from './models/model-plan.ts';
 
 export type Equipment = Pick<
   NodeCard,
-  'generals' | 'asksGitHub' | 'forges' | 'writes' | 'tools' | 'models' | 'sandbox'
+  'generals' | 'asksGitHub' | 'forges' | 'writes' | 'tools' | 'models' | 'sandbox' | 'servesCode'
 >;
 
 /** Returns the part of a node's card that placement reads (W13), and the sandbox that it announces. */
@@ -30,6 +31,7 @@ export async function inspectEquipment(
   const generals = isGeneral ? await listOffers(config) : [];
   const tools = isGeneral ? listToolNames(config.tools) : [];
   const writes = readsCode ? listWritableEffects(config) : [];
+  const servesCode = readsCode ? config.alerts.repositories.map((pattern) => toListedName(pattern, forges)) : [];
   const equipment = {
     generals,
     ...(asksGitHub && { asksGitHub }),
@@ -38,8 +40,15 @@ export async function inspectEquipment(
     ...(tools.length > 0 && { tools }),
     models: generals.length > 0 ? listModelIds(config.model) : [],
     sandbox: sandbox !== undefined,
+    ...(servesCode.length > 0 && { servesCode }),
   };
   return { equipment, sandbox };
+}
+
+/** A URL keeps its host only if that is one of `forges`: repositories on GitHub Enterprise Server have none. */
+function toListedName(pattern: string, forges: readonly string[]): string {
+  const name = readRepositoryName(pattern);
+  return forges.includes(parseForgeHost(name) ?? '') ? name : readRepositoryPattern(pattern);
 }
 
 async function listOffers({ node, generals }: Config): Promise<NodeCard['generals']> {

@@ -15,6 +15,7 @@ import { SAMPLE_REPOSITORY } from '../sample/sample-forge.ts';
 import { loadGenerals } from '../templates/generals.ts';
 import type { Core } from './core.ts';
 import { type ApprovalPolicy, createCodeKeyLoader } from './forges/approvers.ts';
+import { composeCodeSources } from './forges/code-sources.ts';
 import { type ComposedEffects, composeEffects } from './forges/effects.ts';
 import { composeRepositoryAccess } from './forges/repository-access.ts';
 import { formatModelNames, listConfiguredProviders } from './models/model-plan.ts';
@@ -88,6 +89,7 @@ export async function composeGeneral(
       isApprovalWanted: isWanted,
       isMergeWanted,
       alerts: config.alerts,
+      sources: composeCodeSources(config, core, access.git),
       parseFileUrl: platform.parseFileUrl,
       approvers,
       codeKey: createCodeKeyLoader(core),

@@ -1,5 +1,5 @@
 import { mapPattern, normalizePattern } from '../settings/pattern.ts';
-import { withoutHost } from './repository-name.ts';
+import { toForgeHost, withoutHost } from './repository-name.ts';
 
 /** The part before `owner/name` in a web or clone URL. */
 const HOST_PREFIX = /^(?:(?:https?|ssh):\/\/[^/]+\/|git@[^:/]+:|(?:www\.)?github\.com\/)/;
@@ -18,6 +18,20 @@ export function readRepositoryPattern(text: string): string {
     const path = HOST_PREFIX.test(body) ? body.replace(HOST_PREFIX, '').replace(/\/$/, '') : body;
     return path === '*' ? '**' : repositoryKey(path);
   });
+}
+
+/** Like `readRepositoryPattern`, but the name keeps the host of a URL that is not on github.com. */
+export function readRepositoryName(text: string): string {
+  const name = readRepositoryPattern(text);
+  const url = text.trim().replace(/^git@([^:/]+):/i, 'ssh://$1/');
+  if (!/^(?:https?|ssh):\/\/[^/]/i.test(url) || !URL.canParse(url)) return name;
+  const host = toForgeHost(url).toLowerCase();
+  return /^(?:www\.)?github\.com$/.test(host) ? name : `${host}/${name}`;
+}
+
+/** Whether a parsed name is that of one repository: it has no wildcard, and cannot lead to another path of a forge. */
+export function isSingleRepository(name: string): boolean {
+  return isOwnerAndName(name) && !/[*?]|(?:^|\/)\.+(?:\/|$)/.test(name);
 }
 
 /** The only characters that GitHub allows in the names of owners and repositories. */

@@ -2,7 +2,7 @@ import { asList, parseJson } from '../../lib/json.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { DEFAULT_CLUSTER_LABEL } from '../../protocols/events/event-constants.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
-import { isOwnerAndName, readRepositoryPattern } from '../../protocols/repositories/repository-pattern.ts';
+import { isSingleRepository, readRepositoryName } from '../../protocols/repositories/repository-pattern.ts';
 import { MINUTE_MS } from '../../protocols/time.ts';
 
 /** A group of alerts that fires again within this time is flapping: it is still the same incident. */
@@ -33,11 +33,11 @@ export function listAlertClusters(event: AlertEvent, label = DEFAULT_CLUSTER_LAB
   return readAlertLabels(event).get(label) ?? [];
 }
 
-/** Returns the repository that all alerts of a group name, as `owner/name` or by its URL. */
+/** Returns the repository that all alerts of a group name, as `owner/name` or by its URL, whose host it keeps. */
 export function readAlertRepository(event: AlertEvent): string | undefined {
   const [first, ...others] = readAlertLabels(event).get('repository') ?? [];
-  const name = first === undefined || others.length > 0 ? '' : readRepositoryPattern(first);
-  return isOwnerAndName(name) && !/[*?]/.test(name) ? name : undefined;
+  const name = first === undefined || others.length > 0 ? '' : readRepositoryName(first);
+  return isSingleRepository(name) ? name : undefined;
 }
 
 function parseValues(json: string): readonly string[] {

@@ -10,7 +10,7 @@ import {
 
 /**
  * What each tool of an agent does. write: changes something that people see, as an effect. Only the tools of the node
- * reach beyond the subject of the event; an MCP tool that writes has an approval of its own.
+ * and the code tools reach beyond the subject of the event; an MCP tool that writes has an approval of its own.
  */
 export const TOOL_ACCESS: Readonly<Record<ToolName, 'read' | 'write'>> = {
   read_diff: 'read',
@@ -32,6 +32,10 @@ export const TOOL_ACCESS: Readonly<Record<ToolName, 'read' | 'write'>> = {
   prometheus_rules: 'read',
   recent_changes: 'read',
   mcp: 'read',
+  code_changes: 'read',
+  code_diff: 'read',
+  code_read: 'read',
+  code_grep: 'read',
   ask_general: 'read',
   comment: 'write',
   review: 'write',

@@ -166,6 +166,7 @@ const SOUND: Readonly<Record<ProtocolId, object>> = {
   [PROTOCOLS.presence]: { type: 'presence' },
   [PROTOCOLS.signIn]: { type: 'tokens', tokens: [] },
   [PROTOCOLS.routes]: { type: 'list' },
+  [PROTOCOLS.source]: { eventId: 'alertmanager:1', slot: 'triage-general', repository: 'acme/app', query: {} },
 };
 
 /** The sender's other stream, the connection, and a third node all go on. */

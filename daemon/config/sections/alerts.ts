@@ -1,14 +1,17 @@
 import * as z from 'zod';
 import { DEFAULT_CLUSTER_LABEL } from '../../../protocols/events/event-constants.ts';
-import { isOwnerAndName, readRepositoryPattern } from '../../../protocols/repositories/repository-pattern.ts';
+import { isSingleRepository, readRepositoryPattern } from '../../../protocols/repositories/repository-pattern.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
 import type { Section } from '../section.ts';
 import { repositoryPattern } from '../values.ts';
 
+/** They are on the node's card, which must fit into a gossip message. */
+export const MAX_CODE_REPOSITORIES = 100;
+
 const repository = z
   .string()
   .transform(readRepositoryPattern)
-  .refine((name) => isOwnerAndName(name) && !/[*?]/.test(name), 'must be a single repository, like owner/name');
+  .refine(isSingleRepository, 'must be a single repository, like owner/name');
 
 const schema = z
   .strictObject({
@@ -17,6 +20,15 @@ const schema = z
       .min(1)
       .default(DEFAULT_CLUSTER_LABEL)
       .describe('Alert label that selects the cluster (`node.cluster`) that investigates the alert.'),
+    repositories: listOf(repositoryPattern)
+      .refine(
+        ({ length }) => length <= MAX_CODE_REPOSITORIES,
+        `must have at most ${MAX_CODE_REPOSITORIES} entries: use OWNER/*`,
+      )
+      .default([])
+      .describe(
+        'Repositories whose pull requests and code investigations may read: `owner/name` with * and **, on Gitea `host/owner/name`. Set it on one node that has the role `general` and a forge credential: it reads for all clusters. Diagnoses may quote the code.',
+      ),
     runbooks: listOf(repositoryPattern)
       .default([])
       .describe(
@@ -38,7 +50,7 @@ const schema = z
 export const alertsSection = {
   name: 'alerts',
   about:
-    'Where Alertmanager and Grafana alerts are investigated, which runbooks are read, and whether alerts get an issue (docs/alerts.md). Used by orchestrators and generals.',
+    'Where Alertmanager and Grafana alerts are investigated, which code and runbooks are read, and whether alerts get an issue (docs/alerts.md). Used by orchestrators and generals.',
   schema,
   variables: [],
   flags: [],

@@ -12,8 +12,7 @@ export async function loadCommitHistory(clone: ScratchClone, { base, head }: Com
   for (const depth of FETCH_DEPTHS) {
     await clone.fetch([base, head], `--depth=${depth}`, '--filter=tree:0');
     // If the history of one side is shallow, a nearer merge base may lie below the boundary.
-    const roots = await clone.run(['rev-list', '--max-parents=0', `${base}...${head}`]);
-    if (await hasShallowBoundary(clone, roots.split('\n').slice(0, -1))) continue;
+    if (await isRangeShallow(clone, { base, head })) continue;
     const mergeBase = (await clone.run(['merge-base', base, head])).trim();
     return { mergeBase, commits: await listCommitsBetween(clone, { base, head }) };
   }
@@ -26,8 +25,9 @@ export async function loadCommitHistory(clone: ScratchClone, { base, head }: Com
 }
 
 /** In a shallow clone, a commit whose parents were not fetched looks like a root commit, except in its raw text. */
-async function hasShallowBoundary(clone: ScratchClone, shas: readonly string[]): Promise<boolean> {
-  for (const sha of shas) {
+export async function isRangeShallow(clone: ScratchClone, { base, head }: CommitRange): Promise<boolean> {
+  const roots = await clone.run(['rev-list', '--max-parents=0', `${base}...${head}`]);
+  for (const sha of roots.split('\n').slice(0, -1)) {
     if (/^tree \w+\nparent /.test(await clone.run(['cat-file', 'commit', sha]))) return true;
   }
   return false;

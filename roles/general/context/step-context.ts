@@ -1,5 +1,5 @@
 import type { Trust } from '../../../protocols/events/event.ts';
-import { isNodeTool, type Manifest, type ToolName } from '../../../protocols/manifest.ts';
+import { isCodeTool, isNodeTool, type Manifest, type ToolName } from '../../../protocols/manifest.ts';
 import type { ReviewNote } from '../../../protocols/work/result.ts';
 import { allowedTools, mayUseNodeTools, TOOL_ACCESS } from '../../policy/allowed-tools.ts';
 import { getEventAuthor, WRITER_ASSOCIATION } from '../../policy/trust.ts';
@@ -26,7 +26,7 @@ export interface StepContext<P extends AgentParts = AgentParts> {
 }
 
 export function createStepContext<P extends AgentParts>(context: TaskContext, parts: P): StepContext<P> {
-  const { general, event, signal, assignment } = context;
+  const { general, event, signal, assignment, code } = context;
   const { forge, search, git, redact, reads, tables } = parts;
   const trust = resolveTrust(event, tables);
   const manifest = resolveManifest(general, parts.manifests);
@@ -36,7 +36,7 @@ export function createStepContext<P extends AgentParts>(context: TaskContext, pa
   const node = mayUseNodeTools(event)
     ? { ...parts.nodeTools, history: parts, now: () => parts.runtime.wall() }
     : undefined;
-  const toolContext = { ...location, labels: manifest.labels, by, redact, search, git, reviewedPaths, node };
+  const toolContext = { ...location, labels: manifest.labels, by, redact, search, git, reviewedPaths, node, code };
   // A caller on a connection waits for a single answer, so there are no tools.
   const tools = assignment === undefined ? [] : allowedTools(trust, manifest.tools);
   return {
@@ -106,7 +106,8 @@ export async function hasUntrustedAuthor({ task, toolContext, allowed, parts }: 
 }
 
 /** A task that can use the node's tools may not write to a repository (T10). */
-function isInScope(tool: ToolName, { repository, node }: ToolContext): boolean {
+function isInScope(tool: ToolName, { repository, node, code }: ToolContext): boolean {
+  if (isCodeTool(tool)) return code !== undefined;
   if (isNodeTool(tool)) return node !== undefined;
   return repository !== '' && (node === undefined || TOOL_ACCESS[tool] === 'read');
 }
@@ -136,6 +137,10 @@ function isServed(tool: ToolName, { forge, search, git, effects, nodeTools }: Ag
     case 'prometheus_rules':
       return nodeTools?.prometheus !== undefined;
     case 'recent_changes':
+    case 'code_changes':
+    case 'code_diff':
+    case 'code_read':
+    case 'code_grep':
       return true;
     case 'mcp':
       return (nodeTools?.mcp?.length ?? 0) > 0;

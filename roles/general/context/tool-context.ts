@@ -6,6 +6,7 @@ import type { ShareRead } from '../../ports/forge/share-read.ts';
 import type { NodeTools } from '../../ports/node-tools.ts';
 import type { EventHistoryParts } from '../../replica/queries/event-histories.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
+import type { CodeAccess } from '../workflow/workflow.ts';
 import type { CodeSearch } from './code-search.ts';
 import type { FileView } from './file-view.ts';
 
@@ -16,7 +17,7 @@ export interface NodeAccess extends NodeTools {
   readonly now: () => number;
 }
 
-/** What the tools of one task may read and write: the subject of the event, and only with `node` anything else. */
+/** What the tools of one task may read and write: the subject of the event, and only with `node` or `code` anything else. */
 export interface ToolContext {
   readonly repository: string;
   /** Number of the issue or pull request; absent for a push, an alert and the like. */
@@ -50,6 +51,8 @@ export interface ToolContext {
   readonly reviewedPaths?: () => Promise<readonly string[]>;
   /** Absent: the task may not use the tools of the node (T10). */
   readonly node?: NodeAccess;
+  /** Absent: the task may not use the code tools (T11). */
+  readonly code?: CodeAccess;
   /** Results of this turn's calls of `ask_general`, by their arguments. */
   readonly answers?: ReadonlyMap<string, { readonly text: string } | { readonly refusal: string }> | undefined;
   readonly signal: AbortSignal;

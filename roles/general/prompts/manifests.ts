@@ -1,4 +1,4 @@
-import { isNodeTool, type Manifest, ManifestSchema, TOOL_NAMES } from '../../../protocols/manifest.ts';
+import { isCodeTool, isNodeTool, type Manifest, ManifestSchema, TOOL_NAMES } from '../../../protocols/manifest.ts';
 import type { OfferedGeneral } from '../../../protocols/presence.ts';
 import { TOOL_ACCESS } from '../../policy/allowed-tools.ts';
 import { titleOf } from './prompt.ts';
@@ -15,6 +15,6 @@ export function resolveManifest({ name, specialisations }: OfferedGeneral, manif
     title: titleOf(name),
     specialisations: specialisations.length > 0 ? specialisations : ['general'],
     looksAt: ['What happened'],
-    tools: TOOL_NAMES.filter((tool) => TOOL_ACCESS[tool] === 'read' && !isNodeTool(tool)),
+    tools: TOOL_NAMES.filter((tool) => TOOL_ACCESS[tool] === 'read' && !isNodeTool(tool) && !isCodeTool(tool)),
   });
 }

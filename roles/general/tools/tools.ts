@@ -1,6 +1,7 @@
 import type { ToolName } from '../../../protocols/manifest.ts';
 import type { ToolSpec } from '../../ports/models/model.ts';
 import { ASK_GENERAL } from './ask-general.ts';
+import { CODE_CHANGES, CODE_DIFF, CODE_GREP, CODE_READ } from './code-tools.ts';
 import { GREP } from './files/grep.ts';
 import { LINE_HISTORY } from './files/line-history.ts';
 import { LIST_PATHS } from './files/list-paths.ts';
@@ -40,6 +41,10 @@ export const TOOLS: Readonly<Record<BuiltInToolName, Tool>> = {
   prometheus_range: PROMETHEUS_RANGE,
   prometheus_rules: PROMETHEUS_RULES,
   recent_changes: RECENT_CHANGES,
+  code_changes: CODE_CHANGES,
+  code_diff: CODE_DIFF,
+  code_read: CODE_READ,
+  code_grep: CODE_GREP,
   ask_general: ASK_GENERAL,
   comment: COMMENT,
   review: REVIEW,

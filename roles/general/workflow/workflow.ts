@@ -29,6 +29,8 @@ export interface TaskContext {
   readonly team?: ReviewTeam;
   /** Texts that the default workflow shows below the event. */
   readonly documents?: readonly PromptDocument[];
+  /** Set for the investigation of an alert, if some repository is listed for it (T11). */
+  readonly code?: CodeAccess;
   readonly signal: AbortSignal;
   readonly tracer?: Tracer;
   /**
@@ -37,6 +39,12 @@ export interface TaskContext {
    */
   readonly orders?: () => SessionOrders;
 }
+
+/** Executes a call of a code tool. @param repository as the model wrote it; undefined for that of the alert */
+export type CodeAccess = (
+  repository: string | undefined,
+  query: unknown,
+) => Promise<{ readonly text: string; readonly onShown: () => void } | { readonly refusal: string }>;
 
 /** An untrusted text in a prompt. */
 export interface PromptDocument {

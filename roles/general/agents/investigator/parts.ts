@@ -1,8 +1,11 @@
 import type { Platforms } from '../../../ports/forge/platform.ts';
 import type { AgentParts } from '../../context/agent-parts.ts';
+import type { CodeSources } from './code/sources.ts';
 
 export interface InvestigatorParts extends AgentParts {
   readonly alerts: AlertSettings;
+  /** Absent: no code is read. */
+  readonly sources?: Pick<CodeSources, 'read'>;
   /** Absent: no runbook is read. */
   readonly parseFileUrl?: Platforms['parseFileUrl'];
 }

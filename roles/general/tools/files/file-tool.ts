@@ -55,13 +55,12 @@ export function defineFileTool<A>(
     access: 'read',
     description,
     arguments: schema,
-    run: async (args, toolContext) =>
-      read(args, {
-        ...toolContext,
-        files: viewFiles(toolContext),
-        isReadable: await createReadableFilter(toolContext),
-      }),
+    run: async (args, toolContext) => read(args, await createFileContext(toolContext)),
   });
+}
+
+export async function createFileContext(toolContext: ToolContext): Promise<FileContext> {
+  return { ...toolContext, files: viewFiles(toolContext), isReadable: await createReadableFilter(toolContext) };
 }
 
 /** Reports a failure, such as a bad pattern or a failed fetch, to the model. The task can continue without git. */

@@ -2,34 +2,48 @@ import * as z from 'zod';
 import type { SearchRefusal } from '../../context/code-search.ts';
 import { formatLinesResult, formatTextResult } from '../tool-result.ts';
 import { readBaseFile } from './base-file.ts';
-import { defineFileTool, type FileContext, LineSchema, PathSchema, refuseExcluded } from './file-tool.ts';
+import {
+  defineFileTool,
+  type FileContext,
+  type FileOutcome,
+  LineSchema,
+  PathSchema,
+  refuseExcluded,
+} from './file-tool.ts';
 
 const MAX_SIMILAR_PATHS = 5;
 const LINK_NOTE = 'This is a symbolic link. Its text is the path of its target, relative to the link.';
 
+const ReadArgumentsSchema = z
+  .strictObject({
+    path: PathSchema,
+    fromLine: LineSchema.optional(),
+    toLine: LineSchema.optional(),
+    base: z.boolean().optional(),
+  })
+  .refine(({ fromLine = 1, toLine = fromLine }) => fromLine <= toLine, { message: 'toLine is before fromLine' });
+
 export const READ_FILE = defineFileTool(
   'Reads a file with line numbers. Pass fromLine and toLine to read only what you need. base: the version before the change.',
-  z
-    .strictObject({
-      path: PathSchema,
-      fromLine: LineSchema.optional(),
-      toLine: LineSchema.optional(),
-      base: z.boolean().optional(),
-    })
-    .refine(({ fromLine = 1, toLine = fromLine }) => fromLine <= toLine, { message: 'toLine is before fromLine' }),
-  async ({ path, fromLine: from = 1, toLine: to, base }, context) => {
-    const { files, isReadable, redact } = context;
-    if (!isReadable(path)) return refuseExcluded(path);
-    const file = await (base ? readBaseFile(path, context) : files.read(path));
-    if (file === undefined) return explainMissingFile(path, context);
-    if ('refusal' in file) return file;
-    const result = formatLinesResult(file.text, { from, to }, redact);
-    if ('refusal' in result) return result;
-    const text = file.isLink ? `${LINK_NOTE}\n${result.text}` : result.text;
-    const places = file.isLink ? [] : [{ path, from, to: result.shown.to, isBase: base || undefined }];
-    return { text, places, onShown: base ? undefined : () => files.noteRead?.(path, result.shown) };
-  },
+  ReadArgumentsSchema,
+  readLines,
 );
+
+export async function readLines(
+  { path, fromLine: from = 1, toLine: to, base }: z.infer<typeof ReadArgumentsSchema>,
+  context: FileContext,
+): Promise<FileOutcome> {
+  const { files, isReadable, redact } = context;
+  if (!isReadable(path)) return refuseExcluded(path);
+  const file = await (base ? readBaseFile(path, context) : files.read(path));
+  if (file === undefined) return explainMissingFile(path, context);
+  if ('refusal' in file) return file;
+  const result = formatLinesResult(file.text, { from, to }, redact);
+  if ('refusal' in result) return result;
+  const text = file.isLink ? `${LINK_NOTE}\n${result.text}` : result.text;
+  const places = file.isLink ? [] : [{ path, from, to: result.shown.to, isBase: base || undefined }];
+  return { text, places, onShown: base ? undefined : () => files.noteRead?.(path, result.shown) };
+}
 
 async function explainMissingFile(path: string, { files, isReadable, redact }: FileContext): Promise<SearchRefusal> {
   const { items } = await files.listPaths();

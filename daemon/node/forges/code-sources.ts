@@ -1,0 +1,22 @@
+import { join } from 'node:path';
+import { CodeServer } from '../../../roles/general/agents/investigator/code/server.ts';
+import { CodeSources } from '../../../roles/general/agents/investigator/code/sources.ts';
+import type { GitReader } from '../../../roles/ports/code/git-reader.ts';
+import type { Config } from '../../config/config.ts';
+import { GitOwnCommits } from '../../workspace/diffs/git-own-commits.ts';
+import type { Core } from '../core.ts';
+
+/** Gives investigations the code that this node or another serves. Must be called before the mesh starts. */
+export function composeCodeSources(config: Config, core: Core, git: GitReader | undefined): CodeSources {
+  const { card: self, platform, mesh, roster, replica, store, runtime, redact } = core;
+  const { client } = platform;
+  const parts = { self, mesh, roster, runtime };
+  if (client === undefined || git === undefined || self.servesCode === undefined) return new CodeSources(parts);
+  const ownCommits = new GitOwnCommits(
+    { dir: join(config.node.dataDir, 'commits'), siteUrlOf: (repository) => platform.of(repository).addresses.siteUrl },
+    { credentials: (repository) => client.git.credentials(repository, 'read'), clock: runtime },
+  );
+  const logs = { journal: replica, tables: store.tables };
+  const own = new CodeServer({ ...parts, ...logs, forge: client.forge, git, ownCommits, redact });
+  return new CodeSources({ ...parts, own });
+}
