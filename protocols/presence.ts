@@ -33,6 +33,8 @@ const FEATURE_LEVELS = {
   routes: 5,
   /** Knows `routing.reviewers: one`. compat: 78c75dc7 neither requests a specialist nor waits for one. */
   specialists: 6,
+  /** Groups alerts into incidents. compat: 78c75dc7 investigates and posts each group on its own. */
+  incidents: 7,
 } as const;
 
 /** The `level` on the card of this version. */

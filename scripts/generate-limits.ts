@@ -4,6 +4,7 @@ import { BACKTEST_LIMITS } from './limits/backtest.ts';
 import { DEVELOPER_LIMITS } from './limits/developer.ts';
 import { FORGE_LIMITS } from './limits/forges.ts';
 import { GENERAL_LIMITS } from './limits/generals.ts';
+import { INCIDENT_LIMITS } from './limits/incidents.ts';
 import { INTERFACE_LIMITS } from './limits/interfaces.ts';
 import { MESH_LIMITS } from './limits/mesh.ts';
 import { OPERATION_LIMITS } from './limits/operations.ts';
@@ -17,6 +18,7 @@ const TOPICS = [
   ...BACKTEST_LIMITS,
   ...DEVELOPER_LIMITS,
   ...ALERT_LIMITS,
+  ...INCIDENT_LIMITS,
   ...INTERFACE_LIMITS,
   ...GENERAL_LIMITS,
   ...OPERATION_LIMITS,

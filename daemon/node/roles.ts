@@ -197,6 +197,7 @@ function composeOrchestrator(
 ): Orchestrator {
   const { card, replica, store, roster, runtime, metrics, late } = core;
   const { unrouted, nearFirst, deadline, waitingDeadline } = config.routing;
+  const { clusterLabel, incidents, investigationsPerHour } = config.alerts;
   const orchestrator = new Orchestrator(
     {
       self: card,
@@ -204,7 +205,11 @@ function composeOrchestrator(
       routesDigest: digestRoutes(config),
       unrouted,
       nearFirst,
-      clusterLabel: config.alerts.clusterLabel,
+      clusterLabel,
+      alerts: {
+        incidents: incidents === 'on',
+        investigationsPerHour: investigationsPerHour === 'unlimited' ? Number.POSITIVE_INFINITY : investigationsPerHour,
+      },
       deadlineMs: deadline,
       waitingDeadlineMs: waitingDeadline,
       people,

@@ -4,6 +4,7 @@ import { KindSchema, MeshEventSchema, SeveritySchema } from '../events/event.ts'
 import { EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
 import { ROLES } from '../names.ts';
 import { GeneralLoadSchema } from '../presence.ts';
+import { AlertOutcomeSchema } from '../records/alert-decision.ts';
 import { CandidateSchema } from '../records/record.ts';
 import { VariantSchema, WeighingSchema } from '../records/trial-records.ts';
 import { AuthorPermissionSchema } from '../repositories/permission.ts';
@@ -342,6 +343,8 @@ export const EventLineSchema = z.object({
   state: z.string(),
   /** Set if results are incomplete: `not-done` if none of the work was done. */
   incomplete: IncompleteSchema.shape.state.optional(),
+  /** For an alert: its incident, and whether it is investigated. */
+  alert: AlertOutcomeSchema.optional(),
   /** Only in a search: what was first found for this event, and the severity of an alert. */
   findings: SeverityCountsSchema.optional(),
   severity: SeveritySchema.optional(),
@@ -463,6 +466,8 @@ export const ExplainViewSchema = z.object({
   isCommandIgnored: z.literal(true).optional(),
   /** Reviewers that were skipped, each with the event for which it reviews the same commit. */
   reviewedFor: z.array(z.object({ general: z.string(), eventId: EventIdSchema })).optional(),
+  /** For an alert: its incident, and whether it is investigated. */
+  alert: AlertOutcomeSchema.optional(),
   /** Partners that were not asked, because the policy does not share the event. */
   keptHome: z.array(z.object({ general: z.string(), org: z.string(), rule: z.string() })).optional(),
   waiting: z.array(WaitingGeneralSchema),

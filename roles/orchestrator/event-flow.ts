@@ -349,7 +349,7 @@ export class EventFlow {
     this.#awaited.set(event, generals);
     const unseen = generals.filter((general) => !this.#openings.has(general));
     for (const [general, clusters] of clusterView.openings(unseen)) this.#openings.set(general, clusters);
-    const endsAt = worker.waitDeadline(history);
+    const endsAt = worker.waitDeadline(event, history);
     if (endsAt !== undefined) this.#due.set(event.id, endsAt);
   }
 

@@ -6,6 +6,7 @@ import { WIRE_VERSION } from '../../protocols/names.ts';
 import { isSlotOfGeneral } from '../../protocols/orgs/lent-work.ts';
 import type { DistributionRecord, MeshRecord } from '../../protocols/records/record.ts';
 import { timestamp } from '../../protocols/time.ts';
+import { answersAlerts } from '../policy/incidents/decide.ts';
 import { getPushHeadState } from '../policy/supersede.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';
@@ -132,11 +133,13 @@ export class EventWorker {
   }
 
   /**
-   * Monotonic milliseconds at which waiting for a general, or for GitHub's answer, ends; undefined if the event waits
-   * for neither.
+   * Monotonic milliseconds at which waiting for a general, for GitHub's answer or for more alerts ends; undefined if the
+   * event waits for none of them.
    */
-  waitDeadline(history: EventHistory): number | undefined {
+  waitDeadline(open: OpenEvent, history: EventHistory): number | undefined {
     const { event, distribution } = history;
+    const startsAt = open.postponedUntil;
+    if (startsAt !== undefined) return this.#toMonotonic(startsAt);
     if (distribution !== undefined) return distribution.waiting.length > 0 ? this.#abandonDeadline(history) : undefined;
     // The wait may have ended since the step, and nothing else would wake the event.
     return event && (this.#permissionDeadline(history) ?? this.#parts.runtime.monotonic());
@@ -232,7 +235,10 @@ export class EventWorker {
     if (distribution === undefined) return;
     const { subject, number, isQuestion } = distribution;
     const head = history.event && getPushHeadState(history.event);
+    const startsAt = distribution.alert?.startsAt ?? 0;
+    event.postponedUntil = startsAt > this.#parts.runtime.wall() ? startsAt : undefined;
     for (const task of history.tasks) {
+      if (event.postponedUntil !== undefined && answersAlerts(task)) continue;
       if (event.endings.get(task.slot)?.type === 'superseded') continue;
       const deadline = Math.max(distribution.deadline, (task.retried?.at ?? 0) + this.#options.deadlineMs);
       const isReview = distribution.review?.generals.some((general) => isSlotOfGeneral(task.plan, general)) === true;

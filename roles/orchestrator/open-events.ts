@@ -22,6 +22,8 @@ export interface OpenEvent {
   owner?: PeerId;
   /** Monotonic milliseconds before which this node only watches. */
   actFrom: number;
+  /** Wall-clock time until which the last step has withheld the investigation of an alert from the scheduler. */
+  postponedUntil?: number;
   readonly facts: Map<string, Fact>;
   /** Whether `facts` holds every record that this node has about the event. */
   isComplete: boolean;

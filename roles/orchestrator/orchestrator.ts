@@ -10,6 +10,7 @@ import { PERMISSION_ASKED } from '../../protocols/repositories/permission.ts';
 import { DAY_MS, timestamp } from '../../protocols/time.ts';
 import type { Note } from '../../protocols/work/dispatch.ts';
 import { OVERRIDE_REFUSED } from '../../protocols/work/override.ts';
+import { type AlertRules, DEFAULT_ALERT_RULES } from '../policy/incidents/decide.ts';
 import { readsOverrides } from '../policy/override.ts';
 import type { Dispatcher } from '../ports/mesh/dispatcher.ts';
 import type { Roster } from '../ports/mesh/roster.ts';
@@ -28,6 +29,7 @@ import { DecisionWaits } from './decision-waits.ts';
 import { EventFlow } from './event-flow.ts';
 import { EventReopener } from './event-reopener.ts';
 import { EventWorker } from './event-worker.ts';
+import { Incidents } from './incidents.ts';
 import { PartStarter } from './issues/part-starter.ts';
 import { OpenEvents } from './open-events.ts';
 import { areSameOwners, findOwner } from './ownership.ts';
@@ -57,6 +59,8 @@ export interface OrchestratorOptions {
   readonly nearFirst?: boolean;
   /** The label of an alert that names its cluster. Default: `cluster`. */
   readonly clusterLabel?: string;
+  /** Default: incidents, and the default limit of investigations. */
+  readonly alerts?: AlertRules;
   /** How long to keep trying a slot. Default 24 h (W4). */
   readonly deadlineMs?: number;
   /** How long to wait for a general that nobody offers. Default 7 d (W4). */
@@ -114,6 +118,7 @@ export class Orchestrator {
   readonly #reopener: EventReopener;
   readonly #pendingReviews: PendingReviews;
   readonly #specialists: SpecialistStarter;
+  readonly #incidents: Incidents;
   readonly #followUps: AlertFollowUps;
   readonly #pullWatch: PullWatch;
   readonly #partStarter: PartStarter;
@@ -131,6 +136,8 @@ export class Orchestrator {
       unrouted = UNROUTED_GENERAL,
       routes: rules = mergeRoutes([]),
       nearFirst,
+      clusterLabel,
+      alerts = DEFAULT_ALERT_RULES,
       graceMs = GRACE_MS,
     } = options;
     this.#self = self.peer;
@@ -157,9 +164,10 @@ export class Orchestrator {
           clusterView.offerings(general).some((each) => clusterView.canTake(each, model)),
       },
     );
+    const incidents = new Incidents({ ...alerts, clusterLabel }, { tables, runtime });
     const planner = new Planner(
-      { rules, routesDigest: options.routesDigest, unrouted, nearFirst, clusterLabel: options.clusterLabel, ...times },
-      { clusterView, numbers, learner, runtime, people, reviews, isShared: parts.isShared },
+      { rules, routesDigest: options.routesDigest, unrouted, nearFirst, clusterLabel, ...times },
+      { clusterView, numbers, learner, incidents, runtime, people, reviews, isShared: parts.isShared },
     );
     const events = new OpenEvents({ journal, tables });
     const scheduler = new TaskScheduler({ clusterView, dispatcher, runtime, meter, ...this.#createSchedulerHooks() });
@@ -183,6 +191,7 @@ export class Orchestrator {
     this.#numbers = numbers;
     this.#planner = planner;
     this.#learner = learner;
+    this.#incidents = incidents;
     this.#reviews = reviews;
     this.#events = events;
     this.#scheduler = scheduler;
@@ -204,6 +213,7 @@ export class Orchestrator {
   async start(): Promise<void> {
     await this.#clusterView.start();
     await this.#learner.start();
+    await this.#incidents.start();
     this.#flow.start();
     this.#reopener.start();
     await this.#pendingReviews.start();
@@ -340,6 +350,7 @@ export class Orchestrator {
       if (record.type === 'distribution') {
         this.#numbers.markCommitted(record.subject, record.number);
         this.#waits.onDecision(record);
+        this.#incidents.onDecision(record);
         if (record.review !== undefined) this.#reconsider(record);
       }
     }

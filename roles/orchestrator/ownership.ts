@@ -1,4 +1,5 @@
 import type { PeerId } from '../../protocols/ids.ts';
+import { hasFeature } from '../../protocols/presence.ts';
 import { isQuestionSubject } from '../../protocols/work/question.ts';
 import { rendezvousOwner } from '../policy/rendezvous.ts';
 import type { Member } from '../ports/mesh/roster.ts';
@@ -21,20 +22,32 @@ export interface Owners {
   readonly all: readonly PeerId[];
   /** The owners that can read questions. compat: b05bbc6 cannot. */
   readonly ofQuestions: readonly PeerId[];
+  /**
+   * The one owner of all alert groups, which thus sees every group of an incident. compat: absent while 78c75dc7 may own
+   * subjects, because it chooses an owner for each group.
+   */
+  readonly ofAlerts?: PeerId;
 }
 
 export function listOwners(org: string, members: readonly Member[]): Owners {
   const able = members.filter(({ presence }) => presence.card.knowsAsking === true);
-  return { all: listOrchestrators(org, members), ofQuestions: listOrchestrators(org, able) };
+  const all = listOrchestrators(org, members);
+  const isMixed = members.some(({ peer, presence }) => all.includes(peer) && !hasFeature(presence.card, 'incidents'));
+  const ofAlerts = isMixed ? undefined : rendezvousOwner('alerts', all);
+  return { all, ofQuestions: listOrchestrators(org, able), ofAlerts };
 }
 
 export const NO_OWNERS: Owners = { all: [], ofQuestions: [] };
 
 export function areSameOwners(a: Owners, b: Owners): boolean {
-  return a.all.join() === b.all.join() && a.ofQuestions.join() === b.ofQuestions.join();
+  return a.all.join() === b.all.join() && a.ofQuestions.join() === b.ofQuestions.join() && a.ofAlerts === b.ofAlerts;
 }
 
+/** The subject of an alert group ends with its fingerprint, unlike those of repositories such as `grafana/loki`. */
+const ALERT_SUBJECT = /^(?:alertmanager|grafana)\/(?:.*\/)?[0-9a-f]{12}$/s;
+
 /** Returns the node that decides about a subject. All nodes with the same roster agree on it. */
-export function findOwner(subject: string, { all, ofQuestions }: Owners): PeerId | undefined {
+export function findOwner(subject: string, { all, ofQuestions, ofAlerts }: Owners): PeerId | undefined {
+  if (ofAlerts !== undefined && ALERT_SUBJECT.test(subject)) return ofAlerts;
   return rendezvousOwner(subject, isQuestionSubject(subject) ? ofQuestions : all);
 }

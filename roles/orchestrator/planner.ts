@@ -17,10 +17,11 @@ import { digestLabels } from '../policy/review-scope.ts';
 import { getTrustLevel } from '../policy/trust.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { ClusterView } from './cluster-view.ts';
+import type { Incidents } from './incidents.ts';
 import type { PeopleCommands } from './people.ts';
 import { findCoveringEvent } from './reviews/review-once.ts';
 import type { ReviewSnapshot, Reviews } from './reviews/reviews.ts';
-import { narrowAlertBroadcast, planAlertPlacement, planFollowUp } from './routing/alert-placement.ts';
+import { narrowAlertBroadcast, planAlertPlacement, planFollowUp, rankBySeverity } from './routing/alert-placement.ts';
 import {
   buildFirstDistribution,
   endWaiting,
@@ -57,6 +58,7 @@ export interface PlannerParts {
   readonly clusterView: ClusterView;
   readonly numbers: SubjectNumbers;
   readonly learner: Pick<RouteLearner, 'route'>;
+  readonly incidents: Pick<Incidents, 'admit'>;
   readonly runtime: Runtime;
   /** Knows the standing of an event's author and which developments begin. Absent: only the event itself counts. */
   readonly people?: Pick<PeopleCommands, 'findDevelopment' | 'markBegun' | 'resolveStanding'>;
@@ -90,18 +92,24 @@ export class Planner {
   decideFirst(event: MeshEvent, receivedAt: number, known = NO_REVIEWS): DistributionRecord {
     const textHash = this.#parts.people?.findDevelopment(event);
     const development = textHash === undefined ? undefined : this.#parts.people?.markBegun(event, textHash);
-    const { routing, ...reviews } = this.#dedupeReviews(event, this.#route(event, textHash, known), known);
+    const { routing: admitted, alert } = this.#parts.incidents.admit(
+      event,
+      receivedAt,
+      this.#route(event, textHash, known),
+    );
+    const { routing, ...reviews } = this.#dedupeReviews(event, admitted, known);
     const isQuestion = this.#hasQuestion(routing);
     const placement = this.#place(routing.demands, event, isQuestion);
     this.#advanceCursors(placement);
     const at = timestamp(this.#parts.runtime);
     const waitsUntil = placement.waiting.length > 0 ? receivedAt + this.#options.waitingDeadlineMs : 0;
-    const deadline = Math.max(at + this.#options.deadlineMs, waitsUntil);
+    const deadline = Math.max((alert?.startsAt ?? at) + this.#options.deadlineMs, waitsUntil);
     const number = this.#parts.numbers.allocate(event.subject);
     const decision = {
       ...buildFirstDistribution({ event, routing, placement, number, at, deadline }),
       development,
       ...reviews,
+      ...(alert && { alert }),
       ...(isQuestion && { isQuestion }),
     };
     this.#parts.reviews?.recordDecision(decision);
@@ -191,8 +199,13 @@ export class Planner {
         !this.#isQuestion(demand) ||
         clusterView.eligibleOfferings(event, demand.general, { isQuestion: true }).length > 0,
     );
+    if (!isMonitoringAlert(event)) return { ...routing, demands: this.#resolveOneOf(demands, event) };
     const narrow = (demand: Demand) => narrowAlertBroadcast(demand, event, this.#buildOutlook(event), this.#options);
-    return { ...routing, demands: this.#resolveOneOf(isMonitoringAlert(event) ? demands.map(narrow) : demands, event) };
+    return rankBySeverity(
+      { ...routing, demands: this.#resolveOneOf(demands.map(narrow), event) },
+      event,
+      this.#options,
+    );
   }
 
   #place(demands: readonly Demand[], event: MeshEvent, isQuestion?: boolean): Placement {

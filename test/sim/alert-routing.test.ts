@@ -15,7 +15,8 @@ const NODES = {
 };
 
 async function startMesh(options: Partial<OrchestratorOptions> = {}, models: string[] = []): Promise<SimMesh> {
-  const mesh = new SimMesh(options);
+  // These alerts are related, and each needs an investigation to show where it goes.
+  const mesh = new SimMesh({ alerts: { incidents: false, investigationsPerHour: 100 }, ...options });
   await mesh.add('agg', { roles: ['aggregator'] });
   await mesh.add('orc', { roles: ['orchestrator'] });
   for (const [name, card] of Object.entries(NODES))

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { DEFAULT_CLUSTER_LABEL } from '../../../protocols/events/event-constants.ts';
 import { isSingleRepository, readRepositoryPattern } from '../../../protocols/repositories/repository-pattern.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
+import { DEFAULT_ALERT_RULES } from '../../../roles/policy/incidents/decide.ts';
 import type { Section } from '../section.ts';
 import { repositoryPattern } from '../values.ts';
 
@@ -28,6 +29,18 @@ const schema = z
       .default([])
       .describe(
         'Repositories whose pull requests and code investigations may read: `owner/name` with * and **, on Gitea `host/owner/name`. Set it on one node that has the role `general` and a forge credential: it reads for all clusters. Diagnoses may quote the code.',
+      ),
+    incidents: z
+      .enum(['on', 'off'])
+      .default('on')
+      .describe(
+        '`on` groups related alerts into an incident, which gets one thread and a bounded number of investigations. With `off`, each alert group gets its own thread and investigation.',
+      ),
+    investigationsPerHour: z
+      .union([z.int().positive(), z.literal('unlimited')], 'must be a positive integer or `unlimited`')
+      .default(DEFAULT_ALERT_RULES.investigationsPerHour)
+      .describe(
+        'An alert is not investigated if this many alerts of its severity or a higher one were investigated in the last hour. `unlimited` disables the limit. `mindmesh replay` ignores it.',
       ),
     runbooks: listOf(repositoryPattern)
       .default([])

@@ -1,10 +1,12 @@
 import { SOURCES } from '../../../protocols/names.ts';
+import { HOUR_MS } from '../../../protocols/time.ts';
 import type { ConcernFacts } from '../../../roles/operator/concerns/concern.ts';
 import { listLocallyRouted } from '../../../roles/operator/concerns/work.ts';
 import { listStalledReviews } from '../../../roles/operator/reviews/review-view.ts';
 import { countDeadLetters } from '../../../roles/operator/work/dead-letters.ts';
 import { buildLockLines, findContestedBranches } from '../../../roles/operator/work/lock-lines.ts';
 import { countWaitingTasks } from '../../../roles/operator/work/waiting-work.ts';
+import { getAlertDecision, listLimitedAlerts } from '../../../roles/replica/queries/incidents.ts';
 import { loadOpenRuns } from '../../../roles/replica/queries/open-runs.ts';
 import { findSettingsConcerns } from '../../config/concerns.ts';
 import { listEnabledWrites } from '../../config/sections/effects.ts';
@@ -99,13 +101,16 @@ export async function collectWorkFacts({ core, queries }: HealthParts): Promise<
   const { runtime, roster, replica: journal } = core;
   const { tables } = core.store;
   const oldest = await queries.oldestOpen();
+  // An investigation that waits for further alerts is not late.
+  const startsAt = oldest && getAlertDecision(oldest.eventId, tables)?.startsAt;
   return {
     contested: findContestedBranches(buildLockLines(await loadOpenRuns(tables))),
     waiting: await countWaitingTasks(roster.members(), { journal, tables }),
     retentionHolds: core.retention.holds(),
     deadLetters: await countDeadLetters(tables),
+    limitedAlerts: await listLimitedAlerts(runtime.wall() - HOUR_MS, tables),
     stalledReviews: await listStalledReviews({ journal, tables, runtime }),
-    ...(oldest && { oldestOpen: { eventId: oldest.eventId, ageMs: runtime.wall() - oldest.at } }),
+    ...(oldest && { oldestOpen: { eventId: oldest.eventId, ageMs: runtime.wall() - (startsAt ?? oldest.at) } }),
   };
 }
 

@@ -9,7 +9,9 @@ export function digestSharedSettings(config: Config, { rules }: Pick<FilePolicy,
   if (!config.node.roles.includes('orchestrator')) return undefined;
   // Each node may reach a partner at other addresses.
   const orgs = Object.fromEntries([...rules].map(([name, { addresses: _, ...policy }]) => [name, policy]));
+  const { incidents, investigationsPerHour } = config.alerts;
   return {
+    alerts: digestSettings({ incidents, investigationsPerHour }),
     routes: digestRoutes(config),
     approvals: digestSettings(config.approvals),
     'orgs.yaml': digestSettings(orgs),

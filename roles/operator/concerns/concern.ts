@@ -162,6 +162,8 @@ export interface ConcernFacts {
   readonly waiting?: ReadonlyMap<string, number>;
   /** Tasks that were dead-lettered and neither retried nor dropped since. */
   readonly deadLetters?: number;
+  /** Alerts of the last hour that the hourly limit has left uninvestigated, the most recent first. */
+  readonly limitedAlerts?: readonly { readonly eventId: EventId; readonly limit?: number }[];
   readonly stalledReviews?: StalledReviews;
   /** What keeps old records from being dropped (L10). */
   readonly retentionHolds?: readonly RetentionHold[];

@@ -52,6 +52,7 @@ import {
   checkContestedBranches,
   checkDeadLetters,
   checkFailingGenerals,
+  checkLimitedAlerts,
   checkMissingOrchestrator,
   checkOldestOpenEvent,
   checkUnavailableServices,
@@ -141,6 +142,7 @@ const WORK_CHECKS: readonly ConcernCheck[] = [
   checkUnavailableServices,
   checkFailingGenerals,
   checkDeadLetters,
+  checkLimitedAlerts,
   checkStalledReviews,
   checkOldestOpenEvent,
 ];

@@ -148,6 +148,19 @@ export function checkDeadLetters({ deadLetters: count = 0 }: ConcernFacts): Conc
   ];
 }
 
+export function checkLimitedAlerts({ limitedAlerts = [] }: Pick<ConcernFacts, 'limitedAlerts'>): Concern[] {
+  const [latest] = limitedAlerts;
+  if (latest === undefined) return [];
+  const groups = plural(limitedAlerts.length, 'alert group was', 'alert groups were');
+  return [
+    warning(
+      'alerts',
+      `${groups} not investigated in the last hour, because the limit of ${latest.limit} per hour was reached`,
+      `Run \`mindmesh replay ${latest.eventId}\` to investigate the latest; \`mindmesh events\` lists all as "not done". To allow more, raise alerts.investigationsPerHour on the orchestrators.`,
+    ),
+  ];
+}
+
 export function checkOldestOpenEvent({ oldestOpen }: ConcernFacts): Concern[] {
   if (oldestOpen === undefined || oldestOpen.ageMs < OPEN_EVENT_WARNING_MS) return [];
   const minutes = Math.round(oldestOpen.ageMs / 60_000);

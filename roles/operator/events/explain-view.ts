@@ -4,6 +4,7 @@ import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { PeerId, SlotId } from '../../../protocols/ids.ts';
 import { logKey, type Position } from '../../../protocols/ids.ts';
 import type { CircuitStatus } from '../../../protocols/presence.ts';
+import { AlertOutcomeSchema } from '../../../protocols/records/alert-decision.ts';
 import type { Judgement } from '../../../protocols/work/verdicts.ts';
 import { parseReviewCommand } from '../../policy/review.ts';
 import { getEventTitle } from '../../policy/title.ts';
@@ -106,6 +107,7 @@ function describeDecision({ distribution, distributedBy }: EventHistory): Partia
     variants,
     weighings,
     keptHome,
+    ...(distribution.alert && { alert: AlertOutcomeSchema.parse(distribution.alert) }),
     ...(reviewedFor && { reviewedFor: reviewedFor.map(({ general, eventId }) => ({ general, eventId })) }),
   };
 }

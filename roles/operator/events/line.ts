@@ -1,5 +1,6 @@
 import type { EventState } from '../../../protocols/api/event-state.ts';
 import type { EventLine } from '../../../protocols/api/operator.ts';
+import { AlertOutcomeSchema } from '../../../protocols/records/alert-decision.ts';
 import { combineIncompleteStates } from '../../../protocols/work/incomplete.ts';
 import { getEventTitle } from '../../policy/title.ts';
 import {
@@ -18,6 +19,7 @@ function deriveEventState({ settled, distribution, tasks }: EventHistory): Event
   if (distribution === undefined) return 'received';
   const open = tasks.filter((task) => !isEnded(task));
   const furthest = STATES_BY_PROGRESS.find((state) => open.some((task) => task.state === state));
+  if (furthest === 'offered' && distribution.alert?.startsAt !== undefined) return 'waiting';
   if (furthest !== undefined) return furthest;
   return distribution.waiting.length > 0 || tasks.length === 0 ? 'waiting' : combineTaskOutcomes(tasks);
 }
@@ -37,9 +39,13 @@ export function eventLineFromHistory(history: EventHistory): EventLine | undefin
   return { ...summary, ...pickTitle(history), ...describeProgress(history) };
 }
 
-function describeProgress(history: EventHistory): Pick<EventLine, 'state' | 'incomplete'> {
-  const incomplete = combineIncompleteStates(history.tasks.flatMap(({ done }) => done?.result ?? []));
-  return { state: deriveEventState(history), ...(incomplete && { incomplete }) };
+function describeProgress(history: EventHistory): Pick<EventLine, 'state' | 'incomplete' | 'alert'> {
+  const alert = AlertOutcomeSchema.optional().parse(history.distribution?.alert);
+  const incomplete =
+    alert?.reason === 'limit'
+      ? 'not-done'
+      : combineIncompleteStates(history.tasks.flatMap(({ done }) => done?.result ?? []));
+  return { state: deriveEventState(history), ...(incomplete && { incomplete }), ...(alert && { alert }) };
 }
 
 function pickTitle({ event }: EventHistory): Pick<EventLine, 'title'> {

@@ -1,6 +1,8 @@
 import type { DeadLetter, TaskLine } from '../../../protocols/api/work.ts';
+import { describePostponement } from '../../../protocols/display/alert-text.ts';
 import { formatOfflineNote } from '../../../protocols/display/offline-text.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { answersAlerts } from '../../policy/incidents/decide.ts';
 import {
   type EventHistory,
   findLastFailure,
@@ -19,7 +21,9 @@ export function buildTaskLines(
   if (event === undefined || distribution === undefined) return [];
   const eventFields = { eventId: history.eventId, kind: event.kind, subject: event.subject };
   const tasks = history.tasks.map((task) => {
-    const line = toTaskLine(task, eventFields, distribution.at, describeWait?.(task, event));
+    const startsAt = task.state === 'offered' && answersAlerts(task) ? distribution.alert?.startsAt : undefined;
+    const wait = describeWait?.(task, event) ?? (startsAt === undefined ? undefined : describePostponement(startsAt));
+    const line = toTaskLine(task, eventFields, distribution.at, wait);
     const offline = findOfflineHolder?.(task);
     return offline ? { ...line, offline, note: line.note ?? formatOfflineNote(offline) } : line;
   });

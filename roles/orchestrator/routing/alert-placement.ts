@@ -1,11 +1,13 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
+import type { MeshEvent, Severity } from '../../../protocols/events/event.ts';
 import type { Candidate, SlotPlan } from '../../../protocols/records/record.ts';
 import { hasClusterTools } from '../../../protocols/work/capabilities.ts';
+import type { Priority } from '../../../protocols/work/dispatch.ts';
 import { listAlertClusters } from '../../policy/alerts.ts';
+import { highestPriority } from '../../policy/priority.ts';
 import { isRanked, type Placement, planPlacement } from './distribution.ts';
 import type { MeshView } from './mesh-view.ts';
 import { findUnavailableReason, type Offering, requireModel } from './offering.ts';
-import type { Demand } from './routes.ts';
+import type { Demand, RoutingResult } from './routes.ts';
 import type { RouteRule } from './rule.ts';
 
 export interface AlertRouting {
@@ -24,6 +26,28 @@ const NOTES = {
   noModel: "the alert's cluster has no model",
   returned: 'the alert fired in this cluster while the node was unavailable',
 } as const;
+
+const PRIORITY_BY_SEVERITY: Readonly<Record<Severity, Priority>> = {
+  critical: 'critical',
+  high: 'high',
+  medium: 'normal',
+  low: 'low',
+  info: 'low',
+};
+
+/** Gives the built-in route's tasks the priority of the alert's severity. An org's own routes keep their priority. */
+export function rankBySeverity(
+  routing: RoutingResult,
+  { severity }: MeshEvent,
+  { rules }: AlertRouting,
+): RoutingResult {
+  const builtIn = rules.filter(({ whereItFires }) => whereItFires).map(({ name }) => name);
+  if (severity === undefined || !routing.demands.some(({ rule }) => builtIn.includes(rule))) return routing;
+  const demands = routing.demands.map((each) =>
+    builtIn.includes(each.rule) ? { ...each, priority: PRIORITY_BY_SEVERITY[severity] } : each,
+  );
+  return { ...routing, demands, priority: highestPriority(demands.map(({ priority }) => priority)) };
+}
 
 /**
  * Turns a broadcast into one task, unless the alert names several clusters that each get one. That task is not pinned

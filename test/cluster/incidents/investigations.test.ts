@@ -50,6 +50,8 @@ describe('faults in a cluster, investigated with the shipped role and the defaul
       env: { OPENAI_API_KEY: 'key', OPENAI_BASE_URL: model.url },
       overrides: {
         tools: { kubernetes: { enabled: true, apiGroups } },
+        // The faults share a namespace, and each needs its own investigation.
+        alerts: { incidents: 'off' },
         routing: { defaults: false },
         routes: [{ match: { kind: 'needs_attention' }, generals: ['triage'] }],
       },

@@ -1,9 +1,10 @@
 import type { ComponentChildren } from 'preact';
 import type { ExplainView } from '../../../../protocols/api/operator.ts';
+import { explainInvestigation, toEventDisplayState } from '../../../../protocols/display/alert-text.ts';
 import { labelRepeat } from '../../../../protocols/display/event-text.ts';
 import { explainNoGeneral, formatTrust } from '../../../../protocols/display/explain-text.ts';
 import { describeLearning } from '../../../../protocols/display/learning-text.ts';
-import { combineIncompleteStates, toDisplayState } from '../../../../protocols/work/incomplete.ts';
+import { combineIncompleteStates } from '../../../../protocols/work/incomplete.ts';
 import { runAction } from '../actions.ts';
 import { ActionButton } from '../parts/action-button.tsx';
 import { Effects } from '../parts/effects.tsx';
@@ -39,7 +40,11 @@ const WATCHED_LISTS: ReadonlySet<string> = new Set(['tasks', 'runs', 'effects'])
 function EventDetails({ view }: { readonly view: ExplainView }) {
   const { eventId, title, subject, repository, receivedAt, receivedBy, names = {} } = view;
   const results = view.tasks.flatMap(({ result }) => result ?? []);
-  const state = toDisplayState(view.settled?.outcome ?? 'open', combineIncompleteStates(results));
+  const state = toEventDisplayState({
+    state: view.settled?.outcome ?? 'open',
+    incomplete: combineIncompleteStates(results),
+    alert: view.alert,
+  });
   return (
     <article>
       <p class="quiet">
@@ -144,6 +149,7 @@ function buildDecisionRows(view: ExplainView): readonly (readonly [string, Compo
     names = {},
     owner = '',
     reviewedFor = [],
+    alert,
   } = view;
   if (distributedAt === undefined) return [['Routed', owner && `not yet: waiting for ${names[owner] ?? owner}`]];
   const isUnrouted = view.tasks.length === 0 && view.waiting.length === 0;
@@ -155,6 +161,8 @@ function buildDecisionRows(view: ExplainView): readonly (readonly [string, Compo
     ['Rule', rule && [rule, strategy, priority && `priority ${priority}`].filter(Boolean).join(' · ')],
     ...describeLearning(view, ['Variant', 'Weights']),
     ['Generals', isUnrouted && `none: ${explainNoGeneral(view)}`],
+    ['Incident', alert?.incident && <a href={buildHref('events', alert.incident)}>{alert.incident}</a>],
+    ['Investigated', alert && explainInvestigation(alert, view.eventId)],
     ...reviewedFor.map(({ general, eventId }): [string, ComponentChildren] => [
       general,
       <span key={general}>

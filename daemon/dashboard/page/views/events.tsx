@@ -1,4 +1,5 @@
 import type { EventLine } from '../../../../protocols/api/operator.ts';
+import { toEventDisplayState } from '../../../../protocols/display/alert-text.ts';
 import { splitFindings } from '../../../../protocols/display/event-findings.ts';
 import { labelRepeat } from '../../../../protocols/display/event-text.ts';
 import { KINDS } from '../../../../protocols/events/event-constants.ts';
@@ -66,7 +67,7 @@ function renderEventRow(line: EventLine) {
       <span>
         {severity ? <SeverityTag is={severity} /> : <WorstFindings counts={open} />}{' '}
         {closed.length > 0 && <small class="quiet">{closed.join(', ')} </small>}
-        {(state !== 'done' || incomplete || !findings) && <State is={toDisplayState(state, incomplete)} />}
+        {(state !== 'done' || incomplete || !findings) && <State is={toEventDisplayState(line)} />}
       </span>
       <span class="about">
         {label ?? formatKind(kind)} · <Text>{subject}</Text>

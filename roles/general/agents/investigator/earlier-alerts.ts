@@ -3,6 +3,7 @@ import { isMonitoringAlert } from '../../../../protocols/node-tools.ts';
 import { MINUTE_MS } from '../../../../protocols/time.ts';
 import { FLAP_WINDOW_MS, readAlertLabels } from '../../../policy/alerts.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../../replica/queries/event-histories.ts';
+import { getAlertDecision } from '../../../replica/queries/incidents.ts';
 import { getEventRow, loadDecidedEvents } from '../../../replica/queries/subject-events.ts';
 import type { EventHistory } from '../../../replica/tables/event-history.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
@@ -32,6 +33,8 @@ export async function explainFlap(
 ): Promise<string | undefined> {
   const receivedAt = getEventRow(event.id, parts.tables)?.at;
   if (receivedAt === undefined || event.causationid !== undefined) return undefined;
+  // The owner has compared an alert of an incident, and other groups may rely on this investigation.
+  if (getAlertDecision(event.id, parts.tables)?.incident !== undefined) return undefined;
   for await (const earlier of readEarlierFirings(event, parts)) {
     const ageMs = receivedAt - (earlier.receivedAt ?? 0);
     if (ageMs > FLAP_WINDOW_MS) break;

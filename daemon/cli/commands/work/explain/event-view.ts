@@ -1,10 +1,15 @@
 import { plural } from '../../../../../lib/plural.ts';
 import type { ExplainView, TaskView } from '../../../../../protocols/api/operator.ts';
+import {
+  explainInvestigation,
+  isSkippedAlert,
+  toEventDisplayState,
+} from '../../../../../protocols/display/alert-text.ts';
 import { explainNoGeneral, formatTrust } from '../../../../../protocols/display/explain-text.ts';
 import { describeLearning } from '../../../../../protocols/display/learning-text.ts';
 import { generalOfSlot } from '../../../../../protocols/ids.ts';
 import { formatUsd } from '../../../../../protocols/work/cost.ts';
-import { combineIncompleteStates, toDisplayState } from '../../../../../protocols/work/incomplete.ts';
+import { combineIncompleteStates } from '../../../../../protocols/work/incomplete.ts';
 import type { Judgement, Verdict } from '../../../../../protocols/work/verdicts.ts';
 import { optionalRow, renderFacts } from '../../../output/facts.ts';
 import { formatElapsed, formatShortDuration, formatTimestamp, shortPeer } from '../../../output/humanize.ts';
@@ -76,6 +81,8 @@ function renderDecision(view: ExplainView, display: Display): string {
     ['decided', `${after} after arrival${by}${(view.revision ?? 0) > 0 ? `, revision ${view.revision}` : ''}`],
     ...optionalRow('rule', view.askedBy ? undefined : view.rule),
     ...(hasNoRecipients(view) ? [['routed to', `no general: ${explainNoGeneral(view)}`] as [string, string]] : []),
+    ...optionalRow('incident', view.alert?.incident),
+    ...optionalRow('investigated', view.alert && explainInvestigation(view.alert, view.eventId)),
     ...(view.reviewedFor ?? []).map(({ general, eventId }): [string, string] => [
       'reviewed',
       `by ${general}, as part of event ${eventId}`,
@@ -137,16 +144,22 @@ function formatTruncation({ truncated, eventId }: ExplainView): string | undefin
   return truncated && `${truncated.join(', ')}${fullBodyHint}`;
 }
 
-function renderOutcome({ settled, tasks, waiting, receivedAt, names = {} }: ExplainView, { paint }: Display): string {
+function renderOutcome(
+  { settled, tasks, waiting, receivedAt, alert, names = {} }: ExplainView,
+  { paint }: Display,
+): string {
   const done = tasks.filter(({ state, result }) => state === 'done' && result?.incomplete === undefined).length;
   const count = `${done} of ${plural(tasks.length, 'task')} done`;
   if (settled === undefined) {
     const waitingNote = waiting.length === 0 ? '' : `, waiting for ${plural(waiting.length, 'general')}`;
     return `${paint.yellow('open')}: ${count}${waitingNote}${formatOpenTasks(tasks)}.\n`;
   }
-  const what = tasks.length === 0 ? 'nothing to do' : count;
-  const state = toDisplayState(settled.outcome, combineIncompleteStates(tasks.flatMap(({ result }) => result ?? [])));
-  const stateLabel = state === 'done' ? paint.green(state) : paint.red(sanitize(state));
+  const idle = alert !== undefined && isSkippedAlert(alert) ? 'not investigated' : 'nothing to do';
+  const what = tasks.length === 0 ? idle : count;
+  const incomplete = combineIncompleteStates(tasks.flatMap(({ result }) => result ?? []));
+  const state = toEventDisplayState({ state: settled.outcome, incomplete, alert });
+  const stateLabel =
+    state === 'done' ? paint.green(state) : (state === 'grouped' ? paint.yellow : paint.red)(sanitize(state));
   const by = settled.by === undefined ? '' : ` by ${nodeName(settled.by, names)}`;
   return `${stateLabel}: ${what}, settled ${formatElapsed(Math.max(0, settled.at - receivedAt))} after arrival${by}.\n`;
 }

@@ -478,6 +478,12 @@ function randomRecord(random: () => number): MeshRecord {
       const review = { base: 'main', head: `h${below(2)}`, generals: [`g${below(2)}-general`] };
       return distributionRecord(number, [A], { ...fields, number: below(9), subject: `s${below(2)}`, review });
     },
+    () => {
+      const { eventId: incident } = distributionRecord(below(2), []);
+      const outcome = { incident, isInvestigated: true, reason: 'first' };
+      const alert = { ...outcome, receivedAt: AT, severity: 'high' as const, keys: [], distance: 0 };
+      return distributionRecord(number, [A], { ...fields, alert });
+    },
     () => distributionRecord(number, [A], { ...fields, variants: [variantOf(random() < 0.5 ? 'a' : 'b')] }),
     () => {
       const end = {

@@ -1,0 +1,99 @@
+import type { MeshEvent, Severity } from '../../protocols/events/event.ts';
+import type { EventId } from '../../protocols/ids.ts';
+import { isMonitoringAlert } from '../../protocols/node-tools.ts';
+import type { AlertDecision } from '../../protocols/records/alert-decision.ts';
+import type { DistributionRecord } from '../../protocols/records/record.ts';
+import { DAY_MS, HOUR_MS, timestamp } from '../../protocols/time.ts';
+import { isFiringAlert } from '../policy/alerts.ts';
+import { type AlertRules, answersAlerts, decideAlert, decideResolution } from '../policy/incidents/decide.ts';
+import { listAlertKeys } from '../policy/incidents/keys.ts';
+import type { DecidedAlert } from '../policy/incidents/membership.ts';
+import type { Runtime } from '../ports/runtime.ts';
+import type { Tables } from '../ports/store/tables.ts';
+import { getAlertDecision } from '../replica/queries/incidents.ts';
+import { eachRow } from '../replica/tables/rows.ts';
+import type { RoutingResult } from './routing/routes.ts';
+
+export interface IncidentsOptions extends AlertRules {
+  readonly clusterLabel?: string;
+}
+
+export interface IncidentsParts {
+  readonly tables: Tables;
+  readonly runtime: Runtime;
+}
+
+/** After this time without a notification, the next one of a group counts as its first. */
+export const ALERT_MEMORY_MS = DAY_MS;
+/** Bounds the cost of a decision. The investigations of the last hour are kept, because the limit counts them. */
+export const MAX_REMEMBERED_ALERTS = 5_000;
+
+/** An alert without a known severity counts as high. */
+const DEFAULT_SEVERITY: Severity = 'high';
+
+/** Groups alerts into incidents. It remembers the recent decisions of all orchestrators, so any can take over. */
+export class Incidents {
+  readonly #options: IncidentsOptions;
+  readonly #parts: IncidentsParts;
+  readonly #recent = new Map<EventId, DecidedAlert>();
+
+  constructor(options: IncidentsOptions, parts: IncidentsParts) {
+    this.#options = options;
+    this.#parts = parts;
+  }
+
+  async start(): Promise<void> {
+    const since = this.#parts.runtime.wall() - ALERT_MEMORY_MS;
+    const rows: DecidedAlert[] = [];
+    for await (const [, row] of eachRow(this.#parts.tables, 'alert_decisions')) if (row.at > since) rows.push(row);
+    for (const row of rows.sort((a, b) => a.at - b.at)) this.#remember(row);
+  }
+
+  onDecision({ eventId, alert }: DistributionRecord): void {
+    const row = alert && getAlertDecision(eventId, this.#parts.tables);
+    if (row !== undefined) this.#remember(row);
+  }
+
+  /**
+   * Decides about an alert, and removes the generals that answer alerts if it is not investigated. The decision counts
+   * at once, because the next group may be decided before this one is on disk.
+   */
+  admit(
+    event: MeshEvent,
+    receivedAt: number,
+    routing: RoutingResult,
+  ): { routing: RoutingResult; alert?: AlertDecision } {
+    // A replay is always investigated.
+    if (!isMonitoringAlert(event) || event.causationid !== undefined) return { routing };
+    const isFiring = isFiringAlert(event);
+    if (isFiring && (event.kind !== 'needs_attention' || !routing.demands.some(answersAlerts))) return { routing };
+    const { id: eventId, subject, severity = DEFAULT_SEVERITY } = event;
+    const keys = this.#options.incidents ? listAlertKeys(event, this.#options.clusterLabel) : [];
+    const notification = { eventId, subject, severity, keys, receivedAt, at: timestamp(this.#parts.runtime) };
+    const earlier = this.#listOthers(eventId);
+    const alert = isFiring
+      ? decideAlert({ ...notification, isAlone: event.data.facts?.firing === 1 }, earlier, this.#options)
+      : decideResolution(notification, earlier);
+    if (alert === undefined) return { routing };
+    this.#remember({ ...notification, ...alert });
+    if (!isFiring || alert.isInvestigated) return { routing, alert };
+    return { routing: { ...routing, demands: routing.demands.filter((each) => !answersAlerts(each)) }, alert };
+  }
+
+  /** Omits the event itself, which is decided again if its record could not be written. */
+  #listOthers(eventId: EventId): DecidedAlert[] {
+    const since = this.#parts.runtime.wall() - ALERT_MEMORY_MS;
+    for (const [id, { at }] of this.#recent) if (at <= since) this.#recent.delete(id);
+    return [...this.#recent.values()]
+      .filter((each) => each.eventId !== eventId)
+      .sort((a, b) => a.receivedAt - b.receivedAt);
+  }
+
+  #remember(alert: DecidedAlert): void {
+    this.#recent.set(alert.eventId, alert);
+    if (this.#recent.size <= MAX_REMEMBERED_ALERTS) return;
+    const since = this.#parts.runtime.wall() - HOUR_MS;
+    const oldest = this.#recent.values().find(({ isInvestigated, at }) => !isInvestigated || at < since);
+    if (oldest !== undefined) this.#recent.delete(oldest.eventId);
+  }
+}

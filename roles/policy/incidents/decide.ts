@@ -1,0 +1,123 @@
+import { isAtLeast } from '../../../protocols/events/event-constants.ts';
+import { hasTrait } from '../../../protocols/generals.ts';
+import type { AlertDecision, AlertOutcome, AlertReason } from '../../../protocols/records/alert-decision.ts';
+import { HOUR_MS, MINUTE_MS } from '../../../protocols/time.ts';
+import { FLAP_WINDOW_MS } from '../alerts.ts';
+import { isKind, isSameCluster } from './keys.ts';
+import {
+  type AlertNotification,
+  type DecidedAlert,
+  findIncident,
+  findPrevious,
+  type Membership,
+} from './membership.ts';
+
+export interface AlertRules {
+  /** False: each notification is investigated on its own. */
+  readonly incidents: boolean;
+  /** Infinity for no limit. */
+  readonly investigationsPerHour: number;
+}
+
+export const DEFAULT_ALERT_RULES: AlertRules = { incidents: true, investigationsPerHour: 30 };
+
+/**
+ * How long the investigations of an incident wait for further groups. Their sum exceeds `INCIDENT_AGE_MS`, so the last
+ * one sees every group.
+ */
+export const INVESTIGATION_DELAYS_MS = [0, 20_000, 5 * MINUTE_MS, 25 * MINUTE_MS] as const;
+
+/** Time for a decision to reach the node that is about to investigate. */
+const REPLICATION_MARGIN_MS = 2_000;
+
+export interface FiringAlert extends AlertNotification {
+  /** Only one alert is firing, so the earlier alerts of its group have ended, even if the sender did not report that. */
+  readonly isAlone: boolean;
+}
+
+/** True for the generals whose model calls incidents and the hourly limit bound. */
+export function answersAlerts({ general }: { readonly general: string }): boolean {
+  return hasTrait(general, 'answers-alerts');
+}
+
+/**
+ * Decides which incident a firing group belongs to, and whether and when it is investigated.
+ * @param earlier recent decisions about other notifications, in order of arrival
+ */
+export function decideAlert(alert: FiringAlert, earlier: readonly DecidedAlert[], rules: AlertRules): AlertDecision {
+  const { receivedAt, severity, keys } = alert;
+  const membership: Membership = rules.incidents ? findIncident(alert, earlier) : { distance: 0 };
+  const members = earlier.filter(({ incident }) => incident !== undefined && incident === membership.incident);
+  const wanted = planInvestigation(alert, members);
+  const limit = rules.investigationsPerHour;
+  const isLimited = wanted.isInvestigated && countInvestigations(alert, earlier) >= limit;
+  return { ...membership, ...(isLimited ? { ...skip('limit'), limit } : wanted), receivedAt, severity, keys };
+}
+
+/** Returns the record of a group's end; undefined if the group is in no incident. */
+export function decideResolution(
+  alert: AlertNotification,
+  earlier: readonly DecidedAlert[],
+): AlertDecision | undefined {
+  const previous = findPrevious(alert, earlier);
+  if (previous === undefined) return undefined;
+  const { receivedAt, severity } = alert;
+  return {
+    incident: previous.incident,
+    distance: previous.distance,
+    ...skip('resolved'),
+    receivedAt,
+    severity,
+    keys: [],
+  };
+}
+
+function planInvestigation(alert: FiringAlert, members: readonly DecidedAlert[]): AlertOutcome {
+  const investigated = members.filter(({ isInvestigated }) => isInvestigated);
+  if (investigated.length === 0) return investigate('first');
+  if (!investigated.some(({ severity }) => isAtLeast(severity, alert.severity))) return investigate('more-severe');
+  if (isRepetition(alert, members)) return skip('repeated');
+  const pending = investigated.find(
+    ({ startsAt = 0, keys }) => startsAt >= alert.at + REPLICATION_MARGIN_MS && isSameCluster(keys, alert.keys),
+  );
+  if (pending !== undefined) return { ...skip('covered'), coveredBy: pending.eventId };
+  const delayMs = chooseDelay(alert, members);
+  return { ...investigate('new'), ...(delayMs > 0 && { startsAt: alert.at + delayMs }) };
+}
+
+/** A node is no news by itself: another Pod of a workload often runs on another one. */
+function isRepetition(alert: FiringAlert, members: readonly DecidedAlert[]): boolean {
+  const own = members.filter(({ subject }) => subject === alert.subject);
+  const seen = own.filter(({ reason }) => reason !== 'limit' && reason !== 'resolved');
+  if (!seen.some(({ severity }) => isAtLeast(severity, alert.severity))) return false;
+  const known = new Set(seen.flatMap(({ keys }) => keys));
+  if (alert.keys.some((key) => !known.has(key) && !isKind(key, 'node'))) return false;
+  const isFiringAgain = alert.isAlone || own.at(-1)?.reason === 'resolved';
+  const isRecent = ({ isInvestigated, at, startsAt = at }: DecidedAlert) =>
+    isInvestigated && alert.at - startsAt <= FLAP_WINDOW_MS;
+  return !isFiringAgain || members.some(isRecent);
+}
+
+/** A group on its own has no others to wait for, until it has changed too often. */
+function chooseDelay({ subject, at }: FiringAlert, members: readonly DecidedAlert[]): number {
+  const rounds = members.filter(
+    (each) => each.isInvestigated && each.reason !== 'more-severe' && at - each.at < HOUR_MS,
+  );
+  const last = INVESTIGATION_DELAYS_MS.length - 1;
+  if (rounds.length < last && members.every((each) => each.subject === subject)) return 0;
+  return INVESTIGATION_DELAYS_MS[Math.min(rounds.length, last)] ?? 0;
+}
+
+/** Less severe alerts do not count, so that warnings never use up the limit for a critical alert. */
+function countInvestigations({ at, severity }: FiringAlert, earlier: readonly DecidedAlert[]): number {
+  return earlier.filter((each) => each.isInvestigated && at - each.at < HOUR_MS && isAtLeast(each.severity, severity))
+    .length;
+}
+
+function investigate(reason: AlertReason): AlertOutcome {
+  return { isInvestigated: true, reason };
+}
+
+function skip(reason: AlertReason): AlertOutcome {
+  return { isInvestigated: false, reason };
+}

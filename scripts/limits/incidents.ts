@@ -1,0 +1,42 @@
+import { MAX_INCIDENT_CHARS } from '../../roles/general/agents/investigator/incident-summary.ts';
+import { ALERT_MEMORY_MS, MAX_REMEMBERED_ALERTS } from '../../roles/orchestrator/incidents.ts';
+import { INVESTIGATION_DELAYS_MS } from '../../roles/policy/incidents/decide.ts';
+import { INCIDENT_AGE_MS, INCIDENT_GAP_MS, MAX_DISTANCE, MAX_SPREAD } from '../../roles/policy/incidents/membership.ts';
+import { count, duration, type LimitTopic } from './limit.ts';
+
+export const INCIDENT_LIMITS: readonly LimitTopic[] = [
+  {
+    title: 'Incidents',
+    limits: [
+      [
+        'Time since the last notification of an incident',
+        duration(INCIDENT_GAP_MS),
+        'A new group opens a new incident.',
+      ],
+      ['Age of an incident', duration(INCIDENT_AGE_MS), 'A new group opens a new incident. Its own groups stay.'],
+      ['Links from the first group of an incident', count(MAX_DISTANCE), 'The group opens a new incident.'],
+      [
+        'Namespaces or nodes of an incident',
+        count(MAX_SPREAD),
+        'A critical alert that shares only one of them opens a new incident.',
+      ],
+      [
+        'Delay of the second, third and later investigations of an incident within an hour',
+        INVESTIGATION_DELAYS_MS.slice(1)
+          .map((ms) => duration(ms))
+          .join(', '),
+        'The investigation starts. A more severe group never waits, and a group on its own only from the fourth time.',
+      ],
+      [
+        'Summary of an incident for the model',
+        count(MAX_INCIDENT_CHARS, 'characters'),
+        'The longest lists of label values are truncated first.',
+      ],
+      [
+        'Notifications that an orchestrator remembers',
+        `${count(MAX_REMEMBERED_ALERTS)}, for ${duration(ALERT_MEMORY_MS)}`,
+        'The next notification of a forgotten group counts as its first.',
+      ],
+    ],
+  },
+];
