@@ -116,7 +116,7 @@ test('journey / an alert becomes one Slack thread with its investigation', async
   assert.match(await terminal.type('mindmesh audit'), /recent_changes/);
 
   // A runbook in a repository that is not listed is only linked.
-  const commonLabels = { alertname: 'SlowQueries' };
+  const commonLabels = { alertname: 'SlowQueries', service: 'db' };
   const group = { groupKey: '{}:{alertname="SlowQueries"}', groupLabels: commonLabels, commonLabels };
   assert.equal(await notify('firing', unlisted, group), 202);
   await terminal.until('its link', () => slack.messages().find(({ links }) => links.some((link) => link === unlisted)));

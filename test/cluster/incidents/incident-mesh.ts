@@ -53,6 +53,8 @@ export async function prepareIncidentMesh(options: IncidentMeshOptions): Promise
     env: { ...env, KUBECONFIG: '' },
   });
   for (const { name } of acme.nodes) await configureNode(acme, name, { routing: { defaults: true }, routes: ROUTES });
+  // The faults share an alert name, and each needs its own investigation.
+  await configureNode(acme, 'orchestrator', { alerts: { incidents: 'off' } });
   await configureNode(acme, 'reviewers', {
     generals: ['triage', 'priority'],
     tools: { kubernetes: { enabled: true }, prometheus: { url: prometheusUrl } },

@@ -118,7 +118,9 @@ async function begin(work: Work, place: number, mesh: OfficeMesh): Promise<Item>
 
 /** Returns the subject. */
 async function fire(clusters: readonly string[], place: number, mesh: OfficeMesh): Promise<string> {
-  const labels = clusters.length === 0 ? [{}] : clusters.map((cluster) => ({ cluster }));
+  // Unrelated to the other alerts, so that each is investigated.
+  const own = { alertname: `Alert${place}`, service: `service-${place}` };
+  const labels = clusters.length === 0 ? [own] : clusters.map((cluster) => ({ ...own, cluster }));
   const id = buildEventId('alertmanager', `alert-${place}`);
   const event: MeshEvent = { ...alertEvent(labels, { group: `group-${place}` }), id, correlationid: id };
   await mesh.nodeOf(mesh.receiver).replica.append({ v: 1, type: 'event', at: wallAt(mesh.now), event });
