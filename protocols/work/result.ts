@@ -3,6 +3,7 @@ import { BlobNameSchema } from '../blob.ts';
 import { SEVERITIES } from '../events/event-constants.ts';
 import { PeerIdSchema } from '../ids.ts';
 import { ProofSchema } from '../orgs/proof.ts';
+import { ChangeVerdictSchema } from './change-verdict.ts';
 import { ShownCodeSchema } from './code-place.ts';
 import { OpenRequestSchema, SpecialistRequestSchema } from './review-team.ts';
 import { RunIdSchema } from './run.ts';
@@ -182,6 +183,10 @@ export const ResultSchema = z.object({
   notes: z.array(z.string()).optional(),
   /** For the author: whose requests the model got, and which parts of the review's context it did not get. */
   caveats: z.array(z.string()).optional(),
+  /** Of an investigation: whether a change explains the alert. The summary ends with the same in words. */
+  change: ChangeVerdictSchema.optional(),
+  /** Of an investigation: the repositories whose code the model read, and so may quote. */
+  codeFrom: z.array(z.string()).optional(),
   usage: UsageSchema,
   /** Tokens of its budget that were used by the generals that it asked. They are not part of `usage`. */
   childTokens: z.int().nonnegative().optional(),

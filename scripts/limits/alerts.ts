@@ -7,9 +7,10 @@ import { MAX_HOPS } from '../../protocols/effects/marker.ts';
 import { LIST_LIMITS } from '../../protocols/events/event-constants.ts';
 import { MAX_QUESTION_CHARS } from '../../protocols/work/question.ts';
 import { MAX_DESCRIBED_CHARS, MAX_DIFFERING } from '../../roles/aggregator/alerts/normalize.ts';
-import { LOOK_BACK_DAYS } from '../../roles/general/agents/investigator/changes-before.ts';
 import { ISSUE_TIMEOUT_MS, SEARCH_WINDOW_MS } from '../../roles/general/agents/investigator/issue.ts';
+import { LOOK_BACK_DAYS } from '../../roles/general/agents/investigator/last-deployment.ts';
 import { FORGE_TIMEOUT_MS, MAX_RUNBOOK_CHARS } from '../../roles/general/agents/investigator/runbook.ts';
+import { MAX_REVIEW_FINDINGS } from '../../roles/general/agents/investigator/suspect-review.ts';
 import { MAX_ANSWER_CHARS, MAX_ANSWERS_CHARS } from '../../roles/general/default-workflow/asking/consult.ts';
 import { MAX_CHILDREN, MIN_CHILD_TOKENS } from '../../roles/general/default-workflow/asking/plan-round.ts';
 import { CACHE_MS } from '../../roles/general/tools/node/kube/kinds.ts';
@@ -31,6 +32,7 @@ export const ALERT_LIMITS: readonly LimitTopic[] = [
     title: 'Alert investigations',
     limits: [
       ['Age of the deployment before an alert', count(LOOK_BACK_DAYS, 'days'), 'The deployment is not mentioned.'],
+      ['Review findings named with a suspect', count(MAX_REVIEW_FINDINGS), 'The others are counted.'],
       [
         'Flapping window, after a group is resolved',
         duration(FLAP_WINDOW_MS),

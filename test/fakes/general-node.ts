@@ -61,6 +61,7 @@ export interface BootOptions {
   readonly codeKey?: HandlerParts['codeKey'];
   readonly alerts?: HandlerParts['alerts'];
   readonly parseFileUrl?: HandlerParts['parseFileUrl'];
+  readonly sources?: HandlerParts['sources'];
   readonly death?: Death;
   readonly card?: NodeCard;
   readonly clock?: ManualClock;
@@ -122,6 +123,7 @@ export async function bootGeneral(options: BootOptions = {}) {
       codeKey: options.codeKey ?? defaults.codeKey,
       alerts: options.alerts ?? defaults.alerts,
       parseFileUrl: options.parseFileUrl,
+      sources: options.sources,
       runTerms: options.runTerms ?? defaults.runTerms,
       templates: options.templates ?? { render: (name) => name },
       dispatcher: {

@@ -77,7 +77,7 @@ describe('an alert of a real Alertmanager, from its beginning to its fix', () =>
   });
 
   const listRoots = () => slack.messages().filter(({ threadTs }) => threadTs === undefined);
-  const listAnswers = () => slack.messages().filter(({ text }) => text.includes('Preceding change:'));
+  const listAnswers = () => slack.messages().filter(({ text }) => text.includes('Last deployment:'));
   const listIssues = async () =>
     (await lab.as('alice').all('GET /repos/{owner}/{repo}/issues', { state: 'all' })).filter(
       (each) => !each.pull_request,
@@ -114,7 +114,8 @@ describe('an alert of a real Alertmanager, from its beginning to its fix', () =>
     const answer = await waitFor('the answer', () => listAnswers()[0], WAIT_MS);
     const [root, ...otherRoots] = listRoots();
     assert.deepEqual([answer.threadTs, otherRoots], [root?.ts, []]);
-    assert.match(answer.text, new RegExp(`acme/shop at ${sha.slice(0, 7)} to “production”.* #${pull} “Cache prices”`));
+    assert.match(answer.text, new RegExp(`acme/shop at ${sha.slice(0, 10)} to “production”`));
+    assert.doesNotMatch(answer.text, /Cache prices/);
     assert.match(answer.text, /Look at shop\./);
     assert.match(answer.text, /no tools/);
     const [issue, ...otherIssues] = await listIssues();

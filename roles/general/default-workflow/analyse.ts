@@ -1,5 +1,7 @@
+import { hasTrait } from '../../../protocols/generals.ts';
 import { CONTEXT_FULL, type ContextFull } from '../../../protocols/work/context-window.ts';
 import type { Answer } from '../../../protocols/work/result.ts';
+import { isFiringAlert } from '../../policy/alerts.ts';
 import { isUnavailable } from '../../policy/failure.ts';
 import { fitAnswer } from '../../policy/fit-answer.ts';
 import type { Model } from '../../ports/models/model.ts';
@@ -19,7 +21,7 @@ import { hasOpenRemarks } from '../review/reviewing.ts';
 import { answerOffline } from '../rules/offline-answer.ts';
 import { toFallbackReason } from '../rules/offline-rules.ts';
 import type { Analysis } from '../workflow/analysis.ts';
-import type { AuditedAction } from '../workflow/workflow.ts';
+import type { AuditedAction, TaskContext } from '../workflow/workflow.ts';
 import { getAnswerForm, type ModelAnswer } from './answer-form.ts';
 import { assessCompleteness, buildFinalAnswer, MAX_BATCHES, MAX_REVIEW_BYTES, withBatch } from './batches.ts';
 import { selectRequests } from './first-reviewer.ts';
@@ -57,6 +59,7 @@ export async function analyse(before: AnalysisState, step: StepContext, model: M
     form: getAnswerForm(step.manifest, {
       settles: hasOpenRemarks(transcript),
       hasTeam: step.task.team !== undefined,
+      namesChange: isInvestigation(step.task),
       hasLines: showsLines(step.manifest, step.task.event, scope !== undefined),
     }),
     tools: () => listToolSpecs(transcript, step),
@@ -64,6 +67,10 @@ export async function analyse(before: AnalysisState, step: StepContext, model: M
   };
   const turn = await think(transcript, agent, step, model);
   return { ...(await continueAfter(turn, transcript, scope, step)), actions: [...turn.actions, ...auditSplit(turn)] };
+}
+
+function isInvestigation({ general, event, assignment }: TaskContext): boolean {
+  return assignment !== undefined && isFiringAlert(event) && hasTrait(general.name, 'investigates-alerts');
 }
 
 /** Returns the change of a closed pull request or of a push, which the model would otherwise ask for first. */
@@ -94,10 +101,10 @@ async function continueAfter(
     return { to: 'act', transcript: { ...turn.transcript, ...(isReview && { hasUnread: !hasSeenAll }) } };
   }
   // Redact before the answer is truncated: a partial secret is not recognised.
-  const { specialists = [], ...answer } = redactJson(turn.answer, step.toolContext.redact) as ModelAnswer;
+  const { specialists = [], change, ...answer } = redactJson(turn.answer, step.toolContext.redact) as ModelAnswer;
   if (scope === undefined || page === undefined) {
     const analysis = toAnalysisWithoutDiff(answer, turn, isReview);
-    return { transcript: turn.transcript, analysis };
+    return { transcript: turn.transcript, analysis: { ...analysis, ...(change && { claim: change }) } };
   }
   const { earlier = [] } = transcript.reviewing ?? {};
   const batches = withBatch(transcript.batches, { scope, page, answer, model: turn.model }, earlier);

@@ -4,9 +4,13 @@ import { compileDataSchema } from '../../../protocols/work/answer-data.ts';
 import { type Answer, AnswerSchema, FindingSchema } from '../../../protocols/work/result.ts';
 import type { SpecialistRequest } from '../../../protocols/work/review-team.ts';
 import type { OutputFormat } from '../../ports/models/model.ts';
+import { type ChangeClaim, ChangeClaimSchema } from '../workflow/change-claim.ts';
 
 /** An answer as the model writes it. */
-export type ModelAnswer = Answer & { readonly specialists?: readonly SpecialistRequest[] };
+export type ModelAnswer = Answer & {
+  readonly specialists?: readonly SpecialistRequest[];
+  readonly change?: ChangeClaim;
+};
 
 /** Only the node can say that fixed rules found something. */
 const ModelFindingSchema = FindingSchema.omit({ isByRules: true });
@@ -55,6 +59,8 @@ interface FormOptions {
   readonly hasLines?: boolean;
   /** Whether the code reviewer of this review may request specialists. */
   readonly hasTeam?: boolean;
+  /** Whether the answer says if a change explains an alert. */
+  readonly namesChange?: boolean;
 }
 
 /**
@@ -63,23 +69,27 @@ interface FormOptions {
  */
 export function getAnswerForm(
   manifest: Manifest,
-  { settles = false, hasLines = true, hasTeam = false }: FormOptions = {},
+  { settles = false, hasLines = true, hasTeam = false, namesChange = false }: FormOptions = {},
 ): OutputFormat<ModelAnswer> {
   const forms = FORMS.get(manifest) ?? new Map<string, OutputFormat<ModelAnswer>>();
-  const key = `${settles} ${hasLines} ${hasTeam}`;
-  const form = forms.get(key) ?? { name: 'answer', schema: buildSchema(manifest, { settles, hasLines, hasTeam }) };
+  const key = `${settles} ${hasLines} ${hasTeam} ${namesChange}`;
+  const form = forms.get(key) ?? {
+    name: 'answer',
+    schema: buildSchema(manifest, { settles, hasLines, hasTeam, namesChange }),
+  };
   FORMS.set(manifest, forms.set(key, form));
   return form;
 }
 
 function buildSchema(
   { output, labels, data }: Manifest,
-  { settles, hasLines, hasTeam }: FormOptions,
+  { settles, hasLines, hasTeam, namesChange }: FormOptions,
 ): z.ZodType<ModelAnswer> {
   const hasLabels = output === 'label' && labels.length > 0;
   const own = hasLines ? ReviewAnswerSchema : BaseAnswerSchema.extend({ findings: z.array(LinelessFindingSchema) });
   const shared = hasTeam ? own.extend({ specialists: SpecialistsSchema }) : own;
   const base = settles ? shared.extend({ settled: SettledSchema }) : shared;
-  const schema = hasLabels ? base.extend({ labels: z.array(z.enum(labels)).max(5) }) : base;
+  const labelled = hasLabels ? base.extend({ labels: z.array(z.enum(labels)).max(5) }) : base;
+  const schema = namesChange ? labelled.extend({ change: ChangeClaimSchema.optional().catch(undefined) }) : labelled;
   return data === undefined ? schema : z.object({ ...schema.shape, data: compileDataSchema(data) });
 }

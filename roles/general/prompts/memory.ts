@@ -35,6 +35,7 @@ export interface EarlierAnswer {
   readonly slot: SlotId;
   readonly answer: Answer;
   readonly engine: Result['engine'];
+  readonly codeFrom?: Result['codeFrom'];
 }
 
 const MAX_MEMORY_ENTRIES = 3;
@@ -80,7 +81,8 @@ export async function* readEarlierAnswers(task: CurrentTask, parts: MemoryParts)
       // An answer to another org is encrypted.
       if (record.type !== 'done' || record.result.sealed !== undefined) continue;
       if (generalOfSlot(record.slot) !== general) continue;
-      yield { line, slot: record.slot, answer: record.result.answer, engine: record.result.engine };
+      const { answer, engine, codeFrom } = record.result;
+      yield { line, slot: record.slot, answer, engine, codeFrom };
     }
   }
 }

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { type Result, ResultSchema, type Usage } from '../../../protocols/work/result.ts';
 import type { Runtime } from '../../ports/runtime.ts';
+import type { ChangeClaim } from './change-claim.ts';
 
 /** The part of a result that the model or the rules determine. */
 export type Analysis = Pick<
@@ -20,6 +21,8 @@ export type Analysis = Pick<
   | 'requested'
   | 'notes'
   | 'caveats'
+  | 'change'
+  | 'codeFrom'
   | 'usage'
   | 'childTokens'
   | 'review'
@@ -28,6 +31,8 @@ export type Analysis = Pick<
 > & {
   /** The code behind `degraded`. Stored in checkpoints, but not in the result. */
   readonly degradedCause?: 'no-model';
+  /** Of an investigation, until it is checked and becomes `change`. */
+  readonly claim?: ChangeClaim;
 };
 
 /** An analysis in a checkpoint. */
@@ -43,6 +48,8 @@ export const StoredAnalysisSchema: z.ZodType<Analysis> = ResultSchema.pick({
   joined: true,
   requested: true,
   caveats: true,
+  change: true,
+  codeFrom: true,
   usage: true,
   childTokens: true,
 }).extend({ degradedCause: z.literal('no-model').optional() });

@@ -11,6 +11,8 @@ import { COLOURS, shorten } from './style.ts';
 /** Leaves room for the last lines, and for escapes, in the 4,000 characters of a chat message. */
 export const MAX_TEXT_CHARACTERS = 3_500;
 const MAX_SUMMARY_CHARACTERS = 1_200;
+/** With the verdict on changes at its end. */
+const MAX_DIAGNOSIS_CHARACTERS = 2_200;
 const MAX_ITEM_CHARACTERS = 600;
 const MAX_RANKING_CHARACTERS = 300;
 
@@ -21,7 +23,7 @@ const MAX_RANKING_CHARACTERS = 300;
  */
 export function buildResultNotice(event: MeshEvent, result: Result, ranking?: Result): Notice {
   const { answer, general, cluster, lentBy } = result;
-  const summary = shorten(answer.summary, MAX_SUMMARY_CHARACTERS);
+  const summary = shorten(answer.summary, result.change ? MAX_DIAGNOSIS_CHARACTERS : MAX_SUMMARY_CHARACTERS);
   const shortfall = describeShortfall(result);
   const head = [...shortfall, summary, ...describeMissedTimes(event)];
   const findings = answer.findings.toSorted(compareWorstFirst).map((each) => toItem(formatFinding(each)));
@@ -41,11 +43,19 @@ export function buildResultNotice(event: MeshEvent, result: Result, ranking?: Re
   };
 }
 
-/** Names the cluster of a `kubectl` command. A partial answer may come from another cluster than the alert's. */
-function formatStep(step: string, { data }: MeshEvent, { general, cluster, incomplete, lentBy }: Result): string {
+/** As in "In cluster us, …", "In us, …", "… in the us cluster" and `--context us`. */
+const NAMES_CLUSTER = /(?<![\w/-])clusters?(?![\w/-])|^(?:in|on) \S+[,:]|--(?:context|cluster|kubeconfig)\b/i;
+
+/**
+ * Names the cluster of a `kubectl` command that names none itself, if it can only be the investigating one. A partial
+ * answer may come from another cluster than the alert's, and the trail may have led to a general that was asked.
+ */
+function formatStep(step: string, { data }: MeshEvent, result: Result): string {
+  const { general, cluster, incomplete, lentBy, childTokens } = result;
   const isInvestigation = data.alert !== undefined && hasTrait(general, 'investigates-alerts');
-  const isLocal = isInvestigation && incomplete === undefined && lentBy === undefined;
-  return isLocal && step.includes('kubectl ') ? `Next, in cluster ${cluster}: ${step}` : `Next: ${step}`;
+  const isLocal = isInvestigation && incomplete === undefined && lentBy === undefined && childTokens === undefined;
+  const needsCluster = step.includes('kubectl ') && !NAMES_CLUSTER.test(step);
+  return isLocal && needsCluster ? `Next, in cluster ${cluster}: ${step}` : `Next: ${step}`;
 }
 
 /** The priority general's template asks for the same prefix. */

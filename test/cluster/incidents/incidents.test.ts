@@ -169,9 +169,10 @@ describe('six incidents in a cluster with Prometheus and Alertmanager', () => {
     });
   }
 
-  it('cluster / incidents / the notice about the rollout names its deployment and pull request', async () => {
-    const named = new RegExp(`acme/shop at ${release.sha.slice(0, 7)}.* #${release.pull} “Move the probe”`);
-    assert.match((await awaitNotice('checkout')).text, named);
+  it('cluster / incidents / the notice about the rollout names its deployment, and blames no merge', async () => {
+    const { text } = await awaitNotice('checkout');
+    assert.match(text, new RegExp(`Last deployment: acme/shop at ${release.sha.slice(0, 10)}`));
+    assert.doesNotMatch(text, new RegExp(`#${release.pull}\\b|Move the probe`));
     const rollouts = listRequests(models.near, '"service": "checkout"').flatMap(readToolResults);
     assert.match(rollouts.find(({ name }) => name === 'kube_rollouts')?.text ?? '', /\/ready/);
   });

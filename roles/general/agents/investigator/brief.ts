@@ -1,10 +1,11 @@
 import * as z from 'zod';
+import { formatChangeVerdict } from '../../../../protocols/display/change-text.ts';
 import { listAlertClusters } from '../../../policy/alerts.ts';
 import { clipMarkdown } from '../../../text/markdown/clip-markdown.ts';
 import type { AnalysisState } from '../../default-workflow/state.ts';
 import type { Analysis } from '../../workflow/analysis.ts';
 import type { StepResult, TaskContext, Workflow } from '../../workflow/workflow.ts';
-import { describeChangesBefore } from './changes-before.ts';
+import { describeLastDeployment } from './last-deployment.ts';
 import type { InvestigatorParts } from './parts.ts';
 import { loadRunbook, toRunbookDocument } from './runbook.ts';
 
@@ -18,7 +19,7 @@ type Brief = z.infer<typeof BriefSchema>;
 const BriefedSchema = z.object({ brief: BriefSchema });
 type BriefedState = AnalysisState & { readonly brief?: Brief };
 
-/** Limits the model's summary, so that the preceding changes still fit into a notice. */
+/** Limits the model's summary, so that the verdict on changes still fits into a notice. */
 const MAX_SUMMARY_CHARS = 800;
 
 /**
@@ -45,7 +46,7 @@ export function withBrief(loop: Workflow<AnalysisState>, parts: InvestigatorPart
 
 async function loadBrief(context: TaskContext, clusters: readonly string[], parts: InvestigatorParts): Promise<Brief> {
   const [cameBefore, runbook] = await Promise.all([
-    describeChangesBefore(context, clusters, parts),
+    describeLastDeployment(context.event, clusters, parts),
     // Fixed rules have no use for it.
     parts.model && loadRunbook(context, parts),
   ]);
@@ -63,10 +64,11 @@ function addToContext(context: TaskContext, clusters: readonly string[], { cameB
   return { ...context, event: { ...event, data: { ...event.data, facts } }, documents };
 }
 
-/** The preceding changes are appended to the summary, which a notice truncates last. */
+/** Changes are appended to the summary, which every view shows and a notice truncates last. */
 function addToAnalysis(analysis: Analysis, { cameBefore, runbook }: Brief): Analysis {
-  const { answer } = analysis;
-  const summary = [clipMarkdown(answer.summary, MAX_SUMMARY_CHARS), cameBefore].filter(Boolean).join('\n\n');
+  const { answer, change } = analysis;
+  const changes = [change && formatChangeVerdict(change), change?.suspect === undefined && cameBefore];
+  const summary = [clipMarkdown(answer.summary, MAX_SUMMARY_CHARS), ...changes].filter(Boolean).join('\n\n');
   const unread = runbook && 'problem' in runbook && { notes: [`The runbook was not read: ${runbook.problem}`] };
   return { ...analysis, ...unread, answer: { ...answer, summary } };
 }

@@ -11,17 +11,21 @@ import { listCallResults } from '../../loop/transcript.ts';
 import type { Analysis } from '../../workflow/analysis.ts';
 import type { AgentHandler } from '../../workflow/runner.ts';
 import { isWait } from '../../workflow/waits.ts';
-import type { StepResult, Workflow } from '../../workflow/workflow.ts';
+import type { Workflow } from '../../workflow/workflow.ts';
+import { amendAnalysis } from './amend-analysis.ts';
 import { withBrief } from './brief.ts';
+import { withChangeVerdict } from './change-verdict.ts';
+import { withCodeAccess } from './code/access.ts';
 import { openAlertIssue } from './issue.ts';
 import type { InvestigatorParts } from './parts.ts';
 
 /**
- * Extends the default workflow with what code determines: the brief, and what the answer could not cover.
- * The answer is checkpointed before the issue is opened, so a crash repeats no model call.
+ * Extends the default workflow with what code determines: the brief, the verdict on changes, and what the answer
+ * could not cover. The answer is checkpointed before the issue is opened, so a crash repeats no model call.
  */
 export function createInvestigator(parts: InvestigatorParts): AgentHandler {
-  const loop = withBrief(withTextOnlyMark(createDefaultWorkflow(parts)), parts);
+  const reading = withCodeAccess(withTextOnlyMark(createDefaultWorkflow(parts)), parts);
+  const loop = withBrief(withChangeVerdict(reading, parts), parts);
   return async (runner, context, session) => {
     const answered = await runner.run(loop, context, session);
     if (isWait(answered)) return answered;
@@ -80,14 +84,9 @@ function withTextOnlyMark(loop: Workflow<AnalysisState>): Workflow<AnalysisState
     analysis.engine === 'model'
       ? { ...analysis, incomplete: analysis.incomplete ?? markPartial('text-only') }
       : analysis;
-  const markResult = (result: StepResult<AnalysisState>): StepResult<AnalysisState> => {
-    if ('end' in result) return { ...result, end: mark(result.end) };
-    if (!('to' in result) || result.state.analysis === undefined) return result;
-    return { ...result, state: { ...result.state, analysis: mark(result.state.analysis) } };
-  };
   const thinkAndMark: typeof think = async (transcript, context) => {
     const result = await think(transcript, context);
-    return hasEvidence(transcript) ? result : markResult(result);
+    return hasEvidence(transcript) ? result : amendAnalysis(result, mark);
   };
   return { ...loop, steps: { ...loop.steps, think: thinkAndMark } };
 }

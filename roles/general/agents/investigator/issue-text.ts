@@ -1,8 +1,10 @@
+import { formatChangeVerdict } from '../../../../protocols/display/change-text.ts';
 import { formatCause } from '../../../../protocols/work/incomplete.ts';
 import { readAlertLabels } from '../../../policy/alerts.ts';
+import type { Redact } from '../../../text/secrets/redact.ts';
 import { truncateText } from '../../../text/truncate.ts';
 import type { StepContext } from '../../context/step-context.ts';
-import { renderCode, renderCodeBlock, truncateMarkdown } from '../../markdown/outgoing.ts';
+import { renderBlocks, renderCode, renderCodeBlock, truncateMarkdown } from '../../markdown/outgoing.ts';
 import { formatAnswerBody, joinBlocks } from '../../markdown/result-comment.ts';
 import { toSafeUrl } from '../../markdown/web-address.ts';
 import type { Analysis } from '../../workflow/analysis.ts';
@@ -16,7 +18,12 @@ const MAX_ALERT_CHARS = 4_000;
 const PLACE_LABELS = ['service', 'namespace'];
 
 /** Writes an investigation as an issue. The alert's texts and the answer are data (T7). */
-export function formatIssue({ answer, incomplete }: Analysis, step: StepContext): { title: string; text: string } {
+export function formatIssue(
+  analysis: Analysis,
+  repository: string,
+  step: StepContext,
+): { title: string; text: string } {
+  const { incomplete } = analysis;
   const { task, toolContext, parts } = step;
   const { redact } = toolContext;
   const { id, time, data } = task.event;
@@ -25,7 +32,7 @@ export function formatIssue({ answer, incomplete }: Analysis, step: StepContext)
   const title = redact(`Alert ${data.alert?.name ?? ''}${place === undefined ? '' : `: ${place}`}`);
   const lines = [...labels].map(([name, values]) => `${name}: ${values.join(', ')}`);
   const alert = redact([`since ${time}`, ...lines, '', data.alert?.summary ?? ''].join('\n').trim());
-  const body = formatAnswerBody(answer, redact);
+  const body = formatDiagnosis(analysis, repository, redact);
   const runbook = toSafeUrl(redact(data.alert?.labels.runbook ?? ''));
   const source = `Written by a model in cluster ${renderCode(parts.self.cluster, redact)}. Run ${renderCode(`mindmesh explain ${id}`, redact)} for details.`;
   return {
@@ -39,6 +46,19 @@ export function formatIssue({ answer, incomplete }: Analysis, step: StepContext)
       `<sub>${source}</sub>`,
     ]),
   };
+}
+
+/** A model can quote code in any of its texts, so none of them goes into an issue of another repository. */
+function formatDiagnosis({ answer, change, codeFrom = [] }: Analysis, repository: string, redact: Redact): string {
+  const others = codeFrom.filter((each) => each.toLowerCase() !== repository.toLowerCase());
+  if (others.length === 0) return formatAnswerBody(answer, redact);
+  const suspect = change?.suspect && { ...change.suspect, review: undefined };
+  const verdict = change && formatChangeVerdict({ verdict: change.verdict, suspect });
+  const names = others.map((each) => renderCode(each, redact)).join(', ');
+  return joinBlocks([
+    renderBlocks(verdict ?? '', redact),
+    `The diagnosis is omitted, because it may quote code from ${names}. Read it in the chat thread, or run the command below.`,
+  ]);
 }
 
 function shorten(text: string, maxChars: number): string {

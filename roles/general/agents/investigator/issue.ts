@@ -2,7 +2,6 @@ import { sharedKey } from '../../../../protocols/effects/effects.ts';
 import { errorMessage, hasCategory } from '../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { DAY_MS } from '../../../../protocols/time.ts';
-import { readAlertRepository } from '../../../policy/alerts.ts';
 import { isPrivateRepository } from '../../../policy/allowed-tools.ts';
 import { READY_LABEL } from '../../../policy/development.ts';
 import { shutdownError } from '../../../policy/failure.ts';
@@ -14,9 +13,10 @@ import type { StepContext } from '../../context/step-context.ts';
 import { hasFindingAtLeast } from '../../outputs/output.ts';
 import { type Analysis, runWithTimeout } from '../../workflow/analysis.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
+import { findAlertRepository } from './alert-repository.ts';
 import { findEarlierIssue } from './earlier-alerts.ts';
 import { formatIssue } from './issue-text.ts';
-import type { AlertSettings, InvestigatorParts } from './parts.ts';
+import type { InvestigatorParts } from './parts.ts';
 
 /** On-call engineers are waiting, so a forge outage must not delay the answer. */
 export const ISSUE_TIMEOUT_MS = 30_000;
@@ -45,7 +45,7 @@ export async function openAlertIssue(
   const { task, parts } = step;
   const { effects, forge, runtime } = parts;
   const { assignment } = task;
-  const repository = chooseRepository(task.event, parts.alerts);
+  const repository = chooseRepository(task.event, parts);
   const isWorthIt = analysis.engine === 'model' && hasFindingAtLeast(analysis, 'medium');
   if (repository === undefined || assignment === undefined || !isWorthIt) return undefined;
   if (forge === undefined || effects?.serves('issue') !== true)
@@ -65,9 +65,9 @@ export async function openAlertIssue(
   }
 }
 
-function chooseRepository(event: MeshEvent, settings: AlertSettings | undefined): string | undefined {
-  const { repositories = [], fallback } = settings?.issues ?? {};
-  const named = readAlertRepository(event);
+function chooseRepository(event: MeshEvent, parts: InvestigatorParts): string | undefined {
+  const { repositories = [], fallback } = parts.alerts.issues ?? {};
+  const named = findAlertRepository(event, parts);
   return named !== undefined && repositories.some((pattern) => matchesRepository(pattern, named)) ? named : fallback;
 }
 
@@ -108,7 +108,7 @@ async function createIssue(analysis: Analysis, previous: number | undefined, sco
   const { event } = step.task;
   const name = `issue ${repository} after ${previous ?? 0}`;
   const target = { repository, since: new Date(Date.parse(event.time) - SEARCH_WINDOW_MS).toISOString() };
-  const effect = { name, key: sharedKey(event.subject, name), target, body: formatIssue(analysis, step) };
+  const effect = { name, key: sharedKey(event.subject, name), target, body: formatIssue(analysis, repository, step) };
   const { ref } = await effects.perform({ ...assignment, ...effect, kind: 'issue', hops: event.hops + 1 }, signal);
   return Number(ref.id);
 }

@@ -48,7 +48,7 @@ test('notices / a result says first what was not done', () => {
   assert.equal(render({}, { incomplete })[0], 'Not done, because the model was not available.');
 });
 
-test('notices / a kubectl command names the cluster in which the alert was investigated', () => {
+test('notices / a kubectl command names the cluster in which the alert was investigated, unless it may be for another', () => {
   const base = meshEvent();
   const event = { ...base, data: { alert: { name: 'Down', status: 'firing', summary: '', labels: {} } } } as MeshEvent;
   const plain = resultOf('It is down.');
@@ -58,4 +58,14 @@ test('notices / a kubectl command names the cluster in which the alert was inves
   assert.deepEqual(listSteps(result), ['Next, in cluster eu: Run `kubectl get pods`.', 'Next: Wait.']);
   const partial: Result = { ...result, incomplete: { state: 'partial', cause: 'text-only' } };
   assert.equal(listSteps(partial)[0], 'Next: Run `kubectl get pods`.');
+  assert.equal(listSteps({ ...result, childTokens: 900 })[0], 'Next: Run `kubectl get pods`.');
+  const formatStep = (step: string) => listSteps({ ...result, answer: { ...answer, recommendations: [step] } })[1];
+  for (const step of [
+    'In cluster us, run `kubectl get pods`.',
+    'In us: `kubectl get pods`.',
+    'Run `kubectl get pods` in the us cluster.',
+    'Run `kubectl --context=us get pods`.',
+  ])
+    assert.equal(formatStep(step), `Next: ${step}`);
+  assert.match(formatStep('Run `kubectl get clusterrole cluster-admin`.') ?? '', /^Next, in cluster eu: /);
 });

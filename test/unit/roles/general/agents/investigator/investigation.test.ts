@@ -10,7 +10,6 @@ import type { NodeTools, PrometheusReader } from '../../../../../../roles/ports/
 import { cardOf } from '../../../../../fakes/cards.ts';
 import { meshEvent, pullRequestEvent } from '../../../../../fakes/events.ts';
 import { until } from '../../../../../fakes/general-node.ts';
-import { MemoryForge } from '../../../../../fakes/memory-forge.ts';
 import { ANSWER, ScriptedModel } from '../../../../../fakes/scripted-model.ts';
 import { alertEvent } from '../../../../../support/alerting/alert-event.ts';
 import { answerAlert, awaitResult, bootInvestigator, offerAlert, TRIAGE } from './alert-node.ts';
@@ -112,17 +111,13 @@ function happened(minutesBefore: number, event: MeshEvent): MeshEvent {
   return { ...event, id: buildEventId('github', `change-${minutesBefore}`), repository: 'acme/api', time };
 }
 
-function deployed(minutesBefore: number, environment: string, state = 'success'): MeshEvent {
-  const data = { deployment: { environment, state, ref: 'main', sha: state === 'queued' ? 'b'.repeat(40) : SHA } };
+function deployed(minutesBefore: number, environment: string, state = 'success', sha = SHA): MeshEvent {
+  const data = { deployment: { environment, state, ref: 'main', sha: state === 'queued' ? 'b'.repeat(40) : sha } };
   const type = 'com.github.deployment_status.created';
   return happened(minutesBefore, meshEvent({ kind: 'deployment_status', type, data }));
 }
 
 const merged = (minutesBefore: number) => happened(minutesBefore, { ...pullRequestEvent(), kind: 'pr_merged' });
-const PULL = await new MemoryForge({ pullRequest: { merged: true, title: 'Cache prices' } }).pullRequest({
-  repository: 'acme/api',
-  number: 12,
-});
 
 const ELSEWHERE = { ...deployed(40, 'production'), repository: 'acme/billing' };
 
@@ -135,8 +130,7 @@ const CHANGES = [
       deployed(3, 'production', 'queued'),
       deployed(-2, 'production'),
     ],
-    pulls: [PULL],
-    says: /deployment.*acme\/api.*c0ffee1.*“production”.*20 min.*with pull request #12 “Cache prices” https:/,
+    says: /Last deployment: acme\/api at c0ffee1000 to “production”, 20 min earlier\.$/,
   },
   {
     id: 'the deployment to the environment of the alert, and how it ended',
@@ -145,25 +139,30 @@ const CHANGES = [
     says: /to “staging” \(failure\), 5 h earlier\.$/,
   },
   {
-    id: 'the last merge as no more than that, if the forge knows no pull request of the commit',
+    id: 'no merge, however shortly before the deployment',
     events: [merged(30), deployed(20, 'production')],
-    says: /20 min.*Last merged.*#7/,
+    says: /20 min earlier\.$/,
   },
   {
-    id: 'a merge without a deployment',
-    events: [ELSEWHERE, merged(30)],
-    says: /no deployment of acme\/api .* 30 min earlier: pull/,
+    id: 'the commit that ran in that environment before, however long ago',
+    events: [
+      deployed(9 * 24 * 60, 'production', 'success', 'd'.repeat(40)),
+      deployed(60, 'production', 'failure', 'e'.repeat(40)),
+      deployed(50, 'preview', 'success', 'f'.repeat(40)),
+      deployed(20, 'production'),
+    ],
+    says: /at c0ffee1000 .* replacing d{10}\.$/,
   },
   {
-    id: 'that nothing is known',
-    events: [deployed(8 * 24 * 60, 'production'), ELSEWHERE],
-    says: /7 days.*no merge/,
+    id: 'that no deployment is known, and no merge in its place',
+    events: [deployed(8 * 24 * 60, 'production'), ELSEWHERE, merged(30)],
+    says: /no deployment of acme\/api in the 7 days before the alert\.$/,
   },
   {
     id: 'the deployment of a service',
     labels: { repository: '', service: 'kube-state-metrics', deployment: 'api' },
     events: [deployed(20, 'production')],
-    says: /deployment of acme\/api/,
+    says: /deployment: acme\/api/,
   },
   {
     id: 'no deployment whose name only contains that of the service',
@@ -181,16 +180,15 @@ const CHANGES = [
     id: 'the deployment of a scrape job, if no other label names a service',
     labels: { repository: '', service: '', job: 'billing' },
     events: [ELSEWHERE],
-    says: /deployment of acme\/billing/,
+    says: /deployment: acme\/billing/,
   },
   {
     id: 'that the alert names nothing',
     labels: { repository: '', service: '' },
     events: [ELSEWHERE],
-    says: /are unknown/,
+    says: /is unknown/,
   },
-  { id: 'only the merge, in a mesh without deployments', events: [merged(30)], says: /\nLast merged, 30 min earlier/ },
-  { id: 'no change, in a mesh without deployments and merges', events: [], says: /^[It is so.]+…\s*$/ },
+  { id: 'no change, in a mesh without deployments', events: [merged(30)], says: /^[It is so.]+…\s*$/ },
   {
     id: 'no missing label, in a mesh without deployments',
     labels: { repository: '', service: '' },
@@ -198,10 +196,10 @@ const CHANGES = [
     says: /^[It is so.]+…\s*$/,
   },
 ];
-for (const { id, labels, events, pulls = [], says } of CHANGES) {
+for (const { id, labels, events, says } of CHANGES) {
   test(`investigator / names ${id}`, async () => {
     const wordy = new ScriptedModel({ value: { ...SAID.value, summary: 'It is so. '.repeat(2_000) } });
-    const node = await bootInvestigator({ model: wordy, templates, manifests, forge: new MemoryForge({ pulls }) });
+    const node = await bootInvestigator({ model: wordy, templates, manifests });
     for (const event of events) await node.replica.append({ v: 1, type: 'event', at: Date.parse(event.time), event });
     const alert = alertEvent([{ repository: 'https://github.com/Acme/API', ...(labels as object) }]);
     const { summary } = (await answerAlert(node, alert, FIRES_AT + 5 * MINUTE_MS)).answer;

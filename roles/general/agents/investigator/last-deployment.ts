@@ -1,16 +1,13 @@
-import { errorMessage } from '../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../../protocols/time.ts';
-import { readAlertLabels, readAlertRepository } from '../../../policy/alerts.ts';
-import type { ForgePullRequest } from '../../../ports/forge/forge.ts';
+import { readAlertLabels } from '../../../policy/alerts.ts';
+import type { EventHistoryParts } from '../../../replica/queries/event-histories.ts';
 import { listRecentChanges } from '../../../replica/queries/recent-changes.ts';
 import { quote } from '../../prompts/subject.ts';
-import { runWithTimeout } from '../../workflow/analysis.ts';
-import type { TaskContext } from '../../workflow/workflow.ts';
-import type { InvestigatorParts } from './parts.ts';
+import { findAlertRepository, type MeshView } from './alert-repository.ts';
 
 export const LOOK_BACK_DAYS = 7;
-const FORGE_TIMEOUT_MS = 10_000;
+const SHOWN_SHA_DIGITS = 10;
 
 /** Labels that may name a service. All are used, because some name only the exporter of the metric. */
 const SERVICE_LABELS = ['service', 'app', 'deployment', 'statefulset', 'container'];
@@ -18,39 +15,35 @@ const ENVIRONMENT_LABELS = ['environment', 'env', 'namespace'];
 
 /** A deployment in one of these states has not touched its environment. */
 const IDLE_STATES: ReadonlySet<string | undefined> = new Set([undefined, 'queued', 'pending', 'waiting', 'inactive']);
+/** A forge marks a successful deployment as inactive when the next one succeeds. */
+const HAS_RUN_STATES: ReadonlySet<string | undefined> = new Set(['success', 'inactive']);
 
 type Deployment = MeshEvent & { readonly data: { readonly deployment: NonNullable<MeshEvent['data']['deployment']> } };
-type Pull = Pick<ForgePullRequest, 'number' | 'title' | 'url'>;
 
 /**
- * Describes the deployment and pull request that preceded an alert. Found by code, so that no model can invent them.
+ * Describes the forge's last deployment before an alert, with the commit that it replaced. It names no pull request,
+ * because the newest of a deployment is no likelier a cause than the others.
  * @returns an empty text if there is nothing to report: in a mesh that receives no deployments, finding none means nothing
  */
-export async function describeChangesBefore(
-  { event, signal }: Pick<TaskContext, 'event' | 'signal'>,
+export async function describeLastDeployment(
+  event: MeshEvent,
   clusters: readonly string[],
-  parts: InvestigatorParts,
+  parts: EventHistoryParts & MeshView,
 ): Promise<string> {
   const labels = readAlertLabels(event);
-  const repository = readAlertRepository(event);
+  const repository = findAlertRepository(event, parts);
   const services = listServices(labels);
   const until = Date.parse(event.time);
   const recent = await listRecentChanges({ repository, since: until - LOOK_BACK_DAYS * DAY_MS, until }, parts);
+  if (!recent.hasDeployments) return '';
   if (repository === undefined && services.length === 0)
-    return recent.hasDeployments ? 'Preceding changes are unknown: the alert names no repository or service.' : '';
+    return 'The last deployment is unknown: the alert names no repository or service.';
   const changes = recent.changes.filter((change) => repository !== undefined || isOfService(change.event, services));
   const places = [...ENVIRONMENT_LABELS.flatMap((name) => labels.get(name) ?? []), ...clusters];
   const deployment = chooseDeployment(changes.map((change) => change.event).filter(isDeployment), places);
-  const merges = changes.filter(({ kind }) => kind === 'merge').map((change) => change.event);
-  if (deployment !== undefined) {
-    const pull = await describePull(deployment, merges, signal, parts);
-    return `Preceding change: ${formatDeployment(deployment, until)}${pull}`;
-  }
-  const lastMerge = formatLastMerge(merges, until);
-  if (!recent.hasDeployments) return lastMerge ?? '';
+  if (deployment !== undefined) return formatDeployment(deployment, await findReplaced(deployment, parts), until);
   const span = recent.isCut ? 'in the most recent events' : `in the ${LOOK_BACK_DAYS} days before the alert`;
-  const none = `Found no deployment of ${repository ?? quote(services.join(', '))} ${span}`;
-  return lastMerge === undefined ? `${none}, and no merge.` : `${none}. ${lastMerge}`;
+  return `Found no deployment of ${repository ?? quote(services.join(', '))} ${span}.`;
 }
 
 /** `job` names a scrape job, which is often not a service, so it is the last resort. */
@@ -80,44 +73,26 @@ function chooseDeployment(deployments: readonly Deployment[], places: readonly s
   );
 }
 
-function formatDeployment({ repository, time, data: { deployment } }: Deployment, until: number): string {
-  const { sha, environment, state } = deployment;
+/** Returns the commit that ran in the environment before, however long ago it was deployed. */
+async function findReplaced(
+  { repository, time, data: { deployment } }: Deployment,
+  parts: EventHistoryParts,
+): Promise<string | undefined> {
+  const { changes } = await listRecentChanges({ repository, since: 0, until: Date.parse(time) - 1 }, parts);
+  return changes
+    .flatMap(({ event }) => event.data.deployment ?? [])
+    .find(
+      ({ environment, sha, state }) =>
+        environment === deployment.environment && sha !== deployment.sha && HAS_RUN_STATES.has(state),
+    )?.sha;
+}
+
+function formatDeployment({ repository, time, data }: Deployment, replaced: string | undefined, until: number): string {
+  const { sha, environment, state } = data.deployment;
   const outcome = state === 'success' ? '' : ` (${state})`;
   const age = formatAge(until - Date.parse(time));
-  return `deployment of ${repository} at ${sha.slice(0, 7)} to ${quote(environment)}${outcome}, ${age} earlier`;
-}
-
-/** Only the forge can map a commit to its pull request. Falls back to the last merge, labelled as such. */
-async function describePull(
-  { repository, time, data }: Deployment,
-  merges: readonly MeshEvent[],
-  signal: AbortSignal,
-  { forge, runtime }: InvestigatorParts,
-): Promise<string> {
-  const { sha } = data.deployment;
-  const limits = { ms: FORGE_TIMEOUT_MS, signal, late: (problem: string) => new Error(problem) };
-  const listed = await (
-    forge && runWithTimeout((within) => forge.pullRequestsOf({ repository, sha }, within), limits, runtime)
-  )?.catch((error: unknown) => {
-    runtime.log.warn(
-      { repository, problem: errorMessage(error) },
-      'cannot find the pull request of a deployment; using the last known merge instead',
-    );
-  });
-  const merged = listed?.items.filter((pull) => pull.merged) ?? [];
-  const own = merged.find(({ mergeSha }) => mergeSha === sha) ?? merged[0];
-  if (own !== undefined) return `, with ${formatPull(own)}`;
-  const last = merges.find((merge) => merge.repository === repository && Date.parse(merge.time) <= Date.parse(time));
-  return last?.data.pullRequest ? `. Last merged before that: ${formatPull(last.data.pullRequest)}` : '.';
-}
-
-function formatLastMerge([merge]: readonly MeshEvent[], until: number): string | undefined {
-  const pull = merge?.data.pullRequest;
-  return pull && `Last merged, ${formatAge(until - Date.parse(merge.time))} earlier: ${formatPull(pull)}`;
-}
-
-function formatPull({ number, title, url }: Pull): string {
-  return `pull request #${number} ${quote(title)} ${url}`.trim();
+  const before = replaced === undefined ? '' : `, replacing ${replaced.slice(0, SHOWN_SHA_DIGITS)}`;
+  return `Last deployment: ${repository} at ${sha.slice(0, SHOWN_SHA_DIGITS)} to ${quote(environment)}${outcome}, ${age} earlier${before}.`;
 }
 
 function formatAge(ms: number): string {

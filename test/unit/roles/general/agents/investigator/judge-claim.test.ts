@@ -1,0 +1,184 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { formatChangeVerdict } from '../../../../../../protocols/display/change-text.ts';
+import type { CodeChange, CodeRead } from '../../../../../../protocols/work/code-read.ts';
+import { judgeClaim } from '../../../../../../roles/general/agents/investigator/judge-claim.ts';
+import { updateSeenChanges } from '../../../../../../roles/general/agents/investigator/seen-changes.ts';
+import { EMPTY_TRANSCRIPT } from '../../../../../../roles/general/loop/transcript.ts';
+import { ChangeClaimSchema } from '../../../../../../roles/general/workflow/change-claim.ts';
+import type { Message } from '../../../../../../roles/ports/models/model.ts';
+
+const [OLD, GUILTY, NEW] = ['a1', 'b2', 'c3'].map((digits) => digits.repeat(20)) as [string, string, string];
+const PATH = 'src/prices.ts';
+const CACHE: CodeChange = {
+  base: OLD,
+  head: GUILTY,
+  title: 'Cache\nprices',
+  author: 'alice',
+  pull: { number: 1, url: 'https://forge.test/acme/shop/pull/1' },
+  paths: [PATH],
+};
+const README: CodeChange = { ...CACHE, base: GUILTY, head: NEW, pull: { number: 3, url: '' }, paths: ['README.md'] };
+const RANGE: CodeRead = {
+  kind: 'changes',
+  repository: 'acme/shop',
+  from: OLD,
+  to: NEW,
+  paths: [],
+  changes: [CACHE, README],
+};
+const DIFF: CodeRead = { kind: 'diff', repository: 'acme/shop', from: OLD, to: GUILTY, paths: [PATH] };
+const BLAME = { cause: 'code', reason: 'The trace ends there', pullRequest: 1, path: PATH, line: 12, endLine: 14 };
+const UNLISTED = 'Set alerts.repositories.';
+const ROLLOUT = 'application commit was a1a1a1a, is c3c3c3c';
+
+function called(name: string, text: string, isError = false): Message[] {
+  return [
+    { role: 'assistant', text: '', calls: [{ id: '1', name, arguments: '{}' }] },
+    { role: 'tool', callId: '1', text, isError },
+  ];
+}
+
+interface Case {
+  readonly claim?: object;
+  readonly messages?: Message[];
+  readonly codeRead?: CodeRead[];
+  readonly lastDeployment?: string;
+  readonly codeProblem?: string;
+}
+
+function judge(given: Case) {
+  const { messages = called('kube_rollouts', ROLLOUT), codeRead = [RANGE, DIFF], codeProblem } = given;
+  const seen = updateSeenChanges({ ...EMPTY_TRANSCRIPT, messages, codeRead }, given.lastDeployment ?? '');
+  return judgeClaim(ChangeClaimSchema.parse({ ...BLAME, ...given.claim }), { ...seen, codeRead, codeProblem });
+}
+
+const withChange = (change: Partial<CodeChange>) => [{ ...RANGE, changes: [{ ...CACHE, ...change }] }, DIFF];
+const askedAs = (from: string, to: string) => [{ ...RANGE, asked: { from, to } }, DIFF];
+
+test('investigator / verdict / a suspect has the forge’s title, author and link, and the model’s lines', () => {
+  assert.deepEqual(formatChangeVerdict(judge({ claim: { title: 'Invented', author: 'mallory' } })).split('\n'), [
+    'Suspect: pull request acme/shop#1 “Cache prices” by alice, in `src/prices.ts:12-14` https://forge.test/acme/shop/pull/1',
+    'Evidence: The trace ends there.',
+  ]);
+});
+
+const VERDICTS: readonly (readonly [id: string, given: Case, verdict: string, says: RegExp])[] = [
+  [
+    'a loosely written claim',
+    { claim: { pullRequest: '#1', path: `./${PATH}:12`, repository: 'Shop' } },
+    'suspect',
+    /shop#1/,
+  ],
+  [
+    'a commit without a pull request',
+    { claim: { pullRequest: null, commit: 'b2b2b2b' }, codeRead: withChange({ pull: undefined }) },
+    'suspect',
+    /commit acme\/shop@b2b2b2b /,
+  ],
+  [
+    'a range from the forge’s deployments',
+    { messages: [], lastDeployment: 'at c3c3c3c3c3, replacing a1a1a1a1a1.' },
+    'suspect',
+    /#1/,
+  ],
+  [
+    'a range between versions',
+    { messages: called('kube_rollouts', 'was 1.2.2, is shop:1.2.3'), codeRead: askedAs('v1.2.2', 'v1.2.3') },
+    'suspect',
+    /#1/,
+  ],
+  ['a file that only its own diff lists', { codeRead: withChange({ paths: [] }) }, 'suspect', /#1/],
+  [
+    'a range that ends at a branch',
+    { messages: called('kube_rollouts', 'was a1a1a1a, tracks main'), codeRead: askedAs(OLD, 'main') },
+    'unconfirmed',
+    /not seen between two deployed/,
+  ],
+  ['a range that only a log names', { messages: called('kube_logs', ROLLOUT) }, 'unconfirmed', /not seen between/],
+  ['an invented pull request', { claim: { pullRequest: 9 } }, 'unconfirmed', /pull request 9, which was not seen/],
+  [
+    'the same number in another repository',
+    { claim: { repository: 'acme/billing' } },
+    'unconfirmed',
+    /not seen between/,
+  ],
+  [
+    'the latest merge, for another one’s file',
+    { claim: { pullRequest: 3 } },
+    'unconfirmed',
+    /not seen to change `src\/prices.ts`/,
+  ],
+  ['a file that was not read', { codeRead: [RANGE] }, 'unconfirmed', /without reading/],
+  ['a claim without a file', { claim: { path: '' } }, 'unconfirmed', /named no file/],
+  ['a claim without a change', { claim: { pullRequest: 0, commit: '' } }, 'unconfirmed', /named no pull request/],
+  ['a claim without evidence', { claim: { reason: ' ' } }, 'unconfirmed', /gave no evidence/],
+  [
+    'a change that a rollback removed',
+    { codeRead: withChange({ isUndone: true }) },
+    'rollout',
+    /It undid pull request acme\/shop#1/,
+  ],
+  ['configuration', { claim: { cause: 'configuration' } }, 'configuration', /^A change of configuration explains/],
+  [
+    'a rollout without commits',
+    { claim: { cause: 'rollout' }, codeRead: [], codeProblem: UNLISTED },
+    'rollout',
+    /alerts\.repositories/,
+  ],
+  [
+    'no change among those compared',
+    { claim: { cause: 'none' } },
+    'none',
+    /^No change explains the alert\. The trace ends there\.$/,
+  ],
+  [
+    'no change in a truncated list',
+    { claim: { cause: 'none' }, codeRead: [{ ...RANGE, isPartial: true }] },
+    'none',
+    /Only some/,
+  ],
+  ['no change, from rollouts alone', { claim: { cause: 'none' }, codeRead: [] }, 'none', /no commits were compared/],
+  [
+    'no change, without a listed repository',
+    { claim: { cause: 'none' }, codeRead: [], codeProblem: UNLISTED },
+    'unexamined',
+    /alerts\.repositories/,
+  ],
+  [
+    'no change, after a failed comparison',
+    {
+      claim: { cause: 'none' },
+      codeRead: [],
+      messages: [...called('kube_rollouts', ROLLOUT), ...called('code_changes', '', true)],
+    },
+    'unexamined',
+    /request .* failed/,
+  ],
+  [
+    'no change, without a rollout',
+    { claim: { cause: 'none' }, codeRead: [], messages: called('kube_rollouts', '', true) },
+    'unexamined',
+    /No rollout was read/,
+  ],
+  [
+    'an image without a commit',
+    { claim: { cause: 'unknown', reason: 'The tag is latest.' }, codeRead: [] },
+    'unexamined',
+    /^Changes could not be examined\. The tag is latest\.$/,
+  ],
+];
+for (const [id, given, verdict, says] of VERDICTS) {
+  test(`investigator / verdict / ${verdict}: ${id}`, () => {
+    const change = judge(given);
+    assert.deepEqual([change.verdict, change.suspect !== undefined], [verdict, verdict === 'suspect']);
+    assert.match(formatChangeVerdict(change), says);
+  });
+}
+
+test('investigator / verdict / a range stays deployed when the rollouts are removed from the transcript', () => {
+  const state = { ...EMPTY_TRANSCRIPT, codeRead: [RANGE] };
+  const seenChanges = updateSeenChanges({ ...state, messages: called('kube_rollouts', ROLLOUT) }, '');
+  assert.equal(seenChanges.deployedRanges.length, 1);
+  assert.deepEqual(updateSeenChanges({ ...state, seenChanges }, ''), seenChanges);
+});
