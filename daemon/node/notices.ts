@@ -30,11 +30,13 @@ export async function composeNotices(config: Config, core: Core): Promise<Notice
   if (channels.length === 0) return { name, problems: () => misconfigured };
   const parts = { journal: replica, tables: store.tables, runtime, meter: metrics };
   const adapters = withMasking(await loadAdapters(new Set(channels.map(({ chat }) => chat)), config, core), redact);
-  const effects = assembleEffects({ self: card.peer }, { adapters, ...parts });
+  // The queues retry, so that a more severe alert can go first.
+  const effects = assembleEffects({ self: card.peer, tries: 1 }, { adapters, ...parts });
   const options = {
     self: card.peer,
     needsApproval: createApprovalPredicate(config),
     dashboardUrl: config.notices.dashboardUrl,
+    clusterLabel: config.alerts.clusterLabel,
   };
   // One queue per channel, so that an outage of one does not delay the others.
   const queues = channels.flatMap((channel) => {

@@ -63,9 +63,11 @@ class NoticeEffect implements ConvergingAdapter {
   }
 
   write(target: EffectTarget, { key }: Marker, body: unknown, signal: AbortSignal): Promise<EffectRef> {
+    const notice = NoticeSchema.parse(body);
     const message = {
-      ...buildMessage(NoticeSchema.parse(body), key),
+      ...buildMessage(notice, key),
       thread_ts: NoticeTargetSchema.parse(target).thread,
+      reply_broadcast: notice.isBroadcast,
       mrkdwn: false,
       // Slack would fetch any URL that a model wrote.
       unfurl_links: false,

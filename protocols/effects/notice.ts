@@ -9,6 +9,8 @@ export const NoticeSchema = z.object({
   url: z.string().optional(),
   /** Shown below the text, each with its URL. */
   links: z.array(z.object({ label: z.string(), url: z.string() })).optional(),
+  /** Set for a reply that must also appear in the channel. In Discord every reply does. */
+  isBroadcast: z.boolean().optional(),
   /** 0xRRGGBB. */
   colour: z.int().min(0).max(0xffffff),
 });

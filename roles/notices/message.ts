@@ -6,6 +6,7 @@ import type { NoticeChannel } from '../ports/notice-channel.ts';
 import { type Tables, tableKey } from '../ports/store/tables.ts';
 import type { EventHistoryParts } from '../replica/queries/event-histories.ts';
 import { getRow, type Row } from '../replica/tables/rows.ts';
+import type { AlertSummaries } from './alert-summaries.ts';
 
 /** Older notices are dropped, for example after failed sends or a long downtime. */
 export const MAX_NOTICE_AGE_MS = HOUR_MS;
@@ -26,6 +27,18 @@ export interface Message {
   readonly updatesRoot?: boolean;
   /** What a root message shows by now, if replies change it. */
   readonly latest?: Notice;
+  /** Whether it is edited whenever its notice changes. */
+  readonly isLive?: boolean;
+}
+
+/** What an event makes due in a channel. */
+export interface DueMessages {
+  /** In order. Some may already have been posted. */
+  readonly messages: readonly Message[];
+  /** The incident whose overview shows the event. */
+  readonly incident?: EventId;
+  /** Set while the event waits for the decision about its incident, which may end the wait earlier. */
+  readonly waitMs?: number;
 }
 
 /** The context for finding the messages that are due in a channel. */
@@ -33,9 +46,15 @@ export interface MessageScope extends EventHistoryParts {
   readonly channel: NoticeChannel;
   /** Wall-clock time of the oldest change that is still posted. */
   readonly since: number;
+  readonly now: number;
   /** Whether development in a repository requires approval. */
   readonly needsApproval: (repository: string) => boolean;
   readonly dashboardUrl?: string;
+  readonly alerts: AlertSummaries;
+  /** Whether the groups of an incident share a thread. */
+  readonly sharesThreads: boolean;
+  /** Whether a live orchestrator decides about incidents. */
+  readonly expectsDecisions: boolean;
 }
 
 type MessageName = Pick<Message, 'eventId' | 'name' | 'key'>;

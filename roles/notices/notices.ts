@@ -1,20 +1,22 @@
-import { omitUndefined } from '../../lib/omit-undefined.ts';
-import { sleep } from '../../lib/sleep.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
+import { isMonitoringAlert } from '../../protocols/node-tools.ts';
 import { backoffMs } from '../policy/backoff.ts';
 import { rendezvousOwner } from '../policy/rendezvous.ts';
-import type { ConvergingAdapter, EffectService } from '../ports/effects.ts';
-import type { Member, Roster } from '../ports/mesh/roster.ts';
+import type { Roster } from '../ports/mesh/roster.ts';
 import type { NoticeChannel, NoticeProblem } from '../ports/notice-channel.ts';
-import type { Runtime } from '../ports/runtime.ts';
 import type { CommittedRecord, Journal } from '../ports/store/journal.ts';
-import type { Tables } from '../ports/store/tables.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
+import { getAlertDecision } from '../replica/queries/incidents.ts';
 import { getEventRow } from '../replica/queries/subject-events.ts';
+import { AlertSummaries, rankSeverity } from './alert-summaries.ts';
+import { ChannelWriter, type ChannelWriterParts } from './channel-writer.ts';
 import { listDueMessages } from './due/due-messages.ts';
+import { loadIncidentMessages } from './due/incident-thread.ts';
 import { findAffectedEventId, loadRecentEventIds } from './due/recent-events.ts';
-import { deriveMessageKey, getMessageRow, MAX_NOTICE_AGE_MS, type Message, NOTICE_SLOT } from './message.ts';
+import { getMessageRow, MAX_NOTICE_AGE_MS, type Message, type MessageScope } from './message.ts';
+import { type Job, PostQueue, type Wait } from './post-queue.ts';
+import { type ChannelStaff, findStaff } from './staff.ts';
 
 export interface NoticesOptions {
   readonly self: PeerId;
@@ -22,16 +24,12 @@ export interface NoticesOptions {
   /** Whether development in a repository requires approval. */
   readonly needsApproval: (repository: string) => boolean;
   readonly dashboardUrl?: string;
+  readonly clusterLabel?: string;
 }
 
-export interface NoticesParts {
+export interface NoticesParts extends ChannelWriterParts {
   readonly journal: Journal;
-  readonly tables: Tables;
   readonly roster: Roster;
-  readonly service: EffectService;
-  /** The channel's adapter, for changes that do no harm if they are repeated. */
-  readonly adapter: Pick<ConvergingAdapter, 'rewrite'>;
-  readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'log'>;
 }
 
 /**
@@ -41,64 +39,61 @@ export interface NoticesParts {
 const DECISION_TIMEOUT_MS = 3_000;
 const DECISION_POLL_MS = 100;
 
-/** Effect fields that all messages about one event share. */
-interface Posting {
-  readonly hops: number;
-  /** Another node or boot may have posted them, although no record here says so. */
-  readonly isRepeat: boolean;
-}
-
-/** When to try the messages of an event again. */
-interface Retry {
-  readonly waitMs: number;
-  /** Whether other events are posted in the meantime. */
-  readonly isDeferred?: boolean;
-}
+/** Changes of an incident are collected for this long before its overview is built. */
+const OVERVIEW_DELAY_MS = 1_000;
+/** Whatever is no alert takes its turn with warnings. */
+const DEFAULT_RANK = rankSeverity('medium');
+/** One more than an alert has (T6). */
+const ALERT_HOPS = 1;
 
 /**
- * Posts to one channel, one message after the other. What is due follows from the records alone, so any node can
- * continue for another; the records of effects ensure that each message is posted once (E2).
+ * Posts to one channel, one message after the other, the most severe alert first. What is due follows from the records
+ * alone, so any node can continue for another; the records of effects ensure that each message is posted once (E2).
  */
 export class Notices {
   readonly #options: NoticesOptions;
   readonly #parts: NoticesParts;
   readonly #shutdown = new AbortController();
-  /** Events that may have due messages, oldest first → whether a scan found them. */
-  readonly #queue = new Map<EventId, boolean>();
+  readonly #writer: ChannelWriter;
+  readonly #alerts: AlertSummaries;
+  /** Events that may have due messages and are not ranked yet, oldest first → whether a scan found them. */
+  readonly #affected = new Map<EventId, boolean>();
+  readonly #queue = new PostQueue();
   /** Events that this process stored, for a channel without an id. Another node's copy may be the one that counts. */
   readonly #received = new Set<EventId>();
-  /** Events that return to the queue when a rate limit ends. */
-  readonly #deferred = new Set<EventId>();
-  #posters: readonly PeerId[] = [];
+  #staff: ChannelStaff = { posters: [], sharesThreads: false, expectsDecisions: false };
+  #cancelTimer: (() => void) | undefined;
   #isStarted = false;
   #isScanDue = false;
   #working: Promise<void> | undefined;
-  #problem: NoticeProblem | undefined;
 
   constructor(options: NoticesOptions, parts: NoticesParts) {
     this.#options = options;
     this.#parts = parts;
+    this.#writer = new ChannelWriter(options.channel, parts, this.#shutdown.signal);
+    this.#alerts = new AlertSummaries(options, parts);
     parts.journal.onCommit((entries) => {
       for (const entry of entries) this.#onCommit(entry);
     });
-    parts.roster.onChange(() => this.#refreshPosters());
+    parts.roster.onChange(() => this.#refreshStaff());
   }
 
   /** Why the last notice could not be sent; undefined if it was. */
   get problem(): NoticeProblem | undefined {
-    return this.#problem;
+    return this.#writer.problem;
   }
 
   /** Resumes notices that an earlier boot left unfinished. */
   start(): void {
     this.#isStarted = true;
     this.#isScanDue = true;
-    this.#refreshPosters();
+    this.#refreshStaff();
     this.#wake();
   }
 
   async stop(): Promise<void> {
     this.#shutdown.abort();
+    this.#cancelTimer?.();
     await this.#working;
   }
 
@@ -106,157 +101,164 @@ export class Notices {
     return this.#parts.runtime.wall() - MAX_NOTICE_AGE_MS;
   }
 
+  get #scope(): MessageScope {
+    const { journal, tables, runtime } = this.#parts;
+    const times = { since: this.#since, now: runtime.wall() };
+    return { ...this.#options, ...this.#staff, ...times, journal, tables, alerts: this.#alerts };
+  }
+
   #onCommit({ own, decoded }: CommittedRecord): void {
     const { channel } = this.#options;
     if (!decoded.ok || decoded.record.at < this.#since) return;
     if (channel.id === undefined && !(own && decoded.record.type === 'event')) return;
     const eventId = findAffectedEventId(decoded.record, channel, this.#parts.tables);
-    if (eventId === undefined || this.#queue.has(eventId)) return;
+    if (eventId === undefined || this.#affected.has(eventId)) return;
     if (channel.id === undefined) this.#received.add(eventId);
-    this.#queue.set(eventId, false);
+    this.#affected.set(eventId, false);
     this.#wake();
   }
 
-  /** When the posters change, subjects are reassigned, so a scan is due. */
-  #refreshPosters(): void {
+  /** When the posters change, subjects are reassigned, so a scan is due. It also ends waits for a lost orchestrator. */
+  #refreshStaff(): void {
     const { id } = this.#options.channel;
-    const posters = id === undefined ? [] : listPosters(id, this.#parts.roster.members());
-    if (posters.join() === this.#posters.join()) return;
-    this.#posters = posters;
+    const staff = id === undefined ? this.#staff : findStaff(id, this.#parts.roster.members());
+    if (JSON.stringify(staff) === JSON.stringify(this.#staff)) return;
+    this.#staff = staff;
+    this.#writer.forgetTexts();
     this.#isScanDue = true;
     this.#wake();
   }
 
-  #isPoster(eventId: EventId): boolean {
+  #isPoster({ type, eventId }: Job): boolean {
     const { self, channel } = this.#options;
     const line = getEventRow(eventId, this.#parts.tables);
     if (channel.id === undefined) return this.#received.has(eventId) || line?.by === self;
-    return line !== undefined && rendezvousOwner(line.subject, this.#posters) === self;
+    const { posters, sharesThreads } = this.#staff;
+    // One node posts all alerts, because their threads and their order span subjects.
+    const postsAlerts = sharesThreads && rendezvousOwner(channel.id, posters) === self;
+    if (type === 'incident') return postsAlerts;
+    if (line === undefined) return false;
+    return sharesThreads && isMonitoringAlert(line) ? postsAlerts : rendezvousOwner(line.subject, posters) === self;
   }
 
   #wake(): void {
-    const hasWork = this.#queue.size > 0 || this.#isScanDue;
-    if (!hasWork || !this.#isStarted || this.#working !== undefined || this.#shutdown.signal.aborted) return;
+    if (!this.#isStarted || this.#working !== undefined || this.#shutdown.signal.aborted) return;
+    const { runtime } = this.#parts;
+    this.#cancelTimer?.();
+    const waitMs = this.#isScanDue || this.#affected.size > 0 ? 0 : this.#queue.getWaitMs(runtime.monotonic());
+    if (waitMs === undefined) return;
+    if (waitMs > 0) {
+      this.#cancelTimer = runtime.after(waitMs, () => this.#wake());
+      return;
+    }
     this.#working = this.#work()
-      .catch((error: unknown) => this.#report(error))
+      .catch((error: unknown) => this.#writer.report(error))
       .finally(() => {
         this.#working = undefined;
         this.#wake();
       });
   }
 
-  /** Does one scan, or finishes one event. */
+  /** Runs one job. A record that arrives meanwhile queues the job again. */
   async #work(): Promise<void> {
     const { runtime, tables } = this.#parts;
-    const { signal } = this.#shutdown;
     if (this.#isScanDue) {
       this.#isScanDue = false;
-      for (const id of await loadRecentEventIds(this.#options.channel, this.#since, tables)) this.#queue.set(id, true);
-      return;
+      const recent = await loadRecentEventIds(this.#options.channel, this.#since, tables);
+      for (const id of recent) this.#affected.set(id, true);
     }
-    const [next] = this.#queue;
-    if (next === undefined) return;
-    const [eventId, isRepeat] = next;
-    // A record that arrives from now on queues the event again.
-    this.#queue.delete(eventId);
-    for (let attempt = 1; !signal.aborted && this.#isPoster(eventId); attempt++) {
-      const retry = await this.#postDue(eventId, isRepeat, attempt);
-      if (retry === undefined) break;
-      if (retry.isDeferred === true) {
-        void this.#defer(eventId, retry.waitMs);
-        return;
-      }
-      await sleep(runtime, retry.waitMs, signal);
-    }
-    this.#received.delete(eventId);
+    await this.#queueAffected();
+    const job = this.#queue.take(runtime.monotonic());
+    if (job === undefined) return;
+    const isDone =
+      !this.#isPoster(job) || (job.type === 'event' ? await this.#postEvent(job) : await this.#postOverview(job));
+    if (isDone) this.#received.delete(job.eventId);
   }
 
-  async #defer(eventId: EventId, waitMs: number): Promise<void> {
-    if (this.#deferred.has(eventId)) return;
-    this.#deferred.add(eventId);
-    await sleep(this.#parts.runtime, waitMs, this.#shutdown.signal);
-    this.#deferred.delete(eventId);
-    this.#queue.set(eventId, true);
-    this.#wake();
+  async #queueAffected(): Promise<void> {
+    for (const [eventId, isRepeat] of this.#affected) {
+      this.#affected.delete(eventId);
+      const alert = await this.#alerts.load(eventId);
+      this.#queue.add({ type: 'event', eventId, rank: alert ? rankSeverity(alert.severity) : DEFAULT_RANK, isRepeat });
+    }
   }
 
-  /** @returns undefined if nothing is left to do */
-  async #postDue(eventId: EventId, isRepeat: boolean, attempt: number): Promise<Retry | undefined> {
-    const { journal, tables, runtime } = this.#parts;
+  /** @returns false if the job is queued again */
+  async #postEvent(job: Job): Promise<boolean> {
+    const { tables, runtime } = this.#parts;
+    const { eventId, rank, isRepeat, attempts = 0 } = job;
     const history = await loadEventHistory(eventId, this.#parts);
     const { event, receivedAt = 0, act, distribution } = history;
-    const messages = await listDueMessages(history, { ...this.#options, journal, tables, since: this.#since });
-    if (event === undefined || messages.length === 0) return undefined;
+    const { messages, incident, waitMs } = await listDueMessages(history, this.#scope);
+    if (waitMs !== undefined) {
+      this.#queue.add({ ...job, wait: this.#waitFor('records', waitMs) });
+      return false;
+    }
+    if (incident !== undefined) {
+      // A more severe group is investigated, and must not wait.
+      const isUrgent = getAlertDecision(eventId, tables)?.isInvestigated === true;
+      const wait = this.#waitFor('records', isUrgent ? 0 : OVERVIEW_DELAY_MS);
+      this.#queue.add({ type: 'incident', eventId: incident, rank, isRepeat, wait });
+    }
+    if (event === undefined || messages.length === 0) return true;
     // The clock of the node that received the event may be ahead.
     const mayWait =
-      runtime.wall() < receivedAt + DECISION_TIMEOUT_MS && attempt * DECISION_POLL_MS <= DECISION_TIMEOUT_MS;
-    if (act !== undefined && distribution === undefined && mayWait) return { waitMs: DECISION_POLL_MS };
+      runtime.wall() < receivedAt + DECISION_TIMEOUT_MS && attempts * DECISION_POLL_MS < DECISION_TIMEOUT_MS;
+    if (act === undefined || distribution !== undefined || !mayWait)
+      return this.#postAll(job, messages, event.hops + 1);
+    this.#queue.putBack({ ...job, attempts: attempts + 1, wait: this.#waitFor('channel', DECISION_POLL_MS) });
+    return false;
+  }
+
+  /** Posts what is missing from the thread of an incident, then edits what is outdated. */
+  async #postOverview(job: Job): Promise<boolean> {
+    const { news, lists } = await loadIncidentMessages(job.eventId, this.#scope);
+    // Long lists must not delay other severe alerts.
+    const routine = { ...job, rank: Math.min(job.rank, DEFAULT_RANK) };
+    if (!(await this.#postAll(job, news, ALERT_HOPS)) || !(await this.#postAll(routine, lists, ALERT_HOPS)))
+      return false;
+    const until = await this.#writer.refresh([...news, ...lists], ALERT_HOPS);
+    if (until !== undefined) this.#queue.add({ ...routine, attempts: 0, wait: { cause: 'records', until } });
+    return until === undefined;
+  }
+
+  /** @returns false if the job is queued again, after an error or to let a more severe alert go first */
+  async #postAll(job: Job, messages: readonly Message[], hops: number): Promise<boolean> {
+    const { tables, runtime } = this.#parts;
     for (const message of messages) {
-      const needsLookup = message.key !== undefined || getMessageRow(message, tables) !== undefined;
+      const known = getMessageRow(message, tables);
+      if (known?.done !== undefined) continue;
+      await this.#queueAffected();
+      if (this.#queue.hasReadyAbove(job.rank, runtime.monotonic())) {
+        this.#queue.putBack({ ...job, wait: undefined });
+        return false;
+      }
       try {
-        await this.#post(message, { hops: event.hops + 1, isRepeat });
+        await this.#writer.post(message, { hops, isRepeat: job.isRepeat });
       } catch (error) {
-        if (this.#shutdown.signal.aborted) return undefined;
-        this.#report(error, eventId);
+        if (this.#shutdown.signal.aborted) return false;
+        this.#writer.report(error, job.eventId);
         const { retryable, retryAt } = asMeshError(error);
         if (!retryable) continue;
-        if (retryAt === undefined) return { waitMs: backoffMs(attempt, runtime.random()) };
-        // The limit may be on reading the channel, which the messages of other events do not need.
-        return { waitMs: Math.max(0, retryAt - runtime.wall()), isDeferred: needsLookup };
+        this.#retry(job, retryAt, message.key !== undefined || known !== undefined);
+        return false;
       }
     }
-    return undefined;
+    return true;
   }
 
-  /** @returns the id that replies to the message refer to */
-  async #post(message: Message, posting: Posting): Promise<string> {
-    const { eventId, name, key, notice, root } = message;
-    const known = getMessageRow(message, this.#parts.tables);
-    if (known?.done !== undefined) return String(known.target.thread ?? known.done.ref.id);
-    const rootId = root && (await this.#post(root, posting));
-    if (rootId !== undefined) await this.#updateRoot(message, rootId, posting);
-    // An earlier attempt can be found only in the thread where it was posted.
-    const thread = known === undefined ? rootId : known.target.thread;
-    const { effect: kind, target: channel } = this.#options.channel;
-    const target = { ...channel, ...omitUndefined({ thread }) };
-    const effect = { eventId, slot: NOTICE_SLOT, name, kind, target, body: notice, key, isUrgent: true, ...posting };
-    const { ref } = await this.#parts.service.perform(effect, this.#shutdown.signal);
-    this.#problem = undefined;
-    return String(thread ?? ref.id);
+  /** @param needsLookup whether a rate limit may be on reading the channel, which other messages do not need */
+  #retry(job: Job, retryAt: number | undefined, needsLookup: boolean): void {
+    const { runtime } = this.#parts;
+    const attempts = retryAt === undefined ? (job.attempts ?? 0) + 1 : 0;
+    const wait =
+      retryAt === undefined
+        ? this.#waitFor('channel', backoffMs(attempts, runtime.random()))
+        : this.#waitFor(needsLookup ? 'lookup' : 'channel', retryAt - runtime.wall());
+    this.#queue.putBack({ ...job, attempts, wait });
   }
 
-  /** Runs before the reply is posted, whose record then covers both. */
-  async #updateRoot({ root, updatesRoot, eventId }: Message, id: string, { hops }: Posting): Promise<void> {
-    if (root?.latest === undefined || updatesRoot !== true) return;
-    const marker = { hops, key: deriveMessageKey(root) };
-    try {
-      await this.#parts.adapter.rewrite?.(this.#options.channel.target, id, marker, root.latest, this.#shutdown.signal);
-    } catch (error) {
-      if (asMeshError(error).retryable) throw error;
-      // A workspace may forbid edits. The reply still shows the change.
-      this.#report(error, eventId);
-    }
+  #waitFor(cause: Wait['cause'], ms: number): Wait {
+    return { cause, until: this.#parts.runtime.monotonic() + ms };
   }
-
-  #report(error: unknown, eventId?: EventId): void {
-    const { message, fix, retryable } = asMeshError(error);
-    const { channel } = this.#options.channel.target;
-    this.#problem = { text: `${channel}: ${message}`, fix };
-    const outcome = retryable && eventId !== undefined ? 'will retry' : 'skipping it';
-    this.#parts.runtime.log.warn({ eventId, channel, problem: message, fix }, `cannot send notice; ${outcome}`);
-  }
-}
-
-/**
- * Returns the nodes that share the subjects of a channel between them. One that has not caught up is excluded: it does
- * not know yet what has been posted.
- */
-function listPosters(channelId: string, members: readonly Member[]): PeerId[] {
-  return members
-    .filter(
-      ({ live, presence: { card, ready, draining } }) =>
-        live && ready && !draining && card.notices?.includes(channelId),
-    )
-    .map(({ peer }) => peer)
-    .sort();
 }

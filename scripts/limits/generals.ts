@@ -18,7 +18,10 @@ import { MAX_ENTRIES } from '../../roles/general/tools/files/list-paths.ts';
 import { PART_BYTES } from '../../roles/general/tools/files/read-diff.ts';
 import { MAX_HIT_CHARS } from '../../roles/general/tools/search-code.ts';
 import { MAX_LINES } from '../../roles/general/tools/tool-result.ts';
+import { EDIT_INTERVAL_MS } from '../../roles/notices/channel-writer.ts';
+import { INCIDENT_WAIT_MS } from '../../roles/notices/due/incident-wait.ts';
 import { MAX_NOTICE_AGE_MS } from '../../roles/notices/message.ts';
+import { GROUPS_PER_LIST, MAX_GROUP_CHARACTERS } from '../../roles/notices/messages/incident-notice.ts';
 import { MAX_TEXT_CHARACTERS } from '../../roles/notices/messages/result-notice.ts';
 import { MAX_FACTS } from '../../roles/operator/events/api-event.ts';
 import { MAX_EVENTS } from '../../roles/operator/partners-view.ts';
@@ -98,6 +101,18 @@ export const GENERAL_LIMITS: readonly LimitTopic[] = [
         'The notice counts the omitted items.',
       ],
       ['Age of a notice', duration(MAX_NOTICE_AGE_MS), 'The notice is dropped.'],
+      [
+        'Wait of an alert group for its incident, if a related group preceded it',
+        duration(INCIDENT_WAIT_MS),
+        'The group gets its own thread.',
+      ],
+      ['Alert groups in one reply', count(GROUPS_PER_LIST), 'Another reply lists the next groups.'],
+      ['Name and labels of a listed group', count(MAX_GROUP_CHARACTERS, 'characters'), 'The text is truncated.'],
+      [
+        'Edits of incident threads in one channel',
+        `one in ${duration(EDIT_INTERVAL_MS)} on average`,
+        'Changes are combined into a later edit.',
+      ],
     ],
   },
   {

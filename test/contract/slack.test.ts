@@ -62,6 +62,17 @@ describe('effects / at Slack', () => {
     assert.deepEqual([links, mentions, unfurls], [[text.split(' ').at(-1)], [], false]);
   });
 
+  test('slack / a reply appears in the channel too only if its notice asks for that', async () => {
+    const { id: thread } = await write(17);
+    await write(18, NOTICE, { ...OPS, thread });
+    await write(19, { ...NOTICE, isBroadcast: true }, { ...OPS, thread });
+    const replies = lab.messages().filter(({ threadTs }) => threadTs === thread);
+    assert.deepEqual(
+      replies.map(({ isBroadcast }) => isBroadcast),
+      [undefined, true],
+    );
+  });
+
   const AWKWARD: Readonly<Record<string, Partial<Notice>>> = {
     'no text': { text: '' },
     'an address that is none': { url: 'http://[' },

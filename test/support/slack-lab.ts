@@ -13,6 +13,8 @@ export interface SlackMessage {
   readonly channel: string;
   readonly ts: string;
   readonly threadTs?: string;
+  /** Set for a reply that the channel shows too. */
+  readonly isBroadcast?: true;
   readonly title: string;
   readonly text: string;
   /** The parts of the text that are formatted as code. */
@@ -214,6 +216,7 @@ function readMessage(args: Args): SlackMessage {
     channel,
     ts,
     ...(threadTs !== undefined && { threadTs }),
+    ...(args.reply_broadcast === 'true' && { isBroadcast: true }),
     title,
     text: rest.join('').trim(),
     code: elements.flatMap((each) => (each.type === 'text' && each.style?.code === true ? [each.text] : [])),

@@ -2,39 +2,56 @@ import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
 import { SAME_ACT_RULE } from '../../policy/same-act.ts';
 import { tableKey } from '../../ports/store/tables.ts';
+import { getAlertDecision } from '../../replica/queries/incidents.ts';
 import type { EventHistory, Task } from '../../replica/tables/event-history.ts';
 import { getRow } from '../../replica/tables/rows.ts';
-import { getMessageRow, type Message, type MessageScope } from '../message.ts';
+import { type DueMessages, getMessageRow, type Message, type MessageScope } from '../message.ts';
 import { withDetails } from '../messages/details.ts';
 import { buildNotice } from '../messages/event-notice.ts';
+import { buildLimitNotice } from '../messages/incident-notice.ts';
 import { buildResultNotice } from '../messages/result-notice.ts';
 import { buildDeadLetterNotice } from '../messages/waiting-notice.ts';
-import { findNotification, loadAlertThread } from './alert-thread.ts';
+import { loadAlertThread } from './alert-thread.ts';
 import { isInvestigation, listRankings, pickRanking } from './investigations.ts';
+import { findNotification } from './notifications.ts';
 import { hasResults } from './recent-events.ts';
 import { listOpenRequests } from './waiting.ts';
 
-/** Returns the messages about an event that are due in a channel, in order. Some may already have been posted. */
-export async function listDueMessages(history: EventHistory, scope: MessageScope): Promise<readonly Message[]> {
+/** Returns the messages about an event that are due in a channel. */
+export async function listDueMessages(history: EventHistory, scope: MessageScope): Promise<DueMessages> {
   const { event, tasks, distribution } = history;
-  if (event === undefined || distribution?.rule === SAME_ACT_RULE) return [];
+  if (event === undefined || distribution?.rule === SAME_ACT_RULE) return { messages: [] };
   const announcements = await listAnnouncements(event, history.receivedAt ?? 0, scope);
-  const context = { event, root: announcements[0], rankings: listRankings(history) };
-  const ends = tasks.flatMap((task) => listTaskMessages(task, context, scope));
-  return [...announcements, ...ends, ...(scope.channel.waiting ? await listOpenRequests(event, scope) : [])];
+  if (announcements.waitMs !== undefined) return announcements;
+  const context = { event, root: announcements.messages[0], rankings: listRankings(history) };
+  const messages = [
+    ...announcements.messages,
+    ...listLimitMessages(context, scope),
+    ...tasks.flatMap((task) => listTaskMessages(task, context, scope)),
+    ...(scope.channel.waiting ? await listOpenRequests(event, scope) : []),
+  ];
+  return { ...announcements, messages };
 }
 
-/** The first is the root of the event's thread. */
-async function listAnnouncements(event: MeshEvent, at: number, scope: MessageScope): Promise<readonly Message[]> {
+/** The first message is the root of the event's thread. */
+async function listAnnouncements(event: MeshEvent, at: number, scope: MessageScope): Promise<DueMessages> {
   const { channel, since, tables } = scope;
   const hasThreads = channel.id !== undefined;
   const notification = hasThreads ? await findNotification(event, scope) : undefined;
   if (notification !== undefined) return loadAlertThread(notification, scope);
   // Replays and retries are not announced.
   const isDerived = hasThreads && event.causationid !== undefined;
-  if (!channel.events.includes(event.kind) || isDerived || isFromOtherOrg(event)) return [];
+  if (!channel.events.includes(event.kind) || isDerived || isFromOtherOrg(event)) return { messages: [] };
   const message = { eventId: event.id, name: channel.name, notice: buildNotice(event) };
-  return at >= since || getMessageRow(message, tables)?.done !== undefined ? [message] : [];
+  return { messages: at >= since || getMessageRow(message, tables)?.done !== undefined ? [message] : [] };
+}
+
+/** The message is named after the thread, or else the incident, so that each gets only one. */
+function listLimitMessages({ event, root }: TaskContext, { channel, since, tables }: MessageScope): readonly Message[] {
+  const decision = getAlertDecision(event.id, tables);
+  if (decision?.limit === undefined || decision.at < since || !channel.results.includes(event.kind)) return [];
+  const eventId = root?.eventId ?? decision.incident ?? event.id;
+  return [{ eventId, name: `${channel.name} limit`, notice: buildLimitNotice(event, decision.limit), root }];
 }
 
 interface TaskContext {

@@ -8,7 +8,7 @@ import { getConversation } from '../../replica/queries/conversation.ts';
 import { getEventRow, iterateNewestEvents } from '../../replica/queries/subject-events.ts';
 import { eachRow, getRow, type Row } from '../../replica/tables/rows.ts';
 import { matchesGlob } from '../../text/patterns/glob.ts';
-import { isAlertNotification } from './alert-thread.ts';
+import { isAlertNotification } from './notifications.ts';
 
 /** How much further back events are searched for late results: the default deadline of a task. */
 const LOOKBACK_MS = DAY_MS;
@@ -30,6 +30,8 @@ export function findAffectedEventId(
     // A task is known only with its decision, which may come after its end.
     case 'distribution':
     case 'done': {
+      // An alert may wait for the decision about its incident.
+      if (record.type === 'distribution' && isAlertNotification(record.eventId)) return record.eventId;
       const line = getEventRow(record.eventId, tables);
       return line !== undefined && hasResults(line, channel) ? record.eventId : undefined;
     }

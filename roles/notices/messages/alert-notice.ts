@@ -1,3 +1,4 @@
+import { formatChangeHeadline } from '../../../protocols/display/change-text.ts';
 import type { Notice } from '../../../protocols/effects/notice.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { Result } from '../../../protocols/work/result.ts';
@@ -9,13 +10,13 @@ import { TRUNCATION_MARK } from '../../text/truncate.ts';
 import { linkTo } from './event-notice.ts';
 import { COLOURS, shorten } from './style.ts';
 
-const STYLES = {
+export const ALERT_STYLES = {
   firing: { title: 'Firing', colour: COLOURS.red },
   changed: { title: 'Still firing', colour: COLOURS.yellow },
   again: { title: 'Firing again', colour: COLOURS.red },
   resolved: { title: 'Resolved', colour: COLOURS.green },
 } as const;
-export type AlertState = keyof typeof STYLES;
+export type AlertState = keyof typeof ALERT_STYLES;
 
 const MAX_NAME_CHARACTERS = 200;
 const MAX_SUMMARY_CHARACTERS = 1_200;
@@ -25,11 +26,10 @@ const PLACE_LABELS = ['cluster', 'namespace', 'service'];
 
 /** Builds a message of an alert's thread from one notification about it. */
 export function buildAlertNotice(event: MeshEvent, state: AlertState): Notice {
-  const { title, colour } = STYLES[state];
+  const { title, colour } = ALERT_STYLES[state];
   const { labels = {}, summary = '' } = event.data.alert ?? {};
   const place = PLACE_LABELS.flatMap((name) => (labels[name] === undefined ? [] : [`${name}=${labels[name]}`]));
-  // People know the alert's own word, such as `warning`, but another alert of the group may be worse.
-  const severity = parseSeverity(labels.severity ?? '') === event.severity ? labels.severity : event.severity;
+  const severity = formatSeverity(event);
   const facts = [...(severity === undefined ? [] : [`severity=${severity}`]), ...place].join(', ');
   return {
     title: `${title}: ${shorten(getEventTitle(event), MAX_NAME_CHARACTERS)}`,
@@ -39,6 +39,12 @@ export function buildAlertNotice(event: MeshEvent, state: AlertState): Notice {
   };
 }
 
+/** People know the alert's own word, such as `warning`, but another alert of the group may be worse. */
+export function formatSeverity({ data, severity }: MeshEvent): string | undefined {
+  const word = data.alert?.labels.severity;
+  return parseSeverity(word ?? '') === severity ? word : severity;
+}
+
 /** Builds the first message of an alert's thread, the only one that the channel shows. */
 export function buildRootNotice(event: MeshEvent, state: AlertState, diagnosis?: Result): Notice {
   const notice = buildAlertNotice(event, state);
@@ -46,9 +52,12 @@ export function buildRootNotice(event: MeshEvent, state: AlertState, diagnosis?:
   return { ...notice, text, links: linkToRunbook(event) };
 }
 
-function formatDiagnosis({ answer, incomplete }: Result): string {
+/** The first sentence of an investigation, and its verdict on the changes before the alert. */
+export function formatDiagnosis({ answer, incomplete, change }: Result): string {
   const sentence = takeFirstSentence(maskSecrets(answer.summary)).replaceAll(/\s+/g, ' ');
-  return `${incomplete === undefined ? 'Diagnosis' : 'Partial diagnosis'}: ${shorten(sentence, MAX_DIAGNOSIS_CHARACTERS)}`;
+  const label = incomplete === undefined ? 'Diagnosis' : 'Partial diagnosis';
+  const verdict = change === undefined ? [] : [shorten(formatChangeHeadline(change), MAX_DIAGNOSIS_CHARACTERS)];
+  return [`${label}: ${shorten(sentence, MAX_DIAGNOSIS_CHARACTERS)}`, ...verdict].join('\n');
 }
 
 /** A URL that was truncated or would be masked leads nowhere. */

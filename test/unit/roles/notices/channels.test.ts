@@ -5,6 +5,7 @@ import { MeshError } from '../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { buildEventId, buildSlotId, type EventId } from '../../../../protocols/ids.ts';
 import { lentEventId } from '../../../../protocols/orgs/lent-work.ts';
+import { NODE_LEVEL } from '../../../../protocols/presence.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../../protocols/time.ts';
 import { buildCronEventId } from '../../../../protocols/work/cron.ts';
@@ -38,7 +39,7 @@ const CHANNEL: NoticeChannel = {
   waiting: true,
 };
 const poster = (name: string, fields: Parameters<typeof memberOf>[2] = {}) =>
-  memberOf(name, { notices: ['ops'] }, fields);
+  memberOf(name, { notices: ['ops'], level: NODE_LEVEL }, fields);
 
 type Worker = readonly [general: string, cluster?: string];
 
@@ -191,10 +192,10 @@ test('notices / whichever request is the last of a boot, the next boot completes
   }
 });
 
-test('notices / of the nodes that can post, one has a subject, and another continues when it is gone', async () => {
+test('notices / of the nodes that can post, one posts the alerts, and another continues when it is gone', async () => {
   const scene = await startScene();
   const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
-  const other = names.find((name) => rendezvousOwner(ALERT, [scene.peer, peerNamed(name)]) !== scene.peer) ?? '';
+  const other = names.find((name) => rendezvousOwner('ops', [scene.peer, peerNamed(name)]) !== scene.peer) ?? '';
   await scene.setMembers(poster('ingest'), poster(other));
   await scene.boot();
   await scene.alert(1, 'firing');

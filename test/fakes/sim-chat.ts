@@ -1,0 +1,106 @@
+import assert from 'node:assert/strict';
+import { type Notice, NoticeSchema } from '../../protocols/effects/notice.ts';
+import { MeshError } from '../../protocols/errors.ts';
+import { MINUTE_MS } from '../../protocols/time.ts';
+import { assembleEffects } from '../../roles/effects/assemble.ts';
+import { Notices } from '../../roles/notices/notices.ts';
+import type { NoticeChannel } from '../../roles/ports/notice-channel.ts';
+import { type Door, OutsideWorld } from './effect-world.ts';
+import { countingMeter } from './manual-runtime.ts';
+import type { SimMesh } from './sim-mesh.ts';
+
+export const OPS: NoticeChannel = {
+  effect: 'slack-notice',
+  name: 'slack #ops',
+  id: 'ops',
+  target: { channel: '#ops' },
+  events: ['needs_attention'],
+  results: ['needs_attention'],
+  schedules: [],
+  waiting: true,
+};
+
+/** Slack's limits: https://docs.slack.dev/apis/web-api/rate-limits */
+const POST_INTERVAL_MS = 1_000;
+const EDITS_PER_MINUTE = 50;
+const MAX_TEXT_CHARACTERS = 4_000;
+
+export interface ChatMessage extends Notice {
+  readonly id: string;
+  readonly thread?: string;
+}
+
+/** A chat channel with Slack's limits, to which the aggregators of a simulated mesh post. */
+export class SimChat {
+  readonly world = new OutsideWorld();
+  isDown = false;
+  /** Number of edits that exceeded the rate limit. */
+  rejectedEdits = 0;
+  /** Called when a post has arrived, before its sender learns of that. */
+  onPost: (by: string) => void = () => {};
+  readonly #mesh: SimMesh;
+  readonly #channel: NoticeChannel;
+  #nextPostAt = 0;
+  readonly #editedAt: number[] = [];
+
+  constructor(mesh: SimMesh, channel = OPS) {
+    this.#mesh = mesh;
+    this.#channel = channel;
+  }
+
+  /** Lets the current boot of a node post, until the node is cut off. */
+  async attach(name: string): Promise<void> {
+    const { card, runtime, disk, boot } = this.#mesh.node(name);
+    const adapter = this.world.adapter(this.#openDoor(name));
+    const parts = { journal: boot.replica, tables: disk, runtime, meter: countingMeter() };
+    const effects = assembleEffects({ self: card.peer, tries: 1 }, { ...parts, adapters: { 'slack-notice': adapter } });
+    const options = { self: card.peer, channel: this.#channel, needsApproval: () => true };
+    await effects.start();
+    new Notices(options, { ...parts, roster: boot.roster, adapter, service: effects.service }).start();
+  }
+
+  /** Returns the messages as they read now, oldest first. */
+  messages(): ChatMessage[] {
+    return this.world.items.map(({ id, target, body }) => {
+      const notice = NoticeSchema.parse(body);
+      assert.ok(notice.text.length < MAX_TEXT_CHARACTERS, notice.title);
+      return { ...notice, id: String(id), thread: JSON.parse(target).thread };
+    });
+  }
+
+  roots(): ChatMessage[] {
+    return this.messages().filter(({ thread }) => thread === undefined);
+  }
+
+  #openDoor(name: string): Door {
+    const node = this.#mesh.node(name);
+    const { boot } = node;
+    const hangIfDead = () => (node.isCut || node.boot !== boot ? new Promise(() => {}) : undefined);
+    return {
+      pass: async (what, act) => {
+        await hangIfDead();
+        this.#admit(what, node.runtime.wall());
+        const result = act();
+        if (what === 'write') this.onPost(name);
+        await hangIfDead();
+        return result;
+      },
+    };
+  }
+
+  #admit(request: string, now: number): void {
+    const reject = (retryAt?: number) => new MeshError('slack-unavailable', { request, problem: 'no' }, { retryAt });
+    if (this.isDown) throw reject();
+    if (request === 'write') {
+      if (now < this.#nextPostAt) throw reject(this.#nextPostAt);
+      this.#nextPostAt = now + POST_INTERVAL_MS;
+    }
+    if (request !== 'rewrite') return;
+    const freeAt = (this.#editedAt.at(-EDITS_PER_MINUTE) ?? Number.NEGATIVE_INFINITY) + MINUTE_MS;
+    if (now < freeAt) {
+      this.rejectedEdits += 1;
+      throw reject(freeAt);
+    }
+    this.#editedAt.push(now);
+  }
+}
