@@ -22,9 +22,15 @@ import { countTableColumns, findExtraCells } from './table-cells.ts';
  * elements, definitions and excess table cells. In doubt it removes something visible rather than keep something
  * hidden. Linear in the length of the text.
  * @param hasTagFilter whether the forge shows tags like `<title>` as text; if not, they hide their content
+ * @param keepsPlaceholders whether tags like `<namespace>` stay, although no forge shows them
  */
-export function stripHidden(text: string, tally: RemovalTally, hasTagFilter: boolean): string {
-  return new VisibleTextReader(text, tally, hasTagFilter).read();
+export function stripHidden(
+  text: string,
+  tally: RemovalTally,
+  hasTagFilter: boolean,
+  keepsPlaceholders = false,
+): string {
+  return new VisibleTextReader(text, tally, hasTagFilter, keepsPlaceholders).read();
 }
 
 const SPECIAL = /[\\`<!\]\n]/g;
@@ -37,6 +43,8 @@ const LIST_ITEM = /^[ \t>]{0,100}(?:[-+*]|\d{1,9}[.)])(?:[ \t]|$)/m;
 /** A line end, and the indentation of a line that is not blank. */
 const INDENT = /\n[ \t>]*(?![ \t>\n])/g;
 const BLANK_LINE = /[ \t>]*(?:\n|$)/y;
+/** At most three short words. */
+const PLACEHOLDER = /^<[\w.-]{1,30}(?: [\w.-]{1,20}){0,2}>$/;
 /** Limit for the cost of unclosed tags, in multiples of the text's length. */
 const UNCLOSED_TAG_BUDGET = 20;
 
@@ -44,6 +52,7 @@ class VisibleTextReader {
   readonly #text: string;
   readonly #tally: RemovalTally;
   readonly #hasTagFilter: boolean;
+  readonly #keepsPlaceholders: boolean;
   readonly #out: string[] = [];
   #at = 0;
   /** Where the paragraph or HTML block begins. */
@@ -59,10 +68,11 @@ class VisibleTextReader {
   readonly #firstItem: number;
   #footnotes: ReadonlySet<string> | undefined;
 
-  constructor(text: string, tally: RemovalTally, hasTagFilter: boolean) {
+  constructor(text: string, tally: RemovalTally, hasTagFilter: boolean, keepsPlaceholders: boolean) {
     this.#text = text;
     this.#tally = tally;
     this.#hasTagFilter = hasTagFilter;
+    this.#keepsPlaceholders = keepsPlaceholders;
     this.#firstItem = LIST_ITEM.exec(text)?.index ?? text.length;
   }
 
@@ -263,7 +273,10 @@ class VisibleTextReader {
       if (/\b(?:alt|title|aria-[\w-]+)\s{0,9}=/i.test(tag.attributes)) this.#tally.add('image');
       this.#out.push(IMAGE_PLACEHOLDER);
     } else if (hasTextAttribute(tag)) this.#tally.add('attribute');
-    else if (isMeantAsText(tag, isClosed)) this.#tally.add('markup');
+    else if (isMeantAsText(tag, isClosed)) {
+      if (this.#keepsPlaceholders && PLACEHOLDER.test(this.#text.slice(this.#at, tag.end))) return this.#keep(tag.end);
+      this.#tally.add('markup');
+    }
     return this.#findRealTagEnd(tag.end);
   }
 

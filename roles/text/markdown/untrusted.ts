@@ -10,20 +10,25 @@ export interface CleanResult<T = string> {
   readonly removed: RemovalCounts;
 }
 
+interface MarkdownOptions {
+  /** Keeps tags such as `<namespace>`. Readers do not see them, so this is only for files that were merged. */
+  readonly keepsPlaceholders?: boolean;
+}
+
 /**
  * Returns untrusted Markdown without what its readers do not see: comments, invisible and bidi characters, alt texts
  * and titles of images and links, hidden elements and attributes, definitions. A prompt injection must then be visible
  * to human readers too (T7).
  * @param repository where the text is shown. Without it, whatever any forge hides is removed.
  */
-export function cleanMarkdown(text: string, repository?: string): CleanResult {
+export function cleanMarkdown(text: string, repository?: string, options?: MarkdownOptions): CleanResult {
   const tally = new RemovalTally();
-  return { value: stripMarkdown(text, tally, repository), removed: tally.removed };
+  return { value: stripMarkdown(text, tally, repository, options), removed: tally.removed };
 }
 
 /** Cleans Markdown for a model, and ends it with a note of what was removed, unless the mesh wrote it. */
-export function presentMarkdown(text: string, repository: string | undefined): string {
-  const { value, removed } = cleanMarkdown(text, repository);
+export function presentMarkdown(text: string, repository: string | undefined, options?: MarkdownOptions): string {
+  const { value, removed } = cleanMarkdown(text, repository, options);
   const note = parseEffectKey(text) === undefined ? formatRemovalNote(removed) : '';
   return note === '' ? value : `${value.trimEnd()}\n\n(${note})`;
 }
@@ -73,9 +78,15 @@ function cleanValue(value: unknown, isMarkdown: boolean, tally: RemovalTally, re
 }
 
 /** Removes markup before invisible characters: text that becomes a comment only without them is visible to readers. */
-function stripMarkdown(text: string, tally: RemovalTally, repository: string | undefined): string {
+function stripMarkdown(
+  text: string,
+  tally: RemovalTally,
+  repository: string | undefined,
+  { keepsPlaceholders }: MarkdownOptions = {},
+): string {
   const lines = text.replaceAll(/\r\n?/g, '\n');
   // Gitea, whose repositories have a host, drops `<title>` and its like with all that follows.
   const hasTagFilter = repository !== undefined && parseForgeHost(repository) === undefined;
-  return stripInvisible(stripInvisibleReferences(stripHidden(lines, tally, hasTagFilter), tally), tally);
+  const visible = stripHidden(lines, tally, hasTagFilter, keepsPlaceholders);
+  return stripInvisible(stripInvisibleReferences(visible, tally), tally);
 }

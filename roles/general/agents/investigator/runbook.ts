@@ -2,8 +2,8 @@ import { errorMessage } from '../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import type { Forge } from '../../../ports/forge/forge.ts';
 import type { FileLink } from '../../../ports/forge/platform.ts';
-import { splitAtSection } from '../../../text/markdown/sections.ts';
-import { cleanPlain, presentMarkdown } from '../../../text/markdown/untrusted.ts';
+import { findAnchorLine, findTitleLine, splitAtLine } from '../../../text/markdown/anchors.ts';
+import { cleanMarkdown, cleanPlain, presentMarkdown } from '../../../text/markdown/untrusted.ts';
 import { matchesRepository } from '../../../text/patterns/glob.ts';
 import { isPathReadable } from '../../../text/patterns/selection.ts';
 import type { Redact } from '../../../text/secrets/redact.ts';
@@ -26,6 +26,9 @@ export const MAX_RUNBOOK_CHARS = 8_000;
 const MAX_PROBLEM_CHARS = 1_000;
 /** Of a branch such as `release/2.x`. */
 const MAX_BRANCH_SEGMENTS = 3;
+
+/** Commands in runbooks have placeholders such as `<namespace>`, also outside code spans. */
+const CLEANING = { keepsPlaceholders: true };
 
 const MARKDOWN = /\.(?:md|markdown)$/i;
 
@@ -119,10 +122,23 @@ function formatRunbook(
   { data }: MeshEvent,
   redact: Redact,
 ): string {
-  const text = redact(presentMarkdown(markdown, repository)).trim();
-  const split = splitAtSection(text, anchor) ?? splitAtSection(text, data.alert?.name ?? '');
+  const text = redact(presentMarkdown(markdown, repository, CLEANING));
+  const line =
+    locateAnchor(markdown, anchor, repository) ??
+    findTitleLine(text, data.alert?.name ?? '') ??
+    findTitleLine(text, anchor);
+  const split = line === undefined ? undefined : splitAtLine(text, line, MAX_RUNBOOK_CHARS / 2);
   const note = anchor !== '' && split === undefined ? ' (no heading matches the anchor of the URL)' : '';
   const source = redact(cleanPlain(`${path} in ${repository}${note}`).value);
   const rest = split?.rest ? `\n\n[The rest of the file:]\n${split.rest}` : '';
-  return truncateAtLine(`${source}\n\n${split?.section ?? text}${rest}`, MAX_RUNBOOK_CHARS);
+  return truncateAtLine(`${source}\n\n${split?.section ?? text.trim()}${rest}`, MAX_RUNBOOK_CHARS);
+}
+
+/** Returns the line of an anchor in the cleaned text. Cleaning removes anchors and lines, so the file is searched. */
+function locateAnchor(markdown: string, anchor: string, repository: string): number | undefined {
+  const source = markdown.replaceAll(/\r\n?/g, '\n');
+  const line = findAnchorLine(source, anchor);
+  if (line === undefined) return undefined;
+  const before = [...source.split('\n', line), ''].join('\n');
+  return cleanMarkdown(before, repository, CLEANING).value.split('\n').length - 1;
 }
