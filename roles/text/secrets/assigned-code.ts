@@ -11,8 +11,24 @@ export interface CodeAssignment {
   readonly right: string;
 }
 
+/** What code assigns: the result of a call, a field, or a variable named after its content. None contains a digit. */
+const EXPRESSIONS = [
+  '[A-Za-z_.?#]{1,100}\\(',
+  '(?:#?[A-Za-z_]{1,40}\\??\\.){1,6}#?[A-Za-z_]{0,40}(?:password|secret|key|token)\\b',
+  // `newPassword`, but not `mypassword`, which may be a password.
+  '(?-i:[a-z]{1,40}(?:Password|Secret|Key|Token)\\b)',
+  // The name of a variable.
+  '(?-i:[A-Z]{1,30}(?:_[A-Z]{1,30}){1,10}\\b)',
+  '(?:boolean|string|unknown|undefined)\\b',
+];
+const EXPRESSION = new RegExp(`^(?:${EXPRESSIONS.join('|')})`, 'i');
+
+/** `key: Ed25519PrivateKey;` */
+const TYPE = /^(?:[A-Z][a-z0-9]{1,30}){2,8}(?=[;,)<|[]|\s|$)/;
+const MIN_TYPE_WORD_SHARE = 0.5;
+
 /** The full name, and its assignment operator. */
-const TARGET = /(\w{1,80})\\?["']?(\s{0,3}[:=]\s{0,3})$/;
+const TARGET = /(\w{1,80})\\?["']?\]?(\s{0,40}(?::=|[:=])\s{0,40})$/;
 const DECLARATION = /(?:\b(?:const|let|var|val|final) [\w <>]{1,80}|\b(?:this|self|cls)\.#?\w{1,80}|@\w{1,80}) = $/;
 /** The name is in a call, or starts an indented line. */
 const IN_ARGUMENTS = /\w\(|, |^\W{0,200}\d{0,7}\W{2}/;
@@ -40,6 +56,7 @@ const NEXT_ARGUMENT = /^, {0,3}(?:$|\/\/|#|\.\.\.|\*|\w{1,80}(?:[,:=)]| [=}]))/;
 const OWN_VALUE = /^(?::(?:\s|$)|=$)/;
 
 export function isCode({ left, right }: CodeAssignment): boolean {
+  if (EXPRESSION.test(right) || isType(left, right)) return true;
   if (left.endsWith('=') && COMPARISON.test(right)) return true;
   const [matched, reference] = REFERENCE.exec(right) ?? [];
   if (matched === undefined || reference === undefined) return false;
@@ -62,6 +79,13 @@ export function isCode({ left, right }: CodeAssignment): boolean {
   if (isArgument || isStatement) return isCompound || hasSecretName;
   const isMember = /[.@]|::/.test(reference);
   return isMember ? hasSecretName || /[a-z][A-Z_]/.test(reference) : hasSecretName && operator === ' = ';
+}
+
+/** `Password=Summer2024Sun` and `password: Xk7qVw92` have the form of a type too. */
+function isType(left: string, right: string): boolean {
+  const [type] = TYPE.exec(right) ?? [];
+  if (type === undefined || !isMostlyWords(type, MIN_TYPE_WORD_SHARE)) return false;
+  return !/\d/.test(type) || (/[:=] $/.test(left) && !/\d$/.test(type));
 }
 
 function normalizeName(name: string): string {

@@ -1,10 +1,11 @@
 import { parseJson } from '../../../lib/json.ts';
 import { replaceLongWords } from './long-words.ts';
 import { NAMED_KINDS, replaceNamed } from './named-tokens.ts';
+import { findNamedValues } from './named-values.ts';
 import { OWN_SECRET_MASK, OwnSecrets } from './own-secrets.ts';
 import { PRIVATE_KEY_KIND, replacePrivateKeys } from './private-keys.ts';
 import { RANDOM_TOKEN_KIND, replaceRandom } from './random-tokens.ts';
-import { EXAMPLE_KINDS, PHRASE_PATTERNS, type SecretPattern } from './secret-patterns.ts';
+import { ASSIGNED_KIND, EXAMPLE_KINDS, PHRASE_PATTERNS, type SecretPattern } from './secret-patterns.ts';
 
 /**
  * Removes secrets from a text, and keeps their names and all line ends. Never throws. Must run before any other change
@@ -52,7 +53,7 @@ function formatMask(kind: string): string {
 /** Length of the shortest secret. */
 const MIN_SECRET_CHARS = 8;
 /** Each private key and each match of a phrase contains one of these. Most texts of records are short and have none. */
-const HINT = /[:=]|--|-u |bearer|basic|password/i;
+const HINT = /[:=]|--|bearer|basic|password/i;
 
 /** Private keys come first, because other patterns would match a part of them; standalone tokens come last. */
 function replaceSecrets(text: string, mask: (kind: string) => string): string {
@@ -63,8 +64,9 @@ function replaceSecrets(text: string, mask: (kind: string) => string): string {
   const withoutPhrases = isHinted
     ? PHRASE_PATTERNS.reduce((current, phrase) => replacePattern(current, phrase, mask), withoutNamed)
     : withoutNamed;
-  return replaceLongWords(withoutPhrases, (word, at) =>
-    replaceRandom(word, withoutPhrases.slice(Math.max(0, at - 30), at), () => mask(RANDOM_TOKEN_KIND)),
+  const withoutValues = replaceNamedValues(withoutPhrases, () => mask(ASSIGNED_KIND));
+  return replaceLongWords(withoutValues, (word, at) =>
+    replaceRandom(word, withoutValues.slice(Math.max(0, at - 30), at), () => mask(RANDOM_TOKEN_KIND)),
   );
 }
 
@@ -76,21 +78,41 @@ function replacePattern(
   { kind, hint = '', pattern, validate }: SecretPattern,
   mask: (kind: string) => string,
 ): string {
-  if (!text.includes(hint)) return text;
+  if (!(typeof hint === 'string' ? text.includes(hint) : hint.test(text))) return text;
   return text.replace(pattern, (match, name: string, at: number) => {
     const value = match.slice(name.length);
-    const end = at + match.length;
     const before =
       text
         .slice(Math.max(0, at - CONTEXT_CHARS), at)
         .split('\n')
         .at(-1) ?? '';
-    const after = text.slice(end, end + CONTEXT_CHARS).split(/[\r\n]/)[0] ?? '';
-    const isMasked = MASKS.some((known) => value.length <= known.length && (value + after).startsWith(known));
-    if (isMasked || validate?.({ name, value, before, after }) === false) return match;
-    // Backticks stay, or the code of a comment that is masked on output would become prose.
-    return name + value.replace(/([^`]{1,4000}?)([,;\\]?(?:`|$))/g, (_, _secret, sign: string) => mask(kind) + sign);
+    const isKept = isMasked(text, at + name.length, at + match.length) || validate?.({ name, value, before }) === false;
+    return isKept ? match : name + maskValue(value, () => mask(kind));
   });
+}
+
+function replaceNamedValues(text: string, mask: () => string): string {
+  let replaced = '';
+  let copiedUpTo = 0;
+  for (const { from, to } of findNamedValues(text)) {
+    if (to <= copiedUpTo || isMasked(text, from, to)) continue;
+    const start = Math.max(from, copiedUpTo);
+    // `detectBlockedSecrets` looks for this mask.
+    const parts = text.slice(start, to).split(OWN_SECRET_MASK);
+    replaced += text.slice(copiedUpTo, start) + parts.map((part) => maskValue(part, mask)).join(OWN_SECRET_MASK);
+    copiedUpTo = to;
+  }
+  return replaced + text.slice(copiedUpTo);
+}
+
+/** Whether a value is a mask, or its first word. */
+function isMasked(text: string, from: number, to: number): boolean {
+  return text[from] === '[' && MASKS.some((known) => to - from <= known.length && text.startsWith(known, from));
+}
+
+/** Backticks stay, or the code of a comment that is masked on output would become prose. */
+function maskValue(value: string, mask: () => string): string {
+  return value.replace(/([^`]{1,4100}?)([,;\\]?`|[,;]?$)/g, (_, _secret, sign: string) => mask() + sign);
 }
 
 /**

@@ -1,4 +1,3 @@
-import { isCode } from './assigned-code.ts';
 import { PRIVATE_KEY_KIND } from './private-keys.ts';
 import { hasSessionValue, isBasicCredentials } from './secret-shapes.ts';
 
@@ -11,7 +10,7 @@ export interface SecretPattern {
   /** Its only group is the start of the match that stays: the name of the secret. */
   readonly pattern: RegExp;
   /** Part of every match; searching for it is cheaper. */
-  readonly hint?: string;
+  readonly hint?: string | RegExp;
   /** Checks what a pattern cannot. */
   readonly validate?: (match: SecretMatch) => boolean;
 }
@@ -19,51 +18,19 @@ export interface SecretPattern {
 interface SecretMatch {
   readonly name: string;
   readonly value: string;
-  /** The rest of the line before the name and after the value, as far as it is near. */
+  /** The rest of the line before the name, as far as it is near. */
   readonly before: string;
-  readonly after: string;
 }
 
-/** What code assigns: the result of a call, a field, or a variable named after its content. None contains a digit. */
-const EXPRESSION = [
-  '[A-Za-z_.?#]{1,100}\\(',
-  '(?:#?[A-Za-z_]{1,40}\\??\\.){1,6}#?[A-Za-z_]{0,40}(?:password|secret|key|token)\\b',
-  // `newPassword`, but not `mypassword`, which may be a password.
-  '(?-i:[a-z]{1,40}(?:Password|Secret|Key|Token)\\b)',
-  // The name of a variable.
-  '(?-i:[A-Z]{1,30}(?:_[A-Z]{1,30}){1,10}\\b)',
-  // A type: `secret: boolean;`, `key: PrivateKey;`.
-  '(?:boolean|string|unknown|undefined)\\b|(?-i:(?:[A-Z][a-z0-9]{1,30}){2,8}(?:[;,)<|[]|\\s|$))',
-].join('|');
-const PASSWORD_NAMES =
-  'password|passwd|passphrase|pwd|secret|client[_-]?secret|secret[_-]?(?:access[_-]?)?key|api[_-]?key|private[_-]?key|access[_-]?token|auth[_-]?token';
-/** Neither a variable nor a placeholder nor a call. */
-const VALUE = '[^\\s"\'<>{}$()]';
-const QUOTE = '\\\\?["\']|`{1,3}';
-/** For ambiguous names: the value has a digit, and is neither a list element nor a field. */
-const CLEAR_VALUE = `(?=${VALUE}{0,200}\\d)(?![\\w.]{1,100}[[(])${VALUE}{8,200}`;
-
-/** A string's content, after its opening quote. */
-const quotedValue = (quote: string) => `(?<=${quote})[^${quote}\\n\${}<>]{8,200}(?=${quote})`;
-
-const ASSIGNED_KIND = 'an assigned password or token';
+export const ASSIGNED_KIND = 'an assigned password or token';
 const URL_CREDENTIALS_KIND = 'credentials in an address';
 
 /** A URL whose password is a variable: `${password}`, `$PASSWORD`, `#{password}`, `%(password)s`. */
 const INTERPOLATED =
-  /^(?:[\w.-]{0,20}|\W{1,2}[\w.]{1,80}\W?s?):(?:[$#]?\{{1,2}[\w.()]{1,80}\}{1,2}|\$[A-Z_]{1,80}|%\(\w{1,80}\)s)$/;
+  /^(?:[\w.-]{0,20}|\W{1,2}[\w.]{1,80}\W?s?):(?:[$#]?\{{1,2}[\w.()]{1,80}\}{1,2}|\$[A-Z_]{1,80}|%\(\w{1,80}\)s|%[sv])$/;
 
 /** Replaces a value that a tool does not show. */
 export const WITHHELD = '[withheld]';
-
-function isLiteral({ before, name, value, after }: SecretMatch): boolean {
-  if (value.startsWith(WITHHELD) && /^[\],]{0,200}$/.test(value.slice(WITHHELD.length))) return false;
-  // The quote ends a string, and code follows: `"password=" + password + "&"`.
-  if (/["'`]$/.test(name)) return !/^ ?[+.,] [\w$@.()[\]]{1,100}(?: [+.]|,) ?$/.test(value);
-  // The next line of a diff, after a name without a value.
-  const right = /\n[+-]$/.test(name + value.slice(0, 1)) ? value.slice(1) : value;
-  return !isCode({ left: before + name, right: right + after });
-}
 
 /** Secrets recognised by the text around them. An example in code, such as a password for a test, has the same form. */
 export const PHRASE_PATTERNS: readonly SecretPattern[] = [
@@ -83,7 +50,8 @@ export const PHRASE_PATTERNS: readonly SecretPattern[] = [
   },
   {
     kind: 'a cookie',
-    pattern: /\b((?:set-)?cookie\\?["']?:\s{0,3}\\?["']?)[^\r\n"'\\]{16,4000}/gi,
+    pattern:
+      /\b((?:set-)?cookie\\{0,3}["']?(?::| ?=>|=(?=\[)|(?<=["']),)\s{0,3}(?:\[\]string\{|\[(?!a ))? ?(?:b?\\{0,3}["'])?)[^\r\n"'\\]{16,4000}/gi,
     validate: ({ value }) => hasSessionValue(value),
   },
   {
@@ -105,8 +73,22 @@ export const PHRASE_PATTERNS: readonly SecretPattern[] = [
   {
     kind: URL_CREDENTIALS_KIND,
     hint: '://',
-    pattern: /\b([a-z][a-z0-9+.-]{1,20}:\/\/)[^\s/:@"'<>]{0,100}:[^\s/@"'<>]{3,100}(?=@)/gi,
+    pattern: /\b([a-z][a-z0-9+.-]{1,20}:\/\/)[^\s/:@"'<>]{0,100}:[^\s/@"'<>][^\s/"'<>]{2,200}(?=@)/gi,
     validate: ({ value }) => !INTERPOLATED.test(value),
+  },
+  // https://github.com/go-sql-driver/mysql#dsn-data-source-name
+  {
+    kind: URL_CREDENTIALS_KIND,
+    hint: /@(?:tcp|unix|cloudsql|\/)/,
+    pattern:
+      /(:)(?<=[\s"'`=(][\w.-]{1,80}:|^[\w.-]{1,80}:)(?!\/\/)[^\s"']{3,200}(?=@(?:tcp[46]?|unix|cloudsql)\(|@\/\w)/g,
+    validate: ({ value }) => !INTERPOLATED.test(`:${value}`),
+  },
+  {
+    kind: URL_CREDENTIALS_KIND,
+    hint: 'jdbc:oracle:',
+    pattern: /(jdbc:oracle:\w{1,10}:[\w$#]{1,80}\/)[^\s']{3,200}(?=@)/g,
+    validate: ({ value }) => !INTERPOLATED.test(`:${value}`),
   },
   // https://www.gnu.org/software/inetutils/manual/html_node/The-_002enetrc-file.html
   {
@@ -116,29 +98,14 @@ export const PHRASE_PATTERNS: readonly SecretPattern[] = [
     // Not the default password encoder.
     validate: ({ name, value }) => !/^default\s{1,5}password/i.test(name) || !/^[a-z]{1,20}\W{0,3}$/i.test(value),
   },
+  // `curl -u NAME:PASSWORD`, also as a list of arguments. `docker run -u 1000:1000` has no letter.
   {
     kind: ASSIGNED_KIND,
-    pattern: new RegExp(
-      `(?<![A-Za-z])((?:${PASSWORD_NAMES})\\\\?["']?\\s{0,3}[:=]\\s{0,3}(?:${QUOTE})?)(?:${quotedValue('"')}|${quotedValue("'")}|(?!${QUOTE}|${EXPRESSION})${VALUE}{8,200})`,
-      'gi',
-    ),
-    validate: isLiteral,
-  },
-  {
-    kind: ASSIGNED_KIND,
-    pattern: new RegExp(
-      `((?:(?<![A-Za-z])token|[_-]pass)\\\\?["']?(?:[:=]|\\s?[:=]\\s?(?=\\\\?["']))(?:${QUOTE})?)${CLEAR_VALUE}`,
-      'gi',
-    ),
-    validate: isLiteral,
-  },
-  // Options of a command: `--token VALUE`, `-u NAME:PASSWORD`.
-  {
-    kind: ASSIGNED_KIND,
-    pattern: new RegExp(
-      `(?<=\\s)(--(?:[a-z]{1,20}-){0,3}(?:password|passwd|pass|token|secret|key)[ =]["']?|(?:-u|--user)[ =]["']?[\\w.@-]{1,100}:(?=${VALUE}{0,200}[A-Za-z]))${CLEAR_VALUE}`,
-      'g',
-    ),
+    hint: '-u',
+    pattern:
+      /((?:-u|--user|--proxy-user)(?<=[\s"']-[\w-]{1,11})(?:=|\\{0,3}["']?,?\s{1,20})\\{0,3}["']?[\w.@-]{1,100}:)(?![$<{])(?=[^\s"']{0,200}[A-Za-z])[^\s"'\\]{3,200}/g,
+    validate: ({ value, before }) =>
+      /\bcurl\b/.test(before) ? !/^pass(?:word)?\W{0,3}$/i.test(value) : /^(?=.{8})\D{0,200}\d/.test(value),
   },
 ];
 

@@ -316,6 +316,12 @@ const HOSTILE: Readonly<Record<string, string>> = {
   cookies: 'Cookie: a=',
   machines: 'machine a login b ',
   'options of a command': ' --a-b-c-token ',
+  'names without a secret': 'token=(a',
+  'names and values': '{"name":"password","value":[',
+  elements: '<password a>',
+  programs: 'mysql -u ',
+  statements: "alter user password '",
+  'connection strings': ' a:b@tcp',
 };
 const HOSTILE_CHARS = 400_000;
 
@@ -334,13 +340,21 @@ for (const [what, piece] of Object.entries(HOSTILE)) {
 }
 
 /** Which patterns are used meanwhile, and how many characters they are given. */
-function watched(run: () => void): { readonly patterns: ReadonlySet<RegExp>; readonly looked: number } {
-  const { test: tests, [Symbol.replace]: replaces } = RegExp.prototype;
-  const patterns = new Set<RegExp>();
+function watched(run: () => void): { readonly patterns: ReadonlySet<string>; readonly looked: number } {
+  const { exec, test: tests, [Symbol.replace]: replaces } = RegExp.prototype;
+  const patterns = new Set<string>();
   let looked = 0;
   const watch = (pattern: RegExp, text: string) => {
-    patterns.add(pattern);
+    patterns.add(pattern.source);
     looked += text.length;
+  };
+  // A pattern that is run from a position reads up to its match, or a bounded part if it is sticky.
+  RegExp.prototype.exec = function (text) {
+    const from = this.lastIndex;
+    const match = exec.call(this, text);
+    patterns.add(this.source);
+    looked += this.sticky ? 1 : (match?.index ?? text.length) - from;
+    return match;
   };
   RegExp.prototype.test = function (text) {
     watch(this, text);
@@ -353,12 +367,12 @@ function watched(run: () => void): { readonly patterns: ReadonlySet<RegExp>; rea
   try {
     run();
   } finally {
-    Object.assign(RegExp.prototype, { test: tests, [Symbol.replace]: replaces });
+    Object.assign(RegExp.prototype, { exec, test: tests, [Symbol.replace]: replaces });
   }
   return { patterns, looked };
 }
 
 /** Without what only looks like a repetition. */
-function unquoted({ source }: RegExp): string {
+function unquoted(source: string): string {
   return source.replaceAll(/\\.|\[(?:\\.|[^\\\]])*\]/g, 'c');
 }

@@ -8,6 +8,7 @@ import { MAX_SHAPES, Shapes } from '../../../../../../roles/general/tools/node/k
 import { maskSecrets } from '../../../../../../roles/text/secrets/redact.ts';
 import { callTool } from '../../../../../support/node-tools/call-tool.ts';
 import { buildPod, createLogCluster, LOG_START, stampLines } from '../../../../../support/node-tools/log-cluster.ts';
+import { PRINTED_SAMPLES, PRINTED_SECRET } from '../../../../../support/printed-secrets.ts';
 
 const TOKEN = 'ghp_0123456789abcdefghijABCDEFGHIJ012345';
 const KEY_LINE = 'MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIBAQC7VJTUt9Us8cKj';
@@ -181,6 +182,13 @@ for (const [name, layout] of Object.entries(KEY_LAYOUTS)) {
     }
   });
 }
+
+test('kube_logs / no pattern finds a named secret, also if its name is on another line', async () => {
+  const log = PRINTED_SAMPLES.flatMap(({ samples }) => samples.join('').trimEnd().split('\n'));
+  const guess = (contains: string) => search(log, { contains, context: 0 });
+  assert.match(await guess('DB_PASSWORD'), /\d+ lines match/);
+  assert.equal(await guess(PRINTED_SECRET.slice(0, 3)), await guess('Xk8'));
+});
 
 test('kube_logs / no pattern finds a key without its header and end, and digests and names stay', async () => {
   const harmless = [`pulled sha256:${hash('sha256', '')}`, `at ${'AbstractOrderService2/'.repeat(3).slice(0, 64)}`];
