@@ -65,6 +65,9 @@ export const SEVERITIES = ['info', 'low', 'medium', 'high', 'critical'] as const
 /** The label of an alert that names its cluster, unless an org sets another. */
 export const DEFAULT_CLUSTER_LABEL = 'cluster';
 
+/** The default of `alerts.investigationsPerHour`. */
+export const DEFAULT_INVESTIGATIONS_PER_HOUR = 30;
+
 export function isAtLeast(severity: (typeof SEVERITIES)[number], min: (typeof SEVERITIES)[number]): boolean {
   return SEVERITIES.indexOf(severity) >= SEVERITIES.indexOf(min);
 }

@@ -23,8 +23,8 @@ export interface Owners {
   /** The owners that can read questions. compat: b05bbc6 cannot. */
   readonly ofQuestions: readonly PeerId[];
   /**
-   * The one owner of all alert groups, which thus sees every group of an incident. compat: absent while 78c75dc7 may own
-   * subjects, because it chooses an owner for each group.
+   * The one owner of all alert groups, which thus sees every group of an incident. compat: 78c75dc7 chooses an
+   * owner for each group, so this is absent while such a node may own subjects.
    */
   readonly ofAlerts?: PeerId;
 }

@@ -1,8 +1,7 @@
 import * as z from 'zod';
-import { DEFAULT_CLUSTER_LABEL } from '../../../protocols/events/event-constants.ts';
+import { DEFAULT_CLUSTER_LABEL, DEFAULT_INVESTIGATIONS_PER_HOUR } from '../../../protocols/events/event-constants.ts';
 import { isSingleRepository, readRepositoryPattern } from '../../../protocols/repositories/repository-pattern.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
-import { DEFAULT_ALERT_RULES } from '../../../roles/policy/incidents/decide.ts';
 import type { Section } from '../section.ts';
 import { repositoryPattern } from '../values.ts';
 
@@ -38,7 +37,7 @@ const schema = z
       ),
     investigationsPerHour: z
       .union([z.int().positive(), z.literal('unlimited')], 'must be a positive integer or `unlimited`')
-      .default(DEFAULT_ALERT_RULES.investigationsPerHour)
+      .default(DEFAULT_INVESTIGATIONS_PER_HOUR)
       .describe(
         'An alert is not investigated if this many alerts of its severity or a higher one were investigated in the last hour. `unlimited` disables the limit. `mindmesh replay` ignores it.',
       ),

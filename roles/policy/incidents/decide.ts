@@ -1,4 +1,4 @@
-import { isAtLeast } from '../../../protocols/events/event-constants.ts';
+import { DEFAULT_INVESTIGATIONS_PER_HOUR, isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
 import type { AlertDecision, AlertOutcome, AlertReason } from '../../../protocols/records/alert-decision.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../protocols/time.ts';
@@ -19,7 +19,10 @@ export interface AlertRules {
   readonly investigationsPerHour: number;
 }
 
-export const DEFAULT_ALERT_RULES: AlertRules = { incidents: true, investigationsPerHour: 30 };
+export const DEFAULT_ALERT_RULES: AlertRules = {
+  incidents: true,
+  investigationsPerHour: DEFAULT_INVESTIGATIONS_PER_HOUR,
+};
 
 /**
  * How long the investigations of an incident wait for further groups. Their sum exceeds `INCIDENT_AGE_MS`, so the last

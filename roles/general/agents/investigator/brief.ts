@@ -5,6 +5,7 @@ import { clipMarkdown } from '../../../text/markdown/clip-markdown.ts';
 import type { AnalysisState } from '../../default-workflow/state.ts';
 import type { Analysis } from '../../workflow/analysis.ts';
 import type { StepResult, TaskContext, Workflow } from '../../workflow/workflow.ts';
+import { summarizeIncident, toIncidentDocument } from './incident-summary.ts';
 import { describeLastDeployment } from './last-deployment.ts';
 import type { InvestigatorParts } from './parts.ts';
 import { loadRunbook, toRunbookDocument } from './runbook.ts';
@@ -12,6 +13,7 @@ import { loadRunbook, toRunbookDocument } from './runbook.ts';
 /** What code finds out about an alert before the model is asked. */
 const BriefSchema = z.object({
   cameBefore: z.string().optional(),
+  incident: z.string().optional(),
   runbook: z.union([z.object({ text: z.string() }), z.object({ problem: z.string() })]).optional(),
 });
 type Brief = z.infer<typeof BriefSchema>;
@@ -45,22 +47,27 @@ export function withBrief(loop: Workflow<AnalysisState>, parts: InvestigatorPart
 }
 
 async function loadBrief(context: TaskContext, clusters: readonly string[], parts: InvestigatorParts): Promise<Brief> {
-  const [cameBefore, runbook] = await Promise.all([
+  const [cameBefore, runbook, incident] = await Promise.all([
     describeLastDeployment(context.event, clusters, parts),
-    // Fixed rules have no use for it.
+    // Fixed rules have no use for these.
     parts.model && loadRunbook(context, parts),
+    parts.model && summarizeIncident(context.event, parts),
   ]);
-  return { cameBefore, runbook };
+  return { cameBefore, runbook, incident };
 }
 
-function addToContext(context: TaskContext, clusters: readonly string[], { cameBefore, runbook }: Brief): TaskContext {
+function addToContext(context: TaskContext, clusters: readonly string[], brief: Brief): TaskContext {
+  const { cameBefore, runbook, incident } = brief;
   const { event } = context;
   const facts = {
     ...event.data.facts,
     ...(clusters.length > 0 && { firesIn: clusters.join(', ') }),
     ...(cameBefore && { cameBefore }),
   };
-  const documents = runbook && [toRunbookDocument(runbook)];
+  const documents = [
+    ...(incident ? [toIncidentDocument(incident)] : []),
+    ...(runbook ? [toRunbookDocument(runbook)] : []),
+  ];
   return { ...context, event: { ...event, data: { ...event.data, facts } }, documents };
 }
 
