@@ -19,6 +19,9 @@ const TOKEN_FIXES: Readonly<Record<Chat, string>> = {
   discord: 'Set discord.token (DISCORD_TOKEN_FILE) to the token of the Discord bot.',
 };
 
+/** Slack accepts one post a second in a channel. Discord reports its limits in each response. */
+const POST_INTERVALS_MS: Readonly<Record<Chat, number>> = { slack: 1_000, discord: 0 };
+
 /** Posts notices to every configured channel; undefined if there is none. */
 export async function composeNotices(config: Config, core: Core): Promise<NoticesStep | undefined> {
   const { card, replica, store, roster, runtime, metrics, redact } = core;
@@ -42,7 +45,10 @@ export async function composeNotices(config: Config, core: Core): Promise<Notice
   const queues = channels.flatMap((channel) => {
     const adapter = adapters[channel.effect];
     if (adapter?.class !== 'converging') return [];
-    return [new Notices({ ...options, channel }, { ...parts, roster, adapter, service: effects.service })];
+    const postIntervalMs = POST_INTERVALS_MS[channel.chat];
+    return [
+      new Notices({ ...options, channel, postIntervalMs }, { ...parts, roster, adapter, service: effects.service }),
+    ];
   });
   return {
     name,

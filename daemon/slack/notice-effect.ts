@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import type { EffectKey, EffectRef, EffectTarget } from '../../protocols/effects/effects.ts';
 import type { Marker } from '../../protocols/effects/marker.ts';
@@ -9,13 +8,8 @@ import type { ConvergingAdapter } from '../../roles/ports/effects.ts';
 import { buildMessage } from './message.ts';
 import { type Clock, getSlackErrorCode, Slack, type SlackOptions } from './slack.ts';
 
-export interface SlackNoticesOptions extends SlackOptions {
-  /** Minimum time between two posts to a channel. Default 1 s, which is Slack's limit. */
-  readonly postIntervalMs?: number;
-}
-
 /** Creates the adapter that posts notices as a bot. */
-export function createSlackNotices(options: SlackNoticesOptions, clock: Clock): ConvergingAdapter {
+export function createSlackNotices(options: SlackOptions, clock: Clock): ConvergingAdapter {
   return new NoticeEffect(options, clock);
 }
 
@@ -37,18 +31,12 @@ const MAX_PAGE_SIZE = 999;
 class NoticeEffect implements ConvergingAdapter {
   readonly class = 'converging';
   readonly #slack: Slack;
-  readonly #clock: Clock;
-  readonly #postIntervalMs: number;
-  /** Channel id → monotonic time of its last post. */
-  readonly #postedAt = new Map<string, number>();
   /** Name → id. */
   readonly #channelIds = new Map<string, string>();
   #userId: string | undefined;
 
-  constructor(options: SlackNoticesOptions, clock: Clock) {
+  constructor(options: SlackOptions, clock: Clock) {
     this.#slack = new Slack(options, clock);
-    this.#clock = clock;
-    this.#postIntervalMs = options.postIntervalMs ?? 1_000;
   }
 
   async list(target: EffectTarget, key: EffectKey, signal: AbortSignal): Promise<readonly EffectRef[]> {
@@ -74,11 +62,8 @@ class NoticeEffect implements ConvergingAdapter {
       unfurl_media: false,
     };
     return this.#withChannel(target, signal, async (channel) => {
-      const waitMs = (this.#postedAt.get(channel) ?? -Infinity) + this.#postIntervalMs - this.#clock.monotonic();
-      if (waitMs > 0) await delay(waitMs, undefined, { signal });
-      const { ts } = await this.#slack
-        .call('chat.postMessage', { channel, ...message }, z.object({ ts: z.string() }), signal)
-        .finally(() => this.#postedAt.set(channel, this.#clock.monotonic()));
+      const args = { channel, ...message };
+      const { ts } = await this.#slack.call('chat.postMessage', args, z.object({ ts: z.string() }), signal);
       return { id: ts };
     });
   }

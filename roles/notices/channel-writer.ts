@@ -1,5 +1,6 @@
 import { BoundedMap } from '../../lib/bounded-map.ts';
 import { omitUndefined } from '../../lib/omit-undefined.ts';
+import { sleep } from '../../lib/sleep.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import { computeDigest, type EventId } from '../../protocols/ids.ts';
 import { backoffMs } from '../policy/backoff.ts';
@@ -8,6 +9,12 @@ import type { NoticeChannel, NoticeProblem } from '../ports/notice-channel.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/store/tables.ts';
 import { deriveMessageKey, getMessageRow, type Message, NOTICE_SLOT } from './message.ts';
+
+export interface ChannelWriterOptions {
+  readonly channel: NoticeChannel;
+  /** Minimum time between two posts. Default 0. */
+  readonly postIntervalMs?: number;
+}
 
 export interface ChannelWriterParts {
   readonly tables: Tables;
@@ -32,23 +39,33 @@ interface Posting {
 /** Posts and edits the messages of one channel. */
 export class ChannelWriter {
   readonly #channel: NoticeChannel;
+  readonly #postIntervalMs: number;
   readonly #parts: ChannelWriterParts;
   readonly #signal: AbortSignal;
   /** Id of a live message → digest of its text. An edit can be repeated, so this is not recorded. */
   readonly #texts = new BoundedMap<string, string>(MAX_REMEMBERED_TEXTS);
-  /** Monotonic time. */
+  /** Monotonic times. */
+  #nextPostAt = Number.NEGATIVE_INFINITY;
   #nextEditAt = Number.NEGATIVE_INFINITY;
   #failedEdits = 0;
   #problem: NoticeProblem | undefined;
 
-  constructor(channel: NoticeChannel, parts: ChannelWriterParts, signal: AbortSignal) {
+  constructor({ channel, postIntervalMs = 0 }: ChannelWriterOptions, parts: ChannelWriterParts, signal: AbortSignal) {
     this.#channel = channel;
+    this.#postIntervalMs = postIntervalMs;
     this.#parts = parts;
     this.#signal = signal;
   }
 
   get problem(): NoticeProblem | undefined {
     return this.#problem;
+  }
+
+  /** Resolves when the channel accepts the next post, which is the time to choose it. */
+  async awaitTurn(): Promise<void> {
+    const { runtime } = this.#parts;
+    const waitMs = this.#nextPostAt - runtime.monotonic();
+    if (waitMs > 0) await sleep(runtime, waitMs, this.#signal);
   }
 
   /** @returns the id that replies to the message refer to */
@@ -63,7 +80,10 @@ export class ChannelWriter {
     const { effect: kind, target: channel } = this.#channel;
     const target = { ...channel, ...omitUndefined({ thread }) };
     const effect = { eventId, slot: NOTICE_SLOT, name, kind, target, body: notice, key, isUrgent: true, ...posting };
-    const { ref } = await this.#parts.service.perform(effect, this.#signal);
+    await this.awaitTurn();
+    const { ref } = await this.#parts.service.perform(effect, this.#signal).finally(() => {
+      this.#nextPostAt = this.#parts.runtime.monotonic() + this.#postIntervalMs;
+    });
     this.#problem = undefined;
     // Otherwise an earlier copy may have been found, with another text.
     if (message.isLive === true && known === undefined && !posting.isRepeat)

@@ -4,13 +4,13 @@ import { isMonitoringAlert } from '../../protocols/node-tools.ts';
 import { backoffMs } from '../policy/backoff.ts';
 import { rendezvousOwner } from '../policy/rendezvous.ts';
 import type { Roster } from '../ports/mesh/roster.ts';
-import type { NoticeChannel, NoticeProblem } from '../ports/notice-channel.ts';
+import type { NoticeProblem } from '../ports/notice-channel.ts';
 import type { CommittedRecord, Journal } from '../ports/store/journal.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import { getAlertDecision } from '../replica/queries/incidents.ts';
 import { getEventRow } from '../replica/queries/subject-events.ts';
 import { AlertSummaries, rankSeverity } from './alert-summaries.ts';
-import { ChannelWriter, type ChannelWriterParts } from './channel-writer.ts';
+import { ChannelWriter, type ChannelWriterOptions, type ChannelWriterParts } from './channel-writer.ts';
 import { listDueMessages } from './due/due-messages.ts';
 import { loadIncidentMessages } from './due/incident-thread.ts';
 import { findAffectedEventId, loadRecentEventIds } from './due/recent-events.ts';
@@ -18,9 +18,8 @@ import { getMessageRow, MAX_NOTICE_AGE_MS, type Message, type MessageScope } fro
 import { type Job, PostQueue, type Wait } from './post-queue.ts';
 import { type ChannelStaff, findStaff } from './staff.ts';
 
-export interface NoticesOptions {
+export interface NoticesOptions extends ChannelWriterOptions {
   readonly self: PeerId;
-  readonly channel: NoticeChannel;
   /** Whether development in a repository requires approval. */
   readonly needsApproval: (repository: string) => boolean;
   readonly dashboardUrl?: string;
@@ -70,7 +69,7 @@ export class Notices {
   constructor(options: NoticesOptions, parts: NoticesParts) {
     this.#options = options;
     this.#parts = parts;
-    this.#writer = new ChannelWriter(options.channel, parts, this.#shutdown.signal);
+    this.#writer = new ChannelWriter(options, parts, this.#shutdown.signal);
     this.#alerts = new AlertSummaries(options, parts);
     parts.journal.onCommit((entries) => {
       for (const entry of entries) this.#onCommit(entry);
@@ -228,6 +227,8 @@ export class Notices {
     for (const message of messages) {
       const known = getMessageRow(message, tables);
       if (known?.done !== undefined) continue;
+      await this.#writer.awaitTurn();
+      if (this.#shutdown.signal.aborted) return false;
       await this.#queueAffected();
       if (this.#queue.hasReadyAbove(job.rank, runtime.monotonic())) {
         this.#queue.putBack({ ...job, wait: undefined });

@@ -14,7 +14,7 @@ const NOTICE: Notice = { title: 'Merged: acme/app#7', text: 'A mean (ada)', colo
 const OPS = { channel: '#ops' };
 const marker = (number: number) => ({ hops: 1, key: keyNumber(number) });
 const connect = ({ baseUrl }: SlackLab, token = SLACK_TOKEN) =>
-  createSlackNotices({ baseUrl, token: new Secret(token, 'test'), postIntervalMs: 0 }, clock);
+  createSlackNotices({ baseUrl, token: new Secret(token, 'test') }, clock);
 
 describe('effects / at Slack', () => {
   let lab: SlackLab;
@@ -143,14 +143,6 @@ describe('effects / at Slack', () => {
     }
     assert.deepEqual(lab.calls, ['chat.postMessage 429']);
     assert.deepEqual(await idsOf(own, OPS, keyNumber(10)), []);
-  });
-
-  test('slack / posts keep to one a second by themselves', async (t) => {
-    const strict = await startSlackLab();
-    t.after(() => strict.stop());
-    const own = createSlackNotices({ baseUrl: strict.baseUrl, token: new Secret(SLACK_TOKEN, 'test') }, clock);
-    for (const number of [1, 2]) await own.write({ channel: strict.channelId }, marker(number), NOTICE, SIGNAL);
-    assert.deepEqual(strict.calls, ['chat.postMessage 200', 'chat.postMessage 200']);
   });
 
   const refusal = (error: string, more = {}) => ({ body: { ok: false, error, ...more } });

@@ -34,8 +34,10 @@ export interface ChatMessage extends Notice {
 export class SimChat {
   readonly world = new OutsideWorld();
   isDown = false;
-  /** Number of edits that exceeded the rate limit. */
-  rejectedEdits = 0;
+  /** Raised to simulate a limit that the nodes do not expect. */
+  postIntervalMs = POST_INTERVAL_MS;
+  /** Number of requests that exceeded a rate limit. */
+  rejected = 0;
   /** Called when a post has arrived, before its sender learns of that. */
   onPost: (by: string) => void = () => {};
   readonly #mesh: SimMesh;
@@ -54,7 +56,12 @@ export class SimChat {
     const adapter = this.world.adapter(this.#openDoor(name));
     const parts = { journal: boot.replica, tables: disk, runtime, meter: countingMeter() };
     const effects = assembleEffects({ self: card.peer, tries: 1 }, { ...parts, adapters: { 'slack-notice': adapter } });
-    const options = { self: card.peer, channel: this.#channel, needsApproval: () => true };
+    const options = {
+      self: card.peer,
+      channel: this.#channel,
+      postIntervalMs: POST_INTERVAL_MS,
+      needsApproval: () => true,
+    };
     await effects.start();
     new Notices(options, { ...parts, roster: boot.roster, adapter, service: effects.service }).start();
   }
@@ -89,18 +96,18 @@ export class SimChat {
   }
 
   #admit(request: string, now: number): void {
-    const reject = (retryAt?: number) => new MeshError('slack-unavailable', { request, problem: 'no' }, { retryAt });
+    const reject = (retryAt?: number) => {
+      if (retryAt !== undefined) this.rejected += 1;
+      return new MeshError('slack-unavailable', { request, problem: 'no' }, { retryAt });
+    };
     if (this.isDown) throw reject();
     if (request === 'write') {
       if (now < this.#nextPostAt) throw reject(this.#nextPostAt);
-      this.#nextPostAt = now + POST_INTERVAL_MS;
+      this.#nextPostAt = now + this.postIntervalMs;
     }
     if (request !== 'rewrite') return;
     const freeAt = (this.#editedAt.at(-EDITS_PER_MINUTE) ?? Number.NEGATIVE_INFINITY) + MINUTE_MS;
-    if (now < freeAt) {
-      this.rejectedEdits += 1;
-      throw reject(freeAt);
-    }
+    if (now < freeAt) throw reject(freeAt);
     this.#editedAt.push(now);
   }
 }

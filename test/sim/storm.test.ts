@@ -96,7 +96,7 @@ for (const isKilled of [false, true]) {
       assert.match(text, /^Diagnosis: /);
       assert.ok(chat.messages().some((each) => isDiagnosis(each) && each.thread === id));
     }
-    assert.equal(chat.rejectedEdits, 0);
+    assert.equal(chat.rejected, 0);
   });
 }
 
@@ -146,6 +146,7 @@ for (const wasDown of [false, true]) {
   test(`storm / a critical alert and its diagnosis pass the warnings that wait for ${wasDown ? 'the end of an outage' : 'the rate limit'}`, async () => {
     const { mesh, chat, send } = await startMesh();
     chat.isDown = wasDown;
+    chat.postIntervalMs = 2_500;
     await send(...unrelated(12));
     await mesh.advance(3_000);
     const [posted, urgent] = [chat.messages().length, critical()];

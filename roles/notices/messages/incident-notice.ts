@@ -45,7 +45,7 @@ export function buildOverview(groups: readonly GroupState[], worst: MeshEvent, d
     ...(diagnosis === undefined ? [] : [formatDiagnosis(diagnosis)]),
     ...(isOver ? [] : [`Highest severity: ${formatSeverity(worst)}`]),
     ...(counts.length > 1 ? [`Groups: ${[...counts.slice(0, MAX_NAMES), ...more].join(', ')}`] : []),
-    `The replies list every group. One of ${counts.length > 1 ? name : 'them'}:`,
+    `The replies list every group. For example${counts.length > 1 ? `, ${name}` : ''}:`,
     notice.text,
   ];
   const title = `${ALERT_STYLES[state].title}: ${name}${others} (${share} groups)`;
