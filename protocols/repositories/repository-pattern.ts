@@ -24,7 +24,7 @@ export function readRepositoryPattern(text: string): string {
 export function readRepositoryName(text: string): string {
   const name = readRepositoryPattern(text);
   const url = text.trim().replace(/^git@([^:/]+):/i, 'ssh://$1/');
-  if (!/^(?:https?|ssh):\/\/[^/]/i.test(url) || !URL.canParse(url)) return name;
+  if (!/^(?:https?|ssh):\/\/[^/]/i.test(url) || !URL.canParse(url) || !isOwnerAndName(name)) return name;
   const host = toForgeHost(url).toLowerCase();
   return /^(?:www\.)?github\.com$/.test(host) ? name : `${host}/${name}`;
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { EffectAdapters } from '../../roles/ports/effects.ts';
 import type { Feed } from '../../roles/ports/forge/feed.ts';
 import type { Forge } from '../../roles/ports/forge/forge.ts';
+import type { Platforms } from '../../roles/ports/forge/platform.ts';
 import type { ReviewThreads } from '../../roles/ports/forge/review-threads.ts';
 import { configOf } from '../unit/daemon/config/loading.ts';
 import type { BareRepository, Files } from './github-lab/bare-repository.ts';
@@ -28,6 +29,8 @@ export type ForgePerson = Pick<
 
 /** What one node has of a forge, as the account `mesh-bot`. */
 export interface ForgeNode {
+  readonly dataDir: string;
+  readonly platforms: Platforms;
   readonly forge: Forge;
   readonly threads: ReviewThreads;
   readonly effects: Required<EffectAdapters>;
@@ -55,7 +58,14 @@ export async function connectNode(dir: string, sections: string, token: string):
   const client = platforms.client ?? assert.fail('no client');
   const openFeed = (name: string) => platforms.of(name).client?.openFeed?.(name) ?? assert.fail('no feed');
   const effects = (await client.loadEffects()) as ForgeNode['effects'];
-  return { forge: client.forge, threads: await client.loadThreads(), effects, openFeed };
+  return {
+    dataDir: config.node.dataDir,
+    platforms,
+    forge: client.forge,
+    threads: await client.loadThreads(),
+    effects,
+    openFeed,
+  };
 }
 
 let branches = 0;

@@ -73,7 +73,9 @@ export class GitOwnCommits implements OwnCommits {
           !(await resolveNames(clone, [from, to])).includes(undefined) &&
           !(await isRangeShallow(clone, { base: from, head: to })),
       );
-      const [added, removed] = [await listCommits(clone, to, from), await listCommits(clone, from, to)];
+      // Unlike `from..to`, the merge bases are right even if the dates of the commits are not in order.
+      const bases = (await clone.run(['rev-parse', `${from}...${to}`])).split('\n').filter((line) => line[0] === '^');
+      const [added, removed] = [await listCommits(clone, [to, ...bases]), await listCommits(clone, [from, ...bases])];
       for (const { sha, parents } of [...added.items, ...removed.items])
         for (const each of [sha, ...parents]) this.#remember(repository, each);
       return { added: { ...added, cut: added.cut || !isWhole }, removed };
@@ -132,9 +134,9 @@ function listRefs(name: string): string[] {
   return [`refs/own/tags/${name}`, `refs/own/heads/${name}`, `refs/own/tags/${otherSpelling}`];
 }
 
-async function listCommits(clone: ScratchClone, tip: string, without: string): Promise<Listing<LinkedCommit>> {
+async function listCommits(clone: ScratchClone, revisions: readonly string[]): Promise<Listing<LinkedCommit>> {
   const flags = ['-z', '--topo-order', '--no-mailmap', `--max-count=${MAX_RANGE_COMMITS + 1}`];
-  const log = await clone.run(['log', ...flags, '--format=%H%n%P%n%an%n%B', tip, `^${without}`]);
+  const log = await clone.run(['log', ...flags, '--format=%H%n%P%n%an%n%B', ...revisions]);
   const items = log
     .split('\0')
     .slice(0, -1)

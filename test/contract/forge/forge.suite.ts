@@ -1,6 +1,7 @@
 import { describe } from 'node:test';
 import type { ForgeLab } from '../../support/forge-lab.ts';
 import { branchesSuite } from './branches.suite.ts';
+import { codeSuite } from './code.suite.ts';
 import { filesSuite } from './files.suite.ts';
 import { issuesSuite } from './issues.suite.ts';
 import { overridesSuite } from './overrides.suite.ts';
@@ -17,4 +18,6 @@ export function forgeSuite(name: string, lab: ForgeLab): void {
   describe(`${name} / reviews and threads`, () => reviewsSuite(lab));
   describe(`${name} / overrides`, () => overridesSuite(lab));
   describe(`${name} / reconciliation`, () => reconciliationSuite(lab));
+  // Last, because it excludes files on the default branch.
+  describe(`${name} / code for investigations`, () => codeSuite(lab));
 }

@@ -119,9 +119,9 @@ function createPerson(api: GiteaClient, push: ForgePerson['push']): Omit<ForgePe
         (await request(`POST ${PATH}/pulls`, { base: 'main', title: draft ? `WIP: ${title}` : title, ...pull })).number,
       ),
     editPull: async (number, change) => void (await request(`PATCH ${PATH}/pulls/${number}`, change)),
-    merge: async (number) => {
+    merge: async (number, { merge_method: style = 'merge' } = {}) => {
       // Gitea refuses while it checks the pull request.
-      await waitFor('the merge', () => request(`POST ${PATH}/pulls/${number}/merge`, { Do: 'merge' }), 100_000);
+      await waitFor('the merge', () => request(`POST ${PATH}/pulls/${number}/merge`, { Do: style }), 100_000);
       return String((await request(`GET ${PATH}/pulls/${number}`)).merge_commit_sha);
     },
     status: async (sha, status) => void (await request(`POST ${PATH}/statuses/${sha}`, status)),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isNodeTool } from '../../../../../protocols/manifest.ts';
+import { isCodeTool, isNodeTool } from '../../../../../protocols/manifest.ts';
 import type { SearchTarget } from '../../../../../roles/general/context/code-search.ts';
 import { locateEvent, type ToolContext } from '../../../../../roles/general/context/tool-context.ts';
 import { findCommentableLines, parseDiffLines } from '../../../../../roles/general/diff/lines.ts';
@@ -330,7 +330,7 @@ test('general / read tools / every tool takes a strict JSON object, and none for
   for (const { name, parameters } of toToolSpecs(Object.keys(TOOLS) as BuiltInToolName[])) {
     const { type, additionalProperties, properties } = parameters as Record<string, unknown>;
     assert.deepEqual([type, additionalProperties], ['object', false], name);
-    if (isNodeTool(name)) continue;
+    if (isNodeTool(name) || isCodeTool(name)) continue;
     for (const field of Object.keys(Object(properties))) assert.doesNotMatch(field, /repo|owner|number|sha|ref/, name);
   }
 });

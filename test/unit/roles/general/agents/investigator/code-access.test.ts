@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { findAlertRepository } from '../../../../../../roles/general/agents/investigator/alert-repository.ts';
+import { findListedRepository } from '../../../../../../roles/general/agents/investigator/code/listed.ts';
+import { cardOf } from '../../../../../fakes/cards.ts';
+import { memberOf } from '../../../../../fakes/members.ts';
+import { alertEvent } from '../../../../../support/alerting/alert-event.ts';
+
+const MEMBERS = [
+  memberOf('home', { asksGitHub: true, servesCode: ['acme/*'] }),
+  memberOf('gitea', { forges: ['git.example.org'], servesCode: ['git.example.org/shop/orders', 'globex/app'] }),
+  memberOf('partner', { org: 'globex', asksGitHub: true, servesCode: ['**'] }),
+];
+const MESH = { self: cardOf('eu'), roster: { members: () => MEMBERS } };
+
+test('investigator / repository / a URL keeps its host only if that is a Gitea of the mesh', () => {
+  const labels = {
+    'https://git.example.org/Shop/Orders': 'git.example.org/shop/orders',
+    'https://git.example.org:3000/shop/orders.git': 'git.example.org/shop/orders',
+    'git@git.example.org:shop/orders.git': 'git.example.org/shop/orders',
+    'ssh://git@git.example.org:2222/shop/orders.git': 'git.example.org/shop/orders',
+    'git.example.org/shop/orders': 'git.example.org/shop/orders',
+    'https://github.com/acme/app/': 'acme/app',
+    'https://enterprise.example.org/acme/app': 'acme/app',
+    'https://git.example.org/shop': undefined,
+    'acme/*': undefined,
+    'acme/..': undefined,
+  };
+  for (const [repository, name] of Object.entries(labels))
+    assert.equal(findAlertRepository(alertEvent([{ repository }]), MESH), name, repository);
+});
+
+test('investigator / repository / a name selects among those that a node lists and can read, and adds none', () => {
+  const names = {
+    'Acme/App': 'acme/app',
+    'shop/orders': 'git.example.org/shop/orders',
+    'git.example.org/acme/app': undefined,
+    'shop/billing': undefined,
+    'globex/app': undefined,
+    'acme/*': undefined,
+    'acme/..': undefined,
+    'acme/app/../../globex/app': undefined,
+    'acme/app%2f..': undefined,
+  };
+  for (const [name, listed] of Object.entries(names)) assert.equal(findListedRepository(name, MESH), listed, name);
+});
