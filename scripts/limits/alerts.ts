@@ -1,18 +1,26 @@
+import { MAX_CODE_REPOSITORIES } from '../../daemon/config/sections/alerts.ts';
 import { TIMEOUT_MS as KUBE_TIMEOUT_MS, MAX_OBJECTS } from '../../daemon/kube/cluster-reader.ts';
 import { MAX_GROUP_VERSIONS } from '../../daemon/kube/discovery.ts';
 import { TIMEOUT_MS as PATTERN_TIMEOUT_MS } from '../../daemon/kube/log-pattern.ts';
 import { REFRESH_MS } from '../../daemon/mcp/client/connection.ts';
 import { TIMEOUT_MS as PROMETHEUS_TIMEOUT_MS } from '../../daemon/prometheus/prometheus.ts';
+import { DEFAULT_BOUNDS } from '../../daemon/workspace/diffs/git-clones.ts';
+import { MAX_OWN_DEPTH, MAX_RANGE_COMMITS } from '../../daemon/workspace/diffs/git-own-commits.ts';
 import { MAX_HOPS } from '../../protocols/effects/marker.ts';
 import { LIST_LIMITS } from '../../protocols/events/event-constants.ts';
 import { MAX_QUESTION_CHARS } from '../../protocols/work/question.ts';
 import { MAX_DESCRIBED_CHARS, MAX_DIFFERING } from '../../roles/aggregator/alerts/normalize.ts';
+import { ASSIGNMENT_WAIT_MS } from '../../roles/general/agents/investigator/code/assignment.ts';
+import { DIFF_PART_BYTES, MAX_LISTED_CHANGES } from '../../roles/general/agents/investigator/code/read-range.ts';
+import { CODE_READ_TIMEOUT_MS, DEFAULT_FILE_LINES } from '../../roles/general/agents/investigator/code/reader.ts';
+import { MAX_SERVED_CALLS } from '../../roles/general/agents/investigator/code/server.ts';
 import { ISSUE_TIMEOUT_MS, SEARCH_WINDOW_MS } from '../../roles/general/agents/investigator/issue.ts';
 import { LOOK_BACK_DAYS } from '../../roles/general/agents/investigator/last-deployment.ts';
 import { FORGE_TIMEOUT_MS, MAX_RUNBOOK_CHARS } from '../../roles/general/agents/investigator/runbook.ts';
 import { MAX_REVIEW_FINDINGS } from '../../roles/general/agents/investigator/suspect-review.ts';
 import { MAX_ANSWER_CHARS, MAX_ANSWERS_CHARS } from '../../roles/general/default-workflow/asking/consult.ts';
 import { MAX_CHILDREN, MIN_CHILD_TOKENS } from '../../roles/general/default-workflow/asking/plan-round.ts';
+import { MAX_REVISION_CHARS } from '../../roles/general/tools/code-tools.ts';
 import { CACHE_MS } from '../../roles/general/tools/node/kube/kinds.ts';
 import { SEARCHED_LINE_CHARS } from '../../roles/general/tools/node/kube/logs/masked-lines.ts';
 import { TAIL_LINES } from '../../roles/general/tools/node/kube/logs/search.ts';
@@ -60,6 +68,30 @@ export const ALERT_LIMITS: readonly LimitTopic[] = [
         'Inactivity of an issue whose event has left `node.retention`',
         duration(SEARCH_WINDOW_MS),
         'The issue is forgotten, and the group can get a new one.',
+      ],
+    ],
+  },
+  {
+    title: 'Code of investigations',
+    limits: [
+      [
+        'Entries of `alerts.repositories`',
+        count(MAX_CODE_REPOSITORIES),
+        'The configuration is invalid. Use `OWNER/*`.',
+      ],
+      ['Name of a tag or branch', characters(MAX_REVISION_CHARS), 'The call is rejected.'],
+      ['Distance of a commit from a branch or tag', count(MAX_OWN_DEPTH, 'commits'), 'The commit is not found.'],
+      ['Fetched commits of all branches and tags, without files', size(DEFAULT_BOUNDS.diskBytes), 'The call fails.'],
+      ['Commits in a range', count(MAX_RANGE_COMMITS), 'The oldest are omitted, and the result says so.'],
+      ['Changes in one result', count(MAX_LISTED_CHANGES), 'The result says how to continue.'],
+      ['Diff in one result', size(DIFF_PART_BYTES), 'The diff comes in parts.'],
+      ['Lines of a file, if the call names no last line', count(DEFAULT_FILE_LINES), 'The result names its range.'],
+      ['Time for one call', duration(CODE_READ_TIMEOUT_MS), 'The call fails, and the investigation continues.'],
+      ['Replication lag of the node with the credential', duration(ASSIGNMENT_WAIT_MS), 'The call is rejected.'],
+      [
+        'Calls that a node serves to an investigation of another',
+        count(MAX_SERVED_CALLS),
+        'Further calls are rejected.',
       ],
     ],
   },
