@@ -1,4 +1,6 @@
 import { asObject, parseJson } from '../../../../../lib/json.ts';
+import { toForgeHost } from '../../../../../protocols/repositories/repository-name.ts';
+import { readRepositoryPattern } from '../../../../../protocols/repositories/repository-pattern.ts';
 
 /**
  * Recognises commits in tags, labels and annotations. An annotation may hold a secret, also one that looks like a hash,
@@ -37,12 +39,13 @@ export function isVersion(text: string): boolean {
 const LOCATION = /^([a-z0-9.-]{1,100})(?::\d{1,5})?[/:]((?:[\w.-]{1,100}\/){1,4}[\w.-]{1,100}?)(?:\.git)?\/?$/i;
 const OWNER_AND_NAME = /^[\w-]{1,39}\/[\w.-]{1,100}$/;
 
-/** Returns `owner/name` for GitHub and otherwise `host/owner/name`, without the credentials and the query of a URL. */
+/** Returns the name that the mesh has for a repository, without the credentials and the query of its URL. */
 export function parseRepository(url: string): string | undefined {
   if (OWNER_AND_NAME.test(url)) return url;
   const location = url.slice(url.lastIndexOf('@') + 1).replace(/^[a-z+]{1,10}:\/\/|[?#].*/gs, '');
   const [, host, path] = LOCATION.exec(location) ?? [];
-  return host === undefined || host === 'github.com' ? path : `${host}/${path}`;
+  const site = URL.parse(`https://${host}`);
+  return path && site ? readRepositoryPattern(`${toForgeHost(site.href)}/${path}`) : undefined;
 }
 
 /** Both match the name of a key, without the prefix up to its slash. */

@@ -73,6 +73,7 @@ test('kube_rollouts / a repository is named without the credentials of its URL',
   for (const url of [...urls, `https://a:b/c/${MARKER}#d@github.com/acme/deploy`, 'acme/deploy'])
     assert.equal(parseRepository(url), 'acme/deploy', url);
   assert.equal(parseRepository('ssh://git@git.example.org:2222/acme/deploy'), 'git.example.org/acme/deploy');
+  assert.equal(parseRepository('http://gitea:3000/acme/deploy.git'), 'gitea.local/acme/deploy');
   assert.equal(parseRepository(`login ${MARKER}`), undefined);
 });
 
