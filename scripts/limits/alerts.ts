@@ -1,4 +1,5 @@
 import { MAX_CODE_REPOSITORIES } from '../../daemon/config/sections/alerts.ts';
+import { MAX_RETRY_AFTER_MS, MAX_THROTTLED_RETRIES } from '../../daemon/kube/client.ts';
 import { TIMEOUT_MS as KUBE_TIMEOUT_MS, MAX_OBJECTS } from '../../daemon/kube/cluster-reader.ts';
 import { MAX_GROUP_VERSIONS } from '../../daemon/kube/discovery.ts';
 import { TIMEOUT_MS as PATTERN_TIMEOUT_MS } from '../../daemon/kube/log-pattern.ts';
@@ -21,10 +22,13 @@ import { MAX_REVIEW_FINDINGS } from '../../roles/general/agents/investigator/sus
 import { MAX_ANSWER_CHARS, MAX_ANSWERS_CHARS } from '../../roles/general/default-workflow/asking/consult.ts';
 import { MAX_CHILDREN, MIN_CHILD_TOKENS } from '../../roles/general/default-workflow/asking/plan-round.ts';
 import { MAX_REVISION_CHARS } from '../../roles/general/tools/code-tools.ts';
+import { MAX_PROVENANCE_CHARS } from '../../roles/general/tools/node/kube/commits.ts';
 import { CACHE_MS } from '../../roles/general/tools/node/kube/kinds.ts';
 import { SEARCHED_LINE_CHARS } from '../../roles/general/tools/node/kube/logs/masked-lines.ts';
 import { TAIL_LINES } from '../../roles/general/tools/node/kube/logs/search.ts';
 import { MAX_LOGS, MAX_PODS } from '../../roles/general/tools/node/kube/logs/sources.ts';
+import { MAX_CHANGED_KEYS, MAX_CONFIG_MAPS } from '../../roles/general/tools/node/kube/rollouts/config-maps.ts';
+import { MAX_SYNCS } from '../../roles/general/tools/node/kube/rollouts/gitops.ts';
 import { MAX_PROSE_CHARS } from '../../roles/general/tools/node/kube/withhold.ts';
 import { DETAILED_SCHEMA_CHARS, MAX_ENUM_VALUES, MAX_SCHEMA_CHARS } from '../../roles/general/tools/node/mcp-specs.ts';
 import { MAX_NODE_RESULT_CHARS } from '../../roles/general/tools/node/node-tool.ts';
@@ -112,6 +116,18 @@ export const ALERT_LIMITS: readonly LimitTopic[] = [
       ['Result of a tool', characters(MAX_NODE_RESULT_CHARS), 'Truncated. The result says what is omitted.'],
       ['Objects in a Kubernetes list', count(MAX_OBJECTS), 'The rest are not read.'],
       ['Time for a Kubernetes request', duration(KUBE_TIMEOUT_MS), 'The call fails.'],
+      [
+        'Kubernetes read that gets 429 with `Retry-After`',
+        `${count(MAX_THROTTLED_RETRIES, 'retries')}, each after at most ${duration(MAX_RETRY_AFTER_MS)}`,
+        'The call fails.',
+      ],
+      ['Annotation that names a commit', characters(MAX_PROVENANCE_CHARS), 'The value is not searched.'],
+      ['History of Argo CD or Flux in `kube_rollouts`', count(MAX_SYNCS, 'entries'), 'Older entries are omitted.'],
+      [
+        'ConfigMaps in `kube_rollouts`',
+        `${count(MAX_CONFIG_MAPS)}, with ${count(MAX_CHANGED_KEYS, 'changed keys')} each`,
+        'Other ConfigMaps are only named, and other keys counted.',
+      ],
       ['Versions of API groups', count(MAX_GROUP_VERSIONS), 'The kinds of the rest are unknown.'],
       ['Age of the cached list of kinds', duration(CACHE_MS), 'The list is refreshed, as it is for an unknown kind.'],
       ['Annotation for people, such as `description`', characters(MAX_PROSE_CHARS), 'The value is withheld.'],

@@ -8,7 +8,7 @@ import { compareObjects } from './changes.ts';
 import { explainFailure, type Reading } from './gitops.ts';
 
 export const MAX_CONFIG_MAPS = 6;
-const MAX_CHANGED_KEYS = 10;
+export const MAX_CHANGED_KEYS = 10;
 /** kustomize ends a name with the hash of the content, and people with a version. */
 const SUFFIX = /-(?:[a-z0-9]{10}|v?\d+)$/;
 
