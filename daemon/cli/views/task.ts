@@ -173,13 +173,14 @@ function resultLines(result: Result, display: Display): string[] {
     ...[...(result.notes ?? []), ...(result.caveats ?? [])].flatMap((note) =>
       wrapHanging(`${display.paint.yellow('note')} `, sanitize(note), width),
     ),
-    ...answerLines(answer, display, width),
+    ...answerLines(answer, display, width, result.change !== undefined),
   ];
 }
 
-export function answerLines(answer: Answer, display: Display, width: number): string[] {
+/** @param hasVerdict whether the summary ends with a verdict on changes, whose lines are kept apart */
+export function answerLines(answer: Answer, display: Display, width: number, hasVerdict = false): string[] {
   return [
-    ...wrap(sanitize(answer.summary), width),
+    ...wrap(sanitize(answer.summary, hasVerdict ? '\n' : ''), width),
     ...answer.findings.flatMap((finding) => findingLines(finding, display.paint, width)),
     ...(answer.omitted === undefined ? [] : [`${plural(answer.omitted, 'less severe finding')} omitted`]),
     ...answer.recommendations.flatMap((text) => wrapHanging('→ ', sanitize(text), width)),

@@ -31,6 +31,14 @@ test('cli / explain / what is wrong with the settings of a repository stands bes
   assert.ok(text.includes(`note ${notes[0]}`), text);
 });
 
+test('cli / explain / the verdict of a diagnosis has its own line', () => {
+  const [task = assert.fail('no task')] = EXPLAIN_MODEL.tasks;
+  const answer = { ...task.result?.answer, summary: 'The disk is full.\n\nNo change explains the alert.' };
+  const result = Object.assign({}, task.result, { answer, change: { verdict: 'none' } });
+  const text = renderTask({ ...task, result }, {}, { paint: PLAIN, wide: false, width: undefined, now: NOW });
+  assert.match(text, /is full\.\n +No change explains the alert\.\n/);
+});
+
 test('cli / explain / an answer of another org shows the org, its cost, and where to find the work there', () => {
   const [task = assert.fail('no task')] = EXPLAIN_MODEL.tasks;
   const usage = { promptTokens: 0, completionTokens: 0, costUsd: 0 };

@@ -31,6 +31,7 @@ const FORMS: Readonly<Record<string, Form>> = {
   'review that settles remarks': getAnswerForm(createManifest(), { settles: true }),
   labels: getAnswerForm(LABELLING),
   'labels and settled remarks': getAnswerForm(LABELLING, { settles: true }),
+  diagnosis: getAnswerForm(LABELLING, { hasLines: false, namesChange: true }),
   check: CHECK_FORM,
   issue: ISSUE_FORM,
   'issue with parts': SPLITTING_FORM,
