@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { BoundedMap } from '../../../lib/bounded-map.ts';
+import { MeshError } from '../../../protocols/errors.ts';
 import { MINUTE_MS } from '../../../protocols/time.ts';
 import {
   type CommitDifference,
@@ -67,12 +68,15 @@ export class GitOwnCommits implements OwnCommits {
   between(repository: string, range: { from: string; to: string }, signal: AbortSignal): Promise<CommitDifference> {
     const [from, to] = [validateSha(range.from, 'log'), validateSha(range.to, 'log')];
     return this.#withClone(repository, signal, async (clone) => {
-      const isWhole = await deepenUntil(
-        clone,
-        async () =>
-          !(await resolveNames(clone, [from, to])).includes(undefined) &&
-          !(await isRangeShallow(clone, { base: from, head: to })),
-      );
+      let areOwn = false;
+      const isWhole = await deepenUntil(clone, async () => {
+        areOwn = !(await resolveNames(clone, [from, to])).includes(undefined);
+        return areOwn && !(await isRangeShallow(clone, { base: from, head: to }));
+      });
+      if (!areOwn) {
+        const problem = `${from} or ${to} is no longer on a branch or tag`;
+        throw new MeshError('git-failed', { what: 'log', problem }, { fix: 'Tag the commits that you deploy.' });
+      }
       // Unlike `from..to`, the merge bases are right even if the dates of the commits are not in order.
       const bases = (await clone.run(['rev-parse', `${from}...${to}`])).split('\n').filter((line) => line[0] === '^');
       const [added, removed] = [await listCommits(clone, [to, ...bases]), await listCommits(clone, [from, ...bases])];

@@ -15,8 +15,9 @@ const RevisionSchema = z.string().refine((name) => name.length <= MAX_REVISION_C
   message: 'must be a commit hash, a tag, a branch or HEAD',
 });
 const range = { from: RevisionSchema, to: RevisionSchema };
+const skip = z.int().min(0).max(1_000_000).optional();
 
-const ChangesSchema = z.strictObject({ ...range, skip: z.int().min(0).max(1_000_000).optional() });
+const ChangesSchema = z.strictObject({ ...range, skip });
 const DiffSchema = z.strictObject({
   ...range,
   path: PlaceSchema.optional(),
@@ -33,6 +34,7 @@ const SearchSchema = z.strictObject({
   pattern: OneLineSchema.min(1),
   regex: z.boolean().optional(),
   path: PlaceSchema.optional(),
+  skip,
 });
 
 export const CodeQuerySchema = z.discriminatedUnion('kind', [

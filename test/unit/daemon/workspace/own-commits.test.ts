@@ -58,6 +58,7 @@ test('own commits / a long range is truncated, and its hashes are known for a wh
   assert.equal(server.credentials.length, requests);
   git(['update-ref', 'refs/heads/main', first]);
   git(['tag', '--delete', 'v2.0']);
+  await assert.rejects(commits.between(NAME, { from: first, to: parent }, SIGNAL), /no longer on a branch or tag/);
   await clock.advance(10 * 60_000);
   assert.deepEqual(await commits.resolve(NAME, [parent], SIGNAL), [undefined]);
 });
