@@ -76,7 +76,7 @@ const FIELD_FORMS: readonly Form[] = [
   // Ruby, Perl, PHP, and a Map of JavaScript: `"password" => "…"`. Unquoted, it is the body of a function.
   {
     separator: sticky(raw`(?:${VALUE_FIELD})?${KEY_END} {0,40}=${GT}${SPACE}`),
-    doubt: DOUBT.prose,
+    doubt: DOUBT.short,
     value: 'quoted',
   },
   // JDBC and ODBC: `;password={…}`
@@ -91,11 +91,17 @@ const FIELD_FORMS: readonly Form[] = [
     separator: sticky(raw`(?:${VALUE_FIELD})?${KEY_END}(?: {0,40}:?=|\s{0,3}:)(?:[ \t]{4,40}(?=\S)|\s{0,3})`),
     doubt: DOUBT.short,
   },
-  // XML: `<password>…`, `<entry key="password">…`, `<name>password</name><value>…`, and property lists.
+  // XML: `<password>…`, `<name>password</name><value>…`, and property lists.
   {
     separator: sticky(
-      raw`(?:(?<=${LT}${NAME})(?: [^<>\n]{1,200})?|(?<=(?:name|key)=${QUOTE}${NAME})${QUOTE}|${VALUE_FIELD}|</key>${SPACE}<string)${XML_CONTENT}`,
+      raw`(?:(?<=${LT}${NAME})(?: [^<>\n]{1,200})?|${VALUE_FIELD}|</key>${SPACE}<string)${XML_CONTENT}`,
     ),
+    doubt: DOUBT.short,
+    value: XML_TEXT,
+  },
+  // `<entry key="password">…`. Translations have the same form.
+  {
+    separator: sticky(`(?<=(?:name|key)=${QUOTE}${NAME})${QUOTE}${XML_CONTENT}`),
     doubt: DOUBT.prose,
     value: XML_TEXT,
   },

@@ -165,21 +165,20 @@ const NOT_SECRET = new RegExp(
 );
 /** Has a digit, and is neither code nor a type or an encoding. */
 const SHORT_PASSWORD = /^(?=\D{0,6}\d)(?![a-z]{0,6}(?:16|32|64|128|256|512)$)[\w!@#$%*-]{6,7}$/i;
-const MENTIONS_SECRET = /(?<![a-z])(?:[Pp]ass|PASS|[Ss]ecret|SECRET|[Tt]oken|TOKEN|[Kk]ey|KEY)|Pass|Secret|Token|Key/;
+const FILE_PATH = /^[.~]{0,2}(?:\/[a-z][a-z\d_.-]{0,60}){2,12}$/;
+/** Enough of a name to recognise its last word. */
+const NAME_END_CHARS = 6;
 /** Of validators and usage messages: `'password' => 'required|min:8'`, `--password requires a value`. */
 const RULE = /^(?:require[ds]|argument|optional|nullable|sometimes|confirmed)(?:$|\|)/;
 
 function isSecret(text: string, { from, to, end }: Value, name: string, doubt: number): boolean {
   const value = text.slice(from, to);
   const isLongEnough = value.length >= MIN_CHARS || SHORT_PASSWORD.test(value);
-  if (value === '' || (doubt >= DOUBT.short && !isLongEnough) || NOT_SECRET.test(value)) return false;
-  const right =
-    text
-      .slice(from, to + CONTEXT_CHARS)
-      .split('\n', 1)[0]
-      ?.trimEnd() ?? '';
+  if (value === '' || NOT_SECRET.test(value) || RULE.test(value)) return false;
+  if (doubt >= DOUBT.short && !isLongEnough) return false;
+  const [right = ''] = text.slice(from, to + CONTEXT_CHARS).split('\n', 1);
   const after = right.slice((end ?? to) - from);
-  if (doubt >= DOUBT.prose && isProse(value, end === undefined ? after : '')) return false;
+  if (doubt >= DOUBT.prose && isProse(value, name, end === undefined ? after : '')) return false;
   if (doubt >= DOUBT.words && !isToken(value, name, end === undefined ? '' : after)) return false;
   if (end !== undefined) return true;
   const before = text.slice(Math.max(0, from - CONTEXT_CHARS), from);
@@ -188,17 +187,17 @@ function isSecret(text: string, { from, to, end }: Value, name: string, doubt: n
   // A parenthesis without a partner, as in `password=ab(3cd`, opens no call.
   if (/\S[=:]$/.test(left) && /\(.{0,200}\d/.test(value) && !after.startsWith(',')) return true;
   // The next line of a diff, after a name without a value.
-  return !isCode({ left, right: left.endsWith('\n') ? right.replace(/^[+-]/, '') : right });
+  const code = left.endsWith('\n') ? right.replace(/^[+-]/, '') : right;
+  return !isCode({ left, right: code.trimEnd() });
 }
 
 /** @param after what follows an unquoted value */
-function isProse(value: string, after: string): boolean {
-  if (RULE.test(value)) return true;
+function isProse(value: string, name: string, after: string): boolean {
   if (/\s/.test(value)) return !/[A-Za-z]\d|\d[A-Za-z]/.test(value);
-  return (
-    !/\d/.test(value) &&
-    (MENTIONS_SECRET.test(value) || (isMostlyWords(value) && /^ [a-z]{1,20}(?:$|[ ,.])/.test(after)))
-  );
+  if (FILE_PATH.test(value)) return true;
+  if (/\d/.test(value)) return false;
+  const repeatsName = value.toLowerCase().includes(name.slice(-NAME_END_CHARS).replace(/^\W/, '').toLowerCase());
+  return repeatsName || (isMostlyWords(value) && /^ [a-z]{1,20}(?:$|[\s,.])/.test(after));
 }
 
 /** @param after what follows a quoted value */
