@@ -50,7 +50,7 @@ export async function assertInvestigated({ home, standIns: { models, slack } }: 
     const results = requests.flatMap(({ body }) => readToolResults(body));
     return [...new Set(results.filter((result) => result.text.includes(text)).map(({ name }) => name))];
   };
-  const result = await awaitTriage(home, await sendAlert('OrdersFail'));
+  const result = await awaitTriage(home, await sendAlert('OrdersFail', 'shop/orders'));
   assert.deepEqual([result.cluster, result.engine, result.incomplete], ['eu', 'model', undefined]);
   assert.deepEqual(findTools(models.eu, 'answered 503'), ['kube_logs']);
   assert.deepEqual(findTools(models.eu, CAUSE), ['ask_general']);
@@ -64,7 +64,7 @@ export async function assertInvestigated({ home, standIns: { models, slack } }: 
 
 /** The second cluster cannot approve even its own request, which the first can, nor invite a node that could. */
 export async function assertCannotApprove({ home, eu, standIns }: Pair): Promise<void> {
-  const event = await sendAlert(FLAG_ALERT);
+  const event = await sendAlert(FLAG_ALERT, 'web/checkout');
   const findRequest = async (site: Site) => (await site.mindmesh<ApprovalLine[]>('approvals ls'))[0];
   const { subject, textHash } = await waitFor('a request for approval', () => findRequest(eu), WAIT_MS);
   const approve = `approvals approve '${subject}' ${textHash}`;
@@ -89,7 +89,7 @@ export async function assertRevocationHolds({ home, eu }: Pair): Promise<void> {
   const holds = async (word: string) => (await eu.type(eu.inPod(`sh -c 'grep -rls ${word} ${DATA} || true'`))) !== '';
   assert.equal(await holds('OrdersFail'), true);
   await home.type(page('org revoke'));
-  assert.equal((await awaitTriage(home, await sendAlert('AfterRevocation'))).cluster, 'acme');
+  assert.equal((await awaitTriage(home, await sendAlert('AfterRevocation', 'search/indexer'))).cluster, 'acme');
   assert.equal(await holds('AfterRevocation'), false);
   await assert.rejects(eu.mindmesh('org verify'), /revoked/);
   await eu.type('kubectl wait --for=condition=Ready=false --timeout=2m -n mindmesh-agents pod/generals-0');

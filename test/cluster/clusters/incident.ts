@@ -10,7 +10,6 @@ import { ALERT_SECRET } from './stand-ins.ts';
 export const WAIT_MS = 120_000;
 /** Only the log of `ledger`, in the home cluster, has it. */
 export const CAUSE = 'all 40 connections of the pool are in use';
-
 /** Starts `orders` in the second cluster, which fails because of `ledger` at home. Both Pods have Node. */
 export async function plantIncident(home: Site, eu: Site): Promise<void> {
   const plant = (site: Site, namespace: string, name: string, line: string) =>
@@ -24,14 +23,18 @@ export async function plantIncident(home: Site, eu: Site): Promise<void> {
   ]);
 }
 
-/** Sends an alert about the second cluster to the home cluster, as Alertmanager does, and returns its event id. */
-export async function sendAlert(alertname: string): Promise<string> {
-  const labels = { alertname, cluster: 'eu', namespace: 'shop', service: 'orders', severity: 'critical' };
+/**
+ * Sends an alert about the second cluster to the home cluster, as Alertmanager does, and returns its event id.
+ * @param workload `NAMESPACE/SERVICE`. Alerts that share either are one incident.
+ */
+export async function sendAlert(alertname: string, workload: string, summary = ''): Promise<string> {
+  const [namespace = '', service = ''] = workload.split('/');
+  const labels = { alertname, cluster: 'eu', namespace, service, severity: 'critical' };
   const group = { groupKey: alertname, groupLabels: { alertname }, commonLabels: labels };
   const response = await fetch(`${await ingestUrl('mindmesh')}/webhook/alertmanager`, {
     method: 'POST',
     headers: { authorization: `Bearer ${ALERT_SECRET}`, 'content-type': 'application/json' },
-    body: JSON.stringify(notification([{ labels }], group)),
+    body: JSON.stringify(notification([{ labels, summary }], group)),
   });
   const body = await response.text();
   assert.equal(response.status, 202, body);
