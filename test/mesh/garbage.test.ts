@@ -10,14 +10,17 @@ import { LIMITS, PROTOCOLS, type ProtocolId, TOPICS } from '../../protocols/name
 import { decodeFrame, encodeFrame } from '../../protocols/wire/frames.ts';
 import { LentCodes } from '../../roles/border/lent-codes.ts';
 import { OfferCounter } from '../../roles/border/offer-counter.ts';
+import { CodeServer } from '../../roles/general/agents/investigator/code/server.ts';
 import { RoutesInForce } from '../../roles/operator/routes/routes-in-force.ts';
 import { BlobSync } from '../../roles/replica/sync/blob-sync.ts';
-import { peerNamed } from '../fakes/cards.ts';
+import { epochNumber, peerNamed } from '../fakes/cards.ts';
 import { memberOf } from '../fakes/members.ts';
 import { MemoryBlobs } from '../fakes/memory-blobs.ts';
+import { MemoryDisk } from '../fakes/memory-disk.ts';
 import { runNamed } from '../fakes/runs.ts';
 import { drawBytes } from '../support/seeded-data.ts';
 import { waitFor } from '../support/wait-for.ts';
+import { createReaderParts } from '../unit/roles/general/agents/investigator/code-parts.ts';
 import { introduce, join, newKey, newNode, stopEverything, type TestNode } from './mesh-of.ts';
 import { offerOf } from './offers.ts';
 import { presenceOf } from './presence-of.ts';
@@ -36,6 +39,7 @@ let offersPassed = 0;
 let codesWanted = 0;
 let signInsMerged = 0;
 let routesListed = 0;
+let callersChecked = 0;
 const dispatched: string[] = [];
 
 before(async () => {
@@ -79,6 +83,14 @@ before(async () => {
       { self: memberOf('any').presence.card, digest: '', isCustomised: false },
       { mesh, runtime, roster: { members }, own: { list, test: () => assert.fail('no event is sent') } },
     );
+    const unused = () => assert.fail('the caller is unknown');
+    const journal = { epoch: epochNumber(1), append: unused, read: unused, onCommit: unused };
+    const listNobody = () => {
+      callersChecked++;
+      return [];
+    };
+    const logs = { journal, tables: new MemoryDisk() };
+    new CodeServer({ ...createReaderParts(), ...logs, mesh, runtime, roster: { members: listNobody } });
     const handler = {
       offer: async () => ({ type: 'accept' as const }),
       note: (from: string) => void dispatched.push(from),
@@ -174,7 +186,7 @@ async function assertUndisturbed(protocol: ProtocolId, neighbour: Stream): Promi
   const [friend, victim] = nodes;
   assert.equal(connection.status, 'open');
   const presences = () => victim.counts.get('mindmesh_gossip_messages_total') ?? 0;
-  const wanted = () => blobsWanted + editorsWanted + codesWanted + signInsMerged + routesListed;
+  const wanted = () => blobsWanted + editorsWanted + codesWanted + signInsMerged + routesListed + callersChecked;
   const heard = () => logFrames + dispatched.length + wanted() + listsLearnt + offersPassed + presences();
 
   const before = heard();
