@@ -29,7 +29,8 @@ mindmesh ignores a command:
 Leave a blank line after a quote, because the line directly below it is part of the quote.
 
 With \`effects.comments: on\`, an accepted command gets a 👍.
-${listNames(({ match }) => match !== undefined)} get 👀 instead, because an agent answers later.
+${listNames(({ match }) => match !== undefined)} get 👀 instead, because an agent answers later. A review that finds nothing
+posts no comment: the check and \`/mindmesh why\` show who read the commit.
 \`override\` gets a reply that names what was overridden. A command that is misspelt or has no effect gets a one-line
 explanation. Replies and help list only the commands that you can use, and people who can use none get no reply.
 

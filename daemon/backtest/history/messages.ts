@@ -20,7 +20,7 @@ const CULPRIT_FORMS = [
   ),
 ];
 const REVERT_FORMS = [
-  new RegExp(String.raw`^This reverts ${COMMIT}`, 'gim'),
+  new RegExp(`^This reverts ${COMMIT}`, 'gim'),
   /^Reverts [\w.-]+\/[\w.-]+#(?<number>\d{1,9})\b/gm,
   /^Revert ".*\(#(?<number>\d{1,9})\)"/g,
 ];

@@ -11,7 +11,7 @@ export interface InvestigatorParts extends AgentParts {
 }
 
 /** Where alerts fire, which repositories hold their runbooks, and which get an issue for one. */
-export interface AlertSettings {
+interface AlertSettings {
   /** Default: `cluster`. */
   readonly clusterLabel?: string;
   readonly runbooks?: readonly string[];
