@@ -20,6 +20,7 @@ export const PROTOCOLS = {
   signIn: '/mindmesh/sign-in/1',
   routes: '/mindmesh/routes/1',
   source: '/mindmesh/source/1',
+  sourceRelay: '/mindmesh/source-relay/1',
 } as const;
 export type ProtocolId = (typeof PROTOCOLS)[keyof typeof PROTOCOLS];
 

@@ -13,6 +13,8 @@ const OPEN_DEADLINE_MS = 5_000;
 const MAX_STREAMS = 8;
 /** One stream for each browser connection: a page opens six, and a few WebSockets. */
 const MAX_EDITOR_STREAMS = 64;
+/** One stream for each call of a code tool. More than a relay accepts, so that it can say why it refuses. */
+const MAX_SOURCE_STREAMS = 64;
 
 type LinkAcceptor = (link: Link) => LinkHandler;
 
@@ -123,5 +125,6 @@ function refuse(stream: Stream): void {
 }
 
 function streamLimit(protocol: ProtocolId): number {
+  if (protocol === PROTOCOLS.source || protocol === PROTOCOLS.sourceRelay) return MAX_SOURCE_STREAMS;
   return protocol === PROTOCOLS.editor ? MAX_EDITOR_STREAMS : MAX_STREAMS;
 }

@@ -5,6 +5,7 @@ import type { Poller } from '../../roles/aggregator/poll/poller.ts';
 import type { Reconciler } from '../../roles/aggregator/reconcile/reconciler.ts';
 import type { General } from '../../roles/general/general.ts';
 import type { DoctorCheck } from '../../roles/operator/doctor.ts';
+import { relayCodeRequests } from '../../roles/orchestrator/code-relay.ts';
 import { Orchestrator } from '../../roles/orchestrator/orchestrator.ts';
 import type { PeopleOptions } from '../../roles/orchestrator/people.ts';
 import { mergeRoutes, type Route } from '../../roles/orchestrator/routing/routes.ts';
@@ -225,6 +226,7 @@ function composeOrchestrator(
         core.orgPolicy.rules.has(org) ? core.orgPolicy.share(org, general, event).allowed : undefined,
     },
   );
+  relayCodeRequests({ self: card, mesh: core.mesh, roster, runtime });
   late.note = (from, note) => orchestrator.note(from, note);
   replica.floors.onForgotten((events) => orchestrator.forget(events));
   return orchestrator;

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
-import { ROLES } from '../../protocols/names.ts';
+import { once } from 'node:events';
+import { readFile, writeFile } from 'node:fs/promises';
+import { type AddressInfo, createServer } from 'node:net';
+import { type TestContext, test } from 'node:test';
+import type { DevMesh } from '../../daemon/dev/mesh.ts';
+import { nodeFilePaths } from '../../daemon/dev/plan.ts';
 import { notification } from '../support/alerts.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
@@ -13,7 +17,21 @@ const FILES = { '.mindmesh.yaml': 'reviews: { paths: ["!private/**"] }\n', 'priv
 const ANSWER = { summary: 'Read.', findings: [], recommendations: [], confidence: 1 };
 const DEADLINE_MS = 90_000;
 
-test('e2e / alert code / a cluster without a forge credential reads a listed repository, and no other', async (t) => {
+/** Gives two nodes an address for each other at which every connection is dropped. */
+async function separate(t: TestContext, mesh: DevMesh, names: readonly [string, string]): Promise<void> {
+  const firewall = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+  t.after(() => firewall.close());
+  await once(firewall, 'listening');
+  const blocked = `/tcp/${(firewall.address() as AddressInfo).port}`;
+  for (const [name, other] of [names, [names[1], names[0]]] as const) {
+    const file = nodeFilePaths(mesh.node(name).dir).config;
+    const config = JSON.parse((await readFile(file, 'utf8')).replace(`/tcp/${mesh.node(other).meshPort}`, blocked));
+    config.mesh.announce = [`/ip4/127.0.0.1${blocked}`];
+    await writeFile(file, JSON.stringify(config));
+  }
+}
+
+test('e2e / alert code / a cluster that reaches only an orchestrator reads a listed repository, and no other', async (t) => {
   const lab = await startGitHubLab({
     repositories: [
       { name: 'acme/orders', files: FILES },
@@ -39,16 +57,18 @@ test('e2e / alert code / a cluster without a forge credential reads a listed rep
   );
   t.after(() => model.close());
   const node = { region: 'test', preferredPort: 0 };
+  const hub = {
+    node: { roles: ['aggregator', 'orchestrator'] },
+    http: { orchestrator: { port: 0 }, dashboard: { port: 0 } },
+  };
   const home = {
-    node: { roles: ROLES },
-    generals: ['code-review-general'],
-    http: { orchestrator: { port: 0 }, general: { port: 0 }, dashboard: { port: 0 } },
     github: { token: { env: 'HOME_TOKEN' } },
     alerts: { repositories: [repository] },
   };
   const { mesh, end } = await testMesh({
     nodes: [
-      { ...node, name: 'home', role: 'aggregator', cluster: 'home', generals: [], overrides: home },
+      { ...node, name: 'hub', role: 'aggregator', cluster: 'home', generals: [], overrides: hub },
+      { ...node, name: 'home', role: 'general', cluster: 'home', generals: ['code-review-general'], overrides: home },
       { ...node, name: 'eu', role: 'general', cluster: 'eu', generals: ['triage-general'] },
     ],
     env: { HOME_TOKEN: ACCOUNTS['mesh-bot'].token, GITHUB_TOKEN: '' },
@@ -60,17 +80,18 @@ test('e2e / alert code / a cluster without a forge credential reads a listed rep
     },
   });
   t.after(end);
+  await separate(t, mesh, ['home', 'eu']);
   mesh.startAll();
   await mesh.waitUntilReady();
 
   const labels = { alertname: 'OrdersFail', cluster: 'eu', repository: 'acme/payroll' };
-  const posted = await fetch(`${mesh.url('home')}/webhook/alertmanager`, {
+  const posted = await fetch(`${mesh.url('hub')}/webhook/alertmanager`, {
     method: 'POST',
     headers: { authorization: `Bearer ${mesh.secret}`, 'content-type': 'application/json' },
     body: JSON.stringify(notification([{ labels }], { commonLabels: labels })),
   });
   assert.equal(posted.status, 202);
-  const client = mesh.client('home');
+  const client = mesh.client('hub');
   const isSettled = async () => (await client.events({ limit: 10 })).some(({ state }) => state === 'done');
   await waitFor('the diagnosis', isSettled, DEADLINE_MS);
 
@@ -79,6 +100,11 @@ test('e2e / alert code / a cluster without a forge credential reads a listed rep
   assert.match(received, /pull request #1 \\"Charge coupons\\" by alice.*<<<DIFF.*order\.coupon\.code/);
   assert.match(received, /private\/plan\.ts is excluded.*acme\/payroll\\" is not in alerts\.repositories/);
   assert.doesNotMatch(received, /forNobody/);
-  const audit = JSON.stringify(await client.audit({}));
-  assert.deepEqual(audit.match(/code-(?:served|refused)/g)?.sort(), ['code-refused', 'code-served', 'code-served']);
+  const listAudited = async () => {
+    const found = JSON.stringify(await client.audit({})).match(/code-(?:served|refused)/g) ?? [];
+    return found.length >= 3 && found.sort();
+  };
+  assert.deepEqual(await waitFor('the audit', listAudited), ['code-refused', 'code-served', 'code-served']);
+  const peers = await mesh.client('eu').peers();
+  assert.equal(peers.find(({ name }) => name === 'home')?.connected, false);
 });

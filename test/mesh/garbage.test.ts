@@ -12,8 +12,10 @@ import { LentCodes } from '../../roles/border/lent-codes.ts';
 import { OfferCounter } from '../../roles/border/offer-counter.ts';
 import { CodeServer } from '../../roles/general/agents/investigator/code/server.ts';
 import { RoutesInForce } from '../../roles/operator/routes/routes-in-force.ts';
+import { relayCodeRequests } from '../../roles/orchestrator/code-relay.ts';
 import { BlobSync } from '../../roles/replica/sync/blob-sync.ts';
 import { epochNumber, peerNamed } from '../fakes/cards.ts';
+import { fakeIdentity } from '../fakes/fake-identity.ts';
 import { memberOf } from '../fakes/members.ts';
 import { MemoryBlobs } from '../fakes/memory-blobs.ts';
 import { MemoryDisk } from '../fakes/memory-disk.ts';
@@ -90,7 +92,9 @@ before(async () => {
       return [];
     };
     const logs = { journal, tables: new MemoryDisk() };
-    new CodeServer({ ...createReaderParts(), ...logs, mesh, runtime, roster: { members: listNobody } });
+    const codeParts = { ...createReaderParts(), mesh, runtime, roster: { members: listNobody } };
+    new CodeServer({ ...codeParts, ...logs, identity: fakeIdentity(codeParts.self.peer) });
+    relayCodeRequests(codeParts);
     const handler = {
       offer: async () => ({ type: 'accept' as const }),
       note: (from: string) => void dispatched.push(from),
@@ -166,6 +170,7 @@ const lentOffer = {
   deadline: 0,
   event: { kind: 'pr_created', type: 'opened', subject: 'a#1', time: '2026-01-02T03:04:05Z', data: {} },
 };
+const sourceRequest = { eventId: 'alertmanager:1', slot: 'triage-general', repository: 'acme/app', query: {} };
 /** Something that each protocol takes. */
 const SOUND: Readonly<Record<ProtocolId, object>> = {
   [PROTOCOLS.log]: { type: 'have', logs: [] },
@@ -178,7 +183,11 @@ const SOUND: Readonly<Record<ProtocolId, object>> = {
   [PROTOCOLS.presence]: { type: 'presence' },
   [PROTOCOLS.signIn]: { type: 'tokens', tokens: [] },
   [PROTOCOLS.routes]: { type: 'list' },
-  [PROTOCOLS.source]: { eventId: 'alertmanager:1', slot: 'triage-general', repository: 'acme/app', query: {} },
+  [PROTOCOLS.source]: sourceRequest,
+  [PROTOCOLS.sourceRelay]: {
+    ...sourceRequest,
+    proof: { caller: peerNamed('any'), server: peerNamed('other'), at: 0, signature: '' },
+  },
 };
 
 /** The sender's other stream, the connection, and a third node all go on. */

@@ -8,9 +8,9 @@ import type { Core } from '../core.ts';
 
 /** Gives investigations the code that this node or another serves. Must be called before the mesh starts. */
 export function composeCodeSources(config: Config, core: Core, git: GitReader | undefined): CodeSources {
-  const { card: self, platform, mesh, roster, replica, store, runtime, redact } = core;
+  const { card: self, platform, mesh, roster, replica, store, runtime, identity, redact } = core;
   const { client } = platform;
-  const parts = { self, mesh, roster, runtime };
+  const parts = { self, mesh, roster, runtime, identity };
   if (client === undefined || git === undefined || self.servesCode === undefined) return new CodeSources(parts);
   const ownCommits = new GitOwnCommits(
     { dir: join(config.node.dataDir, 'commits'), siteUrlOf: (repository) => platform.of(repository).addresses.siteUrl },

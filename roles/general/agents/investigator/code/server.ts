@@ -13,18 +13,20 @@ import {
 import type { Mesh } from '../../../../ports/mesh/links.ts';
 import { respondOnce } from '../../../../ports/mesh/request-reply.ts';
 import type { Roster } from '../../../../ports/mesh/roster.ts';
-import type { Runtime } from '../../../../ports/runtime.ts';
+import type { Identity, Runtime } from '../../../../ports/runtime.ts';
 import type { EventHistoryParts } from '../../../../replica/queries/event-histories.ts';
 import { redactJson } from '../../../../text/secrets/redact.ts';
 import { CodeQuerySchema } from '../../../tools/code-tools.ts';
 import { listOrgCards } from '../alert-repository.ts';
 import { findInvestigation, type Investigation } from './assignment.ts';
+import { isSignedByCaller, MAX_PROOF_AGE_MS } from './proof.ts';
 import { type CodeReaderParts, readCode } from './reader.ts';
 
 export interface CodeServerParts extends CodeReaderParts, EventHistoryParts {
   readonly mesh: Pick<Mesh, 'serve'>;
   readonly roster: Pick<Roster, 'members'>;
   readonly runtime: Runtime;
+  readonly identity: Identity;
 }
 
 /** As many calls as the default budget allows. */
@@ -61,14 +63,17 @@ export class CodeServer {
   }
 
   async #serve(request: SourceRequest, peer: PeerId, signal: AbortSignal): Promise<SourceReply> {
-    const { eventId, slot } = request;
-    const caller = listOrgCards(this.#parts).find((card) => card.peer === peer);
-    if (caller === undefined)
-      throw new MeshError('credential-refused', { peer, problem: 'the node does not belong to this org' });
-    const investigation = await findInvestigation(request, peer, signal, this.#parts);
+    const { eventId, slot, proof } = request;
+    const { self, runtime } = this.#parts;
+    const caller = this.#identifyCaller(request, peer);
+    if (proof !== undefined && Math.abs(runtime.wall() - proof.at) > MAX_PROOF_AGE_MS)
+      return {
+        refusal: `the clocks of ${caller.name} and ${self.name} differ by more than ${MAX_PROOF_AGE_MS / 60_000} minutes. An operator must synchronise them.`,
+      };
+    const investigation = await findInvestigation(request, caller.peer, signal, this.#parts);
     if ('refusal' in investigation) {
       const facts = { node: caller.name, eventId, slot };
-      this.#parts.runtime.log.warn(facts, 'denied a request for code: the node has no such open investigation');
+      runtime.log.warn(facts, 'denied a request for code: the node has no such open investigation');
       return investigation;
     }
     const count = (this.#calls.get(`${eventId} ${slot}`) ?? 0) + 1;
@@ -77,6 +82,20 @@ export class CodeServer {
     const reply = await this.read(request, signal);
     await this.#audit(request, reply, caller, investigation);
     return reply;
+  }
+
+  /** The roster lists no revoked node. @throws MeshError `credential-refused` */
+  #identifyCaller(request: SourceRequest, sender: PeerId): NodeCard {
+    const { proof } = request;
+    const findCard = (peer: PeerId) => {
+      const card = listOrgCards(this.#parts).find((each) => each.peer === peer);
+      if (card !== undefined) return card;
+      throw new MeshError('credential-refused', { peer, problem: 'the node does not belong to this org' });
+    };
+    const senderCard = findCard(sender);
+    if (proof === undefined) return senderCard;
+    if (isSignedByCaller(request, proof, sender, this.#parts.identity)) return findCard(proof.caller);
+    throw new MeshError('credential-refused', { peer: sender, problem: 'the named caller did not sign the request' });
   }
 
   /** The caller audits its tool calls too, but only this record does not depend on its honesty. */
