@@ -51,8 +51,9 @@ async function setUp(event: MeshEvent = alertEvent([{}]), general = TRIAGE) {
     onCommit: () => {},
   };
   const mesh = { mesh: network.mesh(HOME.peer), roster: { members: () => members } };
-  const parts = { ...createReaderParts(), ...mesh, journal, tables: await projected([]), runtime };
-  new CodeServer({ ...parts, identity: fakeIdentity(HOME.peer) });
+  const identity = fakeIdentity(HOME.peer);
+  const parts = { ...createReaderParts(), ...mesh, identity, journal, tables: await projected([]), runtime };
+  new CodeServer(parts);
   const known = [...members, memberOf('home', HOME)];
   relayCodeRequests({ self: HUB, mesh: network.mesh(HUB.peer), runtime, roster: { members: () => known } });
   network.connect(HUB.peer, HOME.peer);
