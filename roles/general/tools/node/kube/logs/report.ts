@@ -1,6 +1,7 @@
 import { plural } from '../../../../../../lib/plural.ts';
 import { sumBy } from '../../../../../../lib/sum.ts';
 import { truncate } from '../../../../../../lib/truncate.ts';
+import { MINUTE_MS } from '../../../../../../protocols/time.ts';
 import { MAX_LOG_BYTES } from '../../../../../ports/pod-logs.ts';
 import { formatTime, joinParts, MAX_NODE_RESULT_CHARS } from '../../node-tool.ts';
 import { SEARCHED_LINE_CHARS } from './masked-lines.ts';
@@ -30,7 +31,14 @@ const BUDGET_CHARS = MAX_NODE_RESULT_CHARS - 300;
 const SHAPES_SHARE = { search: 0.35, overview: 0.6 };
 /** A shape is new if it first occurs in this last part of the time that was read. */
 const RECENT_SHARE = 0.25;
+/** Or if it was absent for this many of its usual intervals, and for longer than a program takes to start. */
+const ABSENT_INTERVALS = 5;
+const STARTUP_MICROS = MINUTE_MS * 1000;
 const FREQUENT_SHAPES = 3;
+const MAX_RARE_COUNT = 9;
+/** A stack trace inside a JSON string, up to the end of that string. */
+const INLINE_TRACE = /\\n(?: |\\t)+(?:at|File) (?:[^"\\]|\\.)*/;
+const COMPARED_TRACE_CHARS = 120;
 const MAX_FAILURES = 3;
 
 const GAP_REASONS = {
@@ -96,7 +104,9 @@ function showMatches(findings: Findings, options: ReportOptions, budget: number)
   const overview = showShapes(shapes.list(), findSpan(logs), shapesBudget);
   const space = budget - measure(overview.lines);
   const head = isSearch ? takeFitting(matches, Math.floor(limit / 2), space / 2, format) : [];
-  const rest = matches.slice(head.length).toReversed();
+  const rest = (
+    isSearch ? matches.slice(head.length) : matches.map((each) => omitShownTrace(each, overview.lines))
+  ).toReversed();
   const tailSpace = space - measure(format(head));
   const tailLimit = isSearch ? limit - head.length : (options.lines ?? DEFAULT_LAST_LINES);
   const tail = takeFitting(rest, tailLimit, tailSpace, (some) => format(some.toReversed())).toReversed();
@@ -173,18 +183,24 @@ function formatLine({ time, source, text }: Excerpt, count = 1): string {
   return joinParts([!hasOwnTime && second, source, count > 1 && `(×${count})`, text], ' ');
 }
 
-function showShapes(all: readonly Shape[], { first, last }: Span, budget: number): Section {
-  const recent = last - (last - first) * RECENT_SHARE;
+function showShapes(all: readonly Shape[], span: Span, budget: number): Section {
   const byCount = all.toSorted((a, b) => b.count - a.count);
-  const isNew = (shape: Shape) => shape.first > recent;
-  const frequent = byCount.filter((shape) => !isNew(shape) && shape.count > 1).slice(0, FREQUENT_SHAPES);
-  const rare = all.filter((shape) => !isNew(shape) && !frequent.includes(shape));
   const byProblem = (a: Shape, b: Shape) => Number(b.isProblem) - Number(a.isProblem);
+  const rare = all.filter(({ count }) => count <= MAX_RARE_COUNT);
   const groups = [
-    { title: 'Most frequent shapes', shapes: frequent, share: 0.35 },
     {
-      title: `New shapes, not seen before ${formatSecond(recent)}`,
-      shapes: byCount.filter(isNew).sort(byProblem),
+      title: 'Most frequent shapes',
+      shapes: byCount.filter((shape) => !isNew(shape, span) && shape.count > 1).slice(0, FREQUENT_SHAPES),
+      share: 0.35,
+    },
+    {
+      title: 'New shapes, which began later than the log',
+      shapes: byCount.filter((shape) => isNew(shape, span)).sort(byProblem),
+      share: 0.5,
+    },
+    {
+      title: 'Other frequent shapes',
+      shapes: byCount.filter(({ count }) => count > MAX_RARE_COUNT).sort(byProblem),
       share: 0.5,
     },
     {
@@ -194,20 +210,38 @@ function showShapes(all: readonly Shape[], { first, last }: Span, budget: number
     },
   ];
   const lines: string[] = [];
-  let omitted = all.length;
+  const unshown = new Set(all);
   for (const { title, shapes, share } of groups) {
     const space = (budget - measure(lines)) * share;
     const shown: string[] = [];
-    for (const shape of shapes) {
+    for (const shape of shapes.filter((each) => unshown.has(each))) {
       const line = formatShape(shape);
       if (measure([...shown, line]) > space) break;
       shown.push(line);
+      unshown.delete(shape);
     }
-    omitted -= shown.length;
     lines.push(...entitle(title, shown));
   }
+  const omitted = unshown.size;
   const note = `Lines that differ only in numbers and ids have one shape, shown with its count, times and an example.`;
   return { lines, notes: [omitted > 0 ? `${note} ${omitted} of ${all.length} shapes are omitted.` : note] };
+}
+
+function isNew({ count, first, last }: Shape, log: Span): boolean {
+  const absence = first - log.first;
+  if (absence > (log.last - log.first) * (1 - RECENT_SHARE)) return true;
+  return (
+    count > MAX_RARE_COUNT && absence > Math.max(STARTUP_MICROS, (ABSENT_INTERVALS * (last - first)) / (count - 1))
+  );
+}
+
+function omitShownTrace(match: Match, shown: readonly string[]): Match {
+  const text = match.line.text.replace(INLINE_TRACE, (trace) =>
+    shown.some((line) => line.includes(trace.slice(0, COMPARED_TRACE_CHARS)))
+      ? ' [stack trace, begins as above]'
+      : trace,
+  );
+  return { ...match, line: { ...match.line, text } };
 }
 
 function formatShape({ count, first, last, sources, example, isLoose }: Shape): string {

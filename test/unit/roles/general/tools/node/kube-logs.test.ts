@@ -137,6 +137,15 @@ test('kube_logs / without a pattern, shows frequent, new and rare shapes, and th
   assert.deepEqual(listLines(await search(log, { lines: 2 })).slice(expected.length), log.slice(-2));
 });
 
+test('kube_logs / a shape that begins midway is new, a frequent one is never rare, and a trace is shown once', async () => {
+  const failure = JSON.stringify({ err: 'Error: no space\n    at write (disk.js:1:2)', id: 1 });
+  const steady = ['polled queue', 'sent report', 'renewed lock', 'flushed buffer'];
+  const log = times(1_000, (at) => (at > 200 && at % 10 === 9 ? failure : `${steady[at % 4]} ${at}`));
+  const lines = listLines(await search(log));
+  assert.match(lines.join('\n'), /# New.*\n×80 .*disk\.js.*\n# Other frequent shapes\n×2\d\d .*\n# Last lines/);
+  assert.equal(lines.at(-1), '{"err":"Error: no space [stack trace, begins as above]","id":1}');
+});
+
 test('kube_logs / shapes are limited, and a late error still gets one', () => {
   const shapes = new Shapes();
   for (const text of [...times(3 * MAX_SHAPES, spell), 'panic: out of range']) shapes.add({ time: 0, text }, '', 0);
