@@ -29,6 +29,7 @@ import { TAIL_LINES } from '../../roles/general/tools/node/kube/logs/search.ts';
 import { MAX_LOGS, MAX_PODS } from '../../roles/general/tools/node/kube/logs/sources.ts';
 import { MAX_CHANGED_KEYS, MAX_CONFIG_MAPS } from '../../roles/general/tools/node/kube/rollouts/config-maps.ts';
 import { MAX_SYNCS } from '../../roles/general/tools/node/kube/rollouts/gitops.ts';
+import { MAX_LISTED_ROLLOUTS } from '../../roles/general/tools/node/kube/rollouts/latest.ts';
 import { MAX_PROSE_CHARS } from '../../roles/general/tools/node/kube/withhold.ts';
 import { DETAILED_SCHEMA_CHARS, MAX_ENUM_VALUES, MAX_SCHEMA_CHARS } from '../../roles/general/tools/node/mcp-specs.ts';
 import { MAX_NODE_RESULT_CHARS } from '../../roles/general/tools/node/node-tool.ts';
@@ -122,6 +123,7 @@ export const ALERT_LIMITS: readonly LimitTopic[] = [
         'The call fails.',
       ],
       ['Annotation that names a commit', characters(MAX_PROVENANCE_CHARS), 'The value is not searched.'],
+      ['`kube_rollouts` without a name', count(MAX_LISTED_ROLLOUTS, 'workloads'), 'Older rollouts are omitted.'],
       ['History of Argo CD or Flux in `kube_rollouts`', count(MAX_SYNCS, 'entries'), 'Older entries are omitted.'],
       [
         'ConfigMaps in `kube_rollouts`',

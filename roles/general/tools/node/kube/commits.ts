@@ -27,9 +27,38 @@ const VERSION = /^(?!v?20\d\d\.)v?\d{1,4}\.\d{1,4}(?:\.\d{1,6})?(?:[-+][\w.+-]{1
 export function findCommit(tag: string): string | undefined {
   const text = tag.replace(DIGEST_OR_UUID, '');
   const marked = MARKED_HASH.exec(text)?.[1] ?? '';
-  return HASH.test(marked)
-    ? marked
-    : text.split(/[-_.+/]/).findLast((word) => HASH.test(word) && !NUMBER_OR_WORD.test(word));
+  return HASH.test(marked) ? marked : splitTag(text).findLast((word) => HASH.test(word) && !NUMBER_OR_WORD.test(word));
+}
+
+/** `20260131`, `2601311405`, `1700000000`, `0000041` */
+const TIME_OR_PADDED = /^(?:[a-f]?20\d\d[01]\d[0-3]\d|2\d[01]\d[0-3]\d[0-2]\d[0-5]\d$|1\d{9}(?:\d{3})?$|000)/;
+/** Two build numbers differ only in their last digits, and two hashes almost never do. */
+const COUNTING_DIGITS = 4;
+
+/**
+ * Returns a hash that looks like a number or a word, if another tag of the same shape has a commit in its place.
+ * @param others the tags of the other revisions
+ */
+export function inferCommit(tag: string, others: readonly string[]): string | undefined {
+  const words = splitTag(tag);
+  const alike = others.filter((other) => toShape(other) === toShape(tag));
+  return words.findLast((word, at) => {
+    if (!HASH.test(word) || TIME_OR_PADDED.test(word)) return false;
+    const rivals = alike
+      .map((other) => ({ text: splitTag(other)[at] ?? '', commit: findCommit(other) }))
+      .filter(({ text }) => text !== word && text.length === word.length);
+    const isCounting = rivals.some(({ text }) => text.startsWith(word.slice(0, -COUNTING_DIGITS)));
+    return !isCounting && rivals.some(({ text, commit }) => text === commit);
+  });
+}
+
+function splitTag(tag: string): string[] {
+  return tag.split(/[-_.+/]/);
+}
+
+/** `main-abc1234-17` → `main-#-#` */
+function toShape(tag: string): string {
+  return tag.replace(/[0-9a-f]{7,}|\d+/g, '#');
 }
 
 export function isVersion(text: string): boolean {

@@ -1,8 +1,7 @@
 import * as z from 'zod';
-import type { JsonObject } from '../../../../../lib/json.ts';
 import { COMMON_KINDS } from '../../../../ports/node-tools.ts';
 import { WITHHELD } from '../../../../text/secrets/secret-patterns.ts';
-import { readNumber, readObject, readObjects, readText } from '../fields.ts';
+import { readObject, readObjects, readText } from '../fields.ts';
 import { formatTime, joinParts } from '../node-tool.ts';
 import { defineKindSchema, NameSchema, NamespaceSchema } from './arguments.ts';
 import { defineKubeTool } from './kube-tool.ts';
@@ -10,49 +9,51 @@ import { describeArgo } from './rollouts/argo.ts';
 import { compareObjects } from './rollouts/changes.ts';
 import { describeConfigMaps } from './rollouts/config-maps.ts';
 import { describeFlux } from './rollouts/flux.ts';
-import { findOrigins, formatOrigins, hasCommit, type Origins } from './rollouts/origins.ts';
+import { listLatestRollouts } from './rollouts/latest.ts';
+import { completeOrigins, findOrigins, formatOrigins, hasCommit, type Origins } from './rollouts/origins.ts';
+import { getRevisionKind, type Revision, toRevisions, WORKLOAD_KINDS } from './rollouts/revisions.ts';
 import { formatSelector } from './selectors.ts';
-import { formatImages, summarizeDaemonSet, summarizeReplicas } from './summaries/workloads.ts';
+import { formatImages } from './summaries/workloads.ts';
+import { loadSummarizer } from './summaries.ts';
 import { createValuePolicy, type ValuePolicy, WITHHELD_NOTE, withholdValues } from './withhold.ts';
-
-interface Revision {
-  readonly number: number;
-  readonly created: string;
-  readonly template: JsonObject;
-  /** Only for ReplicaSets. */
-  readonly readiness?: string;
-  /** The ReplicaSet or ControllerRevision, to which Kubernetes copies the annotations of the workload. */
-  readonly object: JsonObject;
-}
 
 type TracedRevision = Revision & { readonly origins: Origins };
 
 export const KUBE_ROLLOUTS = defineKubeTool({
   label: 'KUBERNETES',
   description:
-    'Lists the revisions of a workload, newest first, with their commits and what each changed. Also shows its ConfigMaps, and syncs of Argo CD or Flux.',
+    'Lists the revisions of a workload, newest first, with their commits and what each changed. Also shows its ConfigMaps, and syncs of Argo CD or Flux. Without a name, lists the latest rollouts of all workloads.',
   arguments: z.strictObject({
-    namespace: NamespaceSchema,
-    name: NameSchema,
-    kind: defineKindSchema(['deployments', 'statefulsets', 'daemonsets']).optional().describe('Default: deployments.'),
+    namespace: NamespaceSchema.optional(),
+    name: NameSchema.optional(),
+    kind: defineKindSchema(WORKLOAD_KINDS).optional().describe('Default: deployments.'),
   }),
-  run: async ({ namespace, name, kind = 'deployments' }, { cluster, signal, now }) => {
+  run: async ({ namespace, name, kind: given }, { cluster, signal, now }) => {
+    const reading = { cluster, signal };
+    const currentTime = `The current time is ${formatTime(now())}.`;
+    if (name === undefined) {
+      const { lines, notes } = await listLatestRollouts(given ? [given] : WORKLOAD_KINDS, namespace, reading);
+      return { lines, notes: [currentTime, ...notes] };
+    }
+    if (namespace === undefined) return { refusal: 'A name requires a namespace.' };
+    const kind = given ?? 'deployments';
     const workload = await cluster.get({ resource: kind, namespace, name }, signal);
-    const resource = kind === 'deployments' ? 'replicasets' : 'controllerrevisions';
+    const resource = getRevisionKind(kind);
     const labelSelector = formatSelector(readObject(workload, 'spec.selector'));
     const { items, cut } = await cluster.list({ resource, namespace, labelSelector }, signal);
     const uid = readText(workload, 'metadata.uid');
     const policy = createValuePolicy(cluster.showValues, COMMON_KINDS[kind], namespace);
-    const revisions = items
-      .filter((item) => readObjects(item, 'metadata.ownerReferences').some((owner) => owner.uid === uid))
-      .map(kind === 'deployments' ? fromReplicaSet : fromControllerRevision)
-      .sort((a, b) => b.number - a.number)
-      .map((revision, at) => {
-        const described = [revision.template, revision.object, ...(at === 0 ? [workload] : [])];
-        return { ...revision, origins: findOrigins(withholdValues(revision.template, policy), described) };
-      });
-    const reading = { cluster, signal };
-    const [argo, flux, configMaps] = await Promise.all([
+    const owned = items.filter((item) =>
+      readObjects(item, 'metadata.ownerReferences').some((owner) => owner.uid === uid),
+    );
+    const traced = toRevisions(kind, owned).map((revision, at) => {
+      const described = [revision.template, revision.object, ...(at === 0 ? [workload] : [])];
+      return { ...revision, origins: findOrigins(withholdValues(revision.template, policy), described) };
+    });
+    const allOrigins = traced.map(({ origins }) => origins);
+    const revisions = traced.map((each) => ({ ...each, origins: completeOrigins(each.origins, allOrigins) }));
+    const [{ summarize }, argo, flux, configMaps] = await Promise.all([
+      loadSummarizer(COMMON_KINDS[kind], namespace, cluster, signal),
       describeArgo(workload, reading),
       describeFlux(workload, reading),
       describeConfigMaps(
@@ -65,9 +66,9 @@ export const KUBE_ROLLOUTS = defineKubeTool({
     // Older revisions come last, because the end of a long result is omitted.
     const changes = [...newest, ...configMaps, ...argo, ...flux, ...older.flat()];
     return {
-      lines: [(kind === 'daemonsets' ? summarizeDaemonSet : summarizeReplicas)(workload).text, ...changes],
+      lines: [summarize(workload).text, ...changes],
       notes: [
-        `The current time is ${formatTime(now())}. After a rollback, a revision keeps its original creation time.`,
+        `${currentTime} After a rollback, a revision keeps its original creation time.`,
         ...describeCommits(revisions, argo.length + flux.length > 1),
         ...(changes.some((line) => line.includes(WITHHELD)) ? [WITHHELD_NOTE] : []),
         ...(cut ? ['Not all revisions were read.'] : []),
@@ -75,25 +76,6 @@ export const KUBE_ROLLOUTS = defineKubeTool({
     };
   },
 });
-
-function fromReplicaSet(set: JsonObject): Revision {
-  return {
-    number: Number(readObject(set, 'metadata.annotations')['deployment.kubernetes.io/revision']) || 0,
-    created: readText(set, 'metadata.creationTimestamp'),
-    template: readObject(set, 'spec.template'),
-    readiness: `${readNumber(set, 'status.readyReplicas')}/${readNumber(set, 'spec.replicas')} ready`,
-    object: set,
-  };
-}
-
-function fromControllerRevision(revision: JsonObject): Revision {
-  return {
-    number: readNumber(revision, 'revision'),
-    created: readText(revision, 'metadata.creationTimestamp'),
-    template: readObject(revision, 'data.spec.template'),
-    object: revision,
-  };
-}
 
 function formatRevision(revision: TracedRevision, before: TracedRevision | undefined, policy: ValuePolicy): string[] {
   const { number, created, template, readiness, origins } = revision;

@@ -4,6 +4,7 @@ import { joinParts } from '../../node-tool.ts';
 import {
   CHANGE_CAUSE,
   findCommit,
+  inferCommit,
   isVersion,
   MANIFEST_COMMIT_KEYS,
   type Provenance,
@@ -22,6 +23,8 @@ export interface Origins {
 interface Clue extends Provenance {
   /** Like `image tag of app`. Clues of two revisions are compared if it is the same. */
   readonly source: string;
+  /** An image tag, or a label that is read like one. */
+  readonly tag?: string;
   readonly version?: string;
   readonly isImage?: boolean;
   readonly isOfManifests?: boolean;
@@ -58,9 +61,21 @@ function readTag(container: JsonObject): string {
   return /^[^@]*:([\w.-]{1,128})(?:@|$)/.exec(readText(container, 'image'))?.[1] ?? '';
 }
 
-function parseTag(tag: string): Pick<Clue, 'commit' | 'version'> {
+function parseTag(tag: string): Pick<Clue, 'tag' | 'commit' | 'version'> {
   const commit = findCommit(tag);
-  return commit === undefined && isVersion(tag) ? { version: tag } : { commit };
+  return commit === undefined && isVersion(tag) ? { tag, version: tag } : { tag, commit };
+}
+
+/** Adds the commits that only a comparison with the tags of all revisions reveals. */
+export function completeOrigins(origins: Origins, all: readonly Origins[]): Origins {
+  const everyClue = all.flatMap(({ clues }) => clues);
+  const clues = origins.clues.map((clue) => {
+    if (clue.tag === undefined || clue.commit !== undefined) return clue;
+    const others = everyClue.flatMap(({ source, tag = [] }) => (source === clue.source ? tag : []));
+    const commit = inferCommit(clue.tag, others);
+    return commit === undefined ? clue : { ...clue, commit, version: undefined };
+  });
+  return { ...origins, clues };
 }
 
 export function hasCommit({ clues }: Origins): boolean {

@@ -1,16 +1,28 @@
 import type { JsonObject } from '../../../../../../lib/json.ts';
+import { plural } from '../../../../../../lib/plural.ts';
+import { sumBy } from '../../../../../../lib/sum.ts';
+import { compareText } from '../../../../../../protocols/ids.ts';
 import { readNumber, readObject, readObjects, readText } from '../../fields.ts';
 import { joinParts } from '../../node-tool.ts';
 import { formatSome } from '../render.ts';
-import { formatFields, formatReason, listProblems, type Summarizers, type Summary, toSummary } from './summary.ts';
+import { selectObjects } from '../selectors.ts';
+import {
+  formatFields,
+  formatReason,
+  listProblems,
+  type Related,
+  type Summarizers,
+  type Summary,
+  toSummary,
+} from './summary.ts';
 
 export const WORKLOAD_SUMMARIES: Summarizers = {
   pods: { summarize: summarizePod },
-  replicationcontrollers: { summarize: summarizeReplicas },
-  'deployments.apps': { summarize: summarizeReplicas },
-  'statefulsets.apps': { summarize: summarizeReplicas },
-  'replicasets.apps': { summarize: summarizeReplicas },
-  'daemonsets.apps': { summarize: summarizeDaemonSet },
+  replicationcontrollers: { related: ['pods'], summarize: summarizeReplicas },
+  'deployments.apps': { related: ['pods'], summarize: summarizeReplicas },
+  'statefulsets.apps': { related: ['pods'], summarize: summarizeReplicas },
+  'replicasets.apps': { related: ['pods'], summarize: summarizeReplicas },
+  'daemonsets.apps': { related: ['pods'], summarize: summarizeDaemonSet },
   'jobs.batch': {
     summarize: (job) => ({
       text: joinParts([
@@ -59,37 +71,46 @@ function summarizePod(pod: JsonObject): Summary {
 /** Returns an empty string for a healthy container. */
 function describeContainer(status: JsonObject): string {
   const restarts = readNumber(status, 'restartCount');
-  const formatEnd = (path: string) =>
-    `${readText(status, `${path}.reason`)} (exit ${readText(status, `${path}.exitCode`)})`;
   const text = joinParts([
-    readNumber(status, 'state.terminated.exitCode') !== 0 && formatEnd('state.terminated'),
+    readNumber(status, 'state.terminated.exitCode') !== 0 && formatEnd(readObject(status, 'state.terminated')),
     restarts > 0 && `${restarts} restarts`,
-    readText(status, 'lastState.terminated.exitCode') !== '' &&
-      `last ended ${formatEnd('lastState.terminated')} at ${readText(status, 'lastState.terminated.finishedAt')}`,
+    formatLastEnd(status),
     formatReason(readObject(status, 'state.waiting')),
   ]);
   return text && `container ${status.name} [${text}]`;
 }
 
-export function summarizeDaemonSet(set: JsonObject): Summary {
+function formatEnd(end: JsonObject): string {
+  return `${readText(end, 'reason')} (exit ${readText(end, 'exitCode')})`;
+}
+
+function formatLastEnd(status: JsonObject): string {
+  const end = readObject(status, 'lastState.terminated');
+  return readText(end, 'exitCode') && `last ended ${formatEnd(end)} at ${readText(end, 'finishedAt')}`;
+}
+
+function summarizeDaemonSet(set: JsonObject, related: Related): Summary {
   return summarizeWorkload(
     set,
+    related,
     readNumber(set, 'status.numberReady'),
     readNumber(set, 'status.desiredNumberScheduled'),
   );
 }
 
-export function summarizeReplicas(set: JsonObject): Summary {
-  return summarizeWorkload(set, readNumber(set, 'status.readyReplicas'), readNumber(set, 'spec.replicas'));
+function summarizeReplicas(set: JsonObject, related: Related): Summary {
+  return summarizeWorkload(set, related, readNumber(set, 'status.readyReplicas'), readNumber(set, 'spec.replicas'));
 }
 
-function summarizeWorkload(workload: JsonObject, ready: number, wanted: number): Summary {
+function summarizeWorkload(workload: JsonObject, { pods }: Related, ready: number, wanted: number): Summary {
   // The old Pods of a stuck rollout are all ready.
   const surplus = readNumber(workload, 'status.replicas') - wanted;
   const unavailable = readNumber(workload, 'status.unavailableReplicas');
+  const restarts = pods && describeRestarts(workload, pods);
   const { text, isUnhealthy } = toSummary(
     [
       `${ready}/${wanted} ready`,
+      restarts ?? 'restarts unknown',
       surplus > 0 && `${surplus} surplus`,
       unavailable > 0 && `${unavailable} unavailable`,
       formatImages(readObject(workload, 'spec.template')),
@@ -97,7 +118,20 @@ function summarizeWorkload(workload: JsonObject, ready: number, wanted: number):
     ],
     listProblems(workload),
   );
-  return { text, isUnhealthy: isUnhealthy === true || ready < wanted || unavailable > 0 };
+  return { text, isUnhealthy: isUnhealthy === true || ready < wanted || unavailable > 0 || Boolean(restarts) };
+}
+
+/** Between two crashes a workload is ready, and its own status shows nothing of them. */
+function describeRestarts(workload: JsonObject, pods: readonly JsonObject[]): string {
+  const selector = readObject(workload, 'spec.selector');
+  // The selector of a ReplicationController is only a map of labels.
+  const isMap = selector.matchLabels === undefined && selector.matchExpressions === undefined;
+  const statuses = selectObjects(pods, isMap ? { matchLabels: selector } : selector).flatMap(listContainerStatuses);
+  const restarts = sumBy(statuses, (status) => readNumber(status, 'restartCount'));
+  if (restarts === 0) return '';
+  const readEnd = (status: JsonObject) => readText(status, 'lastState.terminated.finishedAt');
+  const [latest = {}] = statuses.toSorted((a, b) => compareText(readEnd(b), readEnd(a)));
+  return `Pods [${joinParts([plural(restarts, 'restart'), formatLastEnd(latest)])}]`;
 }
 
 function formatHostAliases(pod: JsonObject): string {

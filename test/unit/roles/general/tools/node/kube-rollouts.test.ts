@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import type { JsonObject } from '../../../../../../lib/json.ts';
 import {
   findCommit,
+  inferCommit,
   parseRepository,
   readProvenance,
 } from '../../../../../../roles/general/tools/node/kube/commits.ts';
@@ -66,6 +67,76 @@ test('kube_rollouts / a tag names a commit, but a digest, a date and a build num
     '123e4567-e89b-12d3-a456-42661417400a',
   ];
   for (const tag of [...numbers, ...digests]) assert.equal(findCommit(tag), undefined, tag);
+});
+
+test('kube_rollouts / a hash of only digits or letters is a commit where another revision has one', async () => {
+  const tags = ['main-5831902-1700000900', 'main-abc1234-1700000000'];
+  const text = await callRollouts(tags.map((tag) => buildTemplate(`orders:${tag}`)));
+  assertLines(text, ' application commit was 5831902, is abc1234 (image tag of app)');
+  for (const tag of ['5831902', 'fedcbaa']) assert.equal(inferCommit(tag, ['abc1234', '7304418']), tag);
+  const others = [
+    ['5831902', '7304418'],
+    ['5831902', '5831899', 'abc1234'],
+    ['5831902', 'abc12345'],
+    ['build-5831902', 'main-abc1234'],
+    ['20260131', 'abc12345'],
+    ['1700000000', 'abc1234567'],
+    ['0000041', 'abc1234'],
+  ];
+  for (const [tag = '', ...rest] of others) assert.equal(inferCommit(tag, rest), undefined, tag);
+});
+
+test('kube_rollouts / without a name, lists the latest rollout of each workload, newest first', async () => {
+  const buildMetadata = (kind: string, name: string, day: number) => ({
+    creationTimestamp: `2026-01-0${day}T00:00:00Z`,
+    ownerReferences: [{ kind, name }],
+  });
+  const buildSet = (name: string, revision: number, day: number) =>
+    buildObject(`${name}-${day}`, {
+      metadata: {
+        ...buildMetadata('Deployment', name, day),
+        annotations: { 'deployment.kubernetes.io/revision': `${revision}` },
+      },
+      spec: { template: buildTemplate(`${name}:${day}`) },
+    });
+  const metadata = { ...buildMetadata('StatefulSet', 'db', 3), namespace: 'data' };
+  const { call } = createCluster({
+    'replicasets.apps': [buildSet('a', 1, 1), buildSet('a', 2, 2), buildSet('b', 3, 1), buildSet('b', 2, 4)],
+    'controllerrevisions.apps': [
+      buildObject('db-1', { metadata, revision: 1, data: { spec: { template: buildTemplate('db:1') } } }),
+    ],
+  });
+  assertLines(
+    await call('kube_rollouts', {}),
+    'Deployment shop/b revision 3 (a rollback, after 2026-01-04T00:00:00Z), 0/0 ready, was b:4, is b:1',
+    'StatefulSet data/db revision 1 (created 2026-01-03T00:00:00Z), db:1',
+    'Deployment shop/a revision 2 (created 2026-01-02T00:00:00Z), 0/0 ready, was a:1, is a:2',
+  );
+  assert.doesNotMatch(await call('kube_rollouts', { namespace: 'shop' }), /db/);
+  assert.equal(await call('kube_rollouts', { name: 'a' }), 'Refused: A name requires a namespace.');
+});
+
+test('kube_list, kube_rollouts / a workload that is ready between crashes shows its restarts', async () => {
+  const deployments = ['calm', 'shaky'].map((app) =>
+    buildObject(app, { spec: { replicas: 1, selector: { matchLabels: { app } } }, status: { readyReplicas: 1 } }),
+  );
+  const lastState = { terminated: { reason: 'Error', exitCode: 2, finishedAt: 'T1' } };
+  const status = { containerStatuses: [{ ready: true, restartCount: 4, lastState }] };
+  const objects = {
+    'deployments.apps': deployments,
+    pods: [buildObject('p', { metadata: { labels: { app: 'shaky' } }, status })],
+  };
+  const { call } = createCluster(objects);
+  const shaky = '1/1 ready, Pods [4 restarts, last ended Error (exit 2) at T1]';
+  const created = '(created 2026-01-02T03:00:00Z)';
+  assertLines(
+    await call('kube_list', { kind: 'deployments' }),
+    `shop/shaky ${created} ${shaky}`,
+    `shop/calm ${created} 1/1 ready`,
+  );
+  assertLines(await call('kube_rollouts', { namespace: 'shop', name: 'shaky' }), shaky);
+  const denied = createCluster(objects, { forbidden: ['pods'] });
+  assert.match(await denied.call('kube_list', { kind: 'deployments' }), /1\/1 ready, restarts unknown/);
 });
 
 test('kube_rollouts / a repository is named without the credentials of its URL', () => {

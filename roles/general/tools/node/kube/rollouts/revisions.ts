@@ -1,0 +1,45 @@
+import type { JsonObject } from '../../../../../../lib/json.ts';
+import { readNumber, readObject, readText } from '../../fields.ts';
+
+export interface Revision {
+  readonly number: number;
+  readonly created: string;
+  readonly template: JsonObject;
+  /** Only for ReplicaSets. */
+  readonly readiness?: string;
+  /** The ReplicaSet or ControllerRevision, to which Kubernetes copies the annotations of the workload. */
+  readonly object: JsonObject;
+}
+
+export const WORKLOAD_KINDS = ['deployments', 'statefulsets', 'daemonsets'] as const;
+export type WorkloadKind = (typeof WORKLOAD_KINDS)[number];
+
+export function getRevisionKind(kind: WorkloadKind): 'replicasets' | 'controllerrevisions' {
+  return kind === 'deployments' ? 'replicasets' : 'controllerrevisions';
+}
+
+/** Returns the revisions of one workload, newest first. */
+export function toRevisions(kind: WorkloadKind, objects: readonly JsonObject[]): Revision[] {
+  return objects
+    .map(kind === 'deployments' ? fromReplicaSet : fromControllerRevision)
+    .sort((a, b) => b.number - a.number);
+}
+
+function fromReplicaSet(set: JsonObject): Revision {
+  return {
+    number: Number(readObject(set, 'metadata.annotations')['deployment.kubernetes.io/revision']) || 0,
+    created: readText(set, 'metadata.creationTimestamp'),
+    template: readObject(set, 'spec.template'),
+    readiness: `${readNumber(set, 'status.readyReplicas')}/${readNumber(set, 'spec.replicas')} ready`,
+    object: set,
+  };
+}
+
+function fromControllerRevision(revision: JsonObject): Revision {
+  return {
+    number: readNumber(revision, 'revision'),
+    created: readText(revision, 'metadata.creationTimestamp'),
+    template: readObject(revision, 'data.spec.template'),
+    object: revision,
+  };
+}
