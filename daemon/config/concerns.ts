@@ -1,7 +1,11 @@
 import type { Concern } from '../../protocols/api/operator.ts';
 import { GENERALS, resolveGeneralName } from '../../protocols/generals.ts';
-import { toForgeHost, withoutHost } from '../../protocols/repositories/repository-name.ts';
-import { isOwnerAndName, readRepositoryPattern } from '../../protocols/repositories/repository-pattern.ts';
+import { parseForgeHost, toForgeHost, withoutHost } from '../../protocols/repositories/repository-name.ts';
+import {
+  isOwnerAndName,
+  readRepositoryName,
+  readRepositoryPattern,
+} from '../../protocols/repositories/repository-pattern.ts';
 import { findNearest } from '../../protocols/settings/nearest.ts';
 import type { Settings } from './config.ts';
 import { listToolNames } from './node-tools.ts';
@@ -19,6 +23,7 @@ export function findSettingsConcerns(settings: Settings, offered: readonly strin
     ...checkUnexpandedPaths(settings),
     ...checkTools(settings),
     ...checkForgeHosts(settings),
+    ...checkCodeForges(settings),
     ...checkGiteaToken(settings),
     ...checkGiteaWebhooks(settings),
   ];
@@ -65,6 +70,25 @@ function checkForgeHosts({ gitea, github, ingest, approvals, runs, routes, model
     ];
   };
   return Object.entries(names).flatMap(([key, list]) => list.flatMap((name) => findProblem(key, name)));
+}
+
+function checkCodeForges({ alerts, gitea, github }: Settings): Concern[] {
+  const host = gitea.url !== undefined && gitea.token !== undefined ? toForgeHost(gitea.url) : undefined;
+  const hasGitHub = (github.app ?? github.token) !== undefined;
+  return alerts.repositories.flatMap((entry) => {
+    const pattern = readRepositoryPattern(entry);
+    const forge = parseForgeHost(pattern);
+    const isOnGitea =
+      host !== undefined && (pattern.startsWith('**') || parseForgeHost(readRepositoryName(entry)) === host);
+    if (isOnGitea || (hasGitHub && forge === undefined)) return [];
+    const keys = forge === undefined ? 'github.token or github.app' : 'gitea.url and gitea.token';
+    return warning(
+      `alerts.repositories: ${entry} has no effect: this node has no credential for ${forge ?? 'GitHub'}`,
+      host === undefined
+        ? `Set ${keys}, or list it on a node that has the credential.`
+        : `If it is on ${host}, change it to ${host}/${withoutHost(pattern)}. Otherwise, list it on a node that has the credential.`,
+    );
+  });
 }
 
 function checkGiteaToken({ gitea }: Settings): Concern[] {

@@ -48,4 +48,5 @@ export function isEventRepository(pattern: string): boolean {
   return /^(?![/!])[^\s,:{}[\]]+(?<!\/)$/.test(pattern);
 }
 
-export const INVALID_REPOSITORY_MESSAGE = 'must be OWNER/NAME, OWNER/* for all repositories of an owner, or * for all';
+export const INVALID_REPOSITORY_MESSAGE =
+  'must be OWNER/NAME, OWNER/* for all repositories of an owner, or * for all (on Gitea: HOST/OWNER/NAME, without a port)';
