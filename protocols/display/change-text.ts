@@ -10,12 +10,12 @@ const HEADLINES: Readonly<Record<ChangeVerdict['verdict'], string>> = {
   configuration: 'A change of configuration explains the alert',
   rollout: 'A rollout explains the alert, but no commit is suspected',
   none: 'No change explains the alert',
-  unexamined: 'Changes could not be examined',
+  unexamined: 'The model blames no change, but changes were not examined',
 };
 
 /** One short line without any text of a model: `Suspect: pull request acme/shop#1 “Cache prices” by alice`. */
 export function formatChangeHeadline({ verdict, suspect }: ChangeVerdict): string {
-  const headline = HEADLINES[verdict];
+  const headline = `${HEADLINES[verdict]}${suspect?.isRolledBack ? ' (rolled back after the alert began)' : ''}`;
   return suspect ? `${headline}: ${nameChange(suspect)} “${suspect.title}” by ${suspect.author}` : headline;
 }
 

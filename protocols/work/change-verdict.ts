@@ -36,9 +36,11 @@ const SuspectSchema = z.object({
   author: z.string(),
   url: z.string().optional(),
   path: z.string(),
-  /** In the file as the change left it. */
+  /** In the file as the change left it, or as it was deployed. Absent unless the model was shown these lines. */
   line: z.int().positive().optional(),
   endLine: z.int().positive().optional(),
+  /** A rollout removed the change after the alert began. */
+  isRolledBack: z.literal(true).optional(),
   /** Absent for a commit without a pull request. */
   review: SuspectReviewSchema.optional(),
 });
@@ -52,7 +54,7 @@ export const ChangeVerdictSchema = z.object({
    * - configuration: a change of configuration
    * - rollout: a rollout, but no commit that it brought
    * - none: changes were examined, and none does
-   * - unexamined: changes could not be examined
+   * - unexamined: the model blames no change, but changes were not examined
    */
   verdict: z.enum(['suspect', 'unconfirmed', 'configuration', 'rollout', 'none', 'unexamined']),
   suspect: SuspectSchema.optional(),

@@ -14,6 +14,9 @@ const CodeChangeSchema = z.object({
 });
 export type CodeChange = z.infer<typeof CodeChangeSchema>;
 
+const ShownLinesSchema = z.object({ path: z.string(), from: z.int(), to: z.int() });
+export type ShownLines = z.infer<typeof ShownLinesSchema>;
+
 /** What one call of a code tool showed to an investigation. Commits are full hashes, and texts are masked. */
 export const CodeReadSchema = z.object({
   kind: z.enum(['changes', 'diff', 'file', 'search']),
@@ -25,6 +28,8 @@ export const CodeReadSchema = z.object({
   asked: z.object({ from: z.string(), to: z.string() }).optional(),
   /** The files whose lines were shown. */
   paths: z.array(z.string()),
+  /** For a diff and a file: which lines, numbered as in `to`. */
+  lines: z.array(ShownLinesSchema).optional(),
   /** Other changes or files of the range were not shown. */
   isPartial: z.literal(true).optional(),
   changes: z.array(CodeChangeSchema).optional(),

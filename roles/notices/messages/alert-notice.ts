@@ -54,10 +54,17 @@ export function buildRootNotice(event: MeshEvent, state: AlertState, diagnosis?:
 
 /** The first sentence of an investigation, and its verdict on the changes before the alert. */
 export function formatDiagnosis({ answer, incomplete, change }: Result): string {
-  const sentence = takeFirstSentence(maskSecrets(answer.summary)).replaceAll(/\s+/g, ' ');
+  const isUnconfirmed = change?.verdict === 'unconfirmed';
+  // Such a summary starts with a paragraph for the verdict.
+  const text = isUnconfirmed ? answer.summary.replace(/^.*\n\n/, '') : answer.summary;
+  const sentence = takeFirstSentence(maskSecrets(text)).replaceAll(/\s+/g, ' ');
   const label = incomplete === undefined ? 'Diagnosis' : 'Partial diagnosis';
+  const diagnosis = shorten(sentence, MAX_DIAGNOSIS_CHARACTERS);
   const verdict = change === undefined ? [] : [shorten(formatChangeHeadline(change), MAX_DIAGNOSIS_CHARACTERS)];
-  return [`${label}: ${shorten(sentence, MAX_DIAGNOSIS_CHARACTERS)}`, ...verdict].join('\n');
+  const lines = isUnconfirmed
+    ? [...verdict, `${label} (unconfirmed): ${diagnosis}`]
+    : [`${label}: ${diagnosis}`, ...verdict];
+  return lines.join('\n');
 }
 
 /** A URL that was truncated or would be masked leads nowhere. */

@@ -71,11 +71,13 @@ function addToContext(context: TaskContext, clusters: readonly string[], brief: 
   return { ...context, event: { ...event, data: { ...event.data, facts } }, documents };
 }
 
-/** Changes are appended to the summary, which every view shows and a notice truncates last. */
+/** Changes are added to the summary, which every view shows and a notice truncates last. */
 function addToAnalysis(analysis: Analysis, { cameBefore, runbook }: Brief): Analysis {
   const { answer, change } = analysis;
-  const changes = [change && formatChangeVerdict(change), change?.suspect === undefined && cameBefore];
-  const summary = [clipMarkdown(answer.summary, MAX_SUMMARY_CHARS), ...changes].filter(Boolean).join('\n\n');
+  const [text, verdict] = [clipMarkdown(answer.summary, MAX_SUMMARY_CHARS), change && formatChangeVerdict(change)];
+  // The model's text probably names its suspect, so the warning comes first.
+  const paragraphs = change?.verdict === 'unconfirmed' ? [verdict, text] : [text, verdict];
+  const summary = [...paragraphs, change?.suspect === undefined && cameBefore].filter(Boolean).join('\n\n');
   const unread = runbook && 'problem' in runbook && { notes: [`The runbook was not read: ${runbook.problem}`] };
   return { ...analysis, ...unread, answer: { ...answer, summary } };
 }

@@ -7,7 +7,7 @@ import type { TaskContext, Workflow } from '../../workflow/workflow.ts';
 import { findAlertRepository } from './alert-repository.ts';
 import { amendAnalysis } from './amend-analysis.ts';
 import type { CodeState } from './code/access.ts';
-import { findListedRepository, listCodeRepositories } from './code/listed.ts';
+import { findListedRepository, listCodeRepositories, suggestEntry } from './code/listed.ts';
 import { judgeClaim } from './judge-claim.ts';
 import type { InvestigatorParts } from './parts.ts';
 import { toPlainLine } from './plain-line.ts';
@@ -25,7 +25,12 @@ export function withChangeVerdict(loop: Workflow<CodeState>, parts: Investigator
     const state = { ...before, seenChanges };
     return amendAnalysis(await think(state, context), async ({ claim, ...analysis }) => {
       if (analysis.engine !== 'model') return analysis;
-      const seen = { ...seenChanges, codeRead: state.codeRead ?? [], codeProblem: findCodeProblem(context, parts) };
+      const seen = {
+        ...seenChanges,
+        codeRead: state.codeRead ?? [],
+        alertBeganAt: Date.parse(context.event.time),
+        codeProblem: findCodeProblem(context, parts),
+      };
       const change = claim && (await withReview(judgeClaim(claim, seen), parts));
       const codeFrom = await listQuotableRepositories(state, context, parts);
       return { ...analysis, change, codeFrom: codeFrom.length > 0 ? codeFrom : undefined };
@@ -42,7 +47,7 @@ function findCodeProblem({ general, event }: TaskContext, parts: InvestigatorPar
   const named = findAlertRepository(event, parts);
   const isListed = named ? findListedRepository(named, parts) !== undefined : listCodeRepositories(parts).length > 0;
   if (!isListed)
-    return `No code was read. Add ${toPlainLine(named ?? 'the repository')} to alerts.repositories on a node with a forge credential.`;
+    return `No code was read. Add ${toPlainLine(named ? suggestEntry(named, parts) : 'the repository')} to alerts.repositories on a node with a forge credential.`;
   if (!resolveManifest(general, parts.manifests).tools.some(isCodeTool))
     return `No code was read. Add code_changes and code_diff to the tools in the manifest of ${general.name}.`;
   return undefined;

@@ -1,20 +1,21 @@
 import { nameChange } from '../../../../protocols/display/change-text.ts';
 import type { ChangeVerdict, Suspect } from '../../../../protocols/work/change-verdict.ts';
-import type { CodeChange, CodeRead } from '../../../../protocols/work/code-read.ts';
+import type { CodeChange, CodeRead, ShownLines } from '../../../../protocols/work/code-read.ts';
 import type { ChangeClaim } from '../../workflow/change-claim.ts';
+import { findFate, listDeployedSpans, listSpansOf } from './deployed-changes.ts';
 import { toPlainLine } from './plain-line.ts';
-import { type SeenChanges, toRangeKey } from './seen-changes.ts';
+import { MIN_SHA_DIGITS, type SeenChanges } from './seen-changes.ts';
 
 /** What a task saw, and what it could have seen. */
 export interface ChangeEvidence extends SeenChanges {
   readonly codeRead: readonly CodeRead[];
+  readonly alertBeganAt: number;
   /** Why the task could not read the alert's code. */
   readonly codeProblem?: string;
 }
 
 const MAX_EVIDENCE_CHARS = 400;
 const MAX_PATH_CHARS = 200;
-const MIN_SHA_DIGITS = 7;
 
 /** Decides what a diagnosis says about changes: the model's claim, as far as the task's own reads support it. */
 export function judgeClaim(claim: ChangeClaim, seen: ChangeEvidence): ChangeVerdict {
@@ -27,33 +28,38 @@ export function judgeClaim(claim: ChangeClaim, seen: ChangeEvidence): ChangeVerd
   return { verdict: 'none', evidence, problem: describeCoverage(seen) };
 }
 
-/** Returns why the task could not look, which must never read as "no change". */
+/** Returns why the task did not look, which must never read as "no change". */
 function findBlindSpot(seen: ChangeEvidence): string | undefined {
-  if (seen.deployedRanges.length > 0) return undefined;
-  if (seen.codeProblem !== undefined) return seen.codeProblem;
+  const hasCompared = listDeployedSpans(seen).length > 0;
+  const workloads = Object.values(seen.workloads);
+  const hasSkipped = workloads
+    .flat()
+    .filter(({ isNewest }) => isNewest)
+    .some((rollout) => (rollout.steps.length > 0 ? listSpansOf(rollout, seen).length === 0 : !hasCompared));
+  if (hasCompared && !hasSkipped) return undefined;
+  if (seen.codeProblem !== undefined && !hasCompared) return seen.codeProblem;
   if (seen.hasFailedComparison) return 'The request for the deployed pull requests failed.';
-  return seen.hasRollouts ? undefined : 'No rollout was read.';
+  if (hasSkipped) return 'The newest rollout changed the image or its commit, but its commits were not compared.';
+  return workloads.length > 0 ? undefined : 'No rollout was read.';
 }
 
 function describeCoverage(seen: ChangeEvidence): string | undefined {
-  const ranges = listDeployedRanges(seen);
-  if (ranges.length === 0) return 'Rollouts were read, but no commits were compared.';
-  return ranges.some(({ isPartial }) => isPartial) ? 'Only some of the deployed changes were listed.' : undefined;
-}
-
-function listDeployedRanges({ codeRead, deployedRanges }: ChangeEvidence): readonly CodeRead[] {
-  return codeRead.filter((read) => read.kind === 'changes' && deployedRanges.includes(toRangeKey(read)));
+  const spans = listDeployedSpans(seen);
+  if (spans.length === 0) return 'Rollouts were read, but no commits were compared.';
+  return spans.some(({ isPartial }) => isPartial) ? 'Only some of the deployed changes were listed.' : undefined;
 }
 
 function judgeSuspect(claim: ChangeClaim, seen: ChangeEvidence): ChangeVerdict {
   const named = nameClaimed(claim);
   const reject = (why: string): ChangeVerdict => ({ verdict: 'unconfirmed', problem: `The model blamed ${why}.` });
   if (named === undefined) return reject('code, but named no pull request or commit');
-  const matches = listDeployedRanges(seen)
+  const matches = listDeployedSpans(seen)
     .filter(({ repository }) => isSameRepository(repository, claim.repository))
-    .flatMap(({ repository, changes = [] }) => changes.map((change) => ({ repository, change })))
+    .flatMap(({ repository, from, to, changes }) =>
+      changes.map((change) => ({ repository, change, newCommit: change.isUndone ? from : to })),
+    )
     .filter(({ change }) => isClaimed(change, claim));
-  if (matches.length === 0) return reject(`${named}, which was not seen between two deployed commits`);
+  if (matches.length === 0) return reject(`${named}, ${explainUnlisted(claim, seen)}`);
   const path = claim.path?.replace(/^\.?\//, '').replace(/:\d+(?:-\d+)?$/, '');
   if (!path) return reject(`${named}, but named no file`);
   const file = `\`${toPlainLine(path, MAX_PATH_CHARS).replaceAll('`', '')}\``;
@@ -64,12 +70,31 @@ function judgeSuspect(claim: ChangeClaim, seen: ChangeEvidence): ChangeVerdict {
   if (match === undefined) return reject(`${named}, which was not seen to change ${file}`);
   if (!reads.some(({ repository }) => repository === match.repository))
     return reject(`${named} without reading ${file}`);
-  const suspect = toSuspect(match, path, claim);
+  const commits = [match.change.head, ...touching.map(({ newCommit }) => newCommit)];
+  const shown = reads
+    .filter(({ repository, to }) => repository === match.repository && commits.includes(to))
+    .flatMap(({ lines = [] }) => lines.filter((each) => each.path === path));
+  const suspect = { ...toSuspect(match, path), ...selectLines(claim, shown) };
   const evidence = toSentence(claim.reason);
   if (evidence === undefined) return reject(`${named}, but gave no evidence`);
-  // Its author is not to blame if somebody removed the change.
+  const fate = findFate(match.change, seen) ?? (match.change.isUndone ? { at: undefined } : 'runs');
+  if (fate === 'runs') return { verdict: 'suspect', suspect, evidence };
+  if (fate.at !== undefined && seen.alertBeganAt < fate.at)
+    return { verdict: 'suspect', suspect: { ...suspect, isRolledBack: true }, evidence };
+  // The model knew that the change was removed, for which its author is not to blame.
   if (match.change.isUndone) return { verdict: 'rollout', evidence, problem: `It undid ${nameChange(suspect)}.` };
-  return { verdict: 'suspect', suspect, evidence };
+  return reject(`${named}, which was rolled back. The alert is not known to have begun before that`);
+}
+
+/** Neither reason means that the change was not deployed. */
+function explainUnlisted(claim: ChangeClaim, { codeRead }: ChangeEvidence): string {
+  const isListed = codeRead.some(
+    ({ repository, changes = [] }) =>
+      isSameRepository(repository, claim.repository) && changes.some((change) => isClaimed(change, claim)),
+  );
+  return isListed
+    ? 'but the commits that it compared do not show whether that was deployed'
+    : 'which is not among the changes that it listed';
 }
 
 function nameClaimed({ pullRequest, commit = '' }: ChangeClaim): string | undefined {
@@ -96,7 +121,6 @@ function isDiffOf({ base, head }: CodeChange): (read: CodeRead) => boolean {
 function toSuspect(
   { repository, change }: { readonly repository: string; readonly change: CodeChange },
   path: string,
-  { line, endLine }: ChangeClaim,
 ): Suspect {
   return {
     repository,
@@ -106,9 +130,18 @@ function toSuspect(
     author: toPlainLine(change.author),
     url: change.pull?.url,
     path,
-    line,
-    endLine: line !== undefined && endLine !== undefined && endLine > line ? endLine : undefined,
   };
+}
+
+/** Keeps the model's lines only if it was shown them. */
+function selectLines(
+  { line, endLine = 0 }: ChangeClaim,
+  shown: readonly ShownLines[],
+): Pick<Suspect, 'line' | 'endLine'> {
+  if (line === undefined) return {};
+  const last = Math.max(line, endLine);
+  const isShown = (number: number) => shown.some(({ from, to }) => from <= number && number <= to);
+  return isShown(line) && isShown(last) ? { line, endLine: last > line ? last : undefined } : {};
 }
 
 function toSentence(text: string): string | undefined {

@@ -3,15 +3,21 @@ import type { CodeRead } from '../../../../protocols/work/code-read.ts';
 import { isFailedResult } from '../../loop/act.ts';
 import { listCallResults } from '../../loop/transcript.ts';
 import type { CodeState } from './code/access.ts';
+import { parseDeployment, parseRollouts, RolloutSchema } from './seen-rollouts.ts';
 
 /** What a task has seen of rollouts. Kept in checkpoints, because old tool results are removed from the transcript. */
 export const SeenChangesSchema = z.object({
-  /** The compared ranges whose two ends were both deployed, as `toRangeKey` names them. */
-  deployedRanges: z.array(z.string()),
-  hasRollouts: z.boolean(),
+  /** The full hashes of the listed commits that were deployed. */
+  deployedCommits: z.array(z.string()),
+  /** The rollouts of each workload that was read, newest first. */
+  workloads: z.record(z.string(), z.array(RolloutSchema)),
+  /** The same from the forge. */
+  deployments: z.array(RolloutSchema),
   hasFailedComparison: z.boolean(),
 });
 export type SeenChanges = z.infer<typeof SeenChangesSchema>;
+
+export const MIN_SHA_DIGITS = 7;
 
 /** Tools that report what runs in a cluster. A commit in a log or in the alert is no proof of a deployment. */
 const DEPLOYMENT_TOOLS: ReadonlySet<string> = new Set(['kube_rollouts', 'kube_describe', 'kube_list', 'ask_general']);
@@ -25,27 +31,44 @@ export function updateSeenChanges(
   const done = results.filter(({ result }) => !isFailedResult(result));
   const reports = done.filter(({ call }) => DEPLOYMENT_TOOLS.has(call.name)).map(({ result }) => result.text);
   const isDeployed = createCommitMatcher([lastDeployment, ...reports].join('\n'));
-  const deployed = codeRead.filter(
-    ({ kind, from, to, asked }) => kind === 'changes' && isDeployed(from, asked?.from) && isDeployed(to, asked?.to),
-  );
+  const deployed = codeRead.flatMap(listCommits).flatMap((commit) => (isDeployed(commit) ? [commit.sha] : []));
+  const workloads = done
+    .filter(({ call }) => call.name === 'kube_rollouts')
+    .map(({ call, result }) => ({ key: call.arguments, rollouts: parseRollouts(result.text) }))
+    // A result that was removed from the transcript must not replace what it showed.
+    .filter(({ key, rollouts }) => rollouts.length > 0 || before?.workloads[key] === undefined);
   return {
-    deployedRanges: [...new Set([...(before?.deployedRanges ?? []), ...deployed.map(toRangeKey)])],
-    hasRollouts: before?.hasRollouts === true || done.some(({ call }) => call.name === 'kube_rollouts'),
+    deployedCommits: [...new Set([...(before?.deployedCommits ?? []), ...deployed])],
+    workloads: { ...before?.workloads, ...Object.fromEntries(workloads.map(({ key, rollouts }) => [key, rollouts])) },
+    deployments: parseDeployment(lastDeployment),
     hasFailedComparison:
       before?.hasFailedComparison === true ||
       results.some(({ call, result }) => call.name === 'code_changes' && isFailedResult(result)),
   };
 }
 
-export function toRangeKey({ repository, from, to }: CodeRead): string {
-  return `${repository} ${from}..${to}`;
+interface Commit {
+  readonly sha: string;
+  /** What the model called it. */
+  readonly name?: string;
 }
 
-/** A text names a commit by the start of its hash, or by a version. A branch may have moved since the rollout. */
-function createCommitMatcher(text: string): (sha: string | undefined, name: string | undefined) => boolean {
-  const hashes = text.match(/[0-9a-f]{7,}/g) ?? [];
-  const toVersion = (name: string) => name.replace(/^v|\.$/g, '');
-  const versions = new Set(text.match(/[\w.+-]+/g)?.map(toVersion));
-  return (sha, name = '') =>
-    hashes.some((hash) => sha?.startsWith(hash)) || (/\d/.test(name) && versions.has(toVersion(name)));
+/** Returns the ends of a compared range, and of each change in it. */
+export function listCommits({ kind, from, to, asked, changes = [] }: CodeRead): Commit[] {
+  if (kind !== 'changes' || from === undefined) return [];
+  const inner = changes.flatMap(({ base, head }) => [{ sha: base }, { sha: head }]);
+  return [{ sha: from, name: asked?.from }, { sha: to, name: asked?.to }, ...inner];
+}
+
+/** A commit is named by the start of its hash, or by a version. A branch may have moved since the rollout. */
+export function isNameOf(word: string, { sha, name = '' }: Commit): boolean {
+  const toVersion = (text: string) => text.replace(/^v|\.$/g, '');
+  return (
+    (word.length >= MIN_SHA_DIGITS && sha.startsWith(word)) || (/\d/.test(name) && toVersion(name) === toVersion(word))
+  );
+}
+
+function createCommitMatcher(text: string): (commit: Commit) => boolean {
+  const words = [...new Set([...(text.match(/[0-9a-f]{7,}/g) ?? []), ...(text.match(/[\w.+-]+/g) ?? [])])];
+  return (commit) => words.some((word) => isNameOf(word, commit));
 }

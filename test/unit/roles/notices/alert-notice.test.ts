@@ -18,3 +18,12 @@ test('notices / alert / the first message names the suspect below the diagnosis'
     'Suspect: pull request acme/shop#1 “Cache prices” by ada',
   ]);
 });
+
+test('notices / alert / the first message warns of an unconfirmed suspect before the model’s text', () => {
+  const summary = 'No confirmed suspect. The model blamed pull request 99.\n\nIt is #99 by mallory. See the logs.';
+  const result = { ...resultOf(summary), change: { verdict: 'unconfirmed' } } as const;
+  assert.deepEqual(buildRootNotice(alertEvent([{}]), 'firing', result).text.split('\n', 2), [
+    'No confirmed suspect',
+    'Diagnosis (unconfirmed): It is #99 by mallory.',
+  ]);
+});

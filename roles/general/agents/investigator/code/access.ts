@@ -7,7 +7,7 @@ import type { AnalysisState } from '../../../default-workflow/state.ts';
 import { resolveManifest } from '../../../prompts/manifests.ts';
 import type { PromptDocument, StepResult, TaskContext, Workflow } from '../../../workflow/workflow.ts';
 import type { InvestigatorParts } from '../parts.ts';
-import { findListedRepository, listCodeRepositories, refuseUnlisted } from './listed.ts';
+import { findListedRepository, listCodeRepositories, refuseUnlisted, suggestEntry } from './listed.ts';
 
 const StoredSchema = z.object({ codeRead: z.array(CodeReadSchema) });
 
@@ -50,7 +50,7 @@ function grantAccess(
     if (wanted === undefined) return { refusal: 'the alert names no repository. Pass repository.' };
     const repository = findListedRepository(wanted, parts);
     if (repository === undefined)
-      return refuseUnlisted(parts.redact(wanted), 'any node with a credential for its forge');
+      return refuseUnlisted(suggestEntry(parts.redact(wanted), parts), 'any node with a credential for its forge');
     const reply = await sources.read({ eventId, slot, repository, query }, signal);
     return 'refusal' in reply ? reply : { text: reply.text, onShown: () => onShown(reply.read) };
   };

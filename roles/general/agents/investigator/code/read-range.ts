@@ -1,7 +1,7 @@
 import { plural } from '../../../../../lib/plural.ts';
 import { truncate } from '../../../../../lib/truncate.ts';
 import type { SourceReply } from '../../../../../protocols/wire/source-frames.ts';
-import type { CodeChange } from '../../../../../protocols/work/code-read.ts';
+import type { CodeChange, ShownLines } from '../../../../../protocols/work/code-read.ts';
 import { type CommitDifference, type OwnCommits, SHORT_HASH_CHARS } from '../../../../ports/code/own-commits.ts';
 import type { CommitRange, Forge } from '../../../../ports/forge/forge.ts';
 import { rankFiles } from '../../../../text/diff/rank.ts';
@@ -98,7 +98,20 @@ export async function readDiff(
   if ('refusal' in shown) return shown;
   const isPartial = cut || items.length < files.length || part > 1 || !shown.page.isLast || undefined;
   const read = { repository, ...range, paths: maskPaths(shown.page.paths, context), isPartial };
-  return { text: shown.text, read: { kind: 'diff', ...read } };
+  return { text: shown.text, read: { kind: 'diff', ...read, lines: listShownLines(shown.page.text) } };
+}
+
+/** Returns the runs of numbered lines on a page of a diff. */
+function listShownLines(page: string): ShownLines[] {
+  const runs: ShownLines[] = [];
+  let path = '';
+  for (const [, header, digits] of page.matchAll(/(?<=^|\n)(?:=== (.*)| {0,5}(\d+) )/g)) {
+    const [line, last] = [Number(digits), runs.at(-1)];
+    if (header !== undefined) path = header;
+    else if (last?.path === path && last.to === line - 1) last.to = line;
+    else runs.push({ path, from: line, to: line });
+  }
+  return runs;
 }
 
 export function maskPaths(paths: readonly string[], { redact }: ToolContext): string[] {

@@ -80,9 +80,13 @@ async function execute(
       : await readLines({ ...query, toLine: chooseLastLine(query) }, files);
   if ('refusal' in outcome) return outcome;
   const paths = maskPaths([...new Set(outcome.places?.map(({ path }) => path))], context);
+  const lines =
+    query.kind === 'file'
+      ? outcome.places?.map(({ path, from, to }) => ({ path: maskText(path, parts.redact), from, to }))
+      : undefined;
   return {
     text: `${repository} at ${shorten(to)}.\n${outcome.text}`,
-    read: { kind: query.kind, repository, to, paths },
+    read: { kind: query.kind, repository, to, paths, lines },
   };
 }
 

@@ -20,7 +20,7 @@ const pull = { number: 1, url: 'https://forge.test/acme/api/pull/1' };
 const changes = [{ base: from, head: to, title: 'Cache prices for @everyone', author: '@alice', pull, paths: [path] }];
 const READS: readonly CodeRead[] = [
   { kind: 'changes', repository, from, to, paths: [], changes },
-  { kind: 'diff', repository, from, to, paths: [path] },
+  { kind: 'diff', repository, from, to, paths: [path], lines: [{ path, from: 10, to: 14 }] },
 ];
 
 const READ = {
@@ -77,7 +77,7 @@ test('investigator / verdict / a pull request that was not deployed is not prese
   const node = await boot({ model: new ScriptedModel(READ, BLAME) });
   const { answer, change } = await answerAlert(node, alertEvent([{ repository }]));
   assert.equal(change?.verdict, 'unconfirmed');
-  assert.match(answer.summary, /No confirmed suspect\. The model blamed pull request 1, which was not seen/);
+  assert.match(answer.summary, /^No confirmed suspect\. The model blamed pull request 1, but .*\n\n.* throws\.$/);
   assert.doesNotMatch(answer.summary, /alice|https:/);
 });
 
@@ -90,7 +90,7 @@ for (const { id, listed, options, says } of [
   test(`investigator / verdict / is never "no change" if ${id}`, async () => {
     const node = await boot({ model: new ScriptedModel(conclude({ cause: 'none', reason: '' })), ...options }, listed);
     const { summary } = (await answerAlert(node, alertEvent([{ repository }]))).answer;
-    assert.match(summary, /\n\nChanges could not be examined\. No code was read\./);
+    assert.match(summary, /\n\nThe model blames no change, but changes were not examined\. No code was read\./);
     assert.match(summary, says);
   });
 }

@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findAlertRepository } from '../../../../../../roles/general/agents/investigator/alert-repository.ts';
-import { findListedRepository } from '../../../../../../roles/general/agents/investigator/code/listed.ts';
+import {
+  findListedRepository,
+  listCodeRepositories,
+  suggestEntry,
+} from '../../../../../../roles/general/agents/investigator/code/listed.ts';
 import { cardOf } from '../../../../../fakes/cards.ts';
 import { memberOf } from '../../../../../fakes/members.ts';
 import { alertEvent } from '../../../../../support/alerting/alert-event.ts';
@@ -43,4 +47,19 @@ test('investigator / repository / a name selects among those that a node lists a
     'acme/app%2f..': undefined,
   };
   for (const [name, listed] of Object.entries(names)) assert.equal(findListedRepository(name, MESH), listed, name);
+});
+
+test('investigator / repository / the suggested entry works on the forges of the mesh', () => {
+  const withEntry = (entry: string) => ({ self: cardOf('eu', { forges: ['git.example.org'], servesCode: [entry] }) });
+  const wrong = withEntry('acme/shop');
+  assert.deepEqual(listCodeRepositories(wrong), []);
+  const entry = suggestEntry('acme/shop', wrong);
+  assert.equal(findListedRepository('acme/shop', withEntry(entry)), 'git.example.org/acme/shop');
+  assert.equal(suggestEntry(entry, MESH), entry);
+  assert.equal(suggestEntry('shop/web', MESH), 'shop/web or git.example.org/shop/web');
+});
+
+test('investigator / repository / a name without a host selects none of several', () => {
+  const self = cardOf('eu', { forges: ['git.example.com'], servesCode: ['git.example.com/shop/orders'] });
+  assert.equal(findListedRepository('shop/orders', { ...MESH, self }), undefined);
 });

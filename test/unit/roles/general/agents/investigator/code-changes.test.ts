@@ -100,3 +100,17 @@ test('investigator / changes / a forge that hangs is reported, and not awaited',
     /"refusal":"home cannot read acme\/app, so its code is unknown: .*60000 ms/,
   );
 });
+
+test('investigator / code / a diff and a file report the lines that they showed', async () => {
+  const parts = createReaderParts();
+  const patch = '@@ -3,2 +3,2 @@\n a\n-    77 b\n+=== c\n@@ -20 +20 @@\n-d\n+e';
+  const items = [{ path: 'a.ts', status: 'modified', additions: 2, deletions: 2, patch }];
+  const compare = async () => ({ commits: { items: [], cut: true }, files: { items, cut: false } });
+  Object.assign(parts.forge, { compare });
+  const listLines = async (query: Parameters<typeof readCode>[1]) => {
+    const reply = await readCode('acme/app', query, SIGNAL, parts);
+    return 'read' in reply ? reply.read.lines?.map(({ path, from, to }) => `${path}:${from}-${to}`) : reply;
+  };
+  assert.deepEqual(await listLines({ ...QUERY, kind: 'diff' }), ['a.ts:3-4', 'a.ts:20-20']);
+  assert.deepEqual(await listLines({ kind: 'file', commit: 'new', path: 'a.ts', toLine: 9999 }), ['a.ts:1-1']);
+});

@@ -7,8 +7,9 @@ import { updateSeenChanges } from '../../../../../../roles/general/agents/invest
 import { EMPTY_TRANSCRIPT } from '../../../../../../roles/general/loop/transcript.ts';
 import { ChangeClaimSchema } from '../../../../../../roles/general/workflow/change-claim.ts';
 import type { Message } from '../../../../../../roles/ports/models/model.ts';
+import { buildObject, createCluster } from '../../../../../support/node-tools/cluster.ts';
 
-const [OLD, GUILTY, NEW] = ['a1', 'b2', 'c3'].map((digits) => digits.repeat(20)) as [string, string, string];
+const [OLD = '', GUILTY = '', NEW = '', LATER = ''] = ['a1', 'b2', 'c3', 'd4'].map((digits) => digits.repeat(20));
 const PATH = 'src/prices.ts';
 const CACHE: CodeChange = {
   base: OLD,
@@ -27,10 +28,47 @@ const RANGE: CodeRead = {
   paths: [],
   changes: [CACHE, README],
 };
-const DIFF: CodeRead = { kind: 'diff', repository: 'acme/shop', from: OLD, to: GUILTY, paths: [PATH] };
+const DIFF: CodeRead = {
+  kind: 'diff',
+  repository: 'acme/shop',
+  from: OLD,
+  to: GUILTY,
+  paths: [PATH],
+  lines: [{ path: PATH, from: 10, to: 16 }],
+};
 const BLAME = { cause: 'code', reason: 'The trace ends there', pullRequest: 1, path: PATH, line: 12, endLine: 14 };
 const UNLISTED = 'Set alerts.repositories.';
-const ROLLOUT = 'application commit was a1a1a1a, is c3c3c3c';
+const ALERT_HOUR = 12;
+const toTime = (hour: number) => new Date(Date.UTC(2026, 0, 31, hour)).toISOString();
+
+type Revision = readonly [tag: string, createdHour: number];
+
+/** Calls the real tool, whose text the verdict reads. @param revisions the oldest first */
+function roll(...revisions: Revision[]): Promise<string> {
+  const sets = revisions.map(([tag, hour], at) => {
+    const annotations = { 'deployment.kubernetes.io/revision': `${at + 1}` };
+    return buildObject(`shop-${at}`, {
+      metadata: { annotations, creationTimestamp: toTime(hour), ownerReferences: [{ uid: 'u' }] },
+      spec: { template: { spec: { containers: [{ name: 'app', image: `shop:${tag.slice(0, 7)}` }] } } },
+    });
+  });
+  const deployments = [buildObject('shop', { kind: 'Deployment', metadata: { uid: 'u' } })];
+  const { call } = createCluster({ 'deployments.apps': deployments, 'replicasets.apps': sets });
+  return call('kube_rollouts', { namespace: 'shop', name: 'shop' });
+}
+const rolled = async (...revisions: Revision[]) => called('kube_rollouts', await roll(...revisions));
+
+const ROLLOUT = await roll([OLD, 1], [NEW, 2]);
+const UNDONE: CodeRead = {
+  ...RANGE,
+  from: NEW,
+  to: OLD,
+  changes: [CACHE, README].map((each) => ({ ...each, isUndone: true })),
+};
+const UNDEPLOYED: CodeChange = { ...CACHE, base: NEW, head: LATER, pull: { number: 4, url: '' } };
+const WIDER: CodeRead = { ...RANGE, to: LATER, changes: [UNDEPLOYED, README, CACHE] };
+const NONE = { cause: 'none' };
+const readFile = (to: string): CodeRead => ({ ...DIFF, kind: 'file', from: undefined, to });
 
 function called(name: string, text: string, isError = false): Message[] {
   return [
@@ -50,7 +88,12 @@ interface Case {
 function judge(given: Case) {
   const { messages = called('kube_rollouts', ROLLOUT), codeRead = [RANGE, DIFF], codeProblem } = given;
   const seen = updateSeenChanges({ ...EMPTY_TRANSCRIPT, messages, codeRead }, given.lastDeployment ?? '');
-  return judgeClaim(ChangeClaimSchema.parse({ ...BLAME, ...given.claim }), { ...seen, codeRead, codeProblem });
+  return judgeClaim(ChangeClaimSchema.parse({ ...BLAME, ...given.claim }), {
+    ...seen,
+    codeRead,
+    codeProblem,
+    alertBeganAt: Date.parse(toTime(ALERT_HOUR)),
+  });
 }
 
 const withChange = (change: Partial<CodeChange>) => [{ ...RANGE, changes: [{ ...CACHE, ...change }] }, DIFF];
@@ -93,15 +136,15 @@ const VERDICTS: readonly (readonly [id: string, given: Case, verdict: string, sa
     'a range that ends at a branch',
     { messages: called('kube_rollouts', 'was a1a1a1a, tracks main'), codeRead: askedAs(OLD, 'main') },
     'unconfirmed',
-    /not seen between two deployed/,
+    /do not show whether that was deployed/,
   ],
-  ['a range that only a log names', { messages: called('kube_logs', ROLLOUT) }, 'unconfirmed', /not seen between/],
-  ['an invented pull request', { claim: { pullRequest: 9 } }, 'unconfirmed', /pull request 9, which was not seen/],
+  ['a range that only a log names', { messages: called('kube_logs', ROLLOUT) }, 'unconfirmed', /do not show whether/],
+  ['an invented pull request', { claim: { pullRequest: 9 } }, 'unconfirmed', /pull request 9, which is not among/],
   [
     'the same number in another repository',
     { claim: { repository: 'acme/billing' } },
     'unconfirmed',
-    /not seen between/,
+    /not among the changes/,
   ],
   [
     'the latest merge, for another one’s file',
@@ -115,7 +158,7 @@ const VERDICTS: readonly (readonly [id: string, given: Case, verdict: string, sa
   ['a claim without evidence', { claim: { reason: ' ' } }, 'unconfirmed', /gave no evidence/],
   [
     'a change that a rollback removed',
-    { codeRead: withChange({ isUndone: true }) },
+    { messages: await rolled([NEW, 1], [OLD, 2]), codeRead: [UNDONE, DIFF] },
     'rollout',
     /It undid pull request acme\/shop#1/,
   ],
@@ -138,7 +181,80 @@ const VERDICTS: readonly (readonly [id: string, given: Case, verdict: string, sa
     'none',
     /Only some/,
   ],
-  ['no change, from rollouts alone', { claim: { cause: 'none' }, codeRead: [] }, 'none', /no commits were compared/],
+  [
+    'no change, in a workload without a rollout',
+    { claim: NONE, codeRead: [], messages: await rolled([NEW, 1]) },
+    'none',
+    /no commits were compared/,
+  ],
+  [
+    'no change, if the newest rollout kept the image',
+    { claim: NONE, codeRead: [], messages: await rolled([OLD, 1], [NEW, 2], [NEW, 3]) },
+    'none',
+    /no commits were compared/,
+  ],
+  ['no change in a wider range', { claim: NONE, codeRead: [WIDER] }, 'none', /there\.$/],
+  ['no change, without a comparison', { claim: NONE, codeRead: [] }, 'unexamined', /commits were not compared/],
+  [
+    'no change between images without a commit',
+    { claim: NONE, codeRead: [], messages: await rolled(['latest', 1], ['stable', 2]) },
+    'unexamined',
+    /commits were not compared/,
+  ],
+  [
+    'no change between a commit and itself',
+    { claim: NONE, codeRead: [{ ...RANGE, from: NEW, changes: [] }] },
+    'unexamined',
+    /commits were not compared/,
+  ],
+  [
+    'no change in an older rollout',
+    { claim: NONE, messages: await rolled([OLD, 1], [NEW, 2], [LATER, 3]) },
+    'unexamined',
+    /commits were not compared/,
+  ],
+  [
+    'a change rolled back before the alert',
+    { messages: await rolled([NEW, 1], [OLD, 2]) },
+    'unconfirmed',
+    /1, which was rolled back/,
+  ],
+  [
+    'a change rolled back at an unknown time',
+    { messages: await rolled([NEW, 14], [OLD, 13]) },
+    'unconfirmed',
+    /which was rolled back/,
+  ],
+  [
+    'a change that the forge rolled back',
+    { messages: [], lastDeployment: 'shop at a1a1a1a1a1 to prod, replacing c3c3c3c3c3.' },
+    'unconfirmed',
+    /which was rolled back/,
+  ],
+  [
+    'a change rolled back after the alert began',
+    { messages: await rolled([NEW, 1], [OLD, 13]) },
+    'suspect',
+    /^Suspect \(rolled back after the alert began\): pull/,
+  ],
+  [
+    'a change that a partial rollback kept',
+    { messages: await rolled([OLD, 1], [NEW, 2], [GUILTY, 3]) },
+    'suspect',
+    /^Suspect: /,
+  ],
+  ['a rollout that was compared backwards', { codeRead: [UNDONE, DIFF] }, 'suspect', /^Suspect: /],
+  ['a deployed change in a wider range', { codeRead: [WIDER, DIFF] }, 'suspect', /#1/],
+  [
+    'an undeployed change in a wider range',
+    { claim: { pullRequest: 4 }, codeRead: [WIDER, DIFF] },
+    'unconfirmed',
+    /do not show whether/,
+  ],
+  ['a line beyond the file', { claim: { line: 9999 } }, 'suspect', /`src\/prices.ts` /],
+  ['a last line that was not shown', { claim: { endLine: 17 } }, 'suspect', /`src\/prices.ts` /],
+  ['lines of the old file', { codeRead: [RANGE, readFile(OLD)] }, 'suspect', /`src\/prices.ts` /],
+  ['lines of the deployed file', { codeRead: [RANGE, readFile(NEW)] }, 'suspect', /`src\/prices.ts:12-14`/],
   [
     'no change, without a listed repository',
     { claim: { cause: 'none' }, codeRead: [], codeProblem: UNLISTED },
@@ -165,7 +281,7 @@ const VERDICTS: readonly (readonly [id: string, given: Case, verdict: string, sa
     'an image without a commit',
     { claim: { cause: 'unknown', reason: 'The tag is latest.' }, codeRead: [] },
     'unexamined',
-    /^Changes could not be examined\. The tag is latest\.$/,
+    /^The model blames no change, but changes were not examined\. The tag is latest\. The newest rollout/,
   ],
 ];
 for (const [id, given, verdict, says] of VERDICTS) {
@@ -179,6 +295,6 @@ for (const [id, given, verdict, says] of VERDICTS) {
 test('investigator / verdict / a range stays deployed when the rollouts are removed from the transcript', () => {
   const state = { ...EMPTY_TRANSCRIPT, codeRead: [RANGE] };
   const seenChanges = updateSeenChanges({ ...state, messages: called('kube_rollouts', ROLLOUT) }, '');
-  assert.equal(seenChanges.deployedRanges.length, 1);
+  assert.equal(seenChanges.deployedCommits.length, 2);
   assert.deepEqual(updateSeenChanges({ ...state, seenChanges }, ''), seenChanges);
 });
