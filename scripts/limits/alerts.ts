@@ -12,6 +12,7 @@ import { LIST_LIMITS } from '../../protocols/events/event-constants.ts';
 import { MAX_QUESTION_CHARS } from '../../protocols/work/question.ts';
 import { MAX_DESCRIBED_CHARS, MAX_DIFFERING } from '../../roles/aggregator/alerts/normalize.ts';
 import { ASSIGNMENT_WAIT_MS } from '../../roles/general/agents/investigator/code/assignment.ts';
+import { MAX_PROOF_AGE_MS } from '../../roles/general/agents/investigator/code/proof.ts';
 import { DIFF_PART_BYTES, MAX_LISTED_CHANGES } from '../../roles/general/agents/investigator/code/read-range.ts';
 import { CODE_READ_TIMEOUT_MS, DEFAULT_FILE_LINES } from '../../roles/general/agents/investigator/code/reader.ts';
 import { MAX_SERVED_CALLS } from '../../roles/general/agents/investigator/code/server.ts';
@@ -34,6 +35,7 @@ import { MAX_PROSE_CHARS } from '../../roles/general/tools/node/kube/withhold.ts
 import { DETAILED_SCHEMA_CHARS, MAX_ENUM_VALUES, MAX_SCHEMA_CHARS } from '../../roles/general/tools/node/mcp-specs.ts';
 import { MAX_NODE_RESULT_CHARS } from '../../roles/general/tools/node/node-tool.ts';
 import { MAX_RANGE_MINUTES } from '../../roles/general/tools/node/prometheus.ts';
+import { MAX_RELAYED_BYTES, MAX_RELAYED_CALLS } from '../../roles/orchestrator/code-relay.ts';
 import { FLAP_WINDOW_MS } from '../../roles/policy/alerts.ts';
 import { MAX_LOG_BYTES } from '../../roles/ports/pod-logs.ts';
 import { count, duration, type LimitTopic, size } from './limit.ts';
@@ -98,6 +100,9 @@ export const ALERT_LIMITS: readonly LimitTopic[] = [
         count(MAX_SERVED_CALLS),
         'Further calls are rejected.',
       ],
+      ['Calls that an orchestrator relays at a time', count(MAX_RELAYED_CALLS), 'Further calls are rejected.'],
+      ['Size of a relayed call', size(MAX_RELAYED_BYTES), 'The call is rejected.'],
+      ['Clock difference between the two ends of a relayed call', duration(MAX_PROOF_AGE_MS), 'The call is rejected.'],
     ],
   },
   {
