@@ -177,7 +177,7 @@ function resultLines(result: Result, display: Display): string[] {
   ];
 }
 
-/** @param hasVerdict whether the summary ends with a verdict on changes, whose lines are kept apart */
+/** @param hasVerdict whether the summary has a verdict on changes, whose lines are kept apart */
 export function answerLines(answer: Answer, display: Display, width: number, hasVerdict = false): string[] {
   return [
     ...wrap(sanitize(answer.summary, hasVerdict ? '\n' : ''), width),
