@@ -3,6 +3,7 @@ import { isFiringAlert } from '../../../policy/alerts.ts';
 import { createNoteAnalysis } from '../../workflow/analysis.ts';
 import type { AgentHandler, HandlerSelector } from '../../workflow/runner.ts';
 import { explainFlap } from './earlier-alerts.ts';
+import { summarizeIncident, toIncidentDocument } from './incident-summary.ts';
 import { createInvestigator } from './investigation.ts';
 import type { InvestigatorParts } from './parts.ts';
 
@@ -15,6 +16,15 @@ export function selectAlerts(answer: AgentHandler, parts: InvestigatorParts): Ha
       return undefined;
     const passed = await explainFlap(context, parts.self.cluster, parts);
     if (passed !== undefined) return async () => ({ ...createNoteAnalysis(`Skipped: ${passed}.`), passed });
-    return hasTrait(general.name, 'investigates-alerts') ? investigator : answer;
+    return hasTrait(general.name, 'investigates-alerts') ? investigator : withIncident(answer, parts);
+  };
+}
+
+/** The answer is posted in the thread of the incident, so it must be about all of its groups. */
+function withIncident(answer: AgentHandler, parts: InvestigatorParts): AgentHandler {
+  return async (runner, context, session) => {
+    const summary = parts.model && (await summarizeIncident(context.event, parts));
+    const documents = summary ? [toIncidentDocument(summary, 'Judge the incident as a whole.')] : [];
+    return answer(runner, { ...context, documents }, session);
   };
 }

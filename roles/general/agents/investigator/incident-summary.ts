@@ -15,8 +15,7 @@ export const MAX_INCIDENT_CHARS = 12_000;
 const MIN_LINE_CHARS = 100;
 const MAX_TEXT_CHARS = 200;
 
-const HEADING =
-  'This alert belongs to an incident: these alert groups fired at about the same time and share labels. Look for their common cause, and name any group that it does not explain.';
+const HEADING = 'This alert belongs to an incident: these alert groups fired at about the same time and share labels.';
 
 interface Group {
   readonly event: MeshEvent;
@@ -45,8 +44,11 @@ export async function summarizeIncident(
   return fitLines([{ head: plural(groups.length, 'alert group'), values: [] }, ...lines]);
 }
 
-export function toIncidentDocument(text: string): PromptDocument {
-  return { heading: HEADING, label: 'INCIDENT', text };
+export function toIncidentDocument(
+  text: string,
+  request = 'Look for their common cause, and name any group that it does not explain.',
+): PromptDocument {
+  return { heading: `${HEADING} ${request}`, label: 'INCIDENT', text };
 }
 
 /** Returns the latest firing of each group, in the order in which the groups joined. */
