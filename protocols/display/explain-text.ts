@@ -1,10 +1,10 @@
 import type { ExplainView } from '../api/operator.ts';
 import type { AuthorPermission } from '../repositories/permission.ts';
-import { isSkippedAlert } from './alert-text.ts';
+import { describeSkippedAlert, isSkippedAlert } from './alert-text.ts';
 
 /** Explains why an event goes to no general. */
 export function explainNoGeneral({ reviewedFor = [], keptHome, isCommandIgnored, alert }: ExplainView): string {
-  if (alert !== undefined && isSkippedAlert(alert)) return 'this alert group is not investigated';
+  if (alert !== undefined && isSkippedAlert(alert)) return `this alert group is ${describeSkippedAlert(alert)}`;
   if (reviewedFor.length > 0) return 'the same commit is already reviewed for another event';
   if (keptHome !== undefined) return 'the rule lists only partners, and orgs.yaml does not share this event with them';
   return isCommandIgnored

@@ -8,6 +8,8 @@ export type AlertReason =
   | 'first'
   /** Investigated: more severe than every investigated group of its incident. */
   | 'more-severe'
+  /** Investigated: no critical group of its incident has its alert name. */
+  | 'new-critical'
   /** Investigated: a new group in its incident, or something new in a group. */
   | 'new'
   /** Not investigated: the pending investigation `coveredBy` will see the group. */

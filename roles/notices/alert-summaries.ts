@@ -67,13 +67,17 @@ function summarize(event: MeshEvent, clusterLabel: string | undefined): AlertSum
     .filter(([name]) => !OMITTED_LABELS.includes(name))
     .sort(([a], [b]) => place(a) - place(b) || compareText(a, b));
   return {
-    name: toInline(getEventTitle(event)),
+    name: formatAlertName(event),
     severity,
     severityWord: formatSeverity(event) ?? severity,
     labels: labels.map(([name, value]) => toInline(`${name}=${value}`)),
     firing: Number(data.facts?.firing ?? 1),
     keys: listAlertKeys(event, clusterLabel),
   };
+}
+
+export function formatAlertName(event: MeshEvent): string {
+  return toInline(getEventTitle(event));
 }
 
 function toInline(text: string): string {

@@ -1,6 +1,11 @@
 import { MAX_INCIDENT_CHARS } from '../../roles/general/agents/investigator/incident-summary.ts';
+import { MAX_CRITICAL_BROADCASTS } from '../../roles/notices/due/incident-turns.ts';
 import { ALERT_MEMORY_MS, MAX_REMEMBERED_ALERTS } from '../../roles/orchestrator/incidents.ts';
-import { INVESTIGATION_DELAYS_MS } from '../../roles/policy/incidents/decide.ts';
+import {
+  CRITICAL_DELAY_MS,
+  INVESTIGATION_DELAYS_MS,
+  MAX_INCIDENT_INVESTIGATIONS,
+} from '../../roles/policy/incidents/decide.ts';
 import { INCIDENT_AGE_MS, INCIDENT_GAP_MS, MAX_DISTANCE, MAX_SPREAD } from '../../roles/policy/incidents/membership.ts';
 import { count, duration, type LimitTopic } from './limit.ts';
 
@@ -25,7 +30,22 @@ export const INCIDENT_LIMITS: readonly LimitTopic[] = [
         INVESTIGATION_DELAYS_MS.slice(1)
           .map((ms) => duration(ms))
           .join(', '),
-        'The investigation starts. A more severe group never waits, and a group on its own only from the fourth time.',
+        'The investigation starts. A group on its own waits only from the fourth time.',
+      ],
+      [
+        'Investigations of an incident within an hour',
+        count(MAX_INCIDENT_INVESTIGATIONS),
+        'Further groups are part of the last one, which waits until no group can join.',
+      ],
+      [
+        'Delay of a new critical alert that closely follows the investigation of another',
+        duration(CRITICAL_DELAY_MS),
+        'The investigation starts.',
+      ],
+      [
+        'Further or returning critical alerts that an incident shows in the channel',
+        `${count(MAX_CRITICAL_BROADCASTS)} per hour`,
+        'The alert appears only in the thread.',
       ],
       [
         'Summary of an incident for the model',

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { explainInvestigation, toEventDisplayState } from '../../protocols/display/alert-text.ts';
+import { describeSkippedAlert, explainInvestigation, toEventDisplayState } from '../../protocols/display/alert-text.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { NODE_LEVEL } from '../../protocols/presence.ts';
 import { MAX_INCIDENT_CHARS, summarizeIncident } from '../../roles/general/agents/investigator/incident-summary.ts';
@@ -60,6 +60,8 @@ test('incidents / the first group is investigated at once, the second waits for 
   assert.deepEqual([listStarted(mesh), listStarted(mesh, 'pager-general').length], [[first], 8]);
   const states = await Promise.all(storm.slice(0, 3).map((event) => readState(mesh, event)));
   assert.deepEqual(states, ['done', 'waiting', 'grouped']);
+  const covered = (await mesh.story(storm[2]?.id ?? assert.fail())).distribution?.alert ?? assert.fail();
+  assert.equal(describeSkippedAlert(covered), 'included in the investigation of another group');
   await mesh.advance(15_000);
   for (const general of [TRIAGE, 'priority-general']) assert.deepEqual(listStarted(mesh, general), [first, second]);
   assert.equal(mesh.orchestrator('orc').stats().open, 0);

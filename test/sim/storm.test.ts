@@ -5,6 +5,7 @@ import type { MeshEvent } from '../../protocols/events/event.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import { NODE_LEVEL } from '../../protocols/presence.ts';
 import { HOUR_MS, MINUTE_MS } from '../../protocols/time.ts';
+import { MAX_CRITICAL_BROADCASTS } from '../../roles/notices/due/incident-turns.ts';
 import { INCIDENT_WAIT_MS } from '../../roles/notices/due/incident-wait.ts';
 import type { OrchestratorOptions } from '../../roles/orchestrator/orchestrator.ts';
 import type { NoticeChannel } from '../../roles/ports/notice-channel.ts';
@@ -140,6 +141,48 @@ test('storm / the channel sees a more severe group once, and a new group after t
   ]);
   assert.deepEqual(titlesOf(chat.roots()), ['Firing: DatabaseDown (1 of 6 groups)']);
   assert.match(chat.roots()[0]?.text ?? '', /\nHighest severity: warning\n/);
+});
+
+test('storm / the channel sees each critical name, also when it returns, and whose diagnosis it reads', async () => {
+  const { mesh, chat, send } = await startMesh();
+  const listBroadcasts = () => titlesOf(chat.messages().filter(({ isBroadcast }) => isBroadcast));
+  const severe = (name: string) => fire(name, 'team-1', { severity: 'critical' });
+  const [warnings, checkout, loss] = [storm(3), severe('CheckoutErrors'), severe('DataLoss')];
+  await send(...warnings, checkout);
+  await mesh.advance(30_000);
+  await send(loss);
+  await mesh.advance(10_000);
+  assert.deepEqual(listBroadcasts(), ['Escalated to critical: CheckoutErrors', 'Also critical: DataLoss']);
+  assert.deepEqual(titlesOf(chat.roots()), ['Firing: CheckoutErrors and others (5 of 5 groups)']);
+  assert.match(
+    chat.roots()[0]?.text ?? '',
+    /^From the investigation of DataLoss:\nDiagnosis: .*: 1 × CheckoutErrors, 1 × DataLoss, 3 × DatabaseDown\n/s,
+  );
+  await send(resolve(checkout), resolve(loss));
+  await mesh.advance(10_000);
+  assert.match(chat.roots()[0]?.text ?? '', /^Diagnosis: .*Highest severity: warning/s);
+  await send(...warnings.map(resolve), { ...loss, id: buildEventId('alertmanager', 'again') });
+  await mesh.advance(10_000);
+  assert.deepEqual(listBroadcasts().slice(2), ['Firing again: DataLoss']);
+});
+
+test('storm / many critical names show in the channel only up to a limit', async () => {
+  const { mesh, chat, send } = await startMesh();
+  await send(...Array.from({ length: 14 }, (_, i) => fire(`Alert${i}`, 'shop', { severity: 'critical' })));
+  await mesh.advance(10_000);
+  assert.equal(chat.roots().length, 1);
+  assert.equal(chat.messages().filter(({ isBroadcast }) => isBroadcast).length, MAX_CRITICAL_BROADCASTS);
+});
+
+test('storm / a group with other labels does not add the common ones to every line', async () => {
+  const { mesh, chat, send } = await startMesh();
+  const scraped = { service: 'kube-state-metrics', instance: '10.0.0.1:8080', prometheus: 'monitoring/main' };
+  await send(...storm(9, scraped), fire('DatabaseDown', 'shop', { instance: 'db:5432' }));
+  await mesh.advance(10_000);
+  assert.deepEqual(chat.messages().find(isList)?.text.split('\n').slice(-2), [
+    'Firing, warning: `DatabaseDown namespace=team-8`',
+    'Firing, warning: `DatabaseDown namespace=shop service=shop instance=db:5432`',
+  ]);
 });
 
 for (const wasDown of [false, true]) {

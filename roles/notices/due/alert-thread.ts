@@ -53,7 +53,7 @@ async function listGroupMessages(
   const opening = first && (await loadEventHistory(first.eventId, scope)).event;
   if (first === undefined || opening === undefined) return [];
   // The latest state and diagnosis, whichever reply carries them, because logs arrive in any order.
-  const diagnosis = await findDiagnosis(thread, all, scope);
+  const diagnosis = (await findDiagnosis(thread, all, scope))?.result;
   const latest = buildRootNotice(opening, isResolved(later.at(-1) ?? first) ? 'resolved' : 'firing', diagnosis);
   const root = { eventId: opening.id, name: channel.name, notice: buildRootNotice(opening, 'firing'), latest };
   const messages: Message[] = [root];

@@ -1,12 +1,17 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { EventId } from '../../../protocols/ids.ts';
-import type { Result } from '../../../protocols/work/result.ts';
+import { computeDigest, type EventId } from '../../../protocols/ids.ts';
 import { loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { getAlertDecision, loadIncident } from '../../replica/queries/incidents.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
 import { rankSeverity } from '../alert-summaries.ts';
 import { getMessageRow, type Message, type MessageScope } from '../message.ts';
-import { buildGroupLists, buildOverview, buildTurnNotice, type GroupState } from '../messages/incident-notice.ts';
+import {
+  buildGroupLists,
+  buildOverview,
+  buildTurnNotice,
+  type GroupDiagnosis,
+  type GroupState,
+} from '../messages/incident-notice.ts';
 import { type Change, listTurns, type Turn } from './incident-turns.ts';
 import {
   compareByArrival,
@@ -83,7 +88,7 @@ export async function loadIncidentMessages(incident: EventId, scope: MessageScop
   const event = worst && (await loadEventHistory(worst.row.eventId, scope)).event;
   if (thread === undefined || event === undefined) return { news: [], lists: [] };
   const { name } = scope.channel;
-  const notice = buildOverview(groups, event, await findIncidentDiagnosis(thread, scope));
+  const notice = buildOverview(groups, event, await findIncidentDiagnosis(thread, groups, scope));
   const root = { eventId: thread.root.eventId, name, notice, isLive: true };
   const lists = buildGroupLists(groups).map((list, i) => ({
     eventId: root.eventId,
@@ -109,25 +114,32 @@ async function loadChanges(rows: readonly EventRow[], { alerts }: MessageScope):
   return changes.flat();
 }
 
-/** Returns the first of the most severe groups that fire, or else of all. */
-function pickWorst<T extends GroupState>(groups: readonly T[]): T | undefined {
-  const compare = (a: T, b: T) =>
-    Number(b.isFiring) - Number(a.isFiring) || rankSeverity(b.alert.severity) - rankSeverity(a.alert.severity);
-  return groups.toSorted(compare)[0];
+/** Higher for a group that fires, then for a more severe one. */
+function compareUrgency(a: GroupState, b: GroupState): number {
+  return Number(a.isFiring) - Number(b.isFiring) || rankSeverity(a.alert.severity) - rankSeverity(b.alert.severity);
 }
 
-/** Returns the newest investigation of the most severe group that has one. */
-async function findIncidentDiagnosis(thread: SharedThread, scope: MessageScope): Promise<Result | undefined> {
+/** Returns the first of the most severe groups that fire, or else of all. */
+function pickWorst<T extends GroupState>(groups: readonly T[]): T | undefined {
+  return groups.toSorted((a, b) => compareUrgency(b, a))[0];
+}
+
+/** Returns the newest investigation of the most severe group that has one. Groups that still fire come first. */
+async function findIncidentDiagnosis(
+  thread: SharedThread,
+  groups: readonly Change[],
+  scope: MessageScope,
+): Promise<GroupDiagnosis | undefined> {
   const investigated = thread.notifications.filter(
     ({ eventId }) => getAlertDecision(eventId, scope.tables)?.isInvestigated !== false,
   );
   const changes = await loadChanges([...investigated, ...thread.replays].sort(compareByArrival), scope);
-  const ranked = changes.toSorted((a, b) => rankSeverity(a.alert.severity) - rankSeverity(b.alert.severity));
-  return findDiagnosis(
-    thread.notifications,
-    ranked.map(({ row }) => row),
-    scope,
-  );
+  const firing = new Set(groups.filter(({ isFiring }) => isFiring).map(({ row }) => row.subject));
+  const ranked = changes.map((each) => ({ ...each, isFiring: firing.has(each.row.subject) })).sort(compareUrgency);
+  const rows = ranked.map(({ row }) => row);
+  const diagnosis = await findDiagnosis(thread.notifications, rows, scope);
+  const group = ranked.find(({ row }) => row.eventId === diagnosis?.eventId);
+  return diagnosis && group && { ...group, result: diagnosis.result };
 }
 
 type Place = Pick<Message, 'eventId' | 'name'>;
@@ -137,8 +149,11 @@ function placeTurn({ type, change, since }: Turn, root: EventRow, scope: Message
   const { eventId, subject } = change.row;
   const { name } = scope.channel;
   if (hasOwnThread(eventId, scope)) return undefined;
-  // Once for each severity, even if a late log reveals an earlier group with it.
-  if (type === 'escalated') return { eventId: since, name: `${name} ${change.alert.severity}` };
+  if (type === 'escalated' || type === 'critical') {
+    // Once for each severity and each critical name, even if a late log reveals an earlier group with it.
+    const { severity, name: alertName } = change.alert;
+    return { eventId: since, name: `${name} ${severity === 'critical' ? computeDigest([alertName], 10) : severity}` };
+  }
   // The first group had these replies while it was alone.
   return { eventId, name: subject === root.subject ? name : `${name} incident` };
 }

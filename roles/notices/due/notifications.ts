@@ -76,6 +76,12 @@ export function splitThreads(rows: readonly EventRow[]): readonly (readonly Even
   return threads;
 }
 
+export interface Diagnosis {
+  /** The notification or replay that was investigated. */
+  readonly eventId: EventId;
+  readonly result: Result;
+}
+
 /**
  * Returns an investigation of a thread or of a replay of it, if the channel gets results.
  * @param all the events to search, the preferred one last
@@ -84,17 +90,17 @@ export async function findDiagnosis(
   thread: readonly EventRow[],
   all: readonly EventRow[],
   scope: MessageScope,
-): Promise<Result | undefined> {
+): Promise<Diagnosis | undefined> {
   const ids = new Set(thread.map(({ eventId }) => eventId));
   const firings = all
     .filter(({ eventId }) => ids.has(eventId) || isReplay(eventId))
     .filter((row) => !isResolved(row) && scope.channel.results.includes(row.kind));
   for (const { eventId } of firings.slice(-MAX_SEARCHED_FIRINGS).reverse()) {
     const history = await loadEventHistory(eventId, scope);
-    const diagnosis = pickDiagnosis(history);
-    if (diagnosis === undefined) continue;
+    const result = pickDiagnosis(history);
+    if (result === undefined) continue;
     const notification = history.event && (await findNotification(history.event, scope));
-    if (ids.has(notification?.id ?? eventId)) return diagnosis;
+    if (ids.has(notification?.id ?? eventId)) return { eventId, result };
   }
   return undefined;
 }

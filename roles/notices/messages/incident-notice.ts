@@ -4,7 +4,7 @@ import type { Notice } from '../../../protocols/effects/notice.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { Result } from '../../../protocols/work/result.ts';
 import { getEventTitle } from '../../policy/title.ts';
-import type { AlertSummary } from '../alert-summaries.ts';
+import { type AlertSummary, formatAlertName, rankSeverity } from '../alert-summaries.ts';
 import { ALERT_STYLES, buildAlertNotice, buildRootNotice, formatDiagnosis, formatSeverity } from './alert-notice.ts';
 import { COLOURS, shorten } from './style.ts';
 
@@ -13,8 +13,12 @@ export interface GroupState {
   readonly isFiring: boolean;
 }
 
+export interface GroupDiagnosis extends GroupState {
+  readonly result: Result;
+}
+
 export interface TurnFacts {
-  readonly type: 'escalated' | 'resolved' | 'again';
+  readonly type: 'escalated' | 'critical' | 'resolved' | 'again';
   /** Number of groups in the incident at that time. */
   readonly groups: number;
   readonly isBroadcast: boolean;
@@ -24,27 +28,31 @@ export interface TurnFacts {
 export const GROUPS_PER_LIST = 25;
 export const MAX_GROUP_CHARACTERS = 120;
 
-const MAX_NAMES = 5;
+/** A label that this share of the groups has tells too little about one of them. */
+const COMMON_SHARE = 0.9;
+const STATE_METRICS = 'kube-state-metrics';
+
+const MAX_NAMES = 10;
 const MAX_NAME_CHARACTERS = 100;
 
 /**
  * Builds the first message of a thread that several groups share.
  * @param worst a notification of the most severe group that fires, or else of any
  */
-export function buildOverview(groups: readonly GroupState[], worst: MeshEvent, diagnosis?: Result): Notice {
+export function buildOverview(groups: readonly GroupState[], worst: MeshEvent, diagnosis?: GroupDiagnosis): Notice {
   const firing = groups.filter(({ isFiring }) => isFiring);
   const isOver = firing.length === 0;
   const state = isOver ? 'resolved' : 'firing';
   const notice = buildRootNotice(worst, state);
   const name = formatName(worst);
   const counts = countNames(isOver ? groups : firing);
-  const others = counts.length > 1 ? ` and ${plural(counts.length - 1, 'other alert')}` : '';
+  const others = counts.length > 1 ? ' and others' : '';
   const share = isOver ? `all ${groups.length}` : `${firing.length} of ${groups.length}`;
-  const more = counts.length > MAX_NAMES ? [`${counts.length - MAX_NAMES} more`] : [];
+  const more = counts.length > MAX_NAMES ? [plural(counts.length - MAX_NAMES, 'other name')] : [];
   const lines = [
-    ...(diagnosis === undefined ? [] : [formatDiagnosis(diagnosis)]),
+    ...(diagnosis === undefined ? [] : describeDiagnosis(diagnosis, worst, isOver)),
     ...(isOver ? [] : [`Highest severity: ${formatSeverity(worst)}`]),
-    ...(counts.length > 1 ? [`Groups: ${[...counts.slice(0, MAX_NAMES), ...more].join(', ')}`] : []),
+    ...(counts.length > 1 ? [`Groups by alert name: ${[...counts.slice(0, MAX_NAMES), ...more].join(', ')}`] : []),
     `The replies list every group. For example${counts.length > 1 ? `, ${name}` : ''}:`,
     notice.text,
   ];
@@ -52,17 +60,24 @@ export function buildOverview(groups: readonly GroupState[], worst: MeshEvent, d
   return { ...notice, title, text: lines.join('\n') };
 }
 
-/** Returns `150 × KubePodCrashLooping` for each alert name, the most frequent first. */
+/** Says which group was investigated, unless the headline does. */
+function describeDiagnosis({ alert, isFiring, result }: GroupDiagnosis, worst: MeshEvent, isOver: boolean): string[] {
+  const hasEnded = !isFiring && !isOver;
+  const source = `From the investigation of ${alert.name}${hasEnded ? ' (resolved)' : ''}:`;
+  return [...(hasEnded || alert.name !== formatAlertName(worst) ? [source] : []), formatDiagnosis(result)];
+}
+
+/** Returns `150 × KubePodCrashLooping` for each alert name: the most severe first, then the most frequent. */
 function countNames(groups: readonly GroupState[]): readonly string[] {
+  const rank = (alike: readonly GroupState[]) => Math.max(...alike.map(({ alert }) => rankSeverity(alert.severity)));
   return [...Map.groupBy(groups, ({ alert }) => alert.name)]
-    .sort(([, a], [, b]) => b.length - a.length)
+    .sort(([, a], [, b]) => rank(b) - rank(a) || b.length - a.length)
     .map(([name, { length }]) => `${length} × ${name}`);
 }
 
 /** Builds the replies that list every group with its state. */
 export function buildGroupLists(groups: readonly GroupState[]): readonly Notice[] {
-  // Labels that all groups share would push those that tell them apart out of the line.
-  const shared = groups[0]?.alert.labels.filter((label) => groups.every(({ alert }) => alert.labels.includes(label)));
+  const selectLabels = createLabelSelector(groups);
   return Array.from({ length: Math.ceil(groups.length / GROUPS_PER_LIST) }, (_, i) => {
     const start = i * GROUPS_PER_LIST;
     const listed = groups.slice(start, start + GROUPS_PER_LIST);
@@ -70,14 +85,31 @@ export function buildGroupLists(groups: readonly GroupState[]): readonly Notice[
     const numbers = listed.length === 1 ? `Group ${start + 1}` : `Groups ${start + 1} to ${start + listed.length}`;
     return {
       title: `${numbers}: ${firing === 0 ? 'resolved' : `${firing} firing`}`,
-      text: listed.map((group) => formatGroup(group, shared ?? [])).join('\n'),
+      text: listed.map((group) => formatGroup(group, selectLabels(group.alert))).join('\n'),
       colour: firing === 0 ? COLOURS.green : COLOURS.red,
     };
   });
 }
 
-function formatGroup({ alert, isFiring }: GroupState, shared: readonly string[]): string {
-  const words = [alert.name, ...alert.labels.filter((label) => !shared.includes(label))];
+/** Omits common labels, which would push those that tell the groups apart out of the line. */
+function createLabelSelector(groups: readonly GroupState[]): (alert: AlertSummary) => readonly string[] {
+  const uses = Map.groupBy(
+    groups.flatMap(({ alert }) => alert.labels),
+    (label) => label,
+  );
+  return ({ labels }) => {
+    const isScraped = labels.some((label) => label.includes(STATE_METRICS));
+    return labels.filter((label) => {
+      const count = uses.get(label)?.length ?? 0;
+      if (label.startsWith('namespace=')) return count < groups.length;
+      const isExporters = label.includes(STATE_METRICS) || (isScraped && /^(?:instance|endpoint)=/.test(label));
+      return isExporters ? count === 1 : count < groups.length * COMMON_SHARE;
+    });
+  };
+}
+
+function formatGroup({ alert, isFiring }: GroupState, labels: readonly string[]): string {
+  const words = [alert.name, ...labels];
   const code = `\`${truncate(words.join(' '), MAX_GROUP_CHARACTERS)}\``;
   if (!isFiring) return `Resolved: ${code}`;
   return `Firing, ${alert.severityWord}: ${code}${alert.firing > 1 ? `, ${alert.firing} alerts` : ''}`;
@@ -90,6 +122,8 @@ export function buildTurnNotice({ type, groups, isBroadcast }: TurnFacts, cause:
       const title = `Escalated to ${formatSeverity(cause)}: ${formatName(cause)}`;
       return { ...buildRootNotice(cause, 'firing'), title, isBroadcast };
     }
+    case 'critical':
+      return { ...buildRootNotice(cause, 'firing'), title: `Also critical: ${formatName(cause)}`, isBroadcast };
     case 'again':
       return { ...buildAlertNotice(cause, 'again'), isBroadcast };
     case 'resolved':

@@ -1,6 +1,7 @@
 import { plural } from '../../../../../lib/plural.ts';
 import type { ExplainView, TaskView } from '../../../../../protocols/api/operator.ts';
 import {
+  describeSkippedAlert,
   explainInvestigation,
   isSkippedAlert,
   toEventDisplayState,
@@ -154,7 +155,7 @@ function renderOutcome(
     const waitingNote = waiting.length === 0 ? '' : `, waiting for ${plural(waiting.length, 'general')}`;
     return `${paint.yellow('open')}: ${count}${waitingNote}${formatOpenTasks(tasks)}.\n`;
   }
-  const idle = alert !== undefined && isSkippedAlert(alert) ? 'not investigated' : 'nothing to do';
+  const idle = alert !== undefined && isSkippedAlert(alert) ? describeSkippedAlert(alert) : 'nothing to do';
   const what = tasks.length === 0 ? idle : count;
   const incomplete = combineIncompleteStates(tasks.flatMap(({ result }) => result ?? []));
   const state = toEventDisplayState({ state: settled.outcome, incomplete, alert });

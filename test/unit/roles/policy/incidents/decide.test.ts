@@ -126,6 +126,36 @@ test('incidents / at any pace, a storm of rising severity has at most 6 investig
   }
 });
 
+test('incidents / 200 groups have at most 6 investigations, whatever their severities, names and pace', () => {
+  const severities = ['info', 'low', 'warning', 'error', 'critical'];
+  const orders = [(i: number) => i % 5, (i: number) => Math.floor(i / 40), (i: number) => Math.min(i, 4), () => 4];
+  for (const order of orders) {
+    for (const stepMs of [0, 150, 1_000, 9_000]) {
+      const story = new Story();
+      for (let i = 0; i < 200; i++, story.now += stepMs)
+        story.fire({ alertname: `Alert${i}`, namespace: 'shop', severity: severities[order(i)] ?? '' });
+      const starts = story.decided.filter((each) => each.isInvestigated).map(({ at, startsAt = at }) => startsAt);
+      assert.equal(story.incidents, 1);
+      assert.ok(starts.length <= 6, `${starts.length} investigations`);
+      assert.ok(Math.max(...starts) >= story.now - stepMs, 'one sees every group');
+      assert.ok(stepMs > 0 || Math.max(...starts) === 20_000, 'a burst is seen soon');
+      const critical = story.decided.find(({ severity }) => severity === 'critical');
+      assert.deepEqual([critical?.isInvestigated, critical?.startsAt], [true, undefined]);
+    }
+  }
+});
+
+test('incidents / a new critical alert name does not wait while the incident has investigations to spare', () => {
+  const story = new Story();
+  for (let i = 0; i < 50; i++, story.now += 500) story.fire({ namespace: 'shop', deployment: `api${i}` });
+  const outcomes = ['A', 'B', 'B', 'C'].map((alertname, i) => {
+    story.now += 30_000;
+    const { reason, startsAt } = story.fire({ alertname, namespace: 'shop', app: `app${i}`, severity: 'critical' });
+    return startsAt ?? reason;
+  });
+  assert.deepEqual(outcomes, ['more-severe', 'new-critical', 'covered', 'covered']);
+});
+
 test('incidents / a growing group is investigated again only for something new', () => {
   const story = new Story();
   const alerts: Labels[] = [{ pod: 'api-7d9f8b6c5-x2k4p', node: 'n1', instance: '10.0.0.1:80' }];
