@@ -72,7 +72,11 @@ function checkForgeHosts({ gitea, github, ingest, approvals, runs, routes, model
   return Object.entries(names).flatMap(([key, list]) => list.flatMap((name) => findProblem(key, name)));
 }
 
-function checkCodeForges({ alerts, gitea, github }: Settings): Concern[] {
+function checkCodeForges({ node, alerts, gitea, github }: Settings): Concern[] {
+  if (alerts.repositories.length > 0 && !node.roles.includes('general')) {
+    const fix = 'Set it on a node that has the role general and a forge credential. That node reads for all clusters.';
+    return [warning('alerts.repositories has no effect: this node has no generals', fix)];
+  }
   const host = gitea.url !== undefined && gitea.token !== undefined ? toForgeHost(gitea.url) : undefined;
   const hasGitHub = (github.app ?? github.token) !== undefined;
   return alerts.repositories.flatMap((entry) => {

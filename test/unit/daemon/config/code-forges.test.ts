@@ -21,6 +21,12 @@ test('config / alerts.repositories / an entry for a forge without a credential i
   assert.match(await listConcerns(['git.example/acme/shop'], github), /for git\.example\. Set gitea\.url/);
 });
 
+test('config / alerts.repositories / the list on a node without generals is named', async () => {
+  const orchestrator = `${GITEA}\nnode: { roles: [orchestrator] }`;
+  assert.match(await listConcerns(['git.example/acme/*'], orchestrator), /^alerts.repositories has no .* no generals/);
+  assert.equal(await listConcerns([], orchestrator), '');
+});
+
 test('config / alerts.repositories / a host with a port is rejected with the right form', async () => {
   await assert.rejects(listConcerns(['git.example:3000/acme/shop'], GITEA), /HOST\/OWNER\/NAME, without a port/);
 });
