@@ -81,6 +81,16 @@ export function codeSuite(lab: ForgeLab): void {
     assert.deepEqual([seen.from, seen.to, seen.isPartial], [from, to, undefined]);
   });
 
+  test('results say what to do next with the tools of an investigation', async () => {
+    const several = /combines several commits.*code_changes/;
+    assert.match((await read({ kind: 'diff', from, to })).text, several);
+    assert.doesNotMatch((await read({ kind: 'diff', from: squashed.sha, to })).text, several);
+    assert.equal(
+      await refuse({ kind: 'file', commit: to, path: 'src' }),
+      'src is a directory. Search it with code_grep.',
+    );
+  });
+
   test('a rollback lists and shows what it undid', async () => {
     const rollback = { from: merged.sha, to: from };
     const { text } = await read({ kind: 'changes', ...rollback });

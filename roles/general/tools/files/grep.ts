@@ -47,6 +47,7 @@ export const GREP = defineFileTool(
 export async function searchLines(
   { pattern, regex, ignoreCase, path: place, context = 0, skip = 0 }: z.infer<typeof GrepArgumentsSchema>,
   { files, isReadable, redact }: FileContext,
+  tool = 'grep',
 ): Promise<FileOutcome> {
   const select = place ? (paths: readonly string[]) => selectPaths(place, paths.filter(isReadable)) : undefined;
   const found = await files.grep({ pattern, syntax: regex ? 'regex' : 'fixed', ignoresCase: ignoreCase, select });
@@ -72,7 +73,7 @@ export async function searchLines(
   const last = skip + Math.min(shown.length, blocks.length);
   const notes = [
     `Matches ${skip + 1} to ${last} of ${total}; files: ${readable.size}.`,
-    ...(last < matches.length ? [`Continue with grep and skip ${last}.`] : []),
+    ...(last < matches.length ? [`Continue with ${tool} and skip ${last}.`] : []),
     ...incomplete,
   ];
   const places = page

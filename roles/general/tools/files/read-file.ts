@@ -32,11 +32,12 @@ export const READ_FILE = defineFileTool(
 export async function readLines(
   { path, fromLine: from = 1, toLine: to, base }: z.infer<typeof ReadArgumentsSchema>,
   context: FileContext,
+  directoryHint = 'Use list_paths.',
 ): Promise<FileOutcome> {
   const { files, isReadable, redact } = context;
   if (!isReadable(path)) return refuseExcluded(path);
   const file = await (base ? readBaseFile(path, context) : files.read(path));
-  if (file === undefined) return explainMissingFile(path, context);
+  if (file === undefined) return explainMissingFile(path, context, directoryHint);
   if ('refusal' in file) return file;
   const result = formatLinesResult(file.text, { from, to }, redact);
   if ('refusal' in result) return result;
@@ -45,10 +46,14 @@ export async function readLines(
   return { text, places, onShown: base ? undefined : () => files.noteRead?.(path, result.shown) };
 }
 
-async function explainMissingFile(path: string, { files, isReadable, redact }: FileContext): Promise<SearchRefusal> {
+async function explainMissingFile(
+  path: string,
+  { files, isReadable, redact }: FileContext,
+  directoryHint: string,
+): Promise<SearchRefusal> {
   const { items } = await files.listPaths();
   if (items.some((each) => each.startsWith(`${path}/`) && isReadable(each)))
-    return { refusal: `${path} is a directory. Use list_paths.` };
+    return { refusal: `${path} is a directory. ${directoryHint}` };
   const missing = `There is no file ${path}.`;
   const stem = toStem(path);
   const segments = new Set(path.split('/'));

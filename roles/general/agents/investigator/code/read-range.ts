@@ -30,6 +30,8 @@ export const MAX_LISTED_CHANGES = 15;
 export const DIFF_PART_BYTES = 12_000;
 const MAX_PATHS = 100;
 const MAX_TITLE_CHARS = 200;
+const SEVERAL_COMMITS_NOTE =
+  'This diff combines several commits, and does not say which pull request changed a line. For one pull request, pass the from and to that code_changes lists for it.';
 
 /** Lists the pull requests, and the commits without one, in which two own commits differ. */
 export async function listChanges(
@@ -76,9 +78,9 @@ export async function readDiff(
 ): Promise<SourceReply> {
   const { repository, redact } = context;
   const forward = await compare({ base: wanted.from, head: wanted.to }, context);
-  const isRollback = wanted.from !== wanted.to && forward.hasNoCommits;
+  const isRollback = wanted.from !== wanted.to && forward.commits === 0 && !forward.hasMoreCommits;
   const range = isRollback ? { from: wanted.to, to: wanted.from } : wanted;
-  const { files, cut, excluded, hasDiverged } = isRollback
+  const { files, cut, excluded, hasDiverged, commits } = isRollback
     ? await compare({ base: range.from, head: range.to }, context)
     : forward;
   const paths = files.map((file) => file.path);
@@ -87,6 +89,7 @@ export async function readDiff(
     `${repository} ${formatRange(range)}. Line numbers are those of ${shorten(range.to)}.`,
     ...(isRollback ? ['to is older than from, so this is the change that the rollback undid.'] : []),
     ...(hasDiverged ? ['The commits have diverged: the diff starts at their common ancestor.'] : []),
+    ...(commits > 1 ? [SEVERAL_COMMITS_NOTE] : []),
     ...(excluded > 0 ? [`The settings of the repository exclude ${plural(excluded, 'changed file')}.`] : []),
   ];
   if (selected.size === 0) {
@@ -127,8 +130,8 @@ async function compare(commits: CommitRange, context: RangeContext) {
   const comparison = await forge.compare({ repository, ...commits }, signal);
   const { items, cut } = comparison.files;
   const files = await filterReviewedFiles(items, { ...context, commits });
-  const hasNoCommits = comparison.commits.items.length === 0 && !comparison.commits.cut;
-  return { files, cut, excluded: items.length - files.length, hasNoCommits, hasDiverged: comparison.hasDiverged };
+  const counted = { commits: comparison.commits.items.length, hasMoreCommits: comparison.commits.cut };
+  return { files, cut, excluded: items.length - files.length, ...counted, hasDiverged: comparison.hasDiverged };
 }
 
 async function describeChange(raw: Change, context: RangeContext): Promise<{ change: CodeChange; text: string }> {

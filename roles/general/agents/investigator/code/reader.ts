@@ -76,8 +76,8 @@ async function execute(
   const files = await createFileContext(context);
   const outcome =
     query.kind === 'search'
-      ? await searchLines(query, files)
-      : await readLines({ ...query, toLine: chooseLastLine(query) }, files);
+      ? await searchLines(query, files, 'code_grep')
+      : await readLines({ ...query, toLine: chooseLastLine(query) }, files, 'Search it with code_grep.');
   if ('refusal' in outcome) return outcome;
   const paths = maskPaths([...new Set(outcome.places?.map(({ path }) => path))], context);
   const lines =
