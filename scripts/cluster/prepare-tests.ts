@@ -1,6 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { hasTool } from '../ci/tools.ts';
 import { selectTests } from '../collect-tests.ts';
+import { installGitea } from '../gitea/install.ts';
 import { agentImage } from '../images/agent-image.ts';
 import { daemonImage } from '../images/daemon-image.ts';
 import { editorImage } from '../images/editor-image.ts';
@@ -49,6 +50,7 @@ function needsOf(texts: readonly string[]): readonly Need[] {
     { sign: '-pods.ts', tools: {}, get: daemonImage },
     { sign: 'openPair(', tools: {}, get: daemonImage },
     { sign: 'openPair(', tools: {}, get: installHelm },
+    { sign: 'startForge(', tools: {}, get: installGitea },
     { sign: 'installHelm(', tools: {}, get: installHelm },
     { sign: 'installHelm3(', tools: {}, get: installHelm3 },
     { sign: 'surface/released-install.ts', tools: {}, get: releasedInstall },

@@ -1,6 +1,6 @@
 // An operator exposes a Helm release at a NodePort, and adds a cluster with the script, as docs/clusters.md says.
 import assert from 'node:assert/strict';
-import { describe, test } from 'node:test';
+import { after, describe, test } from 'node:test';
 import { manual } from '../installs/operator.ts';
 import {
   assertInvestigated,
@@ -9,7 +9,9 @@ import {
   assertRemoved,
   assertRevocationHolds,
 } from './checks.ts';
+import { startForge } from './forge.ts';
 import { NEXT_IMAGE, openPair, page, REQUIRED } from './pair.ts';
+import { assertTracedToPullRequest } from './rollout.ts';
 
 const pair = await openPair(import.meta.filename);
 const {
@@ -17,15 +19,18 @@ const {
   eu,
   standIns: { keys, settings },
 } = pair;
+const forge = await startForge();
+after(forge.stop);
 
 describe('cluster / clusters / join by script', { timeout: 1_800_000 }, () => {
   let command = '';
 
   test('an upgrade exposes the home cluster', async () => {
     const node = { cluster: 'acme' };
-    const ops = { ...settings.ops, ...REQUIRED, node };
-    const agents = { ...settings.agents, node, tools: { kubernetes: { enabled: true } } };
-    pair.write('values.yaml', JSON.stringify({ keys: keys.home, settings: { ops, agents } }));
+    const ingest = { ...settings.ops.ingest, ...forge.settings.ops.ingest };
+    const ops = { ...settings.ops, ...REQUIRED, ...forge.settings.ops, ingest, node };
+    const agents = { ...settings.agents, ...forge.settings.agents, node, tools: { kubernetes: { enabled: true } } };
+    pair.write('values.yaml', JSON.stringify({ keys: { ...keys.home, ...forge.keys }, settings: { ops, agents } }));
     pair.write('webhook-secret', 'what GitHub signs with');
     await home.type(manual('helm install'));
     await home.type(page('expose.address'));
@@ -41,6 +46,9 @@ describe('cluster / clusters / join by script', { timeout: 1_800_000 }, () => {
 
   test('an alert is investigated there, follows its cause into the home cluster, and reaches Slack', () =>
     assertInvestigated(pair));
+
+  test('without a forge credential, it finds the guilty one of three pull requests that were deployed together', () =>
+    assertTracedToPullRequest(pair, forge));
 
   test('both upgrade without an invite', async () => {
     await home.type(`${manual('helm upgrade').trim()} --set image=${NEXT_IMAGE}`);

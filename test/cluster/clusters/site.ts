@@ -18,6 +18,8 @@ interface Outcome {
 const PRELUDE = `mindmesh() { node ${ROOT}/daemon/main.ts "$@"; }
 scripts/bootstrap-org.sh() { ${ROOT}/scripts/bootstrap-org.sh --folder ../acme "$@"; }`;
 
+const LOADED_DAEMON = `docker.io/library/${DAEMON_IMAGE}`;
+
 const DESCRIBE = `kubectl get pods --all-namespaces
 for namespace in mindmesh mindmesh-agents; do
   kubectl logs -n $namespace -l app.kubernetes.io/part-of=mindmesh --all-containers --ignore-errors --prefix --tail=25
@@ -79,10 +81,12 @@ export class Site {
       kubectl wait --for=condition=Ready --timeout=3m pod ${this.#pod}`);
   }
 
-  /** @param names more names for the image of the daemon, as if it had been pulled from there */
-  async loadImage(archive: string, names: readonly string[] = []): Promise<void> {
-    const tag = (name: string) =>
-      `\${CLUSTER_LOAD_IMAGE% import*} tag --force docker.io/library/${DAEMON_IMAGE} ${name}`;
+  /**
+   * @param names more names for the image, as if it had been pulled from there
+   * @param loaded its name in the archive
+   */
+  async loadImage(archive: string, names: readonly string[] = [], loaded = LOADED_DAEMON): Promise<void> {
+    const tag = (name: string) => `\${CLUSTER_LOAD_IMAGE% import*} tag --force ${loaded} ${name}`;
     await this.type([`$CLUSTER_LOAD_IMAGE ${archive}`, ...names.map(tag)].join('\n'));
   }
 }

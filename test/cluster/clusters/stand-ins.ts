@@ -3,6 +3,7 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import { pipeline } from 'node:stream';
 import { NODE_ADDRESS } from '../../../scripts/cluster/cluster.ts';
 import { readPrompts, readToolResults, startDetective } from '../../support/alerting/detective.ts';
+import { startRolloutTracer } from '../../support/alerting/rollout-tracer.ts';
 import { completeChat } from '../../support/model-servers/chat.ts';
 import { type Json, type ModelServer, startModelServer } from '../../support/model-servers/model-server.ts';
 import { serveFlags } from '../../support/node-tools/mcp-server.ts';
@@ -10,6 +11,8 @@ import { startSlackLab } from '../../support/slack-lab.ts';
 
 /** The alert for which the model of the second cluster calls a tool that needs an approval. */
 export const FLAG_ALERT = 'FlagHurts';
+/** The alert that it traces to a pull request. */
+export const ROLLOUT_ALERT = 'InvoicesFail';
 const SET_FLAG = 'mcp__flags__set_flag';
 const FLAGS_TOKEN = 'a-token-of-the-flag-server';
 export const ALERT_SECRET = 'the-secret-of-alertmanager';
@@ -30,7 +33,10 @@ export async function startStandIns() {
   };
   const close = (model: ModelServer) => model.close();
   const home = stops.adopt(await startDetective(), close);
-  const eu = stops.adopt(await startFlagSetter(stops.adopt(await startDetective(), close)), close);
+  const detective = stops.adopt(await startDetective(), close);
+  const tracer = stops.adopt(await startRolloutTracer(), close);
+  const choose = (body: Json) => (readPrompts(body).includes(ROLLOUT_ALERT) ? tracer : detective);
+  const eu = stops.adopt(await startFlagSetter(choose), close);
   const slack = stops.adopt(await startSlackLab({ postIntervalMs: 0 }), (lab) => lab.stop());
   const disabledFlags: string[] = [];
   const flags = await serveFlags({ token: FLAGS_TOKEN, onSet: async (name) => void disabledFlags.push(name) });
@@ -63,8 +69,8 @@ export async function startStandIns() {
   };
 }
 
-/** Starts a model that answers `FLAG_ALERT` by disabling a flag, and leaves all else to the detective. */
-function startFlagSetter(detective: ModelServer): Promise<ModelServer> {
+/** Starts a model that answers `FLAG_ALERT` by disabling a flag, and leaves all else to other models. */
+function startFlagSetter(choose: (body: Json) => ModelServer): Promise<ModelServer> {
   const isDue = (body: Json) =>
     readPrompts(body).includes(FLAG_ALERT) &&
     JSON.stringify(body.tools ?? []).includes(SET_FLAG) &&
@@ -73,7 +79,7 @@ function startFlagSetter(detective: ModelServer): Promise<ModelServer> {
     async ({ body }, mind) => {
       if (isDue(body)) return completeChat({ body, mind });
       const request = { method: 'POST', body: JSON.stringify({ ...body, stream: false }) };
-      return (await fetch(`${detective.url}/chat/completions`, request)).json() as Promise<Json>;
+      return (await fetch(`${choose(body).url}/chat/completions`, request)).json() as Promise<Json>;
     },
     () => ({ calls: [{ name: SET_FLAG, arguments: '{"name":"new-checkout"}' }] }),
   );

@@ -71,7 +71,7 @@ function think(asked: Asked, body: Json): Said {
 }
 
 /** Alerts have labels; people and generals write `service NAME in namespace NAME`. */
-function findLead(prompts: string): Lead | undefined {
+export function findLead(prompts: string): Lead | undefined {
   const [, service, namespace] = /service ([\w-]+) in namespace ([\w-]+)/.exec(prompts) ?? [];
   if (service !== undefined && namespace !== undefined) return { service, namespace };
   const readLabel = (name: string) => new RegExp(`"${name}": "([\\w-]+)"`).exec(prompts)?.[1];
@@ -114,7 +114,7 @@ function chooseCalls({ namespace, service }: Lead, results: readonly ToolResult[
   ];
 }
 
-function call(name: string, parameters: object): Called {
+export function call(name: string, parameters: object): Called {
   return { name, arguments: JSON.stringify(parameters) };
 }
 

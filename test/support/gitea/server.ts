@@ -31,13 +31,17 @@ export interface GiteaServer {
   stop(): Promise<void>;
 }
 
-/** Starts a real, empty Gitea on loopback. @param settings further sections of its `app.ini` */
-export async function startGitea(settings = ''): Promise<GiteaServer> {
+/**
+ * Starts a real, empty Gitea.
+ * @param settings further sections of its `app.ini`
+ * @param host another address than loopback is only for the network namespace of a test
+ */
+export async function startGitea(settings = '', host = '127.0.0.1'): Promise<GiteaServer> {
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-gitea-'));
   const [installed, program, config] = [await installGitea(), join(dir, 'gitea'), join(dir, 'app.ini')];
   // Another user cannot enter root's cache.
   await link(installed, program).catch(() => copyFile(installed, program));
-  const url = `http://127.0.0.1:${await pickPort()}`;
+  const url = `http://${host}:${await pickPort()}`;
   await writeFile(config, renderConfig(url) + settings);
   if (NOBODY) for (const path of [dir, config]) await chown(path, NOBODY.uid, NOBODY.gid);
   const env = { PATH: '/usr/bin:/bin', HOME: dir, USER: NOBODY ? 'nobody' : userInfo().username, GITEA_WORK_DIR: dir };
@@ -84,7 +88,7 @@ function createRequest(url: string, authorization: string): GiteaAccount['reques
 
 function renderConfig(url: string): string {
   return `[server]
-HTTP_ADDR = 127.0.0.1
+HTTP_ADDR = ${new URL(url).hostname}
 HTTP_PORT = ${new URL(url).port}
 ROOT_URL = ${url}/
 DISABLE_SSH = true
