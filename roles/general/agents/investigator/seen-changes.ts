@@ -3,7 +3,7 @@ import type { CodeRead } from '../../../../protocols/work/code-read.ts';
 import { isFailedResult } from '../../loop/act.ts';
 import { listCallResults } from '../../loop/transcript.ts';
 import type { CodeState } from './code/access.ts';
-import { parseDeployment, parseRollouts, RolloutSchema } from './seen-rollouts.ts';
+import { isOfOneWorkload, parseDeployment, parseRollouts, RolloutSchema } from './seen-rollouts.ts';
 
 /** What a task has seen of rollouts. Kept in checkpoints, because old tool results are removed from the transcript. */
 export const SeenChangesSchema = z.object({
@@ -33,13 +33,11 @@ export function updateSeenChanges(
   const isDeployed = createCommitMatcher([lastDeployment, ...reports].join('\n'));
   const deployed = codeRead.flatMap(listCommits).flatMap((commit) => (isDeployed(commit) ? [commit.sha] : []));
   const workloads = done
-    .filter(({ call }) => call.name === 'kube_rollouts')
-    .map(({ call, result }) => ({ key: call.arguments, rollouts: parseRollouts(result.text) }))
-    // A result that was removed from the transcript must not replace what it showed.
-    .filter(({ key, rollouts }) => rollouts.length > 0 || before?.workloads[key] === undefined);
+    .filter(({ call, result }) => call.name === 'kube_rollouts' && isOfOneWorkload(result.text))
+    .map(({ call, result }) => [call.arguments, parseRollouts(result.text)] as const);
   return {
     deployedCommits: [...new Set([...(before?.deployedCommits ?? []), ...deployed])],
-    workloads: { ...before?.workloads, ...Object.fromEntries(workloads.map(({ key, rollouts }) => [key, rollouts])) },
+    workloads: { ...before?.workloads, ...Object.fromEntries(workloads) },
     deployments: parseDeployment(lastDeployment),
     hasFailedComparison:
       before?.hasFailedComparison === true ||

@@ -14,6 +14,11 @@ const REVISION = /^revision \d+ \(created ([^)]*)\).*(?:\n .*)*/gm;
 const STEP = /^ application (?:commit|version) was (\S+), is (\S+)/gm;
 const NEW_CODE = /^ (?:application commit|spec\.\S+\.image) was /m;
 
+/** Without a name, `kube_rollouts` only surveys workloads, which examines none of them. */
+export function isOfOneWorkload(text: string): boolean {
+  return text.search(REVISION) >= 0;
+}
+
 /** Reads the result of `kube_rollouts`, newest first. */
 export function parseRollouts(text: string): Rollout[] {
   const revisions = [...text.matchAll(REVISION)].map(([lines, created = '']) => ({ lines, at: Date.parse(created) }));

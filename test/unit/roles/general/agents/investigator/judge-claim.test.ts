@@ -193,6 +193,12 @@ const VERDICTS: readonly (readonly [id: string, given: Case, verdict: string, sa
     'none',
     /no commits were compared/,
   ],
+  [
+    'no change, from a survey of all workloads',
+    { claim: NONE, codeRead: [], messages: called('kube_rollouts', 'Deployment shop/shop revision 2, was a, is b') },
+    'unexamined',
+    /No rollout was read/,
+  ],
   ['no change in a wider range', { claim: NONE, codeRead: [WIDER] }, 'none', /there\.$/],
   ['no change, without a comparison', { claim: NONE, codeRead: [] }, 'unexamined', /commits were not compared/],
   [
