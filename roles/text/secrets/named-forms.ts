@@ -65,7 +65,18 @@ const OPTION: Form = {
   doubt: DOUBT.prose,
 };
 
+const ASSIGNMENT = raw`(?:${VALUE_FIELD})?${KEY_END}(?: {0,40}:?=|\s{0,3}:)(?:[ \t]{4,40}(?=\S)|\s{0,3})`;
+const ENVIRONMENT = 'prod(?:uction)?|prd|stag(?:e|ing)|stg|dev(?:elopment)?|test|qa|uat|live';
+/** Words of settings that are about a password, and do not contain it. */
+const ABOUT_PASSWORD = [
+  'FILE|PATH|DIR|URL|URI|ENDPOINT|ARN|ID|NAME|KEY|REF|SECRET|ENV|VAR|PARAM|PARAMETER|FIELD|HEADER|COMMAND|CMD|SOURCE',
+  'LENGTH|LEN|MIN|MAX|POLICY|REGEX|PATTERN|CHARS|CHARSET|RESET|TTL|TIMEOUT|AGE|EXPIRY|EXPIRES|AT|DATE|VERSION',
+  'TYPE|MODE|FORMAT|METHOD|SCHEME|ALGO|ALGORITHM|HASHERS?|ENCODER|ENCODING|ENCRYPTION|PROMPT|LABEL|ERROR|MESSAGE',
+].join('|');
+
 const FIELD_FORMS: readonly Form[] = [
+  // `DB_PASSWORD_PROD=…`
+  { separator: sticky(`_(?:${ENVIRONMENT})${ASSIGNMENT}`), doubt: DOUBT.prose },
   // PHP's print_r: `[password] => …`
   {
     separator: sticky(raw`(?:${VALUE_FIELD})?(?<=\[${NAME})(?::[\w\\:]{1,100})?\] => (?!Array\b|${QUOTE})`),
@@ -87,10 +98,7 @@ const FIELD_FORMS: readonly Form[] = [
     doubt: DOUBT.words,
   },
   // `password=…`, `"password": "…"`, `Password:…`, `key="password" value="…"`
-  {
-    separator: sticky(raw`(?:${VALUE_FIELD})?${KEY_END}(?: {0,40}:?=|\s{0,3}:)(?:[ \t]{4,40}(?=\S)|\s{0,3})`),
-    doubt: DOUBT.short,
-  },
+  { separator: sticky(ASSIGNMENT), doubt: DOUBT.short },
   // XML: `<password>…`, `<name>password</name><value>…`, and property lists.
   {
     separator: sticky(
@@ -124,8 +132,41 @@ const PASSWORD_FORMS: readonly Form[] = [
     value: 'quoted',
   },
   ...FIELD_FORMS,
+  // Any other variable of the environment: `DB_PASSWORD_REPLICA=…`
+  {
+    separator: new RegExp(raw`(?:_(?!(?:${ABOUT_PASSWORD})[_=])[A-Z\d]{1,20}){1,3}=(?!\d{1,20}\b)`, 'y'),
+    doubt: DOUBT.words,
+  },
   // `invalid password "…"`, `PASSWORD('…')`
   { separator: sticky(raw`(?<=\Wpassword)[ (]`), doubt: DOUBT.words, value: 'quoted' },
+];
+
+/** SMTP and IMAP name a mechanism after `AUTH`, and a log may have a time, an address or a field there. */
+const NOT_REDIS_PASSWORD = raw`(?!${QUOTE}?(?:[A-Z\d]{1,12}-[A-Z\d-]{1,20}\b|[\d.:TZ-]{1,40}(?![\w+/])|[\w.-]{1,40}=[\w"]|[[/]))`;
+
+const AUTH_FORMS: readonly Form[] = [
+  // HTTP clients: `auth: 'app:…'`
+  {
+    separator: sticky(raw`${KEY_END} ?(?::|=>?) ?${QUOTE}[\w.@-]{0,100}:(?!//)`),
+    doubt: DOUBT.words,
+    value: sticky(raw`[^\s"'\\]{1,200}(?=${QUOTE})`),
+  },
+  // A failed command of ioredis: `name: 'auth', args: ['user', '…']`
+  {
+    separator: sticky(
+      raw`(?<=name\W{1,20}auth)${QUOTE},${SPACE}${QUOTE}?args${QUOTE}?: ?\[${SPACE}(?:${QUOTE}${NAME}${QUOTE},${SPACE}(?=${QUOTE}))?`,
+    ),
+    doubt: DOUBT.short,
+    value: 'quoted',
+  },
+  // Redis: `AUTH user …` at the end of a line, or `AUTH …`, also as MONITOR quotes it.
+  {
+    separator: new RegExp(
+      raw`(?<=(?:^|[\s"'])AUTH|"auth(?=\\{0,7}" ))${QUOTE}? (?:${QUOTE}?(?!failed|error|user|for|ok)[a-z][a-z_-]{0,40}${QUOTE}? (?=\S{1,200}(?:$|[\r\n])))?${NOT_REDIS_PASSWORD}`,
+      'y',
+    ),
+    doubt: DOUBT.words,
+  },
 ];
 
 /** The arguments of one command, up to an option. */
@@ -141,6 +182,14 @@ const PROGRAMS: Readonly<Record<string, Form>> = {
   '(?:redis|valkey)-cli': afterOption(`-a${NEXT_ARGUMENT}`),
   sshpass: { separator: new RegExp(raw`${QUOTE}?,? ${QUOTE}?-p${NEXT_ARGUMENT}?`, 'y'), doubt: DOUBT.none },
   'mongo(?:sh|dump|restore)?|login': afterOption(raw`-p${NEXT_ARGUMENT}(?![\d.:]{1,30}\s)`, DOUBT.prose),
+  // Oracle: `sqlplus -s scott/…@db`
+  'sqlplus|sqlldr|expdp|impdp|rman': {
+    separator: sticky(
+      raw`(?:${NEXT_ARGUMENT}|${QUOTE}?,? )(?:${QUOTE}?(?:-\w{1,10}|target)${QUOTE}?,? ){0,4}${QUOTE}?(?:userid=)?[\w$#]{1,80}/${QUOTE}?(?!pass(?:word)?\b)`,
+    ),
+    doubt: DOUBT.none,
+    value: sticky(raw`[^\s@"'\\\x60]{1,200}(?=$|[\s@"'\\\x60])(?<!\.sql)`),
+  },
   sqlcmd: afterOption(`-P${NEXT_ARGUMENT}`),
   'ldap(?:search|add|modify)': afterOption(`-w${NEXT_ARGUMENT}`),
 };
@@ -152,7 +201,7 @@ const NOT_IN_SENTENCE = '(?!(?<= (?:token|secret|password)) (?!for |value)[a-z]{
 
 /** Finds the last word of every name below. This is the only pattern that reads the whole text. */
 export const LAST_WORD = new RegExp(
-  `(?:pass(?:word|wd|phrase)?|pwd|secret|token|key(?:_base)?(?<=(?:${KEY_KINDS})[_-]?key(?:_base)?|--[a-z-]{0,60}key)|authorization|identified|${Object.keys(PROGRAMS).join('|')})(?![a-z0-9])${NOT_IN_SENTENCE}`,
+  `(?:pass(?:word|wd|phrase)?|pwd|secret|token|key(?:_base)?(?<=(?:${KEY_KINDS})[_-]?key(?:_base)?|--[a-z-]{0,60}key)|auth(?:orization)?|identified|${Object.keys(PROGRAMS).join('|')})(?![a-z0-9])${NOT_IN_SENTENCE}`,
   'gi',
 );
 
@@ -177,6 +226,7 @@ export const NAMES: readonly Name[] = [
     forms: FIELD_FORMS,
   },
   { pattern: /^--[a-z-]{0,60}key$/, doubt: DOUBT.words, forms: [OPTION, { separator: /=/y, doubt: DOUBT.words }] },
+  { pattern: /(?:^|[_.-])auth$/i, doubt: DOUBT.short, forms: AUTH_FORMS },
   // MySQL, MariaDB and Oracle, which needs no quotes.
   {
     pattern: /^identified$/i,

@@ -1,5 +1,6 @@
 /** Finds the values of names such as `password`, in the forms of `named-forms.ts`. */
 import { isCode } from './assigned-code.ts';
+import { isErrorProse } from './error-prose.ts';
 import { DOUBT, type Form, LAST_WORD, NAMES, QUOTE, VALUE_BEFORE, WRAPPERS } from './named-forms.ts';
 import { isMostlyWords } from './secret-shapes.ts';
 
@@ -176,6 +177,7 @@ function isSecret(text: string, { from, to, end }: Value, name: string, doubt: n
   const isLongEnough = value.length >= MIN_CHARS || SHORT_PASSWORD.test(value);
   if (value === '' || NOT_SECRET.test(value) || RULE.test(value)) return false;
   if (doubt >= DOUBT.short && !isLongEnough) return false;
+  if (isWorkingDirectory(text, from, name, value)) return false;
   const [right = ''] = text.slice(from, to + CONTEXT_CHARS).split('\n', 1);
   const after = right.slice((end ?? to) - from);
   if (doubt >= DOUBT.prose && isProse(value, name, end === undefined ? after : '')) return false;
@@ -184,11 +186,20 @@ function isSecret(text: string, { from, to, end }: Value, name: string, doubt: n
   const before = text.slice(Math.max(0, from - CONTEXT_CHARS), from);
   // The name may be on the line before.
   const left = before.slice(before.lastIndexOf('\n', before.trimEnd().length - 1) + 1);
+  if (isErrorProse(left, value, after)) return false;
   // A parenthesis without a partner, as in `password=ab(3cd`, opens no call.
   if (/\S[=:]$/.test(left) && /\(.{0,200}\d/.test(value) && !after.startsWith(',')) return true;
   // The next line of a diff, after a name without a value.
   const code = left.endsWith('\n') ? right.replace(/^[+-]/, '') : right;
   return !isCode({ left, right: code.trimEnd() });
+}
+
+const DIRECTORY = /^(?:\/[\w.@-]{1,100}){1,30}\/?$/;
+
+/** The shell's `PWD`, but not that of ODBC: `UID=app;PWD=…`. */
+function isWorkingDirectory(text: string, from: number, name: string, value: string): boolean {
+  if (name.toUpperCase() !== 'PWD' || !DIRECTORY.test(value)) return false;
+  return /^\/[a-z_.-]{2,40}(?:\/|$)/i.test(value) && !/; ?pwd=$/i.test(text.slice(Math.max(0, from - 6), from));
 }
 
 /** @param after what follows an unquoted value */

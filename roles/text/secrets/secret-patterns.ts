@@ -1,5 +1,5 @@
 import { PRIVATE_KEY_KIND } from './private-keys.ts';
-import { hasSessionValue, isBasicCredentials } from './secret-shapes.ts';
+import { hasSessionValue, isBasicCredentials, isPasswordWithSlash } from './secret-shapes.ts';
 
 /**
  * Formats of secrets as their services document them. Every repetition is bounded, so that matching takes linear time
@@ -75,6 +75,14 @@ export const PHRASE_PATTERNS: readonly SecretPattern[] = [
     hint: '://',
     pattern: /\b([a-z][a-z0-9+.-]{1,20}:\/\/)[^\s/:@"'<>]{0,100}:[^\s/@"'<>][^\s/"'<>]{2,200}(?=@)/gi,
     validate: ({ value }) => !INTERPOLATED.test(value),
+  },
+  // A password in base64 often has a slash that nobody escaped.
+  {
+    kind: URL_CREDENTIALS_KIND,
+    hint: '@',
+    pattern:
+      /\b([a-z][a-z0-9+.-]{1,20}:\/\/)[\w.%+~-]{0,100}:[\w+=!#?*~.%^&$-]{0,200}\/[\w+=!#?*~.%^&$/-]{0,200}(?=@[\w[${])/gi,
+    validate: ({ name, value }) => isPasswordWithSlash(name, value.slice(value.indexOf(':') + 1)),
   },
   // https://github.com/go-sql-driver/mysql#dsn-data-source-name
   {

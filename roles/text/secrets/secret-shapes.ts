@@ -50,6 +50,18 @@ export function isBasicCredentials(match: string): boolean {
   return /^[\x20-\x7e]{0,500}:[\x20-\x7e]{3,500}$/.test(Buffer.from(base64, 'base64').toString('latin1'));
 }
 
+/** A number, or what code and manuals write in its place. */
+const PORT = /^(?:[\d.]{1,8}|\$\w{1,40}|%\w|\w{0,40}port)(?:[/?#]|$)/i;
+const PATH_SCHEME = /^(?:https?|wss?|file):/i;
+
+/** Whether the text between the colon and the `@` of a URL is a password with a slash, and not a port and a path. */
+export function isPasswordWithSlash(scheme: string, text: string): boolean {
+  const hasPort = PORT.test(text);
+  if (!hasPort && !/^[./]|\/$/.test(text)) return true;
+  const isBase64 = /^(?=.{0,400}[a-z])(?=.{0,400}[A-Z])[A-Za-z\d+/]{8,400}={0,2}$/.test(text) && !isMostlyWords(text);
+  return isBase64 && !(hasPort && PATH_SCHEME.test(scheme));
+}
+
 /** Whether some value of the header is long and has a digit: `theme=dark` identifies nobody. */
 export function hasSessionValue(header: string): boolean {
   return header.split(/[;,]/).some((pair) => /=\s?"?(?=\D{0,200}\d)[^\s"]{16}/.test(pair));

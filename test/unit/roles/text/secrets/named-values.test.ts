@@ -49,6 +49,29 @@ const MARKED = [
   "[\n  'redis-cli',\n  '-a',\n  '«horse»',\n  'ping'\n]",
   'curl -sS -u ada:«horse» https://shop',
   'redis-server --requirepass «c0rrecthorse» --port 6379',
+  'sqlplus scott/«tiger»@db',
+  'sqlplus -s -L scott/«Zq40/xKw9vb» @report.sql',
+  '["sqlplus", "-s", "scott/«tiger»@db"]',
+  'expdp userid=scott/"«Zq40xKw9vb»"@db',
+  "{ auth: 'app:«Zq40xKw9vb»' }",
+  String.raw`{"msg":"{\"auth\":\"app:«Zq40xKw9vb»\"}"}`,
+  'sent AUTH «Zq40xKw9vb» to redis',
+  'AUTH default «Zq40xKw9vb»',
+  '[0 10.0.0.7:5123] "AUTH" "«Zq40xKw9vb»"',
+  "command: { name: 'auth', args: ['«correcthorse»'] }",
+  "command: {\n  name: 'auth',\n  args: [ 'app', '«Zq40xKw9vb»' ]\n}",
+  '{"command":{"name":"auth","args":["«Zq40xKw9vb»"]}}',
+  'DB_PASSWORD_PROD=«correcthorse»',
+  '{"api_key_staging":"«Zq40xKw9vb»"}',
+  'DB_PASSWORD_EU_2=«Zq40xKw9vb» ./migrate',
+  'password: «hunter2»',
+  'password: «connection»',
+  'login with password: «hunter2» failed',
+  'login with password: «correcthorse» failed',
+  'failed to open db with password: «correcthorse» for app',
+  'failed to read secret: «Zq40xKw9vb» not found',
+  'UID=app;PWD=«/correct/horse»',
+  'PWD=«Zq40xKw9vb»',
 ];
 
 for (const marked of MARKED) {
@@ -60,6 +83,16 @@ for (const marked of MARKED) {
 test('named secrets / a password in a connection string may contain @', () => {
   assert.equal(maskSecrets('postgres://app:p@ssword@db/shop'), 'postgres://[credentials in an address]@db/shop');
   assert.equal(maskSecrets('app:p@ss/word@tcp(db)/shop'), 'app:[credentials in an address]@tcp(db)/shop');
+});
+
+test('named secrets / a password in a URL may contain the signs that end a host', () => {
+  const passwords = ['Zq40/xKw9vb', '/Zq40xKw9vb', 'Zq40xKw9vb/', '40/ZqxKw9+vb==', 'a/b/c', 'Zq#4/0?x', 'Zq#40?x'];
+  for (const scheme of ['postgres', 'amqp'])
+    for (const password of passwords)
+      assert.equal(
+        maskSecrets(`${scheme}://app:${password}@db:5432/shop`),
+        `${scheme}://[credentials in an address]@db:5432/shop`,
+      );
 });
 
 test('named secrets / a cookie is masked in a list of headers', () => {
@@ -90,6 +123,27 @@ const EVIDENCE = [
   'find /var/lib/mysql -print',
   'redis-cli ping | grep -a PONG',
   "the pod is identified by 'app' and its namespace",
+  'error reading secret: connection refused',
+  'failed to load secret: AccessDeniedException: not allowed',
+  'failed for secret: orders-db-credentials not found',
+  'failed to read password: permission denied',
+  '{"error":"could not fetch the db password: keychain locked"}',
+  'cannot get secret: Forbidden',
+  'PWD=/app/releases/current',
+  '{"PWD":"/app/releases/20260301"}',
+  'https://host:8080/path/@user',
+  'https://host:8080/aB3xYz9Qk/ada@example.org',
+  'http://registry:4873/@scope/package',
+  'docker://registry:5000/shop/api@sha256:0a1b',
+  'postgres://db:5432/shop?user=ada@corp',
+  'file://C:/Users/Ada/node_modules/@scope/package',
+  'DB_PASSWORD_FILE=/run/secrets/db2 PASSWORD_MIN_LENGTH=12 PASSWORD_HASHER=pbkdf2_sha256',
+  'DB_PASSWORD_PROD_PATH=vault/db/v2',
+  'ERR AUTH <password> called without any password configured',
+  'AUTH failed for user1234',
+  '250 AUTH SCRAM-SHA-256 PLAIN',
+  'INFO AUTH request_id=a1b2c3d4',
+  'sqlplus / as sysdba @scripts/run.sql',
 ];
 
 const CODE = [
@@ -122,6 +176,15 @@ const CODE = [
   "run(['mysql', '-p'+password, 'shop'])",
   'curl -u "ada:$TOKEN" https://shop',
   '"@octokit/auth-token": "^6.0.0",',
+  'fetch(`http://localhost:${port}/users/ada@example.org`)',
+  'curl http://localhost:$PORT/users/ada@example.org',
+  'sqlplus $DB_USER/$DB_PASSWORD@db',
+  'sqlplus scott/${PASSWORD}@db',
+  'run("sqlplus scott/" + password + "@db")',
+  "{ auth: 'user:password' }",
+  "{ auth: 'app:' + password }",
+  "{ name: 'auth', args: [password] }",
+  'DB_PASSWORD_PROD = os.environ["DB_PASSWORD_PROD"]',
 ];
 
 for (const text of [...EVIDENCE, ...CODE]) {
