@@ -15,9 +15,9 @@ import {
   type ValueRule,
 } from '../../roles/ports/node-tools.ts';
 import type { LogReader } from '../../roles/ports/pod-logs.ts';
+import { searchLines } from '../search-lines.ts';
 import type { KubeClient, KubeRequest } from './client.ts';
 import { discoverKinds, isReadable } from './discovery.ts';
-import { searchLines } from './log-pattern.ts';
 import { streamLog } from './log-stream.ts';
 
 export interface ClusterReaderOptions {

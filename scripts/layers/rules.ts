@@ -156,9 +156,11 @@ export const LAYER_RULES: LayerRules = {
     { path: 'daemon/launcher/', imports: [...ADAPTER, 'daemon/sandbox/'], pure: false },
     {
       path: 'daemon/workspace/',
-      imports: [...ADAPTER, 'daemon/sandbox/', RANK, 'roles/policy/failure.ts'],
+      imports: [...ADAPTER, 'daemon/sandbox/', 'daemon/search-lines.ts', RANK, 'roles/policy/failure.ts'],
       pure: false,
     },
+    // Like the workspace, it runs a model's patterns with a time limit.
+    { path: 'daemon/kube/', imports: [...ADAPTER, 'daemon/search-lines.ts'], pure: false },
     // Shared by the forge adapters.
     { path: 'daemon/forge/', imports: [...ADAPTER, CUT], pure: false },
     { path: 'daemon/github/', imports: [...ADAPTER, 'daemon/forge/', RANK, 'roles/policy/failure.ts'], pure: false },

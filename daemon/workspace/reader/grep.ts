@@ -2,6 +2,7 @@ import { MeshError } from '../../../protocols/errors.ts';
 import type { GrepQuery, GrepResult, LineMatch } from '../../../roles/ports/code/git-reader.ts';
 import { listCommitFiles } from '../shallow-clone.ts';
 import type { LocalCommit } from './git-directories.ts';
+import { matchParts } from './match-parts.ts';
 
 /** About 100 000 lines of code with their paths. */
 export const MAX_OUTPUT_BYTES = 16 * 2 ** 20;
@@ -14,12 +15,14 @@ const MAX_PATHSPECS = 200;
 /** @throws MeshError `git-failed` */
 export async function grepCommit(
   { git, sha, files }: LocalCommit,
-  { pattern, syntax, ignoresCase, isWord, paths = [], select }: GrepQuery,
+  query: GrepQuery,
   signal: AbortSignal,
 ): Promise<GrepResult> {
+  const { pattern, syntax, ignoresCase, isWord, paths = [], select } = query;
+  const search: Pick<GrepResult, 'sha' | 'matchParts'> = { sha, matchParts: (lines) => matchParts(query, lines) };
   const flags = [...FORMAT, '--no-recurse-submodules', ...(ignoresCase ? ['-i'] : []), ...(isWord ? ['-w'] : [])];
   const selected = select && new Set(select((files ?? (await listCommitFiles(sha, git))).map(({ path }) => path)));
-  if (selected?.size === 0) return { sha, items: [], cut: false, isSelectionEmpty: true };
+  if (selected?.size === 0) return { ...search, items: [], cut: false, isSelectionEmpty: true };
   const pathspecs = selected ? toPathspecs([...selected]) : paths.map((path) => `:(top)${path}`);
   const operands = ['-e', pattern, sha, '--', ...pathspecs];
   // In the C locale, `.` matches one byte and case folding is ASCII-only.
@@ -30,7 +33,7 @@ export async function grepCommit(
   if (!isCut && code !== 0 && code !== NO_MATCH_CODE)
     throw new MeshError('git-failed', { what: 'grep', problem }, { fix: 'Check the search pattern.' });
   const items = parseMatches(String(output), sha).filter(({ path }) => selected?.has(path) ?? true);
-  return { sha, items, cut: isCut || problem.includes('unable to read') };
+  return { ...search, items, cut: isCut || problem.includes('unable to read') };
 }
 
 /** Returns pathspecs that cover the files: their own paths, or else their directories, as deep as the limit allows. */

@@ -40,6 +40,8 @@ export interface GrepResult extends Listing<LineMatch> {
   readonly sha: string;
   /** `select` picked no file. */
   readonly isSelectionEmpty?: true;
+  /** Repeats the search in lines of which only parts may be seen. A match lies within one part. */
+  matchParts(lines: readonly (readonly string[])[]): boolean[];
 }
 
 export interface LineMatch {

@@ -41,6 +41,13 @@ export function findMasks(text: string): string[] {
   return MASKS.filter((mask) => text.includes(mask));
 }
 
+const ANY_MASK = new RegExp(MASKS.map(RegExp.escape).join('|'));
+
+/** Returns the parts of a masked text around its placeholders. */
+export function splitAtMasks(text: string): string[] {
+  return text.split(ANY_MASK);
+}
+
 /** Replaces each secret that is recognised by its format with a mask that names its kind. */
 export function maskSecrets(text: string): string {
   return replaceSecrets(text, formatMask);

@@ -3,7 +3,7 @@ import type { LineMatch } from '../../../ports/code/git-reader.ts';
 import { selectPaths } from '../../../text/patterns/search-glob.ts';
 import type { Redact } from '../../../text/secrets/redact.ts';
 import { splitLines } from '../../code/hunks.ts';
-import { maskMatches } from '../../code/mask-matches.ts';
+import { dropSecretMatches, maskMatches } from '../../code/mask-matches.ts';
 import { countFitting, formatTextResult } from '../tool-result.ts';
 import {
   defineFileTool,
@@ -43,7 +43,7 @@ export const GREP = defineFileTool(
   (args, context) => refuseGitFailure(searchLines(args, context), context),
 );
 
-/** Returns one page of the matches outside exclusions, with their total. */
+/** Returns one page of the matches outside exclusions and secrets, with their total. */
 export async function searchLines(
   { pattern, regex, ignoreCase, path: place, context = 0, skip = 0 }: z.infer<typeof GrepArgumentsSchema>,
   { files, isReadable, redact }: FileContext,
@@ -53,7 +53,8 @@ export async function searchLines(
   const found = await files.grep({ pattern, syntax: regex ? 'regex' : 'fixed', ignoresCase: ignoreCase, select });
   if (found.isSelectionEmpty) return NO_FILE_REFUSAL;
   const readable = new Set([...new Set(found.items.map(({ path }) => path))].filter(isReadable));
-  const matches = found.items.filter(({ path }) => readable.has(path));
+  const candidates = found.items.filter(({ path }) => readable.has(path));
+  const matches = await dropSecretMatches(candidates, found, redact);
   if (matches.length === 0 && !found.cut) {
     const isMistaken = regex === undefined && REGEX_SYNTAX.test(pattern);
     return { text: isMistaken ? `${NO_MATCH} The pattern was read as exact text; for a regex, set regex.` : NO_MATCH };
@@ -72,7 +73,7 @@ export async function searchLines(
   const shown = all.slice(0, Math.max(1, countFitting(all)));
   const last = skip + Math.min(shown.length, blocks.length);
   const notes = [
-    `Matches ${skip + 1} to ${last} of ${total}; files: ${readable.size}.`,
+    `Matches ${skip + 1} to ${last} of ${total}; files: ${new Set(matches.map(({ path }) => path)).size}.`,
     ...(last < matches.length ? [`Continue with ${tool} and skip ${last}.`] : []),
     ...incomplete,
   ];

@@ -147,7 +147,7 @@ test('general / git tools / neither attributes nor the configuration of a checko
   assert.equal(unfence(await call('grep', { pattern: 'needle' }, checkout.toToolContext())), 'a.js:1: needle');
 });
 
-test('general / git tools / a line within a private key is masked, and so is a password below its name', async () => {
+test('general / git tools / a line within a private key is not found, nor is a password below its name', async () => {
   using checkout = new Checkout();
   const line = KEY.split('\n')[14] ?? '';
   checkout.commit({
@@ -156,12 +156,46 @@ test('general / git tools / a line within a private key is masked, and so is a p
     'app.yaml': 'password:\n  "hunter2-Zq81x"\n',
   });
   const toolContext = checkout.toToolContext();
-  assert.equal(
-    unfence(await call('grep', { pattern: line.slice(1, 13) }, toolContext)),
-    // A plus at the start of a line stays, because it may be the sign of a diff.
-    'key.pem:15: [a private key]\nplus.pem:15: +[a private key]',
-  );
-  assert.match(unfence(await call('grep', { pattern: 'hunter' }, toolContext)), /^app\.yaml:2: "\[[a-z ]+\]"$/);
+  for (const pattern of [line.slice(1, 13), 'hunter'])
+    assert.equal(await call('grep', { pattern }, toolContext), 'No line matches.');
+  assert.match(unfence(await call('grep', { pattern: '"' }, toolContext)), /^app\.yaml:2: "\[[a-z ]+\]"$/);
+  const around = await call('grep', { pattern: '+', path: 'plus.pem', context: 1 }, toolContext);
+  // A plus at the start of a line stays, because it may be the sign of a diff.
+  assert.match(around, /^14- \+?\[a private key\]\n15: \+\[a private key\]$/m);
+});
+
+test('general / git tools / no result of a search depends on a secret', async () => {
+  using first = new Checkout();
+  using second = new Checkout();
+  first.commit({ 'a.js': 'const password = "Hunter2Code99";\n', 'b.js': 'other\n' });
+  second.commit({ 'a.js': 'const password = "-Gx7wq81z";\n', 'b.js': 'other\n' });
+  const search = async (given: object) => {
+    const results = await Promise.all([first, second].map((each) => call('grep', given, each.toToolContext())));
+    const [one, other] = results.map((text) =>
+      text.startsWith('Matches') ? [text.split('\n')[0], unfence(text)] : [text],
+    );
+    assert.deepEqual(one, other, JSON.stringify(given));
+    return String(one);
+  };
+  for (const pattern of ['password = "H', 'Hunter2Code99', 'assigned'])
+    assert.equal(await search({ pattern }), 'No line matches.');
+  for (const pattern of [
+    '= "(H|\\[)',
+    '= "(?!H)',
+    '= "[^H]',
+    '= "\\W',
+    '= "\\b',
+    '= "$|Hun',
+    '^";|Hun',
+    '".{13}"',
+    'assigned|Hun',
+  ])
+    assert.equal(await search({ pattern, regex: true }), 'No line matches.');
+  assert.match(await search({ pattern: 'other|Hunter', regex: true }), /^Matches 1 to 1 of 1; files: 1\./);
+  assert.match(await search({ pattern: 'other|Hunter', regex: true, skip: 1 }), /There are 1 matches/);
+  assert.match(await search({ pattern: 'PASSWORD = "', ignoreCase: true }), /a\.js:1: const password = "\[/);
+  for (const pattern of ['^const \\bpass\\w+\\s*\\=.*', '(?i)(?:TOKEN|PASSWORD) [=:]', '";$'])
+    assert.match(await search({ pattern, regex: true }), /a\.js:1: const password = "\[/);
 });
 
 test('general / git tools / a broken or catastrophic pattern is refused, and so is a search that is too slow', async () => {
