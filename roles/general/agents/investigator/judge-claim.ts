@@ -39,8 +39,8 @@ function findBlindSpot(seen: ChangeEvidence): string | undefined {
   if (hasCompared && !hasSkipped) return undefined;
   if (seen.codeProblem !== undefined && !hasCompared) return seen.codeProblem;
   if (seen.hasFailedComparison) return 'The request for the deployed pull requests failed.';
-  if (hasSkipped) return 'The newest rollout changed the image or its commit, but its commits were not compared.';
-  return workloads.length > 0 ? undefined : 'No rollout was read.';
+  if (hasSkipped) return 'The newest rollout that changed an image was read, but its commits were not compared.';
+  return workloads.length > 0 ? undefined : 'No commits were compared, and no workload’s revisions were read.';
 }
 
 function describeCoverage(seen: ChangeEvidence): string | undefined {
@@ -53,25 +53,31 @@ function judgeSuspect(claim: ChangeClaim, seen: ChangeEvidence): ChangeVerdict {
   const named = nameClaimed(claim);
   const reject = (why: string): ChangeVerdict => ({ verdict: 'unconfirmed', problem: `The model blamed ${why}.` });
   if (named === undefined) return reject('code, but named no pull request or commit');
-  const matches = listDeployedSpans(seen)
+  const deployed = listDeployedSpans(seen)
     .filter(({ repository }) => isSameRepository(repository, claim.repository))
     .flatMap(({ repository, from, to, changes }) =>
       changes.map((change) => ({ repository, change, newCommit: change.isUndone ? from : to })),
-    )
-    .filter(({ change }) => isClaimed(change, claim));
+    );
+  const matches = deployed.filter(({ change }) => isClaimed(change, claim));
   if (matches.length === 0) return reject(`${named}, ${explainUnlisted(claim, seen)}`);
   const path = claim.path?.replace(/^\.?\//, '').replace(/:\d+(?:-\d+)?$/, '');
   if (!path) return reject(`${named}, but named no file`);
   const file = `\`${toPlainLine(path, MAX_PATH_CHARS).replaceAll('`', '')}\``;
   const reads = seen.codeRead.filter(({ kind, paths }) => (kind === 'diff' || kind === 'file') && paths.includes(path));
-  const touching = matches.filter(({ change }) => change.paths.includes(path) || reads.some(isDiffOf(change)));
+  const touchesFile = (change: CodeChange) => change.paths.includes(path) || reads.some(isDiffOf(change));
+  const touching = matches.filter(({ change }) => touchesFile(change));
   // After a rollback and a second rollout, a change is in both.
   const match = touching.find(({ change }) => !change.isUndone) ?? touching[0];
   if (match === undefined) return reject(`${named}, which was not seen to change ${file}`);
   if (!reads.some(({ repository }) => repository === match.repository))
     return reject(`${named} without reading ${file}`);
   const commits = [match.change.head, ...touching.map(({ newCommit }) => newCommit)];
-  const shown = reads
+  // In a file that others changed too, only the suspect's own diff tells its lines from theirs.
+  const isShared = deployed.some(
+    ({ repository, change }) =>
+      repository === match.repository && change.head !== match.change.head && touchesFile(change),
+  );
+  const shown = (isShared ? reads.filter(isDiffOf(match.change)) : reads)
     .filter(({ repository, to }) => repository === match.repository && commits.includes(to))
     .flatMap(({ lines = [] }) => lines.filter((each) => each.path === path));
   const suspect = { ...toSuspect(match, path), ...selectLines(claim, shown) };

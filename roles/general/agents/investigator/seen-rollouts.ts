@@ -3,6 +3,7 @@ import * as z from 'zod';
 /** A rollout that replaced code. `steps`: the commits or versions of its containers, as far as they are known. */
 export const RolloutSchema = z.object({
   steps: z.array(z.object({ was: z.string(), is: z.string() })),
+  /** No later rollout replaced code. A restart does not count. */
   isNewest: z.boolean(),
   /** Absent if it is unknown. */
   at: z.number().optional(),
@@ -22,12 +23,13 @@ export function isOfOneWorkload(text: string): boolean {
 /** Reads the result of `kube_rollouts`, newest first. */
 export function parseRollouts(text: string): Rollout[] {
   const revisions = [...text.matchAll(REVISION)].map(([lines, created = '']) => ({ lines, at: Date.parse(created) }));
+  const newest = revisions.findIndex(({ lines }) => NEW_CODE.test(lines));
   return revisions.flatMap(({ lines, at }, index) => {
     if (!NEW_CODE.test(lines)) return [];
     const steps = [...lines.matchAll(STEP)].map(([, was = '', is = '']) => ({ was, is }));
     // A revision that is used again keeps its creation time.
     const isNew = at >= (revisions[index + 1]?.at ?? 0);
-    return [{ steps, isNewest: index === 0, ...(isNew && { at }) }];
+    return [{ steps, isNewest: index === newest, ...(isNew && { at }) }];
   });
 }
 

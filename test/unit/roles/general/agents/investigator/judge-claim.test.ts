@@ -67,6 +67,7 @@ const UNDONE: CodeRead = {
 };
 const UNDEPLOYED: CodeChange = { ...CACHE, base: NEW, head: LATER, pull: { number: 4, url: '' } };
 const WIDER: CodeRead = { ...RANGE, to: LATER, changes: [UNDEPLOYED, README, CACHE] };
+const SHARED: CodeRead = { ...RANGE, changes: [CACHE, { ...README, paths: [PATH] }] };
 const NONE = { cause: 'none' };
 const readFile = (to: string): CodeRead => ({ ...DIFF, kind: 'file', from: undefined, to });
 
@@ -188,16 +189,22 @@ const VERDICTS: readonly (readonly [id: string, given: Case, verdict: string, sa
     /no commits were compared/,
   ],
   [
-    'no change, if the newest rollout kept the image',
+    'no change after a restart, without a comparison',
     { claim: NONE, codeRead: [], messages: await rolled([OLD, 1], [NEW, 2], [NEW, 3]) },
+    'unexamined',
+    /commits were not compared/,
+  ],
+  [
+    'no change after a restart',
+    { claim: NONE, messages: await rolled([OLD, 1], [NEW, 2], [NEW, 3]) },
     'none',
-    /no commits were compared/,
+    /there\.$/,
   ],
   [
     'no change, from a survey of all workloads',
     { claim: NONE, codeRead: [], messages: called('kube_rollouts', 'Deployment shop/shop revision 2, was a, is b') },
     'unexamined',
-    /No rollout was read/,
+    /No commits were compared, and no workload’s revisions were read/,
   ],
   ['no change in a wider range', { claim: NONE, codeRead: [WIDER] }, 'none', /there\.$/],
   ['no change, without a comparison', { claim: NONE, codeRead: [] }, 'unexamined', /commits were not compared/],
@@ -259,6 +266,8 @@ const VERDICTS: readonly (readonly [id: string, given: Case, verdict: string, sa
   ],
   ['a line beyond the file', { claim: { line: 9999 } }, 'suspect', /`src\/prices.ts` /],
   ['a last line that was not shown', { claim: { endLine: 17 } }, 'suspect', /`src\/prices.ts` /],
+  ['a shared file in the combined diff', { codeRead: [SHARED, { ...DIFF, to: NEW }] }, 'suspect', /`src\/prices.ts` /],
+  ['a shared file in its own diff', { codeRead: [SHARED, DIFF] }, 'suspect', /`src\/prices.ts:12-14`/],
   ['lines of the old file', { codeRead: [RANGE, readFile(OLD)] }, 'suspect', /`src\/prices.ts` /],
   ['lines of the deployed file', { codeRead: [RANGE, readFile(NEW)] }, 'suspect', /`src\/prices.ts:12-14`/],
   [
@@ -281,7 +290,7 @@ const VERDICTS: readonly (readonly [id: string, given: Case, verdict: string, sa
     'no change, without a rollout',
     { claim: { cause: 'none' }, codeRead: [], messages: called('kube_rollouts', '', true) },
     'unexamined',
-    /No rollout was read/,
+    /No commits were compared, and no workload’s revisions were read/,
   ],
   [
     'an image without a commit',
