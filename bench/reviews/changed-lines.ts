@@ -20,6 +20,7 @@ const NOT_SOURCE: Readonly<Record<string, RegExp>> = {
   'lock file': /(\.lockb?|[-.]lock\.(json|yaml)|(^|\/)go\.sum)$/,
   'minified or source map': /\.(min\.(js|css)|map)$/,
   'test snapshot': /\.snap$/,
+  'query cache of sqlx': /(^|\/)\.sqlx\/query-[0-9a-f]+\.json$/,
   vendored: /^(vendor|third_party)\/|(^|\/)node_modules\//,
 };
 
