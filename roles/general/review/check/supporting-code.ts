@@ -23,6 +23,8 @@ interface Passage extends Pick<Support, 'place' | 'chars'> {
   readonly words: ReadonlySet<string>;
   /** The name that its first line defines. */
   readonly defines?: string;
+  /** The reviewer asked for just these lines, so a finding may rely on them without naming them. */
+  readonly isShortRead?: boolean;
 }
 
 /** What connects a finding with other code. */
@@ -43,7 +45,7 @@ const IMPORT = /^[+-]?\s*(?:import|from \S+ import|(?:pub )?use|using|#include) 
 const MAX_PASSAGES_PER_NAME = 4;
 export const MAX_PASSAGES_PER_FINDING = 6;
 /** Added to the number of names that a passage shares with a finding. */
-const BONUS = { definition: 3, namedFile: 2 } as const;
+const BONUS = { definition: 3, namedFile: 2, shortRead: 0.5 } as const;
 
 /**
  * Returns the parts of the diff, of the prompt's context and of tool results that have something in common with a
@@ -60,11 +62,11 @@ export async function rankSupport(
   for (const remark of findings) {
     const { clues, around } = await inspectFinding(remark, source);
     const passages = [...around, ...(remark.head === source.head ? diff : [])];
-    for (const place of await listShownPlaces(remark, clues, reviews, source)) {
+    for (const { place, isShortRead } of await listShownPlaces(remark, clues, reviews, source)) {
       if (opened.size >= MAX_SUPPORT_FILES && !opened.has(toVersionKey(place))) continue;
       opened.add(toVersionKey(place));
       const lines = splitLines((await readVersion(place, source)) ?? '');
-      passages.push(...splitPlace(place, lines));
+      passages.push(...splitPlace(place, lines).map((each) => ({ ...each, isShortRead })));
       // A passage may end in the middle of a function.
       const definitions = locateDefinitions(place.path, lines.slice(0, place.to), clues.names);
       passages.push(
@@ -119,11 +121,12 @@ function selectRelated(all: readonly Passage[], remark: Remark, clues: Clues): S
 }
 
 /** @param telling the names whose mere use connects a passage with the finding */
-function scorePassage({ place, words, defines }: Passage, clues: Clues, telling: ReadonlySet<string>): number {
+function scorePassage(passage: Passage, clues: Clues, telling: ReadonlySet<string>): number {
+  const { place, words, defines, isShortRead } = passage;
   if (words.size === 0) return 0;
   const isDefinition = defines !== undefined && (clues.names.has(defines) || clues.words.has(defines));
   const bonus = (isDefinition ? BONUS.definition : 0) + (clues.paths.includes(place.path) ? BONUS.namedFile : 0);
-  return telling.intersection(words).size + bonus;
+  return telling.intersection(words).size + bonus + (isShortRead ? BONUS.shortRead : 0);
 }
 
 /** `around` is the function that contains the finding, which the reviewer got with the diff. */
@@ -161,10 +164,13 @@ async function listShownPlaces(remark: Remark, clues: Clues, reviews: readonly R
   };
   const readable = new Set(await source.listPaths());
   const isNamed = ({ path }: Place) => Number(clues.paths.includes(path));
-  return [...shown.flatMap(({ fetched }) => fetched), ...shown.flatMap(({ given }) => given)]
-    .map(locate)
-    .filter(({ path }) => readable.has(path))
-    .sort((a, b) => isNamed(b) - isNamed(a));
+  const reads = shown
+    .flatMap(({ fetched }) => fetched)
+    .map((each) => ({ place: locate(each), isShortRead: each.to - each.from < PASSAGE_LINES }));
+  const context = shown.flatMap(({ given }) => given).map((each) => ({ place: locate(each), isShortRead: false }));
+  return [...reads, ...context]
+    .filter(({ place }) => readable.has(place.path))
+    .sort((a, b) => isNamed(b.place) - isNamed(a.place));
 }
 
 function splitPlace(place: Place, lines: readonly string[]): Passage[] {

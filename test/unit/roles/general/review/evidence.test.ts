@@ -39,7 +39,7 @@ async function showCode(findings: readonly Finding[], { files, changed = [], sho
       'src/login.ts': LINES,
       'jobs/resize.rb': LINES,
       'private/key.ts': LINES,
-      'a/x.ts': '1',
+      'a/x.ts': 'run();',
       'b/x.ts': '2',
       ...files,
     },
@@ -134,13 +134,13 @@ test('review / evidence / of the context in the prompt, only what a finding has 
   assert.deepEqual(listRanges(code), ['lib/a.ts:1-3', 'lib/b.ts:1-1']);
 });
 
-test('review / evidence / of what a reviewer read, only what the finding names is shown', async () => {
+test('review / evidence / a short read is shown whole, and of a long one what the finding names', async () => {
   const fetched = [
     { path: 'jobs/resize.rb', from: 1, to: 200 },
     { path: 'a/x.ts', from: 1, to: 1 },
   ];
   const code = await showCode([{ ...FAULT, detail: 'It skips `step150`.' }], { shown: { fetched } });
-  assert.deepEqual(listRanges(code), ['jobs/resize.rb:141-160']);
+  assert.deepEqual(listRanges(code), ['jobs/resize.rb:141-160', 'a/x.ts:1-1']);
 });
 
 test('review / evidence / what a reviewer read is masked again, and obeys the exclusions of now', async () => {
@@ -158,11 +158,7 @@ test('review / evidence / a file that was read as it was before the change is sh
     { path: 'new.ts', previousPath: 'old.ts', status: 'renamed', additions: 1, deletions: 1, patch } as const,
   ];
   const fetched = [{ path: 'old.ts', from: 1, to: 2, isBase: true } as const];
-  const code = await showCode([{ ...FAULT, detail: 'It was `before`.' }], {
-    files: { 'new.ts': 'keep\nafter\n' },
-    changed,
-    shown: { fetched },
-  });
+  const code = await showCode([FAULT], { files: { 'new.ts': 'keep\nafter\n' }, changed, shown: { fetched } });
   assert.match(code, /=== new\.ts before the change\n\.{3}\n1\t keep\n2\t before$/);
 });
 
