@@ -76,6 +76,7 @@ describe('docker-compose.yml', () => {
     const { stdout } = containers.exec(AGGREGATOR, emit, payload);
     const [id = ''] = /github:[\w-]+/.exec(stdout) ?? assert.fail(stdout);
     const isDone = (text: string) =>
+      /code-review-general\S* done/.test(text) &&
       REVIEWERS.every((name) => new RegExp(`${name}-general\\S* (done|not needed)`).test(text));
     const story = await waitFor('it to be reviewed', () => {
       const text = containers?.exec('mindos-orchestrator', ['mindmesh', 'explain', id]).stdout ?? '';
