@@ -5,6 +5,7 @@ import { isMonitoringAlert } from '../../protocols/node-tools.ts';
 import type { DistributionRecord } from '../../protocols/records/record.ts';
 import { timestamp } from '../../protocols/time.ts';
 import { hasClusterTools } from '../../protocols/work/capabilities.ts';
+import type { RouteRule } from '../../protocols/work/route.ts';
 import {
   getHeadToReview,
   hasReviewableChange,
@@ -35,7 +36,6 @@ import type { MeshView } from './routing/mesh-view.ts';
 import { markUnfit, type TaskNeeds } from './routing/needs.ts';
 import { createSharingCheck } from './routing/partners.ts';
 import { type Demand, type RoutingResult, routeEvent } from './routing/routes.ts';
-import type { RouteRule } from './routing/rule.ts';
 import { createSameActRouting } from './same-act.ts';
 import type { SubjectNumbers } from './subject-numbers.ts';
 

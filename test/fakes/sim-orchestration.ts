@@ -1,7 +1,8 @@
 import { type MeshEvent, MeshEventSchema } from '../../protocols/events/event.ts';
 import { buildSlotId } from '../../protocols/ids.ts';
+import type { FileRule } from '../../protocols/work/route.ts';
 import type { OrchestratorOptions } from '../../roles/orchestrator/orchestrator.ts';
-import { type FileRule, mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
+import { mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
 import { SimMesh } from './sim-mesh.ts';
 
 let deliveries = 0;

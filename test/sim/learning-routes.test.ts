@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { buildEventId } from '../../protocols/ids.ts';
+import type { FileRule } from '../../protocols/work/route.ts';
 import { loadExperimentsView } from '../../roles/operator/experiments/experiments-view.ts';
 import { chooseVariant } from '../../roles/orchestrator/routing/learning/variants.ts';
-import { type FileRule, mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
+import { mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
 import { outcomesRecord } from '../fakes/agent-records.ts';
 import { pullRequestEvent } from '../fakes/events.ts';
 import { SimMesh } from '../fakes/sim-mesh.ts';

@@ -3,6 +3,7 @@ import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import { FINDING_REOPENED, FINDING_RESOLVED } from '../../../protocols/work/dismissal.ts';
+import type { RouteRule } from '../../../protocols/work/route.ts';
 import { REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
 import { PROOFS_WANTED } from '../../policy/proof.ts';
 import { CHECKS_ENDED, isRepairEvent } from '../../policy/repair.ts';
@@ -12,7 +13,6 @@ import type { EventHistoryParts } from '../../replica/queries/event-histories.ts
 import { getEventRow } from '../../replica/queries/subject-events.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';
 import { DelayQueue } from '../delay-queue.ts';
-import type { RouteRule } from '../routing/rule.ts';
 import { findDueEvents, findProofEvents, MAX_CAUSE_AGE_MS } from './due-events.ts';
 
 const AFFECTING_ACTIONS = [CHECKS_ENDED.type, REMARKS_JUDGED, FINDING_RESOLVED, FINDING_REOPENED];

@@ -2,13 +2,13 @@ import type { MeshEvent, Severity } from '../../../protocols/events/event.ts';
 import type { Candidate, SlotPlan } from '../../../protocols/records/record.ts';
 import { hasClusterTools } from '../../../protocols/work/capabilities.ts';
 import type { Priority } from '../../../protocols/work/dispatch.ts';
+import type { RouteRule } from '../../../protocols/work/route.ts';
 import { listAlertClusters } from '../../policy/alerts.ts';
 import { highestPriority } from '../../policy/priority.ts';
 import { isRanked, type Placement, planPlacement } from './distribution.ts';
 import type { MeshView } from './mesh-view.ts';
 import { findUnavailableReason, type Offering, requireModel } from './offering.ts';
 import type { Demand, RoutingResult } from './routes.ts';
-import type { RouteRule } from './rule.ts';
 
 export interface AlertRouting {
   readonly rules: readonly RouteRule[];

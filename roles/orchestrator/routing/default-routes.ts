@@ -1,6 +1,6 @@
+import type { RouteRule } from '../../../protocols/work/route.ts';
 import { COMMANDS } from '../../policy/command-table.ts';
 import { listRouteTypes } from '../../policy/forges/forges.ts';
-import type { RouteRule } from './rule.ts';
 
 /**
  * The built-in routes. Several may match one event. Broadcast picks the named generals in every cluster, the other

@@ -4,6 +4,7 @@ import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { borrowedName } from '../../../protocols/orgs/lent-work.ts';
 import type { Candidate, DistributionRecord, SlotPlan } from '../../../protocols/records/record.ts';
 import { type Strategy, StrategySchema } from '../../../protocols/work/dispatch.ts';
+import type { RouteRule } from '../../../protocols/work/route.ts';
 import { describeAwaitedNodes } from '../../policy/awaited-nodes.ts';
 import { parsePriority } from '../../policy/priority.ts';
 import { NOBODY_OFFERS } from '../../policy/review.ts';
@@ -12,7 +13,7 @@ import { findUnavailableReason, hasCapacity, type Offering, requireModel } from 
 import { omitAsked, SELF, selectOrgs } from './partners.ts';
 import type { SelectionContext } from './rank.ts';
 import type { Demand, RoutingResult } from './routes.ts';
-import { type RouteRule, resolveCapabilities } from './rule.ts';
+import { resolveCapabilities } from './rule.ts';
 import { SELECTORS, scoreByLoad } from './strategies.ts';
 
 export interface Placement {

@@ -1,7 +1,7 @@
 import { borrowedName } from '../../../protocols/orgs/lent-work.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
+import type { RouteRule } from '../../../protocols/work/route.ts';
 import type { MeshView } from './mesh-view.ts';
-import type { RouteRule } from './rule.ts';
 
 /** Denotes this org in the `orgs` of a rule. */
 export const SELF = 'self';

@@ -1,9 +1,9 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
 import { formReviewTeam } from '../../../protocols/work/review-team.ts';
+import type { RouteRule } from '../../../protocols/work/route.ts';
 import { listNamedSpecialists } from '../../policy/review.ts';
 import type { Demand, ReviewContext } from './routes.ts';
-import type { RouteRule } from './rule.ts';
 
 /**
  * Gives the reviewers of an event their team, if a route lets the code reviewer read first. Without a code reviewer

@@ -3,24 +3,18 @@ import { hasTrait, resolveGeneralName } from '../../../protocols/generals.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
 import { type Priority, PrioritySchema, type Strategy, StrategySchema } from '../../../protocols/work/dispatch.ts';
 import type { ReviewerMode, ReviewTeam } from '../../../protocols/work/review-team.ts';
+import type { FileRule, RouteRule } from '../../../protocols/work/route.ts';
 import { openedTypeOf } from '../../policy/forges/forges.ts';
 import { highestPriority } from '../../policy/priority.ts';
 import { getTrustLevel } from '../../policy/trust.ts';
 import { DEFAULT_ROUTES, ONE_REVIEWER_ROUTES } from './default-routes.ts';
 import { type IsShared, type KeptHome, resolvePartners, selectOrgs } from './partners.ts';
 import { assignTeam } from './review-team.ts';
-import { type EventStanding, matchesRule, type RouteRule, resolveCapabilities } from './rule.ts';
+import { type EventStanding, matchesRule, resolveCapabilities } from './rule.ts';
 
 /** A rule and its origin, for `mindmesh routes`. */
 export interface Route extends RouteRule {
   readonly origin: 'default' | 'file';
-}
-
-/** A rule as written in the configuration. */
-export interface FileRule extends Partial<Omit<RouteRule, 'generals'>> {
-  readonly generals?: readonly string[];
-  /** `false` removes the default rule of this name. */
-  readonly enabled?: boolean;
 }
 
 /**

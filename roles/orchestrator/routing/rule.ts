@@ -1,78 +1,13 @@
 import type { MeshEvent, Trust } from '../../../protocols/events/event.ts';
-import type { RouteSchedule } from '../../../protocols/work/cron.ts';
-import type { DevelopmentStep, Priority, ReviewStep, RouteStrategy } from '../../../protocols/work/dispatch.ts';
+import type { DevelopmentStep, ReviewStep } from '../../../protocols/work/dispatch.ts';
+import type { Patterns, RouteMatch, RouteRule } from '../../../protocols/work/route.ts';
 import { matchesGlob, matchesName, matchesRepository } from '../../text/patterns/glob.ts';
-
-/** One pattern, or several of which any may match. */
-type Patterns = string | readonly string[];
-
-/** Conditions for an event. All that are given must match; an empty one matches every event. */
-export interface RouteMatch {
-  readonly kind?: Patterns;
-  /** Glob over the event type, e.g. `com.github.check_suite.*`. Distinguishes events that share a kind. */
-  readonly type?: Patterns;
-  /** Glob over `owner/name`, ignoring case as GitHub does. */
-  readonly repository?: Patterns;
-  /** Glob over the labels. If the event adds a label, only that label counts. */
-  readonly label?: Patterns;
-  /** Glob over the event's branch, or the base branch of its pull request. */
-  readonly branch?: Patterns;
-  readonly trust?: Patterns;
-  readonly severity?: Patterns;
-  /** The event's step in a development by the mesh (protocols/work/dispatch.ts). */
-  readonly development?: Patterns;
-  /** Who reads replies to the event: `people`, `bot` or `nobody` (protocols/events/event.ts). */
-  readonly readers?: Patterns;
-  /** The event's step in the reviews of a pull request (protocols/work/dispatch.ts). */
-  readonly review?: Patterns;
-}
 
 /** What the org knows about an event besides its content. */
 export interface EventStanding {
   readonly trust: Trust;
   readonly development?: DevelopmentStep;
   readonly review?: ReviewStep;
-}
-
-/** Which generals get an event. Every matching rule adds its own, each with its own strategy. */
-export interface RouteRule {
-  readonly name: string;
-  readonly match: RouteMatch;
-  /** The rule fires by itself, and matches no event. */
-  readonly schedule?: RouteSchedule;
-  /** An event that matches one of these does not match the rule. */
-  readonly except?: readonly RouteMatch[];
-  /** May be empty: the rule then sends the event to nobody, and the event does not count as unrouted. */
-  readonly generals: readonly string[];
-  readonly strategy: RouteStrategy;
-  readonly priority: Priority;
-  /** Capabilities that the capability strategy looks for. Default: the event's labels and its kind. */
-  readonly capabilities?: readonly string[];
-  /**
-   * Orgs whose generals may do the work: `self`, and others. Generals of this org come first. Default: only `self`.
-   */
-  readonly orgs?: readonly string[];
-  /** Partners whose generals get the event in addition, for a second opinion. */
-  readonly alsoAsk?: readonly string[];
-  /** Also sends the event to the reviewers that the pull request would get if it were opened now. */
-  readonly asOpened?: true;
-  /** The code reviewer reads first, and the specialists among `generals` only on a signal or on request. */
-  readonly oneReviewer?: true;
-  /** A broadcast of an alert that names its cluster goes only there. */
-  readonly whereItFires?: true;
-  /** Only one of `generals` gets the event: one that is available. */
-  readonly oneOf?: true;
-  /** The route's subjects are split between these variants. */
-  readonly variants?: readonly VariantRule[];
-  /** The only model that the generals ask. Set by a variant. */
-  readonly model?: string;
-}
-
-/** Overrides the route for a share of its subjects. Absent fields are inherited from the route. */
-interface VariantRule extends Partial<Pick<RouteRule, 'generals' | 'strategy' | 'model'>> {
-  readonly name: string;
-  /** Its share of the subjects, relative to the other weights. Default 1. */
-  readonly weight?: number;
 }
 
 export function matchesRule(

@@ -8,13 +8,13 @@ import {
   MAX_COUNTED_MISSES,
   parseCronRoute,
 } from '../../../protocols/work/cron.ts';
+import type { RouteRule } from '../../../protocols/work/route.ts';
 import type { FindNextTime } from '../../ports/calendar.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { selectTasksForOrder } from '../../replica/queries/session-orders.ts';
 import { loadDecidedEventIds, loadOpenSubjectEventIds } from '../../replica/queries/subject-events.ts';
 import { getRow } from '../../replica/tables/rows.ts';
-import type { RouteRule } from '../routing/rule.ts';
 import { buildCronEvent, type ScheduledRoute } from './cron-event.ts';
 
 export interface SchedulesOptions {

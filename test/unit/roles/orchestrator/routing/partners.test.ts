@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { isSlotOfReviewer } from '../../../../../protocols/orgs/lent-work.ts';
+import type { FileRule } from '../../../../../protocols/work/route.ts';
 import { filterReviewTasks } from '../../../../../roles/general/review/history.ts';
 import {
   buildFirstDistribution,
@@ -10,7 +11,7 @@ import {
 import type { MeshView } from '../../../../../roles/orchestrator/routing/mesh-view.ts';
 import type { Offering } from '../../../../../roles/orchestrator/routing/offering.ts';
 import { createSharingCheck } from '../../../../../roles/orchestrator/routing/partners.ts';
-import { type FileRule, mergeRoutes, routeEvent } from '../../../../../roles/orchestrator/routing/routes.ts';
+import { mergeRoutes, routeEvent } from '../../../../../roles/orchestrator/routing/routes.ts';
 import { eventOf, offeringOf } from '../samples.ts';
 
 const OWN = 'security-general';

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
-import { matchesEvent, type RouteMatch } from '../../../../../roles/orchestrator/routing/rule.ts';
+import type { RouteMatch } from '../../../../../protocols/work/route.ts';
+import { matchesEvent } from '../../../../../roles/orchestrator/routing/rule.ts';
 import { eventOf, issue, pullRequest } from '../samples.ts';
 
 const push = {

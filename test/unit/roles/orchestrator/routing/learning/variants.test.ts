@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { RouteRule } from '../../../../../../protocols/work/route.ts';
 import { chooseVariant, listVariants } from '../../../../../../roles/orchestrator/routing/learning/variants.ts';
-import type { RouteRule } from '../../../../../../roles/orchestrator/routing/rule.ts';
 
 const SUBJECTS = Array.from({ length: 2_000 }, (_, i) => `acme/app#${i}`);
 
