@@ -1,0 +1,36 @@
+import type { Manifest } from '../manifest.ts';
+import type { FileRule } from '../work/route.ts';
+
+/** A set must fit into one record, also with JSON escapes. */
+export const DEFINITION_LIMITS = { files: 64, fileBytes: 32 * 1024, setBytes: 192 * 1024 } as const;
+
+/** `NAME.md` or `routes.yaml`, as its author wrote it. */
+export interface DefinitionFile {
+  readonly name: string;
+  readonly text: string;
+}
+
+/** A general that is defined by one Markdown file. */
+export interface GeneralDefinition {
+  readonly file: string;
+  readonly manifest: Manifest;
+  /** Plain text, never a template. */
+  readonly instructions: string;
+  /** The routes that `when` and `where` stand for. */
+  readonly routes: readonly FileRule[];
+}
+
+/** Instructions that a Markdown file adds to a built-in general. */
+export interface GeneralExtension {
+  readonly file: string;
+  readonly general: string;
+  readonly instructions: string;
+}
+
+/** The content of a directory of definitions. */
+export interface Definitions {
+  readonly generals: readonly GeneralDefinition[];
+  readonly extensions: readonly GeneralExtension[];
+  /** The routes of `routes.yaml`. */
+  readonly routes: readonly FileRule[];
+}

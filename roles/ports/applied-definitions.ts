@@ -1,0 +1,17 @@
+import type { DefinitionFile, Definitions } from '../../protocols/definitions/definitions.ts';
+import type { SetStamp } from '../../protocols/definitions/set-stamp.ts';
+
+export interface AppliedSet {
+  readonly stamp: SetStamp;
+  readonly files: readonly DefinitionFile[];
+  readonly definitions: Definitions;
+}
+
+/** The sets from `mindmesh apply` that this node accepts. A node that has not opted in has none. */
+export interface AppliedDefinitions {
+  current(): AppliedSet | undefined;
+  /** Also finds a replaced set, for as long as an open event was distributed with it. */
+  find(id: string): AppliedSet | undefined;
+  /** Calls the listener after `current` has changed. Returns a function that unsubscribes. */
+  onChange(listener: () => void): () => void;
+}
