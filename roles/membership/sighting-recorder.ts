@@ -3,7 +3,7 @@ import type { PeerId } from '../../protocols/ids.ts';
 import type { Roster } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { TableOp } from '../ports/store/tables.ts';
-import { toSighting } from '../replica/queries/known-nodes.ts';
+import { toSighting } from '../replica/queries/nodes/known-nodes.ts';
 import { put } from '../replica/tables/projection.ts';
 
 export interface SightingRecorderParts {

@@ -5,8 +5,8 @@ import { WIRE_VERSION } from '../../protocols/names.ts';
 import { timestamp } from '../../protocols/time.ts';
 import type { Member, Roster } from '../ports/mesh/roster.ts';
 import type { Tables } from '../ports/store/tables.ts';
-import { hasNodeRecordedModel } from '../replica/queries/capable-nodes.ts';
-import { hasLeft } from '../replica/queries/current-members.ts';
+import { hasNodeRecordedModel } from '../replica/queries/nodes/capable-nodes.ts';
+import { hasLeft } from '../replica/queries/nodes/current-members.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import { type OperatorActionParts, recordOperatorAction } from './people/operator-actions.ts';
 

@@ -17,7 +17,7 @@ import { canAnswerQuestions } from '../policy/question.ts';
 import type { Member, Roster } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/store/tables.ts';
-import { isForgotten, readCapabilities } from '../replica/queries/capable-nodes.ts';
+import { isForgotten, readCapabilities } from '../replica/queries/nodes/capable-nodes.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import { LoadEstimate } from './load-estimate.ts';
 import { listOwners, NO_OWNERS, type Owners } from './ownership.ts';

@@ -15,8 +15,8 @@ import {
   WORK_NEEDS,
 } from '../../protocols/work/capabilities.ts';
 import { mayUseNodeTools } from '../policy/allowed-tools.ts';
-import { readCapabilities } from '../replica/queries/capable-nodes.ts';
-import { hasLeft } from '../replica/queries/current-members.ts';
+import { readCapabilities } from '../replica/queries/nodes/capable-nodes.ts';
+import { hasLeft } from '../replica/queries/nodes/current-members.ts';
 import { getRow } from '../replica/tables/rows.ts';
 import { ClusterView, type ClusterViewParts } from './cluster-view.ts';
 import type { TaskNeeds } from './routing/needs.ts';

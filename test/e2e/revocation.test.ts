@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { ExplainView } from '../../protocols/api/operator.ts';
-import { isForgotten } from '../../roles/replica/queries/capable-nodes.ts';
+import { isForgotten } from '../../roles/replica/queries/nodes/capable-nodes.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { OrgNode } from './org-node.ts';
 

@@ -9,7 +9,7 @@ import { forgetNode } from '../../roles/operator/forget-node.ts';
 import { Queries } from '../../roles/operator/queries.ts';
 import { buildTaskLines } from '../../roles/operator/work/task-lines.ts';
 import { createRetryEvent } from '../../roles/policy/review-retry.ts';
-import { hasRecordedModel } from '../../roles/replica/queries/capable-nodes.ts';
+import { hasRecordedModel } from '../../roles/replica/queries/nodes/capable-nodes.ts';
 import { cardOf, peerNamed } from '../fakes/cards.ts';
 import { issueEvent, pullRequestEvent } from '../fakes/events.ts';
 import { doneRecord, eventId } from '../fakes/records.ts';

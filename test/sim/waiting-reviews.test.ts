@@ -13,7 +13,7 @@ import { createResultsApi } from '../../roles/operator/results/results.ts';
 import { Summaries } from '../../roles/operator/results/summaries.ts';
 import { listReviewLines } from '../../roles/operator/reviews/review-lines.ts';
 import { listStalledReviews } from '../../roles/operator/reviews/review-view.ts';
-import { withOfflineNodes } from '../../roles/replica/queries/offline-nodes.ts';
+import { withOfflineNodes } from '../../roles/replica/queries/nodes/offline-nodes.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { filler } from '../fakes/flaw-finder.ts';
 import { NODES, WITHOUT_FORGE, WITHOUT_MODEL } from './month/office.ts';

@@ -25,7 +25,7 @@ import { RoutingService } from '../../../roles/operator/work/routing.ts';
 import { schedule } from '../../../roles/operator/work/schedule.ts';
 import { createWorkApi } from '../../../roles/operator/work/work.ts';
 import { LentTexts } from '../../../roles/replica/queries/lent-texts.ts';
-import { withOfflineNodes } from '../../../roles/replica/queries/offline-nodes.ts';
+import { withOfflineNodes } from '../../../roles/replica/queries/nodes/offline-nodes.ts';
 import { buildConfigRows } from '../../config/view.ts';
 import type { OperatorApi } from '../../http/routes/operator.ts';
 import { SAMPLE_REPOSITORY } from '../../sample/sample-forge.ts';

@@ -3,7 +3,7 @@ import type { ConcernFacts } from '../../../roles/operator/concerns/concern.ts';
 import { findConcerns, findNodeConcerns } from '../../../roles/operator/concerns/concerns.ts';
 import { mergeOrgHealth, type OrgHealth } from '../../../roles/operator/health/org-health.ts';
 import { HealthReport } from '../../../roles/operator/health/report.ts';
-import { type KnownNode, loadKnownNodes } from '../../../roles/replica/queries/known-nodes.ts';
+import { type KnownNode, loadKnownNodes } from '../../../roles/replica/queries/nodes/known-nodes.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
 import { readExpiryGauge } from './expiries.ts';
 import { collectNodeFacts, collectWorkFacts } from './facts.ts';

@@ -1,6 +1,6 @@
 import type { NodeCard } from '../../../protocols/presence.ts';
 import { hasForgeAccess } from '../../policy/forge-access.ts';
-import { listNodesWithForge } from '../../replica/queries/capable-nodes.ts';
+import { listNodesWithForge } from '../../replica/queries/nodes/capable-nodes.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 import { type StepContext, shouldReadDiff } from '../context/step-context.ts';
 import { withRetry } from '../review/retry.ts';

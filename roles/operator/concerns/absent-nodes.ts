@@ -3,7 +3,7 @@ import type { Concern } from '../../../protocols/api/operator.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import { type NodeCard, presenceIntervalMs } from '../../../protocols/presence.ts';
 import { decodeEpochTime } from '../../replica/log/next-epoch.ts';
-import type { KnownNode } from '../../replica/queries/known-nodes.ts';
+import type { KnownNode } from '../../replica/queries/nodes/known-nodes.ts';
 import { type ConcernFacts, warning } from './concern.ts';
 import { formatTime } from './work.ts';
 

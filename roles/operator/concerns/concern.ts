@@ -8,7 +8,7 @@ import type { FailingHook } from '../../ports/ingest.ts';
 import type { DuplicateNode, Member } from '../../ports/mesh/roster.ts';
 import type { RetiringModel } from '../../ports/models/model.ts';
 import type { PartnerState } from '../../ports/orgs/border.ts';
-import type { KnownNode } from '../../replica/queries/known-nodes.ts';
+import type { KnownNode } from '../../replica/queries/nodes/known-nodes.ts';
 import type { RetentionHold } from '../../replica/retention/holds.ts';
 import type { PressureFacts } from '../pressure-watch.ts';
 import type { StalledReviews } from '../reviews/review-view.ts';

@@ -7,7 +7,7 @@ import { GITEA } from '../../policy/forges/gitea.ts';
 import { GITHUB } from '../../policy/forges/github.ts';
 import { formatNames } from '../../policy/format-names.ts';
 import type { RetiringModel } from '../../ports/models/model.ts';
-import { mayReviewWithModel } from '../../replica/queries/capable-nodes.ts';
+import { mayReviewWithModel } from '../../replica/queries/nodes/capable-nodes.ts';
 import { type ConcernFacts, warning } from './concern.ts';
 
 /** A general that also runs on a node with a model gets no work here that needs one (W13). */

@@ -2,7 +2,7 @@ import type { PeerId } from '../../../protocols/ids.ts';
 import { presenceIntervalMs } from '../../../protocols/presence.ts';
 import { LEASE_MS } from '../../../protocols/work/dispatch.ts';
 import { decodeEpochTime } from '../../replica/log/next-epoch.ts';
-import { findLeaseEnd, type OfflineNodeParts } from '../../replica/queries/offline-nodes.ts';
+import { findLeaseEnd, type OfflineNodeParts } from '../../replica/queries/nodes/offline-nodes.ts';
 import { findLastNode, type Task } from '../../replica/tables/event-history.ts';
 
 /** Returns the node that has accepted or runs a task if it is offline, and when its lease ends at the latest (W3). */

@@ -3,7 +3,6 @@ import { compareText, type PeerId } from '../../../protocols/ids.ts';
 import { REVIEW_CAUSES, type ReviewProgress, type ReviewState } from '../../../protocols/work/review-state.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { getRow } from '../tables/rows.ts';
-import { hasRecordedModel, listEquippedNodes } from './capable-nodes.ts';
 import type { EventHistoryParts } from './event-histories.ts';
 import {
   type CurrentPull,
@@ -11,6 +10,7 @@ import {
   type GeneralProgress,
   type ProgressContext,
 } from './general-review.ts';
+import { hasRecordedModel, listEquippedNodes } from './nodes/capable-nodes.ts';
 import { type HeadEvents, listQueuedRequests, loadHeadEvents, mayReview } from './review-tasks.ts';
 
 export interface ReviewStateParts extends EventHistoryParts {

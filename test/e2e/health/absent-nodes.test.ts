@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isForgotten } from '../../../roles/replica/queries/capable-nodes.ts';
+import { isForgotten } from '../../../roles/replica/queries/nodes/capable-nodes.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import { forgottenRecord } from '../../fakes/records.ts';
 import { waitFor } from '../../support/wait-for.ts';

@@ -1,6 +1,6 @@
 import { canRequestReview, parseReviewCommand } from '../../../policy/review.ts';
 import { listRouteDigests } from '../../../replica/queries/exclusions.ts';
-import { withOfflineNodes } from '../../../replica/queries/offline-nodes.ts';
+import { withOfflineNodes } from '../../../replica/queries/nodes/offline-nodes.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
 import type { Redact } from '../../../text/secrets/redact.ts';
 import type { AgentParts } from '../../context/agent-parts.ts';

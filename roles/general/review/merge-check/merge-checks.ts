@@ -20,7 +20,7 @@ import type { Runtime } from '../../../ports/runtime.ts';
 import { listOpenPullsAt } from '../../../replica/queries/commit-pulls.ts';
 import { loadEventHistory } from '../../../replica/queries/event-histories.ts';
 import { listRouteDigests } from '../../../replica/queries/exclusions.ts';
-import { isLongOffline, withOfflineNodes } from '../../../replica/queries/offline-nodes.ts';
+import { isLongOffline, withOfflineNodes } from '../../../replica/queries/nodes/offline-nodes.ts';
 import { type HeadOverride, isOverrideRecord, listOverrides } from '../../../replica/queries/overrides.ts';
 import { loadReconciliationStart } from '../../../replica/queries/reconciliation-start.ts';
 import { getEventRow } from '../../../replica/queries/subject-events.ts';

@@ -10,7 +10,7 @@ import type { ConcernFacts } from '../../../../../roles/operator/concerns/concer
 import { forgetNode } from '../../../../../roles/operator/forget-node.ts';
 import type { Member } from '../../../../../roles/ports/mesh/roster.ts';
 import type { TableOp } from '../../../../../roles/ports/store/tables.ts';
-import { loadKnownNodes } from '../../../../../roles/replica/queries/known-nodes.ts';
+import { loadKnownNodes } from '../../../../../roles/replica/queries/nodes/known-nodes.ts';
 import { Draft } from '../../../../../roles/replica/tables/draft.ts';
 import { PROJECTIONS } from '../../../../../roles/replica/tables/projections.ts';
 import { Projector } from '../../../../../roles/replica/tables/projector.ts';

@@ -6,7 +6,7 @@ import { buildEventId } from '../../../../../protocols/ids.ts';
 import type { ConcernFacts } from '../../../../../roles/operator/concerns/concern.ts';
 import { findConcerns } from '../../../../../roles/operator/concerns/concerns.ts';
 import { listLocallyRouted } from '../../../../../roles/operator/concerns/work.ts';
-import { loadKnownNodes } from '../../../../../roles/replica/queries/known-nodes.ts';
+import { loadKnownNodes } from '../../../../../roles/replica/queries/nodes/known-nodes.ts';
 import { cardOf, peerNamed } from '../../../../fakes/cards.ts';
 import { memberOf } from '../../../../fakes/members.ts';
 import { MemoryDisk } from '../../../../fakes/memory-disk.ts';

@@ -1,8 +1,8 @@
-import { compareText, type Epoch, type PeerId } from '../../../protocols/ids.ts';
-import { hasFeature, type NodeCard } from '../../../protocols/presence.ts';
-import type { Member } from '../../ports/mesh/roster.ts';
-import type { Tables } from '../../ports/store/tables.ts';
-import { getRow, type Row, rangeRows } from '../tables/rows.ts';
+import { compareText, type Epoch, type PeerId } from '../../../../protocols/ids.ts';
+import { hasFeature, type NodeCard } from '../../../../protocols/presence.ts';
+import type { Member } from '../../../ports/mesh/roster.ts';
+import type { Tables } from '../../../ports/store/tables.ts';
+import { getRow, type Row, rangeRows } from '../../tables/rows.ts';
 import { isForgotten } from './capable-nodes.ts';
 
 export type Sighting = Row<'sightings'>;

@@ -1,10 +1,10 @@
-import type { PeerId } from '../../../protocols/ids.ts';
-import { presenceIntervalMs } from '../../../protocols/presence.ts';
-import { LEASE_MS } from '../../../protocols/work/dispatch.ts';
-import type { Roster } from '../../ports/mesh/roster.ts';
-import type { Runtime } from '../../ports/runtime.ts';
-import type { Tables } from '../../ports/store/tables.ts';
-import { getRow } from '../tables/rows.ts';
+import type { PeerId } from '../../../../protocols/ids.ts';
+import { presenceIntervalMs } from '../../../../protocols/presence.ts';
+import { LEASE_MS } from '../../../../protocols/work/dispatch.ts';
+import type { Roster } from '../../../ports/mesh/roster.ts';
+import type { Runtime } from '../../../ports/runtime.ts';
+import type { Tables } from '../../../ports/store/tables.ts';
+import { getRow } from '../../tables/rows.ts';
 
 export interface OfflineNodeParts {
   readonly roster?: Pick<Roster, 'members'>;

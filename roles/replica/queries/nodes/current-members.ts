@@ -1,7 +1,7 @@
-import { compareText } from '../../../protocols/ids.ts';
-import type { Member } from '../../ports/mesh/roster.ts';
-import type { Tables } from '../../ports/store/tables.ts';
-import { getRow } from '../tables/rows.ts';
+import { compareText } from '../../../../protocols/ids.ts';
+import type { Member } from '../../../ports/mesh/roster.ts';
+import type { Tables } from '../../../ports/store/tables.ts';
+import { getRow } from '../../tables/rows.ts';
 import { isForgotten } from './capable-nodes.ts';
 
 /** Omits the nodes that will not return, because an operator has forgotten them or another node has their name. */

@@ -1,15 +1,15 @@
-import { comparePositions, type PeerId, type Position } from '../../../protocols/ids.ts';
-import type { NodeCard } from '../../../protocols/presence.ts';
+import { comparePositions, type PeerId, type Position } from '../../../../protocols/ids.ts';
+import type { NodeCard } from '../../../../protocols/presence.ts';
 import {
   type Capabilities,
   deriveCapabilities,
   meetsNeed,
   parseForge,
   WORK_NEEDS,
-} from '../../../protocols/work/capabilities.ts';
-import { hasForgeAccess } from '../../policy/forge-access.ts';
-import type { Tables } from '../../ports/store/tables.ts';
-import { getRow, type Row, rangeRows } from '../tables/rows.ts';
+} from '../../../../protocols/work/capabilities.ts';
+import { hasForgeAccess } from '../../../policy/forge-access.ts';
+import type { Tables } from '../../../ports/store/tables.ts';
+import { getRow, type Row, rangeRows } from '../../tables/rows.ts';
 
 /**
  * True if the log of any node records a model, unless an operator has forgotten that node since. A node that is down
