@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { BlobNameSchema } from '../blob.ts';
 import { createParser } from '../compiled-parser.ts';
+import { SetStampSchema } from '../definitions/set-stamp.ts';
 import { EffectKeySchema, EffectRefSchema, EffectTargetSchema } from '../effects/effects.ts';
 import { errorMessage } from '../errors.ts';
 import { MeshEventSchema } from '../events/event.ts';
@@ -195,6 +196,8 @@ const DistributionRecordSchema = z.object({
   reviewedFor: z.array(z.object({ general: z.string(), rule: z.string(), eventId: EventIdSchema })).optional(),
   /** The incident of an alert group, and whether the group is investigated. compat: 78c75dc7 investigates each. */
   alert: AlertDecisionSchema.optional(),
+  /** The applied set that the owner followed. The tasks finish with it, also after another apply. */
+  definitions: SetStampSchema.optional(),
 });
 export type DistributionRecord = z.infer<typeof DistributionRecordSchema>;
 
@@ -214,6 +217,8 @@ const AcceptedRecordSchema = z.object({
   model: z.string().optional(),
   /** As in the offer. */
   team: ReviewTeamSchema.optional(),
+  /** As in the offer. */
+  definitions: SetStampSchema.optional(),
   /** As in the offer. */
   actorPermission: z.enum(PERMISSIONS).optional(),
   event: MeshEventSchema.optional(),

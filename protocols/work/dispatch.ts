@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { SetStampSchema } from '../definitions/set-stamp.ts';
 import { MeshEventSchema } from '../events/event.ts';
 import { EventIdSchema, SlotIdSchema } from '../ids.ts';
 import { PERMISSIONS } from '../repositories/permission.ts';
@@ -59,6 +60,8 @@ export const OfferSchema = z.object({
   model: z.string().optional(),
   /** As in the decision, so that a node follows the owner's `routing.reviewers`. */
   team: ReviewTeamSchema.optional(),
+  /** The applied set of the decision. Absent: the owner followed none. */
+  definitions: SetStampSchema.optional(),
   /** The recorded permission of the event's actor, because the offer may arrive before that record. */
   actorPermission: z.enum(PERMISSIONS).optional(),
   event: MeshEventSchema,

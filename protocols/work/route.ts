@@ -45,6 +45,10 @@ export interface RouteRule {
   readonly orgs?: readonly string[];
   /** Partners whose generals get the event in addition, for a second opinion. */
   readonly alsoAsk?: readonly string[];
+  /** Only nodes of these clusters get the work. Default: any cluster. A schedule has its own list. */
+  readonly clusters?: readonly string[];
+  /** A rule that matches a pull request when it is opened also matches each of its new heads. */
+  readonly everyHead?: true;
   /** Also sends the event to the reviewers that the pull request would get if it were opened now. */
   readonly asOpened?: true;
   /** The code reviewer reads first, and the specialists among `generals` only on a signal or on request. */

@@ -1,3 +1,4 @@
+import type { SetStamp } from '../../../protocols/definitions/set-stamp.ts';
 import { asMeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
@@ -24,6 +25,7 @@ export interface Assignment {
   /** Only nodes that have this model may get it. */
   readonly model?: string;
   readonly team?: ReviewTeam;
+  readonly definitions?: SetStamp;
 }
 
 /** A task to be offered. */
