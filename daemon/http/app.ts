@@ -5,7 +5,7 @@ import type { FastifySchemaCompiler } from 'fastify';
 import { type FastifyBaseLogger, type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
 import { serializerCompiler, validatorCompiler, type ZodTypeProvider } from 'fastify-type-provider-zod';
 import type * as z from 'zod';
-import type { AccessRole } from '../../protocols/api/access.ts';
+import type { TokenRole } from '../../protocols/api/access.ts';
 import { createParser, truncateValue } from '../../protocols/compiled-parser.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Logger, Meter } from '../../roles/ports/runtime.ts';
@@ -26,7 +26,9 @@ declare module 'fastify' {
     /** Served without a token: health, readiness, signed webhooks (T8). */
     open?: boolean;
     /** The role that a caller needs. Every route that is not open has one. */
-    access?: AccessRole;
+    access?: TokenRole;
+    /** An applier may call the route too. */
+    admitsAppliers?: boolean;
     /** Returns credentials, or text that must stay unchanged: responses are not redacted. */
     reveals?: boolean;
     /** The route is called for every event, so its requests are logged only at debug level. */
@@ -120,12 +122,12 @@ function resolveRequestId(request: { headers: IncomingMessage['headers'] }): str
 
 /** @throws MeshError `unauthenticated`, `role-missing` */
 async function authorize(request: FastifyRequest, authenticate: Authenticate): Promise<void> {
-  const { open, access = 'admin' } = request.routeOptions.config;
+  const { open, access = 'admin', admitsAppliers = false } = request.routeOptions.config;
   if (request.is404 || open === true) return;
   const caller = await authenticate(request.raw);
   if (caller === undefined) throw new MeshError('unauthenticated', {});
   request.caller = caller;
-  assertRole(caller, access);
+  if (!(admitsAppliers && caller.role === 'applier')) assertRole(caller, access);
 }
 
 function sendProblem(thrown: unknown, request: FastifyRequest, reply: FastifyReply, log: Logger): FastifyReply {

@@ -24,9 +24,10 @@ export function describeRoutes(surface: string, version: string): FastifyDynamic
     },
     transform: (document) => {
       const described = jsonSchemaTransform(document);
-      const { access } = document.route.config ?? {};
+      const { access, admitsAppliers } = document.route.config ?? {};
       // For a bearer token, the list names roles: https://spec.openapis.org/oas/v3.1.1.html#security-requirement-object
-      const security = access === undefined ? [] : [{ token: [access] }];
+      const roles = [access ?? [], admitsAppliers ? 'applier' : []].flat();
+      const security = roles.map((role) => ({ token: [role] }));
       return { ...described, schema: { ...described.schema, security } };
     },
     transformObject: (document) => {

@@ -1,5 +1,5 @@
 import type * as z from 'zod';
-import type { AccessRole } from './access.ts';
+import type { TokenRole } from './access.ts';
 import type { Page } from './page.ts';
 
 /**
@@ -12,7 +12,9 @@ export interface Endpoint {
   /** Shown in the OpenAPI description. */
   readonly summary: string;
   /** The role that a caller needs. */
-  readonly access: AccessRole;
+  readonly access: TokenRole;
+  /** An applier may call it too. */
+  readonly admitsAppliers?: true;
   /** Schema of the query for a GET, of the body for a POST. */
   readonly request?: z.ZodType;
   readonly response: z.ZodType;

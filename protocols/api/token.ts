@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { AccessRoleSchema } from './access.ts';
+import { TokenRoleSchema } from './access.ts';
 import type { Endpoints } from './endpoint.ts';
 
 /** Bearer tokens of people and programs. Each node has its own; browser tokens are valid on every orchestrator. */
@@ -11,7 +11,7 @@ export const TokenNameSchema = z
 
 const TokenLineSchema = z.object({
   name: TokenNameSchema,
-  role: AccessRoleSchema,
+  role: TokenRoleSchema,
   /** Wall-clock milliseconds. */
   createdAt: z.int(),
   /** Absent: valid until it is revoked. */
@@ -23,7 +23,7 @@ export type TokenLine = z.infer<typeof TokenLineSchema>;
 
 const NewTokenRequestSchema = z.strictObject({
   name: TokenNameSchema,
-  role: AccessRoleSchema,
+  role: TokenRoleSchema,
   /** Milliseconds until it expires. Default: never. */
   expiresIn: z.int().positive().optional(),
 });

@@ -11,7 +11,7 @@ import { aggregatorRoutes } from '../../daemon/http/routes/aggregator.ts';
 import { generalRoutes } from '../../daemon/http/routes/general.ts';
 import { operatorRoutes } from '../../daemon/http/routes/operator.ts';
 import { orchestratorRoutes } from '../../daemon/http/routes/orchestrator.ts';
-import { ACCESS_ROLES, type AccessRole, includesRole } from '../../protocols/api/access.ts';
+import { includesRole, TOKEN_ROLES, type TokenRole } from '../../protocols/api/access.ts';
 import { OPERATOR_API } from '../../protocols/api/operator-api.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { EVENT_ID, eventFact } from '../fakes/facts.ts';
@@ -36,14 +36,14 @@ const ALL: readonly Routes[] = [
 /** Tokens that are called like their roles. */
 const tokens = {
   find: (token: string) => {
-    const role = ACCESS_ROLES.find((each) => each === token);
+    const role = TOKEN_ROLES.find((each) => each === token);
     return role && { name: `${role}s-token`, role };
   },
 };
-const as = (role: AccessRole) => ({ authorization: `Bearer ${role}` });
+const as = (role: TokenRole) => ({ authorization: `Bearer ${role}` });
 
 interface Operation {
-  readonly security: readonly { readonly token: readonly AccessRole[] }[];
+  readonly security: readonly { readonly token: readonly TokenRole[] }[];
 }
 
 test('http / access / every route that is not open names a role, and refuses the ones below', async (t) => {
@@ -51,12 +51,15 @@ test('http / access / every route that is not open names a role, and refuses the
   const { paths } = (await call(`${url}/docs/openapi.json`, { headers: as('viewer') })).json();
   const needed = Object.entries(Object(paths)).flatMap(([path, item]) =>
     Object.entries(Object(item) as Record<string, Operation>).flatMap(([method, { security }]) =>
-      security.flatMap(({ token: [role = assert.fail(path)] }) => [{ path, method: method.toUpperCase(), role }]),
+      security.slice(0, 1).map(({ token: [role = assert.fail(path)] }) => {
+        const admitted = security.flatMap(({ token }) => token);
+        return { path, method: method.toUpperCase(), role, admitted };
+      }),
     ),
   );
   assert.ok(needed.length > 40);
-  for (const { path, method, role } of needed) {
-    for (const lower of ACCESS_ROLES.filter((each) => !includesRole(each, role))) {
+  for (const { path, method, role, admitted } of needed) {
+    for (const lower of TOKEN_ROLES.filter((each) => !admitted.some((one) => includesRole(each, one)))) {
       const answer = await call(url + path.replace(/[{}]/g, ''), { method, headers: as(lower) });
       assert.equal(answer.status, 403, `${method} ${path} as ${lower}`);
       const { code, detail, fix } = answer.json();
@@ -68,7 +71,7 @@ test('http / access / every route that is not open names a role, and refuses the
 });
 
 /** What must not slip to a lower role. */
-const LEAST: Readonly<Record<AccessRole, readonly string[]>> = {
+const LEAST: Readonly<Record<TokenRole, readonly string[]>> = {
   viewer: ['GET /v1/status', 'GET /v1/config', 'GET /metrics', 'GET /v1/events/tail', 'POST /v1/routes/test'],
   operator: [
     ...[
@@ -84,12 +87,13 @@ const LEAST: Readonly<Record<AccessRole, readonly string[]>> = {
     'PUT /generals/{cluster}/{name}/status',
   ],
   admin: ['GET /v1/tokens', 'POST /v1/tokens', 'POST /v1/tokens/revoke'],
+  applier: [],
 };
 
 test('http / access / viewers read, operators act on work, admins manage tokens', async (t) => {
   const { url } = await serveRoutes(t, { routes: ALL, tokens });
   const { paths } = (await call(`${url}/docs/openapi.json`, { headers: BEARER })).json();
-  for (const role of ACCESS_ROLES) {
+  for (const role of TOKEN_ROLES) {
     for (const route of LEAST[role]) {
       const [method = '', path = ''] = route.split(' ');
       const operation: Operation = Object(paths)[path]?.[method.toLowerCase()] ?? assert.fail(route);
@@ -110,7 +114,7 @@ test('http / access / operators send events in their own name, and only admins w
   const { record } = eventFact();
   const whole = record.type === 'event' ? record.event : assert.fail('no event');
   const said = { type: 'pr_created', repository: 'acme/app', user: 'octocat', metadata: {} };
-  const statusOf = async (role: AccessRole, event: unknown) => {
+  const statusOf = async (role: TokenRole, event: unknown) => {
     const headers = { ...as(role), 'content-type': 'application/json' };
     return (await call(`${url}/distribute`, { method: 'POST', headers, body: JSON.stringify({ event }) })).status;
   };

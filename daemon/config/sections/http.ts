@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { AccessRoleSchema } from '../../../protocols/api/access.ts';
+import { TokenRoleSchema } from '../../../protocols/api/access.ts';
 import { PORTS } from '../../../protocols/names.ts';
 import type { Section } from '../section.ts';
 import { asNumber, asText, listenHost, port, portNumber } from '../values.ts';
@@ -45,7 +45,7 @@ const schema = z
           .default(false)
           .describe('Allow read requests from loopback without a token. `mindmesh dev` sets this.'),
         people: z
-          .record(z.string().min(1), AccessRoleSchema)
+          .record(z.string().min(1), TokenRoleSchema)
           .default({})
           .describe(
             'Tailnet users who need no token, as a mapping from login (see `tailscale whois`) to role. They must connect directly to this node’s tailnet address or name. Requires `overlay.tailscaled`.',

@@ -1,9 +1,9 @@
-import { type AccessRole, includesRole } from '../../../protocols/api/access.ts';
+import { type AccessRole, includesRole, type TokenRole } from '../../../protocols/api/access.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 
 /** The authenticated sender of a request. */
 export interface Caller {
-  readonly role: AccessRole;
+  readonly role: TokenRole;
   /** The name that is recorded for its actions. */
   readonly name: string;
   /** How the caller was authenticated, like `token ci`. */
@@ -27,6 +27,12 @@ export function formatActorName({ name, proof }: Caller, claimed?: string): stri
 }
 
 /** @throws MeshError `role-missing` */
-export function assertRole({ role, proof }: Caller, needed: AccessRole): void {
+export function assertRole({ role, proof }: Caller, needed: TokenRole): void {
   if (!includesRole(role, needed)) throw new MeshError('role-missing', { caller: proof, role, needed });
+}
+
+/** Returns the role for a browser. @throws MeshError `role-missing` for an applier, which cannot read the dashboard */
+export function requireAccessRole({ role, proof }: Caller): AccessRole {
+  if (role === 'applier') throw new MeshError('role-missing', { caller: proof, role, needed: 'viewer' });
+  return role;
 }

@@ -1,14 +1,17 @@
+import type { AccessRole } from '../../../protocols/api/access.ts';
 import type { BrowserToken, Redemption } from '../../../protocols/wire/sign-in-frames.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { type BrowserTokens, parseBrowserUser } from './browser-tokens.ts';
-import type { Caller } from './caller.ts';
 import type { SignInPeers } from './sign-in-peers.ts';
 import { generateToken, hashToken, type TokenStore } from './token-store.ts';
 
 /** Lifetime of a sign-in link. */
 export const LINK_TTL_MS = 5 * 60_000;
 
-type SignInGrant = Pick<Caller, 'name' | 'role'>;
+interface SignInGrant {
+  readonly name: string;
+  readonly role: AccessRole;
+}
 
 interface PendingSignIn extends SignInGrant {
   /** Wall clock. */
@@ -68,7 +71,7 @@ export class SignIns {
     const { named, browsers } = this.#parts;
     if (kind === 'token') {
       const entered = named.use(secretHash);
-      if (entered === undefined) return undefined;
+      if (entered === undefined || entered.role === 'applier') return undefined;
       const { name, role, expiresAt: notAfter } = entered;
       return browsers.issue({ sha256, user: parseBrowserUser(name) ?? name, role, parent: secretHash, notAfter });
     }

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import type { AccessRole } from '../../../protocols/api/access.ts';
+import type { TokenRole } from '../../../protocols/api/access.ts';
 import type { Authenticate } from './auth.ts';
 import { isProxied } from './proxied.ts';
 import { isSameOrigin } from './same-origin.ts';
@@ -23,7 +23,7 @@ export interface TailnetAuthParts {
  * Authenticates tailnet users without a token. The tailnet proves their identity, and this node's own table gives their
  * role.
  */
-export function createTailnetAuth(people: Readonly<Record<string, AccessRole>>, parts: TailnetAuthParts): Authenticate {
+export function createTailnetAuth(people: Readonly<Record<string, TokenRole>>, parts: TailnetAuthParts): Authenticate {
   const { byToken, isOnTailnet, whoIs } = parts;
   return async (request) => {
     const tokenCaller = await byToken(request);

@@ -1,13 +1,13 @@
 import { readFile } from 'node:fs/promises';
 import * as z from 'zod';
-import { AccessRoleSchema } from '../../../protocols/api/access.ts';
+import { TokenRoleSchema } from '../../../protocols/api/access.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import { describeZodError } from '../../../protocols/zod-error.ts';
 import { writeFileAtomic } from '../../config/write-file.ts';
 
 const TokenRowSchema = z.object({
   name: z.string(),
-  role: AccessRoleSchema,
+  role: TokenRoleSchema,
   /** Hex. */
   sha256: z.string().regex(/^[0-9a-f]{64}$/),
   /** Wall-clock milliseconds. */
@@ -19,12 +19,17 @@ const TokenRowSchema = z.object({
 /** A token as the file stores it. */
 export type TokenRow = z.infer<typeof TokenRowSchema>;
 
-const TokenFileSchema = z.object({ tokens: z.array(TokenRowSchema) });
+const TokenFileSchema = z.object({
+  tokens: z.array(TokenRowSchema),
+  /** compat: 78c75dc7 does not start with an unknown role in `tokens`. It ignores this list. */
+  appliers: z.array(TokenRowSchema).default([]),
+});
 
 /** Returns no rows if there is no file. @throws MeshError `file-unusable` */
 export async function readTokenFile(file: string): Promise<readonly TokenRow[]> {
   try {
-    return TokenFileSchema.parse(JSON.parse(await readFile(file, 'utf8'))).tokens;
+    const { tokens, appliers } = TokenFileSchema.parse(JSON.parse(await readFile(file, 'utf8')));
+    return [...tokens, ...appliers];
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return [];
     const problem = error instanceof z.ZodError ? describeZodError(error) : errorMessage(error);
@@ -37,6 +42,7 @@ export async function readTokenFile(file: string): Promise<readonly TokenRow[]> 
  * Replaces the file atomically and syncs its directory: a revoked token must not return after a power cut.
  * @throws MeshError `file-unusable`
  */
-export async function writeTokenFile(file: string, tokens: readonly TokenRow[]): Promise<void> {
-  await writeFileAtomic(file, `${JSON.stringify({ tokens }, undefined, 2)}\n`);
+export async function writeTokenFile(file: string, rows: readonly TokenRow[]): Promise<void> {
+  const { tokens = [], appliers } = Object.groupBy(rows, ({ role }) => (role === 'applier' ? 'appliers' : 'tokens'));
+  await writeFileAtomic(file, `${JSON.stringify({ tokens, appliers }, undefined, 2)}\n`);
 }

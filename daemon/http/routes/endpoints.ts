@@ -44,7 +44,7 @@ function serve(app: App, endpoint: Endpoint, handle: (request: unknown, by: stri
     method,
     url,
     schema: { summary, ...inputSchema, response: { [status]: response } },
-    config: { access, reveals },
+    config: { access, admitsAppliers: endpoint.admitsAppliers, reveals },
     handler: async (incoming, reply) => {
       const input = method === 'GET' ? incoming.query : incoming.body;
       const claimed: unknown = speaker && asObject(input)[speaker];

@@ -12,7 +12,7 @@ import type { Routes } from '../app.ts';
 import type { AcceptedTokens } from '../auth/accepted-tokens.ts';
 import { FIRST_TOKEN_CALLER } from '../auth/auth.ts';
 import { BROWSER_TOKEN_TTL_MS } from '../auth/browser-tokens.ts';
-import { assertRole, type Caller, requireCaller } from '../auth/caller.ts';
+import { assertRole, type Caller, requireAccessRole, requireCaller } from '../auth/caller.ts';
 import { type CookieNames, formatSetCookie, readCookies } from '../auth/cookies.ts';
 import { isSameOrigin } from '../auth/same-origin.ts';
 import type { SignIns } from '../auth/sign-ins.ts';
@@ -34,6 +34,7 @@ export function signInRoutes({ cookies, signIns, tokens, resolveToken, page }: S
     if ('code' in body) return signIns.redeem('link', body.code);
     // The first token is not exchanged: it works on a full disk, and replacing its file ends its sign-ins.
     const caller = resolveToken(body.token);
+    if (caller !== undefined) requireAccessRole(caller);
     return caller === FIRST_TOKEN_CALLER || caller?.isBrowser ? body.token : signIns.redeem('token', body.token);
   };
   return (app) => {
@@ -42,8 +43,9 @@ export function signInRoutes({ cookies, signIns, tokens, resolveToken, page }: S
       SIGN_IN_PATHS.session,
       { schema: { summary: 'Name and role of the caller', ...session }, config: { access: 'viewer' } },
       async (request) => {
-        const { name, role } = requireCaller(request);
-        return { name, role, isSignedIn: readCookies(request.raw, cookies).length > 0 };
+        const caller = requireCaller(request);
+        const isSignedIn = readCookies(request.raw, cookies).length > 0;
+        return { name: caller.name, role: requireAccessRole(caller), isSignedIn };
       },
     );
     const signIn = {
@@ -64,7 +66,7 @@ export function signInRoutes({ cookies, signIns, tokens, resolveToken, page }: S
           'set-cookie',
           formatSetCookie(cookies[0], token, { seconds, secure: isSecure(raw), path: query.prefix }),
         );
-        return { name: caller.name, role: caller.role, isSignedIn: true };
+        return { name: caller.name, role: requireAccessRole(caller), isSignedIn: true };
       },
     );
     app.delete(
@@ -88,7 +90,7 @@ export function signInRoutes({ cookies, signIns, tokens, resolveToken, page }: S
     };
     app.post(SIGN_IN_PATHS.link, { schema: link, config: { access: 'viewer', reveals: true } }, async (request) => {
       const caller = requireCaller(request);
-      const { role = caller.role } = request.body;
+      const { role = requireAccessRole(caller) } = request.body;
       assertRole(caller, role);
       const { code, expiresAt } = signIns.createCode({ name: caller.name, role });
       return { url: `${page()}${PAGE_PATH}/#code=${code}`, expiresAt };

@@ -1,4 +1,4 @@
-import { ACCESS_ROLES } from '../../../../protocols/api/access.ts';
+import { TOKEN_ROLES } from '../../../../protocols/api/access.ts';
 import { type Args, getString, usageError } from '../../args.ts';
 import type { Command, CommandTable } from '../../command.ts';
 import { BY, CURSOR, GENERAL, LIMIT, QUERY_OPTIONS, WATCHABLE_QUERY_OPTIONS } from '../options.ts';
@@ -153,19 +153,20 @@ export const PEOPLE_COMMANDS: CommandTable = [
     name: 'token create',
     summary: 'Create a bearer token and print it once',
     about:
-      'A viewer has read-only access. An operator can also act on approvals, sessions, runs, retries, replays and events. An admin can also manage tokens. The token is valid on this node only.',
+      'A viewer has read-only access. An operator can also act on approvals, sessions, runs, retries, replays and events. An admin can also manage tokens and apply definitions. An applier can only read and apply definitions. The token is valid on this node only.',
     operands: [NAME],
     options: [
-      { name: 'role', type: 'text', choices: ACCESS_ROLES, help: 'role of the token', fallback: 'viewer' },
+      { name: 'role', type: 'text', choices: TOKEN_ROLES, help: 'role of the token', fallback: 'viewer' },
       { name: 'expires', type: 'text', value: 'TIME', help: 'lifetime of the token, e.g. 90d', fallback: 'never' },
       ...QUERY_OPTIONS,
     ],
     examples: [
       ['mindmesh token create ci --role operator --expires 90d', 'Create a token for a pipeline that replays events'],
+      ['mindmesh token create generals --role applier', 'Create a token for a pipeline that runs `mindmesh apply`'],
     ],
     load: createViewLoader(
       async (client, args) => {
-        const role = ACCESS_ROLES.find((each) => each === getString(args, 'role')) ?? 'viewer';
+        const role = TOKEN_ROLES.find((each) => each === getString(args, 'role')) ?? 'viewer';
         return client.createToken({ name: getString(args, 'name') ?? '', role, ...(await expiryOf(args)) });
       },
       async () => (await import('./tokens-view.ts')).newTokenRendering,

@@ -105,3 +105,15 @@ test('http / tokens / a damaged file ends the start, with what to do about it', 
     await assert.rejects(open(), (error) => hasCode(error, 'file-unusable') && /revokes all/.test(error.fix));
   }
 });
+
+test('http / tokens / an applier survives a restart, but is not in the list that older versions read', async (t) => {
+  const { file, open, book } = await openBook(t);
+  await book.create({ name: 'ada', role: 'viewer' });
+  const { token } = await book.create({ name: 'ci', role: 'applier' });
+  const { tokens } = JSON.parse(await readFile(file, 'utf8')) as { tokens: { name: string }[] };
+  assert.deepEqual(
+    tokens.map(({ name }) => name),
+    ['ada'],
+  );
+  assert.deepEqual((await open()).find(token), { name: 'ci', role: 'applier' });
+});
