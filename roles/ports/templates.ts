@@ -24,8 +24,10 @@ export interface PromptFacts {
   };
 }
 
-/** Extension points of a general: a custom module (docs/reference/generals.md). */
+/** What an org adds to a general: a Markdown file, or the functions of a module (docs/reference/generals.md). */
 export interface Customisation {
+  /** The body of its Markdown file. Plain text, never a template. */
+  readonly instructions?: string;
   /** Returns what the agent should know about this place; appended to its prompt. */
   getDomainContext?(facts: PromptFacts): string | Promise<string>;
   /** Returns the whole prompt, given the default one. */

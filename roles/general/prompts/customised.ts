@@ -31,9 +31,9 @@ export function buildPromptFacts(
 }
 
 /**
- * Applies an org's customisations to a general's prompt. `getDomainContext()` (context.hbs, or the module) is appended,
- * then `customizePrompt(base)` (prompt.hbs, or the module) may replace the result. A module takes precedence over a
- * file.
+ * Applies an org's customisations to a general's prompt. Its instructions and `getDomainContext()` (context.hbs, or the
+ * module) are appended, then `customizePrompt(base)` (prompt.hbs, or the module) may replace the result. A module takes
+ * precedence over a file.
  * @throws MeshError `template-failed`, `general-invalid`
  */
 export async function applyCustomisations(
@@ -48,9 +48,18 @@ export async function applyCustomisations(
   const domain = own?.getDomainContext
     ? await runHook(folder, 'getDomainContext', () => own.getDomainContext?.(facts))
     : renderFile('context', {});
-  const prompt = domain === undefined || domain.trim() === '' ? base : `${base.trimEnd()}\n\n${domain.trim()}\n`;
+  const prompt = appendText(withInstructions(base, own), domain);
   if (own?.customizePrompt) return runHook(folder, 'customizePrompt', () => own.customizePrompt?.(prompt, facts));
   return renderFile('prompt', { base: prompt }) ?? prompt;
+}
+
+/** Appends the instructions of a general's Markdown file, if it has one. */
+export function withInstructions(prompt: string, own: Customisation | undefined): string {
+  return appendText(prompt, own?.instructions && `Instructions from your organisation\n${own.instructions}`);
+}
+
+function appendText(prompt: string, text = ''): string {
+  return text.trim() === '' ? prompt : `${prompt.trimEnd()}\n\n${text.trim()}\n`;
 }
 
 /** Runs a hook of an org's module. If it throws or returns no text, the error names the hook. */

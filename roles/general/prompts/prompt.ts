@@ -12,7 +12,8 @@ import type { Customisation, Templates } from '../../ports/templates.ts';
 import { formatRemovals } from '../../text/markdown/removals.ts';
 import { cleanJson } from '../../text/markdown/untrusted.ts';
 import { type Redact, redactJson } from '../../text/secrets/redact.ts';
-import { applyCustomisations } from './customised.ts';
+import { applyCustomisations, withInstructions } from './customised.ts';
+import { isMarkdownGeneral } from './definitions.ts';
 import { classifyTopic, isAboutOpenPull, toTopicFlags } from './subject.ts';
 
 export interface Prompts {
@@ -26,6 +27,7 @@ export type ReviewPrompts = Prompts & { readonly task?: string };
 export interface PromptOptions {
   readonly self: Pick<NodeCard, 'org' | 'cluster'>;
   readonly templates: Templates;
+  readonly customisations?: ReadonlyMap<string, Customisation>;
   /** Manifest of the general, if it has one. */
   readonly manifest?: Manifest;
   /** Tools that the general may call. */
@@ -53,10 +55,7 @@ export function renderPrompts(general: OfferedGeneral, event: MeshEvent, options
   const { templates } = options;
   const isQuestion = getQuestionText(event) !== undefined;
   const render = (part: string) =>
-    templates.render(
-      isQuestion ? `generals/_question/${part}` : resolveTemplate(general.name, part, templates),
-      context,
-    );
+    templates.render(isQuestion ? `generals/_question/${part}` : resolveTemplate(general.name, part, options), context);
   return { system: render('system'), user: render('user') };
 }
 
@@ -67,7 +66,7 @@ export function renderPrompts(general: OfferedGeneral, event: MeshEvent, options
 export async function renderCustomPrompts(
   general: OfferedGeneral,
   event: MeshEvent,
-  options: PromptOptions & { readonly customisations?: ReadonlyMap<string, Customisation> },
+  options: PromptOptions,
 ): Promise<Prompts> {
   const { templates, customisations } = options;
   const { system, user } = renderPrompts(general, event, options);
@@ -79,26 +78,29 @@ export async function renderCustomPrompts(
 }
 
 /**
- * Renders the prompts for a review of a diff. Those of shipped generals begin with the same text, so that providers
- * cache it. An org's own templates and modules are written for the usual order, and keep it.
+ * Renders the prompts for a review of a diff. Those of shipped and Markdown generals begin with the same text, so that
+ * providers cache it. An org's own templates and modules are written for the usual order, and keep it.
  * @throws MeshError `template-failed`, `general-invalid`
  */
 export async function renderReviewPrompts(
   general: OfferedGeneral,
   event: MeshEvent,
-  options: Parameters<typeof renderCustomPrompts>[2],
+  options: PromptOptions,
 ): Promise<ReviewPrompts> {
   const { templates, customisations } = options;
-  const folder = `generals/${general.name}`;
-  const isCustom = templates.isCustom?.(folder) === true || customisations?.has(general.name) === true;
-  if (isCustom || findGeneralKind(general.name) === undefined)
+  const { name } = general;
+  const own = customisations?.get(name);
+  const hasModule = (own?.getDomainContext ?? own?.customizePrompt) !== undefined;
+  const hasShippedPrompt = findGeneralKind(name) !== undefined || isMarkdownGeneral(name, options);
+  if (hasModule || templates.isCustom?.(`generals/${name}`) === true || !hasShippedPrompt)
     return withReviewerDuties(await renderCustomPrompts(general, event, options), general, event, options);
   const context = buildPromptContext(general, event, options, true);
-  const render = (name: string) => templates.render(name, context).trim();
+  const render = (template: string) => templates.render(template, context).trim();
+  const role = withInstructions(render(resolveTemplate(name, 'system', options)), own).trim();
   return {
     system: render('generals/_shared/reviewer'),
     user: render('generals/_shared/event'),
-    task: `${render(`${folder}/system`)}\n\n${render(`${folder}/user`)}`,
+    task: `${role}\n\n${render(resolveTemplate(name, 'user', options))}`,
   };
 }
 
@@ -117,9 +119,10 @@ function withReviewerDuties(
 }
 
 /** Falls back to the general-purpose prompt if a general has none of its own. */
-function resolveTemplate(general: string, part: string, templates: Templates): string {
+function resolveTemplate(general: string, part: string, options: PromptOptions): string {
+  if (isMarkdownGeneral(general, options)) return `generals/_markdown/${part}`;
   const own = `generals/${general}/${part}`;
-  const exists = templates.has?.(own) ?? findGeneralKind(general) !== undefined;
+  const exists = options.templates.has?.(own) ?? findGeneralKind(general) !== undefined;
   return exists ? own : `generals/${UNROUTED_GENERAL}/${part}`;
 }
 
