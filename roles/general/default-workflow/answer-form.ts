@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { isObject } from '../../../lib/json.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
 import { compileDataSchema } from '../../../protocols/work/answer-data.ts';
 import { type Answer, AnswerSchema, FindingSchema } from '../../../protocols/work/result.ts';
@@ -38,16 +39,10 @@ const ReviewAnswerSchema = BaseAnswerSchema.extend({
 });
 /** Servers that do not enforce the schema let the model omit an empty list. */
 const SettledSchema = z.preprocess((ids) => ids ?? [], z.array(z.string()));
-/** Servers that do not enforce the schema let the model list bare names, which still are requests. */
+/** A request that cannot be read makes the answer invalid: without it, the check would not wait for the specialist. */
 const SpecialistsSchema = z
-  .array(
-    z.preprocess(
-      (each) => (typeof each === 'string' ? { general: each } : each),
-      z.object({ general: z.string().catch(''), reason: z.string().catch('') }),
-    ),
-  )
+  .preprocess(toRequests, z.array(z.object({ general: z.string(), reason: z.string().catch('') })))
   .optional()
-  .catch(undefined)
   .describe('Code review agent only: the specialists that must read this change too. Usually none.');
 /** One form per manifest and options, so that anything derived from a form is cached too. */
 const FORMS = new WeakMap<Manifest, Map<string, OutputFormat<ModelAnswer>>>();
@@ -92,4 +87,15 @@ function buildSchema(
   const labelled = hasLabels ? base.extend({ labels: z.array(z.enum(labels)).max(5) }) : base;
   const schema = namesChange ? labelled.extend({ change: ChangeClaimSchema.optional().catch(undefined) }) : labelled;
   return data === undefined ? schema : z.object({ ...schema.shape, data: compileDataSchema(data) });
+}
+
+/** Servers that do not enforce the schema let the model omit the list, write bare names, or choose another key. */
+function toRequests(value: unknown): unknown[] {
+  return [value].flat().flatMap((each) => {
+    if (!each) return [];
+    if (typeof each === 'string') return { general: each };
+    if (!isObject(each)) return each;
+    if (Object.keys(each).length === 0) return [];
+    return { ...each, general: each.general ?? each.name ?? each.specialist ?? each.agent };
+  });
 }

@@ -28,10 +28,12 @@ export function selectRequests(
 ): SpecialistRequest[] | undefined {
   if (!isFirstReviewer(task)) return undefined;
   const team = task.team?.specialists ?? [];
-  const cleaned = requests.map(({ general, reason }) => ({
-    general: team.find((name) => name === parseGeneralName(general)) ?? toPlainName(general),
-    reason: truncate(reason.replace(/[\s\p{Cc}]+/gu, ' ').trim(), MAX_REASON_CHARS),
-  }));
+  const cleaned = requests.flatMap(({ general, reason }) =>
+    resolveNames(general, team).map((name) => ({
+      general: name,
+      reason: truncate(reason.replace(/[\s\p{Cc}]+/gu, ' ').trim(), MAX_REASON_CHARS),
+    })),
+  );
   // Some models write `none` for an empty list.
   const others = cleaned
     .map(({ general }) => general)
@@ -41,8 +43,12 @@ export function selectRequests(
   return selected.length === 0 ? undefined : selected;
 }
 
-function toPlainName(text: string): string {
-  return truncate(text.replace(/[^\p{L}\p{N}-]+/gu, ' ').trim(), MAX_NAME_CHARS);
+/** Returns the specialists that a text such as `Security agent, QA` names, or else the text as one plain name. */
+function resolveNames(text: string, team: readonly string[]): string[] {
+  const words = text.match(/\p{L}+/gu) ?? [];
+  const phrases = words.flatMap((word, at) => [word, `${word} ${words[at + 1] ?? ''}`]).map(parseGeneralName);
+  const named = team.filter((name) => phrases.includes(name));
+  return named.length > 0 ? named : [truncate(text.replace(/[^\p{L}\p{N}-]+/gu, ' ').trim(), MAX_NAME_CHARS)];
 }
 
 /** Adds the requests for specialists of the team. Nobody can meet the others, so they become notes. */

@@ -202,3 +202,27 @@ test('general / specialists / requests for others become a few short notes, and 
     'The code reviewer asked for “performance-general”, which is not a specialist that it can request. Its reason: A slow loop.',
   );
 });
+
+test('general / specialists / a request counts in any obvious form, and an unreadable one invalidates the answer', () => {
+  const { task, manifest } = createStep('code-review', {});
+  const { schema } = getAnswerForm(manifest, { hasTeam: true });
+  const parse = (specialists: unknown) => schema.safeParse({ ...createNoteAnalysis('Read.').answer, specialists });
+  const read = (specialists: unknown) => {
+    const { data = assert.fail(`${JSON.stringify(specialists)} is invalid`) } = parse(specialists);
+    return selectRequests(data.specialists ?? [], task)?.map(({ general }) => general);
+  };
+  const forms = [
+    'security',
+    ['`security-general`'],
+    ['Security specialist', null],
+    'security: the query is built from input',
+    { general: 'security' },
+    [{ name: 'Security', reason: null }],
+  ];
+  for (const form of forms) assert.deepEqual(read(form), ['security-general'], JSON.stringify(form));
+  for (const both of ['QA, security', ['Quality assurance and security']])
+    assert.deepEqual(read(both), ['quality-assurance-general', 'security-general']);
+  for (const none of [undefined, null, false, '', 'none', [], {}]) assert.equal(read(none), undefined);
+  for (const unreadable of [true, 1, [['security']], { security: true }, [{ reason: 'It builds SQL.' }]])
+    assert.equal(parse(unreadable).success, false, JSON.stringify(unreadable));
+});
