@@ -66,17 +66,31 @@ const OPTION: Form = {
 };
 
 const ASSIGNMENT = raw`(?:${VALUE_FIELD})?${KEY_END}(?: {0,40}:?=|\s{0,3}:)(?:[ \t]{4,40}(?=\S)|\s{0,3})`;
-const ENVIRONMENT = 'prod(?:uction)?|prd|stag(?:e|ing)|stg|dev(?:elopment)?|test|qa|uat|live';
+const VARIANT_WORD = [
+  'prod(?:uction)?|prd|stag(?:e|ing)|stg|dev(?:elopment)?|test|qa|uat|live|local|sandbox|ci|eu|us',
+  'old|new|previous|primary|secondary|replica|backup|admin',
+].join('|');
+/** The end of a name that tells one secret from its siblings: `_PROD`, `Prod`, `-eu-2`, `2`. Ignores case. */
+export const VARIANT = raw`(?:[_.-]?(?:${VARIANT_WORD}|v?\d{1,2}(?!\d))){1,3}`;
 /** Words of settings that are about a password, and do not contain it. */
 const ABOUT_PASSWORD = [
   'FILE|PATH|DIR|URL|URI|ENDPOINT|ARN|ID|NAME|KEY|REF|SECRET|ENV|VAR|PARAM|PARAMETER|FIELD|HEADER|COMMAND|CMD|SOURCE',
   'LENGTH|LEN|MIN|MAX|POLICY|REGEX|PATTERN|CHARS|CHARSET|RESET|TTL|TIMEOUT|AGE|EXPIRY|EXPIRES|AT|DATE|VERSION',
   'TYPE|MODE|FORMAT|METHOD|SCHEME|ALGO|ALGORITHM|HASHERS?|ENCODER|ENCODING|ENCRYPTION|PROMPT|LABEL|ERROR|MESSAGE',
+  'INPUT|SELECTOR|CLASS|HINT|TEXT|TITLE|RULES?|TEST',
 ].join('|');
 
+/** Any other end of a password's name: `DB_PASSWORD_BILLING=…`, `dbPasswordBilling: "…"` */
+const OTHER_SUFFIX: Form = {
+  separator: sticky(
+    raw`(?:[_-]?(?!(?:${ABOUT_PASSWORD})(?-i:(?![a-z])(?!(?<=[A-Z])[A-Z])))(?-i:(?<=[_-])[A-Za-z\d]{1,20}(?![A-Za-z\d])|(?<![_-])[A-Z][a-z\d]{1,20}(?![a-z\d]))){1,3}(?:=(?!=)|${ASSIGNMENT}(?=${QUOTE}))(?!${QUOTE}?\d{1,20}\b)`,
+  ),
+  doubt: DOUBT.words,
+};
+
 const FIELD_FORMS: readonly Form[] = [
-  // `DB_PASSWORD_PROD=…`
-  { separator: sticky(`_(?:${ENVIRONMENT})${ASSIGNMENT}`), doubt: DOUBT.prose },
+  // `DB_PASSWORD_PROD=…`, `dbPasswordProd=…`, but not the test class `ResetPasswordTest`.
+  { separator: sticky(raw`(?-i:(?!Test(?<=\b[A-Z]\w{1,80})))${VARIANT}${ASSIGNMENT}`), doubt: DOUBT.prose },
   // PHP's print_r: `[password] => …`
   {
     separator: sticky(raw`(?:${VALUE_FIELD})?(?<=\[${NAME})(?::[\w\\:]{1,100})?\] => (?!Array\b|${QUOTE})`),
@@ -132,11 +146,7 @@ const PASSWORD_FORMS: readonly Form[] = [
     value: 'quoted',
   },
   ...FIELD_FORMS,
-  // Any other variable of the environment: `DB_PASSWORD_REPLICA=…`
-  {
-    separator: new RegExp(raw`(?:_(?!(?:${ABOUT_PASSWORD})[_=])[A-Z\d]{1,20}){1,3}=(?!\d{1,20}\b)`, 'y'),
-    doubt: DOUBT.words,
-  },
+  OTHER_SUFFIX,
   // `invalid password "…"`, `PASSWORD('…')`
   { separator: sticky(raw`(?<=\Wpassword)[ (]`), doubt: DOUBT.words, value: 'quoted' },
 ];
@@ -201,7 +211,7 @@ const NOT_IN_SENTENCE = '(?!(?<= (?:token|secret|password)) (?!for |value)[a-z]{
 
 /** Finds the last word of every name below. This is the only pattern that reads the whole text. */
 export const LAST_WORD = new RegExp(
-  `(?:pass(?:word|wd|phrase)?|pwd|secret|token|key(?:_base)?(?<=(?:${KEY_KINDS})[_-]?key(?:_base)?|--[a-z-]{0,60}key)|auth(?:orization)?|identified|${Object.keys(PROGRAMS).join('|')})(?![a-z0-9])${NOT_IN_SENTENCE}`,
+  `(?:pass(?:word|wd|phrase)?|pwd|secret|token|key(?:_base)?(?<=(?:${KEY_KINDS})[_-]?key(?:_base)?|--[a-z-]{0,60}key)|auth(?:orization)?|identified|${Object.keys(PROGRAMS).join('|')})(?-i:(?![a-z]|(?<![a-z])[A-Z]))${NOT_IN_SENTENCE}`,
   'gi',
 );
 
@@ -215,7 +225,11 @@ export const NAMES: readonly Name[] = [
     forms: FIELD_FORMS,
   },
   // The end of a longer word: `dbPassword`, `PGPASSWORD`.
-  { pattern: /(?:pass(?:word|wd|phrase)|apikey|secretkey|_key_base)$/i, doubt: DOUBT.prose, forms: FIELD_FORMS },
+  {
+    pattern: /(?:pass(?:word|wd|phrase)|apikey|secretkey|_key_base)$/i,
+    doubt: DOUBT.prose,
+    forms: [...FIELD_FORMS, OTHER_SUFFIX],
+  },
   // `existingSecret` and `imagePullSecret` name a Secret of Kubernetes.
   {
     pattern: new RegExp(

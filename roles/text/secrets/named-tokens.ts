@@ -69,7 +69,10 @@ const ANY_TOKEN = new RegExp(`${TOKEN_START}(?:${Object.values(TOKEN_PATTERNS).f
 export const NAMED_KINDS: readonly string[] = Object.keys(TOKEN_PATTERNS);
 
 /** @param word a long word of token characters */
-export function replaceNamed(word: string, mask: (kind: string) => string): string {
+export function replaceNamed(word: string, mask: (kind: string, secret: string) => string): string {
   if (!ANY_TOKEN.test(word)) return word;
-  return PATTERNS_BY_KIND.reduce((text, [kind, pattern]) => text.replace(pattern, () => mask(kind)), word);
+  return PATTERNS_BY_KIND.reduce(
+    (text, [kind, pattern]) => text.replace(pattern, (secret) => mask(kind, secret)),
+    word,
+  );
 }

@@ -1,5 +1,6 @@
 import { parseJson } from '../../../lib/json.ts';
 import { replaceLongWords } from './long-words.ts';
+import { VARIANT } from './named-forms.ts';
 import { NAMED_KINDS, replaceNamed } from './named-tokens.ts';
 import { findNamedValues } from './named-values.ts';
 import { OWN_SECRET_MASK, OwnSecrets } from './own-secrets.ts';
@@ -16,11 +17,12 @@ export type Redact = (text: string) => string;
 /**
  * Returns the kinds of secrets that a text seems to contain, by their format. Words that only look random are not
  * reported.
+ * @param isPlaceholder whether a token only stands for a secret
  */
-export function detectSecretKinds(text: string): string[] {
+export function detectSecretKinds(text: string, isPlaceholder?: (secret: string) => boolean): string[] {
   const kinds = new Set<string>();
-  replaceSecrets(text, (kind) => {
-    kinds.add(kind);
+  replaceSecrets(text, (kind, secret) => {
+    if (secret === undefined || !isPlaceholder?.(secret)) kinds.add(kind);
     return formatMask(kind);
   });
   kinds.delete(RANDOM_TOKEN_KIND);
@@ -57,13 +59,16 @@ function formatMask(kind: string): string {
   return `[${kind}]`;
 }
 
+/** Returns what replaces a secret. Tokens and phrases pass their text. */
+type Mask = (kind: string, secret?: string) => string;
+
 /** Length of the shortest secret. */
 const MIN_SECRET_CHARS = 8;
 /** Each private key and each match of a phrase contains one of these. Most texts of records are short and have none. */
 const HINT = /[:=]|--|bearer|basic|password/i;
 
 /** Private keys come first, because other patterns would match a part of them; standalone tokens come last. */
-function replaceSecrets(text: string, mask: (kind: string) => string): string {
+function replaceSecrets(text: string, mask: Mask): string {
   if (text.length < MIN_SECRET_CHARS) return text;
   const isHinted = HINT.test(text);
   const withoutKeys = isHinted ? replacePrivateKeys(text, () => mask(PRIVATE_KEY_KIND)) : text;
@@ -80,11 +85,7 @@ function replaceSecrets(text: string, mask: (kind: string) => string): string {
 /** How far a pattern's check may look beyond its match. */
 const CONTEXT_CHARS = 120;
 
-function replacePattern(
-  text: string,
-  { kind, hint = '', pattern, validate }: SecretPattern,
-  mask: (kind: string) => string,
-): string {
+function replacePattern(text: string, { kind, hint = '', pattern, validate }: SecretPattern, mask: Mask): string {
   if (!(typeof hint === 'string' ? text.includes(hint) : hint.test(text))) return text;
   return text.replace(pattern, (match, name: string, at: number) => {
     const value = match.slice(name.length);
@@ -94,7 +95,7 @@ function replacePattern(
         .split('\n')
         .at(-1) ?? '';
     const isKept = isMasked(text, at + name.length, at + match.length) || validate?.({ name, value, before }) === false;
-    return isKept ? match : name + maskValue(value, () => mask(kind));
+    return isKept ? match : name + maskValue(value, () => mask(kind, value));
   });
 }
 
@@ -152,7 +153,10 @@ export function redactJson(value: unknown, redact: Redact): unknown {
   );
 }
 
-const SECRET_NAME = /(?:password|passwd|passphrase|secret|api[_-]?key|private[_-]?key|token|authorization)$/i;
+const SECRET_NAME = new RegExp(
+  `(?:password|passwd|passphrase|secret|api[_-]?key|private[_-]?key|token|authorization)(?:${VARIANT})?$`,
+  'i',
+);
 
 export function isSecretName(name: string): boolean {
   return SECRET_NAME.test(name);

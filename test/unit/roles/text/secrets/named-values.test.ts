@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createRedactor, detectBlockedSecrets, maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
+import {
+  createRedactor,
+  detectBlockedSecrets,
+  maskSecrets,
+  redactJson,
+} from '../../../../../roles/text/secrets/redact.ts';
 import { PRINTED_SAMPLES, PRINTED_SECRET } from '../../../../support/printed-secrets.ts';
 
 const MASK = '[an assigned password or token]';
@@ -64,6 +69,16 @@ const MARKED = [
   'DB_PASSWORD_PROD=«correcthorse»',
   '{"api_key_staging":"«Zq40xKw9vb»"}',
   'DB_PASSWORD_EU_2=«Zq40xKw9vb» ./migrate',
+  'dbPasswordProd=«correcthorse»',
+  'DbPasswordProdEu: «Zq40xKw9vb»',
+  '--db-password-staging=«Zq40xKw9vb»',
+  'db.password.prod=«Zq40xKw9vb»',
+  'dbPassword2=«Zq40xKw9vb»',
+  'API_KEY_2=«Zq40xKw9vb» GITHUB_TOKEN_CI=«Zq40xKw9vb»',
+  '{"apiKeyLive":"«Zq40xKw9vb»","clientSecretOld":"«Zq40xKw9vb»"}',
+  'dbPasswordBilling=«Zq40xKw9vb»',
+  'DB_PASSWORD_IDENTITY=«Zq40xKw9vb»',
+  '{"db_password_billing": "«Zq40xKw9vb»"}',
   'password: «hunter2»',
   'password: «connection»',
   'login with password: «hunter2» failed',
@@ -104,6 +119,13 @@ test('named secrets / a secret of the node is still reported within a longer val
   assert.deepEqual(detectBlockedSecrets('"password" => "a1 own-value"', redact), ['a secret of this node']);
 });
 
+test('named secrets / a field of JSON may name an environment too', () => {
+  assert.deepEqual(redactJson({ dbPasswordProd: 'horse', passwordPolicy: 'strict' }, maskSecrets), {
+    dbPasswordProd: '[a field named as a secret]',
+    passwordPolicy: 'strict',
+  });
+});
+
 const EVIDENCE = [
   'FATAL:  password authentication failed for user "app"',
   "Access denied for user 'app'@'10.0.0.7' (using password: YES)",
@@ -139,6 +161,9 @@ const EVIDENCE = [
   'file://C:/Users/Ada/node_modules/@scope/package',
   'DB_PASSWORD_FILE=/run/secrets/db2 PASSWORD_MIN_LENGTH=12 PASSWORD_HASHER=pbkdf2_sha256',
   'DB_PASSWORD_PROD_PATH=vault/db/v2',
+  'dbPasswordFile=secrets/db2 passwordMinLength=12 secretName=db-creds-v2 tokenCount=123456789',
+  '{"passwordChangedAt":"2026-03-01T10:00:00Z","passwordHasher":"pbkdf2_sha256"}',
+  'FAIL ResetPasswordTest::test_link_expires_after_24h',
   'ERR AUTH <password> called without any password configured',
   'AUTH failed for user1234',
   '250 AUTH SCRAM-SHA-256 PLAIN',
@@ -158,6 +183,10 @@ const CODE = [
   "forgotPassword: 'Forgot your password?',",
   "resetPassword: '/reset-password',",
   "{ token: 'identifier' }",
+  'const dbPasswordProd = secrets.dbPasswordProd;',
+  'password2 = form.cleaned_data.get("password2")',
+  'const passwordHash = sha256(password);',
+  "passwordInput: '#login-form-2',",
   "'password' => 'required|min:8',",
   "'password' => env('DB_PASSWORD'),",
   "fields = ['password', 'password2']",
