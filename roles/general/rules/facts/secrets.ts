@@ -1,15 +1,15 @@
+import { replaceLongWords } from '../../../text/secrets/long-words.ts';
 import { PRIVATE_KEY_KIND, replacePrivateKeys } from '../../../text/secrets/private-keys.ts';
-import { detectBlockedSecrets } from '../../../text/secrets/redact.ts';
+import { detectSecretKinds } from '../../../text/secrets/redact.ts';
+import { EXAMPLE_KINDS } from '../../../text/secrets/secret-patterns.ts';
 import { parseDiffLines } from '../../diff/lines.ts';
 import { classifyPath } from '../paths.ts';
 import type { FactRule, LineFinding, NewLine } from './change.ts';
 
 const KEY_HEADER = /-----BEGIN |Private-Lines: /;
 const KEY_DATA = /[A-Za-z0-9+/]{40,}/g;
-/** Words that mark a line as an example. */
-const EXAMPLE = /example|sample|dummy|fake|placeholder|changeme|your[-_]/i;
-/** What people write instead of a secret. Elsewhere in the line, it is ordinary code. */
-const PLACEHOLDER = /x{6}|0{8}|1234567|<[^<>]+>|\.\.\./i;
+/** What people write into a token that is not real. Elsewhere in the line, it says nothing about the token. */
+const PLACEHOLDER = /example|sample|dummy|fake|placeholder|changeme|your[-_]|x{6}|0{8}|1234567|\.\.\./i;
 
 /** Finds hardcoded secrets in new lines. */
 export const findSecretFacts: FactRule = ({ files }, lines) =>
@@ -49,9 +49,10 @@ function findPrivateKeys(patch: string, added: readonly NewLine[]): ReadonlySet<
 const LONG_TOKEN = /[\w+/=.~-]{16}/;
 
 function detectSecrets({ text }: NewLine): readonly string[] {
-  if (!LONG_TOKEN.test(text) || !/\d/.test(text) || EXAMPLE.test(text)) return [];
-  const withoutPlaceholders = text.replace(/[^\s"'`]+/g, (word) => (PLACEHOLDER.test(word) ? 'x' : word));
-  return detectBlockedSecrets(withoutPlaceholders, (same) => same);
+  if (!LONG_TOKEN.test(text) || !/\d/.test(text)) return [];
+  const withoutShortened = replaceLongWords(text, (word) => (word.endsWith('...') ? 'x' : word));
+  const kinds = detectSecretKinds(withoutShortened, (secret) => PLACEHOLDER.test(secret));
+  return kinds.filter((kind) => !EXAMPLE_KINDS.has(kind));
 }
 
 function toSecretFact(kind: string, where: string, line: number): LineFinding {

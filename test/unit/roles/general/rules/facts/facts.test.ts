@@ -105,6 +105,23 @@ const CASES: readonly Case[] = [
     files: [added('src/a.ts', `connect<Api>({ ...options, auth: "${TOKEN}" });`)],
     facts: ['1 Hardcoded secret that looks like a GitHub token'],
   },
+  ...[
+    `connect("https://api.example.com", "${TOKEN}");`,
+    `const key = "${TOKEN}"; // not a fake`,
+    `SAMPLE_TOKEN=${TOKEN}`,
+    `git clone https://ci:${TOKEN}@git.example.com/shop`,
+    `<token>${TOKEN}</token>`,
+    `const keys = ["ghp_${'x'.repeat(35)}1", "${TOKEN}"];`,
+  ].map((line) => ({
+    id: `a token beside a placeholder: ${line.replace(TOKEN, 'TOKEN')}`,
+    files: [added('src/a.ts', line)],
+    facts: ['1 Hardcoded secret that looks like a GitHub token'],
+  })),
+  ...['AKIAIOSFODNN7EXAMPLE', 'ghp_your_token_goes_here_42', 'Bearer dummy-token-for-local-use-1'].map((token) => ({
+    id: `the placeholder ${token}`,
+    files: [added('src/a.ts', `const key = "${token}";`)],
+    facts: [],
+  })),
   { id: 'a shortened token', files: [added('src/a.ts', `const key = "${TOKEN}...";`)], facts: [] },
   { id: 'the name of the form of a key', files: [added('src/a.ts', `const begin = '${KEY}';`)], facts: [] },
   {
