@@ -56,7 +56,7 @@ export type ToolName = z.infer<typeof ToolNameSchema>;
 const WRITE_TOOLS: readonly ToolName[] = ['comment', 'review', 'label', 'check_run'];
 
 /** How a general publishes its findings. */
-export const OUTPUT_KINDS = ['review', 'check-run', 'label', 'comment', 'report', 'release-note'] as const;
+export const OUTPUT_KINDS = ['review', 'check-run', 'label', 'comment', 'report', 'release-note', 'chat'] as const;
 const OutputKindSchema = z.enum(OUTPUT_KINDS);
 export type OutputKind = z.infer<typeof OutputKindSchema>;
 

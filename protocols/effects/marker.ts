@@ -99,3 +99,8 @@ export function stripHtmlComments(text: string): string {
 export function escapeMarkers(text: string): string {
   return text.replaceAll(/<!--(?=\s*mindmesh:)/g, '&lt;!--');
 }
+
+/** A commit status has no place for a marker, so the mesh ends the link of its own ones with their key. */
+export function isMeshStatusUrl(url: string): boolean {
+  return /(?:#|[?&]mindmesh=)mm-[0-9a-f]{20}(?:#[\w-]+)?$/.test(url);
+}

@@ -187,6 +187,10 @@ export const ResultSchema = z.object({
   change: ChangeVerdictSchema.optional(),
   /** Of an investigation: the repositories whose code the model read, and so may quote. */
   codeFrom: z.array(z.string()).optional(),
+  /** Set if the general's output is `chat`, with its display name. */
+  chat: z.object({ title: z.string() }).optional(),
+  /** Of the explanation of a CI failure: digests of the failed runs that the model was shown. */
+  explained: z.array(z.string()).optional(),
   usage: UsageSchema,
   /** Tokens of its budget that were used by the generals that it asked. They are not part of `usage`. */
   childTokens: z.int().nonnegative().optional(),

@@ -23,6 +23,8 @@ export interface RouteMatch {
   readonly readers?: Patterns;
   /** The event's step in the reviews of a pull request (protocols/work/dispatch.ts). */
   readonly review?: Patterns;
+  /** `failed`: the event reports a failed CI run. */
+  readonly ci?: Patterns;
 }
 
 /** Which generals get an event. Every matching rule adds its own, each with its own strategy. */

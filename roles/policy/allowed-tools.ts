@@ -51,9 +51,9 @@ interface Allowance {
 const TRUSTED: Allowance = { writes: true, outputs: OUTPUT_KINDS };
 /**
  * The daemon itself may post one comment of a checked form for each general, and labels from a fixed list; the agent
- * may only read (T6). Results of checks and deployments are reported in fixed wording.
+ * may only read (T6). Results of checks and deployments are reported in fixed wording. Only the org reads its chat.
  */
-const UNTRUSTED: Allowance = { writes: false, outputs: ['comment', 'label', 'release-note'] };
+const UNTRUSTED: Allowance = { writes: false, outputs: ['comment', 'label', 'release-note', 'chat'] };
 
 const ALLOWANCES: Readonly<Record<Trust, Allowance>> = {
   owner: TRUSTED,

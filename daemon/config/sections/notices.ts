@@ -26,7 +26,9 @@ const ChannelSchema = z
       .describe('Kinds of event for which the answers of generals are posted.'),
     schedules: listOf(z.string().min(1))
       .default(['*'])
-      .describe('Names of the scheduled routes whose answers are posted. * matches any part.')
+      .describe(
+        'Names of the scheduled routes, and of the generals with `output: chat`, whose answers are posted. * matches any part.',
+      )
       .register(RESTRICTIONS),
     waiting: z
       .boolean()

@@ -1,5 +1,5 @@
 import { truncate } from '../../../lib/truncate.ts';
-import { parseEffectKey } from '../../../protocols/effects/marker.ts';
+import { isMeshStatusUrl, parseEffectKey } from '../../../protocols/effects/marker.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import type { Finding } from '../../../protocols/work/result.ts';
 import type { ForgeCheck } from '../../ports/forge/forge.ts';
@@ -61,7 +61,7 @@ export function toCheckFindings(checks: readonly ForgeCheck[], redact: Redact): 
  * their findings themselves.
  */
 export function isMeshCheck({ summary = '', url = '' }: ForgeCheck): boolean {
-  return parseEffectKey(summary) !== undefined || /(?:#|[?&]mindmesh=)mm-[0-9a-f]{20}(?:#[\w-]+)?$/.test(url);
+  return parseEffectKey(summary) !== undefined || isMeshStatusUrl(url);
 }
 
 function hasFailed({ status, conclusion }: ForgeCheck): boolean {

@@ -29,6 +29,8 @@ export const OUTPUT_BUILDERS: Readonly<Record<OutputKind, OutputBuilder>> = {
     ...buildLabelOutputs(analysis, step),
     ...(hasFindingAtLeast(analysis, 'high') ? buildCommentOutputs(analysis, step) : []),
   ],
+  // Aggregators post the result (`roles/notices`).
+  chat: async () => [],
 };
 
 /** What each general posts on an open pull request itself. One node publishes the rest for all generals. */
@@ -46,6 +48,7 @@ export const PULL_OUTPUT_BUILDERS: Readonly<
     return intent === undefined ? [] : [{ name: RESULT_EFFECT, intent }];
   },
   label: buildLabelOutputs,
+  chat: () => [],
 };
 
 function buildCommentOutputs(analysis: Analysis, step: StepContext): Output[] {

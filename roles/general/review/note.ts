@@ -28,6 +28,7 @@ const MIN_SEVERITY: Readonly<Record<OutputKind, Severity>> = {
   report: 'info',
   'release-note': 'medium',
   label: 'high',
+  chat: 'info',
 };
 
 export function minSeverityOf({ manifest }: Pick<StepContext, 'manifest'>): Severity {

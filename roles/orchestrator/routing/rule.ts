@@ -1,6 +1,7 @@
 import type { MeshEvent, Trust } from '../../../protocols/events/event.ts';
 import type { DevelopmentStep, ReviewStep } from '../../../protocols/work/dispatch.ts';
 import type { Patterns, RouteMatch, RouteRule } from '../../../protocols/work/route.ts';
+import { isFailedRun } from '../../policy/forges/failed-run.ts';
 import { matchesGlob, matchesName, matchesRepository } from '../../text/patterns/glob.ts';
 
 /** What the org knows about an event besides its content. */
@@ -35,6 +36,7 @@ export function matchesEvent(
     [match.development, development === undefined ? [] : [development]],
     [match.readers, [event.data.readers ?? 'people']],
     [match.review, review === undefined ? [] : [review]],
+    [match.ci, match.ci !== undefined && isFailedRun(event) ? ['failed'] : []],
   ];
   return facts.every(([wanted, values, matches]) => wanted === undefined || matchesAny(wanted, values, matches));
 }

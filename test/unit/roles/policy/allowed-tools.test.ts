@@ -41,6 +41,7 @@ for (const trust of TRUST_LEVELS) {
       comment: 'comment',
       report: 'comment',
       'release-note': 'release-note',
+      chat: 'chat',
     };
     assert.deepEqual(seen, WRITES[trust] ? Object.fromEntries(OUTPUT_KINDS.map((kind) => [kind, kind])) : untrusted);
   });
