@@ -1,8 +1,8 @@
 import { type RoleName, SOURCES, type Source } from '../../protocols/names.ts';
 import { toEnrolmentPort } from '../../protocols/orgs/enrolment.ts';
 import { parseRepositoryName, toForgeHost } from '../../protocols/repositories/repository-name.ts';
+import { checkLearningRoutes, checkSchedules } from '../../protocols/settings/route-checks.ts';
 import type { Settings } from './config.ts';
-import { checkLearningRoutes, checkSchedules } from './route-checks.ts';
 import { listEnabledWrites } from './sections/effects.ts';
 
 /** A conflict between keys that are each valid on their own. */
@@ -36,8 +36,8 @@ export function crossCheck(settings: Settings, sharingRoles: readonly RoleName[]
     ...checkEffects(settings),
     ...checkRuns(settings),
     ...checkRetention(settings),
-    ...checkSchedules(settings),
-    ...checkLearningRoutes(settings),
+    ...checkSchedules(settings.routes, settings.node.retention),
+    ...checkLearningRoutes(settings.routes),
   ];
 }
 

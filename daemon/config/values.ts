@@ -1,30 +1,14 @@
 import { isIP } from 'node:net';
 import * as z from 'zod';
-import {
-  INVALID_REPOSITORY_MESSAGE,
-  isEventRepository,
-  isOwnerAndName,
-  readRepositoryPattern,
-} from '../../protocols/repositories/repository-pattern.ts';
 import { isSwitchWord, RESTRICTIONS } from '../../protocols/settings/off.ts';
 import { sizeInBytes } from '../../protocols/settings/size.ts';
 import { TYPE_HINTS } from '../../protocols/settings/type-hints.ts';
 import { resolveArgPath } from './paths.ts';
 import type { ParseText } from './section.ts';
-import { parseDuration } from './units.ts';
 
 const INVALID_PORT = 'is not a port (0 to 65535)';
 
 // Building blocks of the schemas. The comments read: notation in the file → parsed value.
-
-/** `30s`, `1h30m` → milliseconds. */
-export function duration(fallback: string) {
-  return z
-    .string({ error: 'must be a duration with a unit, like 30s, 5m or 24h' })
-    .transform((text, ctx) => parseDuration(text) ?? addIssue(ctx, 'is not a duration like 500ms, 30s, 5m, 24h or 7d'))
-    .register(TYPE_HINTS, { takes: 'time' })
-    .prefault(fallback);
-}
 
 /** `25MiB`, `64kB` or a number of bytes → bytes. */
 export function size(fallback: string) {
@@ -41,33 +25,6 @@ export const portNumber = z
 export function port(fallback: number) {
   return portNumber.default(fallback);
 }
-
-/**
- * A name that becomes part of slots, topics and file names (W6).
- * @param noun for the error message
- */
-export function slug(noun: string) {
-  return z
-    .string()
-    .regex(
-      /^[a-z0-9][a-z0-9.-]{0,62}$/,
-      `is not a valid ${noun} name: use at most 63 lowercase letters, digits, hyphens and dots`,
-    );
-}
-
-/**
- * Keeps the original spelling, which people look for in `config view` and `routes`; `matchesRepository` interprets it.
- */
-function repositorySchema(isValid: (pattern: string) => boolean) {
-  return z
-    .string()
-    .refine((text) => isValid(text) || isValid(readRepositoryPattern(text)), INVALID_REPOSITORY_MESSAGE)
-    .transform((text) => (text === '*' ? '**' : text));
-}
-
-/** `owner/name` with `*` and `**`; rejects names that no repository can have. */
-export const repositoryPattern = repositorySchema(isOwnerAndName);
-export const eventRepositoryPattern = repositorySchema(isEventRepository);
 
 /** A GitHub login, or `HOST/LOGIN` on another forge. A leading @ is allowed. */
 export const login = z
@@ -130,9 +87,4 @@ function isCidr(text: string): boolean {
   const [address = '', bits = '', ...rest] = text.split('/');
   const version = isIP(address);
   return version !== 0 && rest.length === 0 && /^\d{1,3}$/.test(bits) && Number(bits) <= (version === 4 ? 32 : 128);
-}
-
-function addIssue(ctx: z.RefinementCtx, message: string): never {
-  ctx.addIssue({ code: 'custom', message });
-  return z.NEVER;
 }

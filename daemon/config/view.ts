@@ -3,10 +3,10 @@ import type { ConfigRow } from '../../protocols/api/operator.ts';
 import { formatSource, type SettingSource } from '../../protocols/settings/problem.ts';
 import { formatSize } from '../../protocols/settings/size.ts';
 import { getAtPath } from '../../protocols/settings/tree.ts';
+import { formatDuration } from '../../protocols/settings/units.ts';
 import type { Settings } from './config.ts';
 import { type KeyInfo, listSettableKeys } from './keys.ts';
 import type { SettingSources } from './merge.ts';
-import { formatDuration } from './units.ts';
 
 /**
  * Returns every key that has a value, in the notation of the file, with its source: `--name`, `$NAME`, `file:line` or

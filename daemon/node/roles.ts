@@ -1,4 +1,5 @@
 import { MeshError } from '../../protocols/errors.ts';
+import { findNextTime } from '../../protocols/settings/cron.ts';
 import { Aggregator } from '../../roles/aggregator/aggregator.ts';
 import type { Sweeper } from '../../roles/aggregator/github/sweeper.ts';
 import type { Poller } from '../../roles/aggregator/poll/poller.ts';
@@ -14,7 +15,6 @@ import { canOffer } from '../../roles/policy/pressure.ts';
 import type { Dispatcher } from '../../roles/ports/mesh/dispatcher.ts';
 import type { Model } from '../../roles/ports/models/model.ts';
 import type { Config } from '../config/config.ts';
-import { findNextTime } from '../config/cron.ts';
 import type { Core } from './core.ts';
 import { buildApprovalPolicy, composePermissions } from './forges/approvers.ts';
 import { composeActMatcher, composePoller } from './forges/poller.ts';

@@ -197,7 +197,7 @@ export const LAYER_RULES: LayerRules = {
     'age-encryption': ['daemon/backup/'],
     cockatiel: ['daemon/github/'],
     'crc-32': ['daemon/store/'],
-    croner: ['daemon/config/cron.ts'],
+    croner: ['protocols/settings/cron.ts'],
     'eventsource-parser': ['daemon/', 'roles/models/'],
     fastify: ['daemon/http/'],
     'fastify-type-provider-zod': ['daemon/http/'],

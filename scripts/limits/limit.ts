@@ -1,5 +1,5 @@
-import { formatDuration } from '../../daemon/config/units.ts';
 import { formatSize } from '../../protocols/settings/size.ts';
+import { formatDuration } from '../../protocols/settings/units.ts';
 
 /** A row of docs/limits.md, in Markdown. The value comes from the constant that the code enforces. */
 type Limit = readonly [what: string, value: string, whenExceeded: string];

@@ -76,7 +76,7 @@ export async function parseSince(args: Args): Promise<{ readonly since?: number 
   const text = getString(args, 'since');
   if (text === undefined) return {};
   // Loaded only here, because few commands need it.
-  const { parseDuration } = await import('../../config/units.ts');
+  const { parseDuration } = await import('../../../protocols/settings/units.ts');
   const ms = parseDuration(text);
   if (ms === undefined) throw usageError(`--since takes a duration like 2h or 7d, not ${text}`);
   return { since: Math.max(0, Date.now() - ms) };
@@ -86,7 +86,7 @@ export async function parseSince(args: Args): Promise<{ readonly since?: number 
 export async function parseSinceDay(args: Args): Promise<string | undefined> {
   const text = getString(args, 'since');
   if (text === undefined || (/^\d{4}-\d{2}-\d{2}$/.test(text) && !Number.isNaN(Date.parse(text)))) return text;
-  const { parseDuration } = await import('../../config/units.ts');
+  const { parseDuration } = await import('../../../protocols/settings/units.ts');
   const ms = parseDuration(text);
   if (ms === undefined) throw usageError(`--since takes a date like 2026-11-01 or a duration like 7d, not ${text}`);
   return new Date(Math.max(0, Date.now() - Math.max(0, ms - DAY_MS))).toISOString().slice(0, 10);

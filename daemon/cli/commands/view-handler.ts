@@ -124,7 +124,7 @@ export function diffOutput(previous: string, next: string, format: Format): stri
 }
 
 async function parseInterval(args: Args): Promise<number> {
-  const { parseDuration } = await import('../../config/units.ts');
+  const { parseDuration } = await import('../../../protocols/settings/units.ts');
   const text = getString(args, 'interval') ?? '2s';
   const ms = parseDuration(text);
   if (ms === undefined || ms < 100) {

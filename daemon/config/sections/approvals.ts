@@ -1,8 +1,9 @@
 import * as z from 'zod';
 import { listOrOff, RESTRICTIONS } from '../../../protocols/settings/off.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
+import { repositoryPattern } from '../../../protocols/settings/values.ts';
 import type { Section } from '../section.ts';
-import { login, repositoryPattern } from '../values.ts';
+import { login } from '../values.ts';
 
 const schema = z
   .strictObject({

@@ -1,7 +1,8 @@
 import * as z from 'zod';
+import { duration } from '../../../protocols/settings/values.ts';
 import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
-import { asText, duration, webUrl } from '../values.ts';
+import { asText, webUrl } from '../values.ts';
 
 const schema = z
   .strictObject({

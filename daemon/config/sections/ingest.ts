@@ -1,8 +1,9 @@
 import * as z from 'zod';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
+import { duration } from '../../../protocols/settings/values.ts';
 import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
-import { asText, cidr, duration, size, webUrl } from '../values.ts';
+import { asText, cidr, size, webUrl } from '../values.ts';
 import { pollSchema } from './poll.ts';
 import { sweepSchema } from './sweep.ts';
 

@@ -2,8 +2,9 @@ import * as z from 'zod';
 import packageJson from '../../../package.json' with { type: 'json' };
 import { RESTRICTIONS } from '../../../protocols/settings/off.ts';
 import { listOf, TYPE_HINTS } from '../../../protocols/settings/type-hints.ts';
+import { duration, repositoryPattern, slug } from '../../../protocols/settings/values.ts';
 import type { Section } from '../section.ts';
-import { asNumber, asText, duration, port, repositoryPattern, slug, webUrl } from '../values.ts';
+import { asNumber, asText, port, webUrl } from '../values.ts';
 
 /** Kubernetes quantities: https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/ */
 function quantity(pattern: RegExp, problem: string) {

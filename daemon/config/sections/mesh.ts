@@ -3,9 +3,10 @@ import { PeerIdSchema } from '../../../protocols/ids.ts';
 import { PORTS } from '../../../protocols/names.ts';
 import { listOrOff, optionalOrOff, RESTRICTIONS } from '../../../protocols/settings/off.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
+import { slug } from '../../../protocols/settings/values.ts';
 import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
-import { asList, asNumber, asText, cidr, hostAndPort, listenHost, multiaddr, port, slug } from '../values.ts';
+import { asList, asNumber, asText, cidr, hostAndPort, listenHost, multiaddr, port } from '../values.ts';
 
 /** Loopback, private networks and overlay networks (Tailscale, RFC 6598; ULA, RFC 4193). */
 const PRIVATE_NETWORKS = [

@@ -1,7 +1,8 @@
 import * as z from 'zod';
 import { listOf, TYPE_HINTS } from '../../../protocols/settings/type-hints.ts';
+import { duration, slug } from '../../../protocols/settings/values.ts';
 import { SecretRefSchema } from '../secret.ts';
-import { duration, slug, webUrl } from '../values.ts';
+import { webUrl } from '../values.ts';
 import { pricesSchema } from './model-catalog.ts';
 
 /** Keys shared by the section `model` and the items of `model.providers`. */

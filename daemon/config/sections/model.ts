@@ -1,7 +1,8 @@
 import * as z from 'zod';
+import { duration } from '../../../protocols/settings/values.ts';
 import { secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
-import { asNumber, asText, duration, size } from '../values.ts';
+import { asNumber, asText, size } from '../values.ts';
 import { catalogSchema } from './model-catalog.ts';
 import { budgetsSchema, classesSchema, MODEL_KEYS, PROVIDER_KEYS, providersSchema } from './model-providers.ts';
 

@@ -1,8 +1,9 @@
 import * as z from 'zod';
 import { ROLES } from '../../../protocols/names.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
+import { duration, slug } from '../../../protocols/settings/values.ts';
 import type { Section } from '../section.ts';
-import { asList, asPath, asText, duration, size, slug } from '../values.ts';
+import { asList, asPath, asText, size } from '../values.ts';
 
 export const DEFAULT_DATA_DIR = '.mindmesh';
 

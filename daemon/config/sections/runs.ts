@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
+import { repositoryPattern } from '../../../protocols/settings/values.ts';
 import { RUN_SOURCES } from '../../../protocols/work/run.ts';
 import type { Section } from '../section.ts';
-import { repositoryPattern } from '../values.ts';
 
 const RuleSchema = z.strictObject({
   repository: repositoryPattern.describe('`owner/name`, with * and **.'),

@@ -1,6 +1,7 @@
 import * as z from 'zod';
+import { duration } from '../../../protocols/settings/values.ts';
 import type { Section } from '../section.ts';
-import { duration, size } from '../values.ts';
+import { size } from '../values.ts';
 
 const schema = z
   .strictObject({

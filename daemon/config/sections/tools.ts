@@ -1,9 +1,10 @@
 import * as z from 'zod';
 import { RESTRICTIONS } from '../../../protocols/settings/off.ts';
 import { listOf, TYPE_HINTS } from '../../../protocols/settings/type-hints.ts';
+import { duration, slug } from '../../../protocols/settings/values.ts';
 import { SecretRefSchema } from '../secret.ts';
 import type { Section } from '../section.ts';
-import { asText, duration, slug, webUrl } from '../values.ts';
+import { asText, webUrl } from '../values.ts';
 
 /** URLs appear in errors and in `config view`, so they must not contain credentials. */
 const serviceUrl = webUrl

@@ -1,11 +1,11 @@
+import { OWN_SECRET_MASK } from '../../../protocols/secrets/own-secret-mask.ts';
+
 /** Shorter values occur in unrelated texts. */
 const MIN_CHARS = 6;
 /** Shortest line of a secret that is masked on its own: a shorter one may be a word of a comment. */
 const MIN_LINE_CHARS = 12;
 /** Maximum number of tokens created at run time that are kept. The oldest are evicted first: they live for an hour. */
 const MAX_LEARNED = 50;
-
-export const OWN_SECRET_MASK = '[a secret of this node]';
 
 /** The secrets of this node, configured or created since its start. They are found by their value, in any encoding. */
 export class OwnSecrets {

@@ -1,6 +1,6 @@
 import { buildAnswersView } from '../../../../protocols/api/answers.ts';
 import type { AskResult } from '../../../../protocols/api/ask.ts';
-import { parseDuration } from '../../../config/units.ts';
+import { parseDuration } from '../../../../protocols/settings/units.ts';
 import { type Args, getList, getString, usageError } from '../../args.ts';
 import { createChangeWaiter } from '../../client/change-waiter.ts';
 import type { OperatorClient } from '../../client/client.ts';

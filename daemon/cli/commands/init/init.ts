@@ -1,9 +1,9 @@
+import { formatDuration, parseDuration } from '../../../../protocols/settings/units.ts';
 import { DAY_MS, HOUR_MS } from '../../../../protocols/time.ts';
 import type { Settings } from '../../../config/config.ts';
 import { readFlags } from '../../../config/flags.ts';
 import { listEnabledWrites } from '../../../config/sections/effects.ts';
 import { MAX_POLLED_REPOSITORIES } from '../../../config/sections/poll.ts';
-import { formatDuration, parseDuration } from '../../../config/units.ts';
 import { type Args, getString, isOn, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { toLoadOptions } from '../../config-flags.ts';

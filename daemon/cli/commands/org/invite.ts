@@ -5,9 +5,9 @@ import { NODE_REVOKED, type PeerView } from '../../../../protocols/api/operator.
 import { MeshError } from '../../../../protocols/errors.ts';
 import { computeKeyId } from '../../../../protocols/orgs/credential.ts';
 import { ENROLMENT_PATH, toEnrolmentPort } from '../../../../protocols/orgs/enrolment.ts';
+import { parseDuration } from '../../../../protocols/settings/units.ts';
+import { slug } from '../../../../protocols/settings/values.ts';
 import type { Settings } from '../../../config/config.ts';
-import { parseDuration } from '../../../config/units.ts';
-import { slug } from '../../../config/values.ts';
 import { createInvite, formatInvite } from '../../../credentials/invites.ts';
 import { loadValidIssuer } from '../../../credentials/org-folder.ts';
 import { getList, getString, usageError } from '../../args.ts';

@@ -217,7 +217,7 @@ async function expiryOf(args: Args): Promise<{ readonly expiresIn?: number }> {
   const text = getString(args, 'expires');
   if (text === undefined) return {};
   // Loaded only here, because few commands need it.
-  const { parseDuration } = await import('../../../config/units.ts');
+  const { parseDuration } = await import('../../../../protocols/settings/units.ts');
   const expiresIn = parseDuration(text);
   if (expiresIn) return { expiresIn };
   throw usageError(`--expires takes a duration like 12h or 90d, not ${text}`);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findNextTime } from '../../../../daemon/config/cron.ts';
+import { findNextTime } from '../../../../protocols/settings/cron.ts';
 import { settingsOf } from './loading.ts';
 
 /** Berlin skips 02:00–03:00 on 28 March 2027, and has that hour twice on 31 October. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findNextTime } from '../../../../daemon/config/cron.ts';
+import { findNextTime } from '../../../../protocols/settings/cron.ts';
 import { buildCronEventId, buildCronSubject, type RouteSchedule } from '../../../../protocols/work/cron.ts';
 import { mergeRoutes, routeEvent } from '../../../../roles/orchestrator/routing/routes.ts';
 import { Schedules } from '../../../../roles/orchestrator/schedules/schedules.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import { WITHHELD } from '../../../../../protocols/secrets/secret-patterns.ts';
 import { COMMON_KINDS } from '../../../../ports/node-tools.ts';
-import { WITHHELD } from '../../../../text/secrets/secret-patterns.ts';
 import { readObject, readObjects, readText } from '../fields.ts';
 import { formatTime, joinParts } from '../node-tool.ts';
 import { defineKindSchema, NameSchema, NamespaceSchema } from './arguments.ts';

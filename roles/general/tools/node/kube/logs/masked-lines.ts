@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
+import { MAX_KEY_CHARS, replaceKeyData } from '../../../../../../protocols/secrets/private-keys.ts';
+import { RANDOM_TOKEN_KIND } from '../../../../../../protocols/secrets/random-tokens.ts';
 import { cleanPlain } from '../../../../../text/markdown/untrusted.ts';
-import { MAX_KEY_CHARS, replaceKeyData } from '../../../../../text/secrets/private-keys.ts';
-import { RANDOM_TOKEN_KIND } from '../../../../../text/secrets/random-tokens.ts';
 import type { Redact } from '../../../../../text/secrets/redact.ts';
 import { stripTerminalCodes } from '../../../../../text/terminal-codes.ts';
 

@@ -1,13 +1,11 @@
-import type { Settings } from './config.ts';
-
-type Route = Settings['routes'][number];
+import type { WrittenRoute } from './route-schema.ts';
 
 /** Returns the problems of routes that have variants or the strategy `learned`. */
-export function checkLearningRoutes({ routes }: Pick<Settings, 'routes'>) {
+export function checkLearningRoutes(routes: readonly WrittenRoute[]) {
   return routes.flatMap((route, i) => listProblems(route, routes).map((text) => ({ key: `routes[${i}]`, text })));
 }
 
-function listProblems(route: Route, routes: readonly Route[]): string[] {
+function listProblems(route: WrittenRoute, routes: readonly WrittenRoute[]): string[] {
   const { name, variants, orgs = [] } = route;
   const setups = variants?.map((variant) => ({ ...route, ...variant })) ?? [route];
   const isLearning = variants !== undefined || route.strategy === 'learned';
@@ -32,7 +30,8 @@ function listProblems(route: Route, routes: readonly Route[]): string[] {
 /** The event of a schedule carries its generals, strategy and priority, and nothing else of its route. */
 const SCHEDULE_KEYS: ReadonlySet<string> = new Set(['name', 'schedule', 'generals', 'strategy', 'priority', 'enabled']);
 
-export function checkSchedules({ routes, node }: Pick<Settings, 'routes' | 'node'>) {
+/** @param retention of the node, in milliseconds */
+export function checkSchedules(routes: readonly WrittenRoute[], retention = Number.POSITIVE_INFINITY) {
   return routes.flatMap((route, i) => {
     const { name, schedule, generals, strategy } = route;
     if (schedule === undefined) return [];
@@ -47,7 +46,7 @@ export function checkSchedules({ routes, node }: Pick<Settings, 'routes' | 'node
       ...conflict(generals.length === 0, 'generals', 'is empty: a route with a schedule needs at least one general'),
       ...conflict(strategy === 'learned', 'strategy', 'cannot be used with a schedule; use "load_balanced"'),
       // A time whose event has expired would be fired again.
-      ...conflict(schedule.catchUp > node.retention, 'schedule.catchUp', 'is longer than node.retention; shorten it'),
+      ...conflict(schedule.catchUp > retention, 'schedule.catchUp', 'is longer than node.retention; shorten it'),
       ...ignored.flatMap(([key]) => conflict(true, key, 'has no effect on a route with a schedule; remove it')),
     ];
   });

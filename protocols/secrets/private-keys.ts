@@ -1,5 +1,5 @@
 import { replaceLongWords } from './long-words.ts';
-import { OWN_SECRET_MASK } from './own-secrets.ts';
+import { OWN_SECRET_MASK } from './own-secret-mask.ts';
 import { isMostlyWords, isRandom } from './secret-shapes.ts';
 
 export const PRIVATE_KEY_KIND = 'a private key';

@@ -1,4 +1,4 @@
-import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
+import { DAY_MS, HOUR_MS } from '../time.ts';
 
 const MS_PER_UNIT: Readonly<Record<string, number>> = {
   ms: 1,

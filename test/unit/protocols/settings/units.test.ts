@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatDuration, parseDuration, parseQuantity } from '../../../../daemon/config/units.ts';
 import { formatSize, parseSize } from '../../../../protocols/settings/size.ts';
+import { formatDuration, parseDuration, parseQuantity } from '../../../../protocols/settings/units.ts';
 
 const DURATIONS: readonly (readonly [text: string, ms: number | undefined])[] = [
   ['500ms', 500],
