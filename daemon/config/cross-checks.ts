@@ -1,6 +1,7 @@
 import { type RoleName, SOURCES, type Source } from '../../protocols/names.ts';
 import { toEnrolmentPort } from '../../protocols/orgs/enrolment.ts';
 import { parseRepositoryName, toForgeHost } from '../../protocols/repositories/repository-name.ts';
+import { formatPath } from '../../protocols/settings/issues.ts';
 import { checkLearningRoutes, checkSchedules } from '../../protocols/settings/route-checks.ts';
 import type { Settings } from './config.ts';
 import { listEnabledWrites } from './sections/effects.ts';
@@ -36,9 +37,13 @@ export function crossCheck(settings: Settings, sharingRoles: readonly RoleName[]
     ...checkEffects(settings),
     ...checkRuns(settings),
     ...checkRetention(settings),
-    ...checkSchedules(settings.routes, settings.node.retention),
-    ...checkLearningRoutes(settings.routes),
+    ...checkRoutes(settings),
   ];
+}
+
+function checkRoutes({ routes, node }: Settings) {
+  const problems = [...checkSchedules(routes, node.retention), ...checkLearningRoutes(routes)];
+  return problems.map(({ path, text }) => ({ key: formatPath(path), text }));
 }
 
 function sharedPortConflict(roles: readonly RoleName[]): ConfigConflict {

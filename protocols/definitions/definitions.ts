@@ -4,6 +4,15 @@ import type { FileRule } from '../work/route.ts';
 /** A set must fit into one record, also with JSON escapes. */
 export const DEFINITION_LIMITS = { files: 64, fileBytes: 32 * 1024, setBytes: 192 * 1024 } as const;
 
+/** The largest budget of a built-in general other than the developer. */
+export const MAX_DEFINED_BUDGET = { turns: 12, tokens: 600_000, seconds: 1_800 } as const;
+export const MAX_SCHEDULED_TIMES_PER_HOUR = 4;
+export const MAX_DEFINED_ROUTES = 100;
+/** Applies to each list of patterns, clusters or paused repositories. */
+export const MAX_DEFINED_LIST_ITEMS = 100;
+
+export const ROUTES_FILE = 'routes.yaml';
+
 /** `NAME.md` or `routes.yaml`, as its author wrote it. */
 export interface DefinitionFile {
   readonly name: string;
@@ -33,4 +42,6 @@ export interface Definitions {
   readonly extensions: readonly GeneralExtension[];
   /** The routes of `routes.yaml`. */
   readonly routes: readonly FileRule[];
+  /** Patterns of the repositories that `routes.yaml` pauses. */
+  readonly paused?: readonly string[];
 }

@@ -7,6 +7,12 @@ export const CONFIGURATION_ERRORS = {
     text: 'the configuration {file} is invalid: {problem}',
     fix: 'Correct the configuration. `mindmesh config explain KEY` shows what a key accepts and where its value came from.',
   },
+  'definitions-invalid': {
+    retryable: false,
+    http: 400,
+    text: 'the definitions in {source} are invalid: {problem}',
+    fix: 'Correct the files. docs/reference/generals.md describes the format, and `mindmesh generals new NAME.md` creates a working example.',
+  },
   'config-unreadable': {
     retryable: false,
     http: 400,

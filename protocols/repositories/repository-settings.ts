@@ -63,7 +63,7 @@ const authors = patternListSchema(/^!?\s*@?[\w*.-]+(?:\[bot\])?$/, 'is not a log
 const NEVER = /^(?:off|no|never|false)$/i;
 const isNever = (value: unknown) => value === false || (typeof value === 'string' && NEVER.test(value));
 
-const boundedPaths = paths.refine((all) => all.every((each) => countAlternatives(each) <= MAX_ALTERNATIVES), {
+export const boundedPaths = paths.refine((all) => all.every((each) => countAlternatives(each) <= MAX_ALTERNATIVES), {
   error: `has braces that expand to more than ${MAX_ALTERNATIVES} paths`,
 });
 

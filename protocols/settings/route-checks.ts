@@ -2,7 +2,7 @@ import type { WrittenRoute } from './route-schema.ts';
 
 /** Returns the problems of routes that have variants or the strategy `learned`. */
 export function checkLearningRoutes(routes: readonly WrittenRoute[]) {
-  return routes.flatMap((route, i) => listProblems(route, routes).map((text) => ({ key: `routes[${i}]`, text })));
+  return routes.flatMap((route, i) => listProblems(route, routes).map((text) => ({ path: ['routes', i], text })));
 }
 
 function listProblems(route: WrittenRoute, routes: readonly WrittenRoute[]): string[] {
@@ -36,7 +36,7 @@ export function checkSchedules(routes: readonly WrittenRoute[], retention = Numb
     const { name, schedule, generals, strategy } = route;
     if (schedule === undefined) return [];
     const conflict = (isFound: boolean, key: string, text: string) =>
-      isFound ? [{ key: `routes[${i}].${key}`, text }] : [];
+      isFound ? [{ path: ['routes', i, ...key.split('.')], text }] : [];
     const isTaken = name !== undefined && routes.slice(0, i).some((each) => each.name === name && each.schedule);
     const isSet = ([key, value]: [string, unknown]) => !SCHEDULE_KEYS.has(key) && Object.keys(value ?? {}).length > 0;
     const ignored = Object.entries(route).filter(isSet);

@@ -44,6 +44,9 @@ export const MatchSchema = z
       .optional()
       .describe('Matches events whose actor has one of these roles in the repository.'),
     severity: listOf(SeveritySchema).optional().describe('Matches alerts with one of these severities.'),
+    ci: listOf(z.enum(['failed']))
+      .optional()
+      .describe('`failed` matches the event that reports a failed CI run.'),
     development: listOf(DevelopmentStepSchema)
       .optional()
       .describe(

@@ -1,7 +1,7 @@
 import { replaceLongWords } from '../../../../protocols/secrets/long-words.ts';
 import { PRIVATE_KEY_KIND, replacePrivateKeys } from '../../../../protocols/secrets/private-keys.ts';
-import { detectSecretKinds } from '../../../text/secrets/redact.ts';
 import { EXAMPLE_KINDS } from '../../../../protocols/secrets/secret-patterns.ts';
+import { detectSecretKinds } from '../../../text/secrets/redact.ts';
 import { parseDiffLines } from '../../diff/lines.ts';
 import { classifyPath } from '../paths.ts';
 import type { FactRule, LineFinding, NewLine } from './change.ts';

@@ -1,0 +1,141 @@
+import { closeSync, constants, fstatSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { DEFINITION_LIMITS, type DefinitionFile, type Definitions } from '../../protocols/definitions/definitions.ts';
+import { findFileNameProblem, isIgnoredName, isMarkdownName } from '../../protocols/definitions/file-names.ts';
+import { invalidDefinitionsError, type Parsed, problemAt } from '../../protocols/definitions/file-problems.ts';
+import { hasWhenKey } from '../../protocols/definitions/front-matter.ts';
+import { getGeneralName } from '../../protocols/definitions/general-file.ts';
+import {
+  checkFileCount,
+  FILE_TOO_LARGE,
+  NO_DEFINITIONS,
+  parseDefinitions,
+} from '../../protocols/definitions/parse-definitions.ts';
+import { errorMessage, MeshError } from '../../protocols/errors.ts';
+import { findGeneralKind } from '../../protocols/generals.ts';
+import type { Problem } from '../../protocols/settings/problem.ts';
+import { decodeText } from '../../protocols/settings/text.ts';
+
+export interface LoadedDefinitions {
+  /** Sorted by name. */
+  readonly files: readonly DefinitionFile[];
+  readonly definitions: Definitions;
+}
+
+/**
+ * Reads a directory for `mindmesh apply`. An entry that is not understood is a problem: skipping it would remove a
+ * general from the mesh.
+ * @throws MeshError `definitions-invalid` with every problem, `file-unusable`
+ */
+export function readDefinitions(dir: string): LoadedDefinitions {
+  const names = listNames(dir);
+  const excess = checkFileCount(names.length);
+  if (excess.length > 0) throw invalidDefinitionsError(dir, excess);
+  return parseFiles(
+    dir,
+    names.map((name) => readEntry(dir, name)),
+  );
+}
+
+/**
+ * Reads the Markdown generals of `node.generalsDir`, which also holds directories with manifests.
+ * @throws MeshError `definitions-invalid` with every problem, `file-unusable`
+ */
+export function readLocalDefinitions(dir: string | undefined): LoadedDefinitions {
+  if (dir === undefined) return { files: [], definitions: NO_DEFINITIONS };
+  return parseFiles(
+    dir,
+    listNames(dir)
+      .filter((name) => isLocalGeneral(dir, name))
+      .map((name) => readEntry(dir, name)),
+  );
+}
+
+/** Returns the files of `node.generalsDir` that look like definitions, but are not read. */
+export function listSkippedLocalFiles(dir: string): string[] {
+  return listNames(dir).filter(
+    (name) => (isMarkdownName(name) || /^routes\.ya?ml$/.test(name)) && !isLocalGeneral(dir, name),
+  );
+}
+
+/** @throws MeshError `definitions-invalid` with every problem */
+export function readGeneralFile(path: string): LoadedDefinitions {
+  return parseFiles(dirname(path), [readEntry(dirname(path), basename(path))]);
+}
+
+/** compat: 78c75dc7 ignored all files in `node.generalsDir`, so notes there must not keep a node from starting. */
+function isLocalGeneral(dir: string, name: string): boolean {
+  if (!isMarkdownName(name)) return false;
+  if (findGeneralKind(getGeneralName(name)) !== undefined) return true;
+  try {
+    return hasWhenKey(decodeText(readStart(join(dir, name))));
+  } catch {
+    return false;
+  }
+}
+
+function listNames(dir: string): string[] {
+  try {
+    return readdirSync(dir)
+      .filter((name) => !isIgnoredName(name))
+      .sort();
+  } catch (error) {
+    const isFile = (error as NodeJS.ErrnoException).code === 'ENOTDIR';
+    const problem = isFile ? 'it is not a directory' : errorMessage(error);
+    const fix = 'Name the directory that holds all your NAME.md files, and check its permissions.';
+    throw new MeshError('file-unusable', { file: dir, problem }, { cause: error, fix });
+  }
+}
+
+function parseFiles(dir: string, entries: readonly Parsed<DefinitionFile>[]): LoadedDefinitions {
+  const files = entries.flatMap(({ value }) => value ?? []);
+  const parsed = parseDefinitions(files);
+  const problems = [...entries.flatMap((entry) => entry.problems ?? []), ...parsed.problems];
+  if (problems.length === 0) return { files, definitions: parsed.definitions };
+  // Editors and CI systems link a path to its line.
+  const withPath = ({ source, ...problem }: Problem): Problem => ({
+    ...problem,
+    source: source.from === 'file' ? { ...source, file: join(dir, source.file) } : source,
+  });
+  throw invalidDefinitionsError(dir, problems.map(withPath));
+}
+
+const DIRECTORY_PROBLEM =
+  'is a directory, and only the files at the top are read: write each general as NAME.md, move a general with a manifest to node.generalsDir, or start the name with _';
+
+/** Follows symbolic links, because each file of a mounted ConfigMap is one. */
+function readEntry(dir: string, name: string): Parsed<DefinitionFile> {
+  const refuse = (text: string) => ({ problems: [problemAt(name, 1, text)] });
+  const path = join(dir, name);
+  try {
+    const problem = statSync(path).isDirectory() ? DIRECTORY_PROBLEM : findFileNameProblem(name);
+    if (problem !== undefined) return refuse(problem);
+    const bytes = readStart(path);
+    return bytes.length > MAX_READ_BYTES ? refuse(FILE_TOO_LARGE) : { value: { name, text: decodeText(bytes) } };
+  } catch (error) {
+    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
+    return refuse(
+      isMissing ? 'does not exist, or is a broken link: check the path' : `cannot be read: ${errorMessage(error)}`,
+    );
+  }
+}
+
+/** The limit counts UTF-8, and UTF-16 takes up to twice as many bytes, plus its byte order mark. */
+const MAX_READ_BYTES = 2 * DEFINITION_LIMITS.fileBytes + 2;
+
+/** Returns at most one byte more than the limit. */
+function readStart(path: string): Uint8Array {
+  // Opening a FIFO would otherwise wait for a writer.
+  const descriptor = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  try {
+    if (!fstatSync(descriptor).isFile()) throw new Error('it is not a regular file');
+    const buffer = new Uint8Array(MAX_READ_BYTES + 1);
+    let length = 0;
+    for (let read = -1; read !== 0 && length < buffer.length; length += read) {
+      read = readSync(descriptor, buffer, length, buffer.length - length, null);
+    }
+    return buffer.subarray(0, length);
+  } finally {
+    closeSync(descriptor);
+  }
+}

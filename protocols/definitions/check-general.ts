@@ -1,0 +1,141 @@
+import { isObject } from '../../lib/json.ts';
+import { isNodeTool } from '../manifest.ts';
+import { exceedsTimesPerHour } from '../settings/cron.ts';
+import { findNearest } from '../settings/nearest.ts';
+import { isSwitchWord } from '../settings/off.ts';
+import { ANY_CLUSTER, EACH_CLUSTER, isAboutCluster, listEvents } from './build-general.ts';
+import { MAX_SCHEDULED_TIMES_PER_HOUR } from './definitions.ts';
+import { eventHas } from './events.ts';
+import { type Mistake, mistakeIf } from './file-problems.ts';
+import { KEY_HINTS, WHEN_HINTS } from './foreign-names.ts';
+import type { FrontMatter } from './general-schema.ts';
+
+const WHEN_EXAMPLES = '`when: pull_request`, `when: { paths: [billing/] }` or `when: { schedule: "0 8 * * MON" }`';
+
+/** Explains missing keys and those of other formats, for which the schema has no good fix. */
+export function checkKeys(values: Readonly<Record<string, unknown>>): Mistake[] {
+  const explain = (object: unknown, hints: ReadonlyMap<string, string>, parent: readonly string[]) =>
+    Object.keys(isObject(object) ? object : {}).flatMap((key) =>
+      mistakeIf(hints.has(key), [...parent, key], `is not a known key; ${hints.get(key)}`),
+    );
+  return [
+    ...mistakeIf(
+      values.when === undefined,
+      ['when'],
+      `is missing: say when the general runs, such as ${WHEN_EXAMPLES}`,
+    ),
+    ...explain(values, KEY_HINTS, []),
+    ...explain(values.when, WHEN_HINTS, ['when']),
+  ];
+}
+
+/** Returns the combinations of valid settings that never match, have no effect or are not allowed. */
+export function checkCombinations(name: string, settings: FrontMatter): Mistake[] {
+  const isRenamed = settings.name !== undefined && settings.name !== name;
+  // A pattern would run on the node, and can take exponential time.
+  const hasPattern = /"(?:pattern":"|patternProperties":)/.test(JSON.stringify(settings.data ?? {}));
+  return [
+    ...mistakeIf(isRenamed, ['name'], `must be ${name}, like the file: remove it, and use title for a display name`),
+    ...mistakeIf(hasPattern, ['data'], 'must not contain regular expressions: use enum or a description instead'),
+    ...(settings.when.schedule === undefined ? checkEvents(settings) : checkSchedule(settings, settings.when.schedule)),
+    ...checkWhere(settings),
+    ...checkTools(settings),
+    ...checkOutput(settings),
+  ];
+}
+
+export function checkFrequency(cron: string, path: readonly PropertyKey[]): Mistake[] {
+  const text = `fires more than ${MAX_SCHEDULED_TIMES_PER_HOUR} times per hour: set the first field to a minute, as in "0 8 * * MON", or to */15`;
+  return mistakeIf(exceedsTimesPerHour(cron, MAX_SCHEDULED_TIMES_PER_HOUR), path, text);
+}
+
+function checkSchedule({ when }: FrontMatter, cron: string): Mistake[] {
+  const text = 'cannot be combined with when.schedule, which has no event or repository: remove one, or use two files';
+  return [
+    ...checkFrequency(cron, ['when', 'schedule']),
+    ...(['events', 'paths', 'labels', 'repositories', 'branches'] as const).flatMap((key) =>
+      mistakeIf(when[key] !== undefined, ['when', key], text),
+    ),
+  ];
+}
+
+function checkEvents({ when }: FrontMatter): Mistake[] {
+  const events = listEvents(when);
+  const unmatchable = (['paths', 'labels', 'branches'] as const).flatMap((key) => {
+    const without = events.filter((event) => !eventHas(event, key));
+    const text = `cannot be used with ${without.join(', ')}, because such events have no ${key}: remove one, or use two files`;
+    return mistakeIf(when[key] !== undefined && without.length > 0, ['when', key], text);
+  });
+  const negated = (['labels', 'branches', 'repositories'] as const).flatMap((key) =>
+    mistakeIf(
+      when[key]?.some((pattern) => pattern.startsWith('!')) === true,
+      ['when', key],
+      `cannot exclude with !: list the ${key} that the general is for`,
+    ),
+  );
+  return [
+    ...mistakeIf(events.length === 0, ['when'], `names no event, path, label or schedule: write ${WHEN_EXAMPLES}`),
+    ...mistakeIf(when.timeZone !== undefined, ['when', 'timeZone'], 'has no effect without when.schedule: remove it'),
+    ...unmatchable,
+    ...negated,
+  ];
+}
+
+const EACH_CLUSTER_WORDS = /^(?:all|each|every|everywhere|broadcast|(?:all|every|per)-clusters?)$/;
+
+function checkWhere({ where = [] }: FrontMatter): Mistake[] {
+  const isMixed = where.length > 1 && where.some((each) => each === ANY_CLUSTER || each === EACH_CLUSTER);
+  // Any other word is the name of a cluster, and the general would wait for that cluster forever.
+  const isMisspelled = where.some(
+    (each) =>
+      each !== EACH_CLUSTER &&
+      (EACH_CLUSTER_WORDS.test(each) ||
+        isSwitchWord(each) ||
+        (/^(?:each|any)./.test(each) && findNearest(each, [EACH_CLUSTER, 'any-cluster', 'anywhere']) !== undefined)),
+  );
+  return mistakeIf(
+    isMixed || isMisspelled,
+    ['where'],
+    `must be ${ANY_CLUSTER}, ${EACH_CLUSTER}, or a list of cluster names`,
+  );
+}
+
+function checkTools({ when, tools = [] }: FrontMatter): Mistake[] {
+  const events = listEvents(when);
+  const isScheduled = when.schedule !== undefined;
+  const clusterTools = tools.filter(isNodeTool);
+  const repositoryTools = tools.filter((tool) => !isNodeTool(tool) && tool !== 'ask_general');
+  return [
+    ...mistakeIf(
+      clusterTools.length > 0 && events.length > 0 && !events.some((event) => eventHas(event, 'clusterTools')),
+      ['tools'],
+      `only alerts, schedules and operators' questions get cluster tools, because anybody may have written the text of another event (rule T10): remove ${clusterTools.join(', ')}`,
+    ),
+    ...mistakeIf(
+      repositoryTools.length > 0 && isScheduled,
+      ['tools'],
+      `a schedule has no repository: remove ${repositoryTools.join(', ')}`,
+    ),
+  ];
+}
+
+function checkOutput({ when, output, labels, tools = [] }: FrontMatter): Mistake[] {
+  const events = listEvents(when);
+  const isScheduled = when.schedule !== undefined;
+  const needsRepository = output === 'review' || output === 'check-run' || output === 'label';
+  const hasNoPlace = isScheduled
+    ? output !== undefined && output !== 'chat' && output !== 'report'
+    : needsRepository && events.length > 0 && events.every(isAboutCluster);
+  return [
+    ...mistakeIf(
+      hasNoPlace,
+      ['output'],
+      'needs a pull request, an issue or a commit, which this general never gets: use chat',
+    ),
+    ...mistakeIf(
+      labels !== undefined && output !== 'label' && !tools.includes('label'),
+      ['labels'],
+      'lists the labels that the general may set: add `output: label`, or move it to when.labels to select events by label',
+    ),
+  ];
+}

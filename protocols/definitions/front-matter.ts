@@ -1,0 +1,32 @@
+import { type Parsed, problemAt } from './file-problems.ts';
+
+export interface MarkdownParts {
+  /** YAML whose lines have the same numbers as in the file. Absent if the file has no front matter. */
+  readonly frontMatter?: string;
+  readonly body: string;
+  /** The line of the closing `---`, or 1. */
+  readonly bodyLine: number;
+}
+
+const OPENING = /^-{3,}[ \t]*(?:ya?ml)?[ \t]*$/;
+const CLOSING = /^(?:-{3,}|\.{3})[ \t]*$/;
+
+/** @param text with `\n` as its line end */
+export function splitFrontMatter(file: string, text: string): Parsed<MarkdownParts> {
+  const lines = text.split('\n');
+  const start = lines.findIndex((line) => line.trim() !== '');
+  if (!OPENING.test(lines[start] ?? '')) return { value: { body: text.trim(), bodyLine: 1 } };
+  const end = lines.findIndex((line, at) => at > start && CLOSING.test(line));
+  if (end === -1) {
+    const text = 'the front matter is not closed: add a line with only --- between the settings and the instructions';
+    return { problems: [problemAt(file, start + 1, text)] };
+  }
+  const frontMatter = lines.slice(0, end).fill('', 0, start + 1);
+  const body = lines.slice(end + 1);
+  return { value: { frontMatter: frontMatter.join('\n'), body: body.join('\n').trim(), bodyLine: end + 1 } };
+}
+
+/** Whether a text has a line that only a general's front matter would have, even a misplaced or damaged one. */
+export function hasWhenKey(text: string): boolean {
+  return /^[ \t]*when:/m.test(text);
+}

@@ -1,0 +1,122 @@
+import * as z from 'zod';
+import { isObject } from '../../lib/json.ts';
+import { isCodeTool, ManifestSchema, OUTPUT_KINDS, TOOL_NAMES } from '../manifest.ts';
+import { boundedPaths } from '../repositories/repository-settings.ts';
+import { findNearest } from '../settings/nearest.ts';
+import { RESTRICTIONS } from '../settings/off.ts';
+import { MatchSchema, ScheduleSchema } from '../settings/route-schema.ts';
+import { listOf } from '../settings/type-hints.ts';
+import { slug } from '../settings/values.ts';
+import { MAX_DEFINED_BUDGET, MAX_DEFINED_LIST_ITEMS } from './definitions.ts';
+import { EVENT_NAMES } from './events.ts';
+import { EVENT_HINTS, TOOL_HINTS } from './foreign-names.ts';
+
+const manifest = ManifestSchema.shape;
+const match = MatchSchema.unwrap().shape;
+
+export const MAX_TITLE_CHARS = 80;
+
+/** An enum whose message suggests the value that was probably meant. */
+function oneOf<const T extends readonly string[]>(noun: string, values: T, hints: ReadonlyMap<string, string>) {
+  const suggest = (input: unknown) => {
+    const word = typeof input === 'string' ? input.trim() : '';
+    const nearest = findNearest(word, values);
+    // Other tools add arguments, as in `Bash(git:*)` and `mcp__server__tool`.
+    const hint = hints.get(word.toLowerCase().replace(/(?:\(|__).*/s, ''));
+    return hint ?? (nearest === undefined ? `use one of ${values.join(', ')}` : `did you mean ${nearest}?`);
+  };
+  return z.enum(values, { error: ({ input }) => `is not ${noun}; ${suggest(input)}` });
+}
+
+/** An empty list would either match nothing or lift the restriction, and its author may mean either. */
+function restriction<T>(list: z.ZodType<T[]>) {
+  const schema = list
+    .refine(({ length }) => length > 0, 'is empty: add a value, or delete the key')
+    .refine(({ length }) => length <= MAX_DEFINED_LIST_ITEMS, `has more than ${MAX_DEFINED_LIST_ITEMS} items`)
+    .optional();
+  RESTRICTIONS.add(schema);
+  return schema;
+}
+
+/** Also splits `a, b` if an item is invalid, so that each gets its own fix. */
+function wordsOf<T extends z.ZodType>(item: T) {
+  const split = (each: unknown) => (typeof each === 'string' ? each.split(',').map((word) => word.trim()) : [each]);
+  return z.preprocess((value) => [value].flat().flatMap(split), z.array(item));
+}
+
+const WhenSchema = z.preprocess(
+  (value) => (value === undefined || isObject(value) ? value : { events: value }),
+  z.strictObject({
+    events: restriction(wordsOf(oneOf('an event', EVENT_NAMES, EVENT_HINTS))),
+    paths: restriction(boundedPaths.unwrap()),
+    labels: restriction(match.label.unwrap()),
+    repositories: restriction(match.repository.unwrap()),
+    branches: restriction(match.branch.unwrap()),
+    schedule: ScheduleSchema.shape.cron.optional().register(RESTRICTIONS),
+    timeZone: ScheduleSchema.shape.timeZone.unwrap().optional(),
+  }),
+);
+
+const TOOL_GROUPS = ['kube_*', 'prometheus_*'] as const;
+const DEFINABLE_TOOLS = TOOL_NAMES.filter((tool) => !isCodeTool(tool));
+
+const toolsSchema = wordsOf(oneOf('a tool', [...DEFINABLE_TOOLS, ...TOOL_GROUPS], TOOL_HINTS)).transform((names) =>
+  DEFINABLE_TOOLS.filter((tool) => names.some((name) => name === tool || name === tool.replace(/_.*/, '_*'))),
+);
+
+/** A release note also makes a general watch and merge the pull requests of the developer general. */
+const DEFINABLE_OUTPUTS = OUTPUT_KINDS.filter((output) => output !== 'release-note');
+const OUTPUT_HINTS = new Map([
+  ['release-note', 'release notes belong to the deployment general, so use comment or report'],
+  ...['slack', 'discord'].map((name) => [name, 'use chat, which posts to the channels in `notices`'] as const),
+]);
+
+function budgetLimit(key: keyof typeof MAX_DEFINED_BUDGET) {
+  const { minValue } = manifest.budget.unwrap().shape[key].unwrap();
+  const max = MAX_DEFINED_BUDGET[key];
+  return z
+    .int()
+    .min(minValue ?? 1)
+    .max(max, `must be at most ${max}: lower it, or use a directory with a manifest in node.generalsDir`)
+    .optional();
+}
+
+/** The card of a node lists them for each general, and has a size limit. */
+const specialisationsSchema = listOf(
+  z.string().regex(/^[\w .-]{1,40}$/, 'must be a word of at most 40 characters'),
+).refine(({ length }) => length <= 5, 'has more than 5 items: remove some');
+
+/** The front matter of a general. Defaults depend on `when`, so they are filled in later. */
+export const FrontMatterSchema = z.strictObject({
+  when: WhenSchema,
+  where: restriction(listOf(slug('cluster'))),
+  title: z
+    .string()
+    .trim()
+    .min(1)
+    .max(MAX_TITLE_CHARS, `is longer than ${MAX_TITLE_CHARS} characters: shorten it`)
+    .regex(/^[^\n<>|`[\]]*$/, 'must be one line without <, >, |, `, [ and ], because it appears in comments')
+    .optional(),
+  tools: toolsSchema.optional().register(RESTRICTIONS),
+  modelClass: manifest.modelClass,
+  budget: z
+    .strictObject({
+      turns: budgetLimit('turns'),
+      tokens: budgetLimit('tokens'),
+      seconds: budgetLimit('seconds'),
+      perBatch: z.boolean().optional(),
+    })
+    .optional(),
+  output: oneOf('an output', DEFINABLE_OUTPUTS, OUTPUT_HINTS).optional(),
+  labels: listOf(manifest.labels.unwrap().element).optional(),
+  trust: restriction(match.trust.unwrap()),
+  approval: listOf(manifest.approval.unwrap().element).optional().register(RESTRICTIONS),
+  data: manifest.data,
+  specialisations: restriction(specialisationsSchema),
+  looksAt: restriction(listOf(z.string().trim().min(1).max(200))),
+  replicas: manifest.replicas,
+  name: z.string().optional(),
+  /** For people who read the file. */
+  description: z.string().optional(),
+});
+export type FrontMatter = z.infer<typeof FrontMatterSchema>;
