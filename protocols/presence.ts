@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { SetReportSchema } from './definitions/set-report.ts';
 import { compareText, EpochSchema, PeerIdSchema } from './ids.ts';
 import { ROLES } from './names.ts';
 import { AssumedContextSchema } from './work/context-window.ts';
@@ -35,6 +36,8 @@ const FEATURE_LEVELS = {
   specialists: 6,
   /** Groups alerts into incidents. compat: 78c75dc7 investigates and posts each group on its own. */
   incidents: 7,
+  /** Knows the sets from `mindmesh apply`. compat: 78c75dc7 only stores and forwards them. */
+  definitions: 8,
 } as const;
 
 /** The `level` on the card of this version. */
@@ -199,6 +202,8 @@ export const PresenceSchema = z.object({
   partners: z.array(z.string()).optional(),
   /** Digest of the revoked nodes and credentials, if there are any (T2). compat: b05bbc6 always omits this. */
   revoked: z.string().optional(),
+  /** The applied set that the node runs (T12). compat: 78c75dc7 omits this. */
+  definitions: SetReportSchema.optional(),
   /** Multiaddrs where the node can be reached, the most likely first. Only a hint: an address admits no one. */
   addresses: z.array(z.string()).optional(),
   /** Peers for which the node has work but which it cannot reach. They are asked to connect to it. */

@@ -6,6 +6,7 @@ import type { Section } from './section.ts';
 import { alertsSection } from './sections/alerts.ts';
 import { approvalsSection } from './sections/approvals.ts';
 import { borderSection } from './sections/border.ts';
+import { definitionsSection } from './sections/definitions.ts';
 import { effectsSection } from './sections/effects.ts';
 import { embeddingsSection } from './sections/embeddings.ts';
 import { generalsSection } from './sections/generals.ts';
@@ -39,6 +40,7 @@ export const SECTIONS: readonly Section[] = [
   routingSection,
   alertsSection,
   generalsSection,
+  definitionsSection,
   modelSection,
   embeddingsSection,
   toolsSection,
@@ -68,6 +70,7 @@ export const SettingsSchema = z.strictObject({
   routing: routingSection.schema,
   alerts: alertsSection.schema,
   generals: generalsSection.schema,
+  definitions: definitionsSection.schema,
   model: modelSection.schema,
   embeddings: embeddingsSection.schema,
   tools: toolsSection.schema,

@@ -1,8 +1,9 @@
 import { computeDigest, type PeerId } from '../../protocols/ids.ts';
 import type { SignedRevocations } from '../../protocols/orgs/credential.ts';
+import type { SetRevocations } from '../../roles/ports/orgs/set-revocations.ts';
 import type { LoggedCredential } from '../../roles/ports/orgs/writer-credentials.ts';
 import type { CredentialRecord } from './record.ts';
-import { readUnverifiedClaims } from './signatures.ts';
+import { readUnverifiedClaims, readUnverifiedIssuerId } from './signatures.ts';
 
 export interface RevokedNodesParts {
   /** Holds only lists whose signatures this node has verified. */
@@ -14,7 +15,7 @@ export interface RevokedNodesParts {
 const DIGEST_LENGTH = 12;
 
 /** Determines which nodes of this org are revoked, whether or not it requires credentials (T2). */
-export class RevokedNodes {
+export class RevokedNodes implements SetRevocations {
   readonly #org: string;
   readonly #parts: RevokedNodesParts;
 
@@ -42,6 +43,19 @@ export class RevokedNodes {
   /** Whether the node or its last credential is revoked. */
   has(peer: PeerId): boolean {
     return this.findList(peer) !== undefined || this.hasRevokedCredential(peer);
+  }
+
+  isWriterRevoked({ id, writer, credential }: Parameters<SetRevocations['isWriterRevoked']>[0]): boolean {
+    const { record } = this.#parts;
+    const { credentials, issuers } = record.revoked(this.#org);
+    const credentialId = credential && readUnverifiedClaims(credential.node)?.jti;
+    if (!this.has(writer) && !(credentialId !== undefined && credentials.has(credentialId))) return false;
+    const spared = record.lists(this.#org).flatMap(({ signer, claims }) => (issuers.has(signer) ? [] : (claims.sparedSets ?? [])));
+    return !spared.some((set) => set.id === id && set.writer === writer);
+  }
+
+  isIssuerRevoked(certificate: string): boolean {
+    return this.#parts.record.revoked(this.#org).issuers.has(readUnverifiedIssuerId(certificate) ?? '');
   }
 
   /** Returns a digest of the revoked ids, for this node's presence; undefined while nothing is revoked. */

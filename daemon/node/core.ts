@@ -13,6 +13,7 @@ import type { Platforms } from '../../roles/ports/forge/platform.ts';
 import type { DispatchHandler } from '../../roles/ports/mesh/dispatcher.ts';
 import type { Identity, Runtime } from '../../roles/ports/runtime.ts';
 import type { Blobs } from '../../roles/ports/store/blobs.ts';
+import { AppliedSets } from '../../roles/replica/definitions/applied-sets.ts';
 import { replicateKeys } from '../../roles/replica/queries/lent-texts.ts';
 import { OpenCount } from '../../roles/replica/queries/open-count.ts';
 import { Replica } from '../../roles/replica/replica.ts';
@@ -45,6 +46,7 @@ import { createDiskGauge } from '../store/disk-gauge.ts';
 import { openStore, type Store } from '../store/level.ts';
 import type { Sandbox } from '../workspace/sandbox.ts';
 import { type Equipment, inspectEquipment } from './capabilities.ts';
+import { createDefinitionsStep } from './orgs/definitions.ts';
 import { composePlatform } from './forges/platform.ts';
 import { withSweeps } from './forges/swept-hooks.ts';
 import { ignoreDataDir } from './ignore-data-dir.ts';
@@ -66,6 +68,8 @@ export interface Core extends OrgMembership {
   readonly identity: Identity;
   readonly store: Store;
   readonly replica: Replica;
+  /** The sets from `mindmesh apply`. Loaded before the roles start. */
+  readonly definitions: AppliedSets;
   readonly openCount: OpenCount;
   /** Backpressure: how much work this node may still accept (I4). */
   readonly pressure: PressureWatch;
@@ -145,6 +149,10 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
   const store: Store = { ...opened, tables };
   const { peers, secret, ...meshOptions } = config.mesh;
   const revoked = new RevokedNodes(card, { record, lastShownBy: (peer) => replica.writers.findLastCredential(peer) });
+  const definitions = new AppliedSets(
+    { card, from: config.definitions.from },
+    { journal: replica, tables, identity, runtime, credentials, revocations: revoked },
+  );
   const members = new OrgMembers(card, {
     runtime,
     record,
@@ -232,9 +240,11 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
       whereabouts,
       health,
       revoked: () => revoked.digest(),
+      definitions: () => definitions.report(),
       partners: () => late.partners?.(),
     },
   );
+  definitions.onReport(() => announcer.changed());
   record.onAdd(() => {
     roster.dropRevoked();
     announcer.changed();
@@ -250,6 +260,7 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
     revoked,
     store,
     replica,
+    definitions,
     openCount,
     pressure,
     mesh,
@@ -312,6 +323,7 @@ export function buildCoreSteps(core: Core): {
       { name: 'credential', start: () => membership.start(), stop: () => membership.stop() },
       { name: 'log', start: () => replica.start(), stop: () => replica.stop() },
       createIntroductionStep(core),
+      createDefinitionsStep(core),
       { name: 'open events', start: () => openCount.start(), stop: () => openCount.stop() },
       { name: 'room', start: () => pressure.start(), stop: () => pressure.stop() },
       { name: 'policy', start: () => orgPolicy.start(), stop: () => orgPolicy.stop() },

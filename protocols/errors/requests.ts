@@ -25,6 +25,18 @@ export const REQUEST_ERRORS = {
     text: 'the token {name} already exists',
     fix: 'Choose another name, or revoke the old one first: `mindmesh token revoke {name}`.',
   },
+  'apply-refused': {
+    retryable: false,
+    http: 403,
+    text: 'this node would not accept its own set: {problem}',
+    fix: 'Add the peer id of this node to definitions.from and restart it, or apply on another orchestrator.',
+  },
+  'apply-conflict': {
+    retryable: false,
+    http: 409,
+    text: 'the applied set has changed since it was read (now: {current})',
+    fix: 'Run `mindmesh apply` again to see what would change now.',
+  },
   internal: {
     retryable: true,
     http: 500,

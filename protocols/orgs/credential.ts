@@ -76,6 +76,8 @@ export const NodeClaimsSchema = z.object({
 });
 export type NodeClaims = z.infer<typeof NodeClaimsSchema>;
 
+export const MAX_SPARED_SETS = 64;
+
 /**
  * Signed by the root or an issuer. The newest list of each signer counts, and rollbacks are rejected. So a compromised
  * issuer cannot undo what others revoked.
@@ -90,6 +92,11 @@ export const RevocationClaimsSchema = z.object({
   credentials: z.array(z.string().max(64)).max(4_096),
   /** Key ids of issuers. They count only in a list that the root signed. */
   issuers: z.array(KeyIdSchema).max(64),
+  /**
+   * Applied sets that were in effect when their writer or its credential was revoked, and still count (T12). compat:
+   * 78c75dc7 omits this, also when it signs the next list.
+   */
+  sparedSets: z.array(z.object({ writer: PeerIdSchema, id: z.string().max(64) })).max(MAX_SPARED_SETS).optional(),
 });
 export type RevocationClaims = z.infer<typeof RevocationClaimsSchema>;
 

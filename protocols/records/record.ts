@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { BlobNameSchema } from '../blob.ts';
 import { createParser } from '../compiled-parser.ts';
 import { SetStampSchema } from '../definitions/set-stamp.ts';
+import { SignedSetSchema } from '../definitions/signed-set.ts';
 import { EffectKeySchema, EffectRefSchema, EffectTargetSchema } from '../effects/effects.ts';
 import { errorMessage } from '../errors.ts';
 import { MeshEventSchema } from '../events/event.ts';
@@ -69,6 +70,11 @@ const CardRecordSchema = z.object({
    * takes this for a repeated card.
    */
   isGoodbye: z.literal(true).optional(),
+  /**
+   * A set from `mindmesh apply`, or a copy of one (T12). compat: 78c75dc7 would report a new type of record as
+   * unreadable, and drop it before the retention has passed.
+   */
+  definitions: SignedSetSchema.optional(),
 });
 
 export const AlertsStateSchema = z.object({

@@ -34,6 +34,7 @@ export interface AnnouncerParts {
   readonly revoked?: () => string | undefined;
   /** Returns the orgs that this node is connected with; undefined without a border. */
   readonly partners?: () => string[] | undefined;
+  readonly definitions?: () => Presence['definitions'];
   /** Called for each presence. Once `ready` was true, it stays announced until the node shuts down. */
   readonly status: () => { readonly ready: boolean; readonly load: readonly GeneralLoad[] };
 }
@@ -173,6 +174,7 @@ export class Announcer {
       load: [...load],
       partners,
       revoked,
+      definitions: this.#parts.definitions?.(),
       ...this.#parts.whereabouts?.(),
       health,
     };

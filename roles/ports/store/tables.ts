@@ -135,6 +135,10 @@ export const PROJECTION_TABLES = {
   trials: 'trials',
   /** (repository in lower case, id) → a lesson or its tombstone. */
   lessons: 'lessons',
+  /** Id of an applied set → the set without its files, and its newest record (T12). */
+  definitionSets: 'definition_sets',
+  /** Id of an applied set → its files. */
+  definitionFiles: 'definition_files',
   /** (origin, epoch, seq) → why a record could not be read (L3). */
   unreadable: 'unreadable',
   /** Peer → its newest card. */

@@ -1,6 +1,7 @@
 import { AGENTS } from './agents.ts';
 import { ALERT_DECISIONS } from './alerts.ts';
 import { CONNECTIONS } from './connections.ts';
+import { DEFINITIONS } from './definitions.ts';
 import { DEVELOPMENTS } from './developments.ts';
 import { EFFECTS } from './effects.ts';
 import { DEAD_LETTERS, PROGRESS } from './ends.ts';
@@ -54,6 +55,7 @@ export const PROJECTIONS: readonly Projection[] = [
   PROVED_REMARKS,
   TRIALS,
   LESSONS,
+  DEFINITIONS,
   GENERALS,
   CARDS,
   NODES,

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { BlobNameSchema } from '../../../protocols/blob.ts';
 import { createParser } from '../../../protocols/compiled-parser.ts';
+import { DefinitionFilesSchema, SetHeaderSchema } from '../../../protocols/definitions/signed-set.ts';
 import { EffectKeySchema, EffectRefSchema, EffectTargetSchema } from '../../../protocols/effects/effects.ts';
 import { KindSchema } from '../../../protocols/events/event.ts';
 import { EpochSchema, EventIdSchema, PeerIdSchema, SlotIdSchema } from '../../../protocols/ids.ts';
@@ -352,6 +353,8 @@ export const ROWS = {
   /** `at`: time of the newest record about it. */
   trials: z.object({ trial: TrialSchema, at }),
   lessons: z.object({ ...positionFields, at, lesson: LessonSchema, forgotten: LessonRecordSchema.shape.forgotten }),
+  definition_sets: z.object({ ...positionFields, at, set: SetHeaderSchema }),
+  definition_files: DefinitionFilesSchema,
   /** Oldest first. */
   overrides: z.array(OverrideFieldsSchema.extend({ ...positionFields, at })),
   unreadable: z.object({ problem: z.string() }),
