@@ -222,6 +222,7 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
       meter: metrics,
       lowestOf: (log) => logSync.lowestOf(log),
       isMember,
+      definitions,
       mesh: { roster, sync: logSync, isReady, expectsPeers: !isAlone },
     },
   );

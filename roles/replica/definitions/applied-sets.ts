@@ -143,9 +143,14 @@ export class AppliedSets implements AppliedDefinitions {
     return winner && toStamp(winner);
   }
 
+  /** Whether this node has the set, and accepts its writer. */
+  counts(id: string): boolean {
+    return this.#counting.has(id);
+  }
+
   /** Returns the files of a set that counts, even if this node cannot parse them. */
   filesOf(id: string): readonly DefinitionFile[] | undefined {
-    return this.#counting.has(id) ? getRow(this.#parts.tables, 'definition_files', id) : undefined;
+    return this.counts(id) ? getRow(this.#parts.tables, 'definition_files', id) : undefined;
   }
 
   /** Returns the sets that count, the winner first, and then the refused ones. */
@@ -209,13 +214,9 @@ export class AppliedSets implements AppliedDefinitions {
     await this.#append({ ...claims, files: [...files] });
   }
 
-  /** Forgets sets whose rows were deleted. */
-  forget(ids: readonly string[]): void {
-    for (const id of ids) {
-      this.#counting.delete(id);
-      this.#refused.delete(id);
-    }
-    this.#choose();
+  /** Forgets a set whose rows were deleted. */
+  forget(id: string): void {
+    if (this.#counting.delete(id) || this.#refused.delete(id)) this.#choose();
   }
 
   async #append(definitions: SignedSet): Promise<void> {

@@ -28,10 +28,10 @@ export function describeSuccessor(
 ): Pick<SetHeader, 'version' | 'ancestors' | 'knownLosers'> {
   const [winner] = ranked;
   if (winner === undefined) return { version: 1, ancestors: [], knownLosers: [] };
-  const losers = ranked.filter((set) => hasLost(set, winner));
+  const losers = ranked.filter((set) => hasLost(set, winner)).map(({ id }) => id);
   return {
     version: Math.min(winner.version + 1, Number.MAX_SAFE_INTEGER),
     ancestors: [winner.id, ...winner.ancestors].slice(0, SET_LIMITS.ancestors),
-    knownLosers: losers.map(({ id }) => id).slice(0, SET_LIMITS.ancestors),
+    knownLosers: [...new Set([...losers, ...winner.knownLosers])].slice(0, SET_LIMITS.ancestors),
   };
 }

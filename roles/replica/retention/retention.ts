@@ -23,6 +23,7 @@ import { expireUsage } from './expire-usage.ts';
 import { type MeshState, type RetentionHold, RetentionHolds } from './holds.ts';
 import { recordUsageTotals } from './record-usage-totals.ts';
 import { expireOutcomes, renewOutcomes } from './retain-outcomes.ts';
+import { SetRetention, type SetRetentionParts } from './retain-sets.ts';
 import { retainTrials } from './retain-trials.ts';
 import { findRetainedDeadLetters } from './retained-dead-letters.ts';
 import { RetentionClassifier, type RetentionVerdict } from './verdicts.ts';
@@ -64,6 +65,8 @@ export interface RetentionParts {
   readonly isMember?: (peer: PeerId) => boolean;
   /** Absent: no `kept` records are written. */
   readonly mesh?: MeshState;
+  /** Absent: applied sets are neither copied nor deleted. */
+  readonly definitions?: SetRetentionParts['definitions'];
 }
 
 /** What one sweep dropped. */
@@ -123,15 +126,17 @@ export class Retention {
   readonly #holds: RetentionHolds;
   /** Floors, where a log that is not held here has none of its records. */
   readonly #floors: ClosedParts['replica'];
+  readonly #sets: SetRetention | undefined;
 
   constructor(options: RetentionOptions, parts: RetentionParts) {
     this.#options = { everyMs: Math.min(SWEEP_INTERVAL_MS, options.keepMs / 4), ...options };
     this.#parts = parts;
     this.#holds = new RetentionHolds(parts);
-    const { replica } = parts;
+    const { replica, definitions } = parts;
     const pastLength = (log: LogId) =>
       replica.lengthOf(log) === 0 ? Number.POSITIVE_INFINITY : replica.pastLengthOf(log);
     this.#floors = { floorOf: (log) => replica.floorOf(log) ?? { length: pastLength(log) } };
+    this.#sets = definitions && new SetRetention(options, { ...parts, definitions, floors: this.#floors });
   }
 
   /** Returns what kept old records from being dropped at the last sweep, and still does. */
@@ -159,6 +164,8 @@ export class Retention {
     const cutoff = runtime.wall() - this.#options.keepMs;
     await retainTrials({ ...this.#options, cutoff }, this.#parts);
     const letters = await findRetainedDeadLetters(tables, runtime.wall());
+    // Before the cut, so that the logs, and thus a backup, always hold the sets that are needed.
+    await this.#sets?.sweep(letters.events);
     const records = await this.#cutLogs(cutoff, letters.events);
     const replica: ExpireParts['replica'] = { ...this.#floors, note: (...args) => this.#parts.replica.note(...args) };
     await expireUsage(cutoff, runtime.wall(), { tables, replica });

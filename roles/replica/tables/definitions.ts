@@ -10,7 +10,7 @@ export const DEFINITIONS: Projection = {
   name: 'definitions',
   version: 1,
   tables: ['definition_sets', 'definition_files'],
-  // A row may be the last copy of its set. `AppliedSets.retain` deletes rows.
+  // A row may be the last copy of its set. `SetRetention` deletes rows.
   keeps: () => true,
   project: byType({
     card: ({ record: { definitions, at }, position }, rows) => {
