@@ -1,6 +1,6 @@
 import { computeDigest, type PeerId } from '../../protocols/ids.ts';
-import type { SignedRevocations } from '../../protocols/orgs/credential.ts';
-import type { SetRevocations } from '../../roles/ports/orgs/set-revocations.ts';
+import type { NodeClaims, SetRulings, SignedRevocations } from '../../protocols/orgs/credential.ts';
+import type { SetRevocations, SetWriter } from '../../roles/ports/orgs/set-revocations.ts';
 import type { LoggedCredential } from '../../roles/ports/orgs/writer-credentials.ts';
 import type { CredentialRecord } from './record.ts';
 import { readUnverifiedClaims, readUnverifiedIssuerId } from './signatures.ts';
@@ -45,17 +45,15 @@ export class RevokedNodes implements SetRevocations {
     return this.findList(peer) !== undefined || this.hasRevokedCredential(peer);
   }
 
-  isWriterRevoked({ id, writer, credential }: Parameters<SetRevocations['isWriterRevoked']>[0]): boolean {
-    const { record } = this.#parts;
-    const { credentials, issuers } = record.revoked(this.#org);
-    const credentialId = credential && readUnverifiedClaims(credential.node)?.jti;
-    if (!this.has(writer) && !(credentialId !== undefined && credentials.has(credentialId))) return false;
-    const spared = record.lists(this.#org).flatMap(({ signer, claims }) => (issuers.has(signer) ? [] : (claims.sparedSets ?? [])));
-    return !spared.some((set) => set.id === id && set.writer === writer);
+  isWriterRevoked(set: SetWriter): boolean {
+    const claims = set.credential && readUnverifiedClaims(set.credential.node);
+    const isRevoked = this.has(set.writer) || (claims !== undefined && this.#isCredentialRevoked(claims));
+    return isRevoked && !this.#isSpared(set);
   }
 
-  isIssuerRevoked(certificate: string): boolean {
-    return this.#parts.record.revoked(this.#org).issuers.has(readUnverifiedIssuerId(certificate) ?? '');
+  isIssuerRevoked(set: SetWriter): boolean {
+    const issuer = set.credential && readUnverifiedIssuerId(set.credential.issuer);
+    return this.#parts.record.revoked(this.#org).issuers.has(issuer ?? '') && !this.#isSpared(set);
   }
 
   /** Returns a digest of the revoked ids, for this node's presence; undefined while nothing is revoked. */
@@ -64,5 +62,21 @@ export class RevokedNodes implements SetRevocations {
     return peers.size + credentials.size > 0
       ? computeDigest([...peers, ...credentials].sort(), DIGEST_LENGTH)
       : undefined;
+  }
+
+  #isSpared({ id, writer }: SetWriter): boolean {
+    return this.#listRulings().some(({ spared }) => spared.some((set) => set.id === id && set.writer === writer));
+  }
+
+  #isCredentialRevoked({ jti, sub, iat }: NodeClaims): boolean {
+    if (this.#parts.record.revoked(this.#org).credentials.has(jti)) return true;
+    const holders = this.#listRulings().flatMap((rulings) => rulings.holders);
+    return holders.some(({ peer, issuedBefore }) => peer === sub && iat < issuedBefore);
+  }
+
+  #listRulings(): readonly SetRulings[] {
+    const { record } = this.#parts;
+    const { issuers } = record.revoked(this.#org);
+    return record.lists(this.#org).flatMap(({ signer, claims }) => (issuers.has(signer) ? [] : (claims.sets ?? [])));
   }
 }

@@ -76,7 +76,17 @@ export const NodeClaimsSchema = z.object({
 });
 export type NodeClaims = z.infer<typeof NodeClaimsSchema>;
 
-export const MAX_SPARED_SETS = 64;
+/** Of each kind in one revocation list, which drops the oldest. */
+export const MAX_SET_RULINGS = 256;
+
+/** What revocations mean for applied sets, which outlive the logs that would show their order (T12). */
+const SetRulingsSchema = z.object({
+  /** Sets that were in effect when their writer or its issuer was revoked. They still count. */
+  spared: z.array(z.object({ writer: PeerIdSchema, id: z.string().max(64) })).max(MAX_SET_RULINGS),
+  /** Holders of revoked credentials. Their earlier credentials, however old, cannot sign a set either. */
+  holders: z.array(z.object({ peer: PeerIdSchema, issuedBefore: seconds })).max(MAX_SET_RULINGS),
+});
+export type SetRulings = z.infer<typeof SetRulingsSchema>;
 
 /**
  * Signed by the root or an issuer. The newest list of each signer counts, and rollbacks are rejected. So a compromised
@@ -92,11 +102,8 @@ export const RevocationClaimsSchema = z.object({
   credentials: z.array(z.string().max(64)).max(4_096),
   /** Key ids of issuers. They count only in a list that the root signed. */
   issuers: z.array(KeyIdSchema).max(64),
-  /**
-   * Applied sets that were in effect when their writer or its credential was revoked, and still count (T12). compat:
-   * 78c75dc7 omits this, also when it signs the next list.
-   */
-  sparedSets: z.array(z.object({ writer: PeerIdSchema, id: z.string().max(64) })).max(MAX_SPARED_SETS).optional(),
+  /** compat: 78c75dc7 omits this, also when it signs the next list. */
+  sets: SetRulingsSchema.optional(),
 });
 export type RevocationClaims = z.infer<typeof RevocationClaimsSchema>;
 

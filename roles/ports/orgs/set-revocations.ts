@@ -1,9 +1,12 @@
 import type { SetHeader } from '../../../protocols/definitions/signed-set.ts';
 
-/** What the org's revocations mean for applied sets (T12). */
+/** The node that applied a set. Without `id`, the node is about to apply one. */
+export type SetWriter = Pick<SetHeader, 'writer' | 'credential'> & { readonly id?: string };
+
+/** What the org's revocations mean for applied sets (T12). Both are false for a set that a revocation spares. */
 export interface SetRevocations {
-  /** Whether the writer or its credential is revoked, unless the revocation spares this set. */
-  isWriterRevoked(set: Pick<SetHeader, 'writer' | 'credential'> & { readonly id?: string }): boolean;
-  /** Whether the issuing key that signed this certificate's credentials is revoked. */
-  isIssuerRevoked(certificate: string): boolean;
+  /** Whether the writer or its credential is revoked. */
+  isWriterRevoked(set: SetWriter): boolean;
+  /** Whether the issuing key that signed the writer's credential is revoked. */
+  isIssuerRevoked(set: SetWriter): boolean;
 }

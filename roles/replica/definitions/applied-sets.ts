@@ -185,10 +185,13 @@ export class AppliedSets implements AppliedDefinitions {
   write({ files, by, replaces, removedReviews = [] }: SetDraft): Promise<SetStamp> {
     return this.#writes.run('', async () => {
       const refusal = this.findOwnRefusal();
-      if (refusal !== undefined) throw new MeshError('apply-refused', { problem: refusal.problem }, { fix: refusal.fix });
+      if (refusal !== undefined)
+        throw new MeshError('apply-refused', { problem: refusal.problem }, { fix: refusal.fix });
       const newest = this.newest();
       if (newest?.id !== replaces)
-        throw new MeshError('apply-conflict', { current: newest ? `version ${newest.version} by ${newest.by}` : 'none' });
+        throw new MeshError('apply-conflict', {
+          current: newest ? `version ${newest.version} by ${newest.by}` : 'none',
+        });
       const [problem] = parseDefinitions(files).problems;
       if (problem !== undefined) throw new MeshError('request-invalid', { problem: formatProblem(problem) });
       const { identity, runtime } = this.#parts;
@@ -199,7 +202,9 @@ export class AppliedSets implements AppliedDefinitions {
         at: timestamp(runtime),
         removedReviews: [...removedReviews],
       };
-      const signature = identity.sign(encodeSignedFields({ ...claims, filesDigest: digestFiles(files) }, this.#card.org));
+      const signature = identity.sign(
+        encodeSignedFields({ ...claims, filesDigest: digestFiles(files) }, this.#card.org),
+      );
       const set = { ...claims, files: [...files], signature: Buffer.from(signature).toString('hex') };
       await this.#append(set);
       return toStamp(toSetHeader(set));
@@ -258,7 +263,10 @@ export class AppliedSets implements AppliedDefinitions {
   #notifyChange(): void {
     const { log } = this.#parts.runtime;
     const { id, version, by } = this.#running?.stamp ?? {};
-    log.info({ id, version, by }, id === undefined ? 'no applied definitions are in effect' : 'applied definitions loaded');
+    log.info(
+      { id, version, by },
+      id === undefined ? 'no applied definitions are in effect' : 'applied definitions loaded',
+    );
     for (const listener of this.#listeners) {
       try {
         listener();

@@ -1,6 +1,6 @@
 import { ALL_ORCHESTRATORS, type SetRefusal } from '../../../protocols/definitions/set-report.ts';
 import { encodeSignedFields, type SetHeader } from '../../../protocols/definitions/signed-set.ts';
-import type { SetRevocations } from '../../ports/orgs/set-revocations.ts';
+import type { SetRevocations, SetWriter } from '../../ports/orgs/set-revocations.ts';
 import type { WriterCredentials } from '../../ports/orgs/writer-credentials.ts';
 import type { Identity } from '../../ports/runtime.ts';
 
@@ -18,8 +18,6 @@ export interface SetTrustParts {
   readonly revocations?: SetRevocations;
 }
 
-type Writer = Parameters<SetRevocations['isWriterRevoked']>[0];
-
 /** Returns why a set does not count on this node; undefined if it does (T12). The log that carried it is irrelevant. */
 export function findSetRefusal(set: SetHeader, options: SetTrustOptions, parts: SetTrustParts): SetRefusal | undefined {
   if (parts.identity.verify(set.writer, encodeSignedFields(set, options.org), Buffer.from(set.signature, 'hex')))
@@ -33,7 +31,7 @@ export function findSetRefusal(set: SetHeader, options: SetTrustOptions, parts: 
 
 /** Returns why the sets of a writer do not count on this node. The roles that a node announces are irrelevant. */
 export function findWriterRefusal(
-  set: Writer,
+  set: SetWriter,
   { from }: SetTrustOptions,
   parts: SetTrustParts,
 ): SetRefusal | undefined {
@@ -53,11 +51,12 @@ export function findWriterRefusal(
 }
 
 /** Expiry is ignored, as for every record: a set must still count a year later. */
-function findCredentialGap({ writer, credential }: Writer, parts: SetTrustParts): string | undefined {
+function findCredentialGap(set: SetWriter, parts: SetTrustParts): string | undefined {
+  const { writer, credential } = set;
   if (credential === undefined) return 'that node has no credential';
   if (!parts.credentials?.keys) return 'its credential cannot be verified without a credential or org.keys';
   const rights = parts.credentials.rightsOf({ credential: credential.node, issuer: credential.issuer }, writer);
   if (rights === undefined) return 'its credential is not signed by this org';
-  if (parts.revocations?.isIssuerRevoked(credential.issuer)) return 'the issuing key of its credential is revoked';
+  if (parts.revocations?.isIssuerRevoked(set)) return 'the issuing key of its credential is revoked';
   return rights.roles.includes('orchestrator') ? undefined : 'its credential does not have the role orchestrator';
 }

@@ -74,7 +74,8 @@ export class SetRetention {
     const add = async (eventId: EventId) => {
       for (const position of listRecordPositions(eventId, tables, { types: ['distribution', 'retried'] })) {
         const read = await replica.read(position);
-        const stamp = read?.ok && read.record.type !== 'card' && 'definitions' in read.record && read.record.definitions;
+        const stamp =
+          read?.ok && read.record.type !== 'card' && 'definitions' in read.record && read.record.definitions;
         if (stamp) named.add(stamp.id);
       }
     };
