@@ -48,7 +48,8 @@ function projectPull({ record: { event, at } }: EntryOf<'event'>, rows: RowReade
   if (pullRequest === undefined || !isCurrent || !isPullSubject(event) || !(time >= 0)) return [];
   const known = rows.get('pulls', event.subject);
   // Forges count whole seconds, so the order of arrival decides within one.
-  if (known && (time - known.time || at - known.at || compareText(event.id, known.eventId)) <= 0) return [];
+  const order = known && (time - known.time || at - known.at || compareText(event.id, known.eventId));
+  if (known && (order || compareText(pullRequest.head.sha, known.head)) <= 0) return [];
   const { state, merged: isMerged, draft: isDraft, base, head } = pullRequest;
   const isOpen = state === 'open' && !isMerged;
   const described = { base: base.ref, head: head.sha };
