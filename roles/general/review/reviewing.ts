@@ -113,7 +113,8 @@ function isUndecided(earlier: EarlierRemark): boolean {
 }
 
 /** Returns the pull request as the forge shows it, unless the event is newer. */
-function resolveCurrentPull(pull: ForgePullRequest | undefined, { task: { event }, parts }: StepContext) {
+function resolveCurrentPull(pull: ForgePullRequest | undefined, { task: { event, isTrial }, parts }: StepContext) {
+  if (isTrial) return event.data.pullRequest ?? pull;
   return pull === undefined || isLagging(pull, event, parts.tables) ? event.data.pullRequest : pull;
 }
 

@@ -25,8 +25,12 @@ export interface TaskContext {
     /** `PROVIDER/MODEL` of a variant: the only model to ask. */
     readonly model?: string;
   };
+  /** Set for a trial, which reads a pull request as its event describes it, even if it has changed or closed since. */
+  readonly isTrial?: true;
   /** Set if the code reviewer reads the change first (`routing.reviewers: one`). */
   readonly team?: ReviewTeam;
+  /** Set if the task explains a failed CI run. `pull`: the pull request of its commit. */
+  readonly failedRun?: { readonly pull?: number };
   /** Texts that the default workflow shows below the event. */
   readonly documents?: readonly PromptDocument[];
   /** Set for the investigation of an alert, if some repository is listed for it (T11). */
