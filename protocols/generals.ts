@@ -136,6 +136,8 @@ export const UNROUTED_GENERAL = 'general-purpose-general';
 
 /** Number of tasks that a general accepts, running and queued together. */
 export const DEFAULT_CAPACITY = 10;
+/** Number of tasks that a general runs at once on one node. */
+export const DEFAULT_CONCURRENCY = 2;
 
 /** Other names that configurations may use. */
 const ALIASES: Readonly<Record<string, string>> = {

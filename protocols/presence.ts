@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { SetReportSchema } from './definitions/set-report.ts';
+import { findGeneralKind } from './generals.ts';
 import { compareText, EpochSchema, PeerIdSchema } from './ids.ts';
 import { ROLES } from './names.ts';
 import { AssumedContextSchema } from './work/context-window.ts';
@@ -17,8 +18,17 @@ const OfferedGeneralSchema = z.object({
   own: z.literal(true).optional(),
   /** Set if a custom manifest grants tools that see a cluster (W13). compat: 78c75dc7 always omits this. */
   usesTools: z.literal(true).optional(),
+  /** Whether `node.generalsDir` or the applied set defines or extends it. compat: 78c75dc7 always omits this. */
+  source: z.enum(['local', 'applied']).optional(),
+  /** The applied set no longer defines it. It is offered until its earlier tasks have ended. */
+  retired: z.literal(true).optional(),
 });
 export type OfferedGeneral = z.infer<typeof OfferedGeneralSchema>;
+
+/** Whether an applied set defines the general, rather than extending a built-in one. */
+export function isAppliedGeneral({ name, source }: OfferedGeneral): boolean {
+  return source === 'applied' && findGeneralKind(name) === undefined;
+}
 
 /** Features that depend only on the version of a node, each with the `level` that introduced it. */
 const FEATURE_LEVELS = {
@@ -48,8 +58,8 @@ export function hasFeature({ level = 0 }: Pick<NodeCard, 'level'>, feature: keyo
 }
 
 /**
- * Static description of a node, which changes only with the configuration. A new feature that depends only on the
- * version of a node adds no flag here: it gets the next number in `FEATURE_LEVELS`. The released flags stay.
+ * Description of a node. While it runs, only its generals and polled repositories change. A new feature that depends only
+ * on the version of a node adds no flag here: it gets the next number in `FEATURE_LEVELS`. The released flags stay.
  */
 export const NodeCardSchema = z.object({
   peer: PeerIdSchema,
@@ -59,6 +69,10 @@ export const NodeCardSchema = z.object({
   region: z.string(),
   roles: z.array(z.enum(ROLES)),
   generals: z.array(OfferedGeneralSchema),
+  /** Generals whose applied file the node ignores, because `node.generalsDir` has that name too. */
+  shadowedGenerals: z.array(z.string()).optional(),
+  /** Applied generals that the node does not offer, because its credential does not name them (T2). */
+  deniedGenerals: z.array(z.string()).optional(),
   /** Webhooks whose deliveries this aggregator can list, each as 8 hex digits of the sha256 of its name (I3). */
   sweeps: z.array(z.string()).optional(),
   /** Start of its default sweep, in wall-clock milliseconds. Earlier missed deliveries are not backfilled (I3). */
@@ -180,6 +194,8 @@ const HealthSchema = z.object({
   polls: z.array(PollReportSchema).optional(),
   /** Digests of the settings that all orchestrators must share, by name. */
   settings: z.record(z.string(), z.string()).optional(),
+  /** Digest of the routes that choose reviewers, if an applied set changes them. Otherwise `settings.routes` holds. */
+  reviewRoutes: z.string().optional(),
 });
 export type Health = z.infer<typeof HealthSchema>;
 

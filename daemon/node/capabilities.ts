@@ -2,8 +2,8 @@ import { describeGap, formatCapabilities, NEED_FIXES } from '../../protocols/dis
 import type { NodeCard } from '../../protocols/presence.ts';
 import { parseForgeHost, toForgeHost } from '../../protocols/repositories/repository-name.ts';
 import { readRepositoryName, readRepositoryPattern } from '../../protocols/repositories/repository-pattern.ts';
-import { isAmbiguousName } from '../../protocols/reserved-names.ts';
 import { assessNode, type NodeAssessment } from '../../protocols/work/capabilities.ts';
+import { buildOffer, getDefaultSettings, runsInCluster } from '../../roles/general/offers/card-offers.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import type { Config } from '../config/config.ts';
 import { listToolNames } from '../config/node-tools.ts';
@@ -29,6 +29,7 @@ export async function inspectEquipment(
     ? await (await import('./forges/repository-access.ts')).composeSandbox(config, log)
     : undefined;
   const generals = isGeneral ? await listOffers(config) : [];
+  const mayRunGenerals = generals.length > 0 || (isGeneral && config.definitions.from.length > 0);
   const tools = isGeneral ? listToolNames(config.tools) : [];
   const writes = readsCode ? listWritableEffects(config) : [];
   const servesCode = readsCode ? config.alerts.repositories.map((pattern) => toListedName(pattern, forges)) : [];
@@ -38,7 +39,7 @@ export async function inspectEquipment(
     forges,
     ...(writes.length > 0 && { writes }),
     ...(tools.length > 0 && { tools }),
-    models: generals.length > 0 ? listModelIds(config.model) : [],
+    models: mayRunGenerals ? listModelIds(config.model) : [],
     sandbox: sandbox !== undefined,
     ...(servesCode.length > 0 && { servesCode }),
   };
@@ -51,21 +52,17 @@ function toListedName(pattern: string, forges: readonly string[]): string {
   return forges.includes(parseForgeHost(name) ?? '') ? name : readRepositoryPattern(pattern);
 }
 
+/** Returns the generals in `generals`, and the Markdown generals of `node.generalsDir` that run in this cluster. */
 async function listOffers({ node, generals }: Config): Promise<NodeCard['generals']> {
-  const names = generals.map(({ name }) => name);
-  // Only nodes with generals need templates.
-  const templates = names.length > 0 ? await import('../templates/generals.ts') : undefined;
-  const reviewers = templates?.findCustomReviewers(names, { own: node.generalsDir });
-  const toolUsers = templates?.findCustomToolUsers({ own: node.generalsDir });
-  return generals.map(({ name, specialisations, concurrency, capacity }) => ({
-    name,
-    specialisations: [...specialisations],
-    concurrency,
-    capacity,
-    ...(isAmbiguousName(name) && { own: true as const }),
-    ...(reviewers?.has(name) && { reviews: true as const }),
-    ...(toolUsers?.has(name) && { usesTools: true as const }),
-  }));
+  if (node.generalsDir === undefined) return generals.map((each) => buildOffer(each));
+  const { readGenerals } = await import('../templates/generals.ts');
+  const { manifests, definitions, localNames } = readGenerals({ own: node.generalsDir });
+  const unlisted = definitions.generals
+    .filter((each) => runsInCluster(each, node.cluster) && generals.every(({ name }) => name !== each.manifest.name))
+    .map(({ manifest }) => getDefaultSettings(manifest));
+  return [...generals, ...unlisted].map((each) =>
+    localNames.has(each.name) ? { ...buildOffer(each, manifests.get(each.name)), source: 'local' } : buildOffer(each),
+  );
 }
 
 /** Kinds of effects that this node may write on a pull request. */

@@ -13,6 +13,7 @@ import type { Config } from '../config/config.ts';
 import { listToolNames } from '../config/node-tools.ts';
 import { SAMPLE_REPOSITORY } from '../sample/sample-forge.ts';
 import { loadGenerals } from '../templates/generals.ts';
+import { composeAppliedGenerals } from './applied-generals.ts';
 import type { Core } from './core.ts';
 import { type ApprovalPolicy, createCodeKeyLoader } from './forges/approvers.ts';
 import { composeCodeSources } from './forges/code-sources.ts';
@@ -64,11 +65,13 @@ export async function composeGeneral(
   const nodeTools = hasTools
     ? (await import('./node-tools.ts')).composeNodeTools(config.tools, card.version, { runtime, redact })
     : undefined;
-  const general = new General(
+  const applied = composeAppliedGenerals(config, core, folders.localNames, () => general.offersChanged());
+  const general: General = new General(
     { self: card, generals: card.generals },
     {
       ...logs,
       borrowed,
+      applied,
       dispatcher,
       roster: core.roster,
       meter: metrics,

@@ -60,6 +60,7 @@ export async function composeNode(loaded: LoadedConfig, version: string, commit?
       [
         ...below,
         ...tracing,
+        { name: 'offers', start: () => roles.general?.prepare() },
         ...above,
         required,
         createRolesStep(core, roles),

@@ -1,9 +1,11 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Definitions } from '../../protocols/definitions/definitions.ts';
 import { hasCode, MeshError } from '../../protocols/errors.ts';
-import { findGeneralKind } from '../../protocols/generals.ts';
-import { isNodeTool, type Manifest } from '../../protocols/manifest.ts';
+import type { Manifest } from '../../protocols/manifest.ts';
+import { listDefinedNames, withDefinitions } from '../../roles/general/prompts/definitions.ts';
 import type { Customisation } from '../../roles/ports/templates.ts';
+import { readLocalDefinitions } from '../config/definition-files.ts';
 import { importCustomModule } from './custom-module.ts';
 import { type LoadedTemplates, loadTemplates, type TemplateSources } from './templates.ts';
 
@@ -12,50 +14,56 @@ export interface LoadedGenerals {
   readonly templates: LoadedTemplates;
   /** Keyed by general name. */
   readonly manifests: ReadonlyMap<string, Manifest>;
-  /** Custom modules, keyed by general name. */
+  /** Instructions and modules, keyed by general name. */
   readonly customisations: ReadonlyMap<string, Customisation>;
+  /** The Markdown files of the custom directory, which `manifests` and `customisations` include. */
+  readonly definitions: Definitions;
+  /** The generals that have a file or a directory there. */
+  readonly localNames: ReadonlySet<string>;
 }
 
 const MODULE_FILE = 'general.mjs';
 const NO_MANIFEST_PROBLEM = 'the directory has no manifest.json, and no built-in general has this name';
 
-/** @throws MeshError `template-failed`, or `general-invalid` with the name of the file */
+/** @throws MeshError `template-failed`, `definitions-invalid`, or `general-invalid` with the name of the file */
 export async function loadGenerals(sources: TemplateSources = {}): Promise<LoadedGenerals> {
+  const { own } = sources;
+  const read = readGenerals(sources);
+  if (own === undefined) return read;
+  const customisations = new Map(read.customisations);
+  for (const folder of listGeneralFolders(own)) {
+    const dir = join(own, folder);
+    if (!readdirSync(dir).includes(MODULE_FILE)) continue;
+    customisations.set(folder, {
+      ...customisations.get(folder),
+      ...(await importCustomModule(join(dir, MODULE_FILE))),
+    });
+  }
+  const loaded = { ...read, customisations };
+  await validateCustomTemplates(own, loaded);
+  return loaded;
+}
+
+/**
+ * Like `loadGenerals`, but neither imports modules nor renders templates.
+ * @throws MeshError `template-failed`, `definitions-invalid`, `general-invalid`
+ */
+export function readGenerals(sources: TemplateSources): LoadedGenerals {
   const templates = loadTemplates(sources);
   const manifests = new Map([...templates.manifests.values()].map((manifest) => [manifest.name, manifest]));
-  const customisations = new Map<string, Customisation>();
-  for (const folder of listGeneralFolders(sources.own)) {
-    const dir = join(sources.own ?? '', folder);
-    if (!manifests.has(folder)) throw new MeshError('general-invalid', { file: dir, problem: NO_MANIFEST_PROBLEM });
-    if (readdirSync(dir).includes(MODULE_FILE))
-      customisations.set(folder, await importCustomModule(join(dir, MODULE_FILE)));
+  const { definitions } = readLocalDefinitions(sources.own);
+  const folders = listGeneralFolders(sources.own);
+  for (const folder of folders) {
+    const file = join(sources.own ?? '', folder);
+    const twin = definitions.generals.find(({ manifest }) => manifest.name === folder);
+    if (twin !== undefined) {
+      const problem = `${twin.file} defines the same general: remove either the file or the directory`;
+      throw new MeshError('general-invalid', { file, problem });
+    }
+    if (!manifests.has(folder)) throw new MeshError('general-invalid', { file, problem: NO_MANIFEST_PROBLEM });
   }
-  if (sources.own !== undefined) await validateCustomTemplates(sources.own, { templates, manifests, customisations });
-  return { templates, manifests, customisations };
-}
-
-/**
- * Returns the custom generals whose manifests define them as reviewers.
- * @throws MeshError `general-invalid`
- */
-export function findCustomReviewers(names: readonly string[], sources: TemplateSources): ReadonlySet<string> {
-  const own = names.filter((name) => findGeneralKind(name) === undefined);
-  if (own.length === 0 || sources.own === undefined) return new Set();
-  const manifests = [...loadTemplates(sources).manifests.values()];
-  const reviewing = manifests.filter(({ output }) => output === 'review' || output === 'check-run');
-  return new Set(reviewing.map(({ name }) => name).filter((name) => own.includes(name)));
-}
-
-/**
- * Returns the generals whose custom manifests grant tools that a node must configure.
- * @throws MeshError `general-invalid`
- */
-export function findCustomToolUsers(sources: TemplateSources): ReadonlySet<string> {
-  if (sources.own === undefined) return new Set();
-  const manifests = [...loadTemplates(sources).manifests.values()];
-  // Every node has `recent_changes`, which reads its logs.
-  const using = manifests.filter(({ tools }) => tools.some((tool) => isNodeTool(tool) && tool !== 'recent_changes'));
-  return new Set(using.map(({ name }) => name));
+  const localNames = new Set([...folders, ...listDefinedNames(definitions)]);
+  return withDefinitions({ templates, manifests, customisations: new Map(), definitions, localNames }, definitions);
 }
 
 /**

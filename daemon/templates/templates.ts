@@ -10,6 +10,7 @@ import { checkJson, parseJsonObject } from '../../protocols/settings/json.ts';
 import { findNearest } from '../../protocols/settings/nearest.ts';
 import { decodeText } from '../../protocols/settings/text.ts';
 import type { Templates } from '../../roles/ports/templates.ts';
+import { readLocalDefinitions } from '../config/definition-files.ts';
 
 /** The error message of Handlebars in strict mode for an unknown name, with its position. */
 const UNKNOWN_NAME_ERROR = /^"(?<name>[^"]*)" not defined in .* - (?<line>\d+):(?<column>\d+)$/s;
@@ -118,7 +119,11 @@ export function loadTemplates({ dir = SHIPPED_DIR, own, runs }: TemplateSources 
 export function digestTemplates(own: string | undefined, isSelected: (file: string) => boolean): string {
   const files = [...listShippedFiles(SHIPPED_DIR), ...(own === undefined ? [] : listCustomGeneralFiles(own))];
   const selected = files.filter(({ file }) => /\.(?:hbs|json|mjs)$/.test(file) && isSelected(file));
-  return computeDigest(selected.flatMap(({ file, path }) => [file, readText(path)]));
+  const markdown = readLocalDefinitions(own).files.filter(({ name }) => isSelected(`generals/${name}`));
+  return computeDigest([
+    ...selected.flatMap(({ file, path }) => [file, readText(path)]),
+    ...markdown.flatMap(({ name, text }) => [name, text]),
+  ]);
 }
 
 /**

@@ -76,10 +76,15 @@ function chooseOutput(events: readonly EventName[]): OutputKind {
   return events.every((event) => event === 'alert') ? 'chat' : 'comment';
 }
 
+/** Undefined unless `where` names clusters. */
+export function listClusters({ where = [ANY_CLUSTER] }: FrontMatter): string[] | undefined {
+  return where.includes(ANY_CLUSTER) || where.includes(EACH_CLUSTER) ? undefined : where;
+}
+
 /** Returns the routes that `when` and `where` stand for. A question names its general, so it needs none. */
 export function buildRoutes(name: string, settings: FrontMatter): FileRule[] {
   const { when, where = [ANY_CLUSTER] } = settings;
-  const clusters = where.includes(ANY_CLUSTER) || where.includes(EACH_CLUSTER) ? undefined : where;
+  const clusters = listClusters(settings);
   // Clusters give different answers only about themselves, so one of a list is enough for a repository.
   const place = (isEachNeeded: boolean): FileRule => ({
     generals: [name],

@@ -25,6 +25,8 @@ export interface GeneralDefinition {
   readonly manifest: Manifest;
   /** Plain text, never a template. */
   readonly instructions: string;
+  /** The clusters that `where` lists. Absent: it runs in all. */
+  readonly clusters?: readonly string[];
   /** The routes that `when` and `where` stand for. */
   readonly routes: readonly FileRule[];
 }

@@ -3,7 +3,7 @@ import { findGeneralKind, GENERALS, resolveGeneralName } from '../generals.ts';
 import { ManifestSchema } from '../manifest.ts';
 import { parseSettings } from '../settings/document.ts';
 import { findNearest } from '../settings/nearest.ts';
-import { buildManifest, buildRoutes } from './build-general.ts';
+import { buildManifest, buildRoutes, listClusters } from './build-general.ts';
 import { checkCombinations, checkKeys } from './check-general.ts';
 import type { DefinitionFile, GeneralDefinition, GeneralExtension } from './definitions.ts';
 import { getStem } from './file-names.ts';
@@ -41,7 +41,10 @@ function parseGeneral(file: string, name: string, { frontMatter, body }: Markdow
     ...(error?.issues ?? []).map(({ path, message }) => ({ path, text: message })),
   ]);
   if (manifest === undefined || problems.length > 0) return { problems };
-  return { value: { file, manifest, instructions: body, routes: buildRoutes(name, settings) } };
+  const clusters = listClusters(settings);
+  return {
+    value: { file, manifest, instructions: body, routes: buildRoutes(name, settings), ...(clusters && { clusters }) },
+  };
 }
 
 function describeMissingFrontMatter(name: string, body: string): string {

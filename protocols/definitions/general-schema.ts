@@ -83,8 +83,8 @@ function budgetLimit(key: keyof typeof MAX_DEFINED_BUDGET) {
 
 /** The card of a node lists them for each general, and has a size limit. */
 const specialisationsSchema = listOf(
-  z.string().regex(/^[\w .-]{1,40}$/, 'must be a word of at most 40 characters'),
-).refine(({ length }) => length <= 5, 'has more than 5 items: remove some');
+  z.string().regex(/^[\w .-]{1,24}$/, 'must be a word of at most 24 characters'),
+).refine(({ length }) => length <= 3, 'has more than 3 items: remove some');
 
 /** The front matter of a general. Defaults depend on `when`, so they are filled in later. */
 export const FrontMatterSchema = z.strictObject({

@@ -1,5 +1,6 @@
 import type { BorderReply } from '../../protocols/orgs/border.ts';
 import { borrowedName } from '../../protocols/orgs/lent-work.ts';
+import { isAppliedGeneral } from '../../protocols/presence.ts';
 import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
 import type { Member } from '../ports/mesh/roster.ts';
 import type { KnownOrg } from '../ports/orgs/org-policy.ts';
@@ -8,7 +9,7 @@ type GeneralSummary = Extract<BorderReply, { type: 'generals' }>['generals'][num
 
 /**
  * Sums the capacity and load of this org's nodes, by cluster and general. Omits generals that only forward to other
- * orgs, because work is never forwarded twice.
+ * orgs, because work is never forwarded twice, and applied generals, which are never lent (T12).
  */
 export function summarizeOwnGenerals(
   members: readonly Member[],
@@ -30,7 +31,7 @@ export function summarizeOwnGenerals(
     if (!live || draining || card.org !== org) continue;
     // compat: 1b75ea3. Older nodes cannot read what other orgs send.
     if (card.opensTexts !== true) continue;
-    for (const { name, capacity, own } of card.generals) {
+    for (const { name, capacity, own } of card.generals.filter((each) => !isAppliedGeneral(each))) {
       if (name === APPROVAL_GENERAL || (own !== true && isForwarded(name))) continue;
       const key = `${card.cluster}\n${name}`;
       const known = sums.get(key) ?? { name, cluster: card.cluster, capacity: 0, load: 0 };

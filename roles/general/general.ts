@@ -1,12 +1,15 @@
 import { MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
-import type { GeneralLoad, NodeCard, OfferedGeneral } from '../../protocols/presence.ts';
+import { type GeneralLoad, isAppliedGeneral, type NodeCard, type OfferedGeneral } from '../../protocols/presence.ts';
 import { MAX_ATTEMPTS, type Offer, type OfferReply, RUNNING_INTERVAL_MS } from '../../protocols/work/dispatch.ts';
 import type { Result } from '../../protocols/work/result.ts';
+import type { AppliedSet } from '../ports/applied-definitions.ts';
 import type { Dispatcher, DispatchHandler } from '../ports/mesh/dispatcher.ts';
 import type { CommittedRecord } from '../ports/store/journal.ts';
-import { createAgentHandler, type HandlerParts } from './handlers.ts';
+import type { HandlerParts } from './handlers.ts';
+import type { AppliedGenerals } from './offers/applied-generals.ts';
+import { createSetHandlers } from './set-handlers.ts';
 import { type AdmissionState, DRAINING_RETRY_MS } from './tasks/admission.ts';
 import { CircuitBreaker, MODEL_PROBE_MS } from './tasks/breaker.ts';
 import { DirectJob } from './tasks/direct-job.ts';
@@ -49,6 +52,8 @@ export interface GeneralParts extends Omit<HandlerParts, 'self'> {
   /** Processes the events of every general. Default: roles/general/handlers.ts chooses by general. */
   readonly handler?: AgentHandler;
   readonly borrowed?: BorrowedGenerals;
+  /** Absent: this node has not opted in to applied definitions. */
+  readonly applied?: AppliedGenerals;
   /** False while this node is too low on resources for new work (I4). Default: always true. */
   readonly mayAccept?: () => boolean;
   /**
@@ -104,6 +109,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     this.#returning = new ReturningTasks(self.peer, { inbox: this.#inbox, log: parts.runtime.log, takeUp });
     this.#intake = new OfferIntake({
       inbox: this.#inbox,
+      applied: parts.applied,
       state: (general) => this.#admissionState(general),
       takeUp,
       reserve: (task) => this.#reserve(task),
@@ -121,13 +127,14 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     this.#breaker = new CircuitBreaker(parts.runtime);
     const concurrencyOf = (general: string) => generals.find(({ name }) => name === general)?.concurrency;
     this.#queue = new TaskQueue({ get: concurrencyOf }, () => parts.runtime.monotonic());
-    const ownHandler = parts.handler ?? createAgentHandler({ ...parts, self });
+    const { handler: only } = parts;
+    const ownHandlerOf = only ? () => only : createSetHandlers({ ...parts, self });
     const runner = new WorkflowRunner(parts);
     this.#executions = new Executions(options, {
       ...parts,
       handle: (job, general, signal) => {
         const { task, session } = job.promised ?? {};
-        const handler = borrowed?.handlerOf(general.name) ?? ownHandler;
+        const handler = borrowed?.handlerOf(general.name) ?? ownHandlerOf(general.name, this.#findSet(job, general));
         const orders = () => job.orders();
         this.#parked.began(job);
         return handler(
@@ -153,6 +160,11 @@ export class General implements Pick<DispatchHandler, 'offer'> {
       onCircuitOpen: (general) => this.#openCircuit(general),
     });
     parts.journal.onCommit((entries) => this.#onCommit(entries));
+  }
+
+  /** Puts the applied generals on the card. Call it before the node is announced, so that no presence omits them. */
+  async prepare(): Promise<void> {
+    await this.#parts.applied?.start();
   }
 
   /**
@@ -191,6 +203,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
   async stop(): Promise<void> {
     this.#phase = 'draining';
     this.#cancelOpening?.();
+    this.#parts.applied?.stop();
     const releases = this.#queue.clear().map((job) => this.#release(job));
     await this.#executions.stop(this.#options.drainMs ?? DRAIN_MS);
     await Promise.all(releases);
@@ -212,7 +225,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
 
   /** Starts the tasks of newly offered generals, and releases those of generals that are no longer offered. */
   offersChanged(): void {
-    const others = this.#queue.clear((job) => job instanceof InboxJob && !this.#isOffered(job.general));
+    const others = this.#queue.clear((job) => !this.#isOffered(job.general));
     for (const job of others) void this.#release(job);
     this.#executions.pump();
     this.#onChange();
@@ -283,11 +296,8 @@ export class General implements Pick<DispatchHandler, 'offer'> {
   }
 
   #assertCapacity(general: string): void {
-    const { generals } = this.#options;
-    const capacity = generals.find(({ name }) => name === general)?.capacity;
-    if (capacity === undefined) {
-      throw new MeshError('general-not-here', { general, offered: generals.map(({ name }) => name).join(', ') });
-    }
+    const capacity = this.#options.generals.find(({ name }) => name === general)?.capacity;
+    if (capacity === undefined) throw this.#createNotHereError(general);
     if (this.#phase !== 'open') throw new MeshError('overloaded', { reason: `the node is ${this.#phase}` });
     if (this.#countHeld(general) >= capacity)
       throw new MeshError(
@@ -295,6 +305,22 @@ export class General implements Pick<DispatchHandler, 'offer'> {
         { general, limit: capacity },
         { fix: 'Retry later, or raise generals[].capacity in the configuration of this node.' },
       );
+  }
+
+  /** @throws MeshError `general-not-here` if an applied general has lost its definition */
+  #findSet(job: InboxJob | DirectJob, general: OfferedGeneral): AppliedSet | undefined {
+    const isInInbox = job instanceof InboxJob;
+    const needsSet = isAppliedGeneral(general);
+    // A task that was accepted before the first set ends without it.
+    if (isInInbox && job.task.definitions === undefined && !needsSet) return undefined;
+    const set = this.#parts.applied?.chooseSet(isInInbox ? job.task : job);
+    if (set === undefined && needsSet) throw this.#createNotHereError(general.name);
+    return set;
+  }
+
+  #createNotHereError(general: string): MeshError {
+    const others = this.#options.generals.map(({ name }) => name).filter((name) => name !== general);
+    return new MeshError('general-not-here', { general, offered: others.join(', ') });
   }
 
   #admissionState(general: string): AdmissionState {

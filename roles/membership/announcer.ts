@@ -65,7 +65,7 @@ const MAX_PARTNERS = 64;
 
 /** Announces this node's card and load (W1). */
 export class Announcer {
-  #card: NodeCard;
+  readonly #card: NodeCard;
   readonly #parts: AnnouncerParts;
   readonly #pace: Throttler;
   #epoch: Presence['epoch'] | undefined;
@@ -100,11 +100,6 @@ export class Announcer {
   /** Call whenever something in the presence has changed, such as load or readiness. Cheap. */
   changed(): void {
     if (this.#running) this.#pace.request();
-  }
-
-  setCard(card: NodeCard): void {
-    this.#card = card;
-    this.changed();
   }
 
   /** Announces at once that this node takes no new work from now on. */

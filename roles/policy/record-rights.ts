@@ -110,7 +110,7 @@ function getRecordGeneral(record: MeshRecord): string | undefined {
   return 'slot' in record ? generalOfSlot(record.slot) : undefined;
 }
 
-function coversGeneral(general: string, { generals }: WriterRights): boolean {
+export function coversGeneral(general: string, { generals }: WriterRights): boolean {
   return generals.includes('*') || generals.includes(general);
 }
 

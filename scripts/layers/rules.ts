@@ -85,8 +85,17 @@ export const LAYER_RULES: LayerRules = {
     { path: 'daemon/offline/', ...COMPOSITION, imports: [...COMPOSITION.imports, 'package.json'] },
     { path: 'daemon/review/', ...COMPOSITION, imports: [...COMPOSITION.imports, 'package.json'] },
     { path: 'daemon/backtest/', ...COMPOSITION, imports: [...COMPOSITION.imports, 'package.json'] },
-    // Custom templates are tried out before a node uses them.
-    { path: 'daemon/templates/', imports: [...ADAPTER, 'roles/general/eval/try-templates.ts'], pure: false },
+    // Custom templates are tried out before a node uses them, and Markdown generals are loaded with them.
+    {
+      path: 'daemon/templates/',
+      imports: [
+        ...ADAPTER,
+        'daemon/config/definition-files.ts',
+        'roles/general/eval/try-templates.ts',
+        'roles/general/prompts/definitions.ts',
+      ],
+      pure: false,
+    },
     { path: 'daemon/dev/', imports: DEV, pure: false },
     { path: 'daemon/cli/commands/node/run.ts', imports: STARTER, pure: false },
     { path: 'daemon/cli/commands/node/dev.ts', imports: STARTER, pure: false },

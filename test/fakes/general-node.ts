@@ -6,6 +6,7 @@ import { assembleEffects } from '../../roles/effects/assemble.ts';
 import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
 import { type BorrowedGenerals, General } from '../../roles/general/general.ts';
 import type { HandlerParts } from '../../roles/general/handlers.ts';
+import { AppliedGenerals, type AppliedGeneralsParts } from '../../roles/general/offers/applied-generals.ts';
 import type { Manifests } from '../../roles/general/prompts/manifests.ts';
 import type { AgentHandler } from '../../roles/general/workflow/runner.ts';
 import type { EffectAdapters } from '../../roles/ports/effects.ts';
@@ -50,6 +51,10 @@ export interface BootOptions {
   /** Storage for states that are too large for a record. */
   readonly blobs?: Blobs;
   readonly manifests?: Manifests;
+  readonly customisations?: AgentParts['customisations'];
+  /** Opts the node in to applied definitions. */
+  readonly applied?: Pick<AppliedGeneralsParts, 'sets' | 'localNames' | 'isPermitted'>;
+  readonly roster?: AgentParts['roster'];
   /** Default: each template renders as its own name. */
   readonly templates?: Templates;
   /** Adapters that replace `world`. */
@@ -99,7 +104,10 @@ export async function bootGeneral(options: BootOptions = {}) {
   const adapters = options.adapters ?? (options.world && { comment: options.world.adapter() });
   const effects = adapters && assembleEffects({ self: card.peer }, { adapters, journal, tables: disk, runtime, meter });
   const defaults = defaultParts(card);
-  const general = new General(
+  const onCardChange = () => general.offersChanged();
+  const applied =
+    options.applied && new AppliedGenerals(card, { ...options.applied, journal, tables: disk, runtime, onCardChange });
+  const general: General = new General(
     { self: card, generals: card.generals, ...(options.drainMs !== undefined && { drainMs: options.drainMs }) },
     {
       ...defaults,
@@ -109,6 +117,9 @@ export async function bootGeneral(options: BootOptions = {}) {
       offline: options.offline ?? defaults.offline,
       ...(options.isReady && { isReady: options.isReady }),
       handler: options.handler,
+      applied,
+      roster: options.roster,
+      customisations: options.customisations ?? defaults.customisations,
       borrowed: options.borrowed?.({ journal, tables: disk, runtime }),
       effects: effects?.service,
       forge: options.forge,
@@ -138,6 +149,7 @@ export async function bootGeneral(options: BootOptions = {}) {
       meter,
     },
   );
+  await general.prepare();
   /** Cuts the power: returns the disk with everything that was synced. This process does nothing more. */
   const kill = () => {
     journal.die();

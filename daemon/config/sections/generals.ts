@@ -1,11 +1,15 @@
 import * as z from 'zod';
-import { DEFAULT_CAPACITY, findGeneralKind, GENERALS, resolveGeneralName } from '../../../protocols/generals.ts';
+import {
+  DEFAULT_CAPACITY,
+  DEFAULT_CONCURRENCY,
+  findGeneralKind,
+  GENERALS,
+  resolveGeneralName,
+} from '../../../protocols/generals.ts';
 import { findNearest } from '../../../protocols/settings/nearest.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
 import type { ParseText, Section } from '../section.ts';
 import { asList, asText } from '../values.ts';
-
-const DEFAULT_CONCURRENCY = 2;
 
 /** A plain name offers a built-in general unchanged. An item with its own specialisations may have any name. */
 const OfferSchema = z.preprocess(
@@ -59,7 +63,7 @@ interface Offer {
 export const generalsSection = {
   name: 'generals',
   about:
-    'Generals that a node with the role general runs. Each is a name or {name, specialisations, capacity, concurrency}. Default: all thirteen built-in generals.',
+    'Generals that a node with the role general runs. Each is a name or {name, specialisations, capacity, concurrency}. Default: all thirteen built-in generals. Markdown generals need no entry.',
   schema: listOf(OfferSchema).prefault(GENERALS.map(({ name }) => name)),
   variables: [
     {

@@ -71,10 +71,10 @@ export function composeAggregatorApi(core: Core, aggregator: Aggregator): Aggreg
 }
 
 export function composeGeneralApi(core: Core, general: General): GeneralApi {
-  const offered = core.card.generals.map(({ name }) => name);
   return {
     card: (url) => buildAgentCard(core.card, url),
     process: async (request) => {
+      const offered = core.card.generals.filter(({ retired }) => !retired).map(({ name }) => name);
       const name = chooseGeneral(request, offered);
       const context = createEventContext(core);
       const event = eventFromProcessRequest(request, context, (eventName, payload) =>

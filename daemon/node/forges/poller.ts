@@ -1,8 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import { timestamp } from '../../../protocols/time.ts';
 import { ActMatcher } from '../../../roles/aggregator/poll/act-matcher.ts';
 import { watchPolledRepositories, withPolls } from '../../../roles/aggregator/poll/polled-repositories.ts';
 import { Poller } from '../../../roles/aggregator/poll/poller.ts';
@@ -11,6 +9,7 @@ import type { Platforms } from '../../../roles/ports/forge/platform.ts';
 import type { Ingest } from '../../../roles/ports/ingest.ts';
 import type { Config } from '../../config/config.ts';
 import { writeFileAtomic } from '../../config/write-file.ts';
+import { announceCard } from '../announce-card.ts';
 import type { Core } from '../core.ts';
 
 /** Builds the poller, also for an empty list, which may grow while the node runs. */
@@ -27,14 +26,12 @@ export function composePoller(config: Config, core: Core, ingest: Ingest): Polle
 
 /** Announces the list first, so that all aggregators match their webhooks with polled events (I5). */
 export async function changePolledRepositories(
-  { card, replica, announcer, runtime }: Core,
+  core: Core,
   poller: Poller,
   repositories: readonly string[],
 ): Promise<void> {
-  // In place, because the log repeats this card with each new credential.
-  card.polls = withPolls(card, repositories).polls;
-  announcer.setCard(withPolls(card, repositories));
-  await replica.append({ v: WIRE_VERSION, type: 'card', at: timestamp(runtime), card });
+  core.card.polls = withPolls(core.card, repositories).polls;
+  await announceCard(core);
   poller.setRepositories(repositories);
 }
 

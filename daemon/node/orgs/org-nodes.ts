@@ -6,7 +6,7 @@ import type { NodeCard } from '../../../protocols/presence.ts';
 import type { LogLengths } from '../../../protocols/records/record.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import type { RevocationFacts } from '../../../roles/operator/concerns/concern.ts';
-import { findCredentialGap } from '../../../roles/policy/record-rights.ts';
+import { coversGeneral, findCredentialGap } from '../../../roles/policy/record-rights.ts';
 import { getRow, type Row, rangeRows } from '../../../roles/replica/tables/rows.ts';
 import type { CredentialRequirement } from '../../../roles/replica/tables/writers.ts';
 import type { Config } from '../../config/config.ts';
@@ -77,6 +77,13 @@ export function isOrgOrchestrator(core: Core, peer: PeerId): boolean {
 function findRights({ writers, tables }: Pick<Core['replica'], 'writers' | 'tables'>, peer: PeerId) {
   const log: LogId | undefined = getRow(tables, 'cards', peer);
   return log && writers.rightsAt({ ...log, seq: Number.MAX_SAFE_INTEGER });
+}
+
+/** Whether the results that this node records for a general count (T2). */
+export function isGeneralPermitted({ replica, card }: Pick<Core, 'replica' | 'card'>, general: string): boolean {
+  const rights = replica.writers.requirement && findRights(replica, card.peer);
+  // A missing credential is reported on its own.
+  return rights === undefined || coversGeneral(general, rights);
 }
 
 /** If credentials are required, returns why this node's credential is insufficient. */

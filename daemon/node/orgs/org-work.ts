@@ -17,6 +17,7 @@ import { grantSharedCode, type SharedCodeParts } from '../../../roles/border/sha
 import { withdrawCancelled } from '../../../roles/border/withdrawing.ts';
 import { type BorrowedGenerals, General } from '../../../roles/general/general.ts';
 import { createDefaultParts } from '../../../roles/general/handlers.ts';
+import { replaceOffers } from '../../../roles/general/offers/card-offers.ts';
 import { requireApproval } from '../../../roles/general/workflow/ask-approval.ts';
 import { type AgentHandler, toAgentHandler } from '../../../roles/general/workflow/runner.ts';
 import type { PartnerQuotas } from '../../../roles/operator/concerns/concern.ts';
@@ -114,6 +115,7 @@ export function composeOrgWork(core: OrgWorkCore, parts: OrgWorkParts): OrgWork 
   const readsDiffs = (org: string, name: string): boolean => lendable.readsDiffs(org, name);
   const own = [...card.generals];
   let others: readonly LendableGeneral[] = [];
+  let offers: readonly OfferedGeneral[] = [];
   const refreshOffers = () => {
     handlers.clear();
     orgs.clear();
@@ -134,9 +136,10 @@ export function composeOrgWork(core: OrgWorkCore, parts: OrgWorkParts): OrgWork 
       handlers.set(offered.name, toAgentHandler(workflow));
       orgs.set(offered.name, org);
     }
-    // The presence and the general role share this list with the card.
     const approvals = policy.orgs().every(({ acceptsNothing }) => acceptsNothing) ? [] : [APPROVAL_OFFER];
-    card.generals.splice(0, card.generals.length, ...own, ...approvals, ...others.map(({ offered }) => offered));
+    const next = [...approvals, ...others.map(({ offered }) => offered)];
+    replaceOffers(card, offers, next);
+    offers = next;
     general.offersChanged();
   };
   const changed = (lent: readonly LendableGeneral[]) => {

@@ -1,11 +1,12 @@
 import { plural } from '../../../lib/plural.ts';
-import type { IncompleteCause } from '../../../protocols/work/incomplete.ts';
+import { formatCause, type IncompleteCause } from '../../../protocols/work/incomplete.ts';
 import { fitAnswer } from '../../policy/fit-answer.ts';
 import type { Listing } from '../../ports/forge/forge.ts';
 import { maskSecrets } from '../../text/secrets/redact.ts';
 import type { StepContext } from '../context/step-context.ts';
 import { unlessRefused } from '../context/unless-refused.ts';
 import { fetchChangedFiles, findSkipReason, lacksPatch } from '../diff/changed-files.ts';
+import { isMarkdownGeneral } from '../prompts/definitions.ts';
 import type { Analysis } from '../workflow/analysis.ts';
 import type { ChangeUnderReview, LineFinding } from './facts/change.ts';
 import { ALL_FACT_TOPICS, type FactTopic, findFacts, needsPaths, selectFullTextFiles } from './facts/facts.ts';
@@ -32,6 +33,7 @@ export async function answerOffline(step: StepContext, failure?: FallbackReason)
   const { task, parts } = step;
   const { offline } = parts;
   const cause = failure?.cause;
+  if (isMarkdownGeneral(task.general.name, parts)) return leaveUnanswered(failure);
   // Noise matters only in public answers: a client with a direct request has asked for everything.
   const isPublic = task.assignment !== undefined && task.event.repository !== '';
   if (!isPublic) return { ...analyseOffline(task, failure), ...markNotDone(cause) };
@@ -48,6 +50,14 @@ export async function answerOffline(step: StepContext, failure?: FallbackReason)
     ...scan.coverage,
     ...markNotDone(cause),
   };
+}
+
+/** Fixed rules cannot follow instructions, so their findings would pass for an answer that nobody gave. */
+function leaveUnanswered(failure: FallbackReason | undefined): Analysis {
+  const cause = failure?.cause ?? 'no-model';
+  const summary = `Not answered, because ${formatCause({ cause })}.`;
+  const answer = { summary, findings: [], recommendations: [], confidence: 0 };
+  return { answer, ...describeFallback(failure), ...markNotDone(cause) };
 }
 
 /** Returns what the general's rules find in the change, and whether they saw all of it. */

@@ -1,3 +1,5 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
+import type { SetStamp } from '../../../protocols/definitions/set-stamp.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
@@ -44,6 +46,8 @@ export interface InboxTask extends Attempts {
   /** The only model to ask. */
   readonly model?: string;
   readonly team?: ReviewTeam;
+  /** The applied set that it runs with, from its acceptance to its end. */
+  readonly definitions?: SetStamp;
   /** The permission of the event's actor, on which the owner based its decision. */
   readonly actorPermission?: Permission;
   readonly event: MeshEvent;
@@ -119,6 +123,7 @@ export class Inbox {
       owner,
       model,
       team,
+      definitions: task.definitions,
       actorPermission,
       ...(!hasEventRecord && { event }),
       // After a restart the event is read from its own record, and the decision may not have arrived.
@@ -240,9 +245,15 @@ export class Inbox {
     }
     const attempts = await this.loadAttempts(row);
     const priority = parsePriority(row.priority);
-    const { owner, model, team, actorPermission, trust } = accepted;
+    const { owner, model, team, definitions, actorPermission, trust } = accepted;
     const task = { eventId, slot, general, subject, number, priority, owner, ...(model && { model }) };
-    return { ...task, ...(team && { team }), actorPermission, event: withRecordedTrust(event, trust), ...attempts };
+    return {
+      ...task,
+      ...omitUndefined({ team, definitions }),
+      actorPermission,
+      event: withRecordedTrust(event, trust),
+      ...attempts,
+    };
   }
 
   async #loadEvent({ eventId, slot }: TaskId): Promise<MeshEvent | undefined> {

@@ -1,6 +1,7 @@
 import { hasCode } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { Offer, OfferReply } from '../../../protocols/work/dispatch.ts';
+import type { AppliedGenerals } from '../offers/applied-generals.ts';
 import { type AdmissionState, admit } from './admission.ts';
 import type { Attempts, Inbox, InboxTask } from './inbox.ts';
 
@@ -14,6 +15,7 @@ export interface CapacityReservation {
 
 export interface OfferIntakeParts<R extends CapacityReservation> {
   readonly inbox: Inbox;
+  readonly applied?: Pick<AppliedGenerals, 'decline' | 'chooseSet'>;
   /** Returns the current state of a general. */
   readonly state: (general: string) => AdmissionState;
   /** Continues a task of the inbox, unless it runs already. */
@@ -55,14 +57,15 @@ export class OfferIntake<R extends CapacityReservation> {
     const { begun, spent } = await inbox.loadAttempts(offer);
     const attempts = { begun: Math.max(begun, offer.attempts), spent };
     // No await between reading the state and reserving capacity.
-    const reply = admit(offer, this.#parts.state(offer.general));
+    const reply = this.#parts.applied?.decline(offer) ?? admit(offer, this.#parts.state(offer.general));
     return reply.type === 'accept' ? this.#accept(from, offer, attempts) : reply;
   }
 
   async #accept(from: PeerId, offer: Offer, attempts: Attempts): Promise<OfferReply> {
     const { eventId, slot, general, subject, number, priority, model, team, actorPermission, event } = offer;
     const offered = { eventId, slot, general, subject, number, priority, model, team, actorPermission, event };
-    const task = { ...offered, owner: from, ...attempts };
+    const definitions = this.#parts.applied?.chooseSet(offer)?.stamp;
+    const task = { ...offered, definitions, owner: from, ...attempts };
     const reserved = this.#parts.reserve(task);
     if (reserved === undefined) this.#count(general, 1);
     try {

@@ -49,12 +49,14 @@ export function listAddressees({ org, members, cards, isDisabled }: DirectoryFac
   const offers = nodes
     .filter(({ card }) => card.org === org)
     .flatMap(({ card, live }) =>
-      card.generals.map(({ name, specialisations, own, usesTools }) => {
-        const partner = own !== true && isBorrowedName(name) ? parsePartner(name) : undefined;
-        const place = partner === undefined ? { cluster: card.cluster } : { partner };
-        const key = `${name} ${place.cluster ?? ''}`;
-        return { key, card, live, usesTools, addressee: { general: name, ...place, specialisations } };
-      }),
+      card.generals
+        .filter(({ retired }) => !retired)
+        .map(({ name, specialisations, own, usesTools }) => {
+          const partner = own !== true && isBorrowedName(name) ? parsePartner(name) : undefined;
+          const place = partner === undefined ? { cluster: card.cluster } : { partner };
+          const key = `${name} ${place.cluster ?? ''}`;
+          return { key, card, live, usesTools, addressee: { general: name, ...place, specialisations } };
+        }),
     );
   const groups = [...Map.groupBy(offers, ({ key }) => key)].sort(([a], [b]) => compareText(a, b));
   return groups.flatMap(([, group]): Addressee[] => {

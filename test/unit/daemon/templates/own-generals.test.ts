@@ -3,8 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { findCustomReviewers, findCustomToolUsers, loadGenerals } from '../../../../daemon/templates/generals.ts';
+import { loadGenerals, readGenerals } from '../../../../daemon/templates/generals.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
+import { buildOffer, getDefaultSettings } from '../../../../roles/general/offers/card-offers.ts';
 import { renderCustomPrompts, renderReviewPrompts } from '../../../../roles/general/prompts/prompt.ts';
 import { maskSecrets } from '../../../../roles/text/secrets/redact.ts';
 import { cardOf } from '../../../fakes/cards.ts';
@@ -25,6 +26,13 @@ function folderWith(t: TestContext, files: Readonly<Record<string, string | Buff
     writeFileSync(join(dir, path), text);
   }
   return dir;
+}
+
+function listOffered(own: string, flag: 'reviews' | 'usesTools'): string[] {
+  const offers = [...readGenerals({ own }).manifests.values()].map((each) =>
+    buildOffer(getDefaultSettings(each), each),
+  );
+  return offers.flatMap((offer) => (offer[flag] ? [offer.name] : [])).sort();
 }
 
 async function systemOf(name: string, own: string): Promise<string> {
@@ -219,9 +227,7 @@ test('generals / own / generals that publish reviews or check runs judge each co
     return [`${name}-general/manifest.json`, JSON.stringify(manifest)];
   });
   const own = folderWith(t, Object.fromEntries(files));
-  const offered = ['billing-general', 'greeter-general', 'security-general'];
-  assert.deepEqual([...findCustomReviewers(offered, { own })], ['billing-general']);
-  assert.deepEqual([...findCustomReviewers(offered, {})], []);
+  assert.deepEqual(listOffered(own, 'reviews'), ['audit-general', 'billing-general']);
 });
 
 test('generals / own / a general needs cluster tools if its manifest grants one that a node must configure', (t) => {
@@ -231,7 +237,7 @@ test('generals / own / a general needs cluster tools if its manifest grants one 
     return [`${name}-general/manifest.json`, JSON.stringify(manifest)];
   });
   const own = folderWith(t, Object.fromEntries(files));
-  assert.deepEqual([...findCustomToolUsers({ own })].sort(), ['pods-general', 'triage-general']);
+  assert.deepEqual(listOffered(own, 'usesTools'), ['pods-general', 'triage-general']);
 });
 
 test('generals / own / a reviewer with templates or a module of the org keeps its prompt in the system message', async (t) => {
@@ -284,4 +290,50 @@ test('generals / own / hints for a language can be replaced, and a broken one is
     loadGenerals({ own: folderWith(t, { '_languages/cpp.hbs': 'Use {{unknown}}.' }) }),
     (error) => hasCode(error, 'general-invalid') && /_languages.cpp\.hbs/.test(error.message),
   );
+});
+
+const BILLING = '---\nwhen: pull_request\n---\nNever write {{amount}} or {{> generals/_shared/event}} as a float.';
+
+test('generals / Markdown / the body reaches the model as written, without the persona of general-purpose', async (t) => {
+  const system = await systemOf('billing', folderWith(t, { 'billing.md': BILLING, 'README.md': 'Notes' }));
+  assert.match(system, /^You are billing, the Billing agent/);
+  assert.ok(system.endsWith('Never write {{amount}} or {{> generals/_shared/event}} as a float.\n'));
+  assert.match(system, /How you work.*How you answer/s);
+  assert.doesNotMatch(system, /stars and forks/);
+});
+
+test('generals / Markdown / a reviewer and an extended specialist share the prefix of the code reviewer', async (t) => {
+  const loaded = await loadGenerals({
+    own: folderWith(t, { 'billing.md': BILLING, 'security.md': 'Keys are in Vault.' }),
+  });
+  const render = (name: string) => {
+    const manifest = loaded.manifests.get(name) ?? assert.fail(name);
+    const options = {
+      ...loaded,
+      self: cardOf('node'),
+      manifest,
+      tools: manifest.tools,
+      hasDiff: true,
+      redact: maskSecrets,
+    };
+    return renderReviewPrompts(getDefaultSettings(manifest), pullRequestEvent(), options);
+  };
+  const [first, billing, security] = await Promise.all(
+    ['code-review-general', 'billing', 'security-general'].map(render),
+  );
+  for (const each of [billing, security]) assert.deepEqual([each?.system, each?.user], [first?.system, first?.user]);
+  assert.match(billing?.task ?? '', /as a float/);
+  assert.match(security?.task ?? '', /as an attacker would.*Keys are in Vault/s);
+  assert.deepEqual(loaded.manifests.get('security-general'), (await loadGenerals()).manifests.get('security-general'));
+});
+
+test('generals / Markdown / an extension and a module of the same general both apply', async (t) => {
+  const module = 'export const getDomainContext = () => "From the module.";';
+  const own = folderWith(t, { 'triage.md': 'From the file.', 'triage-general/general.mjs': module });
+  assert.match(await systemOf('triage-general', own), /From the file\.\n\nFrom the module\./);
+});
+
+test('generals / Markdown / a file and a directory cannot define the same general', async (t) => {
+  const own = folderWith(t, { 'billing-general.md': BILLING, 'billing-general/manifest.json': MANIFEST });
+  await assert.rejects(loadGenerals({ own }), /billing-general\.md defines the same general/);
 });

@@ -6,6 +6,7 @@ import type { PromptSpace } from '../../../loop/agent.ts';
 import { BYTES_PER_TOKEN, countBytes } from '../../../loop/budget.ts';
 import { type StopReason, think } from '../../../loop/think.ts';
 import { EMPTY_TRANSCRIPT, type Transcript } from '../../../loop/transcript.ts';
+import { withInstructions } from '../../../prompts/customised.ts';
 import { NO_MODEL } from '../../../rules/offline-rules.ts';
 import { loadSettingsWithProblems } from '../../../settings/repository-settings.ts';
 import { loadGuidelinesPrompt } from '../conventions/brief.ts';
@@ -65,8 +66,9 @@ async function buildPrompt(
     rules: brief.length <= bytes * REQUEST_SHARE ? brief : '',
     request: formatPullFeedback({ ...review, remarks }, step.toolContext, Math.floor(bytes * REQUEST_SHARE)),
   };
+  const own = parts.customisations.get(step.task.general.name);
   const render = (change: string): readonly Message[] => [
-    { role: 'system', text: parts.templates.render(`${TEMPLATES}/system`, variables) },
+    { role: 'system', text: withInstructions(parts.templates.render(`${TEMPLATES}/system`, variables), own) },
     { role: 'user', text: parts.templates.render(`${TEMPLATES}/user`, { ...variables, change }) },
   ];
   const isNamed = (path: string) => isNamedIn(review, path);

@@ -10,6 +10,7 @@ import type { Tables } from '../../../../ports/store/tables.ts';
 import { resolveTrust } from '../../../../replica/tables/developed-pulls.ts';
 import { cleanPlain, presentMarkdown } from '../../../../text/markdown/untrusted.ts';
 import type { RunTerms } from '../../../context/run-terms.ts';
+import { isMarkdownGeneral } from '../../../prompts/definitions.ts';
 import type { Wait } from '../../../workflow/waits.ts';
 import type { TaskContext } from '../../../workflow/workflow.ts';
 import { isDevelopment } from '../handler.ts';
@@ -26,7 +27,8 @@ export async function selectTaskFinder(
   { event, general, assignment, signal }: TaskContext,
   parts: DevelopmentParts,
 ): Promise<FindTask | undefined> {
-  if (assignment === undefined) return undefined;
+  // A Markdown file only instructs a model, even if a route sends it the request for a run (T12).
+  if (assignment === undefined || isMarkdownGeneral(general.name, parts)) return undefined;
   if (event.data.run !== undefined) return findAppliedTask;
   const { repository, data, kind } = event;
   if (hasTrait(general.name, 'develops')) {

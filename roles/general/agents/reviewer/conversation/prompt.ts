@@ -10,6 +10,7 @@ import { formatChange } from '../../../diff/page-text.ts';
 import { loadReviewScope, type ReviewScope } from '../../../diff/scope.ts';
 import type { Prompt, PromptSpace } from '../../../loop/agent.ts';
 import { BYTES_PER_TOKEN } from '../../../loop/budget.ts';
+import { withInstructions } from '../../../prompts/customised.ts';
 import { fenceUntrusted } from '../../../prompts/fence.ts';
 import type { Conversation } from './state.ts';
 
@@ -31,8 +32,9 @@ export async function buildPrompt(
   step: StepContext,
 ): Promise<Prompt> {
   const variables = buildVariables(conversation, tools, step);
+  const own = step.parts.customisations.get(step.task.general.name);
   const render = (change: string): readonly Message[] => [
-    { role: 'system', text: step.parts.templates.render(`${TEMPLATES}/system`, variables) },
+    { role: 'system', text: withInstructions(step.parts.templates.render(`${TEMPLATES}/system`, variables), own) },
     { role: 'user', text: step.parts.templates.render(`${TEMPLATES}/user`, { ...variables, change }) },
   ];
   const free = (spareTokens(render('')) - FRAME_TOKENS) * BYTES_PER_TOKEN;
