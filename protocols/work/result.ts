@@ -189,8 +189,8 @@ export const ResultSchema = z.object({
   codeFrom: z.array(z.string()).optional(),
   /** Set if the general's output is `chat`, with its display name. */
   chat: z.object({ title: z.string() }).optional(),
-  /** Of the explanation of a CI failure: digests of the failed runs that the model was shown. */
-  explained: z.array(z.string()).optional(),
+  /** Of the explanation of a CI failure: the commit, and digests of its runs that had failed. */
+  explained: z.object({ commit: z.string(), runs: z.array(z.string()) }).optional(),
   usage: UsageSchema,
   /** Tokens of its budget that were used by the generals that it asked. They are not part of `usage`. */
   childTokens: z.int().nonnegative().optional(),

@@ -4,6 +4,7 @@ import { isFromOtherOrg } from '../policy/orgs/questions.ts';
 import type { Forge } from '../ports/forge/forge.ts';
 import { LentTexts } from '../replica/queries/lent-texts.ts';
 import { type Redact, redactJson } from '../text/secrets/redact.ts';
+import { selectFailedRun } from './agents/ci/handler.ts';
 import { selectDeployment } from './agents/deployment/handler.ts';
 import type { DeploymentParts } from './agents/deployment/parts.ts';
 import { selectFixCommand } from './agents/developer/fix/handler.ts';
@@ -24,6 +25,7 @@ import type { AgentParts } from './context/agent-parts.ts';
 import { SharedReads } from './context/shared-reads.ts';
 import { withoutRuleAnswers } from './default-workflow/asking/question-handler.ts';
 import { createDefaultWorkflow } from './default-workflow/workflow.ts';
+import { withChatOutput } from './outputs/chat.ts';
 import type { Analysis } from './workflow/analysis.ts';
 import { type AgentHandler, firstMatch, type HandlerSelector, toAgentHandler } from './workflow/runner.ts';
 import { isWait, type Wait } from './workflow/waits.ts';
@@ -56,9 +58,10 @@ export function createDefaultParts(self: NodeCard) {
 /** Returns the handler that turns any general's event into an answer. */
 export function createAgentHandler(nodeParts: HandlerParts): AgentHandler {
   const parts = { ...nodeParts, reads: nodeParts.reads ?? new SharedReads(nodeParts) };
-  const review = withRepositorySettings(toAgentHandler(createDefaultWorkflow(parts)), parts);
+  const answer = toAgentHandler(createDefaultWorkflow(parts));
+  const review = withRepositorySettings(answer, parts);
   // The order matters: the first selector that matches a task gets it.
-  return firstMatch(
+  const handler = firstMatch(
     [
       selectLentWork(parts),
       selectQuestion(parts),
@@ -72,9 +75,11 @@ export function createAgentHandler(nodeParts: HandlerParts): AgentHandler {
       selectProductOwner(parts),
       selectDeployment(review, parts),
       selectAlerts(review, parts),
+      selectFailedRun(answer, parts),
     ],
     review,
   );
+  return withChatOutput(handler, parts);
 }
 
 function selectLentWork(parts: DevelopmentParts): HandlerSelector {

@@ -39,6 +39,8 @@ export interface DueMessages {
   readonly incident?: EventId;
   /** Set while the event waits for the decision about its incident, which may end the wait earlier. */
   readonly waitMs?: number;
+  /** Time after which another message is due, unless new records prevent that. */
+  readonly nextDueMs?: number;
 }
 
 /** The context for finding the messages that are due in a channel. */

@@ -188,11 +188,12 @@ export class Notices {
     const { eventId, rank, isRepeat, attempts = 0 } = job;
     const history = await loadEventHistory(eventId, this.#parts);
     const { event, receivedAt = 0, act, distribution } = history;
-    const { messages, incident, waitMs } = await listDueMessages(history, this.#scope);
+    const { messages, incident, waitMs, nextDueMs } = await listDueMessages(history, this.#scope);
     if (waitMs !== undefined) {
       this.#queue.add({ ...job, wait: this.#waitFor('records', waitMs) });
       return false;
     }
+    if (nextDueMs !== undefined) this.#queue.add({ ...job, attempts: 0, wait: this.#waitFor('records', nextDueMs) });
     if (incident !== undefined) {
       // A more severe group is investigated, and must not wait.
       const isUrgent = getAlertDecision(eventId, tables)?.isInvestigated === true;

@@ -27,11 +27,6 @@ import {
   MAX_TALK_CHARS,
 } from '../../roles/general/agents/developer/pull/conversation.ts';
 import { MAX_ENTRY_CHARS } from '../../roles/general/agents/developer/pull/description.ts';
-import {
-  MAX_ANNOTATIONS,
-  MAX_CHARS as MAX_CHECK_CHARS,
-  MAX_CHECKS,
-} from '../../roles/general/agents/developer/pull/failed-checks.ts';
 import { MAX_FILE_BYTES as MAX_MERGED_FILE_BYTES } from '../../roles/general/agents/developer/pull/merge-files.ts';
 import { MAX_FINDINGS as MAX_REPAIRED_FINDINGS } from '../../roles/general/agents/developer/pull/repair.ts';
 import { MAX_ROUNDS } from '../../roles/general/agents/developer/pull/rounds.ts';
@@ -41,6 +36,11 @@ import { MAX_CHANGED_FILES, MAX_DRAFT_CHARS } from '../../roles/general/agents/d
 import { MAX_COMMENTS_CHARS } from '../../roles/general/agents/product-owner/ask.ts';
 import { MAX_QUESTIONS } from '../../roles/general/agents/product-owner/form.ts';
 import { MAX_PARTS, MAX_PLAN_BYTES } from '../../roles/general/agents/product-owner/split/proposal.ts';
+import {
+  MAX_ANNOTATIONS,
+  MAX_CHARS as MAX_CHECK_CHARS,
+  MAX_CHECKS,
+} from '../../roles/general/development/failed-checks.ts';
 import { ANSWER_DEADLINE_SHARE } from '../../roles/general/loop/budget.ts';
 import { MIN_TOKENS_FOR_TOOLS } from '../../roles/general/loop/think.ts';
 import { APPROVER_WAIT_MS, OTHERS_WAIT_MS } from '../../roles/orchestrator/awaited-permissions.ts';

@@ -31,7 +31,9 @@ export function createStepContext<P extends AgentParts>(context: TaskContext, pa
   const trust = resolveTrust(event, tables);
   const manifest = resolveManifest(general, parts.manifests);
   const by = { general: general.name, cluster: parts.self.cluster };
-  const location = { ...locateEvent(event), forge, share: reads?.forEvent(event), signal };
+  const pull = context.failedRun?.pull;
+  const place = { ...locateEvent(event), ...(pull !== undefined && { number: pull, isPullRequest: true }) };
+  const location = { ...place, forge, share: reads?.forEvent(event), signal };
   const reviewedPaths = async () => requireReviewedPaths(await loadSettingsWithProblems(location), location.repository);
   const node = mayUseNodeTools(event)
     ? { ...parts.nodeTools, history: parts, now: () => parts.runtime.wall() }

@@ -51,7 +51,7 @@ export async function analyse(before: AnalysisState, step: StepContext, model: M
   if (scope === undefined && before.batches !== undefined) return concludeReview(before, scope, DIFF_GONE, step);
   const unreviewed = isReview ? undefined : await loadUnreviewedChange(step);
   // A push may matter without any file, as that of a tag does.
-  const judged = scope ?? (step.toolContext.isPullRequest ? unreviewed : undefined);
+  const judged = scope ?? (step.toolContext.isPullRequest || step.task.failedRun ? unreviewed : undefined);
   const { skipped, joined } = judged && before.turns === 0 ? await judgeRelevance(judged, before, step) : {};
   if (skipped !== undefined) return { transcript: before, analysis: skipped };
   const transcript = joined === undefined ? before : { ...before, joined };
@@ -73,9 +73,9 @@ function isInvestigation({ general, event, assignment }: TaskContext): boolean {
   return assignment !== undefined && isFiringAlert(event) && hasTrait(general.name, 'investigates-alerts');
 }
 
-/** Returns the change of a closed pull request or of a push, which the model would otherwise ask for first. */
+/** Returns the change of a closed pull request, a push or a failed CI run, which the model would otherwise ask for first. */
 async function loadUnreviewedChange({ task, allowed, toolContext }: StepContext): Promise<ReviewScope | undefined> {
-  const isAboutChange = ['change', 'push'].includes(classifyTopic(task.event));
+  const isAboutChange = task.failedRun !== undefined || ['change', 'push'].includes(classifyTopic(task.event));
   return isAboutChange && allowed.includes('read_diff') ? loadReviewScope(toolContext) : undefined;
 }
 

@@ -6,6 +6,7 @@ import { allowedOutput } from '../../policy/allowed-tools.ts';
 import { isOwnWork } from '../../replica/tables/developed-pulls.ts';
 import type { StepContext } from '../context/step-context.ts';
 import { formatComment } from '../markdown/result-comment.ts';
+import { buildExplanationOutputs } from '../outputs/explanation.ts';
 import { createSignature, hasFindingAtLeast, type Output, type PlannedEffect } from '../outputs/output.ts';
 import { OUTPUT_BUILDERS, PULL_OUTPUT_BUILDERS } from '../outputs/outputs.ts';
 import { loadPublishedAnswers, withoutRepeats } from '../outputs/repeated-findings.ts';
@@ -30,6 +31,8 @@ export async function planEffects(
 ): Promise<readonly PlannedEffect[]> {
   const { manifest, trust, task, parts } = step;
   if (!canPublish(step)) return [];
+  if (task.failedRun !== undefined && manifest.output !== 'chat')
+    return filterServedOutputs(buildExplanationOutputs(analysis, step), step);
   // The mesh may always review its own pull requests, but that grants no further writes.
   const output = isOwnWork(task.event, parts.tables) ? manifest.output : allowedOutput(trust, manifest.output);
   if (reviewing !== undefined)

@@ -46,8 +46,9 @@ export async function markUnreadDiff(
   return reviewing === undefined || !canRetry ? notDone : withRetry({ ...unread, incomplete: NO_DIFF }, {}, step);
 }
 
-function isPullReview({ task, toolContext }: StepContext): boolean {
+function isPullReview({ task, toolContext, manifest }: StepContext): boolean {
   const { assignment, event } = task;
+  if (manifest.output === 'chat') return false;
   return assignment !== undefined && toolContext.isPullRequest && toolContext.repository !== '' && isReview(event);
 }
 

@@ -56,8 +56,8 @@ export function createDefaultWorkflow(parts: AgentParts): Workflow<AnalysisState
 async function askModel(before: AnalysisState, initial: StepContext): Promise<StepResult<AnalysisState>> {
   const { manifest, trust } = initial;
   if (!manifest.trust.includes(trust)) return completeWithAnswer(before, toUntrustedAnalysis(initial), initial);
-  const isNew = before.turns === 0 && before.reviewing === undefined;
-  const start = isNew ? ((await startReview(initial)) ?? (await startWithoutForge(initial))) : undefined;
+  const mayStart = before.turns === 0 && before.reviewing === undefined && manifest.output !== 'chat';
+  const start = mayStart ? ((await startReview(initial)) ?? (await startWithoutForge(initial))) : undefined;
   // Leaves no visible trace, not even a check.
   if (start?.skip !== undefined && start.reviewing === undefined) {
     return { end: { ...createNoteAnalysis(start.skip), ...(start.leftOut && { leftOut: start.leftOut }) } };
@@ -183,6 +183,8 @@ async function openTranscript(before: AnalysisState, step: StepContext): Promise
   const transcript = { ...before, leftAt: undefined, readsOnly, directory, beganIn: parts.self.cluster };
   // For a pull request, the review state already contains more than the memory.
   if (assignment === undefined || transcript.reviewing !== undefined) return { ...transcript, began };
+  // A report, or the explanation of a failure, must be complete even if nothing is new.
+  if (step.manifest.output === 'chat' || task.failedRun !== undefined) return { ...transcript, began };
   const { eventId, slot } = assignment;
   const remembered = await loadMemory({ eventId, slot, subject: event.subject }, parts);
   if (remembered.length === 0) return { ...transcript, began };

@@ -13,6 +13,7 @@ export interface Output {
   readonly intent: Intent;
   /** Shared by several events; the last one determines the content. */
   readonly isStanding?: boolean;
+  readonly key?: Effect['key'];
   /** Used if the node cannot perform this kind of effect. */
   readonly fallback?: Intent;
 }

@@ -36,6 +36,7 @@ export interface EarlierAnswer {
   readonly answer: Answer;
   readonly engine: Result['engine'];
   readonly codeFrom?: Result['codeFrom'];
+  readonly explained?: Result['explained'];
 }
 
 const MAX_MEMORY_ENTRIES = 3;
@@ -81,8 +82,8 @@ export async function* readEarlierAnswers(task: CurrentTask, parts: MemoryParts)
       // An answer to another org is encrypted.
       if (record.type !== 'done' || record.result.sealed !== undefined) continue;
       if (generalOfSlot(record.slot) !== general) continue;
-      const { answer, engine, codeFrom } = record.result;
-      yield { line, slot: record.slot, answer, engine, codeFrom };
+      const { answer, engine, codeFrom, explained } = record.result;
+      yield { line, slot: record.slot, answer, engine, codeFrom, explained };
     }
   }
 }

@@ -23,6 +23,8 @@ export type Analysis = Pick<
   | 'caveats'
   | 'change'
   | 'codeFrom'
+  | 'chat'
+  | 'explained'
   | 'usage'
   | 'childTokens'
   | 'review'

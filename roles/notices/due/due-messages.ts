@@ -14,7 +14,8 @@ import { buildDeadLetterNotice } from '../messages/waiting-notice.ts';
 import { loadAlertThread } from './alert-thread.ts';
 import { isInvestigation, listRankings, pickRanking } from './investigations.ts';
 import { findNotification } from './notifications.ts';
-import { hasResults } from './recent-events.ts';
+import { hasResults, takesChatOf } from './recent-events.ts';
+import { findUnanswered } from './unanswered.ts';
 import { listOpenRequests } from './waiting.ts';
 
 /** Returns the messages about an event that are due in a channel. */
@@ -24,13 +25,15 @@ export async function listDueMessages(history: EventHistory, scope: MessageScope
   const announcements = await listAnnouncements(event, history.receivedAt ?? 0, scope);
   if (announcements.waitMs !== undefined) return announcements;
   const context = { event, root: announcements.messages[0], rankings: listRankings(history) };
+  const unanswered = findUnanswered(history, scope);
   const messages = [
     ...announcements.messages,
     ...listLimitMessages(context, scope),
     ...tasks.flatMap((task) => listTaskMessages(task, context, scope)),
+    ...unanswered.messages,
     ...(scope.channel.waiting ? await listOpenRequests(event, scope) : []),
   ];
-  return { ...announcements, messages };
+  return { ...announcements, ...unanswered, messages };
 }
 
 /** The first message is the root of the event's thread. */
@@ -68,7 +71,8 @@ function listTaskMessages(
   const { slot, state, done, dead, round } = task;
   // The answer to a general's question goes to that general.
   const isForPeople = event.data.question?.parent === undefined && !isFromOtherOrg(event);
-  const wantsResult = hasResults({ eventId: event.id, kind: event.kind }, channel) && isForPeople;
+  const isForChat = done?.result.chat !== undefined && takesChatOf(task.general, channel);
+  const wantsResult = (isForChat || hasResults({ eventId: event.id, kind: event.kind }, channel)) && isForPeople;
   const place = { eventId: event.id, ...(wantsResult && root && { root }) };
   if (done !== undefined) {
     const { passed, leftOut, cluster } = done.result;

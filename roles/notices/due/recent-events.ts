@@ -1,4 +1,5 @@
-import { type EventId, EventIdSchema } from '../../../protocols/ids.ts';
+import { findGeneralKind } from '../../../protocols/generals.ts';
+import { type EventId, EventIdSchema, generalOfSlot, type SlotId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import { parseCronRoute } from '../../../protocols/work/cron.ts';
@@ -6,6 +7,7 @@ import type { NoticeChannel } from '../../ports/notice-channel.ts';
 import { KEY_SEPARATOR, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getConversation } from '../../replica/queries/conversation.ts';
 import { getEventRow, iterateNewestEvents } from '../../replica/queries/subject-events.ts';
+import { listRecordRefs } from '../../replica/tables/record-positions.ts';
 import { eachRow, getRow, type Row } from '../../replica/tables/rows.ts';
 import { matchesGlob } from '../../text/patterns/glob.ts';
 import { isAlertNotification } from './notifications.ts';
@@ -25,7 +27,7 @@ export function findAffectedEventId(
       const { id, kind } = record.event;
       // Records of the work on the event may have arrived first, in another log.
       const isLate = channel.waiting && Object.keys(getRow(tables, 'facts', id) ?? {}).length > 1;
-      return isLate || isOfInterest({ eventId: id, kind }, channel) ? id : undefined;
+      return isLate || isOfInterest({ eventId: id, kind }, channel, tables) ? id : undefined;
     }
     // A task is known only with its decision, which may come after its end.
     case 'distribution':
@@ -33,7 +35,8 @@ export function findAffectedEventId(
       // An alert may wait for the decision about its incident.
       if (record.type === 'distribution' && isAlertNotification(record.eventId)) return record.eventId;
       const line = getEventRow(record.eventId, tables);
-      return line !== undefined && hasResults(line, channel) ? record.eventId : undefined;
+      const isWanted = line !== undefined && (hasResults(line, channel) || mayHaveChatOutput(line, channel, tables));
+      return isWanted ? record.eventId : undefined;
     }
     case 'dead':
       return record.eventId;
@@ -51,7 +54,7 @@ export async function loadRecentEventIds(channel: NoticeChannel, since: number, 
   let scanned = 0;
   for await (const line of iterateNewestEvents(tables)) {
     if (line.at < since - (channel.id === undefined ? 0 : LOOKBACK_MS) || ++scanned > MAX_SCANNED_EVENTS) break;
-    if (!isOfInterest(line, channel)) continue;
+    if (!isOfInterest(line, channel, tables)) continue;
     const endedAt = getRow(tables, 'settled', line.eventId)?.at ?? Number.POSITIVE_INFINITY;
     if (line.at >= since || endedAt >= since) ids.push(line.eventId);
   }
@@ -75,13 +78,29 @@ async function loadWaitingEventIds(since: number, tables: Tables): Promise<Event
 
 type EventName = Pick<Row<'events'>, 'eventId' | 'kind'>;
 
-function isOfInterest(event: EventName, channel: NoticeChannel): boolean {
+function isOfInterest(event: EventName, channel: NoticeChannel, tables: Pick<Tables, 'get'>): boolean {
   const mayContinueThread = channel.id !== undefined && isAlertNotification(event.eventId);
-  return mayContinueThread || channel.events.includes(event.kind) || hasResults(event, channel);
+  if (mayContinueThread || channel.events.includes(event.kind)) return true;
+  return hasResults(event, channel) || mayHaveChatOutput(event, channel, tables);
+}
+
+/** Only the result shows its output, so this looks for one of a general that is not built in. */
+function mayHaveChatOutput({ eventId }: EventName, channel: NoticeChannel, tables: Pick<Tables, 'get'>): boolean {
+  return listRecordRefs(eventId, tables).some(({ type, slot }) => {
+    const general = type === 'done' && slot !== undefined ? generalOfSlot(slot as SlotId) : undefined;
+    return general !== undefined && findGeneralKind(general) === undefined && takesChatOf(general, channel);
+  });
+}
+
+/** Whether the channel gets the answers of a general whose output is `chat`. */
+export function takesChatOf(general: string, { schedules }: NoticeChannel): boolean {
+  return schedules.some((glob) => matchesGlob(glob, general));
 }
 
 /** Whether the channel gets the results of an event. */
 export function hasResults({ eventId, kind }: EventName, { results, schedules }: NoticeChannel): boolean {
   const route = parseCronRoute(eventId);
-  return route === undefined ? results.includes(kind) : schedules.some((glob) => matchesGlob(glob, route));
+  if (route === undefined) return results.includes(kind);
+  // The schedule of a Markdown general is named after its file.
+  return schedules.some((glob) => matchesGlob(glob, route) || matchesGlob(`${glob}.md`, route));
 }

@@ -11,8 +11,8 @@ import { COLOURS, shorten } from './style.ts';
 /** Leaves room for the last lines, and for escapes, in the 4,000 characters of a chat message. */
 export const MAX_TEXT_CHARACTERS = 3_500;
 const MAX_SUMMARY_CHARACTERS = 1_200;
-/** With the verdict on changes at its end. */
-const MAX_DIAGNOSIS_CHARACTERS = 2_200;
+/** For a report, and for a diagnosis with the verdict on changes at its end. */
+const MAX_LONG_SUMMARY_CHARACTERS = 2_200;
 const MAX_ITEM_CHARACTERS = 600;
 const MAX_RANKING_CHARACTERS = 300;
 
@@ -22,8 +22,8 @@ const MAX_RANKING_CHARACTERS = 300;
  * @param ranking how another general ranks the same alert
  */
 export function buildResultNotice(event: MeshEvent, result: Result, ranking?: Result): Notice {
-  const { answer, general, cluster, lentBy } = result;
-  const summary = shorten(answer.summary, result.change ? MAX_DIAGNOSIS_CHARACTERS : MAX_SUMMARY_CHARACTERS);
+  const { answer, change, chat } = result;
+  const summary = shorten(answer.summary, change || chat ? MAX_LONG_SUMMARY_CHARACTERS : MAX_SUMMARY_CHARACTERS);
   const shortfall = describeShortfall(result);
   const head = [...shortfall, summary, ...describeMissedTimes(event)];
   const findings = answer.findings.toSorted(compareWorstFirst).map((each) => toItem(formatFinding(each)));
@@ -36,11 +36,18 @@ export function buildResultNotice(event: MeshEvent, result: Result, ranking?: Re
   const foot = missing > 0 ? [`${missing} more not shown.`] : [];
   const isSerious = answer.findings.some(({ severity }) => isAtLeast(severity, 'high'));
   return {
-    title: `${general} (${lentBy?.org ?? cluster}) on ${event.data.alert?.name || formatTopic(event)}`,
+    title: formatTitle(event, result),
     text: [...head, ...shown, ...foot].join('\n'),
     colour: isSerious ? COLOURS.red : shortfall.length > 0 ? COLOURS.grey : COLOURS.blue,
     ...linkTo(event),
   };
+}
+
+function formatTitle(event: MeshEvent, { general, cluster, lentBy, chat }: Result): string {
+  const author = `${chat?.title ?? general} (${lentBy?.org ?? cluster})`;
+  // The title of a scheduled general says more than the name of its schedule.
+  if (chat !== undefined && parseCronRoute(event.id) !== undefined) return author;
+  return `${author} on ${event.data.alert?.name || formatTopic(event)}`;
 }
 
 /** As in "In cluster us, …", "In us, …", "… in the us cluster" and `--context us`. */

@@ -27,6 +27,17 @@ export function buildDeadLetterNotice(event: MeshEvent, slot: string, reason: st
   return buildWaitingNotice(event, { title: 'Task failed', lines, action, colour: COLOURS.red });
 }
 
+export function buildUnansweredNotice(event: MeshEvent, missing: readonly string[], minutes: number): Notice {
+  return {
+    title: `No answer yet: ${formatTopic(event)}`,
+    text: [
+      shorten(`No answer after ${minutes} minutes from ${missing.join(', ')}.`, MAX_LINE_CHARACTERS),
+      `Late answers are still posted. See why: \`mindmesh explain ${event.id}\``,
+    ].join('\n'),
+    colour: COLOURS.yellow,
+  };
+}
+
 interface WaitingText {
   readonly title: string;
   readonly lines: readonly string[];

@@ -1,9 +1,9 @@
 import { parseCommands } from '../../../../policy/commands.ts';
 import type { ForgePullRequest } from '../../../../ports/forge/forge.ts';
+import { describeFailedChecks, FIX_CHECKS_PROMPT, listFailedChecks } from '../../../development/failed-checks.ts';
 import { loadPullRecords } from '../../../review/pull-records.ts';
 import type { AssignedTask, ReviewParts } from '../publish.ts';
 import { loadConversation } from '../pull/conversation.ts';
-import { describeFailedChecks, FIX_CHECKS_PROMPT, listFailedChecks } from '../pull/failed-checks.ts';
 import type { Remark, ReviewFeedback } from '../pull/feedback.ts';
 import { loadOpenRemarks } from './remarks.ts';
 

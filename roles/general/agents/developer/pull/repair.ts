@@ -7,6 +7,7 @@ import { loadSubjectActions } from '../../../../replica/queries/subject-actions.
 import type { DevelopedPull } from '../../../../replica/tables/developed-pulls.ts';
 import { describeRequests } from '../../../briefing/requests/text.ts';
 import { loadBlockingRemarks } from '../../../development/blocking-remarks.ts';
+import { describeFailedChecks, FIX_CHECKS_PROMPT, listFailedChecks } from '../../../development/failed-checks.ts';
 import { recordAction } from '../../../development/record-action.ts';
 import { renderCode, renderInline } from '../../../markdown/outgoing.ts';
 import type { Remark as ReviewerRemark } from '../../../review/remarks.ts';
@@ -14,7 +15,6 @@ import type { Wait } from '../../../workflow/waits.ts';
 import { postReply, RULES_ATTRIBUTION } from '../answer.ts';
 import type { AssignedTask, ReviewParts } from '../publish.ts';
 import { findNeededMerge } from './base-lag.ts';
-import { describeFailedChecks, FIX_CHECKS_PROMPT, listFailedChecks } from './failed-checks.ts';
 import type { Remark, ReviewFeedback } from './feedback.ts';
 import { loadEarlierRequests } from './requests.ts';
 import { countRounds } from './rounds.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { describeFailedChecks } from '../../../../../../../roles/general/agents/developer/pull/failed-checks.ts';
 import { mergeFiles } from '../../../../../../../roles/general/agents/developer/pull/merge-files.ts';
+import { describeFailedChecks } from '../../../../../../../roles/general/development/failed-checks.ts';
 import type { TaskContext } from '../../../../../../../roles/general/workflow/workflow.ts';
 import type { BaseFile } from '../../../../../../../roles/ports/code/workspace.ts';
 import type { Forge } from '../../../../../../../roles/ports/forge/forge.ts';

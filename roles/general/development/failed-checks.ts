@@ -1,15 +1,16 @@
-import { isFixableFailure } from '../../../../policy/repair.ts';
-import type { Forge, ForgeCheck, ForgePullRequest } from '../../../../ports/forge/forge.ts';
-import { cleanPlain } from '../../../../text/markdown/untrusted.ts';
-import { isPathSelected } from '../../../../text/patterns/selection.ts';
-import { stripTerminalCodes } from '../../../../text/terminal-codes.ts';
-import type { AgentParts } from '../../../context/agent-parts.ts';
-import { locateEvent } from '../../../context/tool-context.ts';
-import { unlessRefused } from '../../../context/unless-refused.ts';
-import { isMeshCheck } from '../../../development/check-report.ts';
-import { loadSettingsWithProblems } from '../../../settings/repository-settings.ts';
-import type { TaskContext } from '../../../workflow/workflow.ts';
+import { isFixableFailure } from '../../policy/repair.ts';
+import type { Forge, ForgeCheck } from '../../ports/forge/forge.ts';
+import { cleanPlain } from '../../text/markdown/untrusted.ts';
+import { isPathSelected } from '../../text/patterns/selection.ts';
+import { stripTerminalCodes } from '../../text/terminal-codes.ts';
+import type { AgentParts } from '../context/agent-parts.ts';
+import { locateEvent } from '../context/tool-context.ts';
+import { unlessRefused } from '../context/unless-refused.ts';
+import { loadSettingsWithProblems } from '../settings/repository-settings.ts';
+import type { TaskContext } from '../workflow/workflow.ts';
+import { isMeshCheck } from './check-report.ts';
 
+type AtCommit = { readonly repository: string; readonly head: { readonly sha: string } };
 type CheckParts = Pick<AgentParts, 'redact'> & { readonly forge: Forge };
 
 export const FIX_CHECKS_PROMPT =
@@ -23,7 +24,7 @@ export const MAX_CHARS = { name: 200, summary: 2_000, annotation: 500, logs: 20_
 
 /** Returns the failed third-party checks that a code change could fix. */
 export async function listFailedChecks(
-  { repository, head }: ForgePullRequest,
+  { repository, head }: AtCommit,
   forge: Forge,
   signal: AbortSignal,
 ): Promise<readonly ForgeCheck[]> {
@@ -34,7 +35,7 @@ export async function listFailedChecks(
 /** Describes failed checks for a model: summary, annotations and the end of the log, without excluded files. */
 export async function describeFailedChecks(
   failed: readonly ForgeCheck[],
-  { repository, head }: Pick<ForgePullRequest, 'repository' | 'head'>,
+  { repository, head }: AtCommit,
   { event, signal }: Pick<TaskContext, 'event' | 'signal'>,
   { forge, redact }: CheckParts,
 ): Promise<string> {
