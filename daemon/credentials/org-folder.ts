@@ -1,7 +1,13 @@
 import { join } from 'node:path';
 import { MeshError } from '../../protocols/errors.ts';
 import { PeerIdSchema } from '../../protocols/ids.ts';
-import { KeyIdSchema, type RevocationClaims, RevocationClaimsSchema } from '../../protocols/orgs/credential.ts';
+import {
+  KeyIdSchema,
+  MAX_SET_RULINGS,
+  type RevocationClaims,
+  RevocationClaimsSchema,
+  type SetRulings,
+} from '../../protocols/orgs/credential.ts';
 import { createFileAtomic } from '../config/write-file.ts';
 import { type CredentialGrant, certifyIssuer, issueCredential, signRevocations } from './issue.ts';
 import {
@@ -134,7 +140,12 @@ export async function loadRevocationSigner({ dir, issuerFile }: RevocationPaths)
  * @param revoked peer ids, credential ids, or key ids of issuers
  * @throws MeshError `org-key-missing`
  */
-export async function revoke(paths: RevocationPaths, revoked: readonly string[], now: number): Promise<Revocation> {
+export async function revoke(
+  paths: RevocationPaths,
+  revoked: readonly string[],
+  now: number,
+  sets?: SetRulings,
+): Promise<Revocation> {
   const { dir, recordFile } = paths;
   const signer = await loadRevocationSigner(paths);
   const file = revocationsFile(dir, signer.key.id);
@@ -143,7 +154,7 @@ export async function revoke(paths: RevocationPaths, revoked: readonly string[],
   const learnt = known.find((row) => row.signer === signer.key.id)?.claims;
   const own = await readRevokedIds(file);
   const before = learnt !== undefined && learnt.seq > own.seq ? learnt : own;
-  const claims = withRevoked(before, revoked);
+  const claims = { ...withRevoked(before, revoked), sets: mergeRulings(before.sets, sets) };
   if (claims.issuers.length > 0 && 'certificate' in signer) {
     throw new MeshError('org-key-missing', { what: 'root key (required to revoke an issuer)', dir });
   }
@@ -173,6 +184,12 @@ async function readRevokedIds(file: string): Promise<RevokedIds> {
   if (claims !== undefined) return claims;
   const fix = 'Restore the file from a backup.';
   throw new MeshError('file-unusable', { file, problem: 'it does not contain a revocation list' }, { fix });
+}
+
+function mergeRulings(...rulings: readonly (SetRulings | undefined)[]): SetRulings | undefined {
+  const spared = rulings.flatMap((each) => each?.spared ?? []).slice(-MAX_SET_RULINGS);
+  const holders = rulings.flatMap((each) => each?.holders ?? []).slice(-MAX_SET_RULINGS);
+  return spared.length + holders.length > 0 ? { spared, holders } : undefined;
 }
 
 function withRevoked({ seq, peers, credentials, issuers }: RevokedIds, revoked: readonly string[]): RevokedIds {

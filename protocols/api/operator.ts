@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { SetReportSchema } from '../definitions/set-report.ts';
 import { EffectRefSchema, EffectTargetSchema } from '../effects/effects.ts';
 import { KindSchema, MeshEventSchema, SeveritySchema } from '../events/event.ts';
 import { EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
@@ -177,6 +178,8 @@ export const PeerViewSchema = z.object({
   name: z.string(),
   /** The node admits nodes that this one has revoked. */
   missesRevocations: z.literal(true).optional(),
+  /** The applied set that the node runs. Absent if it has no presence, or is of an older release. */
+  definitions: SetReportSchema.optional(),
   org: z.string(),
   cluster: z.string(),
   region: z.string(),

@@ -28,7 +28,7 @@ function qualifiedName({ presence: { card } }: Member): string {
 }
 
 function toPeerView({ peer, presence, live, connected, heardAt, driftMs }: Member, self: PeerId, now: number) {
-  const { card, load } = presence;
+  const { card, load, definitions } = presence;
   const isSelf = peer === self;
   return {
     ...toCardView({ ...card, peer }),
@@ -40,6 +40,7 @@ function toPeerView({ peer, presence, live, connected, heardAt, driftMs }: Membe
     running: sumBy(load, ({ running }) => running),
     queued: sumBy(load, ({ queued }) => queued),
     capacity: sumBy(load, ({ capacity }) => capacity),
+    ...(definitions && { definitions }),
   };
 }
 

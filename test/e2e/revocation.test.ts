@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { isForgotten } from '../../roles/replica/queries/nodes/capable-nodes.ts';
+import { reviewerFiles } from '../fakes/set-nodes.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { OrgNode } from './org-node.ts';
 
@@ -17,9 +18,9 @@ async function issuerOf(t: TestContext, roles: readonly string[]): Promise<OrgNo
   return issuer;
 }
 
-async function invite(issuer: OrgNode, node: OrgNode): Promise<void> {
+async function invite(issuer: OrgNode, node: OrgNode, roles = 'general,aggregator'): Promise<void> {
   const url = `http://127.0.0.1:${issuer.ports.api}/enrol`;
-  const line = await issuer.text('org', 'invite', '--roles', 'general,aggregator', '--url', url, '-o', 'name');
+  const line = await issuer.text('org', 'invite', '--roles', roles, '--url', url, '-o', 'name');
   assert.equal((await node.cli('join', line.trim())).code, 0);
 }
 
@@ -109,4 +110,36 @@ test('e2e / revocation / a node returns with a new credential, or with a new key
   await worker.start();
   await waitFor('its call fails', () => worker.core.mesh.joinProblems().length > 0);
   assert.deepEqual(issuer.core.mesh.connected(), []);
+});
+
+test('e2e / revocation / the set of a revoked orchestrator stays in effect, and it can apply no other', async (t) => {
+  const definitions = { from: ['orchestrators'] };
+  const issuer = await OrgNode.create(t, 'issuer', { node: { roles: ['orchestrator'] }, definitions });
+  await issuer.cli('org', 'init', 'acme');
+  await issuer.start();
+  const writer = await OrgNode.create(t, 'writer', {
+    node: { roles: ['orchestrator'] },
+    mesh: joining(issuer),
+    definitions,
+  });
+  const apply = (node: OrgNode) => {
+    const sets = node.core.definitions;
+    return sets.write({ files: reviewerFiles('Check the rounding.'), by: 'ada', replaces: sets.newest()?.id });
+  };
+  await writer.start();
+  await assert.rejects(apply(writer), /that node has no credential/);
+  await invite(issuer, writer, 'orchestrator');
+  await waitFor('it has a credential', () => writer.core.definitions.findOwnRefusal() === undefined);
+  const stamp = await apply(writer);
+  await waitFor('the set has arrived', () => issuer.core.definitions.current()?.stamp.id === stamp.id);
+  await waitFor('both announce it', () =>
+    issuer.core.roster.members().every(({ presence }) => presence.definitions?.running?.id === stamp.id),
+  );
+
+  assert.match(await issuer.text('org', 'revoke', 'writer'), /The applied generals and routes stay in effect/);
+  await waitFor('it knows', () => writer.core.definitions.findOwnRefusal()?.reason === 'revoked-writer');
+  await issuer.stop();
+  await issuer.start();
+  assert.deepEqual(issuer.core.definitions.current()?.stamp, stamp);
+  assert.equal((await apply(issuer)).version, 2);
 });

@@ -1,4 +1,5 @@
 import type { Member } from '../../roles/ports/mesh/roster.ts';
+import type { AppliedSets } from '../../roles/replica/definitions/applied-sets.ts';
 import { Retention } from '../../roles/replica/retention/retention.ts';
 import { memberOf } from './members.ts';
 import type { SimReplica, SimReplicas } from './sim-replicas.ts';
@@ -7,6 +8,8 @@ import type { SimReplica, SimReplicas } from './sim-replicas.ts';
 export class Sweeps {
   /** By name: what the card of a node says, where it is not an orchestrator of this build. */
   readonly cards = new Map<string, Parameters<typeof memberOf>[1]>();
+  /** The applied sets of the nodes that have any. */
+  readonly definitions = new Map<SimReplica, AppliedSets>();
   readonly #sim: SimReplicas;
   readonly #keepMs: number;
   readonly #retentions = new Map<SimReplica, Retention>();
@@ -29,6 +32,7 @@ export class Sweeps {
           tables: replica.tables,
           runtime,
           meter,
+          definitions: this.definitions.get(node),
           lowestOf: (log) => Math.min(...sim.nodes.map((each) => each.replica.lengthOf(log))),
           isMember: (peer) => sim.peers().includes(peer),
           mesh: {
@@ -44,7 +48,10 @@ export class Sweeps {
   }
 
   members(): readonly Member[] {
-    return this.#sim.names.map((name) => memberOf(name, { roles: ['orchestrator'], ...this.cards.get(name) }));
+    return this.#sim.names.map((name) => {
+      const presence = { definitions: this.definitions.get(this.#sim.node(name))?.report() };
+      return memberOf(name, { roles: ['orchestrator'], ...this.cards.get(name) }, { presence });
+    });
   }
 
   /** Lets the retention pass, then sweeps every node until the copies have arrived and their originals are dropped. */

@@ -1,4 +1,5 @@
 import type { PeerView } from '../../../../protocols/api/operator.ts';
+import type { SetRulings } from '../../../../protocols/orgs/credential.ts';
 import { describeUnenforcedRevocations } from '../../../../protocols/orgs/revocation.ts';
 import type { RevocationTarget } from './revocation-targets.ts';
 
@@ -15,10 +16,14 @@ export interface RevocationOutcome {
   readonly missing: readonly string[];
   /** Public root keys of the org. */
   readonly keys: readonly string[];
+  readonly sets?: SetRulings;
 }
 
 const ROTATE_SECRET_HINT =
   'Replace mesh.secret on all other nodes (DATA_DIR/org/mesh-secret where an invite has set it) and restart them, or require credentials: docs/credentials.md#revoke-a-node.';
+
+const SPARED_SET_NOTE =
+  'The applied generals and routes stay in effect. If the revoked node or key was compromised, check who applied them (`mindmesh generals`), or replace them with `mindmesh apply`.';
 
 /** Describes what `org revoke` did, and what remains to be done to keep the revoked nodes out. */
 export function buildRevocationNotes(outcome: RevocationOutcome): string[] {
@@ -28,6 +33,7 @@ export function buildRevocationNotes(outcome: RevocationOutcome): string[] {
     ...(isApplied
       ? [...targets.flatMap((target) => describeEffect(target, outcome)), ...missingNotes(outcome)]
       : ['No running node has confirmed this revocation list. To apply it, copy the file to DATA_DIR/org/ of a node.']),
+    ...(outcome.sets?.spared.length ? [SPARED_SET_NOTE] : []),
     ...secretNotes(outcome),
     ...targets.flatMap(issuerNotes),
   ];

@@ -14,6 +14,7 @@ import { loadOrgContext } from './location.ts';
 import { revokedRendering } from './org-view.ts';
 import { buildRevocationNotes } from './revocation-notes.ts';
 import { type RevocationTarget, resolveTarget } from './revocation-targets.ts';
+import { ruleOnSets } from './set-rulings.ts';
 
 /** A node polls for new lists every 5 s. */
 const APPLY_TIMEOUT_S = 30;
@@ -29,17 +30,19 @@ export const run: CommandHandler = async (args, terminal) => {
   const { org } = signer;
   const nodes = await fetchOrgNodes(org, settings.node.socket);
   const alreadyRevoked = (await CredentialRecord.open(paths.recordFile)).revoked(org);
-  const mayBeUnknown = (id: string) =>
-    isOn(args, 'force') || alreadyRevoked.peers.has(id) || alreadyRevoked.credentials.has(id);
+  const isRevoked = (id: string) => alreadyRevoked.peers.has(id) || alreadyRevoked.credentials.has(id);
+  const mayBeUnknown = (id: string) => isOn(args, 'force') || isRevoked(id);
   const targets = getList(args, 'id').map((text) => resolveTarget(text, { nodes, mayBeUnknown }));
   const ids = targets.map(({ id }) => id);
-  const { file, claims, isChanged } = await revoke(paths, ids, now);
+  const added = targets.filter(({ id }) => !isRevoked(id));
+  const sets = ruleOnSets(added, nodes ?? [], now);
+  const { file, claims, isChanged } = await revoke(paths, ids, now, sets);
   const isApplied = nodes !== undefined && dir === settings.org.dir;
   if (isApplied) await waitUntilSaved(ids, { org, file, recordFile: paths.recordFile });
   const missing = isApplied ? await waitForPropagation(org, settings.node.socket) : [];
   const hasSecret = settings.mesh.secret !== undefined;
   const keys = 'keys' in signer ? signer.keys : [signer.key.key];
-  const notes = buildRevocationNotes({ targets, isChanged, isApplied, nodes, hasSecret, missing, keys });
+  const notes = buildRevocationNotes({ targets, isChanged, isApplied, nodes, hasSecret, missing, keys, sets });
   if (isApplied) notes.push(...(await forgetNodes(targets, resolveActor(args, terminal), settings.node.socket)));
   const { seq, peers, credentials, issuers } = claims;
   const view = { org, seq, file, peers, credentials, issuers, changed: isChanged, applied: isApplied, missing, notes };

@@ -17,9 +17,11 @@ import { MemoryBlobs } from '../../../../fakes/memory-blobs.ts';
 import { MemoryDisk } from '../../../../fakes/memory-disk.ts';
 import { eventId, eventRecord } from '../../../../fakes/records.ts';
 import { startedNode } from '../../../../fakes/replica-node.ts';
+import { SetNodes } from '../../../../fakes/set-nodes.ts';
 import { SimReplicas } from '../../../../fakes/sim-replicas.ts';
 
 const { verify } = fakeIdentity(peerNamed('a'));
+
 const about = { node: 'a', peer: peerNamed('a'), org: 'acme', version: '1', madeAt: 1 };
 
 async function* piecesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<LogPiece> {
@@ -77,6 +79,17 @@ describe('a backup of a running node', () => {
     assert.deepEqual(again.disk.rows('ids'), disk.rows('ids'));
     assert.equal(again.disk.rows('lessons').length, 1);
     assert.notEqual(again.replica.epoch, replica.epoch);
+  });
+
+  test('backup / replica / it holds the applied set after the retention has dropped its first record', async () => {
+    const nodes = new SetNodes();
+    await nodes.boot('ops');
+    const stamp = await nodes.apply('ops', 'Check the rounding.');
+    await nodes.outlive(3);
+    const { replica, peer } = nodes.sim.node('ops');
+    assert.ok(replica.floorOf({ origin: peer, epoch: replica.epoch }));
+    const disk = await restored(await nodes.sim.kill('ops'));
+    assert.deepEqual((await nodes.bootAlone('successor', { disk })).current()?.stamp, stamp);
   });
 });
 

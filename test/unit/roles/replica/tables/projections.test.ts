@@ -61,6 +61,7 @@ import {
   statusRecord,
   supersededRecord,
 } from '../../../../fakes/records.ts';
+import { signSet } from '../../../../fakes/set-nodes.ts';
 import { variantOf } from '../../../../fakes/trials.ts';
 
 const [A, B] = [peerNamed('a'), peerNamed('b')];
@@ -555,6 +556,7 @@ function randomRecord(random: () => number): MeshRecord {
         text: `say ${below(2)}`,
       }),
     () => cardRecord('a', fields),
+    () => cardRecord('a', { ...fields, definitions: signSet('a', { version: 1 + below(2) }) }),
     () => cardRecord('b', { ...fields, credential: `${below(3)}`, issuer: 'issuer' }),
   ];
   return (makers[below(makers.length)] as () => MeshRecord)();
