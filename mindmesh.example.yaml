@@ -57,6 +57,11 @@ generals:
     concurrency: 4
   - general-purpose
 
+definitions:
+  # Run the generals and routes that `mindmesh apply` writes on these nodes: peer ids, or every node whose credential has
+  # the role orchestrator. Without this key, the node runs none.
+  from: [orchestrators]
+
 model:
   # An OpenAI model. Without a key or a URL, generals fall back to offline-rules and say so.
   apiKey: { env: OPENAI_API_KEY }

@@ -12,6 +12,8 @@ export interface DevNode {
   readonly generals: readonly string[];
   /** Used if free, so that the URLs in the documentation work as printed. */
   readonly preferredPort: number;
+  /** Runs the sets that are applied on the mesh's orchestrators. Releases reject the key for that. */
+  readonly runsAppliedSets?: true;
   /** Merged into this node's configuration, after the overrides of all nodes. */
   readonly overrides?: Readonly<Record<string, unknown>>;
 }
@@ -41,6 +43,7 @@ export const DEV_NODES: readonly DevNode[] = [
 /** The nodes of `mindmesh dev`. Tests and benchmarks also run `DEV_NODES` on releases, which reject `node.demo`. */
 export const DEMO_NODES: readonly DevNode[] = DEV_NODES.map((node) => ({
   ...node,
+  runsAppliedSets: true,
   overrides: { node: { demo: true } },
 }));
 
@@ -129,6 +132,9 @@ export function buildNodeConfig(
       minFreeShare: 0,
       ...(self.role === 'aggregator' && applyToSources({ secrets: [{ file: shared.secretFile }] })),
     },
+    ...(self.runsAppliedSets && {
+      definitions: { from: all.flatMap(({ role, peer }) => (role === 'orchestrator' ? [peer] : [])) },
+    }),
     // Without a model, an event that somebody sends still shows what a general's answer looks like.
     ...(self.role === 'general' && { generals: self.generals, effects: { offline: 'all' } }),
   };

@@ -328,6 +328,17 @@ test('cluster / rendering / chart and script agree on both ends of a tailnet', a
   }
 });
 
+test('cluster / rendering / the Pods run applied sets only if the values opt in', async () => {
+  const listWriters = async (values: object) =>
+    new Set((await validateAll(template(values))).map(({ settings }) => settings.definitions.from.join()));
+  const definitions = { from: ['orchestrators'] };
+  const joined = { org: { invite: INVITE } };
+  assert.deepEqual(await listWriters(joined), new Set(['']));
+  assert.deepEqual(await listWriters({ ...joined, settings: { agents: { definitions } } }), new Set(['orchestrators']));
+  const settings = { ops: { definitions }, agents: { definitions } };
+  assert.deepEqual(await listWriters({ secret: SECRET, settings }), new Set(['orchestrators']));
+});
+
 test('cluster / rendering / staging of a new folder has its own cluster name', async () => {
   const { renderEnvironment } = await renderPlain({}, { 'mesh-secret': SECRET });
   const listClusters = async (environment: string) =>

@@ -242,6 +242,7 @@ test('contract / init / a new configuration turns routes off, and an existing on
   await init(0, `${target} ${WITH_TOKEN}`, TOKEN);
   assert.deepEqual(listNames(), ['commit-graph', 'issue-sorted', 'pr-merged', 'pull-request-closed']);
   assert.deepEqual(config().routing, { reviewers: 'one' });
+  assert.match(config().definitions.from.join(), /^12D3KooW\w+$/);
   await init(0, '--effects all');
   assert.deepEqual(listNames(), ['commit-graph']);
   write(
@@ -255,6 +256,7 @@ test('contract / init / a new configuration turns routes off, and an existing on
   write('routes: [{ name: mine, generals: [triage] }]\n');
   await init(0, `${target} ${WITH_TOKEN}`, TOKEN);
   assert.deepEqual([listNames(), config().routing], [['mine'], undefined]);
+  assert.equal(config().definitions, undefined);
 
   write('routing: { reviewers: all }\n');
   await init(0, `${target} ${WITH_TOKEN}`, TOKEN);

@@ -57,6 +57,7 @@ agentEgress: []
 
 # mindmesh.yaml of the orchestrators and aggregators (ops) and of the generals (agents); docs/configuration.md lists
 # every key. `{ file: keys/NAME }` refers to an entry of `keys`. Default of mesh.join: the nodes of this release.
+# `definitions: { from: [orchestrators] }` in both lets the Pods run what `mindmesh apply` writes. Requires `org`.
 # settings.agents.tools.kubernetes.enabled also installs a role that lets generals read the cluster, except Secrets.
 settings:
   ops:

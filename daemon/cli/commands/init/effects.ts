@@ -44,7 +44,7 @@ export async function chooseEffects(
 }
 
 /** Whether the configuration already receives or routes events, although it has no forge credential. */
-function isInUse({ routes, routing, ingest, runs }: Settings): boolean {
+export function isInUse({ routes, routing, ingest, runs }: Settings): boolean {
   const hasSource = SOURCES.some((source) => ingest[source].secrets.length > 0);
   return hasSource || routes.length > 0 || runs.length > 0 || !routing.defaults;
 }

@@ -12,12 +12,13 @@ import { useNetwork } from '../../network.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import { Checklist } from './checklist.ts';
 import type { InitContext } from './context.ts';
-import { chooseEffects, type EffectChoice } from './effects.ts';
+import { chooseEffects, type EffectChoice, isInUse } from './effects.ts';
 import { awaitFirstAnswer, checkNode, formatCommand } from './first-event.ts';
 import { type ForgePlan, listConnectedForges, planForges, toMeshNames } from './forge-plan.ts';
 import { connectApp } from './github-app.ts';
 import { setUpModel } from './model.ts';
 import { NodeFiles } from './node-files.ts';
+import { optInToOwnSets } from './opt-in.ts';
 import { Questions } from './questions.ts';
 import { askToken, connectToken } from './token.ts';
 import { listDisabledRoutes } from './unused-routes.ts';
@@ -63,7 +64,12 @@ async function setUp(context: InitContext): Promise<void> {
   if (interval !== undefined) await files.save({ 'ingest.poll.interval': interval });
   const adopted = await setUpModel(context, connected.length > 0);
   const plans: ForgePlan[] = [];
-  for (const plan of wanted) plans.push(await connectForge(context, plan, effects));
+  try {
+    for (const plan of wanted) plans.push(await connectForge(context, plan, effects));
+  } finally {
+    // Also after a failure: once a credential is saved, the next run no longer takes the node for a new one.
+    if (connected.length === 0 && !isInUse(loaded.settings)) await optInToOwnSets(context);
+  }
 
   for (const { name, key } of files.listOverrides().filter(({ key }) => !adopted.includes(key)))
     checklist.warn(

@@ -1,9 +1,11 @@
 import { execFileSync } from 'node:child_process';
-import { access, chown, constants, realpath, stat } from 'node:fs/promises';
+import { access, chown, constants, lchown, mkdir, realpath, stat } from 'node:fs/promises';
 import { dirname, join, parse } from 'node:path';
 import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
+import type { PeerId } from '../../../../protocols/ids.ts';
 import { decodeText } from '../../../../protocols/settings/text.ts';
 import { getAtPath } from '../../../../protocols/settings/tree.ts';
+import type { Settings } from '../../../config/config.ts';
 import { parseConfig } from '../../../config/document.ts';
 import { ENVIRONMENT } from '../../../config/environment.ts';
 import { REAL_FILE_SYSTEM } from '../../../config/files.ts';
@@ -13,9 +15,12 @@ import { readSecret } from '../../../config/read-secret.ts';
 import type { Secret, SecretRef } from '../../../config/secret.ts';
 import type { SecretForm } from '../../../config/secret-text.ts';
 import { createFileAtomic, type FileOwner, writeFileAtomic } from '../../../config/write-file.ts';
+import { loadIdentity } from '../../../mesh/identity.ts';
+import { ignoreDataDir } from '../../../node/ignore-data-dir.ts';
 import type { Args } from '../../args.ts';
 import {
   type ConfigTarget,
+  exists,
   getExplicitConfigPath,
   resolveConfigTarget,
   runAsServiceUser,
@@ -96,9 +101,9 @@ export class NodeFiles {
   /** Creates the secrets directory. Returns it, with the user who runs the node if that may be a different one. */
   async prepareSecrets(): Promise<{ folder: string; owner: FileOwner | undefined }> {
     const base = dirname(this.file);
-    if (this.service) return { folder: base, owner: isRoot() ? lookUpUser(this.service.user) : undefined };
+    const owner = await this.#findNodeUser();
+    if (this.service) return { folder: base, owner };
     const folder = join(base, this.#secretsDir);
-    const owner = isRoot() ? await stat(this.file).catch(() => undefined) : undefined;
     const isNew = await createFileAtomic(join(folder, '.gitignore'), '*\n');
     if (isNew && owner)
       for (const path of [join(folder, '.gitignore'), folder]) await chown(path, owner.uid, owner.gid);
@@ -115,11 +120,30 @@ export class NodeFiles {
     return this.secretRef(name);
   }
 
+  /** Returns the node's peer id. Creates a missing key as the node would, for the user who runs it. */
+  async loadPeerId({ keyFile, dataDir }: Settings['node']): Promise<PeerId> {
+    if (await exists(keyFile)) return (await runAsServiceUser(this.service, () => loadIdentity(keyFile))).identity.peer;
+    const owner = await this.#findNodeUser();
+    const created = [keyFile];
+    for (let dir = dirname(keyFile); !(await exists(dir)); dir = dirname(dir)) created.push(dir);
+    await mkdir(dirname(keyFile), { recursive: true, mode: 0o700 });
+    if (await exists(dataDir)) await ignoreDataDir(dataDir);
+    const { identity } = await loadIdentity(keyFile);
+    if (owner) for (const path of created) await lchown(path, owner.uid, owner.gid);
+    return identity.peer;
+  }
+
   /** Reads a secret of the loaded settings with the permissions of the node. */
   readSecret(key: string, ref: SecretRef, form: SecretForm): Promise<Secret> {
     return runAsServiceUser(this.service, () =>
       readSecret(key, ref, this.#environment, { files: REAL_FILE_SYSTEM, form }),
     );
+  }
+
+  /** Returns the user who runs the node, if root is setting it up. */
+  async #findNodeUser(): Promise<FileOwner | undefined> {
+    if (!isRoot()) return undefined;
+    return this.service ? lookUpUser(this.service.user) : stat(this.file).catch(() => undefined);
   }
 
   /** Named after the configuration file, which may be in a checkout or next to another node's. Not for the service. */

@@ -44,7 +44,7 @@ export const run: CommandHandler = async (args, terminal) => {
   // Loaded again, because the invite has set the roles and the generals.
   const abilities = await inspectAbilities(args, terminal);
   const view = { org, peer, roles, cluster, dir, endsAt: exp * 1_000, missingGenerals, abilities, ...outcome };
-  await print(view, joinedRendering, args, terminal);
+  await print({ ...view, runsAppliedSets: settings.definitions.from.length > 0 }, joinedRendering, args, terminal);
   return EXIT.ok;
 };
 

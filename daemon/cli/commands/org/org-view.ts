@@ -176,6 +176,8 @@ export interface JoinedView {
   readonly missingGenerals: readonly string[];
   /** The default name of the node, if HOST.CLUSTER is too long. */
   readonly shortName?: string;
+  /** Whether `definitions.from` has an entry. */
+  readonly runsAppliedSets: boolean;
   readonly abilities: Abilities;
 }
 
@@ -184,6 +186,10 @@ This node will route events, but an invite does not include the routing rules. B
   - routes, routing and approvals in mindmesh.yaml
   - orgs.yaml, if you have partners; on a tailnet, set overlay to find them
 \`mindmesh status\` warns if orchestrators have different rules.
+`;
+
+const OPT_IN_NOTE = `
+To run the generals and routes of \`mindmesh apply\`, add \`definitions: { from: [orchestrators] }\` to mindmesh.yaml.
 `;
 
 const REPEATED_NOTE = `
@@ -227,7 +233,7 @@ This node has already joined, and keeps its credential. To change its roles, clu
 `;
 }
 
-function renderNextSteps({ peer, roles, isAdmitted, shortName }: JoinedView): string {
+function renderNextSteps({ peer, roles, isAdmitted, shortName, runsAppliedSets }: JoinedView): string {
   return [
     shortName === undefined
       ? ''
@@ -236,5 +242,6 @@ function renderNextSteps({ peer, roles, isAdmitted, shortName }: JoinedView): st
       ? ''
       : `\nThe mesh has no secret, so add this node to mesh.peers on the other nodes:\n  - ${sanitize(peer)}\n`,
     roles.includes('orchestrator') ? ORCHESTRATOR_NOTE : '',
+    runsAppliedSets || roles.every((role) => role === 'aggregator') ? '' : OPT_IN_NOTE,
   ].join('');
 }
