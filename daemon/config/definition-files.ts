@@ -1,9 +1,10 @@
 import { closeSync, constants, fstatSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import type { Concern } from '../../protocols/api/operator.ts';
 import { DEFINITION_LIMITS, type DefinitionFile, type Definitions } from '../../protocols/definitions/definitions.ts';
 import { findFileNameProblem, isIgnoredName, isMarkdownName } from '../../protocols/definitions/file-names.ts';
 import { invalidDefinitionsError, type Parsed, problemAt } from '../../protocols/definitions/file-problems.ts';
-import { hasWhenKey } from '../../protocols/definitions/front-matter.ts';
+import { looksLikeGeneral } from '../../protocols/definitions/front-matter.ts';
 import { getGeneralName } from '../../protocols/definitions/general-file.ts';
 import {
   checkFileCount,
@@ -51,11 +52,18 @@ export function readLocalDefinitions(dir: string | undefined): LoadedDefinitions
   );
 }
 
-/** Returns the files of `node.generalsDir` that look like definitions, but are not read. */
-export function listSkippedLocalFiles(dir: string): string[] {
-  return listNames(dir).filter(
-    (name) => (isMarkdownName(name) || /^routes\.ya?ml$/.test(name)) && !isLocalGeneral(dir, name),
-  );
+/** Returns a warning for each file of `node.generalsDir` that may be meant as a definition, but is not read. */
+export function findSkippedFileConcerns(dir: string): Concern[] {
+  const warn = (name: string, reason: string, fix: string): Concern[] => [
+    { level: 'warning', about: 'config', problem: `${join(dir, name)} is ignored: ${reason}`, fix },
+  ];
+  return listNames(dir).flatMap((name) => {
+    if (/^routes\.ya?ml$/.test(name))
+      return warn(name, 'only `mindmesh apply` reads it', 'Apply it, or move the routes to mindmesh.yaml.');
+    if (!isMarkdownName(name) || isLocalGeneral(dir, name)) return [];
+    const fix = 'Add `when` to define a general, or start the file name with _.';
+    return warn(name, 'it does not start with front matter that has `when`', fix);
+  });
 }
 
 /** @throws MeshError `definitions-invalid` with every problem */
@@ -68,7 +76,7 @@ function isLocalGeneral(dir: string, name: string): boolean {
   if (!isMarkdownName(name)) return false;
   if (findGeneralKind(getGeneralName(name)) !== undefined) return true;
   try {
-    return hasWhenKey(decodeText(readStart(join(dir, name))));
+    return looksLikeGeneral(decodeText(readStart(join(dir, name))));
   } catch {
     return false;
   }

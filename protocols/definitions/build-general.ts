@@ -58,7 +58,7 @@ export function buildManifest(name: string, settings: FrontMatter): Partial<Reco
 }
 
 /** `billing-rules-general` → `Billing rules` */
-function deriveTitle(name: string): string {
+export function deriveTitle(name: string): string {
   const words = name.replace(/-general$/, '').replaceAll('-', ' ');
   return words.charAt(0).toUpperCase() + words.slice(1);
 }
@@ -71,7 +71,7 @@ function chooseTools(events: readonly EventName[]): ToolName[] {
   return [...new Set(events.length === 0 ? CLUSTER_TOOLS : events.flatMap(getTools))];
 }
 
-function chooseOutput(events: readonly EventName[]): OutputKind {
+export function chooseOutput(events: readonly EventName[]): OutputKind {
   if (events.includes('pull_request')) return 'review';
   return events.every((event) => event === 'alert') ? 'chat' : 'comment';
 }

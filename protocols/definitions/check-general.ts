@@ -3,12 +3,12 @@ import { isNodeTool } from '../manifest.ts';
 import { exceedsTimesPerHour } from '../settings/cron.ts';
 import { findNearest } from '../settings/nearest.ts';
 import { isSwitchWord } from '../settings/off.ts';
-import { ANY_CLUSTER, EACH_CLUSTER, isAboutCluster, listEvents } from './build-general.ts';
+import { ANY_CLUSTER, chooseOutput, EACH_CLUSTER, isAboutCluster, listEvents } from './build-general.ts';
 import { MAX_SCHEDULED_TIMES_PER_HOUR } from './definitions.ts';
 import { eventHas } from './events.ts';
 import { type Mistake, mistakeIf } from './file-problems.ts';
 import { KEY_HINTS, WHEN_HINTS } from './foreign-names.ts';
-import type { FrontMatter } from './general-schema.ts';
+import { type FrontMatter, WHERE_MESSAGE } from './general-schema.ts';
 
 const WHEN_EXAMPLES = '`when: pull_request`, `when: { paths: [billing/] }` or `when: { schedule: "0 8 * * MON" }`';
 
@@ -32,14 +32,15 @@ export function checkKeys(values: Readonly<Record<string, unknown>>): Mistake[] 
 /** Returns the combinations of valid settings that never match, have no effect or are not allowed. */
 export function checkCombinations(name: string, settings: FrontMatter): Mistake[] {
   const isRenamed = settings.name !== undefined && settings.name !== name;
-  // A pattern would run on the node, and can take exponential time.
-  const hasPattern = /"(?:pattern":"|patternProperties":)/.test(JSON.stringify(settings.data ?? {}));
+  // The node validates answers with the schema: a pattern can take exponential time, and a reference can loop.
+  const isUnbounded = /"(?:pattern":"|patternProperties":|\$ref":)/.test(JSON.stringify(settings.data ?? {}));
   return [
     ...mistakeIf(isRenamed, ['name'], `must be ${name}, like the file: remove it, and use title for a display name`),
-    ...mistakeIf(hasPattern, ['data'], 'must not contain regular expressions: use enum or a description instead'),
+    ...mistakeIf(isUnbounded, ['data'], 'must not contain pattern or $ref: use enum, or repeat the definition'),
     ...(settings.when.schedule === undefined ? checkEvents(settings) : checkSchedule(settings, settings.when.schedule)),
     ...checkWhere(settings),
     ...checkTools(settings),
+    ...checkDiff(settings),
     ...checkOutput(settings),
   ];
 }
@@ -93,11 +94,7 @@ function checkWhere({ where = [] }: FrontMatter): Mistake[] {
         isSwitchWord(each) ||
         (/^(?:each|any)./.test(each) && findNearest(each, [EACH_CLUSTER, 'any-cluster', 'anywhere']) !== undefined)),
   );
-  return mistakeIf(
-    isMixed || isMisspelled,
-    ['where'],
-    `must be ${ANY_CLUSTER}, ${EACH_CLUSTER}, or a list of cluster names`,
-  );
+  return mistakeIf(isMixed || isMisspelled, ['where'], WHERE_MESSAGE);
 }
 
 function checkTools({ when, tools = [] }: FrontMatter): Mistake[] {
@@ -115,6 +112,25 @@ function checkTools({ when, tools = [] }: FrontMatter): Mistake[] {
       repositoryTools.length > 0 && isScheduled,
       ['tools'],
       `a schedule has no repository: remove ${repositoryTools.join(', ')}`,
+    ),
+  ];
+}
+
+/** Paths are compared with the diff, which a general gets only through `read_diff`, and for a push only as a reviewer. */
+function checkDiff({ when, tools, output }: FrontMatter): Mistake[] {
+  const events = listEvents(when);
+  const isReviewer = ['review', 'check-run'].includes(output ?? chooseOutput(events));
+  const needsDiff = when.paths !== undefined || (isReviewer && events.includes('pull_request'));
+  return [
+    ...mistakeIf(
+      needsDiff && tools?.includes('read_diff') === false,
+      ['tools'],
+      'has no read_diff, so the general would not see which files changed: add read_diff',
+    ),
+    ...mistakeIf(
+      when.paths !== undefined && events.includes('commit_graph') && !isReviewer,
+      ['when', 'paths'],
+      'selects pushes only for a general that reviews them: set `output: check-run`, or remove it',
     ),
   ];
 }

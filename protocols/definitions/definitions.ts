@@ -10,6 +10,7 @@ export const MAX_SCHEDULED_TIMES_PER_HOUR = 4;
 export const MAX_DEFINED_ROUTES = 100;
 /** Applies to each list of patterns, clusters or paused repositories. */
 export const MAX_DEFINED_LIST_ITEMS = 100;
+export const DEFINITION_YAML_BOUNDS = { aliases: 100, depth: 20 } as const;
 
 export const ROUTES_FILE = 'routes.yaml';
 

@@ -15,11 +15,14 @@ const GROUPS: Readonly<Record<GroupName, RouteMatch>> = {
   alert: { kind: ['needs_attention'], type: ['io.prometheus.alertmanager.*', 'com.grafana.alerting.*'] },
 };
 
-/** With `when.labels`, a label that is added later counts too. */
+/**
+ * With `when.labels`, a label that is added later counts too. Forges also report the labels of a new issue as added, so
+ * its opening would be a second task. A head is reviewed once anyway.
+ */
 const LABELED_GROUPS: Readonly<Record<GroupName, RouteMatch>> = {
   ...GROUPS,
   pull_request: { kind: ['pr_created', 'pr_labeled'] },
-  issue: { ...GROUPS.issue, kind: ['issue_opened', 'issue_labeled'] },
+  issue: { ...GROUPS.issue, kind: ['issue_labeled'] },
 };
 
 export function isGroup(event: EventName): event is GroupName {
@@ -41,7 +44,7 @@ const EVENTS_WITH = {
   branches: [
     'pull_request',
     'ci_failed',
-    ...PULL_REQUEST_KINDS,
+    ...PULL_REQUEST_KINDS.filter((kind) => kind !== 'pr_commented'),
     'commit_graph',
     'needs_attention',
     'check_completed',

@@ -37,7 +37,7 @@ function getLine({ source }: Problem): number {
   return source.from === 'file' ? source.line : 0;
 }
 
-export const MAX_REPORTED_PROBLEMS = 50;
+const MAX_REPORTED_PROBLEMS = 50;
 
 /** @param source the directory or file, or a description of the set */
 export function invalidDefinitionsError(

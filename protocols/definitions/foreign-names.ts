@@ -17,6 +17,7 @@ export const KEY_HINTS = byName([
   ['maxTurns max-turns', 'use budget.turns'],
   ['timeout timeout-minutes timeout_minutes', 'use budget.seconds'],
   ['allowed-tools allowedTools disallowedTools permissions permissionMode', 'list what the general may do in tools'],
+  ['color', 'remove it'],
   ['roles', 'use trust'],
   ['prompt instructions ask', 'write the instructions below the front matter'],
   ['enabled disabled', 'to disable a general, delete its file or start the file name with _'],
@@ -52,6 +53,8 @@ export const EVENT_HINTS = byName([
 ]);
 
 export const TOOL_HINTS = byName([
+  ['none', 'write `tools: []` for none'],
+  ['all *', 'delete the key to get the tools that fit when'],
   ['read', 'did you mean read_file?'],
   ['glob ls', 'did you mean list_paths?'],
   ['task agent', 'did you mean ask_general?'],

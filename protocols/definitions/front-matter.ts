@@ -1,3 +1,4 @@
+import { normalizeNewlines } from '../settings/text.ts';
 import { type Parsed, problemAt } from './file-problems.ts';
 
 export interface MarkdownParts {
@@ -14,8 +15,11 @@ const CLOSING = /^(?:-{3,}|\.{3})[ \t]*$/;
 /** @param text with `\n` as its line end */
 export function splitFrontMatter(file: string, text: string): Parsed<MarkdownParts> {
   const lines = text.split('\n');
-  const start = lines.findIndex((line) => line.trim() !== '');
-  if (!OPENING.test(lines[start] ?? '')) return { value: { body: text.trim(), bodyLine: 1 } };
+  const first = lines.findIndex((line) => line.trim() !== '');
+  if (!OPENING.test(lines[first] ?? '')) return { value: { body: text.trim(), bodyLine: 1 } };
+  // YAML that was pasted from another file may bring its own `---`.
+  const isDoubled = OPENING.test(lines[first + 1] ?? '') && /^[a-z]\w*:/.test(lines[first + 2] ?? '');
+  const start = isDoubled ? first + 1 : first;
   const end = lines.findIndex((line, at) => at > start && CLOSING.test(line));
   if (end === -1) {
     const text = 'the front matter is not closed: add a line with only --- between the settings and the instructions';
@@ -26,7 +30,9 @@ export function splitFrontMatter(file: string, text: string): Parsed<MarkdownPar
   return { value: { frontMatter: frontMatter.join('\n'), body: body.join('\n').trim(), bodyLine: end + 1 } };
 }
 
-/** Whether a text has a line that only a general's front matter would have, even a misplaced or damaged one. */
-export function hasWhenKey(text: string): boolean {
-  return /^[ \t]*when:/m.test(text);
+/** Whether a text starts with front matter that has `when`, even if the front matter is invalid or not closed. */
+export function looksLikeGeneral(text: string): boolean {
+  const normalized = normalizeNewlines(text);
+  const { value = { frontMatter: normalized } } = splitFrontMatter('', normalized);
+  return /\bwhen["']?\s*:/i.test(value.frontMatter ?? '');
 }

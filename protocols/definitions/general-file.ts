@@ -5,10 +5,15 @@ import { parseSettings } from '../settings/document.ts';
 import { findNearest } from '../settings/nearest.ts';
 import { buildManifest, buildRoutes, listClusters } from './build-general.ts';
 import { checkCombinations, checkKeys } from './check-general.ts';
-import type { DefinitionFile, GeneralDefinition, GeneralExtension } from './definitions.ts';
+import {
+  DEFINITION_YAML_BOUNDS,
+  type DefinitionFile,
+  type GeneralDefinition,
+  type GeneralExtension,
+} from './definitions.ts';
 import { getStem } from './file-names.ts';
 import { listProblems, type Mistake, mistakeIf, type Parsed, problemAt } from './file-problems.ts';
-import { hasWhenKey, type MarkdownParts, splitFrontMatter } from './front-matter.ts';
+import { type MarkdownParts, splitFrontMatter } from './front-matter.ts';
 import { FrontMatterSchema } from './general-schema.ts';
 
 const NO_INSTRUCTIONS = 'has no instructions: write what the general should do, below the front matter if there is one';
@@ -30,7 +35,7 @@ export function parseGeneralFile({ name: file, text }: DefinitionFile): Parsed<G
 
 function parseGeneral(file: string, name: string, { frontMatter, body }: MarkdownParts): Parsed<GeneralDefinition> {
   if (frontMatter === undefined) return { problems: [problemAt(file, 1, describeMissingFrontMatter(name, body))] };
-  const document = parseSettings(frontMatter, file, FrontMatterSchema);
+  const document = parseSettings(frontMatter, file, FrontMatterSchema, DEFINITION_YAML_BOUNDS);
   if (document.problems.length > 0) return { problems: document.problems };
   const toProblems = (mistakes: readonly Mistake[]) => listProblems(document, FrontMatterSchema, mistakes);
   const { data: settings } = FrontMatterSchema.safeParse(document.value, JITLESS);
@@ -48,7 +53,7 @@ function parseGeneral(file: string, name: string, { frontMatter, body }: Markdow
 }
 
 function describeMissingFrontMatter(name: string, body: string): string {
-  if (hasWhenKey(body))
+  if (/^[ \t]*when:/m.test(body))
     return 'does not start with front matter: put a line with only --- before and after the settings, at the top of the file';
   const builtIn = findNearest(
     name.replace(/-general$/, ''),
@@ -62,7 +67,7 @@ function describeMissingFrontMatter(name: string, body: string): string {
 const ExtensionSchema = FrontMatterSchema.pick({ name: true, description: true });
 
 function parseExtension(file: string, general: string, { frontMatter, body }: MarkdownParts): Parsed<GeneralExtension> {
-  const document = parseSettings(frontMatter ?? '', file, ExtensionSchema);
+  const document = parseSettings(frontMatter ?? '', file, ExtensionSchema, DEFINITION_YAML_BOUNDS);
   const { name, description: _, ...settings } = document.value;
   const text = `cannot be changed, because this file only adds instructions to the built-in ${general}: remove it, or rename the file to define a general of your own`;
   const problems = listProblems(document, ExtensionSchema, [

@@ -14,7 +14,12 @@ import { EVENT_HINTS, TOOL_HINTS } from './foreign-names.ts';
 const manifest = ManifestSchema.shape;
 const match = MatchSchema.unwrap().shape;
 
-export const MAX_TITLE_CHARS = 80;
+const clusterName = slug('cluster');
+
+const MAX_TITLE_CHARS = 80;
+const MAX_PATTERN_CHARS = 200;
+
+export const WHERE_MESSAGE = 'must be any, each-cluster, or a list of cluster names';
 
 /** An enum whose message suggests the value that was probably meant. */
 function oneOf<const T extends readonly string[]>(noun: string, values: T, hints: ReadonlyMap<string, string>) {
@@ -38,9 +43,17 @@ function restriction<T>(list: z.ZodType<T[]>) {
   return schema;
 }
 
-/** Also splits `a, b` if an item is invalid, so that each gets its own fix. */
+function patterns(list: z.ZodType<string[]>) {
+  const isShort = (pattern: string) => pattern.length <= MAX_PATTERN_CHARS;
+  return restriction(
+    list.refine((all) => all.every(isShort), `has an item of more than ${MAX_PATTERN_CHARS} characters`),
+  );
+}
+
+/** Ignores case. Also splits `a, b` if an item is invalid, so that each gets its own fix. */
 function wordsOf<T extends z.ZodType>(item: T) {
-  const split = (each: unknown) => (typeof each === 'string' ? each.split(',').map((word) => word.trim()) : [each]);
+  const split = (each: unknown) =>
+    typeof each === 'string' ? each.split(',').map((word) => word.trim().toLowerCase()) : [each];
   return z.preprocess((value) => [value].flat().flatMap(split), z.array(item));
 }
 
@@ -49,9 +62,9 @@ const WhenSchema = z.preprocess(
   z.strictObject({
     events: restriction(wordsOf(oneOf('an event', EVENT_NAMES, EVENT_HINTS))),
     paths: restriction(boundedPaths.unwrap()),
-    labels: restriction(match.label.unwrap()),
-    repositories: restriction(match.repository.unwrap()),
-    branches: restriction(match.branch.unwrap()),
+    labels: patterns(match.label.unwrap()),
+    repositories: patterns(match.repository.unwrap()),
+    branches: patterns(match.branch.unwrap()),
     schedule: ScheduleSchema.shape.cron.optional().register(RESTRICTIONS),
     timeZone: ScheduleSchema.shape.timeZone.unwrap().optional(),
   }),
@@ -89,13 +102,13 @@ const specialisationsSchema = listOf(
 /** The front matter of a general. Defaults depend on `when`, so they are filled in later. */
 export const FrontMatterSchema = z.strictObject({
   when: WhenSchema,
-  where: restriction(listOf(slug('cluster'))),
+  where: restriction(wordsOf(z.string().refine((name) => clusterName.safeParse(name).success, WHERE_MESSAGE))),
   title: z
     .string()
     .trim()
     .min(1)
     .max(MAX_TITLE_CHARS, `is longer than ${MAX_TITLE_CHARS} characters: shorten it`)
-    .regex(/^[^\n<>|`[\]]*$/, 'must be one line without <, >, |, `, [ and ], because it appears in comments')
+    .regex(/^[^\n@<>|`[\]]*$/, 'must be one line without @, <, >, |, `, [ and ], because it appears in comments')
     .optional(),
   tools: toolsSchema.optional().register(RESTRICTIONS),
   modelClass: manifest.modelClass,
@@ -111,7 +124,7 @@ export const FrontMatterSchema = z.strictObject({
   labels: listOf(manifest.labels.unwrap().element).optional(),
   trust: restriction(match.trust.unwrap()),
   approval: listOf(manifest.approval.unwrap().element).optional().register(RESTRICTIONS),
-  data: manifest.data,
+  data: z.record(z.string(), z.unknown(), 'must be a JSON schema with type: object').optional(),
   specialisations: restriction(specialisationsSchema),
   looksAt: restriction(listOf(z.string().trim().min(1).max(200))),
   replicas: manifest.replicas,

@@ -9,7 +9,13 @@ import { listOf } from '../settings/type-hints.ts';
 import { eventRepositoryPattern } from '../settings/values.ts';
 import type { FileRule } from '../work/route.ts';
 import { checkFrequency } from './check-general.ts';
-import { type DefinitionFile, type Definitions, MAX_DEFINED_LIST_ITEMS, MAX_DEFINED_ROUTES } from './definitions.ts';
+import {
+  DEFINITION_YAML_BOUNDS,
+  type DefinitionFile,
+  type Definitions,
+  MAX_DEFINED_LIST_ITEMS,
+  MAX_DEFINED_ROUTES,
+} from './definitions.ts';
 import { findGeneralNameProblem } from './file-names.ts';
 import { listProblems, type Mistake, mistakeIf, type Parsed, problemAt } from './file-problems.ts';
 
@@ -29,7 +35,7 @@ const RoutesFileSchema = z.strictObject({
 export function parseRoutesFile({ name: file, text }: DefinitionFile): Parsed<Pick<Definitions, 'routes' | 'paused'>> {
   if (/^(?:(?:#.*|---|[ \t]*)\n)*- /.test(text))
     return { problems: [problemAt(file, 1, 'is a list: put the line `routes:` above it, as in mindmesh.yaml')] };
-  const document = parseSettings(text, file, RoutesFileSchema);
+  const document = parseSettings(text, file, RoutesFileSchema, DEFINITION_YAML_BOUNDS);
   const { data } = RoutesFileSchema.safeParse(document.value, JITLESS);
   const routes = data?.routes ?? [];
   const problems = listProblems(document, RoutesFileSchema, [

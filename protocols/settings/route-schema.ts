@@ -46,7 +46,7 @@ export const MatchSchema = z
     severity: listOf(SeveritySchema).optional().describe('Matches alerts with one of these severities.'),
     ci: listOf(z.enum(['failed']))
       .optional()
-      .describe('`failed` matches the event that reports a failed CI run.'),
+      .describe('`failed` matches the event that reports a failed or timed-out CI run.'),
     development: listOf(DevelopmentStepSchema)
       .optional()
       .describe(

@@ -6,6 +6,8 @@ const MESSAGES: Partial<Record<ErrorCode, string>> = {
   BAD_DIRECTIVE: 'starts with %, which YAML reads as a directive: quote it',
   BAD_DQ_ESCAPE: 'has a \\ in double quotes that is not a valid escape in YAML: use single quotes',
   BAD_SCALAR_START: 'has a value that starts with a reserved YAML character: quote it',
+  BLOCK_AS_IMPLICIT_KEY:
+    'is not valid YAML: quote a value that contains ": ", and check the indentation of the next line',
   MULTIPLE_DOCS: 'starts a second YAML document: remove the ---',
   TAB_AS_INDENT: 'is indented with a tab: use spaces',
   TAG_RESOLVE_FAILED: 'has a value that starts with !, which YAML reads as a tag: quote it',

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type * as z from 'zod';
 import { SignedCredentials } from '../../daemon/credentials/credentials.ts';
 import { CredentialRecord } from '../../daemon/credentials/record.ts';
+import { parseDefinitions } from '../../protocols/definitions/parse-definitions.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import { parsePeerId } from '../../protocols/ids.ts';
 import { TOPICS, type Topic } from '../../protocols/names.ts';
@@ -31,7 +32,7 @@ import { createForger } from './credentials.ts';
 import { damagedBytes, damagedJson, pick, type Random } from './damage.ts';
 import { frameOf, jsonIn, plainFrame } from './frame.ts';
 import { otherCheckOf } from './other-check.ts';
-import { ANSWERS, ASKS, FRAMES, HEADS, LOG_FRAMES, POLICY, PRESENCES, RECORDS } from './valid.ts';
+import { ANSWERS, ASKS, FRAMES, FRONT_MATTER, HEADS, LOG_FRAMES, POLICY, PRESENCES, RECORDS } from './valid.ts';
 
 /** `crash`: how it went wrong. */
 export type Outcome = 'accepted' | 'refused' | { readonly crash: string };
@@ -70,6 +71,7 @@ export async function openKinds(): Promise<Kinds> {
       presences: gossip(TOPICS.presence, PresenceSchema, PRESENCES),
       records: texts(RecordSchema, RECORDS, (bytes) => decodeRecord(bytes).ok),
       policies: policies(),
+      definitions: definitions(),
     },
     close: () => rm(folder, { recursive: true }),
   };
@@ -218,6 +220,26 @@ function policies(): Kind {
     },
     read: (input) =>
       readPolicy(Buffer.from(input).toString(), { file: 'orgs.yaml', self: 'acme' }).ok ? 'accepted' : 'refused',
+  };
+}
+
+/** The front matter of a general. JSON is YAML. */
+function definitions(): Kind {
+  const written = JSON.stringify(FRONT_MATTER);
+  return {
+    valid: [Buffer.from(written)],
+    damaged: (random) => damagedText([FRONT_MATTER], random, 50),
+    mustBeRefused: (input) => {
+      const value = jsonIn(Buffer.from(input));
+      if (value === undefined) return written.startsWith(Buffer.from(input).toString());
+      const { when, budget, ...others } = Object(value);
+      const hasUnknownKey = Object.keys(others).some((key) => !Object.hasOwn(FRONT_MATTER, key));
+      return when === undefined || hasUnknownKey || (typeof budget?.turns === 'number' && budget.turns > 12);
+    },
+    read: (input) => {
+      const text = `---\n${Buffer.from(input)}\n---\nAmounts are in cents.\n`;
+      return outcomeOf(() => parseDefinitions([{ name: 'billing.md', text }]).problems.length === 0);
+    },
   };
 }
 

@@ -85,3 +85,12 @@ export const POLICY = {
   },
   tests: [{ accept: { org: 'globex', kind: 'pr_created', general: 'security-general' }, expect: 'allow' }],
 };
+
+export const FRONT_MATTER = {
+  title: 'Billing rules',
+  when: { events: ['pull_request'], paths: ['billing/'], labels: ['money'], repositories: ['acme/*'] },
+  where: ['eu-1'],
+  tools: ['read_diff', 'grep'],
+  budget: { turns: 10, tokens: 150_000 },
+  output: 'review',
+};

@@ -65,7 +65,7 @@ const schema = z
       .min(1)
       .optional()
       .describe(
-        'Directory with a subdirectory for each custom general and each built-in general that you override (docs/generals.md). Relative to the configuration file.',
+        'Directory with a `NAME.md` file or a subdirectory for each custom general and each built-in general that you change (docs/generals.md). Relative to the configuration file.',
       ),
     environment: z
       .string()
