@@ -4,6 +4,14 @@ import { DEFAULT_TIME_MS as GREP_TIME_MS, MAX_CHANGES } from '../../daemon/works
 import { MAX_OUTPUT_BYTES } from '../../daemon/workspace/reader/grep.ts';
 import { MAX_WAIT_MS as FETCH_WAIT_MS } from '../../daemon/workspace/reader/shared-fetch.ts';
 import { DEFAULT_WORKSPACE_BOUNDS as TREE } from '../../daemon/workspace/workspace-bounds.ts';
+import {
+  MAX_DEFINED_BUDGET as BUDGET,
+  DEFINITION_LIMITS,
+  DEFINITION_YAML_BOUNDS,
+  MAX_DEFINED_LIST_ITEMS,
+  MAX_DEFINED_ROUTES,
+  MAX_SCHEDULED_TIMES_PER_HOUR,
+} from '../../protocols/definitions/definitions.ts';
 import { TEXT_LIMITS } from '../../protocols/events/event-constants.ts';
 import { BORDER_LIMITS } from '../../protocols/orgs/border.ts';
 import { CREDENTIAL_TIMES } from '../../protocols/orgs/credential.ts';
@@ -28,7 +36,29 @@ import { MAX_EVENTS } from '../../roles/operator/partners-view.ts';
 import { MAX_ALTERNATIVES } from '../../roles/text/patterns/search-glob.ts';
 import { count, duration, type LimitTopic, size } from './limit.ts';
 
+const REJECTED = 'The whole directory is rejected.';
+
 export const GENERAL_LIMITS: readonly LimitTopic[] = [
+  {
+    title: 'Markdown generals',
+    limits: [
+      ['`NAME.md` or `routes.yaml`', size(DEFINITION_LIMITS.fileBytes), REJECTED],
+      ['Directory', `${count(DEFINITION_LIMITS.files, 'files')} and ${size(DEFINITION_LIMITS.setBytes)}`, REJECTED],
+      [
+        '`budget`',
+        `${count(BUDGET.turns, 'turns')}, ${count(BUDGET.tokens, 'tokens')} and ${count(BUDGET.seconds, 'seconds')}`,
+        REJECTED,
+      ],
+      ['Times that a schedule fires per hour', count(MAX_SCHEDULED_TIMES_PER_HOUR), REJECTED],
+      ['Routes in `routes.yaml`', count(MAX_DEFINED_ROUTES), REJECTED],
+      ['Items in `where`, `paused` or a list of `when`', count(MAX_DEFINED_LIST_ITEMS), REJECTED],
+      [
+        'YAML',
+        `${count(DEFINITION_YAML_BOUNDS.aliases, 'aliases')} and ${count(DEFINITION_YAML_BOUNDS.depth, 'levels')}`,
+        REJECTED,
+      ],
+    ],
+  },
   {
     title: 'Repository tools',
     limits: [
