@@ -5,7 +5,12 @@ export const EXIT = { ok: 0, failed: 1, usage: 2, notFound: 3, notAllowed: 4, da
 /** Additional codes of `review`, `ask` and `init`. A shell reports 130 for a process that Ctrl-C ended. */
 export const REVIEW_EXIT = { incomplete: 6, interrupted: 130 } as const;
 
-const USAGE_CODES: ReadonlySet<string> = new Set<ErrorCode>(['usage', 'config-invalid', 'config-unreadable']);
+const USAGE_CODES: ReadonlySet<string> = new Set<ErrorCode>([
+  'usage',
+  'config-invalid',
+  'config-unreadable',
+  'definitions-invalid',
+]);
 const DAEMON_DOWN_CODES: ReadonlySet<string> = new Set<ErrorCode>(['daemon-down', 'api-unreachable']);
 
 /** @param code an error code of this version or of the daemon's; for an unknown code the HTTP status decides */

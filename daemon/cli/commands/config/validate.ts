@@ -1,3 +1,6 @@
+import { existsSync } from 'node:fs';
+import type { Concern } from '../../../../protocols/api/operator.ts';
+import type { RoleName } from '../../../../protocols/names.ts';
 import { findSettingsConcerns } from '../../../config/concerns.ts';
 import { findUnclearValues } from '../../../config/unclear-values.ts';
 import { resolveConfigTarget, runAsServiceUser } from '../../client/service.ts';
@@ -25,19 +28,28 @@ export const run: CommandHandler = async (args, terminal) => {
     };
   });
   const { name, org, cluster, roles, generalsDir } = config.node;
-  if (generalsDir !== undefined && roles.includes('general')) {
-    const { loadGenerals } = await import('../../../templates/generals.ts');
-    await loadGenerals({ own: generalsDir });
-  }
+  const skipped = generalsDir === undefined ? [] : await checkGenerals(generalsDir, roles);
   warnAboutNetworkSettings(terminal);
   const { findPriceConcerns } = await import('../../../node/models/model-concerns.ts');
   const concerns = [
     ...findPriceConcerns(config),
     ...findSettingsConcerns(settings),
     ...unclear,
+    ...skipped,
     ...(policy?.concerns ?? []),
   ];
   const view = { valid: true, file, name, org, cluster, roles };
   await print({ ...view, ...(concerns.length > 0 && { concerns }) }, configValidationRendering, args, terminal);
   return EXIT.ok;
 };
+
+/** An orchestrator reads only the Markdown files, for their routes. */
+async function checkGenerals(dir: string, roles: readonly RoleName[]): Promise<Concern[]> {
+  const { findSkippedFileConcerns, readLocalDefinitions } = await import('../../../config/definition-files.ts');
+  if (roles.includes('general')) {
+    const { loadGenerals } = await import('../../../templates/generals.ts');
+    await loadGenerals({ own: dir });
+  } else if (roles.includes('orchestrator') && existsSync(dir)) readLocalDefinitions(dir);
+  else return [];
+  return findSkippedFileConcerns(dir);
+}

@@ -38,10 +38,12 @@ export const AGENTS_COMMANDS: CommandTable = [
   {
     name: 'generals new',
     summary: 'Scaffold a ready-to-run custom general',
+    about:
+      'Writes NAME.md with commented settings. The name of a built-in general, such as security.md, adds instructions to that general. For a name without .md, if --dir or node.generalsDir is set, it writes a directory with a manifest and templates instead.',
     operands: [
       {
         name: 'called',
-        help: 'name of the general: lowercase letters, digits and hyphens, e.g. billing-general',
+        help: 'NAME.md or a path to it; a name has lowercase letters, digits and hyphens',
         required: true,
       },
     ],
@@ -50,12 +52,15 @@ export const AGENTS_COMMANDS: CommandTable = [
         name: 'dir',
         type: 'text',
         value: 'DIR',
-        help: 'directory of custom generals (default: from the configuration)',
+        help: 'directory of custom generals (default: node.generalsDir, or ./generals)',
       },
       ...OUTPUT_OPTIONS,
       CONFIG_FILE,
     ],
-    examples: [['mindmesh generals new billing-general --dir generals', 'Create generals/billing-general']],
+    examples: [
+      ['mindmesh generals new generals/billing.md', 'Create a general in one file'],
+      ['mindmesh generals new billing-general --dir generals', 'Create a directory with a manifest'],
+    ],
     load: () => import('./new.ts'),
   },
   {

@@ -11,6 +11,26 @@ export interface NewGeneralView {
   readonly specialisation?: string;
 }
 
+export interface NewFileView extends Omit<NewGeneralView, 'specialisation'> {
+  /** Command lines. `apply` is absent for a file in `node.generalsDir`. */
+  readonly next: { readonly try: string; readonly apply?: string };
+}
+
+export const newFileRendering: Rendering<NewFileView> = {
+  names: ({ files }) => files,
+  table: ({ files, next }) =>
+    [
+      ...files.map((file) => `wrote ${sanitize(file)}`),
+      '',
+      'Write your instructions into the file. Then try it on the change in a checkout:',
+      `  ${sanitize(next.try)}`,
+      ...(next.apply === undefined
+        ? ['To run it, restart the nodes that have this directory as node.generalsDir.']
+        : ['Give it to the whole mesh:', `  ${sanitize(next.apply)}`]),
+      '',
+    ].join('\n'),
+};
+
 /** `-o name` prints the files that were written. */
 export const newGeneralRendering: Rendering<NewGeneralView> = {
   names: ({ files }) => files,
@@ -31,6 +51,8 @@ export const newGeneralRendering: Rendering<NewGeneralView> = {
             'Add to mindmesh.yaml of the orchestrators:',
             `  routes: [{ match: { kind: pr_created }, generals: [${sanitize(name)}] }]`,
           ]),
+      '',
+      '# A general in one Markdown file needs none of this: mindmesh generals new NAME.md',
       '',
     ].join('\n'),
 };

@@ -1,25 +1,48 @@
 import { mkdir, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { isMarkdownName } from '../../../../protocols/definitions/file-names.ts';
 import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
 import { findGeneralKind } from '../../../../protocols/generals.ts';
 import { GENERAL_NAME } from '../../../../protocols/manifest.ts';
 import { resolveArgPath } from '../../../config/paths.ts';
-import { type Args, getString, usageError } from '../../args.ts';
+import { getString, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { loadCliSettings } from '../../config-flags.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
-import type { Terminal } from '../../terminal.ts';
-import { newGeneralRendering } from './new-view.ts';
+import { createGeneralFile } from './new-file.ts';
+import { type NewGeneralView, newFileRendering, newGeneralRendering } from './new-view.ts';
 import { deriveSpecialisation, scaffoldGeneral } from './scaffold.ts';
 
-/** Creates the directory of a new general, which works without changes. Existing files are never replaced. */
+const DEFAULT_DIR = 'generals';
+
+/** Creates a general that works without changes. Existing files are never replaced. */
 export const run: CommandHandler = async (args, terminal) => {
-  const name = getString(args, 'called') ?? '';
-  if (!GENERAL_NAME.test(name)) {
-    throw usageError(`${name} is not a valid name for a general: use lowercase letters, digits and -`);
+  const called = getString(args, 'called') ?? '';
+  const isFile = isMarkdownName(called);
+  if (!isFile && !GENERAL_NAME.test(called)) {
+    throw usageError(
+      `${called} is not a valid name for a general: use lowercase letters, digits and -, as in billing.md`,
+    );
   }
-  const dir = await resolveGeneralsDir(getString(args, 'dir'), args, terminal);
+  const explicit = getString(args, 'dir');
+  const isPath = basename(called) !== called;
+  const generalsDir =
+    explicit !== undefined || isPath ? undefined : (await loadCliSettings(args, terminal)).settings.node.generalsDir;
+  const dir = explicit === undefined ? generalsDir : resolveArgPath(explicit, terminal);
+  // compat: 78c75dc7 writes a manifest for a name without `.md`, and fails if it knows no directory.
+  if (!isFile && dir !== undefined) {
+    await print(await createDirectory(called, dir), newGeneralRendering, args, terminal);
+    return EXIT.ok;
+  }
+  const { cwd, env } = terminal;
+  const base = dir ?? (isPath || basename(cwd) === DEFAULT_DIR ? cwd : join(cwd, DEFAULT_DIR));
+  const path = resolveArgPath(isFile ? called : `${called}.md`, { cwd: base, env });
+  await print(await createGeneralFile(path, { cwd, generalsDir }), newFileRendering, args, terminal);
+  return EXIT.ok;
+};
+
+async function createDirectory(name: string, dir: string): Promise<NewGeneralView> {
   const folder = join(dir, name);
   const files = scaffoldGeneral(name);
   await writeFolder(folder, files);
@@ -27,16 +50,7 @@ export const run: CommandHandler = async (args, terminal) => {
   await loadGenerals({ own: dir });
   const written = Object.keys(files).map((file) => join(folder, file));
   const specialisation = findGeneralKind(name) === undefined ? deriveSpecialisation(name) : undefined;
-  await print({ name, dir, files: written, specialisation }, newGeneralRendering, args, terminal);
-  return EXIT.ok;
-};
-
-async function resolveGeneralsDir(explicit: string | undefined, args: Args, terminal: Terminal): Promise<string> {
-  if (explicit !== undefined) return resolveArgPath(explicit, terminal);
-  const { settings } = await loadCliSettings(args, terminal);
-  const dir = settings.node.generalsDir;
-  if (dir !== undefined) return dir;
-  throw usageError('no directory for custom generals is set: use --dir, or set node.generalsDir');
+  return { name, dir, files: written, specialisation };
 }
 
 async function writeFolder(folder: string, files: Readonly<Record<string, string>>): Promise<void> {

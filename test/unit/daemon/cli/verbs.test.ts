@@ -283,7 +283,6 @@ test('cli / generals new / a folder that loads and offers, and is never replaced
   ]);
   assert.equal((await call('billing-general', '--dir', 'own')).code, 1, 'it is there');
   assert.equal((await call('Billing!', '--dir', 'own')).code, 2);
-  assert.equal((await call('other-general')).code, 2, 'where?');
 });
 
 test('cli / generals eval / the rules answer without a model, and a general is found by its short name', async (t) => {
