@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { BlobNameSchema } from '../blob.ts';
+import { SetStampSchema } from '../definitions/set-stamp.ts';
 import { SEVERITIES } from '../events/event-constants.ts';
 import { PeerIdSchema } from '../ids.ts';
 import { ProofSchema } from '../orgs/proof.ts';
@@ -191,6 +192,8 @@ export const ResultSchema = z.object({
   chat: z.object({ title: z.string() }).optional(),
   /** Of the explanation of a CI failure: the commit, and digests of its runs that had failed. */
   explained: z.object({ commit: z.string(), runs: z.array(z.string()) }).optional(),
+  /** The applied set that defined or extended the general. */
+  definitions: SetStampSchema.optional(),
   usage: UsageSchema,
   /** Tokens of its budget that were used by the generals that it asked. They are not part of `usage`. */
   childTokens: z.int().nonnegative().optional(),

@@ -14,6 +14,7 @@ import { getSharedScope } from '../diff/shared-scope.ts';
 import type { PromptSpace } from '../loop/agent.ts';
 import { type StopReason, type Turn, think } from '../loop/think.ts';
 import { restartConversation } from '../loop/transcript.ts';
+import { isMarkdownGeneral } from '../prompts/definitions.ts';
 import { showsLines } from '../prompts/prompt.ts';
 import { classifyTopic } from '../prompts/subject.ts';
 import { withShownCode } from '../review/check/shown-code.ts';
@@ -44,14 +45,8 @@ type AnalysisTurn = Turn<ModelAnswer, AnalysisState, AnalysisPrompt>;
  * answer to that prompt.
  */
 export async function analyse(before: AnalysisState, step: StepContext, model: Model): Promise<ThinkResult> {
-  const isReview = shouldReadDiff(step, before);
-  const scope = isReview
-    ? await loadReviewScope(step.toolContext, before.reviewing?.since)
-    : getSharedScope(step.task.event);
+  const { scope, unreviewed, judged } = await loadChanges(before, step);
   if (scope === undefined && before.batches !== undefined) return concludeReview(before, scope, DIFF_GONE, step);
-  const unreviewed = isReview ? undefined : await loadUnreviewedChange(step);
-  // A push may matter without any file, as that of a tag does.
-  const judged = scope ?? (step.toolContext.isPullRequest || step.task.failedRun ? unreviewed : undefined);
   const { skipped, joined } = judged && before.turns === 0 ? await judgeRelevance(judged, before, step) : {};
   if (skipped !== undefined) return { transcript: before, analysis: skipped };
   const transcript = joined === undefined ? before : { ...before, joined };
@@ -67,6 +62,26 @@ export async function analyse(before: AnalysisState, step: StepContext, model: M
   };
   const turn = await think(transcript, agent, step, model);
   return { ...(await continueAfter(turn, transcript, scope, step)), actions: [...turn.actions, ...auditSplit(turn)] };
+}
+
+/** A Markdown general has no answer then, which must not hold up a change outside its paths. */
+export async function analyseWithoutModel(before: AnalysisState, step: StepContext): Promise<Analysis> {
+  const maySkip = isMarkdownGeneral(step.manifest.name, step.parts) && step.manifest.appliesTo !== undefined;
+  const { judged } = maySkip ? await loadChanges(before, step) : {};
+  const { skipped } = judged ? await judgeRelevance(judged, before, step) : {};
+  return skipped ?? answerOffline(step);
+}
+
+/** `judged` is the change that decides whether the general is needed. */
+async function loadChanges(before: AnalysisState, step: StepContext) {
+  const isReview = shouldReadDiff(step, before);
+  const scope = isReview
+    ? await loadReviewScope(step.toolContext, before.reviewing?.since)
+    : getSharedScope(step.task.event);
+  const unreviewed = isReview ? undefined : await loadUnreviewedChange(step);
+  // A push may matter without any file, as that of a tag does.
+  const judged = scope ?? (step.toolContext.isPullRequest || step.task.failedRun ? unreviewed : undefined);
+  return { scope, unreviewed, judged };
 }
 
 function isInvestigation({ general, event, assignment }: TaskContext): boolean {

@@ -20,13 +20,12 @@ import { withShownCode } from '../review/check/shown-code.ts';
 import { buildReviewResult } from '../review/note.ts';
 import { withRetry } from '../review/retry.ts';
 import { isHeadCurrent, isReview, startReview } from '../review/reviewing.ts';
-import { answerOffline } from '../rules/offline-answer.ts';
 import { loadSettingsWithProblems } from '../settings/repository-settings.ts';
 import type { Intent } from '../tools/tool.ts';
 import { type Analysis, createNoteAnalysis } from '../workflow/analysis.ts';
 import { isWait } from '../workflow/waits.ts';
 import type { StepResult, TaskContext, Workflow } from '../workflow/workflow.ts';
-import { analyse } from './analyse.ts';
+import { analyse, analyseWithoutModel } from './analyse.ts';
 import { requestWriteApproval, requiresApproval } from './approval.ts';
 import { consult } from './asking/consult.ts';
 import { describeDirectory } from './asking/directory-text.ts';
@@ -76,7 +75,7 @@ async function askModel(before: AnalysisState, initial: StepContext): Promise<St
     const full = await withRuleFindings(answered, reviewing, step);
     return completeWithAnswer(state, await markUnreadDiff(full, reviewing, step), step);
   };
-  if (parts.model === undefined) return conclude(transcript, await answerOffline(step));
+  if (parts.model === undefined) return conclude(transcript, await analyseWithoutModel(transcript, step));
   const opened =
     transcript.turns === 0
       ? await openTranscript(transcript, step)

@@ -25,6 +25,7 @@ export type Analysis = Pick<
   | 'codeFrom'
   | 'chat'
   | 'explained'
+  | 'definitions'
   | 'usage'
   | 'childTokens'
   | 'review'
