@@ -97,6 +97,8 @@ export const NodeCardSchema = z.object({
   writes: z.array(z.string()).optional(),
   /** Chat channels to which this aggregator can post, each as 8 hex digits of a hash of its name. */
   notices: z.array(z.string()).optional(),
+  /** Globs over the generals whose output `chat` those channels get. compat: 78c75dc7 omits this. */
+  chat: z.array(z.string()).optional(),
   /** The node understands approval codes. compat: 1b75ea3 only understands hashes of texts. */
   knowsCodes: z.literal(true).optional(),
   /** The node can decrypt texts from other orgs. compat: 1b75ea3 cannot. */

@@ -28,9 +28,10 @@ export function listChannels({ notices, discord, git }: NoticeConfig): readonly 
   return [...listed, { ...wanted, chat: 'discord', effect: 'notice', name: 'notice', target: { channel } }];
 }
 
-/** Returns the field of the card that names the channels to which this node can post. */
-export function describeChannels(config: NoticeConfig & Pick<Config, 'node'>): Pick<NodeCard, 'notices'> {
+/** Returns the fields of the card that name the channels to which this node can post, and what they get. */
+export function describeChannels(config: NoticeConfig & Pick<Config, 'node'>): Pick<NodeCard, 'notices' | 'chat'> {
   const usable = listChannels(config).filter(({ chat }) => config[chat].token !== undefined);
   const notices = usable.flatMap(({ id }) => id ?? []);
-  return config.node.roles.includes('aggregator') && notices.length > 0 ? { notices } : {};
+  const chat = [...new Set(usable.flatMap(({ schedules }) => schedules))];
+  return config.node.roles.includes('aggregator') && notices.length > 0 ? { notices, chat } : {};
 }

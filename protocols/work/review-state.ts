@@ -9,6 +9,9 @@ export const REVIEW_CHECK = 'mindmesh';
 /** `leftOut` of a general whose manifest excludes the trust level of the pull request. */
 export const UNTRUSTED = 'trust';
 
+/** The rule for the events of a paused repository, and `leftOut` of the tasks that were queued when the pause began. */
+export const REPOSITORY_PAUSED = 'repository-paused';
+
 /** Values of `cause` that are neither a service, a setting nor a cause of an incomplete result. */
 export const REVIEW_CAUSES = {
   /** With `dead`. */
@@ -46,7 +49,7 @@ const REASONS = [
   'incomplete',
   /** Failed permanently: the task is a dead letter. */
   'dead',
-  /** Skipped: `cause` is the setting of the repository that excludes the pull request, `closed` or `trust`. */
+  /** Skipped: `cause` is the setting of the repository that excludes the pull request, `closed`, `trust` or a pause. */
   'excluded',
   /** Skipped: no route sends the pull request to a reviewer. */
   'no-route',
@@ -123,6 +126,7 @@ export function formatReviewReason({
       return 'the task failed too many times';
     case 'excluded':
       if (cause === UNTRUSTED) return 'the reviewer’s manifest excludes the author’s trust level';
+      if (cause === REPOSITORY_PAUSED) return 'mindmesh is paused';
       return cause === 'closed'
         ? 'the pull request was closed'
         : `${cause} in ${REPOSITORY_SETTINGS_FILE} excludes this pull request`;

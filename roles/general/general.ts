@@ -4,6 +4,7 @@ import type { EventId, PeerId } from '../../protocols/ids.ts';
 import { type GeneralLoad, isAppliedGeneral, type NodeCard, type OfferedGeneral } from '../../protocols/presence.ts';
 import { MAX_ATTEMPTS, type Offer, type OfferReply, RUNNING_INTERVAL_MS } from '../../protocols/work/dispatch.ts';
 import type { Result } from '../../protocols/work/result.ts';
+import { REPOSITORY_PAUSED } from '../../protocols/work/review-state.ts';
 import type { AppliedSet } from '../ports/applied-definitions.ts';
 import type { Dispatcher, DispatchHandler } from '../ports/mesh/dispatcher.ts';
 import type { CommittedRecord } from '../ports/store/journal.ts';
@@ -24,6 +25,7 @@ import { findSupersedingReview, isRequestedElsewhere, isReview, OwnReviews } fro
 import { ReturningTasks } from './tasks/returning-tasks.ts';
 import { TaskStats } from './tasks/stats.ts';
 import { findSupersedingEvent } from './tasks/successor.ts';
+import { createNoteAnalysis } from './workflow/analysis.ts';
 import { type AgentHandler, WorkflowRunner } from './workflow/runner.ts';
 import { Sessions } from './workflow/session.ts';
 
@@ -69,6 +71,11 @@ const QUOTA_RETRY_MS = 5_000;
 export const DRAIN_MS = 12_000;
 /** A node that restarted reports its inbox to the owners as soon as connections are up. */
 const FIRST_HEARTBEAT_MS = 5_000;
+
+const skipPaused: AgentHandler = async () => ({
+  ...createNoteAnalysis('Skipped: the applied routes.yaml pauses this repository.'),
+  leftOut: REPOSITORY_PAUSED,
+});
 
 /** A task that begins as soon as its record is synced. */
 interface ReservedJob extends CapacityReservation {
@@ -134,7 +141,11 @@ export class General implements Pick<DispatchHandler, 'offer'> {
       ...parts,
       handle: (job, general, signal) => {
         const { task, session } = job.promised ?? {};
-        const handler = borrowed?.handlerOf(general.name) ?? ownHandlerOf(general.name, this.#findSet(job, general));
+        // A task that has a checkpoint finishes, because it could not be resumed after the pause.
+        const isPaused = task !== undefined && session?.position === undefined && parts.applied?.isPaused(job.event);
+        const handler = isPaused
+          ? skipPaused
+          : (borrowed?.handlerOf(general.name) ?? ownHandlerOf(general.name, this.#findSet(job, general)));
         const orders = () => job.orders();
         this.#parked.began(job);
         return handler(

@@ -3,6 +3,7 @@ import type { MeshEvent } from '../../protocols/events/event.ts';
 import { buildSlotId, type EventId, type PeerId } from '../../protocols/ids.ts';
 import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
 import { OVERRIDE_WAIT_MS } from '../../protocols/work/override.ts';
+import { REPOSITORY_PAUSED } from '../../protocols/work/review-state.ts';
 import { CODE_DIGITS } from '../policy/approval-code.ts';
 import { type ApproverOptions, isWrittenByPerson, scopeApprovers } from '../policy/approvers.ts';
 import { COMMAND_NAMES } from '../policy/command-table.ts';
@@ -119,6 +120,7 @@ export class CommandReplies {
     this.#undecided.delete(eventId);
     // The other event of the same comment gets the reply.
     if (distribution.rule === SAME_ACT_RULE) return;
+    if (distribution.rule === REPOSITORY_PAUSED) return;
     const since = listOverrideCommands(event).length > 0 ? distribution.at : receivedAt;
     if (since < runtime.wall() - MAX_REPLY_AGE_MS) return;
     const reply = await this.#buildReply({ event, distribution, receivedAt });

@@ -21,7 +21,7 @@ export async function composeEffects(
   approvers: ApproverOptions,
   reviewing: Pick<ReviewPublisherParts, 'model' | 'templates' | 'syntax' | 'reads'>,
 ): Promise<ComposedEffects | undefined> {
-  const { card, replica, store, runtime, metrics, platform, roster, redact } = core;
+  const { card, replica, store, runtime, metrics, platform, roster, redact, definitions: sets } = core;
   const { client } = platform;
   if (client === undefined) return undefined;
   const { forge } = client;
@@ -35,7 +35,7 @@ export async function composeEffects(
     { ...parts, roster, service, redact },
   );
   const replies = new CommandReplies({ self: card.peer, approvers }, { ...parts, roster, service });
-  const settings = new SettingsChecks({ self: card.peer }, { ...parts, roster, service, forge, redact });
+  const settings = new SettingsChecks({ self: card.peer }, { ...parts, roster, service, forge, redact, sets });
   const publishing = { ...parts, ...reviewing, roster, service, redact, forge, threads: await client.loadThreads() };
   const publisher = new ReviewPublisher(
     { self: card.peer, verdicts: config.effects.reviews === 'verdicts' },

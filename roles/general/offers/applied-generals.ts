@@ -4,6 +4,7 @@ import { isAppliedGeneral, type NodeCard, type OfferedGeneral } from '../../../p
 import { isAmbiguousName } from '../../../protocols/reserved-names.ts';
 import type { Offer, OfferReply } from '../../../protocols/work/dispatch.ts';
 
+import { isEventPaused } from '../../policy/definitions/pause.ts';
 import { isFromOtherOrg } from '../../policy/orgs/questions.ts';
 import type { AppliedDefinitions, AppliedSet } from '../../ports/applied-definitions.ts';
 import { listDefinedNames } from '../prompts/definitions.ts';
@@ -97,6 +98,11 @@ export class AppliedGenerals {
     const earlier = this.#tasks.findSetId(event.id, general);
     const candidates = [named, sets.current(), earlier === undefined ? undefined : sets.find(earlier)];
     return candidates.find((set) => this.#findGeneral(set, general) !== undefined);
+  }
+
+  /** Asks the current set, whichever one the task runs with. */
+  isPaused(event: Task['event']): boolean {
+    return isEventPaused(this.#parts.sets.current(), event);
   }
 
   /** Whether a set may define or extend the general on this node. */

@@ -3,9 +3,11 @@ import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildSlotId, type PeerId } from '../../../protocols/ids.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
+import { isEventPaused } from '../../policy/definitions/pause.ts';
 import { isPullRequestChange, isPush } from '../../policy/forges/forges.ts';
 import { StandbyRunner } from '../../policy/standby-runner.ts';
 import { rankWriters } from '../../policy/writing-order.ts';
+import type { AppliedDefinitions } from '../../ports/applied-definitions.ts';
 import type { EffectService } from '../../ports/effects.ts';
 import type { Forge } from '../../ports/forge/forge.ts';
 import type { Roster } from '../../ports/mesh/roster.ts';
@@ -25,6 +27,7 @@ export interface SettingsChecksParts {
   readonly service: EffectService;
   readonly forge: Forge;
   readonly redact: Redact;
+  readonly sets?: Pick<AppliedDefinitions, 'current'>;
   readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'log'>;
 }
 
@@ -79,6 +82,7 @@ export class SettingsChecks {
     const commit = findSettingsCommit(event);
     const isRecent = at >= runtime.wall() - MAX_EVENT_AGE_MS && event.hops + 1 <= MAX_HOPS;
     if (commit === undefined || !isRecent || !service.serves('check-run')) return;
+    if (isEventPaused(this.#parts.sets?.current(), event)) return;
     this.#turns.add({
       key: event.id,
       // A push and its pull request are about the same commit.

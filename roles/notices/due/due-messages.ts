@@ -1,5 +1,6 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
+import { takesChatOf } from '../../policy/definitions/chat.ts';
 import { SAME_ACT_RULE } from '../../policy/same-act.ts';
 import { tableKey } from '../../ports/store/tables.ts';
 import { getAlertDecision } from '../../replica/queries/incidents.ts';
@@ -14,7 +15,7 @@ import { buildDeadLetterNotice } from '../messages/waiting-notice.ts';
 import { loadAlertThread } from './alert-thread.ts';
 import { isInvestigation, listRankings, pickRanking } from './investigations.ts';
 import { findNotification } from './notifications.ts';
-import { hasResults, takesChatOf } from './recent-events.ts';
+import { hasResults } from './recent-events.ts';
 import { findUnanswered } from './unanswered.ts';
 import { listOpenRequests } from './waiting.ts';
 
@@ -71,7 +72,7 @@ function listTaskMessages(
   const { slot, state, done, dead, round } = task;
   // The answer to a general's question goes to that general.
   const isForPeople = event.data.question?.parent === undefined && !isFromOtherOrg(event);
-  const isForChat = done?.result.chat !== undefined && takesChatOf(task.general, channel);
+  const isForChat = done?.result.chat !== undefined && takesChatOf(task.general, channel.schedules);
   const wantsResult = (isForChat || hasResults({ eventId: event.id, kind: event.kind }, channel)) && isForPeople;
   const place = { eventId: event.id, ...(wantsResult && root && { root }) };
   if (done !== undefined) {

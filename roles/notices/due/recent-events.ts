@@ -3,6 +3,7 @@ import { type EventId, EventIdSchema, generalOfSlot, type SlotId } from '../../.
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import { parseCronRoute } from '../../../protocols/work/cron.ts';
+import { takesChatOf } from '../../policy/definitions/chat.ts';
 import type { NoticeChannel } from '../../ports/notice-channel.ts';
 import { KEY_SEPARATOR, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getConversation } from '../../replica/queries/conversation.ts';
@@ -88,13 +89,8 @@ function isOfInterest(event: EventName, channel: NoticeChannel, tables: Pick<Tab
 function mayHaveChatOutput({ eventId }: EventName, channel: NoticeChannel, tables: Pick<Tables, 'get'>): boolean {
   return listRecordRefs(eventId, tables).some(({ type, slot }) => {
     const general = type === 'done' && slot !== undefined ? generalOfSlot(slot as SlotId) : undefined;
-    return general !== undefined && findGeneralKind(general) === undefined && takesChatOf(general, channel);
+    return general !== undefined && findGeneralKind(general) === undefined && takesChatOf(general, channel.schedules);
   });
-}
-
-/** Whether the channel gets the answers of a general whose output is `chat`. */
-export function takesChatOf(general: string, { schedules }: NoticeChannel): boolean {
-  return schedules.some((glob) => matchesGlob(glob, general));
 }
 
 /** Whether the channel gets the results of an event. */

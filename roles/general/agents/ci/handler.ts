@@ -34,7 +34,8 @@ function explainWith(answer: AgentHandler, parts: AgentParts & { readonly forge:
     const commit = await locateFailure(event, parts.tables);
     const { sha, pull } = commit;
     // A task that has started finishes, and so does one that a person requested.
-    const maySkip = session?.position === undefined && event.causationid === undefined && !event.data.asked;
+    const isRequested = context.isTrial === true || event.causationid !== undefined || event.data.asked !== undefined;
+    const maySkip = session?.position === undefined && !isRequested;
     if (maySkip && commit.isOutdated) return skip('the pull request is closed or has a newer commit');
     const at = { repository: event.repository, head: { sha } };
     const failed = (await listFailedChecks(at, parts.forge, signal)).filter(isFailedJob);
