@@ -9,7 +9,7 @@ import type { DoctorCheck } from '../../roles/operator/doctor.ts';
 import { relayCodeRequests } from '../../roles/orchestrator/code-relay.ts';
 import { Orchestrator } from '../../roles/orchestrator/orchestrator.ts';
 import type { PeopleOptions } from '../../roles/orchestrator/people.ts';
-import { mergeRoutes, type Route } from '../../roles/orchestrator/routing/routes.ts';
+import type { RouteSource } from '../../roles/orchestrator/routing/definitions/route-source.ts';
 import { Schedules } from '../../roles/orchestrator/schedules/schedules.ts';
 import { canOffer } from '../../roles/policy/pressure.ts';
 import type { Dispatcher } from '../../roles/ports/mesh/dispatcher.ts';
@@ -21,11 +21,11 @@ import { composeActMatcher, composePoller } from './forges/poller.ts';
 import { composeReconciler } from './forges/reconciler.ts';
 import { composeSweeper } from './forges/sweeper.ts';
 import type { GeneralDependencies } from './general.ts';
-import { digestRoutes } from './health/settings.ts';
 import type { LifecycleStep } from './lifecycle.ts';
 import { composeAccounts } from './models/accounts.ts';
 import { composeNotices, type NoticesStep } from './notices.ts';
 import { composePartnerServices, type PartnerServices } from './orgs/border.ts';
+import { composeRouteSource } from './route-source.ts';
 import type { RunHostQueries } from './runs/host-queries.ts';
 import { composeRuns, type Runs } from './runs/runs.ts';
 import { composeCompleter } from './webhooks.ts';
@@ -59,12 +59,12 @@ export interface Roles {
   /** Absent without a border. */
   readonly partnerServices?: Pick<PartnerServices, 'partners' | 'awaitedPartner'>;
   /** Routes that an orchestrator with this configuration follows. */
-  readonly routes: readonly Route[];
+  readonly routes: RouteSource;
   readonly steps: readonly LifecycleStep[];
 }
 
 export async function composeRoles(config: Config, core: Core): Promise<Roles> {
-  const routes = mergeRoutes(config.routes, config.routing);
+  const routes = composeRouteSource(config, core);
   const has = (role: string) => config.node.roles.some((each) => each === role);
   const aggregator = has('aggregator') ? await composeAggregator(config, core) : undefined;
   const sweeper = aggregator && composeSweeper(config, core);
@@ -155,7 +155,7 @@ function closeUnderPressure(aggregator: Aggregator, { pressure }: Core): void {
   });
 }
 
-function createSchedulesStep(routes: readonly Route[], orchestrator: Orchestrator, core: Core): LifecycleStep {
+function createSchedulesStep(routes: RouteSource, orchestrator: Orchestrator, core: Core): LifecycleStep {
   const { card, replica, store, runtime, isReady } = core;
   const isOwner = (subject: string) => orchestrator.ownerOf(subject) === card.peer;
   const parts = { journal: replica, tables: store.tables, runtime, findNextTime, isOwner, isReady };
@@ -194,7 +194,7 @@ function createThrottledDispatcher({ dispatcher, pressure }: Core): Dispatcher {
 function composeOrchestrator(
   config: Config,
   core: Core,
-  { routes, people }: { readonly routes: readonly Route[]; readonly people: PeopleOptions },
+  { routes, people }: { readonly routes: RouteSource; readonly people: PeopleOptions },
 ): Orchestrator {
   const { card, replica, store, roster, runtime, metrics, late } = core;
   const { unrouted, nearFirst, deadline, waitingDeadline } = config.routing;
@@ -203,7 +203,6 @@ function composeOrchestrator(
     {
       self: card,
       routes,
-      routesDigest: digestRoutes(config),
       unrouted,
       nearFirst,
       clusterLabel,

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { SetReportSchema } from '../definitions/set-report.ts';
+import { SetStampSchema } from '../definitions/set-stamp.ts';
 import { EffectRefSchema, EffectTargetSchema } from '../effects/effects.ts';
 import { KindSchema, MeshEventSchema, SeveritySchema } from '../events/event.ts';
 import { EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
@@ -300,7 +301,18 @@ export const RouteViewSchema = z.object({
   variants: z.array(VariantSchema.extend({ weight: z.int() })).optional(),
   strategy: z.string(),
   priority: z.string(),
+  /** `file`: any route that is not built in. */
   origin: z.enum(['default', 'file']),
+  /** `local`: the configuration or `node.generalsDir`. compat: 78c75dc7 omits this. */
+  source: z.enum(['built-in', 'local', 'applied']).optional(),
+  /** The Markdown file or `routes.yaml` that defines it. */
+  file: z.string().optional(),
+  /** The applied set that has this file. */
+  definitions: SetStampSchema.optional(),
+  /** Only nodes of these clusters get the work. */
+  clusters: z.array(z.string()).optional(),
+  /** It also matches each new head of a pull request that it matches when opened. */
+  everyHead: z.literal(true).optional(),
   /** Number of events that it matched since `matchedSince` (RFC 3339). compat: 78c75dc7 omits both. */
   matched: z.int().optional(),
   matchedSince: z.string().optional(),
@@ -318,6 +330,8 @@ export const RouteTestViewSchema = z.object({
   kind: KindSchema,
   subject: z.string(),
   rules: z.array(z.string()),
+  /** The applied set that the orchestrator follows. */
+  definitions: SetStampSchema.optional(),
   strategy: z.string(),
   ...learningFields,
   slots: z.array(z.object({ slot: SlotIdSchema, ...routingFields, candidates: z.array(CandidateSchema) })),
@@ -460,6 +474,8 @@ export const ExplainViewSchema = z.object({
   revision: z.int().optional(),
   distributedAt: z.int().optional(),
   distributedBy: z.string().optional(),
+  /** The applied set with which the event was routed. */
+  definitions: SetStampSchema.optional(),
   ...learningFields,
   /** Trust level of the actor when the event was routed. */
   trust: z.string().optional(),

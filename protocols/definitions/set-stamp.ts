@@ -12,3 +12,8 @@ export const SetStampSchema = z.object({
   at: z.int().nonnegative(),
 });
 export type SetStamp = z.infer<typeof SetStampSchema>;
+
+/** Such as `version 3, applied by alice`. */
+export function formatSetStamp({ version, by }: Pick<SetStamp, 'version' | 'by'>): string {
+  return `version ${version}, applied by ${by}`;
+}

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { BlobNameSchema } from '../blob.ts';
 import { createParser } from '../compiled-parser.ts';
+import { DefinedReviewSchema } from '../definitions/defined-review.ts';
 import { SetStampSchema } from '../definitions/set-stamp.ts';
 import { SignedSetSchema } from '../definitions/signed-set.ts';
 import { EffectKeySchema, EffectRefSchema, EffectTargetSchema } from '../effects/effects.ts';
@@ -127,6 +128,8 @@ const routingFields = {
   model: z.string().optional(),
   /** Set for the tasks of a review in which the code reviewer reads first. */
   team: ReviewTeamSchema.optional(),
+  /** The only clusters that the rule allows. */
+  clusters: z.array(z.string()).optional(),
 };
 
 const SlotPlanSchema = z.object({
@@ -204,6 +207,8 @@ const DistributionRecordSchema = z.object({
   alert: AlertDecisionSchema.optional(),
   /** The applied set that the owner followed. The tasks finish with it, also after another apply. */
   definitions: SetStampSchema.optional(),
+  /** Set if the event asks all reviewers for a review, and definitions have a part in choosing them. */
+  definedReview: DefinedReviewSchema.optional(),
 });
 export type DistributionRecord = z.infer<typeof DistributionRecordSchema>;
 

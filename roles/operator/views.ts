@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../lib/omit-undefined.ts';
 import type { RouteView, StatusView } from '../../protocols/api/operator.ts';
 import type { GeneralLoad, NodeCard } from '../../protocols/presence.ts';
 import type { Member } from '../ports/mesh/roster.ts';
@@ -79,6 +80,10 @@ export interface RouteFacts {
   readonly strategy: string;
   readonly priority: string;
   readonly origin: 'default' | 'file';
+  readonly clusters?: readonly string[];
+  readonly everyHead?: true;
+  readonly file?: string;
+  readonly definitions?: RouteView['definitions'];
 }
 
 /** @param unrouted the general for events that match no rule, shown as the last rule */
@@ -107,6 +112,10 @@ export function buildRouteViews(routes: readonly RouteFacts[], unrouted: string)
       strategy,
       priority,
       origin,
+      clusters,
+      everyHead,
+      file,
+      definitions,
     }) => ({
       name,
       match: toMatchView(match),
@@ -122,6 +131,8 @@ export function buildRouteViews(routes: readonly RouteFacts[], unrouted: string)
       strategy,
       priority,
       origin,
+      source: origin === 'default' ? 'built-in' : definitions === undefined ? 'local' : 'applied',
+      ...omitUndefined({ clusters: clusters && [...clusters], everyHead, file, definitions }),
     }),
   );
 }

@@ -233,7 +233,7 @@ export class EventWorker {
   #drive(event: OpenEvent, history: EventHistory): void {
     const { distribution } = history;
     if (distribution === undefined) return;
-    const { subject, number, isQuestion, definitions } = distribution;
+    const { subject, number, isQuestion } = distribution;
     const head = history.event && getPushHeadState(history.event);
     const startsAt = distribution.alert?.startsAt ?? 0;
     event.postponedUntil = startsAt > this.#parts.runtime.wall() ? startsAt : undefined;
@@ -243,6 +243,8 @@ export class EventWorker {
       const deadline = Math.max(distribution.deadline, (task.retried?.at ?? 0) + this.#options.deadlineMs);
       const isReview = distribution.review?.generals.some((general) => isSlotOfGeneral(task.plan, general)) === true;
       const { model, team } = task.plan;
+      // A dead letter is usually retried after its general was fixed.
+      const definitions = (task.retried && this.#parts.planner.describeSet().definitions) ?? distribution.definitions;
       const terms = omitUndefined({ isQuestion, model, team, definitions });
       this.#parts.scheduler.update({ eventId: event.id, subject, number, deadline, ...terms }, task, {
         ...(head && !isReview && { head }),

@@ -39,6 +39,7 @@ import { PullWatch } from './repairs/pull-watch.ts';
 import { PendingReviews } from './reviews/pending-reviews.ts';
 import { Reviews } from './reviews/reviews.ts';
 import { SpecialistStarter } from './reviews/specialist-starter.ts';
+import { fixRoutes, type RouteSource } from './routing/definitions/route-source.ts';
 import { RouteLearner } from './routing/learning/route-learner.ts';
 import { mergeRoutes, type Route } from './routing/routes.ts';
 import { ActDeduplicator } from './same-act.ts';
@@ -50,9 +51,7 @@ import type { TaskPhase } from './task/state.ts';
 export interface OrchestratorOptions {
   readonly self: NodeCard;
   /** Default: the built-in routes. */
-  readonly routes?: readonly Route[];
-  /** Of the routes, as this node reports it in its health. */
-  readonly routesDigest?: string;
+  readonly routes?: readonly Route[] | RouteSource;
   /** The general that gets events no route matches. Default `general-purpose-general`. */
   readonly unrouted?: string;
   /** Asks nodes of this region before others. */
@@ -134,12 +133,13 @@ export class Orchestrator {
     const {
       self,
       unrouted = UNROUTED_GENERAL,
-      routes: rules = mergeRoutes([]),
+      routes: given = mergeRoutes([]),
       nearFirst,
       clusterLabel,
       alerts = DEFAULT_ALERT_RULES,
       graceMs = GRACE_MS,
     } = options;
+    const routes = 'current' in given ? given : fixRoutes(given);
     this.#self = self.peer;
     this.#parts = parts;
     const clusterView = new ClusterView(self, { tables, roster, runtime });
@@ -154,7 +154,7 @@ export class Orchestrator {
     const people = new PeopleCommands(options.people ?? {}, { journal, tables, awaited });
     const reviews = new Reviews(options.people ?? {}, { journal, tables });
     const learner = new RouteLearner(
-      { rules },
+      { routes },
       {
         journal,
         tables,
@@ -166,7 +166,7 @@ export class Orchestrator {
     );
     const incidents = new Incidents({ ...alerts, clusterLabel }, { tables, runtime });
     const planner = new Planner(
-      { rules, routesDigest: options.routesDigest, unrouted, nearFirst, clusterLabel, ...times },
+      { routes, unrouted, nearFirst, clusterLabel, ...times },
       { clusterView, numbers, learner, incidents, runtime, people, reviews, isShared: parts.isShared },
     );
     const events = new OpenEvents({ journal, tables });
@@ -203,7 +203,7 @@ export class Orchestrator {
     this.#followUps = new AlertFollowUps({ graceMs }, { journal, tables, runtime, clusterView, planner, isOwner });
     this.#partStarter = new PartStarter({ journal, tables, runtime });
     this.#childKeeper = new ChildKeeper({ journal, tables, runtime, isOwner });
-    this.#pullWatch = new PullWatch({ rules }, { journal, tables, runtime, isOwner });
+    this.#pullWatch = new PullWatch({ routes }, { journal, tables, runtime, isOwner });
     journal.beforeCommit?.((entries) => this.#flow.recordsAhead(entries));
     journal.onCommit((entries) => this.#onCommit(entries));
     roster.onChange(() => this.#refresh());

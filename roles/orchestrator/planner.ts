@@ -23,6 +23,9 @@ import type { PeopleCommands } from './people.ts';
 import { findCoveringEvent } from './reviews/review-once.ts';
 import type { ReviewSnapshot, Reviews } from './reviews/reviews.ts';
 import { narrowAlertBroadcast, planAlertPlacement, planFollowUp, rankBySeverity } from './routing/alert-placement.ts';
+import { describeDefinedReview } from './routing/definitions/defined-review.ts';
+import type { RouteSource } from './routing/definitions/route-source.ts';
+import { isReviewing, type RouteTable } from './routing/definitions/route-table.ts';
 import {
   buildFirstDistribution,
   endWaiting,
@@ -40,9 +43,7 @@ import { createSameActRouting } from './same-act.ts';
 import type { SubjectNumbers } from './subject-numbers.ts';
 
 export interface PlannerOptions {
-  readonly rules: readonly RouteRule[];
-  /** Recorded with a head that no rule sends to a reviewer, so that a change of the rules is noticed. */
-  readonly routesDigest?: string;
+  readonly routes: RouteSource;
   /** The general that gets events no rule matches. */
   readonly unrouted: string;
   readonly nearFirst?: boolean;
@@ -63,7 +64,7 @@ export interface PlannerParts {
   /** Knows the standing of an event's author and which developments begin. Absent: only the event itself counts. */
   readonly people?: Pick<PeopleCommands, 'findDevelopment' | 'markBegun' | 'resolveStanding'>;
   /** Absent: nobody reviews. */
-  readonly reviews?: Pick<Reviews, 'classify' | 'recordDecision'>;
+  readonly reviews?: Pick<Reviews, 'classify' | 'recordDecision' | 'hasDefinedReviewers'>;
   /** Whether the policy shares an event with a general of another org. Absent: it shares nothing. */
   readonly isShared?: SharingPredicate;
 }
@@ -82,6 +83,14 @@ export class Planner {
   constructor(options: PlannerOptions, parts: PlannerParts) {
     this.#options = options;
     this.#parts = parts;
+  }
+
+  get #table(): RouteTable {
+    return this.#options.routes.current();
+  }
+
+  get #alertRouting() {
+    return { rules: this.#table.routes, clusterLabel: this.#options.clusterLabel };
   }
 
   /**
@@ -111,6 +120,7 @@ export class Planner {
       ...reviews,
       ...(alert && { alert }),
       ...(isQuestion && { isQuestion }),
+      ...this.describeSet(),
     };
     this.#parts.reviews?.recordDecision(decision);
     return decision;
@@ -124,7 +134,7 @@ export class Planner {
   }
 
   revise(previous: DistributionRecord, event: MeshEvent, taken: ReadonlySet<SlotId>): DistributionRecord | undefined {
-    const demands = restoreDemands(previous, event, this.#options.rules);
+    const demands = restoreDemands(previous, event, this.#table.routes);
     const placement = this.#place(demands, event, previous.isQuestion);
     const at = timestamp(this.#parts.runtime);
     const times = { at, deadline: at + this.#options.deadlineMs };
@@ -140,7 +150,7 @@ export class Planner {
     general: string,
     peers: readonly PeerId[],
   ): DistributionRecord | undefined {
-    const demand = restoreDemands(previous, event, this.#options.rules).find((each) => each.general === general);
+    const demand = restoreDemands(previous, event, this.#table.routes).find((each) => each.general === general);
     if (demand === undefined) return undefined;
     const view = this.#buildOutlook(event, false, [demand]);
     const able = view
@@ -171,6 +181,7 @@ export class Planner {
       rules: [...routing.rules],
       strategy: [...new Set(routing.demands.map(({ strategy }) => strategy))].join(', '),
       ...routing.learning,
+      ...this.describeSet(),
       slots: placement.slots.map(({ slot, candidates }) => ({ slot, candidates })),
       waiting: placement.waiting.map(({ general, cluster, reason }) => ({
         general: cluster === undefined ? general : `${general}@${cluster}`,
@@ -179,7 +190,24 @@ export class Planner {
     };
   }
 
-  #route(event: MeshEvent, textHash?: string, { pull }: ReviewSnapshot = NO_REVIEWS): RoutingResult {
+  /** Names the applied set that this node follows now. */
+  describeSet(): Pick<DistributionRecord, 'definitions'> {
+    const { applied } = this.#table;
+    return applied === undefined ? {} : { definitions: applied.stamp };
+  }
+
+  /** The file of a Markdown general says what it is, even before a node offers it. */
+  #isReviewer(general: string): boolean {
+    const defined = this.#table.generals.get(general);
+    return defined === undefined ? this.#parts.clusterView.isReviewer(general) : isReviewing(defined);
+  }
+
+  #route(
+    event: MeshEvent,
+    textHash?: string,
+    { pull }: ReviewSnapshot = NO_REVIEWS,
+    routes: readonly RouteRule[] = this.#table.routes,
+  ): RoutingResult {
     const { unrouted } = this.#options;
     const { people, reviews, clusterView, learner } = this.#parts;
     const standing = {
@@ -187,10 +215,10 @@ export class Planner {
       ...(textHash !== undefined && { development: 'begins' as const }),
       review: reviews?.classify(event),
     };
-    const isReviewer = (general: string) => clusterView.isReviewer(general);
+    const isReviewer = (general: string) => this.#isReviewer(general);
     const canReadFirst = (general: string) => clusterView.canReadFirst(event, general);
     const isShared = createSharingCheck(this.#buildOutlook(event));
-    const routing = learner.route(event, (rules) =>
+    const routing = learner.route(event, routes, (rules) =>
       routeEvent(event, rules, unrouted, standing, { isReviewer, pull, isShared, canReadFirst }),
     );
     // Most replies are not for the mesh, so none waits for a general that no node offers.
@@ -200,17 +228,18 @@ export class Planner {
         clusterView.eligibleOfferings(event, demand.general, { isQuestion: true }).length > 0,
     );
     if (!isMonitoringAlert(event)) return { ...routing, demands: this.#resolveOneOf(demands, event) };
-    const narrow = (demand: Demand) => narrowAlertBroadcast(demand, event, this.#buildOutlook(event), this.#options);
+    const narrow = (demand: Demand) =>
+      narrowAlertBroadcast(demand, event, this.#buildOutlook(event), this.#alertRouting);
     return rankBySeverity(
       { ...routing, demands: this.#resolveOneOf(demands.map(narrow), event) },
       event,
-      this.#options,
+      this.#alertRouting,
     );
   }
 
   #place(demands: readonly Demand[], event: MeshEvent, isQuestion?: boolean): Placement {
     const view = this.#buildOutlook(event, isQuestion, demands);
-    if (isMonitoringAlert(event)) return planAlertPlacement(demands, event, view, this.#options);
+    if (isMonitoringAlert(event)) return planAlertPlacement(demands, event, view, this.#alertRouting);
     const isRetry = parseReviewRetry(event) !== undefined;
     return planPlacement(isRetry ? demands.map((each) => unpinIfUnfit(each, view)) : demands, event.subject, view);
   }
@@ -221,7 +250,7 @@ export class Planner {
 
   /** Whether the demand comes from a rule that matches only questions. */
   #isQuestion({ rule }: Demand): boolean {
-    const steps = [this.#options.rules.find(({ name }) => name === rule)?.match.review].flat();
+    const steps = [this.#table.routes.find(({ name }) => name === rule)?.match.review].flat();
     return steps.every((step) => step === 'question');
   }
 
@@ -248,17 +277,15 @@ export class Planner {
   }
 
   /** Skips reviewers that are reviewing the same head for another event, or already have. */
-  #dedupeReviews(event: MeshEvent, routing: RoutingResult, { asks, pull }: ReviewSnapshot) {
+  #dedupeReviews(event: MeshEvent, routing: RoutingResult, known: ReviewSnapshot) {
+    const { asks, pull } = known;
     const wanted = getHeadToReview(event) ?? toReviewedHead(pull);
     if (this.#parts.reviews === undefined || wanted === undefined) return { routing };
     const command = parseReviewCommand(event);
     const isFull = command?.name === 'review' && command.isFull;
     const named = listNamedSpecialists(event);
     const isAgain = command !== undefined && named.length === 0;
-    const { clusterView } = this.#parts;
-    const reviewing = routing.demands.filter(
-      ({ general, team }) => team !== undefined || clusterView.isReviewer(general),
-    );
+    const reviewing = routing.demands.filter(({ general, team }) => team !== undefined || this.#isReviewer(general));
     const covered = reviewing.flatMap(({ general, rule }) => {
       // The other task of a named specialist may skip the change.
       if (isFull || named.includes(general)) return [];
@@ -267,14 +294,35 @@ export class Planner {
     });
     const isCovered = (name: string) => covered.some(({ general }) => general === name);
     const generals = reviewing.map(({ general }) => general).filter((general) => !isCovered(general));
-    const isUnrouted = reviewing.length === 0 && (event.kind === 'pr_created' || hasReviewableChange(event));
+    const isNewChange = event.kind === 'pr_created' || hasReviewableChange(event);
+    const isUnrouted = reviewing.length === 0 && isNewChange;
     const { labels = [] } = event.data.pullRequest ?? {};
     return {
       routing: { ...routing, demands: routing.demands.filter(({ general }) => !isCovered(general)) },
       review: { base: wanted.base, head: wanted.head, generals, ...(isFull && { isFull }) },
       ...(covered.length > 0 && { reviewedFor: covered }),
-      ...(isUnrouted && { unrouted: { routes: this.#options.routesDigest, labels: digestLabels(labels) } }),
+      ...(isUnrouted && { unrouted: { routes: this.#table.reviewDigest, labels: digestLabels(labels) } }),
+      // A submitted review goes only to some reviewers.
+      ...((isNewChange || command !== undefined) && this.#describeDefinedReview(event, routing, known, wanted)),
     };
+  }
+
+  /** Routes the event a second time, without the applied set, so that the check can name what the set has changed. */
+  #describeDefinedReview(
+    event: MeshEvent,
+    routing: RoutingResult,
+    known: ReviewSnapshot,
+    head: ReviewedHead,
+  ): Pick<DistributionRecord, 'definedReview'> {
+    const { applied } = this.#table;
+    const listReviewers = ({ demands }: RoutingResult) => demands.filter(({ general }) => this.#isReviewer(general));
+    const local = applied === undefined ? routing : this.#route(event, undefined, known, applied.localRoutes);
+    const definedReview = describeDefinedReview(this.#table, listReviewers(routing), listReviewers(local));
+    const isNeeded =
+      applied !== undefined ||
+      definedReview.reviewers.length > 0 ||
+      this.#parts.reviews?.hasDefinedReviewers(event.subject, head);
+    return isNeeded ? { definedReview } : {};
   }
 
   #buildOutlook(event: MeshEvent, isQuestion = false, demands: readonly Demand[] = []): MeshView {

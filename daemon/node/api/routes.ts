@@ -9,7 +9,6 @@ import { listVariants } from '../../../roles/orchestrator/routing/learning/varia
 import type { Route } from '../../../roles/orchestrator/routing/routes.ts';
 import type { Config } from '../../config/config.ts';
 import type { Core } from '../core.ts';
-import { digestRoutes } from '../health/settings.ts';
 import type { Roles } from '../roles.ts';
 
 /** Must be called before the mesh starts. */
@@ -19,18 +18,23 @@ export function composeRoutes(config: Config, core: Core, { orchestrator, routes
   const own: OwnRoutes | undefined = orchestrator && {
     list: () => {
       const now = runtime.wall();
-      const facts = routes.map((route) => toRouteFacts(route, now));
+      const facts = routes.current().routes.map((route) => toRouteFacts(route, now));
       return countMatches(buildRouteViews(facts, unrouted), { now, keepMs: config.node.retention }, store.tables);
+    },
+    describeSet: () => {
+      const { applied } = routes.current();
+      return applied && { ...applied.stamp, overridden: [...applied.overridden] };
     },
     test: (event) => orchestrator.routeTest(event),
   };
   const isCustomised = config.routes.length > 0 || !defaults || unrouted !== UNROUTED_GENERAL;
-  return new RoutesInForce({ self: card, digest: digestRoutes(config), isCustomised }, { mesh, roster, runtime, own });
+  const { digest = '' } = routes.current();
+  return new RoutesInForce({ self: card, digest, isCustomised }, { mesh, roster, runtime, own });
 }
 
 /** Returns the variants of the routes in force. Without an orchestrator, experiments are known only from their records. */
 export async function loadVariants(inForce: RoutesInForce, { orchestrator, routes }: Roles): Promise<Variant[]> {
-  if (orchestrator !== undefined) return routes.flatMap(listVariants);
+  if (orchestrator !== undefined) return routes.current().routes.flatMap(listVariants);
   try {
     return (await inForce.list()).routes.flatMap(({ variants = [] }) => variants);
   } catch (error) {

@@ -51,7 +51,9 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
       config.org.dir,
       mesh.refusedUnlisted().filter((peer) => !core.revoked.has(peer)),
     ),
-    routed: roles.orchestrator ? [...listLocallyRouted(roles.routes, roster.members()), config.routing.unrouted] : [],
+    routed: roles.orchestrator
+      ? [...listLocallyRouted(roles.routes.current().routes, roster.members()), config.routing.unrouted]
+      : [],
     model: {
       configured: roles.model !== undefined,
       problem: roles.model?.problem,

@@ -47,6 +47,7 @@ async function addKnownNodes(facts: ConcernFacts, parts: HealthParts): Promise<C
 /** Announces the concerns of this node to the others. */
 export function composeHealth(parts: HealthParts): LifecycleStep {
   const { announcer, late, redact, runtime, metrics, orgPolicy } = parts.core;
+  const { orchestrator, routes } = parts.roles;
   const report = new HealthReport({
     concerns: async () => {
       parts.keys.probe();
@@ -54,7 +55,8 @@ export function composeHealth(parts: HealthParts): LifecycleStep {
     },
     assumedContexts: () => parts.roles.model?.assumedContexts,
     polls: () => parts.roles.poller?.reports(),
-    settings: () => digestSharedSettings(parts.loaded.config, orgPolicy),
+    settings: () => digestSharedSettings(parts.loaded.config, orgPolicy, routes.current().digest),
+    reviewRoutes: () => (orchestrator === undefined ? undefined : routes.current().reviewDigest),
     changed: () => announcer.changed(),
     redact,
     runtime,
@@ -69,5 +71,9 @@ export function composeHealth(parts: HealthParts): LifecycleStep {
       value: concerns.filter((concern) => concern.level === level).length,
     }));
   });
-  return { name: 'health', start: () => report.start(), stop: () => report.stop() };
+  const start = () => {
+    routes.onChange(() => void report.start());
+    return report.start();
+  };
+  return { name: 'health', start, stop: () => report.stop() };
 }

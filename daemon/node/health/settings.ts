@@ -1,3 +1,4 @@
+import type { GeneralDefinition } from '../../../protocols/definitions/definitions.ts';
 import { DEFAULT_CLUSTER_LABEL } from '../../../protocols/events/event-constants.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { Health } from '../../../protocols/presence.ts';
@@ -5,24 +6,33 @@ import type { Config } from '../../config/config.ts';
 import type { FilePolicy } from '../../orgs/file-policy.ts';
 
 /** Returns digests of what all orchestrators of an org must agree on; undefined on other nodes. */
-export function digestSharedSettings(config: Config, { rules }: Pick<FilePolicy, 'rules'>): Health['settings'] {
+export function digestSharedSettings(
+  config: Config,
+  { rules }: Pick<FilePolicy, 'rules'>,
+  routes = digestRoutes(config),
+): Health['settings'] {
   if (!config.node.roles.includes('orchestrator')) return undefined;
   // Each node may reach a partner at other addresses.
   const orgs = Object.fromEntries([...rules].map(([name, { addresses: _, ...policy }]) => [name, policy]));
   const { incidents, investigationsPerHour } = config.alerts;
   return {
     alerts: digestSettings({ incidents, investigationsPerHour }),
-    routes: digestRoutes(config),
+    routes,
     approvals: digestSettings(config.approvals),
     'orgs.yaml': digestSettings(orgs),
   };
 }
 
-export function digestRoutes({ routes, routing, alerts }: Config): string {
+/**
+ * Leaves out the applied set, which reaches the orchestrators one after the other.
+ * @param generals the Markdown generals in `node.generalsDir`
+ */
+export function digestRoutes({ routes, routing, alerts }: Config, generals: readonly GeneralDefinition[] = []): string {
   // compat: 17d5b54b. Defaults are omitted, so that older nodes compute the same digest.
   const clusterLabel = alerts.clusterLabel === DEFAULT_CLUSTER_LABEL ? [] : [alerts.clusterLabel];
   const reviewers = routing.reviewers === 'one' ? [{ reviewers: routing.reviewers }] : [];
-  return digestSettings([routes, routing.defaults, routing.unrouted, ...clusterLabel, ...reviewers]);
+  const files = generals.map(({ manifest, routes }) => [manifest.name, manifest.output, routes]);
+  return digestSettings([routes, routing.defaults, routing.unrouted, ...clusterLabel, ...reviewers, ...files]);
 }
 
 function digestSettings(settings: unknown): string {

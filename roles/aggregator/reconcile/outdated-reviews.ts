@@ -5,7 +5,12 @@ import type { ReviewedPull } from '../../policy/review-scope.ts';
 import type { ThreadState } from '../../ports/forge/feed.ts';
 import type { Forge } from '../../ports/forge/forge.ts';
 import type { Roster } from '../../ports/mesh/roster.ts';
-import { checkExclusions, listRouteDigests, reliesOnExclusions } from '../../replica/queries/exclusions.ts';
+import {
+  awaitsOutdatedReviewer,
+  checkExclusions,
+  listRouteDigests,
+  reliesOnExclusions,
+} from '../../replica/queries/exclusions.ts';
 import type { GeneralProgress } from '../../replica/queries/general-review.ts';
 import type { HeadReview } from '../../replica/queries/review-state.ts';
 import { SETTLE_MS } from '../poll/thread-poll.ts';
@@ -20,7 +25,7 @@ export interface OutdatedReviewParts {
 
 /** What to request again for a head. */
 export interface Repeat {
-  /** Set if the pull request is no longer skipped. Differs for each request that is worth making. */
+  /** Set if the pull request is no longer skipped, or may have other reviewers. Differs for each request that is worth making. */
   readonly cause?: string;
   /** Tasks that the routes would not repeat, because they count as done. */
   readonly tasks: readonly RetriedTask[];
@@ -53,17 +58,19 @@ export class OutdatedReviews {
 
   /** @param mayRead whether the budget allows reading the pull request */
   async find(thread: ThreadState, review: HeadReview, mayRead: () => boolean): Promise<Repeat | undefined> {
+    const { roster, signal, loadSettings } = this.#parts;
+    const routes = listRouteDigests(roster, this.#org);
     const { head } = review.state;
     const toTasks = (generals: readonly GeneralProgress[]) =>
       // Without its cluster, which may be the one that has no model.
       generals.flatMap(({ general, end }) => (end ? [{ eventId: end.eventId, slot: end.slot, general, head }] : []));
     const insufficient = toTasks(review.generals.filter(({ reason }) => reason === 'lost'));
+    if (awaitsOutdatedReviewer(review, routes)) return { cause: computeDigest(routes, 12), tasks: insufficient };
     if (insufficient.length > 0) return { tasks: insufficient };
     const pull = reliesOnExclusions(review) ? await this.#readPull(thread, mayRead) : undefined;
     if (pull === undefined) return undefined;
-    const { roster, signal, loadSettings } = this.#parts;
     this.#round.settings ??= loadSettings(this.#round.repository, signal);
-    const facts = { settings: await this.#round.settings, pull, routes: listRouteDigests(roster, this.#org) };
+    const facts = { settings: await this.#round.settings, pull, routes };
     const status = checkExclusions(review, facts);
     if (status.is !== 'ended') return undefined;
     const requests = Math.min(Object.keys(review.commit?.requests ?? {}).length, MAX_REQUESTS);

@@ -104,6 +104,7 @@ function describeDecision({ distribution, distributedBy }: EventHistory): Partia
     distributedBy,
     trust,
     author: distribution.author,
+    ...(distribution.definitions && { definitions: distribution.definitions }),
     variants,
     weighings,
     keptHome,

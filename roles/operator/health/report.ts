@@ -13,6 +13,7 @@ export interface HealthReportParts {
   readonly assumedContexts?: () => readonly AssumedContext[] | undefined;
   readonly polls?: () => readonly PollReport[] | undefined;
   readonly settings: () => Health['settings'];
+  readonly reviewRoutes?: () => Health['reviewRoutes'];
   /** Called when a concern appears or disappears, or a setting changes. */
   readonly changed: () => void;
   readonly redact: Redact;
@@ -42,12 +43,14 @@ export class HealthReport {
     return this.#health;
   }
 
+  /** Checks now, and then periodically. */
   async start(): Promise<void> {
     const { settings, changed, redact, runtime } = this.#parts;
     const concerns = await this.#parts.concerns().catch((cause: unknown) => [toCheckFailedConcern(cause)]);
     if (this.#isStopped) return;
     const previous = this.#health;
     const digests = settings();
+    const reviewRoutes = this.#parts.reviewRoutes?.();
     const assumed = this.#parts.assumedContexts?.()?.slice(0, MAX_ASSUMED_CONTEXTS) ?? [];
     const polls = limitPolls(this.#parts.polls?.() ?? []);
     this.#health = {
@@ -56,8 +59,10 @@ export class HealthReport {
       ...(assumed.length > 0 && { assumedContexts: assumed }),
       ...(polls.length > 0 && { polls }),
       ...(digests && { settings: digests }),
+      ...(reviewRoutes !== undefined && reviewRoutes !== digests?.routes && { reviewRoutes }),
     };
     if (previous === undefined || fingerprintHealth(previous) !== fingerprintHealth(this.#health)) changed();
+    this.#cancel();
     this.#cancel = runtime.after(CHECK_INTERVAL_MS, () => void this.start(), 'poll');
   }
 
@@ -101,6 +106,6 @@ function takeFitting<T>(items: Iterable<T>): T[] {
 }
 
 /** Ignores the texts: their counts and times change constantly, and can wait for the next regular presence. */
-function fingerprintHealth({ concerns, omitted, settings }: Health): string {
-  return JSON.stringify([concerns.map(({ level, about }) => [level, about]), omitted, settings]);
+function fingerprintHealth({ concerns, omitted, settings, reviewRoutes }: Health): string {
+  return JSON.stringify([concerns.map(({ level, about }) => [level, about]), omitted, settings, reviewRoutes]);
 }

@@ -7,6 +7,7 @@ import { PROTOCOLS } from '../../../protocols/names.ts';
 import { hasFeature, type NodeCard } from '../../../protocols/presence.ts';
 import { decodeHeader, encodeFrame } from '../../../protocols/wire/frames.ts';
 import {
+  type FollowedSet,
   RouteListSchema,
   type RoutesRequest,
   RoutesRequestSchema,
@@ -29,6 +30,7 @@ export interface RoutesInForceOptions {
 export interface OwnRoutes {
   list(): Promise<RouteView[]>;
   test(event: MeshEvent): RouteTestView;
+  describeSet?(): FollowedSet | undefined;
 }
 
 export interface RoutesInForceParts extends RequestParts {
@@ -43,6 +45,7 @@ interface Source {
   readonly peer: PeerId;
   readonly name: string;
   readonly digest: string;
+  readonly set?: FollowedSet;
 }
 
 /** More timeouts than these would outlast that of the operator's client. */
@@ -91,7 +94,7 @@ export class RoutesInForce {
     }
     const request = decodeHeader(bytes, peer, parseRequest);
     const reply = request.type === 'list' ? { routes: await own.list() } : { route: own.test(request.event) };
-    return encodeFrame({ ...reply, digest: this.#options.digest });
+    return encodeFrame({ ...reply, digest: this.#options.digest, set: own.describeSet?.() });
   }
 
   async #ask<Reply>(request: RoutesRequest, parse: (header: unknown) => ParseResult<Reply>) {
@@ -117,7 +120,8 @@ export class RoutesInForce {
     const { self, digest, isCustomised } = this.#options;
     const others = this.#listOtherOrchestrators().filter(({ peer }) => peer !== source.peer);
     const older = others.filter((member) => !sharesRoutes(member));
-    const same = others.filter((member) => sharesRoutes(member) && getDigest(member) === source.digest);
+    const followers = others.filter(({ presence }) => presence.definitions?.running?.id === source.set?.id);
+    const same = followers.filter((member) => sharesRoutes(member) && getDigest(member) === source.digest);
     const different = others.filter((member) => (getDigest(member) ?? source.digest) !== source.digest);
     const concerns = [
       different.length > 0 &&
@@ -132,6 +136,7 @@ export class RoutesInForce {
           `orchestrators of an older version do not report their routes, which may differ: ${joinNames(older)}`,
           'Run this command there, or upgrade them.',
         ),
+      ...checkSet(source, others),
       // Nodes often share one configuration, whose routes are then in force.
       isCustomised &&
         digest !== source.digest &&
@@ -149,7 +154,7 @@ export class RoutesInForce {
 
   #describeSelf(): Source {
     const { self, digest } = this.#options;
-    return { peer: self.peer, name: self.name, digest };
+    return { peer: self.peer, name: self.name, digest, set: this.#parts.own?.describeSet?.() };
   }
 
   /** Sorted by name, so that all nodes ask the same one. */
@@ -163,6 +168,35 @@ export class RoutesInForce {
   #listMembers(): Member[] {
     return this.#parts.roster.members().filter(({ presence }) => presence.card.org === this.#options.self.org);
   }
+}
+
+/** An orchestrator that has opted in and is still to receive the set is no concern: it follows within seconds. */
+function checkSet({ name, set }: Source, others: readonly Member[]): Concern[] {
+  const fix = 'Upgrade each of them, and set `definitions.from` in its configuration. `mindmesh status` shows details.';
+  if (set === undefined) {
+    const followers = others.filter(({ presence }) => presence.definitions?.running !== undefined);
+    const problem = `${name} follows no applied definitions, but other orchestrators do: ${joinNames(followers)}`;
+    const optIn = `Run this command there to see their routes. Set \`definitions.from\` on ${name}, and restart it.`;
+    return followers.length === 0 ? [] : [warning('settings', problem, optIn)];
+  }
+  const ignoring = others.filter(
+    ({ presence: { definitions } }) =>
+      !definitions?.from.length || definitions.skipped?.some(({ id }) => id === set.id),
+  );
+  return [
+    ignoring.length > 0 &&
+      warning(
+        'settings',
+        `some orchestrators route their share of the events without definitions version ${set.version}: ${joinNames(ignoring)}`,
+        fix,
+      ),
+    set.overridden.length > 0 &&
+      warning(
+        'settings',
+        `local routes or generals of ${name} override routes of definitions version ${set.version}: ${set.overridden.join(', ')}`,
+        `To use the applied ones, remove the local ones from \`routes\` or \`node.generalsDir\` of ${name}, and restart it.`,
+      ),
+  ].filter((concern) => concern !== false);
 }
 
 function createNoOrchestratorError(org: string, older: readonly Member[]): MeshError {

@@ -3,7 +3,6 @@ import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import { FINDING_REOPENED, FINDING_RESOLVED } from '../../../protocols/work/dismissal.ts';
-import type { RouteRule } from '../../../protocols/work/route.ts';
 import { REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
 import { PROOFS_WANTED } from '../../policy/proof.ts';
 import { CHECKS_ENDED, isRepairEvent } from '../../policy/repair.ts';
@@ -13,6 +12,7 @@ import type { EventHistoryParts } from '../../replica/queries/event-histories.ts
 import { getEventRow } from '../../replica/queries/subject-events.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';
 import { DelayQueue } from '../delay-queue.ts';
+import type { RouteSource } from '../routing/definitions/route-source.ts';
 import { findDueEvents, findProofEvents, MAX_CAUSE_AGE_MS } from './due-events.ts';
 
 const AFFECTING_ACTIONS = [CHECKS_ENDED.type, REMARKS_JUDGED, FINDING_RESOLVED, FINDING_REOPENED];
@@ -37,19 +37,19 @@ const STANDBY_POLL_MS = 60_000;
  */
 export class PullWatch {
   readonly #parts: PullWatchParts;
-  readonly #isRepairRouted: boolean;
-  readonly #isProofRouted: boolean;
+  readonly #routes: RouteSource;
   readonly #open = new Set<string>();
   readonly #due: DelayQueue;
   /** One subject at a time, so that no event is written twice. */
   #working = Promise.resolve();
   #isRunning = false;
 
-  constructor({ rules }: { readonly rules: readonly RouteRule[] }, parts: PullWatchParts) {
+  constructor({ routes }: { readonly routes: RouteSource }, parts: PullWatchParts) {
     this.#parts = parts;
-    const steps = rules.flatMap(({ match }) => match.development ?? []);
-    this.#isRepairRouted = steps.includes('repair');
-    this.#isProofRouted = steps.includes('prove');
+    this.#routes = routes;
+    routes.onChange(() => {
+      for (const subject of this.#open) this.#schedule(subject, DEBOUNCE_MS);
+    });
     this.#due = new DelayQueue(parts.runtime, (subject) => {
       this.#working = this.#working.then(() => this.#inspect(subject));
     });
@@ -123,9 +123,11 @@ export class PullWatch {
     try {
       const due = await findDueEvents(subject, timestamp(runtime), this.#parts);
       if (due === undefined) this.#open.delete(subject);
-      const proofs = this.#isProofRouted ? await findProofEvents(subject, timestamp(runtime), this.#parts) : [];
+      const steps = this.#routes.current().routes.flatMap(({ match }) => match.development ?? []);
+      const proofs = steps.includes('prove') ? await findProofEvents(subject, timestamp(runtime), this.#parts) : [];
       for (const event of [...(due ?? []), ...proofs]) {
-        if (getRow(tables, 'ids', event.id) !== undefined || (isRepairEvent(event) && !this.#isRepairRouted)) continue;
+        if (getRow(tables, 'ids', event.id) !== undefined || (isRepairEvent(event) && !steps.includes('repair')))
+          continue;
         if (isOwner(subject)) await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
         else this.#schedule(subject, STANDBY_POLL_MS);
       }

@@ -13,12 +13,14 @@ import {
   isReply,
   isReviewOfClosedPull,
   parseReviewCommand,
+  type ReviewedHead,
 } from '../../policy/review.ts';
 import { getReviewHeadState } from '../../policy/supersede.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { getPermissionLookup } from '../../replica/queries/permissions.ts';
 import { lookupEventPull } from '../../replica/tables/developed-pulls.ts';
 import type { EventHistory, Task } from '../../replica/tables/event-history.ts';
+import { pullCommitKey } from '../../replica/tables/pulls.ts';
 import { pickNewestHead } from '../../replica/tables/reviews.ts';
 import { getRow, type Row } from '../../replica/tables/rows.ts';
 import {
@@ -134,6 +136,11 @@ export class Reviews {
    */
   listOtherEvents(eventId: EventId, subject: string): EventId[] {
     return (Object.keys(this.#readRequests(subject)) as EventId[]).filter((id) => id !== eventId);
+  }
+
+  /** Whether a decision has asked a Markdown general to review this head. */
+  hasDefinedReviewers(subject: string, head: ReviewedHead): boolean {
+    return getRow(this.#parts.tables, 'pull_commits', pullCommitKey(subject, head))?.defined !== undefined;
   }
 
   /** Returns the generals that any event has asked to review this pull request. */

@@ -48,6 +48,7 @@ export function planPlacement(demands: readonly Demand[], subject: string, meshV
         priority,
         ...(model && { model }),
         ...(team && { team }),
+        ...(demand.hasRuleClusters && demand.clusters && { clusters: [...demand.clusters] }),
       };
       if (candidates.some(isRanked)) {
         slots.push({ slot: buildSlotId(general, cluster), ...base, ...own, ...opinion, candidates: [...candidates] });
@@ -131,7 +132,6 @@ export function restoreDemands(record: DistributionRecord, event: MeshEvent, rul
       each.general,
       rules.find(({ name }) => name === each.rule),
     );
-    const clusters = event.data.asked?.clusters;
     demands.set(each.general, {
       general: each.general,
       rule: each.rule ?? record.rule,
@@ -143,7 +143,8 @@ export function restoreDemands(record: DistributionRecord, event: MeshEvent, rul
         rules.find(({ name }) => name === each.rule),
         event,
       ),
-      clusters,
+      clusters: each.clusters ?? event.data.asked?.clusters,
+      ...(each.clusters && { hasRuleClusters: true }),
       // A slot stays with its org. Otherwise two orgs might do the same work.
       ...(orgs && !record.slots.includes(each as SlotPlan) && { orgs }),
       partner,

@@ -1,3 +1,5 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
+import type { SetStamp } from '../../../protocols/definitions/set-stamp.ts';
 import type { Kind, MeshEvent, PullRequest, Trust } from '../../../protocols/events/event.ts';
 import { hasTrait, resolveGeneralName } from '../../../protocols/generals.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
@@ -15,10 +17,14 @@ import { type EventStanding, matchesRule, resolveCapabilities } from './rule.ts'
 /** A rule and its origin, for `mindmesh routes`. */
 export interface Route extends RouteRule {
   readonly origin: 'default' | 'file';
+  /** The Markdown file or `routes.yaml` that defines it. */
+  readonly file?: string;
+  /** The applied set that has this file. */
+  readonly definitions?: SetStamp;
 }
 
 /**
- * Returns the rules in force. Rules of the file come first, so that their strategy wins where a default names the same
+ * Returns the configured and the built-in rules. Rules of the file come first, so that their strategy wins where a default names the same
  * general. A file rule replaces the default of the same name entirely; a rule without a name is called
  * `route-<position>`.
  */
@@ -26,7 +32,7 @@ export function mergeRoutes(
   file: readonly FileRule[],
   options: { readonly defaults?: boolean; readonly reviewers?: ReviewerMode } = {},
 ): Route[] {
-  const named = file.map((rule, i) => ({ ...rule, name: rule.name ?? `route-${i + 1}` }));
+  const named = nameRules(file);
   const replaced = new Set(named.map(({ name }) => name));
   const builtIn = options.reviewers === 'one' ? ONE_REVIEWER_ROUTES : DEFAULT_ROUTES;
   const defaults = options.defaults === false ? [] : builtIn.filter(({ name }) => !replaced.has(name));
@@ -36,7 +42,11 @@ export function mergeRoutes(
   ];
 }
 
-function toRoute(rule: FileRule & { readonly name: string }): Route {
+export function nameRules(rules: readonly FileRule[], prefix = 'route'): (FileRule & { readonly name: string })[] {
+  return rules.map((rule, i) => ({ ...rule, name: rule.name ?? `${prefix}-${i + 1}` }));
+}
+
+export function toRoute(rule: FileRule & { readonly name: string }): Route {
   return {
     name: rule.name,
     match: rule.match ?? {},
@@ -48,6 +58,7 @@ function toRoute(rule: FileRule & { readonly name: string }): Route {
     orgs: rule.orgs,
     alsoAsk: rule.alsoAsk,
     variants: rule.variants,
+    ...omitUndefined({ except: rule.except, clusters: rule.clusters, everyHead: rule.everyHead }),
     origin: 'file',
   };
 }
@@ -63,6 +74,8 @@ export interface Demand {
   readonly model?: string;
   /** Restricts the choice to these clusters. Absent: any cluster. */
   readonly clusters?: readonly string[];
+  /** The clusters are those of the rule, which may change while the task waits. */
+  readonly hasRuleClusters?: true;
   /** Only one general of the rule gets the event: one that is available. */
   readonly oneOf?: true;
   /** Orgs whose generals may do the work. Absent: only this one. */
@@ -118,9 +131,14 @@ export function routeEvent(
     matchCallerChoice(event) ??
     matchAgentText(event) ??
     rules
-      .filter((rule) => matchesRule(rule, event, standing))
+      .filter((rule) => matchesRule(rule, event, standing) || matchesNewHead(rule, event, standing))
       .flatMap((rule) => [rule, ...findImpliedRules(rule, event, rules, standing, reviewContext)]);
-  const chosen = matching.length > 0 ? matching : [createUnroutedRule(unrouted)];
+  // A rule for every head is also implied by the built-in route for new commits.
+  const distinct = matching.filter(
+    (rule, i) => !rule.everyHead || matching.findIndex(({ name }) => name === rule.name) === i,
+  );
+  const isRouted = distinct.some(({ isAdditional }) => !isAdditional);
+  const chosen = isRouted ? distinct : [...distinct, createUnroutedRule(unrouted)];
   const demands = new Map<string, Demand>();
   const repeated: { general: string; rule: string }[] = [];
   const { rules: resolved, keptHome } = resolvePartners(chosen, reviewContext.isShared);
@@ -142,7 +160,7 @@ export function routeEvent(
 }
 
 function toDemand(general: string, rule: RouteRule, event: MeshEvent): Demand {
-  const clusters = event.data.asked?.clusters;
+  const asked = event.data.asked?.clusters;
   return {
     general,
     rule: rule.name,
@@ -151,11 +169,16 @@ function toDemand(general: string, rule: RouteRule, event: MeshEvent): Demand {
     model: rule.model,
     priority: rule.priority,
     capabilities: resolveCapabilities(rule, event),
-    clusters,
+    clusters: asked ?? rule.clusters,
+    ...(asked === undefined && rule.clusters && { hasRuleClusters: true }),
     ...(event.data.asked?.team && { team: event.data.asked.team }),
     ...(rule.oneOf && { oneOf: true }),
     ...selectOrgs(general, rule),
   };
+}
+
+function matchesNewHead(rule: RouteRule, event: MeshEvent, { trust, review }: EventStanding): boolean {
+  return rule.everyHead === true && review === 'changed' && matchesRule(rule, toOpening(event), { trust });
 }
 
 /** Returns the rules that apply together with a matching one. */
@@ -194,18 +217,23 @@ function findOpeningRules(
   pull: PullRequest | undefined,
   isWanted: (general: string, rule: RouteRule) => boolean,
 ): readonly RouteRule[] {
+  const opening = toOpening(event, pull);
+  return rules.flatMap((rule) => {
+    const generals = matchesRule(rule, opening, { trust }) ? rule.generals.filter((each) => isWanted(each, rule)) : [];
+    return generals.length === 0 ? [] : [{ ...rule, generals }];
+  });
+}
+
+/** Returns the event that would open the pull request in its current state. */
+function toOpening(event: MeshEvent, pull?: PullRequest): MeshEvent {
   const { label: _label, ...data } = event.data;
   const pullRequest = data.pullRequest ?? pull;
-  const opening: MeshEvent = {
+  return {
     ...event,
     kind: 'pr_created',
     type: openedTypeOf(event),
     data: { ...data, action: 'opened', ...(pullRequest && { pullRequest }) },
   };
-  return rules.flatMap((rule) => {
-    const generals = matchesRule(rule, opening, { trust }) ? rule.generals.filter((each) => isWanted(each, rule)) : [];
-    return generals.length === 0 ? [] : [{ ...rule, generals }];
-  });
 }
 
 function createUnroutedRule(general: string): RouteRule {

@@ -8,18 +8,18 @@ import {
   MAX_COUNTED_MISSES,
   parseCronRoute,
 } from '../../../protocols/work/cron.ts';
-import type { RouteRule } from '../../../protocols/work/route.ts';
 import type { FindNextTime } from '../../ports/calendar.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { selectTasksForOrder } from '../../replica/queries/session-orders.ts';
 import { loadDecidedEventIds, loadOpenSubjectEventIds } from '../../replica/queries/subject-events.ts';
 import { getRow } from '../../replica/tables/rows.ts';
+import type { RouteSource } from '../routing/definitions/route-source.ts';
 import { buildCronEvent, type ScheduledRoute } from './cron-event.ts';
 
 export interface SchedulesOptions {
   readonly org: string;
-  readonly routes: readonly RouteRule[];
+  readonly routes: RouteSource;
 }
 
 export interface SchedulesParts extends EventHistoryParts {
@@ -39,7 +39,9 @@ const MAX_SLEEP_MS = 30_000;
 
 /** State of one schedule. Times are wall-clock milliseconds. */
 interface Cursor {
-  readonly route: ScheduledRoute;
+  route: ScheduledRoute;
+  /** When its times were applied. Earlier ones do not fire. */
+  readonly since: number;
   checkedAt: number;
   next: number;
   /** The latest scheduled time that has passed, until it is known to have fired. `seenAt` is monotonic. */
@@ -53,34 +55,50 @@ interface Cursor {
 export class Schedules {
   readonly #org: string;
   readonly #parts: SchedulesParts;
-  readonly #cursors: readonly Cursor[];
+  readonly #routes: RouteSource;
+  #cursors: readonly Cursor[] = [];
   #isRunning = false;
+  #unsubscribe = () => {};
   #cancelTimer = () => {};
   #checking: Promise<void> = Promise.resolve();
 
   constructor({ org, routes }: SchedulesOptions, parts: SchedulesParts) {
     this.#org = org;
     this.#parts = parts;
-    this.#cursors = routes.flatMap(({ schedule, ...route }) =>
-      schedule === undefined ? [] : [{ route: { ...route, schedule }, checkedAt: 0, next: 0 }],
-    );
+    this.#routes = routes;
   }
 
   start(): void {
-    this.#isRunning = this.#cursors.length > 0;
-    this.#sleep(0);
+    this.#isRunning = true;
+    this.#unsubscribe = this.#routes.onChange(() => this.#follow());
+    this.#follow();
   }
 
   stop(): Promise<void> {
     this.#isRunning = false;
+    this.#unsubscribe();
     this.#cancelTimer();
     return this.#checking;
   }
 
+  /** A schedule whose times are unchanged keeps its state, so that an apply does not drop a time that is due. */
+  #follow(): void {
+    const known = this.#cursors;
+    this.#cursors = this.#routes.current().routes.flatMap(({ schedule, ...rest }) => {
+      if (schedule === undefined) return [];
+      const route = { ...rest, schedule };
+      const cursor = known.find((each) => hasSameTimes(each.route, route));
+      const since = route.definitions?.at ?? Number.NEGATIVE_INFINITY;
+      return [cursor === undefined ? { route, since, checkedAt: 0, next: 0 } : Object.assign(cursor, { route })];
+    });
+    this.#sleep(0);
+  }
+
   #sleep(ms: number): void {
-    if (!this.#isRunning) return;
+    this.#cancelTimer();
+    if (!this.#isRunning || this.#cursors.length === 0) return;
     this.#cancelTimer = this.#parts.runtime.after(ms, () => {
-      this.#checking = this.#checkAll();
+      this.#checking = this.#checking.then(() => this.#checkAll());
     });
   }
 
@@ -105,7 +123,7 @@ export class Schedules {
     if (due === undefined) return;
     if (getRow(tables, 'ids', buildCronEventId(route.name, due.time)) === undefined) {
       const isTurn = isOwner(buildCronSubject(route.name)) || runtime.monotonic() - due.seenAt >= OWNER_HEAD_START_MS;
-      if (!isTurn || !isReady()) return;
+      if (!isTurn || !isReady() || !this.#cursors.includes(cursor)) return;
       await this.#fire(route, due.time);
     }
     cursor.due = undefined;
@@ -117,7 +135,7 @@ export class Schedules {
     const { schedule } = cursor.route;
     const findAfter = (time: number) => findNextTime(schedule, time) ?? Number.POSITIVE_INFINITY;
     const now = runtime.wall();
-    const oldest = now - schedule.catchUp;
+    const oldest = Math.max(now - schedule.catchUp, cursor.since);
     if (now < cursor.checkedAt || cursor.next < oldest) [cursor.next, cursor.due] = [findAfter(oldest), undefined];
     if (cursor.due !== undefined && cursor.due.time < oldest) cursor.due = undefined;
     for (; cursor.next <= now; cursor.next = findAfter(cursor.next))
@@ -168,4 +186,8 @@ export class Schedules {
       await journal.append({ v: WIRE_VERSION, type: 'dead', at: timestamp(runtime), eventId, slot, reason, round });
     }
   }
+}
+
+function hasSameTimes(a: ScheduledRoute, b: ScheduledRoute): boolean {
+  return a.name === b.name && a.schedule.cron === b.schedule.cron && a.schedule.timeZone === b.schedule.timeZone;
 }

@@ -9,6 +9,7 @@ import {
   type ReviewSettings,
 } from '../../policy/review-scope.ts';
 import type { Roster } from '../../ports/mesh/roster.ts';
+import { isStalled } from './defined-reviewers.ts';
 import type { GeneralProgress } from './general-review.ts';
 import type { HeadReview } from './review-state.ts';
 
@@ -61,9 +62,19 @@ export function checkExclusions({ state, generals, commit }: HeadReview, facts: 
   return { is: 'holds', setting: causes.find((cause) => !isExcludingSetting(cause)) ?? causes[0] };
 }
 
+/** Whether a Markdown reviewer holds the check, and the routes that chose it have changed: it may have been removed. */
+export function awaitsOutdatedReviewer({ generals, commit }: HeadReview, routes: readonly string[]): boolean {
+  const recorded = commit?.definedReview?.routes;
+  return generals.some(isStalled) && recorded !== undefined && routes.length > 0 && !routes.includes(recorded);
+}
+
 export function listRouteDigests(roster: Pick<Roster, 'members'> | undefined, org: string): string[] {
   const live = roster?.members().filter(({ live, presence }) => live && presence.card.org === org) ?? [];
-  return [...new Set(live.flatMap(({ presence }) => presence.health?.settings?.routes ?? []))].sort();
+  return [
+    ...new Set(
+      live.flatMap(({ presence }) => presence.health?.reviewRoutes ?? presence.health?.settings?.routes ?? []),
+    ),
+  ].sort();
 }
 
 function isSkippedBySetting({ state, cause }: GeneralProgress): boolean {

@@ -1,3 +1,5 @@
+import type { DefinedReviewer } from '../../../protocols/definitions/defined-review.ts';
+import type { SetStamp } from '../../../protocols/definitions/set-stamp.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../protocols/time.ts';
 import { MAX_REVIEW_RETRIES } from '../../../protocols/work/incomplete.ts';
@@ -35,6 +37,10 @@ export interface GeneralProgress extends GeneralReview {
   readonly retry?: RetriedTask;
   /** Set if no node offers it, or an operator has deactivated it. Many meshes run only some reviewers. */
   readonly isAbsent?: true;
+  /** Set if a Markdown file defines it. */
+  readonly defined?: DefinedReviewer;
+  /** The latest applied set with whose instructions it reviewed the pull request. Evidence carries over to later heads. */
+  readonly definitions?: SetStamp;
 }
 
 export interface ProgressContext {

@@ -1,8 +1,14 @@
 import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { compareText, type PeerId } from '../../../protocols/ids.ts';
-import { REVIEW_CAUSES, type ReviewProgress, type ReviewState } from '../../../protocols/work/review-state.ts';
+import {
+  type GeneralReview,
+  REVIEW_CAUSES,
+  type ReviewProgress,
+  type ReviewState,
+} from '../../../protocols/work/review-state.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { getRow } from '../tables/rows.ts';
+import { findDefinedReviewer, isWithdrawn, omitAbsent } from './defined-reviewers.ts';
 import type { EventHistoryParts } from './event-histories.ts';
 import {
   type CurrentPull,
@@ -27,6 +33,8 @@ export interface HeadReview extends HeadEvents {
   readonly unavailable: readonly string[];
   /** Reviewers that a person has requested, and that have no task until a node offers them. */
   readonly queued?: readonly string[];
+  /** Markdown reviewers that did not finish, and that the routes no longer choose. */
+  readonly withdrawn?: readonly string[];
 }
 
 /** Open pull requests that one list reads. */
@@ -81,23 +89,41 @@ export async function loadHeadReview(subject: string, pull: CurrentPull, parts: 
     isLongOffline,
   };
   const derive = (model: Pick<ProgressContext, 'needsModel' | 'equipped'>) =>
-    [...names].sort(compareText).map((name) => deriveGeneralProgress(name, events, { ...context, ...model }));
+    [...names].sort(compareText).map((name) => ({
+      ...deriveGeneralProgress(name, events, { ...context, ...model }),
+      ...omitUndefined({ defined: findDefinedReviewer(name, commit), definitions: known.instructedBy?.get(name) }),
+    }));
   const lenient = derive({ needsModel: false, equipped: [] });
   const needsModel = lenient.some(({ read }) => read === 'rules') && (await hasRecordedModel(tables));
   const all = needsModel ? derive({ needsModel, equipped: await listEquippedNodes(subject, tables) }) : lenient;
-  const generals = all.every(({ isAbsent }) => isAbsent) ? all : all.filter(({ isAbsent }) => !isAbsent);
+  const withdrawn = all.filter((each) => isWithdrawn(each, commit)).map(({ general }) => general);
+  const generals = omitAbsent(all.filter(({ general }) => !withdrawn.includes(general)));
   const state = {
     subject,
     base: pull.base,
     head: pull.head,
     ...combine(generals, known, pull),
-    generals: generals.map(
-      ({ end: _end, retry: _retry, isAbsent: _absent, read: _read, passed: _passed, emptyPaths: _empty, ...rest }) =>
-        rest,
-    ),
+    generals: generals.map(toGeneralReview),
   };
   const unavailable = requested.filter((name) => !generals.some(({ general }) => general === name));
-  return { ...known, state, generals, unavailable, queued: listQueuedRequests(events) };
+  return { ...known, state, generals, unavailable, queued: listQueuedRequests(events), withdrawn };
+}
+
+function toGeneralReview({
+  defined: _defined,
+  definitions: _definitions,
+  ...progress
+}: GeneralProgress): GeneralReview {
+  const {
+    end: _end,
+    retry: _retry,
+    isAbsent: _absent,
+    read: _read,
+    passed: _passed,
+    emptyPaths: _empty,
+    ...rest
+  } = progress;
+  return rest;
 }
 
 function combine(generals: readonly GeneralProgress[], known: HeadEvents, pull: CurrentPull): ReviewProgress {

@@ -1,3 +1,4 @@
+import type { SetStamp } from '../../../protocols/definitions/set-stamp.ts';
 import { findGeneralKind, hasTrait } from '../../../protocols/generals.ts';
 import { type EventId, generalOfSlot, type SlotId } from '../../../protocols/ids.ts';
 import { isBorrowedName } from '../../../protocols/orgs/lent-work.ts';
@@ -36,6 +37,8 @@ export interface HeadEvents {
   readonly commit: Row<'pull_commits'> | undefined;
   /** The code reviewer's requests that their specialists have not met. */
   readonly requests: readonly TimedRequest[];
+  /** By general, the latest applied set that gave it instructions for any head of the pull request. */
+  readonly instructedBy?: ReadonlyMap<string, SetStamp>;
 }
 
 /** Returns what the tables and logs say about the reviews of one head. */
@@ -75,7 +78,10 @@ export async function loadHeadEvents(
   // Oldest first, so that a retry is reached from its task.
   for (const [id, asked] of [...candidates].reverse()) if (!seen.has(id)) await visit(id as EventId, asked);
   const ends = [...seen].flatMap((id) => listEnds(id as EventId, tables));
-  return { events, commit, requests: listOpenRequests(ends, wanted) };
+  const instructed = ends
+    .flatMap(({ general, definitions }) => (definitions ? [[general, definitions] as const] : []))
+    .sort(([, a], [, b]) => a.version - b.version);
+  return { events, commit, requests: listOpenRequests(ends, wanted), instructedBy: new Map(instructed) };
 }
 
 function listOpenRequests(ends: readonly TaskEnd[], { base, head }: ReviewedHead): TimedRequest[] {

@@ -78,7 +78,12 @@ function projectDecision({ record }: EntryOf<'distribution'>, rows: RowReader): 
   const isCommand = kind === 'pr_commented' || kind === 'review_commented';
   const row = { at, requests: { [eventId]: at }, isForAll: isCommand, generals };
   const details = { isRequested: isCommand || undefined, unrouted: record.unrouted && { at, ...record.unrouted } };
-  return merge(pullCommitKey(subject, review), { ...row, ...details }, rows);
+  const { definedReview, definitions } = record;
+  const defined = definedReview && {
+    defined: definedReview.reviewers,
+    definedReview: { at, ...definedReview, ...omitUndefined({ definitions }) },
+  };
+  return merge(pullCommitKey(subject, review), { ...row, ...details, ...defined }, rows);
 }
 
 function merge(key: string, next: Row<'pull_commits'>, rows: RowReader): readonly TableOp[] {
@@ -96,8 +101,18 @@ function merge(key: string, next: Row<'pull_commits'>, rows: RowReader): readonl
     isForAll: known.isForAll || next.isForAll,
     ...((known.generals ?? next.generals) && { generals }),
     ...omitUndefined({ isRequested: known.isRequested ?? next.isRequested, unrouted }),
+    ...mergeDefinitions(known, next),
   };
   return [put('pull_commits', key, row)];
+}
+
+function mergeDefinitions(...rows: Row<'pull_commits'>[]): Pick<Row<'pull_commits'>, 'defined' | 'definedReview'> {
+  const [definedReview] = rows
+    .flatMap((row) => row.definedReview ?? [])
+    .sort((a, b) => b.at - a.at || compareText(JSON.stringify(a), JSON.stringify(b)));
+  const byContent = new Map(rows.flatMap((row) => row.defined ?? []).map((each) => [JSON.stringify(each), each]));
+  const defined = [...byContent].sort(([a], [b]) => compareText(a, b)).map(([, each]) => each);
+  return { ...(defined.length > 0 && { defined }), ...(definedReview && { definedReview }) };
 }
 
 function isPullSubject({ subject }: MeshEvent): boolean {

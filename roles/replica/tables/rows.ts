@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { BlobNameSchema } from '../../../protocols/blob.ts';
 import { createParser } from '../../../protocols/compiled-parser.ts';
+import { DefinedReviewerSchema, DefinedReviewSchema } from '../../../protocols/definitions/defined-review.ts';
+import { SetStampSchema } from '../../../protocols/definitions/set-stamp.ts';
 import { DefinitionFilesSchema, SetHeaderSchema } from '../../../protocols/definitions/signed-set.ts';
 import { EffectKeySchema, EffectRefSchema, EffectTargetSchema } from '../../../protocols/effects/effects.ts';
 import { KindSchema } from '../../../protocols/events/event.ts';
@@ -268,6 +270,10 @@ export const ROWS = {
     isRequested: z.literal(true).optional(),
     /** From the latest decision that found no reviewer. */
     unrouted: z.object({ at, routes: z.string().optional(), labels: z.string() }).optional(),
+    /** The Markdown reviewers that any decision chose. */
+    defined: z.array(DefinedReviewerSchema).optional(),
+    /** From the latest decision that has one. */
+    definedReview: DefinedReviewSchema.extend({ at, definitions: SetStampSchema.optional() }).optional(),
   }),
   review_ends: z.object({
     at,
@@ -294,6 +300,8 @@ export const ROWS = {
         /** Digest of the `reviews.paths` that applied. */
         paths: z.string().optional(),
         otherFiles: z.object({ excluded: count, skipped: count, of: count }).optional(),
+        /** The applied set that defined or extended the general. */
+        definitions: SetStampSchema.optional(),
         /** The specialists that must read the change. */
         requests: z.array(OpenRequestSchema).optional(),
         /** Who cancelled the task. */

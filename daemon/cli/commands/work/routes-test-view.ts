@@ -1,4 +1,5 @@
 import type { RouteTestView } from '../../../../protocols/api/operator.ts';
+import { formatSetStamp } from '../../../../protocols/definitions/set-stamp.ts';
 import { describeLearning } from '../../../../protocols/display/learning-text.ts';
 import { optionalRow, renderFacts } from '../../output/facts.ts';
 import { indent, narrowDisplay } from '../../output/indent.ts';
@@ -19,6 +20,7 @@ export const routeTestRendering: Rendering<RouteTestView> = {
           ['subject', view.subject],
           ...optionalRow('orchestrator', view.orchestrator),
           ['rules', view.rules.join(', ')],
+          ...optionalRow('definitions', view.definitions && formatSetStamp(view.definitions)),
           ...describeLearning(view),
           ['strategy', view.strategy],
         ],

@@ -1,5 +1,6 @@
 import { sumBy } from '../../../../lib/sum.ts';
 import type { Concern, RouteView } from '../../../../protocols/api/operator.ts';
+import { formatSetStamp } from '../../../../protocols/definitions/set-stamp.ts';
 import { formatVariantSetup } from '../../../../protocols/display/learning-text.ts';
 import { hasTrait } from '../../../../protocols/generals.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
@@ -22,10 +23,13 @@ const COLUMNS: readonly Column<RouteView>[] = [
 export const routesRendering: Rendering<readonly RouteView[]> = {
   names: (routes) => routes.map(({ name }) => name),
   table: (routes, display) => {
-    const { file = [], default: builtIn = [] } = Object.groupBy(routes, ({ origin }) => origin);
+    const groups = Object.groupBy(routes, ({ origin, definitions }) => (definitions ? 'applied' : origin));
+    const { file = [], applied = [], default: builtIn = [] } = groups;
     const parts = [
       listIntroduction(routes[0]).flatMap((text) => wrap(sanitize(text), display.width ?? PIPE_WIDTH)),
-      file.length === 0 ? ['You have no routes of your own.'] : renderSection('YOUR ROUTES', file, display),
+      file.length + applied.length === 0 ? ['You have no routes of your own.'] : [],
+      renderSection('YOUR ROUTES', file, display),
+      renderSection('APPLIED ROUTES', applied, display),
       renderSection('BUILT-IN ROUTES', builtIn, display),
     ];
     return parts.flatMap((lines) => (lines.length === 0 ? [] : `${lines.join('\n')}\n`)).join('\n');
@@ -70,13 +74,17 @@ function renderSection(head: string, routes: readonly RouteView[], display: Disp
 type Detail = readonly [label: string, text: string];
 
 function listDetails(route: RouteView): Detail[] {
-  const { except = [], schedule } = route;
+  const { except = [], schedule, clusters = schedule?.clusters, file, definitions } = route;
   const next = schedule?.next && formatTime(schedule.next, schedule.timeZone);
   return [
     ['when', formatTrigger(route)],
     ...except.map((match): Detail => ['except', formatMatch(match)]),
     ...(next ? [['next', next] as const] : []),
     ...listReceivers(route).map((text): Detail => ['to', text]),
+    ...(clusters ? [['in', clusters.join(', ')] as const] : []),
+    ...(file
+      ? [['from', `${file}, ${definitions ? formatSetStamp(definitions) : 'in node.generalsDir'}`] as const]
+      : []),
   ];
 }
 
@@ -86,8 +94,9 @@ function renderDetail([label, text]: Detail, { paint, width = PIPE_WIDTH }: Disp
   return lines.map((line, i) => `${i === 0 ? mark : ' '.repeat(LABEL_WIDTH)}${line}`);
 }
 
-function formatTrigger({ name, origin, match, schedule }: RouteView): string {
+function formatTrigger({ name, origin, match, schedule, everyHead }: RouteView): string {
   if (schedule !== undefined) return `cron ${schedule.cron}`;
+  if (everyHead) return `${formatMatch(match)}, and every new head`;
   return origin === 'default' && name === 'unrouted' ? 'no other route matches' : formatMatch(match);
 }
 

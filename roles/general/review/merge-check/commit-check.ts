@@ -17,6 +17,7 @@ import { withCurrentName } from '../../../replica/tables/connections.ts';
 import { getSubjectNumber, getSubjectRepository } from '../../../replica/tables/pulls.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
 import type { PublishReviewParts } from '../publish-review.ts';
+import { describeInfluence } from './applied-influence.ts';
 import {
   type CommitVerdict,
   type JudgeContext,
@@ -152,6 +153,9 @@ async function digestContext(
   for (const review of reviews) {
     const { subject, base, by } = review.state;
     inputs.push(base, by, review.override?.eventId, listFindingOverrides(subject, tables).length);
+    // The newest decision may name another set, although no reviewer has changed.
+    const influence = isInProgress(review) ? '' : describeInfluence(review).text;
+    if (influence !== '') inputs.push(influence);
     inputs.push((await loadThreadChanges(subject, tables)).map(({ remark, number }) => [remark, number]));
     if (!isInProgress(review)) inputs.push(await loadSummaryAnchor(subject, parts));
     if (review.override !== undefined || !reliesOnExclusions(review)) continue;

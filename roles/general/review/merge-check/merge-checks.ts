@@ -136,12 +136,12 @@ export class MergeChecks {
     this.#updateAll(this.#listOverriddenAhead(), 'sweep');
   }
 
-  /** Compares the checks with the tables after a long absence begins or ends. Only those that wait for it are written. */
+  /** Compares the checks with the tables after a long absence begins or ends, or the routes change. Only those that depend on it are written. */
   #watchNodes(before?: string): void {
     const { roster, runtime } = this.#parts;
     if (this.#turns.isStopped) return;
     const peers = roster.members().flatMap(({ peer, live }) => (live || !isLongOffline(peer, this.#parts) ? peer : []));
-    const present = peers.sort().join();
+    const present = [...peers.sort(), ...listRouteDigests(roster, this.#self.org)].join();
     this.#cancelWatch = runtime.after(NODES_INTERVAL_MS, () => this.#watchNodes(present));
     if (before !== undefined && before !== present) this.#updateAll(this.#listOpen(''), 'nodes');
   }

@@ -24,6 +24,8 @@ export const ADVICE = {
     'An operator must give one node that runs the reviewers both a model and a credential for this forge: see `mindmesh status`. The review then starts automatically.',
   offline:
     'The review continues when that node returns, or another one can take it. An operator can see the node with `mindmesh tasks`.',
+  unoffered: (generals: readonly string[]) =>
+    `No node runs ${renderTitle(generals.join(', '))}. An operator must run it on a node, or remove its file: see \`mindmesh generals\`.`,
   diff: 'An operator must route this pull request to a reviewer that can read its diff.',
   override: (head: string) =>
     `To pass the check for this commit anyway, a maintainer can comment:\n\n\`\`\`\n${formatOverrideCommand(head)}\n\`\`\``,
@@ -85,7 +87,7 @@ export function describeUnavailable(unavailable: readonly string[] = []): string
   return unavailable.length === 0 ? '' : `requested, but run by no node: ${unavailable.map(toTitle).join(', ')}`;
 }
 
-function toTitle(general: string): string {
+export function toTitle(general: string): string {
   return findGeneralKind(general)?.title ?? general;
 }
 

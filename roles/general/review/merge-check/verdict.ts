@@ -9,6 +9,7 @@ import type { GeneralProgress } from '../../../replica/queries/general-review.ts
 import type { Override } from '../../../replica/queries/overrides.ts';
 import type { HeadReview } from '../../../replica/queries/review-state.ts';
 import type { Remark } from '../remarks.ts';
+import { describeInfluence, type InfluenceEvidence } from './applied-influence.ts';
 import type { DismissedFinding } from './open-findings.ts';
 import {
   ADVICE,
@@ -41,7 +42,7 @@ export interface OpenFindings {
 }
 
 /** Everything that decides about one head of a pull request on its base. */
-export interface ReviewEvidence extends Pick<HeadReview, 'state' | 'generals' | 'queued'> {
+export interface ReviewEvidence extends Pick<HeadReview, 'state' | 'queued'>, InfluenceEvidence {
   readonly unavailable?: HeadReview['unavailable'];
   readonly override?: Pick<Override, 'by' | 'reason'>;
   /** Absent if they were not read, as during the review. */
@@ -113,10 +114,14 @@ export function judgeReview(evidence: ReviewEvidence): Verdict {
       ? describeProgress(state)
       : (findObstacle(evidence, findings) ?? findReason(evidence, findings));
   const dismissals = describeDismissals(findings?.dismissed?.filter(isSerious) ?? [], findings?.hiddenSerious);
+  const influence = ruling.because === undefined ? { title: '', text: '' } : describeInfluence(evidence);
+  const advice = isPassing(ruling) ? influence.text : ADVICE.override(state.head);
   return {
     ...ruling,
-    title: [ruling.title, describeUnavailable(unavailable), dismissals.title].filter(Boolean).join('; '),
-    advice: joinParagraphs([ruling.advice, isPassing(ruling) ? '' : ADVICE.override(state.head), dismissals.text]),
+    title: [ruling.title, influence.title, describeUnavailable(unavailable), dismissals.title]
+      .filter(Boolean)
+      .join('; '),
+    advice: joinParagraphs([ruling.advice, advice, dismissals.text]),
     details,
   };
 }
@@ -130,6 +135,9 @@ function findObstacle(evidence: ReviewEvidence, findings: OpenFindings): Ruling 
   if (serious > 0) return { is: 'serious', title: `${plural(serious, 'serious finding')} open`, advice: ADVICE.fix };
   if (findings.hasUnlisted)
     return { is: 'serious', title: 'The review of this commit found a serious defect', advice: ADVICE.request };
+  const unoffered = evidence.generals.flatMap(({ general, defined, isAbsent }) => (defined && isAbsent ? general : []));
+  if (state.reason === 'no-node' && unoffered.length > 0)
+    return pend(`no node runs the reviewer ${unoffered.join(', ')}`, ADVICE.unoffered(unoffered));
   if (state.state === 'pending') return pend(formatReviewReason(state), advisePending(state));
   if (state.state === 'given-up')
     return fail(formatReviewReason(state), state.cause === REVIEW_CAUSES.rules ? ADVICE.model : ADVICE.request);
@@ -161,11 +169,12 @@ function findReason({ state, generals, exclusions }: ReviewEvidence, findings: O
   if (unfinished !== undefined || generals.length === 0)
     return pend(formatReviewReason(unfinished ?? state), ADVICE.request);
   const readers = generals.filter(({ read }) => read === 'model' || read === 'rules');
-  if (readers.length > 0) return passAsRead(readers, findings);
+  const unscoped = readers.filter(({ defined }) => !defined?.hasPaths);
+  if (unscoped.length > 0) return passAsRead(unscoped, findings);
   // The operator's manifests exclude it, as routes do.
   if (generals.every(({ cause }) => cause === UNTRUSTED)) return exclude(formatReviewReason(state));
-  if (generals.every(({ cause, passed }) => cause === UNTRUSTED || passed !== undefined))
-    return exclude('no reviewer applies to the changed files');
+  if (generals.every((each) => each.cause === UNTRUSTED || each.passed !== undefined || readers.includes(each)))
+    return readers.length === 0 ? exclude('no reviewer applies to the changed files') : passInPart(readers, findings);
   return fail('no reviewer was shown the diff', ADVICE.diff);
 }
 
@@ -177,6 +186,14 @@ function passAsRead(readers: readonly GeneralProgress[], { remarks }: OpenFindin
   const count = defects.length === 0 ? 'no open findings' : `${plural(defects.length, 'finding')} open, none serious`;
   const is = defects.some(({ severity }) => severity === 'medium') ? 'medium' : 'passed';
   return { is, because: 'read', title: `${label}: ${count}${unread}`, advice: text };
+}
+
+/** A Markdown reviewer with `paths` is no evidence for other files. No reviewer applies to those, so they are excluded. */
+function passInPart(readers: readonly GeneralProgress[], findings: OpenFindings): Ruling {
+  const names = readers.map(({ general }) => general).join(', ');
+  const { is } = passAsRead(readers, findings);
+  const advice = 'No reviewer applies to files outside those paths.';
+  return { is, because: 'excluded', title: `Reviewed only the paths of ${names}`, advice };
 }
 
 function exclude(reason: string): Ruling {

@@ -1,10 +1,12 @@
 import { omitUndefined } from '../../../../lib/omit-undefined.ts';
+import { errorMessage } from '../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { EventIdSchema } from '../../../../protocols/ids.ts';
 import type { Variant, Weighing } from '../../../../protocols/records/trial-records.ts';
 import type { RouteRule } from '../../../../protocols/work/route.ts';
 import { parseReviewRetry } from '../../../policy/review.ts';
 import { getTrial } from '../../../replica/tables/trials.ts';
+import type { RouteSource } from '../definitions/route-source.ts';
 import type { RoutingResult } from '../routes.ts';
 import { TrackRecordCache, type TrackRecordCacheParts } from './track-record-cache.ts';
 import { TrackRecords } from './track-records.ts';
@@ -27,38 +29,55 @@ interface ResolvedRule {
 
 /** Turns routes with variants or with the strategy `learned` into plain ones, for the subject of an event. */
 export class RouteLearner {
-  readonly #rules: readonly RouteRule[];
+  readonly #routes: RouteSource;
   readonly #parts: RouteLearnerParts;
-  readonly #isNeeded: boolean;
-  /** Absent if no route weighs generals. */
-  readonly #cache: TrackRecordCache | undefined;
+  /** Absent until a route weighs generals. */
+  #cache: TrackRecordCache | undefined;
+  #loading: Promise<void> | undefined;
+  #unsubscribe = () => {};
 
-  constructor({ rules }: { readonly rules: readonly RouteRule[] }, parts: RouteLearnerParts) {
-    this.#rules = rules;
+  constructor({ routes }: { readonly routes: RouteSource }, parts: RouteLearnerParts) {
+    this.#routes = routes;
     this.#parts = parts;
-    const isWeighing = [...rules, ...rules.flatMap(listVariants)].some(({ strategy }) => strategy === 'learned');
-    this.#isNeeded = isWeighing || rules.some(({ variants }) => variants !== undefined);
-    this.#cache = isWeighing ? new TrackRecordCache(parts) : undefined;
   }
 
   async start(): Promise<void> {
-    await this.#cache?.start();
+    this.#unsubscribe = this.#routes.onChange(() => {
+      const loading = this.#loadIfNeeded()?.catch((error: unknown) =>
+        this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot read the outcomes of remarks'),
+      );
+      this.#loading ??= loading;
+    });
+    await this.#loadIfNeeded();
   }
 
   async stop(): Promise<void> {
-    await this.#cache?.stop();
+    this.#unsubscribe();
+    await Promise.all([this.#cache?.stop(), this.#loading]);
+  }
+
+  #loadIfNeeded(): Promise<void> | undefined {
+    const { routes } = this.#routes.current();
+    const isWeighing = [...routes, ...routes.flatMap(listVariants)].some(({ strategy }) => strategy === 'learned');
+    if (!isWeighing || this.#cache !== undefined) return undefined;
+    this.#cache = new TrackRecordCache(this.#parts);
+    return this.#cache.start();
   }
 
   /** @param route applies plain rules to the event */
-  route(event: MeshEvent, route: (rules: readonly RouteRule[]) => RoutingResult): RoutingResult {
-    if (!this.#isNeeded) return route(this.#rules);
-    const resolved = this.#rules.map((rule) => this.#resolve(rule, event));
+  route(
+    event: MeshEvent,
+    rules: readonly RouteRule[],
+    route: (rules: readonly RouteRule[]) => RoutingResult,
+  ): RoutingResult {
+    if (!rules.some(({ strategy, variants }) => strategy === 'learned' || variants !== undefined)) return route(rules);
+    const resolved = rules.map((rule) => this.#resolve(rule, event));
     const routing = route(resolved.map(({ rule }) => rule));
     const matched = resolved.filter(({ rule }) => routing.rules.includes(rule.name));
     const variants = matched.flatMap(({ variant }) => (variant ? [markOverridden(variant, routing)] : []));
     const weighings = matched.flatMap(({ weighing }) => weighing ?? []);
     const learning = { ...(variants.length > 0 && { variants }), ...(weighings.length > 0 && { weighings }) };
-    return this.#continueVariant(event, routing) ?? { ...routing, learning };
+    return this.#continueVariant(event, rules, routing) ?? { ...routing, learning };
   }
 
   #resolve(route: RouteRule, event: MeshEvent): ResolvedRule {
@@ -80,11 +99,11 @@ export class RouteLearner {
   }
 
   /** The retry of an incomplete review (W10) names its general and no route, but belongs to the same variant. */
-  #continueVariant(event: MeshEvent, routing: RoutingResult): RoutingResult | undefined {
+  #continueVariant(event: MeshEvent, rules: readonly RouteRule[], routing: RoutingResult): RoutingResult | undefined {
     const [demand, ...others] = routing.demands;
     if (parseReviewRetry(event) === undefined || demand === undefined || others.length > 0) return undefined;
     const { data: cause } = EventIdSchema.safeParse(event.causationid);
-    const variant = this.#rules
+    const variant = rules
       .map(({ name }) => cause && getTrial(name, event.subject, cause, this.#parts.tables)?.variant)
       .find((each) => each?.generals.includes(demand.general));
     if (variant === undefined) return undefined;

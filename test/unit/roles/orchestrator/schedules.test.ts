@@ -2,12 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findNextTime } from '../../../../protocols/settings/cron.ts';
 import { buildCronEventId, buildCronSubject, type RouteSchedule } from '../../../../protocols/work/cron.ts';
+import { fixRoutes, followRoutes } from '../../../../roles/orchestrator/routing/definitions/route-source.ts';
 import { mergeRoutes, routeEvent } from '../../../../roles/orchestrator/routing/routes.ts';
 import { Schedules } from '../../../../roles/orchestrator/schedules/schedules.ts';
 import { mayUseNodeTools } from '../../../../roles/policy/allowed-tools.ts';
 import { rangeRows } from '../../../../roles/replica/tables/rows.ts';
 import { meshEvent } from '../../../fakes/events.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
+import { MemorySets } from '../../../fakes/memory-sets.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';
 import { SimMesh } from '../../../fakes/sim-mesh.ts';
 
@@ -15,7 +17,7 @@ const MINUTE_MS = 60_000;
 const SUBJECT = buildCronSubject('check');
 const SCHEDULE: RouteSchedule = { cron: '*/2 * * * *', timeZone: 'UTC', ask: 'Is all well?', catchUp: MINUTE_MS };
 const routesOf = (schedule: Partial<RouteSchedule> = {}) =>
-  mergeRoutes([{ name: 'check', generals: ['triage'], schedule: { ...SCHEDULE, ...schedule } }]);
+  fixRoutes(mergeRoutes([{ name: 'check', generals: ['triage'], schedule: { ...SCHEDULE, ...schedule } }]));
 /** Simulated clocks begin at 22:13:20. */
 const timeOf = (minute: number) => Date.UTC(2023, 10, 14, 22, minute);
 const idOf = (minute: number) => buildCronEventId('check', timeOf(minute));
@@ -152,7 +154,7 @@ async function startAlone(wall: string) {
     return schedules;
   };
   const fired = async () => (await rangeRows(tables, 'events')).map(([, { eventId }]) => eventId.slice(-5, -1)).sort();
-  return { runtime, state, run, fired };
+  return { runtime, state, run, fired, parts };
 }
 
 test('schedules / a node fires nothing until it has caught up, and nothing that is too old by then', async () => {
@@ -186,5 +188,36 @@ test('schedules / an expression that is changed to an earlier time does not fire
 });
 
 test('schedules / a route with a schedule matches no event', () => {
-  assert.ok(!routeEvent(meshEvent(), routesOf(), 'general-purpose-general').rules.includes('check'));
+  assert.ok(!routeEvent(meshEvent(), routesOf().current().routes, 'general-purpose-general').rules.includes('check'));
+});
+
+test('schedules / an applied schedule fires only for times after it was applied, and until it is removed', async () => {
+  const { runtime, fired, parts } = await startAlone('2027-01-04T08:20:00Z');
+  const sets = new MemorySets();
+  const apply = (minute: number, text = 'Report.') =>
+    sets.apply({ 'report.md': `---\nwhen: { schedule: "${minute} * * * *" }\n---\n${text}\n` }, runtime.wall());
+  new Schedules({ org: 'acme', routes: followRoutes({}, sets) }, parts).start();
+  apply(0);
+  await runtime.advance(60 * MINUTE_MS);
+  assert.deepEqual(await fired(), ['0900']);
+  apply(10);
+  await runtime.advance(60 * MINUTE_MS);
+  assert.deepEqual(await fired(), ['0900', '1010']);
+  sets.apply({}, runtime.wall());
+  await runtime.advance(120 * MINUTE_MS);
+  assert.deepEqual(await fired(), ['0900', '1010']);
+});
+
+test('schedules / an apply keeps a time that is due, unless it removes the schedule', async () => {
+  const { runtime, state, fired, parts } = await startAlone('2027-01-04T07:59:00Z');
+  const sets = new MemorySets();
+  const file = (minute: number, text: string) => `---\nwhen: { schedule: "${minute} * * * *" }\n---\n${text}\n`;
+  sets.apply({ 'kept.md': file(0, 'Report.'), 'removed.md': file(1, 'Report.') }, runtime.wall());
+  state.isReady = false;
+  new Schedules({ org: 'acme', routes: followRoutes({}, sets) }, parts).start();
+  await runtime.advance(3 * MINUTE_MS);
+  sets.apply({ 'kept.md': file(0, 'Report briefly.') }, runtime.wall());
+  state.isReady = true;
+  await runtime.advance(MINUTE_MS);
+  assert.deepEqual(await fired(), ['0800']);
 });

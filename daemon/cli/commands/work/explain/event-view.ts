@@ -1,5 +1,6 @@
 import { plural } from '../../../../../lib/plural.ts';
 import type { ExplainView, TaskView } from '../../../../../protocols/api/operator.ts';
+import { formatSetStamp } from '../../../../../protocols/definitions/set-stamp.ts';
 import {
   describeSkippedAlert,
   explainInvestigation,
@@ -81,6 +82,7 @@ function renderDecision(view: ExplainView, display: Display): string {
   const rows: [string, string][] = [
     ['decided', `${after} after arrival${by}${(view.revision ?? 0) > 0 ? `, revision ${view.revision}` : ''}`],
     ...optionalRow('rule', view.askedBy ? undefined : view.rule),
+    ...optionalRow('definitions', view.definitions && formatSetStamp(view.definitions)),
     ...(hasNoRecipients(view) ? [['routed to', `no general: ${explainNoGeneral(view)}`] as [string, string]] : []),
     ...optionalRow('incident', view.alert?.incident),
     ...optionalRow('investigated', view.alert && explainInvestigation(view.alert, view.eventId)),

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { NODE_LEVEL, type NodeCard } from '../../../../../protocols/presence.ts';
+import type { FollowedSet } from '../../../../../protocols/wire/routes-frames.ts';
 import { type OwnRoutes, RoutesInForce } from '../../../../../roles/operator/routes/routes-in-force.ts';
 import { buildRouteViews } from '../../../../../roles/operator/views.ts';
 import type { Member } from '../../../../../roles/ports/mesh/roster.ts';
+import { peerNamed } from '../../../../fakes/cards.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { FakeNetwork } from '../../../../fakes/fake-mesh.ts';
 import { manualRuntime, settled } from '../../../../fakes/manual-runtime.ts';
@@ -16,6 +18,8 @@ interface Node {
   readonly card?: Partial<NodeCard>;
   readonly state?: Partial<Pick<Member, 'live' | 'quiet'>>;
   readonly isStalled?: true;
+  readonly set?: FollowedSet;
+  readonly definitions?: Member['presence']['definitions'];
 }
 
 const WORKER: Node = { name: 'worker', card: { roles: ['general'] } };
@@ -27,14 +31,15 @@ function connect(...nodes: readonly Node[]) {
   const network = new FakeNetwork();
   const runtime = manualRuntime();
   const members: Member[] = [];
-  const [first] = nodes.map(({ name, routes = 'defaults', card, state, isStalled }) => {
+  const [first] = nodes.map(({ name, routes = 'defaults', card, state, isStalled, set, definitions }) => {
     const isOrchestrator = card?.roles === undefined;
     const health = { boot: name, concerns: [], settings: isOrchestrator ? { routes } : undefined };
-    const member = memberOf(name, { level: NODE_LEVEL, ...card }, { ...state, presence: { health } });
+    const member = memberOf(name, { level: NODE_LEVEL, ...card }, { ...state, presence: { health, definitions } });
     members.push(member);
     const own: OwnRoutes = {
       list: async () => (isStalled ? new Promise(() => {}) : buildRouteViews([], routes)),
       test: ({ kind, subject }) => ({ kind, subject, rules: [routes], strategy: '', slots: [], waiting: [] }),
+      describeSet: () => set,
     };
     return new RoutesInForce(
       { self: member.presence.card, digest: routes, isCustomised: routes !== 'defaults' },
@@ -129,4 +134,19 @@ test('operator / routes in force / an orchestrator sends them only to nodes of i
   await assert.rejects(asking.list(), { code: 'peer-unreachable', message: /boss/ });
   known.splice(0, 1, outsider);
   assert.deepEqual((await asking.list()).routes, []);
+});
+
+test('operator / routes in force / a rollout is no concern, but an orchestrator that ignores the set is', async () => {
+  const set = { id: 'second', version: 2, by: 'alice', at: 0, overridden: [] };
+  const report = (id: string) => ({ from: ['orchestrators'], running: { id, version: 1, writer: peerNamed('boss') } });
+  const boss = { ...BOSS, set, definitions: report('second') };
+  const twin = { ...boss, name: 'twin' };
+  const late = { ...BOSS, name: 'late', definitions: report('first') };
+  assert.partialDeepStrictEqual(await summarize(connect(WORKER, boss, twin, late).node), { problems: '' });
+  assert.deepEqual((await summarize(connect(boss, twin, late).node)).of, ['boss', 'twin']);
+  const closed = { ...BOSS, name: 'closed', definitions: { from: [] } };
+  assert.match((await summarize(connect(WORKER, boss, closed, OLD).node)).problems, /version 2: aged, closed$/);
+  assert.match((await summarize(connect(closed, boss).node)).problems, /closed follows no applied .*: boss$/);
+  const overriding = { ...boss, set: { ...set, overridden: ['billing.md'] } };
+  assert.match((await summarize(connect(WORKER, overriding).node)).problems, /of boss override .*: billing.md$/);
 });

@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Severity } from '../../../../../protocols/events/event.ts';
 import { MINUTE_MS } from '../../../../../protocols/time.ts';
+import type { FileRule } from '../../../../../protocols/work/route.ts';
 import { requestProofs } from '../../../../../roles/general/review/proof-requests.ts';
 import { PullWatch } from '../../../../../roles/orchestrator/repairs/pull-watch.ts';
-import { DEFAULT_ROUTES } from '../../../../../roles/orchestrator/routing/default-routes.ts';
-import { routeEvent } from '../../../../../roles/orchestrator/routing/routes.ts';
+import { fixRoutes } from '../../../../../roles/orchestrator/routing/definitions/route-source.ts';
+import { mergeRoutes, routeEvent } from '../../../../../roles/orchestrator/routing/routes.ts';
 import { parseProofEvent } from '../../../../../roles/policy/proof.ts';
 import type { ForgePullRequest } from '../../../../../roles/ports/forge/forge.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
@@ -39,8 +40,8 @@ async function reviewed() {
     await requestProofs({ subject: event.subject, event, pull, least, remarks: REMARKS }, parts);
   };
   /** Starts an orchestrator's watch, and returns the derived events after two minutes. */
-  const watch = async ({ isOwner = true, rules = DEFAULT_ROUTES } = {}) => {
-    const pulls = new PullWatch({ rules }, { ...parts, isOwner: () => isOwner });
+  const watch = async ({ isOwner = true, rules = [] as FileRule[] } = {}) => {
+    const pulls = new PullWatch({ routes: fixRoutes(mergeRoutes(rules)) }, { ...parts, isOwner: () => isOwner });
     await pulls.start();
     await runtime.advance(2 * MINUTE_MS);
     await pulls.stop();
@@ -54,7 +55,7 @@ test('proofs / the owner asks once per remark and head, however often the review
   await publish('high');
   await publish('high');
   assert.deepEqual(await watch({ isOwner: false }), []);
-  assert.deepEqual(await watch({ rules: DEFAULT_ROUTES.filter(({ name }) => name !== 'proof-asked') }), []);
+  assert.deepEqual(await watch({ rules: [{ name: 'proof-asked', enabled: false }] }), []);
   await watch();
   await publish('medium');
   const requested = (await watch()).map((event) => parseProofEvent(event)?.remarks);
@@ -73,6 +74,6 @@ test('proofs / an owner that knows no proofs routes the event to nobody, and no 
   const { publish, watch } = await reviewed();
   await publish('high');
   const [event = assert.fail('no event')] = await watch();
-  assert.deepEqual(routeEvent(event, DEFAULT_ROUTES, 'general-purpose-general').demands, []);
+  assert.deepEqual(routeEvent(event, mergeRoutes([]), 'general-purpose-general').demands, []);
   assert.equal(parseProofEvent({ ...event, id: eventId(2) }), undefined);
 });

@@ -4,8 +4,10 @@ import { effectKey } from '../../../../../protocols/effects/effects.ts';
 import { withMarker } from '../../../../../protocols/effects/marker.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
 import { DAY_MS, MINUTE_MS } from '../../../../../protocols/time.ts';
+import type { FileRule } from '../../../../../protocols/work/route.ts';
 import { PullWatch } from '../../../../../roles/orchestrator/repairs/pull-watch.ts';
-import { DEFAULT_ROUTES } from '../../../../../roles/orchestrator/routing/default-routes.ts';
+import { fixRoutes } from '../../../../../roles/orchestrator/routing/definitions/route-source.ts';
+import { mergeRoutes } from '../../../../../roles/orchestrator/routing/routes.ts';
 import { CHECKS_ENDED, isRepairEvent } from '../../../../../roles/policy/repair.ts';
 import { actionRecord, codeGenerationRecord } from '../../../../fakes/agent-records.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
@@ -32,8 +34,11 @@ async function failing() {
   const payload = { eventId: eventId(3), general: 'deployment-general', head, hasFailed: true };
   await replica.append(actionRecord(3, { conversationId: SUBJECT, actionType: CHECKS_ENDED.type, payload }));
   /** Starts an orchestrator's watch, and returns the number of events for repairs after two minutes. */
-  const watch = async ({ isOwner = () => true, rules = DEFAULT_ROUTES }: Watching = {}) => {
-    const pulls = new PullWatch({ rules }, { journal: replica, tables, runtime, isOwner });
+  const watch = async ({ isOwner = () => true, rules = [] }: Watching = {}) => {
+    const pulls = new PullWatch(
+      { routes: fixRoutes(mergeRoutes(rules)) },
+      { journal: replica, tables, runtime, isOwner },
+    );
     await pulls.start();
     await runtime.advance(2 * MINUTE_MS);
     await pulls.stop();
@@ -44,7 +49,7 @@ async function failing() {
 
 interface Watching {
   readonly isOwner?: () => boolean;
-  readonly rules?: typeof DEFAULT_ROUTES;
+  readonly rules?: readonly FileRule[];
 }
 
 suite('orchestrator / repairs', () => {
@@ -62,7 +67,7 @@ suite('orchestrator / repairs', () => {
 
   test('none is asked for without a route, or for a check that failed days ago', async () => {
     const { watch, runtime } = await failing();
-    assert.equal(await watch({ rules: DEFAULT_ROUTES.filter(({ name }) => name !== 'development-repair') }), 0);
+    assert.equal(await watch({ rules: [{ name: 'development-repair', enabled: false }] }), 0);
     await runtime.advance(2 * DAY_MS);
     assert.equal(await watch(), 0);
   });

@@ -1,0 +1,23 @@
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { followRoutes, type RouteSource } from '../../roles/orchestrator/routing/definitions/route-source.ts';
+import type { Config } from '../config/config.ts';
+import { readLocalDefinitions } from '../config/definition-files.ts';
+import type { Core } from './core.ts';
+import { digestRoutes } from './health/settings.ts';
+
+/** @throws MeshError `definitions-invalid`, `file-unusable` */
+export function composeRouteSource(config: Config, { definitions }: Pick<Core, 'definitions'>): RouteSource {
+  const { roles, generalsDir } = config.node;
+  // The nodes of a mesh often share one configuration, but not its directories.
+  const dir = roles.includes('orchestrator') && generalsDir && isDirectory(generalsDir) ? generalsDir : undefined;
+  const { generals } = readLocalDefinitions(dir).definitions;
+  const directories = dir === undefined ? [] : readdirSync(dir).filter((name) => isDirectory(join(dir, name)));
+  const { defaults, reviewers } = config.routing;
+  const digest = digestRoutes(config, generals);
+  return followRoutes({ routes: config.routes, defaults, reviewers, generals, directories, digest }, definitions);
+}
+
+function isDirectory(path: string): boolean {
+  return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+}
