@@ -225,9 +225,9 @@ export class AppliedSets implements AppliedDefinitions {
   }
 
   async #append(definitions: SignedSet): Promise<void> {
-    const { journal, tables, runtime } = this.#parts;
-    // The card may have changed since the start.
-    const card = getRow(tables, 'cards', this.#card.peer)?.card ?? this.#card;
+    const { journal, runtime } = this.#parts;
+    // The card is changed in place when the node's generals change.
+    const card = structuredClone(this.#card);
     await journal.append({ v: WIRE_VERSION, type: 'card', at: timestamp(runtime), card, definitions });
   }
 
@@ -309,12 +309,21 @@ export class AppliedSets implements AppliedDefinitions {
 function parseSet(set: SetHeader, files: readonly DefinitionFile[] | undefined): AppliedSet | SetRefusal {
   if (files === undefined)
     return { reason: 'invalid', problem: 'the files of the set are missing', fix: 'Run `mindmesh apply` again.' };
-  const { definitions, problems } = parseDefinitions(files);
-  const [problem] = problems;
-  if (problem === undefined) return { stamp: toStamp(set), files, definitions, removedReviews: set.removedReviews };
+  try {
+    const { definitions, problems } = parseDefinitions(files);
+    const [problem] = problems;
+    if (problem !== undefined) return toParseRefusal(formatProblem(problem));
+    return { stamp: toStamp(set), files, definitions, removedReviews: set.removedReviews };
+  } catch (error) {
+    // A bug in the parser must not stop every node at once.
+    return toParseRefusal(errorMessage(error));
+  }
+}
+
+function toParseRefusal(problem: string): SetRefusal {
   return {
     reason: 'invalid',
-    problem: `this version cannot parse the set: ${truncate(formatProblem(problem), MAX_PROBLEM_CHARS)}`,
+    problem: `this version cannot parse the set: ${truncate(problem, MAX_PROBLEM_CHARS)}`,
     fix: 'Upgrade the node to the version of the applying node, or correct the file and apply again.',
   };
 }

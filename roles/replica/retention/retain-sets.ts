@@ -1,3 +1,4 @@
+import { errorMessage, hasCode } from '../../../protocols/errors.ts';
 import { type EventId, EventIdSchema } from '../../../protocols/ids.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/store/tables.ts';
@@ -14,7 +15,7 @@ export interface SetRetentionParts {
   readonly replica: Pick<Replica, 'note' | 'read'>;
   readonly floors: ClosedParts['replica'];
   readonly tables: Tables;
-  readonly runtime: Pick<Runtime, 'wall' | 'monotonic'>;
+  readonly runtime: Pick<Runtime, 'wall' | 'monotonic' | 'log'>;
   readonly mesh?: Pick<MeshState, 'roster'>;
 }
 
@@ -59,11 +60,20 @@ export class SetRetention {
     return Math.abs(this.#parts.runtime.wall() - at) >= this.#renewMs;
   }
 
-  /** The row goes on showing a copy with a later date, so this node counts its own. */
+  /** A copy with a later date hides this node's own copies in the row, so the node remembers them. */
   async #copy(id: string): Promise<void> {
     const now = this.#parts.runtime.monotonic();
     if (now - (this.#copiedAt.get(id) ?? Number.NEGATIVE_INFINITY) < this.#renewMs) return;
-    await this.#parts.definitions.copy(id);
+    try {
+      await this.#parts.definitions.copy(id);
+    } catch (error) {
+      // This node's card is part of the record. Other nodes may succeed, and the sweep must continue.
+      if (!hasCode(error, 'record-too-large')) throw error;
+      this.#parts.runtime.log.warn(
+        { id, problem: errorMessage(error) },
+        'cannot copy an applied set; apply a smaller one',
+      );
+    }
     this.#copiedAt.set(id, now);
   }
 

@@ -17,9 +17,11 @@ export const DEFINITIONS: Projection = {
       if (definitions === undefined) return [];
       const set = toSetHeader(definitions);
       const known = rows.get('definition_sets', set.id);
-      if (known !== undefined && (at - known.at || comparePositions(position, known)) <= 0) return [];
-      const row = put('definition_sets', set.id, { ...position, at, set });
-      return known === undefined ? [row, put('definition_files', set.id, definitions.files)] : [row];
+      const isNewest = known === undefined || (at - known.at || comparePositions(position, known)) > 0;
+      return [
+        ...(isNewest ? [put('definition_sets', set.id, { ...position, at, set })] : []),
+        ...(rows.get('definition_files', set.id) ? [] : [put('definition_files', set.id, definitions.files)]),
+      ];
     },
   }),
 };

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { toSetHeader } from '../../../protocols/definitions/signed-set.ts';
+import { DEFINITION_LIMITS } from '../../../protocols/definitions/definitions.ts';
+import { SET_LIMITS, toSetHeader } from '../../../protocols/definitions/signed-set.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import { peerNamed } from '../../fakes/cards.ts';
 import { distributionRecord, eventRecord, settledRecord } from '../../fakes/records.ts';
-import { credentialOf, SetNodes, signSet } from '../../fakes/set-nodes.ts';
+import { credentialOf, reviewerFiles, SetNodes, signSet } from '../../fakes/set-nodes.ts';
 
 const countRows = (nodes: SetNodes, name: string) =>
   Promise.all(
@@ -81,6 +82,20 @@ describe('applied sets / retention', () => {
     await nodes.sim.append('ops', settledRecord(1, now()));
     await nodes.outlive(3);
     assert.deepEqual([nodes.of('ops').find(old.id), await countRows(nodes, 'late')], [undefined, [1, 1]]);
+  });
+
+  test('the largest set fits into a record and its copies', async () => {
+    const nodes = new SetNodes();
+    const sets = await nodes.boot('ops');
+    const text = 'Check the rounding of every amount.\n'.repeat(850);
+    const files = [...'abcdef'].flatMap((letter) =>
+      reviewerFiles(text).map((file) => ({ ...file, name: `${letter}-rules.md` })),
+    );
+    assert.ok(JSON.stringify(files).length > 0.95 * DEFINITION_LIMITS.setBytes);
+    const removedReviews = Array.from({ length: SET_LIMITS.removedReviews }, () => 'x'.repeat(128));
+    const stamp = await sets.write({ files, by: 'ada', replaces: undefined, removedReviews });
+    await nodes.outlive(2);
+    assert.deepEqual((await nodes.boot('late')).current()?.stamp, stamp);
   });
 
   test('refused sets expire, and a copy with a later date does not stop the real copies', async () => {
