@@ -1,7 +1,8 @@
+import { dirname } from 'node:path';
 import * as z from 'zod';
 import packageJson from '../../package.json' with { type: 'json' };
 import { hasCode, MeshError } from '../../protocols/errors.ts';
-import type { EventId } from '../../protocols/ids.ts';
+import type { EventId, PeerId } from '../../protocols/ids.ts';
 import type { AssumedContext } from '../../protocols/work/context-window.ts';
 import { DEFAULT_ROUTES } from '../../roles/orchestrator/routing/default-routes.ts';
 import { isPolled } from '../../roles/policy/forges/forges.ts';
@@ -20,7 +21,9 @@ import { AppSetup } from '../github/setup/app-setup.ts';
 import { WEBHOOK_EVENTS } from '../github/setup/permissions.ts';
 import { createGitHubTokenCheck } from '../github/setup/token-permissions.ts';
 import { createLog } from '../log.ts';
+import { loadIdentity } from '../mesh/identity.ts';
 import { OpenAiProvider } from '../model/openai.ts';
+import { ignoreDataDir } from '../node/ignore-data-dir.ts';
 import { fetchAssumedContexts } from '../node/models/assumed-contexts.ts';
 import { buildModelPlan, listConfiguredProviders } from '../node/models/model-plan.ts';
 import { createRuntime } from '../runtime.ts';
@@ -124,4 +127,11 @@ export function findRouteKind(name: string): string | readonly string[] | undefi
 
 export function describeArrival(id: EventId): 'polling' | 'webhook' {
   return isPolled({ id }) ? 'polling' : 'webhook';
+}
+
+/** Returns the peer id of a node. Creates a missing key as the node's first start would. */
+export async function loadPeerId({ keyFile, dataDir }: Settings['node']): Promise<PeerId> {
+  const { identity } = await loadIdentity(keyFile);
+  if (dirname(keyFile) === dataDir) await ignoreDataDir(dataDir);
+  return identity.peer;
 }

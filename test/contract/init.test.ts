@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { chmodSync, lstatSync, readdirSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { loadIdentity } from '../../daemon/mesh/identity.ts';
 import { ACCOUNTS, APP } from '../support/github-lab/accounts.ts';
 import { LabProblem } from '../support/github-lab/router.ts';
 import { createInitFolder, startEnterprise, submitManifest, waitForText } from '../support/init-rig.ts';
@@ -237,12 +238,14 @@ test('contract / init / a renamed repository gets its new name, with a token and
 });
 
 test('contract / init / a new configuration turns routes off, and an existing one keeps its routes', async (t) => {
-  const { target, init, config, read, write } = await setUp(t);
+  const { target, init, config, read, write, dir } = await setUp(t);
   const listNames = () => config().routes?.map(({ name }: { name: string }) => name);
   await init(0, `${target} ${WITH_TOKEN}`, TOKEN);
   assert.deepEqual(listNames(), ['commit-graph', 'issue-sorted', 'pr-merged', 'pull-request-closed']);
   assert.deepEqual(config().routing, { reviewers: 'one' });
-  assert.match(config().definitions.from.join(), /^12D3KooW\w+$/);
+  const { identity } = await loadIdentity(join(dir, '.mindmesh', 'node.key'));
+  assert.deepEqual(config().definitions, { from: [identity.peer] });
+  assert.match(read('.mindmesh/.gitignore'), /^\/\*$/m);
   await init(0, '--effects all');
   assert.deepEqual(listNames(), ['commit-graph']);
   write(

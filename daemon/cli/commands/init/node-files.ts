@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { access, chown, constants, lchown, mkdir, realpath, stat } from 'node:fs/promises';
+import { access, chown, constants, lchown, realpath, stat } from 'node:fs/promises';
 import { dirname, join, parse } from 'node:path';
 import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
 import type { PeerId } from '../../../../protocols/ids.ts';
@@ -15,8 +15,7 @@ import { readSecret } from '../../../config/read-secret.ts';
 import type { Secret, SecretRef } from '../../../config/secret.ts';
 import type { SecretForm } from '../../../config/secret-text.ts';
 import { createFileAtomic, type FileOwner, writeFileAtomic } from '../../../config/write-file.ts';
-import { loadIdentity } from '../../../mesh/identity.ts';
-import { ignoreDataDir } from '../../../node/ignore-data-dir.ts';
+import { loadPeerId } from '../../../offline/setup.ts';
 import type { Args } from '../../args.ts';
 import {
   type ConfigTarget,
@@ -120,17 +119,15 @@ export class NodeFiles {
     return this.secretRef(name);
   }
 
-  /** Returns the node's peer id. Creates a missing key as the node would, for the user who runs it. */
-  async loadPeerId({ keyFile, dataDir }: Settings['node']): Promise<PeerId> {
-    if (await exists(keyFile)) return (await runAsServiceUser(this.service, () => loadIdentity(keyFile))).identity.peer;
+  /** Returns the node's peer id. Creates a missing key, for the user who runs the node. */
+  async loadPeerId(node: Settings['node']): Promise<PeerId> {
+    if (await exists(node.keyFile)) return runAsServiceUser(this.service, () => loadPeerId(node));
     const owner = await this.#findNodeUser();
-    const created = [keyFile];
-    for (let dir = dirname(keyFile); !(await exists(dir)); dir = dirname(dir)) created.push(dir);
-    await mkdir(dirname(keyFile), { recursive: true, mode: 0o700 });
-    if (await exists(dataDir)) await ignoreDataDir(dataDir);
-    const { identity } = await loadIdentity(keyFile);
+    const created: string[] = [];
+    for (let path = node.keyFile; !(await exists(path)); path = dirname(path)) created.push(path);
+    const peer = await loadPeerId(node);
     if (owner) for (const path of created) await lchown(path, owner.uid, owner.gid);
-    return identity.peer;
+    return peer;
   }
 
   /** Reads a secret of the loaded settings with the permissions of the node. */
