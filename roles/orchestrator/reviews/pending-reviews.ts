@@ -72,8 +72,8 @@ export class PendingReviews {
     const { record } = decoded;
     if (record.type === 'event' && this.#isRunning && findRerunCommit(record.event))
       this.#track(this.#rerun(record.event, record.at));
-    // A node that has started again may have a new key.
-    if (record.type === 'card' && !record.isGoodbye)
+    // A node that has started again may have a new key. Later cards, such as those after an apply, change no key.
+    if (record.type === 'card' && position.seq === 0)
       this.#expedite(({ origin, at }) => origin === position.origin && at < record.at);
     const isKnownHead = record.type === 'distribution' && record.reviewedFor !== undefined;
     if (isKnownHead && record.kind === 'pr_updated') this.#checkReturnedHead(record.subject);
