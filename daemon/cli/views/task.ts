@@ -1,6 +1,7 @@
 import { plural } from '../../../lib/plural.ts';
 import type { EffectView, TaskView } from '../../../protocols/api/operator.ts';
 import type { RunLine } from '../../../protocols/api/run.ts';
+import { formatSetStamp } from '../../../protocols/definitions/set-stamp.ts';
 import { describeOtherNodes, formatNeeds } from '../../../protocols/display/capability-text.ts';
 import { describeContextFull } from '../../../protocols/display/context-text.ts';
 import { describeEffect } from '../../../protocols/display/effect-text.ts';
@@ -168,6 +169,9 @@ function resultLines(result: Result, display: Display): string[] {
   return [
     `${sanitize(who)} ${cost}${result.degraded === undefined ? '' : ` (${sanitize(result.degraded)})`}`,
     ...(lentBy === undefined ? [] : lentLines(lentBy, width)),
+    ...(result.definitions === undefined
+      ? []
+      : wrapHanging('', sanitize(`instructions of ${formatSetStamp(result.definitions)}`), width, 2)),
     ...describeTeamwork(result).flatMap((line) => wrapHanging('', sanitize(line), width, 2)),
     ...incompleteLines(result, width),
     ...[...(result.notes ?? []), ...(result.caveats ?? [])].flatMap((note) =>

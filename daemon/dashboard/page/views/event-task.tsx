@@ -1,4 +1,5 @@
 import type { TaskView } from '../../../../protocols/api/operator.ts';
+import { formatSetStamp } from '../../../../protocols/definitions/set-stamp.ts';
 import { describeOtherNodes, formatNeeds } from '../../../../protocols/display/capability-text.ts';
 import { describeContextFull } from '../../../../protocols/display/context-text.ts';
 import { describeTeamwork } from '../../../../protocols/display/specialist-text.ts';
@@ -155,6 +156,7 @@ function TaskResult({ result }: { readonly result: Result }) {
         {result.passed === undefined ? `Answered by ${engineName}` : 'Skipped without a model call'}
         {lentBy && ` of the partner ${lentBy.org}`} in {formatElapsed(durationMs)}
         {degraded && ` (${degraded})`}
+        {result.definitions && <Text>{`, with the instructions of ${formatSetStamp(result.definitions)}`}</Text>}
       </p>
     </div>
   );
