@@ -360,6 +360,8 @@ const SessionRecordSchema = z.object({
   state: z.unknown().optional(),
   /** Blob that holds a larger state (L2). */
   stateRef: BlobNameSchema.optional(),
+  /** Of an applied general: the set that it ran with. */
+  setId: z.string().optional(),
   endedAt: z.int().nonnegative().optional(),
 });
 export type SessionRecord = z.infer<typeof SessionRecordSchema>;

@@ -108,7 +108,7 @@ export class WorkflowRunner {
     checkpoint: Checkpoint | undefined,
   ): WorkflowPosition<S> {
     const turn = checkpoint?.turn ?? 0;
-    if (checkpoint !== undefined) {
+    if (checkpoint !== undefined && checkpoint.isOutdated !== true) {
       const state = workflow.decode(checkpoint.state);
       if (state !== undefined && Object.hasOwn(workflow.steps, checkpoint.step))
         return { step: checkpoint.step, turn, state };

@@ -1,5 +1,7 @@
 import { type BlobName, MAX_BLOB_BYTES } from '../../../protocols/blob.ts';
+import type { SetStamp } from '../../../protocols/definitions/set-stamp.ts';
 import { hasCode } from '../../../protocols/errors.ts';
+import { findGeneralKind } from '../../../protocols/generals.ts';
 import { comparePositions, computeDigest, type EventId, type PeerId, type SlotId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { ActionRecord } from '../../../protocols/records/agent-records.ts';
@@ -19,6 +21,7 @@ export interface SessionTask {
   readonly slot: SlotId;
   readonly general: string;
   readonly subject: string;
+  readonly definitions?: Pick<SetStamp, 'id'>;
 }
 
 /** Position of a workflow. */
@@ -27,6 +30,8 @@ export interface Checkpoint {
   readonly step: string;
   readonly turn: number;
   readonly state: unknown;
+  /** Another version of the general wrote it, so the workflow starts again. */
+  readonly isOutdated?: true;
 }
 
 export interface SessionsParts {
@@ -111,10 +116,17 @@ export class Session {
     return this.#last && { step: this.#last.step, turn: this.#last.turn };
   }
 
+  /** A built-in general continues with other instructions, because its workflow may have pushed commits. */
+  get #setId(): string | undefined {
+    const { general, definitions } = this.#options.task;
+    return findGeneralKind(general) === undefined ? definitions?.id : undefined;
+  }
+
   /** Returns the newest checkpoint of any node. The state is undefined if no reachable node has it any more. */
   async restore(): Promise<Checkpoint | undefined> {
     if (this.#last === undefined) return undefined;
-    const { step, turn, state, stateRef } = this.#last;
+    const { step, turn, state, stateRef, setId } = this.#last;
+    if (setId !== undefined && setId !== this.#setId) return { step, turn, state: undefined, isOutdated: true };
     return { step, turn, state: stateRef === undefined ? state : await this.#loadBlobState(stateRef) };
   }
 
@@ -134,15 +146,18 @@ export class Session {
   /** Records that the execution continues, before it does, so that one which never gets further is noticed (W4). */
   async resume(): Promise<void> {
     if (this.#last === undefined) return;
-    const { step, turn, resumed, state, stateRef } = this.#last;
-    await this.#append({ step, turn, resumed: resumed + 1, state, stateRef });
+    const { step, turn, resumed, state, stateRef, setId } = this.#last;
+    await this.#append({ step, turn, resumed: resumed + 1, state, stateRef, setId });
   }
 
   /** Saves a checkpoint with the actions of the finished step. Resolves once both are on disk. */
   async save({ step, turn, state }: Checkpoint, actions: readonly ActionRecord[] = []): Promise<void> {
     const stored = await this.#storeState(state, step);
     // Actions first, so that none of a finished step is missing. Usually one commit group.
-    await Promise.all([this.note(actions), stored && this.#append({ step, turn, resumed: 0, ...stored })]);
+    await Promise.all([
+      this.note(actions),
+      stored && this.#append({ step, turn, resumed: 0, setId: this.#setId, ...stored }),
+    ]);
   }
 
   /**
@@ -178,7 +193,7 @@ export class Session {
   }
 
   async #append(
-    fields: Pick<SessionRecord, 'step' | 'turn' | 'resumed' | 'state' | 'stateRef' | 'endedAt'>,
+    fields: Pick<SessionRecord, 'step' | 'turn' | 'resumed' | 'state' | 'stateRef' | 'setId' | 'endedAt'>,
   ): Promise<void> {
     const { task, attempt } = this.#options;
     const { eventId, slot, general, subject } = task;

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { renderAbilities } from '../../../../daemon/cli/commands/org/abilities-view.ts';
 import { PLAIN } from '../../../../daemon/cli/output/paint.ts';
-import { assessConfig } from '../../../../daemon/node/capabilities.ts';
+import { assessConfig, inspectEquipment } from '../../../../daemon/node/capabilities.ts';
 import { configOf } from '../config/loading.ts';
 
 const MODEL = { model: { baseUrl: 'http://127.0.0.1:1/v1' } };
@@ -46,4 +49,39 @@ test('capabilities / join names what a node can take, and each gap with its fix,
     text.split('\n').every((line) => line.length <= DISPLAY.width),
     text,
   );
+});
+
+async function inspect(settings: object) {
+  const { config } = await configOf({ yaml: JSON.stringify(settings) });
+  return (await inspectEquipment(config, { warn: () => {} })).equipment;
+}
+
+test('capabilities / the Markdown generals of node.generalsDir are offered without an entry in generals', async () => {
+  using dir = mkdtempDisposableSync(join(tmpdir(), 'mindmesh-generals-'));
+  const files = {
+    'billing.md': '---\nwhen: pull_request\n---\nCents.',
+    'pods.md': '---\nwhen: alert\nwhere: [eu]\n---\nLook.',
+    'elsewhere.md': '---\nwhen: alert\nwhere: [us]\n---\nLook.',
+    'security.md': 'Keys are in Vault.',
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(dir.path, name), text);
+  const { generals } = await inspect({
+    node: { cluster: 'eu', generalsDir: dir.path },
+    generals: ['security', 'metrics', { name: 'pods', specialisations: ['pods'], capacity: 3 }],
+  });
+  assert.deepEqual(
+    generals.map(({ name, source, capacity, reviews, usesTools }) => [name, source, capacity, reviews, usesTools]),
+    [
+      ['security-general', 'local', 10, undefined, undefined],
+      ['metrics-general', undefined, 10, undefined, undefined],
+      ['pods', 'local', 3, undefined, true],
+      ['billing', 'local', 10, true, undefined],
+    ],
+  );
+});
+
+test('capabilities / a node that runs only applied generals announces its model', async () => {
+  const settings = { ...MODEL, generals: [] };
+  assert.equal((await inspect(settings)).models?.length, 0);
+  assert.notEqual((await inspect({ ...settings, definitions: { from: ['orchestrators'] } })).models?.length, 0);
 });
