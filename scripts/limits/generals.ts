@@ -17,8 +17,10 @@ import { BORDER_LIMITS } from '../../protocols/orgs/border.ts';
 import { CREDENTIAL_TIMES } from '../../protocols/orgs/credential.ts';
 import { SHARED_DIFF_LIMITS } from '../../protocols/orgs/shared-diff.ts';
 import { DEADLINE_MS as GITEA_DEADLINE_MS } from '../../roles/aggregator/gitea/completer.ts';
+import { MAX_EXPLANATIONS_PER_COMMIT } from '../../roles/general/agents/ci/handler.ts';
 import { MAX_TEXT_CHARS as MAX_MATCH_CHARS } from '../../roles/general/code/mask-matches.ts';
 import { SMALL_DIFF_BYTES } from '../../roles/general/default-workflow/prompt.ts';
+import { MAX_CHARS as MAX_CHECK_CHARS, MAX_CHECKS } from '../../roles/general/development/failed-checks.ts';
 import { INDEX_TTL_MS, SEARCH_TIMEOUT_MS } from '../../roles/general/tools/code-search.ts';
 import { MAX_LINES as MAX_GREP_LINES, MAX_MATCHES } from '../../roles/general/tools/files/grep.ts';
 import { MAX_COMMITS, MAX_ROWS } from '../../roles/general/tools/files/line-history.ts';
@@ -28,6 +30,7 @@ import { MAX_HIT_CHARS } from '../../roles/general/tools/search-code.ts';
 import { MAX_LINES } from '../../roles/general/tools/tool-result.ts';
 import { EDIT_INTERVAL_MS } from '../../roles/notices/channel-writer.ts';
 import { INCIDENT_WAIT_MS } from '../../roles/notices/due/incident-wait.ts';
+import { SCHEDULE_ANSWER_TIMEOUT_MS } from '../../roles/notices/due/unanswered.ts';
 import { MAX_NOTICE_AGE_MS } from '../../roles/notices/message.ts';
 import { GROUPS_PER_LIST, MAX_GROUP_CHARACTERS } from '../../roles/notices/messages/incident-notice.ts';
 import { MAX_TEXT_CHARACTERS } from '../../roles/notices/messages/result-notice.ts';
@@ -56,6 +59,17 @@ export const GENERAL_LIMITS: readonly LimitTopic[] = [
         'YAML',
         `${count(DEFINITION_YAML_BOUNDS.aliases, 'aliases')} and ${count(DEFINITION_YAML_BOUNDS.depth, 'levels')}`,
         REJECTED,
+      ],
+      [
+        'Output of a failed CI run',
+        `${count(MAX_CHECKS, 'checks')}, ${count(MAX_CHECK_CHARS.logs, 'characters')} of logs in total`,
+        'The start of each log is omitted, and other checks are only named.',
+      ],
+      ['Explanations of one commit', count(MAX_EXPLANATIONS_PER_COMMIT), 'Further failed runs are skipped.'],
+      [
+        'Time for the answers to a schedule',
+        duration(SCHEDULE_ANSWER_TIMEOUT_MS),
+        'A chat message names the missing ones.',
       ],
     ],
   },

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { describeChannels, listChannels } from '../../../../daemon/node/notice-channels.ts';
+import { reachesChat } from '../../../../roles/policy/definitions/chat.ts';
 import { configOf } from '../config/loading.ts';
 
 const RELEASED = 'git: { gitlens: { notify_to_discord: { enabled: true } } }\n';
@@ -35,6 +36,13 @@ test('node / notices / only an aggregator with the token offers to post', async 
     [await count('aggregator', token), await count('aggregator', {}), await count('general', token)],
     [1, undefined, undefined],
   );
+});
+
+test('node / notices / the card shows whose chat output a node would post', async () => {
+  const channels = '[{ slack: "#ops", schedules: [weekly-*] }, { discord: "#all" }]';
+  const yaml = `node: { roles: [aggregator] }\nnotices: { channels: ${channels} }`;
+  const card = describeChannels(await load(yaml, { GITHUB_WEBHOOK_SECRET: 's', MINDMESH_SLACK_TOKEN: 't' }));
+  assert.deepEqual([reachesChat('weekly-report', [card]), reachesChat('digest', [card])], [true, false]);
 });
 
 for (const [channels, problem] of [

@@ -237,6 +237,34 @@ test('notices / a channel gets the answers to the schedules that it names, and n
   assert.match(scene.notices()[0]?.text ?? '', /missed runs of this schedule: 2\./);
 });
 
+const FOR_CHAT = { chat: { title: 'Digest' } };
+
+test('notices / the output chat reaches the channels that name its general, whatever the kind of event', async () => {
+  const scene = await startScene({ schedules: ['digest'] });
+  await scene.boot();
+  const task = await scene.receive({ id: records.eventId(1), kind: 'release_published' }, [
+    ['digest'],
+    ['other'],
+    ['digest', 'quiet'],
+  ]);
+  await scene.answer(task, ['other'], 'For another channel.', FOR_CHAT);
+  await scene.answer(task, ['digest', 'quiet'], 'Not for chat.');
+  await scene.answer(task, ['digest'], 'Version 2 is out.', FOR_CHAT);
+  assert.deepEqual(
+    scene.notices().map(({ text }) => text),
+    ['Version 2 is out.\nDetails: `mindmesh explain github:event-1`'],
+  );
+  assert.match(scene.titles().join(), /^- Digest \(prod-us\) on acme\//);
+});
+
+test('notices / the output chat is posted by a node that starts after the answer', async () => {
+  const scene = await startScene({ schedules: ['*'] });
+  const task = await scene.receive({ id: records.eventId(1), kind: 'issue_labeled' }, [['digest']]);
+  await scene.answer(task, ['digest'], 'A customer is waiting.', FOR_CHAT);
+  await scene.boot();
+  assert.match(scene.notices()[0]?.text ?? '', /^A customer is waiting\./);
+});
+
 test('notices / a result that arrives before its decision is posted with it', async () => {
   const scene = await startScene({ results: ['pr_created'] });
   await scene.boot();
