@@ -107,7 +107,8 @@ describe('a partner that gives second opinions', () => {
     ]);
     assert.deepEqual(ends, [
       ['security-general', 'done', undefined],
-      [THEIRS, 'done', undefined],
+      // The content of a file from an excluded path stays in the org, so the partner has not read it.
+      [THEIRS, 'done', { state: 'partial', cause: 'diff', unread: { files: 1, of: 2, paths: ['src/moved.ts'] } }],
     ]);
     const prompts = JSON.stringify(model.getRequests().map(({ body }) => body));
     assert.match(prompts, /Sloe last.*export const quince/);
