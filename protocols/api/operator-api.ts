@@ -1,5 +1,6 @@
 import { ASK_ENDPOINTS } from './ask.ts';
 import { AUDIT_ENDPOINTS } from './audit.ts';
+import { DEFINITION_ENDPOINTS } from './definitions.ts';
 import { DOCTOR_ENDPOINTS } from './doctor.ts';
 import type { Calls, Endpoints, PagedName, PageOf } from './endpoint.ts';
 import { EXPERIMENT_ENDPOINTS } from './experiments.ts';
@@ -34,6 +35,7 @@ export const OPERATOR_API = {
   ...PARTNER_ENDPOINTS,
   ...SCHEDULE_ENDPOINTS,
   ...ASK_ENDPOINTS,
+  ...DEFINITION_ENDPOINTS,
 } as const satisfies Endpoints;
 
 /** The paginated lists. */

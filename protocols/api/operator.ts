@@ -152,6 +152,10 @@ export const StatusViewSchema = z.object({
   model: z.string(),
   /** Other orgs that the policy of this node names. Absent if there are none. */
   orgs: z.array(z.object({ name: z.string(), connected: z.boolean() })).optional(),
+  /** The applied set that this node runs. */
+  definitions: SetStampSchema.optional(),
+  /** Patterns of the repositories that the set pauses. Absent if there are none. */
+  paused: z.array(z.string()).optional(),
   /** Concerns of all live nodes of the org. */
   concerns: z.array(ConcernSchema),
   /** Models of all live nodes whose context window is assumed. Absent if there are none. */
@@ -257,6 +261,10 @@ export const GeneralViewSchema = z.object({
       running: z.int(),
       queued: z.int(),
       live: z.boolean(),
+      /** Whether `node.generalsDir` or the applied set defines or extends the general on this node. */
+      source: z.enum(['local', 'applied']).optional(),
+      /** That set. */
+      definitions: SetStampSchema.optional(),
       capabilities: CapabilitiesSchema.optional(),
       /** Why the node takes no task of this general now, for example because it is offline or full. */
       unavailable: z.string().optional(),

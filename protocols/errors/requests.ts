@@ -31,6 +31,18 @@ export const REQUEST_ERRORS = {
     text: 'this node would not accept its own set: {problem}',
     fix: 'Add the peer id of this node to definitions.from and restart it, or apply on another orchestrator.',
   },
+  'apply-blocked': {
+    retryable: false,
+    http: 409,
+    text: 'cannot apply the set: {problem}',
+    fix: 'Run `mindmesh apply DIR --dry-run` to list every obstacle.',
+  },
+  'definitions-unsupported': {
+    retryable: false,
+    http: 501,
+    text: 'the node runs an older version, which has no applied definitions',
+    fix: 'Upgrade the node. `mindmesh version` shows its version.',
+  },
   'apply-conflict': {
     retryable: false,
     http: 409,

@@ -1,5 +1,6 @@
 import { sumBy } from '../../lib/sum.ts';
 import type { GeneralView } from '../../protocols/api/operator.ts';
+import type { SetStamp } from '../../protocols/definitions/set-stamp.ts';
 import { compareText } from '../../protocols/ids.ts';
 import type { OfferedGeneral } from '../../protocols/presence.ts';
 import type { Member } from '../ports/mesh/roster.ts';
@@ -23,6 +24,22 @@ export function buildGeneralViews(members: readonly Member[], statusOf: GeneralS
     .flatMap(([, [first, ...rest]]) => (first === undefined ? [] : [toGeneralView(first, [first, ...rest], statusOf)]));
 }
 
+/** Adds to each replica of an applied general the set that its node runs. */
+export function attachSets(
+  generals: readonly GeneralView[],
+  members: readonly Member[],
+  sets: readonly SetStamp[],
+): GeneralView[] {
+  const running = new Map(members.map(({ peer, presence }) => [peer, presence.definitions?.running?.id]));
+  return generals.map((general) => ({
+    ...general,
+    replicas: general.replicas.map((replica) => ({
+      ...replica,
+      definitions: replica.source === 'applied' ? sets.find(({ id }) => id === running.get(replica.peer)) : undefined,
+    })),
+  }));
+}
+
 interface GeneralReplica {
   readonly member: Member;
   readonly cluster: string;
@@ -36,18 +53,21 @@ interface GeneralReplica {
 
 function listReplicas(member: Member): GeneralReplica[] {
   const { card, load, ready, draining } = member.presence;
-  return card.generals.map((offer) => {
-    const reported = load.find(({ name }) => name === offer.name);
-    return {
-      member,
-      cluster: card.cluster,
-      offer,
-      running: reported?.running ?? 0,
-      queued: reported?.queued ?? 0,
-      capacity: reported?.capacity ?? offer.capacity,
-      isAvailable: member.live && ready && !draining,
-    };
-  });
+  // A removed general stays on the card until its tasks have ended.
+  return card.generals
+    .filter(({ retired }) => !retired)
+    .map((offer) => {
+      const reported = load.find(({ name }) => name === offer.name);
+      return {
+        member,
+        cluster: card.cluster,
+        offer,
+        running: reported?.running ?? 0,
+        queued: reported?.queued ?? 0,
+        capacity: reported?.capacity ?? offer.capacity,
+        isAvailable: member.live && ready && !draining,
+      };
+    });
 }
 
 function toGeneralView(
@@ -71,12 +91,13 @@ function toGeneralView(
     specialization: [...new Set(replicas.flatMap((replica) => replica.offer.specialisations))],
     current_load: sumBy(counted, ({ running, queued }) => running + queued),
     max_load: sumBy(counted, ({ capacity }) => capacity),
-    replicas: replicas.map(({ member, running, queued }) => ({
+    replicas: replicas.map(({ member, offer: { source }, running, queued }) => ({
       peer: member.peer,
       node: member.presence.card.name,
       running,
       queued,
       live: member.live && !member.presence.draining,
+      ...(source && { source }),
     })),
   };
 }

@@ -87,7 +87,7 @@ const LEAST: Readonly<Record<TokenRole, readonly string[]>> = {
     'PUT /generals/{cluster}/{name}/status',
   ],
   admin: ['GET /v1/tokens', 'POST /v1/tokens', 'POST /v1/tokens/revoke'],
-  applier: [],
+  applier: ['POST /v1/definitions'],
 };
 
 test('http / access / viewers read, operators act on work, admins manage tokens', async (t) => {
@@ -100,10 +100,11 @@ test('http / access / viewers read, operators act on work, admins manage tokens'
       assert.deepEqual(operation.security, [{ token: [role] }], route);
     }
   }
-  // All that only reads is open to viewers, except tokens, what other orgs sent, and what calls other services.
+  // All that only reads is open to viewers, except tokens, unmasked files, what other orgs sent, and what calls other services.
   const closed = Object.values(OPERATOR_API).filter(({ method, access }) => method === 'GET' && access !== 'viewer');
   assert.deepEqual(closed.map(({ path, access }) => `${access} ${path}`).sort(), [
     'admin /v1/tokens',
+    'operator /v1/definitions/files',
     'operator /v1/doctor',
     'operator /v1/orgs/text',
   ]);

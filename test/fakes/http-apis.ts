@@ -269,6 +269,8 @@ export interface FakeOperator extends OperatorApi {
   followers(): number;
 }
 
+const SET = { id: 'a'.repeat(32), version: 1, by: 'ada', at: AT };
+
 export function operatorApi(): FakeOperator {
   const listeners = new Set<(line: EventLine) => void>();
   return {
@@ -299,6 +301,18 @@ export function operatorApi(): FakeOperator {
       return { peer: peerNamed('boss'), name: 'boss', rttMs: 1 };
     },
     generals: async () => buildGeneralViews(members, () => undefined),
+    definitions: async () => ({ current: SET, sets: [{ ...SET, state: 'current' }], nodes: [], isComplete: true }),
+    exportDefinitions: async () => ({ set: SET, files: [] }),
+    planDefinitions: async () => ({
+      isNew: false,
+      changes: [],
+      files: [],
+      removedReviews: [],
+      errors: [],
+      warnings: [],
+      nodes: [],
+    }),
+    applyDefinitions: async ({ by = '' }) => ({ set: { ...SET, by }, isNew: true }),
     routes: async () => buildRouteViews([], 'general-purpose-general'),
     routing: async () => ({ routes: buildRouteViews([], 'general-purpose-general'), concerns: [] }),
     routeTest: async () => ({

@@ -71,6 +71,15 @@ export function resolveActor(args: Args, { env }: Pick<Terminal, 'env'>): { read
   return by === undefined || by === '' ? {} : { by };
 }
 
+/** `--wait 30s` as milliseconds. @throws MeshError `usage` */
+export async function parseWait(args: Args, fallback: string): Promise<number> {
+  const text = getString(args, 'wait') ?? fallback;
+  const { parseDuration } = await import('../../../protocols/settings/units.ts');
+  const ms = text === '0' ? 0 : parseDuration(text);
+  if (ms === undefined) throw usageError(`--wait takes a duration like 30s or 10m, not ${text}`);
+  return ms;
+}
+
 /** `--since 2h` as wall-clock milliseconds. @throws MeshError `usage` */
 export async function parseSince(args: Args): Promise<{ readonly since?: number }> {
   const text = getString(args, 'since');

@@ -3,8 +3,9 @@ import type { Concern, StatusView } from '../../../protocols/api/operator.ts';
 import { formatBuild } from '../../../protocols/build.ts';
 import { describeAssumedContext } from '../../../protocols/display/context-text.ts';
 import { formatPercent } from '../../../protocols/display/percent.ts';
+import { formatSet } from '../../../protocols/display/set-text.ts';
 import type { GeneralLoad } from '../../../protocols/presence.ts';
-import { renderFacts } from '../output/facts.ts';
+import { optionalRow, renderFacts } from '../output/facts.ts';
 import { formatElapsed, formatShortDuration } from '../output/humanize.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
 import { sanitize } from '../output/sanitize.ts';
@@ -47,6 +48,8 @@ function renderOverview(view: StatusView, display: Display): string {
       ['peer', view.peer],
       ['mesh', `${peers.live} of ${plural(peers.known, 'known peer')} live, ${peers.connected} connected`],
       ...(view.orgs === undefined ? [] : [['other orgs', formatOrgs(view.orgs)] as [string, string]]),
+      ...optionalRow('definitions', view.definitions && formatSet(view.definitions)),
+      ...optionalRow('paused', view.paused && formatPaused(view.paused)),
       ['events', `${events.total} received, ${events.open} open`],
       ['log', `${plural(log.records, 'record')} in ${plural(log.logs, 'log')}, ${log.own} written by this node`],
       ...Object.entries(view.http).map(([role, url]): [string, string] => [role, url]),
@@ -57,6 +60,10 @@ function renderOverview(view: StatusView, display: Display): string {
     ],
     display,
   );
+}
+
+function formatPaused(patterns: readonly string[]): string {
+  return patterns.includes('**') ? 'all repositories' : patterns.join(', ');
 }
 
 function formatOrgs(orgs: NonNullable<StatusView['orgs']>): string {
@@ -128,7 +135,11 @@ export function renderConcerns(list: readonly Concern[], display: Display): stri
   return `${plural(list.length, 'problem needs', 'problems need')} attention:\n${items.join('')}`;
 }
 
-function renderProblem(label: string, { problem, fix }: Pick<Concern, 'problem' | 'fix'>, display: Display): string {
+export function renderProblem(
+  label: string,
+  { problem, fix }: Pick<Concern, 'problem' | 'fix'>,
+  display: Display,
+): string {
   return (
     renderParagraph(`${label}: ${sanitize(problem)}`, display, { hanging: 2 }) +
     renderParagraph(`fix: ${sanitize(fix)}`, display, { indent: 2, hanging: 'fix: '.length })

@@ -1,3 +1,4 @@
+import { attachSets } from '../../../roles/operator/general-views.ts';
 import { PlacementReport } from '../../../roles/orchestrator/placement-report.ts';
 import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
 import type { OperatorApi } from '../../http/routes/operator.ts';
@@ -18,7 +19,10 @@ export function composeMeshApi(parts: HealthParts): MeshApi {
   return {
     ...nodes,
     peers: async (query) => (await loadReport()).annotatePeers(await nodes.peers(query)),
-    generals: async () => (await loadReport()).annotateGenerals(queries.generals()),
+    generals: async () => {
+      const stamps = core.definitions.history().map(({ stamp }) => stamp);
+      return (await loadReport()).annotateGenerals(attachSets(queries.generals(), roster.members(), stamps));
+    },
     explain: async (id) => {
       const view = await queries.explain(id);
       const { event } = await loadEventHistory(view.eventId, { journal, tables });

@@ -34,6 +34,7 @@ import { createApprovalPredicate } from '../forges/approvers.ts';
 import { loadOrgHealth, loadUnheardNodes } from '../health/health.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { findOwnRevocation } from '../orgs/retirement.ts';
+import { addDefinitionsToStatus, composeDefinitionsApi } from './definitions.ts';
 import { composeDoctor } from './doctor.ts';
 import { composeMeshApi } from './mesh.ts';
 import { composeRoutes, loadVariants } from './routes.ts';
@@ -74,6 +75,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     version: async () => ({ version: card.version, commit: card.commit, node: process.version }),
     ...composeMeshApi(parts),
     ...composeDoctor(parts),
+    ...composeDefinitionsApi(parts, routes),
     routes: async () => (await routes.list()).routes,
     routing: () => routes.list(),
     repositories: async ({ findings }) => {
@@ -120,6 +122,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     ...createAuditApi({
       ...composeVerifyParts(core, { org: card.org, network: config.mesh.network }),
       replica: journal,
+      sets: core.definitions,
       runtime,
     }),
     ...createPartnerTextApi({ ...logs, texts: new LentTexts({ ...logs, blobs }) }),
@@ -148,7 +151,7 @@ function buildScheduleContext({ card, runtime, orgPolicy, platform }: Core) {
 async function loadStatus(parts: OperatorParts): Promise<StatusView> {
   const [facts, health] = [await collectSelfFacts(parts), await loadOrgHealth(parts)];
   const unheard = await loadUnheardNodes(parts);
-  return buildStatusView(facts, parts.queries.members(), health, unheard.length);
+  return addDefinitionsToStatus(buildStatusView(facts, parts.queries.members(), health, unheard.length), parts);
 }
 
 async function collectSelfFacts({ loaded, core, roles, queries, servers }: OperatorParts): Promise<SelfFacts> {

@@ -74,7 +74,7 @@ export function isOrgOrchestrator(core: Core, peer: PeerId): boolean {
 }
 
 /** What the credential in the newest log of a node allows. */
-function findRights({ writers, tables }: Pick<Core['replica'], 'writers' | 'tables'>, peer: PeerId) {
+export function findRights({ writers, tables }: Pick<Core['replica'], 'writers' | 'tables'>, peer: PeerId) {
   const log: LogId | undefined = getRow(tables, 'cards', peer);
   return log && writers.rightsAt({ ...log, seq: Number.MAX_SAFE_INTEGER });
 }

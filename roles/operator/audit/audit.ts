@@ -14,12 +14,14 @@ import type { Runtime } from '../../ports/runtime.ts';
 import { compareKeys, KEY_SEPARATOR, newestFirst, sortable, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { isInRepository, resolveKnownSubject } from '../../replica/tables/repository-names.ts';
 import { eachRow, getRow, type Row } from '../../replica/tables/rows.ts';
+import { type AuditedSets, listSetActions } from '../definitions/audit.ts';
 import { type KeyedItem, paginate, sortAfter } from '../paging.ts';
 import { type VerifyParts, verifyStored } from '../verify/verify.ts';
 import { type AuditFeedParts, readAuditFeed } from './feed.ts';
 
 export interface AuditParts extends VerifyParts {
   readonly replica: AuditFeedParts['replica'];
+  readonly sets: AuditedSets;
   readonly runtime: Pick<Runtime, 'wall'>;
 }
 
@@ -33,7 +35,7 @@ export interface AuditFilter extends Omit<AuditQuery, 'limit' | 'since'> {
 /** Handlers of the audit endpoints. */
 export function createAuditApi({ runtime, ...parts }: AuditParts): Handlers<typeof AUDIT_ENDPOINTS> {
   return {
-    audit: (query) => listAuditLines({ ...query, now: runtime.wall() }, parts.tables),
+    audit: (query) => listAuditLines({ ...query, now: runtime.wall() }, parts.tables, parts.sets),
     auditFeed: ({ since = Math.max(0, timestamp(runtime) - DAY_MS), ...query }) =>
       readAuditFeed({ ...query, since }, parts),
     auditVerify: (query) => verifyStored({ ...query, now: runtime.wall() }, parts),
@@ -45,9 +47,34 @@ export function createAuditApi({ runtime, ...parts }: AuditParts): Handlers<type
  * Returns the newest matching actions of agents of the whole org, as far as this node knows, oldest first. The next
  * page has older ones.
  */
-export async function listAuditLines(filter: AuditFilter, tables: Tables): Promise<Page<AuditLine>> {
-  const page = await paginate('actions', filter, (before) => iterateNewestActions(filter, before, tables));
+export async function listAuditLines(
+  filter: AuditFilter,
+  tables: Tables,
+  sets?: AuditedSets,
+): Promise<Page<AuditLine>> {
+  const { since = filter.now - DAY_MS, subject, general } = filter;
+  const ofSets = (sets === undefined || subject !== undefined ? [] : listSetActions(sets, since))
+    .filter((line) => general === undefined || line.general === general)
+    .map((line) => [tableKey(sortable(line.at), line.id), line] as const);
+  const page = await paginate('actions', filter, (before) =>
+    mergeNewestFirst(
+      iterateNewestActions(filter, before, tables),
+      ofSets.filter(([key]) => before === '' || compareKeys(key, before) < 0),
+    ),
+  );
   return { ...page, items: page.items.toReversed() };
+}
+
+async function* mergeNewestFirst<T>(
+  sorted: AsyncIterable<KeyedItem<T>>,
+  others: readonly KeyedItem<T>[],
+): AsyncGenerator<KeyedItem<T>> {
+  const rest = sortAfter(others, '');
+  for await (const item of sorted) {
+    yield* rest.splice(rest.findLastIndex(([key]) => compareKeys(key, item[0]) < 0) + 1).reverse();
+    yield item;
+  }
+  yield* rest.reverse();
 }
 
 async function* iterateNewestActions(

@@ -1,21 +1,27 @@
 import { sumBy } from '../../../lib/sum.ts';
 import type { AuditCursor, AuditFeed, AuditFeedQuery, AuditLine } from '../../../protocols/api/audit.ts';
+import { toSetHeader } from '../../../protocols/definitions/signed-set.ts';
 import { generalOfSlot, type LogId, logKey } from '../../../protocols/ids.ts';
 import type { ActionRecord } from '../../../protocols/records/agent-records.ts';
+import type { MeshRecord } from '../../../protocols/records/record.ts';
 import type { Disk } from '../../ports/store/disk.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import type { Replica } from '../../replica/replica.ts';
 import { resolveKnownSubject } from '../../replica/tables/repository-names.ts';
 import { getRow } from '../../replica/tables/rows.ts';
+import { type AuditedSets, listArrivalActions } from '../definitions/audit.ts';
 
 export interface AuditFeedParts {
   readonly replica: Pick<Replica, 'have' | 'isLogProjected' | 'readBatch' | 'writers'>;
   readonly disk: Pick<Disk, 'floors'>;
   readonly tables: Tables;
+  readonly sets?: AuditedSets;
 }
 
 /** No further batch is read once a response has this many records or lines. */
 const PAGE_LIMITS = { records: 2_000, lines: 200 };
+/** A record that is so much younger than its set is a copy, which the retention made (L10). */
+const SET_COPY_AGE_MS = 60_000;
 
 /** A reader's position in one log, and where this node's copy of it starts. */
 interface FeedPosition {
@@ -44,8 +50,11 @@ export async function readAuditFeed(query: AuditFeedQuery, parts: AuditFeedParts
       if (batch === undefined || !replica.isLogProjected(log)) break;
       for (const [i, bytes] of batch.records.entries()) {
         const decoded = replica.writers.read({ ...log, seq: batch.from + i }, bytes);
-        if (decoded.ok && decoded.record.type === 'action' && isWanted(decoded.record))
-          lines.push(toAuditLine(decoded.record));
+        if (!decoded.ok) continue;
+        const { record } = decoded;
+        if (record.type === 'action' && isWanted(record)) lines.push(toAuditLine(record));
+        const ofSet = listSetLines(record, { ...query, since }, parts.sets);
+        lines.push(...ofSet.filter((line) => !lines.some(({ id }) => id === line.id)));
       }
       records += batch.records.length;
       position.read = batch.head.length;
@@ -95,6 +104,19 @@ function createFilter({ since, subject: subjectName, general }: AuditFeedQuery, 
     (general === undefined || generalOfSlot(slot) === general) &&
     // A repeated step records its action again; the first one counts.
     at <= (getRow(tables, 'agent_actions', actionId)?.created_at ?? at);
+}
+
+function listSetLines(
+  record: MeshRecord,
+  { since, subject, general }: AuditFeedQuery,
+  sets?: AuditedSets,
+): AuditLine[] {
+  const set = record.type === 'card' ? record.definitions : undefined;
+  if (set === undefined || sets === undefined || subject !== undefined || record.at - set.at > SET_COPY_AGE_MS)
+    return [];
+  return listArrivalActions(toSetHeader(set).id, sets).filter(
+    (line) => line.at >= since && (general === undefined || line.general === general),
+  );
 }
 
 function toAuditLine(record: ActionRecord): AuditLine {

@@ -1,7 +1,6 @@
 import { buildAnswersView } from '../../../../protocols/api/answers.ts';
 import type { AskResult } from '../../../../protocols/api/ask.ts';
-import { parseDuration } from '../../../../protocols/settings/units.ts';
-import { type Args, getList, getString, usageError } from '../../args.ts';
+import { type Args, getList } from '../../args.ts';
 import { createChangeWaiter } from '../../client/change-waiter.ts';
 import type { OperatorClient } from '../../client/client.ts';
 import { createClient } from '../../client/socket.ts';
@@ -10,15 +9,13 @@ import { EXIT, REVIEW_EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { createStepProgress } from '../../progress.ts';
 import type { Terminal } from '../../terminal.ts';
-import { pickArgs, resolveActor } from '../requests.ts';
+import { parseWait, pickArgs, resolveActor } from '../requests.ts';
 import { answersRendering } from './answers-view.ts';
 
 const POLL_MS = 2_000;
 
 export const run: CommandHandler = async (args, terminal) => {
-  const waitText = getString(args, 'wait') ?? '10m';
-  const waitMs = waitText === '0' ? 0 : parseDuration(waitText);
-  if (waitMs === undefined) throw usageError(`--wait takes a duration like 30s or 10m, not ${waitText}`);
+  const waitMs = await parseWait(args, '10m');
   const client = await createClient(args, terminal);
   const asked = await client.ask({
     question: getList(args, 'question').join(' '),

@@ -9,7 +9,7 @@ const COLUMNS: readonly Column<AuditLine>[] = [
   {
     head: 'ACTION',
     cell: ({ action }) => action,
-    paint: ({ action }, paint) => (action.endsWith('-refused') ? paint.yellow : (text) => text),
+    paint: ({ action }, paint) => (/-(refused|lost)$/.test(action) ? paint.yellow : (text) => text),
   },
   { head: 'ABOUT', cell: ({ subject }) => subject ?? '' },
   { head: 'WHAT', flexible: true, cell: ({ payload }) => JSON.stringify(payload ?? {}) },

@@ -4,9 +4,12 @@ import {
   describeIdleReplicas,
   describeUnservedGenerals,
 } from '../../../../protocols/display/capability-text.ts';
+import { formatGeneralSource, hasOwnGenerals } from '../../../../protocols/display/set-text.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { type Column, renderTable } from '../../output/table.ts';
 import { appendCapabilities, type CapabilityRow } from '../../views/capabilities.ts';
+
+const SOURCE_COLUMN: Column<GeneralView> = { head: 'SOURCE', cell: formatGeneralSource };
 
 const COLUMNS: readonly Column<GeneralView>[] = [
   { head: 'GENERAL', cell: ({ name }) => name },
@@ -24,6 +27,7 @@ const COLUMNS: readonly Column<GeneralView>[] = [
     paint: (general, paint) =>
       countUsableReplicas(general) === general.replicas.length ? (text) => text : paint.yellow,
   },
+  SOURCE_COLUMN,
   { head: 'SPECIALISATIONS', flexible: true, cell: ({ specialization }) => specialization.join(',') },
   { head: 'NEEDS', wide: true, cell: ({ needs = [] }) => needs.join(',') },
   { head: 'SERVED BY', wide: true, flexible: true, cell: ({ replicas }) => replicas.map(({ node }) => node).join(',') },
@@ -36,7 +40,11 @@ export const generalsRendering: Rendering<readonly GeneralView[]> = {
   names: (generals) => generals.map(({ cluster, name }) => `${cluster}/${name}`),
   table: (generals, display) =>
     appendCapabilities(
-      renderTable(generals, COLUMNS, display),
+      renderTable(
+        generals,
+        hasOwnGenerals(generals) ? COLUMNS : COLUMNS.filter((each) => each !== SOURCE_COLUMN),
+        display,
+      ),
       listNodes(generals),
       [...describeUnservedGenerals(generals), ...describeIdleReplicas(generals)],
       display,

@@ -210,7 +210,6 @@ export const WORK_COMMANDS: CommandTable = [
   {
     name: 'tasks',
     summary: 'List unfinished tasks and their assignees',
-    featured: 'work',
     about:
       'Covers every unsettled event of the organisation, and reviews that wait for a retry. Finished tasks and permanently failed reviews (given-up) are shown only with --state.',
     isList: true,

@@ -1,5 +1,6 @@
 import type { GeneralView } from '../../../../../protocols/api/operator.ts';
 import { countUsableReplicas, describeIdleReplicas } from '../../../../../protocols/display/capability-text.ts';
+import { formatGeneralSource, hasOwnGenerals } from '../../../../../protocols/display/set-text.ts';
 import { showToast } from '../../actions.ts';
 import { send } from '../../api.ts';
 import { ActionButton } from '../../parts/action-button.tsx';
@@ -57,6 +58,7 @@ function General({ general }: { readonly general: GeneralView }) {
     <tr>
       <td>
         <a href={buildHref('generals', name)}>{name}</a>
+        {hasOwnGenerals([general]) && <div class="quiet">{formatGeneralSource(general)}</div>}
       </td>
       <td>{cluster}</td>
       <td>

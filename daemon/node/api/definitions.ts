@@ -1,0 +1,56 @@
+import type { StatusView } from '../../../protocols/api/operator.ts';
+import { checkDefinitions } from '../../../roles/operator/definitions/concerns.ts';
+import { createDefinitionsApi } from '../../../roles/operator/definitions/definitions.ts';
+import type { NodeFacts } from '../../../roles/operator/definitions/rollout.ts';
+import type { RoutesInForce } from '../../../roles/operator/routes/routes-in-force.ts';
+import { listNarrowedReviews } from '../../../roles/orchestrator/routing/definitions/narrowed-reviews.ts';
+import { hasLeft } from '../../../roles/replica/queries/nodes/current-members.ts';
+import { loadUnheardNodes } from '../health/health.ts';
+import type { HealthParts } from '../health/parts.ts';
+import { findRights } from '../orgs/org-nodes.ts';
+
+/** Composes the endpoints of `mindmesh apply`. */
+export function composeDefinitionsApi(parts: HealthParts, routes: RoutesInForce) {
+  const { card, definitions } = parts.core;
+  return createDefinitionsApi({
+    self: card,
+    sets: definitions,
+    loadNodes: () => loadNodes(parts),
+    loadLocalRoutes: async () => {
+      // They are only needed for a warning, so an unreachable orchestrator must not prevent applying.
+      const inForce = await routes.list().catch(() => undefined);
+      return inForce?.routes.flatMap(({ name, source }) => (source === 'local' ? name : [])) ?? [];
+    },
+    listNarrowedReviews,
+  });
+}
+
+/** Adds the applied set and its problems. */
+export function addDefinitionsToStatus(status: StatusView, { core, queries }: HealthParts): StatusView {
+  const { card: self, definitions: sets, runtime } = core;
+  const current = sets.current();
+  const concerns = status.isRevoked
+    ? []
+    : checkDefinitions({ self, members: queries.members(), sets, now: runtime.wall() });
+  const paused = current?.definitions.paused ?? [];
+  return {
+    ...status,
+    definitions: current?.stamp,
+    paused: paused.length > 0 ? [...paused] : undefined,
+    concerns: [...status.concerns, ...concerns],
+  };
+}
+
+async function loadNodes(parts: HealthParts): Promise<NodeFacts[]> {
+  const { card: self, replica, revoked, definitions } = parts.core;
+  const unheard = (await loadUnheardNodes(parts)).map(({ card }) => ({ card, isLive: false }));
+  const members = parts.queries.members().map((member) => {
+    const { card, definitions: report, draining } = member.presence;
+    const isLive = member.live && !draining && !hasLeft(member, replica.tables);
+    return { card, isLive, report: card.peer === self.peer ? definitions.report() : report };
+  });
+  const isRestricted = replica.writers.requirement !== undefined;
+  return [...members, ...unheard]
+    .filter(({ card }) => card.org === self.org && !revoked.has(card.peer))
+    .map((node) => ({ ...node, rights: findRights(replica, node.card.peer), isRestricted }));
+}

@@ -1,0 +1,127 @@
+import { plural } from '../../../lib/plural.ts';
+import type { Issue, NodeRollout } from '../../../protocols/api/definitions.ts';
+import type { DefinitionFile, Definitions, GeneralDefinition } from '../../../protocols/definitions/definitions.ts';
+import { hasTrait } from '../../../protocols/generals.ts';
+import type { PeerId } from '../../../protocols/ids.ts';
+import { isAppliedGeneral, type NodeCard } from '../../../protocols/presence.ts';
+import { deriveCapabilities } from '../../../protocols/work/capabilities.ts';
+import { reachesChat } from '../../policy/definitions/chat.ts';
+import {
+  isOffered,
+  listStrayOrchestrators,
+  type NodeFacts,
+  type RolloutTarget,
+  willAccept,
+  willOffer,
+} from './rollout.ts';
+
+/** A problem of a set in this mesh. An error prevents applying it. */
+export interface PlanIssue extends Issue {
+  readonly level: 'error' | 'warning';
+  /** The node that causes it. */
+  readonly peer?: PeerId;
+}
+
+/** Guards against an empty or wrong directory. @param before undefined if no set was ever applied */
+export function checkReplacement(
+  before: readonly DefinitionFile[] | undefined,
+  after: readonly DefinitionFile[],
+): PlanIssue[] {
+  const fix = 'Check that this is the right directory. If it is, confirm with --replace-all.';
+  if (before === undefined)
+    return after.length > 0 ? [] : [{ level: 'error', problem: 'the directory has no definitions', fix }];
+  if (before.length === 0 || before.some(({ name }) => after.some((file) => file.name === name))) return [];
+  const problem = `the directory ${after.length === 0 ? 'has no definitions, and ' : ''}would remove every file of the current set`;
+  return [{ level: 'error', problem, fix }];
+}
+
+export function checkRemovedReviews(removed: readonly string[]): PlanIssue[] {
+  if (removed.length === 0) return [];
+  const problem = `the set removes or narrows ${plural(removed.length, 'review')}: ${removed.join('; ')}`;
+  return [{ level: 'error', problem, fix: 'If that is intended, confirm with --remove-reviews.' }];
+}
+
+export function checkOrchestrators(nodes: readonly NodeRollout[], { definitions }: RolloutTarget): PlanIssue[] {
+  return listStrayOrchestrators(nodes, definitions).map(({ peer, name, issues }) => ({
+    level: 'error',
+    peer,
+    problem: `the orchestrator ${name} would route differently: ${issues.map(({ problem }) => problem).join('; ')}`,
+    fix: `${issues.map(({ fix }) => fix).join(' ')} Or stop ${name} until then.`,
+  }));
+}
+
+/** A check waits for its reviewers, so a reviewer without a node would block every pull request. */
+export function checkGenerals(nodes: readonly NodeFacts[], target: RolloutTarget): PlanIssue[] {
+  const { generals, extensions } = target.definitions;
+  const unserved = extensions
+    .filter(({ general }) => !nodes.some((node) => willAccept(node, target) && isOffered(general, node.card)))
+    .map(
+      ({ file, general }): PlanIssue => ({
+        level: hasTrait(general, 'reviews-commits') ? 'error' : 'warning',
+        problem: `no node would use ${file}: none that accepts the set offers ${general}`,
+        fix: `Set definitions.from on a node that offers ${general}. \`mindmesh generals -o wide\` lists them.`,
+      }),
+    );
+  return [...generals.flatMap((general) => checkGeneral(general, nodes, target)), ...unserved];
+}
+
+function checkGeneral(general: GeneralDefinition, nodes: readonly NodeFacts[], target: RolloutTarget): PlanIssue[] {
+  const { name, output } = general.manifest;
+  const isReviewer = output === 'review' || output === 'check-run';
+  const offering = nodes.filter((node) => willOffer(node, general, target));
+  if (offering.length === 0) {
+    const problem = `no node would run the ${isReviewer ? 'reviewer' : 'general'} ${name}`;
+    const fix = `It requires a node with the role general that accepts the set, is in a cluster that \`where\` allows, and whose credential allows ${name}.`;
+    return [{ level: isReviewer ? 'error' : 'warning', problem, fix }];
+  }
+  if (!offering.some(({ isLive }) => isLive)) {
+    const problem = `all nodes that would run ${name} are down, so its tasks will wait`;
+    return [{ level: 'warning', problem, fix: `Start ${offering.map(({ card }) => card.name).join(' or ')}.` }];
+  }
+  if (offering.some(({ card }) => deriveCapabilities(card).hasModel)) return [];
+  const problem = `no node that would run ${name} has a model, so it cannot answer`;
+  return [{ level: 'warning', problem, fix: 'Configure a model on a node with the role general: see docs/models.md.' }];
+}
+
+/** @param localRoutes names of the routes in the orchestrators' own configuration */
+export function checkRoutes(
+  nodes: readonly NodeFacts[],
+  { definitions }: RolloutTarget,
+  localRoutes: readonly string[],
+): PlanIssue[] {
+  const { routes, generals } = definitions;
+  // Generals of the current set are on the cards too, but end with it.
+  const offered = nodes.flatMap(({ card }) => card.generals.filter((offer) => !isAppliedGeneral(offer)));
+  const known = new Set([...generals.map(({ manifest }) => manifest), ...offered].map(({ name }) => name));
+  const named = routes.flatMap((route) => [route, ...(route.variants ?? [])].flatMap((each) => each.generals ?? []));
+  const unknown = [...new Set(named)].filter((name) => !known.has(name));
+  const names = [...routes.flatMap(({ name }) => name ?? []), ...generals.map(({ manifest }) => `${manifest.name}.md`)];
+  return [
+    ...unknown.map(
+      (name): PlanIssue => ({
+        level: 'error',
+        problem: `routes.yaml names the general ${name}, which neither the set nor any node has`,
+        fix: `Correct the name, add ${name}.md, or start a node that offers it. \`mindmesh generals\` lists the generals.`,
+      }),
+    ),
+    ...names
+      .filter((name) => localRoutes.includes(name))
+      .map(
+        (name): PlanIssue => ({
+          level: 'warning',
+          problem: `the local route ${name} wins over the route of that name in the set`,
+          fix: 'To use the applied route, remove the local one from every orchestrator, and restart them.',
+        }),
+      ),
+  ];
+}
+
+export function checkChat(cards: readonly NodeCard[], { generals }: Definitions): PlanIssue[] {
+  return generals
+    .filter(({ manifest: { name, output } }) => output === 'chat' && !reachesChat(name, cards))
+    .map(({ manifest: { name } }) => ({
+      level: 'warning',
+      problem: `no chat channel would get the answers of ${name}`,
+      fix: `Add a channel whose \`schedules\` match ${name} to notices.channels of an aggregator.`,
+    }));
+}
