@@ -75,6 +75,7 @@ function describeResult(result: Result): Omit<ReviewEnd, 'at'> | undefined {
     ...(review?.base && { base: review.base.ref }),
     ...(incomplete?.retryAt !== undefined && { retryAt: incomplete.retryAt }),
     ...(isSerious && { isSerious }),
+    ...(result.definitions && { definitions: result.definitions }),
     ...(review?.carried && { carried: review.carried }),
     ...(review?.awaits && { requests: review.awaits }),
     ...(cause === undefined &&

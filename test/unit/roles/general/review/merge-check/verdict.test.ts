@@ -181,3 +181,42 @@ test('verdict / a person’s queued request replaces an earlier skip in the list
     '- Security: requested by a person, and queued until a node runs this reviewer',
   );
 });
+
+const stampOf = (version: number) => ({ id: `set-${version}`, version, by: 'alice', at: 0 });
+const decided = (more: object = {}): Partial<ReviewEvidence> => ({
+  commit: {
+    at: 0,
+    requests: {},
+    isForAll: true,
+    definedReview: { at: 0, reviewers: [], omitted: [], restricted: [], definitions: stampOf(3), ...more },
+  },
+});
+const CODE = { ...READ, general: 'code-review-general' };
+const OWN = { ...READ, general: 'style', defined: { general: 'style', isApplied: true } } as const;
+const SCOPED = { ...READ, general: 'billing', defined: { general: 'billing', hasPaths: true } } as const;
+
+const INFLUENCES: readonly (readonly [string, Verdict, RegExp | undefined])[] = [
+  ['changes nothing', judge([CODE], decided()), undefined],
+  ['adds a reviewer', judge([CODE, { ...OWN, definitions: stampOf(3) }], decided()), undefined],
+  ['omits a reviewer that read all the same', judge([CODE], decided({ omitted: [CODE.general] })), undefined],
+  ['omits a reviewer', judge([CODE], decided({ omitted: ['security-general'] })), /not routed to Security/],
+  ['chooses a model', judge([CODE], decided({ restricted: [CODE.general] })), /model or the clusters of Code review/],
+  ['removed an unfinished reviewer', judge([CODE], { ...decided(), withdrawn: ['style'] }), /no longer waits for style/],
+  ['extends the reader', judge([{ ...CODE, definitions: stampOf(3) }]), /instructions to the reviewer Code review/],
+  ['has the only reader', judge([OWN, SCOPED], decided()), /own reviewer style/],
+  ['has the only reviewer, which skips', judge([{ ...OWN, ...skippedBy('trust'), read: undefined }], decided()), /style/],
+];
+
+for (const [name, { is, title, advice }, expected] of INFLUENCES) {
+  test(`verdict / a pass ${expected ? 'names' : 'does not name'} an applied set that ${name}`, () => {
+    assert.equal(is, 'passed');
+    assert.equal(title.endsWith('; changed by definitions version 3, applied by alice'), expected !== undefined);
+    if (expected !== undefined) assert.match(advice, expected);
+  });
+}
+
+test('verdict / a Markdown reviewer with paths is no evidence for other files', () => {
+  assert.partialDeepStrictEqual(judge([SCOPED]), { because: 'excluded', title: 'Reviewed only the paths of billing' });
+  assert.equal(judge([SCOPED, { ...READ, read: 'nothing' }]).is, 'given-up');
+  assert.match(judge([SCOPED, { ...READ, read: 'rules' }]).title, /^Checked by fixed rules only/);
+});
