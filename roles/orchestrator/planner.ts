@@ -5,7 +5,9 @@ import { isMonitoringAlert } from '../../protocols/node-tools.ts';
 import type { DistributionRecord } from '../../protocols/records/record.ts';
 import { timestamp } from '../../protocols/time.ts';
 import { hasClusterTools } from '../../protocols/work/capabilities.ts';
+import { REPOSITORY_PAUSED } from '../../protocols/work/review-state.ts';
 import type { RouteRule } from '../../protocols/work/route.ts';
+import { isEventPaused } from '../policy/definitions/pause.ts';
 import {
   getHeadToReview,
   hasReviewableChange,
@@ -99,7 +101,7 @@ export class Planner {
    * @param known result of `Reviews.load`, if the event needs it
    */
   decideFirst(event: MeshEvent, receivedAt: number, known = NO_REVIEWS): DistributionRecord {
-    const textHash = this.#parts.people?.findDevelopment(event);
+    const textHash = this.#isPaused(event) ? undefined : this.#parts.people?.findDevelopment(event);
     const development = textHash === undefined ? undefined : this.#parts.people?.markBegun(event, textHash);
     const { routing: admitted, alert } = this.#parts.incidents.admit(
       event,
@@ -215,6 +217,8 @@ export class Planner {
       ...(textHash !== undefined && { development: 'begins' as const }),
       review: reviews?.classify(event),
     };
+    if (this.#isPaused(event))
+      return { trust: standing.trust, rules: [REPOSITORY_PAUSED], demands: [], repeated: [], priority: 'low' };
     const isReviewer = (general: string) => this.#isReviewer(general);
     const canReadFirst = (general: string) => clusterView.canReadFirst(event, general);
     const isShared = createSharingCheck(this.#buildOutlook(event));
@@ -235,6 +239,11 @@ export class Planner {
       event,
       this.#alertRouting,
     );
+  }
+
+  /** The general skips the retry of a review, because only a task that has ended can be retried after the pause. */
+  #isPaused(event: MeshEvent): boolean {
+    return isEventPaused(this.#table, event) && parseReviewRetry(event) === undefined;
   }
 
   #place(demands: readonly Demand[], event: MeshEvent, isQuestion?: boolean): Placement {
@@ -295,15 +304,17 @@ export class Planner {
     const isCovered = (name: string) => covered.some(({ general }) => general === name);
     const generals = reviewing.map(({ general }) => general).filter((general) => !isCovered(general));
     const isNewChange = event.kind === 'pr_created' || hasReviewableChange(event);
-    const isUnrouted = reviewing.length === 0 && isNewChange;
+    const isPaused = this.#isPaused(event);
+    const isUnrouted = isPaused || (reviewing.length === 0 && isNewChange);
+    // A submitted review goes only to some reviewers.
+    const choosesReviewers = !isPaused && (isNewChange || command !== undefined);
     const { labels = [] } = event.data.pullRequest ?? {};
     return {
       routing: { ...routing, demands: routing.demands.filter(({ general }) => !isCovered(general)) },
       review: { base: wanted.base, head: wanted.head, generals, ...(isFull && { isFull }) },
       ...(covered.length > 0 && { reviewedFor: covered }),
       ...(isUnrouted && { unrouted: { routes: this.#table.reviewDigest, labels: digestLabels(labels) } }),
-      // A submitted review goes only to some reviewers.
-      ...((isNewChange || command !== undefined) && this.#describeDefinedReview(event, routing, known, wanted)),
+      ...(choosesReviewers && this.#describeDefinedReview(event, routing, known, wanted)),
     };
   }
 

@@ -42,7 +42,7 @@ export async function composeEffects(
     publishing,
   );
   const checks = service.serves('check-run')
-    ? new MergeChecks({ self: card }, { ...publishing, isReady: () => core.isReady() })
+    ? new MergeChecks({ self: card }, { ...publishing, sets, isReady: () => core.isReady() })
     : undefined;
   return {
     service,

@@ -24,6 +24,7 @@ export function composeReconciler(config: Config, core: Core, poller: Poller | u
       openFeed,
       isReady,
       forge,
+      sets: core.definitions,
       loadSettings: (repository, signal) => loadSettingsWithProblems({ repository, forge, signal }),
     },
   );

@@ -17,8 +17,7 @@ import type { ReviewEnd } from '../../replica/tables/review-ends.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 import type { PollProblem } from '../poll/poller.ts';
 import { type ConnectedParts, type ConnectedRepository, listConnected } from './connected.ts';
-import type { OutdatedReviewParts } from './outdated-reviews.ts';
-import { RepositoryReconciler, type RoundBudget } from './repository-reconciler.ts';
+import { RepositoryReconciler, type RepositoryReconcilerParts, type RoundBudget } from './repository-reconciler.ts';
 
 export interface ReconcilerOptions {
   readonly self: NodeCard;
@@ -29,7 +28,7 @@ export interface ReconcilerOptions {
 export interface ReconcilerParts
   extends ConnectedParts,
     ReviewStateParts,
-    Pick<OutdatedReviewParts, 'forge' | 'loadSettings'> {
+    Pick<RepositoryReconcilerParts, 'forge' | 'loadSettings' | 'sets'> {
   readonly runtime: Runtime;
   openFeed(repository: string): Promise<Feed>;
   /** True once this node has caught up with the logs, and so knows which heads have a review. */

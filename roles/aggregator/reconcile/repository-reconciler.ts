@@ -4,15 +4,17 @@ import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import { parseRepositoryName } from '../../../protocols/repositories/repository-name.ts';
 import { MINUTE_MS, timestamp } from '../../../protocols/time.ts';
+import { isRepositoryPaused } from '../../policy/definitions/pause.ts';
 import { isUnavailable } from '../../policy/failure.ts';
 import { createRetryEvent, deriveRetryId, type RetriedTask } from '../../policy/review-retry.ts';
+import type { AppliedDefinitions } from '../../ports/applied-definitions.ts';
 import type { Feed, FeedRepository, FeedThread, PullState, ThreadState } from '../../ports/forge/feed.ts';
 import type { Webhook } from '../../ports/ingest.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { listOverrides } from '../../replica/queries/overrides.ts';
 import { appendRetry } from '../../replica/queries/retry-review.ts';
 import { type HeadReview, loadHeadReview, type ReviewStateParts } from '../../replica/queries/review-state.ts';
-import { getSubjectNumber } from '../../replica/tables/pulls.ts';
+import { getSubjectNumber, getSubjectRepository } from '../../replica/tables/pulls.ts';
 import { repositoryIdKey } from '../../replica/tables/repository-keys.ts';
 import { resolveSubjectName, withKnownName } from '../../replica/tables/repository-names.ts';
 import { getRow, type Row } from '../../replica/tables/rows.ts';
@@ -34,6 +36,7 @@ export interface RoundBudget {
 export interface RepositoryReconcilerParts extends ReviewStateParts, OutdatedReviewParts {
   readonly runtime: Runtime;
   readonly signal: AbortSignal;
+  readonly sets?: Pick<AppliedDefinitions, 'current'>;
 }
 
 export interface Comparison {
@@ -129,14 +132,18 @@ export class RepositoryReconciler {
     if (!isReported && this.#awaitsEvent(number, updatedAt, round)) return;
     const now = runtime.wall();
     const review = await loadHeadReview(subject, { ...pull, isDraft: pull.isDraft === true, at: now }, this.#parts);
-    for (const { retry, nextAttemptAt = now } of review.generals) {
+    // A missing head is still requested during a pause, so that it gets its check.
+    const names = [round.repository.name, getSubjectRepository(subject)];
+    const isPaused = isRepositoryPaused(this.#parts.sets?.current()?.definitions, names);
+    for (const { retry, nextAttemptAt = now } of isPaused ? [] : review.generals) {
       if (retry === undefined || now < nextAttemptAt + RETRY_GRACE_MS || !spend(round, 'requests')) continue;
       await appendRetry(retry, this.#parts);
     }
     const mayRequest = updatedAt >= round.since && this.#dismissed.get(number) !== updatedAt;
     if (mayRequest && isMissing(review) && (await this.#request(open, review, row, round))) return;
     const isRecent = review.events.some(({ at }) => at >= round.start);
-    const repeat = isRecent && (await this.#outdated.find(open, review, () => spendOrWait(round, 'reads')));
+    const repeat =
+      isRecent && !isPaused && (await this.#outdated.find(open, review, () => spendOrWait(round, 'reads')));
     if (repeat && (await this.#repeat(open, repeat, row, round))) return;
     // Without this, `status` and the check would show an outdated state.
     const isWorthKnowing = row !== undefined || review.generals.length > 0 || listOverrides(subject, tables).length > 0;

@@ -102,7 +102,7 @@ export class AppliedGenerals {
 
   /** Asks the current set, whichever one the task runs with. */
   isPaused(event: Task['event']): boolean {
-    return isEventPaused(this.#parts.sets.current(), event);
+    return isEventPaused(this.#parts.sets.current()?.definitions, event);
   }
 
   /** Whether a set may define or extend the general on this node. */

@@ -82,7 +82,7 @@ export class SettingsChecks {
     const commit = findSettingsCommit(event);
     const isRecent = at >= runtime.wall() - MAX_EVENT_AGE_MS && event.hops + 1 <= MAX_HOPS;
     if (commit === undefined || !isRecent || !service.serves('check-run')) return;
-    if (isEventPaused(this.#parts.sets?.current(), event)) return;
+    if (isEventPaused(this.#parts.sets?.current()?.definitions, event)) return;
     this.#turns.add({
       key: event.id,
       // A push and its pull request are about the same commit.

@@ -1,6 +1,7 @@
 import type { MeshEvent, Trust } from '../../../protocols/events/event.ts';
 import type { DevelopmentStep, ReviewStep } from '../../../protocols/work/dispatch.ts';
 import type { Patterns, RouteMatch, RouteRule } from '../../../protocols/work/route.ts';
+import { listRepositoryNames } from '../../policy/definitions/pause.ts';
 import { isFailedRun } from '../../policy/forges/failed-run.ts';
 import { matchesGlob, matchesName, matchesRepository } from '../../text/patterns/glob.ts';
 
@@ -39,11 +40,6 @@ export function matchesEvent(
     [match.ci, match.ci !== undefined && isFailedRun(event) ? ['failed'] : []],
   ];
   return facts.every(([wanted, values, matches]) => wanted === undefined || matchesAny(wanted, values, matches));
-}
-
-/** A renamed repository matches by either name. */
-function listRepositoryNames({ repository, data }: MeshEvent): string[] {
-  return [repository, ...(data.knownAs === undefined ? [] : [data.knownAs])];
 }
 
 function listLabels({ data }: MeshEvent): readonly string[] {

@@ -1,24 +1,20 @@
+import type { Definitions } from '../../../protocols/definitions/definitions.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { isMonitoringAlert } from '../../../protocols/node-tools.ts';
-import type { AppliedSet } from '../../ports/applied-definitions.ts';
 import { matchesRepository } from '../../text/patterns/glob.ts';
 import { isFromOtherOrg } from '../orgs/questions.ts';
 
-type PausingSet = Pick<AppliedSet, 'stamp' | 'definitions'>;
+type Pausing = Pick<Definitions, 'paused'> | undefined;
 
-/** Returns the stamp of the set if it pauses a repository under one of these names. */
-export function findRepositoryPause(
-  set: PausingSet | undefined,
-  names: readonly string[],
-): AppliedSet['stamp'] | undefined {
-  const { paused = [] } = set?.definitions ?? {};
-  const isPaused = paused.some((pattern) => names.some((name) => name !== '' && matchesRepository(pattern, name)));
-  return isPaused ? set?.stamp : undefined;
+/** @param names those of one repository */
+export function isRepositoryPaused(definitions: Pausing, names: readonly string[]): boolean {
+  const { paused = [] } = definitions ?? {};
+  return paused.some((pattern) => names.some((name) => name !== '' && matchesRepository(pattern, name)));
 }
 
 /** A pause stops the work on a repository. Alerts, schedules, questions and work for partners continue. */
-export function isEventPaused(set: PausingSet | undefined, event: MeshEvent): boolean {
-  if (findRepositoryPause(set, listRepositoryNames(event)) === undefined) return false;
+export function isEventPaused(definitions: Pausing, event: MeshEvent): boolean {
+  if (!isRepositoryPaused(definitions, listRepositoryNames(event))) return false;
   return !isMonitoringAlert(event) && event.data.question === undefined && !isFromOtherOrg(event);
 }
 

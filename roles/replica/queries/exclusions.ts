@@ -1,4 +1,5 @@
 import type { ParsedRepositorySettings } from '../../../protocols/repositories/read-repository-settings.ts';
+import { REPOSITORY_PAUSED } from '../../../protocols/work/review-state.ts';
 import {
   digestLabels,
   digestPaths,
@@ -77,8 +78,9 @@ export function listRouteDigests(roster: Pick<Roster, 'members'> | undefined, or
   ].sort();
 }
 
+/** A pause counts as a setting that has ended: nobody asks while it lasts. */
 function isSkippedBySetting({ state, cause }: GeneralProgress): boolean {
-  return state === 'skipped' && isReviewSetting(cause);
+  return state === 'skipped' && (isReviewSetting(cause) || cause === REPOSITORY_PAUSED);
 }
 
 /** compat: 78c75dc7 does not count the excluded files. */

@@ -4,7 +4,9 @@ import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { computeDigest, type EventId } from '../../../../protocols/ids.ts';
 import type { ParsedRepositorySettings } from '../../../../protocols/repositories/read-repository-settings.ts';
 import { REVIEW_CAUSES } from '../../../../protocols/work/review-state.ts';
+import { isEventPaused } from '../../../policy/definitions/pause.ts';
 import { isThreadChange } from '../../../policy/forges/forges.ts';
+import type { AppliedSet } from '../../../ports/applied-definitions.ts';
 import { loadEventHistory } from '../../../replica/queries/event-histories.ts';
 import { reliesOnExclusions } from '../../../replica/queries/exclusions.ts';
 import type { CurrentPull } from '../../../replica/queries/general-review.ts';
@@ -38,6 +40,8 @@ export interface CommitCheckInput extends Pick<JudgeContext, 'routes'> {
   readonly queued?: QueuedCommit;
   /** Wall-clock time. Earlier reviews get no check. */
   readonly since: number;
+  /** The current applied set, which may pause the repository. */
+  readonly set?: AppliedSet;
   /** Whether to write the check even if the records show that it is up to date. */
   readonly isForced?: boolean;
   /** Whether a check of this age is compared with the forge, where people may have resolved threads. */
@@ -75,7 +79,9 @@ export async function updateCommitCheck(
   if (event === undefined) return undefined;
   const current = withCurrentName(event, tables);
   let settings: Promise<ParsedRepositorySettings> | undefined;
-  const judging = { event: current, routes, signal, loadSettings: () => (settings ??= input.loadSettings(current)) };
+  const loadSettings = () => (settings ??= input.loadSettings(current));
+  const pause = isEventPaused(input.set?.definitions, current) ? input.set?.stamp : undefined;
+  const judging = { event: current, routes, pause, signal, loadSettings };
   const [inputs, context] = [await digestInputs(open, parts), await digestContext(open, judging, parts)];
   const isChanged = last?.inputs !== inputs || last.context !== context || input.isForced === true;
   const at = Math.round(runtime.wall());
@@ -145,9 +151,10 @@ async function digestInputs(reviews: readonly PullReview[], { tables }: PublishR
 /** Differs whenever a person's decision, the summary's address or what decides about an exclusion may lead to another result. */
 async function digestContext(
   reviews: readonly PullReview[],
-  { routes, loadSettings }: JudgeContext,
+  { routes, pause, loadSettings }: JudgeContext,
   parts: PublishReviewParts,
 ): Promise<string> {
+  if (pause !== undefined) return computeDigest(['paused', pause.id], 12);
   const { tables } = parts;
   const inputs: unknown[] = [];
   for (const review of reviews) {

@@ -1,3 +1,4 @@
+import type { SetStamp } from '../../../../protocols/definitions/set-stamp.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import type { EventId } from '../../../../protocols/ids.ts';
 import type { ParsedRepositorySettings } from '../../../../protocols/repositories/read-repository-settings.ts';
@@ -11,7 +12,7 @@ import { getSubjectNumber, getSubjectRepository, pullCommitKey } from '../../../
 import { getRow } from '../../../replica/tables/rows.ts';
 import type { PublishReviewParts } from '../publish-review.ts';
 import { loadOpenFindings } from './open-findings.ts';
-import { isInProgress, judgeReview, pickWorst, type ReviewEvidence, type Verdict } from './verdict.ts';
+import { describePause, isInProgress, judgeReview, pickWorst, type ReviewEvidence, type Verdict } from './verdict.ts';
 
 export interface PullReview extends HeadReview {
   readonly override?: Override;
@@ -39,6 +40,8 @@ export interface JudgeContext {
   readonly event: MeshEvent;
   /** Digests of the routes of the live orchestrators. */
   readonly routes: readonly string[];
+  /** The applied set that pauses the repository. */
+  readonly pause?: SetStamp;
   readonly signal: AbortSignal;
   loadSettings(): Promise<ParsedRepositorySettings>;
 }
@@ -89,6 +92,7 @@ export async function judgeCommit(
   const verdicts = new Map<number, Verdict>();
   let isVolatile = false;
   const judge = async (review: PullReview) => {
+    if (context.pause !== undefined) return describePause(context.pause);
     const evidence = await gatherEvidence(review, context, parts);
     const verdict = judgeReview(evidence);
     const hasResolvedThread = evidence.findings?.dismissed?.some(({ how }) => how === 'resolved') === true;

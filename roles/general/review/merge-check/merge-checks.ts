@@ -15,6 +15,7 @@ import { findRerunCommit } from '../../../policy/review-rerun.ts';
 import { mayChangeSettings } from '../../../policy/review-scope.ts';
 import { StandbyRunner } from '../../../policy/standby-runner.ts';
 import { rankWriters } from '../../../policy/writing-order.ts';
+import type { AppliedDefinitions } from '../../../ports/applied-definitions.ts';
 import type { Roster } from '../../../ports/mesh/roster.ts';
 import type { Runtime } from '../../../ports/runtime.ts';
 import { listOpenPullsAt } from '../../../replica/queries/commit-pulls.ts';
@@ -40,6 +41,7 @@ import { isCheckOfOlderNode } from './written-check.ts';
 export interface MergeChecksParts extends PublishReviewParts {
   readonly roster: Pick<Roster, 'members'>;
   readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'monotonic' | 'log'>;
+  readonly sets?: Pick<AppliedDefinitions, 'current'>;
   /** A node with missing records might mistake a pending review for a finished one. */
   isReady(): boolean;
 }
@@ -138,10 +140,10 @@ export class MergeChecks {
 
   /** Compares the checks with the tables after a long absence begins or ends, or the routes change. Only those that depend on it are written. */
   #watchNodes(before?: string): void {
-    const { roster, runtime } = this.#parts;
+    const { roster, runtime, sets } = this.#parts;
     if (this.#turns.isStopped) return;
     const peers = roster.members().flatMap(({ peer, live }) => (live || !isLongOffline(peer, this.#parts) ? peer : []));
-    const present = [...peers.sort(), ...listRouteDigests(roster, this.#self.org)].join();
+    const present = [...peers.sort(), ...listRouteDigests(roster, this.#self.org), sets?.current()?.stamp.id].join();
     this.#cancelWatch = runtime.after(NODES_INTERVAL_MS, () => this.#watchNodes(present));
     if (before !== undefined && before !== present) this.#updateAll(this.#listOpen(''), 'nodes');
   }
@@ -261,6 +263,7 @@ export class MergeChecks {
         pull,
         since: await loadReconciliationStart(this.#self, tables),
         routes: listRouteDigests(this.#parts.roster, this.#self.org),
+        set: this.#parts.sets?.current(),
         isForced: cause === 'rerun',
         isRefreshDue: REFRESHES[cause],
         loadSettings: (event) => this.#loadSettings(subject, event, cause, signal),

@@ -1,8 +1,15 @@
 import { plural } from '../../../../lib/plural.ts';
+import { formatSetStamp, type SetStamp } from '../../../../protocols/definitions/set-stamp.ts';
 import type { CheckBody } from '../../../../protocols/effects/effect-bodies.ts';
 import { isAtLeast } from '../../../../protocols/events/event-constants.ts';
 import { REPOSITORY_SETTINGS_FILE } from '../../../../protocols/repositories/repository-settings.ts';
-import { formatReviewReason, REVIEW_CAUSES, REVIEW_CHECK, UNTRUSTED } from '../../../../protocols/work/review-state.ts';
+import {
+  formatReviewReason,
+  REPOSITORY_PAUSED,
+  REVIEW_CAUSES,
+  REVIEW_CHECK,
+  UNTRUSTED,
+} from '../../../../protocols/work/review-state.ts';
 import { isExcludingSetting } from '../../../policy/review-scope.ts';
 import type { ExclusionStatus } from '../../../replica/queries/exclusions.ts';
 import type { GeneralProgress } from '../../../replica/queries/general-review.ts';
@@ -87,6 +94,14 @@ export const MERGED_EARLY: Verdict = {
   advice: '',
   details: '',
 };
+
+/** A pause excludes every pull request of its repository, whatever its review has found. */
+export function describePause(set: SetStamp): Verdict {
+  const reason = formatReviewReason({ reason: 'excluded', cause: REPOSITORY_PAUSED });
+  const advice =
+    '`paused` in the applied `routes.yaml` lists this repository. Reviews continue when it is removed there.';
+  return { ...exclude(`${reason} (definitions ${formatSetStamp(set)})`), advice, details: '' };
+}
 
 function isSerious({ severity, isWish }: OpenFindings['remarks'][number]): boolean {
   return !isWish && isAtLeast(severity, 'high');

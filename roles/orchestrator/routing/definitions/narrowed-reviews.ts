@@ -20,7 +20,9 @@ export function listNarrowedReviews(before: Definitions | undefined, after: Defi
   const reviewers = [...old.generals].filter(([, general]) => isReviewing(general));
   const lost = reviewers.filter(([name]) => !isReviewing(next.generals.get(name))).map(([name]) => name);
   const isReviewer = (name: string) => !lost.includes(name) && mayReview(name, old);
+  const paused = (after.paused ?? []).filter((pattern) => !before?.paused?.includes(pattern));
   const sentences = [
+    ...paused.map((each) => `reviews are paused for ${each === '**' ? 'all repositories' : each}`),
     ...reviewers.flatMap(([name, { manifest }]) => compareReviewer(manifest, next.generals.get(name)?.manifest) ?? []),
     ...old.routes.filter(mayMatchReview).flatMap((route) => compareRoute(route, isReviewer, { old, next })),
   ];

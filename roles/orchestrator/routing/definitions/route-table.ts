@@ -32,6 +32,8 @@ export interface RouteTable {
   readonly digest?: string;
   /** Changes when a pull request may get other reviewers. */
   readonly reviewDigest?: string;
+  /** Patterns of the repositories whose events go to no general. */
+  readonly paused?: Definitions['paused'];
   readonly applied?: {
     readonly stamp: SetStamp;
     /** The routes that would be in force without the set. */
@@ -71,10 +73,13 @@ export function buildRouteTable(local: LocalRouting, set?: Pick<AppliedSet, 'sta
   const index = indexGenerals(files, generals);
   const mayReview = (route: Route) =>
     mayMatchReview(route) && (!route.isAdditional || route.generals.some((name) => isReviewing(index.get(name))));
-  const changes = [...applied, ...builtIn.filter((route) => !kept.includes(route))].filter(mayReview);
+  const { paused = [] } = definitions;
+  const changed = [...applied, ...builtIn.filter((route) => !kept.includes(route))];
+  const changes = [...changed.filter(mayReview), ...paused];
   return {
     routes: [...own, ...applied.map((route) => ({ ...route, definitions: stamp })), ...kept],
     generals: index,
+    paused,
     digest,
     reviewDigest: changes.length === 0 ? digest : computeDigest([digest ?? '', JSON.stringify(changes)], 12),
     applied: { stamp, localRoutes, overridden: [...new Set([...shadowed, ...replaced].map(({ name }) => name))] },
