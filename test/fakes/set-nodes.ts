@@ -14,7 +14,7 @@ import { Sweeps } from './sweeps.ts';
 import { FakeWriterCredentials, fakeCredential } from './writer-credentials.ts';
 
 /** Retention. The simulation takes long for days. */
-export const KEEP_MS = 2 * 60_000;
+const KEEP_MS = 2 * 60_000;
 const ORG = cardOf('any').org;
 
 /** Returns a set with one reviewer. */
