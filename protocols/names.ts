@@ -21,6 +21,7 @@ export const PROTOCOLS = {
   routes: '/mindmesh/routes/1',
   source: '/mindmesh/source/1',
   sourceRelay: '/mindmesh/source-relay/1',
+  trial: '/mindmesh/trial/1',
 } as const;
 export type ProtocolId = (typeof PROTOCOLS)[keyof typeof PROTOCOLS];
 

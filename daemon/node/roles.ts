@@ -5,6 +5,7 @@ import type { Sweeper } from '../../roles/aggregator/github/sweeper.ts';
 import type { Poller } from '../../roles/aggregator/poll/poller.ts';
 import type { Reconciler } from '../../roles/aggregator/reconcile/reconciler.ts';
 import type { General } from '../../roles/general/general.ts';
+import type { TrialServer } from '../../roles/general/trial/trial-server.ts';
 import type { DoctorCheck } from '../../roles/operator/doctor.ts';
 import { relayCodeRequests } from '../../roles/orchestrator/code-relay.ts';
 import { Orchestrator } from '../../roles/orchestrator/orchestrator.ts';
@@ -46,6 +47,7 @@ export interface Roles {
   readonly runObstacle?: Runs['obstacle'];
   readonly gatewayUrl?: Runs['gatewayUrl'];
   readonly general?: General;
+  readonly trials?: TrialServer;
   /** Checks of the cluster, Prometheus and MCP servers that the generals read. */
   readonly toolChecks?: readonly DoctorCheck[];
   /** Undefined if the generals use only the fixed rules. */
@@ -77,7 +79,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
   const orchestrator = partnerServices && composeOrchestrator(config, core, { routes, people: approvals });
   const accounts = composeAccounts(config.model, core);
   const runs = partnerServices && (await composeRuns(config, core, { accounts, codes: partnerServices.codes }));
-  const { general, model, models, effects, nodeTools } = has('general')
+  const { general, trials, model, models, effects, nodeTools } = has('general')
     ? await loadGeneral(config, core, { accounts, approvals, borrowed: partnerServices?.borrowed })
     : {};
   return {
@@ -91,6 +93,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
     runObstacle: runs?.obstacle,
     gatewayUrl: runs?.gatewayUrl,
     general,
+    trials,
     toolChecks: nodeTools?.checks,
     model,
     models,
@@ -113,6 +116,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
       // Started before the generals and stopped after them, because they perform effects.
       ...(effects ? [{ name: 'effects', start: () => effects.start(), stop: () => effects.stop() }] : []),
       ...(general ? [{ name: 'general', start: () => general.start(), stop: () => general.stop() }] : []),
+      ...(trials ? [{ name: 'trials', stop: () => trials.stop() }] : []),
       ...(orchestrator ? [partnerServices.step({ orchestrator, general })] : []),
       // Announced before anything else stops, so that no node offers work to one that is shutting down.
       { name: 'farewell', stop: () => core.announcer.announceShutdown() },
@@ -125,8 +129,9 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
  * generals need them.
  */
 async function loadGeneral(config: Config, core: Core, parts: GeneralDependencies) {
-  const { composeGeneral } = await import('./general.ts');
-  return composeGeneral(config, core, parts);
+  const [{ composeGeneral }, { composeTrialServer }] = await Promise.all([import('./general.ts'), import('./trials.ts')]);
+  const composed = await composeGeneral(config, core, parts);
+  return { ...composed, trials: composeTrialServer(core, composed.general.handlerParts) };
 }
 
 function toSteps(name: string, service: Sweeper | Poller | Reconciler | undefined): LifecycleStep[] {

@@ -14,8 +14,10 @@ import { createAgentHandler, type HandlerParts } from '../../roles/general/handl
 import { type Analysis, createNoteAnalysis } from '../../roles/general/workflow/analysis.ts';
 import { WorkflowRunner } from '../../roles/general/workflow/runner.ts';
 import { isWait } from '../../roles/general/workflow/waits.ts';
-import { mergeRoutes, routeEvent } from '../../roles/orchestrator/routing/routes.ts';
+import { buildRouteTable } from '../../roles/orchestrator/routing/definitions/route-table.ts';
+import { routeEvent } from '../../roles/orchestrator/routing/routes.ts';
 import type { Config } from '../config/config.ts';
+import type { LoadedGenerals } from '../templates/generals.ts';
 
 const FAILED_ANALYSIS: Analysis = {
   ...createNoteAnalysis('Not reviewed.'),
@@ -46,9 +48,9 @@ export function selectGenerals(
   { generals: named, reviewers }: Pick<ReviewRequest, 'generals' | 'reviewers'>,
   event: MeshEvent,
   { routes, routing }: Pick<Config, 'routes' | 'routing'>,
-  manifests: ReadonlyMap<string, Manifest>,
+  { manifests, definitions }: Pick<LoadedGenerals, 'manifests' | 'definitions'>,
 ): Selection {
-  const rules = mergeRoutes(routes, routing);
+  const rules = buildRouteTable({ ...routing, routes, generals: definitions.generals }).routes;
   const { demands } = routeEvent(event, rules, routing.unrouted);
   const names = named.length > 0 ? named.map(resolveGeneralName) : demands.map(({ general }) => general);
   if (names.length === 0) {

@@ -8,6 +8,7 @@ import { MeshError } from '../../protocols/errors.ts';
 import type { Manifest } from '../../protocols/manifest.ts';
 import type { AssumedContext } from '../../protocols/work/context-window.ts';
 import { createDefaultParts } from '../../roles/general/handlers.ts';
+import { withDefinitions } from '../../roles/general/prompts/definitions.ts';
 import { OwnSecrets } from '../../roles/text/secrets/own-secrets.ts';
 import { createRedactor, redactJson } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
@@ -37,6 +38,7 @@ import {
 } from './report.ts';
 import { keepAlive, PEER, SILENT_LOG, SILENT_METER } from './standalone.ts';
 import { withTemporaryDirectory } from './temporary-directory.ts';
+import { listMismatches, listTriedGenerals, type TriedFile } from './tried-files.ts';
 
 export interface ReviewOptions {
   readonly config: Config;
@@ -45,6 +47,8 @@ export interface ReviewOptions {
   readonly onProgress: LocalReviewProgress;
   /** Receives the usage at the end, also of work that was interrupted or failed. */
   readonly onUsage?: (usage: ReviewUsage) => void;
+  /** Not part of the request, which an MCP client writes: only the user may name a file with instructions. */
+  readonly files?: readonly TriedFile[];
 }
 
 const UNLISTED_NOTE = 'The changed files could not be listed. Run the command again, or review fewer commits.';
@@ -80,7 +84,8 @@ async function reviewIn(
   options: ReviewOptions,
   interruption: Interruption,
 ): Promise<Reviewed> {
-  const { config, env } = options;
+  const { config, env, files: tried = [] } = options;
+  const named = [...request.generals, ...listTriedGenerals(tried)];
   const { work: signal, reading } = interruption;
   const runtime = createRuntime(SILENT_LOG);
   const startedAt = runtime.monotonic();
@@ -135,12 +140,13 @@ async function reviewIn(
     return { view };
   }
 
-  const loaded = await loadGenerals({ own: config.node.generalsDir });
+  const own = await loadGenerals({ own: config.node.generalsDir });
+  const loaded = tried.reduce((each, { definitions }) => withDefinitions(each, definitions), own);
   const offered = request.url === undefined ? withoutForgeTools(loaded.manifests) : loaded.manifests;
   const folders = { ...loaded, manifests: destination ? offered : withoutApprovals(offered) };
   const opened = createOpenedEvent(pull, size, config.node.org, runtime);
-  const { manifests, team } = selectGenerals(request, opened, config, folders.manifests);
-  const event = toRequestedEvent(opened, request.generals.length > 0 ? manifests.map(({ name }) => name) : []);
+  const { manifests, team } = selectGenerals({ ...request, generals: named }, opened, config, folders);
+  const event = toRequestedEvent(opened, named.length > 0 ? manifests.map(({ name }) => name) : []);
   const onStep = (general: string, step: string) =>
     onProgress(`${folders.manifests.get(general)?.title ?? 'Check'}: ${step}`);
   const stores = { journal: log, tables: log, runtime, meter: SILENT_METER, redact };
@@ -161,6 +167,7 @@ async function reviewIn(
     threads: destination?.threads,
   };
 
+  const mismatches = listMismatches(tried, opened, changed.items);
   for (const warning of target.warnings ?? []) onProgress(warning);
   const files = `${plural(size.files, 'file')}, +${size.additions} -${size.deletions}`;
   const certain = manifests.filter(({ name, signals }) => signals === undefined || !team?.specialists.includes(name));
@@ -187,7 +194,7 @@ async function reviewIn(
   const check = checked && model ? recorded : { judgements: [], verdicts: [] };
   const notes = model === undefined ? [NO_MODEL_NOTE] : listCheckNotes(check);
   const contextLimits = listContextLimits(model?.assumedContexts ?? [], log.records);
-  notes.push(...target.notes, ...listNotes(outcomes), ...contextLimits);
+  notes.push(...mismatches, ...target.notes, ...listNotes(outcomes), ...contextLimits);
   if (hidden > 0)
     notes.push(`Findings hidden by reviews.severity in .mindmesh.yaml, and ignored by --fail-on: ${hidden}.`);
   const verdict = formatVerdict(findings, generals, hidden);

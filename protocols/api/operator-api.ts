@@ -51,6 +51,8 @@ export const STREAM_PATHS = {
   eventBody: '/v1/events/body',
   /** Server-sent events: one `ConversationLine` each. */
   conversationsTail: '/v1/conversations/tail',
+  /** A POST that returns server-sent events: one `TrialMessage` each. */
+  trial: '/v1/generals/try',
   /** Text, as the job prints it. */
   runLogs: '/v1/runs/logs',
   runOutput: '/v1/runs/output',

@@ -13,6 +13,12 @@ export const WORK_ERRORS = {
     text: 'no general can answer the question: {problem}',
     fix: 'Run `mindmesh generals` to list the generals of each cluster.',
   },
+  'trial-refused': {
+    retryable: false,
+    http: 409,
+    text: 'no node can try {file}: {reasons}',
+    fix: 'A trial needs a reachable node with the role general, a model, access to the repository, and this node in definitions.from. See docs/reference/definitions.md#trials.',
+  },
   'general-not-here': {
     retryable: false,
     http: 404,

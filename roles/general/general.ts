@@ -242,6 +242,11 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     this.#onChange();
   }
 
+  /** What its tasks run with, apart from applied definitions. */
+  get handlerParts(): HandlerParts {
+    return { ...this.#parts, self: this.#options.self };
+  }
+
   /** Reports changes of the load. */
   onChange(listener: () => void): void {
     this.#listeners.push(listener);

@@ -16,6 +16,7 @@ import { TEXT_LIMITS } from '../../protocols/events/event-constants.ts';
 import { BORDER_LIMITS } from '../../protocols/orgs/border.ts';
 import { CREDENTIAL_TIMES } from '../../protocols/orgs/credential.ts';
 import { SHARED_DIFF_LIMITS } from '../../protocols/orgs/shared-diff.ts';
+import { MAX_TRIAL_EVENTS } from '../../protocols/wire/trial-frames.ts';
 import { DEADLINE_MS as GITEA_DEADLINE_MS } from '../../roles/aggregator/gitea/completer.ts';
 import { MAX_EXPLANATIONS_PER_COMMIT } from '../../roles/general/agents/ci/handler.ts';
 import { MAX_TEXT_CHARS as MAX_MATCH_CHARS } from '../../roles/general/code/mask-matches.ts';
@@ -28,6 +29,7 @@ import { MAX_ENTRIES } from '../../roles/general/tools/files/list-paths.ts';
 import { PART_BYTES } from '../../roles/general/tools/files/read-diff.ts';
 import { MAX_HIT_CHARS } from '../../roles/general/tools/search-code.ts';
 import { MAX_LINES } from '../../roles/general/tools/tool-result.ts';
+import { MAX_RUNNING_TRIALS } from '../../roles/general/trial/trial-server.ts';
 import { EDIT_INTERVAL_MS } from '../../roles/notices/channel-writer.ts';
 import { INCIDENT_WAIT_MS } from '../../roles/notices/due/incident-wait.ts';
 import { SCHEDULE_ANSWER_TIMEOUT_MS } from '../../roles/notices/due/unanswered.ts';
@@ -36,6 +38,7 @@ import { GROUPS_PER_LIST, MAX_GROUP_CHARACTERS } from '../../roles/notices/messa
 import { MAX_TEXT_CHARACTERS } from '../../roles/notices/messages/result-notice.ts';
 import { MAX_FACTS } from '../../roles/operator/events/api-event.ts';
 import { MAX_EVENTS } from '../../roles/operator/partners-view.ts';
+import { MAX_SEARCHED_EVENTS } from '../../roles/operator/trial/trial-events.ts';
 import { MAX_ALTERNATIVES } from '../../roles/text/patterns/search-glob.ts';
 import { count, duration, type LimitTopic, size } from './limit.ts';
 
@@ -71,6 +74,14 @@ export const GENERAL_LIMITS: readonly LimitTopic[] = [
         duration(SCHEDULE_ANSWER_TIMEOUT_MS),
         'A chat message names the missing ones.',
       ],
+    ],
+  },
+  {
+    title: 'Trials',
+    limits: [
+      ['Trials that a node runs at once', count(MAX_RUNNING_TRIALS), 'Another node is asked, or the trial is refused.'],
+      ['Events searched for one that `when` matches', count(MAX_SEARCHED_EVENTS), 'Name an older event by its id.'],
+      ['Changes checked against `when.paths`', count(MAX_TRIAL_EVENTS), 'Name an older pull request.'],
     ],
   },
   {

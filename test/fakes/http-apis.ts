@@ -403,6 +403,7 @@ export function operatorApi(): FakeOperator {
       ],
     }),
     schedule,
+    tryGeneral: async () => ({ type: 'error', status: 503, code: 'model-unavailable', detail: '', fix: '' }),
     ask: async () => ({ eventId: EVENT_ID, asked: ['triage-general in prod-us'], notAsked: [] }),
     tokens: async () => [{ name: 'ci', role: 'operator', createdAt: AT }],
     createToken: async ({ name, role }) => ({ name, role, createdAt: AT, token: 'a-new-token' }),

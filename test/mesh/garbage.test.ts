@@ -11,9 +11,11 @@ import { decodeFrame, encodeFrame } from '../../protocols/wire/frames.ts';
 import { LentCodes } from '../../roles/border/lent-codes.ts';
 import { OfferCounter } from '../../roles/border/offer-counter.ts';
 import { CodeServer } from '../../roles/general/agents/investigator/code/server.ts';
+import { TrialServer } from '../../roles/general/trial/trial-server.ts';
 import { RoutesInForce } from '../../roles/operator/routes/routes-in-force.ts';
 import { relayCodeRequests } from '../../roles/orchestrator/code-relay.ts';
 import { BlobSync } from '../../roles/replica/sync/blob-sync.ts';
+import { defaultParts } from '../fakes/agent-parts.ts';
 import { epochNumber, peerNamed } from '../fakes/cards.ts';
 import { fakeIdentity } from '../fakes/fake-identity.ts';
 import { memberOf } from '../fakes/members.ts';
@@ -95,6 +97,23 @@ before(async () => {
     const codeParts = { ...createReaderParts(), mesh, runtime, roster: { members: listNobody } };
     new CodeServer({ ...codeParts, ...logs, identity: fakeIdentity(codeParts.self.peer) });
     relayCodeRequests(codeParts);
+    const findWriterRefusal = () => {
+      callersChecked++;
+      return { reason: 'not-opted-in', problem: 'definitions.from is empty', fix: '' } as const;
+    };
+    const gates = { findWriterRefusal, mayRun: unused, mayAccept: unused, createScheduleEvent: unused };
+    new TrialServer({
+      ...gates,
+      mesh,
+      handlerParts: {
+        ...defaultParts(),
+        ...logs,
+        runtime,
+        meter: { count: unused, observe: unused },
+        redact: unused,
+        templates: { has: unused, render: unused },
+      },
+    });
     const handler = {
       offer: async () => ({ type: 'accept' as const }),
       note: (from: string) => void dispatched.push(from),
@@ -183,6 +202,7 @@ const SOUND: Readonly<Record<ProtocolId, object>> = {
   [PROTOCOLS.presence]: { type: 'presence' },
   [PROTOCOLS.signIn]: { type: 'tokens', tokens: [] },
   [PROTOCOLS.routes]: { type: 'list' },
+  [PROTOCOLS.trial]: { file: { name: 'a.md', text: '' }, events: [], isChosen: false, matches: true, by: 'ada' },
   [PROTOCOLS.source]: sourceRequest,
   [PROTOCOLS.sourceRelay]: {
     ...sourceRequest,

@@ -15,7 +15,9 @@ import {
 } from '../../../protocols/api/operator-api.ts';
 import { EDITOR_UPGRADE, type RunEditor, RunEditorSchema, type RunOutputQuery } from '../../../protocols/api/run.ts';
 import { LinkSchema, SIGN_IN_PATHS, type SignInLink } from '../../../protocols/api/sign-in.ts';
+import { TrialMessageSchema, type TrialRequest, type TrialView } from '../../../protocols/api/trial.ts';
 import { hasCode, MeshError } from '../../../protocols/errors.ts';
+import type { TrialControl } from '../../../protocols/wire/trial-frames.ts';
 import { Connection, REQUEST_TIMEOUT_MS } from './connection.ts';
 import { parseErrorResponse } from './error-response.ts';
 import { parseEventStream } from './event-stream.ts';
@@ -85,6 +87,22 @@ export class OperatorClient extends createEndpointClient(OPERATOR_API) {
   async *tail({ kind, repository, subject, state }: EventsQuery, signal: AbortSignal): AsyncGenerator<EventLine> {
     const messages = this.live({ types: 'event', kind, repository, subject, state }, signal);
     for await (const message of messages) if (message.type === 'event') yield message.event;
+  }
+
+  /** Runs a trial until it ends. Aborting the signal cancels it. */
+  async tryGeneral(body: TrialRequest, { signal, onProgress }: TrialControl): Promise<TrialView> {
+    try {
+      const response = await this.#connection.open(STREAM_PATHS.trial, { method: 'POST', body, signal });
+      for await (const data of parseEventStream(response)) {
+        const message = this.#connection.decode(TrialMessageSchema, data);
+        if (message.type === 'result') return message.result;
+        if (message.type === 'error') throw new MeshError('daemon-refused', message);
+        onProgress(message.text);
+      }
+    } catch (error) {
+      throw this.#connection.toError(error);
+    }
+    throw this.#connection.toError();
   }
 
   /** Returns a single-use sign-in link for the dashboard. */

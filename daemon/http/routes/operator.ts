@@ -5,9 +5,10 @@ import type { App, Routes } from '../app.ts';
 import { type EndpointOptions, serveEndpoints } from './endpoints.ts';
 import { type LiveApi, liveRoutes } from './live.ts';
 import { type OperatorStreams, streamRoutes } from './operator-streams.ts';
+import { type TrialApi, trialRoute } from './trial.ts';
 
 /** Everything that an operator can request from a node. */
-export type OperatorApi = Handlers<typeof OPERATOR_API> & OperatorStreams & LiveApi & EndpointOptions;
+export type OperatorApi = Handlers<typeof OPERATOR_API> & OperatorStreams & LiveApi & TrialApi & EndpointOptions;
 
 /**
  * The operator API: the same JSON on the operator's socket (no token) and on a role's port (token).
@@ -19,6 +20,7 @@ export function operatorRoutes(api: OperatorApi, redact: Redact | 'unmasked'): R
     explainByPathRoute(app, api);
     streamRoutes(app, api, redact);
     liveRoutes(api)(app);
+    trialRoute(app, api);
   };
 }
 

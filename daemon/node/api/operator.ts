@@ -39,6 +39,7 @@ import { composeDoctor } from './doctor.ts';
 import { composeMeshApi } from './mesh.ts';
 import { composeRoutes, loadVariants } from './routes.ts';
 import { composeRunsApi } from './runs.ts';
+import { composeTrialApi } from './trials.ts';
 import { composeVerifyParts } from './verifying.ts';
 
 export interface OperatorParts extends HealthParts {
@@ -76,6 +77,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     ...composeMeshApi(parts),
     ...composeDoctor(parts),
     ...composeDefinitionsApi(parts, routes),
+    ...composeTrialApi(parts),
     routes: async () => (await routes.list()).routes,
     routing: () => routes.list(),
     repositories: async ({ findings }) => {

@@ -3,6 +3,7 @@ import { USAGE_GROUPS } from '../../../../protocols/api/usage.ts';
 import { getString, isOn } from '../../args.ts';
 import type { CommandTable } from '../../command.ts';
 import {
+  BY,
   CONFIG_FILE,
   CURSOR,
   DECRYPT_OPTIONS,
@@ -62,6 +63,26 @@ export const AGENTS_COMMANDS: CommandTable = [
       ['mindmesh generals new billing-general --dir generals', 'Create a directory with a manifest'],
     ],
     load: () => import('./new.ts'),
+  },
+  {
+    name: 'generals try',
+    summary: 'Run the Markdown file of a general once, without effects',
+    about:
+      'Runs on a node, with its model and tools, and prints what would have been posted. Requires the role applier or admin. Exits with 6 if no model gave a complete answer. To try a reviewer on a checkout, run `mindmesh review --general FILE`. See docs/reference/definitions.md#trials.',
+    operands: [
+      { name: 'file', help: 'Markdown file of the general', required: true },
+      { name: 'event', help: 'event id, or a subject such as acme/api#7 (default: the newest matching event)' },
+    ],
+    options: [
+      { name: 'cluster', type: 'text', value: 'NAME', help: 'cluster to run in', fallback: 'one that the file allows' },
+      BY,
+      ...QUERY_OPTIONS,
+    ],
+    examples: [
+      ['mindmesh generals try generals/billing.md acme/api#7', 'Try a reviewer on a stored pull request'],
+      ['mindmesh generals try generals/weekly.md --cluster eu', 'Try a scheduled general in one cluster'],
+    ],
+    load: () => import('./try.ts'),
   },
   {
     name: 'generals eval',

@@ -35,7 +35,9 @@ export const REVIEW_COMMANDS: CommandTable = [
         type: 'switch',
         help: 'exit with 2 if no model is configured, as with an empty API key',
       },
-      ...REVIEWER_OPTIONS,
+      ...REVIEWER_OPTIONS.map((option) =>
+        option.name === 'general' ? { ...option, help: 'general to review with, or a Markdown file to try' } : option,
+      ),
       {
         name: 'output',
         short: 'o',
@@ -49,6 +51,7 @@ export const REVIEW_COMMANDS: CommandTable = [
     examples: [
       ['mindmesh review', 'Review uncommitted changes'],
       ['mindmesh review --base main --fail-on high', 'Review this branch, and fail on a high-severity defect'],
+      ['mindmesh review --general generals/billing.md', 'Try the Markdown file of a general on uncommitted changes'],
       ['mindmesh review --prove', 'Review uncommitted changes, and write a failing test for each defect'],
       ['mindmesh review https://github.com/acme/app/pull/7 --post', 'Review a pull request, and post the review'],
     ],

@@ -1,8 +1,10 @@
+import { resolve } from 'node:path';
 import type { LocalReviewView, ReviewUsage } from '../../../../protocols/api/review.ts';
 import type { Severity } from '../../../../protocols/events/event.ts';
 import { isAtLeast, SEVERITIES } from '../../../../protocols/events/event-constants.ts';
 import { REVIEWER_MODES } from '../../../../protocols/work/review-team.ts';
-import { getList, getString, isOn } from '../../args.ts';
+import { readGeneralFile } from '../../../config/definition-files.ts';
+import { getList, getString, isOn, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT, REVIEW_EXIT } from '../../exit-codes.ts';
 import { createDisplay, print } from '../../format.ts';
@@ -13,13 +15,17 @@ import { formatCost, formatOutcome, reviewRendering } from '../../views/review.t
 import { runReview } from './run-review.ts';
 
 export const run: CommandHandler = async (args, terminal) => {
+  const named = getList(args, 'general').flatMap((text) => text.split(','));
+  const paths = named.filter((name) => name.endsWith('.md'));
+  if (paths.length > 0 && isOn(args, 'post')) throw usageError('--post cannot be combined with a file in --general');
+  const files = paths.map((path) => ({ path, definitions: readGeneralFile(resolve(terminal.cwd, path)).definitions }));
   const request = {
     cwd: terminal.cwd,
     url: getString(args, 'url'),
     base: getString(args, 'base'),
     head: getString(args, 'head'),
     staged: isOn(args, 'staged'),
-    generals: getList(args, 'general').flatMap((text) => text.split(',')),
+    generals: named.filter((name) => !paths.includes(name)),
     reviewers: REVIEWER_MODES.find((each) => each === getString(args, 'reviewers')),
     failOn: SEVERITIES.find((each) => each === getString(args, 'fail-on')),
     post: isOn(args, 'post'),
@@ -33,7 +39,7 @@ export const run: CommandHandler = async (args, terminal) => {
   };
   let view: LocalReviewView;
   try {
-    view = await runReview(request, args, terminal, { signal, onProgress: progress.step, onUsage });
+    view = await runReview(request, args, terminal, { signal, onProgress: progress.step, onUsage, files });
   } catch (error) {
     if (signal.aborted) return REVIEW_EXIT.interrupted;
     throw error;

@@ -1,15 +1,11 @@
 import { existsSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import type {
-  LocalReviewProgress,
-  LocalReviewView,
-  ReviewRequest,
-  ReviewUsage,
-} from '../../../../protocols/api/review.ts';
+import type { LocalReviewView, ReviewRequest } from '../../../../protocols/api/review.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import type { Config } from '../../../config/config.ts';
 import { CONFIG_FILE, loadClientConfig } from '../../../config/load.ts';
+import type { ReviewOptions } from '../../../review/review.ts';
 import { type Args, getString, usageError } from '../../args.ts';
 import { toLoadOptions } from '../../config-flags.ts';
 import { useNetwork } from '../../network.ts';
@@ -17,11 +13,7 @@ import type { Terminal } from '../../terminal.ts';
 
 const FULL_HASH = /^(?:[0-9a-f]{40}|[0-9a-f]{64})$/;
 
-export interface ReviewControl {
-  readonly signal: AbortSignal;
-  readonly onProgress: LocalReviewProgress;
-  readonly onUsage?: (usage: ReviewUsage) => void;
-}
+export type ReviewControl = Omit<ReviewOptions, 'config' | 'env'>;
 
 /** Reviews with the configuration selected on the command line. Shared by `review` and `mcp`. */
 export async function runReview(

@@ -1,0 +1,31 @@
+import { resolve } from 'node:path';
+import type { TrialView } from '../../../../protocols/api/trial.ts';
+import { readGeneralFile } from '../../../config/definition-files.ts';
+import { getString, usageError } from '../../args.ts';
+import { createClient } from '../../client/socket.ts';
+import type { CommandHandler } from '../../command.ts';
+import { EXIT, REVIEW_EXIT } from '../../exit-codes.ts';
+import { print } from '../../format.ts';
+import { createStepProgress } from '../../progress.ts';
+import { pickArgs, resolveActor } from '../requests.ts';
+import { trialRendering } from './try-view.ts';
+
+export const run: CommandHandler = async (args, terminal) => {
+  const [file] = readGeneralFile(resolve(terminal.cwd, getString(args, 'file') ?? '')).files;
+  if (file === undefined) throw usageError('pass the Markdown file of a general');
+  const request = { file, ...pickArgs(args, 'event', 'cluster'), ...resolveActor(args, terminal) };
+  const client = await createClient(args, terminal);
+  const signal = terminal.interrupted();
+  const progress = createStepProgress(terminal);
+  let view: TrialView;
+  try {
+    view = await client.tryGeneral(request, { signal, onProgress: progress.step });
+  } catch (error) {
+    if (signal.aborted) return REVIEW_EXIT.interrupted;
+    throw error;
+  } finally {
+    progress.end();
+  }
+  await print(view, trialRendering, args, terminal);
+  return view.isComplete ? EXIT.ok : REVIEW_EXIT.incomplete;
+};
