@@ -19,7 +19,7 @@ export function composeDefinitionsApi(parts: HealthParts, routes: RoutesInForce)
     loadLocalRoutes: async () => {
       // They are only needed for a warning, so an unreachable orchestrator must not prevent applying.
       const inForce = await routes.list().catch(() => undefined);
-      return inForce?.routes.flatMap(({ name, source }) => (source === 'local' ? name : [])) ?? [];
+      return inForce?.routes.filter(({ source }) => source === 'local') ?? [];
     },
     listNarrowedReviews,
   });
@@ -45,9 +45,9 @@ async function loadNodes(parts: HealthParts): Promise<NodeFacts[]> {
   const { card: self, replica, revoked, definitions } = parts.core;
   const unheard = (await loadUnheardNodes(parts)).map(({ card }) => ({ card, isLive: false }));
   const members = parts.queries.members().map((member) => {
-    const { card, definitions: report, draining } = member.presence;
+    const { card, definitions: report, draining, health } = member.presence;
     const isLive = member.live && !draining && !hasLeft(member, replica.tables);
-    return { card, isLive, report: card.peer === self.peer ? definitions.report() : report };
+    return { card, isLive, routesDigest: health?.settings?.routes, report: card.peer === self.peer ? definitions.report() : report };
   });
   const isRestricted = replica.writers.requirement !== undefined;
   return [...members, ...unheard]

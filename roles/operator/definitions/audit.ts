@@ -5,6 +5,9 @@ import { compareFiles, toVerb } from './changes.ts';
 
 export type AuditedSets = Pick<AppliedSets, 'filesOf' | 'history'>;
 
+/** The writer of a refused set may claim a time that no date can show. */
+const MAX_TIME = Date.UTC(9999, 0);
+
 /** Returns what happened to the stored sets. They outlive the actions of events, so the audit reads them directly. */
 export function listSetActions(sets: AuditedSets, since = 0): AuditLine[] {
   const history = sets.history();
@@ -38,7 +41,7 @@ function describeSet(set: KnownSet, history: readonly KnownSet[], sets: AuditedS
 function describeLoss(set: KnownSet, history: readonly KnownSet[]): AuditLine {
   const { id, version, by, at } = (findRival(set, history) ?? set).stamp;
   const line = toLine(set, 'lost', { winner: { version, by, set: shortenSetId({ id }) }, fix: describeRecovery(set) });
-  return { ...line, at: Math.max(at, line.at) };
+  return { ...line, at: Math.min(Math.max(at, line.at), MAX_TIME) };
 }
 
 /** Returns the set that won instead: the one of the same version, or else the current one. */
@@ -54,5 +57,5 @@ export function describeRecovery({ stamp }: KnownSet): string {
 function toLine({ stamp }: KnownSet, verb: 'applied' | 'lost' | 'refused', details: object): AuditLine {
   const { id, version, by, at } = stamp;
   const payload = { version, by, set: shortenSetId(stamp), ...details };
-  return { id: `set-${id}-${verb}`, at, general: 'people', action: `definitions-${verb}`, actor: by, payload };
+  return { id: `set-${id}-${verb}`, at: Math.min(at, MAX_TIME), general: 'people', action: `definitions-${verb}`, actor: by, payload };
 }

@@ -1,5 +1,6 @@
 import { plural } from '../../../lib/plural.ts';
-import type { Issue, NodeRollout } from '../../../protocols/api/definitions.ts';
+import type { Change, Issue, NodeRollout } from '../../../protocols/api/definitions.ts';
+import type { RouteView } from '../../../protocols/api/operator.ts';
 import type { DefinitionFile, Definitions, GeneralDefinition } from '../../../protocols/definitions/definitions.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
@@ -21,6 +22,9 @@ export interface PlanIssue extends Issue {
   /** The node that causes it. */
   readonly peer?: PeerId;
 }
+
+/** A route of the orchestrators' own configuration. */
+export type LocalRoute = Pick<RouteView, 'name' | 'generals'>;
 
 /** Guards against an empty or wrong directory. @param before undefined if no set was ever applied */
 export function checkReplacement(
@@ -83,11 +87,10 @@ function checkGeneral(general: GeneralDefinition, nodes: readonly NodeFacts[], t
   return [{ level: 'warning', problem, fix: 'Configure a model on a node with the role general: see docs/models.md.' }];
 }
 
-/** @param localRoutes names of the routes in the orchestrators' own configuration */
 export function checkRoutes(
   nodes: readonly NodeFacts[],
   { definitions }: RolloutTarget,
-  localRoutes: readonly string[],
+  localRoutes: readonly LocalRoute[],
 ): PlanIssue[] {
   const { routes, generals } = definitions;
   // Generals of the current set are on the cards too, but end with it.
@@ -105,7 +108,7 @@ export function checkRoutes(
       }),
     ),
     ...names
-      .filter((name) => localRoutes.includes(name))
+      .filter((name) => localRoutes.some((route) => route.name === name))
       .map(
         (name): PlanIssue => ({
           level: 'warning',
@@ -124,4 +127,22 @@ export function checkChat(cards: readonly NodeCard[], { generals }: Definitions)
       problem: `no chat channel would get the answers of ${name}`,
       fix: `Add a channel whose \`schedules\` match ${name} to notices.channels of an aggregator.`,
     }));
+}
+
+/** Local routes are beyond a set's control, so their problems do not prevent applying it. */
+export function checkLocalRoutes(nodes: readonly NodeFacts[], changes: readonly Change[], localRoutes: readonly LocalRoute[]): PlanIssue[] {
+  const removed = changes.filter(({ kind, change }) => kind === 'general' && change === 'removed');
+  const orphaned = localRoutes.flatMap((route) =>
+    removed
+      .filter(({ name }) => route.generals.includes(name) && route.name !== `${name}.md`)
+      .map(({ name }): PlanIssue => ({
+        level: 'warning',
+        problem: `the local route ${route.name} names the general ${name}, which the set removes`,
+        fix: 'Remove the general from that route on every orchestrator, and restart them.',
+      })),
+  );
+  const digests = new Set(nodes.flatMap(({ isLive, routesDigest }) => (isLive && routesDigest) || []));
+  if (digests.size < 2) return orphaned;
+  const problem = 'the orchestrators have different local routes, which win over those of the set';
+  return [...orphaned, { level: 'warning', problem, fix: 'Give them the same `routes` and `routing`. `mindmesh status` names them.' }];
 }

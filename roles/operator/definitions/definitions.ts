@@ -23,7 +23,9 @@ import { compareDefinitions, compareFiles } from './changes.ts';
 import {
   checkChat,
   checkGenerals,
+  checkLocalRoutes,
   checkOrchestrators,
+  type LocalRoute,
   checkRemovedReviews,
   checkReplacement,
   checkRoutes,
@@ -43,8 +45,7 @@ export interface DefinitionsParts {
   readonly sets: Pick<AppliedSets, 'filesOf' | 'findOwnRefusal' | 'history' | 'newest' | 'report' | 'write'>;
   /** Returns the nodes of the org that run or are expected back, including this one. */
   readonly loadNodes: () => Promise<readonly NodeFacts[]>;
-  /** Returns the names of the routes in the orchestrators' own configuration. */
-  readonly loadLocalRoutes: () => Promise<readonly string[]>;
+  readonly loadLocalRoutes: () => Promise<readonly LocalRoute[]>;
   readonly listNarrowedReviews: (before: Definitions | undefined, after: Definitions) => readonly string[];
 }
 
@@ -92,6 +93,7 @@ async function plan({ files, removeReviews, replaceAll }: PlanRequest, parts: De
   const target = isNew ? next : old;
   const nodes = describeRollout(facts, target);
   const removedReviews = [...parts.listNarrowedReviews(old?.definitions, definitions)];
+  const changes = compareDefinitions(old?.definitions, definitions);
   const { error = [], warning = [] } = Object.groupBy(
     [
       ...(replaceAll ? [] : checkReplacement(oldFiles, files)),
@@ -103,10 +105,10 @@ async function plan({ files, removeReviews, replaceAll }: PlanRequest, parts: De
         definitions,
       ),
       ...checkRoutes(facts, target, localRoutes),
+      ...checkLocalRoutes(facts, changes, localRoutes),
     ],
     ({ level }) => level,
   );
-  const changes = compareDefinitions(old?.definitions, definitions);
   const [errors = [], warnings = []] = [error, warning].map((all) => all.map(({ level: _, ...issue }) => issue));
   return { current, isNew, changes, files: changedFiles, removedReviews, errors, warnings, nodes };
 }

@@ -15,6 +15,8 @@ export interface NodeFacts {
   readonly rights?: WriterRights;
   /** The org requires credentials, so the node offers only the generals in `rights`. */
   readonly isRestricted?: boolean;
+  /** Of an orchestrator's local routes. */
+  readonly routesDigest?: string;
 }
 
 /** A set that is applied, or about to be. */

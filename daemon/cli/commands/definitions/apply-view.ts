@@ -90,7 +90,7 @@ function renderNodeIssues({ nodes, errors, isComplete }: ApplyReport, display: D
     .join('');
 }
 
-function summarize({ outcome, set, isNew, files, nodes }: ApplyReport): string {
+function summarize({ outcome, set, isNew, nodes }: ApplyReport): string {
   const current = set === undefined ? 'No set is applied.' : `The current set is ${formatSet(set)}.`;
   const running = nodes.filter(({ state }) => state === 'running').length;
   const count = `It runs on ${running} of ${plural(nodes.length, 'node')}.`;
@@ -98,7 +98,7 @@ function summarize({ outcome, set, isNew, files, nodes }: ApplyReport): string {
     case 'refused':
       return `Nothing was applied. ${current}`;
     case 'dry-run':
-      return `Dry run: ${isNew ? `${plural(files.length, 'file')} would change in version ${(set?.version ?? 0) + 1}` : 'no changes'}. ${current}`;
+      return `Dry run: ${isNew ? `version ${(set?.version ?? 0) + 1} would be applied` : 'no changes'}. ${current}`;
     case 'unchanged':
       return `No changes. ${current} ${count}`;
     case 'applied':

@@ -33,7 +33,7 @@ export const run: CommandHandler = async (args, terminal) => {
   const signal = terminal.interrupted();
   const planning = client.planDefinitions(request).catch(explainOlderDaemon);
   const planned = await Promise.race([planning, whenAborted(signal)]);
-  if (planned === undefined) {
+  if (planned === undefined || signal.aborted) {
     terminal.stderr.write('Interrupted. Nothing was applied.\n');
     return REVIEW_EXIT.interrupted;
   }

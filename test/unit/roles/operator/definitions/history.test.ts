@@ -67,7 +67,7 @@ test('definitions / status / warns when nodes stay on different sets, but not ab
 test('definitions / audit / has each change, the loss and a refused set, in pages and in the feed', async () => {
   const { nodes, sets, replica, runtime, disk } = await losePartition();
   await nodes.apply('ops', 'Changed.');
-  await nodes.record('ops', signSet('worker', { at: runtime.wall() }));
+  await nodes.record('ops', signSet('worker', { at: Number.MAX_SAFE_INTEGER }));
   const list = (more = {}) => listAuditLines({ limit: 10, now: runtime.wall(), ...more }, replica.tables, sets);
   const { items } = await list();
   assert.deepEqual(items.map(({ action, actor }) => `${action} ${actor}`).sort(), [
@@ -78,6 +78,7 @@ test('definitions / audit / has each change, the loss and a refused set, in page
     'definitions-refused worker',
   ]);
   assert.deepEqual(Object(items.at(-2)?.payload).changed, ['billing.md']);
+  assert.equal(new Date(items.at(-1)?.at ?? 0).getUTCFullYear(), 9999);
   const first = await list({ limit: 3 });
   assert.deepEqual([...(await list({ cursor: first.next })).items, ...first.items], items);
   assert.deepEqual((await list({ general: 'triage-general' })).items, []);

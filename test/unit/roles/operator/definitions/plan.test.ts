@@ -24,7 +24,7 @@ function worker(name: string, card: Partial<NodeCard> = {}, facts: Partial<NodeF
   return node(name, { generals, roles, models: ['local/model'], ...card }, facts);
 }
 
-async function openApi(others: readonly NodeFacts[], { from = [OPS], localRoutes = [] as string[] } = {}) {
+async function openApi(others: readonly NodeFacts[], { from = [OPS] } = {}) {
   const { card, replica, identity, runtime } = await startedNode('ops');
   const sets = new AppliedSets({ card, from }, { journal: replica, tables: replica.tables, identity, runtime });
   const nodes = [...others];
@@ -32,7 +32,7 @@ async function openApi(others: readonly NodeFacts[], { from = [OPS], localRoutes
     self: card,
     sets,
     loadNodes: async () => [node('ops', {}, { report: sets.report() }), ...nodes],
-    loadLocalRoutes: async () => localRoutes,
+    loadLocalRoutes: async () => [{ name: 'ours', generals: ['billing'] }],
     listNarrowedReviews,
   });
   const request = (files: readonly DefinitionFile[]) => ({
@@ -166,12 +166,17 @@ const CASES: readonly Case[] = [
     files: [{ name: 'weekly.md', text: '---\nwhen:\n  schedule: "0 8 * * MON"\n---\nSummarise the week.\n' }],
     warning: /no chat channel would get the answers of weekly/,
   },
+  {
+    id: 'different local routes are a warning',
+    nodes: [worker('a'), node('x', {}, { routesDigest: 'one' }), node('y', {}, { routesDigest: 'other' })],
+    warning: /different local routes/,
+  },
   { id: 'an empty directory is probably the wrong one', nodes: [], files: [], error: /no definitions.*--replace-all/ },
 ];
 
 for (const { id, nodes, files = [BILLING], x = /^/, error = /^$/, warning = /^$/ } of CASES) {
   test(`definitions / plan / ${id}`, async () => {
-    const { plan, apply, sets } = await openApi(nodes, { localRoutes: ['ours'] });
+    const { plan, apply, sets } = await openApi(nodes);
     const planned = await plan(files);
     const join = (issues: readonly { problem: string; fix: string }[] = []) =>
       issues.map(({ problem, fix }) => `${problem}. ${fix}`).join(' ');
@@ -204,6 +209,7 @@ test('definitions / apply / a pause is a change, and removing the last reviewer 
   await apply([BILLING]);
   const paused = await plan([BILLING, routes('paused: [acme/api]\n')]);
   assert.deepEqual(paused.changes, [{ kind: 'pause', name: 'acme/api', change: 'added' }]);
+  assert.match((await plan([])).warnings[0]?.problem ?? '', /local route ours names the general billing/);
   for (const flags of [{ removeReviews: true }, { replaceAll: true }])
     await assert.rejects(apply([], flags), (error) => hasCode(error, 'apply-blocked'));
   await apply([], { removeReviews: true, replaceAll: true });
