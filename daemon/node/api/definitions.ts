@@ -47,7 +47,12 @@ async function loadNodes(parts: HealthParts): Promise<NodeFacts[]> {
   const members = parts.queries.members().map((member) => {
     const { card, definitions: report, draining, health } = member.presence;
     const isLive = member.live && !draining && !hasLeft(member, replica.tables);
-    return { card, isLive, routesDigest: health?.settings?.routes, report: card.peer === self.peer ? definitions.report() : report };
+    return {
+      card,
+      isLive,
+      routesDigest: health?.settings?.routes,
+      report: card.peer === self.peer ? definitions.report() : report,
+    };
   });
   const isRestricted = replica.writers.requirement !== undefined;
   return [...members, ...unheard]

@@ -57,5 +57,12 @@ export function describeRecovery({ stamp }: KnownSet): string {
 function toLine({ stamp }: KnownSet, verb: 'applied' | 'lost' | 'refused', details: object): AuditLine {
   const { id, version, by, at } = stamp;
   const payload = { version, by, set: shortenSetId(stamp), ...details };
-  return { id: `set-${id}-${verb}`, at: Math.min(at, MAX_TIME), general: 'people', action: `definitions-${verb}`, actor: by, payload };
+  return {
+    id: `set-${id}-${verb}`,
+    at: Math.min(at, MAX_TIME),
+    general: 'people',
+    action: `definitions-${verb}`,
+    actor: by,
+    payload,
+  };
 }

@@ -130,19 +130,28 @@ export function checkChat(cards: readonly NodeCard[], { generals }: Definitions)
 }
 
 /** Local routes are beyond a set's control, so their problems do not prevent applying it. */
-export function checkLocalRoutes(nodes: readonly NodeFacts[], changes: readonly Change[], localRoutes: readonly LocalRoute[]): PlanIssue[] {
+export function checkLocalRoutes(
+  nodes: readonly NodeFacts[],
+  changes: readonly Change[],
+  localRoutes: readonly LocalRoute[],
+): PlanIssue[] {
   const removed = changes.filter(({ kind, change }) => kind === 'general' && change === 'removed');
   const orphaned = localRoutes.flatMap((route) =>
     removed
       .filter(({ name }) => route.generals.includes(name) && route.name !== `${name}.md`)
-      .map(({ name }): PlanIssue => ({
-        level: 'warning',
-        problem: `the local route ${route.name} names the general ${name}, which the set removes`,
-        fix: 'Remove the general from that route on every orchestrator, and restart them.',
-      })),
+      .map(
+        ({ name }): PlanIssue => ({
+          level: 'warning',
+          problem: `the local route ${route.name} names the general ${name}, which the set removes`,
+          fix: 'Remove the general from that route on every orchestrator, and restart them.',
+        }),
+      ),
   );
   const digests = new Set(nodes.flatMap(({ isLive, routesDigest }) => (isLive && routesDigest) || []));
   if (digests.size < 2) return orphaned;
   const problem = 'the orchestrators have different local routes, which win over those of the set';
-  return [...orphaned, { level: 'warning', problem, fix: 'Give them the same `routes` and `routing`. `mindmesh status` names them.' }];
+  return [
+    ...orphaned,
+    { level: 'warning', problem, fix: 'Give them the same `routes` and `routing`. `mindmesh status` names them.' },
+  ];
 }

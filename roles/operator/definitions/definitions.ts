@@ -25,10 +25,10 @@ import {
   checkGenerals,
   checkLocalRoutes,
   checkOrchestrators,
-  type LocalRoute,
   checkRemovedReviews,
   checkReplacement,
   checkRoutes,
+  type LocalRoute,
 } from './checks.ts';
 import {
   describeRollout,
