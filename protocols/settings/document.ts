@@ -23,7 +23,7 @@ import { getSchemaAtPath } from './shapes.ts';
 import { normalizeNewlines } from './text.ts';
 import { findBlankKeys, getAtPath } from './tree.ts';
 import { INLINE_SECRET_MESSAGE } from './type-hints.ts';
-import { findExcess, type YamlBounds } from './yaml-bounds.ts';
+import { DEFAULT_YAML_BOUNDS, findExcess, type YamlBounds } from './yaml-bounds.ts';
 import { describeMissingSpace, describeYamlError } from './yaml-errors.ts';
 import { extractPitfalls, isMergeKey } from './yaml-pitfalls.ts';
 
@@ -46,7 +46,12 @@ const PROSE_KEYS: ReadonlySet<unknown> = new Set(['text', 'instructions', 'ask']
 const REFERENCE = /^[ \t]+#[\p{L}\p{N}].*?(?=[ \t]+#(?:[ \t]|$)|$)/u;
 
 /** @param file name to use in problems */
-export function parseSettings(content: string, file: string, schema: z.ZodType, bounds?: YamlBounds): SettingsDocument {
+export function parseSettings(
+  content: string,
+  file: string,
+  schema: z.ZodType,
+  bounds: YamlBounds = DEFAULT_YAML_BOUNDS,
+): SettingsDocument {
   const text = stripClosingDashes(normalizeNewlines(content));
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, logLevel: 'error', merge: true });
@@ -62,7 +67,7 @@ export function parseSettings(content: string, file: string, schema: z.ZodType, 
     return problem(line, describeYamlError(error, text.split('\n')[line - 1] ?? ''));
   });
   const root = document.contents;
-  const excess = bounds && problems.length === 0 ? findExcess(document, bounds) : undefined;
+  const excess = problems.length === 0 ? findExcess(document, bounds) : undefined;
   if (excess !== undefined) problems.push(problem(lineAt(excess.offset), excess.text));
   if (problems.length === 0 && root !== null && !isMap(root)) problems.push(problem(1, describeRoot(text)));
   if (problems.length === 0) {

@@ -7,6 +7,8 @@ export interface YamlBounds {
   readonly depth: number;
 }
 
+export const DEFAULT_YAML_BOUNDS: YamlBounds = { aliases: 500, depth: 100 };
+
 interface Excess {
   readonly offset: number;
   readonly text: string;

@@ -5,6 +5,7 @@ import { LESSON_LIMITS } from '../../protocols/records/lesson-record.ts';
 import { OVERRIDE_LIMITS } from '../../protocols/records/override-record.ts';
 import { MAX_CHARS as MAX_SETTINGS_CHARS } from '../../protocols/repositories/read-repository-settings.ts';
 import { MAX_INSTRUCTION_CHARS } from '../../protocols/repositories/repository-settings.ts';
+import { DEFAULT_YAML_BOUNDS } from '../../protocols/settings/yaml-bounds.ts';
 import { OVERRIDE_WAIT_MS } from '../../protocols/work/override.ts';
 import {
   FOLLOW_UP_MS,
@@ -156,7 +157,7 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
       ],
       [
         '`.mindmesh.yaml`',
-        characters(MAX_SETTINGS_CHARS),
+        `${characters(MAX_SETTINGS_CHARS)}, ${count(DEFAULT_YAML_BOUNDS.aliases, 'aliases')}`,
         "The file counts as unreadable, so no code goes to a reviewer's model.",
       ],
       ['One text in `reviews.instructions`', characters(MAX_INSTRUCTION_CHARS), 'It is reported as a mistake.'],

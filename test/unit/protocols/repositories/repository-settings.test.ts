@@ -398,3 +398,8 @@ test('repository settings / true is no test command that always passes', () => {
   const { settings, problems } = readRepositorySettings('tests:\n  - command: true\n');
   assert.deepEqual([settings.tests, problems.length], [[], 1]);
 });
+
+test('repository settings / thousands of aliases are refused before they are resolved', () => {
+  const { problems } = readRepositorySettings(`setup: &a make\ntests: [${'*a,'.repeat(4_000)}]\n`);
+  assert.match(problems.join('\n'), /has more than 500 aliases/);
+});
