@@ -57,6 +57,8 @@ test('e2e / credentials / once required, a general approves nothing, and nobody 
     },
     http,
     org,
+    definitions: { from: ['orchestrators'] },
+    generals: ['triage'],
   });
   let folder = '';
   const issuer = await nodeOf(t, configOf('issuer', 'orchestrator', { requireCredentials: true }), async (org) => {
@@ -67,12 +69,25 @@ test('e2e / credentials / once required, a general approves nothing, and nobody 
     const key = await readIssuer(join(folder, ORG_FILES.issuer));
     const { identity } = await loadIdentity(join(data, 'node.key'));
     assert.ok(key);
-    const rights = { sub: identity.peer, roles, cluster: 'local', generals: ['*'] };
+    const rights = { sub: identity.peer, roles, cluster: 'local', generals: ['triage-general', 'billing'] };
     await writeOrgFile(join(org, ORG_FILES.credential), await issueMemberFile(key, rights, { now: now() }));
   };
   const general = await nodeOf(t, configOf('general', 'general'), grant(['general']));
   const isRequired = ({ core }: Daemon) => core.replica.writers.requirement !== undefined;
   await waitFor('credentials are required', () => [issuer, general].every(isRequired), 30_000);
+
+  // An applied set does not widen the credential. The card changes in the presence and in the log.
+  const files = ['billing.md', 'weekly.md'].map((name) => ({ name, text: '---\nwhen: issue\n---\nLook.' }));
+  await issuer.core.definitions.write({ files, by: 'alice', replaces: undefined });
+  const listCards = () => [
+    issuer.core.roster.members().find(({ peer }) => peer === general.core.card.peer)?.presence.card,
+    getRow(issuer.core.replica.tables, 'cards', general.core.card.peer)?.card,
+  ];
+  await waitFor('the cards arrive', () => listCards().every((card) => card?.deniedGenerals), 10_000);
+  for (const card of listCards()) {
+    const offered = card?.generals.map(({ name }) => name);
+    assert.deepEqual([offered, card?.deniedGenerals], [['triage-general', 'billing'], ['weekly']]);
+  }
 
   const record = approvalRecord(1);
   await assert.rejects(general.core.replica.append(record), { code: 'record-refused' });

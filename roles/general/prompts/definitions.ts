@@ -4,7 +4,7 @@ import type { Manifest } from '../../../protocols/manifest.ts';
 import type { Customisation } from '../../ports/templates.ts';
 
 /** The part of a general that Markdown files define, by the name of the general. */
-export interface GeneralSources {
+interface GeneralSources {
   readonly manifests: ReadonlyMap<string, Manifest>;
   readonly customisations: ReadonlyMap<string, Customisation>;
 }
