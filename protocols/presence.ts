@@ -20,7 +20,7 @@ const OfferedGeneralSchema = z.object({
   usesTools: z.literal(true).optional(),
   /** Whether `node.generalsDir` or the applied set defines or extends it. compat: 78c75dc7 always omits this. */
   source: z.enum(['local', 'applied']).optional(),
-  /** The applied set no longer defines it. It is offered until its earlier tasks have ended. */
+  /** The applied set no longer defines it. It is offered until the events of its earlier tasks have settled. */
   retired: z.literal(true).optional(),
 });
 export type OfferedGeneral = z.infer<typeof OfferedGeneralSchema>;
