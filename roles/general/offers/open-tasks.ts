@@ -38,24 +38,22 @@ export class OpenTasks {
   }
 
   #note(record: MeshRecord): void {
-    switch (record.type) {
-      case 'distribution': {
-        const waiting = record.waiting.map(({ general }) => general);
-        return this.#add(record, [...record.slots.map(({ slot }) => generalOfSlot(slot)), ...waiting]);
-      }
-      case 'accepted':
-        return this.#add(record, [record.general]);
-      case 'settled':
-        return this.#remove(record.eventId);
-      case 'retried':
-        return void this.#load(record.eventId).catch((error: unknown) =>
-          this.#parts.runtime.log.warn(
-            { eventId: record.eventId, problem: errorMessage(error) },
-            'cannot read a retried event; if its general was removed, this node does not run the task',
-          ),
-        );
-      default:
+    if (record.type === 'distribution') {
+      const waiting = record.waiting.map(({ general }) => general);
+      this.#add(record, [...record.slots.map(({ slot }) => generalOfSlot(slot)), ...waiting]);
     }
+    if (record.type === 'accepted') this.#add(record, [record.general]);
+    if (record.type === 'settled') this.#remove(record.eventId);
+    if (record.type === 'retried') this.#reopen(record.eventId);
+  }
+
+  #reopen(eventId: EventId): void {
+    this.#load(eventId).catch((error: unknown) =>
+      this.#parts.runtime.log.warn(
+        { eventId, problem: errorMessage(error) },
+        'cannot read a retried event; if its general was removed, this node does not run the task',
+      ),
+    );
   }
 
   async #load(eventId: EventId): Promise<void> {
