@@ -204,11 +204,12 @@ test('definitions / apply / the same files make no version, and a stale plan is 
   await assert.rejects(apply([BILLING, SECURITY], { replaces: null }), (error) => hasCode(error, 'apply-conflict'));
 });
 
-test('definitions / apply / a pause is a change, and removing the last reviewer needs confirmation', async () => {
+test('definitions / apply / removing the last reviewer, or pausing, needs confirmation', async () => {
   const { plan, apply, sets } = await openApi([worker('a')]);
   await apply([BILLING]);
   const paused = await plan([BILLING, routes('paused: [acme/api]\n')]);
   assert.deepEqual(paused.changes, [{ kind: 'pause', name: 'acme/api', change: 'added' }]);
+  assert.match(paused.errors[0]?.fix ?? '', /--remove-reviews/);
   assert.match((await plan([])).warnings[0]?.problem ?? '', /local route ours names the general billing/);
   for (const flags of [{ removeReviews: true }, { replaceAll: true }])
     await assert.rejects(apply([], flags), (error) => hasCode(error, 'apply-blocked'));
