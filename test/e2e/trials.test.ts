@@ -6,8 +6,9 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
+import type { TokenRole } from '../../protocols/api/access.ts';
 import { STREAM_PATHS } from '../../protocols/api/operator-api.ts';
-import type { TrialRequest } from '../../protocols/api/trial.ts';
+import { type TrialRequest, TrialViewSchema } from '../../protocols/api/trial.ts';
 import { MAX_RUNNING_TRIALS } from '../../roles/general/trial/trial-server.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
@@ -53,6 +54,15 @@ describe('trials on a mesh with one process for each role', () => {
   const client = (node = 'orchestrator') => made.mesh.client(node);
   const control = { signal: new AbortController().signal, onProgress: () => undefined };
   const tryGeneral = (request: TrialRequest, node?: string) => client(node).tryGeneral(request, control);
+
+  async function postAs(role: TokenRole, request: TrialRequest) {
+    const { token } = await client().createToken({ name: role, role });
+    return fetch(`${made.mesh.url('orchestrator')}${STREAM_PATHS.trial}`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
+      body: JSON.stringify(request),
+    });
+  }
 
   function startCommand(file: TrialRequest['file'], ...args: string[]) {
     const { dir, launcher, mesh } = made;
@@ -150,7 +160,7 @@ describe('trials on a mesh with one process for each role', () => {
     assert.match(out, /would run for this event of acme\/app#1\.\nNothing was posted\.\n3 tool calls, \d+ tokens/);
     assert.match(JSON.stringify(model.getRequests().at(-1)?.body), /0\.1 \+ 0\.2/);
 
-    const audit = await client('general').audit({ subject: billing });
+    const audit = await client('general').audit({ subject: billing, general: 'billing' });
     assert.deepEqual(
       new Set(audit.map(({ action, actor, general }) => `${action} of ${general} by ${actor?.split(',')[0]}`)),
       new Set(['trial', 'trial-tool', 'trial-tool-refused'].map((action) => `${action} of billing by ada`)),
@@ -176,9 +186,10 @@ describe('trials on a mesh with one process for each role', () => {
   });
 
   it('e2e / trials / a schedule reads MCP servers, and neither writes to them nor posts to a chat', async () => {
-    const { event, withheld } = await tryGeneral({ file: WEEKLY });
+    const { event, withheld, notes } = await tryGeneral({ file: WEEKLY });
     assert.match(JSON.stringify(model.getRequests().at(-1)?.body), /new-checkout: on/);
     assert.deepEqual([event, withheld.map(({ kind }) => kind), setFlags], [undefined, ['mcp', 'chat'], []]);
+    assert.match(notes.join(), /No aggregator has a chat channel for weekly/);
     assert.deepEqual([await client('general').approvals(), await client().events({ kind: 'question' })], [[], []]);
   });
 
@@ -195,13 +206,18 @@ describe('trials on a mesh with one process for each role', () => {
       [{ file: { name: 'developer.md', text: 'Be brief.' }, event: subjects.docs }, /because it executes code/],
     ];
     for (const [request, message, node] of refusals) await assert.rejects(tryGeneral(request, node), message);
-    const { token } = await client().createToken({ name: 'on-call', role: 'operator' });
-    const response = await fetch(`${made.mesh.url('orchestrator')}${STREAM_PATHS.trial}`, {
-      method: 'POST',
-      headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
-      body: JSON.stringify({ file: WEEKLY }),
+    assert.deepEqual([(await postAs('operator', { file: WEEKLY })).status, model.getRequests().length], [403, calls]);
+  });
+
+  it('e2e / trials / an applier tries instructions for a built-in general', async () => {
+    const response = await postAs('applier', {
+      file: { name: 'security.md', text: 'Check the amounts.' },
+      event: subjects.billing,
     });
-    assert.deepEqual([response.status, model.getRequests().length], [403, calls]);
+    const last = (await response.text()).trimEnd().split('data: ').at(-1);
+    const { general, isComplete, answer } = TrialViewSchema.parse(JSON.parse(last ?? '').result);
+    assert.deepEqual([general, isComplete, answer.summary], ['security-general', true, ANSWER.summary]);
+    assert.deepEqual(await client('general').effects({}), []);
   });
 
   it('e2e / trials / a node runs a limited number, and Ctrl-C cancels one', async () => {

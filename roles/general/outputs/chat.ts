@@ -16,10 +16,10 @@ export function withChatOutput(next: AgentHandler, { manifests }: Pick<AgentPart
   };
 }
 
-/** The answer to a question, a trial or a partner goes only there. */
-function hasAsker({ event, assignment, isTrial }: TaskContext): boolean {
+/** The answer to a question or to a partner goes only there. */
+function hasAsker({ event, assignment }: TaskContext): boolean {
   const isQuestion = event.data.question !== undefined && parseCronRoute(event.id) === undefined;
-  return isQuestion || isTrial === true || assignment === undefined || isFromOtherOrg(event);
+  return isQuestion || assignment === undefined || isFromOtherOrg(event);
 }
 
 function isSkipped({ engine, incomplete }: Analysis): boolean {

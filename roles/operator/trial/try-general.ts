@@ -1,4 +1,4 @@
-import type { TrialMessage, TrialRequest } from '../../../protocols/api/trial.ts';
+import type { TrialMessage, TrialRequest, TrialView } from '../../../protocols/api/trial.ts';
 import { createParser } from '../../../protocols/compiled-parser.ts';
 import type { DefinitionFile } from '../../../protocols/definitions/definitions.ts';
 import { invalidDefinitionsError } from '../../../protocols/definitions/file-problems.ts';
@@ -14,6 +14,7 @@ import {
   TrialReplySchema,
   toTrialError,
 } from '../../../protocols/wire/trial-frames.ts';
+import { reachesChat } from '../../policy/definitions/chat.ts';
 import type { Mesh } from '../../ports/mesh/links.ts';
 import type { Roster } from '../../ports/mesh/roster.ts';
 import { findTrialEvents, type TrialEventParts, type TriedGeneral } from './trial-events.ts';
@@ -52,7 +53,8 @@ export async function tryGeneral(request: TrialRequest, control: TrialControl, p
     control.signal.throwIfAborted();
     const end =
       problem === undefined ? await send(order, card.peer, control, parts) : { type: 'refused' as const, problem };
-    if (end.type !== 'refused') return end;
+    if (end.type === 'result') return { ...end, result: withChatNote(end.result, parts) };
+    if (end.type === 'error') return end;
     refusals.push(`${card.name} ${end.problem}`);
   }
   const reasons = refusals.slice(0, MAX_NAMED_NODES).join('; ') || 'no node has the role general';
@@ -67,6 +69,14 @@ function parseGeneral(file: DefinitionFile): TriedGeneral {
   if (name !== undefined) return { name, definition };
   const fix = 'Pass the Markdown file of a general. To test routes, run `mindmesh routes test`.';
   throw new MeshError('usage', { problem: `${file.name} defines no general` }, { fix });
+}
+
+function withChatNote(view: TrialView, { roster }: TryParts): TrialView {
+  const { general, withheld, notes } = view;
+  const cards = roster.members().map(({ presence }) => presence.card);
+  if (reachesChat(general, cards) || !withheld.some(({ kind }) => kind === 'chat')) return view;
+  const note = `No aggregator has a chat channel for ${general}, so nobody would get the answer. Add one to notices.channels.`;
+  return { ...view, notes: [...notes, note] };
 }
 
 /** A node that has started the trial is not replaced by another, which would pay for it again. */
