@@ -131,6 +131,8 @@ const TABLE = {
       'sim -- --reviews --seeds 40',
       'sim -- --growth --seeds 100',
       'sim -- --growth --teeth',
+      'sim -- --definitions --seeds 60',
+      'sim -- --definitions --teeth',
     ],
   },
   fuzz: {

@@ -1,16 +1,13 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { buildEventId, type EventId, type Position } from '../../../protocols/ids.ts';
+import { buildEventId, type EventId } from '../../../protocols/ids.ts';
 import { type Budget, ManifestSchema } from '../../../protocols/manifest.ts';
-import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { mergeRoutes } from '../../../roles/orchestrator/routing/routes.ts';
 import type { Model } from '../../../roles/ports/models/model.ts';
-import { type Fact, type FactOf, filterByType } from '../../../roles/replica/tables/event-history.ts';
-import { positionKey } from '../../../roles/replica/tables/projection.ts';
 import { peerNamed } from '../../fakes/cards.ts';
 import { issueEvent } from '../../fakes/events.ts';
 import { SimClock } from '../whole/clock.ts';
-import { Observer } from '../whole/observer.ts';
 import type { AskingPlant } from '../whole/plants.ts';
+import { Recorder } from '../whole/recorder.ts';
 import type { NodeSpec } from '../whole/schedule.ts';
 import { wallAt } from '../whole/sim-runtime.ts';
 import { Trace } from '../whole/trace.ts';
@@ -21,20 +18,6 @@ export const FIRST = 'first-general';
 export const SECOND = 'second-general';
 /** About the size of a real prompt. */
 const PROMPT = 'Look before you answer. '.repeat(250);
-
-/** Also keeps every record that any node ever had. */
-class Recorder extends Observer {
-  readonly #all = new Map<string, Fact>();
-
-  override committed(node: string, record: MeshRecord, position: Position, own: boolean): void {
-    super.committed(node, record, position, own);
-    this.#all.set(positionKey(position), { position, record });
-  }
-
-  listFacts<T extends MeshRecord['type']>(type: T): FactOf<T>[] {
-    return filterByType([...this.#all.values()], type);
-  }
-}
 
 export interface AskingWorldOptions {
   readonly seed: number;

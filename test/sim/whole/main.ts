@@ -2,6 +2,7 @@ import { randomInt } from 'node:crypto';
 import { parseArgs } from 'node:util';
 import { withUsage } from '../../../scripts/with-usage.ts';
 import { biteAsking, runAskingSeries, tellAsking } from '../asking/asking-command.ts';
+import { biteSets, runSetSeries, tellSets } from '../definitions/command.ts';
 import { biteGrowth, runGrowthSeries, tellGrowth } from '../growth/command.ts';
 import { biteOrgs, runOrgSeries, tellOrgs } from '../orgs/org-command.ts';
 import { biteReviews, runReviewSeries, tellReviews } from '../reconciliation/command.ts';
@@ -22,6 +23,7 @@ npm run sim -- --orgs 2 …                             two organisations that l
 npm run sim -- --asking …                             generals that ask each other; without --events
 npm run sim -- --reviews …                            people who work on pull requests, and their checks; without --events
 npm run sim -- --growth …                             a mesh, and the same mesh with one more node; without --events
+npm run sim -- --definitions …                        sets of generals that are applied while events arrive; without --events
 
 --new adds so many seeds in a row, from a place chosen at random and printed.
 `;
@@ -34,6 +36,7 @@ const TWO_ORGS = { tell: tellOrgs, bite: biteOrgs, runSeries: runOrgSeries };
 const ASKING = { tell: tellAsking, bite: biteAsking, runSeries: runAskingSeries };
 const REVIEWS = { tell: tellReviews, bite: biteReviews, runSeries: runReviewSeries };
 const GROWTH = { tell: tellGrowth, bite: biteGrowth, runSeries: runGrowthSeries };
+const DEFINITIONS = { tell: tellSets, bite: biteSets, runSeries: runSetSeries };
 
 async function main(): Promise<number> {
   const { values } = parseArgs({
@@ -53,11 +56,13 @@ async function main(): Promise<number> {
       asking: { type: 'boolean', default: false },
       reviews: { type: 'boolean', default: false },
       growth: { type: 'boolean', default: false },
+      definitions: { type: 'boolean', default: false },
     },
   });
   const [from, events] = [Number(values.from), Number(values.events)];
   const { json, whole, seed } = values;
   const other =
+    (values.definitions && DEFINITIONS) ||
     (values.growth && GROWTH) ||
     (values.reviews && REVIEWS) ||
     (values.asking && ASKING) ||

@@ -63,7 +63,7 @@ export async function run(schedule: Schedule, { plant }: RunOptions = {}): Promi
 }
 
 /** Waits until nothing is left to do, and a little longer. */
-async function rest(schedule: Schedule, world: World, observer: Observer): Promise<void> {
+export async function rest(schedule: Schedule, world: World, observer: Observer): Promise<void> {
   const { clock } = world;
   let end = clock.now + SETTLE_MS;
   while (clock.now < end) {

@@ -15,6 +15,7 @@ import { DevelopmentFailureNotifier } from '../../../roles/general/agents/develo
 import { SharedReads } from '../../../roles/general/context/shared-reads.ts';
 import { General } from '../../../roles/general/general.ts';
 import type { HandlerParts } from '../../../roles/general/handlers.ts';
+import { AppliedGenerals } from '../../../roles/general/offers/applied-generals.ts';
 import { MergeChecks } from '../../../roles/general/review/merge-check/merge-checks.ts';
 import { createOverrideReader } from '../../../roles/general/review/overrides/read-facts.ts';
 import { ReviewPublisher } from '../../../roles/general/review/publisher.ts';
@@ -22,10 +23,13 @@ import { loadSettingsWithProblems } from '../../../roles/general/settings/reposi
 import { Announcer } from '../../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../../roles/membership/roster.ts';
 import { Orchestrator } from '../../../roles/orchestrator/orchestrator.ts';
+import { followRoutes } from '../../../roles/orchestrator/routing/definitions/route-source.ts';
+import type { LocalRouting } from '../../../roles/orchestrator/routing/definitions/route-table.ts';
 import type { Route } from '../../../roles/orchestrator/routing/routes.ts';
 import { CommandReplies } from '../../../roles/people/command-replies.ts';
 import { Permissions } from '../../../roles/people/permissions.ts';
 import type { ApproverOptions } from '../../../roles/policy/approvers.ts';
+import type { AppliedDefinitions } from '../../../roles/ports/applied-definitions.ts';
 import type { EffectAdapters } from '../../../roles/ports/effects.ts';
 import type { Feed } from '../../../roles/ports/forge/feed.ts';
 import type { Forge } from '../../../roles/ports/forge/forge.ts';
@@ -34,6 +38,7 @@ import type { Roster } from '../../../roles/ports/mesh/roster.ts';
 import type { Identity, Runtime } from '../../../roles/ports/runtime.ts';
 import type { Journal } from '../../../roles/ports/store/journal.ts';
 import type { Tables } from '../../../roles/ports/store/tables.ts';
+import { AppliedSets } from '../../../roles/replica/definitions/applied-sets.ts';
 import { Replica } from '../../../roles/replica/replica.ts';
 import { Retention } from '../../../roles/replica/retention/retention.ts';
 import { LogSync, type LogSyncOptions } from '../../../roles/replica/sync/log-sync.ts';
@@ -71,6 +76,16 @@ export interface SimNodeOptions {
   /** Milliseconds for which logs keep ended events. Undefined: forever. */
   readonly keepMs: number | undefined;
   readonly plant?: Plant | AskingPlant | undefined;
+  /** Absent: the node knows nothing of applied sets. */
+  readonly optIn?: OptIn | undefined;
+}
+
+export interface OptIn {
+  /** `definitions.from`. */
+  readonly from: readonly string[];
+  readonly routing: LocalRouting;
+  /** Plants a bug in what a general sees of the sets. */
+  readonly view?: ((sets: AppliedDefinitions) => AppliedDefinitions) | undefined;
 }
 
 /** Fixed parts that replace those derived from the seed. A node's card may say that it has no model or no forge. */
@@ -116,6 +131,7 @@ export interface SimNode {
   readonly aggregator: Aggregator | undefined;
   readonly orchestrator: Orchestrator | undefined;
   readonly general: General | undefined;
+  readonly sets: AppliedSets | undefined;
   isAlive(): boolean;
   start(): Promise<void>;
   /** Stops in an orderly way, as on SIGTERM. */
@@ -128,7 +144,9 @@ export interface SimNode {
  * Joins the parts of one node like daemon/node/core.ts and daemon/node/roles.ts; the world around them is simulated.
  */
 export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
-  const { card, mode, keepMs } = options;
+  const { mode, keepMs, optIn } = options;
+  // Applied generals change the card in place.
+  const card = optIn ? structuredClone(options.card) : options.card;
   const keepsPlaces = options.plant === 'waiting parent keeps its place';
   const plant = options.plant === 'waiting parent keeps its place' ? undefined : options.plant;
   const { disk, network, github, identity, probe, office } = parts;
@@ -152,6 +170,11 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
       if (isAlive && decoded.ok) probe.committed(card.name, decoded.record, position, own);
     }
   });
+  const sets =
+    optIn &&
+    new AppliedSets({ card, from: optIn.from }, { journal: replica, tables: replica.tables, identity, runtime });
+  const recordCard = () =>
+    replica.append({ v: WIRE_VERSION, type: 'card', at: Math.max(0, runtime.wall()), card: structuredClone(card) });
   const mesh = network.join(card.peer);
   const late: { load?: () => readonly GeneralLoad[] } & Partial<DispatchHandler> = {};
   const dispatcher = createDispatcher({ self: card.peer }, { mesh, runtime, handler: handlerOf(late) });
@@ -180,12 +203,17 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
             runtime,
             meter,
             lowestOf,
+            definitions: sets,
             mesh: { roster, sync: logSync, isReady, expectsPeers: true },
           },
         );
   const epoch = () => replica.epoch;
   const status = () => ({ ready: isReady(), load: late.load?.() ?? [] });
-  const announcer = new Announcer({ self: card }, { mesh, roster, runtime, epoch, status });
+  const announcer = new Announcer(
+    { self: card },
+    { mesh, roster, runtime, epoch, status, definitions: () => sets?.report() },
+  );
+  sets?.onReport(() => announcer.changed());
   const isNext = card.version === NEXT_VERSION;
   const journal = plantedJournal(plant, isNext ? nextBuild(replica, { ...card, peer: peerNamed('nobody') }) : replica);
   const common = { journal: office?.journal?.(journal) ?? journal, tables: replica.tables, runtime, meter };
@@ -199,9 +227,10 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
           { ...common, hooks: [github.hook()], roster, isReady },
         )
       : undefined;
+  const routes = optIn && sets ? followRoutes(optIn.routing, sets) : (office?.routes ?? ROUTES);
   const orchestrator = has('orchestrator')
     ? new Orchestrator(
-        { self: card, routes: office?.routes ?? ROUTES, people: office?.approvers },
+        { self: card, routes, people: office?.approvers },
         { ...common, roster: view, dispatcher: observed(dispatcher, options, probe) },
       )
     : undefined;
@@ -226,7 +255,13 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const hasEffects =
     has('general') && (office === undefined || forge !== undefined) && Object.keys(adapters).length > 0;
   const effects = hasEffects ? assembleEffects({ self: card.peer }, { ...common, adapters, ledger }) : undefined;
-  const general = has('general')
+  const onCardChange = () => {
+    general?.offersChanged();
+    announcer.changed();
+    recordCard().catch((error: unknown) => log.warn({ error }, 'cannot write to the log'));
+  };
+  const applied = sets && new AppliedGenerals(card, { ...common, sets: optIn?.view?.(sets) ?? sets, onCardChange });
+  const general: General | undefined = has('general')
     ? new General(
         { self: card, generals: card.generals },
         {
@@ -236,6 +271,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
           ...(card.knowsAsking && { roster }),
           ...engine,
           effects: effects?.service,
+          applied,
           isReady,
         },
       )
@@ -251,7 +287,8 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const notifier = publishing && new DevelopmentFailureNotifier({ self: card.peer, cluster: card.cluster }, publishing);
   const publisher = publishing && new ReviewPublisher({ self: card.peer, verdicts: false }, publishing);
   const writesChecks = card.reconcilesSince !== undefined && publishing?.service.serves('check-run');
-  const checks = publishing && writesChecks ? new MergeChecks({ self: card }, { ...publishing, isReady }) : undefined;
+  const checks =
+    publishing && writesChecks ? new MergeChecks({ self: card }, { ...publishing, isReady, sets }) : undefined;
   const feed = forge && canReconcile(card) ? office?.feed : undefined;
   const reconciler =
     forge &&
@@ -263,6 +300,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
         roster,
         isReady,
         forge,
+        sets,
         openFeed: async () => feed,
         loadSettings: (repository, signal) => loadSettingsWithProblems({ repository, forge, signal }),
       },
@@ -293,10 +331,15 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
     aggregator,
     orchestrator,
     general,
+    sets,
     isAlive: () => isAlive,
     start: async () => {
       await replica.start();
-      await replica.append({ v: WIRE_VERSION, type: 'card', at: Math.max(0, runtime.wall()), card });
+      await recordCard();
+      if (sets) {
+        await sets.load();
+        await general?.prepare();
+      }
       if (!isAlive) return;
       network.dial(card.peer);
       logSync.start();

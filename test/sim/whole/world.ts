@@ -17,7 +17,7 @@ import type { Probe } from './probe.ts';
 import { EVERYWHERE } from './routes.ts';
 import type { Mode, NodeSpec } from './schedule.ts';
 import { simIdentity } from './sim-identity.ts';
-import { type Office, type SimNode, simNode } from './sim-node.ts';
+import { type Office, type OptIn, type SimNode, simNode } from './sim-node.ts';
 import type { Trace } from './trace.ts';
 
 /** A machine: its disk and its clock outlive its processes. */
@@ -41,6 +41,7 @@ export interface WorldOptions {
   readonly keepMs?: number | undefined;
   readonly plant?: Plant | AskingPlant | undefined;
   readonly office?: Office | undefined;
+  readonly optIn?: OptIn | undefined;
   /** Returns the office of one node. Default: all have the same. */
   readonly equip?: ((name: string, office: Office) => Office) | undefined;
 }
@@ -108,7 +109,7 @@ export class World {
     if (host.node !== undefined) return;
     host.boots += 1;
     const { clock, network, github, outages } = this;
-    const { mode, keepMs, plant, office, equip } = this.#options;
+    const { mode, keepMs, plant, office, equip, optIn } = this.#options;
     const chance = this.#chance.fork(`${host.card.name} ${host.boots}`);
     const { disk, identity, card, flags } = host;
     const parts = {
@@ -124,7 +125,7 @@ export class World {
       aheadMs: () => host.aheadMs,
       probe: this.#probe,
     };
-    const node = simNode({ card, mode, keepMs, plant }, parts);
+    const node = simNode({ card, mode, keepMs, plant, optIn }, parts);
     host.node = node;
     node.start().catch((error: unknown) => {
       if (node.isAlive()) this.#probe.trouble(card.name, 'the node could not start', { error });
