@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { parse, stringify } from 'yaml';
 import { REAL_FILE_SYSTEM } from '../../../daemon/config/files.ts';
 import { loadSettings } from '../../../daemon/config/load.ts';
+import { parseDefinitions } from '../../../protocols/definitions/parse-definitions.ts';
 import { asMeshError } from '../../../protocols/errors.ts';
 import { ManifestSchema } from '../../../protocols/manifest.ts';
 import { readRepositorySettings } from '../../../protocols/repositories/read-repository-settings.ts';
@@ -16,6 +17,8 @@ import { PAGES, read as readPage } from './pages.ts';
 const OF_REPOSITORIES = /^(?:reviews|tests):/m;
 /** Top-level key of `orgs.yaml`. */
 const OF_POLICIES = /^orgs:/m;
+/** Top-level key that only the `routes.yaml` of a set has. */
+const OF_SETS = /^paused:/m;
 /** Settings of other programs. */
 const OF_OTHERS = /^(?:apiVersion|model_list|on|receivers|repos|review|scrape_configs):/m;
 
@@ -32,6 +35,8 @@ async function problemOf(block: string): Promise<string | undefined> {
     const read = readPolicy(block.replaceAll('KEY', 'A'.repeat(43)), { file: 'orgs.yaml' });
     return read.ok ? undefined : read.problems.map(formatProblem).join('\n');
   }
+  if (OF_SETS.test(block))
+    return parseDefinitions([{ name: 'routes.yaml', text: block }]).problems.map(formatProblem)[0];
   if (OF_REPOSITORIES.test(block)) return readRepositorySettings(block).problems[0];
   const content = Buffer.from(block.replace('12D3KooW…', PEER));
   const read = (path: string) => Promise.resolve(path.endsWith('mindmesh.yaml') ? content : undefined);
@@ -69,8 +74,8 @@ describe('the manual', () => {
     }
   }
 
-  it('docs / docs/generals.md / the example manifest and cases are valid', () => {
-    const [manifest = '', example = ''] = blocksOf(readPage('docs/generals.md'), 'json');
+  it('docs / docs/reference/generals.md / the example manifest and cases are valid', () => {
+    const [manifest = '', example = ''] = blocksOf(readPage('docs/reference/generals.md'), 'json').slice(-2);
     ManifestSchema.parse(JSON.parse(manifest));
     const { cases } = JSON.parse(example);
     assert.equal(cases.length, 2);
