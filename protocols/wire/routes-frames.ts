@@ -14,7 +14,12 @@ export type RoutesRequest = z.infer<typeof RoutesRequestSchema>;
 const FollowedSetSchema = SetStampSchema.extend({ overridden: z.array(z.string()) });
 export type FollowedSet = z.infer<typeof FollowedSetSchema>;
 
-const sourceFields = { digest: z.string(), set: FollowedSetSchema.optional() };
+const sourceFields = {
+  digest: z.string(),
+  /** Digest of the routes in its configuration, without those of Markdown generals. */
+  configured: z.string().optional(),
+  set: FollowedSetSchema.optional(),
+};
 
 /** The reply to `list`. `digest` is that of `routes` in the orchestrator's presence. */
 export const RouteListSchema = z.object({ ...sourceFields, routes: z.array(RouteViewSchema) });

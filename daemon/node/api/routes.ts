@@ -9,6 +9,7 @@ import { listVariants } from '../../../roles/orchestrator/routing/learning/varia
 import type { Route } from '../../../roles/orchestrator/routing/routes.ts';
 import type { Config } from '../../config/config.ts';
 import type { Core } from '../core.ts';
+import { digestRoutes } from '../health/settings.ts';
 import type { Roles } from '../roles.ts';
 
 /** Must be called before the mesh starts. */
@@ -29,7 +30,10 @@ export function composeRoutes(config: Config, core: Core, { orchestrator, routes
   };
   const isCustomised = config.routes.length > 0 || !defaults || unrouted !== UNROUTED_GENERAL;
   const { digest = '' } = routes.current();
-  return new RoutesInForce({ self: card, digest, isCustomised }, { mesh, roster, runtime, own });
+  return new RoutesInForce(
+    { self: card, digest, configured: digestRoutes(config), isCustomised },
+    { mesh, roster, runtime, own },
+  );
 }
 
 /** Returns the variants of the routes in force. Without an orchestrator, experiments are known only from their records. */

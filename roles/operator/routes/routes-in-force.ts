@@ -20,8 +20,10 @@ import { warning } from '../concerns/concern.ts';
 
 export interface RoutesInForceOptions {
   readonly self: Pick<NodeCard, 'peer' | 'name' | 'org'>;
-  /** Digest of the routes in this node's configuration. */
+  /** Digest of this node's local routes. */
   readonly digest: string;
+  /** Digest of those in its configuration, if the node is an orchestrator. */
+  readonly configured?: string;
   /** Whether that configuration changes the built-in routes. */
   readonly isCustomised: boolean;
 }
@@ -45,6 +47,7 @@ interface Source {
   readonly peer: PeerId;
   readonly name: string;
   readonly digest: string;
+  readonly configured?: string;
   readonly set?: FollowedSet;
 }
 
@@ -94,7 +97,8 @@ export class RoutesInForce {
     }
     const request = decodeHeader(bytes, peer, parseRequest);
     const reply = request.type === 'list' ? { routes: await own.list() } : { route: own.test(request.event) };
-    return encodeFrame({ ...reply, digest: this.#options.digest, set: own.describeSet?.() });
+    const { digest, configured } = this.#options;
+    return encodeFrame({ ...reply, digest, configured, set: own.describeSet?.() });
   }
 
   async #ask<Reply>(request: RoutesRequest, parse: (header: unknown) => ParseResult<Reply>) {
@@ -140,6 +144,7 @@ export class RoutesInForce {
       // Nodes often share one configuration, whose routes are then in force.
       isCustomised &&
         digest !== source.digest &&
+        digest !== source.configured &&
         warning(
           'config',
           `\`routes\` and \`routing\` have no effect on ${self.name}: it is not an orchestrator`,

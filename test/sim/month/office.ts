@@ -16,7 +16,7 @@ import { signatureOf } from '../../support/github.ts';
 import { SimClock } from '../whole/clock.ts';
 import type { Probe } from '../whole/probe.ts';
 import type { NodeSpec } from '../whole/schedule.ts';
-import type { Office, SimNode } from '../whole/sim-node.ts';
+import type { Office, OptIn, SimNode } from '../whole/sim-node.ts';
 import { wallAt } from '../whole/sim-runtime.ts';
 import { Trace } from '../whole/trace.ts';
 import { World } from '../whole/world.ts';
@@ -61,6 +61,8 @@ export interface OfficeOptions {
   /** `node.retention`. Default: records never expire. */
   readonly keepMs?: number;
   readonly seed?: number;
+  /** Replaces `reviewers`. Default: the nodes know nothing of applied sets. */
+  readonly optIn?: OptIn;
   /** Plants a bug in what the nodes record. */
   readonly journal?: (journal: Journal) => Journal;
   /** Changes the parts of one node. */
@@ -151,7 +153,7 @@ export class OfficeMesh {
     });
     this.#world = new World(
       specs,
-      { seed, mode: 'copied', keepMs, office, equip },
+      { seed, mode: 'copied', keepMs, office, equip, optIn: options.optIn },
       { clock, probe, trace: new Trace() },
     );
     for (const { name } of nodes) if (!late.includes(name)) this.start(name);

@@ -209,9 +209,16 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
         );
   const epoch = () => replica.epoch;
   const status = () => ({ ready: isReady(), load: late.load?.() ?? [] });
+  const followed = optIn && sets && card.roles.includes('orchestrator') ? followRoutes(optIn.routing, sets) : undefined;
+  const health = () => {
+    const { digest, reviewDigest: reviewRoutes } = followed?.current() ?? {};
+    return digest === undefined
+      ? undefined
+      : { boot: epoch(), concerns: [], settings: { routes: digest }, reviewRoutes };
+  };
   const announcer = new Announcer(
     { self: card },
-    { mesh, roster, runtime, epoch, status, definitions: () => sets?.report() },
+    { mesh, roster, runtime, epoch, status, definitions: () => sets?.report(), health },
   );
   sets?.onReport(() => announcer.changed());
   const isNext = card.version === NEXT_VERSION;
@@ -227,7 +234,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
           { ...common, hooks: [github.hook()], roster, isReady },
         )
       : undefined;
-  const routes = optIn && sets ? followRoutes(optIn.routing, sets) : (office?.routes ?? ROUTES);
+  const routes = followed ?? office?.routes ?? ROUTES;
   const orchestrator = has('orchestrator')
     ? new Orchestrator(
         { self: card, routes, people: office?.approvers },

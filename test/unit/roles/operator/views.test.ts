@@ -64,6 +64,7 @@ test('operator / route views / keep the order, leave out what a rule does not na
     strategy: 'round_robin',
     priority: 'low',
     origin: 'default',
+    source: 'built-in',
   });
   for (const view of views) assert.deepEqual(RouteViewSchema.parse(view), view);
 });

@@ -18,6 +18,7 @@ interface Node {
   readonly card?: Partial<NodeCard>;
   readonly state?: Partial<Pick<Member, 'live' | 'quiet'>>;
   readonly isStalled?: true;
+  readonly configured?: string;
   readonly set?: FollowedSet;
   readonly definitions?: Member['presence']['definitions'];
 }
@@ -31,7 +32,7 @@ function connect(...nodes: readonly Node[]) {
   const network = new FakeNetwork();
   const runtime = manualRuntime();
   const members: Member[] = [];
-  const [first] = nodes.map(({ name, routes = 'defaults', card, state, isStalled, set, definitions }) => {
+  const [first] = nodes.map(({ name, routes = 'defaults', card, state, isStalled, configured, set, definitions }) => {
     const isOrchestrator = card?.roles === undefined;
     const health = { boot: name, concerns: [], settings: isOrchestrator ? { routes } : undefined };
     const member = memberOf(name, { level: NODE_LEVEL, ...card }, { ...state, presence: { health, definitions } });
@@ -42,7 +43,7 @@ function connect(...nodes: readonly Node[]) {
       describeSet: () => set,
     };
     return new RoutesInForce(
-      { self: member.presence.card, digest: routes, isCustomised: routes !== 'defaults' },
+      { self: member.presence.card, digest: routes, configured, isCustomised: routes !== 'defaults' },
       {
         mesh: network.mesh(member.peer),
         roster: { members: () => members },
@@ -149,4 +150,9 @@ test('operator / routes in force / a rollout is no concern, but an orchestrator 
   assert.match((await summarize(connect(closed, boss).node)).problems, /closed follows no applied .*: boss$/);
   const overriding = { ...boss, set: { ...set, overridden: ['billing.md'] } };
   assert.match((await summarize(connect(WORKER, overriding).node)).problems, /of boss override .*: billing.md$/);
+});
+
+test('operator / routes in force / a shared configuration is in force, also beside local Markdown generals', async () => {
+  const boss = { ...BOSS, routes: 'billing and a file', configured: 'billing' };
+  assert.equal((await summarize(connect({ ...WORKER, routes: 'billing' }, boss).node)).problems, '');
 });
