@@ -19,7 +19,7 @@ export function compareDefinitions(before: Definitions | undefined, after: Defin
     ...compare('general', ({ generals }) => generals.map((each) => [each.manifest.name, each])),
     ...compare('instructions', ({ extensions }) => extensions.map((each) => [each.general, each.instructions])),
     ...compare('route', ({ routes }) => routes.map((each, i) => [each.name ?? `number ${i + 1}`, each])),
-    ...compare('pause', ({ paused = [] }) => paused.map((each) => [each, true])),
+    ...compare('pause', ({ paused = [] }) => paused.map((each) => [each === '**' ? '*' : each, true])),
   ];
 }
 

@@ -211,6 +211,7 @@ test('definitions / apply / removing the last reviewer, or pausing, needs confir
   assert.deepEqual(paused.changes, [{ kind: 'pause', name: 'acme/api', change: 'added' }]);
   assert.match(paused.errors[0]?.fix ?? '', /--remove-reviews/);
   assert.match((await plan([])).warnings[0]?.problem ?? '', /local route ours names the general billing/);
+  assert.equal((await plan([BILLING, routes('paused: "*"\n')])).changes[0]?.name, '*');
   for (const flags of [{ removeReviews: true }, { replaceAll: true }])
     await assert.rejects(apply([], flags), (error) => hasCode(error, 'apply-blocked'));
   await apply([], { removeReviews: true, replaceAll: true });
