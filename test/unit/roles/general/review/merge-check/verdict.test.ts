@@ -201,10 +201,18 @@ const INFLUENCES: readonly (readonly [string, Verdict, RegExp | undefined])[] = 
   ['omits a reviewer that read all the same', judge([CODE], decided({ omitted: [CODE.general] })), undefined],
   ['omits a reviewer', judge([CODE], decided({ omitted: ['security-general'] })), /not routed to Security/],
   ['chooses a model', judge([CODE], decided({ restricted: [CODE.general] })), /model or the clusters of Code review/],
-  ['removed an unfinished reviewer', judge([CODE], { ...decided(), withdrawn: ['style'] }), /no longer waits for style/],
+  [
+    'removed an unfinished reviewer',
+    judge([CODE], { ...decided(), withdrawn: ['style'] }),
+    /no longer waits for style/,
+  ],
   ['extends the reader', judge([{ ...CODE, definitions: stampOf(3) }]), /instructions to the reviewer Code review/],
   ['has the only reader', judge([OWN, SCOPED], decided()), /own reviewer style/],
-  ['has the only reviewer, which skips', judge([{ ...OWN, ...skippedBy('trust'), read: undefined }], decided()), /style/],
+  [
+    'has the only reviewer, which skips',
+    judge([{ ...OWN, ...skippedBy('trust'), read: undefined }], decided()),
+    /style/,
+  ],
 ];
 
 for (const [name, { is, title, advice }, expected] of INFLUENCES) {
