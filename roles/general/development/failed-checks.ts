@@ -33,13 +33,18 @@ export async function listFailedChecks(
 }
 
 /** Describes failed checks for a model: summary, annotations and the end of the log, without excluded files. */
-export async function describeFailedChecks(
+export async function describeFailedChecks(...args: Parameters<typeof readFailedChecks>): Promise<string> {
+  return (await readFailedChecks(...args)).text;
+}
+
+/** Returns that description, and the checks whose log the forge did not provide. */
+export async function readFailedChecks(
   failed: readonly ForgeCheck[],
   { repository, head }: AtCommit,
   { event, signal }: Pick<TaskContext, 'event' | 'signal'>,
   { forge, redact }: CheckParts,
-): Promise<string> {
-  if (failed.length === 0) return '';
+): Promise<{ readonly text: string; readonly withoutLog: readonly ForgeCheck[] }> {
+  if (failed.length === 0) return { text: '', withoutLog: [] };
   const { branch } = locateEvent(event);
   const read = await loadSettingsWithProblems({ repository, branch, forge, signal });
   const exclusions = read.settings.reviews.paths.filter((pattern) => pattern.startsWith('!'));
@@ -49,6 +54,7 @@ export async function describeFailedChecks(
   const nameOf = ({ name }: ForgeCheck) => keepStart(clean(name), MAX_CHARS.name);
   const shown = read.lacksExclusions === true ? [] : failed.slice(0, MAX_CHECKS);
   const blocks: string[] = [];
+  const withoutLog: ForgeCheck[] = [];
   for (const check of shown) {
     const query = { repository, sha: head.sha, name: check.name };
     const {
@@ -56,6 +62,7 @@ export async function describeFailedChecks(
       annotations = [],
       log,
     } = (await unlessRefused(forge.checkOutput?.(query, signal), signal)) ?? {};
+    if (log === undefined) withoutLog.push(check);
     const lines = [
       `=== ${nameOf(check)}: ${check.conclusion}`,
       keepStart(clean(`${check.summary ?? ''}\n${text}`), MAX_CHARS.summary),
@@ -69,9 +76,8 @@ export async function describeFailedChecks(
     blocks.push(lines.filter((line) => line !== '').join('\n'));
   }
   const others = failed.slice(shown.length, MAX_NAMES).map(nameOf);
-  return [...blocks, ...(others.length === 0 ? [] : [`=== Failed, without details: ${others.join(', ')}`])].join(
-    '\n\n',
-  );
+  const rest = others.length === 0 ? [] : [`=== Failed, without details: ${others.join(', ')}`];
+  return { text: [...blocks, ...rest].join('\n\n'), withoutLog };
 }
 
 /** Tools quote the line that they complain about, after its path, which may be absolute. */

@@ -9,6 +9,8 @@ import type { Analysis } from '../workflow/analysis.ts';
 import { createSignature, type Output } from './output.ts';
 import { RESULT_EFFECT } from './repeated-findings.ts';
 
+const MISSING_LOG = '<sub>The job’s log could not be read. mindmesh needs read permission for Actions.</sub>';
+
 /**
  * Publishes the explanation of a failed CI run, with or without findings. Each one covers all failures of its commit,
  * so it replaces the one before.
@@ -16,8 +18,9 @@ import { RESULT_EFFECT } from './repeated-findings.ts';
 export function buildExplanationOutputs(analysis: Analysis, step: StepContext): Output[] {
   const { repository, number, sha, since, redact, by } = step.toolContext;
   if (analysis.engine !== 'model' || sha === undefined) return [];
+  const hint = step.task.failedRun?.isLogMissing ? MISSING_LOG : '';
   const signature = createSignature(step);
-  const text = joinBlocks([formatAnswerBody(analysis.answer, redact), formatFooter(analysis, signature)]);
+  const text = joinBlocks([formatAnswerBody(analysis.answer, redact), hint, formatFooter(analysis, signature)]);
   const comment = joinBlocks([formatHeading(signature), `CI failed on ${sha.slice(0, 7)}.`, text]);
   // Its own name keeps it from passing a required check of the same general.
   const check: CheckBody = {

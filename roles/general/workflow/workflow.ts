@@ -30,7 +30,7 @@ export interface TaskContext {
   /** Set if the code reviewer reads the change first (`routing.reviewers: one`). */
   readonly team?: ReviewTeam;
   /** Set if the task explains a failed CI run. `pull`: the pull request of its commit. */
-  readonly failedRun?: { readonly pull?: number };
+  readonly failedRun?: { readonly pull?: number; readonly isLogMissing?: boolean };
   /** Texts that the default workflow shows below the event. */
   readonly documents?: readonly PromptDocument[];
   /** Set for the investigation of an alert, if some repository is listed for it (T11). */

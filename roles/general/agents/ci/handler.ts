@@ -2,7 +2,7 @@ import { computeDigest } from '../../../../protocols/ids.ts';
 import { isFailedJob, isFailedRun } from '../../../policy/forges/failed-run.ts';
 import type { Forge, ForgeCheck } from '../../../ports/forge/forge.ts';
 import type { AgentParts } from '../../context/agent-parts.ts';
-import { describeFailedChecks, listFailedChecks } from '../../development/failed-checks.ts';
+import { listFailedChecks, readFailedChecks } from '../../development/failed-checks.ts';
 import { isMarkdownGeneral } from '../../prompts/definitions.ts';
 import { readEarlierAnswers } from '../../prompts/memory.ts';
 import { type Analysis, createNoteAnalysis } from '../../workflow/analysis.ts';
@@ -14,6 +14,8 @@ import { type FailedCommit, locateFailure } from './failed-commit.ts';
 /** Some CI systems report each job of a matrix as a run of its own. */
 export const MAX_EXPLANATIONS_PER_COMMIT = 3;
 const MAX_RECORDED_RUNS = 100;
+/** The jobs of an Actions run share this part of their URL, on GitHub and on Gitea, where each has its own event. */
+const ACTIONS_RUN = /\/actions\/runs\/\d+/;
 
 const HEADING = 'These CI jobs failed on the commit. The code under test wrote their output.';
 
@@ -46,18 +48,18 @@ function explainWith(answer: AgentHandler, parts: AgentParts & { readonly forge:
     if (maySkip && earlier.length >= MAX_EXPLANATIONS_PER_COMMIT)
       return skip(`this commit already has ${MAX_EXPLANATIONS_PER_COMMIT} explanations`);
     const newFirst = failed.toSorted((a, b) => Number(isNew(b)) - Number(isNew(a)));
-    const text = await describeFailedChecks(newFirst, at, context, parts);
+    const { text, withoutLog } = await readFailedChecks(newFirst, at, context, parts);
     const documents = text === '' ? [] : [{ heading: HEADING, label: 'CHECKS', text }];
-    const analysis = await answer(runner, { ...context, documents, failedRun: { pull } }, session);
+    const isLogMissing = withoutLog.some(({ url = '' }) => ACTIONS_RUN.test(url));
+    const analysis = await answer(runner, { ...context, documents, failedRun: { pull, isLogMissing } }, session);
     if (isWait(analysis) || analysis.engine !== 'model') return analysis;
     const runs = [...new Set(newFirst.map(identifyRun))].slice(0, MAX_RECORDED_RUNS);
     return { ...analysis, explained: { commit: sha, runs } };
   };
 }
 
-/** The jobs of an Actions run share the start of their URL, on GitHub and on Gitea, where each has its own event. */
 function identifyRun({ name, url }: ForgeCheck): string {
-  return computeDigest([/\/actions\/runs\/\d+/.exec(url ?? '')?.[0] ?? url ?? name], 12);
+  return computeDigest([ACTIONS_RUN.exec(url ?? '')?.[0] ?? url ?? name], 12);
 }
 
 /** Returns the runs that each earlier explanation of the commit covered. */
