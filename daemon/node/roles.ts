@@ -129,7 +129,10 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
  * generals need them.
  */
 async function loadGeneral(config: Config, core: Core, parts: GeneralDependencies) {
-  const [{ composeGeneral }, { composeTrialServer }] = await Promise.all([import('./general.ts'), import('./trials.ts')]);
+  const [{ composeGeneral }, { composeTrialServer }] = await Promise.all([
+    import('./general.ts'),
+    import('./trials.ts'),
+  ]);
   const composed = await composeGeneral(config, core, parts);
   return { ...composed, trials: composeTrialServer(core, composed.general.handlerParts) };
 }

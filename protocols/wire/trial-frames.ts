@@ -33,7 +33,7 @@ export const TrialReplySchema = z.union([
   TrialMessageSchema,
   z.object({ type: z.literal('refused'), problem: z.string() }),
 ]);
-export type TrialReply = z.infer<typeof TrialReplySchema>;
+type TrialReply = z.infer<typeof TrialReplySchema>;
 export type TrialEnd = Exclude<TrialReply, { type: 'progress' }>;
 
 export interface TrialControl {

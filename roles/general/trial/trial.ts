@@ -156,5 +156,6 @@ function listSharedWrites(
     ];
   const shown = review === undefined ? [] : answer.findings.filter(({ severity }) => isAtLeast(severity, review.least));
   const text = `${plural(shown.length, 'finding')}, except any that the check of findings rejects or that are already posted`;
-  return shown.length === 0 ? [] : [{ kind: 'review', target: subject, text }];
+  const findings = shown.length === 0 ? [] : [{ kind: 'review', target: subject, text }];
+  return review?.advises ? [...findings, { kind: 'summary', target: subject, text: answer.summary }] : findings;
 }
