@@ -17,7 +17,7 @@ export const SET_COUNTS = [
   /** A task ran with another set than its event was distributed with. */
   'wrongVersions',
 ] as const;
-export type SetCount = (typeof SET_COUNTS)[number];
+type SetCount = (typeof SET_COUNTS)[number];
 
 /** What one run contributes to the total. Plain values, because they are sent between threads. */
 export interface SetResult {

@@ -23,7 +23,7 @@ export const APPLIED = {
   everywhere: { kind: 'issue_commented', where: 'each-cluster' },
   european: { kind: 'issue_opened', where: '[eu]' },
 } as const;
-export type AppliedName = keyof typeof APPLIED;
+type AppliedName = keyof typeof APPLIED;
 
 export const NODES: readonly NodeSpec[] = [
   describeNode('agg-us', 'aggregator', 'us'),

@@ -48,13 +48,13 @@ export async function runSets(plan: Plan, plant?: SetPlant): Promise<SetRun> {
   world.mend();
   for (const delivery of deliveries) clock.after(delivery.at, () => deliver(delivery, world, observer));
   for (const fault of faults) clock.after(fault.at, () => doFault(fault, world, observer));
-  for (const each of applies)
-    clock.after(each.at, async () => {
-      const stamp = await apply(each, world).catch((error: unknown) => observer.note(each.node, `apply: ${error}`));
-      if (!stamp) return;
-      observer.note(each.node, `apply: version ${stamp.version} ${stamp.id} with ${each.generals.join(', ')}`);
-      applied.push({ ...each, stamp });
-    });
+  const record = async (each: Apply) => {
+    const stamp = await apply(each, world).catch((error: unknown) => observer.note(each.node, `apply: ${error}`));
+    if (!stamp) return;
+    observer.note(each.node, `apply: version ${stamp.version} ${stamp.id} with ${each.generals.join(', ')}`);
+    applied.push({ ...each, stamp });
+  };
+  for (const each of applies) clock.after(each.at, () => void record(each));
   await clock.runUntil(Math.max(...[...deliveries, ...applies].map(({ at }) => at), ...faults.map(endOf)));
   world.mend();
   await rest(plan, world, observer);
