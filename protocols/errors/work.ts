@@ -97,7 +97,7 @@ export const WORK_ERRORS = {
     retryable: false,
     http: 500,
     text: 'the general in {file} is invalid: {problem}',
-    fix: 'Fix or add the file, or remove the general’s directory. docs/generals.md describes the format, and `mindmesh generals new` creates a working example.',
+    fix: 'Fix or add the file, or remove the general’s directory. docs/reference/generals.md describes the format, and `mindmesh generals new` creates a working example.',
   },
   'tool-failed': {
     retryable: false,
