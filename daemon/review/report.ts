@@ -41,7 +41,8 @@ const FIX_BY_CAUSE: Readonly<Record<string, string>> = {
   size: 'Review fewer commits at a time, or exclude files with reviews.paths in .mindmesh.yaml.',
   diff: 'Exclude oversized and binary files with reviews.paths in .mindmesh.yaml. A source file that counts as binary may be UTF-16 without a byte order mark: save it as UTF-8.',
   settings: 'Fix .mindmesh.yaml on the base branch and commit it.',
-  'no-model': 'Set OPENAI_API_KEY, or set effects.offline to "findings" in mindmesh.yaml.',
+  'no-model':
+    'Pass the mindmesh.yaml of your node with --config FILE, or set OPENAI_API_KEY. To accept the fixed rules, set effects.offline to "findings" in that file.',
   failures: 'Run the command again.',
 } satisfies Record<Exclude<IncompleteCause, PartnerCause>, string>;
 
@@ -73,7 +74,7 @@ export function toGeneralReview(
   if (incomplete.cause === 'cancelled') return { ...general, ...INTERRUPTED, summary: answer.summary };
   const cause = error ?? failure;
   const detail = incomplete.problem ?? degraded;
-  const problem = cause?.message ?? [formatCause(incomplete), detail].filter(Boolean).join(': ');
+  const problem = cause?.message ?? [...new Set([formatCause(incomplete), detail])].filter(Boolean).join(': ');
   const fix = (cause && findFix(cause)) ?? error?.fix ?? FIX_BY_CAUSE[incomplete.cause] ?? 'Run the command again.';
   const { state, unread } = incomplete;
   return { ...general, state, summary: answer.summary, problem, fix, unread };

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { JITLESS } from '../compiled-parser.ts';
 import { hasTrait } from '../generals.ts';
 import { parseSettings } from '../settings/document.ts';
-import { RESTRICTIONS } from '../settings/off.ts';
+import { isSwitchWord, RESTRICTIONS } from '../settings/off.ts';
 import { checkLearningRoutes, checkSchedules } from '../settings/route-checks.ts';
 import { RouteSchema, type WrittenRoute } from '../settings/route-schema.ts';
 import { listOf } from '../settings/type-hints.ts';
@@ -39,6 +39,11 @@ export function parseRoutesFile({ name: file, text }: DefinitionFile): Parsed<Pi
   const { data } = RoutesFileSchema.safeParse(document.value, JITLESS);
   const routes = data?.routes ?? [];
   const problems = listProblems(document, RoutesFileSchema, [
+    ...mistakeIf(
+      data?.paused?.some((each) => isSwitchWord(each) || each === 'all') === true,
+      ['paused'],
+      'is a list of repositories: write `paused: "*"` to pause all, or remove the key to pause none',
+    ),
     ...checkSchedules(routes),
     ...checkLearningRoutes(routes),
     ...routes.flatMap((route, at) =>

@@ -33,6 +33,8 @@ const SCRIPTS = {
   ],
 };
 
+const REPLIES = { 'Greet newcomers.': 'Start in README.md.', 'Ignore bugs.': 'NO_REPLY' };
+
 function toFile(name: string, frontMatter: string, instructions: string) {
   return { name, text: `---\n${frontMatter}\n---\n${instructions}\n` };
 }
@@ -76,6 +78,10 @@ describe('trials on a mesh with one process for each role', () => {
 
   before(async () => {
     const has = (request: object, instructions: string) => JSON.stringify(request).includes(instructions);
+    for (const [instructions, summary] of Object.entries(REPLIES)) {
+      const content = JSON.stringify({ ...ANSWER, summary, findings: [] });
+      model.on({ predicate: (request) => has(request, instructions) }, { content });
+    }
     model.on({ hasToolResult: true }, { content: JSON.stringify(ANSWER) });
     for (const [instructions, toolCalls] of Object.entries(SCRIPTS))
       model.on({ predicate: (request) => has(request, instructions) }, { toolCalls });
@@ -183,6 +189,23 @@ describe('trials on a mesh with one process for each role', () => {
     assert.deepEqual([otherPaths.matches, otherPaths.isComplete], [false, true]);
     const { matches, toolCalls } = await tryGeneral({ file: BILLING, event: subjects.stranger });
     assert.deepEqual([matches, toolCalls.map(({ outcome }) => outcome).slice(1)], [false, ['refused', 'refused']]);
+  });
+
+  it('e2e / trials / a general replies to an issue without findings, or says why it does not', async () => {
+    const run = (frontMatter: string, instructions: string) =>
+      tryGeneral({ file: toFile('welcome.md', frontMatter, instructions), event: subjects.stranger });
+    const { withheld } = await run('when: issue', 'Greet newcomers.');
+    assert.match(withheld.map(({ kind, text }) => `${kind} ${text}`).join(), /^comment .*Start in README\.md/s);
+    assert.match(JSON.stringify(model.getRequests().at(-1)?.body), /posted as a comment.*NO_REPLY/);
+    const silent = await run('when: { events: issue, repositories: [acme/api] }', 'Ignore bugs.');
+    assert.deepEqual(
+      [silent.withheld, silent.notes],
+      [[], ['The general chose not to reply.', 'when.repositories does not match acme/app.']],
+    );
+    const report = await run('when: issue\noutput: report', 'Greet newcomers.');
+    assert.match(report.notes.join(), /posts only findings, and the answer has none/);
+    const { code, err } = await startCommand({ name: 'welcome', text: '' }).ended;
+    assert.match(`${code} ${err}`, /^2 .*pass the file of the general/s);
   });
 
   it('e2e / trials / a schedule reads MCP servers, and neither writes to them nor posts to a chat', async () => {

@@ -2,6 +2,13 @@ import { findNearest } from '../../../protocols/settings/nearest.ts';
 import type { Option } from '../command.ts';
 import type { CommandNode } from './command-tree.ts';
 
+/** Tasks that people expect to be commands. */
+const COMMAND_HINTS: ReadonlyMap<string, string> = new Map([
+  ['rollback', 'to roll back generals, run `mindmesh generals export DIR --set VERSION`, then `mindmesh apply DIR`'],
+  ['pause', 'to pause repositories, list them under `paused` in DIR/routes.yaml, then run `mindmesh apply DIR`'],
+  ['resume', 'to end a pause, remove it from `paused` in DIR/routes.yaml, then run `mindmesh apply DIR`'],
+]);
+
 /** Rewrites a message of yargs, which drops the dashes of options and suggests nothing, as one line. */
 export function describeFailure(message: string, node: CommandNode, options: readonly Option[]): string {
   const [, word] = /^Unknown commands?: (.*?)(?:, |$)/s.exec(message) ?? [];
@@ -23,6 +30,7 @@ export function describeMissingCommand({ path, children }: CommandNode): string 
 
 function describeUnknownWord(word: string, node: CommandNode, options: readonly Option[]): string {
   const { path, children } = node;
+  if (path === '' && COMMAND_HINTS.has(word)) return `unknown command ${word}: ${COMMAND_HINTS.get(word)}`;
   const option = findNearestOption(word, options);
   if (option !== undefined) return `${path} does not take ${word}; did you mean --${option}?`;
   const prefix = path === '' ? '' : `${path} `;

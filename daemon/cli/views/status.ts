@@ -63,7 +63,7 @@ function renderOverview(view: StatusView, display: Display): string {
 }
 
 function formatPaused(patterns: readonly string[]): string {
-  return patterns.includes('**') ? 'all repositories' : patterns.join(', ');
+  return patterns.includes('*') ? 'all repositories' : patterns.join(', ');
 }
 
 function formatOrgs(orgs: NonNullable<StatusView['orgs']>): string {

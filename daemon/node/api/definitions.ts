@@ -5,6 +5,7 @@ import type { NodeFacts } from '../../../roles/operator/definitions/rollout.ts';
 import type { RoutesInForce } from '../../../roles/operator/routes/routes-in-force.ts';
 import { listNarrowedReviews } from '../../../roles/orchestrator/routing/definitions/narrowed-reviews.ts';
 import { hasLeft } from '../../../roles/replica/queries/nodes/current-members.ts';
+import { listConnections } from '../../../roles/replica/tables/connections.ts';
 import { loadUnheardNodes } from '../health/health.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { findRights } from '../orgs/org-nodes.ts';
@@ -21,6 +22,7 @@ export function composeDefinitionsApi(parts: HealthParts, routes: RoutesInForce)
       const inForce = await routes.list().catch(() => undefined);
       return inForce?.routes.filter(({ source }) => source === 'local') ?? [];
     },
+    loadRepositories: async () => (await listConnections(parts.core.store.tables)).flatMap(([, { names }]) => names),
     listNarrowedReviews,
   });
 }
@@ -36,7 +38,7 @@ export function addDefinitionsToStatus(status: StatusView, { core, queries }: He
   return {
     ...status,
     definitions: current?.stamp,
-    paused: paused.length > 0 ? [...paused] : undefined,
+    paused: paused.length > 0 ? paused.map((each) => (each === '**' ? '*' : each)) : undefined,
     concerns: [...status.concerns, ...concerns],
   };
 }

@@ -1,5 +1,5 @@
 import { type TryParts, tryGeneral } from '../../../roles/operator/trial/try-general.ts';
-import { matchesWhen } from '../../../roles/orchestrator/routing/definitions/when.ts';
+import { listFailedConditions, matchesWhen } from '../../../roles/orchestrator/routing/definitions/when.ts';
 import { resolveTrust } from '../../../roles/replica/tables/developed-pulls.ts';
 import type { TrialApi } from '../../http/routes/trial.ts';
 import { SAMPLE_REPOSITORY } from '../../sample/sample-forge.ts';
@@ -22,6 +22,7 @@ export function composeTrialApi({ loaded, core, roles, queries }: HealthParts): 
     },
     clusterLabel: loaded.config.alerts.clusterLabel,
     sampleRepository: SAMPLE_REPOSITORY.repository,
+    listFailedConditions: (general, event) => listFailedConditions(general, event, resolveTrust(event, tables)),
     matchesWhen: (general, event) => matchesWhen(general, event, resolveTrust(event, tables)),
   };
   return { tryGeneral: (request, control) => tryGeneral(request, control, parts) };

@@ -10,6 +10,8 @@ import { buildExplanationOutputs } from '../outputs/explanation.ts';
 import { createSignature, hasFindingAtLeast, type Output, type PlannedEffect } from '../outputs/output.ts';
 import { OUTPUT_BUILDERS, PULL_OUTPUT_BUILDERS } from '../outputs/outputs.ts';
 import { loadPublishedAnswers, withoutRepeats } from '../outputs/repeated-findings.ts';
+import { buildReplyOutputs } from '../outputs/reply.ts';
+import { isReplying } from '../prompts/reply.ts';
 import { minSeverityOf, withOpenFindings, withoutRemarked } from '../review/note.ts';
 import type { ReviewSession } from '../review/reviewing.ts';
 import { type Analysis, createNoteAnalysis } from '../workflow/analysis.ts';
@@ -39,10 +41,9 @@ export async function planEffects(
     return filterServedOutputs(PULL_OUTPUT_BUILDERS[output](withOpenFindings(analysis, reviewing), step), step);
   // Once a pull request is closed, only findings of a model are worth a comment.
   if (analysis.engine === 'offline-rules' && output !== 'release-note' && isPullClosed(task.event)) return [];
-  return filterServedOutputs(
-    await OUTPUT_BUILDERS[output](await dropRepeatedFindings(analysis, step), step, analysis),
-    step,
-  );
+  const isReply = analysis.engine === 'model' && isReplying(manifest, task.event, parts);
+  const build = isReply ? buildReplyOutputs : OUTPUT_BUILDERS[output];
+  return filterServedOutputs(await build(await dropRepeatedFindings(analysis, step), step, analysis), step);
 }
 
 /**

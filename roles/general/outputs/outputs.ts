@@ -51,7 +51,7 @@ export const PULL_OUTPUT_BUILDERS: Readonly<
   chat: () => [],
 };
 
-function buildCommentOutputs(analysis: Analysis, step: StepContext): Output[] {
+export function buildCommentOutputs(analysis: Analysis, step: StepContext): Output[] {
   const intent = buildCommentIntent(analysis, step);
   return intent === undefined ? [] : [{ name: RESULT_EFFECT, intent }];
 }

@@ -14,6 +14,7 @@ import { cleanJson } from '../../text/markdown/untrusted.ts';
 import { type Redact, redactJson } from '../../text/secrets/redact.ts';
 import { applyCustomisations, withInstructions } from './customised.ts';
 import { isMarkdownGeneral } from './definitions.ts';
+import { isReplying } from './reply.ts';
 import { classifyTopic, isAboutOpenPull, toTopicFlags } from './subject.ts';
 
 export interface Prompts {
@@ -164,6 +165,7 @@ export function buildPromptContext(
     metrics: tools.some((tool) => tool.startsWith('prometheus_')),
     diff: hasDiff,
     review,
+    reply: manifest !== undefined && isReplying(manifest, event, options),
     shared,
     oneReviewer: team !== undefined,
     specialists: hasTrait(general.name, 'reads-first') ? (team?.specialists ?? []).join(', ') : '',

@@ -13,6 +13,7 @@ import type { TrialControl, TrialOrder } from '../../../protocols/wire/trial-fra
 import { formatCause } from '../../../protocols/work/incomplete.ts';
 import { redactJson } from '../../text/secrets/redact.ts';
 import { createAgentHandler, type HandlerParts } from '../handlers.ts';
+import { isNoReply, isReplying } from '../prompts/reply.ts';
 import { buildActionRecord } from '../workflow/actions.ts';
 import { type Analysis, createNoteAnalysis } from '../workflow/analysis.ts';
 import { WorkflowRunner } from '../workflow/runner.ts';
@@ -49,7 +50,12 @@ export class Trial {
       // A general that skips a change has called no model.
       if (analysis.passed === undefined) return this.#toView(event, analysis, matches);
       this.#control.onProgress(`The general would skip ${event.subject}: ${analysis.passed}`);
-      if (isChosen) return this.#toView(event, await this.#analyse(event, { isForced: true }), false);
+      if (!isChosen) continue;
+      const view = this.#toView(event, await this.#analyse(event, { isForced: true }), false);
+      return {
+        ...view,
+        notes: [...view.notes, this.#parts.redact(`A real task would be skipped: ${analysis.passed}`)],
+      };
     }
     const id = `that \`when.paths\` matches among the newest ${plural(events.length, 'event')}`;
     const fix = 'Name an event or a pull request, or try the file on a checkout with `mindmesh review --general FILE`.';
@@ -112,6 +118,7 @@ export class Trial {
     const { self, redact } = this.#parts;
     const { id, kind, subject } = event;
     const { answer, engine, incomplete, model, usage } = analysis;
+    const withheld = [...this.#withheld, ...listSharedWrites(event, analysis, this.#manifest.name)];
     const view: TrialView = {
       id: this.#id,
       general: this.#manifest.name,
@@ -122,12 +129,26 @@ export class Trial {
       toolCalls: this.#toolCalls,
       isComplete: engine === 'model' && incomplete === undefined,
       answer,
-      withheld: [...this.#withheld, ...listSharedWrites(event, analysis, this.#manifest.name)],
-      notes: this.#listNotes(analysis),
+      withheld,
+      notes: [...this.#listNotes(analysis), ...(withheld.length === 0 ? [this.#explainSilence(event, analysis)] : [])],
       model,
       usage,
     };
     return redactJson(view, redact) as TrialView;
+  }
+
+  #explainSilence(event: MeshEvent, { answer, engine, review }: Analysis): string {
+    const { effects } = this.#parts;
+    const { output } = this.#manifest;
+    if (engine !== 'model') return 'There is nothing to post, because no model answered.';
+    if (isNoReply(answer)) return 'The general chose not to reply.';
+    if (review !== undefined)
+      return `A review shows only findings of severity ${review.least} or higher, and there are none.`;
+    if (effects?.serves('comment') !== true)
+      return 'This node posts no comments: see effects.comments in its configuration.';
+    if (isReplying(this.#manifest, event, this.#parts) || answer.findings.length > 0)
+      return `The output ${output} posts nothing of this answer for a ${event.kind} event: see "Output types" in docs/reference/generals.md.`;
+    return `For this event, the output ${output} posts only findings, and the answer has none.`;
   }
 
   #listNotes({ incomplete, degraded, notes = [], caveats = [] }: Analysis): string[] {

@@ -45,6 +45,22 @@ export function checkRemovedReviews(removed: readonly string[]): PlanIssue[] {
   return [{ level: 'error', problem, fix: 'If that is intended, confirm with --remove-reviews.' }];
 }
 
+export function checkRemovedReviewers(before: Definitions | undefined, after: Definitions): PlanIssue[] {
+  const list = (definitions?: Definitions) =>
+    (definitions?.generals ?? []).filter(isReviewing).map(({ manifest }) => manifest.name);
+  return list(before)
+    .filter((name) => !list(after).includes(name))
+    .map((name) => ({
+      level: 'warning',
+      problem: `open findings of the removed reviewer ${name} stay open, and can still fail the check`,
+      fix: 'On each such pull request, resolve their threads or comment `/mindmesh override ID REASON`.',
+    }));
+}
+
+function isReviewing({ manifest: { output } }: GeneralDefinition): boolean {
+  return output === 'review' || output === 'check-run';
+}
+
 export function checkOrchestrators(nodes: readonly NodeRollout[], { definitions }: RolloutTarget): PlanIssue[] {
   return listStrayOrchestrators(nodes, definitions).map(({ peer, name, issues }) => ({
     level: 'error',
@@ -70,8 +86,8 @@ export function checkGenerals(nodes: readonly NodeFacts[], target: RolloutTarget
 }
 
 function checkGeneral(general: GeneralDefinition, nodes: readonly NodeFacts[], target: RolloutTarget): PlanIssue[] {
-  const { name, output } = general.manifest;
-  const isReviewer = output === 'review' || output === 'check-run';
+  const { name } = general.manifest;
+  const isReviewer = isReviewing(general);
   const offering = nodes.filter((node) => willOffer(node, general, target));
   if (offering.length === 0) {
     const problem = `no node would run the ${isReviewer ? 'reviewer' : 'general'} ${name}`;

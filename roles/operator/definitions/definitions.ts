@@ -25,11 +25,13 @@ import {
   checkGenerals,
   checkLocalRoutes,
   checkOrchestrators,
+  checkRemovedReviewers,
   checkRemovedReviews,
   checkReplacement,
   checkRoutes,
   type LocalRoute,
 } from './checks.ts';
+import { checkRepositories } from './repository-checks.ts';
 import {
   describeRollout,
   formatOptIn,
@@ -46,6 +48,8 @@ export interface DefinitionsParts {
   /** Returns the nodes of the org that run or are expected back, including this one. */
   readonly loadNodes: () => Promise<readonly NodeFacts[]>;
   readonly loadLocalRoutes: () => Promise<readonly LocalRoute[]>;
+  /** Returns all names of the repositories from which the mesh has had events. */
+  readonly loadRepositories: () => Promise<readonly string[]>;
   readonly listNarrowedReviews: (before: Definitions | undefined, after: Definitions) => readonly string[];
 }
 
@@ -81,7 +85,12 @@ async function plan({ files, removeReviews, replaceAll }: PlanRequest, parts: De
   const { self, sets } = parts;
   const { definitions, problems } = parseDefinitions(files);
   if (problems.length > 0) throw invalidDefinitionsError('the request', problems);
-  const [facts, localRoutes] = await Promise.all([parts.loadNodes(), parts.loadLocalRoutes()]);
+  const [facts, localRoutes, repositories] = await Promise.all([
+    parts.loadNodes(),
+    parts.loadLocalRoutes(),
+    parts.loadRepositories(),
+  ]);
+  const cards = facts.map(({ card }) => card);
   const current = sets.newest();
   const next = toTarget({ version: (current?.version ?? 0) + 1, definitions, writer: self.peer }, facts, parts);
   assertMayWrite(next, parts);
@@ -100,12 +109,11 @@ async function plan({ files, removeReviews, replaceAll }: PlanRequest, parts: De
       ...(removeReviews ? [] : checkRemovedReviews(removedReviews)),
       ...checkOrchestrators(nodes, target),
       ...checkGenerals(facts, target),
-      ...checkChat(
-        facts.map(({ card }) => card),
-        definitions,
-      ),
+      ...checkChat(cards, definitions),
+      ...checkRepositories(definitions, repositories, cards),
       ...checkRoutes(facts, target, localRoutes),
       ...checkLocalRoutes(facts, changes, localRoutes),
+      ...checkRemovedReviewers(old?.definitions, definitions),
     ],
     ({ level }) => level,
   );

@@ -65,7 +65,8 @@ async function findNewestMatches(general: TriedGeneral, parts: TrialEventParts):
   }
   if (found.length > 0) return found;
   const id = general.definition === undefined ? `that ${general.name} got` : 'that `when` matches';
-  const fix = 'Name an event or a subject such as acme/api#7. `mindmesh events` lists the stored events.';
+  const fix =
+    'Name an event or a subject such as acme/api#7, to see which condition fails. `mindmesh events` lists the stored events.';
   throw new MeshError('not-found', { what: 'recent event', id }, { fix });
 }
 

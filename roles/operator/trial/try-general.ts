@@ -1,9 +1,10 @@
 import type { TrialMessage, TrialRequest, TrialView } from '../../../protocols/api/trial.ts';
 import { createParser } from '../../../protocols/compiled-parser.ts';
-import type { DefinitionFile } from '../../../protocols/definitions/definitions.ts';
+import type { DefinitionFile, GeneralDefinition } from '../../../protocols/definitions/definitions.ts';
 import { invalidDefinitionsError } from '../../../protocols/definitions/file-problems.ts';
 import { parseDefinitions } from '../../../protocols/definitions/parse-definitions.ts';
 import { MeshError } from '../../../protocols/errors.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import { PROTOCOLS } from '../../../protocols/names.ts';
 import { decodeHeader, encodeFrame } from '../../../protocols/wire/frames.ts';
@@ -23,6 +24,7 @@ import { rankTrialNodes, type TrialPlacement } from './trial-nodes.ts';
 export interface TryParts extends TrialEventParts, Omit<TrialPlacement, 'event' | 'clusters'> {
   readonly mesh: Pick<Mesh, 'open'>;
   readonly roster: Pick<Roster, 'members'>;
+  readonly listFailedConditions: (definition: GeneralDefinition, event: MeshEvent) => readonly string[];
   readonly getCredential: () => TrialOrder['credential'];
   /** Absent unless this node has the role general. */
   readonly own?: { run(order: TrialOrder, caller: PeerId, control: TrialControl): Promise<TrialEnd> };
@@ -48,12 +50,15 @@ export async function tryGeneral(request: TrialRequest, control: TrialControl, p
   const isChosen = request.event !== undefined;
   const order = { file, events: events.map(({ id }) => id), isChosen, matches, by, credential: parts.getCredential() };
   const clusters = cluster === undefined ? (route?.schedule?.clusters ?? route?.clusters) : [cluster];
+  const [event] = events;
+  const failed = !matches && general.definition && event ? parts.listFailedConditions(general.definition, event) : [];
   const refusals: string[] = [];
-  for (const { card, problem } of rankTrialNodes(parts.roster.members(), { ...parts, event: events[0], clusters })) {
+  for (const { card, problem } of rankTrialNodes(parts.roster.members(), { ...parts, event, clusters })) {
     control.signal.throwIfAborted();
     const end =
       problem === undefined ? await send(order, card.peer, control, parts) : { type: 'refused' as const, problem };
-    if (end.type === 'result') return { ...end, result: withChatNote(end.result, parts) };
+    if (end.type === 'result')
+      return { ...end, result: withChatNote({ ...end.result, notes: [...end.result.notes, ...failed] }, parts) };
     if (end.type === 'error') return end;
     refusals.push(`${card.name} ${end.problem}`);
   }

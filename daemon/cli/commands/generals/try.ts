@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import type { TrialView } from '../../../../protocols/api/trial.ts';
+import { GENERAL_NAME } from '../../../../protocols/manifest.ts';
 import { readGeneralFile } from '../../../config/definition-files.ts';
 import { getString, usageError } from '../../args.ts';
 import { createClient } from '../../client/socket.ts';
@@ -11,7 +12,12 @@ import { pickArgs, resolveActor } from '../requests.ts';
 import { trialRendering } from './try-view.ts';
 
 export const run: CommandHandler = async (args, terminal) => {
-  const [file] = readGeneralFile(resolve(terminal.cwd, getString(args, 'file') ?? '')).files;
+  const path = getString(args, 'file') ?? '';
+  if (GENERAL_NAME.test(path))
+    throw usageError(
+      `pass the file of the general, not its name, such as generals/${path}.md; \`mindmesh generals export DIR\` writes the applied files`,
+    );
+  const [file] = readGeneralFile(resolve(terminal.cwd, path)).files;
   if (file === undefined) throw usageError('pass the Markdown file of a general');
   const request = { file, ...pickArgs(args, 'event', 'cluster'), ...resolveActor(args, terminal) };
   const client = await createClient(args, terminal);

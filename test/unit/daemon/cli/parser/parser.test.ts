@@ -73,6 +73,8 @@ const REFUSED: readonly (readonly [line: string, problem: RegExp])[] = [
   ['events -n 5 tail', /options must come after the command/],
   ['-o json status', /options must come after the command/],
   ['stat', /unknown command stat; did you mean status\?/],
+  ['rollback', /generals export DIR --set VERSION/],
+  ['pause', /`paused` in DIR\/routes\.yaml/],
   ['eventz', /command eventz\b.* events\?/],
   ['stat --node a', /command stat\b.* status\?/],
   ['frobnicate', /command frobnicate\b/],

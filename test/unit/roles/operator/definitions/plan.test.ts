@@ -33,6 +33,7 @@ async function openApi(others: readonly NodeFacts[], { from = [OPS] } = {}) {
     sets,
     loadNodes: async () => [node('ops', {}, { report: sets.report() }), ...nodes],
     loadLocalRoutes: async () => [{ name: 'ours', generals: ['billing'] }],
+    loadRepositories: async () => ['git.acme.test/acme/shop'],
     listNarrowedReviews,
   });
   const request = (files: readonly DefinitionFile[]) => ({
@@ -171,6 +172,30 @@ const CASES: readonly Case[] = [
     nodes: [worker('a'), node('x', {}, { routesDigest: 'one' }), node('y', {}, { routesDigest: 'other' })],
     warning: /different local routes/,
   },
+  {
+    id: 'a pause of a Gitea repository needs its host',
+    nodes: [worker('x')],
+    files: [routes('paused: [acme/shop]\n')],
+    error: /paused in routes\.yaml has acme\/shop, .*Write git\.acme\.test\/acme\/shop\./,
+  },
+  {
+    id: 'a mesh with only Gitea needs the host also for a repository without events',
+    nodes: [worker('x', { forges: ['git.acme.test'] })],
+    files: [{ ...BILLING, text: BILLING.text.replace('when:', 'when:\n  repositories: [globex/*]') }],
+    error: /when\.repositories in billing\.md .*Write git\.acme\.test\/globex\/\*\./,
+  },
+  {
+    id: 'a misspelled repository gets the nearest one',
+    nodes: [worker('x', { forges: ['git.acme.test'] })],
+    files: [routes('routes:\n  - { match: { kind: issue_opened, repository: acme/shpo }, generals: [security] }\n')],
+    warning: /acme\/shpo, which matches no repository.*Did you mean git\.acme\.test\/acme\/shop\?/,
+  },
+  {
+    id: 'a full name, a URL and "*" pause a Gitea repository',
+    nodes: [worker('x')],
+    files: [routes('paused: [git.acme.test/acme/shop, "http://git.acme.test:3000/acme/shop", "*"]\n')],
+    error: /^the set removes or narrows 3 reviews.*--remove-reviews\.$/,
+  },
   { id: 'an empty directory is probably the wrong one', nodes: [], files: [], error: /no definitions.*--replace-all/ },
 ];
 
@@ -189,6 +214,17 @@ for (const { id, nodes, files = [BILLING], x = /^/, error = /^$/, warning = /^$/
     assert.equal(sets.newest(), undefined);
   });
 }
+
+test('definitions / plan / `paused: true` is answered with "*"', async () => {
+  const { plan } = await openApi([worker('a')]);
+  for (const value of ['true', 'all']) await assert.rejects(plan([routes(`paused: ${value}\n`)]), /paused: "\*"/);
+});
+
+test('definitions / plan / says that the findings of a removed reviewer stay', async () => {
+  const { plan, apply } = await openApi([worker('a')]);
+  await apply([BILLING, SECURITY]);
+  assert.match(JSON.stringify((await plan([SECURITY])).warnings), /removed reviewer billing.*mindmesh override/);
+});
 
 test('definitions / apply / a node that would not accept its own set names the line that fixes it', async () => {
   const { plan } = await openApi([worker('a')], { from: [] });
