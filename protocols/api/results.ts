@@ -157,6 +157,8 @@ export type HeadOverrideLine = z.infer<typeof HeadOverrideSchema>;
 
 const SubjectViewSchema = SubjectLineSchema.extend({
   author: z.string().optional(),
+  /** The applied set pauses its repository. */
+  isPaused: z.boolean().optional(),
   /** Of an open pull request. */
   review: ReviewViewSchema.optional(),
   /** Oldest first. Absent: none. */

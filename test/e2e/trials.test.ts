@@ -243,6 +243,19 @@ describe('trials on a mesh with one process for each role', () => {
     assert.deepEqual(await client('general').effects({}), []);
   });
 
+  it('e2e / pause / apply compares it with the known repositories, and explain names it', async () => {
+    const files = [{ name: 'routes.yaml', text: 'paused: [acme/app, acme/apq]\n' }];
+    const request = { files, removeReviews: true, replaceAll: false };
+    const { warnings } = await client().planDefinitions(request);
+    assert.match(
+      warnings.map(({ problem, fix }) => `${problem} ${fix}`).join(),
+      /^paused .* acme\/apq.*mean acme\/app\?/,
+    );
+    assert.equal((await client().subject({ subject: subjects.docs })).isPaused, undefined);
+    await client().applyDefinitions({ ...request, replaces: null });
+    assert.equal((await client().subject({ subject: subjects.docs })).isPaused, true);
+  });
+
   it('e2e / trials / a node runs a limited number, and Ctrl-C cancels one', async () => {
     const running = Array.from({ length: MAX_RUNNING_TRIALS }, () => startCommand(ENDLESS));
     const countStarted = async () => (await client('general').audit({ general: 'endless' })).length;

@@ -1,11 +1,14 @@
 import type { StatusView } from '../../../protocols/api/operator.ts';
+import type { SubjectView } from '../../../protocols/api/results.ts';
 import { checkDefinitions } from '../../../roles/operator/definitions/concerns.ts';
 import { createDefinitionsApi } from '../../../roles/operator/definitions/definitions.ts';
 import type { NodeFacts } from '../../../roles/operator/definitions/rollout.ts';
 import type { RoutesInForce } from '../../../roles/operator/routes/routes-in-force.ts';
 import { listNarrowedReviews } from '../../../roles/orchestrator/routing/definitions/narrowed-reviews.ts';
+import { isRepositoryPaused } from '../../../roles/policy/definitions/pause.ts';
 import { hasLeft } from '../../../roles/replica/queries/nodes/current-members.ts';
 import { listConnections } from '../../../roles/replica/tables/connections.ts';
+import { parseLeadingRepository } from '../../../roles/replica/tables/repository-names.ts';
 import { loadUnheardNodes } from '../health/health.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { findRights } from '../orgs/org-nodes.ts';
@@ -41,6 +44,12 @@ export function addDefinitionsToStatus(status: StatusView, { core, queries }: He
     paused: paused.length > 0 ? paused.map((each) => (each === '**' ? '*' : each)) : undefined,
     concerns: [...status.concerns, ...concerns],
   };
+}
+
+export function addPauseToSubject(view: SubjectView, { core }: HealthParts): SubjectView {
+  const name = parseLeadingRepository(view.subject) ?? '';
+  const isPaused = view.type !== 'alert' && isRepositoryPaused(core.definitions.current()?.definitions, [name]);
+  return isPaused ? { ...view, isPaused } : view;
 }
 
 async function loadNodes(parts: HealthParts): Promise<NodeFacts[]> {

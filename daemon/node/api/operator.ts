@@ -34,7 +34,7 @@ import { createApprovalPredicate } from '../forges/approvers.ts';
 import { loadOrgHealth, loadUnheardNodes } from '../health/health.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { findOwnRevocation } from '../orgs/retirement.ts';
-import { addDefinitionsToStatus, composeDefinitionsApi } from './definitions.ts';
+import { addDefinitionsToStatus, addPauseToSubject, composeDefinitionsApi } from './definitions.ts';
 import { composeDoctor } from './doctor.ts';
 import { composeMeshApi } from './mesh.ts';
 import { composeRoutes, loadVariants } from './routes.ts';
@@ -70,6 +70,17 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
   );
   const routes = composeRoutes(config, core, roles);
   const routing = new RoutingService(card, { ...logs, queries, routes, normalize: NORMALIZERS.github });
+  const results = createResultsApi(
+    { keepMs: config.node.retention },
+    {
+      ...logs,
+      queries,
+      summaries: parts.summaries,
+      redact: core.redact,
+      forge: core.platform.client?.forge,
+      sample: SAMPLE_REPOSITORY,
+    },
+  );
   return {
     status: () => loadStatus(parts),
     config: async () => buildConfigRows(loaded.settings, loaded.sources),
@@ -88,17 +99,8 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
       return loadRepositoriesView({ self: card, polls, members: core.roster.members(), unfixed, dismissed }, logs);
     },
     routeTest: (request) => routing.test(request),
-    ...createResultsApi(
-      { keepMs: config.node.retention },
-      {
-        ...logs,
-        queries,
-        summaries: parts.summaries,
-        redact: core.redact,
-        forge: core.platform.client?.forge,
-        sample: SAMPLE_REPOSITORY,
-      },
-    ),
+    ...results,
+    subject: async (query) => addPauseToSubject(await results.subject(query), parts),
     onEvent,
     schedule: async (request) => {
       core.store.damage.assertNone();

@@ -33,6 +33,8 @@ import { effectLine, paintState } from '../../../views/task.ts';
 import { explainRendering } from './event-view.ts';
 import type { ExplainViewWithText } from './explain-text.ts';
 
+const PAUSED = 'the applied routes.yaml pauses this repository, so its events go to no general';
+
 /** Renders what `explain` has found: an event, or a subject. */
 export const eventOrSubjectRendering: Rendering<ExplainViewWithText | SubjectView> = {
   names: (view) => ('timeline' in view ? view.timeline.map(({ eventId }) => eventId) : explainRendering.names(view)),
@@ -57,6 +59,7 @@ function renderSubject(view: SubjectView, display: Display): string {
   const facts: [string, string][] = [
     ['what', [type.replace('-', ' '), view.severity, status, author && `by ${author}`].filter(Boolean).join(', ')],
     ['work', state],
+    ...(view.isPaused ? [['paused', PAUSED] satisfies [string, string]] : []),
     ...listReviewFacts(view.review, display),
     ['findings', open === '' ? 'none open' : status === 'merged' ? `${open}, merged unfixed` : open],
     ...(view.dismissed ? [['dismissed', formatDismissed(view.dismissed)] satisfies [string, string]] : []),
