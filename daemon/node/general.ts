@@ -74,6 +74,7 @@ export async function composeGeneral(
       applied,
       dispatcher,
       roster: core.roster,
+      sets: core.definitions,
       meter: metrics,
       mayAccept: () => canAccept(pressure.now),
       isReady: () => core.isReady(),

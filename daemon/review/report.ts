@@ -38,6 +38,7 @@ const FIX_BY_CAUSE: Readonly<Record<string, string>> = {
   model: USE_OTHER_MODEL,
   answer: USE_OTHER_MODEL,
   budget: 'Raise model.budgets in mindmesh.yaml.',
+  'budget-size': 'Raise model.budgets in mindmesh.yaml.',
   size: 'Review fewer commits at a time, or exclude files with reviews.paths in .mindmesh.yaml.',
   diff: 'Exclude oversized and binary files with reviews.paths in .mindmesh.yaml. A source file that counts as binary may be UTF-16 without a byte order mark: save it as UTF-8.',
   settings: 'Fix .mindmesh.yaml on the base branch and commit it.',

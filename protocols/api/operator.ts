@@ -156,6 +156,8 @@ export const StatusViewSchema = z.object({
   definitions: SetStampSchema.optional(),
   /** Patterns of the repositories that the set pauses. Absent if there are none. */
   paused: z.array(z.string()).optional(),
+  /** A phrase for each built-in route that the set replaces or disables. Absent if there are none. */
+  replacedRoutes: z.array(z.string()).optional(),
   /** Concerns of all live nodes of the org. */
   concerns: z.array(ConcernSchema),
   /** Models of all live nodes whose context window is assumed. Absent if there are none. */

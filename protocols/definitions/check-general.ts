@@ -4,7 +4,7 @@ import { exceedsTimesPerHour } from '../settings/cron.ts';
 import { findNearest } from '../settings/nearest.ts';
 import { isSwitchWord } from '../settings/off.ts';
 import { ANY_CLUSTER, chooseOutput, EACH_CLUSTER, isAboutCluster, listEvents } from './build-general.ts';
-import { MAX_SCHEDULED_TIMES_PER_HOUR } from './definitions.ts';
+import { MAX_SCHEDULED_TIMES_PER_HOUR, MIN_DEFINED_TOKENS } from './definitions.ts';
 import { eventHas } from './events.ts';
 import { type Mistake, mistakeIf } from './file-problems.ts';
 import { KEY_HINTS, WHEN_HINTS } from './foreign-names.ts';
@@ -43,6 +43,16 @@ export function checkCombinations(name: string, settings: FrontMatter): Mistake[
     ...checkDiff(settings),
     ...checkOutput(settings),
   ];
+}
+
+const INSTRUCTION_BYTES_PER_TOKEN = 3;
+
+/** With a smaller budget every task would fail, however small its event. */
+export function checkTokenBudget({ budget }: FrontMatter, instructions: string): Mistake[] {
+  const own = Buffer.byteLength(instructions) / INSTRUCTION_BYTES_PER_TOKEN;
+  const least = MIN_DEFINED_TOKENS + Math.round(own / 1_000) * 1_000;
+  const text = `cannot hold the prompt with these instructions and an answer: use at least ${least}, or delete the key`;
+  return mistakeIf((budget?.tokens ?? least) < least, ['budget', 'tokens'], text);
 }
 
 export function checkFrequency(cron: string, path: readonly PropertyKey[]): Mistake[] {

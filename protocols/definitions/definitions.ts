@@ -6,6 +6,8 @@ export const DEFINITION_LIMITS = { files: 64, fileBytes: 32 * 1024, setBytes: 19
 
 /** The largest budget of a built-in general other than the developer. */
 export const MAX_DEFINED_BUDGET = { turns: 12, tokens: 600_000, seconds: 1_800 } as const;
+/** The fixed prompt, the tools, a small event and the answer. The instructions are added to it. */
+export const MIN_DEFINED_TOKENS = 16_000;
 export const MAX_SCHEDULED_TIMES_PER_HOUR = 4;
 export const MAX_DEFINED_ROUTES = 100;
 /** Applies to each list of patterns, clusters or paused repositories. */

@@ -4,7 +4,7 @@ import { ManifestSchema } from '../manifest.ts';
 import { parseSettings } from '../settings/document.ts';
 import { findNearest } from '../settings/nearest.ts';
 import { buildManifest, buildRoutes, listClusters } from './build-general.ts';
-import { checkCombinations, checkKeys } from './check-general.ts';
+import { checkCombinations, checkKeys, checkTokenBudget } from './check-general.ts';
 import {
   DEFINITION_YAML_BOUNDS,
   type DefinitionFile,
@@ -43,6 +43,7 @@ function parseGeneral(file: string, name: string, { frontMatter, body }: Markdow
   const { data: manifest, error } = ManifestSchema.safeParse(buildManifest(name, settings), JITLESS);
   const problems = toProblems([
     ...checkCombinations(name, settings),
+    ...checkTokenBudget(settings, body),
     ...(error?.issues ?? []).map(({ path, message }) => ({ path, text: message })),
   ]);
   if (manifest === undefined || problems.length > 0) return { problems };

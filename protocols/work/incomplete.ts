@@ -9,6 +9,7 @@ const CAUSES = {
   model: 'the model was not available',
   answer: 'the model gave no usable answer',
   budget: 'the daily or monthly model budget is used up',
+  'budget-size': 'the daily or monthly model budget is too small for this task',
   size: 'the change is too large for the model or for the limits of this general',
   diff: 'the diff could not be read',
   settings: '.mindmesh.yaml on the default branch could not be read, and it may exclude files',

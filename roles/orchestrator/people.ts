@@ -8,6 +8,7 @@ import { matchesApprovalCode } from '../policy/approval-code.ts';
 import type { ApproverOptions } from '../policy/approvers.ts';
 import { COMMANDS } from '../policy/command-table.ts';
 import { type CommandOf, type CommentCommand, isRouted, listEventCommands } from '../policy/commands.ts';
+import type { EventStanding } from '../policy/definitions/rule.ts';
 import { computeEventTextHash, decideDevelopment } from '../policy/development.ts';
 import { isPolled } from '../policy/forges/forges.ts';
 import { computePlanHash, parseSplit } from '../policy/issue-plan.ts';
@@ -41,7 +42,6 @@ import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import type { AwaitedPermissions } from './awaited-permissions.ts';
 import { buildRelayRecords, findRelays } from './issues/relay.ts';
 import { buildOverrideRecords } from './overrides.ts';
-import type { EventStanding } from './routing/rule.ts';
 
 /** Who may approve, and where approval is required. */
 export interface PeopleOptions extends ApproverOptions {

@@ -19,3 +19,8 @@ export interface AppliedDefinitions {
   /** Calls the listener after `current` has changed. Returns a function that unsubscribes. */
   onChange(listener: () => void): () => void;
 }
+
+export interface SetHistory {
+  /** Returns the newest stored set that was applied by a wall-clock time, unless it was lost. */
+  findAt(time: number): AppliedSet | undefined;
+}

@@ -7,6 +7,7 @@ import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import type { TokenRole } from '../../protocols/api/access.ts';
 import { DEFINITION_LIMITS } from '../../protocols/definitions/definitions.ts';
 import { call } from '../support/http.ts';
+import { waitFor } from '../support/wait-for.ts';
 import { fakeTerminal } from '../unit/daemon/cli/fake-terminal.ts';
 import { testMesh } from './mesh.ts';
 
@@ -85,5 +86,19 @@ describe('an orchestrator and a general that accept its sets', () => {
     await mesh.waitForExit('worker');
     const output = await cli('applier', 'apply empty --replace-all --remove-reviews');
     assert.match(output, /^exit 0.*worker: the node is down, and catches up.*Applied version 2/s);
+  });
+
+  it('e2e / apply / after a restart the node that is down stays listed, and status names a disabled route', async () => {
+    mesh.child('ops')?.signal('SIGTERM');
+    await mesh.waitForExit('ops');
+    mesh.start('ops');
+    await waitFor('ops to be ready', async () => (await mesh.status('ops').catch(() => undefined))?.ready);
+    await writeFile(join(dir, 'empty/routes.yaml'), 'routes: [{ name: needs-attention, enabled: false }]\n');
+    assert.match(await cli('applier', 'apply empty'), /^exit 1.*alerts may no longer be investigated/s);
+    assert.match(
+      await cli('applier', 'apply empty --remove-reviews'),
+      /^exit 0.*worker: the node is down.*1 of 2 nodes/s,
+    );
+    assert.match(await cli('viewer', 'status'), /definitions +version 3 .*disables the built-in route/);
   });
 });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { MIN_DEFINED_TOKENS } from '../../protocols/definitions/definitions.ts';
 import { MINUTE_MS } from '../../protocols/time.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import { filler, flaw, flawReview } from '../fakes/flaw-finder.ts';
@@ -17,8 +18,12 @@ const disable = (...names: string[]) => ({
 const NO_BUILT_IN = disable('pr-created', 'pull-request-opened');
 
 /** Only the reviewer `billing` finds flaws. */
-async function openOffice() {
-  const optIn = { from: [peerNamed('desk')], routing: { reviewers: 'one', digest: 'local' } } as const;
+async function openOffice({ routesWithoutSet = false } = {}) {
+  const optIn = {
+    from: [peerNamed('desk')],
+    routing: { reviewers: 'one', digest: 'local' },
+    routesWithoutSet,
+  } as const;
   const desk = await openReviewDesk({ optIn }, (prompt) => ({
     ...flawReview(prompt.includes(RULE) || !prompt.includes('<<<DIFF') ? prompt : ''),
     labels: [],
@@ -56,7 +61,7 @@ test('applied reviews / a new reviewer leaves passed checks alone, and reads eve
   for (const name of ['vat', 'fee']) {
     await push(number, name);
     assert.deepEqual(readers(number), ['billing', 'code-review-general']);
-    assert.equal(title(number), 'Reviewed: no open findings');
+    assert.equal(title(number), 'Reviewed: no open findings; definitions version 1 by alice');
   }
 });
 
@@ -116,4 +121,27 @@ test('applied reviews / the serious finding of a removed reviewer stays open', a
   await apply({});
   await push(number, 'vat');
   assert.equal(title(number), '1 serious finding open');
+});
+
+test('applied reviews / the check names a reviewer that an orchestrator without the set did not ask', async () => {
+  const { mesh, apply, open, check, title, why } = await openOffice({ routesWithoutSet: true });
+  const earlier = await open();
+  await apply({
+    ...billing(),
+    'other.md': `---\nwhen: { repositories: [other/app], events: pull_request }\n---\n${RULE}\n`,
+  });
+  const number = await open();
+  await mesh.pass(RECONCILED_MS);
+  assert.deepEqual([check(number), title(number)], ['success', 'Reviewed: no open findings; not sent to billing']);
+  assert.match(await why(number), /did not follow definitions version 1, applied by alice, so it did not ask billing/);
+  await apply(billing('title: Money\n'));
+  await mesh.pass(RECONCILED_MS);
+  assert.match(title(number), /not sent to billing/);
+  assert.equal(title(earlier), 'Reviewed: no open findings');
+});
+
+test('applied reviews / the smallest budget is enough for a small change', async () => {
+  const { apply, open, readers } = await openOffice();
+  await apply(billing(`budget: { turns: 1, tokens: ${MIN_DEFINED_TOKENS} }\n`));
+  assert.deepEqual(readers(await open()), ['billing', 'code-review-general']);
 });

@@ -48,7 +48,10 @@ function renderOverview(view: StatusView, display: Display): string {
       ['peer', view.peer],
       ['mesh', `${peers.live} of ${plural(peers.known, 'known peer')} live, ${peers.connected} connected`],
       ...(view.orgs === undefined ? [] : [['other orgs', formatOrgs(view.orgs)] as [string, string]]),
-      ...optionalRow('definitions', view.definitions && formatSet(view.definitions)),
+      ...optionalRow(
+        'definitions',
+        view.definitions && [formatSet(view.definitions), ...(view.replacedRoutes ?? [])].join('; '),
+      ),
       ...optionalRow('paused', view.paused && formatPaused(view.paused)),
       ['events', `${events.total} received, ${events.open} open`],
       ['log', `${plural(log.records, 'record')} in ${plural(log.logs, 'log')}, ${log.own} written by this node`],

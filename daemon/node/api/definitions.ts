@@ -4,12 +4,15 @@ import { checkDefinitions } from '../../../roles/operator/definitions/concerns.t
 import { createDefinitionsApi } from '../../../roles/operator/definitions/definitions.ts';
 import type { NodeFacts } from '../../../roles/operator/definitions/rollout.ts';
 import type { RoutesInForce } from '../../../roles/operator/routes/routes-in-force.ts';
-import { listNarrowedReviews } from '../../../roles/orchestrator/routing/definitions/narrowed-reviews.ts';
+import {
+  listNarrowedReviews,
+  listReplacedRoutes,
+} from '../../../roles/orchestrator/routing/definitions/narrowed-reviews.ts';
 import { isRepositoryPaused } from '../../../roles/policy/definitions/pause.ts';
 import { hasLeft } from '../../../roles/replica/queries/nodes/current-members.ts';
+import { loadKnownNodes, selectAbsentNodes } from '../../../roles/replica/queries/nodes/known-nodes.ts';
 import { listConnections } from '../../../roles/replica/tables/connections.ts';
 import { parseLeadingRepository } from '../../../roles/replica/tables/repository-names.ts';
-import { loadUnheardNodes } from '../health/health.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { findRights } from '../orgs/org-nodes.ts';
 
@@ -27,6 +30,7 @@ export function composeDefinitionsApi(parts: HealthParts, routes: RoutesInForce)
     },
     loadRepositories: async () => (await listConnections(parts.core.store.tables)).flatMap(([, { names }]) => names),
     listNarrowedReviews,
+    listReplacedRoutes,
   });
 }
 
@@ -38,10 +42,12 @@ export function addDefinitionsToStatus(status: StatusView, { core, queries }: He
     ? []
     : checkDefinitions({ self, members: queries.members(), sets, now: runtime.wall() });
   const paused = current?.definitions.paused ?? [];
+  const replacedRoutes = current === undefined ? [] : listReplacedRoutes(current.definitions);
   return {
     ...status,
     definitions: current?.stamp,
     paused: paused.length > 0 ? paused.map((each) => (each === '**' ? '*' : each)) : undefined,
+    replacedRoutes: replacedRoutes.length > 0 ? replacedRoutes : undefined,
     concerns: [...status.concerns, ...concerns],
   };
 }
@@ -54,8 +60,10 @@ export function addPauseToSubject(view: SubjectView, { core }: HealthParts): Sub
 
 async function loadNodes(parts: HealthParts): Promise<NodeFacts[]> {
   const { card: self, replica, revoked, definitions } = parts.core;
-  const unheard = (await loadUnheardNodes(parts)).map(({ card }) => ({ card, isLive: false }));
-  const members = parts.queries.members().map((member) => {
+  const heard = parts.queries.members();
+  const known = await loadKnownNodes(heard, replica.tables);
+  const unheard = selectAbsentNodes(known, heard).map(({ card }) => ({ card, isLive: false }));
+  const members = heard.map((member) => {
     const { card, definitions: report, draining, health } = member.presence;
     const isLive = member.live && !draining && !hasLeft(member, replica.tables);
     return {

@@ -1,5 +1,6 @@
 import type { NodeCard } from '../../../protocols/presence.ts';
 import type { ApproverOptions } from '../../policy/approvers.ts';
+import type { SetHistory } from '../../ports/applied-definitions.ts';
 import type { GitReader } from '../../ports/code/git-reader.ts';
 import type { Syntax } from '../../ports/code/syntax.ts';
 import type { EffectService } from '../../ports/effects.ts';
@@ -69,4 +70,6 @@ interface AgentCapabilities {
   readonly blobs?: Blobs;
   /** Absent: a general cannot ask other generals. */
   readonly roster?: Pick<Roster, 'members'>;
+  /** Absent: `/mindmesh why` does not compare a review with the applied set. */
+  readonly sets?: SetHistory;
 }

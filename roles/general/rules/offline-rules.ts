@@ -68,6 +68,6 @@ function classifyModelFailure(error: MeshError): IncompleteCause {
   // The budget is the quota of the org that asked.
   if (String(error.facts.key).startsWith('orgs.')) return hasCode(error, 'budget-too-small') ? 'quota-size' : 'quota';
   if (hasCode(error, 'budget-exceeded')) return 'budget';
-  const isTooLarge = hasCode(error, 'session-over-budget') || hasCode(error, 'budget-too-small');
-  return isTooLarge || isContextOverflow(error) ? 'size' : 'model';
+  if (hasCode(error, 'budget-too-small')) return 'budget-size';
+  return hasCode(error, 'session-over-budget') || isContextOverflow(error) ? 'size' : 'model';
 }

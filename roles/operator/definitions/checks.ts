@@ -1,4 +1,3 @@
-import { plural } from '../../../lib/plural.ts';
 import type { Change, Issue, NodeRollout } from '../../../protocols/api/definitions.ts';
 import type { RouteView } from '../../../protocols/api/operator.ts';
 import type { DefinitionFile, Definitions, GeneralDefinition } from '../../../protocols/definitions/definitions.ts';
@@ -8,6 +7,8 @@ import { isAppliedGeneral, type NodeCard } from '../../../protocols/presence.ts'
 import { deriveCapabilities } from '../../../protocols/work/capabilities.ts';
 import { reachesChat } from '../../policy/definitions/chat.ts';
 import {
+  affectsRouting,
+  findObstacle,
   isOffered,
   listStrayOrchestrators,
   type NodeFacts,
@@ -41,7 +42,7 @@ export function checkReplacement(
 
 export function checkRemovedReviews(removed: readonly string[]): PlanIssue[] {
   if (removed.length === 0) return [];
-  const problem = `the set removes or narrows ${plural(removed.length, 'review')}: ${removed.join('; ')}`;
+  const problem = `the set removes or narrows reviews or investigations: ${removed.join('; ')}`;
   return [{ level: 'error', problem, fix: 'If that is intended, confirm with --remove-reviews.' }];
 }
 
@@ -68,6 +69,28 @@ export function checkOrchestrators(nodes: readonly NodeRollout[], { definitions 
     problem: `the orchestrator ${name} would route differently: ${issues.map(({ problem }) => problem).join('; ')}`,
     fix: `${issues.map(({ fix }) => fix).join(' ')} Or stop ${name} until then.`,
   }));
+}
+
+/** A stopped orchestrator does not prevent applying, but gets its share of the events when it returns. */
+export function checkDownOrchestrators(nodes: readonly NodeFacts[], target: RolloutTarget): PlanIssue[] {
+  if (!affectsRouting(target.definitions)) return [];
+  return nodes
+    .filter((node) => !node.isLive && node.card.roles.includes('orchestrator') && !willAccept(node, target))
+    .map((node) => {
+      const { name } = node.card;
+      const [issue] = findObstacle(node, target)?.issues ?? [];
+      const reason = issue?.problem ?? 'this node does not know whether it has opted in';
+      return {
+        level: 'warning',
+        problem: `the orchestrator ${name} is down, and ${issue ? 'would' : 'may'} route without the set when it returns: ${reason}`,
+        fix: issue?.fix ?? `Check definitions.from in the configuration of ${name} before you start it.`,
+      };
+    });
+}
+
+export function checkReplacedRoutes(phrases: readonly string[]): PlanIssue[] {
+  const fix = 'To keep the built-in route, rename or remove the one in routes.yaml.';
+  return phrases.map((phrase) => ({ level: 'warning', problem: `the set ${phrase}`, fix }));
 }
 
 /** A check waits for its reviewers, so a reviewer without a node would block every pull request. */

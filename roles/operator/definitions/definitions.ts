@@ -22,11 +22,13 @@ import type { AppliedSets } from '../../replica/definitions/applied-sets.ts';
 import { compareDefinitions, compareFiles } from './changes.ts';
 import {
   checkChat,
+  checkDownOrchestrators,
   checkGenerals,
   checkLocalRoutes,
   checkOrchestrators,
   checkRemovedReviewers,
   checkRemovedReviews,
+  checkReplacedRoutes,
   checkReplacement,
   checkRoutes,
   type LocalRoute,
@@ -51,6 +53,7 @@ export interface DefinitionsParts {
   /** Returns all names of the repositories from which the mesh has had events. */
   readonly loadRepositories: () => Promise<readonly string[]>;
   readonly listNarrowedReviews: (before: Definitions | undefined, after: Definitions) => readonly string[];
+  readonly listReplacedRoutes: (definitions: Definitions) => readonly string[];
 }
 
 const MAX_REMOVED_REVIEW_CHARS = 128;
@@ -107,7 +110,9 @@ async function plan({ files, removeReviews, replaceAll }: PlanRequest, parts: De
     [
       ...(replaceAll ? [] : checkReplacement(oldFiles, files)),
       ...(removeReviews ? [] : checkRemovedReviews(removedReviews)),
+      ...checkReplacedRoutes(parts.listReplacedRoutes(definitions)),
       ...checkOrchestrators(nodes, target),
+      ...checkDownOrchestrators(facts, target),
       ...checkGenerals(facts, target),
       ...checkChat(cards, definitions),
       ...checkRepositories(definitions, repositories, cards),

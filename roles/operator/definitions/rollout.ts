@@ -80,7 +80,7 @@ type Verdict = Pick<NodeRollout, 'state' | 'issues'>;
 function judgeNode(node: NodeFacts, target: RolloutTarget): Verdict {
   const obstacle = findObstacle(node, target);
   if (!node.isLive) {
-    const problem = `the node is down${obstacle === undefined ? ', and catches up when it returns' : ''}`;
+    const problem = `the node is down${willAccept(node, target) ? ', and catches up when it returns' : ''}`;
     const fix = `Start it. If it is gone for good, run \`mindmesh peers forget ${node.card.name}\`.`;
     return { state: 'down', issues: [{ problem, fix }, ...(obstacle?.issues ?? [])] };
   }
@@ -95,7 +95,7 @@ function judgeNode(node: NodeFacts, target: RolloutTarget): Verdict {
   };
 }
 
-function findObstacle({ card, report }: NodeFacts, target: RolloutTarget): Verdict | undefined {
+export function findObstacle({ card, report }: NodeFacts, target: RolloutTarget): Verdict | undefined {
   const verdict = (state: Verdict['state'], problem: string, fix: string) => ({ state, issues: [{ problem, fix }] });
   if (!hasFeature(card, 'definitions'))
     return verdict('older', 'the node runs an older version, which ignores applied definitions', 'Upgrade the node.');

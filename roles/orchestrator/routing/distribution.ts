@@ -6,6 +6,7 @@ import type { Candidate, DistributionRecord, SlotPlan } from '../../../protocols
 import { type Strategy, StrategySchema } from '../../../protocols/work/dispatch.ts';
 import type { RouteRule } from '../../../protocols/work/route.ts';
 import { describeAwaitedNodes } from '../../policy/awaited-nodes.ts';
+import { resolveCapabilities } from '../../policy/definitions/rule.ts';
 import { parsePriority } from '../../policy/priority.ts';
 import { NOBODY_OFFERS } from '../../policy/review.ts';
 import type { MeshView } from './mesh-view.ts';
@@ -13,7 +14,6 @@ import { findUnavailableReason, hasCapacity, type Offering, requireModel } from 
 import { omitAsked, SELF, selectOrgs } from './partners.ts';
 import type { SelectionContext } from './rank.ts';
 import type { Demand, RoutingResult } from './routes.ts';
-import { resolveCapabilities } from './rule.ts';
 import { SELECTORS, scoreByLoad } from './strategies.ts';
 
 export interface Placement {

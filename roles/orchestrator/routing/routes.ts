@@ -6,13 +6,12 @@ import type { DistributionRecord } from '../../../protocols/records/record.ts';
 import { type Priority, PrioritySchema, type Strategy, StrategySchema } from '../../../protocols/work/dispatch.ts';
 import type { ReviewerMode, ReviewTeam } from '../../../protocols/work/review-team.ts';
 import type { FileRule, RouteRule } from '../../../protocols/work/route.ts';
-import { openedTypeOf } from '../../policy/forges/forges.ts';
+import { type EventStanding, matchesRule, resolveCapabilities, toOpening } from '../../policy/definitions/rule.ts';
 import { highestPriority } from '../../policy/priority.ts';
 import { getTrustLevel } from '../../policy/trust.ts';
 import { DEFAULT_ROUTES, ONE_REVIEWER_ROUTES } from './default-routes.ts';
 import { type IsShared, type KeptHome, resolvePartners, selectOrgs } from './partners.ts';
 import { assignTeam } from './review-team.ts';
-import { type EventStanding, matchesRule, resolveCapabilities } from './rule.ts';
 
 /** A rule and its origin, for `mindmesh routes`. */
 export interface Route extends RouteRule {
@@ -222,18 +221,6 @@ function findOpeningRules(
     const generals = matchesRule(rule, opening, { trust }) ? rule.generals.filter((each) => isWanted(each, rule)) : [];
     return generals.length === 0 ? [] : [{ ...rule, generals }];
   });
-}
-
-/** Returns the event that would open the pull request in its current state. */
-function toOpening(event: MeshEvent, pull?: PullRequest): MeshEvent {
-  const { label: _label, ...data } = event.data;
-  const pullRequest = data.pullRequest ?? pull;
-  return {
-    ...event,
-    kind: 'pr_created',
-    type: openedTypeOf(event),
-    data: { ...data, action: 'opened', ...(pullRequest && { pullRequest }) },
-  };
 }
 
 function createUnroutedRule(general: string): RouteRule {

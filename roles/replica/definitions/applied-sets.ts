@@ -118,6 +118,13 @@ export class AppliedSets implements AppliedDefinitions {
     return parsed && 'stamp' in parsed ? parsed : undefined;
   }
 
+  findAt(time: number): AppliedSet | undefined {
+    const set = this.history().find(
+      ({ state, stamp }) => (state === 'current' || state === 'replaced') && stamp.at <= time,
+    );
+    return set && this.find(set.stamp.id);
+  }
+
   isAwaited(id: string): boolean {
     return this.#trust.from.length > 0 && getRow(this.#parts.tables, 'definition_sets', id) === undefined;
   }

@@ -81,6 +81,8 @@ export interface SimNodeOptions {
 }
 
 export interface OptIn {
+  /** The orchestrator routes as an older one does, while the other roles follow the set. */
+  readonly routesWithoutSet?: boolean;
   /** `definitions.from`. */
   readonly from: readonly string[];
   readonly routing: LocalRouting;
@@ -209,7 +211,13 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
         );
   const epoch = () => replica.epoch;
   const status = () => ({ ready: isReady(), load: late.load?.() ?? [] });
-  const followed = optIn && sets && card.roles.includes('orchestrator') ? followRoutes(optIn.routing, sets) : undefined;
+  const followed =
+    optIn && sets && card.roles.includes('orchestrator')
+      ? followRoutes(
+          optIn.routing,
+          optIn.routesWithoutSet ? { current: () => undefined, onChange: () => () => {} } : sets,
+        )
+      : undefined;
   const health = () => {
     const { digest, reviewDigest: reviewRoutes } = followed?.current() ?? {};
     return digest === undefined
@@ -279,6 +287,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
           ...engine,
           effects: effects?.service,
           applied,
+          sets,
           isReady,
         },
       )

@@ -11,7 +11,11 @@ export const DEFINITION_COMMANDS: CommandTable = [
     operands: [{ name: 'dir', help: 'directory with NAME.md files, and optionally routes.yaml', required: true }],
     options: [
       { name: 'dry-run', type: 'switch', help: 'check the set and show the changes, without applying them' },
-      { name: 'remove-reviews', type: 'switch', help: 'confirm that the set removes, narrows or pauses reviews' },
+      {
+        name: 'remove-reviews',
+        type: 'switch',
+        help: 'confirm that the set removes, narrows or pauses reviews or alert investigations',
+      },
       { name: 'replace-all', type: 'switch', help: 'confirm that the directory keeps no file of the current set' },
       { name: 'wait', type: 'text', value: 'TIME', help: 'how long to wait for the nodes, or 0', fallback: '30s' },
       BY,

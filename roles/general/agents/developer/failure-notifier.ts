@@ -47,7 +47,7 @@ const PUBLIC_CAUSES: Readonly<Record<string, IncompleteCause>> = {
   'model-refused': 'model',
   'model-unavailable': 'model',
   'session-over-budget': 'size',
-  'budget-too-small': 'size',
+  'budget-too-small': 'budget-size',
   'exclusions-unknown': 'settings',
 };
 

@@ -60,7 +60,13 @@ async function explainReview({ task: { event }, toolContext, parts }: StepContex
   const at = getRow(parts.tables, 'pulls', event.subject)?.at ?? parts.runtime.wall();
   const pull = { base: base.ref, head: head.sha, isDraft, isOpen: true, at };
   const routes = listRouteDigests(parts.roster, parts.self.org);
-  const context = { event, routes, signal, loadSettings: () => loadSettingsWithProblems(toolContext) };
+  const context = {
+    event,
+    routes,
+    sets: parts.sets,
+    signal,
+    loadSettings: () => loadSettingsWithProblems(toolContext),
+  };
   const reviews = await loadCommitReviews(event.subject, pull, withOfflineNodes(parts));
   const judged = await judgeCommit(reviews, context, { ...parts, forge, service });
   if (judged === undefined) {

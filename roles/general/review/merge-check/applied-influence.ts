@@ -1,4 +1,5 @@
 import { formatSetStamp, type SetStamp } from '../../../../protocols/definitions/set-stamp.ts';
+import { formatSet } from '../../../../protocols/display/set-text.ts';
 import { findGeneralKind } from '../../../../protocols/generals.ts';
 import type { GeneralProgress } from '../../../replica/queries/general-review.ts';
 import type { HeadReview } from '../../../replica/queries/review-state.ts';
@@ -25,6 +26,34 @@ export function describeInfluence(evidence: InfluenceEvidence): { readonly title
   };
 }
 
+/** Names the version of each applied general that read the change, because its text decides what it reports. */
+export function describeParticipation({ generals, commit }: InfluenceEvidence): {
+  readonly title: string;
+  readonly text: string;
+} {
+  const all = generals.flatMap((each) => {
+    const stamp = findStamp(each, commit);
+    return stamp !== undefined && hasRead(each) ? { stamp, name: toTitle(each.general) } : [];
+  });
+  const [newest] = all.toSorted((a, b) => b.stamp.version - a.stamp.version);
+  const sentences = all.map(({ stamp, name }) => `The reviewer ${name} used definitions ${formatSetStamp(stamp)}.`);
+  return {
+    title: newest === undefined ? '' : `definitions ${formatSet(newest.stamp)}`,
+    text: sentences.map((sentence) => renderTitle(sentence)).join(' '),
+  };
+}
+
+function hasRead({ read }: GeneralProgress): boolean {
+  return read === 'model' || read === 'rules';
+}
+
+function findStamp(
+  { definitions, defined }: GeneralProgress,
+  commit: InfluenceEvidence['commit'],
+): SetStamp | undefined {
+  return definitions ?? (defined?.isApplied ? commit?.definedReview?.definitions : undefined);
+}
+
 function listRouteInfluences({ generals, withdrawn = [], commit }: InfluenceEvidence): Influence[] {
   const { definitions: stamp, omitted = [], restricted = [] } = commit?.definedReview ?? {};
   if (stamp === undefined) return [];
@@ -38,9 +67,8 @@ function listRouteInfluences({ generals, withdrawn = [], commit }: InfluenceEvid
 }
 
 function listReaderInfluences({ generals, commit }: InfluenceEvidence): Influence[] {
-  const readers = generals.filter(({ read }) => read === 'model' || read === 'rules');
-  const stampOf = ({ definitions, defined }: GeneralProgress) =>
-    definitions ?? (defined?.isApplied ? commit?.definedReview?.definitions : undefined);
+  const readers = generals.filter(hasRead);
+  const stampOf = (each: GeneralProgress) => findStamp(each, commit);
   const isOwn = (each: GeneralProgress) => findGeneralKind(each.general) === undefined && stampOf(each) !== undefined;
   const deciding = readers.length > 0 ? readers : generals;
   // Beside another reader, the set's own reviewer can only add findings.

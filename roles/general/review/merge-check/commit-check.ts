@@ -28,12 +28,13 @@ import {
   type PullReview,
 } from './commit-verdict.ts';
 import type { QueuedCommit } from './merge-queue.ts';
+import { loadMissedReviewers } from './missed-reviewers.ts';
 import { UNCHECKED_MS } from './open-findings.ts';
 import { loadSummaryAnchor } from './summary-anchor.ts';
 import { isInProgress, isPassing, MERGED_EARLY, toCheckBody } from './verdict.ts';
 import { CHECK_SLOT, encodeWrittenCheck, findLastWrite } from './written-check.ts';
 
-export interface CommitCheckInput extends Pick<JudgeContext, 'routes'> {
+export interface CommitCheckInput extends Pick<JudgeContext, 'routes' | 'sets'> {
   readonly subject: string;
   readonly pull: CurrentPull & { readonly isOpen: boolean; readonly isMerged: boolean };
   /** The pull request's commit in a merge queue, which gets the check in place of its head. */
@@ -81,7 +82,7 @@ export async function updateCommitCheck(
   let settings: Promise<ParsedRepositorySettings> | undefined;
   const loadSettings = () => (settings ??= input.loadSettings(current));
   const pause = isEventPaused(input.set?.definitions, current) ? input.set?.stamp : undefined;
-  const judging = { event: current, routes, pause, signal, loadSettings };
+  const judging = { event: current, routes, sets: input.sets, pause, signal, loadSettings };
   const [inputs, context] = [await digestInputs(open, parts), await digestContext(open, judging, parts)];
   const isChanged = last?.inputs !== inputs || last.context !== context || input.isForced === true;
   const at = Math.round(runtime.wall());
@@ -151,7 +152,7 @@ async function digestInputs(reviews: readonly PullReview[], { tables }: PublishR
 /** Differs whenever a person's decision, the summary's address or what decides about an exclusion may lead to another result. */
 async function digestContext(
   reviews: readonly PullReview[],
-  { routes, pause, loadSettings }: JudgeContext,
+  { routes, sets, pause, loadSettings }: JudgeContext,
   parts: PublishReviewParts,
 ): Promise<string> {
   if (pause !== undefined) return computeDigest(['paused', pause.id], 12);
@@ -163,6 +164,8 @@ async function digestContext(
     // The newest decision may name another set, although no reviewer has changed.
     const influence = isInProgress(review) ? '' : describeInfluence(review).text;
     if (influence !== '') inputs.push(influence);
+    const missed = isInProgress(review) ? undefined : await loadMissedReviewers(review, sets, parts);
+    if (missed !== undefined) inputs.push(missed);
     inputs.push((await loadThreadChanges(subject, tables)).map(({ remark, number }) => [remark, number]));
     if (!isInProgress(review)) inputs.push(await loadSummaryAnchor(subject, parts));
     if (review.override !== undefined || !reliesOnExclusions(review)) continue;

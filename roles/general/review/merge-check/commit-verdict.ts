@@ -2,6 +2,7 @@ import type { SetStamp } from '../../../../protocols/definitions/set-stamp.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import type { EventId } from '../../../../protocols/ids.ts';
 import type { ParsedRepositorySettings } from '../../../../protocols/repositories/read-repository-settings.ts';
+import type { SetHistory } from '../../../ports/applied-definitions.ts';
 import { KEY_SEPARATOR, tableKey } from '../../../ports/store/tables.ts';
 import { checkExclusions, type ExclusionStatus, reliesOnExclusions } from '../../../replica/queries/exclusions.ts';
 import type { CurrentPull } from '../../../replica/queries/general-review.ts';
@@ -11,6 +12,7 @@ import { loadDecidedEventIds } from '../../../replica/queries/subject-events.ts'
 import { getSubjectNumber, getSubjectRepository, pullCommitKey } from '../../../replica/tables/pulls.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
 import type { PublishReviewParts } from '../publish-review.ts';
+import { loadMissedReviewers } from './missed-reviewers.ts';
 import { loadOpenFindings } from './open-findings.ts';
 import { describePause, isInProgress, judgeReview, pickWorst, type ReviewEvidence, type Verdict } from './verdict.ts';
 
@@ -40,6 +42,7 @@ export interface JudgeContext {
   readonly event: MeshEvent;
   /** Digests of the routes of the live orchestrators. */
   readonly routes: readonly string[];
+  readonly sets?: SetHistory;
   /** The applied set that pauses the repository. */
   readonly pause?: SetStamp;
   readonly signal: AbortSignal;
@@ -118,7 +121,7 @@ async function gatherEvidence(
   if (review.override !== undefined || isInProgress(review)) return review;
   const findings = await loadOpenFindings(review, context.event, parts, context.signal);
   const exclusions = reliesOnExclusions(review) ? await loadExclusions(review, context, parts) : undefined;
-  return { ...review, findings, exclusions };
+  return { ...review, findings, exclusions, missed: await loadMissedReviewers(review, context.sets, parts) };
 }
 
 async function loadExclusions(

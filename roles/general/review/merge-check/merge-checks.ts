@@ -15,7 +15,7 @@ import { findRerunCommit } from '../../../policy/review-rerun.ts';
 import { mayChangeSettings } from '../../../policy/review-scope.ts';
 import { StandbyRunner } from '../../../policy/standby-runner.ts';
 import { rankWriters } from '../../../policy/writing-order.ts';
-import type { AppliedDefinitions } from '../../../ports/applied-definitions.ts';
+import type { AppliedDefinitions, SetHistory } from '../../../ports/applied-definitions.ts';
 import type { Roster } from '../../../ports/mesh/roster.ts';
 import type { Runtime } from '../../../ports/runtime.ts';
 import { listOpenPullsAt } from '../../../replica/queries/commit-pulls.ts';
@@ -41,7 +41,7 @@ import { isCheckOfOlderNode } from './written-check.ts';
 export interface MergeChecksParts extends PublishReviewParts {
   readonly roster: Pick<Roster, 'members'>;
   readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'monotonic' | 'log'>;
-  readonly sets?: Pick<AppliedDefinitions, 'current'>;
+  readonly sets?: Pick<AppliedDefinitions, 'current'> & SetHistory;
   /** A node with missing records might mistake a pending review for a finished one. */
   isReady(): boolean;
 }
@@ -264,6 +264,7 @@ export class MergeChecks {
         since: await loadReconciliationStart(this.#self, tables),
         routes: listRouteDigests(this.#parts.roster, this.#self.org),
         set: this.#parts.sets?.current(),
+        sets: this.#parts.sets,
         isForced: cause === 'rerun',
         isRefreshDue: REFRESHES[cause],
         loadSettings: (event) => this.#loadSettings(subject, event, cause, signal),

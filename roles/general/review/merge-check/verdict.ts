@@ -16,7 +16,8 @@ import type { GeneralProgress } from '../../../replica/queries/general-review.ts
 import type { Override } from '../../../replica/queries/overrides.ts';
 import type { HeadReview } from '../../../replica/queries/review-state.ts';
 import type { Remark } from '../remarks.ts';
-import { describeInfluence, type InfluenceEvidence } from './applied-influence.ts';
+import { describeInfluence, describeParticipation, type InfluenceEvidence } from './applied-influence.ts';
+import { describeMissedReviewers, type MissedReviewers } from './missed-reviewers.ts';
 import type { DismissedFinding } from './open-findings.ts';
 import {
   ADVICE,
@@ -56,6 +57,7 @@ export interface ReviewEvidence extends Pick<HeadReview, 'state' | 'queued'>, In
   readonly findings?: OpenFindings;
   /** Absent if the state relies on no setting, label or route. */
   readonly exclusions?: ExclusionStatus;
+  readonly missed?: MissedReviewers;
 }
 
 /** Worst first. */
@@ -130,13 +132,16 @@ export function judgeReview(evidence: ReviewEvidence): Verdict {
       : (findObstacle(evidence, findings) ?? findReason(evidence, findings));
   const dismissals = describeDismissals(findings?.dismissed?.filter(isSerious) ?? [], findings?.hiddenSerious);
   const influence = ruling.because === undefined ? { title: '', text: '' } : describeInfluence(evidence);
+  const participation = findings === undefined ? undefined : describeParticipation(evidence);
+  const missed = describeMissedReviewers(evidence.missed);
   const advice = isPassing(ruling) ? influence.text : ADVICE.override(state.head);
+  const setTitle = isPassing(ruling) && influence.title === '' ? participation?.title : '';
   return {
     ...ruling,
-    title: [ruling.title, influence.title, describeUnavailable(unavailable), dismissals.title]
+    title: [ruling.title, missed.title, influence.title, describeUnavailable(unavailable), dismissals.title, setTitle]
       .filter(Boolean)
       .join('; '),
-    advice: joinParagraphs([ruling.advice, advice, dismissals.text]),
+    advice: joinParagraphs([ruling.advice, missed.text, advice, dismissals.text, participation?.text ?? '']),
     details,
   };
 }

@@ -10,7 +10,7 @@ import { buildRouteTable, isReviewing, type RouteTable } from './route-table.ts'
 const NO_STAMP = { id: '', version: 1, by: '', at: 0 };
 
 /**
- * Returns a sentence for each review that a set removes or narrows, compared with the set before it. When in doubt, it
+ * Returns a sentence for each review or investigation of alerts that a set removes or narrows, compared with the set before it. When in doubt, it
  * reports: patterns are compared as text, and an unknown general counts as a reviewer. A set cannot change local routes,
  * so the result holds for every configuration.
  */
@@ -25,8 +25,25 @@ export function listNarrowedReviews(before: Definitions | undefined, after: Defi
     ...paused.map((each) => `reviews are paused for ${each === '**' ? 'all repositories' : each}`),
     ...reviewers.flatMap(([name, { manifest }]) => compareReviewer(manifest, next.generals.get(name)?.manifest) ?? []),
     ...old.routes.filter(mayMatchReview).flatMap((route) => compareRoute(route, isReviewer, { old, next })),
+    ...old.routes.flatMap((route) => compareAlertRoute(route, next) ?? []),
   ];
   return [...new Set(sentences)];
+}
+
+/** Returns a phrase for each built-in route that the set replaces or disables, with the generals that lose its events. */
+export function listReplacedRoutes(definitions: Definitions): string[] {
+  const { routes } = buildRouteTable({}, { stamp: NO_STAMP, definitions });
+  return buildRouteTable({}).routes.flatMap((route) => {
+    const successor = routes.find(({ name }) => name === route.name);
+    if (successor?.origin === 'default') return [];
+    const lost = route.generals.filter(
+      (name) => !routes.some((each) => listPossibleGenerals(each).includes(name) && coversEvents(each, route)),
+    );
+    const isNarrowed = successor !== undefined && lost.some((name) => listPossibleGenerals(successor).includes(name));
+    const loss =
+      lost.length === 0 ? '' : ` (${isNarrowed ? 'some of ' : ''}its events no longer go to ${lost.join(', ')})`;
+    return `${successor === undefined ? 'disables' : 'replaces'} the built-in route ${route.name}${loss}`;
+  });
 }
 
 function mayReview(name: string, { generals }: RouteTable): boolean {
@@ -76,6 +93,27 @@ function compareRoute(
   return [...(dropped.length > 0 ? [loss] : []), ...earlier];
 }
 
+function compareAlertRoute(route: Route, next: RouteTable): string | undefined {
+  const investigates = (each: Route) =>
+    each.schedule === undefined &&
+    listPossibleGenerals(each).some(
+      (name) => findGeneralKind(name) === undefined || hasTrait(name, 'investigates-alerts'),
+    );
+  if (![route.match.kind].flat().includes('needs_attention') || !investigates(route)) return undefined;
+  const isKept = next.routes.some(
+    (each) => investigates(each) && coversEvents(each, route) && isWider(each.clusters, route.clusters),
+  );
+  const verb = next.routes.some(({ name }) => name === route.name) ? 'changed' : 'removed';
+  return isKept ? undefined : `the route ${route.name} is ${verb}, so alerts may no longer be investigated`;
+}
+
+function coversEvents(wide: Route, narrow: Route): boolean {
+  return (
+    isWiderMatch(wide.match, narrow.match) &&
+    (wide.except ?? []).every((match) => narrow.except?.some((each) => isWiderMatch(each, match)))
+  );
+}
+
 function describeLoss({ match: { review } }: Route): string {
   return review === 'changed'
     ? 'new commits may not be reviewed'
@@ -93,8 +131,7 @@ function keepsReview(old: Route, next: Route, general: string): boolean {
     next.schedule === undefined &&
     !next.oneOf &&
     choices.every(({ generals, strategy }) => generals.includes(general) && strategy !== 'learned') &&
-    isWiderMatch(next.match, old.match) &&
-    (next.except ?? []).every((match) => old.except?.some((each) => isWiderMatch(each, match))) &&
+    coversEvents(next, old) &&
     (next.everyHead === true || old.everyHead === undefined) &&
     keepsPlacement(old, next)
   );

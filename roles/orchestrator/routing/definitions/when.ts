@@ -1,10 +1,10 @@
 import type { GeneralDefinition } from '../../../../protocols/definitions/definitions.ts';
 import type { MeshEvent, Trust } from '../../../../protocols/events/event.ts';
 import type { RouteMatch } from '../../../../protocols/work/route.ts';
+import { type EventStanding, matchesEvent } from '../../../policy/definitions/rule.ts';
 import { isNewHead } from '../../../policy/forges/forges.ts';
 import { buildCronEvent } from '../../schedules/cron-event.ts';
 import { type Route, routeEvent } from '../routes.ts';
-import { type EventStanding, matchesEvent } from '../rule.ts';
 import { buildRouteTable } from './route-table.ts';
 
 // What the `when` of one file means, before any orchestrator follows it.

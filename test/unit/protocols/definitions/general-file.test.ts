@@ -186,3 +186,12 @@ test('definitions / built-in generals / a file with such a name adds instruction
   );
   assertProblems({ 'security.md': 'A', 'security-general.md': 'B' }, /same general as security-general\.md/);
 });
+
+test('definitions / a budget must hold the prompt, which grows with the instructions', () => {
+  const file = (tokens: number, body?: string) => ({
+    'a.md': markdown(`when: issue\nbudget: { tokens: ${tokens} }`, body),
+  });
+  assertProblems(file(1_000), /budget\.tokens: cannot hold the prompt.*at least 16000/);
+  assertProblems(file(16_000));
+  assertProblems(file(16_000, 'Be exact. '.repeat(1_500)), /at least 21000/);
+});

@@ -37,6 +37,7 @@ test('definitions / status / names a lost set until the same files are applied a
     loadLocalRoutes: async () => [],
     loadRepositories: async () => [],
     listNarrowedReviews: () => [],
+    listReplacedRoutes: () => [],
   });
   assert.deepEqual((await api.exportDefinitions({ set: /--set (\w+)/.exec(fix)?.[1] })).files, reviewerFiles('ops2'));
   assert.equal((await api.exportDefinitions({ set: '1' })).set.id, winner.id);

@@ -5,7 +5,10 @@ import { hasCode, type MeshError } from '../../../../../protocols/errors.ts';
 import { NODE_LEVEL, type NodeCard, type OfferedGeneral } from '../../../../../protocols/presence.ts';
 import { createDefinitionsApi } from '../../../../../roles/operator/definitions/definitions.ts';
 import type { NodeFacts } from '../../../../../roles/operator/definitions/rollout.ts';
-import { listNarrowedReviews } from '../../../../../roles/orchestrator/routing/definitions/narrowed-reviews.ts';
+import {
+  listNarrowedReviews,
+  listReplacedRoutes,
+} from '../../../../../roles/orchestrator/routing/definitions/narrowed-reviews.ts';
 import { AppliedSets } from '../../../../../roles/replica/definitions/applied-sets.ts';
 import { cardOf, peerNamed } from '../../../../fakes/cards.ts';
 import { startedNode } from '../../../../fakes/replica-node.ts';
@@ -35,6 +38,7 @@ async function openApi(others: readonly NodeFacts[], { from = [OPS] } = {}) {
     loadLocalRoutes: async () => [{ name: 'ours', generals: ['billing'] }],
     loadRepositories: async () => ['git.acme.test/acme/shop'],
     listNarrowedReviews,
+    listReplacedRoutes,
   });
   const request = (files: readonly DefinitionFile[]) => ({
     files: [...files],
@@ -194,7 +198,35 @@ const CASES: readonly Case[] = [
     id: 'a full name, a URL and "*" pause a Gitea repository',
     nodes: [worker('x')],
     files: [routes('paused: [git.acme.test/acme/shop, "http://git.acme.test:3000/acme/shop", "*"]\n')],
-    error: /^the set removes or narrows 3 reviews.*--remove-reviews\.$/,
+    error:
+      /^the set removes or narrows reviews or investigations: (reviews are paused for [^;]+; ){2}reviews are paused.*--remove-reviews\.$/,
+  },
+  {
+    id: 'an older orchestrator that is down is a warning',
+    nodes: [worker('a'), node('x', OLDER, { isLive: false, report: undefined })],
+    warning: /orchestrator x is down, and would route without the set.*older version/,
+  },
+  {
+    id: 'an orchestrator that is down and was not heard may not follow the set',
+    nodes: [worker('a'), node('x', {}, { isLive: false, report: undefined })],
+    x: /^down (?!.*catches up)/,
+    warning: /orchestrator x is down, and may route without the set/,
+  },
+  ...['match: { kind: needs_attention }, generals: []', 'enabled: false'].map((rest) => ({
+    id: `ending investigations with ${rest} needs confirmation`,
+    nodes: [],
+    files: [routes(`routes:\n  - { name: needs-attention, ${rest} }\n`)],
+    error: /alerts may no longer be investigated.*--remove-reviews/,
+    warning:
+      /(replaces|disables) the built-in route needs-attention \(its events no longer go to triage-general, priority-general\)/,
+  })),
+  {
+    id: 'a replaced route that still investigates alerts is only named',
+    nodes: [worker('x', { generals: cardOf('x', { offers: ['triage-general'] }).generals })],
+    files: [
+      routes('routes:\n  - { name: needs-attention, match: { kind: needs_attention }, generals: [triage-general] }\n'),
+    ],
+    warning: /replaces the built-in route needs-attention \(its events no longer go to priority-general\)/,
   },
   { id: 'an empty directory is probably the wrong one', nodes: [], files: [], error: /no definitions.*--replace-all/ },
 ];

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import type { RouteMatch } from '../../../../../protocols/work/route.ts';
-import { matchesEvent } from '../../../../../roles/orchestrator/routing/rule.ts';
+import { matchesEvent } from '../../../../../roles/policy/definitions/rule.ts';
 import { eventOf, issue, pullRequest } from '../samples.ts';
 
 const push = {

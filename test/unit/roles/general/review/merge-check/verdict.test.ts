@@ -228,3 +228,10 @@ test('verdict / a Markdown reviewer with paths is no evidence for other files', 
   assert.equal(judge([SCOPED, { ...READ, read: 'nothing' }]).is, 'given-up');
   assert.match(judge([SCOPED, { ...READ, read: 'rules' }]).title, /^Checked by fixed rules only/);
 });
+
+test('verdict / names the version of an applied general that read the change, and of no other', () => {
+  const { title, advice } = judge([CODE, { ...OWN, definitions: stampOf(2) }], decided());
+  assert.equal(title, 'Reviewed: no open findings; definitions version 2 by alice');
+  assert.match(advice, /The reviewer style used definitions version 2, applied by alice/);
+  assert.equal(judge([CODE], decided()).title, 'Reviewed: no open findings');
+});

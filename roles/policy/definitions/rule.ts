@@ -1,9 +1,10 @@
-import type { MeshEvent, Trust } from '../../../protocols/events/event.ts';
+import type { MeshEvent, PullRequest, Trust } from '../../../protocols/events/event.ts';
 import type { DevelopmentStep, ReviewStep } from '../../../protocols/work/dispatch.ts';
 import type { Patterns, RouteMatch, RouteRule } from '../../../protocols/work/route.ts';
-import { listRepositoryNames } from '../../policy/definitions/pause.ts';
-import { isFailedRun } from '../../policy/forges/failed-run.ts';
 import { matchesGlob, matchesName, matchesRepository } from '../../text/patterns/glob.ts';
+import { isFailedRun } from '../forges/failed-run.ts';
+import { openedTypeOf } from '../forges/forges.ts';
+import { listRepositoryNames } from './pause.ts';
 
 /** What the org knows about an event besides its content. */
 export interface EventStanding {
@@ -13,7 +14,7 @@ export interface EventStanding {
 }
 
 export function matchesRule(
-  { match, except = [], schedule }: RouteRule,
+  { match, except = [], schedule }: Pick<RouteRule, 'match' | 'except' | 'schedule'>,
   event: MeshEvent,
   standing: EventStanding,
 ): boolean {
@@ -65,4 +66,16 @@ function listBranches({ data }: MeshEvent): string[] {
 function matchesAny(wanted: Patterns, values: readonly string[], matches = matchesGlob): boolean {
   const patterns = typeof wanted === 'string' ? [wanted] : wanted;
   return patterns.some((pattern) => values.some((name) => matches(pattern, name)));
+}
+
+/** Returns the event that would open the pull request in its current state. */
+export function toOpening(event: MeshEvent, pull?: PullRequest): MeshEvent {
+  const { label: _label, ...data } = event.data;
+  const pullRequest = data.pullRequest ?? pull;
+  return {
+    ...event,
+    kind: 'pr_created',
+    type: openedTypeOf(event),
+    data: { ...data, action: 'opened', ...(pullRequest && { pullRequest }) },
+  };
 }
