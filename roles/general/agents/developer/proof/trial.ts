@@ -3,8 +3,8 @@ import { isSameFailure } from '../failures.ts';
 import type { SuiteOutcome } from '../testing/report.ts';
 import type { TestSuite } from '../testing/suite.ts';
 import type { Checkout } from './checkout.ts';
-import type { NarrowCommand } from './commands.ts';
 import type { ProposedTest } from './form.ts';
+import type { NarrowCommand } from './narrow/narrowing.ts';
 import {
   checkFailure,
   countOf,
