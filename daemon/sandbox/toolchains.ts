@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { access, realpath, stat } from 'node:fs/promises';
+import { glob, realpath, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join, sep } from 'node:path';
 import { promisify } from 'node:util';
@@ -27,7 +27,7 @@ const DEFAULT_INSTALL_DIRS = [
   '/opt/go/bin',
 ];
 /** Searched by every command in a sandbox. */
-const STANDARD_BIN_DIRS = ['/usr/local/bin', '/usr/bin', '/bin'];
+export const STANDARD_BIN_DIRS = ['/usr/local/bin', '/usr/bin', '/bin'];
 const RUSTUP_TIMEOUT_MS = 5_000;
 /** Target of the link `npm` in a separate Node installation. */
 const NPM_CLI_PATH = '/lib/node_modules/npm/bin/npm-cli.js';
@@ -50,16 +50,28 @@ export async function findToolchains(
   const found: Toolchain[] = [];
   for (const [name, markerPath] of Object.entries(TOOLCHAIN_MARKERS)) {
     const program = await locateProgram(folders, name);
-    if (program === undefined) continue;
-    const [bin, root] = [dirname(program), dirname(dirname(program))];
-    if (program.startsWith('/usr/')) found.push({ bin });
-    else if (await isToolchain(root, markerPath, hidden)) {
-      const isRootOnly = process.getuid?.() === 0 && !(await isWorldAccessible(root));
-      if (!isRootOnly) found.push({ bin, mountPath: root });
-      else if (await canMount()) found.push({ bin, mountPath: root, isRootOnly });
-    }
+    const toolchain = program === undefined ? undefined : await toToolchain(program, markerPath, hidden);
+    if (toolchain !== undefined) found.push(toolchain);
   }
   return found;
+}
+
+/**
+ * Returns what a sandbox needs for a program; undefined if that must not or cannot be mounted.
+ * @param program a path without links
+ * @param markerPath pattern of a path that the toolchain has beside its bin directory
+ */
+export async function toToolchain(
+  program: string,
+  markerPath: string,
+  hidden: readonly string[],
+): Promise<Toolchain | undefined> {
+  const [bin, root] = [dirname(program), dirname(dirname(program))];
+  if (program.startsWith('/usr/')) return { bin };
+  if (!(await isToolchain(root, markerPath, hidden))) return undefined;
+  const isRootOnly = process.getuid?.() === 0 && !(await isWorldAccessible(root));
+  if (!isRootOnly) return { bin, mountPath: root };
+  return (await canMount()) ? { bin, mountPath: root, isRootOnly } : undefined;
 }
 
 /** Returns undefined also for a program that every sandbox finds anyway. */
@@ -86,10 +98,7 @@ async function resolveWithRustup(program: string, name: string): Promise<string 
 
 async function isToolchain(root: string, markerPath: string, hidden: readonly string[]): Promise<boolean> {
   if (hidden.some((each) => `${each}${sep}`.startsWith(`${root}${sep}`))) return false;
-  return access(join(root, markerPath)).then(
-    () => true,
-    () => false,
-  );
+  return (await Array.fromAsync(glob(markerPath, { cwd: root }))).length > 0;
 }
 
 /** Returns whether other users can reach the path. A node that runs as root starts commands as another user. */

@@ -78,7 +78,14 @@ export class GitWorkspaces implements Workspaces {
     const { sandbox } = this.#parts;
     const { packages: kinds = 'none' } = this.#options;
     const installer = new Installer(
-      { dir: join(dir, 'installed'), scope: `${url} ${spec.base}`, kinds, setup: spec.setup ?? [] },
+      {
+        dir: join(dir, 'installed'),
+        scope: `${url} ${spec.base}`,
+        kinds,
+        setup: spec.setup ?? [],
+        focus: spec.focus,
+        onProgress: spec.onProgress,
+      },
       { sandbox, cache: this.#cache },
     );
     return new GitWorkspace(

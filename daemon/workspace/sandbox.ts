@@ -1,17 +1,18 @@
 import { spawn } from 'node:child_process';
 import { createReadStream } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { sumBy } from '../../lib/sum.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { SandboxCommand, SandboxResult } from '../../roles/ports/code/workspace.ts';
 import { Bubblewrap } from '../sandbox/bubblewrap.ts';
-import { listRootOnlyDirs, type SandboxPaths } from '../sandbox/bubblewrap-args.ts';
+import { listRootOnlyDirs, type SandboxPaths, type Toolchain } from '../sandbox/bubblewrap-args.ts';
+import { findRuntimes, type InstalledRuntime, type RuntimeKind } from '../sandbox/runtimes.ts';
 import { estimateTmpfsBytes, resolveSandboxPaths } from '../sandbox/sandbox-paths.ts';
 import { Tail } from '../sandbox/tail.ts';
-import { findToolchains } from '../sandbox/toolchains.ts';
+import { findToolchains, STANDARD_BIN_DIRS } from '../sandbox/toolchains.ts';
 import { COLLECT_CHANGES, parseChanges, withFileListing } from './changed-files.ts';
 import { splitSafePath } from './safe-path.ts';
 import {
@@ -44,6 +45,8 @@ export interface SandboxContent {
   /** Directories whose content is copied into the working tree. */
   readonly folders?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
+  /** Mounted besides the default ones. Their programs come after those in `PATH`. */
+  readonly toolchains?: readonly Toolchain[];
   readonly installation?: InstallationAccess;
 }
 
@@ -75,6 +78,7 @@ export class Sandbox {
   readonly #limits: SandboxLimits;
   readonly #hidden: readonly string[];
   readonly #programs: string | undefined;
+  readonly #runtimes = new Map<RuntimeKind, Promise<readonly InstalledRuntime[]>>();
   #runs = 0;
   #paths: Promise<SandboxPaths> | undefined;
 
@@ -111,12 +115,13 @@ export class Sandbox {
     tree: string | undefined,
     command: SandboxCommand,
     signal: AbortSignal,
-    { archives = [], folders = [], env = {}, installation }: SandboxContent = {},
+    { archives = [], folders = [], env = {}, toolchains = [], installation }: SandboxContent = {},
   ): Promise<SandboxResult> {
     const folder = command.folder === undefined ? undefined : splitSafePath(command.folder).join('/');
     const limits = this.#limits;
     const timeoutMs = Math.min(command.timeoutMs ?? limits.timeMs, limits.timeMs);
-    const places = await this.#getPaths();
+    const standard = await this.#getPaths();
+    const places = { ...standard, toolchains: [...(standard.toolchains ?? []), ...toolchains] };
     const layers = tree === undefined ? folders : [...folders, tree];
     const treeBytes = sumBy(archives, (each) => each.treeBytes) + (await sumFolderBytes(layers));
     const packageBytes = sumBy(archives, (each) => each.packageBytes);
@@ -184,7 +189,14 @@ export class Sandbox {
   /** Returns the `PATH` of commands in the sandbox. */
   async path(): Promise<string> {
     const { toolchains = [] } = await this.#getPaths();
-    return [...toolchains.map(({ bin }) => bin), '/usr/local/bin', '/usr/bin', '/bin'].join(':');
+    return [...toolchains.map(({ bin }) => bin), ...STANDARD_BIN_DIRS].join(':');
+  }
+
+  /** Returns the versions of a language that a command can get: the default first, then the newest first. */
+  listRuntimes(kind: RuntimeKind): Promise<readonly InstalledRuntime[]> {
+    return this.#runtimes.getOrInsertComputed(kind, async () =>
+      findRuntimes(kind, (await this.#getPaths()).hidden, { path: await this.path(), home: homedir() }),
+    );
   }
 
   #getPaths(): Promise<SandboxPaths> {

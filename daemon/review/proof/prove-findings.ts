@@ -62,14 +62,15 @@ async function proveEach(remarks: readonly Remark[], workspaces: Workspaces, run
   const unpinned = createStepContext(context, parts);
   const pinned = pinToHead(unpinned, { head: pull.head.sha, base: pull.base });
   onProgress(`Proving ${plural(remarks.length, 'defect')} in the sandbox; Ctrl-C shows the review at once`);
-  const workspace = await openProofWorkspace(workspaces, { key: event.id, branch: pull.head.ref }, pinned);
-  const step = { ...pinned, parts: { ...unpinned.parts, workspace } };
   const read = createFileReader({ forge: parts.forge, repository: pull.repository, signal });
   const judge = { ...task, subject: event.subject, general: DEVELOPER, actor: event.actor };
   for (const [index, remark] of remarks.entries()) {
     const report = (text: string) => onProgress(`Proof ${index + 1} of ${remarks.length}: ${text}`);
     report(remark.title);
-    const proof = await prove(await toClaim(remark, pull.head.sha, read), pull, step, report);
+    const claim = await toClaim(remark, pull.head.sha, read);
+    const spec = { key: event.id, branch: pull.head.ref, focus: claim.path, onProgress: report };
+    const workspace = await openProofWorkspace(workspaces, spec, pinned);
+    const proof = await prove(claim, pull, { ...pinned, parts: { ...unpinned.parts, workspace } }, report);
     await recordProof(judge, proof, parts);
     report(PROOF_LABELS[proof.result]);
   }

@@ -31,10 +31,10 @@ export async function createInstallation(
   await removeInstallation(path);
   const result = await runSession(sandbox, { ...plan, archive: `${path}.tar` }, async (session) => {
     if (keeps === 'new') await session.run(['sh', '-c', LIST_FILES]);
-    const { lacking = [], problems = [], envByFolder = {} } = await install(session);
+    const { lacking = [], problems = [], notes = [], env, envByFolder = {} } = await install(session);
     await session.run(['sh', '-c', REMOVE_FILES[keeps]]);
     const size = { treeBytes: await measure(session, WORK_DIR), packageBytes: await measure(session, PACKAGES_DIR) };
-    return { key, size, lacking: [...lacking], problems: [...problems], envByFolder };
+    return { key, size, lacking: [...lacking], problems: [...problems], notes: [...notes], env, envByFolder };
   });
   const installation =
     'value' in result

@@ -3,6 +3,7 @@ import { parse } from 'smol-toml';
 import type { JsonObject } from '../../../lib/json.ts';
 import { truncate } from '../../../lib/truncate.ts';
 import type { Environment } from '../../network/settings.ts';
+import type { InstalledRuntime } from '../../sandbox/runtimes.ts';
 import type { RegistryAccess } from '../registries/registries.ts';
 import type { InstallSession, StepResult } from '../registries/session.ts';
 
@@ -16,8 +17,12 @@ export interface Project {
   readonly paths: readonly string[];
   /** The files that match `Ecosystem.manifest`. */
   readonly manifests: readonly ManifestText[];
+  /** What `Ecosystem.select` returned. Undefined: everything is installed. */
+  readonly selected?: readonly string[];
+  /** Installed versions of `Ecosystem.runtimeKinds`. For each kind, the default is first, then the newest. */
+  readonly runtimes?: readonly InstalledRuntime[];
   has(path: string): boolean;
-  /** Undefined for a file that is not a manifest. */
+  /** Undefined for a file that is neither a manifest nor a pin file. */
   text(path: string): string | undefined;
 }
 
@@ -26,6 +31,10 @@ export interface InstallOutcome {
   readonly lacking?: readonly string[];
   /** Why something is missing, or differs from the lock file. */
   readonly problems?: readonly string[];
+  /** What may explain why tests cannot run, such as a pin that no runtime fits. Does not prevent caching. */
+  readonly notes?: readonly string[];
+  /** Variables for all commands and for `setup`, such as the `PATH` of a fetched runtime. */
+  readonly env?: Readonly<Record<string, string>>;
   /** Variables for commands, by repository directory. The nearest ancestor applies. */
   readonly envByFolder?: Readonly<Record<string, Readonly<Record<string, string>>>>;
 }
@@ -35,6 +44,10 @@ export interface Ecosystem {
   readonly name: string;
   /** Files that say what to install. */
   readonly manifest: RegExp;
+  /** Files that only pin a version, besides those of mise and asdf. */
+  readonly pinFile?: RegExp;
+  /** Languages whose installed versions are listed in `Project.runtimes`. */
+  readonly runtimeKinds?: readonly InstalledRuntime['kind'][];
   /** Files that an installation may update. */
   readonly lockFile?: RegExp;
   /** For installations and tests. A `PATH` is searched before the sandbox's. */
@@ -48,6 +61,13 @@ export interface Ecosystem {
   readonly keeps: 'cache' | 'tree';
   readAccess(env: Environment): RegistryAccess;
   isUsed(project: Project): boolean;
+  /**
+   * Returns what the tests of one file need, such as the directory of its package; undefined for everything. Files with
+   * the same result share an installation.
+   */
+  select?(project: Project, focus: string): readonly string[] | undefined;
+  /** Returns one of `project.runtimes`, which is then mounted and first in `PATH`, also for `setup` and the tests. */
+  selectRuntime?(project: Project): InstalledRuntime | undefined;
   /** Selects other files that an installation copies or compiles: it is outdated when they change. */
   listSources?(project: Project): readonly string[];
   /** Returns what the manifests require: the name of each package, and a text that changes with its version. */
@@ -56,6 +76,12 @@ export interface Ecosystem {
   prepare?(session: InstallSession): Promise<void>;
   /** @param changed dependencies to update in the lock files; undefined if lock files must not change */
   install(session: InstallSession, project: Project, changed?: readonly Dependency[]): Promise<InstallOutcome>;
+  /**
+   * Compiles the dependencies into `PACKAGES_DIR`, after an installation without problems. It must leave no build output
+   * of the repository's own code, which base and head would share.
+   * @returns notes
+   */
+  compile?(session: InstallSession, project: Project, outcome: InstallOutcome): Promise<readonly string[]>;
   /** Removes node-specific details from an updated lock file. */
   cleanLock?(renewed: string, previous: string): string;
 }

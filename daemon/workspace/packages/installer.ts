@@ -2,7 +2,14 @@ import { createHash } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { truncate } from '../../../lib/truncate.ts';
-import type { AddedPackages, SandboxCommand, SandboxResult } from '../../../roles/ports/code/workspace.ts';
+import type {
+  AddedPackages,
+  SandboxCommand,
+  SandboxResult,
+  WorkspaceSpec,
+} from '../../../roles/ports/code/workspace.ts';
+import type { Toolchain } from '../../sandbox/bubblewrap-args.ts';
+import { STANDARD_BIN_DIRS } from '../../sandbox/toolchains.ts';
 import type { InstallSession } from '../registries/session.ts';
 import type { Sandbox, SandboxContent } from '../sandbox.ts';
 import type { Snapshot } from '../snapshots.ts';
@@ -28,6 +35,7 @@ import {
   removeInstallation,
   writeInstallation,
 } from './package-cache.ts';
+import { TOOL_PIN_FILE } from './pins.ts';
 import { PYTHON } from './python.ts';
 
 /** Languages whose packages are installed. */
@@ -38,12 +46,20 @@ const ECOSYSTEMS: Readonly<Record<PackageKinds, readonly Ecosystem[]>> = {
   npm: [JAVASCRIPT],
   none: [],
 };
+/** Files whose tests need the packages of only one ecosystem. */
+const SOURCE_FILES: ReadonlyMap<Ecosystem, RegExp> = new Map([
+  [JAVASCRIPT, /\.(?:[cm]?[jt]sx?|vue|svelte)$/],
+  [PYTHON, /\.pyi?$/],
+  [GO, /\.go$/],
+  [CARGO, /\.rs$/],
+  [JAVA, /\.(?:java|kt|scala|groovy)$/],
+]);
 /** Increase this when cached installations of an earlier version become incompatible. */
-const CACHE_FORMAT = 1;
+const CACHE_FORMAT = 2;
 const MAX_PROBLEM_CHARS = 1_500;
 const MAX_LACKING = 30;
 
-export interface InstallerOptions {
+export interface InstallerOptions extends Pick<WorkspaceSpec, 'focus' | 'onProgress'> {
   /** Where the installations of this workspace are kept. */
   readonly dir: string;
   /** Repository and branch. An installation runs their code, so no other one may use its result. */
@@ -69,10 +85,12 @@ interface Installed {
   readonly ecosystem: Ecosystem;
   readonly installation: Installation;
   readonly path: string;
+  /** Of the runtime that the ecosystem selected, unless that is the default. */
+  readonly toolchain: Toolchain | undefined;
 }
 
 /** Runs commands with the installed packages, and reports which are missing. */
-export interface Preparation extends Pick<SandboxResult, 'lacking' | 'installProblem'> {
+export interface Preparation extends Pick<SandboxResult, 'lacking' | 'installProblem' | 'notes'> {
   /** Undefined if `setup` failed. */
   run?(command: SandboxCommand): Promise<SandboxResult>;
 }
@@ -91,11 +109,11 @@ export class Installer {
   async prepare(state: WorkspaceState): Promise<Preparation> {
     const { current, submodules, signal } = state;
     const installed: Installed[] = [];
-    for (const ecosystem of ECOSYSTEMS[this.#options.kinds]) {
-      if (ecosystem.isUsed(await loadProject(current, ecosystem)))
-        installed.push(await this.#install(ecosystem, state));
-    }
+    for (const ecosystem of await this.#selectEcosystems(current))
+      installed.push(await this.#install(ecosystem, state));
+    const toolchains = installed.flatMap(({ toolchain }) => toolchain ?? []);
     const content = {
+      toolchains,
       folders: submodules.folders,
       archives: installed.flatMap(({ installation, path }) => toArchives(installation, path)),
     };
@@ -107,11 +125,16 @@ export class Installer {
     ];
     const lacking = all.flatMap((each) => each.lacking).slice(0, MAX_LACKING);
     const installProblem = joinProblems(all.flatMap(({ problems }) => problems));
-    const missing = { ...(lacking.length > 0 && { lacking }), ...(installProblem !== '' && { installProblem }) };
+    const notes = installed.flatMap(({ installation }) => installation.notes ?? []);
+    const missing = {
+      ...(notes.length > 0 && { notes }),
+      ...(lacking.length > 0 && { lacking }),
+      ...(installProblem !== '' && { installProblem }),
+    };
     if (setup !== undefined && setup.installation.problems.length > 0) return missing;
     // The archive of `setup` has all files, as its commands left them.
     const [tree, files] = setup
-      ? [undefined, { archives: toArchives(setup.installation, setup.path) }]
+      ? [undefined, { toolchains, archives: toArchives(setup.installation, setup.path) }]
       : [await current.checkOut(), content];
     const offlineEnv = Object.assign({}, ...installed.map(({ ecosystem }) => ecosystem.offlineEnv));
     const run = (command: SandboxCommand) =>
@@ -128,8 +151,8 @@ export class Installer {
     const added = new Set<string>();
     const problems: string[] = [];
     for (const ecosystem of ECOSYSTEMS[this.#options.kinds]) {
-      const project = await loadProject(state.current, ecosystem);
-      const before = ecosystem.listDependencies(await loadProject(state.base, ecosystem));
+      const project = await this.#loadProject(state.current, ecosystem);
+      const before = ecosystem.listDependencies(await this.#loadProject(state.base, ecosystem));
       const after = ecosystem.listDependencies(project);
       const [old, now] = [new Set(before.map(String)), new Set(after.map(String))];
       const changed = after.filter((each) => !old.has(String(each)));
@@ -141,6 +164,36 @@ export class Installer {
       problems.push(...renewal.problems);
     }
     return { lockFiles, added: [...added].sort(), ...(problems.length > 0 && { problem: joinProblems(problems) }) };
+  }
+
+  /** Returns the ecosystems that the focus needs; without one, or for a file of another language, all that are used. */
+  async #selectEcosystems(snapshot: Snapshot): Promise<readonly Ecosystem[]> {
+    const { kinds, focus = '' } = this.#options;
+    const own = ECOSYSTEMS[kinds].find((each) => SOURCE_FILES.get(each)?.test(focus));
+    if (own?.isUsed(await this.#loadProject(snapshot, own))) return [own];
+    const used: Ecosystem[] = [];
+    for (const each of ECOSYSTEMS[kinds]) if (each.isUsed(await this.#loadProject(snapshot, each))) used.push(each);
+    return used;
+  }
+
+  async #loadProject({ files, read }: Snapshot, ecosystem: Ecosystem): Promise<Project> {
+    const { focus } = this.#options;
+    const paths = new Set(files.map(({ path }) => path));
+    const texts = new Map<string, string>();
+    for (const file of files) if (isRead(file.path, ecosystem)) texts.set(file.path, await read(file));
+    const runtimes = (ecosystem.runtimeKinds ?? []).map((kind) => this.#parts.sandbox.listRuntimes(kind));
+    const project: Project = {
+      paths: [...paths],
+      manifests: [...texts].filter(([path]) => ecosystem.manifest.test(path)).map(([path, text]) => ({ path, text })),
+      runtimes: (await Promise.all(runtimes)).flat(),
+      has: (path) => paths.has(path),
+      text: (path) => texts.get(path),
+    };
+    return focus === undefined ? project : { ...project, selected: ecosystem.select?.(project, focus) };
+  }
+
+  #report(text: string): void {
+    this.#options.onProgress?.(text);
   }
 
   async #updateLocks(ecosystem: Ecosystem, project: Project, changed: readonly Dependency[], state: WorkspaceState) {
@@ -168,19 +221,20 @@ export class Installer {
     const key = await this.#computeKey(ecosystem, state.current, state);
     const isBase = key === (await this.#computeKey(ecosystem, state.base, state));
     const path = await this.#locate(ecosystem.name, isBase ? 'base' : 'changed');
+    const toolchain = ecosystem.selectRuntime?.(await this.#loadProject(state.current, ecosystem))?.toolchain;
     const last = await readInstallation(path);
-    if (last?.key === key) return { ecosystem, path, installation: last };
+    if (last?.key === key) return { ecosystem, path, toolchain, installation: last };
     await removeInstallation(path);
     const cached = isBase ? await this.#parts.cache.restore(key, path) : undefined;
-    if (cached !== undefined) return { ecosystem, path, installation: cached };
+    if (cached !== undefined) return { ecosystem, path, toolchain, installation: cached };
     // Installations that later tasks reuse are built only from the base, without any changed file.
     const from = isBase ? state.base : state.current;
-    const project = await loadProject(from, ecosystem);
+    const project = await this.#loadProject(from, ecosystem);
     const installation = await this.#create(ecosystem, { key, path, from }, state, (session) =>
       ecosystem.install(session, project),
     );
     if (isBase && installation.problems.length === 0) await this.#parts.cache.store(installation, path);
-    return { ecosystem, path, installation };
+    return { ecosystem, path, toolchain, installation };
   }
 
   async #create(
@@ -192,12 +246,15 @@ export class Installer {
     const { base, submodules, signal } = state;
     const isBaseKey = key === (await this.#computeKey(ecosystem, base, state));
     const isContinued =
-      !isBaseKey && ecosystem.keeps === 'cache' && ecosystem.isUsed(await loadProject(base, ecosystem));
+      !isBaseKey && ecosystem.keeps === 'cache' && ecosystem.isUsed(await this.#loadProject(base, ecosystem));
     const start = isContinued ? await this.#install(ecosystem, { ...state, current: base }) : undefined;
+    const project = await this.#loadProject(from, ecosystem);
+    const toolchain = ecosystem.selectRuntime?.(project)?.toolchain;
     const content = {
+      toolchains: toolchain ? [toolchain] : [],
       folders: submodules.folders,
       archives: start ? toArchives(start.installation, start.path) : [],
-      env: ecosystem.env,
+      env: mergeEnvs([toToolchainEnv(toolchain), ecosystem.env]),
     };
     const keeps = ecosystem.keeps === 'tree' ? 'new' : 'none';
     const what = `The installation for ${ecosystem.name}`;
@@ -210,10 +267,16 @@ export class Installer {
       content,
       access: [ecosystem.readAccess(process.env)],
       signal,
+      onProgress: (text: string) => this.#report(text),
     } as const;
+    this.#report(`installing the packages for ${ecosystem.name}`);
     return createInstallation(this.#parts.sandbox, plan, async (session) => {
       await ecosystem.prepare?.(session);
-      return install(session);
+      const outcome = await install(session);
+      const { problems = [], notes = [] } = outcome;
+      if (ecosystem.compile === undefined || problems.length > 0) return outcome;
+      this.#report(`compiling the dependencies for ${ecosystem.name}`);
+      return { ...outcome, notes: [...notes, ...(await ecosystem.compile(session, project, outcome))] };
     });
   }
 
@@ -234,10 +297,12 @@ export class Installer {
       content,
       access,
       signal,
+      onProgress: (text: string) => this.#report(text),
     } as const;
     const installation = await createInstallation(this.#parts.sandbox, plan, async (session) => {
       for (const each of ECOSYSTEMS[kinds]) await each.prepare?.(session);
       for (const command of setup) {
+        this.#report(`running setup: ${truncate(command, 100)}`);
         const result = await session.run(['sh', '-c', command], { env: buildEnv(installed, '') });
         if (!result.ok) return { problems: [describeFailure(`setup (${command.slice(0, 100)})`, '', result)] };
       }
@@ -253,14 +318,15 @@ export class Installer {
     { submodules }: WorkspaceState,
     replaced: readonly ManifestText[] = [],
   ): Promise<string> {
-    const project = await loadProject(snapshot, ecosystem);
+    const project = await this.#loadProject(snapshot, ecosystem);
     const texts = new Map([...project.manifests, ...replaced].map(({ path, text }) => [path, text]));
     const sources = new Set(ecosystem.listSources?.(project));
     const hashes = snapshot.files
-      .filter(({ path }) => sources.has(path) && !texts.has(path))
+      .filter(({ path }) => (sources.has(path) || isRead(path, ecosystem)) && !texts.has(path))
       .map((file) => [file.path, file.hash]);
     const machine = [process.version, await this.#parts.sandbox.path(), ecosystem.readAccess(process.env)];
-    return hash([CACHE_FORMAT, this.#options.scope, ecosystem.name, machine, [...texts].sort(), hashes, submodules.id]);
+    const selection = [ecosystem.name, project.selected, project.runtimes];
+    return hash([CACHE_FORMAT, this.#options.scope, selection, machine, [...texts].sort(), hashes, submodules.id]);
   }
 
   async #locate(name: string, of: 'base' | 'changed'): Promise<string> {
@@ -269,12 +335,8 @@ export class Installer {
   }
 }
 
-async function loadProject({ files, read }: Snapshot, { manifest }: Ecosystem): Promise<Project> {
-  const paths = new Set(files.map(({ path }) => path));
-  const texts = new Map<string, string>();
-  for (const file of files) if (manifest.test(file.path)) texts.set(file.path, await read(file));
-  const manifests = [...texts].map(([path, text]) => ({ path, text }));
-  return { paths: [...paths], manifests, has: (path) => paths.has(path), text: (path) => texts.get(path) };
+function isRead(path: string, { manifest, pinFile }: Ecosystem): boolean {
+  return manifest.test(path) || TOOL_PIN_FILE.test(path) || pinFile?.test(path) === true;
 }
 
 /** A repository without a lock file gets none, except for go.sum, without which Go does not build. */
@@ -295,15 +357,29 @@ async function readUpdatedLocks(
 }
 
 function buildEnv(installed: readonly Installed[], folder: string): Record<string, string> {
-  const envs = installed.flatMap(({ ecosystem, installation: { envByFolder } }) => {
+  const envs = installed.flatMap(({ ecosystem, toolchain, installation: { env = {}, envByFolder } }) => {
     const folders = Object.keys(envByFolder);
     const nearest = folders.filter((each) => isAtOrBelow(folder, each)).sort((a, b) => b.length - a.length)[0];
     // A command above all projects, such as make, still needs their package manager.
     const { PATH } = envByFolder[folders[0] ?? ''] ?? {};
-    return [ecosystem.env, nearest === undefined ? { ...(PATH && { PATH }) } : (envByFolder[nearest] ?? {})];
+    const own = nearest === undefined ? { ...(PATH && { PATH }) } : (envByFolder[nearest] ?? {});
+    return [toToolchainEnv(toolchain), ecosystem.env, env, own];
   });
-  const path = envs.flatMap(({ PATH }) => PATH ?? []).join(':');
+  return mergeEnvs(envs);
+}
+
+/** Later variables replace earlier ones, and later directories in `PATH` are searched first. */
+function mergeEnvs(envs: readonly Readonly<Record<string, string>>[]): Record<string, string> {
+  const path = envs
+    .flatMap(({ PATH }) => PATH ?? [])
+    .reverse()
+    .join(':');
   return Object.assign({}, ...envs, path === '' ? {} : { PATH: path });
+}
+
+/** A system directory stays last in `PATH`, because it also has the programs of other languages. */
+function toToolchainEnv(toolchain: Toolchain | undefined): Record<string, string> {
+  return toolchain === undefined || STANDARD_BIN_DIRS.includes(toolchain.bin) ? {} : { PATH: toolchain.bin };
 }
 
 function joinProblems(problems: readonly string[]): string {

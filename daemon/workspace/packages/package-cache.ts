@@ -12,6 +12,8 @@ const InstallationSchema = z.object({
   size: z.object({ treeBytes: z.number(), packageBytes: z.number() }).optional(),
   lacking: z.array(z.string()),
   problems: z.array(z.string()),
+  notes: z.array(z.string()).optional(),
+  env: z.record(z.string(), z.string()).optional(),
   envByFolder: z.record(z.string(), z.record(z.string(), z.string())),
   /** Whether its lock files were updated. */
   isRenewed: z.boolean().optional(),

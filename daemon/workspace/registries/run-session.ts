@@ -23,6 +23,7 @@ export interface SessionPlan {
   /** File that receives a tar archive of the working tree, the packages and the home directory. */
   readonly archive: string;
   readonly signal: AbortSignal;
+  onProgress?(text: string): void;
 }
 
 /** Space for packages, which are kept in memory. Applies inside the working tree, and again outside it. */
@@ -50,7 +51,7 @@ const PACK = `tar -c -f - -C / ${[WORK_DIR, PACKAGES_DIR, SANDBOX_HOME].map((pat
  */
 export async function runSession<T>(
   sandbox: Sandbox,
-  { tree, content, access, archive, signal }: SessionPlan,
+  { tree, content, access, archive, signal, onProgress = () => {} }: SessionPlan,
   work: (session: InstallSession) => Promise<T>,
 ): Promise<{ readonly value: T } | { readonly problem: string }> {
   const gate = await RegistryGate.create(access.flatMap(({ registries }) => registries));
@@ -89,7 +90,7 @@ export async function runSession<T>(
     );
     const socket = await Promise.race([connected, ended.then(() => undefined)]);
     if (socket === undefined) return { problem: describeEnd(await ended) };
-    const session = new InstallSession(socket, gate);
+    const session = new InstallSession(socket, gate, onProgress);
     control.close();
     // The sandbox keeps its mounts, and nothing is left if the node is killed.
     await rm(dir, { recursive: true, force: true });

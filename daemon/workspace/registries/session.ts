@@ -27,11 +27,14 @@ const ENDED: StepResult = { ok: false, output: '' };
 
 /** Runs commands, one at a time, in a sandbox that reaches the registries. The repository's code can forge any reply. */
 export class InstallSession {
+  /** Shows the user what takes time, such as `fetching Node 22.1.0`. */
+  readonly report: (text: string) => void;
   readonly #socket: Socket;
   readonly #gate: RegistryGate;
   #onReply: (result: StepResult) => void = () => {};
 
-  constructor(socket: Socket, gate: RegistryGate) {
+  constructor(socket: Socket, gate: RegistryGate, report: (text: string) => void) {
+    this.report = report;
     this.#socket = socket;
     this.#gate = gate;
     let line = '';

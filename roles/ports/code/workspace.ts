@@ -21,6 +21,10 @@ export interface WorkspaceSpec {
   readonly baseSha?: string;
   /** Shell commands from the repository's settings that prepare the working tree for `Workspace.run`. */
   readonly setup?: readonly string[];
+  /** Path of the only file whose tests will run. Only their packages are installed. */
+  readonly focus?: string;
+  /** Called when a step starts that takes time, with a phrase such as `installing the packages for Go`. */
+  onProgress?(text: string): void;
 }
 
 export interface Workspace {
@@ -130,6 +134,8 @@ export interface SandboxResult {
   readonly lacking?: readonly string[];
   /** What went wrong with packages, submodules or `setup`. The output ends with it, too. */
   readonly installProblem?: string;
+  /** Remarks on the environment that may explain why tests cannot run, such as a pinned version that is unavailable. */
+  readonly notes?: readonly string[];
 }
 
 export interface CommitSpec {

@@ -1,17 +1,21 @@
-import type { Workspace, Workspaces } from '../../../../ports/code/workspace.ts';
+import type { Workspace, WorkspaceSpec, Workspaces } from '../../../../ports/code/workspace.ts';
 import type { StepContext } from '../../../context/step-context.ts';
 import { loadSettingsWithProblems } from '../../../settings/repository-settings.ts';
 
-/**
- * Opens a workspace at the head to which the step is pinned.
- * @param branch of the head. Installations run its code, so only this branch may reuse them.
- */
+interface ProofWorkspaceSpec extends Pick<WorkspaceSpec, 'key' | 'focus' | 'onProgress'> {
+  /** Of the head. Installations run its code, so only this branch may reuse them. */
+  readonly branch: string;
+}
+
+/** Opens a workspace at the head to which the step is pinned. */
 export async function openProofWorkspace(
   workspaces: Workspaces,
-  { key, branch }: { readonly key: string; readonly branch: string },
+  { key, branch, focus, onProgress }: ProofWorkspaceSpec,
   { toolContext }: StepContext,
 ): Promise<Workspace> {
   const { repository, ref, signal } = toolContext;
   const { setup } = (await loadSettingsWithProblems(toolContext)).settings;
-  return workspaces.open({ key, repository, base: branch, baseSha: ref, setup }, signal);
+  // The repository's own commands may need any package.
+  const needed = (setup ?? []).length > 0 ? undefined : focus;
+  return workspaces.open({ key, repository, base: branch, baseSha: ref, setup, focus: needed, onProgress }, signal);
 }

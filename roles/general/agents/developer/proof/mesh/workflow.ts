@@ -115,7 +115,7 @@ async function advance(
   parts: ProvingParts,
 ): ReturnType<typeof advanceProof> {
   try {
-    const { step, workspace } = await openWorkspace(commits, work, parts);
+    const { step, workspace } = await openWorkspace(commits, work, parts, current.claim.path);
     return await advanceProof(current, { ...step, parts: { ...parts, workspace } });
   } catch (error) {
     const reason = error instanceof MeshError ? FINAL_REASONS[error.code] : undefined;
@@ -152,10 +152,13 @@ function canProve(parts: ReviewParts): parts is ProvingParts {
   return parts.model !== undefined && parts.workspaces !== undefined && parts.syntax !== undefined;
 }
 
-async function openWorkspace({ head, base }: Commits, work: AssignedTask, parts: ProvingParts) {
+async function openWorkspace({ head, base }: Commits, work: AssignedTask, parts: ProvingParts, focus?: string) {
   const step = pinToHead(createStepContext(work, parts), { head: head.sha, base });
   const key = `${work.assignment.eventId} ${work.assignment.slot}`;
-  return { step, workspace: await openProofWorkspace(parts.workspaces, { key, branch: head.ref }, step) };
+  const onProgress = (progress: string) =>
+    parts.runtime.log.info({ eventId: work.event.id, path: focus, progress }, 'proof in progress');
+  const spec = { key, branch: head.ref, focus, onProgress };
+  return { step, workspace: await openProofWorkspace(parts.workspaces, spec, step) };
 }
 
 /** The results stand even if the workspace cannot be opened, for example because it was never cloned. */
