@@ -156,6 +156,8 @@ export const StatusViewSchema = z.object({
   definitions: SetStampSchema.optional(),
   /** Patterns of the repositories that the set pauses. Absent if there are none. */
   paused: z.array(z.string()).optional(),
+  /** Those of `paused` that match no repository from which the mesh has had events. Absent if there are none. */
+  unmatchedPauses: z.array(z.string()).optional(),
   /** A phrase for each built-in route that the set replaces or disables. Absent if there are none. */
   replacedRoutes: z.array(z.string()).optional(),
   /** Concerns of all live nodes of the org. */

@@ -3,6 +3,7 @@ import { MeshError } from '../errors.ts';
 import { collectProblems, type SettingsDocument } from '../settings/document.ts';
 import { formatPath } from '../settings/issues.ts';
 import { formatProblem, type Problem } from '../settings/problem.ts';
+import { ROUTES_FILE } from './definitions.ts';
 
 /** The content of a file, or the reasons why it has none. */
 export type Parsed<T> =
@@ -38,6 +39,7 @@ function getLine({ source }: Problem): number {
 }
 
 const MAX_REPORTED_PROBLEMS = 50;
+const ROUTES_FIX = `Correct ${ROUTES_FILE}. docs/reference/definitions.md describes its routes and pauses.`;
 
 /** @param source the directory or file, or a description of the set */
 export function invalidDefinitionsError(
@@ -49,5 +51,11 @@ export function invalidDefinitionsError(
     ...problems.slice(0, MAX_REPORTED_PROBLEMS).map(formatProblem),
     ...(omitted > 0 ? [`and ${omitted} more`] : []),
   ];
-  return new MeshError('definitions-invalid', { source, problem: lines.map((line) => `\n  ${line}`).join('') });
+  const problem = lines.map((line) => `\n  ${line}`).join('');
+  const isAboutRoutes = problems.every(({ source: at }) => at.from === 'file' && isRoutesFile(at.file));
+  return new MeshError('definitions-invalid', { source, problem }, isAboutRoutes ? { fix: ROUTES_FIX } : {});
+}
+
+function isRoutesFile(path: string): boolean {
+  return path.split(/[/\\]/).at(-1) === ROUTES_FILE;
 }

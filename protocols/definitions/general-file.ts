@@ -41,10 +41,13 @@ function parseGeneral(file: string, name: string, { frontMatter, body }: Markdow
   const { data: settings } = FrontMatterSchema.safeParse(document.value, JITLESS);
   if (settings === undefined) return { problems: toProblems(checkKeys(document.value)) };
   const { data: manifest, error } = ManifestSchema.safeParse(buildManifest(name, settings), JITLESS);
+  const tooSmall = checkTokenBudget(settings, body);
+  // The manifest's own minimum is lower, and would mislead.
+  const issues = (error?.issues ?? []).filter(({ path }) => !tooSmall.some((each) => each.path.join() === path.join()));
   const problems = toProblems([
     ...checkCombinations(name, settings),
-    ...checkTokenBudget(settings, body),
-    ...(error?.issues ?? []).map(({ path, message }) => ({ path, text: message })),
+    ...tooSmall,
+    ...issues.map(({ path, message }) => ({ path, text: message })),
   ]);
   if (manifest === undefined || problems.length > 0) return { problems };
   const clusters = listClusters(settings);

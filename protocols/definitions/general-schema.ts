@@ -87,9 +87,8 @@ const OUTPUT_HINTS = new Map([
 function budgetLimit(key: keyof typeof MAX_DEFINED_BUDGET) {
   const { minValue } = manifest.budget.unwrap().shape[key].unwrap();
   const max = MAX_DEFINED_BUDGET[key];
-  return z
-    .int()
-    .min(minValue ?? 1)
+  // The minimum of tokens depends on the instructions, so `checkTokenBudget` reports it.
+  return (key === 'tokens' ? z.int() : z.int().min(minValue ?? 1))
     .max(max, `must be at most ${max}: lower it, or use a directory with a manifest in node.generalsDir`)
     .optional();
 }

@@ -1,9 +1,11 @@
 import type { ExplainView } from '../api/operator.ts';
 import type { AuthorPermission } from '../repositories/permission.ts';
+import { REPOSITORY_PAUSED } from '../work/review-state.ts';
 import { describeSkippedAlert, isSkippedAlert } from './alert-text.ts';
 
 /** Explains why an event goes to no general. */
-export function explainNoGeneral({ reviewedFor = [], keptHome, isCommandIgnored, alert }: ExplainView): string {
+export function explainNoGeneral({ reviewedFor = [], keptHome, isCommandIgnored, alert, rule }: ExplainView): string {
+  if (rule === REPOSITORY_PAUSED) return 'the applied routes.yaml paused this repository when the event arrived';
   if (alert !== undefined && isSkippedAlert(alert)) return `this alert group is ${describeSkippedAlert(alert)}`;
   if (reviewedFor.length > 0) return 'the same commit is already reviewed for another event';
   if (keptHome !== undefined) return 'the rule lists only partners, and orgs.yaml does not share this event with them';

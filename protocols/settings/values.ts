@@ -38,8 +38,15 @@ export function slug(noun: string) {
 function repositorySchema(isValid: (pattern: string) => boolean) {
   return z
     .string()
-    .refine((text) => isValid(text) || isValid(readRepositoryPattern(text)), INVALID_REPOSITORY_MESSAGE)
+    .refine((text) => isValid(text) || isValid(readRepositoryPattern(text)), {
+      error: ({ input }) => describeInvalidRepository(String(input), isValid),
+    })
     .transform((text) => (text === '*' ? '**' : text));
+}
+
+function describeInvalidRepository(text: string, isValid: (pattern: string) => boolean): string {
+  const withoutPort = text.replace(/^([\w.-]+):\d+(?=\/[^/]+\/)/, '$1');
+  return isValid(withoutPort) ? `must not have a port: write ${withoutPort}` : INVALID_REPOSITORY_MESSAGE;
 }
 
 /** `owner/name` with `*` and `**`; rejects names that no repository can have. */

@@ -53,6 +53,14 @@ export function formatCause({ cause }: Pick<Incomplete, 'cause'>): string {
   return ALL_CAUSES.get(cause) ?? 'of an error';
 }
 
+/**
+ * Returns the limit of the general's own budget that ended a task. `problem` or `degraded` names it. The cause stays
+ * `answer` or `size`, by which nodes of every release decide on a retry.
+ */
+export function findReachedLimit(problem: string | undefined): string | undefined {
+  return /\((budget\.(?:seconds|turns|tokens))\)/.exec(problem ?? '')?.[1];
+}
+
 type Ending = Pick<Result, 'incomplete' | 'engine'> & Partial<Pick<Result, 'general' | 'cluster'>>;
 
 /** True if the node that investigated an alert could not see a cluster where it fires. */

@@ -246,7 +246,11 @@ describe('trials on a mesh with one process for each role', () => {
   it('e2e / pause / apply compares it with the known repositories, and explain names it', async () => {
     const files = [{ name: 'routes.yaml', text: 'paused: [acme/app, acme/apq]\n' }];
     const request = { files, removeReviews: true, replaceAll: false };
-    const { warnings } = await client().planDefinitions(request);
+    const { warnings, removedReviews } = await client().planDefinitions(request);
+    assert.deepEqual(removedReviews, [
+      'reviews are paused for acme/app',
+      'reviews are paused for acme/apq (matches no known repository)',
+    ]);
     assert.match(
       warnings.map(({ problem, fix }) => `${problem} ${fix}`).join(),
       /^paused .* acme\/apq.*mean acme\/app\?/,
@@ -254,6 +258,7 @@ describe('trials on a mesh with one process for each role', () => {
     assert.equal((await client().subject({ subject: subjects.docs })).isPaused, undefined);
     await client().applyDefinitions({ ...request, replaces: null });
     assert.equal((await client().subject({ subject: subjects.docs })).isPaused, true);
+    assert.deepEqual((await client().status()).unmatchedPauses, ['acme/apq']);
   });
 
   it('e2e / trials / a node runs a limited number, and Ctrl-C cancels one', async () => {

@@ -2,6 +2,7 @@ import { plural } from '../../../lib/plural.ts';
 import type { Concern, StatusView } from '../../../protocols/api/operator.ts';
 import { formatBuild } from '../../../protocols/build.ts';
 import { describeAssumedContext } from '../../../protocols/display/context-text.ts';
+import { formatPause } from '../../../protocols/display/pause.ts';
 import { formatPercent } from '../../../protocols/display/percent.ts';
 import { formatSet } from '../../../protocols/display/set-text.ts';
 import type { GeneralLoad } from '../../../protocols/presence.ts';
@@ -52,7 +53,7 @@ function renderOverview(view: StatusView, display: Display): string {
         'definitions',
         view.definitions && [formatSet(view.definitions), ...(view.replacedRoutes ?? [])].join('; '),
       ),
-      ...optionalRow('paused', view.paused && formatPaused(view.paused)),
+      ...optionalRow('paused', view.paused && formatPaused(view.paused, view.unmatchedPauses)),
       ['events', `${events.total} received, ${events.open} open`],
       ['log', `${plural(log.records, 'record')} in ${plural(log.logs, 'log')}, ${log.own} written by this node`],
       ...Object.entries(view.http).map(([role, url]): [string, string] => [role, url]),
@@ -65,8 +66,8 @@ function renderOverview(view: StatusView, display: Display): string {
   );
 }
 
-function formatPaused(patterns: readonly string[]): string {
-  return patterns.includes('*') ? 'all repositories' : patterns.join(', ');
+function formatPaused(patterns: readonly string[], unmatched: readonly string[] = []): string {
+  return patterns.includes('*') ? 'all repositories' : patterns.map((each) => formatPause(each, unmatched)).join(', ');
 }
 
 function formatOrgs(orgs: NonNullable<StatusView['orgs']>): string {

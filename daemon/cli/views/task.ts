@@ -9,6 +9,7 @@ import { describeOfflineHolder } from '../../../protocols/display/offline-text.t
 import { describeTeamwork } from '../../../protocols/display/specialist-text.ts';
 import { formatUsd } from '../../../protocols/work/cost.ts';
 import {
+  findReachedLimit,
   formatCause,
   formatUnreadFiles,
   NOT_NEEDED,
@@ -195,17 +196,23 @@ export function answerLines(answer: Answer, display: Display, width: number, has
 }
 
 /** Describes what is missing from a result and why, and which files were skipped. */
-function incompleteLines({ incomplete, skipped, review }: Result, width: number): string[] {
+function incompleteLines({ incomplete, degraded, skipped, review }: Result, width: number): string[] {
   const skippedLines = skipped === undefined ? [] : [`skipped as generated, vendored or binary: ${skipped.join(', ')}`];
   if (incomplete === undefined) return skippedLines.flatMap((line) => wrapHanging('', sanitize(line), width, 2));
   const { state, problem, retryAt } = incomplete;
   const unread = formatUnreadFiles(incomplete);
+  const limit = findReachedLimit(problem ?? degraded);
+  const why =
+    limit === undefined
+      ? `${formatCause(incomplete)}${problem === undefined ? '' : ` (${problem})`}`
+      : `the general reached its own limit: ${problem ?? degraded}`;
   const givenUp =
     review === undefined
       ? []
       : ['no more retries: comment `/mindmesh review` on the pull request to request another review'];
   return [
-    `${toDisplayState('done', state)}, because ${formatCause(incomplete)}${problem === undefined ? '' : ` (${problem})`}`,
+    `${toDisplayState('done', state)}, because ${why}`,
+    ...(limit === undefined ? [] : [`fix: raise ${limit} in the general’s Markdown file or manifest`]),
     ...(unread === '' ? [] : [`not fully read: ${unread}`]),
     ...(retryAt === undefined
       ? givenUp

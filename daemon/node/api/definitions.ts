@@ -2,6 +2,7 @@ import type { StatusView } from '../../../protocols/api/operator.ts';
 import type { SubjectView } from '../../../protocols/api/results.ts';
 import { checkDefinitions } from '../../../roles/operator/definitions/concerns.ts';
 import { createDefinitionsApi } from '../../../roles/operator/definitions/definitions.ts';
+import { selectUnmatched } from '../../../roles/operator/definitions/repository-checks.ts';
 import type { NodeFacts } from '../../../roles/operator/definitions/rollout.ts';
 import type { RoutesInForce } from '../../../roles/operator/routes/routes-in-force.ts';
 import {
@@ -28,25 +29,27 @@ export function composeDefinitionsApi(parts: HealthParts, routes: RoutesInForce)
       const inForce = await routes.list().catch(() => undefined);
       return inForce?.routes.filter(({ source }) => source === 'local') ?? [];
     },
-    loadRepositories: async () => (await listConnections(parts.core.store.tables)).flatMap(([, { names }]) => names),
+    loadRepositories: () => loadRepositories(parts.core),
     listNarrowedReviews,
     listReplacedRoutes,
   });
 }
 
 /** Adds the applied set and its problems. */
-export function addDefinitionsToStatus(status: StatusView, { core, queries }: HealthParts): StatusView {
+export async function addDefinitionsToStatus(status: StatusView, { core, queries }: HealthParts): Promise<StatusView> {
   const { card: self, definitions: sets, runtime } = core;
   const current = sets.current();
   const concerns = status.isRevoked
     ? []
     : checkDefinitions({ self, members: queries.members(), sets, now: runtime.wall() });
   const paused = current?.definitions.paused ?? [];
+  const unmatched = paused.length > 0 ? selectUnmatched(paused, await loadRepositories(core)) : [];
   const replacedRoutes = current === undefined ? [] : listReplacedRoutes(current.definitions);
   return {
     ...status,
     definitions: current?.stamp,
     paused: paused.length > 0 ? paused.map((each) => (each === '**' ? '*' : each)) : undefined,
+    unmatchedPauses: unmatched.length > 0 ? unmatched : undefined,
     replacedRoutes: replacedRoutes.length > 0 ? replacedRoutes : undefined,
     concerns: [...status.concerns, ...concerns],
   };
@@ -56,6 +59,10 @@ export function addPauseToSubject(view: SubjectView, { core }: HealthParts): Sub
   const name = parseLeadingRepository(view.subject) ?? '';
   const isPaused = view.type !== 'alert' && isRepositoryPaused(core.definitions.current()?.definitions, [name]);
   return isPaused ? { ...view, isPaused } : view;
+}
+
+async function loadRepositories({ store }: HealthParts['core']): Promise<string[]> {
+  return (await listConnections(store.tables)).flatMap(([, { names }]) => names);
 }
 
 async function loadNodes(parts: HealthParts): Promise<NodeFacts[]> {

@@ -43,6 +43,10 @@ export function computeSpent(transcript: Transcript, { perBatch }: Budget) {
   };
 }
 
+export function describeExpiry({ seconds }: Budget): string {
+  return `the ${seconds} s time budget is exhausted (budget.seconds)`;
+}
+
 /** Decides before each request whether it fits the budget, and whether another may follow. */
 export function checkBudget(
   transcript: Transcript,
@@ -58,7 +62,7 @@ export function checkBudget(
   if (elapsed > budget.seconds)
     return {
       action: 'stop',
-      reason: `the ${budget.seconds} s time budget is exhausted (budget.seconds)`,
+      reason: describeExpiry(budget),
       isLate: true,
     };
   if (turns >= budget.turns) return stop(`the model gave no answer within ${budget.turns} turns (budget.turns)`);

@@ -17,7 +17,7 @@ import { describeModelFailure, type FallbackReason } from '../rules/offline-rule
 import { runWithTimeout } from '../workflow/analysis.ts';
 import type { AuditedAction, TaskContext } from '../workflow/workflow.ts';
 import type { Agent, Prompt } from './agent.ts';
-import { BYTES_PER_TOKEN, checkBudget, computeSpent, countBytes } from './budget.ts';
+import { BYTES_PER_TOKEN, checkBudget, computeSpent, countBytes, describeExpiry } from './budget.ts';
 import { countPromptTokens, countRemovableBytes, removeOldResults } from './context-window.ts';
 import { selectModelClass } from './model-class.ts';
 import { addUsage, appendMessages, restartConversation, resumeTranscript, type Transcript } from './transcript.ts';
@@ -168,7 +168,9 @@ async function askModel<T, S extends Transcript>(
       return { next: 'think', transcript: shrink(transcript, tokens, runtime.wall()) };
     // An expired time budget is final, whatever used it up.
     const isExpired = runtime.wall() >= deadline && hasCode(error, 'model-unavailable');
-    return isExpired ? { next: 'stop', reason: error.message, cause: 'answer' } : toFailure(error);
+    return isExpired
+      ? { next: 'stop', reason: `${describeExpiry(budget)}: ${error.message}`, cause: 'answer' }
+      : toFailure(error);
   }
   const { text, calls, reasoning, value } = reply;
   if (value === undefined && !canCallTools) return toFailure(createNonsenseError(reply.model));

@@ -1,5 +1,5 @@
 import { hasCode, type MeshError } from '../../../protocols/errors.ts';
-import type { IncompleteCause } from '../../../protocols/work/incomplete.ts';
+import { findReachedLimit, type IncompleteCause } from '../../../protocols/work/incomplete.ts';
 import { isUnavailable, isUnusableAnswer, shutdownError } from '../../policy/failure.ts';
 import { isContextOverflow, isModelFailure } from '../../ports/models/model.ts';
 import { isPolicyRefusal } from '../../ports/models/model-provider.ts';
@@ -33,6 +33,7 @@ export function describeFallback(failure: FallbackReason | undefined): Omit<Anal
 }
 
 export function formatFallbackCause(failure: FallbackReason | undefined): string {
+  if (findReachedLimit(failure?.reason) === 'budget.seconds') return 'The model did not answer in time';
   return failure?.cause === 'answer' ? 'The model’s answer could not be used' : 'No model was used';
 }
 

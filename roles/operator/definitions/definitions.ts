@@ -33,7 +33,7 @@ import {
   checkRoutes,
   type LocalRoute,
 } from './checks.ts';
-import { checkRepositories } from './repository-checks.ts';
+import { checkRepositories, selectUnmatched } from './repository-checks.ts';
 import {
   describeRollout,
   formatOptIn,
@@ -52,7 +52,11 @@ export interface DefinitionsParts {
   readonly loadLocalRoutes: () => Promise<readonly LocalRoute[]>;
   /** Returns all names of the repositories from which the mesh has had events. */
   readonly loadRepositories: () => Promise<readonly string[]>;
-  readonly listNarrowedReviews: (before: Definitions | undefined, after: Definitions) => readonly string[];
+  readonly listNarrowedReviews: (
+    before: Definitions | undefined,
+    after: Definitions,
+    unmatchedPauses: readonly string[],
+  ) => readonly string[];
   readonly listReplacedRoutes: (definitions: Definitions) => readonly string[];
 }
 
@@ -104,7 +108,8 @@ async function plan({ files, removeReviews, replaceAll }: PlanRequest, parts: De
   const isNew = old === undefined || changedFiles.length > 0 || needsNewVersion(facts, old, next, parts);
   const target = isNew ? next : old;
   const nodes = describeRollout(facts, target);
-  const removedReviews = [...parts.listNarrowedReviews(old?.definitions, definitions)];
+  const unmatchedPauses = selectUnmatched(definitions.paused ?? [], repositories);
+  const removedReviews = [...parts.listNarrowedReviews(old?.definitions, definitions, unmatchedPauses)];
   const changes = compareDefinitions(old?.definitions, definitions);
   const { error = [], warning = [] } = Object.groupBy(
     [

@@ -24,9 +24,13 @@ export function checkRepositories(
     ...generals.map(({ file, routes }) => ({ place: `when.repositories in ${file}`, patterns: listPatterns(routes) })),
   ];
   return places.flatMap(({ place, patterns }) =>
-    [...new Set(patterns)]
-      .filter((pattern) => pattern !== '**' && !known.some((name) => matchesRepository(pattern, name)))
-      .map((pattern) => describeUnmatched(pattern, place, known, cards)),
+    selectUnmatched(patterns, known).map((pattern) => describeUnmatched(pattern, place, known, cards)),
+  );
+}
+
+export function selectUnmatched(patterns: readonly string[], known: readonly string[]): string[] {
+  return [...new Set(patterns)].filter(
+    (pattern) => pattern !== '**' && !known.some((name) => matchesRepository(pattern, name)),
   );
 }
 

@@ -1,4 +1,5 @@
 import type { Definitions } from '../../../../protocols/definitions/definitions.ts';
+import { formatPause } from '../../../../protocols/display/pause.ts';
 import { findGeneralKind, hasTrait } from '../../../../protocols/generals.ts';
 import type { Manifest } from '../../../../protocols/manifest.ts';
 import type { Patterns, RouteMatch } from '../../../../protocols/work/route.ts';
@@ -14,7 +15,11 @@ const NO_STAMP = { id: '', version: 1, by: '', at: 0 };
  * reports: patterns are compared as text, and an unknown general counts as a reviewer. A set cannot change local routes,
  * so the result holds for every configuration.
  */
-export function listNarrowedReviews(before: Definitions | undefined, after: Definitions): string[] {
+export function listNarrowedReviews(
+  before: Definitions | undefined,
+  after: Definitions,
+  unmatchedPauses: readonly string[] = [],
+): string[] {
   const build = (definitions?: Definitions) => buildRouteTable({}, definitions && { stamp: NO_STAMP, definitions });
   const [old, next] = [build(before), build(after)];
   const reviewers = [...old.generals].filter(([, general]) => isReviewing(general));
@@ -22,7 +27,9 @@ export function listNarrowedReviews(before: Definitions | undefined, after: Defi
   const isReviewer = (name: string) => !lost.includes(name) && mayReview(name, old);
   const paused = (after.paused ?? []).filter((pattern) => !before?.paused?.includes(pattern));
   const sentences = [
-    ...paused.map((each) => `reviews are paused for ${each === '**' ? 'all repositories' : each}`),
+    ...paused.map(
+      (each) => `reviews are paused for ${each === '**' ? 'all repositories' : formatPause(each, unmatchedPauses)}`,
+    ),
     ...reviewers.flatMap(([name, { manifest }]) => compareReviewer(manifest, next.generals.get(name)?.manifest) ?? []),
     ...old.routes.filter(mayMatchReview).flatMap((route) => compareRoute(route, isReviewer, { old, next })),
     ...old.routes.flatMap((route) => compareAlertRoute(route, next) ?? []),

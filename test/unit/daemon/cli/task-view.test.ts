@@ -31,6 +31,28 @@ test('cli / explain / what is wrong with the settings of a repository stands bes
   assert.ok(text.includes(`note ${notes[0]}`), text);
 });
 
+for (const [key, cause] of Object.entries({ seconds: 'answer', turns: 'size', tokens: 'size' })) {
+  test(`cli / explain / budget.${key} is named as the cause, with the fix`, () => {
+    const [task = assert.fail('no task')] = EXPLAIN_MODEL.tasks;
+    const incomplete = { state: 'not-done', cause };
+    const result = Object.assign({}, task.result, { incomplete, degraded: `it is used up (budget.${key})` });
+    const text = renderTask({ ...task, result }, {}, { paint: PLAIN, wide: false, width: 200, now: NOW });
+    assert.match(text, new RegExp(`because the general reached its own limit.*\n +fix: raise budget\\.${key} in`));
+  });
+}
+
+test('cli / status / a pause that matches no known repository is marked', () => {
+  const view = { ...WELL, paused: ['acme/shpo', 'acme/app'], unmatchedPauses: ['acme/shpo'] };
+  const text = statusRendering.table(view, { paint: PLAIN, wide: false, width: 200, now: NOW });
+  assert.match(text, /paused +acme\/shpo \(matches no known repository\), acme\/app\n/);
+});
+
+test('cli / explain / an event of a pause names it by its recorded rule, which outlasts the pause', () => {
+  const view = { ...EXPLAIN_MODEL, rule: 'repository-paused', tasks: [] };
+  const text = explainRendering.table(view, { paint: PLAIN, wide: false, width: 200, now: NOW });
+  assert.match(text, /no general: the applied routes\.yaml paused this repository when the event arrived/);
+});
+
 test('cli / explain / the verdict of a diagnosis has its own line', () => {
   const [task = assert.fail('no task')] = EXPLAIN_MODEL.tasks;
   const answer = { ...task.result?.answer, summary: 'The disk is full.\n\nNo change explains the alert.' };

@@ -28,5 +28,5 @@ test('config / alerts.repositories / the list on a node without generals is name
 });
 
 test('config / alerts.repositories / a host with a port is rejected with the right form', async () => {
-  await assert.rejects(listConcerns(['git.example:3000/acme/shop'], GITEA), /HOST\/OWNER\/NAME, without a port/);
+  await assert.rejects(listConcerns(['git.example:3000/acme/shop'], GITEA), /port: write git\.example\/acme\/shop/);
 });

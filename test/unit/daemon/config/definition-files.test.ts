@@ -39,6 +39,16 @@ test('definition files / apply / links of a ConfigMap and UTF-16 are read, and f
   assert.deepEqual(readDefinitions(await createDirectory(t, {})).files, []);
 });
 
+test('definition files / apply / a pause with a port gets the right name, and no advice about generals', async (t) => {
+  const dir = await createDirectory(t, { 'routes.yaml': 'paused: [127.0.0.1:3000/maintainer/shop]\n' });
+  assert.throws(() => readDefinitions(dir), {
+    message: /must not have a port: write 127\.0\.0\.1\/maintainer\/shop/,
+    fix: /^Correct routes\.yaml\./,
+  });
+  writeFileSync(join(dir, 'a.md'), 'Text');
+  assert.throws(() => readDefinitions(dir), { fix: /generals new NAME\.md/ });
+});
+
 test('definition files / apply / every entry that cannot be used is reported with its path', async (t) => {
   const dir = await createDirectory(t, {
     'billing/manifest.json': '{}',

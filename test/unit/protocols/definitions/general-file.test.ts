@@ -191,7 +191,8 @@ test('definitions / a budget must hold the prompt, which grows with the instruct
   const file = (tokens: number, body?: string) => ({
     'a.md': markdown(`when: issue\nbudget: { tokens: ${tokens} }`, body),
   });
-  assertProblems(file(1_000), /budget\.tokens: cannot hold the prompt.*at least 16000/);
+  for (const tokens of [-1, 100, 1_000])
+    assertProblems(file(tokens), /budget\.tokens: cannot hold the prompt.*at least 16000/);
   assertProblems(file(16_000));
   assertProblems(file(16_000, 'Be exact. '.repeat(1_500)), /at least 21000/);
 });

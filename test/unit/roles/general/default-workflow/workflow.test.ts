@@ -233,6 +233,10 @@ test('general / default workflow / a model that never answers is abandoned when 
   await until('it is asked', () => node.model.requests.length === 1);
   await node.runtime.advance(60_000);
   await until('it is done', async () => (await storyOn(node.disk)).includes('done'));
+  const { result } = (await recordsOn(node.disk)).find((record) => record.type === 'done') ?? assert.fail('no result');
+  assert.equal(result.incomplete?.cause, 'answer', 'older nodes retry this cause');
+  assert.match(result.degraded ?? '', /^the 60 s time budget is exhausted \(budget\.seconds\)/);
+  assert.match(result.answer.summary, /did not answer in time/);
 });
 
 const AWAY = new MeshError('model-unavailable', { model: 'm', problem: 'it answered 503' });
