@@ -52,7 +52,8 @@ export interface SandboxRoot {
 }
 
 /**
- * Entries of /etc that are mounted if the machine has them: links that select programs, library paths, certificates.
+ * Entries of /etc that are mounted if the machine has them: links that select programs, library paths, certificates,
+ * and the names of protocols and ports.
  */
 const ETC_ENTRIES = [
   'alternatives',
@@ -63,11 +64,13 @@ const ETC_ENTRIES = [
   'ca-certificates',
   'localtime',
   'nsswitch.conf',
+  'protocols',
+  'services',
   // Not Maven's settings.xml, which may hold passwords.
   'maven/m2.conf',
   'maven/logging',
 ];
-const NETWORK_ETC_ENTRIES = ['resolv.conf', 'hosts', 'services', 'protocols'];
+const NETWORK_ETC_ENTRIES = ['resolv.conf', 'hosts'];
 const UID = '1000';
 export const SANDBOX_HOME = '/home/agent';
 const NODE_FOLDER = '/opt/node/bin';
