@@ -57,7 +57,7 @@ export async function openPullTarget(request: ReviewRequest, parts: TargetParts)
     pull,
     forge,
     directories: clones,
-    source: { siteUrl, credentials },
+    source: { siteUrl, credentials, privateAccess: { forge: client.forge, credentials } },
     ...(destination && { destination }),
     notes: post && author.note !== undefined ? [author.note] : [],
   };

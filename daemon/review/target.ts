@@ -6,6 +6,8 @@ import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
 import type { GitCredentialProvider } from '../workspace/git-workspaces.ts';
+import type { LocalCheckout } from '../workspace/origin/checkout-origin.ts';
+import type { PrivateAccess } from '../workspace/origin/forge-origin.ts';
 import type { GitDirectories } from '../workspace/reader/git-directories.ts';
 
 /** A change to review, in the form that generals expect: a pull request on a forge. */
@@ -27,11 +29,12 @@ export interface ReviewTarget {
 
 /** Where a workspace gets the commits of a change. */
 interface WorkspaceSource {
-  /** The git server of the repository and its public submodules. Default: the configured GitHub. */
+  /** The git server of the repository and its submodules. Default: the configured GitHub. */
   readonly siteUrl?: string;
   readonly credentials?: GitCredentialProvider;
+  readonly privateAccess?: PrivateAccess;
   /** Set for a local change, whose commits no server has. */
-  readonly checkout?: { readonly root: string; readonly objectsDir: string };
+  readonly checkout?: Required<LocalCheckout>;
 }
 
 export interface ReviewDestination {

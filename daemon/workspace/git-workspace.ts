@@ -15,12 +15,13 @@ import type { ChangedFile, Listing } from '../../roles/ports/forge/forge.ts';
 import { computeChanges } from './diffs/changes.ts';
 import { DEFAULT_DIFF_BOUNDS } from './diffs/git-diffs.ts';
 import type { Git, GitCredential } from './git.ts';
+import { selectLfsPaths } from './origin/lfs.ts';
+import type { Supplements } from './origin/supplements.ts';
 import type { Installer, WorkspaceState } from './packages/installer.ts';
 import { grepCommit } from './reader/grep.ts';
 import { toBranchRef, validateSha } from './refs.ts';
 import { listCommitFiles } from './shallow-clone.ts';
 import { Snapshots } from './snapshots.ts';
-import { fetchSubmodules } from './submodules.ts';
 import { Tree } from './tree.ts';
 import type { WorkspaceBounds } from './workspace-bounds.ts';
 
@@ -35,6 +36,7 @@ export interface GitWorkspaceOptions {
 export interface GitWorkspaceParts {
   readonly git: Git;
   readonly installer: Installer;
+  readonly supplements: Supplements;
   credential(signal: AbortSignal): Promise<GitCredential | undefined>;
 }
 
@@ -86,7 +88,7 @@ export class GitWorkspace implements Workspace {
   run(command: SandboxCommand, signal: AbortSignal): Promise<SandboxResult> {
     return this.#withState(signal, async (state) => {
       const { run, ...missing } = await this.#parts.installer.prepare(state);
-      const result = await this.#withoutSubmodules(
+      const result = await this.#keepCommittable(
         (await run?.(command)) ?? { exitCode: 1, timedOut: false, output: '' },
       );
       const { installProblem } = missing;
@@ -95,13 +97,16 @@ export class GitWorkspace implements Workspace {
     });
   }
 
-  /** Drops changes inside submodules: their files are in the sandbox's tree, but cannot be committed. */
-  async #withoutSubmodules(result: SandboxResult): Promise<SandboxResult> {
+  /** Drops changes inside submodules, and LFS content, which would be committed in place of its pointer. */
+  async #keepCommittable(result: SandboxResult): Promise<SandboxResult> {
     if (result.changes === undefined) return result;
     const entries = await this.#listNames('ls-tree', '-r', '-z', this.baseSha);
     const folders = entries.flatMap((entry) => /^160000 [^\t]+\t(.+)$/s.exec(entry)?.[1] ?? []);
-    const files = result.changes.files.filter(({ path }) => !folders.some((folder) => path.startsWith(`${folder}/`)));
-    return { ...result, changes: { ...result.changes, files } };
+    const own = result.changes.files.filter(({ path }) => !folders.some((folder) => path.startsWith(`${folder}/`)));
+    const written = own.flatMap(({ path, text }) => (text === null ? [] : [path]));
+    const inLfs = await selectLfsPaths(this.#parts.git, written);
+    const files = own.filter(({ path }) => !inLfs.has(path));
+    return { ...result, changes: { files, unreadable: [...result.changes.unreadable, ...inLfs] } };
   }
 
   grep(query: GrepQuery, signal: AbortSignal): Promise<GrepResult> {
@@ -142,8 +147,9 @@ export class GitWorkspace implements Workspace {
 
   #withState<T>(signal: AbortSignal, work: (state: WorkspaceState) => Promise<T>): Promise<T> {
     return this.#enqueue(async () => {
-      const submodules = await fetchSubmodules({ ...this.#options, git: this.#parts.git, sha: this.baseSha }, signal);
-      return work({ ...(await this.#snapshots.take(this.baseSha)), submodules, signal });
+      const { submodules, complete } = await this.#parts.supplements.load(signal);
+      const { base, current } = await this.#snapshots.take(this.baseSha);
+      return work({ base: complete(base), current: complete(current), submodules, signal });
     });
   }
 

@@ -8,11 +8,15 @@ import type { WorkspaceSpec, Workspaces } from '../../roles/ports/code/workspace
 import { removeAbandoned } from './abandoned.ts';
 import { Git, type GitCredential } from './git.ts';
 import { GitWorkspace } from './git-workspace.ts';
+import { CheckoutOrigin, type LocalCheckout } from './origin/checkout-origin.ts';
+import { ForgeOrigin, type PrivateAccess } from './origin/forge-origin.ts';
+import type { Origin } from './origin/origin.ts';
+import { Supplements } from './origin/supplements.ts';
 import { Installer, type PackageKinds } from './packages/installer.ts';
 import { PackageCache } from './packages/package-cache.ts';
 import { toBranchRef, toCloneUrl, validateSha } from './refs.ts';
 import type { Sandbox } from './sandbox.ts';
-import { checkOut, listWithinBounds } from './shallow-clone.ts';
+import { checkOut, checkOutLocally } from './shallow-clone.ts';
 import { DEFAULT_WORKSPACE_BOUNDS, type WorkspaceBounds } from './workspace-bounds.ts';
 
 export interface WorkspacesOptions {
@@ -20,8 +24,8 @@ export interface WorkspacesOptions {
   readonly dir: string;
   /** Returns the git server of a repository's forge, e.g. `https://github.com`. */
   readonly siteUrlOf: (repository: string) => string;
-  /** A git object directory that has the commits, which are then not fetched. Requires `baseSha`. */
-  readonly objectsDir?: string;
+  /** Has the commits, submodules, LFS content and tags, so that no server is contacted. Requires `baseSha`. */
+  readonly checkout?: Required<LocalCheckout>;
   /** On the file system of `dir`. Default: `cache` there. */
   readonly cacheDir?: string;
   readonly bounds?: Partial<WorkspaceBounds>;
@@ -41,12 +45,14 @@ export type GitCredentialProvider = (
 export interface WorkspacesParts {
   readonly sandbox: Sandbox;
   readonly credentials: GitCredentialProvider;
+  /** Default: only public submodules are fetched. */
+  readonly privateAccess?: PrivateAccess;
 }
 
 const StateSchema = z.object({ repository: z.string(), base: z.string(), baseSha: z.string() });
 
 /**
- * Keeps shallow clones in one directory: `<digest of the key>/{tree,git,installed,state.json}`. A repository's files
+ * Keeps shallow clones in one directory: `<digest of the key>/{tree,git,installed,supplements,state.json}`. A repository's files
  * are kept apart from its git directory. The directory `cache` keeps packages between tasks.
  */
 export class GitWorkspaces implements Workspaces {
@@ -88,10 +94,34 @@ export class GitWorkspaces implements Workspaces {
       },
       { sandbox, cache: this.#cache },
     );
+    const origin = this.#createOrigin(spec.repository, dir);
+    const supplements = new Supplements({
+      dir: join(dir, 'supplements'),
+      git,
+      sha: baseSha,
+      origin,
+      isExcluded: () => false,
+    });
     return new GitWorkspace(
       { dir, url, baseSha, repository: withoutHost(spec.repository), bounds: this.#bounds },
-      { git, installer, credential },
+      { git, installer, supplements, credential },
     );
+  }
+
+  #createOrigin(repository: string, dir: string): Origin {
+    const { checkout, siteUrlOf } = this.#options;
+    const { credentials, privateAccess } = this.#parts;
+    const bounds = this.#bounds;
+    if (checkout !== undefined) return new CheckoutOrigin(checkout, join(dir, 'home'), bounds);
+    const scratchDir = join(dir, 'scratch');
+    return new ForgeOrigin({
+      siteUrl: siteUrlOf(repository),
+      repository,
+      scratchDir,
+      bounds,
+      credentials,
+      privateAccess,
+    });
   }
 
   async #createGit(dir: string, url: string): Promise<Git> {
@@ -105,7 +135,7 @@ export class GitWorkspaces implements Workspaces {
   async #clone(request: CloneRequest, signal: AbortSignal): Promise<string> {
     const { spec, dir } = request;
     // Left by a process that was killed during the clone, or by work on another base.
-    for (const part of ['state.json', 'git', 'tree', 'installed', 'submodules'])
+    for (const part of ['state.json', 'git', 'tree', 'installed', 'supplements'])
       await rm(join(dir, part), { recursive: true, force: true });
     await mkdir(join(dir, 'tree'), { mode: 0o700 });
     const baseSha = await this.#checkOut(request, signal);
@@ -116,16 +146,18 @@ export class GitWorkspaces implements Workspaces {
   }
 
   async #checkOut({ spec: { repository }, url, ref, dir, git }: CloneRequest, signal: AbortSignal): Promise<string> {
-    const { objectsDir } = this.#options;
+    const objectsDir = this.#options.checkout?.objectsDir;
     if (objectsDir === undefined) {
       await git.run(['init', '--quiet'], { signal });
       const credential = await this.#credential(repository, url, signal);
       return checkOut({ repository, url, ref, credential }, git, this.#bounds, signal);
     }
-    await git.run(['init', '--quiet', `--object-format=${ref.length === 64 ? 'sha256' : 'sha1'}`], { signal });
-    await writeFile(join(dir, 'git/objects/info/alternates'), `${objectsDir}\n`);
-    await listWithinBounds(repository, { git, sha: ref }, this.#bounds);
-    await git.run(['read-tree', '--reset', '-u', ref], { signal });
+    await checkOutLocally(
+      { repository, objectsDir, sha: ref },
+      { git, gitDir: join(dir, 'git') },
+      this.#bounds,
+      signal,
+    );
     return ref;
   }
 

@@ -69,6 +69,11 @@ export class Git {
     this.#options = options;
   }
 
+  /** Returns git for another repository, with the same options. */
+  at(location: Pick<GitOptions, 'gitDir' | 'workTree'>): Git {
+    return new Git({ ...this.#options, ...location });
+  }
+
   /** @throws MeshError `git-failed` */
   async run(args: readonly [what: string, ...string[]], call: GitCall = {}): Promise<string> {
     const { code, stdout, problem } = await this.attempt(args, call);

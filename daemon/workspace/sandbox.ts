@@ -11,6 +11,7 @@ import { Bubblewrap } from '../sandbox/bubblewrap.ts';
 import { listRootOnlyDirs, type SandboxPaths, type Toolchain } from '../sandbox/bubblewrap-args.ts';
 import { findRuntimes, type InstalledRuntime, type RuntimeKind } from '../sandbox/runtimes.ts';
 import { estimateTmpfsBytes, resolveSandboxPaths } from '../sandbox/sandbox-paths.ts';
+import { explainSetupFailure } from '../sandbox/setup-failure.ts';
 import { Tail } from '../sandbox/tail.ts';
 import { findToolchains, STANDARD_BIN_DIRS } from '../sandbox/toolchains.ts';
 import { COLLECT_CHANGES, parseChanges, withFileListing } from './changed-files.ts';
@@ -44,6 +45,8 @@ export interface SandboxContent {
   readonly archives?: readonly SandboxArchive[];
   /** Directories whose content is copied into the working tree. */
   readonly folders?: readonly string[];
+  /** Directory whose content is copied last, over the repository's files. */
+  readonly overlay?: string;
   readonly env?: Readonly<Record<string, string>>;
   /** Mounted besides the default ones. Their programs come after those in `PATH`. */
   readonly toolchains?: readonly Toolchain[];
@@ -115,14 +118,14 @@ export class Sandbox {
     tree: string | undefined,
     command: SandboxCommand,
     signal: AbortSignal,
-    { archives = [], folders = [], env = {}, toolchains = [], installation }: SandboxContent = {},
+    { archives = [], folders = [], overlay, env = {}, toolchains = [], installation }: SandboxContent = {},
   ): Promise<SandboxResult> {
     const folder = command.folder === undefined ? undefined : splitSafePath(command.folder).join('/');
     const limits = this.#limits;
     const timeoutMs = Math.min(command.timeoutMs ?? limits.timeMs, limits.timeMs);
     const standard = await this.#getPaths();
     const places = { ...standard, toolchains: [...(standard.toolchains ?? []), ...toolchains] };
-    const layers = tree === undefined ? folders : [...folders, tree];
+    const layers = [...folders, tree, overlay].filter((each) => each !== undefined);
     const treeBytes = sumBy(archives, (each) => each.treeBytes) + (await sumFolderBytes(layers));
     const packageBytes = sumBy(archives, (each) => each.packageBytes);
     const hasPackages = archives.length > 0 || installation !== undefined;
@@ -174,7 +177,7 @@ export class Sandbox {
       const { exitCode, hasRun, over } = await bubblewrap.ended;
       const output = tail.text();
       const wasKilled = timedOut || signal.aborted || over !== undefined;
-      if (!hasRun && !wasKilled) throw new MeshError('sandbox-missing', { problem: output.trim().slice(0, 300) });
+      if (!hasRun && !wasKilled) throw await explainSetupFailure(output);
       const reportText = reports.text();
       const end = { exitCode, timedOut, output, ...(over && { over }), ...(tail.isTruncated && { isTruncated: true }) };
       const changes = command.returnsChanges ? parseChanges(reportText) : undefined;

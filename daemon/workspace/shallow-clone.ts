@@ -1,3 +1,5 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { sumBy } from '../../lib/sum.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Git, GitCredential } from './git.ts';
@@ -31,6 +33,22 @@ export async function checkOut(
   await listWithinBounds(repository, { git, sha }, bounds);
   await git.run(['read-tree', '--reset', '-u', sha], { signal });
   return sha;
+}
+
+/**
+ * Creates a repository that borrows the objects of a local one, and checks out a commit.
+ * @throws MeshError `git-failed`, `workspace-full`
+ */
+export async function checkOutLocally(
+  { repository, objectsDir, sha }: { readonly repository: string; readonly objectsDir: string; readonly sha: string },
+  { git, gitDir }: { readonly git: Git; readonly gitDir: string },
+  bounds: WorkspaceBounds,
+  signal: AbortSignal,
+): Promise<void> {
+  await git.run(['init', '--quiet', `--object-format=${sha.length === 64 ? 'sha256' : 'sha1'}`], { signal });
+  await writeFile(join(gitDir, 'objects/info/alternates'), `${objectsDir}\n`);
+  await listWithinBounds(repository, { git, sha }, bounds);
+  await git.run(['read-tree', '--reset', '-u', sha], { signal });
 }
 
 /**

@@ -1,9 +1,11 @@
 import { BROWSER_TOKEN_TTL_MS, MAX_ISSUED, MAX_ISSUED_PER_USER } from '../../daemon/http/auth/browser-tokens.ts';
+import { LFS_BOUNDS } from '../../daemon/workspace/origin/lfs.ts';
+import { MAX_SUBMODULES } from '../../daemon/workspace/origin/submodules.ts';
+import { MAX_TAG_DISTANCE } from '../../daemon/workspace/origin/version.ts';
 import { MAX_FOLDERS } from '../../daemon/workspace/packages/ecosystem.ts';
 import { DEFAULT_BOUNDS as PACKAGE_CACHE } from '../../daemon/workspace/packages/package-cache.ts';
 import { MAX_PACKAGE_BYTES } from '../../daemon/workspace/registries/run-session.ts';
 import { DEFAULT_SANDBOX_LIMITS, HOME_BYTES } from '../../daemon/workspace/sandbox-args.ts';
-import { MAX_SUBMODULES } from '../../daemon/workspace/submodules.ts';
 import { DEFAULT_WORKSPACE_BOUNDS } from '../../daemon/workspace/workspace-bounds.ts';
 import { TEXT_LIMITS } from '../../protocols/events/event-constants.ts';
 import { MAX_SETUP_COMMANDS } from '../../protocols/repositories/repository-settings.ts';
@@ -160,6 +162,12 @@ export const DEVELOPER_LIMITS: readonly LimitTopic[] = [
       ['Test commands', count(MAX_SUITES), 'The rest is listed as not run.'],
       ['Directories with their own packages, per language except Go', count(MAX_FOLDERS), 'The rest is skipped.'],
       ['Submodules', count(MAX_SUBMODULES), 'The rest is skipped.'],
+      [
+        'Git LFS content',
+        `${count(LFS_BOUNDS.objects, 'files')}, ${size(LFS_BOUNDS.bytes)}, ${duration(LFS_BOUNDS.timeMs)}`,
+        'The remaining files stay pointers.',
+      ],
+      ['Commits that are searched for a version tag', count(MAX_TAG_DISTANCE), 'The version is 9999.0.0.'],
       ['Data that an installation writes', size(MAX_PACKAGE_BYTES), 'The installation fails.'],
       ['Home directory', size(HOME_BYTES), 'The write fails.'],
       ['File that a command writes', size(DEFAULT_SANDBOX_LIMITS.fileBytes), 'The write fails.'],

@@ -245,10 +245,10 @@ test('host / workspace / tests have the submodules of the same forge, and others
     );
     git(bare, ['update-ref', 'refs/heads/main', git(bare, ['commit-tree', tree], 'Add cases')]);
     const app = await open();
-    const { output, installProblem } = await app.run({ argv: ['cat', 'cases/one.txt'] }, never);
+    const { output, notes } = await app.run({ argv: ['cat', 'cases/one.txt'] }, never);
     assert.match(output, /^a case\n/);
     assert.match(
-      installProblem ?? '',
+      notes?.join('\n') ?? '',
       /^The submodule far was skipped: it is not hosted on 127\.0\.0\.1.*\nThe submodule gone was skipped: .*$/,
     );
     assert.equal(await app.diff(), '');

@@ -42,7 +42,11 @@ export async function composeRepositoryAccess(
   const { GitWorkspaces } = await import('../../workspace/git-workspaces.ts');
   const workspaces = new GitWorkspaces(
     { dir: join(config.node.dataDir, 'workspaces'), siteUrlOf, packages: PACKAGE_ACCESS[config.sandbox.packages] },
-    { sandbox, credentials: (repository) => client.git.credentials(repository, 'write') },
+    {
+      sandbox,
+      credentials: (repository) => client.git.credentials(repository, 'write'),
+      privateAccess: { forge: client.forge, credentials: (repository) => client.git.credentials(repository, 'read') },
+    },
   );
   return { search, git, syntax, workspaces };
 }

@@ -65,7 +65,8 @@ export async function openCheckoutTarget(
     use: async (request, signal, work) =>
       scratch.use({ ...request, ref: await forge.tip({ branch: request.ref }) }, signal, work),
   };
-  const source = { siteUrl, checkout: { root: checkout.root, objectsDir: join(checkout.scratch.gitDir, 'objects') } };
+  const { root, gitDir } = checkout;
+  const source = { siteUrl, checkout: { root, gitDir, objectsDir: join(checkout.scratch.gitDir, 'objects') } };
   return {
     change: { ...change, repository },
     pull,

@@ -18,7 +18,8 @@ export type WithWorkspaces = <T>(work: (workspaces: Workspaces) => Promise<T>) =
  */
 export async function prepareWorkspaces({ source }: ReviewTarget, parts: TargetParts): Promise<WithWorkspaces> {
   const { config, env } = parts;
-  const { siteUrl = toSiteUrl(config.github.baseUrl), credentials = async () => undefined, checkout } = source;
+  const { siteUrl = toSiteUrl(config.github.baseUrl), credentials = async () => undefined } = source;
+  const { checkout, privateAccess } = source;
   if (config.sandbox.enabled === 'off') {
     const fix = 'Set sandbox.enabled to "auto" in the configuration file, or omit --prove.';
     throw new MeshError('sandbox-missing', { problem: 'sandbox.enabled is "off"' }, { fix });
@@ -32,12 +33,12 @@ export async function prepareWorkspaces({ source }: ReviewTarget, parts: TargetP
     await removeAbandoned(parent, new RegExp(`^${TEMPORARY_PREFIX}`));
     const options = {
       siteUrlOf: () => siteUrl,
-      objectsDir: checkout?.objectsDir,
+      checkout,
       cacheDir: join(parent, 'cache'),
       packages: PACKAGE_ACCESS[config.sandbox.packages],
     };
     return withTemporaryDirectory(parent, (dir) =>
-      work(new GitWorkspaces({ ...options, dir }, { sandbox, credentials })),
+      work(new GitWorkspaces({ ...options, dir }, { sandbox, credentials, privateAccess })),
     );
   };
 }

@@ -14,6 +14,8 @@ export interface ManifestText {
 
 /** The files of a repository, as one ecosystem sees them. */
 export interface Project {
+  /** From the nearest git tag, such as `8.4.2`; a high one if there is none. Not part of the cache key. */
+  readonly version?: string;
   readonly paths: readonly string[];
   /** The files that match `Ecosystem.manifest`. */
   readonly manifests: readonly ManifestText[];

@@ -10,10 +10,10 @@ import type {
 } from '../../../roles/ports/code/workspace.ts';
 import type { Toolchain } from '../../sandbox/bubblewrap-args.ts';
 import { STANDARD_BIN_DIRS } from '../../sandbox/toolchains.ts';
+import type { Submodules } from '../origin/submodules.ts';
+import type { SandboxSnapshot } from '../origin/supplements.ts';
 import type { InstallSession } from '../registries/session.ts';
 import type { Sandbox, SandboxContent } from '../sandbox.ts';
-import type { Snapshot } from '../snapshots.ts';
-import type { Submodules } from '../submodules.ts';
 import { createInstallation, toArchives } from './archive.ts';
 import { CARGO } from './cargo.ts';
 import {
@@ -75,8 +75,8 @@ export interface InstallerParts {
 
 /** The files of a workspace at one moment. */
 export interface WorkspaceState {
-  readonly base: Snapshot;
-  readonly current: Snapshot;
+  readonly base: SandboxSnapshot;
+  readonly current: SandboxSnapshot;
   readonly submodules: Submodules;
   readonly signal: AbortSignal;
 }
@@ -112,20 +112,18 @@ export class Installer {
     for (const ecosystem of await this.#selectEcosystems(current))
       installed.push(await this.#install(ecosystem, state));
     const toolchains = installed.flatMap(({ toolchain }) => toolchain ?? []);
+    const overlay = await current.getOverlay();
     const content = {
       toolchains,
       folders: submodules.folders,
+      overlay: overlay.folder,
       archives: installed.flatMap(({ installation, path }) => toArchives(installation, path)),
     };
     const setup = this.#options.setup.length === 0 ? undefined : await this.#setUp(installed, content, state);
-    const all = [
-      ...(setup ? [setup.installation] : []),
-      ...installed.map(({ installation }) => installation),
-      submodules,
-    ];
+    const all = [...(setup ? [setup.installation] : []), ...installed.map(({ installation }) => installation)];
     const lacking = all.flatMap((each) => each.lacking).slice(0, MAX_LACKING);
     const installProblem = joinProblems(all.flatMap(({ problems }) => problems));
-    const notes = installed.flatMap(({ installation }) => installation.notes ?? []);
+    const notes = [...all, submodules, overlay].flatMap((each) => each.notes ?? []);
     const missing = {
       ...(notes.length > 0 && { notes }),
       ...(lacking.length > 0 && { lacking }),
@@ -167,7 +165,7 @@ export class Installer {
   }
 
   /** Returns the ecosystems that the focus needs; without one, or for a file of another language, all that are used. */
-  async #selectEcosystems(snapshot: Snapshot): Promise<readonly Ecosystem[]> {
+  async #selectEcosystems(snapshot: SandboxSnapshot): Promise<readonly Ecosystem[]> {
     const { kinds, focus = '' } = this.#options;
     const own = ECOSYSTEMS[kinds].find((each) => SOURCE_FILES.get(each)?.test(focus));
     if (own?.isUsed(await this.#loadProject(snapshot, own))) return [own];
@@ -176,13 +174,14 @@ export class Installer {
     return used;
   }
 
-  async #loadProject({ files, read }: Snapshot, ecosystem: Ecosystem): Promise<Project> {
+  async #loadProject({ files, read, version }: SandboxSnapshot, ecosystem: Ecosystem): Promise<Project> {
     const { focus } = this.#options;
     const paths = new Set(files.map(({ path }) => path));
     const texts = new Map<string, string>();
     for (const file of files) if (isRead(file.path, ecosystem)) texts.set(file.path, await read(file));
     const runtimes = (ecosystem.runtimeKinds ?? []).map((kind) => this.#parts.sandbox.listRuntimes(kind));
     const project: Project = {
+      version,
       paths: [...paths],
       manifests: [...texts].filter(([path]) => ecosystem.manifest.test(path)).map(([path, text]) => ({ path, text })),
       runtimes: (await Promise.all(runtimes)).flat(),
@@ -239,7 +238,7 @@ export class Installer {
 
   async #create(
     ecosystem: Ecosystem,
-    { key, path, from }: { readonly key: string; readonly path: string; readonly from: Snapshot },
+    { key, path, from }: { readonly key: string; readonly path: string; readonly from: SandboxSnapshot },
     state: WorkspaceState,
     install: Parameters<typeof createInstallation>[2],
   ): Promise<Installation> {
@@ -253,6 +252,7 @@ export class Installer {
     const content = {
       toolchains: toolchain ? [toolchain] : [],
       folders: submodules.folders,
+      overlay: (await from.getOverlay()).folder,
       archives: start ? toArchives(start.installation, start.path) : [],
       env: mergeEnvs([toToolchainEnv(toolchain), ecosystem.env]),
     };
@@ -314,7 +314,7 @@ export class Installer {
   /** @param replaced files whose text overrides the snapshot's */
   async #computeKey(
     ecosystem: Ecosystem,
-    snapshot: Snapshot,
+    snapshot: SandboxSnapshot,
     { submodules }: WorkspaceState,
     replaced: readonly ManifestText[] = [],
   ): Promise<string> {
