@@ -10,7 +10,12 @@ export const REVIEW_COMMANDS: CommandTable = [
     featured: 'start',
     about:
       'Requires a model API key (OPENAI_API_KEY) but no daemon. Without a key, only the fixed rules run. If the context window of the model is unknown, a small one is assumed: set AI_CONTEXT_TOKENS. Never modifies the checkout. Exits with 1 if a defect meets --fail-on, and with 6 if the review is incomplete. See docs/review-command.md.',
-    operands: [{ name: 'url', help: 'URL of a pull request (default: the changes in this checkout)' }],
+    operands: [
+      {
+        name: 'url',
+        help: 'URL of a pull request (default: the changes in this checkout), or the file for --check-tests',
+      },
+    ],
     options: [
       { name: 'staged', type: 'switch', help: 'review only what is staged for the next commit' },
       { name: 'base', type: 'text', value: 'REF', help: 'review the commits that are not in this branch or commit' },
@@ -22,6 +27,11 @@ export const REVIEW_COMMANDS: CommandTable = [
         fallback: 'HEAD',
       },
       { name: 'prove', type: 'switch', help: 'try to reproduce the most severe defects with tests, in the sandbox' },
+      {
+        name: 'check-tests',
+        type: 'switch',
+        help: 'run one existing test as a proof would, without a review or a model',
+      },
       { name: 'post', type: 'switch', help: 'post the review on the pull request; requires a token' },
       {
         name: 'fail-on',
@@ -53,6 +63,7 @@ export const REVIEW_COMMANDS: CommandTable = [
       ['mindmesh review --base main --fail-on high', 'Review this branch, and fail on a high-severity defect'],
       ['mindmesh review --general generals/billing.md', 'Try the Markdown file of a general on uncommitted changes'],
       ['mindmesh review --prove', 'Review uncommitted changes, and write a failing test for each defect'],
+      ['mindmesh review --check-tests src/cart.js', 'Check that the tests of a file run in the sandbox'],
       ['mindmesh review https://github.com/acme/app/pull/7 --post', 'Review a pull request, and post the review'],
     ],
     load: () => import('./review.ts'),

@@ -15,6 +15,7 @@ import { formatCost, formatOutcome, reviewRendering } from '../../views/review.t
 import { runReview } from './run-review.ts';
 
 export const run: CommandHandler = async (args, terminal) => {
+  if (isOn(args, 'check-tests')) return (await import('./check-tests.ts')).runTestCheck(args, terminal);
   const named = getList(args, 'general').flatMap((text) => text.split(','));
   const paths = named.filter((name) => name.endsWith('.md'));
   if (paths.length > 0 && isOn(args, 'post')) throw usageError('--post cannot be combined with a file in --general');

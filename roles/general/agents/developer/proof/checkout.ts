@@ -15,6 +15,9 @@ import type { WorkbenchParts } from '../workbench.ts';
 /** Pinned to the head and the base of the change, with a workspace at the head. */
 export type ProofStep = StepContext<AgentParts & WorkbenchParts & { readonly model: Model }>;
 
+/** Enough to read files and to run tests. */
+export type CheckoutStep = StepContext<AgentParts & Pick<WorkbenchParts, 'workspace'>>;
+
 /** The head of the change, without the files that the repository's settings exclude. */
 export interface Checkout {
   readonly facts: RepositoryFacts;
@@ -28,7 +31,7 @@ export interface Checkout {
   read(path: string): Promise<string | undefined>;
 }
 
-export async function loadCheckout(step: ProofStep): Promise<Checkout> {
+export async function loadCheckout(step: CheckoutStep): Promise<Checkout> {
   const { toolContext } = step;
   const { files, hidden, isReadable } = await listFiles(step);
   const facts = await loadRepositoryFacts([...files.values()]);
@@ -41,7 +44,7 @@ export async function loadCheckout(step: ProofStep): Promise<Checkout> {
 }
 
 /** Separates the files of the head into those that a proof may see, and the paths of the others. */
-export async function listFiles({ toolContext, parts }: ProofStep) {
+export async function listFiles({ toolContext, parts }: CheckoutStep) {
   const isReadable = await createReadableFilter(toolContext);
   const files = new Map<string, BaseFile>();
   const hidden: string[] = [];

@@ -18,10 +18,20 @@ const TEST_NAME =
 const IN_TEST_DIRECTORY =
   /(?:^|\/)(?:tests?|__tests__)\/(?:.*\/)?(?!setup|helper|util|mod\.)[^/]+\.(?:[cm]?[jt]sx?|rs)$/;
 
+const TEST_DATA =
+  /(?:^|\/)(?:__mocks__|__snapshots__|snapshots|_*fixtures_*|test[-_]?(?:utils?|helpers?|support))\/|\.snap$/i;
+
 /** Whether a file holds tests, and not what they share. */
 export function isTestFile(path: string): boolean {
   const isCode = detectLanguage(path) !== undefined;
   return isCode && (TEST_NAME.test(path) || IN_TEST_DIRECTORY.test(path)) && !TEST_SUPPORT.test(path);
+}
+
+/** Whether a file is a test, or data or a helper that tests read. Manifests and lock files are not. */
+export function belongsToTests(path: string): boolean {
+  const kinds = classifyPath(path);
+  if (kinds.has('manifest') || kinds.has('lock')) return false;
+  return kinds.has('test') || isTestFile(path) || TEST_DATA.test(path);
 }
 
 /** Whether a file is code under test. Only such files may differ between the failing and the passing run. */

@@ -1,17 +1,16 @@
 import { MAX_PROOF_TEST_BYTES, type Proof } from '../../../../../protocols/work/proof.ts';
-import { shutdownError } from '../../../../policy/failure.ts';
 import type { FileEdit } from '../form.ts';
-import type { TestSuite } from '../testing/suite.ts';
 import { EMPTY_DRAFT } from '../tools/conversation.ts';
 import { WorkingCopy } from '../tools/working-copy.ts';
-import { runSuite, type WorkbenchParts, writeFiles } from '../workbench.ts';
+import type { WorkbenchParts } from '../workbench.ts';
 import { type Checkout, loadCheckout, type ProofStep } from './checkout.ts';
 import { narrowSuite, selectSuite } from './commands.ts';
 import type { ProofAnswer, ProposedTest } from './form.ts';
+import { createTestRunner } from './run-tests.ts';
 import { notRun } from './runs.ts';
 import type { Claim, ProofState } from './state.ts';
 import { findTestProblem, placeTest } from './test-file.ts';
-import { runTrial, type TrialParts } from './trial.ts';
+import { runTrial } from './trial.ts';
 import {
   applySuggestion,
   findChangedTests,
@@ -29,7 +28,6 @@ export interface Judgement extends Pick<Proof, 'result' | 'reason' | 'test' | 'p
 }
 
 const MAX_FIX_BYTES = 4_000;
-const KEEP_BYTES = 262_144;
 
 /**
  * Runs the model's test, and decides what it shows. May be interrupted at any point and repeated.
@@ -54,7 +52,10 @@ export async function judgeTest(
   const versions = candidates.filter((each) => typeof each === 'object');
   if (rejection !== undefined && versions.length === 0) return notRun(rejection);
   const narrow = narrowSuite(suite, test, checkout.facts);
-  const trial = await runTrial({ test, versions, suite, narrow }, createTrialParts(checkout, deadline, step));
+  const startedAt = parts.runtime.monotonic();
+  const elapsedMs = () => parts.runtime.monotonic() - startedAt;
+  const run = createTestRunner(checkout, deadline, step);
+  const trial = await runTrial({ test, versions, suite, narrow }, { read: checkout.read, run, elapsedMs });
   const { command, failing } = trial;
   const masked = parts.redact(patch.text);
   const shown = {
@@ -124,21 +125,4 @@ async function applyEdits(
     files.set(edit.path, (await copy.read(edit.path)) ?? null);
   }
   return { files, patch: await (await copy.checkOut()).diff() };
-}
-
-function createTrialParts({ read, hidden }: Checkout, deadline: number, { task, parts }: ProofStep): TrialParts {
-  const { runtime, workspace } = parts;
-  const startedAt = runtime.monotonic();
-  const run = async (command: TestSuite, files: Overlay, maxMs = Number.POSITIVE_INFINITY) => {
-    await writeFiles(files, workspace, hidden);
-    const limits = {
-      timeoutMs: Math.max(1, Math.floor(Math.min(maxMs, deadline - runtime.wall()))),
-      keepBytes: KEEP_BYTES,
-    };
-    const outcome = await runSuite(command, { limits, signal: task.signal }, parts);
-    // The command was killed by a shutdown, and runs again when the task continues.
-    if (task.signal.aborted) throw shutdownError();
-    return outcome;
-  };
-  return { read, run, elapsedMs: () => runtime.monotonic() - startedAt };
 }

@@ -2,10 +2,9 @@ import type { Message } from '../../../../ports/models/model.ts';
 import type { Redact } from '../../../../text/secrets/redact.ts';
 import { formatHunks, listSide, parseHunks } from '../../../code/hunks.ts';
 import { formatLinesResult, formatTextResult } from '../../../tools/tool-result.ts';
-import { fileNameOf } from '../testing/facts.ts';
 import type { TestSuite } from '../testing/suite.ts';
 import type { Checkout, ProofStep } from './checkout.ts';
-import { detectTestLanguage, isTestFile } from './file-roles.ts';
+import { listNearestTests } from './existing-tests.ts';
 import type { Claim } from './state.ts';
 import { MAX_TEST_BYTES } from './test-file.ts';
 
@@ -26,7 +25,7 @@ export async function buildProofPrompt(
   const { path, line = 1, title, detail, suggestion } = claim;
   const show = (label: string, text: string) => text && formatTextResult(label, text, redact, [], MAX_PART_CHARS);
   const range = { from: Math.max(1, line - CODE_LINES.before), to: (suggestion?.endLine ?? line) + CODE_LINES.after };
-  const tests = listNearestTests(path, checkout.facts.paths);
+  const tests = listNearestTests(path, checkout.facts.paths).slice(0, MAX_TEST_PATHS);
   const replaced = suggestion && `Replace lines ${suggestion.line} to ${suggestion.endLine} with:`;
   const variables = {
     maxTestBytes: MAX_TEST_BYTES,
@@ -62,21 +61,4 @@ function selectHunks(path: string, { from, to }: LineRange, { changes }: Checkou
     (hunk) => hunk.newStart <= to && hunk.newStart + listSide(hunk, '+').length >= from,
   );
   return near?.length ? formatHunks(near) : patch;
-}
-
-/** Tests that are named after the file come first, then those that share most directories with it. */
-function listNearestTests(path: string, paths: readonly string[]): string[] {
-  const toStem = (each: string) =>
-    fileNameOf(each)
-      .toLowerCase()
-      .replaceAll(/^test_|[._-]?(?:tests?|spec)?\.\w+$/g, '');
-  const directories = new Set(path.split('/').slice(0, -1));
-  const rate = (test: string) =>
-    (toStem(test) === toStem(path) ? 2.5 : 0) + test.split('/').filter((name) => directories.has(name)).length;
-  return paths
-    .filter((each) => isTestFile(each) && detectTestLanguage(each) === detectTestLanguage(path))
-    .map((test) => ({ test, rating: rate(test) }))
-    .sort((a, b) => b.rating - a.rating)
-    .slice(0, MAX_TEST_PATHS)
-    .map(({ test }) => test);
 }

@@ -18,6 +18,7 @@ import { EMPTY_DRAFT } from '../tools/conversation.ts';
 import { type CommandContext, TRY_COMMAND } from '../tools/run-command.ts';
 import { viewWorkingCopy } from '../tools/work-context.ts';
 import { WorkingCopy } from '../tools/working-copy.ts';
+import { NO_TEST_COMMAND } from './causes.ts';
 import { listFiles, loadCheckout, type ProofStep } from './checkout.ts';
 import { selectSuite } from './commands.ts';
 import { isProductFile } from './file-roles.ts';
@@ -85,7 +86,7 @@ async function preparePrompt({ claim }: ProofState, step: ProofStep): Promise<Pr
   if (!checkout.facts.paths.includes(claim.path)) return 'The file of the finding is excluded, or does not exist.';
   if (!isProductFile(claim.path)) return 'The finding is about a test, configuration or documentation, not about code.';
   const suite = selectSuite(checkout.suites, claim.path);
-  if (suite === undefined) return 'No test command was detected for this file. Set `tests` in `.mindmesh.yaml`.';
+  if (suite === undefined) return NO_TEST_COMMAND;
   return buildProofPrompt(claim, suite, checkout, step);
 }
 

@@ -32,7 +32,7 @@ export async function findTestProblem(
   syntax: Syntax,
 ): Promise<string | undefined> {
   const { path, name, code } = test;
-  if (!PLAIN_PATH.test(path)) return 'its path must be relative, and may contain only letters, digits and @+._-/';
+  if (!isPlainPath(path)) return 'its path must be relative, and may contain only letters, digits and @+._-/';
   if (!checkout.isReadable(path)) return 'its path is excluded by the settings of the repository';
   if (Buffer.byteLength(code) > MAX_TEST_BYTES) return `it exceeds the limit of ${MAX_TEST_BYTES} bytes`;
   if (name.trim() === '' || !code.includes(name)) return 'its name does not occur in its code';
@@ -45,6 +45,10 @@ export async function findTestProblem(
   return (await isRustTestModule(test, syntax))
     ? undefined
     : 'a Rust source file may only get one `#[cfg(test)] mod NAME { … }`, and nothing else';
+}
+
+export function isPlainPath(path: string): boolean {
+  return PLAIN_PATH.test(path);
 }
 
 function readsFile(line: string, path: string): boolean {

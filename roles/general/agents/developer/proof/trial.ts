@@ -5,6 +5,7 @@ import type { TestSuite } from '../testing/suite.ts';
 import type { Checkout } from './checkout.ts';
 import type { ProposedTest } from './form.ts';
 import type { NarrowCommand } from './narrow/narrowing.ts';
+import type { RunTests } from './run-tests.ts';
 import {
   checkFailure,
   countOf,
@@ -29,8 +30,7 @@ export interface TrialPlan {
 }
 
 export interface TrialParts extends Pick<Checkout, 'read'> {
-  /** Runs a command on the head with these files. By default, it may take all remaining time. */
-  run(command: TestSuite, files: Overlay, maxMs?: number): Promise<SuiteOutcome>;
+  readonly run: RunTests;
   /** Milliseconds since the trial started. */
   elapsedMs(): number;
 }

@@ -2,7 +2,7 @@ import type { Proof } from '../../../../../protocols/work/proof.ts';
 import { listSide, parseHunks, splitLines } from '../../../code/hunks.ts';
 import { revertChange } from '../../../tools/files/base-file.ts';
 import type { Checkout } from './checkout.ts';
-import { isProductFile } from './file-roles.ts';
+import { belongsToTests, isProductFile } from './file-roles.ts';
 import type { Claim } from './state.ts';
 
 /** Files that differ from the head; null: the file does not exist. */
@@ -12,6 +12,8 @@ export type Overlay = ReadonlyMap<string, string | null>;
 export interface Version {
   readonly passedWith: NonNullable<Proof['passedWith']>;
   readonly files: Overlay;
+  /** For the base: the tests and their data, as they were before the change. */
+  readonly tests?: Overlay;
 }
 
 type Source = Pick<Checkout, 'read'>;
@@ -69,18 +71,33 @@ function extractRustTests(text: string | null | undefined): string {
  */
 export async function revertProduct(
   sha: string,
-  { changes, read }: Pick<Checkout, 'changes' | 'read'>,
+  checkout: Pick<Checkout, 'changes' | 'read'>,
 ): Promise<Version | undefined> {
+  const { files, isComplete } = await revertFiles(isProductFile, checkout);
+  if (!isComplete || files.size === 0) return undefined;
+  return { passedWith: { kind: 'base', sha }, files, tests: (await revertFiles(belongsToTests, checkout)).files };
+}
+
+async function revertFiles(
+  isSelected: (path: string) => boolean,
+  { changes, read }: Pick<Checkout, 'changes' | 'read'>,
+) {
   const files = new Map<string, string | null>();
-  for (const file of changes.items.filter(({ path }) => isProductFile(path))) {
+  let isComplete = !changes.cut;
+  for (const file of changes.items.filter(({ path }) => isSelected(path))) {
     const { path, status } = file;
     const oldPath = (status === 'renamed' && file.previousPath) || path;
     const text = status === 'added' ? null : revertChange(file, (await read(path)) ?? '');
-    if (text === undefined) return undefined;
+    isComplete &&= text !== undefined;
+    if (text === undefined) continue;
     files.set(path, files.get(path) ?? null);
-    if (isProductFile(oldPath)) files.set(oldPath, text);
+    if (isSelected(oldPath)) files.set(oldPath, text);
   }
-  return changes.cut || files.size === 0 ? undefined : { passedWith: { kind: 'base', sha }, files };
+  return { files, isComplete };
+}
+
+export function applyOverlay(files: Overlay, read: Source['read']): Source['read'] {
+  return async (path) => (files.has(path) ? (files.get(path) ?? undefined) : read(path));
 }
 
 const COMMENT_STARTS: readonly (readonly [RegExp, string])[] = [

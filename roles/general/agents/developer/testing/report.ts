@@ -2,6 +2,7 @@ import * as z from 'zod';
 import type { SandboxResult } from '../../../../ports/code/workspace.ts';
 import type { Redact } from '../../../../text/secrets/redact.ts';
 import { stripTerminalCodes } from '../../../../text/terminal-codes.ts';
+import { MISSING_PROGRAM } from './environment-failures.ts';
 import { findErrorLine } from './error-line.ts';
 import { parseGoOutput } from './go-events.ts';
 import { parseJunitCounts } from './junit.ts';
@@ -9,9 +10,7 @@ import { parseTestCounts, type TestCounts, type TestTotals } from './runner-summ
 
 /** How shells, interpreters and package managers report a missing program or package. */
 const MISSING_PATTERNS: readonly RegExp[] = [
-  /^(?:\/bin\/)?(?:ba|da)?sh: (?:line )?(?:\d+: )?(?:exec: )?([\w@./+-]+): (?:command )?not found$/,
-  /^make(?:\[\d+\])?: ([\w@./+-]+): No such file or directory$/,
-  /^(?:\/usr\/bin\/)?env: [‘'"]([\w@./+-]+)[’'"]: No such file or directory$/,
+  ...MISSING_PROGRAM,
   /\bNo module named '?([\w.]+)'?$/,
   /\bCannot find (?:module|package) '([\w@][\w@/.-]*)'/,
   /\bno required module provides package ([\w./~-]+)/,
@@ -61,6 +60,8 @@ export const TestReportSchema = z.object({
   detail: z.string().optional(),
   /** A problem with installing packages or submodules, or with `setup`. */
   installProblem: z.string().optional(),
+  /** Remarks on the environment, such as a pinned version that is unavailable. */
+  notes: z.array(z.string()).optional(),
 });
 export type TestReport = z.infer<typeof TestReportSchema>;
 
@@ -88,6 +89,7 @@ export function evaluateTestRun(result: SandboxResult, redact: Redact): SuiteOut
     ...(result.isTruncated === true && !result.reports && { isPartial: true }),
     exitCode: result.exitCode,
     ...(result.installProblem !== undefined && { installProblem: redact(result.installProblem) }),
+    ...(result.notes !== undefined && { notes: result.notes.map((note) => redact(note)) }),
   };
   return { report, output };
 }

@@ -1,0 +1,42 @@
+import type { TestCheckView } from '../../../../protocols/api/test-check.ts';
+import { checkTests } from '../../../review/proof/check-tests.ts';
+import { getList, getString, usageError } from '../../args.ts';
+import type { CommandHandler } from '../../command.ts';
+import { EXIT, REVIEW_EXIT } from '../../exit-codes.ts';
+import { print } from '../../format.ts';
+import { FORMATS } from '../../output/rendering.ts';
+import { createStepProgress } from '../../progress.ts';
+import { testCheckRendering } from '../../views/test-check.ts';
+import { loadReviewConfig } from './run-review.ts';
+
+const EXIT_CODES: Readonly<Record<TestCheckView['result'], number>> = {
+  works: EXIT.ok,
+  'not-run': EXIT.failed,
+  inconclusive: REVIEW_EXIT.incomplete,
+};
+const REVIEW_OPTIONS = ['staged', 'base', 'head', 'prove', 'post', 'fail-on', 'require-model', 'reviewers', 'general'];
+
+export const runTestCheck: CommandHandler = async (args, terminal) => {
+  const other = REVIEW_OPTIONS.find((name) => args[name] !== false && getList(args, name).length > 0);
+  if (other !== undefined) throw usageError(`--check-tests cannot be combined with --${other}`);
+  const [file, format = 'table'] = [getString(args, 'url'), getString(args, 'output')];
+  if (/^https?:\/\//.test(file ?? '')) throw usageError('--check-tests takes a file of this checkout, not a URL');
+  if (!FORMATS.some((each) => each === format)) throw usageError(`--check-tests has no output format ${format}`);
+  const config = await loadReviewConfig(args, terminal);
+  const signal = terminal.interrupted();
+  const progress = createStepProgress(terminal);
+  let view: TestCheckView;
+  try {
+    view = await checkTests(
+      { cwd: terminal.cwd, file },
+      { config, env: terminal.env, signal, onProgress: progress.step },
+    );
+  } catch (error) {
+    if (signal.aborted) return REVIEW_EXIT.interrupted;
+    throw error;
+  } finally {
+    progress.end();
+  }
+  await print(view, testCheckRendering, args, terminal);
+  return EXIT_CODES[view.result];
+};

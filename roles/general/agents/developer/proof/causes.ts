@@ -1,0 +1,39 @@
+import { truncate } from '../../../../../lib/truncate.ts';
+import { findEnvironmentFailure } from '../testing/environment-failures.ts';
+import type { SuiteOutcome } from '../testing/report.ts';
+
+export const MAX_CAUSE_CHARS = 1_400;
+const MAX_PROBLEM_CHARS = 600;
+const FIX_INSTALLATION = 'Fix that, or install the packages with `setup` in `.mindmesh.yaml`.';
+export const NO_TEST_COMMAND = 'No test command was detected for this file. Set `tests` in `.mindmesh.yaml`.';
+export const FIX_COMMAND = 'Set `tests` or `setup` in `.mindmesh.yaml`.';
+
+/**
+ * Returns what the environment contributed to a run that did not pass, with the settings that fix it; undefined if
+ * nothing points to the environment. Notes do so only if no test passed.
+ * @param control a run whose failures do not count
+ */
+export function explainEnvironment({ report, output }: SuiteOutcome, control?: SuiteOutcome): string | undefined {
+  const { end, detail, installProblem, notes = [], counts } = report;
+  if (end === 'passed') return undefined;
+  if (end === 'late') return 'Set `tests` in `.mindmesh.yaml` to a faster command, or raise `sandbox.time`.';
+  if (end === 'over') return `Raise \`sandbox.${detail}\`.`;
+  // The output ends with the problem, whose messages are not those of a test.
+  const failure = findEnvironmentFailure(output.replace(installProblem ?? '', ''), control?.output)?.text;
+  const hasRun = (counts?.passed ?? 0) > 0;
+  const problem = hasRun ? undefined : installProblem;
+  const sentences = [
+    problem && toSentence(`Problem during setup: ${truncate(problem.replaceAll(/\s+/g, ' '), MAX_PROBLEM_CHARS)}`),
+    ...(hasRun && failure === undefined ? [] : notes.map(toSentence)),
+    problem ? FIX_INSTALLATION : failure,
+    end === 'missing' &&
+      !problem &&
+      !failure &&
+      'Declare it as a dependency, or install it with `setup` in `.mindmesh.yaml`.',
+  ];
+  return truncate(sentences.filter(Boolean).join(' '), MAX_CAUSE_CHARS) || undefined;
+}
+
+export function toSentence(text: string): string {
+  return `${text.trim().replace(/\.$/, '')}.`;
+}

@@ -1,0 +1,131 @@
+import { listFailureLines } from '../failures.ts';
+import { findErrorLine } from '../testing/error-line.ts';
+import { fileNameOf, folderOf, joinPath, listAncestors, type RepositoryFacts } from '../testing/facts.ts';
+import type { SuiteOutcome } from '../testing/report.ts';
+import type { TestSuite } from '../testing/suite.ts';
+import { explainEnvironment, FIX_COMMAND, toSentence } from './causes.ts';
+import type { Checkout } from './checkout.ts';
+import { narrowSuite } from './commands.ts';
+import { findExistingTests } from './existing-tests.ts';
+import { detectTestLanguage } from './file-roles.ts';
+import type { NarrowCommand, TestTarget } from './narrow/narrowing.ts';
+import type { RunTests } from './run-tests.ts';
+import { countOf, exceedsLimit, explainNoResult } from './runs.ts';
+import { MAX_SUITE_MS } from './trial.ts';
+import { applyOverlay, type Overlay, revertProduct } from './versions.ts';
+
+/** Whether the tests near a source file run in the sandbox. */
+export interface EnvironmentCheck {
+  /** `inconclusive`: there is no test, or those that ran are skipped or merely fail. Only `not-run` stops a proof. */
+  readonly result: 'works' | 'inconclusive' | 'not-run';
+  /** Whole sentences. Empty if it works. */
+  readonly reason: string;
+  /** The run that decided. */
+  readonly attempt?: Attempt;
+}
+
+interface Attempt {
+  readonly test: TestTarget;
+  readonly command: NarrowCommand;
+  readonly isNarrowed: boolean;
+  readonly run: SuiteOutcome;
+}
+
+export interface CheckParts {
+  readonly run: RunTests;
+  onProgress?(text: string): void;
+}
+
+/** Test files that a check tries. */
+export const MAX_CHECKED_TESTS = 3;
+const MAX_ERROR_CHARS = 240;
+const MANIFESTS = [
+  'package.json',
+  'pyproject.toml',
+  'setup.py',
+  'Cargo.toml',
+  'pom.xml',
+  'build.gradle',
+  'build.gradle.kts',
+];
+
+/** Identifies the files that share the result of a check. */
+export function identifyPackage(path: string, suite: TestSuite, { paths }: RepositoryFacts): string {
+  const isRoot = (folder: string) =>
+    folder === suite.folder || path.endsWith('.go') || MANIFESTS.some((name) => paths.includes(joinPath(folder, name)));
+  return `${detectTestLanguage(path)} ${listAncestors(folderOf(path)).find(isRoot)}`;
+}
+
+/**
+ * Runs an existing test near a source file, narrowed as in a proof. It runs at the base, where no defect of the change
+ * can be the reason for a failure, but with the manifests and configuration of the head, which the proof will have.
+ */
+export async function checkEnvironment(
+  { path, suite }: { readonly path: string; readonly suite: TestSuite },
+  checkout: Checkout,
+  parts: CheckParts,
+): Promise<EnvironmentCheck> {
+  const reverted = await revertProduct('', checkout);
+  const base: Overlay = new Map([...(reverted?.files ?? []), ...(reverted?.tests ?? [])]);
+  const paths = [...new Set([...checkout.facts.paths, ...base.keys()])].filter((each) => base.get(each) !== null);
+  const source = { ...checkout, facts: { ...checkout.facts, paths }, read: applyOverlay(base, checkout.read) };
+  const atBase = await tryTests(findExistingTests(path, source), suite, base, checkout, parts);
+  if (atBase.result !== 'not-run' || base.size === 0 || (atBase.attempt && exceedsLimit(atBase.attempt.run)))
+    return atBase;
+  // The change may remove a dependency of the base, or repair the tests.
+  const atHead = await tryTests(findExistingTests(path, checkout), suite, new Map(), checkout, parts);
+  return atHead.result === 'not-run' ? atBase : atHead;
+}
+
+async function tryTests(
+  tests: AsyncIterable<TestTarget>,
+  suite: TestSuite,
+  files: Overlay,
+  { facts }: Checkout,
+  { run, onProgress }: CheckParts,
+): Promise<EnvironmentCheck> {
+  const checks: Required<EnvironmentCheck>[] = [];
+  for await (const test of tests) {
+    const narrow = narrowSuite(suite, test, facts);
+    const command = narrow ?? suite;
+    onProgress?.(`checking the environment with \`${command.shown}\``);
+    const attempt = { test, command, isNarrowed: narrow !== undefined, run: await run(command, files) };
+    const check = { ...evaluate(attempt), attempt };
+    if (check.result === 'works' || narrow === undefined || exceedsLimit(attempt.run)) return check;
+    const isRepeated = check.result === 'not-run' && checks.some(({ reason }) => reason === check.reason);
+    if (checks.push(check) === MAX_CHECKED_TESTS || isRepeated) break;
+  }
+  // A skipped test says less than one that cannot run, and that less than one that ran.
+  const best =
+    checks.find(({ result, attempt }) => result === 'inconclusive' && attempt.run.report.end === 'failed') ??
+    checks.find(({ result }) => result === 'not-run') ??
+    checks[0];
+  if (best === undefined) return { result: 'inconclusive', reason: 'No existing test was found for this file.' };
+  const { test, command, run: failed } = best.attempt;
+  if (best.result !== 'not-run' || (command.skipsScript !== true && failed.report.end !== 'uncounted')) return best;
+  // A proof falls back to the whole suite too.
+  onProgress?.(`checking the environment with \`${suite.shown}\``);
+  const attempt = { test, command: suite, isNarrowed: false, run: await run(suite, files, MAX_SUITE_MS) };
+  const whole = evaluate(attempt);
+  return whole.result === 'not-run' ? best : { ...whole, attempt };
+}
+
+function evaluate({ test, run }: Attempt): Omit<EnvironmentCheck, 'attempt'> {
+  const { end } = run.report;
+  if ((end === 'passed' || end === 'failed') && countOf(run).passed > 0) return { result: 'works', reason: '' };
+  const cause = explainEnvironment(run);
+  const failures = listFailureLines(run.output).filter((line) => !line.includes('failing tests:'));
+  // Node reports a file that does not load as one failed test, under the name of the file.
+  const isUnloaded = failures.length > 0 && failures.every((line) => isTitle(fileNameOf(test.path), line));
+  const error = findErrorLine(run.output)?.slice(0, MAX_ERROR_CHARS);
+  const problem = explainNoResult(run) ?? `${isUnloaded ? 'does not load' : 'fails'}: ${error}`;
+  const fact = toSentence(`An existing test ${problem}`);
+  const mayWork = end === 'none' ? run.report.installProblem === undefined : end === 'failed' && !isUnloaded && !cause;
+  return mayWork
+    ? { result: 'inconclusive', reason: fact }
+    : { result: 'not-run', reason: `${fact} ${cause ?? FIX_COMMAND}` };
+}
+
+function isTitle(fileName: string, line: string): boolean {
+  return /^\s*(?:✖|not ok \d+ -) \S+(?: \([\d.]+ms\))?$/.test(line) && line.includes(fileName);
+}

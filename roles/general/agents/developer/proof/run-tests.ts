@@ -1,0 +1,27 @@
+import { shutdownError } from '../../../../policy/failure.ts';
+import type { SuiteOutcome } from '../testing/report.ts';
+import type { TestSuite } from '../testing/suite.ts';
+import { runSuite, writeFiles } from '../workbench.ts';
+import type { Checkout, CheckoutStep } from './checkout.ts';
+import type { Overlay } from './versions.ts';
+
+/** Runs a command on the head with these files. By default, it may take all remaining time. */
+export type RunTests = (command: TestSuite, files: Overlay, maxMs?: number) => Promise<SuiteOutcome>;
+
+const KEEP_BYTES = 262_144;
+
+/** @param deadline wall-clock milliseconds */
+export function createTestRunner({ hidden }: Checkout, deadline: number, { task, parts }: CheckoutStep): RunTests {
+  const { runtime, workspace } = parts;
+  return async (command, files, maxMs = Number.POSITIVE_INFINITY) => {
+    await writeFiles(files, workspace, hidden);
+    const limits = {
+      timeoutMs: Math.max(1, Math.floor(Math.min(maxMs, deadline - runtime.wall()))),
+      keepBytes: KEEP_BYTES,
+    };
+    const outcome = await runSuite(command, { limits, signal: task.signal }, parts);
+    // The command was killed by a shutdown, and runs again when the task continues.
+    if (task.signal.aborted) throw shutdownError();
+    return outcome;
+  };
+}
