@@ -36,7 +36,7 @@ import {
   writeInstallation,
 } from './package-cache.ts';
 import { TOOL_PIN_FILE } from './pins.ts';
-import { PYTHON } from './python.ts';
+import { PYTHON } from './python/python.ts';
 
 /** Languages whose packages are installed. */
 export type PackageKinds = 'all' | 'npm' | 'none';

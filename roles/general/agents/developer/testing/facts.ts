@@ -18,6 +18,7 @@ const MANIFESTS = new Set([
   'setup.cfg',
   'setup.py',
   'tox.ini',
+  'tox.toml',
   'pytest.ini',
   'Pipfile',
 ]);

@@ -20,7 +20,7 @@ const CASES: readonly (readonly [Files | string, string, string | undefined])[] 
     'web: pnpm test a.test.ts',
   ],
   [{ ...npm('jest'), 'pytest.ini': '' }, 'tests/test_a.py', ': python3 -m pytest tests/test_a.py -k Name -rfE'],
-  [{ 'tests/test_b.py': '' }, 'tests/test_a.py', ': python3 -m unittest discover -s tests -k Name'],
+  [{ 'tests/test_b.py': '' }, 'tests/test_a.py', ': python3 -m unittest discover -s tests -p test_a.py -k Name'],
   [{ 'go.mod': '', 'api/go.mod': '' }, 'api/db/a_test.go', "api: go test -run '^Name$' ./db"],
   [{ 'Cargo.toml': '' }, 'src/lib.rs', ': cargo test --offline Name'],
   ['go test -tags unit ./a/... ./b', 'a_test.go', ": go test -tags unit -run '^Name$' ./"],

@@ -132,7 +132,7 @@ const LAYOUTS: readonly (readonly [what: string, files: Files, ...commands: stri
   ],
   [
     'tox commands with placeholders that only tox can fill in',
-    { 'tox.ini': '[testenv]\ncommands = pytest --basetemp={envtmpdir}\n[pytest]\n', 'test_a.py': '' },
+    { 'tox.ini': '[testenv]\ncommands = pytest {env_site_packages_dir}\n[pytest]\n', 'test_a.py': '' },
     'python3 -m pytest',
   ],
   [
