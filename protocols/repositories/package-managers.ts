@@ -1,6 +1,6 @@
 import { asObject, parseJson } from '../../lib/json.ts';
 
-export type ScriptManager = 'npm' | 'pnpm' | 'yarn';
+export type ScriptManager = 'npm' | 'pnpm' | 'yarn' | 'bun';
 
 const MANAGER_BY_FILE: Readonly<Record<string, ScriptManager>> = {
   'pnpm-lock.yaml': 'pnpm',
@@ -8,6 +8,8 @@ const MANAGER_BY_FILE: Readonly<Record<string, ScriptManager>> = {
   'package-lock.json': 'npm',
   'npm-shrinkwrap.json': 'npm',
   'yarn.lock': 'yarn',
+  'bun.lock': 'bun',
+  'bun.lockb': 'bun',
 };
 
 /**
@@ -21,7 +23,7 @@ export function findScriptManager(
 ): { readonly name: ScriptManager; readonly version?: string } {
   const prefix = folder === '' ? '' : `${folder}/`;
   const { packageManager } = asObject(parseJson(files.text(`${prefix}package.json`) ?? ''));
-  const [, named, version] = /^(npm|pnpm|yarn)@(\d+\.\d+\.\d+(?:-[\w.]+)?)/.exec(String(packageManager)) ?? [];
+  const [, named, version] = /^(npm|pnpm|yarn|bun)@(\d+\.\d+\.\d+(?:-[\w.]+)?)/.exec(String(packageManager)) ?? [];
   const declared = Object.values(MANAGER_BY_FILE).find((each) => each === named);
   if (declared !== undefined && version !== undefined) return { name: declared, version };
   const name = Object.entries(MANAGER_BY_FILE).find(([file]) => files.has(`${prefix}${file}`))?.[1];

@@ -225,6 +225,7 @@ export const LAYER_RULES: LayerRules = {
     '@preact/*': ['daemon/dashboard/'],
     'prom-client': ['daemon/metrics.ts'],
     selfsigned: ['daemon/http/'],
+    semver: ['daemon/workspace/packages/javascript/'],
     'smol-toml': ['daemon/workspace/', 'protocols/repositories/tox.ts', 'roles/general/agents/developer/'],
     snappyjs: ['daemon/store/'],
     'string-width': ['daemon/cli/'],

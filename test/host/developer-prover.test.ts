@@ -46,7 +46,7 @@ const REPOSITORIES: Readonly<Record<string, Repository>> = {
     },
     write: (actual, expected) =>
       `import { expect, test } from 'vitest';\nimport { double } from './double.js';\n\ntest('double', () => expect(${actual}).toBe(${expected}));\n`,
-    command: 'npx --no -- vitest run double.test.js',
+    command: 'npx --no -- vitest run --coverage.enabled=false double.test.js',
   },
   pytest: {
     files: {

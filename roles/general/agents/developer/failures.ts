@@ -2,11 +2,11 @@ import { stripTerminalCodes } from '../../../text/terminal-codes.ts';
 import { TASK_PREFIX } from './testing/runner-summaries.ts';
 
 /**
- * How test runners start the line of a failed test: TAP, node, mocha, jest, vitest, go, cargo, pytest, unittest,
+ * How test runners start the line of a failed test: TAP, node, mocha, jest, vitest, bun, go, cargo, pytest, unittest,
  * phpunit, rspec, Maven, Gradle.
  */
 const FAILURE_LINE =
-  /^(?:not ok\b|[✖✗✘×✕●]|--- FAIL|FAIL(?:ED)?\b(?! \()|ERROR:?\s|1\) |rspec )|\.\.\. FAILED$|<<< (?:FAILURE|ERROR)!$| > .* FAILED$/;
+  /^(?:not ok\b|\(fail\) |[✖✗✘×✕●]|--- FAIL|FAIL(?:ED)?\b(?! \()|ERROR:?\s|1\) |rspec )|\.\.\. FAILED$|<<< (?:FAILURE|ERROR)!$| > .* FAILED$/;
 /** Bounds the size of a checkpoint. */
 const MAX_LINES = 200;
 const MAX_LINE_CHARS = 200;
@@ -55,7 +55,7 @@ function extractMessages(output: string): ReadonlySet<string> {
   return new Set(marked.length > 0 ? marked : lines.filter((line) => !INCIDENTAL_LINE.test(line)));
 }
 
-const DURATION = /\(?\b\d+(?:[.,]\d+)?\s?(?:ms|µs|s|sec)\b\)?/g;
+const DURATION = /[([]?\b\d+(?:[.,]\d+)?\s?(?:ms|µs|s|sec)\b[)\]]?/g;
 const FOLDER = /(^|[\s('"])\/(?:[^\s/]+\/)+/g;
 
 function normalizeLine(line: string): string {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { convertToNpm } from '../../../../daemon/workspace/packages/pnpm-manifests.ts';
-import { restrictToRegistry } from '../../../../daemon/workspace/packages/registry-only.ts';
+import { convertToNpm } from '../../../../daemon/workspace/packages/javascript/pnpm-manifests.ts';
+import { restrictToRegistry } from '../../../../daemon/workspace/packages/javascript/registry-only.ts';
 
 const ELSEWHERE = [
   'http://evil.example/secret.tgz',

@@ -1,3 +1,5 @@
+import { isRunnerConfig } from './runner-config.ts';
+
 /** What the test rules read: the paths of a repository and the texts of a few files. */
 export interface RepositoryFacts {
   readonly paths: readonly string[];
@@ -71,6 +73,10 @@ export function selectFactFiles(paths: readonly string[]): ReadonlySet<string> {
     ...byDepth.slice(0, MAX_MANIFESTS),
     ...own.filter(isPythonTest).slice(0, MAX_SAMPLES),
     ...own.filter(isScriptTest).slice(0, MAX_SAMPLES),
+    ...own
+      .filter(isRunnerConfig)
+      .sort((a, b) => a.split('/').length - b.split('/').length)
+      .slice(0, MAX_SAMPLES),
   ]);
 }
 

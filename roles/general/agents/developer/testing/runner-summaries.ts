@@ -41,6 +41,10 @@ const RUNNERS: Readonly<Record<string, SummaryFormat>> = {
   vitest: { firstLine: /^ *Tests +\d+ [a-z]+(?: \| \d+ [a-z]+)* \(\d+\)$/ },
   // https://mochajs.org/#spec
   mocha: { firstLine: /^ *\d+ passing \(\d+\w+\)$/, continuation: /^ *\d+ (?:pending|failing)$/ },
+  // https://github.com/avajs/ava/blob/main/docs/05-command-line.md
+  ava: { firstLine: /^ *\d+ tests? (?:passed|failed)$/, continuation: /^ *\d+ tests? (?:skipped|todo)$/ },
+  // https://node-tap.org/tap-format/
+  tap: { firstLine: /^# \{ total: \d+(?:, [a-z]+: \d+)* \}$/ },
   // https://playwright.dev/docs/test-reporters#line-reporter
   playwright: { firstLine: /^ *\d+ passed \(\d+(?:\.\d+)?m?s\)$/ },
   // https://bun.com/docs/test
@@ -111,7 +115,7 @@ const KIND_BY_LABEL: Readonly<Record<string, CountKind>> = {
   excluded: 'skipped',
 };
 
-const NUMBER_FIRST = /(\d+) +([a-z]+(?: run)?)/g;
+const NUMBER_FIRST = /(\d+) +(?:tests? (?=passed|failed|skipped|todo))?([a-z]+(?: run)?)/g;
 const LABEL_FIRST = /([A-Za-z][A-Za-z ]*?)(?:[:=] *| +)(\d+)/g;
 /** Longer lines are not summary lines. */
 const MAX_LINE_CHARS = 300;

@@ -1,4 +1,4 @@
-import { asObject } from '../../../../../lib/json.ts';
+import { asObject, type JsonObject } from '../../../../../lib/json.ts';
 import { resolvePath } from '../../../../../lib/resolve-path.ts';
 import { findScriptManager } from '../../../../../protocols/repositories/package-managers.ts';
 import { listRequiredPackages } from './dependants.ts';
@@ -12,6 +12,7 @@ import {
   type RepositoryFacts,
 } from './facts.ts';
 import { parseManifestFields } from './manifest-fields.ts';
+import { isRunnerConfig } from './runner-config.ts';
 
 const BUILD_COMMAND = /\b(?:build|compile|tsc(?! +--noEmit)|turbo|nx|wireit)\b/;
 const OUTPUT_FOLDER = /(?:^|[\s"'/=])(dist|build|lib|out)\//g;
@@ -20,12 +21,14 @@ const RELATIVE_IMPORT = /(?:from|import|require)[ (]*['"](\.[^'"\n]*)['"]/g;
 /** Returns the command that runs a directory's test script with its package manager, after the builds that it needs. */
 export function buildScriptCommand(folder: string, facts: RepositoryFacts): string {
   const { name } = findScriptManager(folder, { has: (path) => facts.paths.includes(path), text: facts.text });
+  // `bun test` is Bun's own runner.
+  const runTest = name === 'bun' ? 'bun run test' : `${name} test`;
   const { pretest = '', test } = readScripts(folder, facts);
   // Yarn runs no `pretest` since version 2.
   const isModernYarn =
     name === 'yarn' && listAncestors(folder).some((each) => facts.paths.includes(joinPath(each, '.yarnrc.yml')));
   const own = `${isModernYarn ? '' : pretest} ${test}`;
-  if (BUILD_COMMAND.test(own.replaceAll(OUTPUT_FOLDER, ' '))) return `${name} test`;
+  if (BUILD_COMMAND.test(own.replaceAll(OUTPUT_FOLDER, ' '))) return runTest;
   const unbuilt = findUnbuiltPackages(folder, facts);
   const hasBuild = (each: string) => typeof readScripts(each, facts).build === 'string';
   const isBuiltHere = unbuilt.length > 0 && unbuilt.every((each) => isWithin(each, folder)) && hasBuild(folder);
@@ -37,10 +40,15 @@ export function buildScriptCommand(folder: string, facts: RepositoryFacts): stri
     const path = toRelative(folder, each);
     return /^[\w@./-]+$/.test(path) ? [`(cd ${path} && ${name} run build)`] : [];
   });
-  return [...commands, `${name} test`].join(' && ');
+  return [...commands, runTest].join(' && ');
 }
 
-function readScripts(folder: string, facts: RepositoryFacts) {
+/** Returns whether the tests of a directory need files that only a build creates. */
+export function needsBuildOutput(folder: string, facts: RepositoryFacts): boolean {
+  return needsOwnBuild(folder, facts) || findUnbuiltPackages(folder, facts).length > 0;
+}
+
+export function readScripts(folder: string, facts: RepositoryFacts): JsonObject {
   return asObject(parseManifestFields(facts.text(joinPath(folder, 'package.json'))).scripts);
 }
 
@@ -60,7 +68,19 @@ function findUnbuiltPackages(folder: string, facts: RepositoryFacts): string[] {
     }
   };
   visit(packages.filter((each) => isWithin(`${each.folder}/`, folder)).flatMap(({ required }) => required));
-  return [...ordered].filter((each) => each !== folder && lacksEntryPoint(each, facts));
+  const isAliased = (each: string) =>
+    isMappedToSources(String(packages.find((other) => other.folder === each)?.name), folder, facts);
+  return [...ordered].filter((each) => each !== folder && lacksEntryPoint(each, facts) && !isAliased(each));
+}
+
+/** Returns whether the runner has aliases, and they or the `paths` of tsconfig.json name a package. */
+function isMappedToSources(name: string, folder: string, facts: RepositoryFacts): boolean {
+  const configs = facts.paths.filter((path) => folderOf(path) === folder && isRunnerConfig(path));
+  const config = configs.map((path) => facts.text(path)).join('\n');
+  if (!/alias|moduleNameMapper|tsconfig-?paths/i.test(config)) return false;
+  const paths = /"paths"\s*:\s*\{([^}]*)/.exec(facts.text('tsconfig.json') ?? '')?.[1] ?? '';
+  const keys = [...`${config}${paths}`.matchAll(/['"]([\w@/.*-]+)['"]\s*:/g)].map(([, key = '']) => key);
+  return keys.some((key) => key === name || (key.endsWith('/*') && name.startsWith(key.slice(0, -1))));
 }
 
 /** Returns whether the test script or a test names something that only a build creates. */

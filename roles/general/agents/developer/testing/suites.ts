@@ -1,4 +1,5 @@
 import { asObject } from '../../../../../lib/json.ts';
+import { findScriptManager } from '../../../../../protocols/repositories/package-managers.ts';
 import type { RepositorySettings } from '../../../../../protocols/repositories/repository-settings.ts';
 import { addDependencies } from './dependants.ts';
 import {
@@ -101,7 +102,7 @@ function isAtOrBelow(folder: string, other: string): boolean {
   return folder === other || isWithin(folder, other);
 }
 
-/** A test script takes precedence over Node's own test runner. */
+/** A test script takes precedence over the test runners of Node and Bun. */
 function detectScriptSuites(facts: RepositoryFacts): readonly TestSuite[] {
   const folders = findFoldersWith(facts, /^(?:package\.json|deno\.jsonc?|pnpm-workspace\.yaml|lerna\.json)$/);
   const readManifest = (folder: string) => parseManifestFields(facts.text(joinPath(folder, 'package.json')));
@@ -112,11 +113,16 @@ function detectScriptSuites(facts: RepositoryFacts): readonly TestSuite[] {
     const { workspaces, scripts } = readManifest(folder);
     return (hasMembers || workspaces !== undefined) && isRecursiveScript(scripts);
   };
-  const scriptless = new Set(
-    facts.paths
-      .filter((path) => /[._]test\.[cm]?js$/.test(path))
-      .map((path) => listAncestors(folderOf(path)).find((folder) => folders.has(folder))),
-  );
+  const findOwners = (test: RegExp) =>
+    new Set(
+      facts.paths
+        .filter((path) => test.test(path))
+        .map((path) => listAncestors(folderOf(path)).find((folder) => folders.has(folder))),
+    );
+  const withNodeTests = findOwners(/[._]test\.[cm]?js$/);
+  const withBunTests = findOwners(/[._](?:test|spec)\.[cm]?[jt]sx?$/);
+  const usesBun = (folder: string) =>
+    findScriptManager(folder, { has: (path) => facts.paths.includes(path), text: facts.text }).name === 'bun';
   return [...folders].flatMap(([folder, names]) => {
     if (listAncestors(folder).slice(1).some(coversMembers)) return [];
     const suite = (shown: string, because: string) => [createSuite(folder, shown.split(' '), because)];
@@ -128,7 +134,8 @@ function detectScriptSuites(facts: RepositoryFacts): readonly TestSuite[] {
     }
     const deno = names.find((name) => name.startsWith('deno.'));
     if (deno !== undefined) return suite('deno test --cached-only', deno);
-    return scriptless.has(folder) && names.includes('package.json') ? suite('node --test', 'package.json') : [];
+    if (withBunTests.has(folder) && usesBun(folder)) return suite('bun test', 'package.json');
+    return withNodeTests.has(folder) && names.includes('package.json') ? suite('node --test', 'package.json') : [];
   });
 }
 

@@ -11,13 +11,17 @@ const npm = (script: string, more = {}) => ({ 'package.json': manifest(script, m
 /** The repository or its configured command, the test's path, and `DIRECTORY: COMMAND`; undefined: the whole suite. */
 const CASES: readonly (readonly [Files | string, string, string | undefined])[] = [
   [npm('node --import tsx --test "test/*.ts"'), 'test/a.test.ts', ': node --import tsx --test test/a.test.ts'],
-  [npm('TZ=UTC jest --ci'), 'a.test.js', ': npm test -- a.test.js'],
-  [npm('lint && check', { devDependencies: { vitest: '3' } }), 'a.spec.ts', ': npx --no -- vitest run a.spec.ts'],
+  [npm('TZ=UTC jest --ci'), 'a.test.js', ': npm test -- --coverage=false a.test.js'],
+  [
+    npm('lint && check', { devDependencies: { vitest: '3' } }),
+    'a.spec.ts',
+    ': npx --no -- vitest run --coverage.enabled=false a.spec.ts',
+  ],
   [npm('lint && check'), 'a.spec.ts', undefined],
   [
     { ...npm('pnpm -r test'), 'pnpm-workspace.yaml': '', 'pnpm-lock.yaml': '', 'web/package.json': manifest('vitest') },
     'web/a.test.ts',
-    'web: pnpm test a.test.ts',
+    'web: pnpm test --coverage.enabled=false a.test.ts',
   ],
   [{ ...npm('jest'), 'pytest.ini': '' }, 'tests/test_a.py', ': python3 -m pytest tests/test_a.py -k Name -rfE'],
   [{ 'tests/test_b.py': '' }, 'tests/test_a.py', ': python3 -m unittest discover -s tests -p test_a.py -k Name'],
