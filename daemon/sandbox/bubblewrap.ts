@@ -17,7 +17,7 @@ import {
   STATUS_FD,
 } from './bubblewrap-args.ts';
 import { killNow, listChildPids, SANDBOX_MARK, terminate } from './orphans.ts';
-import { type ExceededLimit, listNamespacePids, watchProcesses } from './watch.ts';
+import { type ExceededLimit, trackNamespace, watchProcesses } from './watch.ts';
 
 export interface BubblewrapOptions {
   /** Arguments of `choom`, from `buildCommandArgs`. */
@@ -32,12 +32,12 @@ export interface BubblewrapOptions {
   readonly mark?: string;
   /** Directories to search for bubblewrap, choom, prlimit and setpriv, separated by colons. Default: the system's. */
   readonly programs?: string;
+  /** Output of another child process, which becomes the standard input without passing through this process. */
+  readonly input?: Readable;
 }
 
 export interface BubblewrapHandlers {
   onOutput(chunk: Buffer): void;
-  /** Returns the stream that the first command inside reads from `INPUT_FD`. */
-  input?(): Readable;
   /** Receives the output of the last command inside (`SandboxCommand.after`). */
   onReport?(chunk: Buffer): void;
 }
@@ -62,7 +62,6 @@ export class Bubblewrap {
   /** @throws MeshError `sandbox-missing` if a program is missing */
   readonly ended: Promise<BubblewrapEnd>;
   readonly #child: ChildProcess;
-  readonly #handlers: BubblewrapHandlers;
   readonly #limits: BubblewrapLimits;
   /** First process of the sandbox's pid namespace, by its pid outside of it. */
   #firstPid: number | undefined;
@@ -72,19 +71,20 @@ export class Bubblewrap {
   #stopWatch = () => {};
 
   constructor(
-    { command, args, limits, mark = '', programs = SYSTEM_PATH }: BubblewrapOptions,
+    { command, args, limits, mark = '', programs = SYSTEM_PATH, input }: BubblewrapOptions,
     handlers: BubblewrapHandlers,
   ) {
     this.#limits = limits;
-    this.#handlers = handlers;
     const child = spawn('choom', command, {
       env: { PATH: programs, [SANDBOX_MARK]: mark },
       cwd: '/',
       // In a session of its own, the command has no terminal to type into.
       detached: true,
-      stdio: ['ignore', 'pipe', 'pipe', 'pipe', 'pipe', 'pipe', 'pipe', 'pipe', 'pipe'],
+      stdio: [input ?? 'ignore', 'pipe', 'pipe', 'pipe', 'pipe', 'pipe', 'pipe', 'pipe', 'pipe'],
     });
     this.#child = child;
+    // The writer then ends when the sandbox does.
+    input?.destroy();
     // Ignored: if the process ends before it has read everything, its exit gives the reason.
     for (const stream of child.stdio) stream?.on('error', () => {});
     for (const stream of [child.stdout, child.stderr]) stream?.on('data', (chunk: Buffer) => handlers.onOutput(chunk));
@@ -129,11 +129,7 @@ export class Bubblewrap {
 
   /** Starts the command. The first process inside is running by now, and ends with this one. */
   #start(): void {
-    const stream = getStream(this.#child, INPUT_FD);
-    const source = this.#isKilled ? undefined : this.#handlers.input?.();
-    if (!this.#isKilled) stream?.write(`${GO}\n`);
-    if (source === undefined) stream?.end();
-    else feed(this.#child, INPUT_FD, source);
+    getStream(this.#child, INPUT_FD)?.end(this.#isKilled ? '' : `${GO}\n`);
   }
 
   /**
@@ -146,18 +142,14 @@ export class Bubblewrap {
     const pid = Number(/"child-pid":\s*(\d+)/.exec(status)?.[1]);
     if (this.#firstPid !== undefined || !(pid > 0)) return;
     this.#firstPid = pid;
-    this.#stopWatch = watchProcesses(
-      () => listNamespacePids(pid),
-      this.#limits,
-      (exceededLimit) => {
-        this.#exceededLimit = exceededLimit;
-        this.kill();
-      },
-    );
+    this.#stopWatch = watchProcesses(trackNamespace(pid), this.#limits, (exceededLimit) => {
+      this.#exceededLimit = exceededLimit;
+      this.kill();
+    });
   }
 }
 
-function feed(child: ChildProcess, descriptor: number, source: Iterable<string> | Readable): void {
+function feed(child: ChildProcess, descriptor: number, source: Iterable<string>): void {
   const stream = getStream(child, descriptor);
   if (stream !== undefined) void pipeline(source, stream).catch(() => {});
 }

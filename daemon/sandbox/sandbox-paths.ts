@@ -1,5 +1,4 @@
-import { lstat, readdir, readlink, realpath, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { lstat, readdir, readlink, realpath } from 'node:fs/promises';
 import type { SandboxPaths } from './bubblewrap-args.ts';
 
 const ROOTS = ['/bin', '/sbin', '/lib', '/lib32', '/lib64', '/libx32'];
@@ -16,15 +15,4 @@ export async function resolveSandboxPaths(hidden: readonly string[]): Promise<Sa
   // Distributions keep the settings of each JDK there.
   const etc = (await readdir('/etc').catch(() => [])).filter((name) => /^java(?:-\d+-openjdk)?$/.test(name));
   return { node: await realpath(process.execPath), roots, etc, hidden: real };
-}
-
-/** Returns the memory that a copy takes: whole pages for each file, and one page for each name. */
-export async function estimateTmpfsBytes(dir: string): Promise<number> {
-  const PAGE = 4_096;
-  let bytes = PAGE;
-  for (const entry of await readdir(dir, { withFileTypes: true, recursive: true })) {
-    const size = entry.isFile() ? (await stat(join(entry.parentPath, entry.name))).size : 0;
-    bytes += PAGE + Math.ceil(size / PAGE) * PAGE;
-  }
-  return bytes;
 }

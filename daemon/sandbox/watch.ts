@@ -1,4 +1,4 @@
-import { readdir, readFile, readlink } from 'node:fs/promises';
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { sumBy } from '../../lib/sum.ts';
 import type { BubblewrapLimits } from './bubblewrap-args.ts';
 
@@ -16,14 +16,14 @@ const MIN_FREE_MEMORY_SHARE = 0.05;
  * @returns a function that stops the checks
  */
 export function watchProcesses(
-  find: () => Promise<readonly number[]>,
+  find: () => readonly number[] | Promise<readonly number[]>,
   limits: BubblewrapLimits,
   onExceeded: (exceeded: ExceededLimit) => void,
 ): () => void {
   let timer: NodeJS.Timeout | undefined;
   let isStopped = false;
   const check = async () => {
-    const exceeded = await findExceededLimit(await find(), limits);
+    const exceeded = findExceededLimit(await find(), limits);
     if (isStopped) return;
     if (exceeded !== undefined) onExceeded(exceeded);
     else timer = setTimeout(() => void check(), POLL_MS);
@@ -35,44 +35,45 @@ export function watchProcesses(
   };
 }
 
-/** Returns all processes in the pid namespace of this one. */
-export async function listNamespacePids(memberPid: number): Promise<readonly number[]> {
-  const namespaceId = await orUndefined(readlink(`/proc/${memberPid}/ns/pid`));
-  const pids: number[] = [];
-  if (namespaceId === undefined) return pids;
-  const all = (await readdir('/proc')).filter((name) => /^\d+$/.test(name));
-  for (const pid of all)
-    if ((await orUndefined(readlink(`/proc/${pid}/ns/pid`))) === namespaceId) pids.push(Number(pid));
-  return pids;
+/** Returns a function that lists the processes in the pid namespace of this one. */
+export function trackNamespace(memberPid: number): () => readonly number[] {
+  const readNamespace = (pid: number) => tryRead(() => readlinkSync(`/proc/${pid}/ns/pid`));
+  const own = readNamespace(memberPid);
+  // A process never changes its pid namespace, so each is looked up once.
+  let namespaces = new Map<number, string | undefined>();
+  return () => {
+    if (own === undefined) return [];
+    const pids = readdirSync('/proc').map(Number).filter(Number.isInteger);
+    namespaces = new Map(pids.map((pid) => [pid, namespaces.get(pid) ?? readNamespace(pid)]));
+    return pids.filter((pid) => namespaces.get(pid) === own);
+  };
 }
 
-async function findExceededLimit(
-  pids: readonly number[],
-  limits: BubblewrapLimits,
-): Promise<ExceededLimit | undefined> {
+function findExceededLimit(pids: readonly number[], limits: BubblewrapLimits): ExceededLimit | undefined {
   if (pids.length === 0) return undefined;
   if (pids.length > limits.processes) return 'processes';
-  const bytes = await Promise.all(pids.map(readAnonymousBytes));
-  if (sumBy(bytes, (each) => each) > limits.memoryBytes) return 'memory';
-  return (await isMemoryExhausted()) ? 'memory' : undefined;
+  return sumBy(pids, readAnonymousBytes) > limits.memoryBytes || isMemoryExhausted() ? 'memory' : undefined;
 }
 
-async function readAnonymousBytes(pid: number): Promise<number> {
-  const status = await orUndefined(readFile(`/proc/${pid}/status`, 'utf8'));
+function readAnonymousBytes(pid: number): number {
+  const status = tryRead(() => readFileSync(`/proc/${pid}/status`, 'utf8'));
   return Number(/^RssAnon:\s+(\d+) kB$/m.exec(status ?? '')?.[1] ?? 0) * 1_024;
 }
 
 /** Catches memory that belongs to no process, such as unnamed files in memory. */
-async function isMemoryExhausted(): Promise<boolean> {
-  const info = (await orUndefined(readFile('/proc/meminfo', 'utf8'))) ?? '';
+function isMemoryExhausted(): boolean {
+  const info = tryRead(() => readFileSync('/proc/meminfo', 'utf8')) ?? '';
   const kib = (name: string) => Number(new RegExp(`^${name}:\\s+(\\d+) kB$`, 'm').exec(info)?.[1] ?? Number.NaN);
   return kib('MemAvailable') < kib('MemTotal') * MIN_FREE_MEMORY_SHARE;
 }
 
-/** Ignores errors: a process may end while its files are read. */
-async function orUndefined<T>(promise: Promise<T>): Promise<T | undefined> {
+/**
+ * Ignores errors: a process may end while its files are read. Reads are synchronous, because /proc needs no disk, and
+ * the thread pool would cost ten times as much.
+ */
+function tryRead(read: () => string): string | undefined {
   try {
-    return await promise;
+    return read();
   } catch {
     return undefined;
   }

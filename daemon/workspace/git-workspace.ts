@@ -14,9 +14,9 @@ import type {
 import type { ChangedFile, Listing } from '../../roles/ports/forge/forge.ts';
 import { computeChanges } from './diffs/changes.ts';
 import { DEFAULT_DIFF_BOUNDS } from './diffs/git-diffs.ts';
+import { explainExhaustedLimits } from './exhausted-limits.ts';
 import type { Git, GitCredential } from './git.ts';
 import { selectLfsPaths } from './origin/lfs.ts';
-import type { Supplements } from './origin/supplements.ts';
 import type { Installer, WorkspaceState } from './packages/installer.ts';
 import { grepCommit } from './reader/grep.ts';
 import { toBranchRef, validateSha } from './refs.ts';
@@ -24,6 +24,7 @@ import { listCommitFiles } from './shallow-clone.ts';
 import { Snapshots } from './snapshots.ts';
 import { Tree } from './tree.ts';
 import type { WorkspaceBounds } from './workspace-bounds.ts';
+import { WorkspaceStates, type WorkspaceStatesParts } from './workspace-states.ts';
 
 export interface GitWorkspaceOptions {
   readonly dir: string;
@@ -33,10 +34,9 @@ export interface GitWorkspaceOptions {
   readonly bounds: WorkspaceBounds;
 }
 
-export interface GitWorkspaceParts {
+export interface GitWorkspaceParts extends Omit<WorkspaceStatesParts, 'snapshots'> {
   readonly git: Git;
   readonly installer: Installer;
-  readonly supplements: Supplements;
   credential(signal: AbortSignal): Promise<GitCredential | undefined>;
 }
 
@@ -46,6 +46,7 @@ export class GitWorkspace implements Workspace {
   readonly #parts: GitWorkspaceParts;
   readonly #tree: Tree;
   readonly #snapshots: Snapshots;
+  readonly #states: WorkspaceStates;
   readonly #mutex = new KeyedMutex();
 
   constructor(options: GitWorkspaceOptions, parts: GitWorkspaceParts) {
@@ -53,6 +54,7 @@ export class GitWorkspace implements Workspace {
     this.#options = options;
     this.#parts = parts;
     this.#snapshots = new Snapshots(options.dir, parts.git);
+    this.#states = new WorkspaceStates(options.baseSha, { ...parts, snapshots: this.#snapshots });
     this.#tree = new Tree({ dir: join(options.dir, 'tree'), repository: options.repository, bounds: options.bounds });
   }
 
@@ -92,8 +94,9 @@ export class GitWorkspace implements Workspace {
         (await run?.(command)) ?? { exitCode: 1, timedOut: false, output: '' },
       );
       const { installProblem } = missing;
-      if (installProblem === undefined) return { ...result, ...missing };
-      return { ...result, ...missing, output: `${result.output}\n${installProblem}\n`.trimStart() };
+      const output = installProblem === undefined ? result.output : `${result.output}\n${installProblem}\n`.trimStart();
+      const notes = [...(missing.notes ?? []), ...(result.exitCode === 0 ? [] : explainExhaustedLimits(output))];
+      return { ...result, ...missing, output, ...(notes.length > 0 && { notes }) };
     });
   }
 
@@ -111,14 +114,14 @@ export class GitWorkspace implements Workspace {
 
   grep(query: GrepQuery, signal: AbortSignal): Promise<GrepResult> {
     return this.#enqueue(async () => {
-      const { current } = await this.#snapshots.take(this.baseSha);
+      const current = await this.#snapshots.take(this.baseSha);
       return grepCommit({ git: this.#parts.git, sha: current.id }, query, signal);
     });
   }
 
   listChanges(originals: ReadonlyMap<string, string | null>): Promise<Listing<ChangedFile>> {
     return this.#enqueue(async () => {
-      const { current } = await this.#snapshots.take(this.baseSha);
+      const current = await this.#snapshots.take(this.baseSha);
       const base = await this.#snapshots.writeTree(this.baseSha, originals);
       const request = { repository: this.#options.repository, base, head: current.id, isWanted: () => true };
       return computeChanges(
@@ -146,11 +149,7 @@ export class GitWorkspace implements Workspace {
   }
 
   #withState<T>(signal: AbortSignal, work: (state: WorkspaceState) => Promise<T>): Promise<T> {
-    return this.#enqueue(async () => {
-      const { submodules, complete } = await this.#parts.supplements.load(signal);
-      const { base, current } = await this.#snapshots.take(this.baseSha);
-      return work({ base: complete(base), current: complete(current), submodules, signal });
-    });
+    return this.#enqueue(async () => work(await this.#states.take(signal)));
   }
 
   /** Runs one at a time, because installations and snapshots replace one another's files. */

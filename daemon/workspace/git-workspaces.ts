@@ -5,6 +5,7 @@ import * as z from 'zod';
 import { parseJson } from '../../lib/json.ts';
 import { withoutHost } from '../../protocols/repositories/repository-name.ts';
 import type { WorkspaceSpec, Workspaces } from '../../roles/ports/code/workspace.ts';
+import { isPathReadable } from '../../roles/text/patterns/selection.ts';
 import { removeAbandoned } from './abandoned.ts';
 import { Git, type GitCredential } from './git.ts';
 import { GitWorkspace } from './git-workspace.ts';
@@ -16,7 +17,7 @@ import { Installer, type PackageKinds } from './packages/installer.ts';
 import { PackageCache } from './packages/package-cache.ts';
 import { toBranchRef, toCloneUrl, validateSha } from './refs.ts';
 import type { Sandbox } from './sandbox.ts';
-import { checkOut, checkOutLocally } from './shallow-clone.ts';
+import { checkOut, checkOutLocally, listWithinBounds, SHALLOW_FETCH } from './shallow-clone.ts';
 import { DEFAULT_WORKSPACE_BOUNDS, type WorkspaceBounds } from './workspace-bounds.ts';
 
 export interface WorkspacesOptions {
@@ -83,10 +84,15 @@ export class GitWorkspaces implements Workspaces {
     const credential = (callSignal: AbortSignal) => this.#credential(spec.repository, url, callSignal);
     const { sandbox } = this.#parts;
     const { packages: kinds = 'none' } = this.#options;
+    const { target, exclusions = [] } = spec;
+    const origin = this.#createOrigin(spec.repository, dir);
+    // On the command line, the target may be any revision, such as HEAD~1.
+    const isLocal = target !== undefined && origin instanceof CheckoutOrigin;
+    const history = isLocal ? await origin.nameHistory(target, signal) : (target?.ref ?? spec.base);
     const installer = new Installer(
       {
         dir: join(dir, 'installed'),
-        scope: `${url} ${spec.base}`,
+        scope: JSON.stringify([url, history, exclusions]),
         kinds,
         setup: spec.setup ?? [],
         focus: spec.focus,
@@ -94,18 +100,37 @@ export class GitWorkspaces implements Workspaces {
       },
       { sandbox, cache: this.#cache },
     );
-    const origin = this.#createOrigin(spec.repository, dir);
+    const isExcluded = (path: string) => exclusions.length > 0 && !isPathReadable(exclusions, path);
+    const findSharedCommit = async (callSignal: AbortSignal) =>
+      target === undefined ? baseSha : this.#fetchTarget({ spec, url, ref: target.sha, dir, git }, callSignal);
     const supplements = new Supplements({
       dir: join(dir, 'supplements'),
       git,
       sha: baseSha,
       origin,
-      isExcluded: () => false,
+      isExcluded,
     });
     return new GitWorkspace(
       { dir, url, baseSha, repository: withoutHost(spec.repository), bounds: this.#bounds },
-      { git, installer, supplements, credential },
+      { git, installer, supplements, credential, isExcluded, findSharedCommit },
     );
+  }
+
+  /** Returns the commit, or undefined if it cannot be used. That only costs time, because nothing is cached then. */
+  async #fetchTarget({ spec: { repository }, url, ref, git }: CloneRequest, signal: AbortSignal) {
+    try {
+      const sha = validateSha(ref);
+      const isPresent = (await git.attempt(['cat-file', '-e', `${sha}^{tree}`], { signal })).code === 0;
+      if (!isPresent && this.#options.checkout === undefined) {
+        const credential = await this.#credential(repository, url, signal);
+        await git.run(['fetch', ...SHALLOW_FETCH, url, sha], { credential, signal });
+      }
+      await listWithinBounds(repository, { git, sha }, this.#bounds);
+      return sha;
+    } catch (error) {
+      if (signal.aborted) throw error;
+      return undefined;
+    }
   }
 
   #createOrigin(repository: string, dir: string): Origin {

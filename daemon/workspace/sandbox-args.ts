@@ -1,9 +1,9 @@
+import { availableParallelism } from 'node:os';
 import type { SandboxCommand } from '../../roles/ports/code/workspace.ts';
 import {
   type BubblewrapLimits,
   buildBubblewrapArgs,
   buildCommandArgs,
-  INPUT_FD,
   SANDBOX_HOME,
   type SandboxPaths,
   tmpfsArgs,
@@ -26,6 +26,9 @@ export const DEFAULT_SANDBOX_LIMITS: SandboxLimits = {
   timeMs: 10 * 60_000,
 };
 
+/** Space of an installation, in memory, unless `diskBytes` is more. Applies inside the working tree, and again outside it. */
+export const PACKAGE_ROOM_BYTES = 3 * 2 ** 30;
+
 export const WORK_DIR = '/work';
 /** Packages for the tests that do not belong among the repository's files. */
 export const PACKAGES_DIR = '/opt/packages';
@@ -33,10 +36,13 @@ export const PACKAGES_DIR = '/opt/packages';
 export const START_MARKER = '/tmp/.begun';
 /** File timestamps advance in steps of milliseconds, and a report written in the same step would not be newer. */
 const WAIT_FOR_NEXT_TICK = `until : > /tmp/.tick && [ -n "$(find /tmp/.tick -newer ${START_MARKER})" ]; do :; done`;
+/** Blocks of 512 bytes that tar reads or writes at once. Its default of 20 costs many system calls. */
+export const TAR_BLOCKS = 256;
 /**
- * Unpacks the repository from concatenated tar archives, because the sandbox user cannot enter the source directories.
+ * Unpacks the repository from concatenated tar archives on the standard input, because the sandbox user cannot enter
+ * the source directories.
  */
-const UNPACK = `tar -x -i -f - -C / <&${INPUT_FD} && : > ${START_MARKER} && ${WAIT_FOR_NEXT_TICK}`;
+const UNPACK = `tar -x -i -b ${TAR_BLOCKS} -f - -C / && exec </dev/null && : > ${START_MARKER} && ${WAIT_FOR_NEXT_TICK}`;
 export const MAX_REPORT_BYTES = 8 * 2 ** 20;
 const COLLECT_REPORTS = `find ${WORK_DIR} /tmp -type f -name 'TEST-*.xml' -cnewer ${START_MARKER} -exec cat {} + | head -c ${MAX_REPORT_BYTES}`;
 export const HOME_BYTES = 64 * 2 ** 20;
@@ -57,6 +63,8 @@ export interface SandboxPlan {
 
 /** The build cache is in /tmp, which has more space than the home directory. */
 const ENV = { GOCACHE: '/tmp/go-cache', GOTOOLCHAIN: 'local', GOPROXY: 'off' };
+/** Compilers start one job per core by default, which exceeds the limits of a sandbox on a large machine. */
+const MEMORY_PER_JOB_BYTES = 512 * 2 ** 20;
 
 /** Returns the arguments of bubblewrap: an empty home, a directory for the copy of the repository, and no network. */
 export function buildSandboxArgs({
@@ -69,6 +77,7 @@ export function buildSandboxArgs({
   places,
 }: SandboxPlan): string[] {
   const diskBytes = Math.max(limits.diskBytes, roomBytes);
+  const jobs = String(Math.min(availableParallelism(), Math.ceil(limits.memoryBytes / MEMORY_PER_JOB_BYTES)));
   const mounts = [
     ...tmpfsArgs('/tmp', diskBytes),
     ...tmpfsArgs(SANDBOX_HOME, HOME_BYTES),
@@ -82,7 +91,7 @@ export function buildSandboxArgs({
     network: 'none',
     mounts,
     workDir: WORK_DIR,
-    env: { ...ENV, ...env },
+    env: { ...ENV, GOMAXPROCS: jobs, CARGO_BUILD_JOBS: jobs, ...env },
   });
 }
 

@@ -1,16 +1,13 @@
-import { spawn } from 'node:child_process';
-import { createReadStream } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Readable } from 'node:stream';
 import { sumBy } from '../../lib/sum.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { SandboxCommand, SandboxResult } from '../../roles/ports/code/workspace.ts';
 import { Bubblewrap } from '../sandbox/bubblewrap.ts';
 import { listRootOnlyDirs, type SandboxPaths, type Toolchain } from '../sandbox/bubblewrap-args.ts';
 import { findRuntimes, type InstalledRuntime, type RuntimeKind } from '../sandbox/runtimes.ts';
-import { estimateTmpfsBytes, resolveSandboxPaths } from '../sandbox/sandbox-paths.ts';
+import { resolveSandboxPaths } from '../sandbox/sandbox-paths.ts';
 import { explainSetupFailure } from '../sandbox/setup-failure.ts';
 import { Tail } from '../sandbox/tail.ts';
 import { findToolchains, STANDARD_BIN_DIRS } from '../sandbox/toolchains.ts';
@@ -21,9 +18,10 @@ import {
   buildSandboxCommand,
   DEFAULT_SANDBOX_LIMITS,
   MAX_REPORT_BYTES,
+  PACKAGE_ROOM_BYTES,
   type SandboxLimits,
-  WORK_DIR,
 } from './sandbox-args.ts';
+import { estimateTmpfsBytes, packInput } from './sandbox-input.ts';
 
 export interface SandboxOptions {
   readonly limits?: Partial<SandboxLimits>;
@@ -86,9 +84,15 @@ export class Sandbox {
   #paths: Promise<SandboxPaths> | undefined;
 
   constructor({ limits, hidden, programs }: SandboxOptions) {
-    this.#limits = { ...DEFAULT_SANDBOX_LIMITS, ...limits };
+    const fileBytes = Math.max(DEFAULT_SANDBOX_LIMITS.fileBytes, Math.floor((limits?.diskBytes ?? 0) / 2));
+    this.#limits = { ...DEFAULT_SANDBOX_LIMITS, fileBytes, ...limits };
     this.#hidden = hidden;
     this.#programs = programs;
+  }
+
+  /** Space of an installation in each of its directories. */
+  get packageRoomBytes(): number {
+    return Math.max(PACKAGE_ROOM_BYTES, this.#limits.diskBytes);
   }
 
   /**
@@ -126,7 +130,7 @@ export class Sandbox {
     const standard = await this.#getPaths();
     const places = { ...standard, toolchains: [...(standard.toolchains ?? []), ...toolchains] };
     const layers = [...folders, tree, overlay].filter((each) => each !== undefined);
-    const treeBytes = sumBy(archives, (each) => each.treeBytes) + (await sumFolderBytes(layers));
+    const treeBytes = sumBy(archives, (each) => each.treeBytes) + (await estimateTmpfsBytes(layers));
     const packageBytes = sumBy(archives, (each) => each.packageBytes);
     const hasPackages = archives.length > 0 || installation !== undefined;
     const { sockets, roomBytes, pack, onArchive } = installation ?? {};
@@ -158,11 +162,14 @@ export class Sandbox {
         ),
         limits,
         programs: this.#programs,
+        input: packInput(
+          archives.map(({ file }) => file),
+          layers,
+        ),
       },
       {
         onOutput: (chunk) => tail.add(chunk),
         onReport: onArchive ?? ((chunk) => reports.add(chunk)),
-        input: () => Readable.from(streamFiles(archives, layers)),
       },
     );
     let timedOut = false;
@@ -215,30 +222,4 @@ export class Sandbox {
     this.#runs += 1;
     return FIRST_UID + process.pid * UIDS_PER_PROCESS + (this.#runs % UIDS_PER_PROCESS);
   }
-}
-
-async function sumFolderBytes(folders: readonly string[]): Promise<number> {
-  return sumBy(await Promise.all(folders.map(estimateTmpfsBytes)), (size) => size);
-}
-
-async function* streamFiles(archives: readonly SandboxArchive[], folders: readonly string[]): AsyncGenerator<Buffer> {
-  for (const { file } of archives) yield* createReadStream(file, { highWaterMark: 2 ** 20 });
-  if (folders.length > 0) yield* createTarStream(folders);
-}
-
-/**
- * Packs directories into one tar archive, in which later files replace earlier ones. Files keep their times, so that
- * builds can detect stale output, and links keep their targets.
- */
-function createTarStream(layers: readonly string[]): Readable {
-  const folders = layers.map((from) => from.slice(1));
-  const transforms = folders.map((from) => `--transform=s|^${escapeTarPattern(from)}|${WORK_DIR.slice(1)}|S`);
-  return spawn('tar', ['-c', '-f', '-', '-C', '/', ...transforms, '--', ...folders], {
-    stdio: ['ignore', 'pipe', 'ignore'],
-  }).stdout;
-}
-
-/** Escapes a path for the regular expressions of tar. */
-function escapeTarPattern(path: string): string {
-  return path.replaceAll(/[\\.*[\]^$|]/g, '\\$&');
 }

@@ -13,6 +13,7 @@ export interface CloneSource {
   readonly credential: GitCredential | undefined;
 }
 
+export const SHALLOW_FETCH = ['--quiet', '--depth=1', '--no-tags', '--no-recurse-submodules'];
 const BASE_REF = 'refs/mindmesh/base';
 
 /**
@@ -27,8 +28,7 @@ export async function checkOut(
   signal: AbortSignal,
 ): Promise<string> {
   const { repository, url, ref, credential } = source;
-  const fetch = ['--quiet', '--depth=1', '--no-tags', '--no-recurse-submodules', url, `+${ref}:${BASE_REF}`];
-  await git.run(['fetch', ...fetch], { credential, signal });
+  await git.run(['fetch', ...SHALLOW_FETCH, url, `+${ref}:${BASE_REF}`], { credential, signal });
   const sha = (await git.run(['rev-parse', `${BASE_REF}^{commit}`], { signal })).trim();
   await listWithinBounds(repository, { git, sha }, bounds);
   await git.run(['read-tree', '--reset', '-u', sha], { signal });

@@ -13,6 +13,9 @@ export interface Snapshot {
   checkOut(): Promise<string>;
 }
 
+/** Without a hash, the file is removed. */
+type TreeEntry = Pick<TreeFile, 'path'> & Partial<TreeFile>;
+
 /** Takes snapshots without touching the index of the workspace. Calls must not overlap. */
 export class Snapshots {
   readonly #dir: string;
@@ -24,35 +27,48 @@ export class Snapshots {
     this.#git = git;
   }
 
-  async take(baseSha: string): Promise<{ readonly base: Snapshot; readonly current: Snapshot }> {
-    const git = this.#git;
+  /** Returns the files of the working tree. */
+  async take(baseSha: string): Promise<Snapshot> {
     const call = await this.#resetIndex(baseSha);
-    await git.run(['add', '--all'], call);
-    const current = await this.#load(await git.run(['write-tree'], call), async () => join(this.#dir, 'tree'));
-    const baseId = await git.run(['rev-parse', `${baseSha}^{tree}`]);
-    if (baseId.trim() === current.id) return { base: current, current };
-    const base = await this.#load(baseId, async () => {
+    await this.#git.run(['add', '--all'], call);
+    return this.#load(await this.#git.run(['write-tree'], call), async () => join(this.#dir, 'tree'));
+  }
+
+  /** Returns the files of a commit or a tree. */
+  async load(sha: string): Promise<Snapshot> {
+    return this.#load(await this.#git.run(['rev-parse', `${sha}^{tree}`]), async () => {
       const folder = join(this.#dir, 'base');
       await rm(folder, { recursive: true, force: true });
       await mkdir(folder, { mode: 0o700 });
-      await git.run(['read-tree', baseSha], call);
-      await git.run(['checkout-index', '--all', `--prefix=${folder}/`], call);
+      await this.#git.run(['checkout-index', '--all', `--prefix=${folder}/`], await this.#resetIndex(sha));
       return folder;
     });
-    return { base, current };
+  }
+
+  /** Returns a snapshot with some files removed and others added. */
+  async derive(snapshot: Snapshot, removed: readonly TreeFile[], added: readonly TreeFile[]): Promise<Snapshot> {
+    if (removed.length + added.length === 0) return snapshot;
+    const entries = [...removed.map(({ path }) => ({ path })), ...added];
+    return this.load(await this.#updateTree(snapshot.id, entries));
   }
 
   /** Returns the hash of a commit's tree in which these files are replaced, or removed if they are null. */
   async writeTree(sha: string, texts: ReadonlyMap<string, string | null>): Promise<string> {
-    const git = this.#git;
-    const call = await this.#resetIndex(sha);
-    const entries: string[] = [];
+    const entries: TreeEntry[] = [];
     for (const [path, input] of texts) {
-      const hash = input === null ? undefined : (await git.run(['hash-object', '-w', '--stdin'], { input })).trim();
-      entries.push(hash === undefined ? `0 ${'0'.repeat(sha.length)}\t${path}\0` : `100644 ${hash}\t${path}\0`);
+      const hash = input === null ? undefined : await this.#git.run(['hash-object', '-w', '--stdin'], { input });
+      entries.push({ path, hash: hash?.trim() });
     }
-    await git.run(['update-index', '-z', '--index-info'], { ...call, input: entries.join('') });
-    return (await git.run(['write-tree'], call)).trim();
+    return this.#updateTree(sha, entries);
+  }
+
+  async #updateTree(sha: string, entries: readonly TreeEntry[]): Promise<string> {
+    const call = await this.#resetIndex(sha);
+    const lines = entries.map(({ path, hash, executable }) =>
+      hash === undefined ? `0 ${'0'.repeat(sha.length)}\t${path}\0` : `100${executable ? 755 : 644} ${hash}\t${path}\0`,
+    );
+    await this.#git.run(['update-index', '-z', '--index-info'], { ...call, input: lines.join('') });
+    return (await this.#git.run(['write-tree'], call)).trim();
   }
 
   /** Returns the options that make git use the index of snapshots. */
@@ -61,7 +77,8 @@ export class Snapshots {
     const call = { env: { GIT_INDEX_FILE: index } };
     // Left by a process that was killed.
     await rm(`${index}.lock`, { force: true });
-    await this.#git.run(['read-tree', sha], call);
+    // With --reset, git keeps the times of the files, and does not read the unchanged ones again.
+    await this.#git.run(['read-tree', '--reset', sha], call);
     return call;
   }
 

@@ -4,8 +4,7 @@ import { MAX_SUBMODULES } from '../../daemon/workspace/origin/submodules.ts';
 import { MAX_TAG_DISTANCE } from '../../daemon/workspace/origin/version.ts';
 import { MAX_FOLDERS } from '../../daemon/workspace/packages/ecosystem.ts';
 import { DEFAULT_BOUNDS as PACKAGE_CACHE } from '../../daemon/workspace/packages/package-cache.ts';
-import { MAX_PACKAGE_BYTES } from '../../daemon/workspace/registries/run-session.ts';
-import { DEFAULT_SANDBOX_LIMITS, HOME_BYTES } from '../../daemon/workspace/sandbox-args.ts';
+import { DEFAULT_SANDBOX_LIMITS, HOME_BYTES, PACKAGE_ROOM_BYTES } from '../../daemon/workspace/sandbox-args.ts';
 import { DEFAULT_WORKSPACE_BOUNDS } from '../../daemon/workspace/workspace-bounds.ts';
 import { TEXT_LIMITS } from '../../protocols/events/event-constants.ts';
 import { MAX_SETUP_COMMANDS } from '../../protocols/repositories/repository-settings.ts';
@@ -168,9 +167,17 @@ export const DEVELOPER_LIMITS: readonly LimitTopic[] = [
         'The remaining files stay pointers.',
       ],
       ['Commits that are searched for a version tag', count(MAX_TAG_DISTANCE), 'The version is 9999.0.0.'],
-      ['Data that an installation writes', size(MAX_PACKAGE_BYTES), 'The installation fails.'],
+      [
+        'Data that an installation writes',
+        `${size(PACKAGE_ROOM_BYTES)}, or \`sandbox.disk\` if that is more`,
+        'The installation fails.',
+      ],
       ['Home directory', size(HOME_BYTES), 'The write fails.'],
-      ['File that a command writes', size(DEFAULT_SANDBOX_LIMITS.fileBytes), 'The write fails.'],
+      [
+        'File that a command writes',
+        `${size(DEFAULT_SANDBOX_LIMITS.fileBytes)}, or half of \`sandbox.disk\` if that is more`,
+        'The write fails.',
+      ],
       [
         'Cache of installed packages',
         `${size(PACKAGE_CACHE.bytes)}, ${duration(PACKAGE_CACHE.ageMs)}`,

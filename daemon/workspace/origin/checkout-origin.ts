@@ -13,6 +13,7 @@ export interface LocalCheckout {
   readonly objectsDir?: string;
 }
 
+const DEFAULT_BRANCHES = ['refs/remotes/origin/HEAD', 'refs/heads/main', 'refs/heads/master'];
 const SUBMODULE_FIX = 'Run `git submodule update --init --recursive`.';
 
 /** Reads from a user's checkout. Writes nothing there, and contacts no server. */
@@ -65,6 +66,21 @@ export class CheckoutOrigin implements Origin {
 
   async listAncestors(sha: string, limit: number, signal: AbortSignal): Promise<readonly string[]> {
     return (await this.#git.run(['rev-list', `--max-count=${limit}`, sha], { signal })).split('\n');
+  }
+
+  /**
+   * Returns a name for the history that a commit belongs to: the empty string for the default branch, else the branch
+   * `ref`, else the commit itself.
+   */
+  async nameHistory(
+    { ref, sha }: { readonly ref: string; readonly sha: string },
+    signal: AbortSignal,
+  ): Promise<string> {
+    const patterns = [...DEFAULT_BRANCHES, `refs/heads/${ref}`, `refs/remotes/*/${ref}`];
+    const list = ['--format=%(refname)', `--contains=${sha}`, ...patterns];
+    const names = (await this.#git.attempt(['for-each-ref', ...list], { signal })).stdout.split('\n').slice(0, -1);
+    if (names.some((name) => DEFAULT_BRANCHES.includes(name))) return '';
+    return names.length > 0 ? ref : sha;
   }
 
   /** Returns the git directory that all linked worktrees share. */

@@ -1,4 +1,4 @@
-import { MAX_PACKAGE_BYTES, runSession, type SessionPlan } from '../registries/run-session.ts';
+import { runSession, type SessionPlan } from '../registries/run-session.ts';
 import type { InstallSession } from '../registries/session.ts';
 import type { Sandbox, SandboxArchive } from '../sandbox.ts';
 import { PACKAGES_DIR, WORK_DIR } from '../sandbox-args.ts';
@@ -18,7 +18,8 @@ export interface ArchivePlan extends Omit<SessionPlan, 'archive'> {
 const LIST_FILES = 'find . -mindepth 1 -depth -print0 > /tmp/.files';
 const REMOVE_FILES = {
   all: ':',
-  new: 'xargs -0 rm -df < /tmp/.files',
+  // Python would run the bytecode of another version of a file that has the same size and time.
+  new: 'xargs -0 rm -df < /tmp/.files; find . -name node_modules -prune -o -name __pycache__ -prune -exec rm -rf {} +',
   none: 'chmod -R u+w .; find . -mindepth 1 -delete',
 };
 
@@ -33,7 +34,9 @@ export async function createInstallation(
     if (keeps === 'new') await session.run(['sh', '-c', LIST_FILES]);
     const { lacking = [], problems = [], notes = [], env, envByFolder = {} } = await install(session);
     await session.run(['sh', '-c', REMOVE_FILES[keeps]]);
-    const size = { treeBytes: await measure(session, WORK_DIR), packageBytes: await measure(session, PACKAGES_DIR) };
+    // The repository's code can forge the sizes.
+    const sizeOf = async (dir: string) => Math.min(await measure(session, dir), 2 * sandbox.packageRoomBytes);
+    const size = { treeBytes: await sizeOf(WORK_DIR), packageBytes: await sizeOf(PACKAGES_DIR) };
     return { key, size, lacking: [...lacking], problems: [...problems], notes: [...notes], env, envByFolder };
   });
   const installation =
@@ -51,5 +54,5 @@ export function toArchives({ size }: Installation, path: string): SandboxArchive
 
 async function measure(session: InstallSession, dir: string): Promise<number> {
   const { output } = await session.run(['du', '-sk', dir]);
-  return Math.min(Number(/^(\d+)\t/m.exec(output)?.[1] ?? 0) * 1_024, 2 * MAX_PACKAGE_BYTES);
+  return Number(/^(\d+)\t/m.exec(output)?.[1] ?? 0) * 1_024;
 }

@@ -54,6 +54,7 @@ const SOURCE_FILES: ReadonlyMap<Ecosystem, RegExp> = new Map([
   [CARGO, /\.rs$/],
   [JAVA, /\.(?:java|kt|scala|groovy)$/],
 ]);
+const SETTINGS_FILE = /(?:^|\/)(?:gradle\.properties|\.(?:mvn|cargo)\/.+|\.\w+rc(?:\.yml)?|bunfig\.toml)$/;
 /** Increase this when cached installations of an earlier version become incompatible. */
 const CACHE_FORMAT = 2;
 const MAX_PROBLEM_CHARS = 1_500;
@@ -62,7 +63,7 @@ const MAX_LACKING = 30;
 export interface InstallerOptions extends Pick<WorkspaceSpec, 'focus' | 'onProgress'> {
   /** Where the installations of this workspace are kept. */
   readonly dir: string;
-  /** Repository and branch. An installation runs their code, so no other one may use its result. */
+  /** Repository, branch of `shared`, and exclusions. An installation runs their code, so no others may use its result. */
   readonly scope: string;
   readonly kinds: PackageKinds;
   readonly setup: readonly string[];
@@ -73,10 +74,15 @@ export interface InstallerParts {
   readonly cache: PackageCache;
 }
 
-/** The files of a workspace at one moment. */
+/** The files of a workspace at one moment. Of the excluded files, installations see only the manifests. */
 export interface WorkspaceState {
-  readonly base: SandboxSnapshot;
+  /** For commands and `setup`. */
+  readonly working: SandboxSnapshot;
+  /** The working tree, for installations. */
   readonly current: SandboxSnapshot;
+  readonly base: SandboxSnapshot;
+  /** The only commit whose installations are cached: the base, or the target of a proposed change. */
+  readonly shared: SandboxSnapshot | undefined;
   readonly submodules: Submodules;
   readonly signal: AbortSignal;
 }
@@ -107,12 +113,12 @@ export class Installer {
 
   /** Installs the packages that the current files require, unless they are already installed. */
   async prepare(state: WorkspaceState): Promise<Preparation> {
-    const { current, submodules, signal } = state;
+    const { working, current, submodules, signal } = state;
     const installed: Installed[] = [];
     for (const ecosystem of await this.#selectEcosystems(current))
       installed.push(await this.#install(ecosystem, state));
     const toolchains = installed.flatMap(({ toolchain }) => toolchain ?? []);
-    const overlay = await current.getOverlay();
+    const overlay = await working.getOverlay();
     const content = {
       toolchains,
       folders: submodules.folders,
@@ -133,7 +139,7 @@ export class Installer {
     // The archive of `setup` has all files, as its commands left them.
     const [tree, files] = setup
       ? [undefined, { toolchains, archives: toArchives(setup.installation, setup.path) }]
-      : [await current.checkOut(), content];
+      : [await working.checkOut(), content];
     const offlineEnv = Object.assign({}, ...installed.map(({ ecosystem }) => ecosystem.offlineEnv));
     const run = (command: SandboxCommand) =>
       this.#parts.sandbox.run(tree, command, signal, {
@@ -218,22 +224,36 @@ export class Installer {
 
   async #install(ecosystem: Ecosystem, state: WorkspaceState): Promise<Installed> {
     const key = await this.#computeKey(ecosystem, state.current, state);
-    const isBase = key === (await this.#computeKey(ecosystem, state.base, state));
-    const path = await this.#locate(ecosystem.name, isBase ? 'base' : 'changed');
+    const { slot, from } = await this.#findSource(ecosystem, key, state);
+    const path = await this.#locate(ecosystem.name, slot);
     const toolchain = ecosystem.selectRuntime?.(await this.#loadProject(state.current, ecosystem))?.toolchain;
     const last = await readInstallation(path);
     if (last?.key === key) return { ecosystem, path, toolchain, installation: last };
     await removeInstallation(path);
-    const cached = isBase ? await this.#parts.cache.restore(key, path) : undefined;
+    const cached = slot === 'changed' ? undefined : await this.#parts.cache.restore(key, path);
     if (cached !== undefined) return { ecosystem, path, toolchain, installation: cached };
-    // Installations that later tasks reuse are built only from the base, without any changed file.
-    const from = isBase ? state.base : state.current;
     const project = await this.#loadProject(from, ecosystem);
     const installation = await this.#create(ecosystem, { key, path, from }, state, (session) =>
       ecosystem.install(session, project),
     );
-    if (isBase && installation.problems.length === 0) await this.#parts.cache.store(installation, path);
+    if (slot === 'shared' && installation.problems.length === 0) await this.#parts.cache.store(installation, path);
     return { ecosystem, path, toolchain, installation };
+  }
+
+  /** Returns the files to install from: the first commit that requires the same packages, or else the changed files. */
+  async #findSource(ecosystem: Ecosystem, key: string, state: WorkspaceState) {
+    for (const slot of ['shared', 'base'] as const) {
+      const from = state[slot];
+      if (from !== undefined && key === (await this.#computeKey(ecosystem, from, state))) return { slot, from };
+    }
+    return { slot: 'changed', from: state.current } as const;
+  }
+
+  /** Returns the installation of the base, if a changed one can continue from its downloads. */
+  async #findStart(ecosystem: Ecosystem, state: WorkspaceState): Promise<Installed | undefined> {
+    const { base } = state;
+    if (ecosystem.keeps !== 'cache' || !ecosystem.isUsed(await this.#loadProject(base, ecosystem))) return undefined;
+    return this.#install(ecosystem, { ...state, current: base });
   }
 
   async #create(
@@ -242,11 +262,9 @@ export class Installer {
     state: WorkspaceState,
     install: Parameters<typeof createInstallation>[2],
   ): Promise<Installation> {
-    const { base, submodules, signal } = state;
-    const isBaseKey = key === (await this.#computeKey(ecosystem, base, state));
-    const isContinued =
-      !isBaseKey && ecosystem.keeps === 'cache' && ecosystem.isUsed(await this.#loadProject(base, ecosystem));
-    const start = isContinued ? await this.#install(ecosystem, { ...state, current: base }) : undefined;
+    const { submodules, signal } = state;
+    const { slot } = await this.#findSource(ecosystem, key, state);
+    const start = slot === 'changed' ? await this.#findStart(ecosystem, state) : undefined;
     const project = await this.#loadProject(from, ecosystem);
     const toolchain = ecosystem.selectRuntime?.(project)?.toolchain;
     const content = {
@@ -281,10 +299,10 @@ export class Installer {
   }
 
   /** Runs again for every change and is never cached, because stale build output would invalidate the tests. */
-  async #setUp(installed: readonly Installed[], content: SandboxContent, { base, current, signal }: WorkspaceState) {
+  async #setUp(installed: readonly Installed[], content: SandboxContent, { base, working, signal }: WorkspaceState) {
     const { setup, kinds } = this.#options;
-    const key = hash([current.id, setup]);
-    const path = await this.#locate('setup', current.id === base.id ? 'base' : 'changed');
+    const key = hash([working.id, setup]);
+    const path = await this.#locate('setup', working.id === base.id ? 'base' : 'changed');
     const last = await readInstallation(path);
     if (last?.key === key) return { path, installation: last };
     const access = ECOSYSTEMS[kinds].map((each) => each.readAccess(process.env));
@@ -293,7 +311,7 @@ export class Installer {
       key,
       path,
       keeps: 'all',
-      tree: await current.checkOut(),
+      tree: await working.checkOut(),
       content,
       access,
       signal,
@@ -329,10 +347,15 @@ export class Installer {
     return hash([CACHE_FORMAT, this.#options.scope, selection, machine, [...texts].sort(), hashes, submodules.id]);
   }
 
-  async #locate(name: string, of: 'base' | 'changed'): Promise<string> {
+  async #locate(name: string, of: 'shared' | 'base' | 'changed'): Promise<string> {
     await mkdir(this.#options.dir, { recursive: true, mode: 0o700 });
     return join(this.#options.dir, `${name}-${of}`);
   }
+}
+
+/** Whether an installation sees the file even if it is excluded. Settings do not count, because they may hold tokens. */
+export function isManifest(path: string): boolean {
+  return ECOSYSTEMS.all.some(({ manifest }) => manifest.test(path)) && !SETTINGS_FILE.test(path);
 }
 
 function isRead(path: string, { manifest, pinFile }: Ecosystem): boolean {

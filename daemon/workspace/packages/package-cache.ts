@@ -41,7 +41,7 @@ export interface CacheBounds {
   readonly ageMs: number;
 }
 
-export const DEFAULT_BOUNDS: CacheBounds = { bytes: 4 * 2 ** 30, ageMs: 7 * 86_400_000 };
+export const DEFAULT_BOUNDS: CacheBounds = { bytes: 10 * 2 ** 30, ageMs: 7 * 86_400_000 };
 
 /** Keeps installations between tasks. Workspaces hold hard links, so that removing an entry disturbs no task. */
 export class PackageCache {

@@ -9,7 +9,7 @@ import type { SandboxResult } from '../../../roles/ports/code/workspace.ts';
 import { buildCaVariables } from '../../network/child-variables.ts';
 import { SANDBOX_HOME } from '../../sandbox/bubblewrap-args.ts';
 import type { Sandbox, SandboxContent } from '../sandbox.ts';
-import { PACKAGES_DIR, WORK_DIR } from '../sandbox-args.ts';
+import { PACKAGES_DIR, TAR_BLOCKS, WORK_DIR } from '../sandbox-args.ts';
 import { BRIDGE_SCRIPT, CONTROL_SOCKET, GATE_SOCKET, PROXY_PORT } from './bridge.ts';
 import { RegistryGate } from './gate.ts';
 import type { RegistryAccess } from './registries.ts';
@@ -26,9 +26,6 @@ export interface SessionPlan {
   onProgress?(text: string): void;
 }
 
-/** Space for packages, which are kept in memory. Applies inside the working tree, and again outside it. */
-export const MAX_PACKAGE_BYTES = 2 ** 30;
-const MAX_ARCHIVE_BYTES = 3 * MAX_PACKAGE_BYTES;
 export const AUTHORITY_FILE = '/tmp/registries.pem';
 const PROXY = `http://127.0.0.1:${PROXY_PORT}`;
 const ENV = {
@@ -42,7 +39,7 @@ const ENV = {
   PIP_CERT: AUTHORITY_FILE,
   CARGO_HTTP_CAINFO: AUTHORITY_FILE,
 };
-const PACK = `tar -c -f - -C / ${[WORK_DIR, PACKAGES_DIR, SANDBOX_HOME].map((path) => path.slice(1)).join(' ')}`;
+const PACK = `tar -c -b ${TAR_BLOCKS} -f - -C / ${[WORK_DIR, PACKAGES_DIR, SANDBOX_HOME].map((path) => path.slice(1)).join(' ')}`;
 
 /**
  * Runs `work` with a sandbox that reaches only registries, and stores what it leaves there. The archive is unpacked only
@@ -60,11 +57,13 @@ export async function runSession<T>(
   const control = createServer();
   const stop = new AbortController();
   const file = openSync(archive, 'w', 0o600);
+  const roomBytes = sandbox.packageRoomBytes;
+  const maxBytes = 3 * roomBytes;
   let bytes = 0;
   const onArchive = (chunk: Buffer) => {
     bytes += chunk.length;
     try {
-      if (bytes > MAX_ARCHIVE_BYTES) throw new Error(`they exceed the limit of ${MAX_ARCHIVE_BYTES} bytes`);
+      if (bytes > maxBytes) throw new Error(`they exceed ${maxBytes} bytes. Raise the node's sandbox.disk`);
       if (!stop.signal.aborted) writeFileSync(file, chunk);
     } catch (error) {
       stop.abort(error);
@@ -85,7 +84,7 @@ export async function runSession<T>(
       {
         ...content,
         env,
-        installation: { sockets, grant, roomBytes: MAX_PACKAGE_BYTES, pack: PACK, onArchive },
+        installation: { sockets, grant, roomBytes, pack: PACK, onArchive },
       },
     );
     const socket = await Promise.race([connected, ended.then(() => undefined)]);

@@ -21,6 +21,13 @@ export interface WorkspaceSpec {
   readonly baseSha?: string;
   /** Shell commands from the repository's settings that prepare the working tree for `Workspace.run`. */
   readonly setup?: readonly string[];
+  /**
+   * The branch that `base` is proposed for, and its commit. Only installations of this commit are then cached, for all
+   * changes to that branch.
+   */
+  readonly target?: { readonly ref: string; readonly sha: string };
+  /** The `!` patterns of the repository's settings. An installation sees no such file, except manifests and lock files. */
+  readonly exclusions?: readonly string[];
   /** Path of the only file whose tests will run. Only their packages are installed. */
   readonly focus?: string;
   /** Called when a step starts that takes time, with a phrase such as `installing the packages for Go`. */

@@ -2,20 +2,21 @@ import type { Workspace, WorkspaceSpec, Workspaces } from '../../../../ports/cod
 import type { StepContext } from '../../../context/step-context.ts';
 import { loadSettingsWithProblems } from '../../../settings/repository-settings.ts';
 
-interface ProofWorkspaceSpec extends Pick<WorkspaceSpec, 'key' | 'focus' | 'onProgress'> {
-  /** Of the head. Installations run its code, so only this branch may reuse them. */
+interface ProofWorkspaceSpec extends Pick<WorkspaceSpec, 'key' | 'target' | 'focus' | 'onProgress'> {
+  /** Of the head. */
   readonly branch: string;
 }
 
 /** Opens a workspace at the head to which the step is pinned. */
 export async function openProofWorkspace(
   workspaces: Workspaces,
-  { key, branch, focus, onProgress }: ProofWorkspaceSpec,
+  { branch, focus, ...spec }: ProofWorkspaceSpec,
   { toolContext }: StepContext,
 ): Promise<Workspace> {
   const { repository, ref, signal } = toolContext;
   const { setup } = (await loadSettingsWithProblems(toolContext)).settings;
   // The repository's own commands may need any package.
   const needed = (setup ?? []).length > 0 ? undefined : focus;
-  return workspaces.open({ key, repository, base: branch, baseSha: ref, setup, focus: needed, onProgress }, signal);
+  const exclusions = (await toolContext.reviewedPaths?.())?.filter((pattern) => pattern.startsWith('!'));
+  return workspaces.open({ ...spec, repository, base: branch, baseSha: ref, setup, focus: needed, exclusions }, signal);
 }
