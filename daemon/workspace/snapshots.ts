@@ -45,6 +45,10 @@ export class Snapshots {
     });
   }
 
+  async haveSameSubmodules(a: string, b: string): Promise<boolean> {
+    return !/^:(?:\d+ )?160000 /m.test(await this.#git.run(['diff-tree', '-r', a, b]));
+  }
+
   /** Returns a snapshot with some files removed and others added. */
   async derive(snapshot: Snapshot, removed: readonly TreeFile[], added: readonly TreeFile[]): Promise<Snapshot> {
     if (removed.length + added.length === 0) return snapshot;

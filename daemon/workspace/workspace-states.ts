@@ -49,8 +49,10 @@ export class WorkspaceStates {
     };
     const base = await load(this.#baseSha);
     const sha = await findSharedCommit(signal);
-    if (sha === undefined) return { base, shared: undefined };
-    return { base, shared: sha === this.#baseSha ? base : await load(sha) };
+    if (sha === this.#baseSha) return { base, shared: base };
+    // Every installation gets the submodules of the base, whose code it may run.
+    const isUsable = sha !== undefined && (await snapshots.haveSameSubmodules(sha, this.#baseSha));
+    return { base, shared: isUsable ? await load(sha) : undefined };
   }
 
   #listHidden({ files }: Snapshot) {

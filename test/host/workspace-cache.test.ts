@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { CheckoutOrigin } from '../../daemon/workspace/origin/checkout-origin.ts';
@@ -57,6 +58,20 @@ test('host / workspace / changes share the installation of their target, and not
     assert.deepEqual(await look(world, pinned), ['pinned / pinned', ['Python']]);
     const lost = { ...first, target: { ref: 'gone', sha: 'a'.repeat(40) } };
     assert.deepEqual(await look(world, lost), ['first / first', ['Python']]);
+  }));
+
+test('host / workspace / nothing is cached for a change that brings other submodules', () =>
+  withBuilds(APP, async (world) => {
+    const change = await propose(world, 'change', { 'code.txt': 'change\n' });
+    const git = (...args: string[]) =>
+      execFileSync('git', ['-C', join(world.dir, 'acme/app.git'), ...args], { encoding: 'utf8' }).trim();
+    git('read-tree', change.baseSha);
+    git('update-index', '--add', '--cacheinfo', `160000,${change.target.sha},library`);
+    const identity = ['-c', 'user.name=a', '-c', 'user.email=a@example.org'];
+    const baseSha = git(...identity, 'commit-tree', git('write-tree'), '-p', change.baseSha, '-m', 'Add it');
+    git('update-ref', 'refs/heads/change', baseSha);
+    assert.deepEqual(await look(world, { ...change, baseSha }), ['change / change', ['Python']]);
+    assert.equal(existsSync(join(world.dir, 'workspaces/cache')), false);
   }));
 
 test('host / workspace / an installation sees no excluded file except manifests, also not from an earlier one', () =>

@@ -286,12 +286,13 @@ async function hasBranchMoved(
 async function openWorkspace(
   { base, baseSha }: DeveloperState,
   { event, assignment, signal }: AssignedTask,
-  { workspaces, forge }: DeveloperParts,
+  { workspaces, forge, runtime }: DeveloperParts,
 ): Promise<Workspace> {
   const key = `${assignment.eventId} ${assignment.slot}`;
   const { repository, branch } = locateEvent(event);
   const { setup } = await loadRepositorySettings({ repository, branch, forge, signal });
-  return workspaces.open({ key, repository: event.repository, base, baseSha, setup }, signal);
+  const onProgress = (progress: string) => runtime.log.info({ eventId: event.id, progress }, 'preparing the tests');
+  return workspaces.open({ key, repository: event.repository, base, baseSha, setup, onProgress }, signal);
 }
 
 async function openStep(state: DeveloperState, work: AssignedTask, parts: DeveloperParts): Promise<DeveloperStep> {
