@@ -16,7 +16,7 @@ import { computeChanges } from './diffs/changes.ts';
 import { DEFAULT_DIFF_BOUNDS } from './diffs/git-diffs.ts';
 import { explainExhaustedLimits } from './exhausted-limits.ts';
 import type { Git, GitCredential } from './git.ts';
-import { selectLfsPaths } from './origin/lfs.ts';
+import { findReplacedPointer, selectLfsPaths } from './origin/lfs.ts';
 import type { Installer, WorkspaceState } from './packages/installer.ts';
 import { grepCommit } from './reader/grep.ts';
 import { toBranchRef, validateSha } from './refs.ts';
@@ -206,6 +206,13 @@ export class GitWorkspace implements Workspace {
         { fix: 'Check whether the branch already contains the change.' },
       );
     }
+    const path = await findReplacedPointer(git, { base: this.baseSha, tree }, signal);
+    if (path !== undefined)
+      throw new MeshError(
+        'edit-refused',
+        { path, problem: 'it is stored in Git LFS' },
+        { fix: 'Change this file manually.' },
+      );
     const date = `${Math.floor(at / 1_000)} +0000`;
     const env = {
       GIT_AUTHOR_NAME: author.name,

@@ -40,7 +40,7 @@ const TABLE = {
       'workspace.',
       'workflows.',
     ),
-    tools: ['bwrap', 'chromium', 'curl', 'openssl'],
+    tools: ['bwrap', 'chromium', 'curl', 'openssl', '/etc/protocols'],
   },
   'cluster-journey': {
     about: 'Helm installs on one real Kubernetes cluster, and on two',

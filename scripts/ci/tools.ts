@@ -4,6 +4,7 @@ import { delimiter, join } from 'node:path';
 
 /** Programs in PATH, or files by their absolute path, that tests need → the Debian packages that contain them. */
 export const TOOLS = {
+  '/etc/protocols': 'netbase',
   '/usr/bin/pytest-3': 'python3-pytest',
   '/usr/lib/python3/dist-packages/pip': 'python3-pip',
   '/usr/sbin/sshd': 'openssh-server',

@@ -11,6 +11,16 @@ export interface MinimalRepository {
 /** Constant, so that a test learns nothing from git that the files do not show. */
 const SIGNATURE = 'mindmesh <mindmesh@localhost> 946684800 +0000';
 const BRANCH = 'refs/heads/main';
+const PACK_OPTIONS = [
+  '--quiet',
+  '--revs',
+  // Compression takes time, and reused data would show which files were changed after the clone.
+  '--no-reuse-object',
+  '--window=0',
+  '--compression=0',
+  // The sandbox limits the size of a file.
+  '--max-pack-size=64m',
+];
 
 /**
  * Writes a `.git` directory with one commit and one tag. It is built from nothing, so it has no other object or setting.
@@ -26,9 +36,7 @@ export async function writeMinimalGit(git: Git, { tree, tag }: MinimalRepository
     `object ${commit}\ntype commit\ntag ${tag}\ntagger ${SIGNATURE}\n\n${tag}\n`,
   );
   for (const each of ['objects/pack', 'refs/heads', 'refs/tags']) await mkdir(join(dir, each), { recursive: true });
-  // Deltas take time, and would show which files were changed after the clone.
-  const pack = ['--quiet', '--revs', '--window=0', '--no-reuse-delta', join(dir, 'objects/pack/pack')];
-  await git.run(['pack-objects', ...pack], { input: `${annotation}\n` });
+  await git.run(['pack-objects', ...PACK_OPTIONS, join(dir, 'objects/pack/pack')], { input: `${annotation}\n` });
   await git.run(['read-tree', tree], { env: { GIT_INDEX_FILE: join(dir, 'index') } });
   const files = {
     HEAD: `ref: ${BRANCH}`,

@@ -84,12 +84,12 @@ async function checkOutSubmodule(
   const { sha } = submodule;
   const all = await listCommitFiles(sha, git);
   const excluded = new Set(all.filter((file) => isExcluded(`${path}/${file.path}`)));
+  for (const file of excluded) await rm(join(workTree, file.path), { force: true });
   const visible = all.filter((file) => !excluded.has(file));
   const pointers = (await findLfsFiles(git, visible, signal)).map((file) => ({
     ...file,
     path: `${path}/${file.path}`,
   }));
-  for (const file of excluded) await rm(join(workTree, file.path), { force: true });
   const { notes } = await lfs.writeFiles(pointers, origin, files, signal);
   return { notes, nested: await listSubmodules({ git, sha, origin }, path) };
 }

@@ -116,7 +116,7 @@ export interface SandboxCommand {
 export interface CommandChanges {
   /** A removed file has no text. A file may have been written with the text that it had. */
   readonly files: readonly { readonly path: string; readonly text: string | null }[];
-  /** Files that are too large, or not UTF-8 text. */
+  /** Files that are too large, not UTF-8 text, or stored in Git LFS. */
   readonly unreadable: readonly string[];
 }
 
@@ -139,7 +139,7 @@ export interface SandboxResult {
   readonly changes?: CommandChanges;
   /** Packages that the repository names and that could not be installed. */
   readonly lacking?: readonly string[];
-  /** What went wrong with packages, submodules or `setup`. The output ends with it, too. */
+  /** What went wrong with packages or `setup`. The output ends with it, too. */
   readonly installProblem?: string;
   /** Remarks on the environment that may explain why tests cannot run, such as a pinned version that is unavailable. */
   readonly notes?: readonly string[];

@@ -63,7 +63,8 @@ async function runCommand(
   const result = await workspace.run({ argv, ...where, ...limits, returnsChanges }, signal);
   // The command was killed by a shutdown, and runs again when the task continues.
   if (signal.aborted) throw shutdownError();
-  const output = stripTerminalCodes(result.output);
+  const notes = result.exitCode === 0 ? [] : (result.notes ?? []);
+  const output = stripTerminalCodes([result.output, ...notes].join('\n'));
   return { text: formatTextResult('OUTPUT', output, redact, [describeEnd(result)], MAX_OUTPUT_CHARS), result };
 }
 
@@ -78,7 +79,9 @@ async function adoptChanges({ changes }: SandboxResult, { copy, redact, noteWrit
   if (changes === undefined)
     return 'No changes were kept: the command was stopped, or its changes exceed the size limit.';
   const kept: string[] = [];
-  const dropped = changes.unreadable.map((path) => `not kept: ${path}: it is too large, or not text`);
+  const dropped = changes.unreadable.map(
+    (path) => `not kept: ${path}: it is too large, not text, or stored in Git LFS`,
+  );
   for (const { path, text } of changes.files) {
     if (!copy.isTooLarge(path) && (text ?? undefined) === (await copy.read(path))) continue;
     const problem = await (text === null

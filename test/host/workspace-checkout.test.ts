@@ -1,0 +1,150 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
+import { Sandbox } from '../../daemon/workspace/sandbox.ts';
+import type { Workspace, WorkspaceSpec } from '../../roles/ports/code/workspace.ts';
+import { Checkout } from '../support/checkout.ts';
+import { startGitServer } from '../support/git-server.ts';
+import { LFS_ATTRIBUTES, toLfsObject, toLfsPointer } from '../support/lfs.ts';
+import { never } from './build-world.ts';
+import { needTool } from './need.ts';
+
+const SUBMODULE = ['-c', 'protocol.file.allow=always', 'submodule', '--quiet'];
+
+/** Opens a workspace at the last commit of a local checkout. Fails the test if the forge gets a request. */
+async function open(t: TestContext, checkout: Checkout, spec: Partial<WorkspaceSpec> = {}): Promise<Workspace> {
+  needTool('bwrap');
+  const forge = await startGitServer(checkout.root);
+  t.after(async () => {
+    await forge.close();
+    assert.deepEqual(forge.credentials, []);
+  });
+  const { dir: root, gitDir } = checkout;
+  const options = {
+    dir: join(checkout.root, 'workspaces'),
+    siteUrlOf: () => forge.url,
+    checkout: { root, gitDir, objectsDir: join(gitDir, 'objects') },
+  };
+  const parts = { sandbox: new Sandbox({ hidden: [] }), credentials: async () => undefined };
+  const baseSha = checkout.git(['rev-parse', 'HEAD']).trim();
+  return new GitWorkspaces(options, parts).open(
+    { key: 'a', repository: 'acme/app', base: 'main', baseSha, ...spec },
+    never,
+  );
+}
+
+function sh(workspace: Workspace, script: string, returnsChanges = false) {
+  return workspace.run({ argv: ['sh', '-ec', script], returnsChanges }, never);
+}
+
+function storeLfsObject(gitDir: string, content: string, stored = content): void {
+  const { oid } = toLfsObject(content);
+  const dir = join(gitDir, 'lfs/objects', oid.slice(0, 2), oid.slice(2, 4));
+  mkdirSync(dir, { recursive: true });
+  writeFileSync(join(dir, oid), stored);
+}
+
+test('host / checkout / tests have its submodules at the recorded commit, and the missing ones are named', async (t) => {
+  using app = new Checkout();
+  using library = new Checkout();
+  using inner = new Checkout();
+  inner.commit({ 'inner.txt': 'nested\n' });
+  library.git([...SUBMODULE, 'add', inner.dir, 'inner']);
+  library.commit({ 'a.txt': 'recorded\n', '.gitattributes': LFS_ATTRIBUTES, 'a.dat': toLfsPointer('large\n') });
+  for (const path of ['vendor/lib', 'unused']) app.git([...SUBMODULE, 'add', library.dir, path]);
+  app.git([...SUBMODULE, 'update', '--init', '--recursive', 'vendor/lib']);
+  app.commit({});
+  app.git([...SUBMODULE, 'deinit', '--force', 'unused']);
+  storeLfsObject(join(app.gitDir, 'modules/vendor/lib'), 'large\n');
+  writeFileSync(join(app.dir, 'vendor/lib/a.txt'), 'later\n');
+  app.git(['-C', 'vendor/lib', 'commit', '--quiet', '--all', '--message', 'Later']);
+
+  const result = await sh(await open(t, app), 'git status --short; cd vendor/lib; cat a.txt a.dat inner/inner.txt');
+  assert.deepEqual(result, {
+    exitCode: 0,
+    timedOut: false,
+    output: 'recorded\nlarge\nnested\n',
+    notes: [
+      'The submodule unused was skipped: it is not initialised in the checkout. Run `git submodule update --init --recursive`.',
+    ],
+  });
+});
+
+test('host / checkout / tests have its LFS content, which is verified and never returned as a change', async (t) => {
+  using app = new Checkout();
+  const contents = { 'rates.dat': 'rates\n', 'absent.dat': 'absent\n', 'damaged.dat': 'whole\n' };
+  const pointers = Object.fromEntries(Object.entries(contents).map(([path, text]) => [path, toLfsPointer(text)]));
+  app.commit({ '.gitattributes': LFS_ATTRIBUTES, ...pointers, 'fixture.txt': toLfsPointer('rates\n') });
+  storeLfsObject(app.gitDir, 'rates\n');
+  storeLfsObject(app.gitDir, 'whole\n', 'wrong\n');
+  const workspace = await open(t, app);
+
+  const { output, notes } = await sh(workspace, 'git status --short; cat rates.dat damaged.dat fixture.txt');
+  assert.equal(output, `rates\n${toLfsPointer('whole\n')}${toLfsPointer('rates\n')}`);
+  assert.deepEqual(notes, [
+    'Git LFS content is missing for absent.dat: the object was not found. Run `git lfs pull`.',
+    'Git LFS content is missing for damaged.dat: the object does not match its pointer.',
+  ]);
+
+  const { changes } = await sh(
+    workspace,
+    'echo more >> rates.dat; cp rates.dat copy.dat; rm absent.dat; echo a > a',
+    true,
+  );
+  assert.deepEqual(changes, {
+    files: [
+      { path: 'absent.dat', text: null },
+      { path: 'a', text: 'a\n' },
+    ],
+    unreadable: ['copy.dat', 'rates.dat'],
+  });
+  assert.equal(await workspace.diff(), '');
+
+  await workspace.write('rates.dat', 'rates\n');
+  const commit = { branch: 'fix', message: 'Fix', author: { name: 'a', email: 'a@example.org' }, at: 0 };
+  await assert.rejects(workspace.push(commit, never), /rates\.dat: it is stored in Git LFS/);
+});
+
+test('host / checkout / git shows one commit with the files of the sandbox and the version, and nothing else', async (t) => {
+  using app = new Checkout();
+  app.commit({ 'old.txt': 'history\n' });
+  app.git(['tag', 'v1.2.3-rc.1']);
+  app.git(['remote', 'add', 'origin', 'http://user:password@127.0.0.1/acme/app.git']);
+  app.commit({ 'old.txt': null, 'a.txt': 'head\n', 'src/b.txt': 'b\n' });
+  const workspace = await open(t, app);
+  const script = `git describe --dirty; git status --short --branch; git ls-files; git rev-list --count --all; git fsck
+    git cat-file --batch-all-objects --batch | grep -aE '^(head|base|history)$'; cat .git/config; ls .git`;
+  const expect = (text: string) =>
+    `v1.2.3\n## main\na.txt\nsrc/b.txt\n1\n${text}\n[core]\n\trepositoryformatversion = 0\n\tsymlinks = false\nHEAD\nconfig\nindex\nobjects\nrefs\n`;
+  assert.equal((await sh(workspace, script)).output, expect('head'));
+  await workspace.write('a.txt', 'base\n');
+  assert.equal((await sh(workspace, script)).output, expect('base'));
+
+  // The same files give the same repository, whether they were committed or written.
+  const digest = 'find .git -type f | sort | xargs sha256sum';
+  const written = await sh(workspace, digest);
+  app.commit({ 'a.txt': 'base\n' });
+  assert.equal((await sh(await open(t, app, { key: 'b' }), digest)).output, written.output);
+
+  const { changes } = await sh(workspace, 'echo c > c.txt; git add c.txt; git stash list; git tag other', true);
+  assert.deepEqual(changes, { files: [{ path: 'c.txt', text: 'c\n' }], unreadable: [] });
+});
+
+test('host / checkout / excluded files are in no submodule, LFS file or git object, also during setup', async (t) => {
+  using app = new Checkout();
+  using library = new Checkout();
+  library.commit({ 'a.txt': 'a\n', 'private/key.txt': 'excluded\n' });
+  app.git([...SUBMODULE, 'add', library.dir, 'lib']);
+  const files = { 'private/key.txt': 'excluded\n', 'private/key.dat': toLfsPointer('excluded\n') };
+  app.commit({ '.gitattributes': LFS_ATTRIBUTES, ...files });
+  storeLfsObject(app.gitDir, 'excluded\n');
+  const search = '{ grep -r excluded .; git cat-file --batch-all-objects --batch | grep -aE "excluded|key"; } || true';
+  const workspace = await open(t, app, {
+    exclusions: ['!**/private/**'],
+    setup: [`found=$(${search}); echo "$found" > setup.log`],
+  });
+  for (const path of Object.keys(files)) await workspace.remove(path);
+  assert.equal((await sh(workspace, `cat setup.log lib/a.txt; ${search}`)).output, '\na\n');
+});
