@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import { parse } from 'smol-toml';
 import type { JsonObject } from '../../../lib/json.ts';
 import { truncate } from '../../../lib/truncate.ts';
+import type { SandboxCommand } from '../../../roles/ports/code/workspace.ts';
 import type { Environment } from '../../network/settings.ts';
 import type { InstalledRuntime } from '../../sandbox/runtimes.ts';
 import type { RegistryAccess } from '../registries/registries.ts';
@@ -84,6 +85,17 @@ export interface Ecosystem {
    * @returns notes
    */
   compile?(session: InstallSession, project: Project, outcome: InstallOutcome): Promise<readonly string[]>;
+  /** Adds to an installation for a focus, when a command needs more: a test or a fix may import any dependency. */
+  readonly extension?: {
+    /** Whether the output of a failed command shows that a package was not downloaded. */
+    isNeeded(output: string): boolean;
+    /** @returns what went wrong */
+    install(
+      session: InstallSession,
+      command: SandboxCommand,
+      env: Readonly<Record<string, string>>,
+    ): Promise<readonly string[]>;
+  };
   /** Removes node-specific details from an updated lock file. */
   cleanLock?(renewed: string, previous: string): string;
 }

@@ -30,6 +30,7 @@ import { JAVA } from './java.ts';
 import { JAVASCRIPT } from './javascript.ts';
 import {
   type Installation,
+  moveInstallation,
   type PackageCache,
   readInstallation,
   removeInstallation,
@@ -95,6 +96,14 @@ interface Installed {
   readonly toolchain: Toolchain | undefined;
 }
 
+interface InstallationPlan {
+  readonly key: string;
+  readonly path: string;
+  readonly from: SandboxSnapshot;
+  /** The installation to continue from. Default: that of the base, if possible. */
+  readonly start?: Installed;
+}
+
 /** Runs commands with the installed packages, and reports which are missing. */
 export interface Preparation extends Pick<SandboxResult, 'lacking' | 'installProblem' | 'notes'> {
   /** Undefined if `setup` failed. */
@@ -112,7 +121,7 @@ export class Installer {
   }
 
   /** Installs the packages that the current files require, unless they are already installed. */
-  async prepare(state: WorkspaceState): Promise<Preparation> {
+  async prepare(state: WorkspaceState, mayExtend = this.#options.focus !== undefined): Promise<Preparation> {
     const { working, current, submodules, signal } = state;
     const installed: Installed[] = [];
     for (const ecosystem of await this.#selectEcosystems(current))
@@ -146,7 +155,37 @@ export class Installer {
         ...files,
         env: { ...buildEnv(installed, command.folder ?? ''), ...offlineEnv },
       });
-    return { ...missing, run };
+    if (!mayExtend || installProblem !== '') return { ...missing, run };
+    return { ...missing, run: async (command) => this.#extendIfNeeded(command, await run(command), installed, state) };
+  }
+
+  /**
+   * Downloads what a failed command was missing, and runs it again. That depends on the current files, so only this
+   * workspace's copy of the installation is extended, never the cache.
+   */
+  async #extendIfNeeded(
+    command: SandboxCommand,
+    result: SandboxResult,
+    installed: readonly Installed[],
+    state: WorkspaceState,
+  ): Promise<SandboxResult> {
+    const start = installed.find(({ ecosystem }) => ecosystem.extension?.isNeeded(result.output));
+    const extension = start?.ecosystem.extension;
+    if (!start || !extension || result.exitCode === 0 || result.timedOut || state.signal.aborted) return result;
+    const { ecosystem, installation } = start;
+    const path = `${start.path}-extended`;
+    const plan = { key: installation.key, path, from: state.current, start };
+    const { problems } = await this.#create(ecosystem, plan, state, async (session) => ({
+      ...installation,
+      problems: await extension.install(session, command, buildEnv([start], command.folder ?? '')),
+    }));
+    if (problems.length > 0 || state.signal.aborted) {
+      await removeInstallation(path);
+      return { ...result, installProblem: joinProblems(problems) };
+    }
+    await moveInstallation(path, start.path);
+    for (const slot of ['base', 'changed'] as const) await removeInstallation(await this.#locate('setup', slot));
+    return (await (await this.prepare(state, false)).run?.(command)) ?? result;
   }
 
   /** Installs the dependencies that differ from the base, and returns the lock files for them. */
@@ -258,13 +297,13 @@ export class Installer {
 
   async #create(
     ecosystem: Ecosystem,
-    { key, path, from }: { readonly key: string; readonly path: string; readonly from: SandboxSnapshot },
+    { key, path, from, start: extended }: InstallationPlan,
     state: WorkspaceState,
     install: Parameters<typeof createInstallation>[2],
   ): Promise<Installation> {
     const { submodules, signal } = state;
     const { slot } = await this.#findSource(ecosystem, key, state);
-    const start = slot === 'changed' ? await this.#findStart(ecosystem, state) : undefined;
+    const start = extended ?? (slot === 'changed' ? await this.#findStart(ecosystem, state) : undefined);
     const project = await this.#loadProject(from, ecosystem);
     const toolchain = ecosystem.selectRuntime?.(project)?.toolchain;
     const content = {

@@ -31,6 +31,12 @@ export async function writeInstallation(path: string, installation: Installation
   await rename(`${path}.new`, `${path}.json`);
 }
 
+/** Replaces the files at `to` instead of writing to them, because the cache may hold links to them. */
+export async function moveInstallation(from: string, to: string): Promise<void> {
+  await removeInstallation(to);
+  for (const ending of ['tar', 'json']) await rename(`${from}.${ending}`, `${to}.${ending}`);
+}
+
 export async function removeInstallation(path: string): Promise<void> {
   for (const ending of ['json', 'tar']) await rm(`${path}.${ending}`, { force: true });
 }
