@@ -14,8 +14,10 @@ import {
   START_DELAY_MS,
 } from '../../roles/aggregator/reconcile/reconciler.ts';
 import { GRACE_MS } from '../../roles/aggregator/reconcile/repository-reconciler.ts';
+import { MAX_CHECKED_TESTS } from '../../roles/general/agents/developer/proof/check.ts';
+import { MAX_SUITE_FILES, NEARBY_FILES } from '../../roles/general/agents/developer/proof/judge.ts';
 import { MAX_ATTEMPTS, MAX_OUTPUT_CHARS, PROOF_BUDGET } from '../../roles/general/agents/developer/proof/prove.ts';
-import { MAX_SUITE_MS } from '../../roles/general/agents/developer/proof/trial.ts';
+import { MAX_SUITE_MS } from '../../roles/general/agents/developer/proof/regression.ts';
 import { NEAR_LINES } from '../../roles/general/agents/developer/proof/versions.ts';
 import { MAX_SHOWN_FINDINGS } from '../../roles/general/agents/reviewer/conversation/findings.ts';
 import { MAX_ANSWERS } from '../../roles/general/agents/reviewer/conversation/limits.ts';
@@ -303,7 +305,17 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
       [
         'Time for the existing tests',
         duration(MAX_SUITE_MS),
-        'The run is stopped. Only tests that failed until then count against the fix.',
+        'The run is stopped. Only tests that failed until then count against the fix, and the proof says so.',
+      ],
+      [
+        'Test files of a suite that a fix must not break',
+        count(MAX_SUITE_FILES),
+        `Only the ${NEARBY_FILES} nearest files run, and the proof says so.`,
+      ],
+      [
+        'Existing tests that the check of the environment tries',
+        count(MAX_CHECKED_TESTS),
+        'If none of them can run, no model is called.',
       ],
       [
         "Distance of the model's fix from the finding",

@@ -11,7 +11,7 @@ import type { ProofStep } from '../../../roles/general/agents/developer/proof/ch
 import { toClaim } from '../../../roles/general/agents/developer/proof/mesh/claim.ts';
 import { openProofWorkspace } from '../../../roles/general/agents/developer/proof/open-workspace.ts';
 import { abandonProof, advanceProof } from '../../../roles/general/agents/developer/proof/prove.ts';
-import { type Claim, createProofState } from '../../../roles/general/agents/developer/proof/state.ts';
+import { createProofState, type ProofState } from '../../../roles/general/agents/developer/proof/state.ts';
 import { createStepContext, pinToHead } from '../../../roles/general/context/step-context.ts';
 import type { HandlerParts } from '../../../roles/general/handlers.ts';
 import { createFileReader } from '../../../roles/general/review/note.ts';
@@ -64,38 +64,41 @@ async function proveEach(remarks: readonly Remark[], workspaces: Workspaces, run
   onProgress(`Proving ${plural(remarks.length, 'defect')} in the sandbox; Ctrl-C shows the review at once`);
   const read = createFileReader({ forge: parts.forge, repository: pull.repository, signal });
   const judge = { ...task, subject: event.subject, general: DEVELOPER, actor: event.actor };
+  let checks: ProofState['checks'];
   for (const [index, remark] of remarks.entries()) {
     const report = (text: string) => onProgress(`Proof ${index + 1} of ${remarks.length}: ${text}`);
     report(remark.title);
     const claim = await toClaim(remark, pull.head.sha, read);
     const spec = { key: event.id, branch: pull.head.ref, focus: claim.path, onProgress: report };
     const workspace = await openProofWorkspace(workspaces, spec, pinned);
-    const proof = await prove(claim, pull, { ...pinned, parts: { ...unpinned.parts, workspace } }, report);
+    const step = { ...pinned, parts: { ...unpinned.parts, workspace, onProgress: report } };
+    const { proof, state } = await prove(
+      createProofState(claim, { head: pull.head.sha, base: pull.base.sha }, checks),
+      step,
+    );
+    ({ checks } = state);
     await recordProof(judge, proof, parts);
     report(PROOF_LABELS[proof.result]);
   }
 }
 
 async function prove(
-  claim: Claim,
-  pull: ForgePullRequest,
+  first: ProofState,
   step: ProofStep,
-  report: LocalReviewProgress,
-): Promise<Proof> {
+): Promise<{ readonly proof: Proof; readonly state: ProofState }> {
   const { signal } = step.task;
-  let state = createProofState(claim, { head: pull.head.sha, base: pull.base.sha });
+  let state = first;
   try {
     for (;;) {
-      if (state.next === 'judge' && state.answer?.verdict === 'test') report('running the test');
       const progress = await advanceProof(state, step);
       // An interrupted command looks like a failed one.
       signal.throwIfAborted();
-      if ('proof' in progress) return progress.proof;
+      if ('proof' in progress) return { proof: progress.proof, state };
       state = progress.state;
     }
   } catch (error) {
     signal.throwIfAborted();
-    return abandonProof(state, `The proof failed: ${asMeshError(error).message}.`);
+    return { proof: abandonProof(state, `The proof failed: ${asMeshError(error).message}.`), state };
   }
 }
 

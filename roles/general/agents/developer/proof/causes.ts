@@ -2,8 +2,9 @@ import { truncate } from '../../../../../lib/truncate.ts';
 import { findEnvironmentFailure } from '../testing/environment-failures.ts';
 import type { SuiteOutcome } from '../testing/report.ts';
 
-export const MAX_CAUSE_CHARS = 1_400;
-const MAX_PROBLEM_CHARS = 600;
+/** Leave room for the fix in the reason of a proof. */
+const MAX_PROBLEM_CHARS = 420;
+const MAX_NOTES_CHARS = 500;
 const FIX_INSTALLATION = 'Fix that, or install the packages with `setup` in `.mindmesh.yaml`.';
 export const NO_TEST_COMMAND = 'No test command was detected for this file. Set `tests` in `.mindmesh.yaml`.';
 export const FIX_COMMAND = 'Set `tests` or `setup` in `.mindmesh.yaml`.';
@@ -24,14 +25,14 @@ export function explainEnvironment({ report, output }: SuiteOutcome, control?: S
   const problem = hasRun ? undefined : installProblem;
   const sentences = [
     problem && toSentence(`Problem during setup: ${truncate(problem.replaceAll(/\s+/g, ' '), MAX_PROBLEM_CHARS)}`),
-    ...(hasRun && failure === undefined ? [] : notes.map(toSentence)),
+    (!hasRun || failure) && truncate(notes.map(toSentence).join(' '), problem ? MAX_NOTES_CHARS / 2 : MAX_NOTES_CHARS),
     problem ? FIX_INSTALLATION : failure,
     end === 'missing' &&
       !problem &&
       !failure &&
       'Declare it as a dependency, or install it with `setup` in `.mindmesh.yaml`.',
   ];
-  return truncate(sentences.filter(Boolean).join(' '), MAX_CAUSE_CHARS) || undefined;
+  return sentences.filter(Boolean).join(' ') || undefined;
 }
 
 export function toSentence(text: string): string {

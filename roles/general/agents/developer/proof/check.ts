@@ -9,9 +9,9 @@ import { narrowSuite } from './commands.ts';
 import { findExistingTests } from './existing-tests.ts';
 import { detectTestLanguage } from './file-roles.ts';
 import type { NarrowCommand, TestTarget } from './narrow/narrowing.ts';
+import { MAX_SUITE_MS } from './regression.ts';
 import type { RunTests } from './run-tests.ts';
 import { countOf, exceedsLimit, explainNoResult } from './runs.ts';
-import { MAX_SUITE_MS } from './trial.ts';
 import { applyOverlay, type Overlay, revertProduct } from './versions.ts';
 
 /** Whether the tests near a source file run in the sandbox. */
@@ -120,7 +120,9 @@ function evaluate({ test, run }: Attempt): Omit<EnvironmentCheck, 'attempt'> {
   const error = findErrorLine(run.output)?.slice(0, MAX_ERROR_CHARS);
   const problem = explainNoResult(run) ?? `${isUnloaded ? 'does not load' : 'fails'}: ${error}`;
   const fact = toSentence(`An existing test ${problem}`);
-  const mayWork = end === 'none' ? run.report.installProblem === undefined : end === 'failed' && !isUnloaded && !cause;
+  const isOwnError = run.output.split('\n').some((line) => line.replace(/:\d+$/, ':').endsWith(`${test.path}:`));
+  const isOldFailure = end === 'failed' && cause === undefined && (!isUnloaded || isOwnError);
+  const mayWork = end === 'none' ? run.report.installProblem === undefined : isOldFailure;
   return mayWork
     ? { result: 'inconclusive', reason: fact }
     : { result: 'not-run', reason: `${fact} ${cause ?? FIX_COMMAND}` };

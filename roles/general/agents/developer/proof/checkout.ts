@@ -13,7 +13,9 @@ import { detectTestSuites } from '../testing/suites.ts';
 import type { WorkbenchParts } from '../workbench.ts';
 
 /** Pinned to the head and the base of the change, with a workspace at the head. */
-export type ProofStep = StepContext<AgentParts & WorkbenchParts & { readonly model: Model }>;
+export type ProofStep = StepContext<
+  AgentParts & WorkbenchParts & { readonly model: Model; onProgress?(text: string): void }
+>;
 
 /** Enough to read files and to run tests. */
 export type CheckoutStep = StepContext<AgentParts & Pick<WorkbenchParts, 'workspace'>>;

@@ -51,7 +51,7 @@ export async function* findExistingTests(
     const code = ((await read(candidate)) ?? '').replaceAll('\r\n', '\n');
     const declaration = DECLARATIONS.find(([pattern]) => pattern.test(candidate))?.[1];
     const found = declaration && code.matchAll(declaration).find(([text]) => !DISABLED.test(text));
-    if (found) yield { path: candidate, name: found.groups?.name ?? '' };
+    if (found) yield { path: candidate, name: found.groups?.name ?? '', subject: path };
   }
 }
 

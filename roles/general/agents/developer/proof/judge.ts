@@ -1,15 +1,19 @@
 import { MAX_PROOF_TEST_BYTES, type Proof } from '../../../../../protocols/work/proof.ts';
 import type { FileEdit } from '../form.ts';
+import type { TestSuite } from '../testing/suite.ts';
 import { EMPTY_DRAFT } from '../tools/conversation.ts';
 import { WorkingCopy } from '../tools/working-copy.ts';
 import type { WorkbenchParts } from '../workbench.ts';
 import { type Checkout, loadCheckout, type ProofStep } from './checkout.ts';
 import { narrowSuite, selectSuite } from './commands.ts';
+import { listNearestTests } from './existing-tests.ts';
+import { isTestFile } from './file-roles.ts';
 import type { ProofAnswer, ProposedTest } from './form.ts';
+import type { NarrowCommand } from './narrow/narrowing.ts';
 import { createTestRunner } from './run-tests.ts';
 import { notRun } from './runs.ts';
 import type { Claim, ProofState } from './state.ts';
-import { findTestProblem, placeTest } from './test-file.ts';
+import { findTestProblem, isPlainPath, placeTest } from './test-file.ts';
 import { runTrial } from './trial.ts';
 import {
   applySuggestion,
@@ -25,9 +29,14 @@ export interface Judgement extends Pick<Proof, 'result' | 'reason' | 'test' | 'p
   readonly output?: string;
   /** There is no further attempt. */
   readonly isFinal?: boolean;
+  readonly isEnvironment?: boolean;
 }
 
+/** Of a suite with more test files than this, only the nearest ones run. */
+export const MAX_SUITE_FILES = 150;
+export const NEARBY_FILES = 5;
 const MAX_FIX_BYTES = 4_000;
+const REMOVED_ASSERTION = /^-(?!\s*(?:import|from|use)\b|.*\brequire\().*(?:assert|expect|should|want)/im;
 
 /**
  * Runs the model's test, and decides what it shows. May be interrupted at any point and repeated.
@@ -51,11 +60,16 @@ export async function judgeTest(
   const candidates = [await applySuggestion(claim, checkout), own, await revertProduct(commits.base, checkout)];
   const versions = candidates.filter((each) => typeof each === 'object');
   if (rejection !== undefined && versions.length === 0) return notRun(rejection);
-  const narrow = narrowSuite(suite, test, checkout.facts);
+  const narrow = narrowSuite(suite, { ...test, subject: claim.path }, checkout.facts);
+  const nearby = narrow && (await selectNearbyTests(narrow, suite, [test.path, claim.path], checkout));
+  const existing = nearby ?? [narrow?.related ?? suite];
   const startedAt = parts.runtime.monotonic();
   const elapsedMs = () => parts.runtime.monotonic() - startedAt;
   const run = createTestRunner(checkout, deadline, step);
-  const trial = await runTrial({ test, versions, suite, narrow }, { read: checkout.read, run, elapsedMs });
+  const trial = await runTrial(
+    { test, versions, suite, narrow, existing },
+    { read: checkout.read, run, elapsedMs, onProgress: parts.onProgress },
+  );
   const { command, failing } = trial;
   const masked = parts.redact(patch.text);
   const shown = {
@@ -69,14 +83,39 @@ export async function judgeTest(
     const reason = [
       trial.hasSuggestionFailed && 'The suggestion does not make it pass.',
       trial.failsAtBase && 'Without this change it fails too, but differently.',
+      trial.isSuiteUnfinished && 'The existing tests did not finish, so they may still require this behaviour.',
+      nearby && command !== suite && 'Only the nearest existing tests were run, because the suite is large.',
+      trial.version.passedWith.kind === 'base' &&
+        editsAssertions(checkout) &&
+        'The change also edits existing assertions, so the new behaviour may be intended.',
     ]
       .filter(Boolean)
       .join(' ');
     return { result: 'reproduced', reason, test: shown, passedWith: trial.version.passedWith };
   }
-  const { result, about = failing, tried, isFinal } = trial;
+  const { result, about = failing, tried, isFinal, isEnvironment } = trial;
   const reason = tried !== undefined && rejection !== undefined ? `${rejection} ${trial.reason}` : trial.reason;
-  return { result, reason, test: shown, output: about.output, isFinal };
+  return { result, reason, test: shown, output: about.output, isFinal, isEnvironment };
+}
+
+/** Returns commands for the tests that stand for a suite that is too large to finish. */
+async function selectNearbyTests(
+  narrow: NarrowCommand,
+  suite: TestSuite,
+  [test, subject]: readonly [string, string],
+  { facts, suites }: Checkout,
+) {
+  const tests = listNearestTests(subject, facts.paths).filter(
+    (path) => isPlainPath(path) && selectSuite(suites, path) === suite,
+  );
+  if (narrow.related !== undefined || tests.length <= MAX_SUITE_FILES) return undefined;
+  const paths = new Set([...tests.filter((path) => path === test), ...tests.slice(0, NEARBY_FILES)]);
+  const commands = [...paths].flatMap((path) => narrowSuite(suite, { path, name: '', subject }, facts) ?? []);
+  return commands.length === 0 ? undefined : commands;
+}
+
+function editsAssertions({ changes }: Checkout): boolean {
+  return changes.items.some(({ path, patch = '' }) => isTestFile(path) && REMOVED_ASSERTION.test(patch));
 }
 
 /** Returns the test as a patch, or why it is rejected. */

@@ -2,9 +2,10 @@ import type { Message } from '../../../../ports/models/model.ts';
 import type { Redact } from '../../../../text/secrets/redact.ts';
 import { formatHunks, listSide, parseHunks } from '../../../code/hunks.ts';
 import { formatLinesResult, formatTextResult } from '../../../tools/tool-result.ts';
-import type { TestSuite } from '../testing/suite.ts';
+import { formatCommand, type TestSuite } from '../testing/suite.ts';
 import type { Checkout, ProofStep } from './checkout.ts';
 import { listNearestTests } from './existing-tests.ts';
+import { isTestFile } from './file-roles.ts';
 import type { Claim } from './state.ts';
 import { MAX_TEST_BYTES } from './test-file.ts';
 
@@ -15,10 +16,16 @@ const EXAMPLE_LINES = 35;
 const MAX_TEST_PATHS = 6;
 const MAX_PART_CHARS = 4_000;
 
+interface TestSetup {
+  readonly suite: TestSuite;
+  /** The command with which an existing test passed in the sandbox. */
+  readonly checked?: string;
+}
+
 /** Returns a first prompt with all that most tests need, so that the model can answer without tools. */
 export async function buildProofPrompt(
   claim: Claim,
-  suite: TestSuite,
+  { suite, checked }: TestSetup,
   checkout: Checkout,
   { parts: { templates, redact } }: ProofStep,
 ): Promise<readonly Message[]> {
@@ -29,12 +36,14 @@ export async function buildProofPrompt(
   const replaced = suggestion && `Replace lines ${suggestion.line} to ${suggestion.endLine} with:`;
   const variables = {
     maxTestBytes: MAX_TEST_BYTES,
+    hasOwnTests: checkout.changes.items.some((file) => isTestFile(file.path)),
     isRust: path.endsWith('.rs'),
     finding: show('FINDING', `${path}${claim.line === undefined ? '' : `:${line}`}: ${title}\n${detail}`),
     suggestion: show('SUGGESTION', suggestion === undefined ? '' : `${replaced}\n${suggestion.replacement}`),
     code: showLines(await checkout.read(path), range, redact),
     diff: show('DIFF', selectHunks(path, range, checkout, redact)),
-    command: show('COMMAND', `${suite.folder === '' ? '' : `cd ${suite.folder} && `}${suite.shown}`),
+    command: show('COMMAND', formatCommand(suite)),
+    checked: show('COMMAND', checked ?? ''),
     tests: show('PATHS', tests.join('\n')),
     example: showLines(tests[0] && (await checkout.read(tests[0])), { from: 1, to: EXAMPLE_LINES }, redact),
   };

@@ -14,17 +14,20 @@ import { formatTextResult } from '../../../tools/tool-result.ts';
 import { TOOLS } from '../../../tools/tools.ts';
 import { isWait } from '../../../workflow/waits.ts';
 import type { AuditedAction } from '../../../workflow/workflow.ts';
+import { formatCommand } from '../testing/suite.ts';
 import { EMPTY_DRAFT } from '../tools/conversation.ts';
 import { type CommandContext, TRY_COMMAND } from '../tools/run-command.ts';
 import { viewWorkingCopy } from '../tools/work-context.ts';
 import { WorkingCopy } from '../tools/working-copy.ts';
 import { NO_TEST_COMMAND } from './causes.ts';
+import { checkEnvironment, identifyPackage } from './check.ts';
 import { listFiles, loadCheckout, type ProofStep } from './checkout.ts';
 import { selectSuite } from './commands.ts';
 import { isProductFile } from './file-roles.ts';
 import { PROOF_FORM, type ProofAnswer } from './form.ts';
 import { type Judgement, judgeTest } from './judge.ts';
 import { buildProofPrompt } from './prompt.ts';
+import { createTestRunner } from './run-tests.ts';
 import { notRun } from './runs.ts';
 import type { ProofState } from './state.ts';
 
@@ -32,7 +35,8 @@ import type { ProofState } from './state.ts';
 export const PROOF_BUDGET: Budget = { turns: 10, tokens: 100_000, seconds: 1_200, perBatch: false };
 /** Tests that the model may submit for one finding. */
 export const MAX_ATTEMPTS = 3;
-const MAX_REASON_CHARS = 600;
+const MAX_REASON_CHARS = 1_000;
+const MAX_OPINION_CHARS = 550;
 export const MAX_OUTPUT_CHARS = 4_000;
 
 /** None of them changes a file: the test and the fix are part of the answer. */
@@ -45,7 +49,7 @@ type ProofProgress = ({ readonly state: ProofState } | { readonly proof: Proof }
 };
 
 /**
- * Takes one step: a turn of the model, its tool calls, or the runs of its test. A step has no effects, so it may be
+ * Takes one step: the check of the environment, a turn of the model, its tool calls, or the runs of its test. A step has no effects, so it may be
  * repeated. The caller must ensure that no untrusted author wrote the head (T6).
  * @throws MeshError of the workspace, `exclusions-unknown`, or while the model is unavailable
  */
@@ -60,8 +64,8 @@ export function abandonProof(state: ProofState, reason: string): Proof {
 }
 
 async function ask(before: ProofState, step: ProofStep): Promise<ProofProgress> {
-  const prompt = before.prompt.length > 0 ? before.prompt : await preparePrompt(before, step);
-  if (typeof prompt === 'string') return { proof: abandonProof(before, prompt), actions: [] };
+  const prompt = before.prompt.length > 0 ? before.prompt : await prepare(before, step);
+  if ('actions' in prompt) return prompt;
   const agent = {
     form: PROOF_FORM,
     prompt: async () => ({ messages: prompt }),
@@ -69,25 +73,39 @@ async function ask(before: ProofState, step: ProofStep): Promise<ProofProgress> 
     budget: PROOF_BUDGET,
     isLong: true,
   };
+  step.parts.onProgress?.('asking the model for a test');
   const turn = await think(before.transcript, agent, step, step.parts.model);
   const { actions } = turn;
   if (turn.next === 'stop') {
     if (isUnavailable(turn.error)) throw turn.error;
-    return { proof: toProof(before, before.last ?? notRun(explainStop(turn))), actions };
+    return { proof: toProof(before, before.blocked ?? before.last ?? notRun(explainStop(turn))), actions };
   }
   const state = { ...before, prompt, transcript: turn.transcript };
   if (turn.next !== 'answer') return { state: { ...state, next: turn.next }, actions };
   return { state: { ...state, next: 'judge', answer: turn.answer, model: turn.model }, actions };
 }
 
-/** Returns the first prompt, or why no test can reproduce the finding. */
-async function preparePrompt({ claim }: ProofState, step: ProofStep): Promise<ProofState['prompt'] | string> {
+/** Returns the first prompt, or else the check of the environment, or why no test can reproduce the finding. */
+async function prepare(state: ProofState, step: ProofStep): Promise<ProofState['prompt'] | ProofProgress> {
+  const { claim, checks } = state;
+  const refuse = (reason: string) => ({ proof: abandonProof(state, reason), actions: [] });
   const checkout = await loadCheckout(step);
-  if (!checkout.facts.paths.includes(claim.path)) return 'The file of the finding is excluded, or does not exist.';
-  if (!isProductFile(claim.path)) return 'The finding is about a test, configuration or documentation, not about code.';
+  if (!checkout.facts.paths.includes(claim.path))
+    return refuse('The file of the finding is excluded, or does not exist.');
+  if (!isProductFile(claim.path))
+    return refuse('The finding is about a test, configuration or documentation, not about code.');
   const suite = selectSuite(checkout.suites, claim.path);
-  if (suite === undefined) return NO_TEST_COMMAND;
-  return buildProofPrompt(claim, suite, checkout, step);
+  if (suite === undefined) return refuse(NO_TEST_COMMAND);
+  const key = identifyPackage(claim.path, suite, checkout.facts);
+  const known = checks?.[key];
+  if (known?.problem !== undefined) return refuse(known.problem);
+  if (known !== undefined) return buildProofPrompt(claim, { suite, checked: known.command }, checkout, step);
+  const parts = { run: createTestRunner(checkout, Number.POSITIVE_INFINITY, step), onProgress: step.parts.onProgress };
+  const { result, reason, attempt } = await checkEnvironment({ path: claim.path, suite }, checkout, parts);
+  const command = attempt && formatCommand(attempt.command);
+  const problem = step.parts.redact(`${reason} The command was \`${command}\`.`);
+  const check = result === 'not-run' ? { problem } : { command: result === 'works' ? command : undefined };
+  return { state: { ...state, checks: { ...checks, [key]: check } }, actions: [] };
 }
 
 function explainStop(stop: StopReason): string {
@@ -113,34 +131,46 @@ async function judge(answer: ProofAnswer, state: ProofState, step: ProofStep): P
   const { runtime, redact } = step.parts;
   const { verdict, test, fix } = answer;
   const said = redact(answer.reason);
-  if (verdict !== 'test') return { proof: toProof(state, concede(verdict, said, state.last)), actions: [] };
+  if (verdict !== 'test') return { proof: toProof(state, concede(verdict, said, state)), actions: [] };
   const transcript = resumeTranscript(state.transcript, runtime.wall());
   const deadline = transcript.began + PROOF_BUDGET.seconds * 1_000;
   const judged: Judgement =
     test === null ? notRun('The answer has no test.') : await judgeTest({ test, fix }, state, deadline, step);
-  const { result, output = '', isFinal } = judged;
-  const opinion = said && `According to the model: ${said}`;
+  const { result, output = '', isFinal, isEnvironment } = judged;
+  const opinion = said && `According to the model: ${truncate(said, MAX_OPINION_CHARS)}`;
   const reason = result === 'reproduced' ? `${judged.reason} ${opinion}`.trim() : redact(judged.reason);
   const proof = toProof(state, { ...judged, reason });
   const attempts = state.attempts + 1;
   const payload = { result, reason: proof.reason, command: proof.test?.command };
   const actions = [{ type: 'test-judged', name: `test-${attempts}`, payload }];
-  if (result === 'reproduced' || isFinal || attempts >= MAX_ATTEMPTS) return { proof, actions };
+  if (result === 'reproduced' || isFinal) return { proof, actions };
+  const earlier = result === 'not-run' ? state.blocked : undefined;
+  const blocked = isEnvironment ? proof : earlier;
+  if (attempts >= MAX_ATTEMPTS) return { proof: toProof(state, blocked ?? proof), actions };
+  const otherwise = isEnvironment
+    ? 'The sandbox is missing something, which says nothing about the finding: test without it, or answer "untestable".'
+    : 'If the code behaves as it should, answer "wrong".';
   const report = [reason, proof.test && `$ ${proof.test.command}`, output].filter(Boolean).join('\n');
   const text = `${formatTextResult('RESULT', report, redact, [], MAX_OUTPUT_CHARS)}
-Nothing of that answer was kept. If the test or the fix had a mistake, send both again (${plural(MAX_ATTEMPTS - attempts, 'attempt')} left). If the code behaves as it should, answer "wrong".`;
+Nothing of that answer was kept. If the test or the fix had a mistake, send both again (${plural(MAX_ATTEMPTS - attempts, 'attempt')} left). ${otherwise}`;
   const continued = { ...appendMessages(transcript, { role: 'user', text }), leftAt: runtime.wall() };
   return {
-    state: { ...state, next: 'think', answer: undefined, transcript: continued, attempts, last: proof },
+    state: { ...state, next: 'think', answer: undefined, transcript: continued, attempts, last: proof, blocked },
     actions,
   };
 }
 
 /** The model's opinion is labelled as such, and follows what its last test showed. */
-function concede(verdict: 'wrong' | 'untestable', said: string, last: Proof | undefined): Judgement {
+function concede(verdict: 'wrong' | 'untestable', said: string, { blocked, last }: ProofState): Judgement {
   const opinion = verdict === 'wrong' ? 'The model considers the finding wrong' : 'The model found no way to test it';
-  const result = verdict === 'wrong' ? 'not-reproduced' : (last?.result ?? 'not-run');
-  return { result, reason: `${last?.reason ?? ''} ${opinion}: ${said}`.trim(), test: last?.test };
+  const shown = blocked ?? last;
+  // A model can take a broken environment for evidence.
+  const result = verdict === 'wrong' && blocked === undefined ? 'not-reproduced' : (shown?.result ?? 'not-run');
+  return {
+    result,
+    reason: `${shown?.reason ?? ''} ${opinion}: ${truncate(said, MAX_OPINION_CHARS)}`.trim(),
+    test: shown?.test,
+  };
 }
 
 function toProof({ claim, commits, model, transcript }: ProofState, judgement: Judgement): Proof {

@@ -11,6 +11,8 @@ export interface Objection {
   readonly reason: string;
   /** Another attempt would only search for a test that happens to fail. */
   readonly isFinal?: boolean;
+  /** The sandbox does not have something that the test requires. */
+  readonly isEnvironment?: boolean;
 }
 
 /** The new test, and the runs of one command at the head: with that test, and without it. */

@@ -15,6 +15,17 @@ export const ClaimSchema = z.object({
 });
 export type Claim = z.infer<typeof ClaimSchema>;
 
+/** The results of the checks of the environment at this commit, by package. */
+const ChecksSchema = z.record(
+  z.string(),
+  z.object({
+    /** Why its tests cannot run. */
+    problem: z.string().optional(),
+    /** The command with which an existing test passed. */
+    command: z.string().optional(),
+  }),
+);
+
 export const ProofStateSchema = z.object({
   claim: ClaimSchema,
   commits: z.object({ head: z.string(), base: z.string() }),
@@ -29,10 +40,26 @@ export const ProofStateSchema = z.object({
   attempts: z.int(),
   /** The result of the last of them, which stands if no better one follows. */
   last: ProofSchema.optional(),
+  /** The same, if a test failed because of the environment and none has shown anything since. */
+  blocked: ProofSchema.optional(),
+  checks: ChecksSchema.optional(),
 });
 export type ProofState = z.infer<typeof ProofStateSchema>;
 
-export function createProofState(claim: Claim, commits: ProofState['commits']): ProofState {
+/** @param checks those of the previous proof at the same commits */
+export function createProofState(
+  claim: Claim,
+  commits: ProofState['commits'],
+  checks?: ProofState['checks'],
+): ProofState {
   // With `leftAt`, the time budget starts at the first step.
-  return { claim, commits, next: 'think', prompt: [], transcript: { ...EMPTY_TRANSCRIPT, leftAt: 0 }, attempts: 0 };
+  return {
+    claim,
+    commits,
+    checks,
+    next: 'think',
+    prompt: [],
+    transcript: { ...EMPTY_TRANSCRIPT, leftAt: 0 },
+    attempts: 0,
+  };
 }

@@ -1,10 +1,12 @@
-import { plural } from '../../../../../lib/plural.ts';
 import { isSameFailure } from '../failures.ts';
+import { findEnvironmentFailure } from '../testing/environment-failures.ts';
 import type { SuiteOutcome } from '../testing/report.ts';
 import type { TestSuite } from '../testing/suite.ts';
+import { explainEnvironment } from './causes.ts';
 import type { Checkout } from './checkout.ts';
 import type { ProposedTest } from './form.ts';
 import type { NarrowCommand } from './narrow/narrowing.ts';
+import { runExistingTests } from './regression.ts';
 import type { RunTests } from './run-tests.ts';
 import {
   checkFailure,
@@ -19,7 +21,7 @@ import {
   type Objection,
 } from './runs.ts';
 import { placeTest } from './test-file.ts';
-import { addDecoys, type Overlay, type Version } from './versions.ts';
+import { addDecoys, applyOverlay, type Overlay, type Version } from './versions.ts';
 
 export interface TrialPlan {
   readonly test: ProposedTest;
@@ -27,21 +29,27 @@ export interface TrialPlan {
   readonly versions: readonly Version[];
   readonly suite: TestSuite;
   readonly narrow: NarrowCommand | undefined;
+  /** Run the existing tests that a version must not break. */
+  readonly existing: readonly TestSuite[];
 }
 
 export interface TrialParts extends Pick<Checkout, 'read'> {
   readonly run: RunTests;
   /** Milliseconds since the trial started. */
   elapsedMs(): number;
+  onProgress?(text: string): void;
+}
+
+interface Confirmation {
+  readonly result: 'reproduced';
+  readonly version: Version;
+  readonly failsAtBase: boolean;
+  /** The existing tests did not finish with that version. */
+  readonly isSuiteUnfinished: boolean;
 }
 
 export type Trial = { readonly command: TestSuite; readonly failing: SuiteOutcome } & (
-  | {
-      readonly result: 'reproduced';
-      readonly version: Version;
-      readonly failsAtBase: boolean;
-      readonly hasSuggestionFailed: boolean;
-    }
+  | (Confirmation & { readonly hasSuggestionFailed?: boolean })
   | (Objection & {
       /** The run that the objection is about, if that is not the failing one. */
       readonly about?: SuiteOutcome;
@@ -50,10 +58,29 @@ export type Trial = { readonly command: TestSuite; readonly failing: SuiteOutcom
     })
 );
 
+/** Runs the command with the new test, on the head with these files. */
+type RunTest = (files: Overlay) => Promise<SuiteOutcome>;
+
+/** A command with which the new test fails at the head. */
+interface Context {
+  readonly command: TestSuite;
+  readonly head: HeadRuns;
+  readonly runTest: RunTest;
+  readonly plan: TrialPlan;
+  readonly parts: TrialParts;
+}
+
+/** Why a version does not confirm the test. */
+interface Miss {
+  readonly version: Version;
+  readonly why: string;
+  readonly run: SuiteOutcome;
+  /** The run of the existing tests, if they object. */
+  readonly about?: SuiteOutcome;
+}
+
 /** Both runs are repeated once, and again if all runs so far took less than this. */
 const CHEAP_MS = 60_000;
-/** Limits a run of the existing tests. A slower suite objects to nothing. */
-export const MAX_SUITE_MS = 180_000;
 const HEAD: Overlay = new Map();
 const UNSTABLE = {
   result: 'not-reproduced',
@@ -67,6 +94,7 @@ const UNCHANGED = {
     'The test fails in the same way without this change: it shows older behaviour, or a case that the change does not handle.',
   isFinal: true,
 } as const;
+const FAILS_ALIKE = 'The test fails in the same way without this change.';
 const PLACES: Readonly<Record<Version['passedWith']['kind'], string>> = {
   suggestion: 'with the suggestion',
   fix: 'with the proposed fix',
@@ -81,7 +109,10 @@ export async function runTrial(plan: TrialPlan, parts: TrialParts): Promise<Tria
   if (!needsWholeSuite(first, narrow)) return first;
   const second = await tryCommand(suite, plan, parts);
   // The suite also passes if it does not find the test.
-  return second.result === 'not-run' && second.failing.report.end === 'passed' ? first : second;
+  if (second.result === 'not-run' && second.failing.report.end === 'passed') return first;
+  // Other tests of the suite may hide what the environment does to this one.
+  const isBlocked = first.result !== 'reproduced' && first.isEnvironment === true;
+  return isBlocked && second.result !== 'reproduced' && second.isFinal !== true ? first : second;
 }
 
 function needsWholeSuite(trial: Trial, { skipsScript = false }: NarrowCommand): boolean {
@@ -94,87 +125,154 @@ function needsWholeSuite(trial: Trial, { skipsScript = false }: NarrowCommand): 
   return end === 'uncounted' || (end === 'none' && countOf(failing).skipped === 0);
 }
 
-async function tryCommand(command: TestSuite, { test, versions, suite }: TrialPlan, parts: TrialParts): Promise<Trial> {
-  const runTest = async (files: Overlay) => {
-    const current = files.has(test.path) ? (files.get(test.path) ?? undefined) : await parts.read(test.path);
+async function tryCommand(command: TestSuite, plan: TrialPlan, parts: TrialParts): Promise<Trial> {
+  const { test, versions } = plan;
+  const runTest: RunTest = async (files) => {
+    const current = await applyOverlay(files, parts.read)(test.path);
     return parts.run(command, new Map(files).set(test.path, placeTest(current, test)));
   };
+  parts.onProgress?.(`running the test with \`${command.shown}\``);
   const failing = await runTest(HEAD);
   const common = { command, failing };
   const problem = explainNoResult(failing);
-  if (problem !== undefined) return { ...common, ...notRun(`The test ${problem}.`) };
+  if (problem !== undefined)
+    return { ...common, ...blame(notRun(`The test ${problem}.`), explainEnvironment(failing)) };
   const head = { test, failing, control: await parts.run(command, HEAD) };
   const invalid = checkFailure(head);
-  if (invalid !== undefined) return { ...common, ...invalid };
+  if (invalid?.isFinal) return { ...common, ...invalid };
+  if (invalid !== undefined)
+    return { ...common, ...blame(invalid, explainEnvironment(exceedsLimit(head.control) ? head.control : failing)) };
+  const context = { command, head, runTest, plan, parts };
   const misses: Miss[] = [];
-  const tried: SuiteOutcome[] = [];
-  for (const version of versions) {
-    const run = await runTest(version.files);
-    const why = explainNoPass(run, head);
-    // The existing tests have run already if the whole suite is the command.
-    const checkSuite = () => (command === suite ? undefined : findRegression(version, suite, parts));
-    const miss = why === undefined ? await checkSuite() : { why, run };
-    if (miss === undefined) {
-      const base = versions.find((each) => each !== version && each.passedWith.kind === 'base');
-      const atBase = base && (await runTest(base.files));
-      const failsAtBase = atBase !== undefined && failsAgain(atBase, head);
-      if (failsAtBase && isSameFailure(atBase.output, failing.output)) return { ...common, ...UNCHANGED };
-      const unstable = await checkRepeats(version, head, runTest, parts);
-      if (unstable !== undefined) return { ...common, ...unstable };
-      const hasSuggestionFailed = tried.some(
-        (each, at) => versions[at]?.passedWith.kind === 'suggestion' && !hasPassed(each, head),
-      );
-      return { ...common, result: 'reproduced', version, failsAtBase, hasSuggestionFailed };
+  for (const candidate of versions) {
+    // If existing tests reject a fix that works, they may require the new behaviour. Then those of the change count.
+    const version = misses.some(({ about }) => about) ? { ...candidate, tests: undefined } : candidate;
+    const outcome = await tryVersion(version, context);
+    if ('why' in outcome) {
+      misses.push({ ...outcome, version });
+      continue;
     }
-    tried.push(run);
-    misses.push({ ...miss, why: `${PLACES[version.passedWith.kind]}, ${miss.why}` });
+    const hasSuggestionFailed = misses.some(
+      (each) => each.version.passedWith.kind === 'suggestion' && !hasPassed(each.run, head),
+    );
+    return { ...common, ...outcome, ...(outcome.result === 'reproduced' && { hasSuggestionFailed }) };
   }
-  const why = misses.map((miss) => miss.why).join('; ') || 'there is no fix or base to compare with';
-  const reason = `The test fails, but that does not show a defect: ${why}.`;
-  const result = misses.some(({ run }) => exceedsLimit(run)) ? 'not-run' : 'not-reproduced';
-  return { ...common, result, reason, about: misses[0]?.run, tried };
+  const about = misses[0]?.about ?? misses[0]?.run;
+  return { ...common, ...explainMisses(misses, head), about, tried: misses.map(({ run }) => run) };
+}
+
+/** Returns what the test shows if it passes with a version, and otherwise why it does not. */
+async function tryVersion(
+  version: Version,
+  context: Context,
+): Promise<Confirmation | Objection | Omit<Miss, 'version'>> {
+  const { command, head, runTest, plan, parts } = context;
+  const { files, tests = HEAD, passedWith } = version;
+  parts.onProgress?.(`running the test ${PLACES[passedWith.kind]}`);
+  const run = await runTest(files);
+  let reference = head;
+  let why = explainNoPass(run, head);
+  const mayBeOwnTests = why !== undefined && tests.size > 0 && !isReportedFailed(head.test, run) && !exceedsLimit(run);
+  if (mayBeOwnTests && run.report.end === 'failed') {
+    // The tests of the change fail at the base, with the new test or without it.
+    reference = { ...head, control: await parts.run(command, files) };
+    if (hasPassed(run, reference)) why = explainNoPass(run, reference);
+  }
+  if (why !== undefined) return (mayBeOwnTests && (await tryWithOldTests(version, context))) || { why, run };
+  // The existing tests have run already if the whole suite is the command.
+  const commands = command === plan.suite && reference === head ? [] : plan.existing;
+  if (commands.length > 0) parts.onProgress?.(`running the existing tests ${PLACES[passedWith.kind]}`);
+  const existing = await runExistingTests(version, commands, parts.run);
+  if (existing.why !== undefined) return { why: existing.why, run, about: existing.run };
+  const atBase = await compareWithBase(version, context);
+  if (typeof atBase !== 'boolean') return atBase;
+  parts.onProgress?.('repeating both runs');
+  const unstable = await checkRepeats(version, reference, context);
+  return unstable ?? { result: 'reproduced', version, failsAtBase: atBase, isSuiteUnfinished: existing.isUnfinished };
+}
+
+/**
+ * The tests of the change may keep the new test from compiling or loading at the base. They are then reverted for all
+ * runs, including the failing one, so that only product code differs.
+ */
+async function tryWithOldTests({ tests = HEAD, ...base }: Version, { command, plan, parts }: Context) {
+  const run: RunTests = (each, files, maxMs) => parts.run(each, new Map([...tests, ...files]), maxMs);
+  const read = applyOverlay(tests, parts.read);
+  const trial = await tryCommand(command, { ...plan, versions: [base] }, { ...parts, read, run });
+  if (trial.result !== 'reproduced') return undefined;
+  const { result, version, failsAtBase, isSuiteUnfinished } = trial;
+  return { result, version, failsAtBase, isSuiteUnfinished };
+}
+
+/** Objects if the test fails alike at the base. Otherwise returns whether it fails there at all. */
+async function compareWithBase(
+  version: Version,
+  { head, runTest, plan, parts }: Context,
+): Promise<Objection | boolean> {
+  const base = plan.versions.find(({ passedWith }) => passedWith.kind === 'base');
+  if (base === undefined || version.passedWith.kind === 'base') return false;
+  parts.onProgress?.('running the test at the base');
+  const { files, tests = HEAD } = base;
+  let [failing, atBase] = [head.failing, await runTest(files)];
+  // The tests of the change add failures there, or keep the test from loading.
+  const isComparable = isReportedFailed(head.test, atBase) && countOf(atBase).failed === countOf(failing).failed;
+  if (tests.size > 0 && atBase.report.end !== 'passed' && !isComparable) {
+    const old = await runTest(tests);
+    if (isReportedFailed(head.test, old)) [failing, atBase] = [old, await runTest(new Map([...tests, ...files]))];
+  }
+  if (!failsAgain(atBase, head)) return false;
+  if (!isSameFailure(atBase.output, failing.output)) return true;
+  // A fix makes the test pass, so a missing file is its input, and no requirement.
+  const failure = findEnvironmentFailure(failing.output, head.control.output);
+  return failure === undefined || failure.kind === 'file' ? UNCHANGED : blame(notRun(FAILS_ALIKE), failure.text);
+}
+
+function explainMisses(misses: readonly Miss[], { failing, control }: HeadRuns): Objection {
+  const causes = misses.map(({ version, run, about }) => {
+    if (about !== undefined) return exceedsLimit(about) ? explainEnvironment(about) : undefined;
+    // The base does not have the files that the change adds.
+    const isUnlike = version.passedWith.kind === 'base' && !exceedsLimit(run);
+    return explainEnvironment(isUnlike ? failing : run, control);
+  });
+  const cause = misses.length === 0 ? explainEnvironment(failing, control) : causes.find(Boolean);
+  const why = misses.map(({ version, why }) => `${PLACES[version.passedWith.kind]}, ${why}`).join('; ');
+  const reason = `The test fails, but that does not show a defect: ${why || 'there is no fix or base to compare with'}.`;
+  return blame({ result: 'not-reproduced', reason }, cause);
+}
+
+/** A failure of the environment says nothing about the finding. */
+function blame(objection: Objection, cause: string | undefined): Objection {
+  return cause === undefined ? objection : { ...notRun(`${objection.reason} ${cause}`), isEnvironment: true };
 }
 
 function failsAgain(run: SuiteOutcome, head: HeadRuns): boolean {
   return run.report.end === 'failed' && checkFailure({ ...head, failing: run }) === undefined;
 }
 
-/** Why a version does not confirm the test. */
-interface Miss {
-  readonly why: string;
-  readonly run: SuiteOutcome;
-}
-
-/** Any behaviour can be "fixed". If existing tests require it, it is intended. */
-async function findRegression({ files }: Version, suite: TestSuite, parts: TrialParts): Promise<Miss | undefined> {
-  const run = await parts.run(suite, files, MAX_SUITE_MS);
-  const { end } = run.report;
-  if (end === 'passed' || (end === 'late' && countOf(run).failed === 0)) return undefined;
-  const before = await parts.run(suite, HEAD, MAX_SUITE_MS);
-  const more = countOf(run).failed - countOf(before).failed;
-  if (more > 0) return { why: `it passes, but that breaks ${plural(more, 'existing test')}`, run };
-  const problem = end === 'late' || end === before.report.end ? undefined : explainNoResult(run);
-  return problem === undefined ? undefined : { why: `it passes, but the existing suite ${problem}`, run };
-}
-
-/** Objects unless the test fails at the head and passes with the version again. */
+/**
+ * Objects unless the test fails at the head and passes with the version again.
+ * @param reference has the run of the version without the test, if that differs from the head's
+ */
 async function checkRepeats(
   version: Version,
-  head: HeadRuns,
-  runTest: (files: Overlay) => Promise<SuiteOutcome>,
-  parts: TrialParts,
+  reference: HeadRuns,
+  { head, runTest, parts }: Context,
 ): Promise<Objection | undefined> {
   let isConfirmed = false;
+  let cause: string | undefined;
   for (const [headFiles, fixedFiles] of [await addDecoys(version, parts), [HEAD, version.files] as const]) {
     const [failing, passing] = [await runTest(headFiles), await runTest(fixedFiles)];
     const limited = [failing, passing].find(exceedsLimit);
-    if (limited !== undefined) return notRun(`A repeated run ${explainNoResult(limited)}.`);
+    if (limited !== undefined)
+      return blame(notRun(`A repeated run ${explainNoResult(limited)}.`), explainEnvironment(limited));
     const hasNewFailure =
-      isReportedFailed(head.test, passing) || countOf(passing).failed > countOf(head.control).failed;
-    if (failing.report.end === 'passed' || hasPassed(failing, head) || hasNewFailure) return UNSTABLE;
+      isReportedFailed(head.test, passing) || countOf(passing).failed > countOf(reference.control).failed;
     // A linter in the test command may reject the decoys. Then the plain runs decide.
-    isConfirmed = failsAgain(failing, head) && explainNoPass(passing, head) === undefined;
+    isConfirmed = failsAgain(failing, head) && explainNoPass(passing, reference) === undefined;
+    cause = findEnvironmentFailure(passing.output, head.failing.output)?.text;
+    if (failing.report.end === 'passed' || hasPassed(failing, head)) return UNSTABLE;
+    if (hasNewFailure) return blame(UNSTABLE, cause);
     if (isConfirmed && parts.elapsedMs() >= CHEAP_MS) break;
   }
-  return isConfirmed ? undefined : UNSTABLE;
+  return isConfirmed ? undefined : blame(UNSTABLE, cause);
 }

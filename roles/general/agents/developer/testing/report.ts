@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { SandboxResult } from '../../../../ports/code/workspace.ts';
 import type { Redact } from '../../../../text/secrets/redact.ts';
 import { stripTerminalCodes } from '../../../../text/terminal-codes.ts';
-import { MISSING_PROGRAM } from './environment-failures.ts';
+import { findEnvironmentFailure, MISSING_PROGRAM } from './environment-failures.ts';
 import { findErrorLine } from './error-line.ts';
 import { parseGoOutput } from './go-events.ts';
 import { parseJunitCounts } from './junit.ts';
@@ -62,6 +62,8 @@ export const TestReportSchema = z.object({
   installProblem: z.string().optional(),
   /** Remarks on the environment, such as a pinned version that is unavailable. */
   notes: z.array(z.string()).optional(),
+  /** What the output of a failed run says is missing from the sandbox, and how to fix that. */
+  cause: z.string().optional(),
 });
 export type TestReport = z.infer<typeof TestReportSchema>;
 
@@ -74,7 +76,7 @@ export interface SuiteOutcome {
 const ZERO_COUNTS: TestCounts = { passed: 0, failed: 0, skipped: 0 };
 const MAX_DETAIL_CHARS = 240;
 const NO_TESTS =
-  /^(?:No tests? files? found|No tests found|Error: No test files found|.*\bno tests ran\b|NO TESTS RAN|No tests executed!)/im;
+  /^(?:No tests? files? found|No tests found|Error: No test files found|.*\bno tests ran\b|NO TESTS RAN|No tests executed!|Test filter .* had no matches|The following filters did not match any test files)/im;
 
 /** Evaluates a test run. It passes only with exit code 0 and at least one counted test, none of which failed. */
 export function evaluateTestRun(result: SandboxResult, redact: Redact): SuiteOutcome {
@@ -83,11 +85,14 @@ export function evaluateTestRun(result: SandboxResult, redact: Redact): SuiteOut
   const output = redact(stripTerminalCodes(go?.text ?? result.output));
   const counts = parseJunitCounts(result.reports ?? '') ?? go?.counts ?? parseTestCounts(output);
   const { passed, failed, skipped } = counts ?? ZERO_COUNTS;
+  const cause =
+    result.exitCode === 0 ? undefined : findEnvironmentFailure(output.replace(result.installProblem ?? '', ''))?.text;
   const report = {
     ...classifyRun(result, output, counts),
     ...(counts !== undefined && passed + failed + skipped > 0 && { counts: { passed, failed, skipped } }),
     ...(result.isTruncated === true && !result.reports && { isPartial: true }),
     exitCode: result.exitCode,
+    ...(cause !== undefined && { cause }),
     ...(result.installProblem !== undefined && { installProblem: redact(result.installProblem) }),
     ...(result.notes !== undefined && { notes: result.notes.map((note) => redact(note)) }),
   };
@@ -127,6 +132,8 @@ const LOAD_FAILURE = new RegExp(
     '^error: could not compile',
     'COMPILATION ERROR',
     String.raw`: error TS\d+: `,
+    // Bun
+    '^# Unhandled error between tests',
     // Jest and Vitest
     'Test suite failed to run',
     'Failed Suites? ',

@@ -30,3 +30,8 @@ export function withCountOptions(command: string): string {
   if (/^go test(?= |$)/.test(command)) return command.replace('go test', 'go test -json');
   return /^(?:python3? -m )?pytest(?= |$)/.test(command) ? `${command} ${JUNIT_OPTION}` : command;
 }
+
+/** Returns the command as people type it at the root of the repository. */
+export function formatCommand({ folder, shown }: TestSuite): string {
+  return folder === '' ? shown : `cd ${folder} && ${shown}`;
+}

@@ -1,5 +1,5 @@
 import type { Redact } from '../../../../text/secrets/redact.ts';
-import { escapeCell, renderCode } from '../../../markdown/outgoing.ts';
+import { escapeCell, renderCode, renderInline } from '../../../markdown/outgoing.ts';
 import type { TestReport } from './report.ts';
 
 /** Results of one command, without the change and with it. */
@@ -48,10 +48,15 @@ export function formatTestResults(
   const absent = lacking.map((name) => renderCode(name, redact)).join(', ');
   const problems = new Set(runs.flatMap(({ after }) => after.installProblem?.split('\n') ?? []));
   const reasons = [...problems].map((problem) => `- ${renderCode(problem, redact)}`).join('\n');
+  // A cause that the base does not have is the change's own failure.
+  const causes = runs.flatMap(({ before, after }) => (before.cause === undefined ? [] : (after.cause ?? [])));
+  const notes = runs.flatMap(({ after }) => (after.end === 'passed' ? [] : (after.notes ?? [])));
+  const remarks = [...new Set([...causes, ...notes])].map((text) => `- ${renderInline(text, redact)}`).join('\n');
   return [
     headline,
     table,
     ...(reasons === '' ? [] : [`Problems during setup:\n\n${reasons}`]),
+    ...(remarks === '' ? [] : [`About the test environment:\n\n${remarks}`]),
     ...(absent === '' ? [] : [`Packages that could not be installed: ${absent}.`]),
   ].join('\n\n');
 }

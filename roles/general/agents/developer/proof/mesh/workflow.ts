@@ -37,7 +37,7 @@ type State = z.infer<typeof StateSchema>;
 type Commits = NonNullable<State['commits']>;
 
 const UNEQUIPPED =
-  'mindmesh is not configured to run tests (the developer general needs a model, a sandbox and `effects.pullRequests: on`)';
+  'mindmesh is not configured to run tests (the developer general needs a model and a sandbox with `sandbox.enabled: on`)';
 
 /** Failures that a retry cannot fix, by error code. */
 const FINAL_REASONS: Readonly<Record<string, string>> = {
@@ -84,7 +84,7 @@ async function start(state: State, commits: Commits, work: AssignedTask, parts: 
   const payload = { eventId: event.id, remark: claim.id };
   await recordAction({ type: PROOF_STARTED.type, name: claim.id, payload }, work, parts);
   const { head, base } = commits;
-  const current = createProofState(claim, { head: head.sha, base: base.sha });
+  const current = createProofState(claim, { head: head.sha, base: base.sha }, state.current?.checks);
   return { to: 'prove', state: { ...state, commits: { head, base }, current } };
 }
 
@@ -115,8 +115,8 @@ async function advance(
   parts: ProvingParts,
 ): ReturnType<typeof advanceProof> {
   try {
-    const { step, workspace } = await openWorkspace(commits, work, parts, current.claim.path);
-    return await advanceProof(current, { ...step, parts: { ...parts, workspace } });
+    const { step, workspace, onProgress } = await openWorkspace(commits, work, parts, current.claim.path);
+    return await advanceProof(current, { ...step, parts: { ...parts, workspace, onProgress } });
   } catch (error) {
     const reason = error instanceof MeshError ? FINAL_REASONS[error.code] : undefined;
     if (reason === undefined) throw error;
@@ -158,7 +158,7 @@ async function openWorkspace({ head, base }: Commits, work: AssignedTask, parts:
   const onProgress = (progress: string) =>
     parts.runtime.log.info({ eventId: work.event.id, path: focus, progress }, 'proof in progress');
   const spec = { key, branch: head.ref, focus, onProgress };
-  return { step, workspace: await openProofWorkspace(parts.workspaces, spec, step) };
+  return { step, onProgress, workspace: await openProofWorkspace(parts.workspaces, spec, step) };
 }
 
 /** The results stand even if the workspace cannot be opened, for example because it was never cloned. */

@@ -5,13 +5,19 @@ import { type TestSuite, withCountOptions } from '../../testing/suite.ts';
 export interface NarrowCommand extends TestSuite {
   /** It skips the suite's script, whose settings or builds the test may need. */
   readonly skipsScript?: boolean;
+  /** The existing tests that a fix must not break. Default: the whole suite. */
+  readonly related?: TestSuite;
 }
 
 export interface TestTarget {
   /** From the root of the repository. It was validated, so a shell reads it as one word. */
   readonly path: string;
-  /** Any text: check it before it goes into a command. */
+  /** Empty for the whole file. Any text: check it before it goes into a command. */
   readonly name: string;
+  /** Of a new test. */
+  readonly code?: string;
+  /** Path of the source file that the test is about. */
+  readonly subject?: string;
 }
 
 /** Narrows a suite to a test; undefined if the suite's runner is not one of this language's. */
