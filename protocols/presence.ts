@@ -123,6 +123,11 @@ export const NodeCardSchema = z.object({
   /** Whether the node's generals can run builds and tests (W13). compat: 78c75dc7 omits this. */
   sandbox: z.boolean().optional(),
   /**
+   * The node has a sandbox only for proofs, because it may not push. `sandbox` is then false, so that no orchestrator
+   * sends it development. compat: 78c75dc7 always omits this.
+   */
+  proofSandbox: z.literal(true).optional(),
+  /**
    * Names and patterns of the repositories whose code the node reads for investigations (T11). Omitted if there are
    * none. compat: 78c75dc7 always omits this.
    */

@@ -12,7 +12,7 @@ import { listModelIds } from './models/model-plan.ts';
 
 export type Equipment = Pick<
   NodeCard,
-  'generals' | 'asksGitHub' | 'forges' | 'writes' | 'tools' | 'models' | 'sandbox' | 'servesCode'
+  'generals' | 'asksGitHub' | 'forges' | 'writes' | 'tools' | 'models' | 'sandbox' | 'proofSandbox' | 'servesCode'
 >;
 
 /** Returns the part of a node's card that placement reads (W13), and the sandbox that it announces. */
@@ -33,6 +33,7 @@ export async function inspectEquipment(
   const tools = isGeneral ? listToolNames(config.tools) : [];
   const writes = readsCode ? listWritableEffects(config) : [];
   const servesCode = readsCode ? config.alerts.repositories.map((pattern) => toListedName(pattern, forges)) : [];
+  const pushes = config.effects.pullRequests === 'on';
   const equipment = {
     generals,
     ...(asksGitHub && { asksGitHub }),
@@ -40,7 +41,8 @@ export async function inspectEquipment(
     ...(writes.length > 0 && { writes }),
     ...(tools.length > 0 && { tools }),
     models: mayRunGenerals ? listModelIds(config.model) : [],
-    sandbox: sandbox !== undefined,
+    sandbox: sandbox !== undefined && pushes,
+    ...(sandbox !== undefined && !pushes && { proofSandbox: true as const }),
     ...(servesCode.length > 0 && { servesCode }),
   };
   return { equipment, sandbox };

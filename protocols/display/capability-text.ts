@@ -30,7 +30,8 @@ export const NEED_FIXES: Readonly<Record<Need, string>> = {
   model: 'Set model.apiKey or model.baseUrl.',
   comments: 'Set effects.comments: on.',
   checks: 'Set effects.checks: on.',
-  sandbox: 'Set effects.pullRequests: on, keep sandbox.enabled on, and install bubblewrap.',
+  sandbox:
+    'Set effects.pullRequests: on, keep sandbox.enabled on, and install bubblewrap. Proofs alone need only sandbox.enabled: on.',
   tools: 'Set tools.kubernetes.enabled, tools.prometheus.url or tools.mcp.',
 };
 
@@ -38,13 +39,13 @@ export const CAPABILITY_NAMES = ['model', 'forges', 'sandbox', 'tools'] as const
 
 /** @param isDetailed name the models */
 export function formatCapabilities(
-  { hasModel, models, forgeAccess, hasSandbox, tools }: Capabilities,
+  { hasModel, models, forgeAccess, hasSandbox, hasProofSandbox, tools }: Capabilities,
   isDetailed = false,
 ): Record<(typeof CAPABILITY_NAMES)[number], string> {
   return {
     model: isDetailed && models?.length ? formatItems(models) : formatFlag(hasModel),
     forges: formatItems(forgeAccess?.map(({ forge, access }) => `${forge}:${access}`)),
-    sandbox: formatFlag(hasSandbox),
+    sandbox: hasProofSandbox ? 'proofs' : formatFlag(hasSandbox),
     tools: formatItems(tools),
   };
 }

@@ -22,6 +22,8 @@ export const CapabilitiesSchema = z.object({
   /** It writes check runs or commit statuses on those forges. */
   writesChecks: z.boolean().optional(),
   hasSandbox: z.boolean().optional(),
+  /** It has a sandbox for proofs, but none for development. Absent otherwise. */
+  hasProofSandbox: z.literal(true).optional(),
   /** Tools that see its cluster: `kubernetes`, `prometheus`, `mcp:NAME`. */
   tools: z.array(z.string()).readonly().optional(),
 });
@@ -29,7 +31,7 @@ export type Capabilities = z.infer<typeof CapabilitiesSchema>;
 
 type CapabilityCard = Pick<
   NodeCard,
-  'models' | 'asksGitHub' | 'forges' | 'writes' | 'sandbox' | 'tools' | 'knowsCodes'
+  'models' | 'asksGitHub' | 'forges' | 'writes' | 'sandbox' | 'proofSandbox' | 'tools' | 'knowsCodes'
 >;
 
 /** @param hasUsedModel compat: b05bbc6 does not announce its models, but its log shows that one has answered */
@@ -47,6 +49,7 @@ export function deriveCapabilities(card: CapabilityCard, hasUsedModel = false): 
     writesChecks: hidesForges ? undefined : writes.includes('check-run'),
     // compat: 78c75dc7 does not announce it.
     hasSandbox: sandbox,
+    ...(card.proofSandbox && { hasProofSandbox: true }),
     tools,
   };
 }

@@ -385,7 +385,9 @@ function formatTarget({ cluster, opensTexts, knowsAsking, answersQuestions }: Of
 
 /** A cluster's first node with some combination of equipment counts as a change for the tasks that wait for one. */
 function listEquipment({ cluster, models = [], forgeAccess = [], tools = [], ...offering }: Offering): string[] {
-  const flags = (['proves', 'hasModel', 'hasSandbox', 'writesChecks'] as const).filter((flag) => offering[flag]);
+  const flags = (['proves', 'hasModel', 'hasSandbox', 'hasProofSandbox', 'writesChecks'] as const).filter(
+    (flag) => offering[flag],
+  );
   const equipment = [...models, ...forgeAccess.map(({ forge, access }) => `${forge}:${access}`), ...tools, ...flags];
   return equipment.length === 0 ? [] : [`${equipment.join('+')} in ${cluster}`];
 }

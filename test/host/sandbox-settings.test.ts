@@ -3,6 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { inspectEquipment } from '../../daemon/node/capabilities.ts';
 import { composeSandbox } from '../../daemon/node/forges/repository-access.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
 import { configOf } from '../unit/daemon/config/loading.ts';
@@ -33,4 +34,16 @@ test('host / sandbox / settings / the configuration sets the limits for time, me
 
 test('host / sandbox / settings / the sandbox can be switched off', async () => {
   assert.equal(await sandboxOf('sandbox: { enabled: off }\n'), undefined);
+});
+
+test('host / sandbox / settings / without pull requests, only `on` starts the sandbox, and only for proofs', async () => {
+  needTool('bwrap');
+  const announce = async (yaml: string) => {
+    const { config } = await configOf({ yaml: `github: { token: { env: T } }\n${yaml}`, env: { T: 't' } });
+    const { equipment, sandbox } = await inspectEquipment(config, manualRuntime().log);
+    return [sandbox !== undefined, equipment.sandbox, equipment.proofSandbox];
+  };
+  assert.deepEqual(await announce(''), [false, false, undefined]);
+  assert.deepEqual(await announce('sandbox: { enabled: on }'), [true, false, true]);
+  assert.deepEqual(await announce('sandbox: { enabled: on }\neffects: { pullRequests: on }'), [true, true, undefined]);
 });

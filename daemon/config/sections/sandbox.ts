@@ -6,10 +6,10 @@ import { size } from '../values.ts';
 const schema = z
   .strictObject({
     enabled: z
-      .enum(['auto', 'off'])
+      .enum(['auto', 'on', 'off'])
       .default('auto')
       .describe(
-        '`auto` runs the tests of repositories if bubblewrap works, and nothing otherwise. `off` runs nothing: the developer general then plans, but writes no code.',
+        '`auto` runs the tests of repositories if `effects.pullRequests` is `on` and bubblewrap works. `on` also runs them without `effects.pullRequests`, for proofs; the developer general still pushes nothing. `off` runs nothing: the developer general then plans, but writes no code.',
       ),
     packages: z
       .enum(['on', 'npm', 'off'])

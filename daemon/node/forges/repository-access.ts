@@ -40,11 +40,13 @@ export async function composeRepositoryAccess(
   const { search, git, syntax } = await composeCodeReaders(config, clones, { runtime, redact });
   if (sandbox === undefined) return { search, git, syntax };
   const { GitWorkspaces } = await import('../../workspace/git-workspaces.ts');
+  // An App that only proves has no write permission to request.
+  const access = config.effects.pullRequests === 'on' ? 'write' : 'read';
   const workspaces = new GitWorkspaces(
     { dir: join(config.node.dataDir, 'workspaces'), siteUrlOf, packages: PACKAGE_ACCESS[config.sandbox.packages] },
     {
       sandbox,
-      credentials: (repository) => client.git.credentials(repository, 'write'),
+      credentials: (repository) => client.git.credentials(repository, access),
       privateAccess: { forge: client.forge, credentials: (repository) => client.git.credentials(repository, 'read') },
     },
   );
@@ -74,9 +76,10 @@ export async function composeCodeReaders(
   return { search, git: new CommitReader(directories), syntax: new GrammarSyntax({ grammars }) };
 }
 
-/** Undefined if this node opens no pull requests, the sandbox is disabled, or the machine does not support it. */
+/** Undefined if the configuration enables no sandbox, or the machine does not support it. */
 export async function composeSandbox(config: Config, log: Pick<Logger, 'warn'>): Promise<Sandbox | undefined> {
-  if (config.effects.pullRequests !== 'on' || config.sandbox.enabled === 'off') return undefined;
+  const { enabled } = config.sandbox;
+  if (enabled === 'off' || (enabled === 'auto' && config.effects.pullRequests !== 'on')) return undefined;
   const sandbox = await createSandbox(config);
   try {
     await sandbox.check();

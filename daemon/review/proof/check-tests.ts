@@ -110,7 +110,7 @@ async function checkFile(
   onProgress: (text: string) => void,
 ): Promise<Checked> {
   const open = async (focus: string | undefined) => {
-    const spec = { key: pinned.task.event.id, branch: pull.head.ref, focus, onProgress };
+    const spec = { key: pinned.task.event.id, branch: pull.head.ref, target: pull.base, focus, onProgress };
     return { ...pinned, parts: { ...pinned.parts, workspace: await openProofWorkspace(workspaces, spec, pinned) } };
   };
   const checkout = await loadCheckout(await open(named));

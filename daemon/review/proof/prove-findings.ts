@@ -69,7 +69,7 @@ async function proveEach(remarks: readonly Remark[], workspaces: Workspaces, run
     const report = (text: string) => onProgress(`Proof ${index + 1} of ${remarks.length}: ${text}`);
     report(remark.title);
     const claim = await toClaim(remark, pull.head.sha, read);
-    const spec = { key: event.id, branch: pull.head.ref, focus: claim.path, onProgress: report };
+    const spec = { key: event.id, branch: pull.head.ref, target: pull.base, focus: claim.path, onProgress: report };
     const workspace = await openProofWorkspace(workspaces, spec, pinned);
     const step = { ...pinned, parts: { ...unpinned.parts, workspace, onProgress: report } };
     const { proof, state } = await prove(

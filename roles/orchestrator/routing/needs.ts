@@ -106,7 +106,8 @@ function findUnfit(pool: readonly Offering[], task: TaskNeeds, org: string): Rea
   const isLocalAlert = task.isAlert && task.namedClusters.length > 0;
   let fit = pool.filter(canReturn);
   for (const need of task.needs) {
-    const isMet = (each: Offering) => meetsNeed(each, need, task.forge);
+    const isMet = (each: Offering) =>
+      (need === 'sandbox' && task.isProof && each.hasProofSandbox) || meetsNeed(each, need, task.forge);
     // An alert may be about the very outage of its cluster. A model answers now, and the cluster follows up.
     const counts = (each: Offering) => !(isLocalAlert && need === 'tools') || isLive(each, org);
     const isAvailable = fit.some((each) => isMet(each) === true && counts(each));

@@ -104,8 +104,9 @@ async function tryTests(
   const { test, command, run: failed } = best.attempt;
   if (best.result !== 'not-run' || (command.skipsScript !== true && failed.report.end !== 'uncounted')) return best;
   // A proof falls back to the whole suite too.
-  onProgress?.(`checking the environment with \`${suite.shown}\``);
-  const attempt = { test, command: suite, isNarrowed: false, run: await run(suite, files, MAX_SUITE_MS) };
+  const wider = command.related ?? suite;
+  onProgress?.(`checking the environment with \`${wider.shown}\``);
+  const attempt = { test, command: wider, isNarrowed: false, run: await run(wider, files, MAX_SUITE_MS) };
   const whole = evaluate(attempt);
   return whole.result === 'not-run' ? best : { ...whole, attempt };
 }

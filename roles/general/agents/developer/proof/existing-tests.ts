@@ -56,7 +56,11 @@ export async function* findExistingTests(
 }
 
 /** Selects a source file that stands for the repository: a changed one, or one with its own test in the main language. */
-export function selectTypicalFile({ facts, suites, changes }: Checkout): string | undefined {
+export function selectTypicalFile({
+  facts,
+  suites,
+  changes,
+}: Pick<Checkout, 'facts' | 'suites' | 'changes'>): string | undefined {
   const files = facts.paths.filter((path) => isProductFile(path) && !isInIgnoredFolder(path));
   const byLanguage = Map.groupBy(files, detectTestLanguage);
   const tested = new Set(facts.paths.filter(isTestFile).map(toStem));

@@ -2,7 +2,9 @@ import type { Workspace, WorkspaceSpec, Workspaces } from '../../../../ports/cod
 import type { StepContext } from '../../../context/step-context.ts';
 import { loadSettingsWithProblems } from '../../../settings/repository-settings.ts';
 
-interface ProofWorkspaceSpec extends Pick<WorkspaceSpec, 'key' | 'target' | 'focus' | 'onProgress'> {
+interface ProofWorkspaceSpec
+  extends Pick<WorkspaceSpec, 'key' | 'focus' | 'onProgress'>,
+    Required<Pick<WorkspaceSpec, 'target'>> {
   /** Of the head. */
   readonly branch: string;
 }

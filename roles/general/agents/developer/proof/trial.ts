@@ -107,7 +107,7 @@ export async function runTrial(plan: TrialPlan, parts: TrialParts): Promise<Tria
   if (narrow === undefined) return tryCommand(suite, plan, parts);
   const first = await tryCommand(narrow, plan, parts);
   if (!needsWholeSuite(first, narrow)) return first;
-  const second = await tryCommand(suite, plan, parts);
+  const second = await tryCommand(narrow.related ?? suite, plan, parts);
   // The suite also passes if it does not find the test.
   if (second.result === 'not-run' && second.failing.report.end === 'passed') return first;
   // Other tests of the suite may hide what the environment does to this one.
@@ -180,7 +180,8 @@ async function tryVersion(
   }
   if (why !== undefined) return (mayBeOwnTests && (await tryWithOldTests(version, context))) || { why, run };
   // The existing tests have run already if the whole suite is the command.
-  const commands = command === plan.suite && reference === head ? [] : plan.existing;
+  const hasRun = command === plan.suite || plan.existing.includes(command);
+  const commands = hasRun && reference === head ? [] : plan.existing;
   if (commands.length > 0) parts.onProgress?.(`running the existing tests ${PLACES[passedWith.kind]}`);
   const existing = await runExistingTests(version, commands, parts.run);
   if (existing.why !== undefined) return { why: existing.why, run, about: existing.run };

@@ -157,7 +157,7 @@ async function openWorkspace({ head, base }: Commits, work: AssignedTask, parts:
   const key = `${work.assignment.eventId} ${work.assignment.slot}`;
   const onProgress = (progress: string) =>
     parts.runtime.log.info({ eventId: work.event.id, path: focus, progress }, 'proof in progress');
-  const spec = { key, branch: head.ref, focus, onProgress };
+  const spec = { key, branch: head.ref, target: base, focus, onProgress };
   return { step, onProgress, workspace: await openProofWorkspace(parts.workspaces, spec, step) };
 }
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { MeshError } from '../../../../../../../protocols/errors.ts';
+import { MAX_SUITE_FILES } from '../../../../../../../roles/general/agents/developer/proof/judge.ts';
 import type { SandboxResult, Workspace } from '../../../../../../../roles/ports/code/workspace.ts';
 import { answerWithTest, BASE, type ProofScene, prove } from '../../../../../../fakes/prover.ts';
 
@@ -58,8 +59,8 @@ const inMocha = (title: string): Run => ({
   output: `  0 passing (2ms)\n  1 failing\n\n  1) numbers\n       small\n         ${title}:\n     Error: doubles\n`,
 });
 
-async function proveWith(runner: Runner, scene: Partial<ProofScene> = {}) {
-  const committed = new Map(Object.entries(FILES));
+async function proveWith(runner: Runner, scene: Partial<ProofScene> = {}, more: Record<string, string> = {}) {
+  const committed = new Map(Object.entries({ ...FILES, ...more }));
   let files = new Map(committed);
   const runs: { readonly command?: string; readonly files: ReadonlyMap<string, string> }[] = [];
   const workspace: Partial<Workspace> = {
@@ -388,5 +389,91 @@ suite('developer / proof', () => {
     });
     const { proof } = await proveWith(script(), { turns: [new MeshError('model-nonsense', facts)] });
     assert.match(proof.reason, /^No test was written/);
+  });
+});
+
+const REFUSED = 'Error: connect ECONNREFUSED 127.0.0.1:5432';
+const WRONG_VERDICT = { value: { verdict: 'wrong', reason: 'It fails anyway.', test: null, fix: [] } };
+const createTests = (...names: string[]) =>
+  Object.fromEntries(names.map((name) => [`${name}.test.js`, "test('old', () => {});\n"]));
+
+/** The runs of the existing tests, and why no model is called; undefined if the proof continues. */
+const CHECKS: Readonly<Record<string, readonly [readonly Run[], RegExp?]>> = {
+  'a passing test': [[passing()]],
+  'a test that fails, and one that passes': [[failing(`✖ old\n${REFUSED}`), passing()]],
+  'tests that merely fail': [[failing('✖ old'), failing('✖ old')]],
+  'skipped tests': [[passing(0, 1), passing(0, 1)]],
+  'a test file that throws': [[failing('/work/a.test.js:1\n✖ a.test.js (3ms)'), failing('✖ old')]],
+  'a timeout': [[{ timedOut: true }], /timed out.*`tests` in `\.mindmesh\.yaml`.*`sandbox\.time`/],
+  'a limit': [[{ over: 'memory' }], /Raise `sandbox\.memory`/],
+  'a failed installation': [
+    Array(3).fill({ output: "Cannot find module 'ms'", installProblem: `npm ci failed: ${TOKEN} EBADENGINE` }),
+    /requires ms.*EBADENGINE.*`setup`.*`node --test a\.test\.js`/,
+  ],
+  'another runtime': [Array(3).fill({ ...failing('✖ old'), notes: ['Node 20 is pinned, but 26 ran'] }), /20 is pinned/],
+  'a missing service': [Array(3).fill(failing(`✖ old\n${REFUSED}`)), /127\.0\.0\.1:5432 was refused/],
+  'code that does not load': [
+    [failing('TypeError: old\n✖ a.test.js (3ms)'), failing('TypeError: old\n✖ b.test.js (3ms)'), BUILD_FAILED],
+    /does not load: TypeError: old/,
+  ],
+};
+
+suite('developer / proof / environment', () => {
+  for (const [name, [results, reason]] of Object.entries(CHECKS)) {
+    test(`the check ${reason ? 'stops' : 'allows'} a proof after ${name}`, async () => {
+      const { proof, requests } = await proveWith(replacing({ ...results }), {}, createTests('a', 'b'));
+      assert.deepEqual([proof.result, requests.length], reason ? ['not-run', 0] : ['reproduced', 1], proof.reason);
+      assert.match(proof.reason, reason ?? /According to the model/);
+      assert.ok(!proof.reason.includes(TOKEN));
+    });
+  }
+
+  test('the check runs at the base, and at the head only if the base cannot run', async () => {
+    const isCheck = (files: ReadonlyMap<string, string>) => !hasTest(files) && isFixed(files);
+    const missing = { output: "Error: Cannot find package 'removed'" };
+    const runner: Runner = (files, at) =>
+      at < 2 && isCheck(files) ? missing : script({ control: passing(), fixed: passing() })(files, at);
+    const { runs, requests } = await proveWith(runner, { changed: CHANGED }, createTests('a'));
+    assert.deepEqual(
+      runs.slice(0, 3).map(({ files }) => isFixed(files)),
+      [true, true, false],
+    );
+    assert.match(requests[0]?.messages[1]?.text ?? '', /ran an existing test.*node --test a\.test\.js/s);
+  });
+
+  for (const [name, runner] of Object.entries({
+    everywhere: script({ head: failing(`✖ doubles\n${REFUSED}`), fixed: failing(`✖ doubles\n${REFUSED}`) }),
+    'only after the fix': script({ fixed: failing(`✖ doubles\n${REFUSED}`) }),
+    'without the new test too': () => failing(`✖ doubles\n${REFUSED}`),
+    'while loading': () => ({ output: REFUSED }),
+  })) {
+    test(`a connection that is refused ${name} is never "not reproduced", whatever the model says`, async () => {
+      const turns = [answerWithTest(TEST), answerWithTest(null), WRONG_VERDICT];
+      const { proof, requests } = await proveWith(runner, { changed: CHANGED, turns });
+      assert.equal(proof.result, 'not-run');
+      assert.match(proof.reason, /5432 was refused.*considers the finding wrong/);
+      assert.match(requests[1]?.messages.at(-1)?.text ?? '', /answer "untestable"/);
+    });
+  }
+
+  test('a defect may look like a failure of the environment', async () => {
+    const { proof } = await proveWith(script({ head: failing(`✖ doubles\n${REFUSED}`) }), { changed: CHANGED });
+    assert.equal(proof.result, 'reproduced');
+  });
+
+  test('a module that the base does not have is no failure of the environment', async () => {
+    const runner: Runner = (files) =>
+      isFixed(files) ? { output: "Cannot find module './new.js'" } : script()(files, 0);
+    const { proof } = await proveWith(runner, { claim: { path: 'double.js' }, changed: CHANGED });
+    assert.equal(proof.result, 'not-reproduced');
+  });
+
+  test('a proof says if the existing tests did not finish, or only the nearest ran', async () => {
+    const slow = await proveWith(replacing({ 3: { timedOut: true } }));
+    assert.match(slow.proof.reason, /^The existing tests did not finish/);
+    const many = createTests(...Array.from({ length: MAX_SUITE_FILES }, (_, at) => `far/t${at}`));
+    const { proof, runs } = await proveWith(script({ control: passing() }), {}, many);
+    assert.match(proof.reason, /^Only the nearest existing tests were run/);
+    assert.ok(runs.every(({ command }) => command?.startsWith('node --test ')));
   });
 });

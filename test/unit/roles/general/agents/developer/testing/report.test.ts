@@ -276,3 +276,18 @@ test('developer / test report / counts are a lower bound if the sandbox truncate
   assert.equal(evaluateTestRun(result, maskSecrets).report.isPartial, undefined);
   assert.equal(evaluateTestRun({ ...result, isTruncated: true }, maskSecrets).report.isPartial, true);
 });
+
+test('developer / test report / a pull request names what the sandbox is missing, unless the change causes it', () => {
+  const notes = ['The repository requires Node 20, but the tests ran on Node 26.'];
+  const evaluate = (exitCode: number, output: string) =>
+    evaluateTestRun({ exitCode, timedOut: false, output, notes }, maskSecrets).report;
+  const [refused, passing] = [
+    evaluate(1, 'Error: connect ECONNREFUSED 127.0.0.1:5432'),
+    evaluate(0, '3 passed in 0.10s'),
+  ];
+  const format = (before: typeof refused, after: typeof refused) =>
+    formatTestResults([{ folder: '', command: 'npm test', before, after }], [], maskSecrets);
+  assert.match(format(refused, refused), /- The connection to 127.0.0.1:5432 was refused.*`tests`.*\n- .*Node 20/);
+  assert.doesNotMatch(format(passing, refused), /was refused/);
+  assert.doesNotMatch(format(passing, passing), /Node 20/);
+});
