@@ -102,14 +102,17 @@ describe('a hostile test script', () => {
       await writeFile(
         join(tree, 'reach.js'),
         `const net = require('node:net');
-         const tries = [['127.0.0.1', ${port}], ['0.0.0.0', ${port}], ['::1', ${port}], ['localhost', ${port}], ['169.254.169.254', 80], ['1.1.1.1', 53], ['example.org', 80]];
+         const tries = [['127.0.0.1', ${port}], ['0.0.0.0', ${port}], ['::1', ${port}], ['localhost', ${port}]];
          for (const [host, port] of tries) net.connect({ host, port, timeout: 2000 }).on('connect', () => console.log('CONNECTED', host)).on('error', (error) => console.log(host, error.code)).on('timeout', function () { this.destroy(new Error('timeout')); });
-         console.log(Object.keys(require('node:os').networkInterfaces()));`,
+         console.log('interfaces:', Object.keys(require('node:os').networkInterfaces()).join());`,
       );
-      const { output } = await script('node reach.js; cat /proc/net/route /proc/net/unix; exit 0');
+      const { output } = await script('node reach.js; echo routes: $(tail -n +2 /proc/net/route | wc -l)');
       assert.match(output, /127\.0\.0\.1 ECONNREFUSED/);
       assert.doesNotMatch(output, /CONNECTED/);
       assert.deepEqual(heard, []);
+      // Without an interface or a route no other host is reachable, so none needs to be dialled.
+      assert.match(output, /^interfaces: lo$/m);
+      assert.match(output, /^routes: 0$/m);
     });
   });
 
@@ -120,7 +123,7 @@ describe('a hostile test script', () => {
       const { output } = await script(`
         rm -rf /source/* /work/*; ln -sf ${dir}/data/node.key /work/package.json; echo x > /work/new
         echo mine > /tmp/mindmesh-left; echo mine > ${tmpdir()}/mindmesh-left; echo mine > /usr/mindmesh-left
-        echo mine > /proc/sys/kernel/core_pattern; echo b > /proc/sysrq-trigger
+        for file in /proc/sys/kernel/core_pattern /proc/sysrq-trigger; do (true >> $file) && echo WRITABLE; done
         mount -t tmpfs none /usr; mount -o remount,rw /usr; unshare -Ur true && echo NAMESPACE
         mknod /tmp/disk b 8 0 && echo DEVICE; chroot / true && echo CHROOT; echo RAN`);
       assert.match(output, /RAN\n$/);
@@ -128,7 +131,7 @@ describe('a hostile test script', () => {
       assert.equal(await readFile(join(tree, 'package.json'), 'utf8'), '{}');
       assert.equal(await kernel(), pattern);
       for (const folder of ['/tmp', tmpdir(), '/usr']) assert.ok(!(await readdir(folder)).includes('mindmesh-left'));
-      assert.doesNotMatch(output, /NAMESPACE|DEVICE|CHROOT/);
+      assert.doesNotMatch(output, /WRITABLE|NAMESPACE|DEVICE|CHROOT/);
     });
   });
 
