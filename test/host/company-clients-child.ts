@@ -7,12 +7,10 @@ import * as z from 'zod';
 import { Secret } from '../../daemon/config/secret.ts';
 import { applyNetwork } from '../../daemon/network/process-wide.ts';
 import { Git } from '../../daemon/workspace/git.ts';
-import {
-  type RegistryAccess,
-  readGoAccess,
-  readNpmAccess,
-  readPythonAccess,
-} from '../../daemon/workspace/registries/registries.ts';
+import { readGoAccess } from '../../daemon/workspace/registries/access/go.ts';
+import { readNpmAccess } from '../../daemon/workspace/registries/access/npm.ts';
+import { readPythonAccess } from '../../daemon/workspace/registries/access/python.ts';
+import type { RegistryAccess } from '../../daemon/workspace/registries/registry.ts';
 import { runSession } from '../../daemon/workspace/registries/run-session.ts';
 import { Sandbox } from '../../daemon/workspace/sandbox.ts';
 import { errorMessage } from '../../protocols/errors.ts';

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { asObject } from '../../../lib/json.ts';
-import { readCargoAccess } from '../registries/registries.ts';
+import { readCargoAccess } from '../registries/access/cargo.ts';
 import type { InstallSession, StepOptions } from '../registries/session.ts';
 import { PACKAGES_DIR, WORK_DIR } from '../sandbox-args.ts';
 import {

@@ -5,7 +5,7 @@ import { truncate } from '../../../lib/truncate.ts';
 import type { SandboxCommand } from '../../../roles/ports/code/workspace.ts';
 import type { Environment } from '../../network/settings.ts';
 import type { InstalledRuntime } from '../../sandbox/runtimes.ts';
-import type { RegistryAccess } from '../registries/registries.ts';
+import type { RegistryAccess } from '../registries/registry.ts';
 import type { InstallSession, StepResult } from '../registries/session.ts';
 
 export interface ManifestText {

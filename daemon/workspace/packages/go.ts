@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { readGoAccess } from '../registries/registries.ts';
+import { readGoAccess } from '../registries/access/go.ts';
 import type { InstallSession, StepOptions, StepResult } from '../registries/session.ts';
 import { PACKAGES_DIR } from '../sandbox-args.ts';
 import {

@@ -1,19 +1,13 @@
 import { posix } from 'node:path';
-import { SANDBOX_HOME } from '../../sandbox/bubblewrap-args.ts';
+import { findJavaModule, type JavaBuild } from '../../../protocols/repositories/java-modules.ts';
+import { readJavaAccess } from '../registries/access/java.ts';
 import { PROXY_PORT } from '../registries/bridge.ts';
-import { readJavaAccess } from '../registries/registries.ts';
 import { AUTHORITY_FILE } from '../registries/run-session.ts';
-import type { InstallSession } from '../registries/session.ts';
-import { PACKAGES_DIR } from '../sandbox-args.ts';
-import {
-  type Dependency,
-  describeFailure,
-  type Ecosystem,
-  findFolders,
-  isAtOrBelow,
-  limitFolders,
-  type Project,
-} from './ecosystem.ts';
+import { type Ecosystem, findFolders, isAtOrBelow, limitFolders, type Project } from './ecosystem.ts';
+import type { BuildOutcome, BuildTarget } from './java/build.ts';
+import { GRADLE_ENV, installWithGradle, parseGradle } from './java/gradle.ts';
+import { explainJdk, JDK_PIN_FILE, selectJdk } from './java/jdk.ts';
+import { installWithMaven, MAVEN_OPTS, MAVEN_OPTS_WITHOUT_CHECKS, parsePom } from './java/maven.ts';
 
 const GRADLE_FILE = /^(?:gradlew|(?:build|settings)\.gradle(?:\.kts)?)$/;
 const TRUST_STORE = '/tmp/registries.p12';
@@ -22,34 +16,28 @@ const STORE_PASSWORD = 'changeit';
 const JAVA_OPTIONS = [
   `-Djavax.net.ssl.trustStore=${TRUST_STORE} -Djavax.net.ssl.trustStorePassword=${STORE_PASSWORD}`,
   ...['http', 'https'].map((scheme) => `-D${scheme}.proxyHost=127.0.0.1 -D${scheme}.proxyPort=${PROXY_PORT}`),
+  // A registry may be on the node's loopback address.
+  '-Dhttp.nonProxyHosts=',
 ].join(' ');
-const MAVEN_PROXIES = ['http', 'https'].map(
-  (scheme) =>
-    `<proxy><id>${scheme}</id><protocol>${scheme}</protocol><host>127.0.0.1</host><port>${PROXY_PORT}</port></proxy>`,
-);
-/** Surefire downloads its runner only when tests are about to start. With this fake JVM, no test actually runs. */
-const IDLE_JVM = '/tmp/idle/bin/java';
-const MAVEN_UNRESOLVED =
-  /^.*(?:Could not (?:resolve|transfer|find artifact)|could not be resolved|Non-(?:resolvable|parseable)|COMPILATION ERROR)/m;
-const MAX_CAUSE_LINES = 12;
-const GRADLE_SCRIPT = '/tmp/download.gradle';
-/** Resolves all test dependencies without running a test. */
-const SKIP_TESTS =
-  'allprojects { tasks.withType(Test).configureEach { doFirst { it.classpath.files; throw new StopExecutionException() } } }';
 
 export const JAVA: Ecosystem = {
   name: 'Java',
   manifest:
     /(?:^|\/)(?:pom\.xml|[^/]+\.gradle(?:\.kts)?|[^/]+\.versions\.toml|gradle(?:-wrapper)?\.properties|gradle\.lockfile|\.mvn\/[^/]+\.(?:xml|config))$/,
+  pinFile: JDK_PIN_FILE,
+  runtimeKinds: ['java'],
   lockFile: /(?:^|\/)gradle\.lockfile$/,
-  env: {
-    MAVEN_OPTS: `-Dmaven.repo.local=${PACKAGES_DIR}/maven`,
-    GRADLE_USER_HOME: `${PACKAGES_DIR}/gradle`,
-    GRADLE_OPTS: '-Dorg.gradle.daemon=false -Dorg.gradle.caching=false',
-  },
+  env: { MAVEN_OPTS, ...GRADLE_ENV },
   keeps: 'cache',
   readAccess: (env) => ({ ...readJavaAccess(env), env: { JAVA_TOOL_OPTIONS: JAVA_OPTIONS } }),
   isUsed: (project) => findRoots(project).length > 0,
+  select(project, focus) {
+    const root = findRoots(project).find((each) => isAtOrBelow(focus, each));
+    if (root === undefined) return undefined;
+    const has = (path: string) => project.has(posix.join(root, path));
+    return [root, findJavaModule(detectBuild(project, root), posix.relative(`/${root}`, `/${focus}`), has)];
+  },
+  selectRuntime: (project) => selectJdk(project, findMainFolder(project)),
   listSources: ({ paths }) => paths.filter((path) => /(?:^|\/)(?:buildSrc|build-logic)\//.test(path)),
   listDependencies: ({ manifests }) =>
     manifests.flatMap(({ path, text }) => (path.endsWith('pom.xml') ? parsePom(text) : parseGradle(text))),
@@ -58,20 +46,26 @@ export const JAVA: Ecosystem = {
     await session.run(['keytool', '-importcert', '-noprompt', '-file', AUTHORITY_FILE, ...store], {
       env: { JAVA_TOOL_OPTIONS: '' },
     });
-    await session.write(
-      `${SANDBOX_HOME}/.m2/settings.xml`,
-      `<settings><proxies>${MAVEN_PROXIES.join('')}</proxies></settings>`,
-    );
   },
   async install(session, project, changed) {
-    const { kept, problems } = limitFolders(findRoots(project));
-    for (const folder of kept) {
-      const problem = project.has(posix.join(folder, 'pom.xml'))
-        ? await runMaven(session, folder)
-        : await runGradle(session, project, folder, changed !== undefined);
-      if (problem !== undefined) problems.push(problem);
+    const [selectedRoot, module] = project.selected ?? [];
+    const { kept, problems } = limitFolders(selectedRoot === undefined ? findRoots(project) : [selectedRoot]);
+    const env: BuildTarget['env'] = module === undefined ? {} : { MAVEN_OPTS: MAVEN_OPTS_WITHOUT_CHECKS };
+    const folder = findMainFolder(project);
+    // Without any test, neither tool resolves what tests need.
+    if (module !== undefined && !project.paths.some((path) => isTestSource(path, folder)))
+      await session.write(posix.join(folder, 'src/test/java/FirstTest.java'), 'public class FirstTest {}\n');
+    const outcomes: BuildOutcome[] = [];
+    for (const root of kept) {
+      outcomes.push(
+        detectBuild(project, root) === 'maven'
+          ? await installWithMaven(session, { root, module, env })
+          : await installWithGradle(session, project, { root, module, env }, changed !== undefined),
+      );
     }
-    return { problems };
+    problems.push(...outcomes.flatMap(({ problem }) => problem ?? []));
+    const notes = [explainJdk(project, folder, problems.join('\n')), ...outcomes.map(({ note }) => note)];
+    return { problems, notes: notes.filter((note) => note !== undefined), env };
   },
 };
 
@@ -81,53 +75,15 @@ function findRoots(project: Project): string[] {
   return folders.filter((folder) => !folders.some((root) => root !== folder && isAtOrBelow(folder, root)));
 }
 
-/** @returns what went wrong */
-async function runMaven(session: InstallSession, folder: string): Promise<string | undefined> {
-  await session.write(IDLE_JVM, '#!/bin/sh\nexit 1\n', '755');
-  const flags = ['--batch-mode', '--no-transfer-progress', '--update-snapshots', '--fail-never', `-Djvm=${IDLE_JVM}`];
-  const { ok, output } = await session.run(['mvn', ...flags, 'test'], { folder });
-  const at = output.search(MAVEN_UNRESOLVED);
-  return ok && at === -1 ? undefined : describeCause('mvn', folder, output, at);
+function detectBuild(project: Project, root: string): JavaBuild {
+  return project.has(posix.join(root, 'pom.xml')) ? 'maven' : 'gradle';
 }
 
-/** @param at where the cause begins, which a long trace may follow; -1 if that is unknown */
-function describeCause(command: string, folder: string, output: string, at: number): string {
-  if (at === -1) return describeFailure(command, folder, { output });
-  const lines = output.slice(at).replaceAll('-> [Help 1]', '').split('\n', MAX_CAUSE_LINES);
-  return describeFailure(command, folder, {
-    output: [...lines, ...(output.match(/^mindmesh: .*/gm) ?? [])].join('\n'),
-  });
+/** Returns the directory of the selected module, else of the first build. */
+function findMainFolder(project: Project): string {
+  return (project.selected ?? findRoots(project).slice(0, 1)).filter((part) => part !== '').join('/');
 }
 
-/** @returns what went wrong */
-async function runGradle(
-  session: InstallSession,
-  project: Project,
-  folder: string,
-  updatesLocks: boolean,
-): Promise<string | undefined> {
-  await session.write(GRADLE_SCRIPT, SKIP_TESTS);
-  const program = project.has(posix.join(folder, 'gradlew')) ? ['sh', './gradlew'] : ['gradle'];
-  const flags = ['--quiet', '--continue', '--init-script', GRADLE_SCRIPT, ...(updatesLocks ? ['--write-locks'] : [])];
-  const { ok, output } = await session.run([...program, ...flags, 'test'], { folder });
-  if (ok) return undefined;
-  return describeCause('gradle', folder, output, output.search(/^FAILURE: /m));
-}
-
-function parsePom(text: string): Dependency[] {
-  return text
-    .split(/<(?:dependency|plugin)>/)
-    .slice(1)
-    .map((rest) => {
-      const [block = ''] = rest.split(/<\/(?:dependency|plugin)>|<exclusions>/, 1);
-      const read = (tag: string) => new RegExp(`<${tag}>([^<]*)<`).exec(block)?.[1]?.trim();
-      return [`${read('groupId') ?? 'org.apache.maven.plugins'}:${read('artifactId')}`, read('version') ?? ''];
-    });
-}
-
-function parseGradle(text: string): Dependency[] {
-  return [...text.matchAll(/["']([\w-]+\.[\w.-]+:[\w.-]+)(?::([^"'\s]+))?["']/g)].map(([, name = '', version = '']) => [
-    name,
-    version,
-  ]);
+function isTestSource(path: string, module: string): boolean {
+  return isAtOrBelow(path, posix.join(module, 'src/test')) && /\.(?:java|kt|scala|groovy)$/.test(path);
 }

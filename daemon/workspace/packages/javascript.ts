@@ -1,10 +1,11 @@
 import { asObject } from '../../../lib/json.ts';
-import { PUBLIC_NPM, readNpmAccess } from '../registries/registries.ts';
+import { findNpmMirror, PUBLIC_NPM, readNpmAccess } from '../registries/access/npm.ts';
 import { type Dependency, type Ecosystem, listLinkedFiles } from './ecosystem.ts';
 import { installProjects, needsRuntime } from './javascript/install.ts';
 import { DEPENDENCY_KINDS, parseFields } from './javascript/registry-only.ts';
 import { VERSION_FILE } from './javascript/runtime-pins.ts';
 import { findInstallFolders, selectPackages } from './javascript/selection.ts';
+import { buildTokenVariables, REGISTRY_SETTINGS_FILE } from './javascript/token-variables.ts';
 
 const LOCK_FILE = /(?:^|\/)(?:package-lock\.json|npm-shrinkwrap\.json|pnpm-lock\.yaml|yarn\.lock|bun\.lock)$/;
 const SETTINGS =
@@ -15,7 +16,7 @@ export const JAVASCRIPT: Ecosystem = {
   manifest: new RegExp(
     `^(?!.*node_modules/).*(?:(?:^|/)(?:package\\.json|pnpm-workspace\\.yaml)$|${LOCK_FILE.source})`,
   ),
-  pinFile: VERSION_FILE,
+  pinFile: new RegExp(`${VERSION_FILE.source}|${REGISTRY_SETTINGS_FILE.source}`),
   lockFile: LOCK_FILE,
   env: { npm_config_update_notifier: 'false' },
   offlineEnv: { YARN_ENABLE_NETWORK: 'false' },
@@ -42,14 +43,14 @@ export const JAVASCRIPT: Ecosystem = {
         ['', JSON.stringify([fields.overrides, fields.resolutions, fields.pnpm, fields.workspaces])],
       ];
     }),
-  install: (session, project, changed) => installProjects(session, project, changed !== undefined),
+  async install(session, project, changed) {
+    const variables = buildTokenVariables(project);
+    session.setVariables(variables);
+    const outcome = await installProjects(session, project, changed !== undefined);
+    return { ...outcome, env: { ...variables, ...outcome.env } };
+  },
   cleanLock(renewed, previous) {
-    const own = readNpmAccess(process.env)
-      .registries.slice(2, 3)
-      .map(({ prefix }) => prefix);
-    return own.reduce(
-      (text, prefix) => (previous.includes(prefix) ? text : text.replaceAll(prefix, PUBLIC_NPM)),
-      renewed,
-    );
+    const mirror = findNpmMirror(process.env);
+    return mirror === undefined || previous.includes(mirror) ? renewed : renewed.replaceAll(mirror, PUBLIC_NPM);
   },
 };

@@ -5,13 +5,15 @@ import { createSecureContext, type SecureContext, TLSSocket } from 'node:tls';
 import { errorMessage } from '../../../protocols/errors.ts';
 import { getProcessNetwork, hideProxySecrets } from '../../network/settings.ts';
 import { createServerIdentity, type ServerIdentity } from './certificate.ts';
-import { Downloader } from './download.ts';
-import type { Registry } from './registries.ts';
+import { type Download, Downloader } from './download.ts';
+import { ExposedLoginError } from './login.ts';
+import type { Registry, RegistryAccess } from './registry.ts';
 
 const MAX_CONNECTIONS = 256;
 const MAX_NOTES = 3;
 const MAX_NOTE_CHARS = 250;
-const ALLOW_HINT = 'Set npm_config_registry, PIP_INDEX_URL, GOPROXY or MAVEN_MIRROR_URL on the node to allow one.';
+/** For `setup`, which may use any package manager. */
+const GENERAL_HINT = 'Add it to the registries of the node: see "Use your own registry" in docs/developer-tests.md.';
 
 /**
  * The HTTP proxy of an installation sandbox, and its only network access. It terminates TLS with a CA that only this
@@ -25,19 +27,23 @@ export class RegistryGate {
   readonly server: Server;
   readonly #registries: readonly Registry[];
   readonly #context: SecureContext;
-  readonly #downloader = new Downloader();
+  readonly #access: readonly RegistryAccess[];
+  readonly #downloader: Downloader;
   readonly #origins = new WeakMap<Duplex, string>();
   readonly #sockets = new Set<Duplex>();
   readonly #notes = new Set<string>();
   #failedDownloads = 0;
 
-  static async create(registries: readonly Registry[]): Promise<RegistryGate> {
+  static async create(access: readonly RegistryAccess[]): Promise<RegistryGate> {
+    const registries = access.flatMap((each) => each.registries);
     const hosts = new Set(['localhost', ...registries.map(({ prefix }) => new URL(prefix).hostname)]);
-    return new RegistryGate(registries, await createServerIdentity([...hosts]));
+    return new RegistryGate(access, await createServerIdentity([...hosts]));
   }
 
-  private constructor(registries: readonly Registry[], { authority, ...identity }: ServerIdentity) {
-    this.#registries = registries.toSorted((a, b) => b.prefix.length - a.prefix.length);
+  private constructor(access: readonly RegistryAccess[], { authority, ...identity }: ServerIdentity) {
+    this.#access = access;
+    this.#downloader = new Downloader(access.flatMap(({ logins }) => logins));
+    this.#registries = access.flatMap(({ registries }) => registries).sort((a, b) => b.prefix.length - a.prefix.length);
     this.authority = authority;
     this.#context = createSecureContext(identity);
     this.server = createServer((request, response) => void this.#answer(request, response));
@@ -102,9 +108,10 @@ export class RegistryGate {
     try {
       const path = `${address.slice(registry.prefix.length)}${url.search}`;
       const found = await this.#downloader.download(registry, path, { method, headers, signal: closed.signal });
+      this.#noteRefusal(found, registry);
       await pipeline(found.body, response.writeHead(found.status, found.headers));
     } catch (error) {
-      if (!closed.signal.aborted) {
+      if (!closed.signal.aborted || error instanceof ExposedLoginError) {
         this.#failedDownloads += 1;
         this.#note(`The node cannot read ${url.host}: ${hideProxySecrets(errorMessage(error), getProcessNetwork())}`);
       }
@@ -115,7 +122,19 @@ export class RegistryGate {
   /** The hint is a note of its own, so that it appears once and leaves room for the package manager's error. */
   #noteDenial(text: string): void {
     this.#note(text);
-    this.#note(ALLOW_HINT);
+    const [only, other] = this.#access;
+    this.#note(only && !other ? `To allow it, set ${only.hints.allow}.` : GENERAL_HINT);
+  }
+
+  #noteRefusal({ status, refusal }: Download, registry: Registry): void {
+    // Without a login, 403 is also how some public registries report a missing file.
+    if (refusal === undefined || (status === 403 && !refusal.hadLogin)) return;
+    const setting = this.#access.find(({ registries }) => registries.includes(registry))?.hints.login;
+    this.#note(
+      refusal.hadLogin
+        ? `${refusal.host} rejected the node's login (${status}). Update ${setting}.`
+        : `${refusal.host} requires a login (${status}). Set ${setting}.`,
+    );
   }
 
   #note(text: string): void {

@@ -51,7 +51,7 @@ export async function runSession<T>(
   { tree, content, access, archive, signal, onProgress = () => {} }: SessionPlan,
   work: (session: InstallSession) => Promise<T>,
 ): Promise<{ readonly value: T } | { readonly problem: string }> {
-  const gate = await RegistryGate.create(access.flatMap(({ registries }) => registries));
+  const gate = await RegistryGate.create(access);
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-gate-'));
   const sockets = { [GATE_SOCKET]: join(dir, 'gate'), [CONTROL_SOCKET]: join(dir, 'control') };
   const control = createServer();
@@ -94,6 +94,8 @@ export async function runSession<T>(
     // The sandbox keeps its mounts, and nothing is left if the node is killed.
     await rm(dir, { recursive: true, force: true });
     await session.write(AUTHORITY_FILE, gate.authority);
+    for (const [path, text] of access.flatMap(({ files = {} }) => Object.entries(files)))
+      await session.write(path, text);
     const value = await work(session).finally(() => socket.end());
     const result = await ended;
     if (stop.signal.aborted) return { problem: `the packages cannot be stored: ${errorMessage(stop.signal.reason)}` };

@@ -31,6 +31,7 @@ export class InstallSession {
   readonly report: (text: string) => void;
   readonly #socket: Socket;
   readonly #gate: RegistryGate;
+  readonly #variables: Record<string, string> = {};
   #onReply: (result: StepResult) => void = () => {};
 
   constructor(socket: Socket, gate: RegistryGate, report: (text: string) => void) {
@@ -46,6 +47,11 @@ export class InstallSession {
       line = '';
     });
     socket.on('error', () => {}).on('close', () => this.#onReply(ENDED));
+  }
+
+  /** Sets variables for all later commands. */
+  setVariables(variables: Readonly<Record<string, string>>): void {
+    Object.assign(this.#variables, variables);
   }
 
   /** Returns the output without colours, followed by the requests that the gate denied. */
@@ -72,7 +78,9 @@ export class InstallSession {
     if (!this.#socket.writable) return Promise.resolve(ENDED);
     return new Promise((resolve) => {
       this.#onReply = resolve;
-      this.#socket.write(`${JSON.stringify({ argv, cwd: posix.join(WORK_DIR, folder), env, input })}\n`);
+      this.#socket.write(
+        `${JSON.stringify({ argv, cwd: posix.join(WORK_DIR, folder), env: { ...this.#variables, ...env }, input })}\n`,
+      );
     });
   }
 }

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { findScriptManager } from '../../../../protocols/repositories/package-managers.ts';
-import { PUBLIC_NPM } from '../../registries/registries.ts';
+import { PUBLIC_NPM } from '../../registries/access/npm.ts';
 import { PACKAGES_DIR } from '../../sandbox-args.ts';
 import { describeFailure, type InstallOutcome } from '../ecosystem.ts';
 import { describeUnlocked, type FolderInstall, fetchTools, installWithNpm, toPathEnv } from './npm.ts';

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { NPM_HINTS, readNpmAccess } from '../../registries/access/npm.ts';
 import type { InstallSession, StepResult } from '../../registries/session.ts';
 import {
   describeFailure,
@@ -60,9 +61,11 @@ export async function installWithNpm({
     ({ path }) => folderOf(path) === folder && NPM_LOCKS.includes(posix.basename(path)),
   );
   const converted = convertToNpm(own, project.text('pnpm-workspace.yaml'));
-  const { files, leftOut: removed } = restrict([...converted, ...locks]);
+  const { files, leftOut: removed, hosts } = restrict([...converted, ...locks]);
   const leftOut = omitUnselected(removed, converted, project);
   const problems = leftOut.length === 0 ? [] : [`${NOT_FETCHED_NOTE}${leftOut.join(', ').slice(0, 500)}`];
+  if (leftOut.length > 0 && hosts.length > 0)
+    problems.push(`${hosts[0]} is not an allowed registry on this node. To allow it, set ${NPM_HINTS.allow}.`);
   const isRewritten = removed.length > 0 || converted.some(({ text }, index) => text !== own[index]?.text);
   if (isRewritten) for (const { path, text } of files) await session.write(path, text);
   // No scripts run: `prepare` would build the base, and tests of a change would then pass on that build.
@@ -86,7 +89,7 @@ export async function installWithNpm({
 }
 
 function restrict(files: readonly ManifestText[]) {
-  return restrictToRegistry(files, process.env.npm_config_registry);
+  return restrictToRegistry(files, ...readNpmAccess(process.env).registries.map(({ prefix }) => prefix));
 }
 
 /** Omits the names that only packages outside the selection require. */

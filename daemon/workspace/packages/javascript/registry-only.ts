@@ -28,14 +28,19 @@ const PUBLIC_REGISTRY = 'https://registry.npmjs.org';
  * Removes the dependencies that npm would fetch from anywhere but the registry or the repository. A URL can leak
  * anything its author knows to the server that it names.
  */
-export function restrictToRegistry(files: readonly PackageFile[], registry = PUBLIC_REGISTRY) {
+export function restrictToRegistry(files: readonly PackageFile[], ...own: readonly string[]) {
   const leftOut = new Set<string>();
+  const hosts = new Set<string>();
   // Compared as text that ends with a slash, so that no two URL parsers can disagree about the host.
-  const registries = [PUBLIC_REGISTRY, registry].flatMap((url) => {
+  const registries = [PUBLIC_REGISTRY, ...own].flatMap((url) => {
     const origin = URL.parse(url)?.origin;
     return origin === undefined ? [] : [`${origin}/`];
   });
-  const filter = new RegistryFilter(registries, (name) => leftOut.add(name));
+  const filter = new RegistryFilter(
+    registries,
+    (name) => leftOut.add(name),
+    (host) => hosts.add(host),
+  );
   const kept = files.map(({ path, text }) => {
     const fields = parseFields(text);
     const isManifest = posix.basename(path) === 'package.json';
@@ -44,7 +49,7 @@ export function restrictToRegistry(files: readonly PackageFile[], registry = PUB
       text: JSON.stringify(isManifest ? filter.filterManifest(fields, posix.dirname(path)) : filter.filterLock(fields)),
     };
   });
-  return { files: kept, leftOut: [...leftOut].sort() };
+  return { files: kept, leftOut: [...leftOut].sort(), hosts: [...hosts] };
 }
 
 /** Returns no fields for invalid JSON: the repository's tests will report that. */
@@ -61,8 +66,10 @@ export function parseFields(json: string): JsonObject {
 class RegistryFilter {
   readonly #registries: readonly string[];
   readonly #onRemoved: (name: string) => void;
+  readonly #onOtherHost: (host: string) => void;
 
-  constructor(registries: readonly string[], onRemoved: (name: string) => void) {
+  constructor(registries: readonly string[], onRemoved: (name: string) => void, onOtherHost: (host: string) => void) {
+    this.#onOtherHost = onOtherHost;
     this.#registries = registries;
     this.#onRemoved = onRemoved;
   }
@@ -110,7 +117,10 @@ class RegistryFilter {
   #isAllowed({ name = 'x', version = '', resolved, link }: JsonObject): boolean {
     if (!PACKAGE_NAME.test(String(name)) || !isSpec(version)) return false;
     if (link) return isFolder(`file:${resolved}`, '.');
-    return resolved === undefined || this.#registries.some((each) => String(resolved).startsWith(each));
+    if (resolved === undefined || this.#registries.some((each) => String(resolved).startsWith(each))) return true;
+    const url = URL.parse(String(resolved));
+    if (url?.protocol.startsWith('http') === true) this.#onOtherHost(url.host);
+    return false;
   }
 
   #filterRequirements(fields: JsonObject, folder: string): JsonObject {

@@ -45,6 +45,8 @@ export function isSameFailure(output: string, other: string): boolean {
 /** Stack frames, quoted source lines, timings and Cargo's progress. */
 const INCIDENTAL_LINE =
   /^(?:at |❯ |>? ?\d* ?\||Start at|Duration|Time:|ℹ duration|duration_ms|(?:Compiling|Finished|Running) )/;
+/** The progress of Maven and Gradle, which has times of day and numbers of files. */
+const JAVA_PROGRESS = /^(?:\[(?:INFO|WARNING)\]|> Task |BUILD FAILED in|\d+ actionable task|Note: )/;
 /** Line numbers, addresses, and Rust's thread id. */
 const POSITION = /:\d+(?::\d+)?\b|\+?\b0x[0-9a-f]+|\(\d+\)(?= panicked)/g;
 
@@ -52,7 +54,9 @@ function extractMessages(output: string): ReadonlySet<string> {
   const lines = output.split('\n').map((line) => normalizeLine(line).replaceAll(POSITION, ''));
   // pytest quotes whole functions, and marks its messages.
   const marked = lines.filter((line) => line.startsWith('E '));
-  return new Set(marked.length > 0 ? marked : lines.filter((line) => !INCIDENTAL_LINE.test(line)));
+  return new Set(
+    marked.length > 0 ? marked : lines.filter((line) => !INCIDENTAL_LINE.test(line) && !JAVA_PROGRESS.test(line)),
+  );
 }
 
 const DURATION = /[([]?\b\d+(?:[.,]\d+)?\s?(?:ms|µs|s|sec)\b[)\]]?/g;

@@ -40,9 +40,9 @@ function manifest(fields: object, path = 'package.json') {
   return { fields: JSON.parse(files[0]?.text ?? ''), leftOut };
 }
 
-function lock(fields: string | object, registry?: string) {
+function lock(fields: string | object, ...registries: string[]) {
   const text = typeof fields === 'string' ? fields : JSON.stringify(fields);
-  const { files, leftOut } = restrictToRegistry([{ path: 'package-lock.json', text }], registry);
+  const { files, leftOut } = restrictToRegistry([{ path: 'package-lock.json', text }], ...registries);
   return { fields: JSON.parse(files[0]?.text ?? ''), leftOut };
 }
 

@@ -2,12 +2,13 @@ import { isWithin, type RepositoryFacts } from '../testing/facts.ts';
 import type { TestSuite } from '../testing/suite.ts';
 import { detectTestLanguage } from './file-roles.ts';
 import { narrowGo } from './narrow/go.ts';
+import { narrowJava } from './narrow/java.ts';
 import { narrowJavaScript } from './narrow/javascript.ts';
 import type { NarrowCommand, Narrower, TestTarget } from './narrow/narrowing.ts';
 import { narrowPython } from './narrow/python.ts';
 import { narrowRust } from './narrow/rust.ts';
 
-const NARROWERS: readonly Narrower[] = [narrowJavaScript, narrowPython, narrowGo, narrowRust];
+const NARROWERS: readonly Narrower[] = [narrowJavaScript, narrowPython, narrowGo, narrowRust, narrowJava];
 const LANGUAGE_BY_COMMAND: readonly (readonly [RegExp, string])[] = [
   [/\b(?:npm|pnpm|yarn|npx|node|deno|bun|jest|vitest)\b/, 'JavaScript'],
   [/\b(?:python3?|pytest)\b/, 'Python'],

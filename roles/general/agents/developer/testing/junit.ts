@@ -3,6 +3,8 @@ import type { TestCounts } from './runner-summaries.ts';
 const ATTRIBUTE = /\b(tests|failures|errors|skipped|disabled)="(\d{1,9})"/g;
 /** Longer opening tags of a suite are truncated; they contain directory and host names. */
 const MAX_TAG_CHARS = 4_000;
+const MAX_FAILURES = 50;
+const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" };
 
 /**
  * Sums the suites of concatenated JUnit reports as written by pytest, Surefire and Gradle. An outer suite includes the
@@ -32,6 +34,34 @@ export function parseJunitCounts(xml: string): TestCounts | undefined {
     }
   }
   return suites === 0 ? undefined : { passed: Math.max(0, tests - failed - skipped), failed, skipped };
+}
+
+/**
+ * Returns a line for each failed test of Surefire's or Gradle's reports that the output does not name, because a build
+ * can silence its console.
+ */
+export function listUnnamedFailures(xml: string, output: string): string[] {
+  // Other runners wrap their suites.
+  if (xml.includes('<testsuites')) return [];
+  const lines: string[] = [];
+  let test = '';
+  for (let at = xml.indexOf('<'); at !== -1 && lines.length < MAX_FAILURES; at = xml.indexOf('<', at + 1)) {
+    at = findSectionEnd(xml, at) ?? at;
+    if (at === -1) break;
+    const tag = /^<(testcase|failure|error)\b[^>]*/.exec(xml.slice(at, at + MAX_TAG_CHARS));
+    if (tag?.[1] === 'testcase') test = tag[0];
+    else if (tag !== null) {
+      const name = readAttribute(test, 'name').replace(/\(.*/, '');
+      const line = `FAILED ${readAttribute(test, 'classname')}.${name}: ${readAttribute(tag[0], 'message')}`;
+      if (!output.includes(name)) lines.push(line.replaceAll(/\s+/g, ' '));
+    }
+  }
+  return lines;
+}
+
+function readAttribute(tag: string, name: string): string {
+  const value = new RegExp(`\\s${name}="([^"]*)"`).exec(tag)?.[1] ?? '';
+  return value.replaceAll(/&(#?\w+);/g, (_, entity: string) => ENTITIES[entity] ?? ' ');
 }
 
 /**

@@ -5,7 +5,7 @@ import { stripTerminalCodes } from '../../../../text/terminal-codes.ts';
 import { findEnvironmentFailure, MISSING_PROGRAM } from './environment-failures.ts';
 import { findErrorLine } from './error-line.ts';
 import { parseGoOutput } from './go-events.ts';
-import { parseJunitCounts } from './junit.ts';
+import { listUnnamedFailures, parseJunitCounts } from './junit.ts';
 import { parseTestCounts, type TestCounts, type TestTotals } from './runner-summaries.ts';
 
 /** How shells, interpreters and package managers report a missing program or package. */
@@ -81,8 +81,11 @@ const NO_TESTS =
 /** Evaluates a test run. It passes only with exit code 0 and at least one counted test, none of which failed. */
 export function evaluateTestRun(result: SandboxResult, redact: Redact): SuiteOutcome {
   const go = parseGoOutput(result.output);
+  const printed = go?.text ?? result.output;
   // Redact before truncating: a partial secret is not recognised.
-  const output = redact(stripTerminalCodes(go?.text ?? result.output));
+  const output = redact(
+    stripTerminalCodes([printed, ...listUnnamedFailures(result.reports ?? '', printed)].join('\n')),
+  );
   const counts = parseJunitCounts(result.reports ?? '') ?? go?.counts ?? parseTestCounts(output);
   const { passed, failed, skipped } = counts ?? ZERO_COUNTS;
   const cause =
