@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { glob, realpath } from 'node:fs/promises';
-import { delimiter, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { compareVersions } from '../../lib/versions.ts';
 import type { Toolchain } from './bubblewrap-args.ts';
@@ -32,6 +32,8 @@ interface RuntimeLayout {
   readonly roots: readonly string[];
   /** Patterns of further programs. */
   readonly programs?: readonly string[];
+  /** Matches a program in the node's own `PATH` whose installation has a directory to itself. */
+  readonly dedicated?: RegExp;
 }
 
 const LAYOUTS: Readonly<Record<RuntimeKind, RuntimeLayout>> = {
@@ -46,10 +48,12 @@ const LAYOUTS: Readonly<Record<RuntimeKind, RuntimeLayout>> = {
   python: {
     program: 'python3',
     versionArgs: ['--version'],
-    marker: 'lib/python3*/os.py',
+    // A virtual environment does not have this package.
+    marker: 'lib/python3*/venv',
     names: '{python,Python}',
     roots: ['~/.pyenv/versions/*', '~/.local/share/uv/python/*'],
     programs: ['/usr/{,local/}bin/python3.{[0-9],[0-9][0-9]}'],
+    dedicated: /\/c?python[^/]*(?:\/\d[^/]*(?:\/(?:x64|arm64))?)?\/bin\/[^/]+$/i,
   },
   go: {
     program: 'go',
@@ -77,23 +81,27 @@ const SANDBOX_NODE = '/opt/node/bin/node';
 const VERSION_TIMEOUT_MS = 10_000;
 
 /**
- * Lists the installed versions of a language: the default first, then the newest first. Only the directories of version
- * managers are searched, because the surroundings of a program elsewhere may be private.
+ * Lists the installed versions of a language: the default first, then the newest first. Only directories that are
+ * dedicated to the language count, because the surroundings of a program elsewhere may be private.
  * @param hidden directories that no toolchain may contain
  * @param host with the `PATH` of a sandbox, which decides the default
+ * @param ownPath the `PATH` of this process
  */
 export async function findRuntimes(
   kind: RuntimeKind,
   hidden: readonly string[],
   { path, home }: HostEnvironment,
+  ownPath = process.env.PATH ?? '',
 ): Promise<readonly InstalledRuntime[]> {
-  const { program: name, marker, names, roots, programs = [] } = LAYOUTS[kind];
+  const { program: name, marker, names, roots, programs = [], dedicated } = LAYOUTS[kind];
   const managed = [`~/{.local/share/mise,.asdf}/installs/${names}/*{,/go}`, `/opt/hostedtoolcache/${names}/*/*`];
   const patterns = [...[...roots, ...managed].map((root) => `${root.replace('~', home)}/bin/${name}`), ...programs];
-  const inPath = await resolveAll(path.split(delimiter).map((folder) => join(folder, name)));
+  const search = (folders: string) => resolveAll(folders.split(delimiter).map((folder) => join(folder, name)));
+  const inPath = await search(path);
+  const own = (await search(ownPath)).filter((each) => dedicated?.test(each) && dirname(dirname(each)) !== home);
   const standard = kind === 'node' ? process.execPath : inPath[0];
   const others: InstalledRuntime[] = [];
-  for (const program of new Set([...inPath, ...(await resolveAll(await Array.fromAsync(glob(patterns))))])) {
+  for (const program of new Set([...inPath, ...own, ...(await resolveAll(await Array.fromAsync(glob(patterns))))])) {
     const toolchain = program === standard ? undefined : await toToolchain(program, marker, hidden);
     const version = toolchain && (await readVersion(kind, program));
     if (version !== undefined) others.push({ kind, version, program, toolchain, isDefault: false });

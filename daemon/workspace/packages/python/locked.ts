@@ -10,6 +10,8 @@ import { parsePackageName } from './requirements.ts';
 import { buildVenvEnv, createVenv, PIP_FLAGS } from './venv.ts';
 
 const MANAGERS = { uv: 'uv==0.13.15', poetry: 'poetry==2.5.3' };
+/** Poetry installs a project without its build back end, so this one only works as a plugin. */
+const VERSION_PLUGIN = 'poetry-dynamic-versioning';
 
 export interface LockedInstall {
   /** Directory of the lock file. */
@@ -33,12 +35,15 @@ export async function installLocked(
   const problem =
     (await createVenv(session, venv, python)) ?? (await createVenv(session, home, selectHost(project, python)));
   if (problem !== undefined) return fail(problem);
+  const hasPlugin =
+    manager === 'poetry' && project.text(posix.join(folder, 'pyproject.toml'))?.includes(`[tool.${VERSION_PLUGIN}]`);
   const fetched = await session.run([
     `${home}/bin/pip`,
     'install',
     ...PIP_FLAGS,
     '--ignore-installed',
     MANAGERS[manager],
+    ...(hasPlugin ? [VERSION_PLUGIN] : []),
   ]);
   if (!fetched.ok) return fail(describeFailure(`pip install ${MANAGERS[manager]}`, '', fetched));
   const env = { ...buildVenvEnv(venv), PATH: `${venv}/bin:${home}/bin` };

@@ -62,6 +62,7 @@ const DEFINITIONS: Readonly<Record<string, 'all' | 'scripts' | 'tasks'>> = {
   Makefile: 'all',
   Rakefile: 'all',
   'tox.ini': 'all',
+  'tox.toml': 'all',
   gradlew: 'all',
   'package.json': 'scripts',
   'deno.json': 'tasks',

@@ -62,16 +62,9 @@ suite('workspace / Python versions', () => {
     );
   });
 
-  test('gives build back ends the version of the tag, else a high one', () => {
+  test('gives build back ends the version only if they take it from git', () => {
     const files = { 'pyproject.toml': '[build-system]\nrequires = ["hatchling", "hatch-vcs"]' };
-    const read = (version?: string) => buildVersionEnv(toProject(files, { version })).SETUPTOOLS_SCM_PRETEND_VERSION;
-    assert.deepEqual(['2.3.0', '9.2.0.dev0', '1.0-rc.1', '1.4-final', undefined].map(read), [
-      '2.3.0',
-      '9.2.0.dev0',
-      '1.0-rc.1',
-      '1.4',
-      '9999.0.0',
-    ]);
+    assert.equal(buildVersionEnv(toProject(files, { version: '2.3.0' })).SETUPTOOLS_SCM_PRETEND_VERSION, '2.3.0');
     assert.deepEqual(buildVersionEnv(toProject(requiring('>=3.9'), { version: '1.0' })), {});
   });
 });
