@@ -13,7 +13,8 @@ import { CheckoutOrigin, type LocalCheckout } from './origin/checkout-origin.ts'
 import { ForgeOrigin, type PrivateAccess } from './origin/forge-origin.ts';
 import type { Origin } from './origin/origin.ts';
 import { Supplements } from './origin/supplements.ts';
-import { Installer, type PackageKinds } from './packages/installer.ts';
+import type { PackageKinds } from './packages/ecosystems.ts';
+import { Installer } from './packages/installer.ts';
 import { PackageCache } from './packages/package-cache.ts';
 import { toBranchRef, toCloneUrl, validateSha } from './refs.ts';
 import type { Sandbox } from './sandbox.ts';

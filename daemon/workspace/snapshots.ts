@@ -1,6 +1,7 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Git, GitCall } from './git.ts';
+import { readBlobs } from './reader/blobs.ts';
 import { listCommitFiles, type TreeFile } from './shallow-clone.ts';
 
 /** The files of a workspace, at its base or with its changes. */
@@ -8,7 +9,8 @@ export interface Snapshot {
   /** Hash of the git tree. */
   readonly id: string;
   readonly files: readonly TreeFile[];
-  read(file: TreeFile): Promise<string>;
+  /** Returns the texts by path. */
+  read(files: readonly TreeFile[]): Promise<ReadonlyMap<string, string>>;
   /** Returns a directory with these files. */
   checkOut(): Promise<string>;
 }
@@ -88,11 +90,13 @@ export class Snapshots {
 
   async #load(line: string, checkOut: Snapshot['checkOut']): Promise<Snapshot> {
     const id = line.trim();
-    const read = async ({ hash }: TreeFile) => {
-      const text = this.#texts.get(hash) ?? (await this.#git.run(['cat-file', 'blob', hash]));
-      this.#texts.set(hash, text);
-      return text;
-    };
-    return { id, files: await listCommitFiles(id, this.#git), read, checkOut };
+    return { id, files: await listCommitFiles(id, this.#git), read: (files) => this.#read(files), checkOut };
+  }
+
+  async #read(files: readonly TreeFile[]): Promise<ReadonlyMap<string, string>> {
+    const unknown = files.filter(({ hash }) => !this.#texts.has(hash));
+    const blobs = unknown.length === 0 ? undefined : await readBlobs(this.#git, unknown);
+    for (const { path, hash } of unknown) this.#texts.set(hash, String(blobs?.get(path)));
+    return new Map(files.map(({ path, hash }) => [path, this.#texts.get(hash) ?? '']));
   }
 }

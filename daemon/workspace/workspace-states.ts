@@ -1,5 +1,6 @@
 import type { Supplements } from './origin/supplements.ts';
-import { isManifest, type WorkspaceState } from './packages/installer.ts';
+import { isManifest } from './packages/ecosystems.ts';
+import type { WorkspaceState } from './packages/installer.ts';
 import type { Snapshot, Snapshots } from './snapshots.ts';
 
 export interface WorkspaceStatesParts {

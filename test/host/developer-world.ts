@@ -7,7 +7,7 @@ import { Grammars } from '../../daemon/retrieval/grammars.ts';
 import { GrammarSyntax } from '../../daemon/retrieval/syntax.ts';
 import { loadTemplates } from '../../daemon/templates/templates.ts';
 import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
-import type { PackageKinds } from '../../daemon/workspace/packages/installer.ts';
+import type { PackageKinds } from '../../daemon/workspace/packages/ecosystems.ts';
 import { Sandbox } from '../../daemon/workspace/sandbox.ts';
 import { PullRequestBodySchema } from '../../protocols/effects/effect-bodies.ts';
 import { effectKey } from '../../protocols/effects/effects.ts';

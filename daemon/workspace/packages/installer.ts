@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { truncate } from '../../../lib/truncate.ts';
@@ -8,26 +7,21 @@ import type {
   SandboxResult,
   WorkspaceSpec,
 } from '../../../roles/ports/code/workspace.ts';
-import type { Toolchain } from '../../sandbox/bubblewrap-args.ts';
-import { STANDARD_BIN_DIRS } from '../../sandbox/toolchains.ts';
 import type { Submodules } from '../origin/submodules.ts';
 import type { SandboxSnapshot } from '../origin/supplements.ts';
 import type { InstallSession } from '../registries/session.ts';
 import type { Sandbox, SandboxContent } from '../sandbox.ts';
 import { createInstallation, toArchives } from './archive.ts';
-import { CARGO } from './cargo.ts';
 import {
   type Dependency,
   describeFailure,
   type Ecosystem,
   folderOf,
-  isAtOrBelow,
   type ManifestText,
   type Project,
 } from './ecosystem.ts';
-import { GO } from './go.ts';
-import { JAVA } from './java.ts';
-import { JAVASCRIPT } from './javascript.ts';
+import { ECOSYSTEMS } from './ecosystems.ts';
+import { buildEnv, type Installed, mergeEnvs, toToolchainEnv } from './environment.ts';
 import {
   type Installation,
   moveInstallation,
@@ -36,37 +30,14 @@ import {
   removeInstallation,
   writeInstallation,
 } from './package-cache.ts';
-import { TOOL_PIN_FILE } from './pins.ts';
-import { PYTHON } from './python/python.ts';
+import { Projects, type ProjectsOptions } from './projects.ts';
 
-/** Languages whose packages are installed. */
-export type PackageKinds = 'all' | 'npm' | 'none';
-
-const ECOSYSTEMS: Readonly<Record<PackageKinds, readonly Ecosystem[]>> = {
-  all: [JAVASCRIPT, PYTHON, GO, CARGO, JAVA],
-  npm: [JAVASCRIPT],
-  none: [],
-};
-/** Files whose tests need the packages of only one ecosystem. */
-const SOURCE_FILES: ReadonlyMap<Ecosystem, RegExp> = new Map([
-  [JAVASCRIPT, /\.(?:[cm]?[jt]sx?|vue|svelte)$/],
-  [PYTHON, /\.pyi?$/],
-  [GO, /\.go$/],
-  [CARGO, /\.rs$/],
-  [JAVA, /\.(?:java|kt|scala|groovy)$/],
-]);
-const SETTINGS_FILE = /(?:^|\/)(?:gradle\.properties|\.(?:mvn|cargo)\/.+|\.\w+rc(?:\.yml)?|bunfig\.toml)$/;
-/** Increase this when cached installations of an earlier version become incompatible. */
-const CACHE_FORMAT = 2;
 const MAX_PROBLEM_CHARS = 1_500;
 const MAX_LACKING = 30;
 
-export interface InstallerOptions extends Pick<WorkspaceSpec, 'focus' | 'onProgress'> {
+export interface InstallerOptions extends ProjectsOptions, Pick<WorkspaceSpec, 'onProgress'> {
   /** Where the installations of this workspace are kept. */
   readonly dir: string;
-  /** Repository, branch of `shared`, and exclusions. An installation runs their code, so no others may use its result. */
-  readonly scope: string;
-  readonly kinds: PackageKinds;
   readonly setup: readonly string[];
 }
 
@@ -88,14 +59,6 @@ export interface WorkspaceState {
   readonly signal: AbortSignal;
 }
 
-interface Installed {
-  readonly ecosystem: Ecosystem;
-  readonly installation: Installation;
-  readonly path: string;
-  /** Of the runtime that the ecosystem selected, unless that is the default. */
-  readonly toolchain: Toolchain | undefined;
-}
-
 interface InstallationPlan {
   readonly key: string;
   readonly path: string;
@@ -114,17 +77,21 @@ export interface Preparation extends Pick<SandboxResult, 'lacking' | 'installPro
 export class Installer {
   readonly #options: InstallerOptions;
   readonly #parts: InstallerParts;
+  readonly #projects: Projects;
+  /** Whether a step was reported since the last command started. */
+  #hasReported = false;
 
   constructor(options: InstallerOptions, parts: InstallerParts) {
     this.#options = options;
     this.#parts = parts;
+    this.#projects = new Projects(options, parts.sandbox);
   }
 
   /** Installs the packages that the current files require, unless they are already installed. */
   async prepare(state: WorkspaceState, mayExtend = this.#options.focus !== undefined): Promise<Preparation> {
     const { working, current, submodules, signal } = state;
     const installed: Installed[] = [];
-    for (const ecosystem of await this.#selectEcosystems(current))
+    for (const ecosystem of await this.#projects.selectEcosystems(current))
       installed.push(await this.#install(ecosystem, state));
     const toolchains = installed.flatMap(({ toolchain }) => toolchain ?? []);
     const overlay = await working.getOverlay();
@@ -150,11 +117,13 @@ export class Installer {
       ? [undefined, { toolchains, archives: toArchives(setup.installation, setup.path) }]
       : [await working.checkOut(), content];
     const offlineEnv = Object.assign({}, ...installed.map(({ ecosystem }) => ecosystem.offlineEnv));
-    const run = (command: SandboxCommand) =>
-      this.#parts.sandbox.run(tree, command, signal, {
-        ...files,
-        env: { ...buildEnv(installed, command.folder ?? ''), ...offlineEnv },
-      });
+    const run = (command: SandboxCommand) => {
+      // Otherwise the installation would seem to take as long as the command.
+      if (this.#hasReported) this.#report('running the command');
+      this.#hasReported = false;
+      const env = { ...buildEnv(installed, command.folder ?? ''), ...offlineEnv };
+      return this.#parts.sandbox.run(tree, command, signal, { ...files, env });
+    };
     if (!mayExtend || installProblem !== '') return { ...missing, run };
     return { ...missing, run: async (command) => this.#extendIfNeeded(command, await run(command), installed, state) };
   }
@@ -194,8 +163,8 @@ export class Installer {
     const added = new Set<string>();
     const problems: string[] = [];
     for (const ecosystem of ECOSYSTEMS[this.#options.kinds]) {
-      const project = await this.#loadProject(state.current, ecosystem);
-      const before = ecosystem.listDependencies(await this.#loadProject(state.base, ecosystem));
+      const project = await this.#projects.load(state.current, ecosystem);
+      const before = ecosystem.listDependencies(await this.#projects.load(state.base, ecosystem));
       const after = ecosystem.listDependencies(project);
       const [old, now] = [new Set(before.map(String)), new Set(after.map(String))];
       const changed = after.filter((each) => !old.has(String(each)));
@@ -209,40 +178,14 @@ export class Installer {
     return { lockFiles, added: [...added].sort(), ...(problems.length > 0 && { problem: joinProblems(problems) }) };
   }
 
-  /** Returns the ecosystems that the focus needs; without one, or for a file of another language, all that are used. */
-  async #selectEcosystems(snapshot: SandboxSnapshot): Promise<readonly Ecosystem[]> {
-    const { kinds, focus = '' } = this.#options;
-    const own = ECOSYSTEMS[kinds].find((each) => SOURCE_FILES.get(each)?.test(focus));
-    if (own?.isUsed(await this.#loadProject(snapshot, own))) return [own];
-    const used: Ecosystem[] = [];
-    for (const each of ECOSYSTEMS[kinds]) if (each.isUsed(await this.#loadProject(snapshot, each))) used.push(each);
-    return used;
-  }
-
-  async #loadProject({ files, read, version }: SandboxSnapshot, ecosystem: Ecosystem): Promise<Project> {
-    const { focus } = this.#options;
-    const paths = new Set(files.map(({ path }) => path));
-    const texts = new Map<string, string>();
-    for (const file of files) if (isRead(file.path, ecosystem)) texts.set(file.path, await read(file));
-    const runtimes = (ecosystem.runtimeKinds ?? []).map((kind) => this.#parts.sandbox.listRuntimes(kind));
-    const project: Project = {
-      version,
-      paths: [...paths],
-      manifests: [...texts].filter(([path]) => ecosystem.manifest.test(path)).map(([path, text]) => ({ path, text })),
-      runtimes: (await Promise.all(runtimes)).flat(),
-      has: (path) => paths.has(path),
-      text: (path) => texts.get(path),
-    };
-    return focus === undefined ? project : { ...project, selected: ecosystem.select?.(project, focus) };
-  }
-
   #report(text: string): void {
+    this.#hasReported = true;
     this.#options.onProgress?.(text);
   }
 
   async #updateLocks(ecosystem: Ecosystem, project: Project, changed: readonly Dependency[], state: WorkspaceState) {
     const path = await this.#locate(ecosystem.name, 'changed');
-    const key = await this.#computeKey(ecosystem, state.current, state);
+    const key = await this.#projects.computeKey(state.current, ecosystem, state.submodules);
     const last = await readInstallation(path);
     if (last?.key === key && last.isRenewed === true) return { lockFiles: [], problems: [] };
     const renewed: ManifestText[] = [];
@@ -256,22 +199,22 @@ export class Installer {
     if (problems.length > 0 || state.signal.aborted) return { lockFiles: [], problems };
     if (lacking.length > 0)
       return { lockFiles: [], problems: [`These packages were not found in a registry: ${lacking.join(', ')}`] };
-    const renewedKey = await this.#computeKey(ecosystem, state.current, state, renewed);
+    const renewedKey = await this.#projects.computeKey(state.current, ecosystem, state.submodules, renewed);
     await writeInstallation(path, { ...installation, key: renewedKey, isRenewed: true });
     return { lockFiles: renewed, problems };
   }
 
   async #install(ecosystem: Ecosystem, state: WorkspaceState): Promise<Installed> {
-    const key = await this.#computeKey(ecosystem, state.current, state);
+    const key = await this.#projects.computeKey(state.current, ecosystem, state.submodules);
     const { slot, from } = await this.#findSource(ecosystem, key, state);
     const path = await this.#locate(ecosystem.name, slot);
-    const toolchain = ecosystem.selectRuntime?.(await this.#loadProject(state.current, ecosystem))?.toolchain;
+    const toolchain = ecosystem.selectRuntime?.(await this.#projects.load(state.current, ecosystem))?.toolchain;
     const last = await readInstallation(path);
     if (last?.key === key) return { ecosystem, path, toolchain, installation: last };
     await removeInstallation(path);
     const cached = slot === 'changed' ? undefined : await this.#parts.cache.restore(key, path);
     if (cached !== undefined) return { ecosystem, path, toolchain, installation: cached };
-    const project = await this.#loadProject(from, ecosystem);
+    const project = await this.#projects.load(from, ecosystem);
     const installation = await this.#create(ecosystem, { key, path, from }, state, (session) =>
       ecosystem.install(session, project),
     );
@@ -283,7 +226,8 @@ export class Installer {
   async #findSource(ecosystem: Ecosystem, key: string, state: WorkspaceState) {
     for (const slot of ['shared', 'base'] as const) {
       const from = state[slot];
-      if (from !== undefined && key === (await this.#computeKey(ecosystem, from, state))) return { slot, from };
+      if (from !== undefined && key === (await this.#projects.computeKey(from, ecosystem, state.submodules)))
+        return { slot, from };
     }
     return { slot: 'changed', from: state.current } as const;
   }
@@ -291,7 +235,7 @@ export class Installer {
   /** Returns the installation of the base, if a changed one can continue from its downloads. */
   async #findStart(ecosystem: Ecosystem, state: WorkspaceState): Promise<Installed | undefined> {
     const { base } = state;
-    if (ecosystem.keeps !== 'cache' || !ecosystem.isUsed(await this.#loadProject(base, ecosystem))) return undefined;
+    if (ecosystem.keeps !== 'cache' || !ecosystem.isUsed(await this.#projects.load(base, ecosystem))) return undefined;
     return this.#install(ecosystem, { ...state, current: base });
   }
 
@@ -304,7 +248,7 @@ export class Installer {
     const { submodules, signal } = state;
     const { slot } = await this.#findSource(ecosystem, key, state);
     const start = extended ?? (slot === 'changed' ? await this.#findStart(ecosystem, state) : undefined);
-    const project = await this.#loadProject(from, ecosystem);
+    const project = await this.#projects.load(from, ecosystem);
     const toolchain = ecosystem.selectRuntime?.(project)?.toolchain;
     const content = {
       toolchains: toolchain ? [toolchain] : [],
@@ -340,7 +284,7 @@ export class Installer {
   /** Runs again for every change and is never cached, because stale build output would invalidate the tests. */
   async #setUp(installed: readonly Installed[], content: SandboxContent, { base, working, signal }: WorkspaceState) {
     const { setup, kinds } = this.#options;
-    const key = hash([working.id, setup]);
+    const key = JSON.stringify([working.id, setup]);
     const path = await this.#locate('setup', working.id === base.id ? 'base' : 'changed');
     const last = await readInstallation(path);
     if (last?.key === key) return { path, installation: last };
@@ -368,37 +312,10 @@ export class Installer {
     return { path, installation };
   }
 
-  /** @param replaced files whose text overrides the snapshot's */
-  async #computeKey(
-    ecosystem: Ecosystem,
-    snapshot: SandboxSnapshot,
-    { submodules }: WorkspaceState,
-    replaced: readonly ManifestText[] = [],
-  ): Promise<string> {
-    const project = await this.#loadProject(snapshot, ecosystem);
-    const texts = new Map([...project.manifests, ...replaced].map(({ path, text }) => [path, text]));
-    const sources = new Set(ecosystem.listSources?.(project));
-    const hashes = snapshot.files
-      .filter(({ path }) => (sources.has(path) || isRead(path, ecosystem)) && !texts.has(path))
-      .map((file) => [file.path, file.hash]);
-    const machine = [process.version, await this.#parts.sandbox.path(), ecosystem.readAccess(process.env)];
-    const selection = [ecosystem.name, project.selected, project.runtimes];
-    return hash([CACHE_FORMAT, this.#options.scope, selection, machine, [...texts].sort(), hashes, submodules.id]);
-  }
-
   async #locate(name: string, of: 'shared' | 'base' | 'changed'): Promise<string> {
     await mkdir(this.#options.dir, { recursive: true, mode: 0o700 });
     return join(this.#options.dir, `${name}-${of}`);
   }
-}
-
-/** Whether an installation sees the file even if it is excluded. Settings do not count, because they may hold tokens. */
-export function isManifest(path: string): boolean {
-  return ECOSYSTEMS.all.some(({ manifest }) => manifest.test(path)) && !SETTINGS_FILE.test(path);
-}
-
-function isRead(path: string, { manifest, pinFile }: Ecosystem): boolean {
-  return manifest.test(path) || TOOL_PIN_FILE.test(path) || pinFile?.test(path) === true;
 }
 
 /** A repository without a lock file gets none, except for go.sum, without which Go does not build. */
@@ -418,36 +335,6 @@ async function readUpdatedLocks(
   return renewed;
 }
 
-function buildEnv(installed: readonly Installed[], folder: string): Record<string, string> {
-  const envs = installed.flatMap(({ ecosystem, toolchain, installation: { env = {}, envByFolder } }) => {
-    const folders = Object.keys(envByFolder);
-    const nearest = folders.filter((each) => isAtOrBelow(folder, each)).sort((a, b) => b.length - a.length)[0];
-    // A command above all projects, such as make, still needs their package manager.
-    const { PATH } = envByFolder[folders[0] ?? ''] ?? {};
-    const own = nearest === undefined ? { ...(PATH && { PATH }) } : (envByFolder[nearest] ?? {});
-    return [toToolchainEnv(toolchain), ecosystem.env, env, own];
-  });
-  return mergeEnvs(envs);
-}
-
-/** Later variables replace earlier ones, and later directories in `PATH` are searched first. */
-function mergeEnvs(envs: readonly Readonly<Record<string, string>>[]): Record<string, string> {
-  const path = envs
-    .flatMap(({ PATH }) => PATH ?? [])
-    .reverse()
-    .join(':');
-  return Object.assign({}, ...envs, path === '' ? {} : { PATH: path });
-}
-
-/** A system directory stays last in `PATH`, because it also has the programs of other languages. */
-function toToolchainEnv(toolchain: Toolchain | undefined): Record<string, string> {
-  return toolchain === undefined || STANDARD_BIN_DIRS.includes(toolchain.bin) ? {} : { PATH: toolchain.bin };
-}
-
 function joinProblems(problems: readonly string[]): string {
   return truncate(problems.join('\n'), MAX_PROBLEM_CHARS);
-}
-
-function hash(value: unknown): string {
-  return createHash('sha256').update(JSON.stringify(value)).digest('hex');
 }

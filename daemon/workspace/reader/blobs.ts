@@ -38,7 +38,7 @@ export async function readTextFiles(
 export async function readBlobs(
   git: Git,
   files: readonly TreeFile[],
-  signal: AbortSignal,
+  signal?: AbortSignal,
 ): Promise<ReadonlyMap<string, Buffer>> {
   const input = files.map(({ hash }) => `${hash}\n`).join('');
   const maxBytes = sumBy(files, ({ bytes }) => bytes + MAX_HEADER_BYTES);
