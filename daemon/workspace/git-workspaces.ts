@@ -5,7 +5,6 @@ import * as z from 'zod';
 import { parseJson } from '../../lib/json.ts';
 import { withoutHost } from '../../protocols/repositories/repository-name.ts';
 import type { WorkspaceSpec, Workspaces } from '../../roles/ports/code/workspace.ts';
-import { isPathReadable } from '../../roles/text/patterns/selection.ts';
 import { removeAbandoned } from './abandoned.ts';
 import { Git, type GitCredential } from './git.ts';
 import { GitWorkspace } from './git-workspace.ts';
@@ -85,7 +84,7 @@ export class GitWorkspaces implements Workspaces {
     const credential = (callSignal: AbortSignal) => this.#credential(spec.repository, url, callSignal);
     const { sandbox } = this.#parts;
     const { packages: kinds = 'none' } = this.#options;
-    const { target, exclusions = [] } = spec;
+    const { target, exclusions } = spec;
     const origin = this.#createOrigin(spec.repository, dir);
     // On the command line, the target may be any revision, such as HEAD~1.
     const isLocal = target !== undefined && origin instanceof CheckoutOrigin;
@@ -93,7 +92,7 @@ export class GitWorkspaces implements Workspaces {
     const installer = new Installer(
       {
         dir: join(dir, 'installed'),
-        scope: JSON.stringify([url, history, exclusions]),
+        scope: JSON.stringify([url, history, exclusions?.patterns ?? []]),
         kinds,
         setup: spec.setup ?? [],
         focus: spec.focus,
@@ -101,7 +100,7 @@ export class GitWorkspaces implements Workspaces {
       },
       { sandbox, cache: this.#cache },
     );
-    const isExcluded = (path: string) => exclusions.length > 0 && !isPathReadable(exclusions, path);
+    const isExcluded = (path: string) => exclusions?.has(path) === true;
     const findSharedCommit = async (callSignal: AbortSignal) =>
       target === undefined ? baseSha : this.#fetchTarget({ spec, url, ref: target.sha, dir, git }, callSignal);
     const supplements = new Supplements({

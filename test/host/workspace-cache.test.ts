@@ -78,7 +78,8 @@ test('host / workspace / an installation sees no excluded file except manifests,
   withBuilds({ ...APP, 'keys.env': 'secret\n', 'requirements.txt': '# manifest\n' }, async (world) => {
     const change = await propose(world, 'change', { 'code.txt': 'change\n' });
     assert.deepEqual(await look(world, change), ['# manifest main secret / change # manifest', ['Python']]);
-    const [exclusions, hidden] = [['!*.env', '!requirements.txt'], ['keys.env', 'requirements.txt']];
+    const hidden = ['keys.env', 'requirements.txt'];
+    const exclusions = { patterns: hidden, has: (path: string) => hidden.includes(path) };
     assert.deepEqual(await look(world, { ...change, exclusions }, hidden), ['# manifest main / change', ['Python']]);
     const own = await propose(world, 'own', { 'code.txt': 'own\n', 'pyproject.toml': `${PROJECT}# changed\n` });
     assert.deepEqual(await look(world, { ...own, exclusions }, hidden), ['# manifest own / own', ['Python']]);

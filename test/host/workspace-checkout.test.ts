@@ -142,7 +142,7 @@ test('host / checkout / excluded files are in no submodule, LFS file or git obje
   storeLfsObject(app.gitDir, 'excluded\n');
   const search = '{ grep -r excluded .; git cat-file --batch-all-objects --batch | grep -aE "excluded|key"; } || true';
   const workspace = await open(t, app, {
-    exclusions: ['!**/private/**'],
+    exclusions: { patterns: ['!**/private/**'], has: (path: string) => path.includes('private/') },
     setup: [`found=$(${search}); echo "$found" > setup.log`],
   });
   for (const path of Object.keys(files)) await workspace.remove(path);

@@ -26,8 +26,12 @@ export interface WorkspaceSpec {
    * changes to that branch.
    */
   readonly target?: { readonly ref: string; readonly sha: string };
-  /** The `!` patterns of the repository's settings. An installation sees no such file, except manifests and lock files. */
-  readonly exclusions?: readonly string[];
+  /** Files that an installation must not see, unless they are manifests or lock files. */
+  readonly exclusions?: {
+    /** Installations with other patterns are not reused. */
+    readonly patterns: readonly string[];
+    has(path: string): boolean;
+  };
   /** Path of the only file whose tests will run. Only their packages are installed. */
   readonly focus?: string;
   /** Called when a step starts that takes time, with a phrase such as `installing the packages for Go`. */

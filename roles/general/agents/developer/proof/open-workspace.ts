@@ -1,4 +1,5 @@
 import type { Workspace, WorkspaceSpec, Workspaces } from '../../../../ports/code/workspace.ts';
+import { isPathReadable } from '../../../../text/patterns/selection.ts';
 import type { StepContext } from '../../../context/step-context.ts';
 import { loadSettingsWithProblems } from '../../../settings/repository-settings.ts';
 
@@ -19,6 +20,7 @@ export async function openProofWorkspace(
   const { setup } = (await loadSettingsWithProblems(toolContext)).settings;
   // The repository's own commands may need any package.
   const needed = (setup ?? []).length > 0 ? undefined : focus;
-  const exclusions = (await toolContext.reviewedPaths?.())?.filter((pattern) => pattern.startsWith('!'));
+  const patterns = ((await toolContext.reviewedPaths?.()) ?? []).filter((pattern) => pattern.startsWith('!'));
+  const exclusions = { patterns, has: (path: string) => !isPathReadable(patterns, path) };
   return workspaces.open({ ...spec, repository, base: branch, baseSha: ref, setup, focus: needed, exclusions }, signal);
 }
