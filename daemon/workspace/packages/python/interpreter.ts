@@ -6,7 +6,7 @@ import { findFolders, limitFolders, type Project, parseToml } from '../ecosystem
 import { findNearest, listAncestors, matchesPin, parseVersion, readToolPin } from '../pins.ts';
 import { PROJECT_FILE } from './needs.ts';
 
-export interface InterpreterChoice {
+interface InterpreterChoice {
   readonly runtime: InstalledRuntime | undefined;
   /** False if uv and Poetry would reject it. */
   readonly isSupported: boolean;

@@ -13,7 +13,7 @@ const MANAGERS = { uv: 'uv==0.13.15', poetry: 'poetry==2.5.3' };
 /** Poetry installs a project without its build back end, so this one only works as a plugin. */
 const VERSION_PLUGIN = 'poetry-dynamic-versioning';
 
-export interface LockedInstall {
+interface LockedInstall {
   /** Directory of the lock file. */
   readonly folder: string;
   readonly venv: string;
