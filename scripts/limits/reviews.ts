@@ -16,6 +16,8 @@ import {
 import { GRACE_MS } from '../../roles/aggregator/reconcile/repository-reconciler.ts';
 import { MAX_CHECKED_TESTS } from '../../roles/general/agents/developer/proof/check.ts';
 import { MAX_SUITE_FILES, NEARBY_FILES } from '../../roles/general/agents/developer/proof/judge.ts';
+import { MAX_WHOLE_SUITE_GO_FILES } from '../../roles/general/agents/developer/proof/narrow/go.ts';
+import { MAX_WHOLE_SUITE_CRATES } from '../../roles/general/agents/developer/proof/narrow/rust.ts';
 import { MAX_ATTEMPTS, MAX_OUTPUT_CHARS, PROOF_BUDGET } from '../../roles/general/agents/developer/proof/prove.ts';
 import { MAX_SUITE_MS } from '../../roles/general/agents/developer/proof/regression.ts';
 import { NEAR_LINES } from '../../roles/general/agents/developer/proof/versions.ts';
@@ -311,6 +313,11 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
         'Test files of a suite that a fix must not break',
         count(MAX_SUITE_FILES),
         `Only the ${NEARBY_FILES} nearest files run, and the proof says so.`,
+      ],
+      [
+        'Size of a Go module or Cargo workspace whose existing tests all run',
+        `${count(MAX_WHOLE_SUITE_GO_FILES, 'Go files')}, ${count(MAX_WHOLE_SUITE_CRATES, 'crates')}`,
+        'Only the packages of the finding and of the new test are tested, and the proof says so.',
       ],
       [
         'Existing tests that the check of the environment tries',

@@ -82,7 +82,7 @@ const REPOSITORIES: Readonly<Record<string, Repository>> = {
     name: 'doubles',
     write: (actual, expected) =>
       `#[cfg(test)]\nmod proof {\n    use super::*;\n\n    #[test]\n    fn doubles() {\n        assert_eq!(${actual}, ${expected});\n    }\n}\n`,
-    command: 'cargo test --offline doubles',
+    command: 'cargo test --offline --lib doubles',
   },
 };
 

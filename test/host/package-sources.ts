@@ -13,7 +13,7 @@ const ZIP = [
   '    for name, text in json.load(sys.stdin).items(): z.writestr(name, text)',
 ].join('\n');
 
-function zip(file: string, files: Files): void {
+export function zip(file: string, files: Files): void {
   execFileSync('python3', ['-c', ZIP, file], { input: JSON.stringify(files) });
 }
 

@@ -9,6 +9,7 @@ import { narrowSuite } from './commands.ts';
 import { findExistingTests } from './existing-tests.ts';
 import { detectTestLanguage } from './file-roles.ts';
 import type { NarrowCommand, TestTarget } from './narrow/narrowing.ts';
+import { addModuleFiles } from './narrow/rust-features.ts';
 import { MAX_SUITE_MS } from './regression.ts';
 import type { RunTests } from './run-tests.ts';
 import { countOf, exceedsLimit, explainNoResult } from './runs.ts';
@@ -81,12 +82,12 @@ async function tryTests(
   tests: AsyncIterable<TestTarget>,
   suite: TestSuite,
   files: Overlay,
-  { facts }: Checkout,
+  checkout: Checkout,
   { run, onProgress }: CheckParts,
 ): Promise<EnvironmentCheck> {
   const checks: Required<EnvironmentCheck>[] = [];
   for await (const test of tests) {
-    const narrow = narrowSuite(suite, test, facts);
+    const narrow = narrowSuite(suite, test, await addModuleFiles(test.path, checkout));
     const command = narrow ?? suite;
     onProgress?.(`checking the environment with \`${command.shown}\``);
     const attempt = { test, command, isNarrowed: narrow !== undefined, run: await run(command, files) };

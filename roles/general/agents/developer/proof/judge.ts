@@ -10,6 +10,7 @@ import { listNearestTests } from './existing-tests.ts';
 import { isTestFile } from './file-roles.ts';
 import type { ProofAnswer, ProposedTest } from './form.ts';
 import type { NarrowCommand } from './narrow/narrowing.ts';
+import { addModuleFiles } from './narrow/rust-features.ts';
 import { createTestRunner } from './run-tests.ts';
 import { notRun } from './runs.ts';
 import type { Claim, ProofState } from './state.ts';
@@ -60,7 +61,7 @@ export async function judgeTest(
   const candidates = [await applySuggestion(claim, checkout), own, await revertProduct(commits.base, checkout)];
   const versions = candidates.filter((each) => typeof each === 'object');
   if (rejection !== undefined && versions.length === 0) return notRun(rejection);
-  const narrow = narrowSuite(suite, { ...test, subject: claim.path }, checkout.facts);
+  const narrow = narrowSuite(suite, { ...test, subject: claim.path }, await addModuleFiles(test.path, checkout));
   const nearby = narrow && (await selectNearbyTests(narrow, suite, [test.path, claim.path], checkout));
   const existing = nearby ?? [narrow?.related ?? suite];
   const startedAt = parts.runtime.monotonic();
@@ -84,7 +85,9 @@ export async function judgeTest(
       trial.hasSuggestionFailed && 'The suggestion does not make it pass.',
       trial.failsAtBase && 'Without this change it fails too, but differently.',
       trial.isSuiteUnfinished && 'The existing tests did not finish, so they may still require this behaviour.',
-      nearby && command !== suite && 'Only the nearest existing tests were run, because the suite is large.',
+      (nearby ?? narrow?.related) &&
+        command !== suite &&
+        'Only the nearest existing tests were run, because the suite is large.',
       trial.version.passedWith.kind === 'base' &&
         editsAssertions(checkout) &&
         'The change also edits existing assertions, so the new behaviour may be intended.',

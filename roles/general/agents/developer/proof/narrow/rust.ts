@@ -1,6 +1,59 @@
+import { findFoldersWith, isWithin, joinPath, type RepositoryFacts } from '../../testing/facts.ts';
+import { isCargoMember, readCargoWorkspace } from '../../testing/members.ts';
+import type { TestSuite } from '../../testing/suite.ts';
 import { COMPOUND, IDENTIFIER, type Narrower, withArguments } from './narrowing.ts';
+import { listTestFeatures } from './rust-features.ts';
+import { type Crate, findCrate, findTarget, hasFeature } from './rust-targets.ts';
 
-export const narrowRust: Narrower = (suite, { name }) => {
+/** The tests of a larger workspace rarely compile within the time limit for existing tests. */
+export const MAX_WHOLE_SUITE_CRATES = 5;
+
+/** Options that select everything, and that a narrower selection replaces. */
+const SELECT_ALL = / --(?:workspace|all|all-targets|tests)(?= |$)/g;
+/** A command whose options mean the same for one target. */
+const PLAIN_COMMAND =
+  /^cargo test(?: (?:-[qv]|--(?:offline|locked|frozen|quiet|verbose|release|no-fail-fast|all-features|no-default-features)))*$/;
+/** Safe as an argument of a shell command. */
+const PLAIN_NAME = /^\w[\w+./-]*$/;
+
+export const narrowRust: Narrower = (suite, test, facts) => {
+  const { path, name, subject = path } = test;
   if (!/^cargo test\b/.test(suite.shown) || COMPOUND.test(suite.shown) || !IDENTIFIER.test(name)) return undefined;
-  return withArguments(suite, suite.shown, name);
+  const command = suite.shown.replaceAll(SELECT_ALL, '');
+  const crate = findCrate(path, facts);
+  const target = crate && findTarget(path, crate, facts);
+  if (!PLAIN_COMMAND.test(command) || !crate || !target || ![crate, target].every((each) => PLAIN_NAME.test(each.name)))
+    return withArguments(suite, suite.shown, name);
+  const needed = listTestFeatures(test, target.root, facts).filter((feature) => hasFeature(crate, feature));
+  const features = [...new Set([...target.requiredFeatures, ...needed])].filter((each) => PLAIN_NAME.test(each));
+  const isWorkspace = crate.folder !== suite.folder || readCargoWorkspace(suite.folder, facts) !== undefined;
+  const args = [
+    ...(isWorkspace ? ['-p', crate.name] : []),
+    ...(target.kind === 'lib' ? ['--lib'] : [`--${target.kind}`, target.name]),
+    ...selectFeatures(features),
+    name,
+  ];
+  const narrow = withArguments(suite, command, args.join(' '));
+  if (countCrates(suite, facts) <= MAX_WHOLE_SUITE_CRATES) return narrow;
+  const packages = new Set([crate, ...listTestingCrates(subject, suite, facts)].map((each) => `-p ${each.name}`));
+  const qualified = features.map((feature) => (feature.includes('/') ? feature : `${crate.name}/${feature}`));
+  const relatedArgs = [...packages, '--tests', ...selectFeatures(qualified), '--no-fail-fast'].join(' ');
+  return { ...narrow, related: withArguments(suite, command.replace(' --no-fail-fast', ''), relatedArgs) };
 };
+
+function selectFeatures(features: readonly string[]): string[] {
+  return features.length === 0 ? [] : ['--features', features.toSorted().join(',')];
+}
+
+function countCrates({ folder }: TestSuite, facts: RepositoryFacts): number {
+  const folders = [...findFoldersWith(facts, /^Cargo\.toml$/).keys()];
+  return folders.filter((each) => isWithin(each, folder) && isCargoMember(each, facts)).length;
+}
+
+/** A crate without integration tests is usually tested through the crate at the root of its workspace. */
+function listTestingCrates(path: string, { folder }: TestSuite, facts: RepositoryFacts): Crate[] {
+  const own = isWithin(path, folder) ? findCrate(path, facts) : undefined;
+  const hasTests = own !== undefined && facts.paths.some((each) => isWithin(each, joinPath(own.folder, 'tests')));
+  const root = hasTests ? undefined : findCrate(joinPath(folder, 'Cargo.toml'), facts);
+  return [own, root].flatMap((crate) => (crate !== undefined && PLAIN_NAME.test(crate.name) ? [crate] : []));
+}
