@@ -48,6 +48,12 @@ export function needsBuildOutput(folder: string, facts: RepositoryFacts): boolea
   return needsOwnBuild(folder, facts) || findUnbuiltPackages(folder, facts).length > 0;
 }
 
+/** Returns the joined texts of the files that configure the test runners of a directory. */
+export function readRunnerConfig(folder: string, facts: RepositoryFacts): string {
+  const paths = facts.paths.filter((path) => folderOf(path) === folder && isRunnerConfig(path));
+  return paths.map((path) => facts.text(path)).join('\n');
+}
+
 export function readScripts(folder: string, facts: RepositoryFacts): JsonObject {
   return asObject(parseManifestFields(facts.text(joinPath(folder, 'package.json'))).scripts);
 }
@@ -75,8 +81,7 @@ function findUnbuiltPackages(folder: string, facts: RepositoryFacts): string[] {
 
 /** Returns whether the runner has aliases, and they or the `paths` of tsconfig.json name a package. */
 function isMappedToSources(name: string, folder: string, facts: RepositoryFacts): boolean {
-  const configs = facts.paths.filter((path) => folderOf(path) === folder && isRunnerConfig(path));
-  const config = configs.map((path) => facts.text(path)).join('\n');
+  const config = readRunnerConfig(folder, facts);
   if (!/alias|moduleNameMapper|tsconfig-?paths/i.test(config)) return false;
   const paths = /"paths"\s*:\s*\{([^}]*)/.exec(facts.text('tsconfig.json') ?? '')?.[1] ?? '';
   const keys = [...`${config}${paths}`.matchAll(/['"]([\w@/.*-]+)['"]\s*:/g)].map(([, key = '']) => key);

@@ -2,7 +2,7 @@ import { asObject } from '../../../../../../lib/json.ts';
 import { compileSearchGlob } from '../../../../../text/patterns/search-glob.ts';
 import { fileNameOf, folderOf, isWithin, joinPath, listAncestors, type RepositoryFacts } from '../../testing/facts.ts';
 import { parseManifestFields } from '../../testing/manifest-fields.ts';
-import { buildScriptCommand, needsBuildOutput, readScripts } from '../../testing/script-command.ts';
+import { buildScriptCommand, needsBuildOutput, readRunnerConfig, readScripts } from '../../testing/script-command.ts';
 import type { TestSuite } from '../../testing/suite.ts';
 import { COMPOUND, type NarrowCommand, type Narrower, toRelative, withArguments } from './narrowing.ts';
 import { type ChainedRunner, listRunners, type Scripts } from './scripts/chain.ts';
@@ -50,7 +50,7 @@ function narrowScript(
   const scripts = { texts, manager, needsCompiler: needsBuildOutput(folder, facts) };
   const runner = selectRunner(script, scripts, path) ?? guessRunner(folder, facts);
   if (runner === undefined) return undefined;
-  const { call, before } = dropBunThreshold(runner, facts.text(joinPath(folder, 'bunfig.toml')));
+  const { call, before } = dropBunThreshold(runner, readRunnerConfig(folder, facts));
   const isOnlyCommand =
     call.isComplete &&
     call.command.words.join(' ') === String(texts[script]).replace(/^(?:cross-env |\w+=\S* )*/, '') &&
@@ -94,7 +94,7 @@ function matchesPattern(pattern: string, path: string): boolean {
 }
 
 /** Bun has no option against the coverage threshold of its configuration, so it gets a copy without one. */
-function dropBunThreshold({ call, before }: ChainedRunner, config = ''): ChainedRunner {
+function dropBunThreshold({ call, before }: ChainedRunner, config: string): ChainedRunner {
   if (call.name !== 'bun' || !/^\s*coverageThreshold/m.test(config)) return { call, before };
   const copy = { env: [], words: ['sed', "'/^ *coverageThreshold/d'", 'bunfig.toml', '>', BUN_CONFIG_COPY] };
   const command = { ...call.command, words: [...call.command.words, `--config=${BUN_CONFIG_COPY}`] };
@@ -121,7 +121,14 @@ function listArguments(call: RunnerCall, path: string, folder: string, facts: Re
   // The runner gets the compiler's output, whose directories are not known.
   const file =
     isCompiled && /\.[cm]?tsx?$/.test(path) ? `'${output}/**/${fileNameOf(path).replace(/tsx?$/, 'js')}'` : path;
-  return listFileArguments(call, file, (name) => findVersion(name, folder, facts));
+  return [...selectPool(call, folder, facts), ...listFileArguments(call, file, (name) => findVersion(name, folder, facts))];
+}
+
+/** Each worker thread of a recent Node reserves 512 MB of its process's memory limit, so a few threads exceed it. */
+function selectPool({ name, command }: RunnerCall, folder: string, facts: RepositoryFacts): readonly string[] {
+  const isChosen = command.words.some((word) => word.startsWith('--pool'));
+  const usesThreads = /\bpool: *['"]threads['"]/.test(readRunnerConfig(folder, facts));
+  return name === 'vitest' && usesThreads && !isChosen ? ['--pool=forks'] : [];
 }
 
 function format({ env, words }: ShellCommand, launcher: string | undefined): string {

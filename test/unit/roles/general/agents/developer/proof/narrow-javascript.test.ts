@@ -89,6 +89,11 @@ const CASES: readonly (readonly [Files | string, string, string | undefined])[] 
     'a/a.test.ts',
     'pnpm test --coverage.enabled=false a/a.test.ts',
   ],
+  [
+    { ...project({ test: 'vitest' }), 'vite.config.js': "test: { pool: 'threads' }" },
+    'a.test.ts',
+    'npm test -- --pool=forks --coverage.enabled=false a.test.ts',
+  ],
   [{ ...project({}), 'bun.lockb': '', 'b.test.ts': '' }, 'a.test.ts', 'bun test ./a.test.ts'],
   [
     project({ test: 'bun test --coverage --preload ./setup.ts src' }, { packageManager: 'bun@1.2.20' }),
