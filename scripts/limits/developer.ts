@@ -3,6 +3,7 @@ import { LFS_BOUNDS } from '../../daemon/workspace/origin/lfs.ts';
 import { MAX_SUBMODULES } from '../../daemon/workspace/origin/submodules.ts';
 import { MAX_TAG_DISTANCE } from '../../daemon/workspace/origin/version.ts';
 import { MAX_FOLDERS } from '../../daemon/workspace/packages/ecosystem.ts';
+import { MAX_RUNTIMES } from '../../daemon/workspace/packages/javascript/runtimes.ts';
 import { DEFAULT_BOUNDS as PACKAGE_CACHE } from '../../daemon/workspace/packages/package-cache.ts';
 import { DEFAULT_SANDBOX_LIMITS, HOME_BYTES, PACKAGE_ROOM_BYTES } from '../../daemon/workspace/sandbox-args.ts';
 import { DEFAULT_WORKSPACE_BOUNDS } from '../../daemon/workspace/workspace-bounds.ts';
@@ -160,6 +161,7 @@ export const DEVELOPER_LIMITS: readonly LimitTopic[] = [
       ['`setup` commands', count(MAX_SETUP_COMMANDS), 'The setting is invalid.'],
       ['Test commands', count(MAX_SUITES), 'The rest is listed as not run.'],
       ['Directories with their own packages, per language except Go', count(MAX_FOLDERS), 'The rest is skipped.'],
+      ['Versions of Node and Bun that one installation fetches', count(MAX_RUNTIMES), 'Further pins are ignored.'],
       ['Submodules', count(MAX_SUBMODULES), 'The rest is skipped.'],
       [
         'Git LFS content',

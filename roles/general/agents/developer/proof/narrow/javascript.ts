@@ -48,7 +48,7 @@ function narrowScript(
   const path = toRelative(testPath, folder);
   const texts = readScripts(folder, facts);
   const scripts = { texts, manager, needsCompiler: needsBuildOutput(folder, facts) };
-  const runner = selectRunner(script, scripts, path) ?? guessRunner(folder, facts);
+  const runner = selectRunner(script, scripts, path) ?? (script === 'test' ? guessRunner(folder, facts) : undefined);
   if (runner === undefined) return undefined;
   const { call, before } = dropBunThreshold(runner, readRunnerConfig(folder, facts));
   const isOnlyCommand =
@@ -63,7 +63,10 @@ function narrowScript(
   const isMember = folder !== suite.folder;
   const ownBuilds = isMember ? (SCRIPT_COMMAND.exec(buildScriptCommand(folder, facts))?.groups?.builds ?? '') : builds;
   const shown = `${ownBuilds}${commands.join(' && ')} ${args.join(' ')}`;
-  return { ...suite, folder, argv: ['sh', '-c', shown], shown, skipsScript: isDirect || isMember };
+  const inFolder = (command: string) => ({ ...suite, folder, argv: ['sh', '-c', command], shown: command });
+  // The other members may not be installed.
+  const related = isMember ? inFolder(`${ownBuilds}${run}`) : undefined;
+  return { ...inFolder(shown), skipsScript: isDirect || isMember, related };
 }
 
 /** Prefers a runner whose patterns select the file, also in a script like `test:e2e` that `test` does not call. */

@@ -27,19 +27,19 @@ interface Runner {
 
 const RUNNERS: Readonly<Record<RunnerName, Runner>> = {
   jest: {
-    program: /(?:^|\/)jest(?:\.js)?$/,
+    program: /(?:^|node_modules\/.*\/)jest(?:\.js)?$/,
     valued:
       /^(?:-c|--(?:config|rootDir|roots|projects|env|reporters|setupFiles\w*|global\w+|outputFile|\w+Directory|test(?:Match|Regex|Environment|PathIgnorePatterns)|collectCoverageFrom))$/,
     selecting: /^--testPathPatterns?$/,
     unwanted: /^(?:-[bo]|--(?:collectCoverage\w*|onlyChanged))$/,
   },
   vitest: {
-    program: /(?:^|\/)vitest(?:\.m?js)?$/,
+    program: /(?:^|node_modules\/.*\/)vitest(?:\.m?js)?$/,
     valued: /^(?:-[cr]|--(?:config|root|dir|project|workspace|exclude|reporter|environment|outputFile\S*))$/,
     unwanted: /^(?:-w|--(?:ui|changed|typecheck))$/,
   },
   mocha: {
-    program: /(?:^|\/)(?:_|ts-|electron-)?mocha(?:\.js)?$/,
+    program: /(?:^|node_modules\/.*\/)(?:_|ts-|electron-)?mocha(?:\.js)?$/,
     valued: /^(?:-[rRpn]|--(?:require|import|loader|config|opts|package|project|file|ignore|exclude|reporter))$/,
     selecting: /^--spec$/,
     unwanted: /^-[bw]$/,

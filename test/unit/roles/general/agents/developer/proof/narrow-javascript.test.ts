@@ -101,6 +101,7 @@ const CASES: readonly (readonly [Files | string, string, string | undefined])[] 
     'bun test --preload ./setup.ts ./src/a.test.ts',
   ],
   ['CI=1 pnpm exec mocha -r ./env.js test', 'test/a.js', 'CI=1 pnpm exec mocha -r ./env.js test/a.js'],
+  [project({ test: 'rm -rf out/jest && mocha' }), 'a.test.js', 'rm -rf out/jest && npx --no -- mocha a.test.js'],
   [project({ test: 'npm run test' }), 'a.test.js', undefined],
   [project({ test: 'cd web && mocha' }), 'web/a.test.js', undefined],
   [project({ test: '(server &) && mocha' }), 'a.test.js', undefined],
@@ -116,4 +117,16 @@ suite('developer / proof / JavaScript commands', () => {
       assert.ok(selected);
       assert.equal(narrowSuite(selected, { path, name: 'a' }, facts)?.shown, expected);
     });
+
+  test('a fix is checked against the tests of its member, because the others may not be installed', () => {
+    const files: Files = {
+      ...project({ test: 'npm test --workspaces' }, { workspaces: ['*'] }),
+      'web/package.json': project({ test: 'mocha test' })['package.json'],
+    };
+    const facts = { paths: Object.keys(files), text: (each: string) => files[each] };
+    const [root] = detectTestSuites(facts);
+    assert.ok(root);
+    const { related } = narrowSuite(root, { path: 'web/test/a.js', name: '' }, facts) ?? {};
+    assert.deepEqual([root.folder, related?.folder, related?.shown], ['', 'web', 'npm test']);
+  });
 });
