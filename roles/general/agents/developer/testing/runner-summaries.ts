@@ -39,8 +39,8 @@ const RUNNERS: Readonly<Record<string, SummaryFormat>> = {
   jest: { firstLine: /^Tests: +(?:\d+ [a-z]+, )*\d+ total$/ },
   // https://vitest.dev/guide/reporters
   vitest: { firstLine: /^ *Tests +\d+ [a-z]+(?: \| \d+ [a-z]+)* \(\d+\)$/ },
-  // https://mochajs.org/#spec
-  mocha: { firstLine: /^ *\d+ passing \(\d+\w+\)$/, continuation: /^ *\d+ (?:pending|failing)$/ },
+  // https://mochajs.org/#spec, and tap before version 18
+  mocha: { firstLine: /^ *\d+ passing \([\d.]+\w+\)$/, continuation: /^ *\d+ (?:pending|failing)$/ },
   // https://github.com/avajs/ava/blob/main/docs/05-command-line.md
   ava: { firstLine: /^ *\d+ tests? (?:passed|failed)$/, continuation: /^ *\d+ tests? (?:skipped|todo)$/ },
   // https://node-tap.org/tap-format/

@@ -124,7 +124,10 @@ function listArguments(call: RunnerCall, path: string, folder: string, facts: Re
   // The runner gets the compiler's output, whose directories are not known.
   const file =
     isCompiled && /\.[cm]?tsx?$/.test(path) ? `'${output}/**/${fileNameOf(path).replace(/tsx?$/, 'js')}'` : path;
-  return [...selectPool(call, folder, facts), ...listFileArguments(call, file, (name) => findVersion(name, folder, facts))];
+  return [
+    ...selectPool(call, folder, facts),
+    ...listFileArguments(call, file, (name) => findVersion(name, folder, facts)),
+  ];
 }
 
 /** Each worker thread of a recent Node reserves 512 MB of its process's memory limit, so a few threads exceed it. */

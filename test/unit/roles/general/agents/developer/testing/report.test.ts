@@ -76,6 +76,10 @@ const OUTPUTS: readonly (readonly [what: string, exitCode: number, output: strin
   ],
   ['vitest without tests', 1, 'No test files found, exiting with code 1\n\nfilter: none', '**no test ran**'],
   ['mocha', 1, '  1 passing (8ms)\n  1 pending\n  1 failing\n', '**2 ran: 1 passed, 1 failed, 1 skipped**'],
+  ['tap 16', 1, '  1 passing (404.055ms)\n  1 failing\n', '**2 ran: 1 passed, 1 failed**'],
+  ['tap 21', 1, '# { total: 2, pass: 1, fail: 1 }\n', '**2 ran: 1 passed, 1 failed**'],
+  ['ava', 0, '  2 tests passed\n  1 test skipped\n', '2 ran: 2 passed, 0 failed, 1 skipped'],
+  ['bun', 1, ' 1 pass\n 1 skip\n 1 fail\n 2 expect() calls\n', '**2 ran: 1 passed, 1 failed, 1 skipped**'],
   ['mocha without tests', 1, '\nError: No test files found: "none"', '**no test ran**'],
   [
     'cargo, with documentation that has no tests',
