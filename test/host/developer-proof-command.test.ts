@@ -113,7 +113,10 @@ test('review --prove / --post posts the review first, and then adds the proof to
     out,
     /Reproduced: The test fails, and passes with the fix above[\s\S]*Test:[\s\S]*Command:[\s\S]*2 !== 3/,
   );
-  assert.match(err, /Proof 1 of 2: checking the environment with .*Proof 2 of 2: running the test with .*2: reproduced\n/s);
+  assert.match(
+    err,
+    /Proof 1 of 2: checking the environment with .*Proof 2 of 2: running the test with .*2: reproduced\n/s,
+  );
   assert.deepEqual([reviewsAtProof, lab.reviews.reviews.length], [[1, 1], 1]);
   const remarks = await alice.all('GET /repos/{owner}/{repo}/pulls/{pull_number}/comments', { pull_number: number });
   const remark = remarks.map(({ body }) => String(body)).find((text) => text.includes(REAL.title));

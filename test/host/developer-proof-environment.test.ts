@@ -11,7 +11,8 @@ import { needTool } from './need.ts';
 type Files = Readonly<Record<string, string>>;
 
 const SLOW = { timeout: 300_000 };
-const HEADER = "import assert from 'node:assert';\nimport { test } from 'node:test';\nimport { half } from './half.js';\n";
+const HEADER =
+  "import assert from 'node:assert';\nimport { test } from 'node:test';\nimport { half } from './half.js';\n";
 const testOf = (name: string, check: string) => `test('${name}', async () => assert.equal(${check}));\n`;
 const BASE = {
   'package.json': '{"type": "module", "scripts": {"test": "node --test"}}\n',
@@ -24,14 +25,21 @@ const OWN_TEST = testOf('adds', 'half(4, 1), 3');
 const ODD = { path: 'half.test.js', name: 'odd numbers', code: testOf('odd numbers', 'half(3), 1.5') };
 const DEFECT = { severity: 'high', title: 'Odd numbers are rounded', detail: 'By a shift.', where: 'half.js', line: 1 };
 const SERVICE = {
-  'db.js': "import { createServer } from 'node:http';\ncreateServer((_, response) => response.end()).listen(5432, '127.0.0.1', () => console.log());\n",
+  'db.js':
+    "import { createServer } from 'node:http';\ncreateServer((_, response) => response.end()).listen(5432, '127.0.0.1', () => console.log());\n",
   'start-db.sh': 'mkfifo /tmp/ready\nnode db.js > /tmp/ready &\nread -r _ < /tmp/ready\n',
   'half.test.js': HEADER + testOf('stores', "(await fetch('http://127.0.0.1:5432')).status, 200"),
 };
 
 const isProof = ({ text }: Asked) => text.includes('You check one finding of a code review');
 
-async function proveChange(t: TestContext, base: Files, change: Files, written = ODD, defects: readonly object[] = [DEFECT]) {
+async function proveChange(
+  t: TestContext,
+  base: Files,
+  change: Files,
+  written = ODD,
+  defects: readonly object[] = [DEFECT],
+) {
   const answer = { value: { verdict: 'test', reason: 'It halves.', test: written, fix: [] } };
   const giveUp = { value: { verdict: 'untestable', reason: 'No other way.', test: null, fix: [] } };
   const prove = ({ text }: Asked) => (text.includes('attempts left') ? giveUp : answer);
@@ -48,29 +56,43 @@ async function proveChange(t: TestContext, base: Files, change: Files, written =
 const OWN_TESTS: Readonly<Record<string, readonly [change: Files, written?: typeof ODD]>> = {
   'in another file': [{ 'plus.test.js': HEADER + OWN_TEST }],
   'in the new file that the proof extends': [{ 'plus.test.js': HEADER + OWN_TEST }, { ...ODD, path: 'plus.test.js' }],
-  'that does not load at the base': [{ 'half.test.js': `${BASE['half.test.js']}import { one } from './half.js';\n${testOf('is one', 'one, 1')}` }],
+  'that does not load at the base': [
+    { 'half.test.js': `${BASE['half.test.js']}import { one } from './half.js';\n${testOf('is one', 'one, 1')}` },
+  ],
 };
 for (const [name, [tests, written]] of Object.entries(OWN_TESTS)) {
   test(`review --prove / a regression is reproduced if the change has a test ${name}`, SLOW, async (t) => {
     const { proofs } = await proveChange(t, BASE, { ...ROUNDED, ...tests }, written);
-    assert.partialDeepStrictEqual(proofs, [{ result: 'reproduced', passedWith: { kind: 'base' } }], JSON.stringify(proofs));
+    assert.partialDeepStrictEqual(
+      proofs,
+      [{ result: 'reproduced', passedWith: { kind: 'base' } }],
+      JSON.stringify(proofs),
+    );
   });
 }
 
-test('review --prove / a Go regression is reproduced if the tests of the change do not compile at the base', SLOW, async (t) => {
-  needTool('go');
-  const goTest = (name: string, condition: string) => `\nfunc ${name}(t *testing.T) {\n\tif ${condition} {\n\t\tt.Fail()\n\t}\n}\n`;
-  const header = 'package a\n\nimport "testing"\n';
-  const base = {
-    'go.mod': 'module example.com/a\n\ngo 1.19\n',
-    'a.go': 'package a\n\nfunc double(n int) int { return n * 2 }\n',
-    'a_test.go': header + goTest('TestTwo', 'double(2) != 4'),
-  };
-  const change = { 'a.go': 'package a\n\nfunc double(n int) int { return n + 2 }\n\nconst one = 1\n', 'one_test.go': header + goTest('TestOne', 'one != 1') };
-  const written = { path: 'a_test.go', name: 'TestThree', code: goTest('TestThree', 'double(3) != 6') };
-  const { proofs } = await proveChange(t, base, change, written, [{ ...DEFECT, where: 'a.go', line: 3 }]);
-  assert.equal(proofs[0]?.result, 'reproduced', JSON.stringify(proofs));
-});
+test(
+  'review --prove / a Go regression is reproduced if the tests of the change do not compile at the base',
+  SLOW,
+  async (t) => {
+    needTool('go');
+    const goTest = (name: string, condition: string) =>
+      `\nfunc ${name}(t *testing.T) {\n\tif ${condition} {\n\t\tt.Fail()\n\t}\n}\n`;
+    const header = 'package a\n\nimport "testing"\n';
+    const base = {
+      'go.mod': 'module example.com/a\n\ngo 1.19\n',
+      'a.go': 'package a\n\nfunc double(n int) int { return n * 2 }\n',
+      'a_test.go': header + goTest('TestTwo', 'double(2) != 4'),
+    };
+    const change = {
+      'a.go': 'package a\n\nfunc double(n int) int { return n + 2 }\n\nconst one = 1\n',
+      'one_test.go': header + goTest('TestOne', 'one != 1'),
+    };
+    const written = { path: 'a_test.go', name: 'TestThree', code: goTest('TestThree', 'double(3) != 6') };
+    const { proofs } = await proveChange(t, base, change, written, [{ ...DEFECT, where: 'a.go', line: 3 }]);
+    assert.equal(proofs[0]?.result, 'reproduced', JSON.stringify(proofs));
+  },
+);
 
 test('review --prove / the tests of a change allow no false proof', SLOW, async (t) => {
   const withLimit = (value: number) => `${BASE['half.test.js']}const EXPECTED = ${value};\n`;
@@ -104,29 +126,47 @@ test('review --prove / one check finds a missing service for all findings, and n
   assert.doesNotMatch(err, /Proof 2 of 2: checking/);
 });
 
-test('review --check-tests / names the cause, and works with the uncommitted setting that fixes it', SLOW, async (t) => {
-  const rig = await startRig(t);
-  rig.commit({ ...BASE, ...SERVICE });
-  const check = (...args: string[]) => rig.review(['--check-tests', ...args], { env: rig.bare });
-  const broken = await check();
-  assert.equal(broken.code, 1, broken.err);
-  assert.match(broken.out, /^File: +half\.js\nTest: +half\.test\.js\n.*Runtime: Node v\d.*Could not be run: .*refused/s);
+test(
+  'review --check-tests / names the cause, and works with the uncommitted setting that fixes it',
+  SLOW,
+  async (t) => {
+    const rig = await startRig(t);
+    rig.commit({ ...BASE, ...SERVICE });
+    const check = (...args: string[]) => rig.review(['--check-tests', ...args], { env: rig.bare });
+    const broken = await check();
+    assert.equal(broken.code, 1, broken.err);
+    assert.match(
+      broken.out,
+      /^File: +half\.js\nTest: +half\.test\.js\n.*Runtime: Node v\d.*Could not be run: .*refused/s,
+    );
 
-  rig.write({ '.mindmesh.yaml': 'tests: sh start-db.sh && npm test\n' });
-  const fixed = await check('half.js', '-o', 'json');
-  const { result, test: ran, notes }: TestCheckView = JSON.parse(fixed.out);
-  assert.deepEqual([fixed.code, result, ran?.isNarrowed], [0, 'works', true], fixed.out);
-  assert.match(notes.join(), /uncommitted settings/);
+    rig.write({ '.mindmesh.yaml': 'tests: sh start-db.sh && npm test\n' });
+    const fixed = await check('half.js', '-o', 'json');
+    const { result, test: ran, notes }: TestCheckView = JSON.parse(fixed.out);
+    assert.deepEqual([fixed.code, result, ran?.isNarrowed], [0, 'works', true], fixed.out);
+    assert.match(notes.join(), /uncommitted settings/);
 
-  rig.git('rm', '-q', 'half.test.js');
-  const codes = [await check('half.js'), await check('missing.js'), await check('../outside.js'), await check('--post')];
-  assert.deepEqual(codes.map(({ code }) => code), [6, 3, 3, 2]);
-  assert.deepEqual([rig.asked, rig.leftovers()], [[], []]);
-});
+    rig.git('rm', '-q', 'half.test.js');
+    const codes = [
+      await check('half.js'),
+      await check('missing.js'),
+      await check('../outside.js'),
+      await check('--post'),
+    ];
+    assert.deepEqual(
+      codes.map(({ code }) => code),
+      [6, 3, 3, 2],
+    );
+    assert.deepEqual([rig.asked, rig.leftovers()], [[], []]);
+  },
+);
 
 test('review --check-tests / a timeout names both settings, and Ctrl-C leaves nothing behind', SLOW, async (t) => {
   const rig = await startRig(t);
-  rig.commit({ ...BASE, 'half.test.js': `${HEADER}test('waits', () => new Promise(() => setInterval(() => {}, 1000)));\n` });
+  rig.commit({
+    ...BASE,
+    'half.test.js': `${HEADER}test('waits', () => new Promise(() => setInterval(() => {}, 1000)));\n`,
+  });
   rig.write({ 'short.yaml': 'sandbox: {time: 5s, packages: off}\n' }, rig.home);
   const late = await rig.review(['--check-tests', '--config', '../short.yaml', '-o', 'json']);
   assert.match(JSON.parse(late.out).reason, /timed out.*`tests` in `\.mindmesh\.yaml`.*`sandbox\.time`/);

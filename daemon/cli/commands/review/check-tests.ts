@@ -1,5 +1,4 @@
 import type { TestCheckView } from '../../../../protocols/api/test-check.ts';
-import { checkTests } from '../../../review/proof/check-tests.ts';
 import { getList, getString, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT, REVIEW_EXIT } from '../../exit-codes.ts';
@@ -23,6 +22,7 @@ export const runTestCheck: CommandHandler = async (args, terminal) => {
   if (/^https?:\/\//.test(file ?? '')) throw usageError('--check-tests takes a file of this checkout, not a URL');
   if (!FORMATS.some((each) => each === format)) throw usageError(`--check-tests has no output format ${format}`);
   const config = await loadReviewConfig(args, terminal);
+  const { checkTests } = await import('../../../review/proof/check-tests.ts');
   const signal = terminal.interrupted();
   const progress = createStepProgress(terminal);
   let view: TestCheckView;

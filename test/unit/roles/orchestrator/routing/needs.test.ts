@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { formatCapabilities } from '../../../../../protocols/display/capability-text.ts';
+import { deriveCapabilities } from '../../../../../protocols/work/capabilities.ts';
+import { deriveNeeds, markUnfit } from '../../../../../roles/orchestrator/routing/needs.ts';
+import { replyEvent } from '../../../../fakes/replies.ts';
+import { offeringOf } from '../samples.ts';
+
+test('orchestrator / needs / a sandbox for proofs counts for proofs, but not for development', () => {
+  const cards = {
+    developer: { sandbox: true },
+    prover: { sandbox: false, proofSandbox: true },
+    planner: { sandbox: false },
+  } as const;
+  const offerings = Object.entries(cards).map(([name, card]) => offeringOf(name, deriveCapabilities(card)));
+  const listFit = (command: string, pool = offerings) => {
+    const needs = deriveNeeds(replyEvent(command), 'developer-general', { usesTools: false, isBorrowed: false });
+    return markUnfit(pool, needs, pool[0]?.org ?? '').flatMap(({ node, missing }) => (missing ? [] : node));
+  };
+  assert.deepEqual(listFit('/mindmesh prove'), ['developer', 'prover']);
+  assert.deepEqual(listFit('/mindmesh prove', offerings.slice(1)), ['prover']);
+  assert.deepEqual(listFit('/mindmesh fix'), ['developer']);
+  assert.deepEqual(
+    offerings.map((each) => formatCapabilities(each).sandbox),
+    ['yes', 'proofs', 'no'],
+  );
+});
