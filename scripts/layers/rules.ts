@@ -139,7 +139,11 @@ export const LAYER_RULES: LayerRules = {
       pure: false,
     },
     { path: 'daemon/cli/commands/node/mcp.ts', imports: [...COMMAND, 'daemon/mcp/'], pure: false },
-    { path: 'daemon/cli/commands/review/', imports: [...COMMAND, 'daemon/review/review.ts'], pure: false },
+    {
+      path: 'daemon/cli/commands/review/',
+      imports: [...COMMAND, 'daemon/review/review.ts', 'daemon/review/proof/check-tests.ts'],
+      pure: false,
+    },
     { path: 'daemon/cli/commands/backtest/', imports: [...COMMAND, 'daemon/backtest/backtest.ts'], pure: false },
     {
       path: 'daemon/cli/commands/init/',

@@ -1,5 +1,5 @@
 import { fileNameOf, folderOf, isInIgnoredFolder } from '../testing/facts.ts';
-import { type Checkout } from './checkout.ts';
+import type { Checkout } from './checkout.ts';
 import { selectSuite } from './commands.ts';
 import { detectTestLanguage, isProductFile, isTestFile } from './file-roles.ts';
 import type { TestTarget } from './narrow/narrowing.ts';

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { omitUndefined } from '../../../../../lib/omit-undefined.ts';
 import type { SandboxResult } from '../../../../ports/code/workspace.ts';
 import type { Redact } from '../../../../text/secrets/redact.ts';
 import { stripTerminalCodes } from '../../../../text/terminal-codes.ts';
@@ -95,7 +96,7 @@ export function evaluateTestRun(result: SandboxResult, redact: Redact): SuiteOut
     ...(counts !== undefined && passed + failed + skipped > 0 && { counts: { passed, failed, skipped } }),
     ...(result.isTruncated === true && !result.reports && { isPartial: true }),
     exitCode: result.exitCode,
-    ...(cause !== undefined && { cause }),
+    ...omitUndefined({ cause }),
     ...(result.installProblem !== undefined && { installProblem: redact(result.installProblem) }),
     ...(result.notes !== undefined && { notes: result.notes.map((note) => redact(note)) }),
   };
