@@ -108,8 +108,8 @@ const MAX_STORED = 16;
 
 /**
  * Flow control: the receiver has written (or dropped) a batch and accepts another, which bounds its memory regardless
- * of buffers in between. `stored`: how much of the sender's own logs is synced at the receiver (I1). It is piggybacked
- * on this frame.
+ * of buffers in between. `stored`: how much of the batch's log is synced at the receiver, if it is the sender's own log
+ * (I1) or the batch answers a `have` (L10). compat: 78c75dc7 reports only the sender's own logs, but accepts any.
  */
 const MoreSchema = z.object({
   type: z.literal('more'),

@@ -62,6 +62,25 @@ async function withOneAway() {
   return { sim, disk };
 }
 
+/** `a` holds an old log of `b` for `c`, which left before its last record. */
+async function withLogHeldForAbsentNode() {
+  const sim = new SimReplicas({ keepMs: KEEP_MS });
+  await sim.bootAll('a', 'b', 'c');
+  const log = { origin: sim.node('b').peer, epoch: sim.node('b').replica.epoch };
+  const disk = await sim.kill('c');
+  await sim.append('b', eventRecord(0), settledRecord(0));
+  await sim.clock.advance(1_000);
+  await sim.boot('b', await sim.kill('b'));
+  await sim.append('b', eventRecord(1), settledRecord(1));
+  sim.connectAll();
+  await sim.clock.advance(3 * KEEP_MS);
+  const { replica, sync } = sim.node('a');
+  const lacking = () => sync.lacking(log, replica.lengthOf(log));
+  const back = await sim.boot('c', disk);
+  assert.deepEqual(lacking(), [back.peer]);
+  return { sim, log, back, lacking };
+}
+
 describe('sim / ended logs', () => {
   test('logs of earlier boots are forgotten once nothing is left of them, also by the next boot', async () => {
     const sim = await withOldBoots();
@@ -119,5 +138,30 @@ describe('sim / ended logs', () => {
       await sim.clock.advance(1_000);
       assert.equal(b.sync.lowestOf({ origin, epoch }), length);
     }
+  });
+
+  test('a node that returns stops holding back a log as soon as it has fetched it', async () => {
+    const { sim, lacking } = await withLogHeldForAbsentNode();
+    sim.connect('c', 'a');
+    // Less than the time until its first periodic exchange.
+    await sim.clock.advance(2_000);
+    assert.deepEqual(lacking(), []);
+  });
+
+  test('so does one that has fetched the log elsewhere, and forgets it between any two exchanges', async () => {
+    const { sim, log, back, lacking } = await withLogHeldForAbsentNode();
+    const retention = retentionOf(back);
+    const sweepFor = async (seconds: number) => {
+      for (let sweeps = 0; sweeps < 2 * seconds; sweeps++) {
+        await sim.clock.advance(500);
+        await retention.sweep();
+      }
+    };
+    sim.connect('c', 'b');
+    await sweepFor(4);
+    assert.equal(back.replica.pastLengthOf(log), sim.node('a').replica.lengthOf(log));
+    sim.connect('c', 'a');
+    await sweepFor(120);
+    assert.deepEqual(lacking(), []);
   });
 });

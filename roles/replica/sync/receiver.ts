@@ -260,14 +260,16 @@ export class LogReceiver implements LinkHandler {
   }
 
   /**
-   * Only synced records count, and they are reported only to their origin (I1). So a node reports each commit once,
-   * however large the mesh is.
+   * Only synced records count. Pushes are reported only to their origin (I1), so a node reports each commit once,
+   * however large the mesh is. The answer to a `have` is reported to any sender: its retention waits for this node
+   * (L10), which may have dropped and forgotten the log by the next `have`.
    */
   #reportStored({ head: { origin, epoch, length } }: Batch): StoredLengths {
-    if (origin !== this.peer) return [];
+    const isFromOrigin = origin === this.peer;
+    if (!isFromOrigin && !this.#asking) return [];
     const log = { origin, epoch };
     const synced = this.#parts.replica.lengthOf(log);
-    if (synced < length) this.#pendingReports.set(logKey(log), { log, length });
+    if (isFromOrigin && synced < length) this.#pendingReports.set(logKey(log), { log, length });
     return synced > 0 ? [[origin, epoch, synced]] : [];
   }
 

@@ -239,7 +239,7 @@ describe('replica / log reader', () => {
     assert.deepEqual(moreOf(sent), [[[PEER, head.epoch, 1]]]);
   });
 
-  test('nothing is reported about dropped batches and about logs of others', async () => {
+  test('nothing is reported about dropped batches and about pushed logs of others', async () => {
     const { reader, link, sent, written, setSynced } = setUp();
     setSynced(1);
     reader.attach(link);
