@@ -69,9 +69,8 @@ export async function toToolchain(
   const [bin, root] = [dirname(program), dirname(dirname(program))];
   if (program.startsWith('/usr/')) return { bin };
   if (!(await isToolchain(root, markerPath, hidden))) return undefined;
-  const isRootOnly = process.getuid?.() === 0 && !(await isWorldAccessible(root));
-  if (!isRootOnly) return { bin, mountPath: root };
-  return (await canMount()) ? { bin, mountPath: root, isRootOnly } : undefined;
+  if (await isReachable(root)) return { bin, mountPath: root };
+  return (await canMount()) ? { bin, mountPath: root, isRootOnly: true } : undefined;
 }
 
 /** Returns undefined also for a program that every sandbox finds anyway. */
@@ -101,8 +100,9 @@ async function isToolchain(root: string, markerPath: string, hidden: readonly st
   return (await Array.fromAsync(glob(markerPath, { cwd: root }))).length > 0;
 }
 
-/** Returns whether other users can reach the path. A node that runs as root starts commands as another user. */
-async function isWorldAccessible(path: string): Promise<boolean> {
+/** Returns whether a sandbox can mount the absolute path. A node that runs as root starts commands as another user. */
+export async function isReachable(path: string): Promise<boolean> {
+  if (process.getuid?.() !== 0) return true;
   for (let folder = path; folder !== '/'; folder = dirname(folder)) {
     if (((await stat(folder)).mode & 0o001) === 0) return false;
   }

@@ -7,6 +7,7 @@ import { CheckoutOrigin } from '../../daemon/workspace/origin/checkout-origin.ts
 import { DEFAULT_WORKSPACE_BOUNDS } from '../../daemon/workspace/workspace-bounds.ts';
 import type { WorkspaceSpec } from '../../roles/ports/code/workspace.ts';
 import { type BuildWorld, type Files, never, withBuilds } from './build-world.ts';
+import { withEnv } from './package-sources.ts';
 
 /** A build back end that leaves behind what it can read, also through git. */
 const BACK_END = `import os, zipfile
@@ -35,7 +36,8 @@ async function propose({ open }: BuildWorld, branch: string, files: Files) {
 /** Returns what the installation and the command saw, and the languages that had to be installed. */
 async function look({ open }: BuildWorld, spec: Partial<WorkspaceSpec>, removed: readonly string[] = []) {
   const installed: string[] = [];
-  const onProgress = (text: string) => installed.push(...(/^installing the packages for (.+)/.exec(text)?.slice(1) ?? []));
+  const onProgress = (text: string) =>
+    installed.push(...(/^installing the packages for (.+)/.exec(text)?.slice(1) ?? []));
   const workspace = await open({ ...spec, onProgress });
   for (const path of removed) await workspace.remove(path);
   const { output } = await workspace.run({ argv: ['sh', '-c', 'echo $(cat seen) / $(cat *.txt)'] }, never);
@@ -90,6 +92,11 @@ test('host / workspace / only the language of the focus is installed', () =>
     assert.deepEqual(await look(world, { focus: 'app.py' }), ['main / main', ['Python']]);
     assert.deepEqual((await look(world, { focus: 'query.sql' }))[1], ['JavaScript']);
   }));
+
+test('host / workspace / an installation works with a private TMPDIR', () =>
+  withBuilds(APP, (world) =>
+    withEnv({ TMPDIR: world.dir }, async () => assert.deepEqual(await look(world, {}), ['main / main', ['Python']])),
+  ));
 
 test('host / workspace / in a checkout, a revision shares installations only with the branch that contains it', () =>
   withBuilds(APP, async (world) => {

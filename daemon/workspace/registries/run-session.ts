@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { closeSync, openSync, writeFileSync } from 'node:fs';
-import { chown, mkdtemp, rm } from 'node:fs/promises';
+import { chown, mkdtemp, realpath, rm } from 'node:fs/promises';
 import { createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,11 +8,12 @@ import { errorMessage } from '../../../protocols/errors.ts';
 import type { SandboxResult } from '../../../roles/ports/code/workspace.ts';
 import { buildCaVariables } from '../../network/child-variables.ts';
 import { SANDBOX_HOME } from '../../sandbox/bubblewrap-args.ts';
+import { isReachable } from '../../sandbox/toolchains.ts';
 import type { Sandbox, SandboxContent } from '../sandbox.ts';
 import { PACKAGES_DIR, TAR_BLOCKS, WORK_DIR } from '../sandbox-args.ts';
 import { BRIDGE_SCRIPT, CONTROL_SOCKET, GATE_SOCKET, PROXY_PORT } from './bridge.ts';
 import { RegistryGate } from './gate.ts';
-import type { RegistryAccess } from './registries.ts';
+import type { RegistryAccess } from './registry.ts';
 import { InstallSession } from './session.ts';
 
 export interface SessionPlan {
@@ -52,7 +53,8 @@ export async function runSession<T>(
   work: (session: InstallSession) => Promise<T>,
 ): Promise<{ readonly value: T } | { readonly problem: string }> {
   const gate = await RegistryGate.create(access);
-  const dir = await mkdtemp(join(tmpdir(), 'mindmesh-gate-'));
+  const parent = await realpath(tmpdir());
+  const dir = await mkdtemp(join((await isReachable(parent)) ? parent : '/tmp', 'mindmesh-gate-'));
   const sockets = { [GATE_SOCKET]: join(dir, 'gate'), [CONTROL_SOCKET]: join(dir, 'control') };
   const control = createServer();
   const stop = new AbortController();

@@ -16,9 +16,14 @@ const LANGUAGE_BY_COMMAND: readonly (readonly [RegExp, string])[] = [
   [/\bcargo\b/, 'Rust'],
 ];
 
+/** Returns undefined for a command such as `make test`, which may run any language. */
+export function detectCommandLanguage(command: string): string | undefined {
+  return LANGUAGE_BY_COMMAND.find(([pattern]) => pattern.test(command))?.[1];
+}
+
 /** Returns the innermost suite around a file that can run its language. */
 export function selectSuite(suites: readonly TestSuite[], path: string): TestSuite | undefined {
-  const languageOf = ({ shown }: TestSuite) => LANGUAGE_BY_COMMAND.find(([pattern]) => pattern.test(shown))?.[1];
+  const languageOf = ({ shown }: TestSuite) => detectCommandLanguage(shown);
   const around = suites.filter(({ folder }) => isWithin(path, folder));
   const inner = around.toSorted((a, b) => b.folder.length - a.folder.length);
   const language = detectTestLanguage(path);

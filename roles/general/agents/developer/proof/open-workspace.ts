@@ -2,6 +2,7 @@ import type { Workspace, WorkspaceSpec, Workspaces } from '../../../../ports/cod
 import { isPathReadable } from '../../../../text/patterns/selection.ts';
 import type { StepContext } from '../../../context/step-context.ts';
 import { loadSettingsWithProblems } from '../../../settings/repository-settings.ts';
+import { detectCommandLanguage } from './commands.ts';
 
 interface ProofWorkspaceSpec
   extends Pick<WorkspaceSpec, 'key' | 'focus' | 'onProgress'>,
@@ -17,9 +18,10 @@ export async function openProofWorkspace(
   { toolContext }: StepContext,
 ): Promise<Workspace> {
   const { repository, ref, signal } = toolContext;
-  const { setup } = (await loadSettingsWithProblems(toolContext)).settings;
+  const { setup, tests } = (await loadSettingsWithProblems(toolContext)).settings;
   // The repository's own commands may need any package.
-  const needed = (setup ?? []).length > 0 ? undefined : focus;
+  const needsAll = setup.length > 0 || tests.some(({ command }) => detectCommandLanguage(command) === undefined);
+  const needed = needsAll ? undefined : focus;
   const patterns = ((await toolContext.reviewedPaths?.()) ?? []).filter((pattern) => pattern.startsWith('!'));
   const exclusions = { patterns, has: (path: string) => !isPathReadable(patterns, path) };
   return workspaces.open({ ...spec, repository, base: branch, baseSha: ref, setup, focus: needed, exclusions }, signal);
