@@ -46,10 +46,11 @@ export type GitCredentialProvider = (
 export interface WorkspacesParts {
   readonly sandbox: Sandbox;
   readonly credentials: GitCredentialProvider;
-  /** Default: only public submodules are fetched. */
+  /** Default: only public submodules are fetched, and the repository counts as the user's own for registry logins. */
   readonly privateAccess?: PrivateAccess;
 }
 
+const VISIBILITY_TIMEOUT_MS = 30_000;
 const StateSchema = z.object({ repository: z.string(), base: z.string(), baseSha: z.string() });
 
 /**
@@ -95,6 +96,7 @@ export class GitWorkspaces implements Workspaces {
         scope: JSON.stringify([url, history, exclusions?.patterns ?? []]),
         kinds,
         setup: spec.setup ?? [],
+        isPublic: () => this.#isPublic(spec.repository),
         focus: spec.focus,
         onProgress: spec.onProgress,
       },
@@ -131,6 +133,12 @@ export class GitWorkspaces implements Workspaces {
       if (signal.aborted) throw error;
       return undefined;
     }
+  }
+
+  async #isPublic(repository: string): Promise<boolean> {
+    const { forge } = this.#parts.privateAccess ?? {};
+    if (forge === undefined) return false;
+    return (await forge.isPrivate?.({ repository }, AbortSignal.timeout(VISIBILITY_TIMEOUT_MS))) !== true;
   }
 
   #createOrigin(repository: string, dir: string): Origin {

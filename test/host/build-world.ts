@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { Grammars } from '../../daemon/retrieval/grammars.ts';
 import { GrammarSyntax } from '../../daemon/retrieval/syntax.ts';
 import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
+import type { PrivateAccess } from '../../daemon/workspace/origin/forge-origin.ts';
 import { Sandbox } from '../../daemon/workspace/sandbox.ts';
 import { loadRepositoryFacts } from '../../roles/general/agents/developer/context.ts';
 import { evaluateTestAttempt } from '../../roles/general/agents/developer/test-run.ts';
@@ -28,7 +29,11 @@ export interface BuildWorld {
 }
 
 /** Serves the repository `acme/app` to workspaces that install packages in real sandboxes. */
-export async function withBuilds(files: Files, body: (world: BuildWorld) => Promise<void>): Promise<void> {
+export async function withBuilds(
+  files: Files,
+  body: (world: BuildWorld) => Promise<void>,
+  privateAccess?: PrivateAccess,
+): Promise<void> {
   needTool('git');
   needTool('bwrap');
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-builds-'));
@@ -36,7 +41,7 @@ export async function withBuilds(files: Files, body: (world: BuildWorld) => Prom
   const server = await startGitServer(dir);
   const workspaces = new GitWorkspaces(
     { dir: join(dir, 'workspaces'), siteUrlOf: () => server.url, packages: 'all' },
-    { sandbox: new Sandbox({ hidden: [] }), credentials: async () => undefined },
+    { sandbox: new Sandbox({ hidden: [] }), credentials: async () => undefined, privateAccess },
   );
   let tasks = 0;
   const open: BuildWorld['open'] = (spec) =>

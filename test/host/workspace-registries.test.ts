@@ -39,10 +39,15 @@ function pack(files: Files): Buffer {
 interface Node {
   readonly home?: Files;
   readonly env?: Files;
+  readonly isPublic?: boolean;
 }
 
 /** Runs a command in a repository, and checks that the token is in no installation, cache or result. */
-async function run(command: string, repository: Files, { home = {}, env = {} }: Node): Promise<SandboxResult> {
+async function run(
+  command: string,
+  repository: Files,
+  { home = {}, env = {}, isPublic }: Node,
+): Promise<SandboxResult> {
   using user = makeDirectory();
   writeFiles(user.path, home);
   const results: SandboxResult[] = [];
@@ -50,13 +55,17 @@ async function run(command: string, repository: Files, { home = {}, env = {} }: 
   // rustup must still find its toolchains.
   const { RUSTUP_HOME = join(process.env.HOME ?? '', '.rustup') } = process.env;
   await withEnv({ HOME: user.path, RUSTUP_HOME, ...paths, ...env }, () =>
-    withBuilds(repository, async ({ dir, open }) => {
-      results.push(await (await open({ setup: [KEEP_EVERYTHING] })).run({ argv: ['sh', '-c', command] }, never));
-      const found = spawnSync('grep', ['-rlF', '-e', TOKEN, '-e', BASIC, join(dir, 'workspaces')], {
-        encoding: 'utf8',
-      });
-      assert.deepEqual([found.status, found.stdout], [1, '']);
-    }),
+    withBuilds(
+      repository,
+      async ({ dir, open }) => {
+        results.push(await (await open({ setup: [KEEP_EVERYTHING] })).run({ argv: ['sh', '-c', command] }, never));
+        const found = spawnSync('grep', ['-rlF', '-e', TOKEN, '-e', BASIC, join(dir, 'workspaces')], {
+          encoding: 'utf8',
+        });
+        assert.deepEqual([found.status, found.stdout], [1, '']);
+      },
+      { forge: { isPrivate: async () => !isPublic }, credentials: async () => undefined },
+    ),
   );
   assert.doesNotMatch(JSON.stringify(results), new RegExp(`${TOKEN}|${BASIC}`));
   return results[0] ?? assert.fail();
@@ -69,9 +78,11 @@ function assertRuns({ exitCode, installProblem, output }: SandboxResult): void {
 function publishToNpm({ url, files }: PrivateRegistry): void {
   const half = { name: '@acme/half', version: '1.0.0' };
   const path = '/npm/@acme/half/-/half-1.0.0.tgz';
-  const versions = { '1.0.0': { ...half, dist: { tarball: url + path } } };
+  const archive = pack({ 'package/package.json': JSON.stringify(half), 'package/index.js': '' });
+  const dist = { tarball: url + path, shasum: createHash('sha1').update(archive).digest('hex') };
+  const versions = { '1.0.0': { ...half, dist } };
   files.set('/npm/@acme/half', JSON.stringify({ name: half.name, 'dist-tags': { latest: '1.0.0' }, versions }));
-  files.set(path, pack({ 'package/package.json': JSON.stringify(half), 'package/index.js': '' }));
+  files.set(path, archive);
 }
 
 const NPM_APP = { scripts: { test: `node -e "require('@acme/half')"` }, dependencies: { '@acme/half': '1.0.0' } };
@@ -110,6 +121,8 @@ test('host / registries / a blocked registry and a missing login are named with 
   const repository = { 'package.json': JSON.stringify(NPM_APP), '.npmrc': writeNpmrc(registry, VARIABLE) };
   const blocked = await run('true', repository, { env: { NPM_TOKEN: TOKEN } });
   assert.match(blocked.installProblem ?? '', new RegExp(`${registry.host}.* allowed registry.*@SCOPE:registry`));
+  const open = await run('true', repository, { home: { '.npmrc': writeNpmrc(registry, TOKEN) }, isPublic: true });
+  assert.match(open.installProblem ?? '', /a public repository gets only the logins in variables/);
   assert.deepEqual(registry.requests, []);
   const anonymous = await run('true', repository, { home: { '.npmrc': `@acme:registry=${registry.url}/npm/` } });
   assert.match(anonymous.installProblem ?? '', new RegExp(`${registry.host} requires a login \\(401\\).*_authToken`));

@@ -1,7 +1,7 @@
 import { CARGO } from './cargo.ts';
 import type { Ecosystem } from './ecosystem.ts';
 import { GO } from './go.ts';
-import { JAVA } from './java.ts';
+import { JAVA } from './java/java.ts';
 import { JAVASCRIPT } from './javascript.ts';
 import { PYTHON } from './python/python.ts';
 

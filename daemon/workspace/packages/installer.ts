@@ -266,7 +266,7 @@ export class Installer {
       keeps,
       tree: await from.checkOut(),
       content,
-      access: [ecosystem.readAccess(process.env)],
+      access: [await this.#projects.readAccess(ecosystem)],
       signal,
       onProgress: (text: string) => this.#report(text),
     } as const;
@@ -288,7 +288,7 @@ export class Installer {
     const path = await this.#locate('setup', working.id === base.id ? 'base' : 'changed');
     const last = await readInstallation(path);
     if (last?.key === key) return { path, installation: last };
-    const access = ECOSYSTEMS[kinds].map((each) => each.readAccess(process.env));
+    const access = await Promise.all(ECOSYSTEMS[kinds].map((each) => this.#projects.readAccess(each)));
     const plan = {
       what: 'setup',
       key,

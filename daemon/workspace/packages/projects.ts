@@ -2,6 +2,8 @@ import { createHash } from 'node:crypto';
 import type { WorkspaceSpec } from '../../../roles/ports/code/workspace.ts';
 import type { Submodules } from '../origin/submodules.ts';
 import type { SandboxSnapshot } from '../origin/supplements.ts';
+import { readRepositoryAccess } from '../registries/access/repository-access.ts';
+import type { RegistryAccess } from '../registries/registry.ts';
 import type { Sandbox } from '../sandbox.ts';
 import type { Ecosystem, ManifestText, Project } from './ecosystem.ts';
 import { ECOSYSTEMS, type PackageKinds, SOURCE_FILES } from './ecosystems.ts';
@@ -11,6 +13,8 @@ export interface ProjectsOptions extends Pick<WorkspaceSpec, 'focus'> {
   /** Repository, branch and exclusions. An installation runs their code, so no others may use its result. */
   readonly scope: string;
   readonly kinds: PackageKinds;
+  /** Whether everybody can read the repository, and thus the output of its tests. */
+  readonly isPublic: () => Promise<boolean>;
 }
 
 /** Increase this when cached installations of an earlier version become incompatible. */
@@ -22,6 +26,7 @@ export class Projects {
   readonly #sandbox: Sandbox;
   /** Selecting packages may parse large lock files. */
   readonly #loaded = new WeakMap<SandboxSnapshot['files'], Map<Ecosystem, Promise<Project>>>();
+  #isPublic: boolean | undefined;
 
   constructor(options: ProjectsOptions, sandbox: Sandbox) {
     this.#options = options;
@@ -43,6 +48,13 @@ export class Projects {
     return projects.getOrInsertComputed(ecosystem, () => this.#read(snapshot, ecosystem));
   }
 
+  readAccess(ecosystem: Ecosystem): Promise<RegistryAccess> {
+    return readRepositoryAccess(ecosystem.readAccess, process.env, async () => {
+      this.#isPublic ??= await this.#options.isPublic();
+      return this.#isPublic;
+    });
+  }
+
   /**
    * Returns a digest of everything that an installation depends on.
    * @param replaced files whose text overrides the snapshot's
@@ -59,7 +71,7 @@ export class Projects {
     const hashes = snapshot.files
       .filter(({ path }) => (sources.has(path) || project.text(path) !== undefined) && !texts.has(path))
       .map((file) => [file.path, file.hash]);
-    const machine = [process.version, await this.#sandbox.path(), ecosystem.readAccess(process.env)];
+    const machine = [process.version, await this.#sandbox.path(), await this.readAccess(ecosystem)];
     const selection = [ecosystem.name, project.selected, project.runtimes];
     const parts = [CACHE_FORMAT, this.#options.scope, selection, machine, [...texts].sort(), hashes, submodules.id];
     return createHash('sha256').update(JSON.stringify(parts)).digest('hex');

@@ -38,6 +38,7 @@ export async function buildProofPrompt(
     maxTestBytes: MAX_TEST_BYTES,
     hasOwnTests: checkout.changes.items.some((file) => isTestFile(file.path)),
     isRust: path.endsWith('.rs'),
+    isJvm: /\.(?:java|kt|scala)$/.test(path),
     finding: show('FINDING', `${path}${claim.line === undefined ? '' : `:${line}`}: ${title}\n${detail}`),
     suggestion: show('SUGGESTION', suggestion === undefined ? '' : `${replaced}\n${suggestion.replacement}`),
     code: showLines(await checkout.read(path), range, redact),

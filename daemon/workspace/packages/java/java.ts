@@ -1,13 +1,13 @@
 import { posix } from 'node:path';
-import { findJavaModule, type JavaBuild } from '../../../protocols/repositories/java-modules.ts';
-import { readJavaAccess } from '../registries/access/java.ts';
-import { PROXY_PORT } from '../registries/bridge.ts';
-import { AUTHORITY_FILE } from '../registries/run-session.ts';
-import { type Ecosystem, findFolders, isAtOrBelow, limitFolders, type Project } from './ecosystem.ts';
-import type { BuildOutcome, BuildTarget } from './java/build.ts';
-import { GRADLE_ENV, installWithGradle, parseGradle } from './java/gradle.ts';
-import { explainJdk, JDK_PIN_FILE, selectJdk } from './java/jdk.ts';
-import { installWithMaven, MAVEN_OPTS, MAVEN_OPTS_WITHOUT_CHECKS, parsePom } from './java/maven.ts';
+import { findJavaModule, type JavaBuild } from '../../../../protocols/repositories/java-modules.ts';
+import { readJavaAccess } from '../../registries/access/java.ts';
+import { PROXY_PORT } from '../../registries/bridge.ts';
+import { AUTHORITY_FILE } from '../../registries/run-session.ts';
+import { type Ecosystem, findFolders, isAtOrBelow, limitFolders, type Project } from '../ecosystem.ts';
+import type { BuildOutcome, BuildTarget } from './build.ts';
+import { GRADLE_ENV, installWithGradle, parseGradle } from './gradle.ts';
+import { explainJdk, JDK_PIN_FILE, selectJdk } from './jdk.ts';
+import { installWithMaven, MAVEN_OPTS, MAVEN_OPTS_WITHOUT_CHECKS, parsePom } from './maven.ts';
 
 const GRADLE_FILE = /^(?:gradlew|(?:build|settings)\.gradle(?:\.kts)?)$/;
 const TRUST_STORE = '/tmp/registries.p12';
