@@ -118,7 +118,7 @@ test(
       await first.write('rate/src/lib.rs', writeRate(5));
       const backdated = 'find . -name "*.rs" -exec touch -d 2001-01-01 {} +; cargo test --offline -p fee --lib';
       assert.match((await run(first, backdated)).output, /left: "5"/);
-      const other = await run(first, 'cargo test --offline -p bench --lib');
+      const other = await run(first, 'cargo test --offline -p file://"$PWD"/bench#bench --lib');
       assert.deepEqual([other.exitCode, listCompiled(other.output)], [0, ['bench']], other.output);
       assert.equal((await run(await open({ focus: 'fee/src/other.rs' }), listCrates)).output, output);
     });

@@ -33,7 +33,7 @@ case "$CARGO_MANIFEST_DIR/" in ${WORK_DIR}/*) exit 1 ;; esac
 exec "$@"
 `;
 /** The options of `cargo test` that decide which dependencies it needs. */
-const SELECTION = /(?<= )(?:(?:-p|--package|--features) \w[\w+.,/-]*|--(?:all|no-default)-features)(?= |$)/g;
+const SELECTION = /(?<= )(?:(?:-p|--package|--features) \w[\w@+.,:#/-]*|--(?:all|no-default)-features)(?= |$)/g;
 
 /** A focus selects the directories of the crates that test it. */
 export const CARGO: Ecosystem = {
@@ -80,7 +80,7 @@ export const CARGO: Ecosystem = {
   extension: {
     isNeeded: (output) => /attempting to make an HTTP request|no matching package named/.test(output),
     async install(session, { argv, folder }, env) {
-      const command = argv.join(' ');
+      const command = argv.join(' ').replaceAll('"$PWD"', posix.join(WORK_DIR, folder ?? ''));
       const selection = command.match(SELECTION)?.flatMap((option) => option.split(' '));
       const args = / --(?:workspace|all)(?: |$)/.test(command) ? undefined : selection;
       const { problems = [] } = await fetchCrates(session, args, { folder, env });
@@ -109,8 +109,9 @@ function readName(project: Project, folder: string): string | undefined {
   return typeof name === 'string' ? name : undefined;
 }
 
+/** The name alone is ambiguous if the crate's tests depend on a published version of it. */
 function selectPackage(project: Project, folder: string): string[] {
-  return [`--package=${readName(project, folder)}`];
+  return [`--package=file://${posix.join(WORK_DIR, folder)}#${readName(project, folder)}`];
 }
 
 /** @param selection options that select packages and features; undefined for the whole workspace */

@@ -14,14 +14,16 @@ interface Item {
   readonly attributes: string;
 }
 
-/** Returns the facts with the texts of a Rust file, and of the files that may declare it as a module. */
+/** Returns the facts with the texts of a Rust file, of the files that may declare it as a module, and of lock files. */
 export async function addModuleFiles(
   path: string,
   { facts, read }: Pick<Checkout, 'facts' | 'read'>,
 ): Promise<RepositoryFacts> {
   if (!path.endsWith('.rs')) return facts;
+  const folders = listAncestors(folderOf(path));
+  const locks = folders.map((folder) => joinPath(folder, 'Cargo.lock'));
   const texts = new Map<string, string | undefined>();
-  for (const file of [path, ...listAncestors(folderOf(path)).flatMap(listDeclaringFiles)])
+  for (const file of [path, ...folders.flatMap(listDeclaringFiles), ...locks])
     texts.set(file, await read(file));
   return { ...facts, text: (file) => texts.get(file) ?? facts.text(file) };
 }

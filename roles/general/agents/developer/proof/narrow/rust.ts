@@ -1,7 +1,8 @@
+import { joinShellWords } from '../../../../../../lib/shell-words.ts';
 import { findFoldersWith, isWithin, joinPath, type RepositoryFacts } from '../../testing/facts.ts';
 import { isCargoMember, readCargoWorkspace } from '../../testing/members.ts';
 import type { TestSuite } from '../../testing/suite.ts';
-import { COMPOUND, IDENTIFIER, type Narrower, withArguments } from './narrowing.ts';
+import { COMPOUND, IDENTIFIER, type Narrower, toRelative, withArguments } from './narrowing.ts';
 import { listTestFeatures } from './rust-features.ts';
 import { type Crate, findCrate, findTarget, hasFeature } from './rust-targets.ts';
 
@@ -28,18 +29,26 @@ export const narrowRust: Narrower = (suite, test, facts) => {
   const features = [...new Set([...target.requiredFeatures, ...needed])].filter((each) => PLAIN_NAME.test(each));
   const isWorkspace = crate.folder !== suite.folder || readCargoWorkspace(suite.folder, facts) !== undefined;
   const args = [
-    ...(isWorkspace ? ['-p', crate.name] : []),
+    ...(isWorkspace ? [selectPackage(crate, suite, facts)] : []),
     ...(target.kind === 'lib' ? ['--lib'] : [`--${target.kind}`, target.name]),
     ...selectFeatures(features),
     name,
   ];
   const narrow = withArguments(suite, command, args.join(' '));
   if (countCrates(suite, facts) <= MAX_WHOLE_SUITE_CRATES) return narrow;
-  const packages = new Set([crate, ...listTestingCrates(subject, suite, facts)].map((each) => `-p ${each.name}`));
+  const packages = new Set([crate, ...listTestingCrates(subject, suite, facts)].map((each) => selectPackage(each, suite, facts)));
   const qualified = features.map((feature) => (feature.includes('/') ? feature : `${crate.name}/${feature}`));
   const relatedArgs = [...packages, '--tests', ...selectFeatures(qualified), '--no-fail-fast'].join(' ');
   return { ...narrow, related: withArguments(suite, command.replace(' --no-fail-fast', ''), relatedArgs) };
 };
+
+/** The name alone may be ambiguous if the workspace also depends on a published version of the crate. */
+function selectPackage({ name, folder }: Crate, suite: TestSuite, facts: RepositoryFacts): string {
+  const lock = facts.text(joinPath(suite.folder, 'Cargo.lock')) ?? '';
+  if (lock.split(`name = "${name}"`).length <= 2) return `-p ${name}`;
+  const path = folder === suite.folder ? '' : joinShellWords([`/${toRelative(folder, suite.folder)}`]);
+  return `-p file://"$PWD"${path}#${name}`;
+}
 
 function selectFeatures(features: readonly string[]): string[] {
   return features.length === 0 ? [] : ['--features', features.toSorted().join(',')];

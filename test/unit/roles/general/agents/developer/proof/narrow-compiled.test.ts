@@ -66,6 +66,12 @@ suite('developer / proof / narrowing Rust', () => {
     assert.match(narrow(narrowRust, WORKSPACE, { path: 'src/plain.rs', code })?.shown ?? '', / --features a,c it$/);
   });
 
+  test('a crate that is also a published dependency is selected by its directory', () => {
+    const files = { ...WORKSPACE, 'Cargo.lock': '[[package]]\nname = "core"\n'.repeat(2) };
+    const { shown } = narrow(narrowRust, files, { path: 'core/src/lib.rs' }) ?? {};
+    assert.equal(shown, 'cargo test --offline -p file://"$PWD"/core#core --lib it');
+  });
+
   test('a configured selection stays', () => {
     const command = 'cargo test --workspace --features core/x';
     assert.equal(narrow(narrowRust, WORKSPACE, { path: 'src/lib.rs' }, command)?.shown, `${command} it`);
