@@ -23,8 +23,7 @@ export async function addModuleFiles(
   const folders = listAncestors(folderOf(path));
   const locks = folders.map((folder) => joinPath(folder, 'Cargo.lock'));
   const texts = new Map<string, string | undefined>();
-  for (const file of [path, ...folders.flatMap(listDeclaringFiles), ...locks])
-    texts.set(file, await read(file));
+  for (const file of [path, ...folders.flatMap(listDeclaringFiles), ...locks]) texts.set(file, await read(file));
   return { ...facts, text: (file) => texts.get(file) ?? facts.text(file) };
 }
 

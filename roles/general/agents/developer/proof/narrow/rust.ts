@@ -36,7 +36,9 @@ export const narrowRust: Narrower = (suite, test, facts) => {
   ];
   const narrow = withArguments(suite, command, args.join(' '));
   if (countCrates(suite, facts) <= MAX_WHOLE_SUITE_CRATES) return narrow;
-  const packages = new Set([crate, ...listTestingCrates(subject, suite, facts)].map((each) => selectPackage(each, suite, facts)));
+  const packages = new Set(
+    [crate, ...listTestingCrates(subject, suite, facts)].map((each) => selectPackage(each, suite, facts)),
+  );
   const qualified = features.map((feature) => (feature.includes('/') ? feature : `${crate.name}/${feature}`));
   const relatedArgs = [...packages, '--tests', ...selectFeatures(qualified), '--no-fail-fast'].join(' ');
   return { ...narrow, related: withArguments(suite, command.replace(' --no-fail-fast', ''), relatedArgs) };
