@@ -79,5 +79,7 @@ function parseModules(pom = ''): string[] {
   const active = pom
     .replaceAll(/<!--.*?(?:-->|$)/gs, '')
     .replaceAll(/<profile>.*?(?:<\/profile>|$)/gs, (profile) => (profile.includes('<activation>') ? profile : ''));
-  return [...active.matchAll(/<module>([^<]+)/g)].map(([, path = '']) => path.trim().replace(/[^/]*\.xml$/, ''));
+  // Plugins such as ModiTect have a <module> with child elements.
+  const modules = [...active.matchAll(/<module>([^<]+)<\/module>/g)];
+  return modules.map(([, path = '']) => path.trim().replace(/[^/]*\.xml$/, ''));
 }

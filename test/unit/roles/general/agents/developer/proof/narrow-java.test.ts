@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { isSameFailure, listFailureLines } from '../../../../../../../roles/general/agents/developer/failures.ts';
 import { narrowJava } from '../../../../../../../roles/general/agents/developer/proof/narrow/java.ts';
 import { listUnnamedFailures } from '../../../../../../../roles/general/agents/developer/testing/junit.ts';
+import { listMavenRoots } from '../../../../../../../roles/general/agents/developer/testing/members.ts';
 
 const FILTER = '-Dtest=FeeTest -Dsurefire.failIfNoSpecifiedTests=false';
 
@@ -25,6 +26,11 @@ test('proof / Java / a command runs the class of the test in its module', () => 
   );
   for (const command of ['mvn -pl other test', 'mvn test && true', 'gradle check', 'make test'])
     assert.equal(narrow(command, path), undefined, command);
+});
+
+test("proof / Java / a plugin's <module> does not make a project its own member", () => {
+  const text = () => '<configuration><module>\n<moduleInfoSource/></module></configuration>';
+  assert.deepEqual(listMavenRoots({ paths: ['pom.xml'], text }), ['']);
 });
 
 test('proof / Java / a report names a failure that the console omits', () => {
