@@ -8,7 +8,8 @@ const SYMPTOMS = [
   {
     key: 'memory',
     what: 'memory',
-    pattern: /Cannot allocate memory|out of memory|memory allocation of \d+ bytes failed|insufficient memory|Failed to reserve virtual memory/i,
+    pattern:
+      /Cannot allocate memory|out of memory|memory allocation of \d+ bytes failed|insufficient memory|Failed to reserve virtual memory/i,
   },
   {
     key: 'processes',

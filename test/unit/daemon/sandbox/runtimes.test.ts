@@ -17,7 +17,7 @@ test('sandbox / runtimes / lists what version managers installed, and never moun
   const versions = { standard: '3.11.0', [old]: '3.9.1', [recent]: '3.12.4', '.local': '3.13.0' };
   for (const [root, version] of Object.entries(versions))
     await write(`${root}/bin/python3`, `#!/bin/sh\necho Python ${version}\n`);
-  for (const root of [old, recent]) await write(`${root}/lib/python3/os.py`);
+  for (const root of [old, recent]) await write(`${root}/lib/python3/venv/__init__.py`);
   // An alias, and a link to a lone program among the user's other files.
   await symlink(join(home, old), join(home, '.pyenv/versions/3.9'));
   await symlink(join(home, '.local'), join(home, '.pyenv/versions/own'));

@@ -6,7 +6,17 @@ import { compareVersions } from '../../../../lib/versions.ts';
 test('pins / only a version number is taken, never an alias, a range, a path or a URL', () => {
   const versions = { 'v22.1.0\n': '22.1.0', '20.x': '20', 'go1.24': '1.24', 'temurin-21.0.2+13': '21.0.2' };
   for (const [text, version] of Object.entries(versions)) assert.equal(parseVersion(text), version);
-  for (const text of ['lts/*', 'latest', '>=20', 'path:/opt/22', '../22', 'ref:22', 'https://a.example/22', '22;id', ''])
+  for (const text of [
+    'lts/*',
+    'latest',
+    '>=20',
+    'path:/opt/22',
+    '../22',
+    'ref:22',
+    'https://a.example/22',
+    '22;id',
+    '',
+  ])
     assert.equal(parseVersion(text), undefined, text);
 });
 
