@@ -39,7 +39,9 @@ export const narrowRust: Narrower = (suite, test, facts) => {
   const packages = new Set(
     [crate, ...listTestingCrates(subject, suite, facts)].map((each) => selectPackage(each, suite, facts)),
   );
-  const qualified = features.map((feature) => (feature.includes('/') ? feature : `${crate.name}/${feature}`));
+  // Cargo's first resolver accepts only a member's name before a feature, not the root's.
+  const prefix = crate.folder === suite.folder ? '' : `${crate.name}/`;
+  const qualified = features.map((feature) => (feature.includes('/') ? feature : `${prefix}${feature}`));
   const relatedArgs = [...packages, '--tests', ...selectFeatures(qualified), '--no-fail-fast'].join(' ');
   return { ...narrow, related: withArguments(suite, command.replace(' --no-fail-fast', ''), relatedArgs) };
 };

@@ -88,7 +88,7 @@ suite('developer / proof / narrowing Rust', () => {
     assert.equal(narrow(narrowRust, WORKSPACE, target)?.related, undefined);
     assert.equal(
       narrow(narrowRust, { ...WORKSPACE, ...Object.fromEntries(more) }, target)?.related?.shown,
-      'cargo test --offline -p app -p core --tests --features app/b --no-fail-fast',
+      'cargo test --offline -p app -p core --tests --features b --no-fail-fast',
     );
   });
 });
