@@ -1,6 +1,6 @@
 import type { ExplainView } from '../api/operator.ts';
 import type { AuthorPermission } from '../repositories/permission.ts';
-import { REPOSITORY_PAUSED } from '../work/review-state.ts';
+import { REPOSITORY_PAUSED } from '../work/pause.ts';
 import { describeSkippedAlert, isSkippedAlert } from './alert-text.ts';
 
 /** Explains why an event goes to no general. */

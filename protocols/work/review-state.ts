@@ -2,15 +2,13 @@ import * as z from 'zod';
 import { EventIdSchema, SlotIdSchema } from '../ids.ts';
 import { REPOSITORY_SETTINGS_FILE } from '../repositories/repository-settings.ts';
 import { formatCause } from './incomplete.ts';
+import { REPOSITORY_PAUSED } from './pause.ts';
 
 /** Name of the check that summarises the whole review of a commit. */
 export const REVIEW_CHECK = 'mindmesh';
 
 /** `leftOut` of a general whose manifest excludes the trust level of the pull request. */
 export const UNTRUSTED = 'trust';
-
-/** The rule for the events of a paused repository, and `leftOut` of the tasks that were queued when the pause began. */
-export const REPOSITORY_PAUSED = 'repository-paused';
 
 /** Values of `cause` that are neither a service, a setting nor a cause of an incomplete result. */
 export const REVIEW_CAUSES = {

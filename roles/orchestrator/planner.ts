@@ -5,7 +5,7 @@ import { isMonitoringAlert } from '../../protocols/node-tools.ts';
 import type { DistributionRecord } from '../../protocols/records/record.ts';
 import { timestamp } from '../../protocols/time.ts';
 import { hasClusterTools } from '../../protocols/work/capabilities.ts';
-import { REPOSITORY_PAUSED } from '../../protocols/work/review-state.ts';
+import { REPOSITORY_PAUSED } from '../../protocols/work/pause.ts';
 import type { RouteRule } from '../../protocols/work/route.ts';
 import { isEventPaused } from '../policy/definitions/pause.ts';
 import {

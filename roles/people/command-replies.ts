@@ -3,7 +3,7 @@ import type { MeshEvent } from '../../protocols/events/event.ts';
 import { buildSlotId, type EventId, type PeerId } from '../../protocols/ids.ts';
 import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
 import { OVERRIDE_WAIT_MS } from '../../protocols/work/override.ts';
-import { REPOSITORY_PAUSED } from '../../protocols/work/review-state.ts';
+import { REPOSITORY_PAUSED } from '../../protocols/work/pause.ts';
 import { CODE_DIGITS } from '../policy/approval-code.ts';
 import { type ApproverOptions, isWrittenByPerson, scopeApprovers } from '../policy/approvers.ts';
 import { COMMAND_NAMES } from '../policy/command-table.ts';

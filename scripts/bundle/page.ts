@@ -27,14 +27,18 @@ export async function bundlePage(outDir: string): Promise<readonly string[]> {
     base: './',
     build: { outDir, emptyOutDir: true, target: 'baseline-widely-available' },
   });
+  const sources = [built]
+    .flat()
+    .flatMap((result) => ('output' in result ? result.output : []))
+    .flatMap(sourcesOf);
+  // Vite only warns, and replaces the module with one that fails in the browser.
+  if (sources.some((id) => id.includes('vite-browser-external')))
+    throw new Error('the dashboard imports a module of Node: see the warning above');
   const assets = join(outDir, 'assets');
   for (const name of readdirSync(assets)) {
     writeFileSync(join(assets, `${name}.br`), brotliCompressSync(readFileSync(join(assets, name))));
   }
-  return [built]
-    .flat()
-    .flatMap((result) => ('output' in result ? result.output : []))
-    .flatMap(sourcesOf);
+  return sources;
 }
 
 function sourcesOf(part: Rollup.OutputChunk | Rollup.OutputAsset): readonly string[] {

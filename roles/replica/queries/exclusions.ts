@@ -1,5 +1,5 @@
 import type { ParsedRepositorySettings } from '../../../protocols/repositories/read-repository-settings.ts';
-import { REPOSITORY_PAUSED } from '../../../protocols/work/review-state.ts';
+import { REPOSITORY_PAUSED } from '../../../protocols/work/pause.ts';
 import {
   digestLabels,
   digestPaths,

@@ -3,13 +3,8 @@ import { formatSetStamp, type SetStamp } from '../../../../protocols/definitions
 import type { CheckBody } from '../../../../protocols/effects/effect-bodies.ts';
 import { isAtLeast } from '../../../../protocols/events/event-constants.ts';
 import { REPOSITORY_SETTINGS_FILE } from '../../../../protocols/repositories/repository-settings.ts';
-import {
-  formatReviewReason,
-  REPOSITORY_PAUSED,
-  REVIEW_CAUSES,
-  REVIEW_CHECK,
-  UNTRUSTED,
-} from '../../../../protocols/work/review-state.ts';
+import { REPOSITORY_PAUSED } from '../../../../protocols/work/pause.ts';
+import { formatReviewReason, REVIEW_CAUSES, REVIEW_CHECK, UNTRUSTED } from '../../../../protocols/work/review-state.ts';
 import { isExcludingSetting } from '../../../policy/review-scope.ts';
 import type { ExclusionStatus } from '../../../replica/queries/exclusions.ts';
 import type { GeneralProgress } from '../../../replica/queries/general-review.ts';
