@@ -9,7 +9,7 @@ import { drawPlan, NODES, type Plan } from './definitions/plan.ts';
 import { runSets } from './definitions/run.ts';
 
 /** Excerpt of what `npm run sim -- --definitions` does at full size. */
-const SEEDS = [6, 8];
+const SEEDS = [6, 53];
 
 /** Both sides of a partition replace the first set, and issues are opened before, during and after it. */
 const PARTITION: Plan = {

@@ -87,8 +87,8 @@ export class AppliedGenerals {
   }
 
   /**
-   * Returns the set that the task names, or else the current one. A general that neither of them defines runs with the
-   * set that its event was distributed with. Work for a partner gets none.
+   * Returns the set that the task names, or else the current one. After a partition, the task may come from another
+   * distribution than the named set: it then runs with the set of its own. Work for a partner gets none.
    */
   chooseSet({ general, event, definitions }: Task): AppliedSet | undefined {
     if (isFromOtherOrg(event) || !this.#isApplicable(general)) return undefined;
@@ -96,7 +96,7 @@ export class AppliedGenerals {
     const named = definitions && sets.find(definitions.id);
     if (findGeneralKind(general) !== undefined) return named ?? sets.current();
     const earlier = this.#tasks.findSetId(event.id, general);
-    const candidates = [named, sets.current(), earlier === undefined ? undefined : sets.find(earlier)];
+    const candidates = [named, earlier === undefined ? undefined : sets.find(earlier), sets.current()];
     return candidates.find((set) => this.#findGeneral(set, general) !== undefined);
   }
 
