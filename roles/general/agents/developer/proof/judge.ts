@@ -88,7 +88,10 @@ export async function judgeTest(
       (nearby ?? narrow?.related) &&
         command !== suite &&
         'Only the nearest existing tests were run, because the suite is large.',
+      trial.breaksOwnTests &&
+        'This shows only that the behaviour changed. The change has tests of its own that do not pass without it: if they require this behaviour, it is intended.',
       trial.version.passedWith.kind === 'base' &&
+        !trial.breaksOwnTests &&
         editsAssertions(checkout) &&
         'The change also edits existing assertions, so the new behaviour may be intended.',
     ]

@@ -13,6 +13,10 @@ export type ExistingTests =
   | { readonly why: string; readonly run: SuiteOutcome }
   | { readonly why?: undefined; readonly isUnfinished: boolean };
 
+export function describeBreakage(tests: number): string {
+  return `it passes, but that breaks ${plural(tests, 'existing test')}`;
+}
+
 /**
  * Any behaviour can be "fixed". If existing tests require it, it is intended. The base is judged with its own tests:
  * those of the change require the change.
@@ -31,7 +35,7 @@ export async function runExistingTests(
     if (end === 'late' && countOf(run).failed === 0) break;
     const before = await runTests(command, tests, MAX_SUITE_MS);
     const more = countOf(run).failed - countOf(before).failed;
-    if (more > 0) return { why: `it passes, but that breaks ${plural(more, 'existing test')}`, run };
+    if (more > 0) return { why: describeBreakage(more), run };
     const problem = end === 'late' || end === before.report.end ? undefined : explainNoResult(run);
     if (problem !== undefined) return { why: `it passes, but the existing suite ${problem}`, run };
   }

@@ -6,7 +6,7 @@ import { explainEnvironment } from './causes.ts';
 import type { Checkout } from './checkout.ts';
 import type { ProposedTest } from './form.ts';
 import type { NarrowCommand } from './narrow/narrowing.ts';
-import { runExistingTests } from './regression.ts';
+import { describeBreakage, runExistingTests } from './regression.ts';
 import type { RunTests } from './run-tests.ts';
 import {
   checkFailure,
@@ -46,6 +46,8 @@ interface Confirmation {
   readonly failsAtBase: boolean;
   /** The existing tests did not finish with that version. */
   readonly isSuiteUnfinished: boolean;
+  /** That version is the base, and tests that the change adds or edits do not pass there. */
+  readonly breaksOwnTests: boolean;
 }
 
 export type Trial = { readonly command: TestSuite; readonly failing: SuiteOutcome } & (
@@ -153,7 +155,7 @@ async function tryCommand(command: TestSuite, plan: TrialPlan, parts: TrialParts
       continue;
     }
     const hasSuggestionFailed = misses.some(
-      (each) => each.version.passedWith.kind === 'suggestion' && !hasPassed(each.run, head),
+      (each) => each.version.passedWith.kind === 'suggestion' && !each.about && !hasPassed(each.run, head),
     );
     return { ...common, ...outcome, ...(outcome.result === 'reproduced' && { hasSuggestionFailed }) };
   }
@@ -172,11 +174,16 @@ async function tryVersion(
   const run = await runTest(files);
   let reference = head;
   let why = explainNoPass(run, head);
-  const mayBeOwnTests = why !== undefined && tests.size > 0 && !isReportedFailed(head.test, run) && !exceedsLimit(run);
-  if (mayBeOwnTests && run.report.end === 'failed') {
-    // The tests of the change fail at the base, with the new test or without it.
+  const mayBeOtherTests = why !== undefined && !isReportedFailed(head.test, run) && !exceedsLimit(run);
+  const mayBeOwnTests = mayBeOtherTests && tests.size > 0;
+  const broken = countOf(run).failed - countOf(head.control).failed;
+  if (mayBeOtherTests && run.report.end === 'failed' && (mayBeOwnTests || broken > 0)) {
+    // The command also runs existing tests, which may fail with this version. They count as they do in another file.
     reference = { ...head, control: await parts.run(command, files) };
-    if (hasPassed(run, reference)) why = explainNoPass(run, reference);
+    if (hasPassed(run, reference)) {
+      if (!mayBeOwnTests) return { why: describeBreakage(broken), run, about: run };
+      why = explainNoPass(run, reference);
+    }
   }
   if (why !== undefined) return (mayBeOwnTests && (await tryWithOldTests(version, context))) || { why, run };
   // The existing tests have run already if the whole suite is the command.
@@ -189,7 +196,16 @@ async function tryVersion(
   if (typeof atBase !== 'boolean') return atBase;
   parts.onProgress?.('repeating both runs');
   const unstable = await checkRepeats(version, reference, context);
-  return unstable ?? { result: 'reproduced', version, failsAtBase: atBase, isSuiteUnfinished: existing.isUnfinished };
+  if (unstable !== undefined) return unstable;
+  const own = tests.size > 0 ? await runExistingTests({ passedWith, files }, plan.existing, parts.run) : undefined;
+  const breaksOwnTests = own?.why !== undefined;
+  return {
+    result: 'reproduced',
+    version,
+    failsAtBase: atBase,
+    isSuiteUnfinished: existing.isUnfinished,
+    breaksOwnTests,
+  };
 }
 
 /**
@@ -202,7 +218,7 @@ async function tryWithOldTests({ tests = HEAD, ...base }: Version, { command, pl
   const trial = await tryCommand(command, { ...plan, versions: [base] }, { ...parts, read, run });
   if (trial.result !== 'reproduced') return undefined;
   const { result, version, failsAtBase, isSuiteUnfinished } = trial;
-  return { result, version, failsAtBase, isSuiteUnfinished };
+  return { result, version, failsAtBase, isSuiteUnfinished, breaksOwnTests: true };
 }
 
 /** Objects if the test fails alike at the base. Otherwise returns whether it fails there at all. */

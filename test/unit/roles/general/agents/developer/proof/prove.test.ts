@@ -28,7 +28,7 @@ const EXCLUDING = 'reviews:\n  paths: ["!private/**"]\n';
 const TOKEN = `ghp_${'a1B2c3'.repeat(6)}`;
 
 type Run = Partial<SandboxResult>;
-type Runner = (files: ReadonlyMap<string, string>, index: number) => Run;
+type Runner = (files: ReadonlyMap<string, string>, index: number, command?: string) => Run;
 
 const summarise = (pass: number, fail: number, skipped = 0) =>
   `ℹ tests ${pass + fail + skipped}\nℹ pass ${pass}\nℹ fail ${fail}\nℹ skipped ${skipped}\n`;
@@ -75,7 +75,7 @@ async function proveWith(runner: Runner, scene: Partial<ProofScene> = {}, more: 
     diff: async () => [...files].flatMap(([path, text]) => (committed.get(path) === text ? [] : text)).join(''),
     run: async ({ argv }) => {
       runs.push({ command: argv.at(-1), files: new Map(files) });
-      return { exitCode: 1, timedOut: false, output: '', ...runner(files, runs.length - 1) };
+      return { exitCode: 1, timedOut: false, output: '', ...runner(files, runs.length - 1, argv.at(-1)) };
     },
   };
   return { ...(await prove(workspace as Workspace, { claim: CLAIM, turns: [answerWithTest(TEST)], ...scene })), runs };
@@ -331,6 +331,41 @@ suite('developer / proof', () => {
     const { proof } = await proveWith(script(), { claim, changed: CHANGED });
     assert.deepEqual(proof.passedWith, { kind: 'base', sha: BASE });
   });
+
+  for (const path of ['double.test.js', 'new.test.js']) {
+    const own = "test('adds', () => {});";
+    const changed = [...CHANGED, { ...CHANGE, path: 'double.test.js', patch: `@@ -1,0 +2 @@\n+${own}` }];
+    /** The test of the change requires the opposite of the new test. */
+    const runner: Runner = (files, _, command) => {
+      const texts = [...files]
+        .filter(([name]) => !command?.startsWith('node --test ') || command.endsWith(` ${name}`))
+        .join();
+      const names = ['adds', 'doubles'].filter((name) => texts.includes(`'${name}'`));
+      const failed = names.find((name) => (name === 'adds') === isFixed(files));
+      return failed ? failing(`✖ ${failed}`, names.length) : passing(names.length + 1);
+    };
+    const proveIntended = (claim: ProofScene['claim']) =>
+      proveWith(
+        runner,
+        { claim, changed, ...withTest({ path }) },
+        { 'double.test.js': `${FILES['double.test.js']}${own}\n` },
+      );
+
+    test(`a test in ${path} reproduces nothing if its fix breaks a test of the change`, async () => {
+      const { proof } = await proveIntended(CLAIM);
+      assert.equal(proof.result, 'not-reproduced');
+      assert.match(proof.reason, /suggestion, it passes, but that breaks 1 existing test; at the base, it passes, but/);
+    });
+
+    test(`a test in ${path} that only the base confirms says that tests of the change fail there`, async () => {
+      const useless = { ...CLAIM, suggestion: { ...CLAIM.suggestion, replacement: 'export const double = 1;' } };
+      for (const claim of [{ path: 'double.js' }, useless]) {
+        const { proof } = await proveIntended(claim);
+        assert.equal(proof.passedWith?.kind, 'base', proof.reason);
+        assert.match(proof.reason, /only that the behaviour changed.*tests of its own/);
+      }
+    });
+  }
 
   test('a test cannot pass at the base because a fixture differs there', async () => {
     const patch = '@@ -1 +1 @@\n-export const one = 2;\n+export const one = 1;';
