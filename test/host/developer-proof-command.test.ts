@@ -115,7 +115,7 @@ test('review --prove / --post posts the review first, and then adds the proof to
   );
   assert.match(
     err,
-    /Proof 1 of 2: checking the environment with .*Proof 2 of 2: running the test with .*2: reproduced\n/s,
+    /Proof 1 of 2: checking the environment at the base with .*Proof 2 of 2: running the test with .*2: reproduced\n/s,
   );
   assert.deepEqual([reviewsAtProof, lab.reviews.reviews.length], [[1, 1], 1]);
   const remarks = await alice.all('GET /repos/{owner}/{repo}/pulls/{pull_number}/comments', { pull_number: number });

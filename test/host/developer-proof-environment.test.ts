@@ -105,8 +105,10 @@ test('review --prove / the tests of a change allow no false proof', SLOW, async 
   assert.equal(shared.proofs[0]?.result, 'not-reproduced', 'only the test file makes the difference');
   const suggestion = { endLine: 1, replacement: BASE['half.js'].trim() };
   const rounding = { ...ROUNDED, 'round.test.js': HEADER + testOf('rounds down', 'half(5), 2') };
-  const intended = await proveChange(t, BASE, rounding, ODD, [{ ...DEFECT, ...suggestion }]);
-  assert.match(intended.proofs[0]?.reason, /suggestion, it passes, but that breaks 1 existing test; at the base/);
+  for (const path of [ODD.path, 'round.test.js']) {
+    const intended = await proveChange(t, BASE, rounding, { ...ODD, path }, [{ ...DEFECT, ...suggestion }]);
+    assert.match(intended.proofs[0]?.reason, /suggestion, it passes, but that breaks 1 existing test; at the base/);
+  }
   const older = await proveChange(
     t,
     { ...BASE, 'half.js': 'export const half = (n) => n >> 1;\n' },
@@ -120,7 +122,9 @@ test('review --prove / the tests of a change allow no false proof', SLOW, async 
 test('review --prove / one check finds a missing service for all findings, and no model is asked', SLOW, async (t) => {
   const other = { ...DEFECT, severity: 'medium', title: 'A constant is exported', detail: 'Unused.', line: 2 };
   const base = { ...BASE, ...SERVICE, '.mindmesh.yaml': 'setup: sh start-db.sh\n' };
-  const { proofs, err, calls } = await proveChange(t, base, ROUNDED, ODD, [DEFECT, other]);
+  const change = { ...ROUNDED, '.mindmesh.yaml': 'tests: sh start-db.sh && npm test\n' };
+  const { proofs, err, calls } = await proveChange(t, base, change, ODD, [DEFECT, other]);
+  assert.match(proofs[0]?.reason, /^Your change to `\.mindmesh\.yaml` was not used/);
   assert.deepEqual([proofs.length, calls], [2, 0]);
   for (const { result, reason } of proofs) assert.match(`${result} ${reason}`, /^not-run .*5432 was refused.*`tests`/);
   assert.doesNotMatch(err, /Proof 2 of 2: checking/);

@@ -51,6 +51,18 @@ suite('host / workspace / JavaScript', () => {
       },
     ));
 
+  test('a lock file with conflict markers is named', () =>
+    withBuilds(
+      {
+        'package.json': json({ dependencies: { ms: '2.1.3' } }),
+        'package-lock.json': '<<<<<<< HEAD\n{\n=======\n{"a":\n>>>>>>> other\n',
+      },
+      async ({ open }) => {
+        const { installProblem } = await run(await open(), 'true');
+        assert.equal(installProblem, 'package-lock.json has unresolved merge conflicts');
+      },
+    ));
+
   test('the pinned Bun installs without scripts, and runs one file without the coverage threshold', () => {
     const files = {
       'package.json': json({

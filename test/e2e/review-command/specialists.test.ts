@@ -124,6 +124,6 @@ test('e2e / review command / ctrl-C during the check of findings prints them unc
   const { code, out, err } = await ended;
   const { state, interrupted, findings, notes } = JSON.parse(out) as LocalReviewView;
   assert.doesNotMatch(notes.join(), /has no model/);
-  assert.match(err, /Interrupted after spending .* calls? to /);
+  assert.match(err, /Interrupted\. Cost so far: .* calls? to /);
   assert.deepEqual([code, state, interrupted, findings[0]?.title], [130, 'partial', true, DEFECT.title]);
 });

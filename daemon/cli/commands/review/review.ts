@@ -36,7 +36,7 @@ export const run: CommandHandler = async (args, terminal) => {
   const signal = terminal.interrupted();
   const progress = createStepProgress(terminal);
   const onUsage = (usage: ReviewUsage) => {
-    if (signal.aborted && usage.calls > 0) progress.step(`Interrupted after spending ${formatCost(usage)}`);
+    if (signal.aborted && usage.calls > 0) progress.step(`Interrupted. Cost so far: ${formatCost(usage)}`);
   };
   let view: LocalReviewView;
   try {

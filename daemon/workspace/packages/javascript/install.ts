@@ -1,7 +1,7 @@
 import { asObject, type JsonObject } from '../../../../lib/json.ts';
 import { findScriptManager } from '../../../../protocols/repositories/package-managers.ts';
 import type { InstallSession } from '../../registries/session.ts';
-import { type InstallOutcome, limitFolders, type Project } from '../ecosystem.ts';
+import { folderOf, type InstallOutcome, limitFolders, type Project } from '../ecosystem.ts';
 import { listAncestors } from '../pins.ts';
 import { installFolder } from './managers.ts';
 import { toPathEnv } from './npm.ts';
@@ -44,7 +44,7 @@ export async function installProjects(
     outcomes.push(node, bun);
     if (kept.includes(folder)) {
       const outcome = await installFolder({ session, project, folder, updatesLocks, bins });
-      outcomes.push(outcome);
+      outcomes.push(explainConflicts(outcome, project, folder));
       managerEnvs[folder] = outcome.envByFolder?.[folder] ?? {};
     }
     // A member of a workspace has the package manager of its root, but may pin other runtimes.
@@ -61,6 +61,15 @@ export async function installProjects(
     notes: collect('notes'),
     envByFolder,
   };
+}
+
+/** Package managers answer an unresolved merge with their usage text, or with an error of their parser. */
+function explainConflicts(outcome: InstallOutcome, { manifests }: Project, folder: string): InstallOutcome {
+  if ((outcome.problems ?? []).length === 0) return outcome;
+  const problems = manifests
+    .filter(({ path, text }) => folderOf(path) === folder && /^<{7}(?: |$)/m.test(text))
+    .map(({ path }) => `${path} has unresolved merge conflicts`);
+  return problems.length === 0 ? outcome : { ...outcome, problems };
 }
 
 /** Whether Bun is the package manager, or the scripts for testing and building call it. */

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { NPM_HINTS, readNpmAccess } from '../../registries/access/npm.ts';
+import { readNpmAccess } from '../../registries/access/npm.ts';
 import type { InstallSession, StepResult } from '../../registries/session.ts';
 import {
   describeFailure,
@@ -65,7 +65,9 @@ export async function installWithNpm({
   const leftOut = omitUnselected(removed, converted, project);
   const problems = leftOut.length === 0 ? [] : [`${NOT_FETCHED_NOTE}${leftOut.join(', ').slice(0, 500)}`];
   if (leftOut.length > 0 && hosts.length > 0)
-    problems.push(`${hosts[0]} is not an allowed registry on this node. To allow it, set ${NPM_HINTS.allow}.`);
+    problems.push(
+      `${hosts[0]} is not an allowed registry on this node. To allow it, set ${readNpmAccess(process.env).hints.allow}.`,
+    );
   const isRewritten = removed.length > 0 || converted.some(({ text }, index) => text !== own[index]?.text);
   if (isRewritten) for (const { path, text } of files) await session.write(path, text);
   // No scripts run: `prepare` would build the base, and tests of a change would then pass on that build.

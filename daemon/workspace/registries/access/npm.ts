@@ -18,7 +18,7 @@ const PACKAGE_PATH = new RegExp(
 );
 const LOGIN_KEY = /^(\/\/.+?)\/?:(?:_authToken|_auth|_password)$/i;
 const LOOPBACK = /^\/\/(?:localhost|127(?:\.\d+){3}|\[::1\])[:/]/;
-export const NPM_HINTS = {
+const HINTS = {
   allow: "registry or @SCOPE:registry in the node's ~/.npmrc, or npm_config_registry",
   login: "//HOST/PATH/:_authToken in the node's ~/.npmrc",
 };
@@ -59,7 +59,7 @@ export function readNpmAccess(env: Environment): RegistryAccess {
       ),
     ].filter((each) => each !== undefined),
     env: { npm_config_registry: PUBLIC_NPM },
-    hints: NPM_HINTS,
+    hints: buildHints(env),
   };
 }
 
@@ -68,8 +68,25 @@ export function findNpmMirror(env: Environment): string | undefined {
   return parseUrls(readSettings(env).get('registry')).map(removeLogin)[0];
 }
 
-/** Variables override the user's file. A setting that refers to an unset variable is omitted. */
+/** A setting may be there already, and only its variable missing. */
+function buildHints(env: Environment): RegistryAccess['hints'] {
+  const names = [
+    ...listSettings(env)
+      .join()
+      .matchAll(/\$\{(\w{1,100})\}/g),
+  ].map(([, name]) => name);
+  if (names.length === 0) return HINTS;
+  const unset = `the unset variable ${[...new Set(names)].slice(0, 3).join(' or ')}, which the node's ~/.npmrc uses, or else`;
+  return { allow: `${unset} ${HINTS.allow}`, login: `${unset} ${HINTS.login}` };
+}
+
+/** A setting that refers to an unset variable is omitted. */
 function readSettings(env: Environment): Settings {
+  return new Map(listSettings(env).filter(([, value]) => value !== '' && !value.includes('${')));
+}
+
+/** Variables come last, so they override the user's file. */
+function listSettings(env: Environment): (readonly [string, string])[] {
   const variables = Object.entries(env).flatMap(([name, value]) =>
     /^npm_config_/i.test(name) && value ? [[name.slice('npm_config_'.length), value] as const] : [],
   );
@@ -78,8 +95,7 @@ function readSettings(env: Environment): Settings {
   const expand = (text: string) => text.replaceAll(/\$\{(\w+)\??\}/g, (whole, name: string) => env[name] || whole);
   // Paths are case-sensitive.
   const normalize = (key: string) => key.replace(/[^:]*$/, (name) => name.toLowerCase());
-  const all = [...lines, ...variables].map(([key, value]) => [normalize(expand(key)), expand(value)] as const);
-  return new Map(all.filter(([, value]) => value !== '' && !value.includes('${')));
+  return [...lines, ...variables].map(([key, value]) => [normalize(expand(key)), expand(value)] as const);
 }
 
 /** A login also allows its registry, for repositories that assign their scopes themselves. Its key has no scheme. */

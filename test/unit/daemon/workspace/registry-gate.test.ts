@@ -139,3 +139,10 @@ for (const [read, path, expected] of [
     assert.equal(loginFor(await readFor(false), `https://own.test/${path}`), expected);
   });
 }
+
+test('registries / npm / the hints name a variable of ~/.npmrc only if it is unset', () => {
+  const files = { '.npmrc': `//npm.example/:_authToken=${toVariable('NPM_TOKEN')}\n` };
+  const { allow, login } = withHome(files, readNpmAccess).hints;
+  for (const hint of [allow, login]) assert.match(hint, /^the unset variable NPM_TOKEN,/);
+  assert.doesNotMatch(withHome(files, readNpmAccess, { NPM_TOKEN: TOKEN }).hints.login, /NPM_TOKEN/);
+});

@@ -8,6 +8,29 @@ const MAX_NOTES_CHARS = 500;
 const FIX_INSTALLATION = 'Fix that, or install the packages with `setup` in `.mindmesh.yaml`.';
 export const NO_TEST_COMMAND = 'No test command was detected for this file. Set `tests` in `.mindmesh.yaml`.';
 export const FIX_COMMAND = 'Set `tests` or `setup` in `.mindmesh.yaml`.';
+/** As the installer reports it, before any other problem. */
+const SETUP_FAILURE = /^setup \((.*?)\) failed: (.*)/s;
+
+/**
+ * Returns why no test ran if a command of `setup` failed.
+ * @param hidden paths of the excluded files
+ */
+export function explainFailedSetup({ report }: SuiteOutcome, hidden: readonly string[]): string | undefined {
+  const [, command, output = ''] = SETUP_FAILURE.exec(report.installProblem ?? '') ?? [];
+  if (command === undefined) return undefined;
+  const words = output.match(/[\w@+./-]*\w/g) ?? [];
+  const excluded = hidden.find((path) => words.some((word) => `/${word}`.endsWith(`/${path}`)));
+  const problem = truncate(output.replaceAll(/\s+/g, ' '), MAX_PROBLEM_CHARS);
+  return [
+    toSentence(`No test ran, because the \`setup\` command \`${command}\` failed: ${problem}`),
+    excluded === undefined
+      ? 'Fix that, or change `setup` in `.mindmesh.yaml`.'
+      : `\`reviews.paths\` excludes ${excluded}, so the sandbox does not have it. Include it, or make \`setup\` work without it.`,
+    truncate((report.notes ?? []).map(toSentence).join(' '), MAX_NOTES_CHARS / 2),
+  ]
+    .join(' ')
+    .trim();
+}
 
 /**
  * Returns what the environment contributed to a run that did not pass, with the settings that fix it; undefined if

@@ -1,9 +1,10 @@
 import { listFailureLines } from '../failures.ts';
+import { findEnvironmentFailure } from '../testing/environment-failures.ts';
 import { findErrorLine } from '../testing/error-line.ts';
 import { fileNameOf, folderOf, joinPath, listAncestors, type RepositoryFacts } from '../testing/facts.ts';
 import type { SuiteOutcome } from '../testing/report.ts';
 import type { TestSuite } from '../testing/suite.ts';
-import { explainEnvironment, FIX_COMMAND, toSentence } from './causes.ts';
+import { explainEnvironment, explainFailedSetup, FIX_COMMAND, toSentence } from './causes.ts';
 import type { Checkout } from './checkout.ts';
 import { narrowSuite } from './commands.ts';
 import { findExistingTests } from './existing-tests.ts';
@@ -40,6 +41,7 @@ export interface CheckParts {
 /** Test files that a check tries. */
 export const MAX_CHECKED_TESTS = 3;
 const MAX_ERROR_CHARS = 240;
+const INSTALL_SCRIPT = /"(postinstall|prepare)"\s*:/;
 const MANIFESTS = [
   'package.json',
   'pyproject.toml',
@@ -86,12 +88,13 @@ async function tryTests(
   { run, onProgress }: CheckParts,
 ): Promise<EnvironmentCheck> {
   const checks: Required<EnvironmentCheck>[] = [];
+  const progress = `checking the environment at the ${files.size > 0 ? 'base' : 'head'} with`;
   for await (const test of tests) {
     const narrow = narrowSuite(suite, test, await addModuleFiles(test.path, checkout));
     const command = narrow ?? suite;
-    onProgress?.(`checking the environment with \`${command.shown}\``);
+    onProgress?.(`${progress} \`${command.shown}\``);
     const attempt = { test, command, isNarrowed: narrow !== undefined, run: await run(command, files) };
-    const check = { ...evaluate(attempt), attempt };
+    const check = { ...evaluate(attempt, checkout), attempt };
     if (check.result === 'works' || narrow === undefined || exceedsLimit(attempt.run)) return check;
     const isRepeated = check.result === 'not-run' && checks.some(({ reason }) => reason === check.reason);
     if (checks.push(check) === MAX_CHECKED_TESTS || isRepeated) break;
@@ -106,16 +109,18 @@ async function tryTests(
   if (best.result !== 'not-run' || (command.skipsScript !== true && failed.report.end !== 'uncounted')) return best;
   // A proof falls back to the whole suite too.
   const wider = command.related ?? suite;
-  onProgress?.(`checking the environment with \`${wider.shown}\``);
+  onProgress?.(`${progress} \`${wider.shown}\``);
   const attempt = { test, command: wider, isNarrowed: false, run: await run(wider, files, MAX_SUITE_MS) };
-  const whole = evaluate(attempt);
+  const whole = evaluate(attempt, checkout);
   return whole.result === 'not-run' ? best : { ...whole, attempt };
 }
 
-function evaluate({ test, run }: Attempt): Omit<EnvironmentCheck, 'attempt'> {
+function evaluate({ test, run }: Attempt, checkout: Checkout): Omit<EnvironmentCheck, 'attempt'> {
+  const failedSetup = explainFailedSetup(run, checkout.hidden);
+  if (failedSetup !== undefined) return { result: 'not-run', reason: failedSetup };
   const { end } = run.report;
   if ((end === 'passed' || end === 'failed') && countOf(run).passed > 0) return { result: 'works', reason: '' };
-  const cause = explainEnvironment(run);
+  const cause = explainSkippedScript(test.path, run, checkout) ?? explainEnvironment(run);
   const failures = listFailureLines(run.output).filter((line) => !line.includes('failing tests:'));
   // Node reports a file that does not load as one failed test, under the name of the file.
   const isUnloaded = failures.length > 0 && failures.every((line) => isTitle(fileNameOf(test.path), line));
@@ -128,6 +133,16 @@ function evaluate({ test, run }: Attempt): Omit<EnvironmentCheck, 'attempt'> {
   return mayWork
     ? { result: 'inconclusive', reason: fact }
     : { result: 'not-run', reason: `${fact} ${cause ?? FIX_COMMAND}` };
+}
+
+/** Packages are installed without scripts, which may create the file that a test misses. */
+function explainSkippedScript(path: string, { report, output }: SuiteOutcome, { facts, hasSetup }: Checkout) {
+  if (hasSetup || report.installProblem !== undefined || detectTestLanguage(path) !== 'JavaScript') return undefined;
+  const failure = findEnvironmentFailure(output);
+  const manifests = listAncestors(folderOf(path)).map((folder) => facts.text(joinPath(folder, 'package.json')));
+  const script = INSTALL_SCRIPT.exec(manifests.join())?.[1];
+  if (failure?.kind !== 'file' || script === undefined) return undefined;
+  return `${failure.text} The \`${script}\` script was skipped: if it creates the file, set \`setup: [npm rebuild]\`.`;
 }
 
 function isTitle(fileName: string, line: string): boolean {

@@ -24,6 +24,7 @@ export type CheckoutStep = StepContext<AgentParts & Pick<WorkbenchParts, 'worksp
 export interface Checkout {
   readonly facts: RepositoryFacts;
   readonly suites: readonly TestSuite[];
+  readonly hasSetup: boolean;
   /** What differs from the base. */
   readonly changes: Listing<ChangedFile>;
   /** Paths of the excluded files. */
@@ -37,12 +38,13 @@ export async function loadCheckout(step: CheckoutStep): Promise<Checkout> {
   const { toolContext } = step;
   const { files, hidden, isReadable } = await listFiles(step);
   const facts = await loadRepositoryFacts([...files.values()]);
-  const { tests } = (await loadSettingsWithProblems(toolContext)).settings;
+  const { tests, setup } = (await loadSettingsWithProblems(toolContext)).settings;
   const { items, cut } = await viewCommit(toolContext).listChanges();
   const changed = items.filter(({ path, previousPath = path }) => isReadable(path) && isReadable(previousPath));
   const texts = new Map<string, Promise<string | undefined>>();
   const read = (path: string) => texts.getOrInsertComputed(path, async () => files.get(path)?.read());
-  return { facts, suites: detectTestSuites(facts, tests), changes: { items: changed, cut }, hidden, isReadable, read };
+  const suites = detectTestSuites(facts, tests);
+  return { facts, suites, hasSetup: setup.length > 0, changes: { items: changed, cut }, hidden, isReadable, read };
 }
 
 /** Separates the files of the head into those that a proof may see, and the paths of the others. */

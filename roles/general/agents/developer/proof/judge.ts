@@ -69,7 +69,7 @@ export async function judgeTest(
   const run = createTestRunner(checkout, deadline, step);
   const trial = await runTrial(
     { test, versions, suite, narrow, existing },
-    { read: checkout.read, run, elapsedMs, onProgress: parts.onProgress },
+    { read: checkout.read, hidden: checkout.hidden, run, elapsedMs, onProgress: parts.onProgress },
   );
   const { command, failing } = trial;
   const masked = parts.redact(patch.text);

@@ -25,6 +25,7 @@ import { listFiles, loadCheckout, type ProofStep } from './checkout.ts';
 import { selectSuite } from './commands.ts';
 import { isProductFile } from './file-roles.ts';
 import { PROOF_FORM, type ProofAnswer } from './form.ts';
+import { explainIgnoredSettings } from './ignored-settings.ts';
 import { type Judgement, judgeTest } from './judge.ts';
 import { buildProofPrompt } from './prompt.ts';
 import { createTestRunner } from './run-tests.ts';
@@ -53,7 +54,16 @@ type ProofProgress = ({ readonly state: ProofState } | { readonly proof: Proof }
  * repeated. The caller must ensure that no untrusted author wrote the head (T6).
  * @throws MeshError of the workspace, `exclusions-unknown`, or while the model is unavailable
  */
-export function advanceProof(state: ProofState, step: ProofStep): Promise<ProofProgress> {
+export async function advanceProof(state: ProofState, step: ProofStep): Promise<ProofProgress> {
+  const progress = await takeStep(state, step);
+  if (!('proof' in progress) || progress.proof.result !== 'not-run') return progress;
+  const ignored = await explainIgnoredSettings(step);
+  if (ignored === undefined) return progress;
+  const reason = truncate(`${ignored} ${progress.proof.reason}`, MAX_REASON_CHARS);
+  return { ...progress, proof: { ...progress.proof, reason } };
+}
+
+function takeStep(state: ProofState, step: ProofStep): Promise<ProofProgress> {
   if (state.next === 'act') return callTools(state, step);
   return state.next === 'judge' && state.answer !== undefined ? judge(state.answer, state, step) : ask(state, step);
 }

@@ -2,7 +2,7 @@ import { isSameFailure } from '../failures.ts';
 import { findEnvironmentFailure } from '../testing/environment-failures.ts';
 import type { SuiteOutcome } from '../testing/report.ts';
 import type { TestSuite } from '../testing/suite.ts';
-import { explainEnvironment } from './causes.ts';
+import { explainEnvironment, explainFailedSetup } from './causes.ts';
 import type { Checkout } from './checkout.ts';
 import type { ProposedTest } from './form.ts';
 import type { NarrowCommand } from './narrow/narrowing.ts';
@@ -33,7 +33,7 @@ export interface TrialPlan {
   readonly existing: readonly TestSuite[];
 }
 
-export interface TrialParts extends Pick<Checkout, 'read'> {
+export interface TrialParts extends Pick<Checkout, 'read' | 'hidden'> {
   readonly run: RunTests;
   /** Milliseconds since the trial started. */
   elapsedMs(): number;
@@ -136,6 +136,8 @@ async function tryCommand(command: TestSuite, plan: TrialPlan, parts: TrialParts
   parts.onProgress?.(`running the test with \`${command.shown}\``);
   const failing = await runTest(HEAD);
   const common = { command, failing };
+  const failedSetup = explainFailedSetup(failing, parts.hidden);
+  if (failedSetup !== undefined) return { ...common, ...notRun(failedSetup), isEnvironment: true };
   const problem = explainNoResult(failing);
   if (problem !== undefined)
     return { ...common, ...blame(notRun(`The test ${problem}.`), explainEnvironment(failing)) };

@@ -463,6 +463,32 @@ suite('developer / proof / environment', () => {
     });
   }
 
+  test('a failed setup is named, with the excluded file that it misses', async () => {
+    const installProblem = "setup (make) failed: cp: cannot stat 'private/key.js': No such file or directory";
+    const runner = () => ({ output: installProblem, installProblem });
+    for (const tests of [createTests('a'), {}]) {
+      const { proof } = await proveWith(runner, { settings: EXCLUDING }, tests);
+      assert.match(proof.reason, /^No test ran.*`setup` command `make` failed.*`reviews.paths` excludes private\/key/);
+    }
+    assert.match((await proveWith(runner)).proof.reason, /directory\. Fix that, or change `setup`/);
+  });
+
+  test('a missing file points to a skipped install script, unless there is a setup', async () => {
+    const runner = () => failing("✖ old\nENOENT: no such file or directory, open 'gen.json'");
+    const files = { ...createTests('a'), 'package.json': '{"scripts":{"test":"node --test","postinstall":"make"}}' };
+    assert.match((await proveWith(runner, {}, files)).proof.reason, /`postinstall`.*`setup: \[npm rebuild\]`/);
+    assert.doesNotMatch((await proveWith(runner, { settings: 'setup: make' }, files)).proof.reason, /rebuild/);
+  });
+
+  test('a proof that could not be run says if it ignored test settings of the change', async () => {
+    const changed = [{ ...CHANGE, path: '.mindmesh.yaml' }];
+    const explain = async (text: string, runner: Runner = () => BUILD_FAILED) =>
+      (await proveWith(runner, { changed }, { '.mindmesh.yaml': text })).proof.reason;
+    for (const text of ['setup: make', 'tests: make test']) assert.match(await explain(text), /^Your change.*the base/);
+    assert.doesNotMatch(await explain(EXCLUDING), /Your change/);
+    assert.doesNotMatch(await explain('setup: make', script()), /Your change/);
+  });
+
   test('the check runs at the base, and at the head only if the base cannot run', async () => {
     const isCheck = (files: ReadonlyMap<string, string>) => !hasTest(files) && isFixed(files);
     const missing = { output: "Error: Cannot find package 'removed'" };
