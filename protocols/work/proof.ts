@@ -8,6 +8,10 @@ export const REMARK_PROVED = 'remark_proved';
 /** A test must fit into its record, with its output and a fix. */
 export const MAX_PROOF_TEST_BYTES = 8_000;
 
+/** Up to these sizes, a proof installs and runs the whole suite. Larger ones rarely compile within the time limit. */
+export const MAX_WHOLE_SUITE_GO_FILES = 500;
+export const MAX_WHOLE_SUITE_CRATES = 5;
+
 const ProofTestSchema = z.object({
   /** Unified diff against the head. */
   patch: z.string(),

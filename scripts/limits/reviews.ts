@@ -7,6 +7,7 @@ import { MAX_CHARS as MAX_SETTINGS_CHARS } from '../../protocols/repositories/re
 import { MAX_INSTRUCTION_CHARS } from '../../protocols/repositories/repository-settings.ts';
 import { DEFAULT_YAML_BOUNDS } from '../../protocols/settings/yaml-bounds.ts';
 import { OVERRIDE_WAIT_MS } from '../../protocols/work/override.ts';
+import { MAX_WHOLE_SUITE_CRATES, MAX_WHOLE_SUITE_GO_FILES } from '../../protocols/work/proof.ts';
 import {
   FOLLOW_UP_MS,
   RECONCILE_INTERVAL_MS,
@@ -16,8 +17,6 @@ import {
 import { GRACE_MS } from '../../roles/aggregator/reconcile/repository-reconciler.ts';
 import { MAX_CHECKED_TESTS } from '../../roles/general/agents/developer/proof/check.ts';
 import { MAX_SUITE_FILES, NEARBY_FILES } from '../../roles/general/agents/developer/proof/judge.ts';
-import { MAX_WHOLE_SUITE_GO_FILES } from '../../roles/general/agents/developer/proof/narrow/go.ts';
-import { MAX_WHOLE_SUITE_CRATES } from '../../roles/general/agents/developer/proof/narrow/rust.ts';
 import { MAX_ATTEMPTS, MAX_OUTPUT_CHARS, PROOF_BUDGET } from '../../roles/general/agents/developer/proof/prove.ts';
 import { MAX_SUITE_MS } from '../../roles/general/agents/developer/proof/regression.ts';
 import { NEAR_LINES } from '../../roles/general/agents/developer/proof/versions.ts';

@@ -52,7 +52,7 @@ test('host / compiled / a required Go is fetched only if the checksum database c
 });
 
 test(
-  'host / compiled / Go gets the modules of one package compiled, and more when a test imports them',
+  'host / compiled / Go gets the imports of a small module compiled, and more when a test imports them',
   SLOW,
   async (t) => {
     const proxy = createProxy(t);
@@ -62,8 +62,8 @@ test(
       'go.mod':
         'module example.org/app\n\ngo 1.21\n\nrequire (\n\texample.com/used v1.0.0\n\texample.com/spare v1.0.0\n)\n',
       'go.sum': publish('spare') + publish('used'),
-      'fee/fee.go': 'package fee\n\nimport "example.com/used"\n\nfunc Fee() int { return used.N() }\n',
-      'bill/bill.go': 'package bill\n\nimport _ "example.com/spare"\n',
+      'fee/fee.go': 'package fee\n\nfunc Fee() int { return 2 }\n',
+      'bill/bill.go': 'package bill\n\nimport _ "example.com/used"\n',
       'tools/go.mod': 'module example.org/tools\n\ngo 1.21\n\nrequire example.com/unpublished v1.0.0\n',
     };
     const inspect = `ls "$GOMODCACHE/example.com"; go list -f '{{.Name}} {{.Stale}}' testing example.com/used ./fee`;
@@ -78,7 +78,7 @@ test(
         );
         assert.match((await run(first, 'go test ./fee')).output, /^ok/);
         rmSync(join(proxy, 'example.com'), { recursive: true });
-        const second = await open({ focus: 'fee/other.go' });
+        const second = await open({ focus: 'bill/bill.go' });
         assert.equal((await run(second, inspect)).output, installed, 'from the cache, which the test has not changed');
       }),
     );
@@ -86,7 +86,7 @@ test(
 );
 
 test(
-  'host / compiled / Cargo keeps the dependencies of one crate compiled, but never the crate itself',
+  'host / compiled / Cargo keeps the dependencies of a small workspace compiled, but never its crates',
   SLOW,
   async () => {
     needTool('cargo');
@@ -100,7 +100,7 @@ test(
       'rate/src/lib.rs': writeRate(4),
       'fee/Cargo.toml': crate('fee', 'itoa = "=1.0.11"\nrate = { path = "../rate" }'),
       'fee/src/lib.rs': '#[test]\nfn four() { assert_eq!(itoa::Buffer::new().format(rate::RATE), "4"); }\n',
-      'bench/Cargo.toml': crate('bench', 'cfg-if = "=1.0.0"'),
+      'bench/Cargo.toml': crate('bench', 'cfg-if = "=1.0.0"\neither = { version = "=1.9.0", optional = true }'),
       'bench/src/lib.rs': '',
     };
     const listCrates = 'ls "$CARGO_HOME"/registry/cache/*';
@@ -108,7 +108,7 @@ test(
     await withBuilds(files, async ({ open }) => {
       const first = await open({ focus: 'fee/src/lib.rs' });
       const { output, notes = [] } = await run(first, listCrates);
-      assert.equal(output, 'itoa-1.0.11.crate\n');
+      assert.equal(output, 'cfg-if-1.0.0.crate\nitoa-1.0.11.crate\n');
       assert.match(
         notes.join(),
         /requires Rust 1\.2\.3, but the tests run with Rust 1\.\d+.*`rustup toolchain install 1\.2\.3`/,
@@ -118,7 +118,7 @@ test(
       await first.write('rate/src/lib.rs', writeRate(5));
       const backdated = 'find . -name "*.rs" -exec touch -d 2001-01-01 {} +; cargo test --offline -p fee --lib';
       assert.match((await run(first, backdated)).output, /left: "5"/);
-      const other = await run(first, 'cargo test --offline -p file://"$PWD"/bench#bench --lib');
+      const other = await run(first, 'cargo test --offline -p file://"$PWD"/bench#bench --lib --features either');
       assert.deepEqual([other.exitCode, listCompiled(other.output)], [0, ['bench']], other.output);
       assert.equal((await run(await open({ focus: 'fee/src/other.rs' }), listCrates)).output, output);
     });

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { asObject } from '../../../lib/json.ts';
+import { MAX_WHOLE_SUITE_CRATES } from '../../../protocols/work/proof.ts';
 import { readCargoAccess } from '../registries/access/cargo.ts';
 import type { InstallSession, StepOptions } from '../registries/session.ts';
 import { PACKAGES_DIR, WORK_DIR } from '../sandbox-args.ts';
@@ -75,6 +76,9 @@ export const CARGO: Ecosystem = {
   async compile(session, project, { env }) {
     for (const folder of project.selected ?? [])
       await compileDependencies(session, selectPackage(project, folder), { folder, env });
+    // A proof runs all their tests too, with other features. Cargo downloads what that needs.
+    for (const folder of listSmallWorkspaces(project))
+      await compileDependencies(session, ['--workspace'], { folder, env });
     return [];
   },
   extension: {
@@ -98,6 +102,16 @@ function selectCrates(project: Project, focus: string): string[] | undefined {
   if (project.paths.some((path) => isAtOrBelow(path, posix.join(own, 'tests')))) return [own];
   const roots = findRoots(project).filter((root) => isAtOrBelow(own, root) && readName(project, root) !== undefined);
   return [...new Set([own, ...roots])];
+}
+
+/** Returns the roots around the selected crates that have members, but only a few. */
+function listSmallWorkspaces(project: Project): string[] {
+  const crates = findFolders(project, /^Cargo\.toml$/);
+  return findRoots(project).filter((root) => {
+    const members = crates.filter((folder) => folder !== root && isAtOrBelow(folder, root)).length;
+    const isSelected = project.selected?.some((folder) => isAtOrBelow(folder, root));
+    return isSelected && members > 0 && members <= MAX_WHOLE_SUITE_CRATES;
+  });
 }
 
 function listFolders(project: Project): readonly string[] {

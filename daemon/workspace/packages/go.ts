@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { MAX_WHOLE_SUITE_GO_FILES } from '../../../protocols/work/proof.ts';
 import { readGoAccess } from '../registries/access/go.ts';
 import type { InstallSession, StepOptions, StepResult } from '../registries/session.ts';
 import { PACKAGES_DIR } from '../sandbox-args.ts';
@@ -8,6 +9,7 @@ import {
   type Ecosystem,
   folderOf,
   type InstallOutcome,
+  isAtOrBelow,
   type ManifestText,
   type Project,
 } from './ecosystem.ts';
@@ -21,7 +23,7 @@ const FAILED_MODULE = /^go: (?:verifying )?([\w./~-]+)@\S+: /gm;
 /** Once a module is unpacked, go needs only the checksum of its archive. */
 const REMOVE_ARCHIVES = ['find', `${MODULES_DIR}/cache/download`, '-name', '*.zip', '-delete'];
 
-/** A focus selects the directory of its package. */
+/** A focus selects a pattern of packages, relative to the repository. */
 export const GO: Ecosystem = {
   name: 'Go',
   manifest: /^(?!(?:.*\/)?(?:vendor|testdata|node_modules)\/)(?:.*\/)?go\.(?:mod|sum|work|work\.sum)$/,
@@ -34,8 +36,7 @@ export const GO: Ecosystem = {
   keeps: 'cache',
   readAccess: readGoAccess,
   isUsed: (project) => listModules(project).length > 0,
-  select: (project, focus) =>
-    focus.endsWith('.go') && findNearest(project, folderOf(focus), 'go.mod') ? [folderOf(focus)] : undefined,
+  select: selectPackages,
   selectRuntime: (project) => selectGo(project, selectModules(project)),
   listDependencies: (project) =>
     listModules(project).flatMap(({ path, text }) =>
@@ -83,6 +84,15 @@ export const GO: Ecosystem = {
     },
   },
 };
+
+/** A proof runs all tests of a small module, and an extension for them would not be cached. */
+function selectPackages(project: Project, focus: string): string[] | undefined {
+  const module = focus.endsWith('.go') ? findNearest(project, folderOf(focus), 'go.mod') : undefined;
+  if (module === undefined) return undefined;
+  const root = folderOf(module.path);
+  const files = project.paths.filter((path) => path.endsWith('.go') && isAtOrBelow(path, root));
+  return [files.length <= MAX_WHOLE_SUITE_GO_FILES ? posix.join(root, '...') : folderOf(focus)];
+}
 
 function listModules({ manifests }: Project): ManifestText[] {
   return manifests.filter(({ path }) => path.endsWith('go.mod'));

@@ -6,6 +6,7 @@ import type { Ecosystem, Project } from '../../../../daemon/workspace/packages/e
 import { GO } from '../../../../daemon/workspace/packages/go.ts';
 import { listIndependent } from '../../../../daemon/workspace/packages/go-packages.ts';
 import { chooseRust } from '../../../../daemon/workspace/packages/rust-toolchain.ts';
+import { MAX_WHOLE_SUITE_GO_FILES } from '../../../../protocols/work/proof.ts';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -46,6 +47,14 @@ suite('workspace / packages / Go', () => {
     const choose = (focus: string) =>
       GO.selectRuntime?.({ ...project, selected: GO.select?.(project, focus) })?.version;
     assert.deepEqual(['db/a.go', 'tools/a.go', 'run.sh'].map(choose), ['1.23.4', '1.25.1', '1.25.1']);
+  });
+
+  test('a focus selects all of a small module, and one package of a large one', () => {
+    const many = Array.from({ length: MAX_WHOLE_SUITE_GO_FILES + 1 }, (_, at) => [`db/f${at}.go`, '']);
+    const project = toProject(GO, { 'go.mod': '', 'tools/go.mod': '', ...Object.fromEntries(many) });
+    const selected = ['db/f0.go', 'tools/lint/a.go'].map((path) => GO.select?.(project, path));
+    assert.deepEqual(selected, [['db'], ['tools/...']]);
+    assert.deepEqual(GO.select?.(toProject(GO, { 'go.mod': '' }), 'db/a.go'), ['...']);
   });
 
   test('a dependency that imports the repository is not compiled in advance', () => {

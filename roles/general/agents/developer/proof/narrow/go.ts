@@ -1,9 +1,7 @@
 import { joinShellWords } from '../../../../../../lib/shell-words.ts';
+import { MAX_WHOLE_SUITE_GO_FILES } from '../../../../../../protocols/work/proof.ts';
 import { folderOf, isWithin } from '../../testing/facts.ts';
 import { COMPOUND, IDENTIFIER, type Narrower, toRelative, withArguments } from './narrowing.ts';
-
-/** The tests of a larger module rarely compile within the time limit for existing tests. */
-export const MAX_WHOLE_SUITE_GO_FILES = 500;
 
 export const narrowGo: Narrower = (suite, { path, name, subject = path }, facts) => {
   if (!/^go test\b/.test(suite.shown) || COMPOUND.test(suite.shown) || !IDENTIFIER.test(name)) return undefined;

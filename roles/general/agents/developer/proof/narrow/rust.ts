@@ -1,13 +1,11 @@
 import { joinShellWords } from '../../../../../../lib/shell-words.ts';
+import { MAX_WHOLE_SUITE_CRATES } from '../../../../../../protocols/work/proof.ts';
 import { findFoldersWith, isWithin, joinPath, type RepositoryFacts } from '../../testing/facts.ts';
 import { isCargoMember, readCargoWorkspace } from '../../testing/members.ts';
 import type { TestSuite } from '../../testing/suite.ts';
 import { COMPOUND, IDENTIFIER, type Narrower, toRelative, withArguments } from './narrowing.ts';
 import { listTestFeatures } from './rust-features.ts';
 import { type Crate, findCrate, findTarget, hasFeature } from './rust-targets.ts';
-
-/** The tests of a larger workspace rarely compile within the time limit for existing tests. */
-export const MAX_WHOLE_SUITE_CRATES = 5;
 
 /** Options that select everything, and that a narrower selection replaces. */
 const SELECT_ALL = / --(?:workspace|all|all-targets|tests)(?= |$)/g;

@@ -1,17 +1,12 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import {
-  MAX_WHOLE_SUITE_GO_FILES,
-  narrowGo,
-} from '../../../../../../../roles/general/agents/developer/proof/narrow/go.ts';
+import { MAX_WHOLE_SUITE_CRATES, MAX_WHOLE_SUITE_GO_FILES } from '../../../../../../../protocols/work/proof.ts';
+import { narrowGo } from '../../../../../../../roles/general/agents/developer/proof/narrow/go.ts';
 import type {
   Narrower,
   TestTarget,
 } from '../../../../../../../roles/general/agents/developer/proof/narrow/narrowing.ts';
-import {
-  MAX_WHOLE_SUITE_CRATES,
-  narrowRust,
-} from '../../../../../../../roles/general/agents/developer/proof/narrow/rust.ts';
+import { narrowRust } from '../../../../../../../roles/general/agents/developer/proof/narrow/rust.ts';
 import { detectTestSuites } from '../../../../../../../roles/general/agents/developer/testing/suites.ts';
 
 type Files = Readonly<Record<string, string>>;
