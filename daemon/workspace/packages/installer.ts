@@ -119,7 +119,7 @@ export class Installer {
     const offlineEnv = Object.assign({}, ...installed.map(({ ecosystem }) => ecosystem.offlineEnv));
     const run = (command: SandboxCommand) => {
       // Otherwise the installation would seem to take as long as the command.
-      if (this.#hasReported) this.#report('running the command');
+      if (this.#hasReported) this.#report(`running \`${describeCommand(command)}\``);
       this.#hasReported = false;
       const env = { ...buildEnv(installed, command.folder ?? ''), ...offlineEnv };
       return this.#parts.sandbox.run(tree, command, signal, { ...files, env });
@@ -333,6 +333,12 @@ async function readUpdatedLocks(
     if (text !== previous) renewed.push({ path, text });
   }
   return renewed;
+}
+
+/** The command ends a shell's script; lines before it only prepare the shell. */
+function describeCommand({ argv }: SandboxCommand): string {
+  const text = argv[1] === '-c' ? (argv.at(-1) ?? '') : argv.join(' ');
+  return truncate(text.trim().split('\n').at(-1) ?? '', 100);
 }
 
 function joinProblems(problems: readonly string[]): string {

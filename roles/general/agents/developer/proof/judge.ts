@@ -26,7 +26,7 @@ import {
 } from './versions.ts';
 
 export interface Judgement extends Pick<Proof, 'result' | 'reason' | 'test' | 'passedWith'> {
-  /** Output that helps the model with its next attempt. */
+  /** The command and output that help the model with its next attempt. */
   readonly output?: string;
   /** There is no further attempt. */
   readonly isFinal?: boolean;
@@ -83,7 +83,8 @@ export async function judgeTest(
   if (trial.result === 'reproduced') {
     const reason = [
       trial.hasSuggestionFailed && 'The suggestion does not make it pass.',
-      trial.failsAtBase && 'Without this change it fails too, but differently.',
+      trial.failsAtBase &&
+        'The base does not confirm the finding: the test does not pass there either. It shows only that the code behaves as described, not that this is unwanted.',
       trial.isSuiteUnfinished && 'The existing tests did not finish, so they may still require this behaviour.',
       (nearby ?? narrow?.related) &&
         command !== suite &&
@@ -101,7 +102,7 @@ export async function judgeTest(
   }
   const { result, about = failing, tried, isFinal, isEnvironment } = trial;
   const reason = tried !== undefined && rejection !== undefined ? `${rejection} ${trial.reason}` : trial.reason;
-  return { result, reason, test: shown, output: about.output, isFinal, isEnvironment };
+  return { result, reason, test: shown, output: `$ ${about.suite.shown}\n${about.output}`, isFinal, isEnvironment };
 }
 
 /** Returns commands for the tests that stand for a suite that is too large to finish. */

@@ -160,7 +160,7 @@ async function judge(answer: ProofAnswer, state: ProofState, step: ProofStep): P
   const otherwise = isEnvironment
     ? 'The sandbox is missing something, which says nothing about the finding: test without it, or answer "untestable".'
     : 'If the code behaves as it should, answer "wrong".';
-  const report = [reason, proof.test && `$ ${proof.test.command}`, output].filter(Boolean).join('\n');
+  const report = [reason, output].filter(Boolean).join('\n');
   const text = `${formatTextResult('RESULT', report, redact, [], MAX_OUTPUT_CHARS)}
 Nothing of that answer was kept. If the test or the fix had a mistake, send both again (${plural(MAX_ATTEMPTS - attempts, 'attempt')} left). ${otherwise}`;
   const continued = { ...appendMessages(transcript, { role: 'user', text }), leftAt: runtime.wall() };
@@ -172,8 +172,9 @@ Nothing of that answer was kept. If the test or the fix had a mistake, send both
 
 /** The model's opinion is labelled as such, and follows what its last test showed. */
 function concede(verdict: 'wrong' | 'untestable', said: string, { blocked, last }: ProofState): Judgement {
-  const opinion = verdict === 'wrong' ? 'The model considers the finding wrong' : 'The model found no way to test it';
   const shown = blocked ?? last;
+  const untestable = shown?.test ? 'The model wrote no further test' : 'The model found no way to test it';
+  const opinion = verdict === 'wrong' ? 'The model considers the finding wrong' : untestable;
   // A model can take a broken environment for evidence.
   const result = verdict === 'wrong' && blocked === undefined ? 'not-reproduced' : (shown?.result ?? 'not-run');
   return {

@@ -1,6 +1,6 @@
 import { plural } from '../../../../../lib/plural.ts';
-import type { SuiteOutcome } from '../testing/report.ts';
 import type { TestSuite } from '../testing/suite.ts';
+import type { SuiteRun } from '../workbench.ts';
 import type { RunTests } from './run-tests.ts';
 import { countOf, exceedsLimit, explainNoResult } from './runs.ts';
 import type { Version } from './versions.ts';
@@ -10,7 +10,7 @@ export const MAX_SUITE_MS = 180_000;
 
 /** What the existing tests say about a version. */
 export type ExistingTests =
-  | { readonly why: string; readonly run: SuiteOutcome }
+  | { readonly why: string; readonly run: SuiteRun }
   | { readonly why?: undefined; readonly isUnfinished: boolean };
 
 export function describeBreakage(tests: number): string {

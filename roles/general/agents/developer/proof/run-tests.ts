@@ -1,12 +1,11 @@
 import { shutdownError } from '../../../../policy/failure.ts';
-import type { SuiteOutcome } from '../testing/report.ts';
 import type { TestSuite } from '../testing/suite.ts';
-import { runSuite, writeFiles } from '../workbench.ts';
+import { runSuite, type SuiteRun, writeFiles } from '../workbench.ts';
 import type { Checkout, CheckoutStep } from './checkout.ts';
 import type { Overlay } from './versions.ts';
 
 /** Runs a command on the head with these files. By default, it may take all remaining time. */
-export type RunTests = (command: TestSuite, files: Overlay, maxMs?: number) => Promise<SuiteOutcome>;
+export type RunTests = (command: TestSuite, files: Overlay, maxMs?: number) => Promise<SuiteRun>;
 
 const KEEP_BYTES = 262_144;
 

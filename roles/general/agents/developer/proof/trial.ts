@@ -2,6 +2,7 @@ import { isSameFailure } from '../failures.ts';
 import { findEnvironmentFailure } from '../testing/environment-failures.ts';
 import type { SuiteOutcome } from '../testing/report.ts';
 import type { TestSuite } from '../testing/suite.ts';
+import type { SuiteRun } from '../workbench.ts';
 import { explainEnvironment, explainFailedSetup } from './causes.ts';
 import type { Checkout } from './checkout.ts';
 import type { ProposedTest } from './form.ts';
@@ -43,6 +44,7 @@ export interface TrialParts extends Pick<Checkout, 'read' | 'hidden'> {
 interface Confirmation {
   readonly result: 'reproduced';
   readonly version: Version;
+  /** The test does not pass at the base: it fails differently, or cannot run there. */
   readonly failsAtBase: boolean;
   /** The existing tests did not finish with that version. */
   readonly isSuiteUnfinished: boolean;
@@ -50,18 +52,18 @@ interface Confirmation {
   readonly breaksOwnTests: boolean;
 }
 
-export type Trial = { readonly command: TestSuite; readonly failing: SuiteOutcome } & (
+export type Trial = { readonly command: TestSuite; readonly failing: SuiteRun } & (
   | (Confirmation & { readonly hasSuggestionFailed?: boolean })
   | (Objection & {
       /** The run that the objection is about, if that is not the failing one. */
-      readonly about?: SuiteOutcome;
+      readonly about?: SuiteRun;
       /** The runs of the test with each version, if all were tried in vain. */
       readonly tried?: readonly SuiteOutcome[];
     })
 );
 
 /** Runs the command with the new test, on the head with these files. */
-type RunTest = (files: Overlay) => Promise<SuiteOutcome>;
+type RunTest = (files: Overlay) => Promise<SuiteRun>;
 
 /** A command with which the new test fails at the head. */
 interface Context {
@@ -76,9 +78,9 @@ interface Context {
 interface Miss {
   readonly version: Version;
   readonly why: string;
-  readonly run: SuiteOutcome;
+  readonly run: SuiteRun;
   /** The run of the existing tests, if they object. */
-  readonly about?: SuiteOutcome;
+  readonly about?: SuiteRun;
 }
 
 /** Both runs are repeated once, and again if all runs so far took less than this. */
@@ -223,7 +225,7 @@ async function tryWithOldTests({ tests = HEAD, ...base }: Version, { command, pl
   return { result, version, failsAtBase, isSuiteUnfinished, breaksOwnTests: true };
 }
 
-/** Objects if the test fails alike at the base. Otherwise returns whether it fails there at all. */
+/** Objects if the test fails alike at the base. Otherwise returns whether it does not pass there. */
 async function compareWithBase(
   version: Version,
   { head, runTest, plan, parts }: Context,
@@ -239,7 +241,7 @@ async function compareWithBase(
     const old = await runTest(tests);
     if (isReportedFailed(head.test, old)) [failing, atBase] = [old, await runTest(new Map([...tests, ...files]))];
   }
-  if (!failsAgain(atBase, head)) return false;
+  if (!failsAgain(atBase, head)) return atBase.report.end !== 'passed' && !hasPassed(atBase, head);
   if (!isSameFailure(atBase.output, failing.output)) return true;
   // A fix makes the test pass, so a missing file is its input, and no requirement.
   const failure = findEnvironmentFailure(failing.output, head.control.output);

@@ -276,14 +276,23 @@ suite('developer / proof', () => {
     assert.match(proof.reason, /^The test fails in the same way without this change/);
   });
 
-  test('a proof says so if its test fails differently at the base, but not if it cannot load there', async () => {
+  test('a proof says that the base does not confirm it, unless its test passes there', async () => {
     const head = failing('✖ doubles\n5 !== 6');
-    const { proof } = await withBase(head, failing('✖ doubles\n3 !== 6'));
-    assert.deepEqual(
-      [proof.result, proof.reason],
-      ['reproduced', 'Without this change it fails too, but differently. According to the model: It is documented.'],
-    );
-    assert.equal((await withBase(head, BUILD_FAILED)).proof.reason, 'According to the model: It is documented.');
+    for (const base of [failing('✖ doubles\n3 !== 6'), BUILD_FAILED]) {
+      const { proof } = await withBase(head, base);
+      assert.equal(proof.result, 'reproduced');
+      assert.match(proof.reason, /^The base does not confirm the finding.*only that the code behaves as described/);
+    }
+    assert.equal((await withBase(head, passing())).proof.reason, 'According to the model: It is documented.');
+  });
+
+  test('the model sees the command of the tests that its fix breaks, and may give up', async () => {
+    const runner: Runner = (files, at, command) =>
+      !command?.endsWith(TEST.path) && isFixed(files) ? failing('✖ old') : script()(files, at);
+    const turns = [answerWithTest(TEST), { value: { verdict: 'untestable', reason: 'No.', test: null, fix: [] } }];
+    const { proof, requests } = await proveWith(runner, { turns });
+    assert.match(requests[1]?.messages.at(-1)?.text ?? '', /\$ npm test\n✖ old/);
+    assert.match(proof.reason, /breaks 1 existing test\. The model wrote no further test: No\.$/);
   });
 
   test('a rejected fix is dropped, and mentioned only if no other version passes', async () => {
