@@ -19,8 +19,14 @@ const SYMPTOMS = [
   },
 ];
 
+/** Some versions of Bun, such as 1.3.3, abort without a message if they cannot reserve their heap. */
+const BUN_ABORT = /^bun test v.*\s+Aborted/m;
+const BUN_NOTE =
+  'This version of Bun aborts if it cannot reserve enough memory. Set `sandbox.memory` to 8GiB in `mindmesh.yaml`.';
+
 /** Returns a note for each limit of the sandbox that the output of a failed command points to. */
 export function explainExhaustedLimits(output: string): string[] {
+  if (BUN_ABORT.test(output)) return [BUN_NOTE];
   return SYMPTOMS.filter(({ pattern }) => pattern.test(output)).map(
     ({ key, what }) => `The sandbox may have run out of ${what}. Raise \`sandbox.${key}\` in \`mindmesh.yaml\`.`,
   );

@@ -10,6 +10,8 @@ test('workspace / the output of a program that hit a limit of the sandbox leads 
     'fatal error: runtime: out of memory': ['memory'],
     'runtime: failed to create new OS thread (have 5 already; errno=11)': ['processes'],
     'fork/exec /usr/local/go/pkg/tool/compile: resource temporarily unavailable': ['processes'],
+    'bun test v1.3.3 (274e01c7)\nAborted\n': ['memory'],
+    'assertion failed: n > 0\nAborted\n': [],
     'read: Resource temporarily unavailable': [],
     'AssertionError: 2 !== 3': [],
   };
