@@ -1,3 +1,4 @@
+import { renderCommonKeys } from './common-keys.ts';
 import { SECTIONS } from './config.ts';
 import { ENVIRONMENT, OTHER_VARIABLES } from './environment.ts';
 import { FLAGS } from './flags.ts';
@@ -20,6 +21,8 @@ export function renderReference(): string {
   });
   const blocks = [
     INTRODUCTION,
+    renderCommonKeys(keys),
+    FILE,
     '## Sections',
     renderTable(['Section', 'Purpose'], overview),
     SYNTAX,
@@ -36,6 +39,12 @@ const INTRODUCTION = `# Configuration
 This page lists every setting of a node. For the settings of a repository, in \`.mindmesh.yaml\`, see
 [Repository settings](reference/repository-settings.md).
 
+## Common keys
+
+Most installations set only some of these keys. \`mindmesh init\` writes those for the forge, the model and the effects.`;
+
+const FILE = `## The file
+
 A node reads one YAML file: \`mindmesh.yaml\` in the working directory, or the file named by \`--config\` or
 \`MINDMESH_CONFIG\`. Every key has a default, so an empty file is valid. A dotted key such as \`model.apiKey\` stands for
 nested YAML, and \`[]\` stands for an item of a list:
@@ -48,7 +57,7 @@ model:
 \`\`\`
 
 A [flag](#flags-of-mindmesh-run) overrides an [environment variable](#environment-variables), which overrides the file.
-[\`mindmesh.example.yaml\`](../mindmesh.example.yaml) shows the most common keys.
+[\`mindmesh.example.yaml\`](../mindmesh.example.yaml) is a longer example.
 
 | Command | Purpose |
 |---|---|

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { test } from 'node:test';
+import { renderCommonKeys } from '../../../../daemon/config/common-keys.ts';
 import { ENVIRONMENT } from '../../../../daemon/config/environment.ts';
 import { FLAGS } from '../../../../daemon/config/flags.ts';
 import { listAllKeys, listSettableKeys } from '../../../../daemon/config/keys.ts';
@@ -26,6 +27,11 @@ test('config / reference / every key has a help text, every flag a key', () => {
     [...FLAGS, ...ENVIRONMENT].filter(({ key }) => !keys.includes(key)),
     [],
   );
+});
+
+test('config / reference / a common key that does not exist is an error', () => {
+  const keys = listAllKeys().filter(({ key }) => key !== 'model.apiKey');
+  assert.throws(() => renderCommonKeys(keys), /model\.apiKey does not exist/);
 });
 
 test('config / example / mindmesh.example.yaml is valid', async () => {
