@@ -44,7 +44,7 @@ export interface BenchOptions {
 }
 
 export const OPTIONS_HELP = `  --json                      the report as one line at the end
-  --write                     keep the report in bench/results.json and put it into docs/performance.md
+  --write                     keep the report in bench/results.json and update docs/performance.md and bench/README.md
   --rounds N --seconds S --warmup S     default 5 rounds of 4 s after 5 s
   --connections 1,16,64 --variants ${VARIANTS.join(',')}     ingest
   --in-flight 1,64            dispatch

@@ -7,7 +7,11 @@ import { renderFigures } from './render-figures.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 const KEPT_FILE = join(ROOT, 'bench/results.json');
-const PAGES = { 'docs/performance.md': renderResults, 'README.md': renderFigures } as const;
+const PAGES = {
+  'docs/performance.md': (kept: Kept) => renderResults(kept, 'manual'),
+  'bench/README.md': (kept: Kept) => renderResults(kept, 'details'),
+  'README.md': renderFigures,
+} as const;
 
 /** Replaces the stored report of a case, and the results in the pages. */
 export async function keepReport(name: CaseName, report: object): Promise<void> {

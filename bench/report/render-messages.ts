@@ -7,13 +7,26 @@ import type { Percentiles } from '../percentiles.ts';
 import type { Round } from '../runs/round.ts';
 import type { RunsReport } from '../runs/runs.ts';
 import { totalOf } from '../thread-cpu.ts';
-import { number, table, threadsLine } from './markdown.ts';
+import { isBaseline, number, paragraphs, type Section, table, threadsLine } from './markdown.ts';
 
-export function dispatchSection({ taskBytes, inFlight }: DispatchReport): string {
+export function dispatchSection({ taskBytes, inFlight }: DispatchReport): Section {
   const rows = Object.entries(inFlight).flatMap(([count, level]) => rowsOf(count, level));
-  return `a task of ${number(taskBytes)} bytes is stored, reaches a worker, and its stored result returns. Everyone syncs before acknowledging. \`bare\` makes the same commits over the same kind of connection, and nothing else.
-
-${table(['in flight', 'who', 'tasks/s', 'mindmesh ÷ it', 'p50 / p99 ms'], rows)}${threadsLine('task with the most in flight', Object.values(inFlight).at(-1)?.ours)}`;
+  const head = ['in flight', 'who', 'tasks/s', 'mindmesh ÷ it', 'p50 / p99 ms'];
+  const baselines = rows.filter(isBaseline);
+  return {
+    manual: paragraphs(
+      `a task of ${number(taskBytes)} bytes is stored, reaches a worker, and its stored result returns. Everyone syncs before acknowledging.`,
+      table(
+        head,
+        rows.filter((row) => !isBaseline(row)),
+      ),
+    ),
+    details: paragraphs(
+      '`bare` makes the same commits as mindmesh over the same kind of connection, and nothing else.',
+      baselines.length === 0 ? '' : table(head, baselines),
+      threadsLine('task with the most in flight', Object.values(inFlight).at(-1)?.ours),
+    ),
+  };
 }
 
 function rowsOf(inFlight: string, { ours, peers, ratios }: DispatchLevel): string[][] {
@@ -31,21 +44,24 @@ export function latencySection({ events, everyMs, acknowledgedToOrchestrator, ..
     ['received → acknowledged', both(rest.appendToAcknowledged)],
     ['acknowledged → synced at the orchestrator', both(acknowledgedToOrchestrator)],
   ];
-  return `${number(events)} events, one every ${everyMs} ms.
-
-${table(['from → to', 'p50 / p99 ms'], rows)}${threadsLine('event', rest)}${releaseLine(rest)}`;
+  return paragraphs(
+    `${number(events)} events, one every ${everyMs} ms.`,
+    table(['from → to', 'p50 / p99 ms'], rows),
+    threadsLine('event', rest) + releaseLine(rest),
+  );
 }
 
-export function agentsSection({ events, acknowledgedToModel, acknowledgedToReview, ...rest }: AgentsReport): string {
+export function agentsSection({ events, acknowledgedToModel, acknowledgedToReview, ...rest }: AgentsReport): Section {
   const { requests, against } = rest;
   const requested = against && ` and made ${number(against.requests.github)} requests to GitHub`;
   const rows = [
     ['202 → question at the model', both(acknowledgedToModel)],
     ['202 → review at GitHub', both(acknowledgedToReview)],
   ];
-  return `${number(events)} pull requests, one at a time, each with ${plural(requests.model, 'request')} to the model and ${number(requests.github)} to GitHub, whose own time is not counted. Before it writes, the publisher waits 400 ms for other generals.
+  const manual = `${number(events)} pull requests, one at a time, each with ${plural(requests.model, 'request')} to the model and ${number(requests.github)} to GitHub, whose own time is not counted. Before it writes, the publisher waits 400 ms for other generals.
 
-${table(['from → to', 'p50 / p99 ms'], rows)}${threadsLine('review', rest)}${releaseLine(rest, requested)}`;
+${table(['from → to', 'p50 / p99 ms'], rows)}`;
+  return { manual, details: threadsLine('review', rest) + releaseLine(rest, requested) };
 }
 
 function releaseLine(
@@ -57,7 +73,7 @@ function releaseLine(
   return ` That is ${number(totalOf(threadMicros) / released)} × the time of \`${against.release}\`, which took turns with it${more}.`;
 }
 
-export function runsSection({ runs, acknowledgedToRequest, apiServer, endedToSaved, ...rest }: RunsReport): string {
+export function runsSection({ runs, acknowledgedToRequest, apiServer, endedToSaved, ...rest }: RunsReport): Section {
   const { saved, connections, heapMib, burst } = rest;
   const rows = [
     ['acknowledged → request for its Job', `${both(acknowledgedToRequest)} ms`],
@@ -65,9 +81,10 @@ export function runsSection({ runs, acknowledgedToRequest, apiServer, endedToSav
     ['all agents end → everything is saved', `${both(endedToSaved)} s`],
     ...(burst === undefined ? [] : [burstRow(burst)]),
   ];
-  return `${number(runs)} coding agents at work in Kubernetes Jobs at one time. The work of ${saved} was saved. Connections to the API server: ${connections}. Heap of the orchestrator: ${number(heapMib.before)} MiB before, ${number(heapMib.atWork)} MiB with all at work.
+  const manual = `${number(runs)} coding agents at work in Kubernetes Jobs at one time. The work of ${saved} was saved. Connections to the API server: ${connections}. Heap of the orchestrator: ${number(heapMib.before)} MiB before, ${number(heapMib.atWork)} MiB with all at work.
 
-${table(['from → to', 'p50 / p99'], rows)}${threadsLine('run', rest)}`;
+${table(['from → to', 'p50 / p99'], rows)}`;
+  return { manual, details: threadsLine('run', rest) };
 }
 
 function burstRow({ runs, acknowledgedToRequest }: Round): string[] {
@@ -76,12 +93,14 @@ function burstRow({ runs, acknowledgedToRequest }: Round): string[] {
 
 export function fanOutSection({ nodes, events, everyMs, ours, nats, ...rest }: FanOutReport): string {
   const row = (name: string, { each, last }: FanOutTimes) => [name, both(each), both(last)];
-  return `${number(events)} events, one every ${everyMs} ms, from one process to ${nodes} others. mindmesh verifies and syncs each on every node, JetStream stores it once, NATS core not at all.
-
-${table(
-  ['who', 'one has it, p50 / p99 ms', 'all have it, p50 / p99 ms'],
-  [row('mindmesh', ours), row('JetStream', nats.jetstream), row('NATS core', nats.core)],
-)}${threadsLine('event', rest)}${releaseLine(rest)}`;
+  return paragraphs(
+    `${number(events)} events, one every ${everyMs} ms, from one process to ${nodes} others. mindmesh verifies and syncs each on every node, JetStream stores it once, NATS core not at all.`,
+    table(
+      ['who', 'one has it, p50 / p99 ms', 'all have it, p50 / p99 ms'],
+      [row('mindmesh', ours), row('JetStream', nats.jetstream), row('NATS core', nats.core)],
+    ),
+    threadsLine('event', rest) + releaseLine(rest),
+  );
 }
 
 function both({ p50, p99 }: Percentiles): string {

@@ -10,18 +10,31 @@ import type { RetrievalReport } from '../retrieval/retrieval.ts';
 import type { SoakSample, Verdict } from '../soak/levelled.ts';
 import type { SoakGrowth, SoakReport } from '../soak/soak.ts';
 import { totalOf } from '../thread-cpu.ts';
-import { number, table, threadsLine } from './markdown.ts';
+import { isBaseline, number, paragraphs, type Section, table, threadsLine } from './markdown.ts';
 
-export function ingestSection({ variants, ours }: IngestSummary): string {
+export function ingestSection({ variants, ours }: IngestSummary): Section {
   const rows = Object.entries(variants).flatMap(([variant, { connections }]) =>
     Object.entries(connections).flatMap(([count, level]) => rowsOf(variant, count, level)),
   );
   const counts = Object.values(variants).map(({ kept }) => kept);
   const acknowledged = counts.reduce((sum, kept) => sum + (kept.acknowledged ?? 0), 0);
   const missing = counts.reduce((sum, kept) => sum + (kept.missing ?? 0), 0);
-  return `webhooks of 6–24 kB, verified, normalised and synced before the answer. Probot and fastify store nothing. \`queue\` is what people build to keep them: fastify and a BullMQ job, with a Redis that syncs before it answers. \`bare\` only checks the signature, parses and syncs a row; \`least\` does so with its own HTTP and JSON code. After \`kill -9\`, ${missing} of ${number(acknowledged)} acknowledged events were missing.
-
-${table(['connections', 'who', 'webhooks/s', 'mindmesh ÷ it', 'p50 / p99 ms', 'CPU per webhook, µs'], rows)}${threadsLine('webhook', ours)}`;
+  const head = ['connections', 'who', 'webhooks/s', 'mindmesh ÷ it', 'p50 / p99 ms', 'CPU per webhook, µs'];
+  const baselines = rows.filter(isBaseline);
+  return {
+    manual: paragraphs(
+      `webhooks of 6–24 kB, verified, normalised and synced before the answer. Probot and fastify store nothing. \`queue\` is what people build to keep them: fastify and a BullMQ job, with a Redis that syncs before it answers. After \`kill -9\`, ${missing} of ${number(acknowledged)} acknowledged events were missing.`,
+      table(
+        head,
+        rows.filter((row) => !isBaseline(row)),
+      ),
+    ),
+    details: paragraphs(
+      '`bare` only checks the signature, parses and syncs a row; `least` does so with its own HTTP and JSON code.',
+      baselines.length === 0 ? '' : table(head, baselines),
+      threadsLine('webhook', ours),
+    ),
+  };
 }
 
 function rowsOf(variant: string, connections: string, { ours, peers, ratios }: Level): string[][] {
@@ -35,9 +48,9 @@ function rowsOf(variant: string, connections: string, { ours, peers, ratios }: L
   ]);
 }
 
-export function catchUpSection(report: CatchUpReport): string {
+export function catchUpSection(report: CatchUpReport): Section {
   const { records, bytes, syncedSeconds, projectedSeconds, bareSeconds } = report;
-  return `a node that missed ${number(records)} records of ${number(bytes)} bytes reconnects. \`bare\` sends, hashes and syncs the same bytes, and nothing else.
+  const manual = `a node that missed ${number(records)} records of ${number(bytes)} bytes reconnects. \`bare\` sends, hashes and syncs the same bytes, and nothing else.
 
 ${table(
   ['until', 'seconds'],
@@ -46,32 +59,32 @@ ${table(
     ['the tables are complete', number(projectedSeconds)],
     ['`bare` has synced the last byte', number(bareSeconds)],
   ],
-)}${threadsLine('record', report)}`;
+)}`;
+  return { manual, details: threadsLine('record', report) };
 }
 
 const GROWING: Record<keyof Verdict, string> = { heap: 'The heap', rss: 'Resident memory', disk: 'The disk' };
 
-export function soakSection(report: SoakReport): string {
+export function soakSection(report: SoakReport): Section {
   const { events, seconds, keepSeconds, samples, verdict, reviews, growth } = report;
   const cells = (sample: SoakSample) =>
     [sample.seconds, sample.events, sample.heapMib, sample.rssMib, sample.diskMib].map(number);
   const reviewed = ` Meanwhile ${number(reviews.pulls)} pull requests were opened, reviewed, pushed to, reviewed again, and merged or closed, against stand-ins for GitHub and the model; ${number(reviews.postedOnce)} of ${number(reviews.heads)} reviews were posted exactly once.`;
   const growing = Object.entries(GROWING).filter(([key]) => !verdict[key as keyof Verdict]);
   const outcome = growing.map(([, name]) => `${name} does not level off`).join('. ') || 'Memory and disk level off';
-  return `${number(events)} webhooks in ${number(seconds)} s through four nodes that keep settled events for ${keepSeconds} s.${reviewed} ${outcome}; the table shows sums.
+  const manual = `${number(events)} webhooks in ${number(seconds)} s through four nodes that keep settled events for ${keepSeconds} s.${reviewed} ${outcome}; the table shows sums. Heap snapshots after ${number(Math.round(growth.fromSeconds))} s added ${number(growth.snapshotMib)} MiB of resident memory, which the later rows include.
 
-${table(['seconds', 'events', 'heap MiB', 'resident MiB', 'disk MiB'], some(samples, 4).map(cells))}${growthTable(growth)}${threadsLine('event', report)}`;
+${table(['seconds', 'events', 'heap MiB', 'resident MiB', 'disk MiB'], some(samples, 4).map(cells))}`;
+  return { manual, details: paragraphs(growthTable(growth), threadsLine('event', report)) };
 }
 
-function growthTable({ fromSeconds, snapshotMib, nodes }: SoakGrowth): string {
+function growthTable({ nodes }: SoakGrowth): string {
   const kib = (bytes: number) => number(Math.round(bytes / 1_024));
   const rows = Object.entries(nodes).map(([node, { bytes, codeBytes, kinds }]) => {
     const most = kinds.slice(0, 3).map((each) => `\`${each.kind}\` ${kib(each.bytes)} (${number(each.count)})`);
     return [node, kib(bytes), kib(codeBytes), most.join(', ')];
   });
-  return `
-
-Heap snapshots after ${number(Math.round(fromSeconds))} s and at the end differ as follows. \`--profile DIR\` keeps them. Writing the first ones added ${number(snapshotMib)} MiB of resident memory, which the later rows above include.
+  return `The first heap snapshots and those at the end differ as follows. \`--profile DIR\` keeps them.
 
 ${table(['node', 'growth, KiB', 'of that compiled code', 'other kinds that grew most: KiB (objects)'], rows)}`;
 }

@@ -1,5 +1,6 @@
 import type { Reports } from '../cases.ts';
 import type { Machine } from '../machine.ts';
+import type { Section } from './markdown.ts';
 import { agentsSection, dispatchSection, fanOutSection, latencySection, runsSection } from './render-messages.ts';
 import {
   catchUpSection,
@@ -28,24 +29,34 @@ export function putResults(page: string, results: string): string {
   return `${before}${begin}\n\n${results}\n\n${END}${after}`;
 }
 
-/** Renders a section for each measured case. The machine of the first one is named once, above all. */
-export function renderResults(kept: Kept): string {
+/** Renders a section for each measured case that has text for the page. The machine of the first case is named once, above all. */
+export function renderResults(kept: Kept, page: keyof Section): string {
+  const section = <R extends { readonly machine: Machine }>(
+    name: string,
+    title: string,
+    report: R | undefined,
+    render: (report: R) => Section,
+  ): string | undefined => {
+    const text = report && render(report)[page];
+    if (report === undefined || !text) return undefined;
+    return `## ${title}\n\n\`npm run bench -- ${name}\`: ${text}\n\n*${report.machine.date}, ${nameOf(report.machine)}*`;
+  };
   const sections = [
     section('ingest', 'Ingest', kept.ingest, ingestSection),
     section('dispatch', 'Task round trip', kept.dispatch, dispatchSection),
-    section('latency', 'Latency to the orchestrator', kept.latency, latencySection),
+    section('latency', 'Latency to the orchestrator', kept.latency, inDetails(latencySection)),
     section('agents', 'Reviews', kept.agents, agentsSection),
-    section('reviews', 'Real pull requests', kept.reviews, reviewsSection),
+    section('reviews', 'Real pull requests', kept.reviews, inManual(reviewsSection)),
     section('runs', 'Runs of coding agents', kept.runs, runsSection),
     section('catch-up', 'Catch-up', kept['catch-up'], catchUpSection),
-    section('fan-out', 'Fan-out', kept['fan-out'], fanOutSection),
+    section('fan-out', 'Fan-out', kept['fan-out'], inDetails(fanOutSection)),
     section('soak', 'Soak', kept.soak, soakSection),
-    section('retrieval', 'Retrieval', kept.retrieval, retrievalSection),
-    section('dashboard', 'Dashboard', kept.dashboard, dashboardSection),
-    section('filters', 'Filters', kept.filters, filtersSection),
-    section('search', 'Search and overview', kept.search, searchSection),
-    section('logs', 'Log search', kept.logs, logsSection),
-    section('footprint', 'Footprint', kept.footprint, footprintSection),
+    section('retrieval', 'Retrieval', kept.retrieval, inManual(retrievalSection)),
+    section('dashboard', 'Dashboard', kept.dashboard, inDetails(dashboardSection)),
+    section('filters', 'Filters', kept.filters, inDetails(filtersSection)),
+    section('search', 'Search and overview', kept.search, inManual(searchSection)),
+    section('logs', 'Log search', kept.logs, inDetails(logsSection)),
+    section('footprint', 'Footprint', kept.footprint, inManual(footprintSection)),
   ]
     .filter((text) => text !== undefined)
     .join('\n\n');
@@ -55,14 +66,12 @@ export function renderResults(kept: Kept): string {
   return `Measured on ${machine}:\n\n${sections.replaceAll(`, ${machine}*`, '*')}`;
 }
 
-function section<R extends { readonly machine: Machine }>(
-  name: string,
-  title: string,
-  report: R | undefined,
-  render: (report: R) => string,
-): string | undefined {
-  if (report === undefined) return undefined;
-  return `## ${title}\n\n\`npm run bench -- ${name}\`: ${render(report)}\n\n*${report.machine.date}, ${nameOf(report.machine)}*`;
+function inManual<R>(render: (report: R) => string): (report: R) => Section {
+  return (report) => ({ manual: render(report) });
+}
+
+function inDetails<R>(render: (report: R) => string): (report: R) => Section {
+  return (report) => ({ details: render(report) });
 }
 
 function nameOf({ node, cpus, model, memoryGib }: Machine): string {
