@@ -36,14 +36,19 @@ test('host / sandbox / settings / the sandbox can be switched off', async () => 
   assert.equal(await sandboxOf('sandbox: { enabled: off }\n'), undefined);
 });
 
-test('host / sandbox / settings / without pull requests, only `on` starts the sandbox, and only for proofs', async () => {
+test('host / sandbox / settings / without pull requests, only `always` starts the sandbox, and only for proofs', async () => {
   needTool('bwrap');
   const announce = async (yaml: string) => {
     const { config } = await configOf({ yaml: `github: { token: { env: T } }\n${yaml}`, env: { T: 't' } });
     const { equipment, sandbox } = await inspectEquipment(config, manualRuntime().log);
     return [sandbox !== undefined, equipment.sandbox, equipment.proofSandbox];
   };
-  assert.deepEqual(await announce(''), [false, false, undefined]);
-  assert.deepEqual(await announce('sandbox: { enabled: on }'), [true, false, true]);
-  assert.deepEqual(await announce('sandbox: { enabled: on }\neffects: { pullRequests: on }'), [true, true, undefined]);
+  for (const yaml of ['', 'sandbox: { enabled: on }'])
+    assert.deepEqual(await announce(yaml), [false, false, undefined]);
+  assert.deepEqual(await announce('sandbox: { enabled: always }'), [true, false, true]);
+  assert.deepEqual(await announce('sandbox: { enabled: always }\neffects: { pullRequests: on }'), [
+    true,
+    true,
+    undefined,
+  ]);
 });

@@ -6,10 +6,11 @@ import { size } from '../values.ts';
 const schema = z
   .strictObject({
     enabled: z
-      .enum(['auto', 'on', 'off'])
+      // compat: 78c75dc7 reads `on` and `true` as `auto`, so they must not start a sandbox.
+      .enum(['auto', 'always', 'off'])
       .default('auto')
       .describe(
-        '`auto` runs the tests of repositories if `effects.pullRequests` is `on` and bubblewrap works. `on` also runs them without `effects.pullRequests`, for proofs; the developer general still pushes nothing. `off` runs nothing: the developer general then plans, but writes no code.',
+        '`auto` runs the tests of repositories if `effects.pullRequests` is `on` and bubblewrap works. `always` also runs them without `effects.pullRequests`, for proofs; the developer general still pushes nothing. `off` runs nothing: the developer general then plans, but writes no code.',
       ),
     packages: z
       .enum(['on', 'npm', 'off'])
