@@ -13,12 +13,26 @@ type OnWithheld = (write: WithheldWrite) => void;
  * are excluded too. Without a roster it asks no other general, and without workspaces it runs no code.
  */
 export function isolateParts(parts: HandlerParts, onWithheld: OnWithheld): HandlerParts {
-  const { self, templates, manifests, customisations, model, offline, redact, tables, runtime, meter } = parts;
-  const { forge, search, git, syntax, sample, sources, parseFileUrl, addressesOf, alerts, nodeTools, effects } = parts;
+  const { self, manifests, nodeTools, effects } = parts;
   return {
     ...createDefaultParts(self),
-    ...{ templates, customisations, model, offline, redact, tables, runtime, meter },
-    ...{ forge, search, git, syntax, sample, sources, parseFileUrl, addressesOf, alerts },
+    templates: parts.templates,
+    customisations: parts.customisations,
+    model: parts.model,
+    offline: parts.offline,
+    redact: parts.redact,
+    tables: parts.tables,
+    runtime: parts.runtime,
+    meter: parts.meter,
+    forge: parts.forge,
+    search: parts.search,
+    git: parts.git,
+    syntax: parts.syntax,
+    sample: parts.sample,
+    sources: parts.sources,
+    parseFileUrl: parts.parseFileUrl,
+    addressesOf: parts.addressesOf,
+    alerts: parts.alerts,
     // Nothing is written, so nothing needs a person's approval.
     manifests: new Map([...manifests].map(([name, manifest]) => [name, { ...manifest, approval: [] }])),
     journal: discardRecords(parts),
