@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -216,6 +217,41 @@ test('host / workspace / setup runs again for a change, and no test runs after i
       await reportTests(app, { 'fee.txt': 'nothing\n' }),
       /^\*\*Tests fail[\s\S]*could not start[\s\S]*^- `setup \(grep .* failed: .*no-fee/m,
     );
+  });
+});
+
+test('host / workspace / tests have the submodules of the same forge, and others are named as left out', async () => {
+  await withBuilds({ 'a.txt': 'a\n' }, async ({ dir, open }) => {
+    const cases = makeBareRepository(dir, 'acme/cases', { 'one.txt': 'a case\n' });
+    const git = (bare: string, args: readonly string[], input = '') =>
+      execFileSync('git', ['-C', bare, '-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], {
+        input,
+        encoding: 'utf8',
+      }).trim();
+    const bare = join(dir, 'acme/app.git');
+    const addresses = Object.entries({
+      cases: '../cases.git',
+      far: 'https://127.0.0.2:1/acme/cases.git',
+      gone: '../gone',
+    });
+    const settings = addresses
+      .map(([path, url]) => `[submodule "${path}"]\n\tpath = ${path}\n\turl = ${url}\n`)
+      .join('');
+    const links = addresses.map(([path]) => `160000 commit ${git(cases, ['rev-parse', 'main'])}\t${path}\n`).join('');
+    const tree = git(
+      bare,
+      ['mktree'],
+      `100644 blob ${git(bare, ['hash-object', '-w', '--stdin'], settings)}\t.gitmodules\n${links}`,
+    );
+    git(bare, ['update-ref', 'refs/heads/main', git(bare, ['commit-tree', tree], 'Add cases')]);
+    const app = await open();
+    const { output, notes = [] } = await app.run({ argv: ['cat', 'cases/one.txt'] }, never);
+    assert.match(output, /^a case\n/);
+    assert.match(
+      notes.join('\n'),
+      /^The submodule far was skipped: it is not hosted on 127\.0\.0\.1.*\nThe submodule gone was skipped: .*$/,
+    );
+    assert.equal(await app.diff(), '');
   });
 });
 
