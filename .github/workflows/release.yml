@@ -31,6 +31,13 @@ jobs:
     steps:
       - uses: actions/checkout@df4cb1c069e1874edd31b4311f1884172cec0e10 # v6.0.3
         with: { persist-credentials: false }
+      - name: check that the tag names the version of the packages
+        run: |
+          version=$(node -p 'require("./package.json").version')
+          if [ "$GITHUB_REF_NAME" != "v$version" ]; then
+            echo "::error::The tag is $GITHUB_REF_NAME, but package.json has the version $version. Change one of them."
+            exit 1
+          fi
       - if: runner.os == 'Linux'
         run: sudo apt-get install --yes binutils-aarch64-linux-gnu
       # Archives are made with options of GNU tar.
@@ -55,8 +62,24 @@ jobs:
         with: { name: 'packages-${{ matrix.runner }}', path: release, retention-days: 1 }
 
   # The chart names the images, so they come first.
+  chart:
+    needs: [packages, images]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions: { packages: write }
+    steps:
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with: { name: packages-ubuntu-24.04 }
+      # Helm appends the chart's name, so without charts/ it would push into the repository of the image.
+      - id: push
+        name: push the chart
+        env: { REGISTRY: ghcr.io, TOKEN: '${{ github.token }}' }
+        run: |
+          helm registry login "$REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<< "$TOKEN"
+          helm push "mindmesh-chart-${GITHUB_REF_NAME#v}.tgz" "oci://$REGISTRY/${GITHUB_REPOSITORY_OWNER,,}/charts"
+
   publish:
-    needs: [test, full, packages, images]
+    needs: [test, full, packages, images, chart]
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions: { contents: write }
