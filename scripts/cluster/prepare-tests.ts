@@ -7,6 +7,7 @@ import { daemonImage } from '../images/daemon-image.ts';
 import { editorImage } from '../images/editor-image.ts';
 import { installHelm, installHelm3 } from '../packages/programs.ts';
 import { releasedInstall } from '../surface/released-install.ts';
+import { NEWEST_RELEASE } from '../surface/releases.ts';
 import { tailnetPrograms } from '../tailnet/tailnet.ts';
 import { gatewayKinds } from './gateway-kinds.ts';
 
@@ -53,7 +54,8 @@ function needsOf(texts: readonly string[]): readonly Need[] {
     { sign: 'startForge(', tools: {}, get: installGitea },
     { sign: 'installHelm(', tools: {}, get: installHelm },
     { sign: 'installHelm3(', tools: {}, get: installHelm3 },
-    { sign: 'surface/released-install.ts', tools: {}, get: releasedInstall },
+    { sign: 'releasedInstall()', tools: {}, get: releasedInstall },
+    { sign: 'releasedInstall(NEWEST_RELEASE)', tools: {}, get: () => releasedInstall(NEWEST_RELEASE) },
     { sign: 'tailnet/tailnet.ts', tools: {}, get: tailnetPrograms },
     { sign: 'images/editor-image.ts', tools: {}, get: editorImage },
   ];
