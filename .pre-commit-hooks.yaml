@@ -1,8 +1,8 @@
 # For https://pre-commit.com. See docs/review-in-ci.md.
 - id: mindmesh
   name: mindmesh review
-  description: Reviews the staged changes, and stops the commit on a severe defect.
-  entry: scripts/mindmesh.sh review --staged
+  description: Reviews the staged changes or a range of commits, and fails on a severe defect.
+  entry: scripts/mindmesh.sh review --pre-commit
   args: [--fail-on, high]
   # `node` would run `npm install --global` on a git URL, which cannot build a package (scripts/prepare.js).
   language: script

@@ -18,6 +18,11 @@ export const REVIEW_COMMANDS: CommandTable = [
     ],
     options: [
       { name: 'staged', type: 'switch', help: 'review only what is staged for the next commit' },
+      {
+        name: 'pre-commit',
+        type: 'switch',
+        help: 'run as a hook of pre-commit: review its range of commits or what is staged, and ignore mindmesh.yaml',
+      },
       { name: 'base', type: 'text', value: 'REF', help: 'review the commits that are not in this branch or commit' },
       {
         name: 'head',

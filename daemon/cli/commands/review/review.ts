@@ -12,9 +12,11 @@ import { PLAIN } from '../../output/paint.ts';
 import { createStepProgress } from '../../progress.ts';
 import { toReport } from '../../views/reports/reports.ts';
 import { formatCost, formatOutcome, reviewRendering } from '../../views/review.ts';
+import { expandHookArgs, explainEmptyHookRun } from './pre-commit.ts';
 import { runReview } from './run-review.ts';
 
-export const run: CommandHandler = async (args, terminal) => {
+export const run: CommandHandler = async (given, terminal) => {
+  const args = expandHookArgs(given, terminal.env);
   if (isOn(args, 'check-tests')) return (await import('./check-tests.ts')).runTestCheck(args, terminal);
   const named = getList(args, 'general').flatMap((text) => text.split(','));
   const paths = named.filter((name) => name.endsWith('.md'));
@@ -47,6 +49,7 @@ export const run: CommandHandler = async (args, terminal) => {
   } finally {
     progress.end();
   }
+  view = explainEmptyHookRun(view, args, terminal.env);
   const report = toReport(view, getString(args, 'output'));
   if (report) await print(report, { table: () => '', names: () => [] }, { output: 'json' }, terminal);
   else await print(view, reviewRendering, args, terminal);
