@@ -79,11 +79,9 @@ test('repository / package.json / the scripts that work in a fresh clone, and no
   for (const name of hooked) assert.ok(installs(`pre${name}`), name);
 });
 
-test('repository / version / the lockfile, the chart and docker-compose.yml name that of package.json', () => {
+test('repository / version / the lockfile and docker-compose.yml name that of package.json', () => {
   assert.equal(JSON.parse(read('package-lock.json')).version, packageJson.version);
-  for (const file of ['scripts/packages/chart/values.yaml', 'docker-compose.yml']) {
-    assert.ok(read(file).includes(`mindmesh:${packageJson.version}`), file);
-  }
+  assert.ok(read('docker-compose.yml').includes(`mindmesh:${packageJson.version}`));
 });
 
 test('repository / Node / npm scripts run on the Node of the packages or a newer one', () => {

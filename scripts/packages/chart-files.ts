@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, parseAllDocuments, stringify } from 'yaml';
 import { renameNamespaces, SHIPPED_LAYOUT } from '../../daemon/cli/commands/org/layout.ts';
+import { SECTIONS } from '../../daemon/config/config.ts';
 import { GENERALS } from '../../protocols/generals.ts';
 import { PORTS } from '../../protocols/names.ts';
 import { BORDER_PORT } from '../../protocols/orgs/border.ts';
@@ -10,6 +11,7 @@ import { RUN_KINDS } from '../../protocols/work/run.ts';
 import { KNOWN_KEYS, SECRET_TYPES } from '../deploy/known-keys.ts';
 import { COMMON_CONTAINER, COMMON_POD } from '../deploy/workload.ts';
 import { AGGREGATOR, BORDER, DECIDERS, generalWorkload, ORCHESTRATOR, WORKERS } from '../deploy/workloads.ts';
+import { PLATFORM_VALUES } from './chart-values.ts';
 
 const DEPLOY = join(import.meta.dirname, '../../deploy');
 
@@ -68,6 +70,8 @@ function shippedFacts(): object {
     words: { off: OFF_WORDS, on: ON_WORDS },
     runKinds: RUN_KINDS,
     generals: GENERALS.map(({ name }) => name),
+    sections: SECTIONS.map(({ name }) => name),
+    platformValues: Object.keys(PLATFORM_VALUES),
     keys: KNOWN_KEYS,
     secretTypes: SECRET_TYPES,
     pod: COMMON_POD,

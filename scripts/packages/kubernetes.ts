@@ -2,10 +2,9 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
-import * as z from 'zod';
 import { REPRODUCIBLE, runProgram } from '../run-program.ts';
 import { chartFiles } from './chart-files.ts';
-import { ChartValuesSchema } from './chart-values.ts';
+import { renderReadme, renderValuesFile, renderValuesSchema } from './chart-reference.ts';
 
 const TALOS = join(import.meta.dirname, '../../deploy/talos');
 /** The image name in the manifests. */
@@ -26,10 +25,10 @@ export function writeChart(archive: string, version: string, image: string): voi
   const chart = join(dir, 'mindmesh');
   try {
     cpSync(join(import.meta.dirname, 'chart'), chart, { recursive: true });
-    const values = readFileSync(join(chart, 'values.yaml'), 'utf8').replaceAll(IMAGE, image);
+    const values = renderValuesFile().replaceAll(IMAGE, image);
     writeFileSync(join(chart, 'values.yaml'), values);
-    const schema = z.toJSONSchema(ChartValuesSchema, { target: 'draft-7' });
-    writeFileSync(join(chart, 'values.schema.json'), JSON.stringify(schema, null, 2));
+    writeFileSync(join(chart, 'values.schema.json'), renderValuesSchema());
+    writeFileSync(join(chart, 'README.md'), renderReadme().replaceAll(IMAGE, image));
     mkdirSync(join(chart, 'files'));
     for (const [name, text] of Object.entries({ ...chartFiles(), 'defaults.yaml': values })) {
       writeFileSync(join(chart, 'files', name), text);

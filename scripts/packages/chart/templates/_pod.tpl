@@ -18,14 +18,10 @@ securityContext: {{- toYaml $v.shipped.pod.securityContext | nindent 2 }}
   {{- if $v.volumes.enabled }}
   fsGroupChangePolicy: OnRootMismatch
   {{- end }}
-{{- if hasKey $secrets "mindmesh-registry" }}
-imagePullSecrets: [{ name: mindmesh-registry }]
+{{- with include "mindmesh.pullSecrets" (list $root (pick $secrets "mindmesh-registry" | keys)) }}
+imagePullSecrets: {{ . }}
 {{- end }}
-topologySpreadConstraints:
-  - maxSkew: 1
-    topologyKey: kubernetes.io/hostname
-    whenUnsatisfiable: ScheduleAnyway
-    labelSelector: { matchLabels: {{ toJson $w.labels }} }
+{{ include "mindmesh.placement" (list $root $w.labels) }}
 containers:
   - name: mindmesh
     image: {{ $v.image | quote }}

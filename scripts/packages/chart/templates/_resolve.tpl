@@ -12,10 +12,14 @@ only once, so that all templates see the same random secret.
   {{- $_ := set .Values "resolved" $v }}
   {{- $_ = set $v "shipped" (.Files.Get "files/shipped.json" | fromJson) }}
   {{- $_ = set $v "seesCluster" (lookup "v1" "Namespace" "" "kube-system" | empty | not) }}
+  {{- $_ = set $v "warnings" list }}
+  {{- include "mindmesh.resolvePlatform" . }}
   {{- include "mindmesh.resolveKept" . }}
   {{- include "mindmesh.resolveSettings" . }}
   {{- include "mindmesh.resolveSecrets" . }}
   {{- include "mindmesh.resolveWorkloads" . }}
+  {{- include "mindmesh.reportUnknown" . }}
+  {{- include "mindmesh.checkInvite" . }}
 {{- end }}
 {{- end }}
 
@@ -58,6 +62,10 @@ only once, so that all templates see the same random secret.
   {{- $_ = set $kept "profile" ($v.profile | default $kept.profile) }}
   {{- /* compat: 17d5b54b kept no such value. */}}
   {{- $_ = set $kept "expose" ($kept.expose | default dict) }}
+  {{- /* Setting its annotations must not drop its source ranges. */}}
+  {{- range $key, $value := $kept.org.partnerService }}
+    {{- if and (hasKey $v.org "partnerService") (not (hasKey $v.org.partnerService $key)) }}{{ $_ := set $v.org.partnerService $key $value }}{{ end }}
+  {{- end }}
   {{- range $section := list "namespaces" "volumes" "keys" "org" "expose" "tailnet" }}
     {{- range $key, $value := get $v $section }}{{ $_ := set (get $kept $section) $key $value }}{{ end }}
   {{- end }}
@@ -102,7 +110,8 @@ only once, so that all templates see the same random secret.
       {{- with regexFind ":[^:/]+$" $image }}
         {{- $jobs = dict "image" (print (trimSuffix . $image) "-agent" .) "editor" (dict "image" (print (trimSuffix . $image) "-editor" .)) }}
       {{- end }}
-      {{- if get $v.keys "registry-auth" }}{{ $_ = set $jobs "imagePullSecrets" (list "mindmesh-registry") }}{{ end }}
+      {{- $pullSecrets := prepend $v.imagePullSecrets (and (get $v.keys "registry-auth") "mindmesh-registry") }}
+      {{- with compact $pullSecrets | uniq }}{{ $_ = set $jobs "imagePullSecrets" . }}{{ end }}
       {{- with $v.volumes.storageClass }}{{ $_ = set $jobs "storageClass" . }}{{ end }}
       {{- $_ = set $defaults "jobs" $jobs }}
     {{- else if $v.generals }}

@@ -15,20 +15,21 @@ installed from crds/, so a hook applies those once, with the labels.
   {{- $_ = set $unowned .metadata.name . }}
 {{- else }}
 ---
-{{ toYaml . }}
+{{ include "mindmesh.object" (list $ .) }}
 {{- end }}
 {{- end }}
 
 {{- if $unowned }}
 {{- $hook := dict "helm.sh/hook" "post-install,post-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+{{- $labels := dict "app" "mindmesh-crds" }}
 ---
 apiVersion: v1
 kind: ServiceAccount
-metadata: { name: mindmesh-crds, namespace: {{ $v.namespaces.ops }}, annotations: {{ toJson $hook }} }
+metadata: {{ include "mindmesh.metadata" (list $ (dict "name" "mindmesh-crds" "namespace" $v.namespaces.ops "annotations" $hook)) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
-metadata: { name: mindmesh-crds, annotations: {{ toJson $hook }} }
+metadata: {{ include "mindmesh.metadata" (list $ (dict "name" "mindmesh-crds" "annotations" $hook)) }}
 rules:
   - apiGroups: [apiextensions.k8s.io]
     resources: [customresourcedefinitions]
@@ -37,21 +38,23 @@ rules:
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
-metadata: { name: mindmesh-crds, annotations: {{ toJson $hook }} }
+metadata: {{ include "mindmesh.metadata" (list $ (dict "name" "mindmesh-crds" "annotations" $hook)) }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: mindmesh-crds }
 subjects: [{ kind: ServiceAccount, name: mindmesh-crds, namespace: {{ $v.namespaces.ops }} }]
 ---
 apiVersion: batch/v1
 kind: Job
-metadata: { name: mindmesh-crds, namespace: {{ $v.namespaces.ops }}, annotations: {{ set $hook "helm.sh/hook-weight" "1" | toJson }} }
+metadata: {{ include "mindmesh.metadata" (list $ (dict "name" "mindmesh-crds" "namespace" $v.namespaces.ops "annotations" (set $hook "helm.sh/hook-weight" "1"))) }}
 spec:
   template:
+    metadata: {{ include "mindmesh.podMetadata" (list $ $labels dict) }}
     spec:
+      {{- include "mindmesh.placement" (list $ $labels) | nindent 6 }}
       serviceAccountName: mindmesh-crds
       restartPolicy: Never
       securityContext: { runAsNonRoot: true, runAsUser: 1000, seccompProfile: { type: RuntimeDefault } }
-      {{- if get $v.keys "registry-auth" }}
-      imagePullSecrets: [{ name: mindmesh-registry }]
+      {{- with include "mindmesh.pullSecrets" (list $ (list (and (get $v.keys "registry-auth") "mindmesh-registry"))) }}
+      imagePullSecrets: {{ . }}
       {{- else }}
       imagePullSecrets: {{ (lookup "v1" "ServiceAccount" $v.namespaces.ops "mindmesh").imagePullSecrets | toJson }}
       {{- end }}

@@ -6,9 +6,10 @@
 {{- $type := $v.expose.type | default "LoadBalancer" }}
 apiVersion: v1
 kind: Service
-metadata: { name: mindmesh-exposed, namespace: {{ $v.namespaces.ops }} }
+metadata: {{ include "mindmesh.metadata" (list $ (dict "name" "mindmesh-exposed" "namespace" $v.namespaces.ops "annotations" $v.expose.annotations)) }}
 spec:
   type: {{ eq $type "Tailnet" | ternary "ClusterIP" $type }}
+  {{- include "mindmesh.loadBalancer" (list "expose" $v.expose $type) | nindent 2 }}
   selector: { app: mindos-orchestrator }
   ports:
     - { name: peers, port: {{ $port }}, targetPort: peers{{ if eq $type "NodePort" }}, nodePort: {{ $port }}{{ end }} }
@@ -16,7 +17,7 @@ spec:
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
-metadata: { name: mindmesh-exposed, namespace: {{ $v.namespaces.ops }} }
+metadata: {{ include "mindmesh.metadata" (list $ (dict "name" "mindmesh-exposed" "namespace" $v.namespaces.ops)) }}
 spec:
   podSelector: { matchLabels: { app: mindos-orchestrator } }
   policyTypes: [Ingress]
@@ -28,7 +29,7 @@ spec:
 # tailscaled forwards these ports of its tailnet address to the Service.
 apiVersion: v1
 kind: ConfigMap
-metadata: { name: mindmesh-exposed, namespace: {{ $v.namespaces.border }} }
+metadata: {{ include "mindmesh.metadata" (list $ (dict "name" "mindmesh-exposed" "namespace" $v.namespaces.border)) }}
 data: { serve.json: {{ dict "TCP" $forwards | toJson | quote }} }
 {{- end }}
 {{- end }}

@@ -21,7 +21,7 @@
   {{- $_ = set $ingress.spec "tls" (list (dict "secretName" . "hosts" (list $host))) }}
 {{- end }}
 ---
-{{ toYaml $ingress }}
+{{ include "mindmesh.object" (list $ $ingress) }}
 {{- end }}
 {{- end }}
 {{- end }}

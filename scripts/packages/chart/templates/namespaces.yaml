@@ -6,13 +6,11 @@
 {{- /* --create-namespace creates the release's namespace after this lookup. */}}
 {{- $exists := or $live (and $v.seesCluster (eq $name $.Release.Namespace)) }}
 {{- if or (not $exists) (include "mindmesh.owns" (list $ $live)) }}
+{{- $level := or (eq $part "border") (and $v.org.invite $v.tailnet.authKey) | empty | ternary "restricted" "privileged" }}
+{{- $labels := dict "app.kubernetes.io/part-of" "mindmesh" "pod-security.kubernetes.io/enforce" $level }}
 ---
 apiVersion: v1
 kind: Namespace
-metadata:
-  name: {{ $name }}
-  labels:
-    app.kubernetes.io/part-of: mindmesh
-    pod-security.kubernetes.io/enforce: {{ or (eq $part "border") (and $v.org.invite $v.tailnet.authKey) | empty | not | ternary "privileged" "restricted" }}
+metadata: {{ include "mindmesh.metadata" (list $ (dict "name" $name "labels" $labels)) }}
 {{- end }}
 {{- end }}

@@ -5,7 +5,7 @@
 ---
 apiVersion: v1
 kind: Secret
-metadata: { name: {{ $name }}, namespace: {{ get $v.namespaces $part }} }
+metadata: {{ include "mindmesh.metadata" (list $ (dict "name" $name "namespace" (get $v.namespaces $part))) }}
 type: {{ get $v.shipped.secretTypes $name | default "Opaque" }}
 data:
   {{- range $field, $text := $fields }}
@@ -18,12 +18,12 @@ data:
 # tailscaled would create it, but then it would outlive the release.
 apiVersion: v1
 kind: Secret
-metadata: { name: tailnet-state, namespace: {{ $v.namespaces.border }} }
+metadata: {{ include "mindmesh.metadata" (list $ (dict "name" "tailnet-state" "namespace" $v.namespaces.border)) }}
 {{- end }}
 {{- if $v.seesCluster }}
 ---
 apiVersion: v1
 kind: Secret
-metadata: { name: {{ .Release.Name }}-kept-values, namespace: {{ .Release.Namespace }} }
+metadata: {{ include "mindmesh.metadata" (list $ (dict "name" (print .Release.Name "-kept-values") "namespace" .Release.Namespace)) }}
 data: { values: {{ toJson $v.kept | b64enc }} }
 {{- end }}

@@ -9,11 +9,17 @@
 {{- else if ($v.org.partners | default "" | fromYaml).orgs }}
   {{- $groups = append $groups "loadBalancer" }}
 {{- end }}
+{{- $partnerService := $v.org.partnerService | default dict }}
+{{- $loadBalancer := include "mindmesh.loadBalancer" (list "org.partnerService" $partnerService (has "tailnet" $groups | ternary "Tailnet" "LoadBalancer")) }}
 {{- range $group := $groups }}
 {{- range tpl ($.Files.Get (print "files/" . ".yaml")) $ | fromYamlArray }}
 {{- if and (eq $v.profile "small") (eq .metadata.name "gitlens-aggregator") }}
   {{- $_ := set .spec.podSelector.matchLabels "app" "mindos-orchestrator" }}
   {{- $_ = set (first (first .spec.ingress).ports) "port" "webhooks" }}
+{{- end }}
+{{- if and (eq $group "loadBalancer") (eq .kind "Service") }}
+  {{- $_ := set .metadata "annotations" $partnerService.annotations }}
+  {{- $_ = merge .spec (fromYaml $loadBalancer) }}
 {{- end }}
 {{- if and (eq .kind "ClusterRole") (eq .metadata.name "mindmesh-cluster-reader") }}
   {{- $apiGroups := dig "tools" "kubernetes" "apiGroups" list $v.config.agents | default list }}
@@ -30,7 +36,7 @@
 {{- end }}
 {{- if or (not $v.org.invite) (eq $group "clusterTools") (eq (get .metadata "namespace") $v.namespaces.agents) }}
 ---
-{{ toYaml . }}
+{{ include "mindmesh.object" (list $ .) }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -38,6 +44,6 @@
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
-metadata: { name: runs-company, namespace: {{ $v.namespaces.jobs }} }
+metadata: {{ include "mindmesh.metadata" (list $ (dict "name" "runs-company" "namespace" $v.namespaces.jobs)) }}
 spec: { podSelector: {}, policyTypes: [Egress], egress: {{ toJson . }} }
 {{- end }}

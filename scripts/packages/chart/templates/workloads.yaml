@@ -9,7 +9,7 @@
 ---
 apiVersion: apps/v1
 kind: {{ $v.kind }}
-metadata: {{ toJson $metadata }}
+metadata: {{ include "mindmesh.metadata" (list $ $metadata) }}
 spec:
   {{- if not $isAutoscaled }}
   replicas: {{ $replicas }}
@@ -30,20 +30,17 @@ spec:
   strategy: { type: Recreate }
   {{- end }}
   template:
-    metadata:
-      labels: {{ toJson $labels }}
-      annotations:
-        {{- /* Only a changed template restarts Pods. */}}
-        mindmesh.dev/checksum: {{ list (get $v.config $w.namespace) $secrets $v.issuer.keys (and (eq $w.role "general") $v.generals) | toJson | sha256sum | quote }}
-        {{- if $v.org.invite }}
-        kubectl.kubernetes.io/default-container: mindmesh
-        {{- end }}
+    {{- /* Only a changed template restarts Pods. */}}
+    {{- $checksum := list (get $v.config $w.namespace) $secrets $v.issuer.keys (and (eq $w.role "general") $v.generals) | toJson | sha256sum }}
+    {{- $annotations := dict "mindmesh.dev/checksum" $checksum }}
+    {{- if $v.org.invite }}{{ $_ := set $annotations "kubectl.kubernetes.io/default-container" "mindmesh" }}{{ end }}
+    metadata: {{ include "mindmesh.podMetadata" (list $ $labels $annotations) }}
     spec: {{- include (empty $v.org.invite | ternary "mindmesh.pod" "mindmesh.joinedPod") (list $ $w) | indent 6 }}
 {{- if not $w.isCustom }}
 ---
 apiVersion: v1
 kind: Service
-metadata: {{ toJson $metadata }}
+metadata: {{ include "mindmesh.metadata" (list $ $metadata) }}
 spec:
   selector: {{ toJson $w.labels }}
   ports:
@@ -56,10 +53,7 @@ spec:
 ---
 apiVersion: v1
 kind: Service
-metadata:
-  name: gitlens-aggregator
-  namespace: {{ $metadata.namespace }}
-  labels: { app.kubernetes.io/part-of: mindmesh, app: gitlens-aggregator }
+metadata: {{ include "mindmesh.metadata" (list $ (merge (dict "name" "gitlens-aggregator" "labels" (dict "app" "gitlens-aggregator")) $metadata)) }}
 spec:
   selector: {{ toJson $w.labels }}
   ports: [{ name: http, port: {{ $v.shipped.ports.aggregator }}, targetPort: webhooks }]
@@ -68,7 +62,7 @@ spec:
 ---
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
-metadata: {{ merge (dict "name" (print $w.name "-hpa")) $metadata | toJson }}
+metadata: {{ include "mindmesh.metadata" (list $ (merge (dict "name" (print $w.name "-hpa")) $metadata)) }}
 spec:
   scaleTargetRef: { apiVersion: apps/v1, kind: {{ $v.kind }}, name: {{ $w.name }} }
   minReplicas: {{ $replicas }}
@@ -80,11 +74,11 @@ spec:
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
-metadata: {{ toJson $metadata }}
+metadata: {{ include "mindmesh.metadata" (list $ $metadata) }}
 spec: { minAvailable: {{ sub $replicas 1 | min 1 }}, selector: { matchLabels: {{ toJson $w.labels }} } }
 {{- end }}
 {{- end }}
 {{- range $v.replaced }}
 ---
-{{ toYaml . }}
+{{ include "mindmesh.object" (list $ .) }}
 {{- end }}
