@@ -28,11 +28,66 @@ inputs:
   github-token:
     description: Token that reads the pull request, and posts the review.
     default: ${{ github.token }}
+  cache:
+    description: Keeps the built program and earlier results in the repository's Actions cache.
+    default: 'true'
 
 runs:
   using: composite
   steps:
-    - shell: bash
+    - id: plan
+      name: Choose the cache keys
+      shell: bash
+      env:
+        INPUT_CACHE: ${{ inputs.cache }}
+        MINDMESH_ACTION_REPOSITORY: ${{ github.action_repository }}
+        PULL_REQUEST_NUMBER: ${{ github.event.pull_request.number }}
+        MATRIX_INDEX: ${{ strategy.job-index }}
+      run: |
+        # After a nested action, the context describes that one.
+        echo "repository=$MINDMESH_ACTION_REPOSITORY" >>"$GITHUB_OUTPUT"
+        case $INPUT_CACHE in
+          true) ;;
+          false) exit 0 ;;
+          *) echo '::error::The input cache must be true or false.' >&2; exit 2 ;;
+        esac
+        # The review step reports the errors of the launcher.
+        program=$(node "$GITHUB_ACTION_PATH/scripts/launch/main.js" --ci-cache-key 2>/dev/null) || program=
+        echo "program-key=${program:+mindmesh-program-$program}" >>"$GITHUB_OUTPUT"
+        echo "program-dir=${program:+$RUNNER_TEMP/mindmesh/program}" >>"$GITHUB_OUTPUT"
+
+        # A comment requests a new review.
+        if [ "$GITHUB_EVENT_NAME" = issue_comment ]; then exit 0; fi
+        job=$(cksum <<<"$GITHUB_WORKFLOW $GITHUB_JOB $MATRIX_INDEX ${PULL_REQUEST_NUMBER:-$GITHUB_REF}")
+        results=mindmesh-results-${PULL_REQUEST_NUMBER:-branch}-${job%% *}-
+        # An entry cannot be replaced, so each review saves a new one, and the prefix restores the newest.
+        cat >>"$GITHUB_OUTPUT" <<END
+        results-prefix=$results
+        results-key=$results$GITHUB_RUN_ID-$GITHUB_RUN_ATTEMPT-$RANDOM
+        results-dir=$RUNNER_TEMP/mindmesh/results
+        END
+
+    - id: program
+      name: Restore the program
+      if: steps.plan.outputs.program-key != ''
+      continue-on-error: true
+      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      with:
+        path: ${{ steps.plan.outputs.program-dir }}
+        key: ${{ steps.plan.outputs.program-key }}
+
+    - name: Restore earlier results
+      if: steps.plan.outputs.results-key != ''
+      continue-on-error: true
+      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      with:
+        path: ${{ steps.plan.outputs.results-dir }}
+        key: ${{ steps.plan.outputs.results-key }}
+        restore-keys: ${{ steps.plan.outputs.results-prefix }}
+
+    - id: review
+      name: Review
+      shell: bash
       # Inputs reach the script only as variables, which prevents script injection.
       env:
         INPUT_BASE: ${{ inputs.base }}
@@ -48,6 +103,9 @@ runs:
         MERGE_GROUP_REF: ${{ github.event.merge_group.head_ref }}
         COMMENTED_PULL_REQUEST_URL: ${{ github.event.issue.pull_request.html_url }}
         COMMENTER_ASSOCIATION: ${{ github.event.comment.author_association }}
+        MINDMESH_ACTION_REPOSITORY: ${{ steps.plan.outputs.repository }}
+        MINDMESH_CI_CACHE: ${{ steps.plan.outputs.program-dir }}
+        RESULTS_DIR: ${{ steps.plan.outputs.results-dir }}
       run: |
         fail() { echo "::error::$1" >&2; exit 2; }
         add_switch() {
@@ -87,5 +145,36 @@ runs:
         add_switch require-model "$INPUT_REQUIRE_MODEL"
         if [ -n "$INPUT_FAIL_ON" ]; then args+=("--fail-on=$INPUT_FAIL_ON"); fi
         if [ -n "$INPUT_REVIEWERS" ]; then args+=("--reviewers=$INPUT_REVIEWERS"); fi
+        if [ -n "$RESULTS_DIR" ]; then args+=("--results-dir=$RESULTS_DIR"); fi
         if [ -n "$INPUT_OUTPUT_FILE" ]; then exec >"$INPUT_OUTPUT_FILE"; fi
         exec "$GITHUB_ACTION_PATH/scripts/mindmesh.sh" review "${args[@]}"
+
+    # The following steps also run after a review that fails the job.
+    - id: written
+      name: Find files to cache
+      if: always() && inputs.cache == 'true'
+      continue-on-error: true
+      shell: bash
+      env:
+        PROGRAM_DIR: ${{ steps.plan.outputs.program-dir }}
+        RESULTS_DIR: ${{ steps.plan.outputs.results-dir }}
+      run: |
+        has_files() { if [ -n "$(ls -A "$1" 2>/dev/null)" ]; then echo true; else echo false; fi; }
+        echo "program=$(has_files "$PROGRAM_DIR")" >>"$GITHUB_OUTPUT"
+        echo "results=$(has_files "$RESULTS_DIR")" >>"$GITHUB_OUTPUT"
+
+    - name: Save the program
+      if: always() && steps.written.outputs.program == 'true' && steps.program.outputs.cache-hit != 'true'
+      continue-on-error: true
+      uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      with:
+        path: ${{ steps.plan.outputs.program-dir }}
+        key: ${{ steps.plan.outputs.program-key }}
+
+    - name: Save the results
+      if: always() && steps.written.outputs.results == 'true'
+      continue-on-error: true
+      uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      with:
+        path: ${{ steps.plan.outputs.results-dir }}
+        key: ${{ steps.plan.outputs.results-key }}

@@ -1,5 +1,5 @@
-// npm run build [-- FOLDER] [--no-commit]: writes dist/ or FOLDER, which starts without node_modules. See
-// bundle/bundle.ts.
+// npm run build [-- FOLDER] [--no-commit | --commit-of CLONE]: writes dist/ or FOLDER, which starts without
+// node_modules. See bundle/bundle.ts.
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { sumBy } from '../lib/sum.ts';
@@ -7,8 +7,11 @@ import { findCommit, writeCommit } from './bundle/commit.ts';
 import { bundleDaemon } from './bundle/daemon.ts';
 
 const started = performance.now();
-const { values, positionals } = parseArgs({ options: { 'no-commit': { type: 'boolean' } }, allowPositionals: true });
-const commit = values['no-commit'] ? undefined : findCommit();
+const { values, positionals } = parseArgs({
+  options: { 'no-commit': { type: 'boolean' }, 'commit-of': { type: 'string' } },
+  allowPositionals: true,
+});
+const commit = values['no-commit'] ? undefined : findCommit(values['commit-of']);
 const folder = resolve(positionals[0] ?? join(import.meta.dirname, '../dist'));
 const chunks = await bundleDaemon(folder);
 if (commit !== undefined) writeCommit(folder, commit);

@@ -1,7 +1,7 @@
-import { cpSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeCommit } from './bundle/commit.ts';
-import { SOURCES } from './bundle/sources.ts';
+import { listFiles, SOURCES } from './bundle/sources.js';
 import { cached, keepNewest } from './cached.ts';
 import { runProgram } from './run-program.ts';
 
@@ -43,14 +43,5 @@ function cachedCopy(inputs: readonly string[], commit: string): Promise<string> 
 
 /** Returns the names and contents of the files that a bundle is made of. @param more additional directories */
 export function bundleInputs(...more: readonly string[]): readonly string[] {
-  return [...SOURCES, ...more].flatMap(filesOf).flatMap((file) => [file, readFileSync(join(ROOT, file), 'utf8')]);
-}
-
-function filesOf(path: string): string[] {
-  if (statSync(join(ROOT, path)).isFile()) return [path];
-  return readdirSync(join(ROOT, path), { withFileTypes: true, recursive: true })
-    .filter((entry) => entry.isFile())
-    .map((entry) => join(entry.parentPath, entry.name).slice(ROOT.length + 1))
-    .filter((file) => !file.includes('node_modules'))
-    .sort();
+  return listFiles(ROOT, [...SOURCES, ...more]).flatMap((file) => [file, readFileSync(join(ROOT, file), 'utf8')]);
 }

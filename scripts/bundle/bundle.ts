@@ -122,9 +122,6 @@ async function writeRest(root: string, outdir: string): Promise<void> {
   await copyGrammars(join(outdir, 'grammars'));
 }
 
-/** Packages whose files are copied into the bundle instead of being imported. */
-export const COPIED_PACKAGES = ['@vscode/tree-sitter-wasm', 'web-tree-sitter', 'classic-level'] as const;
-
 /** daemon/retrieval/grammars.ts looks for the grammars here first. */
 async function copyGrammars(dir: string): Promise<void> {
   const isGrammar = (path: string) => !/\.(js|d\.ts)$/.test(path);
@@ -132,6 +129,7 @@ async function copyGrammars(dir: string): Promise<void> {
   await cp(join(findPackage('web-tree-sitter'), 'web-tree-sitter.wasm'), join(dir, 'web-tree-sitter.wasm'));
 }
 
+/** @param name one of `COPIED_PACKAGES` */
 function findPackage(name: string): string {
   return dirname(new URL(import.meta.resolve(name)).pathname);
 }

@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import type { OutputChunk } from 'rolldown';
 import { PAGE_NAME } from '../../daemon/dashboard/page-directory.ts';
 import { billOfMaterials } from './bill-of-materials.ts';
-import { bundle, COPIED_PACKAGES } from './bundle.ts';
+import { bundle } from './bundle.ts';
 import { bundlePage } from './page.ts';
+import { COPIED_PACKAGES } from './sources.js';
 
 const ROOT = join(import.meta.dirname, '../..');
 

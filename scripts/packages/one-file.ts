@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { sha256Of } from '../hash-file.ts';
 import { REPRODUCIBLE, runProgram } from '../run-program.ts';
+import { SCRIPT_BYTES } from './one-file-format.js';
 import type { Platform } from './platforms.ts';
 import { fillReleaseFolder } from './release-folder.ts';
 
@@ -20,9 +21,6 @@ export async function writeOneFile(file: string, platform: Platform): Promise<vo
     rmSync(dir, { recursive: true, force: true });
   }
 }
-
-/** Length of the script, which is the offset of the archive. unpack.sh has the same number. */
-const SCRIPT_BYTES = 4096;
 
 function unpackerFor(id: string): string {
   const script = readFileSync(join(import.meta.dirname, 'unpack.sh'), 'utf8').replace('@ID@', id);

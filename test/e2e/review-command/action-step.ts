@@ -28,7 +28,9 @@ function readWorkflow(heading: string): string {
 
 export function findStep(workflow: string): Step {
   const steps = Object.values<{ steps: Step[] }>(parse(workflow).jobs).flatMap((job) => job.steps);
-  return steps.find(({ uses }) => uses === USES) ?? assert.fail('the example does not use the action');
+  return (
+    steps.find(({ uses }) => uses?.startsWith('OWNER/mindmesh@')) ?? assert.fail('the example does not use the action')
+  );
 }
 
 /** Returns a token that has only the `permissions` of the workflow. */
@@ -39,7 +41,7 @@ export function issueWorkflowToken(lab: GitHubLab, workflow: string): string {
 }
 
 /**
- * Returns the script of the action and its variables, as a runner derives them.
+ * Returns the script of the action's review step and its variables, as a runner derives them.
  * @param context the values of expressions; a missing one is empty
  */
 export function prepareAction(step: Step, context: Variables): { readonly script: string; readonly env: Variables } {
@@ -53,7 +55,7 @@ export function prepareAction(step: Step, context: Variables): { readonly script
   const { inputs, runs } = parse(ACTION_TEXT);
   const given = Object.keys(inputs).map((name) => [`inputs.${name}`, step.with?.[name] ?? inputs[name].default ?? '']);
   const known = { ...context, ...evaluate(Object.fromEntries(given), context) };
-  const [{ run, env }] = runs.steps;
+  const { run, env } = runs.steps.find(({ id }: { id?: string }) => id === 'review');
   assert.doesNotMatch(run, /\$\{\{/);
   const defaults = ['event_name', 'repository', 'server_url', 'sha'].map((name) => [
     `GITHUB_${name.toUpperCase()}`,
