@@ -26,6 +26,8 @@ disabled_plugins = ["io.containerd.internal.v1.opt", "io.containerd.tracing.proc
   sandbox_image = "${BUSYBOX_IMAGE}"
   restrict_oom_score_adj = true
   stream_server_address = "127.0.0.1"
+[plugins."io.containerd.grpc.v1.cri".registry]
+  config_path = "${dir}/certs.d"
 [plugins."io.containerd.grpc.v1.cri".cni]
   bin_dir = "${packages}/usr/lib/cni"
   conf_dir = "${dir}/cni"

@@ -5,7 +5,7 @@ import { installGitea } from '../gitea/install.ts';
 import { agentImage } from '../images/agent-image.ts';
 import { daemonImage } from '../images/daemon-image.ts';
 import { editorImage } from '../images/editor-image.ts';
-import { installHelm, installHelm3 } from '../packages/programs.ts';
+import { installHelm, installHelm3, installRegistry } from '../packages/programs.ts';
 import { releasedInstall } from '../surface/released-install.ts';
 import { NEWEST_RELEASE } from '../surface/releases.ts';
 import { tailnetPrograms } from '../tailnet/tailnet.ts';
@@ -51,6 +51,7 @@ function needsOf(texts: readonly string[]): readonly Need[] {
     { sign: '-pods.ts', tools: {}, get: daemonImage },
     { sign: 'openPair(', tools: {}, get: daemonImage },
     { sign: 'openPair(', tools: {}, get: installHelm },
+    { sign: 'publishRelease(', tools: { skopeo: 'skopeo' }, get: installRegistry },
     { sign: 'startForge(', tools: {}, get: installGitea },
     { sign: 'installHelm(', tools: {}, get: installHelm },
     { sign: 'installHelm3(', tools: {}, get: installHelm3 },

@@ -1,6 +1,7 @@
 // Programs that tests use as references, and to check and install the release artifacts.
 import { join } from 'node:path';
 import { condaPrograms } from '../conda.ts';
+import { unpackedPackages } from '../unpack-packages.ts';
 
 export function installHelm(): Promise<string> {
   return install('helm', 'kubernetes-helm', '4.2.0');
@@ -21,6 +22,11 @@ export function installCompose(): Promise<string> {
 
 export function installRipgrep(): Promise<string> {
   return install('rg', 'ripgrep', '15.2.0');
+}
+
+/** An image registry. Installing its package would start a service on every interface. */
+export async function installRegistry(): Promise<string> {
+  return join(await unpackedPackages('registry', ['docker-registry']), 'usr/bin/docker-registry');
 }
 
 async function install(program: string, name: string, version: string): Promise<string> {

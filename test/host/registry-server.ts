@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pickPort } from '../../daemon/dev/ports.ts';
-import { unpackedPackages } from '../../scripts/unpack-packages.ts';
+import { installRegistry } from '../../scripts/packages/programs.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { runTool } from './need.ts';
 
@@ -19,16 +19,19 @@ export interface Registry {
   stop(): Promise<void>;
 }
 
-/** Starts an image registry with TLS and a password. @param dir an empty folder */
-export async function startRegistry(dir: string): Promise<Registry> {
-  // Installing the package would start a service on every interface.
-  const program = join(await unpackedPackages('registry', ['docker-registry']), 'usr/bin/docker-registry');
+/**
+ * Starts an image registry with TLS and a password.
+ * @param dir an empty folder
+ * @param host the IPv4 address to listen on
+ */
+export async function startRegistry(dir: string, host = '127.0.0.1'): Promise<Registry> {
+  const program = await installRegistry();
   const certificate = join(dir, 'tls.crt');
   const key = join(dir, 'tls.key');
-  const subject = ['-subj', '/CN=registry', '-addext', 'subjectAltName=IP:127.0.0.1'];
+  const subject = ['-subj', '/CN=registry', '-addext', `subjectAltName=IP:${host}`];
   runTool('openssl', ['req', '-x509', '-newkey', 'ed25519', '-nodes', ...subject, '-keyout', key, '-out', certificate]);
   writeFileSync(join(dir, 'htpasswd'), `${REGISTRY_USER}:${PASSWORD_HASH}\n`);
-  const address = `127.0.0.1:${await pickPort()}`;
+  const address = `${host}:${await pickPort()}`;
   const config = {
     version: '0.1',
     storage: { filesystem: { rootdirectory: join(dir, 'storage') } },
