@@ -49,11 +49,6 @@ export function formatInvite({ url, token, root }: InviteLink): string {
   return `${url}#${token}.${root}`;
 }
 
-export function parseInvite(text: string): InviteLink | undefined {
-  const [, url = '', token = '', root = ''] = /^(https?:\/\/[^#\s]+)#([\w-]{43})\.([\w-]{43})$/.exec(text.trim()) ?? [];
-  return URL.canParse(url) ? { url, token, root } : undefined;
-}
-
 /** Writes an invite where the issuer finds it. Returns its token. */
 export async function createInvite(dir: string, rights: NodeRights, exp: number): Promise<string> {
   const token = randomBytes(32).toString('base64url');

@@ -113,7 +113,10 @@ export class Issuer {
     if (reply !== undefined) return reply;
     throw this.#logged(
       request.peer,
-      enrolmentRefused('this invite is unknown, or the node that created it is unreachable'),
+      enrolmentRefused(
+        'this invite is unknown, or the node that created it is unreachable',
+        'Copy the invite again, in case it was altered, and check that the node that created it is running. Otherwise, get a new invite (`mindmesh org invite`).',
+      ),
     );
   }
 

@@ -36,6 +36,14 @@ export async function joinOrg(invite: InviteLink, identity: Identity, credential
   const { membership, welcome } = await enrol(url, { invite: claimInvite(token, peer), credential }, identity);
   if (membership === undefined || welcome === undefined) throw refuse('the issuer sent no credential');
   const keys = membership.keys.filter((key) => computeKeyId(key) === root);
+  if (keys.length === 0) {
+    const problem = 'the issuer does not have the root key that the invite names';
+    throw new MeshError(
+      'credential-refused',
+      { peer, problem },
+      { fix: `Copy the invite again, in case its end was altered. ${fix}` },
+    );
+  }
   const certified = await verifyCertificate(membership.credential.issuer, () => keys);
   if (typeof certified === 'string') throw refuse(certified);
   const node = await verifyCredential(membership.credential.node, certified.claims);

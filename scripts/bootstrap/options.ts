@@ -2,7 +2,8 @@ import { accessSync, constants } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { deriveNamespaces, type Layout, LayoutSchema } from '../../daemon/cli/commands/org/layout.ts';
-import { parseInvite } from '../../daemon/credentials/invites.ts';
+import { formatInvite } from '../../daemon/credentials/invites.ts';
+import { describeInvalidInvite, parseInvite } from '../../daemon/credentials/pasted-invite.ts';
 import { OrgNameSchema } from '../../protocols/orgs/credential.ts';
 import { isOff, isSwitchWord } from '../../protocols/settings/off.ts';
 import { describeZodError } from '../../protocols/zod-error.ts';
@@ -92,8 +93,6 @@ export function parseOptions(args: string[]): Options {
   }
   if (image && !/^[\w.:/@-]+:[\w.-]+$/.test(image)) throw new UsageError(`--image must be NAME:TAG, not ${image}`);
   if (values['headscale-api-key'] && !headscale) throw new UsageError('--headscale-api-key requires --headscale');
-  if (values.join !== undefined && parseInvite(values.join) === undefined)
-    throw new UsageError('--join is not an invite: copy the whole command that `mindmesh org invite` printed');
   // An empty value counts as unset, because scripts pass variables that may be unset.
   return {
     org,
@@ -108,7 +107,7 @@ export function parseOptions(args: string[]): Options {
     hasClusterTools: values['cluster-tools'],
     expose: values.expose || undefined,
     exposeType: values['expose-type'] || undefined,
-    invite: values.join,
+    invite: values.join === undefined ? undefined : normalizeInvite(values.join),
     tailnetKeyFile: requireReadable(values['tailnet-key']),
     headscale: headscale?.replace(/\/$/, '') || undefined,
     headscaleKeyFile: requireReadable(values['headscale-api-key']),
@@ -149,4 +148,10 @@ function requireReadable(file: string | undefined): string | undefined {
   } catch {
     throw new UsageError(`cannot read ${file}`);
   }
+}
+
+function normalizeInvite(text: string): string {
+  const invite = parseInvite(text);
+  if (invite === undefined) throw new UsageError(`--join is not an invite: ${describeInvalidInvite(text)}`);
+  return formatInvite(invite);
 }

@@ -113,4 +113,9 @@ export const CORRECTIONS: readonly Correction[] = [
     change: String.raw`parts: code run.workingDirectory: pattern ^(\.|\.?[\w@+=~-][\w.@+=~-]*(\/\.?[\w@+=~-][\w.@+=~-]*)*)$ is now ^(\.|\.?[\p{L}\p{M}\p{N}_@+=~-][\p{L}\p{M}\p{N}_.@+=~ -]*(\/\.?[\p{L}\p{M}\p{N}_@+=~-][\p{L}\p{M}\p{N}_.@+=~ -]*)*)$`,
     because: RUN_NAMES,
   },
+  {
+    change: 'commands: join.operand 1: string is now list',
+    because:
+      'The shell splits a wrapped invite, and the error repeated a part of the secret. One operand means what it did.',
+  },
 ];

@@ -8,7 +8,8 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { runCli } from '../../../daemon/cli/cli.ts';
 import type { InviteView, JoinedView } from '../../../daemon/cli/commands/org/org-view.ts';
-import { createInvite, formatInvite, parseInvite } from '../../../daemon/credentials/invites.ts';
+import { createInvite, formatInvite } from '../../../daemon/credentials/invites.ts';
+import { parseInvite } from '../../../daemon/credentials/pasted-invite.ts';
 import { pickPort } from '../../../daemon/dev/ports.ts';
 import type { PeerView, StatusView } from '../../../protocols/api/operator.ts';
 import { releasedDaemon } from '../../../scripts/released-daemon.ts';
@@ -173,6 +174,17 @@ describe('e2e / health / joins', { timeout: 180_000 }, () => {
     await eu.read('join', current);
     assert.deepEqual(await listRefusals(), []);
     await startEu();
+  });
+
+  test('a node joins with a wrapped invite and its command, after a truncated one that is not repeated', async () => {
+    const pasted = await createGeneral('pasted');
+    const link = await invite('ap');
+    const refused = await pasted.run('join', link.slice(0, -5));
+    assert.equal(refused.code, 2);
+    assert.match(refused.text, /invalid invite: it is truncated/);
+    assert.ok(!refused.text.includes(link.slice(-80, -60)), refused.text);
+    const words = ['$', 'mindmesh', 'join', `<${link.slice(0, 10)}`, `${link.slice(10)}>.\n`];
+    assert.equal((await pasted.read<JoinedView>('join', ...words)).cluster, 'ap');
   });
 
   test('an operator forgets a node that never joined, also while it retries', async () => {

@@ -171,7 +171,14 @@ export const ORG_COMMANDS: CommandTable = [
     featured: 'mesh',
     about:
       "Writes the credential and the issuer's mesh settings to the data directory. After that, `mindmesh run` needs no configuration, and the node renews its credential automatically. Repeating the command with the same invite changes nothing, and does not ask the issuer: `mindmesh status` shows whether the node is still a member. If any other invite does not work, a node with a valid credential keeps it, prints a warning and exits with 0.",
-    operands: [{ name: 'invite', help: 'invite printed by `mindmesh org invite`', required: true }],
+    operands: [
+      {
+        name: 'invite',
+        help: 'invite printed by `mindmesh org invite`; text around it and line breaks are ignored',
+        required: true,
+        many: true,
+      },
+    ],
     options: [
       { name: 'data-dir', type: 'text', value: 'DIR', help: 'data directory of the node' },
       ...OUTPUT_OPTIONS,

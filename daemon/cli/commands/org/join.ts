@@ -8,13 +8,14 @@ import type { Credential, NodeClaims } from '../../../../protocols/orgs/credenti
 import type { Settings } from '../../../config/config.ts';
 import { JOINED_FILE, JOINED_SECRET_FILE } from '../../../config/joined.ts';
 import { writeFileAtomic } from '../../../config/write-file.ts';
-import { deriveInviteId, parseInvite } from '../../../credentials/invites.ts';
+import { deriveInviteId } from '../../../credentials/invites.ts';
 import { isCredentialUsable, type JoinResult, joinOrg } from '../../../credentials/join.ts';
 import { ORG_FILES, readMember, writeOrgFile } from '../../../credentials/org-files.ts';
+import { describeInvalidInvite, parseInvite } from '../../../credentials/pasted-invite.ts';
 import { readUnverifiedClaims } from '../../../credentials/signatures.ts';
 import { loadIdentity } from '../../../mesh/identity.ts';
 import { assessConfig } from '../../../node/capabilities.ts';
-import { type Args, getString, usageError } from '../../args.ts';
+import { type Args, getList, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { loadCliConfig, loadCliSettings } from '../../config-flags.ts';
 import { EXIT } from '../../exit-codes.ts';
@@ -37,7 +38,9 @@ export const run: CommandHandler = async (args, terminal) => {
   useNetwork(terminal);
   const { settings } = await loadCliSettings(args, terminal);
   const { dir } = settings.org;
-  const { node, ...outcome } = await ensureMember(getString(args, 'invite') ?? '', settings, terminal.now() / 1_000);
+  // The shell splits an invite that was wrapped, or pasted with its command.
+  const text = getList(args, 'invite').join(' ');
+  const { node, ...outcome } = await ensureMember(text, settings, terminal.now() / 1_000);
   const { iss: org, sub: peer, roles, cluster, exp } = node;
   const configured = new Set(['*', ...settings.generals.map(({ name }) => name)]);
   const missingGenerals = node.generals.filter((name) => !findGeneralKind(name) && !configured.has(name));
@@ -57,11 +60,11 @@ async function ensureMember(text: string, settings: Settings, now: number): Prom
   const { dir } = settings.org;
   const invite = parseInvite(text);
   const member = await readMember(dir);
-  if (invite === undefined && member === undefined) throw invalidInviteError();
+  if (invite === undefined && member === undefined) throw invalidInviteError(text);
   const { identity } = await loadIdentity(settings.node.keyFile);
   const claims = member && readUnverifiedClaims(member.credential.node);
   const redeem = (credential?: Credential) =>
-    invite ? joinOrg(invite, identity, credential) : Promise.reject(invalidInviteError());
+    invite ? joinOrg(invite, identity, credential) : Promise.reject(invalidInviteError(text));
   if (member === undefined || claims?.sub !== identity.peer) return saveMembership(await redeem(), dir);
 
   const unchanged = { node: claims, isNew: false, isAdmitted: settings.mesh.secret !== undefined };
@@ -91,8 +94,8 @@ async function inspectAbilities(args: Args, terminal: Terminal): Promise<Abiliti
   }
 }
 
-function invalidInviteError(): Error {
-  return usageError('invalid invite: copy the whole line that `mindmesh org invite` printed');
+function invalidInviteError(text: string): Error {
+  return usageError(`invalid invite: ${describeInvalidInvite(text)}`);
 }
 
 /** Writes the credential last, so that an interrupted call is repeated. */

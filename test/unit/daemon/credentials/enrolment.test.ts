@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { enrol } from '../../../../daemon/credentials/enrol.ts';
-import { createInvite, deriveInviteId, type InviteLink, parseInvite } from '../../../../daemon/credentials/invites.ts';
+import { createInvite, deriveInviteId, type InviteLink } from '../../../../daemon/credentials/invites.ts';
 import { signRevocations } from '../../../../daemon/credentials/issue.ts';
 import { Issuer, type PodReview } from '../../../../daemon/credentials/issuer.ts';
 import { isCredentialUsable, joinOrg } from '../../../../daemon/credentials/join.ts';
@@ -117,7 +117,7 @@ test('enrolment / made-up, changed and expired invites are refused, and so is an
   const given = await invite();
   const self = fakeIdentity(PEER);
   await assert.rejects(joinOrg({ ...given, token: 'A'.repeat(43) }, self), refused(/invite is unknown/));
-  await assert.rejects(joinOrg({ ...given, root: 'A'.repeat(43) }, self), refused(/credential .* was rejected/));
+  await assert.rejects(joinOrg({ ...given, root: 'A'.repeat(43) }, self), refused(/root key that the invite names/));
   await assert.rejects(joinOrg(await invite(-1), self), refused(/invite has expired/));
   await assert.rejects(
     joinOrg({ ...given, url: given.url.replace('/enrol', '/health') }, self),
@@ -327,13 +327,4 @@ test('enrolment / after a stolen issuing key is replaced and revoked, issuers an
     return !certificates().includes(old);
   });
   assert.equal(new Set(certificates()).size, 1);
-});
-
-test('enrolment / an invite is read as it was printed', () => {
-  const text = `http://10.0.0.5:8090/enrol#${'t'.repeat(43)}.${'r'.repeat(43)}`;
-  const expected = { url: 'http://10.0.0.5:8090/enrol', token: 't'.repeat(43), root: 'r'.repeat(43) };
-  assert.deepEqual(parseInvite(` ${text}\n`), expected);
-  for (const bad of ['', 'http://x/enrol', text.slice(0, -1), text.replace('http', 'ftp')]) {
-    assert.equal(parseInvite(bad), undefined, bad);
-  }
 });
