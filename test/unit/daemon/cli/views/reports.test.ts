@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import MarkdownIt from 'markdown-it';
 import { toReport } from '../../../../../daemon/cli/views/reports/reports.ts';
 import type { LocalReviewView, ReviewFinding } from '../../../../../protocols/api/review.ts';
 import { computeDigest } from '../../../../../protocols/ids.ts';
@@ -72,6 +73,16 @@ test('cli / reports / an rdjson message has no mention, image, command or unchec
   assert.doesNotMatch(message, /@all|!\[|\]\(|^\/\w|^::|suggestion/m);
   assert.match(message, /^\/\/ keep$/m);
   assert.ok(message.isWellFormed());
+});
+
+test('cli / reports / an rdjson message shows code unchanged, but starts no line with a command', () => {
+  const toMessage = (code: string): string =>
+    report('rdjson', findingAt(2, { detail: `- Run:\n\n\`\`\`sh\n${code}\`\`\`` })).diagnostics[0].message;
+  assert.match(toMessage('/usr/bin/env node\n'), /^\/usr\/bin\/env node$/m);
+  const code = '/merge\n\n  indented\n/label ~a\n';
+  const message = toMessage(code);
+  assert.doesNotMatch(message, /^\//m);
+  assert.equal(new MarkdownIt().parse(message, {}).find(({ type }) => type === 'fence')?.content, code);
 });
 
 test('cli / reports / Code Quality has the fields that GitLab requires, and is a list even if empty', () => {
