@@ -25,11 +25,11 @@ export const orgKeysRendering: Rendering<OrgKeysView> = {
     [
       renderFacts(
         [
-          ['org', org],
+          ['org', `${org}: every node that does not join with an invite needs \`node.org: ${org}\``],
           ['root key', `${rootFile}: keep it on this machine, with an offline copy`],
           ['issuing key', `${issuerFile}: copy to DATA_DIR/org/ of each node that issues credentials`],
           ['id', issuer],
-          ['valid until', new Date(issuerEnds).toISOString()],
+          ['valid until', `${new Date(issuerEnds).toISOString()}: before then, run \`mindmesh org issuer\``],
         ],
         display,
         '',
