@@ -66,7 +66,7 @@ const MAX_KEYS = 60;
 const MAX_DEPTH = 20;
 
 /** Returns a copy with long lists and maps truncated, so that its problems can be listed quickly. */
-export function truncateValue(value: unknown, levels = MAX_DEPTH): unknown {
+function truncateValue(value: unknown, levels = MAX_DEPTH): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (levels === 0) return null;
   const truncateItem = (item: unknown) => truncateValue(item, levels - 1);

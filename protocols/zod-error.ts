@@ -21,7 +21,7 @@ const LENGTH_UNITS: Readonly<Record<string, string>> = { string: 'character', ar
 
 /** Describes a validation error in one line, such as "`labels` is missing; `number` must be at least 1". */
 export function describeZodError({ issues }: z.ZodError): string {
-  const shown = issues.slice(0, MAX_ISSUES).map((issue) => `${formatSubject(issue.path)} ${describeIssue(issue)}`);
+  const shown = issues.slice(0, MAX_ISSUES).map((issue) => `${formatSubject(issue.path)} ${describeZodIssue(issue)}`);
   const omitted = issues.length - shown.length;
   return `${shown.join('; ')}${omitted > 0 ? ` (and ${plural(omitted, 'more problem')})` : ''}`;
 }
@@ -31,7 +31,8 @@ function formatSubject(path: readonly PropertyKey[]): string {
   return key === '' ? 'the value' : `\`${key.replace(/^\./, '')}\``;
 }
 
-function describeIssue(issue: z.core.$ZodIssue): string {
+/** Returns what is wrong with a value, to follow its name. */
+export function describeZodIssue(issue: z.core.$ZodIssue): string {
   if (!DEFAULT_MESSAGE.test(issue.message)) return issue.message;
   switch (issue.code) {
     case 'invalid_type':
@@ -39,9 +40,8 @@ function describeIssue(issue: z.core.$ZodIssue): string {
     case 'invalid_value':
       return `must be ${issue.values.map((value) => (typeof value === 'string' ? `"${value}"` : String(value))).join(' or ')}`;
     case 'too_small':
-      return describeBound(issue.origin, issue.inclusive === false ? 'more than' : 'at least', Number(issue.minimum));
     case 'too_big':
-      return describeBound(issue.origin, issue.inclusive === false ? 'less than' : 'at most', Number(issue.maximum));
+      return describeBound(issue);
     case 'invalid_format':
       return issue.pattern !== undefined && issue.format === 'regex'
         ? `must match ${issue.pattern}`
@@ -63,7 +63,13 @@ function describeType({ expected, message }: z.core.$ZodIssueInvalidType): strin
   return actual === undefined ? requirement : `${requirement}, not ${TYPE_NAMES[actual] ?? actual}`;
 }
 
-function describeBound(origin: string, comparison: string, bound: number): string {
-  const unit = LENGTH_UNITS[origin];
-  return unit === undefined ? `must be ${comparison} ${bound}` : `must have ${comparison} ${plural(bound, unit)}`;
+/** Describes an exceeded limit with its unit, such as "must have at most 4000 characters". */
+export function describeBound(issue: z.core.$ZodIssueTooSmall | z.core.$ZodIssueTooBig): string {
+  const [bound, inclusive, exclusive] =
+    issue.code === 'too_small' ? [issue.minimum, 'at least', 'more than'] : [issue.maximum, 'at most', 'less than'];
+  const comparison = issue.inclusive === false ? exclusive : inclusive;
+  const unit = LENGTH_UNITS[issue.origin];
+  return unit === undefined
+    ? `must be ${comparison} ${bound}`
+    : `must have ${comparison} ${plural(Number(bound), unit)}`;
 }

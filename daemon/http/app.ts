@@ -3,10 +3,10 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { fastifySwagger } from '@fastify/swagger';
 import type { FastifySchemaCompiler } from 'fastify';
 import { type FastifyBaseLogger, type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
-import { serializerCompiler, validatorCompiler, type ZodTypeProvider } from 'fastify-type-provider-zod';
+import { serializerCompiler, type ZodTypeProvider } from 'fastify-type-provider-zod';
 import type * as z from 'zod';
 import type { TokenRole } from '../../protocols/api/access.ts';
-import { createParser, truncateValue } from '../../protocols/compiled-parser.ts';
+import { createParser } from '../../protocols/compiled-parser.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Logger, Meter } from '../../roles/ports/runtime.ts';
 import { type Redact, redactTexts } from '../../roles/text/secrets/redact.ts';
@@ -62,12 +62,9 @@ export interface AppParts {
 /** Validates a part of a request. For a large one, only problems near the start of its lists are reported. */
 const compileValidator: FastifySchemaCompiler<z.ZodType> = (route) => {
   const parse = createParser(route.schema);
-  const explain = validatorCompiler(route);
   return (data) => {
     const parsed = parse(data);
-    if (parsed.success) return { value: parsed.data };
-    const explained = explain(truncateValue(data));
-    return typeof explained === 'object' && 'error' in explained ? explained : { error: new Error(parsed.problem) };
+    return parsed.success ? { value: parsed.data } : { error: new Error(parsed.problem) };
   };
 };
 

@@ -3,6 +3,7 @@ import { findGeneralKind, GENERALS, resolveGeneralName } from '../generals.ts';
 import { ManifestSchema } from '../manifest.ts';
 import { parseSettings } from '../settings/document.ts';
 import { findNearest } from '../settings/nearest.ts';
+import { describeZodIssue } from '../zod-error.ts';
 import { buildManifest, buildRoutes, listClusters } from './build-general.ts';
 import { checkCombinations, checkKeys, checkTokenBudget } from './check-general.ts';
 import {
@@ -47,7 +48,7 @@ function parseGeneral(file: string, name: string, { frontMatter, body }: Markdow
   const problems = toProblems([
     ...checkCombinations(name, settings),
     ...tooSmall,
-    ...issues.map(({ path, message }) => ({ path, text: message })),
+    ...issues.map((issue) => ({ path: issue.path, text: describeZodIssue(issue) })),
   ]);
   if (manifest === undefined || problems.length > 0) return { problems };
   const clusters = listClusters(settings);

@@ -11,7 +11,7 @@ export const REQUEST_ERRORS = {
     retryable: false,
     http: 400,
     text: 'the request is invalid: {problem}',
-    fix: 'Correct the request. GET /docs shows what each route accepts.',
+    fix: 'Correct the named value. For the HTTP API, GET /docs shows what each route accepts.',
   },
   'role-missing': {
     retryable: false,

@@ -285,7 +285,12 @@ const bad: readonly { id: string; method?: string; path: string; body?: unknown;
     code: 'request-invalid',
     says: /status/,
   },
-  { id: 'a limit of zero', path: '/distributions?limit=0', code: 'request-invalid', says: /limit/ },
+  {
+    id: 'a limit of zero',
+    path: '/distributions?limit=0',
+    code: 'request-invalid',
+    says: /`limit` must be at least 1$/,
+  },
   { id: 'a limit that is no number', path: '/v1/events?limit=many', code: 'request-invalid', says: /limit/ },
   { id: 'a kind that is none', path: '/events?kind=party', code: 'request-invalid', says: /kind/ },
   {
@@ -344,7 +349,7 @@ test('http / problems / of a large body in which nothing is right, only a few ar
   const body = { event: {}, llm_generals: Array.from({ length: 10_000 }, () => 1) };
   const answer = await send(url, { method: 'POST', path: '/distribute', body }, BEARER);
   const { detail } = assertProblem(answer, 'request-invalid');
-  assert.match(detail, /llm_generals\/0/);
+  assert.match(detail, /llm_generals\[0\]/);
   assert.ok(detail.length < 1_000, detail);
 });
 

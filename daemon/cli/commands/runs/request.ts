@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import * as z from 'zod';
 import { omitUndefined } from '../../../../lib/omit-undefined.ts';
 import { type RunTask, RunTaskSchema } from '../../../../protocols/work/run.ts';
+import { describeZodIssue } from '../../../../protocols/zod-error.ts';
 import { type Args, getList, getString, isOn, usageError } from '../../args.ts';
 import { pickArgs } from '../requests.ts';
 import type { GitCheckout } from './git-checkout.ts';
@@ -72,9 +73,10 @@ function parseTaskId(id: string) {
 function parseRunTask(kind: RunTask['kind'], spec: Readonly<Record<string, unknown>>): RunTask {
   const parsed = RunTaskSchema.safeParse({ kind, spec });
   if (parsed.success) return parsed.data;
-  const problems = parsed.error.issues.map(({ path, message }) => {
+  const problems = parsed.error.issues.map((issue) => {
+    const { path } = issue;
     const isMissing = path.length === 2 && spec[String(path[1])] === undefined;
-    return `${toFlagName(path.at(1))} ${isMissing ? 'is required' : message}`;
+    return `${toFlagName(path.at(1))} ${isMissing ? 'is required' : describeZodIssue(issue)}`;
   });
   throw usageError(problems.join('; '), { cause: new z.ZodError(parsed.error.issues) });
 }
