@@ -49,7 +49,8 @@ function buildKeyInfo(key: string, schema: z.ZodType): KeyInfo {
   };
 }
 
-function describeTakes(schema: z.ZodType): string {
+/** Returns the type of value, as the documentation names it. */
+export function describeTakes(schema: z.ZodType): string {
   const own = getTypeHint(schema);
   if (own !== undefined) return own;
   const core = unwrapSchema(schema);

@@ -71,8 +71,9 @@ const SYNTAX = `## Syntax
 
 - Durations need a unit: \`500ms\`, \`30s\`, \`1h30m\`, \`7d\`.
 - Sizes are \`25MiB\`, \`25MB\` or a number of bytes.
+- Token counts are \`128k\`, \`1M\`, \`128_000\`, \`128,000\` or \`128000\`. \`k\` is 1000. Between braces, quote a comma.
 - Booleans are \`on\`, \`yes\`, \`true\`, \`off\`, \`no\` or \`false\`.
-- Numbers may be quoted, but must not contain a comma: \`1000\`, \`0.15\`.
+- Other numbers may be quoted, but must not contain a comma: \`1000\`, \`0.15\`.
 - Instead of a list, you can write a single value, or several names in one string: \`acme/api, acme/web\`.
 - A key without a value counts as not set. It is an error for an address to listen on, a route's conditions and
   schedule, a condition of \`showValues\`, and a list that restricts, such as \`namespaces\` or \`networks\`. Any other key

@@ -6,7 +6,7 @@ import { findNearest } from '../settings/nearest.ts';
 import { RESTRICTIONS } from '../settings/off.ts';
 import { MatchSchema, ScheduleSchema } from '../settings/route-schema.ts';
 import { listOf } from '../settings/type-hints.ts';
-import { slug } from '../settings/values.ts';
+import { slug, tokenCount } from '../settings/values.ts';
 import { MAX_DEFINED_BUDGET, MAX_DEFINED_LIST_ITEMS } from './definitions.ts';
 import { EVENT_NAMES } from './events.ts';
 import { EVENT_HINTS, TOOL_HINTS } from './foreign-names.ts';
@@ -87,10 +87,11 @@ const OUTPUT_HINTS = new Map([
 function budgetLimit(key: keyof typeof MAX_DEFINED_BUDGET) {
   const { minValue } = manifest.budget.unwrap().shape[key].unwrap();
   const max = MAX_DEFINED_BUDGET[key];
+  const limit = z
+    .int()
+    .max(max, `must be at most ${max}: lower it, or use a directory with a manifest in node.generalsDir`);
   // The minimum of tokens depends on the instructions, so `checkTokenBudget` reports it.
-  return (key === 'tokens' ? z.int() : z.int().min(minValue ?? 1))
-    .max(max, `must be at most ${max}: lower it, or use a directory with a manifest in node.generalsDir`)
-    .optional();
+  return (key === 'tokens' ? tokenCount(limit) : limit.min(minValue ?? 1)).optional();
 }
 
 /** The card of a node lists them for each general, and has a size limit. */

@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { isObject } from '../../lib/json.ts';
-import { getChildSchema, getItemSchema, unwrapSchema } from './shapes.ts';
+import { getChildSchema, getItemSchema, getTypeHint, unwrapSchema } from './shapes.ts';
+import { TOKEN_COUNT_HINT } from './type-hints.ts';
+import { parseTokenCount } from './units.ts';
 
 /** Returns the source text of a value: `1.10` is a number to YAML, but may be the name of a branch. */
 export type SourceTextLookup = (path: readonly PropertyKey[]) => string | undefined;
@@ -67,6 +69,9 @@ function coerceScalar(schema: z.ZodType, value: unknown, sourceText: string | un
   // YAML reads an integer with dots as thousands separators as a decimal.
   if (typeof value === 'number' && isIntegerSchema(schema) && /^\d{1,3}(\.\d{3})+$/.test(text)) return text;
   if (!['string', 'number', 'boolean'].includes(typeof value) || schema.safeParse(value).success) return value;
+  // Also a count that is out of range, so that the problem names the limit.
+  const tokens = getTypeHint(schema) === TOKEN_COUNT_HINT ? parseTokenCount(text) : undefined;
+  if (tokens !== undefined) return tokens;
   const words = unwrapSchema(schema) instanceof z.ZodEnum ? [text, text.toLowerCase()] : [text];
   const candidates = [
     ...(typeof value === 'boolean' ? [] : words),

@@ -1,10 +1,11 @@
 import type * as z from 'zod';
+import { describeBound } from '../zod-error.ts';
 import { MASKED_NAME, maskUnsafeName } from './mask-name.ts';
 import { findNearest } from './nearest.ts';
 import type { Problem, SettingSource } from './problem.ts';
 import { getSchemaAtPath, getShape, getTypeHint, listSchemaKeys } from './shapes.ts';
 import { getAtPath } from './tree.ts';
-import { SECRET_TYPE_HINT } from './type-hints.ts';
+import { SECRET_TYPE_HINT, TOKEN_COUNT_HINT } from './type-hints.ts';
 import { describeMissingSpace } from './yaml-errors.ts';
 
 /**
@@ -21,7 +22,7 @@ export function describeIssue(issue: z.core.$ZodIssue, { schema, sourceOf, value
     });
   }
   const key = formatPath(issue.path);
-  const text = `${formatIssueMessage(issue)}${buildHint(issue, getAtPath(values, issue.path))}`;
+  const text = `${formatIssueMessage(issue)}${buildHint(issue, getAtPath(values, issue.path), schema)}`;
   return [{ source: sourceOf(issue.path), ...(key !== '' && { key }), text }];
 }
 
@@ -34,8 +35,9 @@ interface IssueContext {
   readonly values: unknown;
 }
 
-function buildHint(issue: z.core.$ZodIssue, value: unknown): string {
+function buildHint(issue: z.core.$ZodIssue, value: unknown, schema: z.ZodType): string {
   if (issue.code !== 'invalid_type' || typeof value !== 'string') return '';
+  if (getTypeHintAtPath(schema, issue.path) === TOKEN_COUNT_HINT) return '; write token counts like 8192, 128k or 1M';
   if (['number', 'int'].includes(issue.expected) && /^\d[\d., ]*$/.test(value))
     return '; write numbers like 1000 and 0.15';
   const [, key] = /^([A-Za-z]\w*):\S/.exec(value) ?? [];
@@ -52,9 +54,8 @@ export function formatPath(path: readonly PropertyKey[]): string {
 function formatIssueMessage(issue: z.core.$ZodIssue): string {
   if (!/^(Invalid (input|option): expected|Too (small|big): expected) /.test(issue.message)) return issue.message;
   if (issue.code === 'invalid_value') return `must be one of ${issue.values.map(String).join(', ')}`;
-  if (issue.code === 'too_small')
-    return issue.origin === 'string' ? 'must not be empty' : describeBound(issue, issue.minimum);
-  if (issue.code === 'too_big') return describeBound(issue, issue.maximum);
+  if (issue.code === 'too_small' && issue.origin === 'string') return 'must not be empty';
+  if (issue.code === 'too_small' || issue.code === 'too_big') return describeBound(issue);
   const [, wanted = '', got = ''] = /expected (\w+), received (\w+)/.exec(issue.message) ?? [];
   if (wanted === 'int' && got === 'number') return 'must be a whole number, without decimals';
   return got === 'undefined' ? 'is missing' : `must be ${TYPE_NAMES[wanted] ?? wanted}, not ${TYPE_NAMES[got] ?? got}`;
@@ -69,15 +70,13 @@ const TYPE_NAMES: Readonly<Record<string, string>> = {
   array: 'a list',
 };
 
-function describeBound(issue: z.core.$ZodIssueTooSmall | z.core.$ZodIssueTooBig, limit: number | bigint): string {
-  const below = issue.code === 'too_small';
-  if (issue.inclusive === false) return `must be ${below ? 'greater' : 'less'} than ${limit}`;
-  return `must be at ${below ? 'least' : 'most'} ${limit}`;
+export function isSecretPath(schema: z.ZodType, path: readonly PropertyKey[]): boolean {
+  return getTypeHintAtPath(schema, path) === SECRET_TYPE_HINT;
 }
 
-export function isSecretPath(schema: z.ZodType, path: readonly PropertyKey[]): boolean {
+function getTypeHintAtPath(schema: z.ZodType, path: readonly PropertyKey[]): string | undefined {
   const subschema = getSchemaAtPath(schema, path);
-  return subschema !== undefined && getTypeHint(subschema) === SECRET_TYPE_HINT;
+  return subschema && getTypeHint(subschema);
 }
 
 function suggest(schema: z.ZodType, path: readonly PropertyKey[], name: string): string {

@@ -25,12 +25,21 @@ export function setAtPath(target: Record<string, unknown>, path: readonly string
   if (last !== undefined) current[last] = value;
 }
 
+interface Leaf {
+  readonly path: readonly PropertyKey[];
+  readonly value: unknown;
+}
+
+/** Returns every value that is neither a mapping nor a list. */
+export function listLeaves(value: unknown, path: readonly PropertyKey[] = []): Leaf[] {
+  if (Array.isArray(value)) return value.flatMap((each, index) => listLeaves(each, [...path, index]));
+  if (!isObject(value)) return [{ path, value }];
+  return Object.entries(value).flatMap(([name, each]) => listLeaves(each, [...path, name]));
+}
+
 /** Returns the paths of all keys without a value. */
-export function findBlankKeys(value: unknown, path: readonly PropertyKey[] = []): (readonly PropertyKey[])[] {
-  if (Array.isArray(value)) return value.flatMap((each, index) => findBlankKeys(each, [...path, index]));
-  if (!isObject(value)) return [];
-  return Object.entries(value).flatMap(([name, each]) => {
-    const keyPath = [...path, name];
-    return each === null ? [keyPath] : findBlankKeys(each, keyPath);
-  });
+export function findBlankKeys(value: unknown): (readonly PropertyKey[])[] {
+  return listLeaves(value)
+    .filter((leaf) => leaf.value === null && typeof leaf.path.at(-1) === 'string')
+    .map(({ path }) => path);
 }

@@ -53,3 +53,17 @@ export function parseQuantity(quantity: string): number {
   const [, number = '', unit = ''] = /^([\d.]+)(\w*)$/.exec(quantity) ?? [];
   return Math.round(Number(number) * (QUANTITY_FACTORS[unit] ?? 1));
 }
+
+const TOKENS_PER_UNIT: Readonly<Record<string, number>> = { '': 1, k: 1e3, m: 1e6 };
+
+/**
+ * Returns the tokens in `128000`, `128k`, `1.5M`, `128_000` or `128,000`; undefined for anything else. `k` is 1000, so
+ * `128k` never exceeds a window that has this name.
+ */
+export function parseTokenCount(text: string): number | undefined {
+  const trimmed = text.trim();
+  if (/^[1-9]\d{0,2}([_,'\s])\d{3}(?:\1\d{3})*$/.test(trimmed)) return Number(trimmed.replaceAll(/\D/g, ''));
+  // Three decimals may be a group of thousands.
+  const [, amount, unit = ''] = /^(\d+(?:\.\d{1,2}(?=\s?[km]))?)\s?([km]?)$/i.exec(trimmed) ?? [];
+  return amount === undefined ? undefined : Math.round(Number(amount) * (TOKENS_PER_UNIT[unit.toLowerCase()] ?? 1));
+}

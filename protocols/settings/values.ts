@@ -5,7 +5,7 @@ import {
   isOwnerAndName,
   readRepositoryPattern,
 } from '../repositories/repository-pattern.ts';
-import { TYPE_HINTS } from './type-hints.ts';
+import { TOKEN_COUNT_HINT, TYPE_HINTS } from './type-hints.ts';
 import { parseDuration } from './units.ts';
 
 // Building blocks that the configuration of a node shares with definitions.
@@ -17,6 +17,11 @@ export function duration(fallback: string) {
     .transform((text, ctx) => parseDuration(text) ?? addIssue(ctx, 'is not a duration like 500ms, 30s, 5m, 24h or 7d'))
     .register(TYPE_HINTS, { takes: 'time' })
     .prefault(fallback);
+}
+
+/** Lets people write a number of tokens as `128k`, `1M` or `128,000`. */
+export function tokenCount(schema: z.ZodInt): z.ZodInt {
+  return schema.register(TYPE_HINTS, { takes: TOKEN_COUNT_HINT });
 }
 
 /**

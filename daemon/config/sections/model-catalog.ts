@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { listOf, TYPE_HINTS } from '../../../protocols/settings/type-hints.ts';
+import { tokenCount } from '../../../protocols/settings/values.ts';
 
 const price = z.number().nonnegative().optional();
 
@@ -16,7 +17,7 @@ export const pricesSchema = z.strictObject({
   ),
 });
 
-const tokens = z.int().positive().optional();
+const tokens = tokenCount(z.int().positive()).optional();
 const day = z.iso.date('is not a date like 2027-01-14').optional();
 
 export const catalogSchema = listOf(

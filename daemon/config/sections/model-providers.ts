@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { listOf, TYPE_HINTS } from '../../../protocols/settings/type-hints.ts';
-import { duration, slug } from '../../../protocols/settings/values.ts';
+import { duration, slug, tokenCount } from '../../../protocols/settings/values.ts';
 import { SecretRefSchema } from '../secret.ts';
 import { webUrl } from '../values.ts';
 import { pricesSchema } from './model-catalog.ts';
@@ -39,9 +39,7 @@ export const MODEL_KEYS = {
     .max(2)
     .default(0.7)
     .describe('Sampling temperature: 0 gives the most repeatable answers, 2 the most varied.'),
-  maxTokens: z
-    .int()
-    .positive()
+  maxTokens: tokenCount(z.int().positive())
     .optional()
     .describe(
       'Maximum tokens in one answer, reasoning included. Default: 2048, or 16384 for code, plus up to 30720 for models that may reason. It is raised after a truncated answer.',
@@ -103,7 +101,7 @@ export const classesSchema = z
 const LimitSchema = z
   .strictObject({
     usd: z.number().nonnegative().optional(),
-    tokens: z.int().nonnegative().optional(),
+    tokens: tokenCount(z.int().nonnegative()).optional(),
   })
   .register(TYPE_HINTS, { takes: '{usd: NUMBER, tokens: NUMBER}, either or both' });
 

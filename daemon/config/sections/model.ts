@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { duration } from '../../../protocols/settings/values.ts';
+import { duration, tokenCount } from '../../../protocols/settings/values.ts';
 import { secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { asNumber, asText, size } from '../values.ts';
@@ -25,9 +25,7 @@ const schema = z
       .describe(
         'Name of the model. Default: gpt-6-luna, with gpt-6.2-sol for large tasks. For Anthropic: claude-haiku-5-5, with claude-opus-5-5 for large tasks.',
       ),
-    context: z
-      .int()
-      .positive()
+    context: tokenCount(z.int().positive())
       .optional()
       .describe(
         'Context window of the model in tokens. Default: that in the model catalog, or what the server reports.',

@@ -5,6 +5,7 @@ import {
   type SpendingLimit,
 } from '../../../../protocols/api/backtest.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
+import { parseTokenCount } from '../../../../protocols/settings/units.ts';
 import { REVIEWER_MODES } from '../../../../protocols/work/review-team.ts';
 import { hasModel, planBacktest, requireModel } from '../../../backtest/backtest.ts';
 import type { Config } from '../../../config/config.ts';
@@ -92,12 +93,17 @@ function parseRequest(args: Args, cwd: string): BacktestRequest {
 }
 
 function parseLimit(args: Args): SpendingLimit | undefined {
-  const [usd, tokens] = ['max-cost', 'max-tokens'].map((name) => {
+  const parse = (name: string, takes: string, toNumber: (text: string) => number | undefined) => {
     const text = getString(args, name);
     if (text === undefined) return undefined;
-    if (/^\d*\.?\d+$/.test(text) && Number(text) > 0) return Number(text);
-    throw usageError(`--${name} takes a number above 0, without a unit, not ${text || 'an empty value'}`);
-  });
+    const value = toNumber(text) ?? 0;
+    if (value > 0) return value;
+    throw usageError(`--${name} takes ${takes}, not ${text || 'an empty value'}`);
+  };
+  const usd = parse('max-cost', 'a number above 0, without a unit', (text) =>
+    /^\d*\.?\d+$/.test(text) ? Number(text) : undefined,
+  );
+  const tokens = parse('max-tokens', 'a number above 0, like 500k or 2M', parseTokenCount);
   return (usd ?? tokens) === undefined ? undefined : { usd, tokens };
 }
 

@@ -35,9 +35,9 @@ export const BACKTEST_COMMANDS: CommandTable = [
       },
       {
         name: 'max-tokens',
-        type: 'number',
+        type: 'text',
         value: 'N',
-        help: 'start no commit that would exceed this many tokens in total',
+        help: 'start no commit that would exceed this many tokens in total, like 500k or 2M',
       },
       ...REVIEWER_OPTIONS,
       {

@@ -11,6 +11,19 @@ const READ: readonly (readonly [yaml: string, key: string, value: unknown])[] = 
   ['http: { aggregator: { port: "8086" } }', 'http.aggregator.port', 8086],
   ["model: { temperature: '0.2' }", 'model.temperature', 0.2],
   ['model: { budgets: { day: { usd: "50" } } }', 'model.budgets.day.usd', 50],
+  ...['128k', '128K', '128 k', '128_000', '128,000', '128 000', '"128000"'].map(
+    (count) => [`model:\n  context: ${count}`, 'model.context', 128_000] as const,
+  ),
+  ['model: { maxTokens: 16k }', 'model.maxTokens', 16_000],
+  ['model: { catalog: { name: a, context: 1M } }', 'model.catalog.0.context', 1_000_000],
+  ['model: { catalog: { name: a, maxOutput: 32.5k } }', 'model.catalog.0.maxOutput', 32_500],
+  [
+    'model: { providers: { name: a, models: { name: b, maxTokens: 8k } } }',
+    'model.providers.0.models.0.maxTokens',
+    8_000,
+  ],
+  ['model: { budgets: { day: { tokens: "2,500,000" } } }', 'model.budgets.day.tokens', 2_500_000],
+  ['model: { budgets: { generals: { qa: { tokens: 1.5m } } } }', 'model.budgets.generals.qa.tokens', 1_500_000],
   ['node: { cluster: 7 }', 'node.cluster', '7'],
   ['model: { name: 4.10 }', 'model.name', '4.10'],
   ['discord: { channelId: 1234567890123456789 }', 'discord.channelId', '1234567890123456789'],
@@ -97,7 +110,13 @@ const REFUSED: readonly (readonly [yaml: string, says: RegExp])[] = [
   ['model: { budgets: { perGeneral: { usd: 1,000 } } }', /perGeneral\.usd: .*comma/],
   ['model: { prices: { input: 0,15 } }', /model\.prices\.input: .*comma/],
   ['model:\n  prices:\n    input: 0,15', /yaml:3: model\.prices\.input: .*number.* 1000 .*0\.15/],
-  ['model: { maxTokens: 2.048 }', /model\.maxTokens: .*number.* 1000 /],
+  ...['2.048', '1,5M', '1.500k', '12,80', '128kB', 'off'].map(
+    (count) => [`model:\n  maxTokens: ${count}`, /yaml:2: model\.maxTokens: .*token counts like 8192, 128k/] as const,
+  ),
+  ['model: { context: 0k }', /model\.context: must be more than 0$/],
+  ['model: { context: 128,000 }', /model\.context: .*comma/],
+  ['model: { requestsPerMinute: 1k }', /requestsPerMinute: must be a number, not text$/],
+  [`${SCHEDULE}ask: ${'x'.repeat(4_001)}`, /schedule\.ask: must have at most 4000 characters$/],
   ['generals: [{ name: qa, capacity: 1.000 }]', /generals\[0\]\.capacity: .*number.*text/],
   ['git: { gitlens: { notify_to_discord:\n { channel: #ops\n } } }', /yaml:2: .*channel: .* # /],
   ['routes: [{ match: { label: #bug\n } }]', /label: .* # .*comment/],
@@ -138,13 +157,18 @@ const REFUSED: readonly (readonly [yaml: string, says: RegExp])[] = [
   ['node: {}\n---\nmesh: {}', /yaml:2: .*document/],
 ];
 for (const [yaml, says] of REFUSED) {
-  test(`config / typed / refused: ${yaml.replaceAll('\n', '⏎')}`, async () => {
+  test(`config / typed / refused: ${yaml.replaceAll('\n', '⏎').slice(0, 200)}`, async () => {
     const { code, message } = await faultOf({ yaml: `${yaml}\n` });
     assert.equal(code, 'config-invalid');
     assert.match(message, says);
     assert.ok(!message.includes('hunter2'), message);
   });
 }
+
+test('config / typed / a variable takes a token count as the file does', async () => {
+  const { settings } = await settingsOf({ env: { AI_CONTEXT_TOKENS: '128k', AI_MAX_TOKENS: '16,384' } });
+  assert.deepEqual([settings.model.context, settings.model.maxTokens], [128_000, 16_384]);
+});
 
 test('config / typed / keys without a value, and comments, are no slips', async () => {
   const yaml = 'node:\n  org: # of ours\nmodel: { budgets: { repositories: { acme/api: } } }\nmesh:\n  peers: #none\n';

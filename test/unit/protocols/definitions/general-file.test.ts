@@ -101,6 +101,11 @@ test('definitions / budget / the limit is the largest of the built-in generals o
   }
 });
 
+test('definitions / budget / tokens may be written in thousands, within the same limit', () => {
+  assert.equal(generalOf('when: issue\nbudget: { tokens: 50k }').manifest.budget.tokens, 50_000);
+  assertProblems({ 'a.md': markdown('when: issue\nbudget: { tokens: 1M }') }, /must be at most/);
+});
+
 test('definitions / errors / each names the line, the key and the fix', () => {
   const cases: readonly (readonly [string, RegExp])[] = [
     ['title: A', /^a\.md:2: when: is missing: .*`when: pull_request`/],
