@@ -1,0 +1,79 @@
+// Argo CD and Flux prune what a new chart no longer renders, and Kubernetes rejects a changed selector.
+import assert from 'node:assert/strict';
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { parse } from 'yaml';
+import { type Manifest, refOf } from '../../../scripts/bootstrap/manifest.ts';
+import { runProgram } from '../../../scripts/run-program.ts';
+import { releasedChart } from '../../../scripts/surface/released-install.ts';
+import { NEWEST_RELEASE } from '../../../scripts/surface/releases.ts';
+import { blocksOf } from '../../journeys/manual.ts';
+import { read } from '../../unit/docs/pages.ts';
+import {
+  CHART,
+  dir,
+  HELM_4,
+  HOME,
+  INVITE,
+  ISSUER,
+  PARTNERS,
+  parseObjects,
+  render,
+  renderText,
+  TAILNET,
+} from './render.ts';
+
+const RELEASED = await releasedChart(NEWEST_RELEASE);
+const [home, eu] = blocksOf(read('docs/tutorials/two-clusters.md'), 'yaml').map((block) => parse(block));
+const keys = { 'alert-secret': 'signs', 'model-key': 'pays' };
+
+const INSTALLS = {
+  'no values': {},
+  'the tutorial’s home': { ...home, keys, org: { issuer: ISSUER } },
+  'the tutorial’s second cluster': { ...eu, keys, org: { invite: INVITE } },
+  'a used invite on a tailnet': { org: { invite: 'used' }, tailnet: TAILNET },
+  'a home on a tailnet': { ...HOME, tailnet: TAILNET, expose: { address: '100.64.0.1', type: 'Tailnet' } },
+  'load balancers': { ...HOME, org: { issuer: ISSUER, partners: PARTNERS }, expose: { address: 'mesh.example.org' } },
+  'the full profile with volumes': {
+    profile: 'full',
+    namespaces: { ops: 'mesh', agents: 'mesh-agents', jobs: 'mesh-jobs' },
+    volumes: { enabled: true, size: '20Gi', storageClass: 'fast' },
+    keys: { 'github-token': 'writes', 'registry-auth': '{"auths":{}}' },
+  },
+  'stray values': {
+    profile: 'small',
+    setings: {},
+    nodeSelector: 'pool=agents',
+    tolerations: null,
+    commonLabels: { app: 'shop', team: 'platform' },
+    serviceAccount: { create: true, annotations: 'none' },
+  },
+};
+
+function listIdentities(objects: readonly (Manifest & { spec?: Record<string, unknown> })[]) {
+  return Object.fromEntries(
+    objects.map((object) => {
+      const { selector, podSelector, serviceName, volumeClaimTemplates } = object.spec ?? {};
+      return [refOf(object), { type: object.type, selector, podSelector, serviceName, volumeClaimTemplates }];
+    }),
+  );
+}
+
+for (const [name, values] of Object.entries(INSTALLS)) {
+  test(`chart / released / ${name}: the objects of ${NEWEST_RELEASE}, and the same text every time`, () => {
+    const text = renderText(values);
+    assert.deepEqual(listIdentities(parseObjects(text)), listIdentities(render(values, { chart: RELEASED })));
+    assert.equal(renderText(values), text);
+  });
+}
+
+test(`chart / released / renders with the defaults of ${NEWEST_RELEASE}, which --reuse-values substitutes`, () => {
+  const unpacked = mkdtempSync(join(dir, 'reused-'));
+  runProgram('tar', ['--extract', '--file', CHART, '--directory', unpacked]);
+  const chart = join(unpacked, 'mindmesh');
+  writeFileSync(join(chart, 'values.yaml'), runProgram(HELM_4, ['show', 'values', RELEASED]));
+  const values = { ...HOME, image: 'mindmesh:0.2.0' };
+  for (const added of [{}, { nodeSelector: { pool: 'agents' }, serviceAccount: {}, tolerations: null }])
+    assert.deepEqual(render({ ...values, ...added }, { chart }), render({ ...values, ...added }));
+});
