@@ -6,7 +6,7 @@ import { agentImage } from '../images/agent-image.ts';
 import { daemonImage } from '../images/daemon-image.ts';
 import { editorImage } from '../images/editor-image.ts';
 import { installHelm, installHelm3, installRegistry } from '../packages/programs.ts';
-import { releasedInstall } from '../surface/released-install.ts';
+import { releasedChart, releasedInstall } from '../surface/released-install.ts';
 import { NEWEST_RELEASE } from '../surface/releases.ts';
 import { tailnetPrograms } from '../tailnet/tailnet.ts';
 import { gatewayKinds } from './gateway-kinds.ts';
@@ -55,6 +55,9 @@ function needsOf(texts: readonly string[]): readonly Need[] {
     { sign: 'startForge(', tools: {}, get: installGitea },
     { sign: 'installHelm(', tools: {}, get: installHelm },
     { sign: 'installHelm3(', tools: {}, get: installHelm3 },
+    { sign: "'./render.ts'", tools: {}, get: installHelm },
+    { sign: "'./render.ts'", tools: {}, get: installHelm3 },
+    { sign: 'releasedChart(NEWEST_RELEASE)', tools: {}, get: () => releasedChart(NEWEST_RELEASE) },
     { sign: 'releasedInstall()', tools: {}, get: releasedInstall },
     { sign: 'releasedInstall(NEWEST_RELEASE)', tools: {}, get: () => releasedInstall(NEWEST_RELEASE) },
     { sign: 'tailnet/tailnet.ts', tools: {}, get: tailnetPrograms },
