@@ -2,6 +2,7 @@
 import * as z from 'zod';
 import { ExposeSchema, LayoutSchema } from '../../daemon/cli/commands/org/layout.ts';
 import packageJson from '../../package.json' with { type: 'json' };
+import { KeyIdSchema, OrgNameSchema } from '../../protocols/orgs/credential.ts';
 
 declare module 'zod' {
   interface GlobalMeta {
@@ -16,6 +17,12 @@ const off = z.literal(false).nullable();
 const mapping = z.record(text, z.unknown());
 /** `--set` turns `true` and `1` into a boolean and a number. */
 const strings = z.record(text, z.union([text, z.number(), z.boolean()]));
+
+const keyName = text.regex(/^[\w.-]+$/);
+/** The rules of Kubernetes for the name of a Secret, and for its keys. */
+const secretKey = z
+  .strictObject({ name: text.max(253).regex(/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/), key: keyName.max(253) })
+  .nullable();
 
 const namespace = (holds: string, fallback: string) =>
   LayoutSchema.shape.namespaces.shape.ops.meta({ description: `Namespace of ${holds}.`, fallback });
@@ -89,11 +96,33 @@ export const ChartValuesSchema = z
       fallback: 'the existing Secret `mindmesh`, or a random value',
     }),
     keys: z
-      .record(text.regex(/^[\w.-]+$/), text)
+      .record(keyName, text)
       .describe('Secrets by name: `--set-file keys.github-token=FILE`. To remove one, set it to an empty string.'),
+    existingSecrets: z
+      .strictObject({
+        secret: secretKey.describe('Replaces `secret`.'),
+        keys: z.record(keyName, secretKey).describe('Replaces entries of `keys`, by name.'),
+        org: z
+          .strictObject({
+            issuer: secretKey.describe('Replaces `org.issuer`. Requires `org.name` and `org.publicKeys`.'),
+            invite: secretKey.describe('Replaces `org.invite`.'),
+          })
+          .partial(),
+        tailnet: z.strictObject({ authKey: secretKey.describe('Replaces `tailnet.authKey`.') }).partial(),
+      })
+      .partial()
+      .describe(
+        'Secrets that you create, each as `{ name: SECRET, key: KEY }`, in every namespace that reads it (docs/reference/kubernetes.md#existing-secrets).',
+      ),
     org: z
       .strictObject({
         issuer: text.describe('Contents of `issuer.json`, which `mindmesh org init NAME` creates.'),
+        name: OrgNameSchema.describe('With `existingSecrets.org.issuer`: `org` of `issuer.json`.'),
+        publicKeys: z.array(KeyIdSchema).describe('With `existingSecrets.org.issuer`: `keys` of `issuer.json`.'),
+        network: text.meta({
+          description: 'With `existingSecrets.org.issuer`: `network` of `issuer.json`.',
+          fallback: '`mindmesh`',
+        }),
         partners: text.describe(
           'Contents of `orgs.yaml`. Without a tailnet, partners connect to a Service of type LoadBalancer, which your cluster must support.',
         ),
@@ -188,6 +217,7 @@ export const DEFAULT_VALUES = {
   volumes: {},
   secret: '',
   keys: {},
+  existingSecrets: {},
   org: {},
   expose: {},
   tailnet: {},

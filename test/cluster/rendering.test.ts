@@ -92,12 +92,14 @@ async function renderFolder(layout: Layout, changed: Record<string, string> = {}
   return { read, objects: await render(kustomize(environment), folder, new Keys(join(path, 'keys'), true)) };
 }
 
+const TOOL_ANNOTATIONS = ['mindmesh.dev/checksum', 'argocd.argoproj.io/sync-options'];
+
 /** Drops what has no meaning here: the order of named items, the layout of settings, and annotations for tools. */
 function normalize(objects: readonly Manifest[]) {
   const text = JSON.stringify(Object.fromEntries(objects.map((object) => [refOf(object), object])));
   return JSON.parse(text, (key, value) => {
     if (key === 'mindmesh.yaml') return parse(value);
-    if (key === 'annotations' && (value['mindmesh.dev/checksum'] || value['helm.sh/resource-policy'])) return undefined;
+    if (key === 'annotations' && TOOL_ANNOTATIONS.some((name) => value[name])) return undefined;
     // Only the script has the environment production.
     if (key === 'topologySpreadConstraints') return value.slice(0, 1);
     return Array.isArray(value) && value[0]?.name ? value.toSorted((a, b) => a.name.localeCompare(b.name)) : value;

@@ -5,6 +5,8 @@
 {{- $v := $root.Values.resolved }}
 {{- $secrets := get $v.secrets $w.namespace }}
 {{- $keys := get $secrets "mindmesh-keys" | default dict }}
+{{- $references := get $v.references $w.namespace }}
+{{- $existingKeys := get $references "mindmesh-keys" | default dict }}
 {{- $isIssuer := and $v.issuer (eq $w.name "mindos-orchestrator") }}
 {{- $isMember := and $v.issuer (not $isIssuer) }}
 {{- $isBorder := eq $w.namespace "border" }}
@@ -18,10 +20,14 @@ securityContext: {{- toYaml $v.shipped.pod.securityContext | nindent 2 }}
   {{- if $v.volumes.enabled }}
   fsGroupChangePolicy: OnRootMismatch
   {{- end }}
-{{- with include "mindmesh.pullSecrets" (list $root (pick $secrets "mindmesh-registry" | keys)) }}
+{{- with include "mindmesh.pullSecrets" (list $root (list (include "mindmesh.secretOfKey" (list $root "registry-auth")))) }}
 imagePullSecrets: {{ . }}
 {{- end }}
 {{ include "mindmesh.placement" (list $root $w.labels) }}
+{{- if and $isIssuer (hasKey $references "mindmesh-issuer") }}
+initContainers:
+  - {{ include "mindmesh.issuerCheck" $root | fromYaml | toJson }}
+{{- end }}
 containers:
   - name: mindmesh
     image: {{ $v.image | quote }}
@@ -58,12 +64,15 @@ containers:
       - { name: JOB_GATEWAY_URL, value: 'http://mindos-orchestrator.{{ $v.namespaces.ops }}:{{ . }}' }
       {{- end }}
       {{- if not $v.org.invite }}
-      - { name: MINDMESH_SECRET, valueFrom: { secretKeyRef: { name: mindmesh, key: secret } } }
+      - { name: MINDMESH_SECRET, valueFrom: {{ include "mindmesh.valueFrom" (list $references (dict "name" "mindmesh" "key" "secret")) }} }
       {{- end }}
       {{- range $w.secrets }}
-      - { name: {{ .variable }}, valueFrom: { secretKeyRef: { name: {{ .secret }}, key: {{ .key }}, optional: true } } }
+      - { name: {{ .variable }}, valueFrom: {{ include "mindmesh.valueFrom" (list $references (dict "name" .secret "key" .key "optional" true)) }} }
       {{- end }}
-      {{- if hasKey $keys "ca-certificates" }}
+      {{- range $variable, $reference := get $references "mindmesh-proxy" | default dict }}
+      - { name: {{ $variable }}, valueFrom: { secretKeyRef: {{ pick $reference "name" "key" | toJson }} } }
+      {{- end }}
+      {{- if or (hasKey $keys "ca-certificates") (hasKey $existingKeys "ca-certificates") }}
       - { name: NODE_EXTRA_CA_CERTS, value: /etc/mindmesh/keys/ca-certificates }
       {{- end }}
       {{- if $v.issuer }}
@@ -73,7 +82,7 @@ containers:
       {{- with $v.expose.address }}
       - { name: MINDMESH_EXPOSE, value: {{ quote . }} }
       {{- end }}
-      - { name: MINDMESH_ISSUER_FILE, value: /etc/mindmesh-issuer/issuer.json }
+      - { name: MINDMESH_ISSUER_FILE, value: /etc/mindmesh-issuer/{{ dig "mindmesh-issuer" "issuer.json" "key" "issuer.json" $references }} }
       - name: MINDMESH_ORG_PODS
         value: {{ $v.namespaces.ops }}/mindmesh=aggregator,{{ $v.namespaces.agents }}/mindmesh=general
           {{- if $v.tailnet.authKey }},{{ $v.namespaces.border }}/mindmesh=orchestrator{{ end }}
@@ -104,6 +113,7 @@ containers:
     {{- $_ := set $tailscale "env" (append $tailscale.env (dict "name" "TS_SERVE_CONFIG" "value" "/etc/tailscale-serve/serve.json")) }}
     {{- $_ = set $tailscale "volumeMounts" (append $tailscale.volumeMounts (dict "name" "serve" "mountPath" "/etc/tailscale-serve" "readOnly" true)) }}
   {{- end }}
+  {{- include "mindmesh.mountAuthKey" (list $root $tailscale) }}
   - {{ toJson $tailscale }}
   {{- end }}
 volumes:
@@ -129,6 +139,9 @@ volumes:
               - { key: {{ quote . }}, path: keys/{{ . }}, mode: 288 } # 0440
               {{- end }}
         {{- end }}
+        {{- range $key, $reference := $existingKeys }}
+        - secret: { name: {{ quote .name }}, items: [{ key: {{ quote .key }}, path: keys/{{ $key }}, mode: 288 }] }
+        {{- end }}
         {{- if and $v.generals (eq $w.role "general") }}
         - configMap:
             name: mindmesh-generals
@@ -142,7 +155,13 @@ volumes:
   {{- range $runKinds }}
   - { name: claude-templates-{{ . }}, configMap: { name: claude-templates-{{ . }}, optional: true } }
   {{- end }}
-  {{- if $isIssuer }}
+  {{- with dig "tailnet" "auth-key" "" $references }}
+  - { name: auth-key, secret: { secretName: {{ quote .name }}, items: [{ key: {{ quote .key }}, path: key }] } }
+  {{- end }}
+  {{- if and $isIssuer (hasKey $references "mindmesh-issuer") }}
+  {{- /* The whole Secret, because revocation lists lie beside the key. */}}
+  - { name: issuer, secret: { secretName: {{ quote $v.org.issuer.name }}, defaultMode: 288 } }
+  {{- else if $isIssuer }}
   - { name: issuer, secret: { secretName: mindmesh-issuer, optional: true, defaultMode: 288 } } # 0440
   {{- else if $isMember }}
   - name: identity
@@ -160,12 +179,15 @@ volumes:
 {{- define "mindmesh.joinedPod" }}
 {{- $pod := include "mindmesh.pod" . | fromYaml }}
 {{- $join := omit (first $pod.containers) "ports" "startupProbe" "livenessProbe" "readinessProbe" }}
-{{- $invite := dict "name" "INVITE" "valueFrom" (dict "secretKeyRef" (dict "name" "mindmesh-invite" "key" "invite")) }}
+{{- $v := (first .).Values.resolved }}
+{{- $selector := dict "name" "mindmesh-invite" "key" "invite" }}
+{{- /* A member must restart after its used invite was deleted. Without both, `join` fails. */}}
+{{- if kindIs "map" $v.org.invite }}{{ $selector = set (pick $v.org.invite "name" "key") "optional" true }}{{ end }}
+{{- $invite := dict "name" "INVITE" "valueFrom" (dict "secretKeyRef" $selector) }}
 {{- $_ := set $join "name" "join" }}
 {{- $_ = set $join "args" (list "join" "$(INVITE)") }}
 {{- $_ = set $join "env" (append $join.env $invite) }}
 {{- $containers := list $join }}
-{{- $v := (first .).Values.resolved }}
 {{- if $v.tailnet.authKey }}
   {{- /* A sidecar, so that it is connected first. The machine's key is on the node's volume. */}}
   {{- $tailscale := omit $v.shipped.tailscale "readinessProbe" }}
@@ -175,6 +197,7 @@ volumes:
   {{- $_ = set $tailscale "restartPolicy" "Always" }}
   {{- $_ = set $tailscale "startupProbe" (merge (dict "periodSeconds" 2 "failureThreshold" 150) $v.shipped.tailscale.readinessProbe) }}
   {{- $_ = set $tailscale "volumeMounts" (list (dict "name" "data" "mountPath" "/var/lib/tailscale" "subPath" "tailscale")) }}
+  {{- include "mindmesh.mountAuthKey" (list (first .) $tailscale) }}
   {{- $containers = prepend $containers $tailscale }}
 {{- end }}
 {{ set $pod "initContainers" $containers | toYaml }}

@@ -14,6 +14,7 @@ only once, so that all templates see the same random secret.
   {{- $_ = set $v "seesCluster" (lookup "v1" "Namespace" "" "kube-system" | empty | not) }}
   {{- $_ = set $v "warnings" list }}
   {{- include "mindmesh.resolvePlatform" . }}
+  {{- include "mindmesh.resolveReferences" . }}
   {{- include "mindmesh.resolveKept" . }}
   {{- include "mindmesh.resolveSettings" . }}
   {{- include "mindmesh.resolveSecrets" . }}
@@ -66,6 +67,12 @@ only once, so that all templates see the same random secret.
   {{- range $key, $value := $kept.org.partnerService }}
     {{- if and (hasKey $v.org "partnerService") (not (hasKey $v.org.partnerService $key)) }}{{ $_ := set $v.org.partnerService $key $value }}{{ end }}
   {{- end }}
+  {{- /* A reference that was removed from git must not keep the Pods waiting for its Secret. */}}
+  {{- range $section := and $v.namesSecrets (list $kept.keys $kept.tailnet) | default list }}
+    {{- range $key, $value := $section }}{{ if kindIs "map" $value }}{{ $_ := unset $section $key }}{{ end }}{{ end }}
+  {{- end }}
+  {{- /* The text of the mesh secret is kept in the Secret `mindmesh`. */}}
+  {{- if kindIs "map" $v.secret }}{{ $_ = set $kept "secret" $v.secret }}{{ else if $v.secret }}{{ $_ = unset $kept "secret" }}{{ end }}
   {{- range $section := list "namespaces" "volumes" "keys" "org" "expose" "tailnet" }}
     {{- range $key, $value := get $v $section }}{{ $_ := set (get $kept $section) $key $value }}{{ end }}
   {{- end }}
@@ -80,7 +87,11 @@ only once, so that all templates see the same random secret.
     {{- $_ = set $v "parts" (list "agents") }}
     {{- $_ = set $v "allParts" $v.parts }}
   {{- end }}
-  {{- $_ = set $v "issuer" ($v.org.issuer | default "{}" | fromJson) }}
+  {{- if kindIs "map" $v.org.issuer }}
+    {{- $_ = set $v "issuer" (dict "org" $v.org.name "keys" $v.org.publicKeys "network" $v.org.network) }}
+  {{- else }}
+    {{- $_ = set $v "issuer" ($v.org.issuer | default "{}" | fromJson) }}
+  {{- end }}
 {{- end }}
 
 {{/* Sets `config`, the mindmesh.yaml of each namespace with nodes, and `custom`, the generals that are not built in. */}}
@@ -110,7 +121,7 @@ only once, so that all templates see the same random secret.
       {{- with regexFind ":[^:/]+$" $image }}
         {{- $jobs = dict "image" (print (trimSuffix . $image) "-agent" .) "editor" (dict "image" (print (trimSuffix . $image) "-editor" .)) }}
       {{- end }}
-      {{- $pullSecrets := prepend $v.imagePullSecrets (and (get $v.keys "registry-auth") "mindmesh-registry") }}
+      {{- $pullSecrets := prepend $v.imagePullSecrets (include "mindmesh.secretOfKey" (list $ "registry-auth")) }}
       {{- with compact $pullSecrets | uniq }}{{ $_ = set $jobs "imagePullSecrets" . }}{{ end }}
       {{- with $v.volumes.storageClass }}{{ $_ = set $jobs "storageClass" . }}{{ end }}
       {{- $_ = set $defaults "jobs" $jobs }}
@@ -122,7 +133,7 @@ only once, so that all templates see the same random secret.
     {{- if or $v.issuer.org (eq ($config.node.org | default "local") "local") }}
       {{- $_ = set $config.node "org" (coalesce $v.issuer.org $v.liveOrg "local") }}
     {{- end }}
-    {{- with dig "mesh" "network" $v.issuer.network $live }}
+    {{- with $v.org.network | default (dig "mesh" "network" $v.issuer.network $live) }}
       {{- if and (ne . "mindmesh") (not $config.mesh.network) }}{{ $_ = set $config.mesh "network" . }}{{ end }}
     {{- end }}
     {{- /* These come with the invite. */}}
@@ -130,52 +141,6 @@ only once, so that all templates see the same random secret.
     {{- $_ = set $v.config $part $config }}
   {{- end }}
   {{- $_ = set $v "readsCluster" (has (dig "tools" "kubernetes" "enabled" false $v.config.agents | toString | lower) (list "true" "yes" "on")) }}
-{{- end }}
-
-{{/* Sets `secrets`: texts by namespace, Secret and field. A namespace gets only the keys that its Pods read. */}}
-{{- define "mindmesh.resolveSecrets" }}
-  {{- $v := .Values.resolved }}
-  {{- $live := lookup "v1" "Secret" $v.namespaces.ops "mindmesh" }}
-  {{- $meshSecret := coalesce $v.secret (dig "data" "secret" "" $live | b64dec) (and $v.seesCluster (randAlphaNum 64)) }}
-  {{- $reference := "[fF]ile\":\"(?:\\./)?keys/[^\"]+" }}
-  {{- $used := list }}
-  {{- $_ := set $v "secrets" dict }}
-  {{- range $part := $v.allParts }}
-    {{- $config := get $v.config $part | default dict }}
-    {{- $fields := list }}
-    {{- $live = lookup "v1" "Secret" (get $v.namespaces $part) "mindmesh" }}
-    {{- if $v.org.invite }}
-      {{- $fields = append $fields (list "mindmesh-invite" "invite" $v.org.invite) }}
-    {{- else if and $config (or $v.secret (not $live) (include "mindmesh.owns" (list $ $live))) }}
-      {{- $fields = append $fields (list "mindmesh" "secret" $meshSecret) }}
-    {{- end }}
-    {{- if eq $part "ops" }}
-      {{- $fields = append $fields (list "mindmesh-issuer" "issuer.json" $v.org.issuer) }}
-    {{- else if or (eq $part "border") $v.org.invite }}
-      {{- $fields = append $fields (list "tailnet" "auth-key" $v.tailnet.authKey) }}
-      {{- with and $v.tailnet.authKey $v.tailnet.loginServer }}{{ $fields = append $fields (list "tailnet" "options" (print "--login-server=" .)) }}{{ end }}
-    {{- end }}
-    {{- range $key, $known := $v.shipped.keys }}
-      {{- $setting := $config }}
-      {{- range splitList "." (get $known "setting") }}{{ $setting = get ($setting | default dict) . }}{{ end }}
-      {{- if and (has $part $known.namespaces) (not (regexMatch $reference (toJson $setting))) }}
-        {{- $fields = append $fields (list $known.secret $known.field (get $v.keys $key)) }}
-        {{- $used = append $used $key }}
-      {{- end }}
-    {{- end }}
-    {{- range regexFindAll $reference (toJson $config) -1 }}
-      {{- $key := base . }}
-      {{- $text := required (printf "the settings refer to keys/%s: add --set-file keys.%s=FILE" $key $key) (get $v.keys $key) }}
-      {{- $fields = append $fields (list "mindmesh-keys" $key $text) }}
-      {{- $used = append $used $key }}
-    {{- end }}
-    {{- $secrets := dict }}
-    {{- range $fields }}
-      {{- if last . }}{{ $_ = merge $secrets (dict (first .) (dict (index . 1) (last . | toString | trim))) }}{{ end }}
-    {{- end }}
-    {{- $_ = set $v.secrets $part $secrets }}
-  {{- end }}
-  {{- $_ = set $v "usedKeys" $used }}
 {{- end }}
 
 {{/*

@@ -3,7 +3,7 @@
 {{- if ne (values $v.namespaces | uniq | len) 4 }}
   {{- fail "namespaces.ops, agents, jobs and border must all differ, because they isolate Secrets from each other" }}
 {{- end }}
-{{- if and $v.org.issuer (not $v.issuer.certificate) }}
+{{- if and $v.org.issuer (kindIs "string" $v.org.issuer) (not $v.issuer.certificate) }}
   {{- fail "org.issuer is not an issuing key: pass --set-file org.issuer=issuer.json" }}
 {{- end }}
 {{- if $v.org.invite }}
@@ -29,13 +29,10 @@
   {{- end }}
 {{- end }}
 {{- if and (or $v.tailnet.authKey $v.org.partners $v.expose.address) (not (or $v.org.issuer $v.org.invite)) }}
-  {{- fail "expose.address, tailnet.authKey and org.partners require org.issuer: run mindmesh org init NAME --dir keys, then pass --set-file org.issuer=keys/issuer.json" }}
+  {{- fail "expose.address, tailnet.authKey and org.partners require org.issuer: run mindmesh org init NAME --dir keys, then pass --set-file org.issuer=keys/issuer.json, or set existingSecrets.org.issuer" }}
 {{- end }}
 {{- if and $v.issuer.org $v.liveOrg (ne $v.issuer.org $v.liveOrg) }}
   {{- fail (printf "the installed nodes belong to the org %s, but org.issuer is for %s, whose nodes would not get their events. To start over, uninstall first" $v.liveOrg $v.issuer.org) }}
-{{- end }}
-{{- if ne (get $v.keys "tls-cert" | empty) (get $v.keys "tls-key" | empty) }}
-  {{- fail "TLS requires both keys.tls-cert and keys.tls-key" }}
 {{- end }}
 
 {{- if regexMatch `:(null|"")|"(to|ports)":\[\]` (toJson ($v.agentEgress | default list)) }}
@@ -68,9 +65,13 @@
     {{- end }}
   {{- end }}
   {{- range $workload := $v.workloads }}
+    {{- $references := get $v.references .namespace }}
+    {{- $named := list }}
+    {{- range $references }}{{ range . }}{{ $named = append $named .name }}{{ end }}{{ end }}
     {{- range .secrets }}
+      {{- $isAllowed := or (has .secret $named) (dig .secret .key "" $references) }}
       {{- with (lookup "v1" "Secret" (get $v.namespaces $workload.namespace) .secret).metadata }}
-        {{- if ne (dig "labels" "app.kubernetes.io/part-of" "" .) "mindmesh" }}
+        {{- if not (or $isAllowed (eq (dig "labels" "app.kubernetes.io/part-of" "" .) "mindmesh")) }}
           {{- fail (printf "nodes would read an existing Secret that does not belong to mindmesh. Choose other namespaces, or allow the Secret: kubectl label secret/%s -n %s app.kubernetes.io/part-of=mindmesh" .name .namespace) }}
         {{- end }}
       {{- end }}

@@ -6,7 +6,7 @@ installed from crds/, so a hook applies those once, with the labels.
 */}}
 {{- $unowned := dict }}
 {{- range empty $v.org.invite | ternary (.Files.Get "files/crds.yaml" | fromYamlArray) list }}
-{{- $_ := set .metadata "annotations" (dict "helm.sh/resource-policy" "keep") }}
+{{- $_ := set .metadata "annotations" (include "mindmesh.unpruned" (list $ "Prune=false,Delete=false") | fromJson | merge (dict "helm.sh/resource-policy" "keep")) }}
 {{- $live := lookup .apiVersion .kind "" .metadata.name }}
 {{- if and $live (not (include "mindmesh.owns" (list $ $live))) }}
   {{- $_ = set .metadata "labels" (dict "app.kubernetes.io/managed-by" "Helm") }}
@@ -53,7 +53,7 @@ spec:
       serviceAccountName: mindmesh-crds
       restartPolicy: Never
       securityContext: { runAsNonRoot: true, runAsUser: 1000, seccompProfile: { type: RuntimeDefault } }
-      {{- with include "mindmesh.pullSecrets" (list $ (list (and (get $v.keys "registry-auth") "mindmesh-registry"))) }}
+      {{- with include "mindmesh.pullSecrets" (list $ (list (include "mindmesh.secretOfKey" (list $ "registry-auth")))) }}
       imagePullSecrets: {{ . }}
       {{- else }}
       imagePullSecrets: {{ (lookup "v1" "ServiceAccount" $v.namespaces.ops "mindmesh").imagePullSecrets | toJson }}

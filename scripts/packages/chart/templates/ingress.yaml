@@ -17,7 +17,7 @@
 {{- $_ := set (first .spec.rules) "host" $host }}
 {{- $_ = mergeOverwrite .metadata.annotations ($given.annotations | default dict) }}
 {{- with $given.className }}{{ $_ = set $ingress.spec "ingressClassName" . }}{{ end }}
-{{- with $given.tlsSecret | default (and (get $v.keys "tls-cert") "mindmesh-tls") }}
+{{- with $given.tlsSecret | default (include "mindmesh.secretOfKey" (list $ "tls-cert")) }}
   {{- $_ = set $ingress.spec "tls" (list (dict "secretName" . "hosts" (list $host))) }}
 {{- end }}
 ---

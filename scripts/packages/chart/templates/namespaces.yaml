@@ -1,5 +1,6 @@
 {{- include "mindmesh.resolve" . }}
 {{- $v := .Values.resolved }}
+{{- $unpruned := include "mindmesh.unpruned" (list $ "Prune=false,Delete=false") | fromJson }}
 {{- range $part := $v.allParts }}
 {{- $name := get $v.namespaces $part }}
 {{- $live := lookup "v1" "Namespace" "" $name }}
@@ -11,6 +12,6 @@
 ---
 apiVersion: v1
 kind: Namespace
-metadata: {{ include "mindmesh.metadata" (list $ (dict "name" $name "labels" $labels)) }}
+metadata: {{ include "mindmesh.metadata" (list $ (dict "name" $name "labels" $labels "annotations" $unpruned)) }}
 {{- end }}
 {{- end }}

@@ -6,10 +6,12 @@
 {{- $replicas := dig $w.name (dig "scaling" "least" $w.replicas $w) $v.replicas | int }}
 {{- $isAutoscaled := and $w.scaling (gt $replicas 0) }}
 {{- $secrets := omit (get $v.secrets $w.namespace) "mindmesh-tls" "mindmesh-registry" }}
+{{- /* Without volumes, its Pods hold the only copies of the events until their successors have replicated them. */}}
+{{- $unpruned := or $v.volumes.enabled (eq $w.namespace "border") | ternary "{}" (include "mindmesh.unpruned" (list $ "Prune=false")) | fromJson }}
 ---
 apiVersion: apps/v1
 kind: {{ $v.kind }}
-metadata: {{ include "mindmesh.metadata" (list $ $metadata) }}
+metadata: {{ include "mindmesh.metadata" (list $ (merge (dict "annotations" $unpruned) $metadata)) }}
 spec:
   {{- if not $isAutoscaled }}
   replicas: {{ $replicas }}
@@ -33,7 +35,10 @@ spec:
     {{- /* Only a changed template restarts Pods. */}}
     {{- $checksum := list (get $v.config $w.namespace) $secrets $v.issuer.keys (and (eq $w.role "general") $v.generals) | toJson | sha256sum }}
     {{- $annotations := dict "mindmesh.dev/checksum" $checksum }}
-    {{- if $v.org.invite }}{{ $_ := set $annotations "kubectl.kubernetes.io/default-container" "mindmesh" }}{{ end }}
+    {{- if or $v.org.invite (kindIs "map" $v.org.issuer) }}{{ $_ := set $annotations "kubectl.kubernetes.io/default-container" "mindmesh" }}{{ end }}
+    {{- if $v.needsMeshSecret }}
+      {{- $_ := set $annotations "mindmesh.dev/requires" "The Secret mindmesh with the key secret, which `helm template` cannot generate. Create it, or name another in existingSecrets.secret (docs/kubernetes.md#install-with-argo-cd-or-flux)." }}
+    {{- end }}
     metadata: {{ include "mindmesh.podMetadata" (list $ $labels $annotations) }}
     spec: {{- include (empty $v.org.invite | ternary "mindmesh.pod" "mindmesh.joinedPod") (list $ $w) | indent 6 }}
 {{- if not $w.isCustom }}
