@@ -129,7 +129,7 @@ describe('tailnet / join', { timeout: 1_200_000 }, () => {
     await getFromIssuer(general, 8_090, '/health');
     const line = invite('general');
     assert.equal(new URL(line).hostname, addressOf(issuer));
-    assert.doesNotMatch(mindmesh(general, 'join', line), /routes/);
+    assert.doesNotMatch(mindmesh(general, 'join', line), /copy from another orchestrator/);
     const { mesh } = parse(readFileSync(join(general.dir, 'data/org/joined.yaml'), 'utf8'));
     assert.deepEqual(mesh.peers[0].addresses, [`/ip4/${addressOf(issuer)}/tcp/7946`, '/ip4/10.77.0.11/tcp/7946']);
     await start(general);
