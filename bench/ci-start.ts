@@ -17,13 +17,12 @@ import { newcomer } from '../test/host/newcomer.ts';
 import { thisMachine } from './machine.ts';
 import { childrenSeconds, cpuSeconds } from './process-cpu.ts';
 
-const USAGE = `node bench/ci-start.ts [--against COMMIT] [--node PATH]
+const USAGE = `node bench/ci-start.ts [--against COMMIT]
 
 Measures the download and the processor time of scripts/mindmesh.sh at HEAD until its first request to the model.
 Each job has an empty home directory and the system's Node. Requires Linux.
 
   --against  also measures this commit
-  --node     a Node that needs no download (24 or newer). Default: the one that runs this script
 `;
 const ROOT = resolve(import.meta.dirname, '..');
 
@@ -90,9 +89,7 @@ async function measureCpuSeconds(action: string, home: string, env: Variables): 
 }
 
 async function main(): Promise<number> {
-  const { values } = parseArgs({
-    options: { against: { type: 'string' }, node: { type: 'string', default: process.execPath } },
-  });
+  const { values } = parseArgs({ options: { against: { type: 'string' } } });
   const dir = mkdtempSync(join(tmpdir(), 'mindmesh-ci-start-'));
   try {
     await writeRelease(dir);
@@ -113,7 +110,9 @@ async function main(): Promise<number> {
     await measure('commit', pinned, cached);
     await measure("commit, in the CI's cache", pinned, { MINDMESH_CI_CACHE: cached.MINDMESH_CI_CACHE });
     await measure("commit, in the machine's cache", pinned, cached);
-    await measure('commit, with a newer Node', pinned, { PATH: `${dirname(values.node)}${delimiter}${PATH}` });
+    await measure("commit, with the project's Node", pinned, {
+      PATH: `${dirname(process.execPath)}${delimiter}${PATH}`,
+    });
     if (values.against !== undefined) await measure(values.against, extract(values.against, join(dir, 'against')));
     return 0;
   } finally {

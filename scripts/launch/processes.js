@@ -9,6 +9,9 @@ for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(name, () => con
 /** Aborted with the name of a signal, so that partial files are removed before the process ends. */
 export const interruption = controller.signal;
 
+/** The variables that a program needs to start, and none of the caller's secrets. */
+export const BARE_ENV = { PATH: process.env.PATH, LD_LIBRARY_PATH: process.env.LD_LIBRARY_PATH };
+
 /**
  * Standard output belongs to the result.
  * @param {string} message

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SCRIPT_BYTES } from '../packages/one-file-format.js';
-import { LaunchError, log, run, unpack } from './processes.js';
+import { BARE_ENV, LaunchError, log, run, unpack } from './processes.js';
 
 const CHECKSUMS = 'SHA256SUMS';
 const MAX_DOWNLOAD_BYTES = 256 * 1024 * 1024;
@@ -40,8 +40,7 @@ export async function downloadPackage({ tag, asset, repository }, work) {
   const program = join(work, 'program');
   mkdirSync(program);
   await unpack(bytes.subarray(SCRIPT_BYTES), program, ['-z']);
-  const env = { PATH: process.env.PATH };
-  const { status, stderr } = await run(join(program, 'bin/mindmesh'), ['--version'], { cwd: work, env });
+  const { status, stderr } = await run(join(program, 'bin/mindmesh'), ['--version'], { cwd: work, env: BARE_ENV });
   if (status !== 0) return skip(`${asset} does not start: ${stderr.trim()}`);
   log(`verified the checksum of ${asset}`);
   return program;
