@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { parse } from 'yaml';
 import { isWorkload, type Manifest, refOf } from '../../../scripts/bootstrap/manifest.ts';
 import { validateNode } from '../../../scripts/bootstrap/validate.ts';
+import { blocksOf } from '../../journeys/manual.ts';
+import { read } from '../../unit/docs/pages.ts';
 import { HELM_3, HOME, INVITE, ISSUER, PARTNERS, readWarnings, render, TAILNET } from './render.ts';
 
 const PLACEMENT = {
@@ -80,6 +83,14 @@ for (const [name, install] of Object.entries(INSTALLS)) {
     assert.deepEqual(render({ ...install, ...VALUES }, { helm: HELM_3 }), objects);
   });
 }
+
+test('chart / placement / the example of the manual takes effect', () => {
+  const example = blocksOf(read('docs/reference/kubernetes.md'), 'yaml').find((block) => block.includes('tolerations'));
+  const values = parse(example ?? '');
+  const objects = render({ ...HOME, ...values });
+  assert.equal(readWarnings(objects), undefined);
+  assert.deepEqual(objects.find(isWorkload)?.spec.template.spec.tolerations, values.tolerations);
+});
 
 test('chart / placement / no quota of the chart applies to its Pods, whatever their priority class', () => {
   const objects = render({ ...HOME, tailnet: TAILNET, priorityClassName: 'mindmesh-run-stranger' });

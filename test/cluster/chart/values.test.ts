@@ -3,6 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
+import { parseInvite } from '../../../daemon/credentials/pasted-invite.ts';
 import { isWorkload } from '../../../scripts/bootstrap/manifest.ts';
 import { ChartValuesSchema, DEFAULT_VALUES } from '../../../scripts/packages/chart-values.ts';
 import { runProgram } from '../../../scripts/run-program.ts';
@@ -97,8 +98,11 @@ test('chart / values / a text without an invite is reported, and never printed',
       'org.invite is not a complete invite (URL#TOKEN.KEY). Copy it again from the output of `mindmesh org invite`.',
     );
   }
-  for (const invite of [`<${INVITE}>.\n`, `mindmesh join ${INVITE.slice(0, 60)}\n  ${INVITE.slice(60)}`])
+  const wrap = (lineBreak: string) => `mindmesh join ${INVITE.slice(0, 60)}${lineBreak}${INVITE.slice(60)}`;
+  for (const invite of [`<${INVITE}>.\n`, ...[' \\\n  ', '\r\n> ', '│\n│ ', '\u200b'].map(wrap)]) {
+    assert.ok(parseInvite(invite), invite);
     assert.equal(readWarnings(render({ org: { invite } })), undefined);
+  }
 });
 
 test('chart / values / Helm shows the defaults, and a README with every value', () => {

@@ -55,7 +55,8 @@ async function problemOf(block: string): Promise<string | undefined> {
 
 /** Helm's values hold one configuration for each part. */
 function splitHelmValues(block: string): string[] {
-  return /^settings:/m.test(block) ? Object.values(parse(block).settings).map((part) => stringify(part)) : [block];
+  if (!/^(?:settings|expose|nodeSelector):/m.test(block)) return [block];
+  return Object.values(parse(block).settings ?? {}).map((part) => stringify(part));
 }
 
 describe('the manual', () => {
