@@ -13,7 +13,17 @@ import { waitFor } from '../../support/wait-for.ts';
 import { giveDaemonImage } from '../daemon-pods.ts';
 import { kubectl } from '../kubectl.ts';
 import { giveImage } from '../own-images.ts';
-import { manual, mindmesh, nodePods, REPOSITORY, ROOT, shell, tagImage, whileWebhooksArrive } from './operator.ts';
+import {
+  awaitImage,
+  manual,
+  mindmesh,
+  nodePods,
+  REPOSITORY,
+  ROOT,
+  shell,
+  tagImage,
+  whileWebhooksArrive,
+} from './operator.ts';
 
 const SECRET = 'what GitHub signs with';
 const SUITE = { timeout: 1_800_000 };
@@ -28,18 +38,6 @@ const useHelm = (program: string) => {
 const writeValues = (values: object) => writeFileSync(join(dir, 'values.yaml'), JSON.stringify(values));
 const status = async (namespace: string) => JSON.parse(await mindmesh(namespace, 'status', '--output=json'));
 const secrets = (namespace: string) => kubectl(['get', 'secrets', '-n', namespace, '-ojsonpath={.items[*].data}']);
-const images = async () => {
-  const all = await kubectl([
-    'get',
-    'pods',
-    '-A',
-    '-lapp.kubernetes.io/part-of=mindmesh',
-    '-ojsonpath={..containers[*].image}',
-  ]);
-  return [...new Set(all.split(' '))].join();
-};
-const awaitImage = (tag: string) =>
-  waitFor(`Pods of ${tag}`, async () => (await images()) === `${REPOSITORY}:${tag}`, 180_000);
 
 /** `helm --wait` may return before an autoscaler has raised a new StatefulSet to its minimum. */
 async function areScaledAndReady() {
@@ -69,6 +67,13 @@ describe('cluster / installs / Helm / a new release', SUITE, () => {
     );
   });
 
+  test('nor does it with an incomplete invite', async () => {
+    assert.match(
+      await type(`${UPGRADE} --install --set org.invite=http://mesh.example.org`, 1),
+      /not a complete invite/,
+    );
+  });
+
   test('it leaves a namespace that exists as it is', async () => {
     await type('kubectl create namespace mindmesh');
     writeValues({});
@@ -83,11 +88,18 @@ describe('cluster / installs / Helm / a new release', SUITE, () => {
     const keys = await secrets('mindmesh');
     await whileWebhooksArrive('mindmesh', SECRET, async () => {
       await type(`${UPGRADE} --set image=${REPOSITORY}:0.2.1`);
-      await awaitImage('0.2.1');
+      await awaitImage(`${REPOSITORY}:0.2.1`);
     });
     assert.equal(await secrets('mindmesh'), keys);
     assert.equal((await status('mindmesh')).org, 'acme');
     assert.match(await type(`${UPGRADE} --set namespaces.ops=other`, 1), /must stay mindmesh/);
+  });
+
+  test('an unknown value is reported, and restarts nothing', async () => {
+    const generations = () => kubectl(['get', 'statefulsets', '-A', '-ojsonpath={..metadata.generation}']);
+    const before = await generations();
+    assert.match(await type(`${UPGRADE} --reuse-values --set setings.ops.node.region=north`), /WARNING.*setings/s);
+    assert.equal(await generations(), before);
   });
 
   test('the next upgrade replaces a Pod that cannot start', async () => {
@@ -136,7 +148,7 @@ describe(`cluster / installs / Helm / a release of ${INSTALLED_RELEASE}`, SUITE,
     await whileWebhooksArrive('ops', SECRET, async () => {
       assert.match(await type(`${UPGRADE} --reuse-values --dry-run=server`), /-n ops deployment\/mindos-orchestrator/);
       assert.match(await type(manual('helm upgrade')), /have no volumes/);
-      await awaitImage('0.2.0');
+      await awaitImage(`${REPOSITORY}:0.2.0`);
     });
     assert.equal(await secrets('ops'), keys);
     assert.equal((await status('ops')).org, 'acme');

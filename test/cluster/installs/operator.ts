@@ -61,6 +61,13 @@ export async function nodePods(): Promise<Record<string, string>> {
   );
 }
 
+/** Waits until all Pods of nodes have this image. */
+export async function awaitImage(image: string): Promise<void> {
+  const list = ['get', 'pods', '-A', '-lapp.kubernetes.io/part-of=mindmesh', '-ojsonpath={..containers[*].image}'];
+  const haveIt = async () => (await kubectl(list)).split(' ').every((each) => each === image);
+  await waitFor(`Pods of ${image}`, haveIt, 180_000);
+}
+
 /** Sends webhooks before, during and after each change, and asserts that all that got 202 are done. */
 export async function whileWebhooksArrive(
   namespace: string,
