@@ -13,7 +13,7 @@ export function blocksOf(text: string, language: string): string[] {
 }
 
 /** Returns the text from a heading of the manual to the next one. */
-function readSection(page: string, heading: string): string {
+export function readSection(page: string, heading: string): string {
   return (
     `\n${readPage(page)}`.split(/\n(?=##+ )/).find((each) => each.trimStart().startsWith(`${heading}\n`)) ??
     assert.fail(`${page} lacks ${heading}`)

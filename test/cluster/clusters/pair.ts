@@ -39,10 +39,10 @@ export function page(part: string): string {
 }
 
 /**
- * Returns the clusters that the runner has started for a test file. Before its tests they get images and, by default, an
- * incident.
+ * Returns the clusters that the runner has started for a test file. By default, they get the image and an incident
+ * before its tests, and the directory gets the chart.
  */
-export async function openPair(testFile: string, { hasIncident = true } = {}): Promise<Pair> {
+export async function openPair(testFile: string, { hasIncident = true, hasRelease = true } = {}): Promise<Pair> {
   const dir = mkdtempSync(join(tmpdir(), 'mindmesh-clusters-'));
   const cwd = join(dir, 'checkout');
   const toolbox = await openToolbox();
@@ -54,6 +54,7 @@ export async function openPair(testFile: string, { hasIncident = true } = {}): P
   before(async () => {
     mkdirSync(cwd);
     process.env.PATH = `${dirname(await installHelm())}:${process.env.PATH}`;
+    if (!hasRelease) return;
     writeChart(join(cwd, 'mindmesh-chart-0.2.0.tgz'), '0.2.0', IMAGE);
     const archive = await daemonImage();
     await Promise.all([home, eu].map((site) => site.loadImage(archive, [IMAGE, NEXT_IMAGE])));

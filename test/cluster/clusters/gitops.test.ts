@@ -1,0 +1,155 @@
+// A platform team installs two clusters from its private registry, only with `helm template | kubectl apply` and with
+// Secrets of its own, as the manual's sections on Argo CD and Flux say.
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+import { parse, stringify } from 'yaml';
+import type { StatusView } from '../../../protocols/api/operator.ts';
+import { NODE, NODE_ADDRESS } from '../../../scripts/cluster/cluster.ts';
+import { blocksOf, fillIn, readSection } from '../../journeys/manual.ts';
+import { postWebhook } from '../../support/github.ts';
+import { waitFor } from '../../support/wait-for.ts';
+import { MODEL_KEY, startKeyedModel } from '../installs/keyed-model.ts';
+import { ingestUrl, whileWebhooksArrive } from '../installs/operator.ts';
+import { WAIT_MS } from './incident.ts';
+import { openPair } from './pair.ts';
+import { type PublishedRelease, publishRelease } from './published-release.ts';
+import type { Site } from './site.ts';
+
+const GUIDES = {
+  home: readSection('docs/kubernetes.md', '## Install with Argo CD or Flux'),
+  eu: readSection('docs/clusters.md', '## Join with Argo CD or Flux'),
+};
+const PULL_SECRET = 'acme-registry';
+const PLACEMENT = {
+  nodeSelector: { pool: 'agents' },
+  tolerations: [{ key: 'dedicated', value: 'agents', effect: 'NoSchedule' }],
+  priorityClassName: 'platform',
+  commonLabels: { team: 'platform' },
+};
+
+const { home, eu, write } = await openPair(import.meta.filename, { hasIncident: false, hasRelease: false });
+const models = { home: await startKeyedModel(), eu: await startKeyedModel() };
+let release: PublishedRelease;
+
+/** Returns the block of a guide that contains the text, with the addresses of this test. */
+function block(guide: keyof typeof GUIDES, part: string): string {
+  const blocks = ['sh', 'yaml'].flatMap((language) => blocksOf(GUIDES[guide], language));
+  const found = blocks.find((each) => each.includes(part)) ?? assert.fail(`the guide has no block with ${part}`);
+  return found.replaceAll('registry.example.org', release.location).replaceAll('mesh.example.org', NODE_ADDRESS);
+}
+
+function readValues(guide: keyof typeof GUIDES) {
+  const withServer = { 'provider: anthropic': `provider: anthropic, baseUrl: '${models[guide].url}'` };
+  return fillIn(block(guide, 'existingSecrets'), withServer);
+}
+
+/** Returns the guide's `helm template`, without the pipe. */
+function renderCommand(guide: keyof typeof GUIDES): string {
+  return block(guide, 'helm template').split('|')[0] ?? '';
+}
+
+function apply(site: Site, guide: keyof typeof GUIDES): Promise<string> {
+  return site.type(`set -o pipefail; ${renderCommand(guide)} | kubectl apply -f -`);
+}
+
+async function createPullSecret(site: Site, namespace: string): Promise<void> {
+  await site.type(`kubectl create secret docker-registry ${PULL_SECRET} -n ${namespace} \
+    --from-file=.dockerconfigjson=${release.authFile}`);
+}
+
+async function assertPulled(site: Site): Promise<void> {
+  assert.match(
+    await site.readPod('.status.containerStatuses[0].imageID'),
+    new RegExp(`^${release.location}/mindmesh@`),
+  );
+}
+
+/** Returns what changes when a workload is updated, a Pod replaced or a container restarted. */
+function listRunning(site: Site): Promise<string> {
+  const columns = 'NAME:.metadata.name,UID:.metadata.uid,GENERATION:.metadata.generation,RESTARTS:..restartCount';
+  return site.type(
+    `kubectl get statefulsets,pods -A -l app.kubernetes.io/part-of=mindmesh -o custom-columns=${columns}`,
+  );
+}
+
+describe('cluster / clusters / GitOps', { timeout: 1_800_000 }, () => {
+  before(async () => {
+    release = await publishRelease([home.cluster, eu.cluster]);
+  });
+
+  after(() => Promise.all([release?.stop(), models.home.stop(), models.eu.stop()]));
+
+  test('the home cluster pulls chart and image, and starts with existing Secrets', async () => {
+    await home.type(block('home', 'org init'));
+    write('anthropic', `${MODEL_KEY}\n`);
+    await home.type(block('home', 'create secret'));
+    for (const namespace of ['mindmesh', 'mindmesh-agents']) await createPullSecret(home, namespace);
+    const [publicKey] = JSON.parse(await home.type('cat acme-keys/issuer.json')).keys;
+    const values = parse(fillIn(readValues('home'), { PUBLIC_KEY: publicKey }) + block('eu', 'expose:'));
+    values.existingSecrets.keys['registry-auth'] = { name: PULL_SECRET, key: '.dockerconfigjson' };
+    write('values.yaml', stringify(values));
+    await home.type(block('home', 'helm template'));
+    await assertPulled(home);
+  });
+
+  test("it stores only webhooks with the Secret's signature, and calls the model with the Secret's key", async () => {
+    const forged = await postWebhook(await ingestUrl('mindmesh'), 'another secret', { event: 'ping', payload: {} });
+    assert.equal(forged.status, 403);
+    const answers = models.home.countAnswers();
+    await whileWebhooksArrive('mindmesh', (await home.type('cat webhook-secret')).trim());
+    assert.ok(models.home.countAnswers() > answers);
+  });
+
+  test('the Pod of the second cluster waits for a machine of its pool', async () => {
+    await home.type(block('eu', 'org invite'));
+    await eu.type(block('eu', 'create secret'));
+    await createPullSecret(eu, 'mindmesh-agents');
+    await eu.type('kubectl create priorityclass platform --value=1000');
+    write('eu.yaml', readValues('eu') + stringify({ ...PLACEMENT, imagePullSecrets: [{ name: PULL_SECRET }] }));
+    await eu.type(`kubectl taint node ${NODE} dedicated=agents:NoSchedule`);
+    await apply(eu, 'eu');
+    const readReason = () => eu.readPod('.status.conditions[?(@.type=="PodScheduled")].message');
+    // The scheduler checks taints first, so this message also shows that the Pod tolerates them.
+    await waitFor('the selector to exclude the machine', async () => /selector/.test(await readReason()), WAIT_MS);
+    assert.equal(await eu.readPod('.spec.priority'), '1000');
+    assert.equal(await eu.readPod('.metadata.labels.team'), 'platform');
+  });
+
+  test('on that machine it joins with the invite of a Secret, and answers', async () => {
+    await eu.type(`kubectl label node ${NODE} pool=agents`);
+    assert.match(await eu.type(block('eu', 'helm template')), /1 of 1 answered/);
+    assert.ok(models.eu.countAnswers() > 0);
+    await assertPulled(eu);
+  });
+
+  for (const [guide, site, file] of [
+    ['home', home, 'values.yaml'],
+    ['eu', eu, 'eu.yaml'],
+  ] as const) {
+    test(`${guide}: the output is the same twice, and neither it nor the values hold a secret`, async () => {
+      const output = await site.type(renderCommand(guide));
+      assert.equal(await site.type(renderCommand(guide)), output);
+      assert.doesNotMatch(output, /^kind: Secret$/m);
+      const inGit = output + (await site.type(`cat ${file}`));
+      const secrets = (await site.type('cat mesh-secret webhook-secret anthropic invite')).trim().split('\n');
+      for (const secret of secrets) assert.ok(!inGit.includes(secret), secret);
+      assert.doesNotMatch(inGit, /PRIVATE KEY/);
+    });
+
+    test(`${guide}: applying it again changes and restarts nothing`, async () => {
+      const running = await listRunning(site);
+      await site.type(`set -o pipefail; ${renderCommand(guide)} | kubectl diff -f -`);
+      await apply(site, guide);
+      assert.equal(await listRunning(site), running);
+    });
+  }
+
+  test('the joined Pod restarts with its used invite, and without its Secret', async () => {
+    const { peer } = await eu.mindmesh<StatusView>('status');
+    await eu.replacePod();
+    await eu.type('kubectl delete secret acme-invite -n mindmesh-agents');
+    await eu.replacePod();
+    assert.equal((await eu.mindmesh<StatusView>('status')).peer, peer);
+    assert.match(await eu.type(eu.inPod('mindmesh org verify')), /1 of 1 answered/);
+  });
+});
