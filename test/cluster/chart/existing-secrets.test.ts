@@ -1,11 +1,10 @@
 // The chart with Secrets that its user creates, as `helm template` renders it.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
-import { parse, parseAllDocuments } from 'yaml';
+import { test } from 'node:test';
+import { parse } from 'yaml';
 import { createOrg } from '../../../daemon/credentials/org-folder.ts';
 import {
   containerOf,
@@ -18,28 +17,9 @@ import {
 } from '../../../scripts/bootstrap/manifest.ts';
 import { validateNode } from '../../../scripts/bootstrap/validate.ts';
 import { KNOWN_KEYS, SECRET_TYPES } from '../../../scripts/deploy/known-keys.ts';
-import { writeChart } from '../../../scripts/packages/kubernetes.ts';
-import { installHelm, installHelm3 } from '../../../scripts/packages/programs.ts';
 import { runProgram } from '../../../scripts/run-program.ts';
 import { fillIn, readExamples } from '../../journeys/manual.ts';
-
-const dir = mkdtempSync(join(tmpdir(), 'mindmesh-existing-secrets-'));
-after(() => rmSync(dir, { recursive: true }));
-const [helm3, helm4] = [await installHelm3(), await installHelm()];
-const chart = join(dir, 'chart.tgz');
-writeChart(chart, '0.2.0', 'mindmesh:0.2.0');
-
-function templateText(values: object, helm = helm4): string {
-  return runProgram(helm, ['template', 'mindmesh', chart, '--values=-'], { input: JSON.stringify(values) });
-}
-
-function parseObjects(yaml: string): Manifest[] {
-  return parseAllDocuments(yaml).flatMap((document) => document.toJS() ?? []);
-}
-
-function template(values: object): Manifest[] {
-  return parseObjects(templateText(values));
-}
+import { CHART, dir, HELM_3, HELM_4, parseObjects, render, renderText } from './render.ts';
 
 const acme = await createOrg(join(dir, 'acme'), { org: 'acme', network: 'mindmesh' }, Date.now() / 1_000);
 const [homeYaml] = readExamples('docs/kubernetes.md', '## Install with Argo CD or Flux').yaml;
@@ -63,9 +43,9 @@ function findWorkload(objects: readonly Manifest[], name: string) {
   return objects.filter(isWorkload).find(({ metadata }) => metadata.name === name) ?? assert.fail(`no ${name}`);
 }
 
-/** Returns what the comments of the output ask for, as `NAMESPACE/NAME KEY`. */
+/** Returns what the notes, or the comments of the output, ask for, as `NAMESPACE/NAME KEY`. */
 function listRequired(yaml: string): string[] {
-  return [...yaml.matchAll(/^# Secret (\S+), key (\S+):/gm)].map(([, secret, key]) => `${secret} ${key}`);
+  return [...yaml.matchAll(/^[# ]+Secret (\S+), key (\S+):/gm)].map(([, secret, key]) => `${secret} ${key}`);
 }
 
 test('cluster / existing secrets / the values of the guide render no Secret, and the same bytes each time', () => {
@@ -83,10 +63,14 @@ test('cluster / existing secrets / the values of the guide render no Secret, and
     ],
     [EU, ['mindmesh-agents/acme-invite invite', 'mindmesh-agents/acme-model anthropic']],
   ]) {
-    const yaml = templateText(values);
-    assert.equal(templateText(values), yaml);
-    assert.deepEqual(parseObjects(templateText(values, helm3)), parseObjects(yaml));
+    const yaml = renderText(values);
+    assert.equal(renderText(values), yaml);
+    assert.deepEqual(render(values, { helm: HELM_3 }), parseObjects(yaml));
     assert.deepEqual(listRequired(yaml), required);
+    const notes = runProgram(HELM_4, ['install', 'mindmesh', CHART, '--dry-run=client', '--values=-'], {
+      input: JSON.stringify(values),
+    }).split('\nNOTES:')[1];
+    assert.deepEqual(listRequired(notes ?? ''), required);
     assert.doesNotMatch(yaml, /^kind: Secret$|mindmesh\.dev\/(requires|warnings)/m);
     const namespaces = new Set<string | undefined>([undefined]);
     for (const object of parseObjects(yaml)) {
@@ -98,7 +82,7 @@ test('cluster / existing secrets / the values of the guide render no Secret, and
 
 test('cluster / existing secrets / nodes start with Secrets that end with a newline', async () => {
   const keys = { ...HOME.existingSecrets.keys, 'github-token': { name: 'acme-nodes', key: 'github' } };
-  const yaml = templateText(withSecrets(HOME, { keys }));
+  const yaml = renderText(withSecrets(HOME, { keys }));
   const objects = parseObjects(yaml);
   for (const line of listRequired(yaml)) {
     const [namespace, name = '', key = ''] = line.split(/[/ ]/);
@@ -117,7 +101,7 @@ test('cluster / existing secrets / nodes start with Secrets that end with a newl
 test('cluster / existing secrets / every key is required where its value would be stored, and nowhere else', () => {
   const tailnet = { loginServer: 'https://hs.example.org' };
   const values = withSecrets({ ...HOME, tailnet }, { keys: PREDEFINED, tailnet: { authKey: AUTH_KEY } });
-  const yaml = templateText({ ...values, settings: {} });
+  const yaml = renderText({ ...values, settings: {} });
   const objects = parseObjects(yaml);
   assert.deepEqual(objects.filter(({ kind }) => kind === 'Secret').map(refOf), [
     'secret/tailnet-state -n mindmesh-border',
@@ -152,8 +136,8 @@ test('cluster / existing secrets / every key is required where its value would b
 test('cluster / existing secrets / an invite in a Secret installs what its value would', () => {
   const tailnet = { loginServer: 'https://hs.example.org' };
   const values = withSecrets({ ...EU, tailnet }, { tailnet: { authKey: AUTH_KEY } });
-  const objects = template(values);
-  const inline = template({
+  const objects = render(values);
+  const inline = render({
     ...values,
     existingSecrets: {},
     keys: { anthropic: 'key' },
@@ -175,15 +159,15 @@ test('cluster / existing secrets / an invite in a Secret installs what its value
     secretName: 'own-tailnet',
     items: [{ key: 'auth', path: 'key' }],
   });
-  assert.throws(() => template({ ...EU, volumes: { enabled: false } }), /an invite admits one node/);
+  assert.throws(() => render({ ...EU, volumes: { enabled: false } }), /an invite admits one node/);
   assert.throws(
-    () => template(withSecrets(HOME, { org: { ...HOME.existingSecrets.org, ...EU.existingSecrets.org } })),
+    () => render(withSecrets(HOME, { org: { ...HOME.existingSecrets.org, ...EU.existingSecrets.org } })),
     /invite is for another cluster/,
   );
 });
 
 test('cluster / existing secrets / an issuing key that contradicts the values stops the orchestrator', async () => {
-  const [check] = findWorkload(template(HOME), 'mindos-orchestrator').spec.template.spec.initContainers ?? [];
+  const [check] = findWorkload(render(HOME), 'mindos-orchestrator').spec.template.spec.initContainers ?? [];
   const { command = [], args = [], env = [] } = check ?? {};
   const run = (file: string) => {
     const variables = { ...Object.fromEntries(env.map(({ name, value }) => [name, value])), ISSUER_FILE: file };
@@ -207,18 +191,18 @@ test('cluster / existing secrets / an issuing key that contradicts the values st
 });
 
 test('cluster / existing secrets / they change no layout, and a missing mesh secret is explained', () => {
-  const bare = templateText({});
+  const bare = renderText({});
   assert.deepEqual(listRequired(bare), ['agents/mindmesh secret', 'ops/mindmesh secret']);
   for (const { spec } of parseObjects(bare).filter(isWorkload))
     assert.match(spec.template.metadata.annotations?.['mindmesh.dev/requires'] ?? '', /existingSecrets\.secret/);
-  const named = template({ existingSecrets: { secret: { name: 'mindmesh', key: 'secret' } } });
+  const named = render({ existingSecrets: { secret: { name: 'mindmesh', key: 'secret' } } });
   assert.deepEqual(named.map(refOf), parseObjects(bare).map(refOf));
 });
 
 test('cluster / existing secrets / pruning spares the objects whose deletion loses data', () => {
   const listSpared = (values: object) =>
     new Set(
-      template(values)
+      render(values)
         .filter(({ metadata }) => metadata.annotations?.['argocd.argoproj.io/sync-options']?.includes('Prune=false'))
         .map(({ kind }) => kind),
     );
@@ -244,5 +228,5 @@ test('cluster / existing secrets / mistakes are named with their fix', () => {
       /mindmesh\/github, which the chart would overwrite/,
     ],
   ];
-  for (const [values, message] of mistakes) assert.throws(() => template(values), message);
+  for (const [values, message] of mistakes) assert.throws(() => render(values), message);
 });

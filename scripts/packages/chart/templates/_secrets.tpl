@@ -106,7 +106,8 @@ by the chart's own names of Secret and field. A namespace gets only the keys tha
     {{- range $fields := $references }}
       {{- range $fields }}
         {{- $isMissing := and $v.seesCluster (not (dig "data" .key "" (lookup "v1" "Secret" $namespace .name))) }}
-        {{- $lines = append $lines (printf "Secret %s/%s, key %s: %s%s" $namespace .name .key .path (ternary " (missing)" "" $isMissing)) }}
+        {{- $remark := eq .path "existingSecrets.org.invite" | ternary " (until the node has joined)" (ternary " (missing)" "" $isMissing) }}
+        {{- $lines = append $lines (printf "Secret %s/%s, key %s: %s%s" $namespace .name .key .path $remark) }}
       {{- end }}
     {{- end }}
     {{- if and $v.needsMeshSecret (has $part $v.parts) }}
