@@ -30,7 +30,7 @@ import {
 } from './invites.ts';
 import { isRenewalDue } from './issue.ts';
 import { readJws } from './jws.ts';
-import { type IssuerFile, readIssuer } from './org-files.ts';
+import { type IssuerFile, readIssuer, readIssuerExpiry } from './org-files.ts';
 import { issueMemberFile, loadValidIssuer } from './org-folder.ts';
 import { openPod } from './pods.ts';
 import type { CredentialRecord } from './record.ts';
@@ -163,7 +163,9 @@ export class Issuer {
     const currentClaims = readUnverifiedClaims(credential.node);
     // After the root key was replaced, nodes move to the new one at once.
     const isSameRoot = readRootKeyId(credential.issuer) === readRootKeyId(issuer.certificate);
-    if (currentClaims && isSameRoot && !isRenewalDue(currentClaims, this.#now())) return { revocations };
+    // A credential ends with its issuing key, so after a late rotation it cannot wait for half of its lifetime.
+    const isCutShort = holder.expiresAt < Math.min(currentClaims?.exp ?? 0, readIssuerExpiry(issuer)) * 1_000;
+    if (currentClaims && isSameRoot && !isCutShort && !isRenewalDue(currentClaims, this.#now())) return { revocations };
     return { membership: await this.#issue(issuer, peer, toRights(holder)), revocations };
   }
 

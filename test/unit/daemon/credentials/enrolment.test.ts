@@ -18,7 +18,7 @@ import { pickPort } from '../../../../daemon/dev/ports.ts';
 import { enrolmentRoutes } from '../../../../daemon/http/routes/enrolment.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { type PeerId, parsePeerId } from '../../../../protocols/ids.ts';
-import { computeKeyId } from '../../../../protocols/orgs/credential.ts';
+import { CREDENTIAL_TIMES, computeKeyId } from '../../../../protocols/orgs/credential.ts';
 import { fakeIdentity } from '../../../fakes/fake-identity.ts';
 import { ManualClock, manualRuntime } from '../../../fakes/manual-runtime.ts';
 import { serveRoutes } from '../../../support/http-servers.ts';
@@ -328,3 +328,20 @@ test('enrolment / after a stolen issuing key is replaced and revoked, issuers an
   });
   assert.equal(new Set(certificates()).size, 1);
 });
+
+for (const [when, hours] of Object.entries({ 'just before': 1, after: 3 })) {
+  test(`enrolment / a credential that ends with its issuing key is renewed when the key is rotated ${when} that`, async (t) => {
+    const { clock, dir, first, invite } = await orgOf(t);
+    await replaceIssuer(dir, NOW - CREDENTIAL_TIMES.issuer + 2 * 3_600);
+    const self = fakeIdentity(PEER);
+    const { url, member } = await joinOrg(await invite(), self);
+    const renew = async () => (await enrol(url, { credential: member.credential }, self)).membership;
+    assert.equal(await renew(), undefined);
+    first.membership.stop();
+    await clock.advance(hours * HOUR_MS);
+    await replaceIssuer(dir, NOW + hours * 3_600);
+    const { credential } = (await renew()) ?? assert.fail('the credential was not renewed');
+    const { expiresAt } = await first.membership.credentials.check(credential, PEER);
+    assert.equal(expiresAt, NOW * 1_000 + (hours + 24) * HOUR_MS);
+  });
+}
