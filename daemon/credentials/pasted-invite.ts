@@ -26,6 +26,9 @@ export function parseInvite(text: string): InviteLink | undefined {
 export function describeInvalidInvite(text: string): string {
   const source = 'the output of `mindmesh org invite`';
   const joined = splitWords(text).join('');
+  // Kubernetes passes on the reference if an optional Secret is missing.
+  if (joined === '$(INVITE)')
+    return 'the variable INVITE is not set. In Kubernetes, create the Secret and key that existingSecrets.org.invite names';
   if (findInvites(text).length > 1) return 'the text has several invites. Pass only one: each admits one node';
   const [, url = '', fragment] = FRAGMENT.exec(joined) ?? [];
   if (!URL.canParse(url) && new RegExp(SECRETS).test(joined))

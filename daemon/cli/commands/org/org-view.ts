@@ -27,6 +27,7 @@ export const orgKeysRendering: Rendering<OrgKeysView> = {
         [
           ['org', `${org}: every node that does not join with an invite needs \`node.org: ${org}\``],
           ['root key', `${rootFile}: keep it on this machine, with an offline copy`],
+          ['public key', key],
           ['issuing key', `${issuerFile}: copy to DATA_DIR/org/ of each node that issues credentials`],
           ['id', issuer],
           ['valid until', `${new Date(issuerEnds).toISOString()}: before then, run \`mindmesh org issuer\``],
@@ -148,6 +149,8 @@ With kubectl connected to the new cluster, run this in a checkout of mindmesh:
 
 Or with Helm:
   ${sanitize(helm)}
+
+With Argo CD or Flux, put the invite into a Secret: docs/clusters.md#join-with-argo-cd-or-flux
 
 Or on a server:
   ${sanitize(server)}

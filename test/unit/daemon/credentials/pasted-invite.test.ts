@@ -40,6 +40,7 @@ test('pasted invite / is found wherever its lines are wrapped', () => {
 const REJECTED: readonly (readonly [what: string, text: string, advice: RegExp])[] = [
   ['nothing', '', /expected URL#TOKEN\.KEY/],
   ['a placeholder', '<INVITE>', /expected URL#TOKEN\.KEY/],
+  ['the variable of a missing Secret', '$(INVITE)', /create the Secret/],
   ['only the URL', LINK.url, /part from # on is missing/],
   ['only its end', INVITE.slice(2), /URL is missing/],
   ['another scheme', INVITE.replace('http', 'ftp'), /URL is missing/],
