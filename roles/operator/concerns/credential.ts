@@ -44,7 +44,7 @@ export function checkCredential({ self, credential, refusal }: ConcernFacts): Co
             issuerLeftMs > 0
               ? `the issuing key expires in ${formatRemaining(issuerLeftMs, DAY_MS, 'day')}`
               : 'the issuing key has expired: this node cannot issue or renew credentials',
-            'Create a new issuing key on the machine with the root key (`mindmesh org issuer`), and copy it to each issuer.',
+            'Create a new issuing key on the machine with the root key (`mindmesh org issuer`), and copy it to each issuer: see docs/credentials.md#rotate-the-issuing-key.',
           ),
         ]
       : []),

@@ -9,9 +9,11 @@ import { after, before, describe, test } from 'node:test';
 import { runCli } from '../../../daemon/cli/cli.ts';
 import type { InviteView, JoinedView } from '../../../daemon/cli/commands/org/org-view.ts';
 import { createInvite, formatInvite } from '../../../daemon/credentials/invites.ts';
+import { replaceIssuer } from '../../../daemon/credentials/org-folder.ts';
 import { parseInvite } from '../../../daemon/credentials/pasted-invite.ts';
 import { pickPort } from '../../../daemon/dev/ports.ts';
 import type { PeerView, StatusView } from '../../../protocols/api/operator.ts';
+import { DAY_MS } from '../../../protocols/time.ts';
 import { releasedDaemon } from '../../../scripts/released-daemon.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { fakeTerminal } from '../../unit/daemon/cli/fake-terminal.ts';
@@ -185,6 +187,15 @@ describe('e2e / health / joins', { timeout: 180_000 }, () => {
     assert.ok(!refused.text.includes(link.slice(-80, -60)), refused.text);
     const words = ['$', 'mindmesh', 'join', `<${link.slice(0, 10)}`, `${link.slice(10)}>.\n`];
     assert.equal((await pasted.read<JoinedView>('join', ...words)).cluster, 'ap');
+  });
+
+  test('other nodes warn of an issuing key that expires soon, until it is rotated', async () => {
+    const warning = /the issuing key expires in 10 days/;
+    const isWarned = async () => warning.test((await eu.run('status')).out);
+    await replaceIssuer(join(home.cwd, '.mindmesh/org'), (Date.now() - 80 * DAY_MS) / 1_000);
+    await waitFor('the warning', isWarned, WAIT_MS);
+    await home.read('org', 'issuer');
+    await waitFor('the end of the warning', async () => !(await isWarned()), WAIT_MS);
   });
 
   test('an operator forgets a node that never joined, also while it retries', async () => {
