@@ -32,6 +32,8 @@ export interface CollectedFindings {
   readonly findings: readonly ReviewFinding[];
   /** The same, as remarks. */
   readonly remarks: readonly RemarkAtForge[];
+  /** Also those that are hidden or no longer open. */
+  readonly all: readonly RemarkAtForge[];
   /** Number of open remarks that `reviews.severity` hides. */
   readonly hidden: number;
   readonly advice: readonly Advice[];
@@ -70,7 +72,7 @@ export async function collectFindings(
   for (const remark of sorted) findings.push(await toFinding(remark, head.sha, read, redact));
   const unresolved = remarks.filter(isOpenRemark);
   const advice = selectAdvice(recorded.reviews, unresolved);
-  return { findings, remarks: sorted, hidden: unresolved.length - open.length, advice, recorded };
+  return { findings, remarks: sorted, all: remarks, hidden: unresolved.length - open.length, advice, recorded };
 }
 
 function bySeverityAndPlace(a: RemarkAtForge, b: RemarkAtForge): number {

@@ -100,13 +100,7 @@ export interface GeneralsRun extends Selection {
 export async function runGenerals(run: GeneralsRun, parts: HandlerParts): Promise<readonly GeneralOutcome[]> {
   const { event, manifests, team, signal, onRequested, onDone } = run;
   const { self, journal, runtime } = parts;
-  const header = () => ({ v: WIRE_VERSION, at: timestamp(runtime), eventId: event.id }) as const;
-  await journal.append({ v: WIRE_VERSION, at: timestamp(runtime), type: 'event', event });
-  const candidates = [{ peer: self.peer, cluster: self.cluster, score: 1, rank: 0, reason: 'the only node' }];
-  const slots = manifests.map(({ name }) => ({ slot: buildSlotId(name), general: name, candidates }));
-  const decision = { revision: 0, number: 0, rule: 'asked', strategy: 'round_robin', priority: 'high', deadline: 0 };
-  const { subject, kind } = event;
-  await journal.append({ ...header(), type: 'distribution', subject, kind, ...decision, slots, waiting: [] });
+  await recordDistribution(event, manifests, parts);
   const handler = createAgentHandler(parts);
   const actions: ActionRecord[] = [];
   const runner = new WorkflowRunner({ ...parts, onActions: (each) => actions.push(...each) });
@@ -161,10 +155,33 @@ export async function runGenerals(run: GeneralsRun, parts: HandlerParts): Promis
     }),
   );
   for (const action of actions) await journal.append(action);
+  await recordOutcomes(event, outcomes, parts);
+  return outcomes;
+}
+
+export async function recordDistribution(
+  event: MeshEvent,
+  manifests: readonly Manifest[],
+  { self, journal, runtime }: HandlerParts,
+): Promise<void> {
+  const header = { v: WIRE_VERSION, at: timestamp(runtime) } as const;
+  await journal.append({ ...header, type: 'event', event });
+  const candidates = [{ peer: self.peer, cluster: self.cluster, score: 1, rank: 0, reason: 'the only node' }];
+  const slots = manifests.map(({ name }) => ({ slot: buildSlotId(name), general: name, candidates }));
+  const decision = { revision: 0, number: 0, rule: 'asked', strategy: 'round_robin', priority: 'high', deadline: 0 };
+  const { id: eventId, subject, kind } = event;
+  await journal.append({ ...header, type: 'distribution', eventId, subject, kind, ...decision, slots, waiting: [] });
+}
+
+export async function recordOutcomes(
+  event: MeshEvent,
+  outcomes: readonly GeneralOutcome[],
+  { journal, runtime }: HandlerParts,
+): Promise<void> {
+  const header = () => ({ v: WIRE_VERSION, at: timestamp(runtime), eventId: event.id }) as const;
   for (const { result } of outcomes)
     await journal.append({ ...header(), type: 'done', slot: buildSlotId(result.general), attempt: 1, result });
   await journal.append({ ...header(), type: 'settled', outcome: 'done' });
-  return outcomes;
 }
 
 /** Nothing can retry after the command has exited. */

@@ -48,7 +48,8 @@ async function connectToGitHub(text: string, address: PullAddress, parts: Target
   const { github } = parts.config;
   const siteUrl = toSiteUrl(github.baseUrl);
   if (address.siteUrl.replace('://www.', '://') !== siteUrl) {
-    const fix = 'Set github.baseUrl in mindmesh.yaml to the API URL of that server: https://HOST/api/v3.';
+    const fix =
+      'Set github.baseUrl in mindmesh.yaml, or GITHUB_API_URL, to the API URL of that server: https://HOST/api/v3.';
     throw new MeshError('usage', { problem: `${text} is not on the configured GitHub server ${siteUrl}` }, { fix });
   }
   const { createPlatformClient } = await import('../github/platform-client.ts');

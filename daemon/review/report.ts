@@ -128,6 +128,12 @@ export function describeInterruption(
   return { state: 'partial', verdict: `Interrupted, with ${found}.`, interrupted: true };
 }
 
+/** @param head the commit that the earlier review read */
+export function formatReusedNote(head: string | undefined): string {
+  const earlier = head === undefined ? 'an earlier review' : `the review of commit ${head.slice(0, 7)}`;
+  return `Reused ${earlier}, because the diff is unchanged.`;
+}
+
 /** Reports which findings the verification rejected, and which it could not verify. */
 export function listCheckNotes({ judgements, verdicts }: Pick<PullRecords, 'judgements' | 'verdicts'>): string[] {
   const count = (n: number) => plural(n, 'finding');

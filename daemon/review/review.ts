@@ -20,7 +20,14 @@ import { loadGenerals } from '../templates/generals.ts';
 import { type CheckoutRequest, openCheckoutTarget } from './checkout/checkout-target.ts';
 import { createOpenedEvent, measureChange, toRequestedEvent } from './event.ts';
 import { collectFindings } from './findings.ts';
-import { type GeneralOutcome, runGenerals, selectGenerals, withoutApprovals, withoutForgeTools } from './generals.ts';
+import {
+  type GeneralOutcome,
+  runGenerals,
+  type Selection,
+  selectGenerals,
+  withoutApprovals,
+  withoutForgeTools,
+} from './generals.ts';
 import { Interruption } from './interruption.ts';
 import { MemoryLog } from './memory-log.ts';
 import {
@@ -28,6 +35,7 @@ import {
   describeInterruption,
   findCheckFailure,
   formatAssumedNote,
+  formatReusedNote,
   formatVerdict,
   INTERRUPTED_NOTE,
   listCheckNotes,
@@ -49,6 +57,8 @@ export interface ReviewOptions {
   readonly onUsage?: (usage: ReviewUsage) => void;
   /** Not part of the request, which an MCP client writes: only the user may name a file with instructions. */
   readonly files?: readonly TriedFile[];
+  /** Where reviews are saved, and reused while the change stays the same. Not part of the request either. */
+  readonly resultsDir?: string;
 }
 
 const UNLISTED_NOTE = 'The changed files could not be listed. Run the command again, or review fewer commits.';
@@ -84,7 +94,7 @@ async function reviewIn(
   options: ReviewOptions,
   interruption: Interruption,
 ): Promise<Reviewed> {
-  const { config, env, files: tried = [] } = options;
+  const { config, env, files: tried = [], resultsDir } = options;
   const named = [...request.generals, ...listTriedGenerals(tried)];
   const { work: signal, reading } = interruption;
   const runtime = createRuntime(SILENT_LOG);
@@ -170,10 +180,16 @@ async function reviewIn(
 
   const mismatches = listMismatches(tried, opened, changed.items);
   for (const warning of target.warnings ?? []) onProgress(warning);
+  const inputs = { request, config, tried, pull, event, manifests, team, files: changed.items, signal, onProgress };
+  const earlier =
+    resultsDir !== undefined && model !== undefined && !changed.cut
+      ? await (await import('./reuse/earlier-results.ts')).openEarlierResults({ ...inputs, dir: resultsDir }, parts)
+      : undefined;
+  const reused = earlier?.reused;
+  // The findings of a reused review are checked already.
+  const checkParts = reused ? { ...parts, model: undefined } : parts;
   const files = `${plural(size.files, 'file')}, +${size.additions} -${size.deletions}`;
-  const certain = manifests.filter(({ name, signals }) => signals === undefined || !team?.specialists.includes(name));
-  const others = certain.length < manifests.length ? ', and specialists as needed' : '';
-  onProgress(`Reviewing ${target.change.name} (${files}): ${certain.map(({ title }) => title).join(', ')}${others}`);
+  if (!reused) onProgress(`Reviewing ${target.change.name} (${files}): ${formatTeam({ manifests, team })}`);
   const toReview = (outcome: GeneralOutcome) => toGeneralReview(outcome, model?.getFailure(outcome.manifest.name));
   const onDone = (outcome: GeneralOutcome) => {
     const { state } = toReview(outcome);
@@ -181,52 +197,69 @@ async function reviewIn(
     onStep(outcome.manifest.name, state === 'passed' ? 'skipped' : state.replace('-', ' '));
   };
   const onRequested = ({ name }: Manifest) => onStep(name, 'requested by the code reviewer');
-  const outcomes = await runGenerals({ event, manifests, team, signal, onRequested, onDone }, parts);
+  const run = { event, manifests, team, signal, onRequested, onDone };
+  const outcomes = reused?.outcomes ?? (await runGenerals(run, parts));
   reading.throwIfAborted();
   const generals = outcomes.map(toReview);
 
   const onCheck = () => onProgress('Checking the findings against the code');
   const source = { pull, event, signal, failOn: request.failOn, onCheck };
-  const checked = signal.aborted ? undefined : await unlessAborted(collectFindings(source, parts), signal);
-  const { findings, remarks, hidden, recorded, ...collected } =
+  const checked = signal.aborted ? undefined : await unlessAborted(collectFindings(source, checkParts), signal);
+  const { findings, remarks, all, hidden, recorded, ...collected } =
     checked ?? (await collectFindings({ ...source, signal: reading }, { ...parts, model: undefined }));
   const advice = collected.advice.map(({ title, text }) => `${title}: ${text}`);
-  // After an interruption, the records blame the missing check on a missing model.
-  const check = checked && model ? recorded : { judgements: [], verdicts: [] };
+  // After an interruption or a reuse, the records blame the missing check on a missing model.
+  const check = checked && checkParts.model ? recorded : { judgements: [], verdicts: reused ? recorded.verdicts : [] };
   const notes = model === undefined ? [NO_MODEL_NOTE] : listCheckNotes(check);
-  const contextLimits = listContextLimits(model?.assumedContexts ?? [], log.records);
+  if (reused) notes.unshift(formatReusedNote(reused.head));
+  const contextLimits = reused?.contextLimits ?? listContextLimits(model?.assumedContexts ?? [], log.records);
   notes.push(...mismatches, ...target.notes, ...listNotes(outcomes), ...contextLimits);
   if (hidden > 0)
     notes.push(`Findings hidden by reviews.severity in .mindmesh.yaml, and ignored by --fail-on: ${hidden}.`);
   const verdict = formatVerdict(findings, generals, hidden);
   const checkFailure = findCheckFailure(check);
   const texts = { advice, ...(checkFailure && { checkFailure }), ...(contextLimits.length > 0 && { contextLimits }) };
-  const view = { state: combineStates(generals), verdict, ...maskTexts(texts), findings, generals };
+  const state = combineStates(generals);
+  const view = { state, verdict, ...maskTexts(texts), findings, generals, reused: reused && { head: reused.head } };
   if (checked === undefined) {
     notes.push(INTERRUPTED_NOTE);
     const posted = destination === undefined ? undefined : false;
     return { view: finish({ ...view, ...describeInterruption(findings), ...maskTexts({ generals, notes }), posted }) };
   }
+  const save = async (records: typeof recorded) => {
+    if (state !== 'complete' || check.judgements.some(({ unchecked }) => unchecked)) return;
+    const results = outcomes.map(({ result }) => result);
+    await earlier?.save({ head: (reused ?? target.change).head, results, all, recorded: records, contextLimits });
+  };
+  // Saved first, so that a job that cannot post does not pay again.
+  if (!reused) await save(recorded);
+  const refused = new Set<string>();
   const post = async (records: typeof recorded, what: string, failure: string) => {
     if (destination === undefined) return undefined;
     onProgress(`Posting ${what} to ${pull.url}`);
     const posting = { self: PEER, pull, destination, verdicts: config.effects.reviews === 'verdicts', signal };
-    const { problem, refusals } = await (await import('./post.ts')).tryPostReview(records, posting, parts);
-    if (problem !== undefined) notes.push(`${failure}: ${problem}`);
-    notes.push(...refusals.filter((each) => !notes.includes(each)));
+    const { tryPostReview } = await import('./post.ts');
+    const { problem, isPartial, refusals } = await tryPostReview(records, posting, checkParts);
+    if (problem !== undefined) notes.push(`${isPartial ? `Posted only part of ${what}` : failure}: ${problem}`);
+    notes.push(...refusals.filter((each) => !refused.has(each)));
+    for (const each of refusals) refused.add(each);
     return problem === undefined;
   };
   // Proofs never delay the review on a pull request.
   const posted = await post(recorded, 'the review', 'Not posted');
-  const toView = (more: Partial<LocalReviewView> = {}) =>
-    finish({ ...view, ...maskTexts({ generals, notes }), posted, ...more });
+  const toView = (more: Partial<LocalReviewView> = {}) => {
+    const refusals = refused.size > 0 ? [...refused] : undefined;
+    return finish({ ...view, ...maskTexts({ generals, notes, refusals }), posted, ...more });
+  };
   if (prover === undefined) return { view: toView() };
 
   const prove = async () => {
     const { length: reviewRecords } = log.records;
     const { proofs, ...proved } = await prover({ event, remarks, findings, onProgress }, parts);
     notes.push(...proved.notes);
-    if (posted && proofs.length > 0) {
+    const hasNewProofs = proofs.length > recorded.proofs.length;
+    if (hasNewProofs) await save({ ...recorded, proofs });
+    if (posted && hasNewProofs) {
       if (signal.aborted) notes.push('The review was posted without its proofs.');
       else await post({ ...recorded, proofs }, 'the proofs', 'The review was posted, but not its proofs');
     }
@@ -238,6 +271,12 @@ async function reviewIn(
   function maskTexts<T>(texts: T): T {
     return redactJson(texts, redact) as T;
   }
+}
+
+function formatTeam({ manifests, team }: Selection): string {
+  const certain = manifests.filter(({ name, signals }) => signals === undefined || !team?.specialists.includes(name));
+  const others = certain.length < manifests.length ? ', and specialists as needed' : '';
+  return `${certain.map(({ title }) => title).join(', ')}${others}`;
 }
 
 /** Returns undefined as soon as the signal aborts. */

@@ -119,6 +119,10 @@ export interface LocalReviewView {
   readonly contextLimits?: readonly string[];
   /** With `post`: whether the pull request shows this review. */
   readonly posted?: boolean;
+  /** With `post`: the writes that the forge refused although the review was posted, with their fixes. Also in `notes`. */
+  readonly refusals?: readonly string[];
+  /** Set if an earlier review of the same change was reused. `head` is the commit that it read, if it had one. */
+  readonly reused?: { readonly head?: string };
   readonly usage: ReviewUsage;
   /** With `prove`: the part of `usage` that the proofs took. */
   readonly proofUsage?: ReviewUsage;

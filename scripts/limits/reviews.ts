@@ -1,6 +1,7 @@
 import { POLL_LIMITS } from '../../daemon/forge/polled-thread.ts';
 import { MAX_BODY_CHARS, MAX_MESSAGES } from '../../daemon/review/checkout/checkout-target.ts';
 import { MAX_UNTRACKED_BYTES } from '../../daemon/review/checkout/skipped-paths.ts';
+import { MAX_RESULT_BYTES, MAX_RESULT_FILES } from '../../daemon/review/reuse/result-directory.ts';
 import { LESSON_LIMITS } from '../../protocols/records/lesson-record.ts';
 import { OVERRIDE_LIMITS } from '../../protocols/records/override-record.ts';
 import { MAX_CHARS as MAX_SETTINGS_CHARS } from '../../protocols/repositories/read-repository-settings.ts';
@@ -165,6 +166,11 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
       ],
       ['One text in `reviews.instructions`', characters(MAX_INSTRUCTION_CHARS), 'It is reported as a mistake.'],
       ['Untracked file in `mindmesh review`', size(MAX_UNTRACKED_BYTES), 'The file is excluded.'],
+      [
+        'Results in `--results-dir` of `mindmesh review`',
+        `${count(MAX_RESULT_FILES, 'files')} of ${size(MAX_RESULT_BYTES)}`,
+        'The oldest are deleted. A larger result is neither saved nor read.',
+      ],
       [
         'Commit messages in `mindmesh review`',
         `${count(MAX_MESSAGES, 'messages')}, ${characters(MAX_BODY_CHARS)}`,

@@ -122,3 +122,17 @@ test('review --prove / --post posts the review first, and then adds the proof to
   const remark = remarks.map(({ body }) => String(body)).find((text) => text.includes(REAL.title));
   assert.match(remark ?? '', /reproduced[\s\S]*the first price counts/i);
 });
+
+test('review --prove / --results-dir reuses the proofs, but not a review that was made without them', async (t) => {
+  const rig = await startProvingRig(t);
+  const { alice, url, options } = await openPull(t, rig);
+  const review = (...args: string[]) => rig.json([url, '--post', '--results-dir=results', ...args], options);
+  await review();
+  const first = await review('--prove');
+  assert.deepEqual([first.reused, first.proofUsage?.calls], [undefined, 2]);
+  await alice.emptyCommit('faster');
+  rig.asked.length = 0;
+  const { findings, verdict, posted } = await review('--prove');
+  assert.deepEqual([rig.asked, verdict, posted], [[], first.verdict, true]);
+  assert.deepEqual([findings[0]?.proof?.test, findings[0]?.proof?.usage], [first.findings[0]?.proof?.test, undefined]);
+});

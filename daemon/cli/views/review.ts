@@ -119,17 +119,20 @@ function formatSuggestedTests(tests: readonly ReviewFinding[], display: Display)
 }
 
 function formatFooter(view: LocalReviewView, display: Display): string[] {
-  const { generals, notes, posted, change, usage, proofUsage, durationMs } = view;
+  const { generals, notes, posted, refusals, change, usage, proofUsage, durationMs } = view;
   const passed = Map.groupBy(
     generals.filter(({ state }) => state === 'passed'),
     ({ summary }) => summary,
   );
+  const outcome = refusals
+    ? 'shows this review, except for the refused writes above'
+    : 'is up to date with this review';
   const sentences = [
     ...[...passed].map(
       ([why, same]) => `Skipped without calling a model: ${listTitles(same)} (${why.replace(/\.$/, '')}).`,
     ),
     ...notes,
-    ...(posted === true ? [`${change.url} is up to date with this review.`] : []),
+    ...(posted === true ? [`${change.url} ${outcome}.`] : []),
   ];
   return [
     ...formatGaps(generals, display),

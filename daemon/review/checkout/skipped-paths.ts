@@ -1,6 +1,7 @@
 import { accessSync, constants, lstatSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { findPackageDirectory } from '../../../roles/text/diff/rank.ts';
+import { isResultFile } from '../reuse/result-directory.ts';
 import type { Checkout, CheckoutCall } from './checkout.ts';
 
 /** Matched against the path, ignoring case. */
@@ -31,7 +32,7 @@ const UNREADABLE_DIRECTORY = /^warning: could not open directory '(.+)': /gm;
 export interface SkippedPaths {
   readonly packages: readonly string[];
   readonly unreadable: readonly string[];
-  /** Large files, nested repositories and the data of a node. */
+  /** Large files, nested repositories, the data of a node, and saved reviews. */
   readonly data: readonly string[];
   readonly secrets: readonly string[];
 }
@@ -64,7 +65,7 @@ export async function findSkippedPaths(
     (lstatSync(toFile(path), { throwIfNoEntry: false })?.size ?? 0) > MAX_UNTRACKED_BYTES;
   const isPrivate = (path: string) =>
     DEFAULT_DATA_DIR.test(path) || (privateDir !== undefined && toFile(path).startsWith(`${privateDir}${sep}`));
-  const data = take((path) => path.endsWith('/') || isPrivate(path) || isLarge(path));
+  const data = take((path) => path.endsWith('/') || isPrivate(path) || isResultFile(path) || isLarge(path));
   return { packages, unreadable, data, secrets: take(isSecretFile) };
 }
 

@@ -16,11 +16,12 @@ import { createStepContext, pinToHead } from '../../../roles/general/context/ste
 import type { HandlerParts } from '../../../roles/general/handlers.ts';
 import { createFileReader } from '../../../roles/general/review/note.ts';
 import { selectProvable } from '../../../roles/general/review/proof-requests.ts';
-import { recordProof } from '../../../roles/general/review/proofs.ts';
+import { recordProof, selectProof } from '../../../roles/general/review/proofs.ts';
 import type { Remark } from '../../../roles/general/review/remarks.ts';
 import { MAX_PROOFS } from '../../../roles/policy/proof.ts';
 import type { Workspaces } from '../../../roles/ports/code/workspace.ts';
 import type { Forge, ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
+import { loadProofs } from '../../../roles/replica/queries/proofs.ts';
 import type { WithWorkspaces } from './workspaces.ts';
 
 export interface ProofRun {
@@ -46,8 +47,12 @@ export async function proveFindings(run: ProofRun, parts: ProofParts): Promise<r
   const selected = provable.slice(0, MAX_PROOFS);
   const skipped = provable.length - selected.length;
   const notes = skipped > 0 ? [`Less severe defects beyond the limit of ${MAX_PROOFS} proofs: ${skipped}.`] : [];
+  // A reused review has its proofs already.
+  const proofs = await loadProofs(run.event.subject, parts.tables);
+  const pending = selected.filter((remark) => selectProof(remark, proofs) === undefined);
+  if (pending.length === 0) return notes;
   try {
-    await run.withWorkspaces((workspaces) => abortable(proveEach(selected, workspaces, run, parts), signal));
+    await run.withWorkspaces((workspaces) => abortable(proveEach(pending, workspaces, run, parts), signal));
     return notes;
   } catch (error) {
     return [...notes, signal.aborted ? 'The proofs were interrupted.' : `The proofs failed: ${formatFailure(error)}`];

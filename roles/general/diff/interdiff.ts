@@ -65,7 +65,7 @@ function withNewHunks(file: ChangedFile, old: ChangedFile | undefined): ChangedF
 }
 
 /** The patch without line numbers, which move when the base changes. */
-function patchBody(file: ChangedFile): string {
+export function patchBody(file: ChangedFile): string {
   return splitHunks(file).map(withoutHeader).join('\n');
 }
 

@@ -50,6 +50,12 @@ export const REVIEW_COMMANDS: CommandTable = [
         type: 'switch',
         help: 'exit with 2 if no model is configured, as with an empty API key',
       },
+      {
+        name: 'results-dir',
+        type: 'text',
+        value: 'DIR',
+        help: 'save the review in this directory, and reuse it while the diff stays the same',
+      },
       ...REVIEWER_OPTIONS.map((option) =>
         option.name === 'general' ? { ...option, help: 'general to review with, or a Markdown file to try' } : option,
       ),

@@ -35,6 +35,8 @@ export const run: CommandHandler = async (given, terminal) => {
     prove: isOn(args, 'prove'),
     requireModel: isOn(args, 'require-model'),
   };
+  const dir = getString(args, 'results-dir');
+  const resultsDir = dir ? resolve(terminal.cwd, dir) : undefined;
   const signal = terminal.interrupted();
   const progress = createStepProgress(terminal);
   const onUsage = (usage: ReviewUsage) => {
@@ -42,7 +44,7 @@ export const run: CommandHandler = async (given, terminal) => {
   };
   let view: LocalReviewView;
   try {
-    view = await runReview(request, args, terminal, { signal, onProgress: progress.step, onUsage, files });
+    view = await runReview(request, args, terminal, { signal, onProgress: progress.step, onUsage, files, resultsDir });
   } catch (error) {
     if (signal.aborted) return REVIEW_EXIT.interrupted;
     throw error;

@@ -5,6 +5,7 @@ import type { LocalReviewView, ReviewRequest } from '../../../../protocols/api/r
 import { MeshError } from '../../../../protocols/errors.ts';
 import type { Config } from '../../../config/config.ts';
 import { CONFIG_FILE, loadClientConfig } from '../../../config/load.ts';
+import { withRunnerGitHub } from '../../../config/runner-github.ts';
 import type { ReviewOptions } from '../../../review/review.ts';
 import { type Args, getString, usageError } from '../../args.ts';
 import { toLoadOptions } from '../../config-flags.ts';
@@ -45,7 +46,7 @@ export async function loadReviewConfig(args: Args, terminal: Terminal): Promise<
 export async function readReviewConfig(args: Args, terminal: Terminal): Promise<Config> {
   // As a configuration flag, `--general` would set the generals that a node offers.
   const flags = { ...args, general: undefined, config: chooseConfigFile(args, terminal) };
-  return (await loadClientConfig(toLoadOptions(flags, terminal))).config;
+  return withRunnerGitHub(await loadClientConfig(toLoadOptions(flags, terminal)), terminal.env);
 }
 
 /**

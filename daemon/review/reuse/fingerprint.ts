@@ -1,0 +1,83 @@
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import packageJson from '../../../package.json' with { type: 'json' };
+import type { ReviewRequest } from '../../../protocols/api/review.ts';
+import { COMMIT_FILE } from '../../../protocols/build.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { computeDigest } from '../../../protocols/ids.ts';
+import { loadGuidelines } from '../../../roles/general/briefing/guidelines.ts';
+import { filterReviewedFiles } from '../../../roles/general/context/reviewed-paths.ts';
+import { createStepContext, pinToHead } from '../../../roles/general/context/step-context.ts';
+import { findSkipReason } from '../../../roles/general/diff/changed-files.ts';
+import { patchBody } from '../../../roles/general/diff/interdiff.ts';
+import type { HandlerParts } from '../../../roles/general/handlers.ts';
+import { loadSettingsWithProblems } from '../../../roles/general/settings/repository-settings.ts';
+import { getTrustLevel } from '../../../roles/policy/trust.ts';
+import type { ChangedFile, Forge, ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
+import type { Config } from '../../config/config.ts';
+import { digestTemplates } from '../../templates/templates.ts';
+import type { Selection } from '../generals.ts';
+import type { TriedFile } from '../tried-files.ts';
+
+export interface ReviewInputs extends Selection {
+  readonly request: ReviewRequest;
+  readonly config: Config;
+  readonly tried: readonly TriedFile[];
+  readonly pull: ForgePullRequest;
+  readonly event: MeshEvent;
+  /** All changed files, including those that reviews exclude. */
+  readonly files: readonly ChangedFile[];
+  readonly signal: AbortSignal;
+}
+
+export type ReuseParts = HandlerParts & { readonly forge: Forge };
+
+/** Of the source tree, or of the bundle. */
+const ROOT = join(import.meta.dirname, '../../..');
+/** Contains a digest of the bundle's code. */
+const LAUNCHER_FILE = 'mindmesh.js';
+const SOURCE_FILES = ['{daemon,lib,protocols,roles}/**/*.ts', 'package-lock.json'];
+
+/**
+ * Returns a digest of the change and of everything that decides how it is reviewed. Commits, their messages and line
+ * numbers are not part of it. Every changed path is, so a change cannot add a file that is named after its own digest.
+ */
+export async function computeFingerprint(inputs: ReviewInputs, parts: ReuseParts): Promise<string> {
+  const { request, config, tried, pull, event, files, manifests, team } = inputs;
+  const { model, embeddings, effects, sandbox, node } = config;
+  const all = {
+    build: digestBuild(),
+    settings: { model, embeddings, offline: effects.offline, post: request.post, proofs: request.prove && sandbox },
+    reviewers: { manifests, team, asked: event.data.asked, tried: tried.map(({ definitions }) => definitions) },
+    templates: digestTemplates(node.generalsDir, () => true),
+    subject: [pull.url, event.subject, getTrustLevel(event)],
+    guidance: await loadGuidance(inputs, parts),
+    change: files.map(describeFile),
+  };
+  return computeDigest([JSON.stringify(all)]);
+}
+
+/** Compares patches as a node does after a push. */
+function describeFile(file: ChangedFile): object {
+  const { path, previousPath, status, additions, deletions, isBinary } = file;
+  return { path, previousPath, status, additions, deletions, isBinary, patch: patchBody(file) };
+}
+
+/** Returns the settings and the guidelines that the base branch has for this change. */
+async function loadGuidance({ pull, event, files, manifests, signal }: ReviewInputs, parts: ReuseParts) {
+  const general = { name: manifests[0]?.name ?? '', specialisations: [], concurrency: 1, capacity: 1 };
+  const step = createStepContext({ general, event, signal }, parts);
+  const { toolContext } = pinToHead(step, { head: pull.head.sha, base: pull.base });
+  const read = (await filterReviewedFiles(files, toolContext)).filter((file) => findSkipReason(file) === undefined);
+  const paths = read.flatMap(({ path, previousPath }) => [path, previousPath ?? []].flat());
+  return Promise.all([
+    loadSettingsWithProblems(toolContext),
+    loadGuidelines(paths, toolContext, parts.forge, 'reviewer'),
+  ]);
+}
+
+function digestBuild(): string {
+  const isBundle = existsSync(join(ROOT, LAUNCHER_FILE));
+  const files = globSync(isBundle ? [COMMIT_FILE, LAUNCHER_FILE] : SOURCE_FILES, { cwd: ROOT }).sort();
+  return computeDigest([packageJson.version, ...files.map((file) => readFileSync(join(ROOT, file), 'utf8'))]);
+}
