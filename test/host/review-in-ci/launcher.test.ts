@@ -122,8 +122,9 @@ test('host / launcher / downloads through the proxy of the environment, and by H
     // This proxy opens no tunnel.
     const { err } = await rig.launch(rig.clone(AT_TAG, remote), { https_proxy: proxy.url });
     assert.ok(err.includes(`https://127.0.0.1${DOWNLOADS}/${ASSET}: curl`), err);
-    fs.rmSync(rig.cache, { recursive: true });
   }
+  // The attempts to build also used the proxy, and failed.
+  proxy.requests.length = 0;
   for (const [path, route] of rig.forge.routes) proxy.routes.set(`${rig.forge.url}${path}`, route);
   assert.equal((await rig.launch(rig.clone(AT_TAG), { http_proxy: proxy.url })).out, 'released');
   assert.deepEqual([proxy.requests.length, rig.forge.requests.length], [2, 0]);
