@@ -1,13 +1,12 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { createReadStream, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { createReadStream, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createServer, get as getHttp, type RequestListener } from 'node:http';
 import { get as getHttps } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import manifest from '../package.json' with { type: 'json' };
 import { sha256Of } from '../scripts/hash-file.ts';
 import { writeOneFile } from '../scripts/packages/one-file.ts';
 import { CURRENT_PLATFORM, platformOf } from '../scripts/packages/platforms.ts';
@@ -25,6 +24,7 @@ Each job has an empty home directory and the system's Node. Requires Linux.
   --against  also measures this commit
 `;
 const ROOT = resolve(import.meta.dirname, '..');
+const VERSION: string = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')).version;
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -56,7 +56,7 @@ async function startDownloads(release: string) {
 }
 
 async function writeRelease(directory: string): Promise<void> {
-  const name = `mindmesh-${manifest.version}-${CURRENT_PLATFORM}`;
+  const name = `mindmesh-${VERSION}-${CURRENT_PLATFORM}`;
   await writeOneFile(join(directory, name), platformOf(CURRENT_PLATFORM));
   writeFileSync(join(directory, 'SHA256SUMS'), `${await sha256Of(join(directory, name))}  ${name}\n`);
 }
@@ -106,7 +106,7 @@ async function main(): Promise<number> {
     console.log(JSON.stringify(thisMachine()));
     const pinned = extract('HEAD', join(dir, 'pinned'));
     const cached = { MINDMESH_CI_CACHE: join(dir, 'ci-cache'), XDG_CACHE_HOME: join(dir, 'cache') };
-    await measure('tag', extract('HEAD', join(dir, `_actions/acme/mindmesh/v${manifest.version}`)));
+    await measure('tag', extract('HEAD', join(dir, `_actions/acme/mindmesh/v${VERSION}`)));
     await measure('commit', pinned, cached);
     await measure("commit, in the CI's cache", pinned, { MINDMESH_CI_CACHE: cached.MINDMESH_CI_CACHE });
     await measure("commit, in the machine's cache", pinned, cached);
