@@ -1,6 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { getOrCreate } from '../../lib/get-or-create.ts';
 import { sumBy } from '../../lib/sum.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { SandboxCommand, SandboxResult } from '../../roles/ports/code/workspace.ts';
@@ -204,7 +205,7 @@ export class Sandbox {
 
   /** Returns the versions of a language that a command can get: the default first, then the newest first. */
   listRuntimes(kind: RuntimeKind): Promise<readonly InstalledRuntime[]> {
-    return this.#runtimes.getOrInsertComputed(kind, async () =>
+    return getOrCreate(this.#runtimes, kind, async () =>
       findRuntimes(kind, (await this.#getPaths()).hidden, { path: await this.path(), home: homedir() }),
     );
   }

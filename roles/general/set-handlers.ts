@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../lib/get-or-create.ts';
 import type { AppliedSet } from '../ports/applied-definitions.ts';
 import { SharedReads } from './context/shared-reads.ts';
 import { createAgentHandler, type HandlerParts } from './handlers.ts';
@@ -15,9 +16,7 @@ export function createSetHandlers(nodeParts: HandlerParts): (general: string, se
   const handlers = new WeakMap<AppliedSet, AgentHandler>();
   return (general, set) =>
     set !== undefined && listDefinedNames(set.definitions).includes(general)
-      ? handlers.getOrInsertComputed(set, () =>
-          withStamp(createAgentHandler(withDefinitions(parts, set.definitions)), set),
-        )
+      ? getOrCreate(handlers, set, () => withStamp(createAgentHandler(withDefinitions(parts, set.definitions)), set))
       : local;
 }
 

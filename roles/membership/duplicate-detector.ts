@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../lib/get-or-create.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Presence } from '../../protocols/presence.ts';
 import type { DuplicateNode } from '../ports/mesh/roster.ts';
@@ -33,7 +34,7 @@ export class DuplicateDetector {
   observe(presence: Presence): void {
     const id = presence.health?.boot;
     if (id === undefined) return;
-    const boots = this.#boots.getOrInsertComputed(presence.card.peer, () => new Map());
+    const boots = getOrCreate(this.#boots, presence.card.peer, () => new Map());
     const previous = boots.get(id);
     if (previous !== undefined && presence.counter <= previous.presence.counter) return;
     const hasReturned = previous !== undefined && [...boots.keys()].at(-1) !== id;

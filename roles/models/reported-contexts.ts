@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../lib/get-or-create.ts';
 import { errorMessage } from '../../protocols/errors.ts';
 import type { ModelProvider, ReportedContext } from '../ports/models/model-provider.ts';
 import type { Runtime } from '../ports/runtime.ts';
@@ -54,7 +55,7 @@ export class ReportedContexts {
 
   #findReading(choice: ModelChoice): Reading | undefined {
     if (choice.context !== undefined && choice.isFamilyContext !== true) return undefined;
-    return this.#readings.getOrInsert(modelIdOf(choice), { refreshAt: -Infinity, retryAt: -Infinity });
+    return getOrCreate(this.#readings, modelIdOf(choice), () => ({ refreshAt: -Infinity, retryAt: -Infinity }));
   }
 
   #read(choice: ModelChoice, reading: Reading, mayLoad: boolean): Promise<void> {

@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../../lib/get-or-create.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { REPOSITORY_SETTINGS_FILE } from '../../../protocols/repositories/repository-settings.ts';
 import type {
@@ -114,7 +115,7 @@ export class CheckoutForge implements Forge {
   }
 
   #loadTree(ref: string): Promise<ReadonlyMap<string, TreeEntry>> {
-    return this.#trees.getOrInsertComputed(this.#resolve(ref), (sha) => listBlobs(this.#checkout, [sha]));
+    return getOrCreate(this.#trees, this.#resolve(ref), (sha) => listBlobs(this.#checkout, [sha]));
   }
 
   #listCommits(range: CommitRange): Promise<Listing<ForgeCommit>> {

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { getOrCreate } from '../../../lib/get-or-create.ts';
 import type { WorkspaceSpec } from '../../../roles/ports/code/workspace.ts';
 import type { Submodules } from '../origin/submodules.ts';
 import type { SandboxSnapshot } from '../origin/supplements.ts';
@@ -44,8 +45,8 @@ export class Projects {
   }
 
   load(snapshot: SandboxSnapshot, ecosystem: Ecosystem): Promise<Project> {
-    const projects = this.#loaded.getOrInsertComputed(snapshot.files, () => new Map());
-    return projects.getOrInsertComputed(ecosystem, () => this.#read(snapshot, ecosystem));
+    const projects = getOrCreate(this.#loaded, snapshot.files, () => new Map());
+    return getOrCreate(projects, ecosystem, () => this.#read(snapshot, ecosystem));
   }
 
   readAccess(ecosystem: Ecosystem): Promise<RegistryAccess> {

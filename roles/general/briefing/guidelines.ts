@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../../lib/get-or-create.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import type { Forge, ForgeFile } from '../../ports/forge/forge.ts';
 import { cleanPlain } from '../../text/markdown/untrusted.ts';
@@ -37,7 +38,7 @@ export async function loadGuidelines(
   const ref = commits?.base ?? branch ?? 'HEAD';
   const cache = new Map<string, Promise<ForgeFile | undefined>>();
   const read = (path: string) =>
-    cache.getOrInsertComputed(path, () => unlessRefused(forge.file({ repository, path, ref }, signal), signal));
+    getOrCreate(cache, path, () => unlessRefused(forge.file({ repository, path, ref }, signal), signal));
   const tree = await unlessRefused(forge.paths({ repository, ref }, signal), signal);
   const isReadable = await createReadableFilter(toolContext);
   const candidates = listCandidates(changed);

@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../../lib/get-or-create.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { CodePlace } from '../../../protocols/work/code-place.ts';
 import type { GitReader, LineMatch } from '../../ports/code/git-reader.ts';
@@ -140,7 +141,7 @@ function selectCandidates(call: Call, matches: Awaited<ReturnType<typeof grepDef
 
 function toVersion(texts: ReadonlyMap<string, string>, isBase: boolean): Version {
   const lines = new Map<string, readonly string[]>();
-  const readLines = (path: string) => lines.getOrInsertComputed(path, () => splitLines(texts.get(path) ?? ''));
+  const readLines = (path: string) => getOrCreate(lines, path, () => splitLines(texts.get(path) ?? ''));
   return { isBase, readLines, resolver: new Resolver(texts) };
 }
 

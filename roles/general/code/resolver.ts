@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../../lib/get-or-create.ts';
 import { detectLanguage, type Language, type Owner } from './definitions.ts';
 import { type Imports, parseImports } from './imports.ts';
 import { describeModule, FIT, isNamedAfter, type Module, mayReexport, measureFit, toDirectory } from './modules.ts';
@@ -181,15 +182,15 @@ export class Resolver {
   }
 
   #contains(path: string, pattern: string): boolean {
-    return this.#searches.getOrInsertComputed(`${path}\n${pattern}`, () => new RegExp(pattern).test(this.#read(path)));
+    return getOrCreate(this.#searches, `${path}\n${pattern}`, () => new RegExp(pattern).test(this.#read(path)));
   }
 
   #listImports(path: string, { language }: Target): Imports {
-    return this.#imports.getOrInsertComputed(path, () => parseImports(this.#read(path), language));
+    return getOrCreate(this.#imports, path, () => parseImports(this.#read(path), language));
   }
 
   #describe(path: string, language: Language): Module {
-    return this.#modules.getOrInsertComputed(path, () => describeModule(path, language, this.#texts));
+    return getOrCreate(this.#modules, path, () => describeModule(path, language, this.#texts));
   }
 
   #read(path: string): string {

@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../../lib/get-or-create.ts';
 import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import type { Severity } from '../../../protocols/events/event.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
@@ -135,7 +136,7 @@ export function createFileReader({
 }: Pick<StepContext['toolContext'], 'forge' | 'repository' | 'signal'>): ReadFile {
   const texts = new Map<string, Promise<string | undefined>>();
   return ({ path, ref }) =>
-    texts.getOrInsertComputed(`${ref} ${path}`, async () => {
+    getOrCreate(texts, `${ref} ${path}`, async () => {
       const file = await unlessRefused(forge?.file({ repository, path, ref }, signal), signal);
       return file === undefined || file.cut ? undefined : file.text;
     });

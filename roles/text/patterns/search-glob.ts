@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../../lib/get-or-create.ts';
 import { matchesGlob } from './glob.ts';
 import { ANY_FOLDERS, expandBraces, matchesSegments } from './path-pattern.ts';
 
@@ -56,5 +57,5 @@ function splitPath(path: string): { readonly directory: string; readonly name: s
 
 function memoize(test: (directory: string) => boolean): (directory: string) => boolean {
   const known = new Map<string, boolean>();
-  return (directory) => known.getOrInsertComputed(directory, test);
+  return (directory) => getOrCreate(known, directory, test);
 }

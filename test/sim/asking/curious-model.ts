@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../../lib/get-or-create.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import { estimateTokens } from '../../../roles/general/loop/budget.ts';
@@ -45,7 +46,7 @@ export class CuriousModel implements Model {
     const turn = messages.filter(({ role }) => role === 'assistant').length;
     const promptTokens = estimateTokens(messages);
     if (spender !== undefined) {
-      this.spent.getOrInsertComputed(spender.eventId, () => new Map()).set(turn, promptTokens);
+      getOrCreate(this.spent, spender.eventId, () => new Map()).set(turn, promptTokens);
       if (hasForeignAnswer(request)) this.misled.add(spender.eventId);
     }
     return {

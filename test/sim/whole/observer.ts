@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../../lib/get-or-create.ts';
 import { effectKey } from '../../../protocols/effects/effects.ts';
 import { type EventId, type LogId, logKey, type PeerId, type Position, type SlotId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
@@ -143,7 +144,7 @@ export class Observer implements Probe {
   }
 
   committed(node: string, record: MeshRecord, position: Position, own: boolean): void {
-    this.#holders.getOrInsertComputed(logKey(position), () => new Set()).add(node);
+    getOrCreate(this.#holders, logKey(position), () => new Set()).add(node);
     const eventId = getRecordEventId(record);
     if (eventId === undefined) return;
     const { seq } = position;

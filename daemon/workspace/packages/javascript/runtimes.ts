@@ -1,4 +1,5 @@
 import { maxSatisfying, satisfies, valid } from 'semver';
+import { getOrCreate } from '../../../../lib/get-or-create.ts';
 import { parseJson } from '../../../../lib/json.ts';
 import type { InstallSession, StepResult } from '../../registries/session.ts';
 import { PACKAGES_DIR } from '../../sandbox-args.ts';
@@ -133,9 +134,7 @@ export class Runtimes {
   }
 
   #query(argv: readonly string[]): Promise<StepResult> {
-    return this.#queries.getOrInsertComputed(argv.join(' '), () =>
-      this.#session.run(argv, { folder: OUTSIDE_REPOSITORY }),
-    );
+    return getOrCreate(this.#queries, argv.join(' '), () => this.#session.run(argv, { folder: OUTSIDE_REPOSITORY }));
   }
 
   async #readVersion(program: string): Promise<string> {

@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../../../lib/get-or-create.ts';
 import { asList, asObject, isObject, type JsonObject } from '../../../../lib/json.ts';
 
 /** The subset of JSON Schema that all providers accept. */
@@ -111,7 +112,7 @@ class SchemaRepair {
 
   #keepType(node: JsonObject): PlainSchema {
     this.changes.add('omitted recursive or deeply nested parts');
-    return { type: this.#types.getOrInsertComputed(node, readType) };
+    return { type: getOrCreate(this.#types, node, readType) };
   }
 }
 

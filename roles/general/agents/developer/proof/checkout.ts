@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../../../../lib/get-or-create.ts';
 import type { BaseFile } from '../../../../ports/code/workspace.ts';
 import type { ChangedFile, Listing } from '../../../../ports/forge/forge.ts';
 import type { Model } from '../../../../ports/models/model.ts';
@@ -42,7 +43,7 @@ export async function loadCheckout(step: CheckoutStep): Promise<Checkout> {
   const { items, cut } = await viewCommit(toolContext).listChanges();
   const changed = items.filter(({ path, previousPath = path }) => isReadable(path) && isReadable(previousPath));
   const texts = new Map<string, Promise<string | undefined>>();
-  const read = (path: string) => texts.getOrInsertComputed(path, async () => files.get(path)?.read());
+  const read = (path: string) => getOrCreate(texts, path, async () => files.get(path)?.read());
   const suites = detectTestSuites(facts, tests);
   return { facts, suites, hasSetup: setup.length > 0, changes: { items: changed, cut }, hidden, isReadable, read };
 }
