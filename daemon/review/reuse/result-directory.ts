@@ -54,7 +54,10 @@ export class ResultDirectory {
     const { dir, onProblem } = this.#options;
     const report = (problem: string) => onProblem(`Cannot save the result in ${dir}: ${problem}`);
     const text = JSON.stringify({ signature: this.#sign(fingerprint, result).toString('hex'), result });
-    if (Buffer.byteLength(text) > MAX_RESULT_BYTES) return report(`it is larger than ${MAX_RESULT_BYTES} bytes`);
+    if (Buffer.byteLength(text) > MAX_RESULT_BYTES) {
+      report(`it is larger than ${MAX_RESULT_BYTES} bytes`);
+      return;
+    }
     const file = this.#toFile(fingerprint);
     const partial = `${file}.${randomUUID()}`;
     try {
