@@ -19,6 +19,7 @@ jobs:
           - developer
           - agents
           - packages
+          - recipes
           - releases
           - bench
           - cluster

@@ -1,4 +1,5 @@
 import { installAgents, installFormerPi, installOtherAgents } from '../agents/install.ts';
+import { fetchBuildPackages, installAct, installGitLabCiLocal } from '../ci-runners/install.ts';
 import { prepareTests } from '../cluster/prepare-tests.ts';
 import { openToolbox } from '../cluster/toolbox.ts';
 import { installCollector } from '../collector/install.ts';
@@ -23,7 +24,15 @@ const PROGRAMS: Partial<Record<SuiteName, readonly (() => unknown)[]>> = {
   gitea: [installGitea],
   developer: [installGitea],
   agents: [installAgents, installFormerPi, installOtherAgents, installLlamaServer],
-  packages: [installCompose, installActionlint, installPreCommit, installReviewdog, daemonImage, agentImage],
+  packages: [installCompose, daemonImage, agentImage],
+  recipes: [
+    installAct,
+    installActionlint,
+    installGitLabCiLocal,
+    installPreCommit,
+    installReviewdog,
+    fetchBuildPackages,
+  ],
   releases: RELEASES.map((release) => () => daemonOfRelease(release)),
   tailnet: [tailnetPrograms],
 };

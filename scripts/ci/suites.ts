@@ -45,7 +45,7 @@ const TABLE = {
   'cluster-journey': {
     about: 'Helm installs on one real Kubernetes cluster, and on two',
     isGate: true,
-    tests: ['cluster/journeys/', 'cluster/rendering.'],
+    tests: ['cluster/journeys/', 'cluster/rendering.', 'cluster/chart/'],
     tools: [...CLUSTER, 'curl'],
   },
   slow: {
@@ -79,8 +79,8 @@ const TABLE = {
     tools: ['bwrap', 'ssh', '/usr/sbin/sshd', '/usr/share/keyrings/debian-archive-keyring.gpg'],
   },
   packages: {
-    about: 'packages, images and compose; the README, the server manual and the CI recipes as typed',
-    tests: inHost('packages', 'images', 'compose', 'readme', 'review-in-ci/', 'running'),
+    about: 'packages, images and compose; the README and the server manual as typed',
+    tests: inHost('packages', 'images', 'compose', 'readme', 'running'),
     tools: [
       'bwrap',
       'caddy',
@@ -93,6 +93,11 @@ const TABLE = {
     ],
     // Each unpacks and builds hundreds of megabytes on all processors.
     isSerial: true,
+  },
+  recipes: {
+    about: 'the Action, the GitLab jobs and the hook, on act, gitlab-ci-local and pre-commit',
+    tests: ['host/review-in-ci/'],
+    tools: ['bwrap', 'curl', 'go', 'python3', 'rsync', '/usr/lib/python3/dist-packages/pip'],
   },
   releases: {
     about: 'each release in a mesh with this version, and upgrades from it',
@@ -113,7 +118,7 @@ const TABLE = {
   'two-clusters': {
     about: 'a second cluster that joins the first, by the manual',
     tests: ['cluster/clusters/'],
-    tools: CLUSTER,
+    tools: [...CLUSTER, 'skopeo'],
   },
   outages: { about: 'a cluster that loses its API server or its power', tests: ['cluster/outages/'], tools: CLUSTER },
   tailnet: { about: 'Headscale, Tailscale and the Talos patches', tests: ['tailnet/'], tools: ['ip', 'openssl'] },

@@ -33,6 +33,7 @@ export const TOOLS = {
   promtool: 'prometheus',
   python3: 'python3',
   'redis-server': 'redis-server',
+  rsync: 'rsync',
   skopeo: 'skopeo',
   ssh: 'openssh-client',
   'systemd-nspawn': 'systemd-container',

@@ -3,11 +3,11 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
-import { CACHE } from '../../../scripts/cached.ts';
+import { fetchBuildPackages } from '../../../scripts/ci-runners/install.ts';
 import { startRig } from '../../e2e/review-command/rig.ts';
 import type { Mind } from '../../support/model-servers/model-server.ts';
 import { needTool } from '../need.ts';
@@ -31,9 +31,11 @@ export async function startOfflineRig(t: TestContext, mind?: Mind, urls: readonl
     await once(server.listen(join(sockets, port)), 'listening');
     t.after(() => void server.close());
   }
+  const cache = join(rig.home, 'cache');
   const base = {
     ...newcomer(rig.home).env,
-    ...{ XDG_CACHE_HOME: dirname(CACHE), GIT_CONFIG_GLOBAL: '/dev/null', npm_config_offline: 'true' },
+    ...{ XDG_CACHE_HOME: cache, GIT_CONFIG_GLOBAL: '/dev/null' },
+    ...{ npm_config_offline: 'true', npm_config_cache: await fetchBuildPackages() },
     ...{ OPENAI_BASE_URL: rig.server.url, no_proxy: '127.0.0.1', NO_PROXY: '127.0.0.1' },
   };
   const shell = async (script: string, variables: Variables) => {
@@ -57,5 +59,20 @@ export async function startOfflineRig(t: TestContext, mind?: Mind, urls: readonl
     const [out, err, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
     return { code: Number(code), out, err };
   };
-  return { ...rig, key: { OPENAI_API_KEY: rig.env.OPENAI_API_KEY }, shell };
+  return {
+    ...rig,
+    key: { OPENAI_API_KEY: rig.env.OPENAI_API_KEY },
+    /** With these variables a build fails, because npm's cache is empty. */
+    withoutPackages: { npm_config_cache: join(rig.home, 'no-packages') },
+    /** The next job finds nothing of earlier ones, except in the CI's cache. */
+    replaceMachine: () => rmSync(cache, { recursive: true }),
+    shell,
+  };
+}
+
+/** Returns `FLAG 'NAME=VALUE'` for each variable, quoted for the shell. */
+export function toFlags(flag: string, variables: Variables): string {
+  return Object.entries(variables)
+    .map(([name, value]) => `${flag} '${`${name}=${value}`.replaceAll("'", "'\\''")}'`)
+    .join(' ');
 }
