@@ -24,7 +24,7 @@ interface ReusedReview extends Pick<SavedReview, 'head' | 'contextLimits'> {
   readonly outcomes: readonly GeneralOutcome[];
 }
 
-export interface EarlierResults {
+interface EarlierResults {
   /** Set if the change was reviewed before. The log then has the records of that review, moved to the current head. */
   readonly reused?: ReusedReview;
   /** Saves a review for later runs, unless rules replaced a model in it. Never throws. */

@@ -30,7 +30,7 @@ export const SavedReviewSchema = z.object({
       ids: z.array(z.string()).readonly(),
       severity: z.enum(SEVERITIES),
       isOpen: z.boolean(),
-      /** The pull request had it, so the reviewers were told not to report it again. */
+      /** The pull request had it, so the reviewers were instructed not to report it again. */
       isCarried: z.boolean(),
       /** A defect that was too minor for the check of findings. */
       isUnverified: z.boolean(),
