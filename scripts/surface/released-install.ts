@@ -44,6 +44,8 @@ async function build(kind: string, release: Release, script: string): Promise<st
     await checkOut(release, checkout.path);
     runProgram(process.execPath, ['--input-type=module', '--eval', script, part, imageOf(release)], {
       cwd: checkout.path,
+      // The shared cache keeps two images, so this one would displace that of the current sources.
+      env: { ...process.env, XDG_CACHE_HOME: join(checkout.path, '.cache') },
     });
   });
   keepNewest(kind, 4);
