@@ -5,7 +5,7 @@ import { isOff } from '../../protocols/settings/off.ts';
 import { getSchemaAtPath } from '../../protocols/settings/shapes.ts';
 import { listLeaves } from '../../protocols/settings/tree.ts';
 import { TOKEN_COUNT_HINT } from '../../protocols/settings/type-hints.ts';
-import { SettingsSchema } from './config.ts';
+import { type Settings, SettingsSchema } from './config.ts';
 import { describeTakes } from './keys.ts';
 import type { LoadedSettings } from './load.ts';
 import { createSourceLookup } from './merge.ts';
@@ -39,6 +39,11 @@ export function findUnclearValues({ settings, sources, blankKeys = [] }: LoadedS
     }),
   ];
   return findings.map((each) => ({ level: 'warning', about: 'config', ...each }));
+}
+
+/** The same for the two limits that a command without a node takes from variables. */
+export function findUnclearModelLimits(model: Pick<Settings['model'], 'context' | 'maxTokens'>): Finding[] {
+  return (['context', 'maxTokens'] as const).flatMap((key) => checkTokenCount(['model', key], model[key] ?? 0));
 }
 
 function checkName(path: readonly PropertyKey[], value: string): Finding[] {

@@ -154,6 +154,8 @@ test('e2e / review command / an assumed context window is named, with its fix', 
   assert.match((await rig.json(['--general', 'code-review'], { env })).notes.join(), /split the review into batches/);
   const stated = await rig.json(['--general', 'code-review'], { env: { ...env, AI_CONTEXT_TOKENS: '200000' } });
   assert.deepEqual(stated.notes, []);
+  const mistyped = await rig.review(['--general', 'code-review'], { env: { ...env, AI_CONTEXT_TOKENS: '128' } });
+  assert.match(mistyped.err, /^warning: model\.context: 128 is read as 128 tokens.*\nfix: .*128k/);
 });
 
 test('e2e / review command / all reviewers get the same tools, and in a checkout none for a forge', async (t) => {

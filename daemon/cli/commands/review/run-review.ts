@@ -6,6 +6,7 @@ import { MeshError } from '../../../../protocols/errors.ts';
 import type { Config } from '../../../config/config.ts';
 import { CONFIG_FILE, loadClientConfig } from '../../../config/load.ts';
 import { withRunnerGitHub } from '../../../config/runner-github.ts';
+import { findUnclearModelLimits } from '../../../config/unclear-values.ts';
 import type { ReviewOptions } from '../../../review/review.ts';
 import { type Args, getString, usageError } from '../../args.ts';
 import { toLoadOptions } from '../../config-flags.ts';
@@ -39,7 +40,10 @@ export async function runReview(
 /** Loads the configuration of a command that reviews without a node. */
 export async function loadReviewConfig(args: Args, terminal: Terminal): Promise<Config> {
   useNetwork(terminal);
-  return readReviewConfig(args, terminal);
+  const config = await readReviewConfig(args, terminal);
+  for (const { problem, fix } of findUnclearModelLimits(config.model))
+    terminal.stderr.write(`warning: ${problem}\nfix: ${fix}\n`);
+  return config;
 }
 
 /** The same, for a command that makes no request. */
