@@ -17,7 +17,7 @@ const SEVERITY_NAMES: Readonly<Record<Severity, string>> = {
  * `/usr/bin/env` is no command.
  */
 const QUICK_ACTION = /^(?=\/[\p{L}\p{N}_-]+(?:\s|$))/gmu;
-const CODE_BLOCK = /^(`{3,}).*\n[^]*?^\1$/gm;
+const CODE_BLOCK = /^(`{3,}).*\n[\s\S]*?^\1$/gm;
 
 /** Returns reviewdog's `DiagnosticResult`. https://github.com/reviewdog/reviewdog/tree/master/proto/rdf */
 export function toRdjson(view: LocalReviewView): object {
