@@ -20,6 +20,7 @@ export function dispatchSection({ taskBytes, inFlight }: DispatchReport): Sectio
         head,
         rows.filter((row) => !isBaseline(row)),
       ),
+      Object.entries(inFlight).map(describeRounds).join(' ').trim(),
     ),
     details: paragraphs(
       '`bare` makes the same commits as mindmesh over the same kind of connection, and nothing else.',
@@ -27,6 +28,15 @@ export function dispatchSection({ taskBytes, inFlight }: DispatchReport): Sectio
       threadsLine('task with the most in flight', Object.values(inFlight).at(-1)?.ours),
     ),
   };
+}
+
+/** The spread shows how far to trust a median, and why a ratio is not the quotient of two rows. */
+function describeRounds([inFlight, { ours, peers }]: [string, DispatchLevel]): string {
+  const theirs = peers.bullmq?.rounds;
+  if (theirs === undefined) return '';
+  const ratios = ours.rounds.map((rate, i) => rate / (theirs[i] ?? Number.NaN));
+  const range = (values: readonly number[]) => `${number(Math.min(...values))} to ${number(Math.max(...values))}`;
+  return `With ${inFlight} in flight, the ${plural(ratios.length, 'round')} ranged from ${range(ours.rounds)} tasks/s, and from ${range(ratios)} × BullMQ.`;
 }
 
 function rowsOf(inFlight: string, { ours, peers, ratios }: DispatchLevel): string[][] {

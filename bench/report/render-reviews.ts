@@ -46,7 +46,7 @@ export function reviewsSection(report: ReviewsReport): string {
   return [
     `${pulls.length} pull requests${from} go through one node with \`routing.reviewers: one\` and the default models ([method](testing.md#reviews-of-real-pull-requests)). A scripted model${context} calls no tool, finds ${findsDefect ? 'one defect' : 'nothing'} in each, and caches prompts by OpenAI's rules; a token is ${BYTES_PER_TOKEN} bytes. This measures what a review asks for, not how good it is.`,
     table(['per pull request: median (maximum)', ...SPENDING.map(({ title }) => title)], rows),
-    `The code reviewer's first prompt has ${share} % of the changed lines of source (median), and all of them in ${whole} of ${pulls.length} pull requests. Of ${sum(({ lines }) => lines)} such lines, ${sum(({ missing }) => missing.length)} were in none of its answered prompts, and ${sum(({ masked }) => masked.length)} arrived masked. Files that are not source: ${sum(({ excluded }) => excluded.length)}.`,
+    `The code reviewer's first prompt has ${share} % of the changed lines of source (median), and all of them in ${whole} of ${pulls.length} pull requests. Of ${sum(({ lines }) => lines)} such lines, ${sum(({ missing }) => missing.length)} were in none of its answered prompts, and ${sum(({ masked }) => masked.length)} arrived masked.`,
     ...(report.firstRequests ? [describeFirstRequests(report.firstRequests)] : []),
   ].join('\n\n');
 }

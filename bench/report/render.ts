@@ -29,7 +29,7 @@ export function putResults(page: string, results: string): string {
   return `${before}${begin}\n\n${results}\n\n${END}${after}`;
 }
 
-/** Renders a section for each measured case that has text for the page. The machine of the first case is named once, above all. */
+/** Renders a section for each measured case that has text for the page. A machine that all cases share is named once, above all. */
 export function renderResults(kept: Kept, page: keyof Section): string {
   const section = <R extends { readonly machine: Machine }>(
     name: string,
@@ -60,9 +60,8 @@ export function renderResults(kept: Kept, page: keyof Section): string {
   ]
     .filter((text) => text !== undefined)
     .join('\n\n');
-  const [first] = Object.values(kept);
-  if (first === undefined) return sections;
-  const machine = nameOf(first.machine);
+  const [machine, ...others] = new Set(Object.values(kept).map((report) => nameOf(report.machine)));
+  if (machine === undefined || others.length > 0) return sections;
   return `Measured on ${machine}:\n\n${sections.replaceAll(`, ${machine}*`, '*')}`;
 }
 
