@@ -20,7 +20,7 @@ const OF_POLICIES = /^orgs:/m;
 /** Top-level key that only the `routes.yaml` of a set has. */
 const OF_SETS = /^paused:/m;
 /** Settings of other programs. */
-const OF_OTHERS = /^(?:apiVersion|model_list|on|receivers|repos|review|scrape_configs):/m;
+const OF_OTHERS = /^(?:apiVersion|model_list|on|receivers|repos|review(?:-comments)?|scrape_configs):/m;
 
 /** A snippet is part of the settings of a node that is in a mesh and may write at GitHub. */
 const ENVIRONMENT = {
