@@ -81,7 +81,8 @@ test('cli / service / a user to whom its folder is closed is told to use sudo', 
 });
 
 test('cli / config validate / settings without effect are named, and the node may still start', async (t) => {
-  const budgets = { generals: { developper: { tokens: 1 }, qa: { tokens: 1 } }, repositories: { shop: { tokens: 1 } } };
+  const limit = { tokens: 100_000 };
+  const budgets = { generals: { developper: limit, qa: limit }, repositories: { shop: limit } };
   const { run } = await machineWith(t, {
     'mindmesh.yaml': JSON.stringify({ node: { dataDir: '$STATE/x' }, model: { budgets } }),
     'orgs.yaml': `orgs:\n  globex:\n    keys: [${'A'.repeat(43)}]\n    share: { repositories: [acme/*, "!payroll"] }\n`,
