@@ -7,6 +7,7 @@ import {
   CREDENTIAL_TIMES,
   CREDENTIAL_TYPES,
   type Credential,
+  computeKeyId,
 } from '../../protocols/orgs/credential.ts';
 import {
   ENROLMENT_TYPE,
@@ -38,6 +39,11 @@ import type { RefusedJoins } from './refused-joins.ts';
 import { readUnverifiedClaims } from './signatures.ts';
 
 const POD_FIX = 'Add the Pod’s service account to org.pods on the issuer.';
+
+const UNKNOWN_ROOT = {
+  problem: 'the end of this invite is damaged, or the issuer no longer has the root key that the invite names',
+  fix: 'Copy the whole invite again: this attempt did not use it up. If the root key was replaced, get a new invite (`mindmesh org invite`).',
+};
 
 const REFUSALS: Readonly<Record<JoinRefusalReason, string>> = {
   expired: 'this invite has expired',
@@ -140,6 +146,9 @@ export class Issuer {
     if (claimed !== undefined) {
       const invite = await findInvite(dir, claimed, peer);
       if (invite === undefined) return undefined;
+      // The node would reject the response, so the invite must not be used up.
+      if (claimed.root !== undefined && !issuer.keys.map(computeKeyId).includes(claimed.root))
+        throw this.#logged(peer, enrolmentRefused(UNKNOWN_ROOT.problem, UNKNOWN_ROOT.fix));
       await this.#redeem(invite, { peer, credential, isRevoked });
       const welcome = await sealWelcome(await this.#parts.welcome(), invite.token);
       return { membership: await this.#issue(issuer, peer, invite), revocations, welcome };

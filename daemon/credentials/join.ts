@@ -33,7 +33,11 @@ export async function joinOrg(invite: InviteLink, identity: Identity, credential
   const fix =
     'Check that the URL in the invite is an issuer of your org, and get a new invite (`mindmesh org invite`).';
   const refuse = (problem: string) => new MeshError('credential-refused', { peer, problem }, { fix });
-  const { membership, welcome } = await enrol(url, { invite: claimInvite(token, peer), credential }, identity);
+  const { membership, welcome } = await enrol(
+    url,
+    { invite: { ...claimInvite(token, peer), root }, credential },
+    identity,
+  );
   if (membership === undefined || welcome === undefined) throw refuse('the issuer sent no credential');
   const keys = membership.keys.filter((key) => computeKeyId(key) === root);
   if (keys.length === 0) {

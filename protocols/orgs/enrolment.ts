@@ -27,6 +27,8 @@ export const EnrolmentClaimsSchema = z.object({
       id: z.string().regex(/^[0-9a-f]{32}$/),
       /** HMAC of the peer id. It proves that the node has the token, which is never transmitted. */
       proof: KeyIdSchema,
+      /** Id of the root key that the invite names. compat: 78c75dc7 neither sends nor checks it. */
+      root: KeyIdSchema.optional(),
     })
     .optional(),
   /** A JWE (RFC 7516) with the token of the Pod's service account, for issuers that know `mesh.secret`. */

@@ -44,9 +44,11 @@ function describeUnknownOption(name: string, node: CommandNode, options: readonl
   if (node.command === undefined) return describeMissingCommand(node);
   const written = `${name.length === 1 ? '-' : '--'}${name}`;
   const meant = findNearestOption(name, options);
-  return meant === undefined
-    ? describeUnexpected(written, node.path)
-    : `unknown option ${written}; did you mean --${meant}?`;
+  if (meant !== undefined) return `unknown option ${written}; did you mean --${meant}?`;
+  // A wrapped invite may continue with dashes, and is a secret.
+  if (node.path === 'join')
+    return 'join got an unknown option. If it is a part of the invite, put the whole invite in quotes. Otherwise, see `mindmesh join --help`';
+  return describeUnexpected(written, node.path);
 }
 
 /** Returns an option or operand as the help shows it. */

@@ -104,6 +104,16 @@ test('enrolment / an invite works for one node, also after a restart of the issu
   assert.equal((await joinOrg(restarted, fakeIdentity(PEER))).node.sub, PEER);
 });
 
+test('enrolment / an invite whose key was completed by other text is not used up', async (t) => {
+  const { invite, listRefusals } = await orgOf(t);
+  const given = await invite();
+  const damaged = { ...given, root: `${given.root.slice(0, -4)}Best` };
+  await assert.rejects(joinOrg(damaged, fakeIdentity(PEER)), refused(/end of this invite is damaged/));
+  assert.deepEqual(await listRefusals(), []);
+  assert.equal((await joinOrg(given, fakeIdentity(OTHER))).node.sub, OTHER);
+  await assert.rejects(joinOrg(given, fakeIdentity(PEER)), refused(/used by another node/));
+});
+
 test('enrolment / of nodes that use one invite at the same time, one gets in', async (t) => {
   const { invite } = await orgOf(t);
   const given = await invite();

@@ -84,6 +84,8 @@ const REFUSED: readonly (readonly [line: string, problem: RegExp])[] = [
   ['status --ouput json', /option --ouput\b.* --output\?/],
   ['status --role general', /^status .* --role\b/],
   ['status -x', /^status .* -x\b/],
+  ['join http://a/enrol#b -7Zq', /whole invite in quotes/],
+  ['join http://a/enrol#b --7Zq', /whole invite in quotes/],
   ['dlq show a --all', /dlq show does not take --all/],
   ['events --cause 1h', /^events .* --cause\b/],
   ['status --no-watch', /^status .* --no-watch\b/],
