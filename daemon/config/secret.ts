@@ -1,5 +1,6 @@
 import { inspect } from 'node:util';
 import * as z from 'zod';
+import { isOff } from '../../protocols/settings/off.ts';
 import { INLINE_SECRET_MESSAGE, SECRET_TYPE_HINT, TYPE_HINTS } from '../../protocols/settings/type-hints.ts';
 import type { ParseText } from './section.ts';
 import { asPath } from './values.ts';
@@ -11,11 +12,16 @@ export const SecretRefSchema = z
       file: z.string().min(1).optional().describe('Path of a file that contains only the secret.'),
       env: z.string().min(1).optional().describe('Name of a variable with the secret.'),
     },
-    { error: INLINE_SECRET_MESSAGE },
+    { error: ({ input }) => describeInvalidRef(input) },
   )
   .refine(({ file, env }) => (file === undefined) !== (env === undefined), 'must have either file or env')
   .register(TYPE_HINTS, { takes: SECRET_TYPE_HINT });
 export type SecretRef = z.infer<typeof SecretRefSchema>;
+
+function describeInvalidRef(input: unknown): string {
+  if (input === undefined) return `is missing: use ${SECRET_TYPE_HINT}`;
+  return isOff(input) ? 'is not a switch: to use no secret, delete the key' : INLINE_SECRET_MESSAGE;
+}
 
 const MASK = '***';
 
