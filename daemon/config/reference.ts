@@ -78,7 +78,7 @@ const SYNTAX = `## Syntax
 - A key without a value counts as not set. It is an error for an address to listen on, a route's conditions and
   schedule, a condition of \`showValues\`, and a list that restricts, such as \`namespaces\` or \`networks\`. Any other key
   in a section gets its default, which for a budget or \`org.requireCredentials\` is no restriction, and
-  \`mindmesh config validate\` and the log of the node warn of it.
+  \`mindmesh config validate\`, \`mindmesh doctor\` and the log of the node warn of it.
 - \`off\`, \`false\`, \`no\`, \`none\` and \`null\` are never a host, a login in \`approvals.always\` or a webhook secret.
 - An unknown key is an error, which suggests the nearest known key.
 

@@ -155,6 +155,30 @@ const awaitConnections = (node: Machine, count: number) =>
 const awaitOutput = (node: Machine, command: string, pattern: RegExp) =>
   waitFor(`${command} to print ${pattern}`, async () => pattern.test(await node.output(command)), 60_000);
 
+test('e2e / join / a damaged invite stays usable, and commands show what needs attention', {
+  timeout: 120_000,
+}, async (t) => {
+  const env = { MINDMESH_MESH_HOST: '127.0.0.1', SERVER_HOST: '127.0.0.1' };
+  const [issuer, first, second] = await Promise.all([machine(t, env), machine(t, env), machine(t, env)]);
+  const config = {
+    node: { org: 'acme', roles: ['orchestrator'] },
+    mesh: { port: await pickPort() },
+    http: { orchestrator: { port: await pickPort() } },
+    model: { context: 128 },
+  };
+  await writeFile(join(issuer.cwd, 'mindmesh.yaml'), JSON.stringify(config));
+  await issuer.text('org', 'init', 'acme');
+  issuer.start();
+  await awaitOutput(issuer, 'doctor', /credential +ok +valid until \S+; the issuing key expires at \d{4}-/);
+  assert.match(await issuer.output('doctor'), /configuration +warning +model\.context: 128 is read as 128 tokens/);
+  assert.match(await issuer.output('ask', 'x'.repeat(4_001)), /question.*4000.*\n.*--help shows/);
+
+  const { invite } = await issuer.mindmesh('org', 'invite', '--roles', 'general');
+  const damaged = `${invite.slice(0, -4)}\n\nBest regards`;
+  assert.match(await first.output('join', damaged), /end of this invite is damaged.*\n.*did not use it up/);
+  assert.equal((await second.mindmesh('join', invite)).isNew, true);
+});
+
 test('e2e / join / invites alone turn a single node into a mesh, and a different secret is named', {
   timeout: 180_000,
 }, async (t) => {

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { parseJson } from '../../../lib/json.ts';
 import { truncate } from '../../../lib/truncate.ts';
-import { MeshError } from '../../../protocols/errors.ts';
+import { ERRORS, MeshError } from '../../../protocols/errors.ts';
 
 /** The fields of a problem (RFC 9457) that a command shows. */
 const ProblemSchema = z.object({ code: z.string(), detail: z.string(), fix: z.string() });
@@ -14,7 +14,8 @@ export function isProblem(body: string): boolean {
 /** Converts a response with an error status to a MeshError. */
 export function parseErrorResponse(status: number, body: string): MeshError<'daemon-refused'> {
   const problem = ProblemSchema.safeParse(parseJson(body));
-  if (problem.success) return new MeshError('daemon-refused', { status, ...problem.data });
+  if (problem.success)
+    return new MeshError('daemon-refused', { status, ...problem.data, fix: toCommandFix(problem.data.fix) });
   const detail = truncate(body.trim(), 200) || `status ${status} without a body`;
   return new MeshError('daemon-refused', {
     status,
@@ -22,6 +23,11 @@ export function parseErrorResponse(status: number, body: string): MeshError<'dae
     detail,
     fix: 'Check the log of the daemon.',
   });
+}
+
+/** The daemon's advice for an invalid request is meant for callers of the HTTP API. */
+function toCommandFix(fix: string): string {
+  return fix === ERRORS['request-invalid'].fix ? 'Correct the named value. --help shows what the command takes.' : fix;
 }
 
 export function invalidResponseError(problem: string): MeshError<'daemon-refused'> {

@@ -11,6 +11,8 @@ import { DAMAGE_FIX } from '../../../roles/operator/concerns/store.ts';
 import { CheckFailure, type DoctorCheck, runDoctorChecks } from '../../../roles/operator/doctor.ts';
 import type { Platform } from '../../../roles/ports/forge/platform.ts';
 import type { Config } from '../../config/config.ts';
+import type { LoadedSettings } from '../../config/load.ts';
+import { findUnclearValues } from '../../config/unclear-values.ts';
 import { fetchModelIds } from '../../model/fetch-models.ts';
 import { detectEncryption } from '../../store/encryption.ts';
 import type { Core } from '../core.ts';
@@ -33,6 +35,7 @@ export function composeDoctor(parts: DoctorParts): Handlers<typeof DOCTOR_ENDPOI
   const { config } = parts.loaded;
   const forges = listConnected(core.platform);
   const checks = [
+    ...buildSettingChecks(parts.loaded),
     ...buildOverlayChecks(core),
     { name: 'peers', run: () => checkPeers(core) },
     { name: 'clock', run: async () => checkClock(core, roles) },
@@ -68,6 +71,15 @@ async function checkHealth(parts: HealthParts): Promise<string> {
   const more = others.length === 0 ? '' : ` (and ${others.length} more, see mindmesh status)`;
   const where = first.nodes === undefined ? '' : `on ${first.nodes.join(', ')}: `;
   throw new CheckFailure(`${where}${first.problem}${more}`, first.fix, { isWarning: true });
+}
+
+/** These warnings are not part of the health check, because they must not fail `status --check`. */
+function buildSettingChecks(loaded: LoadedSettings): readonly DoctorCheck[] {
+  return findUnclearValues(loaded).map(({ problem, fix }) => ({
+    name: 'configuration',
+    run: () => Promise.reject(new CheckFailure(problem, fix)),
+    isWarning: true,
+  }));
 }
 
 function buildWebhookChecks(config: Config, core: Core): readonly DoctorCheck[] {
@@ -167,7 +179,8 @@ function checkCredential(core: Core): string {
   if (facts.endsAt <= core.runtime.wall()) throw new CheckFailure(`the credential expired at ${end}`, fix);
   const [overdue] = checkOverdueRenewal(facts.endsAt - core.runtime.wall());
   if (overdue !== undefined) throw new CheckFailure(overdue.problem, overdue.fix, { isWarning: true });
-  return `valid until ${end}`;
+  if (facts.issuerEndsAt === undefined) return `valid until ${end}`;
+  return `valid until ${end}; the issuing key expires at ${new Date(facts.issuerEndsAt).toISOString()}`;
 }
 
 function checkPolicy({ orgPolicy }: Core): string {
