@@ -52,7 +52,7 @@ export async function collectFindings(
   const loaded = await loadSettingsWithProblems({ repository, branch: base.ref, forge, signal });
   const settings = loaded.settings.reviews;
   const published = await readPublished(pull, event, parts.threads, signal);
-  const state = { pull, threads: published.threads, forge, syntax, redact, signal };
+  const state = { pull, threads: published.threads, forge, syntax, redact, signal, validatesPosted: true };
   const load = async () => {
     const recorded = { ...(await loadPullRecords(subject, parts)), event };
     const { reviews, verdicts } = recorded;

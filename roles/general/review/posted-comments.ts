@@ -23,6 +23,8 @@ export interface ForgeState {
   readonly syntax?: Syntax;
   readonly redact: Redact;
   readonly signal: AbortSignal;
+  /** Also validates the fixes that an inline comment already shows, for a caller that shows them again. */
+  readonly validatesPosted?: boolean;
 }
 
 /**
@@ -44,7 +46,7 @@ export function deriveReviewKey(subject: string, head: string, event: MeshEvent)
 export async function withForgeState(
   remarks: readonly Remark[],
   { written, proofs }: Pick<PullRecords, 'written' | 'proofs'>,
-  { pull, threads, forge, syntax, redact, signal }: ForgeState,
+  { pull, threads, forge, syntax, redact, signal, validatesPosted }: ForgeState,
 ): Promise<readonly RemarkAtForge[]> {
   if (remarks.length === 0) return [];
   const commits = { base: pull.base.sha, head: pull.head.sha };
@@ -66,13 +68,14 @@ export async function withForgeState(
       lineNow: isOpenRemark(remark) ? await findCommentLine(remark, files, pull.head.sha, read) : undefined,
       proof: selectProof(remark, proofs),
     };
-    result.push(await withSuggestion(current, source));
+    const needsFix = validatesPosted || current.posted !== 'on its line';
+    result.push(needsFix ? await withSuggestion(current, source) : current);
   }
   return result;
 }
 
 async function withSuggestion(remark: RemarkAtForge, source: SuggestionSource): Promise<RemarkAtForge> {
-  if (remark.fix === undefined || !isOpenRemark(remark) || remark.posted === 'on its line') return remark;
+  if (remark.fix === undefined || !isOpenRemark(remark)) return remark;
   const suggestion = await validateSuggestion(remark, source);
   if (suggestion === 'useless') return { ...remark, fix: undefined };
   return suggestion === 'unverified' ? remark : { ...remark, suggestion };

@@ -34,6 +34,17 @@ describe('mindmesh review with the address of a pull request', () => {
     return { rig, alice, number, url: `${lab.url}/acme/app/pull/${number}`, readWritten, anonymous, withToken };
   }
 
+  it('e2e / review command / reports a fix as verified again after it was posted', async (t) => {
+    const fix = { endLine: 2, replacement: '  return a === b;' };
+    const { rig, alice, url, withToken } = await openPull(t, 'fix-again', finding({ ...DEFECT, ...fix }));
+    const review = async () => (await rig.json([url, '--post'], withToken)).findings[0];
+    const first = await review();
+    await alice.push({ branch: 'fix-again', files: { 'README.md': '# App\n' } });
+    const second = await review();
+    assert.deepEqual([first?.replacement, second?.replacement], [fix.replacement, fix.replacement]);
+    assert.doesNotMatch(second?.detail ?? '', /Suggested fix/);
+  });
+
   it('e2e / review command / reads a public pull request without a token, even a closed one, and writes nothing', async (t) => {
     const { rig, alice, number, url, anonymous, withToken } = await openPull(t, 'public');
     await alice.editPull(number, { state: 'closed' });
