@@ -121,6 +121,10 @@ const INSTALL_FAILURES = [
     sign: UNREACHABLE,
     text: 'the npm registry cannot be reached from here; connect this machine, or configure a mirror or proxy with `npm config set registry|proxy URL`, and run the command again.',
   },
+  {
+    sign: /\bE(40[1347]|429|5\d\d)\b/,
+    text: 'the npm registry did not serve a package; check that `npm config get registry` names a working mirror of npmjs.org that accepts your token, and run the command again.',
+  },
   { sign: /\bENOSPC\b/, text: 'the disk is full; free about 1 GB and run the command again.' },
   {
     sign: /\b(EACCES|EPERM|EBUSY)\b/,
@@ -142,5 +146,5 @@ export function explainFailedInstall({ missingNpm, output, status }) {
   const known = INSTALL_FAILURES.find(({ sign }) => sign.test(output));
   if (known !== undefined) return `mindmesh: the packages could not be installed: ${known.text}`;
   const end = status === null ? 'was stopped' : `ended with exit code ${status}`;
-  return `mindmesh: the packages could not be installed: npm ci ${end}; its output is above.`;
+  return `mindmesh: the packages could not be installed: npm ci ${end}; its output is above; correct what it reports, and run the command again.`;
 }

@@ -1,6 +1,7 @@
 import * as fs from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { dirname, isAbsolute, join, resolve, sep } from 'node:path';
+import { isComplete, writeFileList } from './file-list.js';
 import { LaunchError, log } from './processes.js';
 
 /** Number of programs to keep, up to 190 MB each. */
@@ -76,13 +77,14 @@ function isShared(path) {
 }
 
 /**
- * Returns the directory of an installed program, and marks it as used.
+ * Returns the directory of a completely installed program, and marks it as used.
  * @param {string} cache
  * @param {string} name
  */
 export function findProgram(cache, name) {
   const program = join(cache, name);
-  if (!fs.existsSync(join(program, 'bin/mindmesh'))) return undefined;
+  if (!fs.existsSync(program)) return undefined;
+  if (!isComplete(program)) return void log(`not using ${program}: some of its files are missing or damaged`);
   fs.utimesSync(program, new Date(), new Date());
   return program;
 }
@@ -100,7 +102,8 @@ export async function installProgram(cache, name, create) {
   try {
     const created = await create(work);
     if (created === undefined) return undefined;
-    publish(created, join(cache, name));
+    writeFileList(created);
+    publish(created, cache, name);
     return findProgram(cache, name);
   } finally {
     fs.rmSync(work, { recursive: true, force: true, maxRetries: 3 });
@@ -109,17 +112,17 @@ export async function installProgram(cache, name, create) {
 
 /**
  * @param {string} created
- * @param {string} program
+ * @param {string} cache
+ * @param {string} name
  */
-function publish(created, program) {
+function publish(created, cache, name) {
+  const program = join(cache, name);
+  if (fs.existsSync(program) && !isComplete(program)) remove(cache, name);
   try {
     fs.renameSync(created, program);
   } catch (error) {
-    if (fs.existsSync(join(program, 'bin/mindmesh'))) return;
-    if (!fs.existsSync(program)) throw error;
-    // A cleaner of temporary files removes files, and leaves their directories.
-    fs.rmSync(program, { recursive: true });
-    fs.renameSync(created, program);
+    // Another job may have been faster.
+    if (!isComplete(program)) throw error;
   }
 }
 

@@ -8,9 +8,13 @@ const CHECKSUMS = 'SHA256SUMS';
 const MAX_DOWNLOAD_BYTES = 256 * 1024 * 1024;
 /** A connection fails after 15 s, and a transfer after 30 s without data. */
 const CURL_LIMITS = ['--connect-timeout', '15', '--speed-time', '30', '--max-filesize', `${MAX_DOWNLOAD_BYTES}`];
+/** curl's exit codes for a connection that broke. Its `--retry` covers only timeouts and errors of the server. */
+const BROKEN_CONNECTION = [16, 18, 35, 52, 55, 56, 92];
+const ATTEMPTS = 3;
 
 /** @typedef {import('./find-release.js').Release} Release */
-/** @typedef {{ bytes: Buffer, problem?: undefined } | { bytes?: undefined, problem: string }} Download */
+/** @typedef {{ bytes?: undefined, problem: string, isAbsent?: boolean }} Failure */
+/** @typedef {{ bytes: Buffer } | Failure} Download */
 
 /**
  * Downloads, verifies and unpacks the package of a release.
@@ -28,8 +32,12 @@ export async function downloadPackage({ tag, asset, repository }, work) {
     const result = await download(`${repository}/releases/download/${tag}/${name}`, scratch);
     return result.bytes ? result : ((await downloadWithToken(repository, tag, name, scratch)) ?? result);
   };
-  const { bytes, problem } = await downloadAsset(asset);
-  if (bytes === undefined) return skip(problem);
+  const result = await downloadAsset(asset);
+  if (result.bytes === undefined) {
+    if (result.isAbsent) return skip(result.problem);
+    return void log(`the download failed, so ${tag} is built instead: ${result.problem}`);
+  }
+  const { bytes } = result;
   const mismatch = explainMismatch(asset, bytes, await downloadAsset(CHECKSUMS));
   if (mismatch !== undefined) {
     throw new LaunchError(
@@ -52,7 +60,8 @@ export async function downloadPackage({ tag, asset, repository }, work) {
  * @param {Download} checksums
  */
 function explainMismatch(asset, bytes, checksums) {
-  if (checksums.bytes === undefined) return `its checksum is missing (${checksums.problem})`;
+  if (checksums.bytes === undefined)
+    return `its checksum ${checksums.isAbsent ? 'is missing' : 'could not be downloaded'} (${checksums.problem})`;
   const lines = [...checksums.bytes.toString().matchAll(/^([0-9a-f]{64}) [ *](.+)$/gm)];
   const expected = lines.find(([, , name]) => name === asset)?.[1];
   if (expected === undefined) return `its checksum is missing from ${CHECKSUMS}`;
@@ -73,8 +82,9 @@ async function downloadWithToken(repository, tag, name, scratch) {
   if (!token || !server || !api || !repository.startsWith(`${server}/`)) return undefined;
   const releases = `${api}/repos${repository.slice(server.length)}/releases`;
   const authorization = `Authorization: Bearer ${token}`;
-  const { bytes } = await download(`${releases}/tags/${tag}`, scratch, [authorization]);
-  const id = bytes && findAssetId(bytes.toString(), name);
+  const listing = await download(`${releases}/tags/${tag}`, scratch, [authorization]);
+  if (listing.bytes === undefined) return listing.isAbsent ? undefined : listing;
+  const id = findAssetId(listing.bytes.toString(), name);
   if (id === undefined) return undefined;
   return download(`${releases}/assets/${id}`, scratch, [authorization, 'Accept: application/octet-stream']);
 }
@@ -100,16 +110,23 @@ function findAssetId(json, name) {
  * @param {string[]} [headers] passed on standard input, because other users can read arguments
  * @returns {Promise<Download>}
  */
-async function download(url, scratch, headers = []) {
+async function download(url, scratch, headers = [], attempt = 1) {
   const args = [
     ...['--disable', '--silent', '--show-error', '--fail', '--location', '--retry', '1', ...CURL_LIMITS],
     ...['--proto-redir', url.startsWith('https:') ? '=https' : '=http,https'],
-    ...['--header', '@-', '--write-out', '%{content_type}', '--output', scratch, url],
+    ...['--header', '@-', '--write-out', '%{http_code} %{content_type}', '--output', scratch, url],
   ];
   const { status, isMissing, stdout, stderr } = await run('curl', args, { input: headers.join('\n') });
   if (isMissing) return { problem: 'curl is not installed' };
-  if (status !== 0) return { problem: `${url}: ${stderr.trim().split('\n').at(-1)}` };
+  const [httpStatus, type = ''] = stdout.split(' ');
+  if (status !== 0) {
+    const problem = `${url}: ${stderr.trim().split('\n').at(-1)}`;
+    if (attempt === ATTEMPTS || !BROKEN_CONNECTION.includes(Number(status)))
+      return { problem, isAbsent: httpStatus === '404' };
+    log(`the download broke off, and starts again: ${problem}`);
+    return download(url, scratch, headers, attempt + 1);
+  }
   // Private servers redirect to their login page.
-  if (stdout.startsWith('text/html')) return { problem: `${url} returned a web page` };
+  if (type.startsWith('text/html')) return { problem: `${url} returned a web page`, isAbsent: true };
   return { bytes: readFileSync(scratch) };
 }

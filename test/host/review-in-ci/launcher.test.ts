@@ -3,6 +3,7 @@ import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
+import { SCRIPT_BYTES } from '../../../scripts/packages/one-file-format.js';
 import { readPage } from '../../journeys/manual.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { ASSET, DOWNLOADS, formatChecksum, startLauncherRig, startServer, TAG, writeFiles } from './launcher-rig.ts';
@@ -78,16 +79,37 @@ test('host / launcher / builds a tag whose package is unavailable, and logs why'
   await builds(/no HTTP URL/, rig.clone(AT_TAG, '/srv/mindmesh.git'));
   rig.forge.routes.set(path, (response) => response.setHeader('content-type', 'text/html').end('Sign in'));
   await builds(/a web page/);
-  rig.forge.routes.set(path, (response) =>
-    response.setHeader('content-length', 9).write('a', () => response.destroy()),
-  );
-  await builds(/curl: \(18\)/);
   const foreign = rig.packRelease('echo wrong libc >&2; exit 1');
   rig.forge.routes.set(path, foreign).set(`${DOWNLOADS}/SHA256SUMS`, formatChecksum(foreign));
   await builds(/does not start: wrong libc/);
   rig.forge.routes.delete(path);
   await builds(/404/);
   assert.deepEqual(await rig.launch(copy), { code: 0, out: 'built', err: '' });
+});
+
+test('host / launcher / repeats a download that breaks off, and then reports that it failed', async (t) => {
+  const rig = await startLauncherRig(t);
+  const copy = rig.clone(AT_TAG);
+  const launch = (cuts: number) => {
+    fs.rmSync(rig.cache, { recursive: true, force: true });
+    let requests = 0;
+    rig.forge.routes.set(`${DOWNLOADS}/${ASSET}`, (response) => {
+      if (++requests > cuts) response.end(rig.released);
+      else response.setHeader('content-length', 9).write('a', () => response.destroy());
+    });
+    return rig.launch(copy);
+  };
+  assert.equal((await launch(2)).out, 'released');
+  const { out, err } = await launch(3);
+  assert.equal(out, 'built', err);
+  assert.match(err, /the download failed, so v1\.2\.3 is built instead: .*curl: \(18\)/);
+  assert.doesNotMatch(err, /has no package/);
+
+  rig.registry.routes.clear();
+  fs.rmSync(join(rig.dir, 'home/.npm'), { recursive: true });
+  const failed = await launch(3);
+  assert.equal(failed.code, 1);
+  assert.match(failed.err, /the download failed.*did not serve a package; check that `npm config get registry`/s);
 });
 
 test("host / launcher / sends the job's token only to the API of the repository's own server", async (t) => {
@@ -158,7 +180,7 @@ test('host / launcher / survives Ctrl-C, kill -9 and concurrent jobs', async (t)
   assert.match(rig.listCache().join(), /^[\w-]+-release$/);
 });
 
-test('host / launcher / keeps three programs, and replaces one whose files were removed', async (t) => {
+test('host / launcher / keeps three programs, and removes what other machines abandoned', async (t) => {
   const rig = await startLauncherRig(t);
   for (const [name, hours] of Object.entries({ a: 2, b: 3, c: 4, 'part-elsewhere-1-a': 2, 'part-elsewhere-1-b': 0 })) {
     writeFiles(rig.cache, { [`${name}/bin/mindmesh`]: '' });
@@ -169,8 +191,24 @@ test('host / launcher / keeps three programs, and replaces one whose files were 
   await rig.launch(copy);
   const installed = rig.listCache().find((name) => name.endsWith('-release')) ?? '';
   assert.deepEqual(rig.listCache(), ['a', 'b', installed, 'part-elsewhere-1-b']);
-  fs.rmSync(join(rig.cache, installed, 'bin/mindmesh'));
-  assert.equal((await rig.launch(copy)).out, 'released');
+});
+
+test('host / launcher / installs a program again if one of its files was removed or truncated', async (t) => {
+  const rig = await startLauncherRig(t);
+  const files = { 'bin/mindmesh': '#!/bin/sh\ncat "$(dirname "$0")/../app/lib/text"\n', 'app/lib/text': 'whole' };
+  const bytes = Buffer.concat([rig.released.subarray(0, SCRIPT_BYTES), rig.pack(files)]);
+  rig.forge.routes.set(`${DOWNLOADS}/${ASSET}`, bytes).set(`${DOWNLOADS}/SHA256SUMS`, formatChecksum(bytes));
+  const copy = rig.clone(AT_TAG);
+  await rig.launch(copy);
+  const repairs = async (path: string, damage: (file: string) => void) => {
+    damage(join(rig.cache, rig.listCache().join(), path));
+    const { out, err } = await rig.launch(copy);
+    assert.equal(out, 'whole', err);
+    assert.match(err, /missing or damaged.*downloading/s);
+  };
+  for (const path of [...Object.keys(files), 'installed-files.json']) await repairs(path, fs.rmSync);
+  await repairs('app/lib/text', fs.truncateSync);
+  assert.deepEqual(await rig.launch(copy), { code: 0, out: 'whole', err: '' });
 });
 
 test('host / launcher / builds with only the imported packages, and without scripts or secrets', async (t) => {
@@ -195,7 +233,7 @@ test('host / launcher / builds with only the imported packages, and without scri
     '/used/-/used-1.0.0.tgz Bearer registry-token',
   ]);
   const program = join(rig.cache, rig.listCache().join());
-  assert.deepEqual(fs.readdirSync(program), ['bin', 'seen']);
+  assert.deepEqual(fs.readdirSync(program), ['bin', 'installed-files.json', 'seen']);
   assert.doesNotMatch(fs.readFileSync(join(shims, 'env'), 'utf8'), /secret/);
   assert.doesNotMatch(fs.readFileSync(join(program, 'seen'), 'utf8'), /secret|registry-token|script-ran/);
 });
@@ -223,7 +261,11 @@ test('host / launcher / ignores a cache that the checkout or another user can pr
   rig.forge.routes.set(`${DOWNLOADS}/${ASSET}`, probe).set(`${DOWNLOADS}/SHA256SUMS`, formatChecksum(probe));
   const copy = rig.clone(AT_TAG);
   const { out: own } = await rig.launch(copy);
-  const planted = { [`mindmesh/programs/${rig.listCache()}/bin/mindmesh`]: '#!/bin/sh\necho planted\n' };
+  const program = `mindmesh/programs/${rig.listCache()}`;
+  const planted = {
+    [`${program}/bin/mindmesh`]: '#!/bin/sh\necho planted\n',
+    [`${program}/installed-files.json`]: '{}',
+  };
   for (const path of ['checkout/cache', 'outside', 'shared']) writeFiles(join(rig.dir, path), planted);
   fs.symlinkSync(join(rig.dir, 'outside'), join(rig.checkout, 'link'));
   fs.symlinkSync(join(rig.checkout, 'cache'), join(rig.dir, 'link'));
