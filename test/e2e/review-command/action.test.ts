@@ -83,6 +83,22 @@ describe('the GitHub Action, with the workflows of the manual and their token', 
     );
   });
 
+  it('e2e / action / exits with 2 without a model unless that is allowed, and for unusable inputs', async (t) => {
+    const { runJob } = await startRunner(t);
+    const { opened } = await openFlawedPull('no-model');
+    const withoutModel = async (input: string, event: Context = opened) => {
+      const workflow = WORKFLOWS.pullRequest
+        .replace('post: true, fail-on: high', input)
+        .replace(/OPENAI_API_KEY: .*/, '{ OPENAI_API_KEY: "", OPENAI_BASE_URL: "" }');
+      const { code, log } = await runJob(event, workflow);
+      return `${code} ${log}`;
+    };
+    assert.match(await withoutModel(''), /^2 .*no model is configured/);
+    assert.match(await withoutModel('require-model: false'), /^0 /);
+    assert.match(await withoutModel('require-model: yes'), /^2 .*require-model must be true or false/);
+    assert.match(await withoutModel('require-model: false', {}), /^2 .*This event has no pull request/);
+  });
+
   it('e2e / action / neither changes nor believes a comment or a thread with a copied marker', async (t) => {
     const { runJob } = await startRunner(t);
     const mallory = lab.as('mallory');
