@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
 import { installPreCommit } from '../../../scripts/pre-commit/install.ts';
 import { DEFECT, finding, LOGIN, STRICT_LOGIN } from '../../e2e/review-command/rig.ts';
-import { fillIn, readExamples } from '../../journeys/manual.ts';
+import { fillIn, readExamples, readPage } from '../../journeys/manual.ts';
 import type { Mind } from '../../support/model-servers/model-server.ts';
 import { startOfflineRig } from './offline.ts';
 import { BUILD, createRelease, type Release, serveRelease, TAG } from './release-site.ts';
@@ -60,7 +60,9 @@ test("host / reviews in CI / pre-commit runs the release's package, which stops 
 });
 
 test('host / reviews in CI / pre-commit reviews a range, and the commits of a push', async (t) => {
-  const rig = await startRepository(t, finding(DEFECT), 'stages: [pre-commit, pre-push]');
+  const args = 'args: [--fail-on, high, --require-model, --results-dir, .mindmesh-results]';
+  assert.ok(readPage('docs/review-in-ci.md').includes(args));
+  const rig = await startRepository(t, finding(DEFECT), `stages: [pre-commit, pre-push]\n        ${args}`);
   rig.git('init', '-q', '--bare', '../origin.git');
   rig.git('remote', 'add', 'origin', '../origin.git');
   rig.git('switch', '-qc', 'topic');
@@ -70,11 +72,15 @@ test('host / reviews in CI / pre-commit reviews a range, and the commits of a pu
   rig.git('push', '-q', 'origin', 'main');
 
   const range = `${PRE_COMMIT} run --from-ref origin/main --to-ref topic`;
-  for (const line of [range, `${PRE_COMMIT} install -t pre-push && git push origin topic`]) {
+  const calls: number[] = [];
+  for (const line of [range, range, `${PRE_COMMIT} install -t pre-push && git push origin topic`]) {
     const { code, out, err } = await rig.type(line);
     assert.match(out + err, /mindmesh review\.+Failed.*high {2}Loose comparison/s);
+    assert.doesNotMatch(out + err, /files were modified/);
     assert.equal(code, 1);
+    calls.push(rig.asked.length);
   }
+  assert.equal(calls[1], calls[0]);
   assert.doesNotMatch(rig.prompts(), /colleagueLine/);
   assert.equal(rig.git('ls-remote', 'origin', 'topic'), '');
 });
