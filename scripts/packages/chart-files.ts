@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, parseAllDocuments, stringify } from 'yaml';
-import { renameNamespaces, SHIPPED_LAYOUT } from '../../daemon/cli/commands/org/layout.ts';
-import { SECTIONS } from '../../daemon/config/config.ts';
+import * as z from 'zod';
+import { ExposeSchema, renameNamespaces, SHIPPED_LAYOUT } from '../../daemon/cli/commands/org/layout.ts';
+import { SettingsSchema } from '../../daemon/config/config.ts';
 import { GENERALS } from '../../protocols/generals.ts';
 import { PORTS } from '../../protocols/names.ts';
 import { BORDER_PORT } from '../../protocols/orgs/border.ts';
@@ -25,6 +26,15 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   loadBalancer: ['orgs/border'],
   tailnet: ['tailnet/border'],
 };
+
+/** The keys that a setting may have. Empty if the chart does not check them. */
+interface Shape {
+  /** Of a mapping that allows no other keys. */
+  readonly fields?: Readonly<Record<string, Shape>>;
+  /** Of a mapping whose keys the user chooses. */
+  readonly entries?: Shape;
+  readonly items?: Shape;
+}
 
 /** Returns the files that the chart's templates read, generated from deploy/ and the source, by file name. */
 export function chartFiles(): Record<string, string> {
@@ -70,7 +80,8 @@ function shippedFacts(): object {
     words: { off: OFF_WORDS, on: ON_WORDS },
     runKinds: RUN_KINDS,
     generals: GENERALS.map(({ name }) => name),
-    sections: SECTIONS.map(({ name }) => name),
+    settings: shapeOf(z.toJSONSchema(SettingsSchema, { io: 'input', unrepresentable: 'any' })),
+    addressPattern: z.toJSONSchema(ExposeSchema.shape.address).pattern,
     platformValues: Object.keys(PLATFORM_VALUES),
     keys: KNOWN_KEYS,
     secretTypes: SECRET_TYPES,
@@ -79,6 +90,18 @@ function shippedFacts(): object {
     tailscale: firstContainer('tailnet/machine'),
     workloads: { small, full: [...DECIDERS, ...WORKERS], border: BORDER, custom },
   };
+}
+
+function shapeOf(schema: z.core.JSONSchema._JSONSchema): Shape {
+  if (typeof schema === 'boolean') return {};
+  const { properties, additionalProperties, items, anyOf = [] } = schema;
+  if (properties && additionalProperties === false)
+    return { fields: Object.fromEntries(Object.entries(properties).map(([key, field]) => [key, shapeOf(field)])) };
+  if (!properties && additionalProperties) return { entries: shapeOf(additionalProperties) };
+  if (items && !Array.isArray(items)) return { items: shapeOf(items) };
+  // A mapping may have a short form, such as a name.
+  const [only, ...others] = anyOf.filter(({ type }) => type === 'object' || type === 'array');
+  return only && others.length === 0 ? shapeOf(only) : {};
 }
 
 function read(file: string): string {

@@ -27,7 +27,20 @@ export function renderValuesSchema(): string {
   const unchecked = Object.fromEntries(UNCHECKED_VALUES.map((name) => [name, {}]));
   const schema = { ...SCHEMA, properties: { ...SCHEMA.properties, ...unchecked } };
   // Strict validators reject unknown keywords.
-  return JSON.stringify(schema, (key, value) => (key === 'fallback' ? undefined : value), 2);
+  return JSON.stringify(schema, (key, value) => (key === 'fallback' ? undefined : inlineNull(value)), 2);
+}
+
+/** Rewrites "X or null" without `anyOf`, for which Helm would list the failure of each alternative. */
+function inlineNull(schema: Schema | null): object | null {
+  const [usual, other, ...more] = schema?.anyOf ?? [];
+  if (typeof usual?.type !== 'string' || other?.type !== 'null' || more.length > 0) return schema;
+  return {
+    ...schema,
+    ...usual,
+    anyOf: undefined,
+    type: [usual.type, 'null'],
+    enum: usual.enum && [...usual.enum, null],
+  };
 }
 
 /** Returns values.yaml. The comment of a group describes its values, because most of them are unset. */

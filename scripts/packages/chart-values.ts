@@ -79,7 +79,7 @@ export const ChartValuesSchema = z
       })
       .partial()
       .describe(
-        '`NAME` is the namespace of the release, or `mindmesh` instead of `default`. An existing namespace is neither labelled nor deleted.',
+        '`NAME` is the namespace of the release, or `mindmesh` instead of `default`. `helm install` neither labels nor deletes an existing namespace. The output of `helm template` includes every namespace, so applying it sets their labels and Pod security level, and deleting it deletes them.',
       ),
     volumes: z
       .strictObject({
@@ -134,9 +134,10 @@ export const ChartValuesSchema = z
       .partial(),
     expose: z
       .strictObject({
-        address: ExposeSchema.shape.address.or(z.literal('')).or(off).meta({
+        // The templates check it, with a clearer message than Helm's.
+        address: z.union([text, z.number(), z.boolean(), z.null()]).meta({
           description:
-            '`HOST`, `HOST:PORT` or `off`. The default port is 30946, and the next one serves `/enrol`. Requires `org.issuer` and `settings.ops.org.requireCredentials`.',
+            '`HOST`, `HOST:PORT` or `off`. The default port is 30946, and the next one serves `/enrol`. A NodePort needs both in the cluster’s range, by default 30000 to 32767. Requires `org.issuer` and `settings.ops.org.requireCredentials`.',
           fallback: '`off`',
         }),
         type: ExposeSchema.shape.type.meta({

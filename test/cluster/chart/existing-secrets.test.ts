@@ -18,8 +18,8 @@ import {
 import { validateNode } from '../../../scripts/bootstrap/validate.ts';
 import { KNOWN_KEYS, SECRET_TYPES } from '../../../scripts/deploy/known-keys.ts';
 import { runProgram } from '../../../scripts/run-program.ts';
-import { fillIn, readExamples } from '../../journeys/manual.ts';
-import { CHART, dir, HELM_3, HELM_4, parseObjects, render, renderText } from './render.ts';
+import { fillIn, readExamples, readSection } from '../../journeys/manual.ts';
+import { CHART, dir, HELM_3, HELM_4, parseObjects, readWarnings, render, renderText } from './render.ts';
 
 const acme = await createOrg(join(dir, 'acme'), { org: 'acme', network: 'mindmesh' }, Date.now() / 1_000);
 const [homeYaml] = readExamples('docs/kubernetes.md', '## Install with Argo CD or Flux').yaml;
@@ -199,6 +199,40 @@ test('cluster / existing secrets / they change no layout, and a missing mesh sec
   assert.deepEqual(named.map(refOf), parseObjects(bare).map(refOf));
 });
 
+test('cluster / existing secrets / the fallback to nodes without volumes is reported, but not the choice', () => {
+  const { volumes, ...rest } = HOME;
+  assert.match(
+    readWarnings(render({ ...rest, volume: volumes })) ?? '',
+    /^volumes\.enabled is not set, so the nodes get no volumes.* Did you mean volumes\?$/,
+  );
+  for (const values of [{ ...HOME, volumes: { enabled: false } }, {}])
+    assert.equal(readWarnings(render(values)), undefined);
+});
+
+test('cluster / existing secrets / a key that nothing uses is reported', () => {
+  const keys = { ...HOME.existingSecrets.keys, 'github-webhook-secrets': { name: 'acme-webhooks', key: 'hook' } };
+  const yaml = renderText({ ...withSecrets(HOME, { keys }), keys: { spare: 'must-not-appear', removed: '' } });
+  assert.deepEqual(yaml.match(/(?<=^# WARNING: ).*/gm), [
+    'existingSecrets.keys.github-webhook-secrets is unused, because no setting refers to it. Did you mean existingSecrets.keys.github-webhook-secret?',
+    'keys.spare is unused, because no setting refers to it. Refer to it as { file: keys/spare }, or remove it.',
+  ]);
+});
+
+test('cluster / existing secrets / the reference lists the Secrets that Pods read without being told', () => {
+  const section = readSection('docs/reference/kubernetes.md', '### Secrets with fixed names');
+  const rows = section.split('\n').filter((line) => line.startsWith('| `'));
+  const variables = render({})
+    .filter(isWorkload)
+    .flatMap((workload) => containerOf(workload).env ?? []);
+  const optional = variables.flatMap(({ valueFrom }) => valueFrom?.secretKeyRef ?? []).filter((each) => each.optional);
+  assert.ok(optional.length > 0);
+  for (const { name, key } of optional)
+    assert.ok(
+      rows.some((row) => row.includes(`\`${name}\``) && row.includes(`\`${key}\``)),
+      `${name} ${key}`,
+    );
+});
+
 test('cluster / existing secrets / pruning spares the objects whose deletion loses data', () => {
   const listSpared = (values: object) =>
     new Set(
@@ -220,7 +254,7 @@ test('cluster / existing secrets / mistakes are named with their fix', () => {
     [{ ...HOME, org: { name: 'acme', publicKeys: ['PUBLIC_KEY'] } }, /publicKeys/],
     [withSecrets(HOME, { org: {} }), /name its Secret in existingSecrets\.org\.issuer/],
     [withSecrets(HOME, { keys: {} }), /name a Secret in existingSecrets\.keys\.anthropic/],
-    [withSecrets(HOME, { secret: { name: 'acme-nodes' } }), /key/],
+    [withSecrets(HOME, { secret: { name: 'acme-nodes' } }), /^(?!.*anyOf).*missing property 'key'/s],
     [withKeys({ 'registry-auth': { name: 'pull', key: 'auth' } }), /key must be \.dockerconfigjson/],
     [{ ...withKeys({ 'tls-cert': PREDEFINED['tls-cert'] }), keys: { 'tls-key': 'text' } }, /same existing Secret/],
     [

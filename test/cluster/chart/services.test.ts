@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { V1Service } from '@kubernetes/client-node';
-import { HELM_3, HELM_4, HOME, ISSUER, PARTNERS, render, TAILNET } from './render.ts';
+import { HELM_3, HELM_4, HOME, ISSUER, PARTNERS, readWarnings, render, TAILNET } from './render.ts';
 
 const RANGES = ['192.0.2.0/24', '2001:db8::/32'];
 
@@ -47,7 +47,7 @@ for (const [name, configure] of [
 
 test('chart / services / source ranges are rejected where Kubernetes would ignore them', () => {
   const restricted = { loadBalancerSourceRanges: RANGES };
-  assert.throws(() => render(expose({ ...restricted, type: 'NodePort' })), /not a NodePort.*in your firewall/);
+  assert.throws(() => render(expose({ ...restricted, type: 'NodePort' })), /not a NodePort\. Remove it.*your firewall/);
   for (const values of [expose({ ...restricted, type: 'Tailnet' }), partners(restricted)])
     assert.throws(() => render({ ...values, tailnet: TAILNET }), /not a Tailnet.*policy of your tailnet/);
   assert.throws(() => render(expose({ type: 'NodePort', loadBalancerClass: 'internal' })), /only to a LoadBalancer/);
@@ -59,4 +59,18 @@ test('chart / services / a LoadBalancer with kept values can become a NodePort',
     ...renderService('mindmesh-exposed', expose({ type: 'NodePort' }))?.spec,
     externalTrafficPolicy: 'Local',
   });
+});
+
+test('chart / services / node ports outside the default range are reported', () => {
+  const warn = (port: number, type: string) => readWarnings(render(expose({ address: `example.org:${port}`, type })));
+  for (const port of [29_999, 32_767]) assert.match(warn(port, 'NodePort') ?? '', /Use a port from 30000 to 32766/);
+  for (const port of [30_000, 32_766]) assert.equal(warn(port, 'NodePort'), undefined);
+  assert.equal(warn(7000, 'LoadBalancer'), undefined);
+});
+
+test('chart / services / a malformed address is rejected with the right form', () => {
+  for (const helm of [HELM_3, HELM_4]) {
+    for (const address of ['https://mesh.example.org', 'mesh.example.org/enrol', 7000, true])
+      assert.throws(() => render(expose({ address }), { helm }), /expose\.address is .*: write HOST or HOST:PORT/);
+  }
 });

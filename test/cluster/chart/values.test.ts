@@ -7,7 +7,7 @@ import { parseInvite } from '../../../daemon/credentials/pasted-invite.ts';
 import { isWorkload } from '../../../scripts/bootstrap/manifest.ts';
 import { ChartValuesSchema, DEFAULT_VALUES } from '../../../scripts/packages/chart-values.ts';
 import { runProgram } from '../../../scripts/run-program.ts';
-import { CHART, dir, HELM_3, HELM_4, HOME, INVITE, readWarnings, render } from './render.ts';
+import { CHART, dir, HELM_3, HELM_4, HOME, INVITE, readWarnings, render, renderText } from './render.ts';
 
 const show = (what: string) => runProgram(HELM_4, ['show', what, CHART]);
 
@@ -34,6 +34,7 @@ test('chart / values / unknown ones are named without their content, and restart
   for (const helm of [HELM_3, HELM_4]) {
     const objects = render(values, { helm });
     assert.equal(readWarnings(objects), expected.join(' '));
+    assert.deepEqual(renderText(values, { helm }).match(/(?<=^# WARNING: ).*/gm), expected);
     assert.deepEqual(objects.filter(isWorkload), render(HOME, { helm }).filter(isWorkload));
   }
   const install = ['install', 'mindmesh', CHART, '--dry-run=client', '--values=-'];
@@ -47,6 +48,29 @@ test('chart / values / a misspelt section of the configuration is named before t
     readWarnings(render({ org: { invite: INVITE }, settings: { agents: { modle: { name: 'x' } } } })),
     'settings.agents.modle is an unknown value, so nodes will not start. Did you mean settings.agents.model?',
   );
+});
+
+test('chart / values / a misspelt setting is named at any depth, but not a key that the user chooses', () => {
+  const model = {
+    nmae: 'x',
+    providers: [{ name: 'local' }, { baseURL: 'x' }],
+    budgets: { generals: { 'my-general': { usd: 1, token: 1 } } },
+  };
+  const settings = { ops: { model, tools: { prometheus: { headers: { 'X-Scope': 'a' } } }, log: 'debug', mesh: {} } };
+  for (const helm of [HELM_3, HELM_4]) {
+    assert.deepEqual(renderText({ settings }, { helm }).match(/(?<=^# WARNING: settings\.ops\.model\.).*/gm), [
+      'nmae is an unknown value, so nodes will not start. Did you mean settings.ops.model.name?',
+      'budgets.generals.my-general.token is an unknown value, so nodes will not start. Did you mean settings.ops.model.budgets.generals.my-general.tokens?',
+      'providers[1].baseURL is an unknown value, so nodes will not start. Did you mean settings.ops.model.providers[1].baseUrl?',
+    ]);
+  }
+  assert.equal(readWarnings(render({ settings: { ops: { ...settings.ops, model: {} } } })), undefined);
+});
+
+test('chart / values / a line break in an unknown key stays in its comment', () => {
+  const objects = render({ ...HOME, 'one\ntwo: 2\rthree': 1 });
+  assert.equal(readWarnings(objects), 'one two: 2 three is an unknown value. Remove it.');
+  assert.equal(objects.length, render(HOME).length);
 });
 
 test('chart / values / the keys of a parent chart and of YAML anchors are not unknown', () => {

@@ -45,7 +45,7 @@ function readValues(guide: keyof typeof GUIDES) {
 
 /** Returns the guide's `helm template`, without the pipe. */
 function renderCommand(guide: keyof typeof GUIDES): string {
-  return block(guide, 'helm template').split('|')[0] ?? '';
+  return block(guide, 'kubectl apply').split('|')[0] ?? '';
 }
 
 function apply(site: Site, guide: keyof typeof GUIDES): Promise<string> {
@@ -88,7 +88,8 @@ describe('cluster / clusters / GitOps', { timeout: 1_800_000 }, () => {
     const values = parse(fillIn(readValues('home'), { PUBLIC_KEY: publicKey }) + block('eu', 'expose:'));
     values.existingSecrets.keys['registry-auth'] = { name: PULL_SECRET, key: '.dockerconfigjson' };
     write('values.yaml', stringify(values));
-    await home.type(block('home', 'helm template'));
+    assert.doesNotMatch(await home.type(block('home', 'grep')), /WARNING/);
+    await home.type(block('home', 'kubectl apply'));
     await assertPulled(home);
   });
 
@@ -107,6 +108,7 @@ describe('cluster / clusters / GitOps', { timeout: 1_800_000 }, () => {
     await eu.type('kubectl create priorityclass platform --value=1000');
     write('eu.yaml', readValues('eu') + stringify({ ...PLACEMENT, imagePullSecrets: [{ name: PULL_SECRET }] }));
     await eu.type(`kubectl taint node ${NODE} dedicated=agents:NoSchedule`);
+    assert.doesNotMatch(await eu.type(block('eu', 'grep')), /WARNING/);
     await apply(eu, 'eu');
     const readReason = () => eu.readPod('.status.conditions[?(@.type=="PodScheduled")].message');
     // The scheduler checks taints first, so this message also shows that the Pod tolerates them.
@@ -117,7 +119,7 @@ describe('cluster / clusters / GitOps', { timeout: 1_800_000 }, () => {
 
   test('on that machine it joins with the invite of a Secret, and answers', async () => {
     await eu.type(`kubectl label node ${NODE} pool=agents`);
-    assert.match(await eu.type(block('eu', 'helm template')), /1 of 1 answered/);
+    assert.match(await eu.type(block('eu', 'kubectl apply')), /1 of 1 answered/);
     assert.ok(models.eu.countAnswers() > 0);
     await assertPulled(eu);
   });

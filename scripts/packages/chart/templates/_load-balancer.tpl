@@ -24,12 +24,12 @@ not restrict anything.
       {{- $_ := set $fields "loadBalancerSourceRanges" $ranges }}
     {{- else if without $ranges "0.0.0.0/0" "::/0" }}
       {{- $guard := eq $type "Tailnet" | ternary "the policy of your tailnet" "your firewall" }}
-      {{- fail (printf "%s.loadBalancerSourceRanges restricts only a LoadBalancer, not a %s. Restrict the ports in %s, and set the value to [0.0.0.0/0]" $path $type $guard) }}
+      {{- fail (printf "%s.loadBalancerSourceRanges restricts only a LoadBalancer, not a %s. Remove it, and restrict the ports in %s. If an upgrade kept it, set it to [0.0.0.0/0]" $path $type $guard) }}
     {{- end }}
   {{- end }}
   {{- with $given.loadBalancerClass }}
     {{- if ne $type "LoadBalancer" }}
-      {{- fail (printf "%s.loadBalancerClass applies only to a LoadBalancer, not to a %s. Set it to ''" $path $type) }}
+      {{- fail (printf "%s.loadBalancerClass applies only to a LoadBalancer, not to a %s. Remove it. If an upgrade kept it, set it to ''" $path $type) }}
     {{- end }}
     {{- $_ := set $fields "loadBalancerClass" . }}
   {{- end }}
@@ -38,4 +38,10 @@ not restrict anything.
     {{- $_ := set $fields "externalTrafficPolicy" $given.externalTrafficPolicy }}
   {{- end }}
   {{- with $fields }}{{ toYaml . }}{{ end }}
+{{- end }}
+
+{{/* The port of expose.address. */}}
+{{- define "mindmesh.exposedPort" }}
+  {{- $v := .Values.resolved }}
+  {{- regexFind ":\\d+$" $v.expose.address | trimPrefix ":" | default $v.shipped.ports.exposed | int }}
 {{- end }}

@@ -20,7 +20,9 @@ only once, so that all templates see the same random secret.
   {{- include "mindmesh.resolveSecrets" . }}
   {{- include "mindmesh.resolveWorkloads" . }}
   {{- include "mindmesh.reportUnknown" . }}
+  {{- include "mindmesh.reportUnusedKeys" . }}
   {{- include "mindmesh.checkInvite" . }}
+  {{- include "mindmesh.checkAddress" . }}
 {{- end }}
 {{- end }}
 
@@ -53,6 +55,9 @@ only once, so that all templates see the same random secret.
     {{- $_ = set $kept "profile" "full" }}
     {{- $_ = set $kept "namespaces" (deepCopy $v.shipped.namespaces) }}
     {{- $_ = set $kept.volumes "enabled" false }}
+    {{- if and $v.namesSecrets (not $v.seesCluster) (not (hasKey $v.volumes "enabled")) }}
+      {{- include "mindmesh.warn" (list . "volumes.enabled is not set, so the nodes get no volumes, and a node drain can erase all events. Set it to true in a new install. For an existing one, see docs/kubernetes.md#move-to-volumes.") }}
+    {{- end }}
   {{- end }}
   {{- range $part := list "ops" "agents" "jobs" }}
     {{- $before := get $kept.namespaces $part }}

@@ -1,7 +1,8 @@
-{{/* (list $ TEXT): reports a mistake in the notes and in an annotation. TEXT must not quote a value, which may be secret. */}}
+{{/* (list $ TEXT): reports a mistake in the notes, a comment and an annotation. TEXT must not quote a value, which may be secret. */}}
 {{- define "mindmesh.warn" }}
   {{- $v := (first .).Values.resolved }}
-  {{- $_ := set $v "warnings" (append $v.warnings (last .)) }}
+  {{- /* A line break in the name of a key would end the comment. */}}
+  {{- $_ := regexReplaceAll `[\p{C}\p{Z}]` (last .) " " | append $v.warnings | set $v "warnings" }}
 {{- end }}
 
 {{/* Reports the unknown keys that values.schema.json allows, because released installations may have them. */}}
@@ -13,7 +14,41 @@
   {{- include "mindmesh.reportKeys" (list . "serviceAccount." $v.serviceAccount (list "annotations")) }}
   {{- include "mindmesh.reportKeys" (list . "settings." $v.settings (list "ops" "agents")) }}
   {{- range $part := without $v.parts "border" }}
-    {{- include "mindmesh.reportKeys" (list $ (printf "settings.%s." $part) (get ($v.settings | default dict) $part) $v.shipped.sections) }}
+    {{- include "mindmesh.reportSettings" (list $ (print "settings." $part) (get ($v.settings | default dict) $part) $v.shipped.settings) }}
+  {{- end }}
+{{- end }}
+
+{{/* (list $ PATH VALUE SHAPE): reports unknown keys of the configuration at any depth. chart-files.ts defines SHAPE. */}}
+{{- define "mindmesh.reportSettings" }}
+  {{- $root := first . }}
+  {{- $path := index . 1 }}
+  {{- $value := index . 2 }}
+  {{- $shape := last . }}
+  {{- if and $shape.fields (kindIs "map" $value) }}
+    {{- include "mindmesh.reportKeys" (list $root (print $path ".") $value (keys $shape.fields)) }}
+    {{- range $key, $child := $value }}
+      {{- with get $shape.fields $key }}{{ include "mindmesh.reportSettings" (list $root (print $path "." $key) $child .) }}{{ end }}
+    {{- end }}
+  {{- else if and $shape.entries (kindIs "map" $value) }}
+    {{- range $key, $child := $value }}{{ include "mindmesh.reportSettings" (list $root (print $path "." $key) $child $shape.entries) }}{{ end }}
+  {{- else if and $shape.items (kindIs "slice" $value) }}
+    {{- range $index, $child := $value }}{{ include "mindmesh.reportSettings" (list $root (printf "%s[%d]" $path $index) $child $shape.items) }}{{ end }}
+  {{- end }}
+{{- end }}
+
+{{/* Reports the entries of `keys` and `existingSecrets.keys` that no Pod gets. */}}
+{{- define "mindmesh.reportUnusedKeys" }}
+  {{- $v := .Values.resolved }}
+  {{- range $name, $key := $v.keys }}
+    {{- if and $key (not (has $name $v.usedKeys)) }}
+      {{- $prefix := kindIs "map" $key | ternary "existingSecrets.keys." "keys." }}
+      {{- $fix := printf "Refer to it as { file: keys/%s }, or remove it." $name }}
+      {{- if $.Release.IsUpgrade }}{{ $fix = "If this upgrade dropped your settings, pass --values again." }}{{ end }}
+      {{- with include "mindmesh.suggest" (list $name (without (keys $v.shipped.keys) $name)) }}
+        {{- $fix = printf "Did you mean %s%s?" $prefix . }}
+      {{- end }}
+      {{- include "mindmesh.warn" (list $ (printf "%s%s is unused, because no setting refers to it. %s" $prefix $name $fix)) }}
+    {{- end }}
   {{- end }}
 {{- end }}
 
@@ -28,7 +63,7 @@
     {{- if not (or (has $key $known) $holdsAnchors) }}
       {{- $name := trunc 64 $key }}
       {{- $fix := "Remove it." }}
-      {{- if and (has $key $root.Values.resolved.shipped.sections) (has $prefix (list "" "settings.")) }}
+      {{- if and (hasKey $root.Values.resolved.shipped.settings.fields $key) (has $prefix (list "" "settings.")) }}
         {{- $fix = "Move it below settings.ops or settings.agents." }}
       {{- else }}
         {{- with include "mindmesh.suggest" (list $name $known) }}{{ $fix = printf "Did you mean %s%s?" $prefix . }}{{ end }}
@@ -71,6 +106,23 @@ Rejects an org.invite in which `mindmesh join` would find no invite. A node that
       {{- $problem := "org.invite is not a complete invite (URL#TOKEN.KEY). Copy it again from the output of `mindmesh org invite`." }}
       {{- if and $v.seesCluster (not (lookup "apps/v1" "StatefulSet" $v.namespaces.agents "generals")) }}{{ fail $problem }}{{ end }}
       {{- include "mindmesh.warn" (list . $problem) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
+{{/* Checks expose.address, for which values.schema.json could only print a pattern. */}}
+{{- define "mindmesh.checkAddress" }}
+  {{- $v := .Values.resolved }}
+  {{- with $v.expose.address }}
+    {{- if has (toString . | splitList ":" | first | lower) (concat $v.shipped.words.on $v.shipped.words.off) }}
+      {{- fail "expose.address is an address, not a switch: write HOST or HOST:PORT, or off" }}
+    {{- else if not (and (kindIs "string" .) (regexMatch $v.shipped.addressPattern .)) }}
+      {{- fail "expose.address is not an address: write HOST or HOST:PORT, like mesh.example.org:30946, without a scheme or path" }}
+    {{- end }}
+    {{- $port := include "mindmesh.exposedPort" $ | int }}
+    {{- /* Not an error, because a cluster may have another range. */}}
+    {{- if and (eq (toString $v.expose.type) "NodePort") (or (lt $port 30000) (gt $port 32766)) }}
+      {{- include "mindmesh.warn" (list $ "expose.address needs its port and the next one as node ports, which Kubernetes allows only from 30000 to 32767 by default. Use a port from 30000 to 32766, unless your cluster has another range.") }}
     {{- end }}
   {{- end }}
 {{- end }}

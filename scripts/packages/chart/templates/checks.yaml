@@ -18,9 +18,6 @@
   {{- end }}
 {{- end }}
 {{- if $v.expose.address }}
-  {{- if has (splitList ":" $v.expose.address | first | lower) (concat $v.shipped.words.on $v.shipped.words.off) }}
-    {{- fail "expose.address is an address, not a switch: write HOST or HOST:PORT, or off" }}
-  {{- end }}
   {{- if not (has (dig "ops" "org" "requireCredentials" false $v.config | toString | lower) (list "true" "yes" "on")) }}
     {{- fail "expose.address requires credentials, because the mesh secret alone lets a node claim any role: add `org: { requireCredentials: true }` to settings.ops (docs/clusters.md)" }}
   {{- end }}

@@ -1,7 +1,7 @@
 {{- include "mindmesh.resolve" . }}
 {{- $v := .Values.resolved }}
 {{- with $v.expose.address }}
-{{- $port := regexFind ":\\d+$" . | trimPrefix ":" | default $v.shipped.ports.exposed | int }}
+{{- $port := include "mindmesh.exposedPort" $ | int }}
 {{- $enrol := add1 $port }}
 {{- $type := $v.expose.type | default "LoadBalancer" }}
 apiVersion: v1
