@@ -6,7 +6,7 @@
 #
 # `npm ci && npm run image` builds the image; add OPENAI_API_KEY and GITHUB_TOKEN to .env when you have them.
 x-node: &node
-  image: ${MINDMESH_IMAGE:-mindmesh:0.2.0}
+  image: ${MINDMESH_IMAGE:-mindmesh:0.3.0}
   command: [run]
   restart: unless-stopped
   # A stopping node finishes its tasks or hands them over, within 25 s.
