@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { NEEDS_MORE_THAN_PACKAGES } from '../scripts/collect-tests.ts';
 import { OLDEST_INSTALLING_NODE_MAJOR, OLDEST_NODE_MAJOR } from '../scripts/install-state.js';
+import { RELEASES } from '../scripts/surface/releases.ts';
 import { npmScriptsIn } from './host/readme-text.ts';
 
 const root = resolve(import.meta.dirname, '..');
@@ -82,6 +83,13 @@ test('repository / package.json / the scripts that work in a fresh clone, and no
 test('repository / version / the lockfile and docker-compose.yml name that of package.json', () => {
   assert.equal(JSON.parse(read('package-lock.json')).version, packageJson.version);
   assert.ok(read('docker-compose.yml').includes(`mindmesh:${packageJson.version}`));
+});
+
+test('repository / version / it differs from that of every release', () => {
+  const rows = [...read('docs/compatibility.md').matchAll(/^\| \[`(\w+)`\]\(#from-\1\) \| (\S+) \|/gm)];
+  assert.deepEqual(rows.map(([, release]) => release).reverse(), RELEASES);
+  for (const [, release, version] of rows)
+    assert.notEqual(packageJson.version, version, `${release} has this version: raise it in package.json`);
 });
 
 test('repository / Node / npm scripts run on the Node of the packages or a newer one', () => {

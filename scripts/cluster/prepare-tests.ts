@@ -57,6 +57,7 @@ function needsOf(texts: readonly string[]): readonly Need[] {
     { sign: 'installHelm3(', tools: {}, get: installHelm3 },
     { sign: "'./render.ts'", tools: {}, get: installHelm },
     { sign: "'./render.ts'", tools: {}, get: installHelm3 },
+    { sign: "releasedChart('78c75dc7')", tools: {}, get: () => releasedChart('78c75dc7') },
     { sign: 'releasedChart(NEWEST_RELEASE)', tools: {}, get: () => releasedChart(NEWEST_RELEASE) },
     { sign: 'releasedInstall()', tools: {}, get: releasedInstall },
     { sign: 'releasedInstall(NEWEST_RELEASE)', tools: {}, get: () => releasedInstall(NEWEST_RELEASE) },

@@ -24,7 +24,8 @@ import {
   TAILNET,
 } from './render.ts';
 
-const RELEASED = await releasedChart(NEWEST_RELEASE);
+/** The defaults of 78c75dc7 have no values for placement or existing Secrets. */
+const RELEASED = [await releasedChart('78c75dc7'), await releasedChart(NEWEST_RELEASE)];
 const [home, eu] = blocksOf(read('docs/tutorials/two-clusters.md'), 'yaml').map((block) => parse(block));
 const keys = { 'alert-secret': 'signs', 'model-key': 'pays' };
 
@@ -61,19 +62,22 @@ function listIdentities(objects: readonly (Manifest & { spec?: Record<string, un
 }
 
 for (const [name, values] of Object.entries(INSTALLS)) {
-  test(`chart / released / ${name}: the objects of ${NEWEST_RELEASE}, and the same text every time`, () => {
+  test(`chart / released / ${name}: the objects of the releases, and the same text every time`, () => {
     const text = renderText(values);
-    assert.deepEqual(listIdentities(parseObjects(text)), listIdentities(render(values, { chart: RELEASED })));
+    for (const chart of RELEASED)
+      assert.deepEqual(listIdentities(parseObjects(text)), listIdentities(render(values, { chart })));
     assert.equal(renderText(values), text);
   });
 }
 
-test(`chart / released / renders with the defaults of ${NEWEST_RELEASE}, which --reuse-values substitutes`, () => {
+test('chart / released / renders with the defaults of a release, which --reuse-values substitutes', () => {
   const unpacked = mkdtempSync(join(dir, 'reused-'));
   runProgram('tar', ['--extract', '--file', CHART, '--directory', unpacked]);
   const chart = join(unpacked, 'mindmesh');
-  writeFileSync(join(chart, 'values.yaml'), runProgram(HELM_4, ['show', 'values', RELEASED]));
-  const values = { ...HOME, image: 'mindmesh:0.2.0' };
-  for (const added of [{}, { nodeSelector: { pool: 'agents' }, serviceAccount: {}, tolerations: null }])
-    assert.deepEqual(render({ ...values, ...added }, { chart }), render({ ...values, ...added }));
+  const values = { ...HOME, image: 'mindmesh:0.3.0' };
+  for (const released of RELEASED) {
+    writeFileSync(join(chart, 'values.yaml'), runProgram(HELM_4, ['show', 'values', released]));
+    for (const added of [{}, { nodeSelector: { pool: 'agents' }, serviceAccount: {}, tolerations: null }])
+      assert.deepEqual(render({ ...values, ...added }, { chart }), render({ ...values, ...added }));
+  }
 });
