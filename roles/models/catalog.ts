@@ -30,6 +30,7 @@ function claudePrices(input: number, output: number, cachedInput = input / 10): 
 
 const GPT = { context: 1_050_000, maxOutput: 128_000, accepts: REASONING, reasons: true, checked: CHECKED } as const;
 const GPT_5 = { ...GPT, context: 400_000 } as const;
+const RETIRING_GPT_5 = { ...GPT_5, shutdownDate: '2027-04-01' } as const;
 /** These models shut down on the same day. */
 const GPT_4 = {
   accepts: PLAIN,
@@ -62,10 +63,10 @@ export const CATALOG: readonly KnownModel[] = [
   { name: 'gpt-5.5', ...GPT, prices: gptPrices(5, 30, 0.5, 5) },
   { name: 'gpt-5.4', ...GPT, prices: gptPrices(2.5, 15, 0.25, 2.5) },
   { name: 'gpt-5.4-mini', ...GPT_5, prices: { input: 0.75, output: 4.5, cachedInput: 0.075 } },
-  { name: 'gpt-5.4-nano', ...GPT_5, prices: { input: 0.2, output: 1.25, cachedInput: 0.02 } },
-  { name: 'gpt-5.3-codex', ...GPT_5, prices: { input: 1.75, output: 14, cachedInput: 0.175 } },
+  { name: 'gpt-5.4-nano', ...RETIRING_GPT_5, prices: { input: 0.2, output: 1.25, cachedInput: 0.02 } },
+  { name: 'gpt-5.3-codex', ...RETIRING_GPT_5, prices: { input: 1.75, output: 14, cachedInput: 0.175 } },
   { name: 'gpt-5.2', ...GPT_5, prices: { input: 1.75, output: 14, cachedInput: 0.175 } },
-  { name: 'gpt-5.1', ...GPT_5, prices: { input: 1.25, output: 10, cachedInput: 0.125 }, shutdownDate: '2027-04-01' },
+  { name: 'gpt-5.1', ...RETIRING_GPT_5, prices: { input: 1.25, output: 10, cachedInput: 0.125 } },
   { name: 'gpt-4o-mini', ...GPT_4O, prices: { input: 0.15, output: 0.6, cachedInput: 0.075 } },
   { name: 'gpt-4o', ...GPT_4O, prices: { input: 2.5, output: 10, cachedInput: 1.25 } },
   { name: 'gpt-4.1', ...GPT_4_1, prices: { input: 2, output: 8, cachedInput: 0.5 } },
@@ -81,7 +82,7 @@ export const CATALOG: readonly KnownModel[] = [
   { name: 'claude-opus-4-7', ...CLAUDE, prices: claudePrices(5, 25) },
   { name: 'claude-opus-4-6', ...CLAUDE_4_6, prices: claudePrices(5, 25) },
   { name: 'claude-sonnet-5-6', ...CLAUDE, prices: claudePrices(2, 10) },
-  { name: 'claude-sonnet-5-5', ...CLAUDE, prices: claudePrices(2, 10) },
+  { name: 'claude-sonnet-5-5', ...CLAUDE, prices: claudePrices(2, 10, 0.1) },
   { name: 'claude-sonnet-5', ...CLAUDE, prices: claudePrices(2, 10) },
   { name: 'claude-sonnet-4-6', ...CLAUDE_4_6, prices: claudePrices(3, 15) },
   {
