@@ -5,7 +5,7 @@ import { runProgram } from '../run-program.ts';
 import { type Keys, readText } from './keys.ts';
 import type { Options } from './options.ts';
 
-const MACHINE_PATCH = join(import.meta.dirname, '../../deploy/talos/machine/tailscale.yaml');
+const PATCH_DIR = join(import.meta.dirname, '../../deploy/talos/machine');
 const KEY_LIFETIME_MS = 86_400_000;
 
 /** Writes the missing files that a Pod with this role and Talos machines need to join the tailnet. */
@@ -20,11 +20,15 @@ export async function prepareTailnet(options: Options, keys: Keys, role: RoleNam
   else console.log('  skipped: pass --tailnet-key or --headscale-api-key to join a tailnet');
   if (!api) return;
   if (!keys.has('talos-tailscale.yaml')) {
-    await keys.write('talos-tailscale.yaml', () =>
-      readText(MACHINE_PATCH)
-        .replace(/=KEY$/m, `=${createAuthKey(api, true, ['cluster'])}`)
-        .replace(/--login-server=.*/, loginServer),
-    );
+    let authKey: string | undefined;
+    for (const patch of ['tailscale-1.14.yaml', 'tailscale.yaml']) {
+      await keys.write(`talos-${patch}`, () => {
+        authKey ??= createAuthKey(api, true, ['cluster']);
+        return readText(join(PATCH_DIR, patch))
+          .replace(/=KEY$/m, `=${authKey}`)
+          .replace(/--login-server=.*/, loginServer);
+      });
+    }
   } else if (!keys.use('talos-tailscale.yaml')?.includes('validSubnets')) {
     console.log(
       '  warning: keys/talos-tailscale.yaml is outdated, and can make kubelet use its tailnet address. Delete it, and run this script again',
@@ -34,6 +38,10 @@ export async function prepareTailnet(options: Options, keys: Keys, role: RoleNam
     '  Apply keys/talos-tailscale.yaml to add Talos machines to the tailnet. Control planes need another patch first:',
   );
   console.log('  deploy/headscale/README.md#talos-machines');
+  if (keys.has('talos-tailscale-1.14.yaml'))
+    console.log(
+      '  For a configuration that Talos 1.14 or later generated, apply keys/talos-tailscale-1.14.yaml instead.',
+    );
 }
 
 /** Uses curl, which respects this machine's proxy and certificate authorities. */

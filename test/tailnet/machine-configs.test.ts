@@ -3,6 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { before, type TestContext, test } from 'node:test';
+import { parseAllDocuments } from 'yaml';
 import { cached } from '../../scripts/cached.ts';
 import { buildPrograms, type GoModule, readModule } from '../../scripts/go-programs.ts';
 import { runProgram } from '../../scripts/run-program.ts';
@@ -23,7 +24,10 @@ before(
   { timeout: 600_000 },
 );
 
-for (const file of readdirSync(PATCHES)) {
+/** The validator is that of Talos 1.13, which has no KubeNodeConfig. */
+const NEWER_PATCH = 'tailscale-1.14.yaml';
+
+for (const file of readdirSync(PATCHES).filter((name) => name !== NEWER_PATCH)) {
   test(`tailnet / machine configs / ${file} makes a valid configuration of Talos`, () => {
     assert.match(runProgram(validate, [join(PATCHES, file)]), /is valid/);
   });
@@ -53,6 +57,13 @@ const SHIPPED = [CONTROL_PLANE, EVERY_MACHINE];
 test('tailnet / machine configs / a worker takes tailscale.yaml and refuses the settings of etcd', (t) => {
   assert.match(applyPatches(t, [EVERY_MACHINE], ['-type=worker']), /is valid/);
   assert.throws(() => applyPatches(t, [CONTROL_PLANE], ['-type=worker']), /only allowed on control plane/);
+});
+
+test('tailnet / machine configs / the patch for Talos 1.14 has the values of tailscale.yaml', () => {
+  const parse = (text: string) => parseAllDocuments(text).map((document) => document.toJS());
+  const [{ machine }, ...others] = parse(EVERY_MACHINE);
+  const node = { apiVersion: 'v1alpha1', kind: 'KubeNodeConfig', ...machine.kubelet };
+  assert.deepEqual(parse(readFileSync(join(PATCHES, NEWER_PATCH), 'utf8')), [node, ...others]);
 });
 
 /** Lowest first, as Talos sorts them. */

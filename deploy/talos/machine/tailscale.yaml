@@ -3,6 +3,7 @@
 #
 #     talosctl patch machineconfig --nodes NODE --patch @tailscale.yaml
 #
+# A configuration that has a KubeNodeConfig, as Talos 1.14 generates it, needs tailscale-1.14.yaml instead.
 # Control plane machines need tailscale-controlplane.yaml first.
 # KEY is an auth key with the tag `cluster`. With your own Headscale server, scripts/bootstrap-org.sh writes a copy with both values.
 machine:

@@ -128,7 +128,8 @@ describe('cluster / bootstrap', { timeout: 3 * LONG_MS }, () => {
     const key = /acme: \{ keys: \[(.+)\] \}/.exec(said)?.[1];
     const accept = '{ name: security, generals: [security-general], approval: none }';
     await writeFile(globex.policyFile, `orgs:\n  acme:\n    keys: [${key}]\n    accept: [${accept}]\n`);
-    assert.match(await readFile(join(folder, 'keys/talos-tailscale.yaml'), 'utf8'), /TS_AUTHKEY=hskey-/);
+    for (const patch of ['talos-tailscale.yaml', 'talos-tailscale-1.14.yaml'])
+      assert.match(await readFile(join(folder, 'keys', patch), 'utf8'), /TS_AUTHKEY=hskey-/);
     const answer = await waitFor('globex answers', serve, LONG_MS);
     assert.equal(answer.lentBy?.org, 'globex');
     assert.ok(Date.now() - begun < LONG_MS, `it took ${(Date.now() - begun) / 1_000} s`);
