@@ -1,3 +1,4 @@
+import { hasCategory } from '../../../protocols/errors.ts';
 import { withoutHost } from '../../../protocols/repositories/repository-name.ts';
 import { scopeApprovers } from '../../policy/approvers.ts';
 import { issueTextHash } from '../../policy/text-hash.ts';
@@ -23,6 +24,7 @@ const REFERENCE =
   /(?<closes>\b(?:close[sd]?|fix(?:e[sd])?|resolve[sd]?):? {1,3})?(?:https?:\/\/[^\s/]{1,100}\/(?<linked>[\w.-]{1,100}\/[\w.-]{1,100})\/issues\/|(?<![\w&/.-])(?<named>[\w.-]{1,100}\/[\w.-]{1,100})?#)(?<number>[1-9]\d{0,8})\b/gi;
 
 const HEADING = 'Issues that the description references. Judge whether the change does what they ask for.';
+const PERMISSION_FIX = 'Grant the token read access to issues (`issues: read` in a workflow).';
 const SUMMARY_HEADER = ', as the product owner summarised it with the answers in its comments';
 
 /** Returns the numbers of this repository's issues that a text references, closing references first. */
@@ -46,9 +48,21 @@ export async function loadLinkedIssues(
   const numbers = findLinkedIssues(cleanMarkdown(description, repository).value, repository).filter(
     (number) => number !== own,
   );
+  const wanted = numbers.slice(0, MAX_ISSUES);
+  const denied = new Set<number>();
   const issues = await Promise.all(
-    numbers.slice(0, MAX_ISSUES).map((number) => unlessRefused(forge.issue({ repository, number }, signal), signal)),
+    wanted.map((number) => {
+      const request = forge.issue({ repository, number }, signal).catch((error: unknown) => {
+        // A missing issue is not reported: `#123456` may be a colour.
+        if (hasCategory(error, 'forbidden')) denied.add(number);
+        throw error;
+      });
+      return unlessRefused(request, signal);
+    }),
   );
+  const unread = wanted
+    .filter((number) => denied.has(number))
+    .map((number) => `Cannot read the linked issue ${number}: permission denied. ${PERMISSION_FIX}`);
   const heading =
     numbers.length > MAX_ISSUES ? `${HEADING} Only ${MAX_ISSUES} of ${numbers.length} were read.` : HEADING;
   const found = issues.flatMap((issue) => (issue === undefined || issue.isPullRequest ? [] : [issue]));
@@ -83,7 +97,7 @@ export async function loadLinkedIssues(
     numbers.length > MAX_ISSUES ? [`Only ${MAX_ISSUES} of ${numbers.length} linked issues were read.`] : [];
   return {
     documents: loaded.flatMap(({ documents }) => documents),
-    caveats: [...surplus, ...loaded.flatMap(({ caveats }) => caveats)],
+    caveats: [...surplus, ...unread, ...loaded.flatMap(({ caveats }) => caveats)],
   };
 }
 

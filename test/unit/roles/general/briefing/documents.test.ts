@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { MeshError } from '../../../../../protocols/errors.ts';
 import { formatDocuments, listTruncated } from '../../../../../roles/general/briefing/document.ts';
 import { loadGuidelines } from '../../../../../roles/general/briefing/guidelines.ts';
 import { findLinkedIssues, loadLinkedIssues } from '../../../../../roles/general/briefing/linked-issues.ts';
@@ -177,6 +178,15 @@ test('briefing / linked issues / what is removed is told to the model, and to th
   const templated = await load('<!-- Describe it. -->\nSort it.');
   assert.match(templated.documents[0]?.text ?? '', /1 HTML comment/);
   assert.deepEqual(templated.caveats, []);
+});
+
+test('briefing / linked issues / a denied issue is reported with the fix, and a missing one is not', async () => {
+  const forge = new MemoryForge();
+  forge.issue = async ({ number }) => {
+    throw new MeshError(number === 3 ? 'github-forbidden' : 'github-not-found', { request: 'GET', problem: 'no' });
+  };
+  const { caveats } = await loadLinkedIssues('Fixes #3 with the colour #123456.', toToolContext(), forge);
+  assert.match(caveats.join('\n'), /^Cannot read the linked issue 3: .*`issues: read`.*$/);
 });
 
 test('briefing / guide for contributors / only sections and list items about code are kept', async () => {
