@@ -91,7 +91,7 @@ export function hasModel({ model }: ReviewOptions['config']): boolean {
 export function requireModel(config: ReviewOptions['config']): void {
   if (hasModel(config)) return;
   const fix =
-    'Set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and AI_API_KEY. To list the commits without a model, add --dry-run.';
+    'Set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and ANTHROPIC_API_KEY. To list the commits without a model, add --dry-run.';
   throw new MeshError('usage', { problem: 'a backtest measures a model, but none is configured' }, { fix });
 }
 

@@ -22,11 +22,17 @@ export const OTHER_VARIABLES = [
  */
 export const ENVIRONMENT: readonly Variable[] = SECTIONS.flatMap(({ variables }) => variables);
 
-/** Empty variables count as unset, because Compose files pass `NAME=` for variables without a value. */
-export function readEnvironment(context: ProcessContext): { settings: Setting[]; problems: Problem[] } {
+/**
+ * Empty variables count as unset, because Compose files pass `NAME=` for variables without a value.
+ * @param variables default: those that apply before the model's provider is known
+ */
+export function readEnvironment(
+  context: ProcessContext,
+  variables = ENVIRONMENT.filter(({ isAnthropic }) => !isAnthropic),
+): { settings: Setting[]; problems: Problem[] } {
   const settings = new Map<string, Setting>();
   const problems: Problem[] = [];
-  for (const variable of ENVIRONMENT) {
+  for (const variable of variables) {
     const text = unquote(context.env[variable.name] ?? '');
     if (text === '') continue;
     const source = { from: 'environment', name: variable.name } as const;
@@ -44,7 +50,7 @@ export function readEnvironment(context: ProcessContext): { settings: Setting[];
  * Env files may have Windows line endings, and their readers may keep the quotes. A command with spaces keeps its own
  * quotes.
  */
-function unquote(text: string): string {
+export function unquote(text: string): string {
   const trimmed = text.trim();
   return /^(["'])([^\s"']*)\1$/.exec(trimmed)?.[2] ?? trimmed;
 }

@@ -17,11 +17,12 @@ import { JOINED_FILE } from './joined.ts';
 import { mergeLayers, type SettingSources } from './merge.ts';
 import { NO_TOOLS, readToolSecrets } from './node-tools.ts';
 import { getHomeDir, resolveUserPath } from './paths.ts';
+import { selectVariables } from './provider-variables.ts';
 import { readSecret } from './read-secret.ts';
 import { resolveSettings, withSources } from './resolve-settings.ts';
 import type { Secret, SecretRef } from './secret.ts';
 import type { SecretForm } from './secret-text.ts';
-import type { ProcessContext } from './section.ts';
+import type { ProcessContext, Variable } from './section.ts';
 import { findStrandedState, usesLiteralHome } from './stranded-state.ts';
 
 export interface LoadOptions extends ProcessContext {
@@ -130,14 +131,19 @@ export async function loadSettings(options: LoadOptions): Promise<LoadedSettings
 
 /** Merges the layers, and returns a function that resolves them to settings. */
 function prepareResolver(documents: readonly SettingsDocument[], options: LoadOptions, file: string | undefined) {
-  const environment = readEnvironment(options);
-  const merged = mergeLayers({
-    flags: readFlags(options.flags ?? {}, options),
-    environment: environment.settings,
-    files: documents,
-  });
-  const problems = [...(merged.ok ? [] : merged.problems), ...environment.problems];
-  if (!merged.ok || problems.length > 0) throw invalidConfigError(problems);
+  const merge = (variables?: Variable[]) => {
+    const environment = readEnvironment(options, variables);
+    const flags = readFlags(options.flags ?? {}, options);
+    const result = mergeLayers({ flags, environment: environment.settings, files: documents });
+    const problems = [...(result.ok ? [] : result.problems), ...environment.problems];
+    if (!result.ok || problems.length > 0) throw invalidConfigError(problems);
+    return result;
+  };
+  // Any layer may name the provider, which decides about some variables.
+  const first = merge();
+  const { model } = first.value;
+  const isInFile = (key: string) => documents.some((document) => document.has(key.split('.')));
+  const merged = model.provider === 'anthropic' ? merge(selectVariables(model, options, isInFile)) : first;
   return (expandsHome: boolean) =>
     resolveSettings(merged.value, merged.sources, {
       expandsHome,

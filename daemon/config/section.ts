@@ -20,6 +20,8 @@ export interface Variable {
   readonly help?: string;
   /** Another variable without which this one has no effect. */
   readonly requires?: string;
+  /** Belongs to Anthropic's SDKs: it is read only for that provider, and never overrides the file. */
+  readonly isAnthropic?: true;
 }
 
 /** An option of the command line. */

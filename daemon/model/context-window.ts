@@ -5,10 +5,10 @@ import { isOfficialEndpoint } from '../config/sections/model-defaults.ts';
 import { buildProviderUrl } from './addresses.ts';
 import { MAX_LISTED_MODELS } from './model-list.ts';
 import { resolveProtocol } from './protocols.ts';
-import { ANTHROPIC_VERSION, buildAuthHeader } from './provider-wire.ts';
+import { buildProviderHeaders, type ProviderAccount } from './provider-headers.ts';
 import { WatchedRequest } from './watched-request.ts';
 
-type Server = Pick<Config['model'], 'provider' | 'baseUrl' | 'protocol' | 'apiKey'>;
+type Server = ProviderAccount & Pick<Config['model'], 'protocol'>;
 
 const REQUEST_TIMEOUT_MS = 5_000;
 const LOAD_TIMEOUT_MS = 120_000;
@@ -128,7 +128,8 @@ interface ServerRequest {
 
 /** Returns undefined if the server has no such JSON resource. @throws if a later request may succeed */
 async function requestJson(server: Server, request: ServerRequest): Promise<unknown> {
-  const { path, query = {}, headers = buildHeaders(server), body, isLoading } = request;
+  const { path, query = {}, body, isLoading } = request;
+  const headers = request.headers ?? buildProviderHeaders(server, resolveProtocol(server) === 'messages');
   const url = buildProviderUrl(server, path.startsWith('/') ? path : `/${path}`);
   for (const [name, value] of Object.entries(query)) url.searchParams.set(name, value);
   const timeoutMs = isLoading === true ? LOAD_TIMEOUT_MS : REQUEST_TIMEOUT_MS;
@@ -143,12 +144,4 @@ async function requestJson(server: Server, request: ServerRequest): Promise<unkn
   await response.body?.cancel();
   if (response.status === 429 || response.status >= 500) throw new Error(`HTTP ${response.status}`);
   return undefined;
-}
-
-function buildHeaders(server: Server): Record<string, string> {
-  const isAnthropic = resolveProtocol(server) === 'messages';
-  return {
-    ...(isAnthropic && { 'anthropic-version': ANTHROPIC_VERSION }),
-    ...(server.apiKey && buildAuthHeader(server.apiKey.reveal(), isAnthropic)),
-  };
 }

@@ -1,7 +1,9 @@
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import { buildProviderUrl } from './addresses.ts';
+import { isWorkspaceProblem, WORKSPACE_FIX } from './errors/workspace.ts';
 import { MAX_LISTED_MODELS, ModelListSchema } from './model-list.ts';
-import { ANTHROPIC_VERSION, buildAuthHeader, type WireProvider } from './provider-wire.ts';
+import { buildProviderHeaders } from './provider-headers.ts';
+import type { WireProvider } from './provider-wire.ts';
 
 const REQUEST_TIMEOUT_MS = 15_000;
 
@@ -15,10 +17,7 @@ export async function fetchModelIds(provider: WireProvider, model: string): Prom
   const url = buildProviderUrl(provider, '/models');
   const isAnthropic = provider.provider === 'anthropic';
   if (isAnthropic) url.searchParams.set('limit', String(MAX_LISTED_MODELS));
-  const headers = {
-    ...(isAnthropic && { 'anthropic-version': ANTHROPIC_VERSION }),
-    ...(provider.apiKey && buildAuthHeader(provider.apiKey.reveal(), isAnthropic)),
-  };
+  const headers = buildProviderHeaders(provider, isAnthropic);
   const key = provider.apiKey?.state ?? {};
   const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
   const response = await fetch(url, { headers, signal, redirect: 'error' }).catch((error: unknown) => {
@@ -32,6 +31,10 @@ export async function fetchModelIds(provider: WireProvider, model: string): Prom
     if (response.status === 401) key.refusal = 'HTTP 401';
     const problem = `${provider.name} rejected the API key (HTTP ${response.status})`;
     throw new MeshError('model-unavailable', { model, problem }, { fix: 'Set a valid key in model.apiKey.' });
+  }
+  if (!response.ok && isWorkspaceProblem(response.status, await response.text().catch(() => ''))) {
+    const problem = `${provider.name} requires a valid workspace for this API key`;
+    throw new MeshError('model-unavailable', { model, problem }, { fix: WORKSPACE_FIX });
   }
   const { data } = ModelListSchema.safeParse(response.ok ? await response.json().catch(() => undefined) : undefined);
   return data?.data.map(({ id }) => id);

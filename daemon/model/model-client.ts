@@ -26,16 +26,14 @@ import { isBrokenCall } from './errors/server-quirks.ts';
 import { MAX_LISTED_MODELS, ModelListSchema } from './model-list.ts';
 import type { ProtocolName, ServerCompletion } from './protocol.ts';
 import { PROTOCOLS, resolveProtocol } from './protocols.ts';
-import { ANTHROPIC_VERSION } from './provider-wire.ts';
+import { buildProviderHeaders, type ProviderAccount } from './provider-headers.ts';
 import { type RequestPlan, RequestPlans } from './request-plans.ts';
 import { ResponseReader } from './response-reader.ts';
 import { MAX_TIMER_MS, ResponseTooLargeError, WatchedRequest } from './watched-request.ts';
 
-export interface ModelClientOptions extends Pick<Config['model'], 'provider' | 'timeout' | 'protocol'> {
+export interface ModelClientOptions extends ProviderAccount, Pick<Config['model'], 'timeout' | 'protocol'> {
   /** Name of the provider, for messages. */
   readonly name: string;
-  readonly baseUrl?: string;
-  readonly apiKey?: Config['model']['apiKey'];
   /**
    * Retries after 408, 409, 429, 5xx and broken connections, but never after the response has started. Default 1,
    * because generals can wait or fall back on rules.
@@ -157,9 +155,9 @@ export class ModelClient {
   }
 
   #buildHeaders(protocol: ProtocolName): Record<string, string | null> {
-    if (protocol !== 'messages') return {};
-    const key = this.#options.apiKey?.reveal() ?? null;
-    return { authorization: null, 'x-api-key': key, 'anthropic-version': ANTHROPIC_VERSION };
+    // The SDK sends the key as a bearer token, unless that header is null.
+    if (protocol !== 'messages') return buildProviderHeaders({ ...this.#options, apiKey: undefined }, false);
+    return { authorization: null, ...buildProviderHeaders(this.#options, true) };
   }
 }
 

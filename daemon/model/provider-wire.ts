@@ -11,16 +11,14 @@ import {
   type WirePath,
   type WireReply,
 } from '../../roles/ports/models/run-models.ts';
-import type { Config } from '../config/config.ts';
 import { isOfficialEndpoint } from '../config/sections/model-defaults.ts';
 import { buildProviderUrl } from './addresses.ts';
 import { withProviderRetryAfter } from './errors/server-errors.ts';
+import { buildProviderHeaders, type ProviderAccount } from './provider-headers.ts';
 import { WatchedRequest } from './watched-request.ts';
 
-export interface WireProvider extends Pick<Config['model'], 'provider'> {
+export interface WireProvider extends ProviderAccount {
   readonly name: string;
-  readonly baseUrl?: string;
-  readonly apiKey?: Config['model']['apiKey'];
 }
 
 /**
@@ -34,8 +32,6 @@ const SUPPORTED_PROTOCOLS: Readonly<Record<WireProvider['provider'], readonly Wi
   openai: ['chat', 'responses'],
   anthropic: ['messages', 'count', 'chat'],
 };
-/** https://docs.anthropic.com/en/api/versioning */
-export const ANTHROPIC_VERSION = '2023-06-01';
 /**
  * Response headers that agents act on; no others are forwarded. https://code.claude.com/docs/en/llm-gateway-protocol
  */
@@ -89,11 +85,8 @@ export class ProviderWire implements ModelWire {
 async function post(provider: WireProvider, request: ProviderRequest, body: JsonObject): Promise<Response> {
   const { protocol, timeoutMs } = request;
   const model = String(body.model);
-  const version = isAnthropic(protocol) ? { 'anthropic-version': ANTHROPIC_VERSION } : {};
   const headers = {
-    ...version,
-    ...request.headers,
-    ...buildProviderAuth(provider, protocol),
+    ...buildProviderHeaders(provider, isAnthropic(protocol), request.headers),
     'content-type': 'application/json',
   };
   // Redirects are refused, so that a key is sent only to the host that it belongs to.
@@ -117,15 +110,6 @@ async function post(provider: WireProvider, request: ProviderRequest, body: Json
     );
   }
   return post(provider, request, bodyWithoutOptions);
-}
-
-function buildProviderAuth({ apiKey }: WireProvider, protocol: WirePath): Record<string, string> {
-  return apiKey === undefined ? {} : buildAuthHeader(apiKey.reveal(), isAnthropic(protocol));
-}
-
-/** @param isAnthropicApi whether the request uses the format of Anthropic's own API */
-export function buildAuthHeader(key: string, isAnthropicApi: boolean): Record<string, string> {
-  return isAnthropicApi ? { 'x-api-key': key } : { authorization: `Bearer ${key}` };
 }
 
 function isAnthropic(protocol: WirePath): boolean {

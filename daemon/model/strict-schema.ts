@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { isObject } from '../../lib/json.ts';
+import { sumBy } from '../../lib/sum.ts';
 
 /**
  * Keywords that servers refuse in strict schemas. Bounds go into the description. An answer that exceeds one is returned
@@ -31,17 +32,26 @@ const ANTHROPIC_UNSUPPORTED_KEYWORDS = [
  * null.
  */
 export const toStrictSchema = memoize((schema) => {
-  return convertSchema(schema, { refused: new Set(UNSUPPORTED_KEYWORDS), isEachRequired: true });
+  return convertSchema(schema, { refused: new Set(UNSUPPORTED_KEYWORDS), spareUnions: Number.POSITIVE_INFINITY });
 });
 
-/** Converts a schema for Anthropic, which allows optional properties but no bounds. */
+/** Of all schemas in a request. A nullable property is a union. */
+const ANTHROPIC_MAX_UNIONS = 16;
+
+/**
+ * Converts a schema for Anthropic, which allows no bounds. Claude 5.5 and earlier cannot return to an optional property
+ * that they have skipped, so a property stays optional only beyond the limit of unions, and then comes last.
+ * https://platform.claude.com/docs/en/build-with-claude/structured-outputs/earlier-models
+ */
 export const toAnthropicSchema = memoize((schema) => {
-  return convertSchema(schema, { refused: new Set(ANTHROPIC_UNSUPPORTED_KEYWORDS), isEachRequired: false });
+  const spareUnions = ANTHROPIC_MAX_UNIONS - countUnions(schema);
+  return convertSchema(schema, { refused: new Set(ANTHROPIC_UNSUPPORTED_KEYWORDS), spareUnions });
 });
 
 interface Dialect {
   readonly refused: ReadonlySet<string>;
-  readonly isEachRequired: boolean;
+  /** How many more optional properties may become required and nullable. The conversion counts it down. */
+  spareUnions: number;
 }
 
 function memoize(convert: (schema: unknown) => Record<string, unknown>) {
@@ -79,13 +89,25 @@ function convertSchema(schema: unknown, dialect: Dialect): Record<string, unknow
   }
   if (copy.properties === undefined) return copy;
   const required: readonly unknown[] = Array.isArray(copy.required) ? copy.required : [];
-  const properties = getEntries(copy.properties).map(([name, property]): [string, unknown] => {
+  const present: [string, unknown][] = [];
+  const optional: [string, unknown][] = [];
+  for (const [name, property] of getEntries(copy.properties)) {
     const inner = convertSchema(property, dialect);
-    const keepsType = !dialect.isEachRequired || required.includes(name);
-    return [name, keepsType ? inner : { anyOf: [inner, { type: 'null' }] }];
+    if (required.includes(name)) present.push([name, inner]);
+    else if (dialect.spareUnions-- > 0) present.push([name, { anyOf: [inner, { type: 'null' }] }]);
+    else optional.push([name, inner]);
+  }
+  return {
+    ...copy,
+    properties: Object.fromEntries([...present, ...optional]),
+    required: present.map(([name]) => name),
+  };
+}
+
+function countUnions(schema: unknown): number {
+  return sumBy(getEntries(schema), ([keyword, value]) => {
+    return Number(['anyOf', 'oneOf', 'type'].includes(keyword) && Array.isArray(value)) + countUnions(value);
   });
-  const names = dialect.isEachRequired ? properties.map(([name]) => name) : required;
-  return { ...copy, properties: Object.fromEntries(properties), required: names };
 }
 
 /** zod gives every integer the safe integer bounds, which are of no use to a model. */

@@ -8,12 +8,12 @@ import type { MeshRecord } from '../../protocols/records/record.ts';
 import { type AssumedContext, CONTEXT_FULL, ContextFullSchema } from '../../protocols/work/context-window.ts';
 import { formatCause, type IncompleteCause, type PartnerCause } from '../../protocols/work/incomplete.ts';
 import type { PullRecords } from '../../roles/general/review/pull-records.ts';
-import { getContextOverflow, isPolicyRefusal } from '../../roles/ports/models/model-provider.ts';
+import { getContextOverflow, isPolicyRefusal, isWorkspaceRefused } from '../../roles/ports/models/model-provider.ts';
 import type { ConfiguredProvider } from '../node/models/model-plan.ts';
 import type { GeneralOutcome } from './generals.ts';
 
 export const NO_MODEL_NOTE =
-  'No model was used, so only fixed rules checked the change. For a full review, set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and AI_API_KEY.';
+  'No model was used, so only fixed rules checked the change. For a full review, set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and ANTHROPIC_API_KEY.';
 
 export const INTERRUPTED_NOTE =
   'The review was interrupted: its findings were not verified against the code, and nothing was posted.';
@@ -27,7 +27,8 @@ const USE_OTHER_MODEL = 'Run the command again, or choose a stronger model with 
 const FIX_BY_CODE: Readonly<Partial<Record<ErrorCode, string>>> = {
   'model-unavailable':
     'Check the URL (model.baseUrl or OPENAI_BASE_URL) and the provider’s status page, then run the command again.',
-  'model-refused': 'Check the API key (OPENAI_API_KEY or AI_API_KEY), the model (--model) and the provider’s account.',
+  'model-refused':
+    'Check the API key (OPENAI_API_KEY, ANTHROPIC_API_KEY or AI_API_KEY), the model (--model) and the provider’s account.',
   'model-nonsense': USE_OTHER_MODEL,
   'model-cut': 'Raise the output token limit (AI_MAX_TOKENS), or review fewer commits at a time.',
   'budget-exceeded': 'Raise model.budgets in mindmesh.yaml.',
@@ -83,7 +84,7 @@ export function toGeneralReview(
 
 function findFix(error: MeshError): string | undefined {
   if (isPolicyRefusal(error)) return `${error.fix} For one review, choose another model with --model.`;
-  return getContextOverflow(error) === undefined ? FIX_BY_CODE[error.code] : error.fix;
+  return getContextOverflow(error) === undefined && !isWorkspaceRefused(error) ? FIX_BY_CODE[error.code] : error.fix;
 }
 
 /** The state is `not-done` only if none of the relevant generals reviewed anything. */

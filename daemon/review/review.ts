@@ -107,7 +107,7 @@ async function reviewIn(
   interruption.onEnd(() => options.onUsage?.(sumUsage(log.records, providers)));
   if ((request.requireModel || request.prove) && buildModelPlan(config.model, providers).classes.small.length === 0) {
     const fix =
-      'Set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and AI_API_KEY. An empty variable counts as unset. To use the model of a node, pass its mindmesh.yaml with --config FILE.';
+      'Set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and ANTHROPIC_API_KEY. An empty variable counts as unset. To use the model of a node, pass its mindmesh.yaml with --config FILE.';
     const flag = request.prove ? '--prove' : '--require-model';
     throw new MeshError('usage', { problem: `${flag} is set, but no model is configured` }, { fix });
   }

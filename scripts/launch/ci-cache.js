@@ -12,7 +12,8 @@ const MAX_ARCHIVE_BYTES = 512 * 1024 * 1024;
 const ARCHIVE_NAME = /^program-[0-9a-f]{64}\.tar$/;
 
 const directory = process.env.MINDMESH_CI_CACHE;
-const key = [process.env.OPENAI_API_KEY, process.env.AI_API_KEY].find((each = '') => each.length >= MIN_KEY_CHARS);
+const { OPENAI_API_KEY, AI_API_KEY, ANTHROPIC_API_KEY } = process.env;
+const key = [OPENAI_API_KEY, AI_API_KEY, ANTHROPIC_API_KEY].find((each = '') => each.length >= MIN_KEY_CHARS);
 
 /**
  * Changes with the model's key, because a CI system does not replace an entry whose signature has become invalid.

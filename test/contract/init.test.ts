@@ -6,6 +6,7 @@ import { loadIdentity } from '../../daemon/mesh/identity.ts';
 import { ACCOUNTS, APP } from '../support/github-lab/accounts.ts';
 import { LabProblem } from '../support/github-lab/router.ts';
 import { createInitFolder, startEnterprise, submitManifest, waitForText } from '../support/init-rig.ts';
+import { bedrock, PERSONAL_KEY, WORKSPACE } from '../support/model-servers/anthropic.ts';
 import { startModelServer } from '../support/model-servers/model-server.ts';
 import { ollama } from '../support/model-servers/ollama.ts';
 import { openAi } from '../support/model-servers/openai.ts';
@@ -287,4 +288,23 @@ test('contract / init / a webhook without resolved threads or merge queues gets 
   await alice.request('PATCH /repos/{owner}/{repo}/hooks/{id}', { id: hook?.id, events });
   assert.match(await init(0, line, TOKEN), /! .*pull_request_review_thread.*! .*neither push nor merge_group/s);
   assert.doesNotMatch(await init(0, `${line} --poll`, TOKEN), /merge_group/);
+});
+
+test('contract / init / Anthropic’s key and workspace are saved, and never sent to the next server', async (t) => {
+  const { target, init, config, read } = await setUp(t);
+  const claude = await startModelServer(bedrock, () => ({ value: 'OK' }));
+  t.after(() => claude.close());
+  const line = `--provider anthropic --model-url ${claude.url.replace('/v1', '/anthropic/v1')}`;
+  const key = { ANTHROPIC_API_KEY: PERSONAL_KEY };
+  const env = { ...key, ANTHROPIC_WORKSPACE_ID: WORKSPACE };
+  await init(0, `${target} ${WITH_TOKEN}`, TOKEN);
+  assert.match(await init(1, line, { env: key }), /--model-workspace\s+or\s+ANTHROPIC_WORKSPACE_ID/);
+  assert.doesNotMatch(await init(0, line, { env }), /overrides/);
+  assert.deepEqual([read(config().model.apiKey.file).trim(), config().model.workspace], [PERSONAL_KEY, WORKSPACE]);
+
+  const other = await startModel(t);
+  await init(0, `--model-url ${other.url} --model-key-file -`, { env, stdin: 'key' });
+  assert.doesNotMatch(JSON.stringify(other.requests), /workspace/);
+  await init(0, `${line} --model-workspace ${WORKSPACE}`, { env: key });
+  assert.equal(config().model.workspace, WORKSPACE);
 });

@@ -23,7 +23,15 @@ async function gatewayBefore(
   const provider = await scriptedHttp(t, answer);
   const started = await startRunGateway({
     tokens: [TOKEN],
-    providers: [{ name: 'mock', provider: 'anthropic', baseUrl: `${provider.url}/v1`, apiKey: apiKeyOf(PROVIDER_KEY) }],
+    providers: [
+      {
+        name: 'mock',
+        provider: 'anthropic',
+        baseUrl: `${provider.url}/v1`,
+        apiKey: apiKeyOf(PROVIDER_KEY),
+        workspace: 'wrkspc_1',
+      },
+    ],
     models: [choiceOf('mock', { model: 'claude-opus-5-5', prices })],
     ...options,
   });
@@ -45,10 +53,15 @@ test('gateway / headers / all of Anthropic’s go both ways, and what signs in s
   const sent = { 'anthropic-version': '2026-01-01', 'anthropic-beta': 'a,b', 'anthropic-new-thing': 'x' };
   const told = { 'anthropic-priority': 'high', 'retry-after-ms': '5', 'set-cookie': 'a=b' };
   const { ask, asked } = await gatewayBefore(t, () => ({ ...answered(), headers: told }));
-  const reply = await ask('/messages', { max_tokens: 9 }, { ...sent, cookie: 'c=d' });
+  const reply = await ask(
+    '/messages',
+    { max_tokens: 9 },
+    { ...sent, cookie: 'c=d', 'anthropic-workspace-id': 'wrkspc_2' },
+  );
   const [request] = asked;
   for (const [name, value] of Object.entries(sent)) assert.equal(request?.headers[name], value);
   assert.deepEqual([request?.headers.cookie, request?.headers['x-api-key']], [undefined, PROVIDER_KEY]);
+  assert.equal(request?.headers['anthropic-workspace-id'], 'wrkspc_1');
   assert.equal(reply.headers.get('anthropic-priority'), 'high');
   assert.equal(reply.headers.get('retry-after-ms'), '5');
   assert.equal(reply.headers.get('set-cookie'), null);

@@ -16,7 +16,7 @@ const HOSTS = { openai: 'api.openai.com', anthropic: 'api.anthropic.com' } as co
 /** Whether the URL is the provider's own: the default, or a regional one such as `eu.api.openai.com`. */
 export function isOfficialEndpoint({ provider, baseUrl }: Provider): boolean {
   if (baseUrl === undefined) return true;
-  const { hostname } = new URL(baseUrl);
+  const hostname = URL.parse(baseUrl)?.hostname ?? '';
   return hostname === HOSTS[provider] || hostname.endsWith(`.${HOSTS[provider]}`);
 }
 

@@ -22,6 +22,11 @@ export const PROVIDER_KEYS = {
       'API to use: responses, chat (chat completions) or messages. Default: responses for OpenAI, messages for Anthropic and for URLs below /anthropic/v1, chat for any other baseUrl.',
     ),
   apiKey: SecretRefSchema.optional().describe('API key for the model provider. A local server may not need one.'),
+  workspace: z
+    .string()
+    .regex(/^[\w-]+$/, 'must be the ID of a workspace, like wrkspc_01AbC')
+    .optional()
+    .describe('ID of the Anthropic workspace, for an API key that was created without one.'),
   timeout: duration('15m').describe(
     'Idle timeout while waiting for a response. Code generation gets ten times as long. Some servers send nothing while the model reasons.',
   ),

@@ -17,6 +17,7 @@ const schema = z
     provider: PROVIDER_KEYS.provider,
     baseUrl: PROVIDER_KEYS.baseUrl,
     apiKey: PROVIDER_KEYS.apiKey,
+    workspace: PROVIDER_KEYS.workspace,
     protocol: PROVIDER_KEYS.protocol,
     name: z
       .string()
@@ -61,6 +62,21 @@ export const modelSection = {
     { name: 'OPENAI_API_KEY', key: 'model.apiKey', parse: secretFromEnv('OPENAI_API_KEY') },
     { name: 'OPENAI_API_KEY_FILE', key: 'model.apiKey', parse: secretFile },
     { name: 'AI_API_KEY', key: 'model.apiKey', parse: secretFromEnv('AI_API_KEY') },
+    {
+      name: 'ANTHROPIC_API_KEY',
+      key: 'model.apiKey',
+      parse: secretFromEnv('ANTHROPIC_API_KEY'),
+      help: 'Only for the provider anthropic, if no other key is set: see docs/reference/models.md.',
+      isAnthropic: true,
+    },
+    {
+      name: 'ANTHROPIC_WORKSPACE_ID',
+      key: 'model.workspace',
+      // Other programs may take values that the header does not.
+      parse: (text) => /^wrkspc_\w+$/.exec(text)?.[0],
+      help: 'Only for the provider anthropic, if the file names no workspace. Must start with `wrkspc_`.',
+      isAnthropic: true,
+    },
     { name: 'OPENAI_BASE_URL', key: 'model.baseUrl', parse: asText },
     { name: 'AI_MODEL_PROVIDER', key: 'model.provider', parse: asText },
     { name: 'AI_MODEL_NAME', key: 'model.name', parse: asText },

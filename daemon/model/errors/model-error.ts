@@ -20,6 +20,7 @@ import {
   unwrapError,
 } from './server-errors.ts';
 import { detectContextOverflow } from './server-quirks.ts';
+import { isWorkspaceProblem, WORKSPACE_FIX } from './workspace.ts';
 
 export interface FailedCall {
   readonly model: string;
@@ -50,6 +51,10 @@ export function toModelError(error: unknown, { model, key, now, tokens }: Failed
     return policyRefusalError({ model, problem: describeRefusal({ ...refusal, explanation: problem }), tokens }, error);
   if (key !== undefined && error instanceof APIError && error.status === 401) {
     return keyRefusedError({ model, problem }, error);
+  }
+  if (error instanceof APIError && isWorkspaceProblem(error.status, getErrorText(error))) {
+    const facts = { model, problem, reason: 'workspace' };
+    return new MeshError('model-refused', facts, { cause: error, fix: WORKSPACE_FIX });
   }
   if (isRefusal(error)) return new MeshError('model-refused', { model, problem, ...tokens }, { cause: error });
   const retryAt = error instanceof APIError ? parseRetryAt(error.headers, now) : undefined;

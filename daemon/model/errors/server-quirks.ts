@@ -61,6 +61,12 @@ const REFUSAL_PATTERNS: readonly RefusalPattern[] = [
 
   // Bedrock knows `output_config` only for some models.
   { part: 'form', protocols: MESSAGES, parameter: /\boutput_config(\.format\b|:)|\boutput_format\b|\bschema\b/ },
+  // Anthropic's limits on a schema's complexity
+  {
+    part: 'form',
+    protocols: MESSAGES,
+    message: /schemas contains too many|schema is too complex|grammar is too large/i,
+  },
   { part: 'effort', protocols: MESSAGES, parameter: /\beffort\b|\boutput_config:/ },
 
   // Gateways differ in where the mark of a tool result belongs.

@@ -52,6 +52,7 @@ export function listConfiguredProviders(config: ModelConfig): readonly Configure
     provider,
     timeout,
     apiKey,
+    workspace: config.workspace,
     baseUrl,
     protocol,
     requestsPerMinute,

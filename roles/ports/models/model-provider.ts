@@ -160,6 +160,11 @@ export function keyRefusedError(
   return new MeshError('model-refused', keyFacts, { cause });
 }
 
+/** The provider requires a workspace for the key, or rejects the configured one. */
+export function isWorkspaceRefused(error: unknown): boolean {
+  return hasCode(error, 'model-refused') && error.facts.reason === 'workspace';
+}
+
 export function isKeyRefused(error: unknown): error is MeshError {
   return hasCode(error, 'model-refused') && error.facts.reason === 'key';
 }

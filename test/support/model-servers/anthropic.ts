@@ -1,5 +1,13 @@
 import { createHash } from 'node:crypto';
-import { type Asked, type Dialect, type Json, listOf, Refusal, schemaProblem } from './model-server.ts';
+import {
+  type Asked,
+  type Dialect,
+  type Json,
+  listOf,
+  type ModelRequest,
+  Refusal,
+  schemaProblem,
+} from './model-server.ts';
 
 const THINKING = 3_000;
 /** https://platform.claude.com/docs/en/build-with-claude/structured-outputs/schema-rules */
@@ -16,6 +24,14 @@ const BOUNDS = [
 const SCHEMA = { unknown: [...BOUNDS, 'oneOf', 'not'], isEachRequired: false };
 /** https://platform.claude.com/docs/en/build-with-claude/prompt-caching */
 const MOST_MARKS = 4;
+/** https://platform.claude.com/docs/en/build-with-claude/structured-outputs/earlier-models */
+const MOST_UNIONS = 16;
+const MOST_OPTIONAL = 24;
+
+/** The server accepts these beside `key`. */
+export const PERSONAL_KEY = 'key-without-a-workspace';
+export const ACCESS_TOKEN = 'sk-ant-oat01-test';
+export const WORKSPACE = 'wrkspc_1';
 
 /**
  * Anthropic with Claude Opus 5.5. The model always thinks, accepts neither a temperature nor a forced tool, and
@@ -24,7 +40,7 @@ const MOST_MARKS = 4;
  */
 export const anthropic: Dialect = async ({ path, headers, body }, mind) => {
   if (path !== '/v1/messages') throw refusal(404, 'not_found_error', `No such path: ${path}`);
-  if (headers['x-api-key'] !== 'key') throw refusal(401, 'authentication_error', 'invalid x-api-key');
+  authenticate(headers);
   if (headers['anthropic-version'] === undefined) throw refusal(400, BAD, 'anthropic-version: header is required');
   check(body);
   const turns = listOf(body.messages);
@@ -65,6 +81,30 @@ function refusal(status: number, type: string, message: string): Refusal {
   return new Refusal(status, { type: 'error', error: { type, message } });
 }
 
+/** https://platform.claude.com/docs/en/manage-claude/authentication */
+function authenticate(headers: ModelRequest['headers']): void {
+  const bearer = headers.authorization?.replace('Bearer ', '');
+  if (bearer === ACCESS_TOKEN && headers['x-api-key'] === undefined) return;
+  const key = headers['x-api-key'] ?? bearer;
+  if (key !== 'key' && key !== PERSONAL_KEY) throw refusal(401, 'authentication_error', 'invalid x-api-key');
+  if (key === PERSONAL_KEY && headers['anthropic-workspace-id'] !== WORKSPACE)
+    throw refusal(400, BAD, 'anthropic-workspace-id is required when authenticating with an identity-linked API key');
+}
+
+/** Returns the names of the optional properties at any depth. */
+export function listOptional(schema: unknown): string[] {
+  const { properties = {}, required = [], items = [], anyOf = [] } = Object(schema);
+  const own = Object.keys(properties).filter((name) => !required.includes(name));
+  return [...own, ...[Object.values(properties), items, anyOf].flat().flatMap(listOptional)];
+}
+
+function checkComplexity(schema: unknown = {}): void {
+  if (JSON.stringify(schema).split(/"(?:anyOf|type)":\[/).length - 1 > MOST_UNIONS)
+    throw refusal(400, BAD, 'Schemas contains too many parameters with union types');
+  if (listOptional(schema).length > MOST_OPTIONAL)
+    throw refusal(400, BAD, 'Schemas contains too many optional parameters');
+}
+
 function check(body: Json): void {
   if (typeof body.max_tokens !== 'number') throw refusal(400, BAD, 'max_tokens: Field required');
   if (body.temperature !== undefined) throw refusal(400, BAD, '`temperature` is not supported for this model.');
@@ -73,6 +113,7 @@ function check(body: Json): void {
   const format = (body.output_config as { readonly format?: Json } | undefined)?.format;
   const wrong = schemaProblem(format?.schema, SCHEMA);
   if (wrong !== undefined) throw refusal(400, BAD, `output_config.format.schema: ${wrong}`);
+  checkComplexity(format?.schema);
   const marks = JSON.stringify(body).split('"cache_control"').length - 1;
   if (marks > MOST_MARKS)
     throw refusal(400, BAD, `A maximum of 4 blocks with cache_control may be provided. Found ${marks}.`);

@@ -21,7 +21,7 @@ import { loadReviewConfig, readReviewConfig } from '../review/run-review.ts';
 import { backtestRendering, summaryRendering } from './backtest-view.ts';
 
 const NO_KEY_NOTE =
-  'No model is configured yet. To start, set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and AI_API_KEY.';
+  'No model is configured yet. To start, set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and ANTHROPIC_API_KEY.';
 
 export const run: CommandHandler = async (args, terminal) => {
   const request = parseRequest(args, terminal.cwd);

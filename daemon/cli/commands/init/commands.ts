@@ -43,8 +43,15 @@ export const INIT_COMMANDS: CommandTable = [
         name: 'model-key-file',
         type: 'text',
         value: 'FILE',
-        help: 'file with the model’s API key, or - for standard input',
+        help: 'file with the model’s API key, or - for standard input; Anthropic’s may be in $ANTHROPIC_API_KEY',
         fallback: '$OPENAI_API_KEY',
+      },
+      {
+        name: 'model-workspace',
+        type: 'text',
+        value: 'ID',
+        help: 'Anthropic workspace, for a key that has none',
+        fallback: '$ANTHROPIC_WORKSPACE_ID',
       },
       {
         name: 'owner-type',

@@ -1,11 +1,13 @@
 import { formatAssumedContext } from '../../../../protocols/display/context-text.ts';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
-import { isKeyRefused } from '../../../../roles/ports/models/model-provider.ts';
+import { isKeyRefused, isWorkspaceRefused } from '../../../../roles/ports/models/model-provider.ts';
 import type { Config } from '../../../config/config.ts';
 import { readEnvironment } from '../../../config/environment.ts';
 import { REAL_FILE_SYSTEM } from '../../../config/files.ts';
+import { selectVariables } from '../../../config/provider-variables.ts';
 import { readSecret } from '../../../config/read-secret.ts';
 import { type Secret, SecretRefSchema } from '../../../config/secret.ts';
+import type { Variable } from '../../../config/section.ts';
 import { findAssumedContexts, probeModels } from '../../../offline/setup.ts';
 import { getString, usageError } from '../../args.ts';
 import type { InitContext } from './context.ts';
@@ -19,6 +21,7 @@ interface ModelAnswer {
 }
 
 const KEY_OPTION = 'model-key-file';
+const WORKSPACE_OPTION = 'model-workspace';
 const KEY_FILE = 'model-key';
 const SLOW_PROBE_MS = 5_000;
 
@@ -35,7 +38,9 @@ export async function setUpModel(context: InitContext, isConnected: boolean): Pr
   const isConfigured = ['enabled', 'apiKey', 'baseUrl', 'providers'].some((key) =>
     lastingSources.includes(sources.get(`model.${key}`)?.from ?? ''),
   );
-  const shell: ModelAnswer = isConfigured ? { changes: {} } : await readShellModel(context);
+  const shell: ModelAnswer = isConfigured
+    ? { changes: {} }
+    : await readShellModel(context, readShellServer(context), ({ key }) => key.startsWith('model.'));
   const isKnown = isConfigured || shell.key !== undefined || 'model.baseUrl' in shell.changes;
   const [provider, url, name] = ['provider', 'model-url', 'model'].map((option) => getString(args, option));
   const isOff = model.enabled === 'off';
@@ -55,6 +60,7 @@ export async function setUpModel(context: InitContext, isConnected: boolean): Pr
   }
   const changes: Changes = {
     ...answer.changes,
+    ...(await findWorkspace(context, answer.changes)),
     ...(isOff && { 'model.enabled': undefined }),
     ...(name && { 'model.name': name }),
   };
@@ -63,13 +69,40 @@ export async function setUpModel(context: InitContext, isConnected: boolean): Pr
   return key !== undefined && key === shell.key ? [...adopted, 'model.apiKey'] : adopted;
 }
 
-/** The node may be started where this shell's variables are not set. */
-async function readShellModel({ terminal }: InitContext): Promise<ModelAnswer> {
-  const variables = readEnvironment(terminal).settings.filter(({ key }) => key.startsWith('model.'));
+/**
+ * The node may be started where this shell's variables are not set.
+ * @param server changes that select the server which the variables must be meant for
+ */
+async function readShellModel(
+  { terminal, files }: InitContext,
+  server: Changes,
+  isWanted: (variable: Variable) => boolean,
+): Promise<ModelAnswer> {
+  const { settings, sources } = await files.load();
+  const model = { ...settings.model };
+  if ('model.provider' in server)
+    model.provider = /^anthropic$/i.test(`${server['model.provider']}`) ? 'anthropic' : 'openai';
+  if ('model.baseUrl' in server) model.baseUrl = server['model.baseUrl']?.toString();
+  const applying = selectVariables(model, terminal, (key) => !(key in server) && sources.get(key)?.from === 'file');
+  const variables = readEnvironment(terminal, applying.filter(isWanted)).settings;
   const { 'model.apiKey': ref, ...changes } = Object.fromEntries(variables.map(({ key, value }) => [key, value]));
   if (ref === undefined) return { changes };
   const options = { files: REAL_FILE_SYSTEM, form: 'token' } as const;
   return { changes, key: await readSecret('model.apiKey', SecretRefSchema.parse(ref), terminal, options) };
+}
+
+/** The settings of a service are loaded without this shell's variables. */
+function readShellServer({ terminal }: InitContext): Changes {
+  const server = readEnvironment(terminal).settings.filter(({ key }) =>
+    ['model.provider', 'model.baseUrl'].includes(key),
+  );
+  return Object.fromEntries(server.map(({ key, value }) => [key, value]));
+}
+
+async function findWorkspace(context: InitContext, server: Changes): Promise<Changes> {
+  const given = getString(context.args, WORKSPACE_OPTION);
+  if (given !== undefined) return { 'model.workspace': given };
+  return (await readShellModel(context, server, ({ key }) => key === 'model.workspace')).changes;
 }
 
 async function withGivenKey({ args, questions }: InitContext, answer: ModelAnswer): Promise<ModelAnswer> {
@@ -78,7 +111,8 @@ async function withGivenKey({ args, questions }: InitContext, answer: ModelAnswe
 }
 
 /** Drops the key and model name of a previous server, so that a key is never sent to the wrong server. */
-async function askModel({ args, questions }: InitContext): Promise<ModelAnswer | undefined> {
+async function askModel(context: InitContext): Promise<ModelAnswer | undefined> {
+  const { args, questions } = context;
   const server =
     getString(args, 'model-url') ??
     (await questions.ask({
@@ -93,20 +127,22 @@ async function askModel({ args, questions }: InitContext): Promise<ModelAnswer |
   if (server === 'none') return undefined;
   const isOwn = server !== 'openai' && server !== 'anthropic';
   const name = isOwn && (await questions.ask({ option: 'model', text: 'Model name', fallback: '', parse: String }));
-  const key = await questions.askSecret(
-    KEY_OPTION,
-    isOwn ? 'API key, if the server requires one' : `API key of ${server}`,
-  );
-  if (key === undefined && !isOwn) {
-    const fix = `Pass the key with --${KEY_OPTION} or OPENAI_API_KEY, or use --provider none to run without a model.`;
-    throw new MeshError('usage', { problem: `${server} requires an API key` }, { fix });
-  }
+  const provider = isOwn ? getString(args, 'provider') : server;
   const changes = {
-    'model.provider': isOwn ? getString(args, 'provider') : server,
+    'model.provider': provider,
     'model.baseUrl': isOwn ? server : undefined,
     'model.name': name || undefined,
     'model.apiKey': undefined,
+    ...(provider !== 'anthropic' && { 'model.workspace': undefined }),
   };
+  const readsShell = provider === 'anthropic' && args[KEY_OPTION] === undefined;
+  const shell = readsShell ? await readShellModel(context, changes, (each) => each.isAnthropic === true) : undefined;
+  const text = isOwn ? 'API key, if the server requires one' : `API key of ${server}`;
+  const key = shell?.key ?? (await questions.askSecret(KEY_OPTION, text));
+  if (key === undefined && !isOwn) {
+    const fix = `Pass the key with --${KEY_OPTION} or ${server.toUpperCase()}_API_KEY, or use --provider none to run without a model.`;
+    throw new MeshError('usage', { problem: `${server} requires an API key` }, { fix });
+  }
   return { changes, key };
 }
 
@@ -125,6 +161,10 @@ async function tryAndSave(context: InitContext, answer: ModelAnswer): Promise<Se
     if (!hasCode(error, 'model-refused') && !hasCode(error, 'model-unavailable')) throw error;
     // Some servers quote the key that they reject.
     const problem = key ? error.message.replaceAll(key.reveal(), '***') : error.message;
+    if (isWorkspaceRefused(error)) {
+      const workspace = await askWorkspace(context, problem);
+      return tryAndSave(context, { changes: { ...changes, 'model.workspace': workspace }, key });
+    }
     const isRepeated = questions.canRepeat(KEY_OPTION) && isKeyRefused(error);
     if (isRepeated) checklist.warn(problem);
     const other = isRepeated && (await questions.askSecret(KEY_OPTION, 'Another API key'));
@@ -138,6 +178,18 @@ async function tryAndSave(context: InitContext, answer: ModelAnswer): Promise<Se
   else checklist.tick(`The model responds: ${names.join(', ')}`);
   for (const assumed of await findAssumedContexts(model)) checklist.warn(formatAssumedContext(assumed));
   return key;
+}
+
+/** @throws MeshError `setup-failed` without an answer */
+async function askWorkspace({ args, questions, checklist }: InitContext, problem: string): Promise<string> {
+  if (questions.isInteractive && args[WORKSPACE_OPTION] === undefined) {
+    checklist.warn(problem);
+    const text = 'Workspace ID (Settings > Workspaces in the Claude Console)';
+    const workspace = await questions.ask({ option: WORKSPACE_OPTION, text, parse: String });
+    if (workspace !== '') return workspace;
+  }
+  const fix = `Pass the workspace’s ID (wrkspc_…) with --${WORKSPACE_OPTION} or ANTHROPIC_WORKSPACE_ID, and run the command again.`;
+  throw new MeshError('setup-failed', { problem, fix });
 }
 
 async function loadModel({ files }: InitContext, { changes, key }: ModelAnswer): Promise<Config['model']> {

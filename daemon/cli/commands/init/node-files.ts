@@ -76,7 +76,9 @@ export class NodeFiles {
 
   /** Returns the node's environment variables that override keys, by default the keys that the setup has set. */
   listOverrides(keys: readonly string[] = [...this.#chosenKeys]): { name: string; key: string }[] {
-    return ENVIRONMENT.filter(({ name, key }) => keys.includes(key) && this.#environment.env[name]);
+    return ENVIRONMENT.filter(
+      ({ name, key, isAnthropic }) => !isAnthropic && keys.includes(key) && this.#environment.env[name],
+    );
   }
 
   /** Applies changes to the current file if the result is valid. The file keeps its owner and mode. */
