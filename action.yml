@@ -67,20 +67,39 @@ runs:
         results-dir=$RUNNER_TEMP/mindmesh/results
         END
 
+    # With `uses: actions/cache` in this file, the runner would download that action even for `cache: false`.
+    - id: helper
+      name: Add the cache action to the workspace
+      if: inputs.cache == 'true'
+      continue-on-error: true
+      shell: bash
+      run: |
+        helper=$GITHUB_WORKSPACE/.mindmesh-cache-action
+        # An existing directory may come from the pull request, and must not be run.
+        if ! mkdir "$helper"; then
+          echo "::warning::Not using the cache: cannot create $helper. Remove that path, or set the input cache to false."
+          exit 0
+        fi
+        echo '*' >"$helper/.gitignore"
+        cp -R "$GITHUB_ACTION_PATH/scripts/cache-action/." "$helper"
+        echo ready=true >>"$GITHUB_OUTPUT"
+
     - id: program
       name: Restore the program
-      if: steps.plan.outputs.program-key != ''
+      if: steps.helper.outputs.ready == 'true' && steps.plan.outputs.program-key != ''
       continue-on-error: true
-      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      uses: ./.mindmesh-cache-action
       with:
+        operation: restore
         path: ${{ steps.plan.outputs.program-dir }}
         key: ${{ steps.plan.outputs.program-key }}
 
     - name: Restore earlier results
-      if: steps.plan.outputs.results-key != ''
+      if: steps.helper.outputs.ready == 'true' && steps.plan.outputs.results-key != ''
       continue-on-error: true
-      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      uses: ./.mindmesh-cache-action
       with:
+        operation: restore
         path: ${{ steps.plan.outputs.results-dir }}
         key: ${{ steps.plan.outputs.results-key }}
         restore-keys: ${{ steps.plan.outputs.results-prefix }}
@@ -152,29 +171,33 @@ runs:
     # The following steps also run after a review that fails the job.
     - id: written
       name: Find files to cache
-      if: always() && inputs.cache == 'true'
+      if: always() && steps.helper.outputs.ready == 'true'
       continue-on-error: true
-      shell: bash
-      env:
-        PROGRAM_DIR: ${{ steps.plan.outputs.program-dir }}
-        RESULTS_DIR: ${{ steps.plan.outputs.results-dir }}
-      run: |
-        has_files() { if [ -n "$(ls -A "$1" 2>/dev/null)" ]; then echo true; else echo false; fi; }
-        echo "program=$(has_files "$PROGRAM_DIR")" >>"$GITHUB_OUTPUT"
-        echo "results=$(has_files "$RESULTS_DIR")" >>"$GITHUB_OUTPUT"
+      uses: ./.mindmesh-cache-action/find
+      with:
+        program: ${{ steps.program.outputs.cache-hit != 'true' && steps.plan.outputs.program-dir || '' }}
+        results: ${{ steps.plan.outputs.results-dir }}
 
     - name: Save the program
-      if: always() && steps.written.outputs.program == 'true' && steps.program.outputs.cache-hit != 'true'
+      if: always() && steps.written.outputs.program == 'true'
       continue-on-error: true
-      uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      uses: ./.mindmesh-cache-action
       with:
+        operation: save
         path: ${{ steps.plan.outputs.program-dir }}
         key: ${{ steps.plan.outputs.program-key }}
 
     - name: Save the results
       if: always() && steps.written.outputs.results == 'true'
       continue-on-error: true
-      uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      uses: ./.mindmesh-cache-action
       with:
+        operation: save
         path: ${{ steps.plan.outputs.results-dir }}
         key: ${{ steps.plan.outputs.results-key }}
+
+    - name: Remove the cache action from the workspace
+      if: always() && steps.helper.outputs.ready == 'true'
+      continue-on-error: true
+      shell: bash
+      run: rm -rf "$GITHUB_WORKSPACE/.mindmesh-cache-action"

@@ -4,16 +4,16 @@ import type { TestContext } from 'node:test';
 import { stripVTControlCharacters } from 'node:util';
 import { stringify } from 'yaml';
 import { installAct } from '../../../scripts/ci-runners/install.ts';
-import { ACTION_TEXT, issueWorkflowToken } from '../../e2e/review-command/action-step.ts';
+import { issueWorkflowToken } from '../../e2e/review-command/action-step.ts';
 import { DEFECT, finding, LOGIN, STRICT_LOGIN } from '../../e2e/review-command/rig.ts';
-import { fillIn } from '../../journeys/manual.ts';
+import { fillIn, readPage } from '../../journeys/manual.ts';
 import { EnterpriseServer } from '../../support/github-lab/enterprise-server.ts';
 import { startGitHubLab } from '../../support/github-lab/lab.ts';
 import { startOfflineRig, toFlags, type Variables } from './offline.ts';
 import { type Release, serveRelease, TAG } from './release-site.ts';
 
 const CACHE_SCRIPT = join(import.meta.dirname, 'cache-action.sh');
-const CACHE_REFS = new Set(ACTION_TEXT.match(/(?<=actions\/cache\/\w+@)\w+/g));
+const CACHE_REFS = new Set(readPage('scripts/cache-action/action.yml').match(/(?<=actions\/cache\/\w+@)\w+/g));
 
 interface Job {
   /** The action's tag or commit. */
@@ -23,6 +23,8 @@ interface Job {
   readonly env?: Variables;
   /** Directories that replace other actions, by `OWNER/NAME@REF`. */
   readonly actions?: Variables;
+  /** Whether the server provides `actions/cache`. Default: true. */
+  readonly hasCacheAction?: boolean;
 }
 
 function describeCacheAction(verb: 'restore' | 'save'): string {
@@ -59,14 +61,16 @@ export async function startAct(t: TestContext, release: Release) {
   rig.git('checkout', '-q', head);
   let runs = 0;
 
-  async function run(workflow: string, { ref = TAG, baseBranch = 'main', secrets, env, actions }: Job = {}) {
+  async function run(workflow: string, job: Job = {}) {
+    const { ref = TAG, baseBranch = 'main', secrets, env, actions, hasCacheAction = true } = job;
+    const cacheSource = hasCacheAction ? cacheAction : join(rig.home, 'missing');
     const html_url = `${site.url}/acme/app/pull/${number}`;
     const pull_request = { number, html_url, head: { ref: 'loose', sha: head }, base: { ref: baseBranch } };
     const event = JSON.stringify({ action: 'synchronize', number, pull_request });
     rig.write({ 'event.json': event, 'review.yml': fillIn(workflow, { '@COMMIT': `@${ref}` }) }, rig.home);
     const repositories = {
       [`OWNER/mindmesh@${ref}`]: release.files,
-      ...Object.fromEntries([...CACHE_REFS].map((each) => [`actions/cache@${each}`, cacheAction])),
+      ...Object.fromEntries([...CACHE_REFS].map((each) => [`actions/cache@${each}`, cacheSource])),
       ...actions,
     };
     const variables = {

@@ -97,3 +97,34 @@ test('host / reviews in CI / GitHub / the action writes SARIF, fails without a k
   );
   assert.equal(optional.code, 0, optional.log);
 });
+
+test('host / reviews in CI / GitHub / a server without actions/cache runs the review', async (t) => {
+  // A runner downloads every remote action of this file when the job starts.
+  assert.doesNotMatch(ACTION_TEXT, /^[ -]*uses: (?!\.\/)/m);
+  const runner = await startAct(t, release);
+  for (const cache of [false, true]) {
+    const workflow = fillIn(WORKFLOWS.pullRequest, { 'fail-on: high': `cache: ${cache}` });
+    const { code, log } = await runner.run(workflow, { hasCacheAction: false });
+    assert.match(log, DEFECT_REPORT);
+    assert.deepEqual([code, log.includes('Restore earlier results')], [0, cache], log);
+  }
+});
+
+test('host / reviews in CI / GitHub / a read-only cache is not written, and the workspace is left empty', async (t) => {
+  const runner = await startAct(t, release);
+  const review = fillIn(WORKFLOWS.pullRequest, { ', fail-on: high': '' }).trimEnd();
+  const workflow = `${review}\n      - run: test -z "$(ls -A)"\n`;
+  const { code, log } = await runner.run(workflow, { env: { ACTIONS_CACHE_MODE: 'read' } });
+  assert.equal(code, 0, log);
+  assert.match(log, /Not caching the results: this job's cache mode is read/);
+  assert.doesNotMatch(log, /Save the results/);
+});
+
+test('host / reviews in CI / GitHub / a cache action that is already in the workspace is not run', async (t) => {
+  const runner = await startAct(t, release);
+  const workflow = fillIn(WORKFLOWS.pullRequest, { 'steps:': 'steps:\n      - run: mkdir .mindmesh-cache-action' });
+  const { log } = await runner.run(workflow);
+  assert.match(log, DEFECT_REPORT);
+  assert.match(log, /Not using the cache: cannot create /);
+  assert.doesNotMatch(log, /Restore earlier results|Find files to cache|Remove the cache action/);
+});
