@@ -144,6 +144,6 @@ function checkTools({ node, tools }: Settings): Concern[] {
   return unused.filter((concern) => concern !== false);
 }
 
-function warning(problem: string, fix: string): Concern {
+export function warning(problem: string, fix: string): Concern {
   return { level: 'warning', about: 'config', problem, fix };
 }

@@ -1,4 +1,4 @@
-import { closeSync, constants, fstatSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
+import { closeSync, constants, existsSync, fstatSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Concern } from '../../protocols/api/operator.ts';
 import { DEFINITION_LIMITS, type DefinitionFile, type Definitions } from '../../protocols/definitions/definitions.ts';
@@ -14,8 +14,10 @@ import {
 } from '../../protocols/definitions/parse-definitions.ts';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import { findGeneralKind } from '../../protocols/generals.ts';
-import type { Problem } from '../../protocols/settings/problem.ts';
+import { formatProblem, type Problem } from '../../protocols/settings/problem.ts';
 import { decodeText } from '../../protocols/settings/text.ts';
+import { warning } from './concerns.ts';
+import type { Settings } from './config.ts';
 
 export interface LoadedDefinitions {
   /** Sorted by name. */
@@ -38,24 +40,66 @@ export function readDefinitions(dir: string): LoadedDefinitions {
   );
 }
 
+interface LocalDefinitions extends LoadedDefinitions {
+  /** A warning for each file that is ignored because of a problem. */
+  readonly concerns: readonly Concern[];
+}
+
 /**
  * Reads the Markdown generals of `node.generalsDir`, which also holds directories with manifests.
- * @throws MeshError `definitions-invalid` with every problem, `file-unusable`
+ * compat: 78c75dc7 ignored all files there, so no file may keep a node from starting.
+ * @throws MeshError `file-unusable` if the directory cannot be read
  */
-export function readLocalDefinitions(dir: string | undefined): LoadedDefinitions {
-  if (dir === undefined) return { files: [], definitions: NO_DEFINITIONS };
-  return parseFiles(
-    dir,
-    listNames(dir)
-      .filter((name) => isLocalGeneral(dir, name))
-      .map((name) => readEntry(dir, name)),
-  );
+export function readLocalDefinitions(dir: string | undefined): LocalDefinitions {
+  if (dir === undefined) return { files: [], definitions: NO_DEFINITIONS, concerns: [] };
+  const concerns: Concern[] = [];
+  const ignore = (name: string, problem: Problem) => {
+    const fix = 'Correct the file, or start its name with _ if it only has notes.';
+    concerns.push(warning(`${join(dir, name)} is ignored: ${formatProblem(problem)}`, fix));
+  };
+  let files: DefinitionFile[] = [];
+  for (const name of listNames(dir).filter((each) => isLocalGeneral(dir, each))) {
+    const { value, problems: [problem] = [] } = readEntry(dir, name);
+    if (problem !== undefined) ignore(name, problem);
+    if (value !== undefined) files.push(value);
+  }
+  for (;;) {
+    const { definitions, problems } = parseDefinitions(files);
+    const [problem] = [...problems, ...checkTwins(dir, definitions)];
+    if (problem === undefined) return { files, definitions, concerns };
+    // A problem without a file is a limit of the whole set.
+    const name = problem.source.from === 'file' ? problem.source.file : (files.at(-1)?.name ?? '');
+    ignore(name, problem);
+    files = files.filter((file) => file.name !== name);
+  }
+}
+
+/** Returns the warnings of `readLocalDefinitions`, if the roles of a node read the directory. */
+export function findInvalidFileConcerns({
+  generalsDir: dir,
+  roles,
+}: Pick<Settings['node'], 'generalsDir' | 'roles'>): readonly Concern[] {
+  const isRead = dir !== undefined && roles.some((role) => role !== 'aggregator') && isDirectory(dir);
+  return isRead ? readLocalDefinitions(dir).concerns : [];
+}
+
+export function isDirectory(path: string): boolean {
+  return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+}
+
+/** A file may extend a built-in general that also has a directory, but it may not define a general a second time. */
+function checkTwins(dir: string, { generals }: Definitions): Problem[] {
+  return generals
+    .filter(({ manifest }) => existsSync(join(dir, manifest.name, 'manifest.json')))
+    .map(({ file, manifest }) =>
+      problemAt(file, 1, `the directory ${manifest.name} defines the same general: remove one of them`),
+    );
 }
 
 /** Returns a warning for each file of `node.generalsDir` that may be meant as a definition, but is not read. */
 export function findSkippedFileConcerns(dir: string): Concern[] {
   const warn = (name: string, reason: string, fix: string): Concern[] => [
-    { level: 'warning', about: 'config', problem: `${join(dir, name)} is ignored: ${reason}`, fix },
+    warning(`${join(dir, name)} is ignored: ${reason}`, fix),
   ];
   return listNames(dir).flatMap((name) => {
     if (/^routes\.ya?ml$/.test(name))
@@ -71,7 +115,6 @@ export function readGeneralFile(path: string): LoadedDefinitions {
   return parseFiles(dirname(path), [readEntry(dirname(path), basename(path))]);
 }
 
-/** compat: 78c75dc7 ignored all files in `node.generalsDir`, so notes there must not keep a node from starting. */
 function isLocalGeneral(dir: string, name: string): boolean {
   if (!isMarkdownName(name)) return false;
   if (findGeneralKind(getGeneralName(name)) !== undefined) return true;

@@ -18,6 +18,5 @@ export function restrictDocument(document: SettingsDocument, path: readonly stri
   for (const key of keys) setAtPath(value, key, getAtPath(document.value, key));
   const prefix = formatPath(path);
   const problems = document.problems.filter(({ key }) => key === undefined || key.startsWith(prefix));
-  const blanks = document.blanks.filter((each) => formatPath(each).startsWith(prefix));
-  return { ...document, value, problems, blanks, has: (each) => getAtPath(value, each) !== undefined };
+  return { ...document, value, problems, has: (each) => getAtPath(value, each) !== undefined };
 }

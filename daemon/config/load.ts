@@ -43,8 +43,8 @@ export interface LoadedSettings {
   readonly file?: string;
   /** Its text. */
   readonly text?: string;
-  /** Its keys without a value, except empty sections. */
-  readonly blankKeys?: readonly string[];
+  /** Its keys without a value that no other source sets, except empty sections. */
+  readonly blanks?: SettingsDocument['blanks'];
 }
 
 export interface LoadedConfig extends LoadedSettings {
@@ -125,8 +125,10 @@ export async function loadSettings(options: LoadOptions): Promise<LoadedSettings
   const roots = { bases: [folder, options.cwd, settings.node.dataDir], home: getHomeDir(options.env) };
   const stranded = await findStrandedState(settings, roots, files);
   if (stranded.length > 0) throw invalidConfigError(withSources(stranded, sources));
-  const blankKeys = main?.document.blanks.filter((path) => path.length > 1).map(formatPath);
-  return { settings, sources, file: main?.path, text: main?.text, blankKeys };
+  const blanks = main?.document.blanks.filter(
+    (path) => path.length > 1 && (sources.get(formatPath(path))?.from ?? 'default') === 'default',
+  );
+  return { settings, sources, file: main?.path, text: main?.text, blanks };
 }
 
 /** Merges the layers, and returns a function that resolves them to settings. */

@@ -36,7 +36,8 @@ export type MergeLayersResult =
 export function mergeLayers(layers: Layers): MergeLayersResult {
   const overrides = [...layers.environment, ...layers.flags].map(normalizeSetting);
   const problems = [
-    ...layers.files.flatMap((file) => collectProblems(file, SettingsSchema)),
+    // compat: 78c75dc7 accepts a restriction without a value, so risky-values.ts only warns of it.
+    ...layers.files.flatMap((file) => collectProblems({ ...file, blanks: [] }, SettingsSchema)),
     ...validateOverrides(overrides),
   ];
   if (problems.length > 0) return { ok: false, problems };

@@ -2,6 +2,7 @@ import { userInfo } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { MeshError } from '../../protocols/errors.ts';
 import { MASKED_NAME, maskUnsafeName } from '../../protocols/settings/mask-name.ts';
+import { isSwitchWord } from '../../protocols/settings/off.ts';
 import { decodeText } from '../../protocols/settings/text.ts';
 import { cacheByStamp } from './file-stamp.ts';
 import type { ConfigFileSystem } from './files.ts';
@@ -44,10 +45,22 @@ export async function readSecretFile(
     await assertNotExposed(name, file, files);
     return extractSecret(decodeText(bytes), { name, origin: file, form });
   };
+  const first = await read();
+  const reread = async () => {
+    const value = await read();
+    // A failed rotation may write `null`. compat: 78c75dc7 starts with such a word, so risky-values.ts warns of that.
+    if (form === 'password' && value !== first && isSwitchWord(value))
+      throw unreadableSecretError(
+        name,
+        file,
+        'it is a word such as off, which is easy to guess; write a random secret',
+      );
+    return value;
+  };
   return new Secret(
-    await read(),
+    first,
     file,
-    cacheByStamp(() => files.stamp?.(file), read),
+    cacheByStamp(() => files.stamp?.(file), reread),
   );
 }
 

@@ -75,11 +75,11 @@ const SYNTAX = `## Syntax
 - Booleans are \`on\`, \`yes\`, \`true\`, \`off\`, \`no\` or \`false\`.
 - Other numbers may be quoted, but must not contain a comma: \`1000\`, \`0.15\`.
 - Instead of a list, you can write a single value, or several names in one string: \`acme/api, acme/web\`.
-- A key without a value counts as not set. It is an error for an address to listen on, a route's conditions and
-  schedule, a condition of \`showValues\`, and a list that restricts, such as \`namespaces\` or \`networks\`. Any other key
-  in a section gets its default, which for a budget or \`org.requireCredentials\` is no restriction, and
-  \`mindmesh config validate\`, \`mindmesh doctor\` and the log of the node warn of it.
-- \`off\`, \`false\`, \`no\`, \`none\` and \`null\` are never a host, a login in \`approvals.always\` or a webhook secret.
+- A key without a value gets its default, which for a budget or \`org.requireCredentials\` is no restriction.
+  \`mindmesh config validate\` and \`mindmesh doctor\` warn of it. So does \`mindmesh status\` for an address to listen on,
+  a route's conditions and schedule, a condition of \`showValues\`, and a list that restricts, such as \`namespaces\`.
+- \`off\`, \`false\`, \`no\`, \`none\` and \`null\` disable \`mesh.expose\`, \`mesh.join\`, \`border.announce\` and
+  \`approvals.always\`. As an address to listen on or a webhook secret, they are taken literally, and \`status\` warns.
 - An unknown key is an error, which suggests the nearest known key.
 
 The file may be UTF-8 or UTF-16, with any line endings. Mistakes that YAML would misread, such as \`{port:8086}\` without a

@@ -1,5 +1,4 @@
 import { createPrivateKey } from 'node:crypto';
-import { isSwitchWord } from '../../protocols/settings/off.ts';
 import { REPLACEMENT_CHARACTER } from '../../protocols/settings/text.ts';
 
 /**
@@ -61,8 +60,6 @@ function findProblem(value: string, form: SecretForm): string | undefined {
   if (value.includes(REPLACEMENT_CHARACTER)) return 'it is neither UTF-8 nor UTF-16; save it as UTF-8';
   const invisible = INVISIBLE.exec(value);
   if (invisible !== null) return `character ${invisible.index + 1} is invisible; copy the secret again`;
-  if (form === 'password' && isSwitchWord(value))
-    return 'it is a word such as off, which would admit anyone who guesses it; write a random secret, or remove the setting';
   if (form !== 'token') return undefined;
   if (/^(bearer|token) /i.test(value)) return 'it begins with an authorization scheme; keep only the token itself';
   const nonAscii = value.search(/[^ -~]/);

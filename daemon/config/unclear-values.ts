@@ -1,5 +1,6 @@
 import { basename, isAbsolute } from 'node:path';
 import type { Concern } from '../../protocols/api/operator.ts';
+import { isRestriction } from '../../protocols/settings/document.ts';
 import { formatPath } from '../../protocols/settings/issues.ts';
 import { isOff } from '../../protocols/settings/off.ts';
 import { getSchemaAtPath } from '../../protocols/settings/shapes.ts';
@@ -20,11 +21,11 @@ type Finding = Pick<Concern, 'problem' | 'fix'>;
 
 /**
  * Warns of values that are valid, but easily mean something else than intended. Existing nodes run with them, so they
- * neither stop a node nor fail `status --check`.
+ * neither stop a node nor fail `status --check`. risky-values.ts reports restrictions and addresses.
  */
-export function findUnclearValues({ settings, sources, blankKeys = [] }: LoadedSettings): Concern[] {
+export function findUnclearValues({ settings, sources, blanks = [] }: LoadedSettings): Concern[] {
   const sourceOf = createSourceLookup(sources);
-  const unset = blankKeys.filter((key) => (sources.get(key)?.from ?? 'default') === 'default');
+  const unset = blanks.filter((path) => !isRestriction(SettingsSchema, path)).map(formatPath);
   const given = listLeaves(settings).filter(({ path }) => sourceOf(path).from !== 'default');
   const findings = [
     ...unset.map((key) => ({
@@ -49,7 +50,7 @@ export function findUnclearModelLimits(model: Pick<Settings['model'], 'context' 
 function checkName(path: readonly PropertyKey[], value: string): Finding[] {
   // Paths are resolved by now. Numbered nodes and directories start at 0.
   const name = isAbsolute(value) && value !== '/dev/null' ? basename(value) : value;
-  if (!isOff(name) || name === '0' || path.some((part) => FOREIGN_KEYS.has(part))) return [];
+  if (!isOff(name) || name === '0' || path.at(-1) === 'host' || path.some((part) => FOREIGN_KEYS.has(part))) return [];
   const key = formatPath(typeof path.at(-1) === 'number' ? path.slice(0, -1) : path);
   const explained = key.replaceAll(/\[\d+\]/g, '[]');
   return [

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import * as z from 'zod';
-import { isSwitchWord, RESTRICTIONS } from '../../protocols/settings/off.ts';
+import { RESTRICTIONS } from '../../protocols/settings/off.ts';
 import { sizeInBytes } from '../../protocols/settings/size.ts';
 import { TYPE_HINTS } from '../../protocols/settings/type-hints.ts';
 import { resolveArgPath } from './paths.ts';
@@ -36,8 +36,7 @@ export const login = z
 export function listenHost(description: string) {
   return z
     .string()
-    .regex(/^(?!\d+$)[\w.:%-]+$/, { error: 'is not an IP address like 127.0.0.1, or a host name', abort: true })
-    .refine((text) => !isSwitchWord(text), 'is an address, not a switch: use 127.0.0.1 to accept only this machine')
+    .regex(/^(?!\d+$)[\w.:%-]+$/, 'is not an IP address like 127.0.0.1, or a host name')
     .default('0.0.0.0')
     .describe(description)
     .register(RESTRICTIONS);
@@ -61,7 +60,6 @@ export function hostAndPort(fallbackPort: number) {
   return z
     .string()
     .regex(/^[a-zA-Z0-9]([\w.-]*\w)?\.?(:\d{1,5})?$/, 'is not a host like mindmesh-peers.ops or node.example.org:7946')
-    .refine((text) => !isSwitchWord(text.split(':')[0]), 'is an address, not a switch: write a host name, or off')
     .transform((text) => {
       const [host = '', port = fallbackPort] = text.split(':');
       return { host, port: Number(port) };

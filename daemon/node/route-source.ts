@@ -1,12 +1,12 @@
-import { readdirSync, statSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { followRoutes, type RouteSource } from '../../roles/orchestrator/routing/definitions/route-source.ts';
 import type { Config } from '../config/config.ts';
-import { readLocalDefinitions } from '../config/definition-files.ts';
+import { isDirectory, readLocalDefinitions } from '../config/definition-files.ts';
 import type { Core } from './core.ts';
 import { digestRoutes } from './health/settings.ts';
 
-/** @throws MeshError `definitions-invalid`, `file-unusable` */
+/** @throws MeshError `file-unusable` */
 export function composeRouteSource(config: Config, { definitions }: Pick<Core, 'definitions'>): RouteSource {
   const { roles, generalsDir } = config.node;
   // The nodes of a mesh often share one configuration, but not its directories.
@@ -16,8 +16,4 @@ export function composeRouteSource(config: Config, { definitions }: Pick<Core, '
   const { defaults, reviewers } = config.routing;
   const digest = digestRoutes(config, generals);
   return followRoutes({ routes: config.routes, defaults, reviewers, generals, directories, digest }, definitions);
-}
-
-function isDirectory(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }

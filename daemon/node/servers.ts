@@ -27,6 +27,7 @@ import { composeOperatorApi } from './api/operator.ts';
 import { composeAggregatorApi, composeGeneralApi, composeOrchestratorApi } from './api/roles.ts';
 import type { Core } from './core.ts';
 import { Dashboard } from './dashboard.ts';
+import { composeConfigMistakes } from './health/config-mistakes.ts';
 import { composeHealth } from './health/health.ts';
 import { ServiceKeys } from './health/service-keys.ts';
 import { combineSteps, type LifecycleStep } from './lifecycle.ts';
@@ -71,7 +72,9 @@ export async function composeServers(
   const editors = editorRoutes(composeEditors(core, roles.runs?.openEditor));
   const webhooks = roles.aggregator && composeWebhooks(config, core, roles.aggregator);
   const refusedJoins = await openRefusedJoins(config, core);
-  const health = { loaded, core, roles, queries, tokens, webhooks, refusedJoins, keys: new ServiceKeys(config, core) };
+  const keys = new ServiceKeys(config, core);
+  const findConfigMistakes = composeConfigMistakes(loaded, token);
+  const health = { loaded, core, roles, queries, tokens, webhooks, refusedJoins, keys, findConfigMistakes };
   const { summaries, steps: filling } = composeSummaries(core);
   const api = withResolvedNames(composeOperatorApi({ ...health, servers, summaries }), core.store.tables);
   const operator = operatorRoutes(api, core.redact);

@@ -25,7 +25,7 @@ export interface LoadedGenerals {
 const MODULE_FILE = 'general.mjs';
 const NO_MANIFEST_PROBLEM = 'the directory has no manifest.json, and no built-in general has this name';
 
-/** @throws MeshError `template-failed`, `definitions-invalid`, or `general-invalid` with the name of the file */
+/** @throws MeshError `template-failed` or `general-invalid` with the name of the file */
 export async function loadGenerals(sources: TemplateSources = {}): Promise<LoadedGenerals> {
   const { own } = sources;
   const read = readGenerals(sources);
@@ -46,7 +46,7 @@ export async function loadGenerals(sources: TemplateSources = {}): Promise<Loade
 
 /**
  * Like `loadGenerals`, but neither imports modules nor renders templates.
- * @throws MeshError `template-failed`, `definitions-invalid`, `general-invalid`
+ * @throws MeshError `template-failed`, `general-invalid`
  */
 export function readGenerals(sources: TemplateSources): LoadedGenerals {
   const templates = loadTemplates(sources);
@@ -55,11 +55,6 @@ export function readGenerals(sources: TemplateSources): LoadedGenerals {
   const folders = listGeneralFolders(sources.own);
   for (const folder of folders) {
     const file = join(sources.own ?? '', folder);
-    const twin = definitions.generals.find(({ manifest }) => manifest.name === folder);
-    if (twin !== undefined) {
-      const problem = `${twin.file} defines the same general: remove either the file or the directory`;
-      throw new MeshError('general-invalid', { file, problem });
-    }
     if (!manifests.has(folder)) throw new MeshError('general-invalid', { file, problem: NO_MANIFEST_PROBLEM });
   }
   const localNames = new Set([...folders, ...listDefinedNames(definitions)]);

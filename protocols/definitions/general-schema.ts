@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { isObject } from '../../lib/json.ts';
 import { isCodeTool, ManifestSchema, OUTPUT_KINDS, TOOL_NAMES } from '../manifest.ts';
 import { boundedPaths } from '../repositories/repository-settings.ts';
+import { AMBIGUOUS_ZONE_MESSAGE, isAmbiguousZone } from '../settings/cron.ts';
 import { findNearest } from '../settings/nearest.ts';
 import { RESTRICTIONS } from '../settings/off.ts';
 import { MatchSchema, ScheduleSchema } from '../settings/route-schema.ts';
@@ -66,7 +67,10 @@ const WhenSchema = z.preprocess(
     repositories: patterns(match.repository.unwrap()),
     branches: patterns(match.branch.unwrap()),
     schedule: ScheduleSchema.shape.cron.optional().register(RESTRICTIONS),
-    timeZone: ScheduleSchema.shape.timeZone.unwrap().optional(),
+    timeZone: ScheduleSchema.shape.timeZone
+      .unwrap()
+      .refine((zone) => !isAmbiguousZone(zone), AMBIGUOUS_ZONE_MESSAGE)
+      .optional(),
   }),
 );
 

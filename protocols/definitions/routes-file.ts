@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { JITLESS } from '../compiled-parser.ts';
 import { hasTrait } from '../generals.ts';
+import { AMBIGUOUS_ZONE_MESSAGE, isAmbiguousZone } from '../settings/cron.ts';
 import { parseSettings } from '../settings/document.ts';
 import { isSwitchWord, RESTRICTIONS } from '../settings/off.ts';
 import { checkLearningRoutes, checkSchedules } from '../settings/route-checks.ts';
@@ -78,6 +79,7 @@ function checkRoute(route: WrittenRoute): Mistake[] {
       `run_requested starts a coding agent: ${ONLY_LOCALLY}`,
     ),
     ...(schedule === undefined ? [] : checkFrequency(schedule.cron, ['schedule', 'cron'])),
+    ...mistakeIf(isAmbiguousZone(schedule?.timeZone ?? ''), ['schedule', 'timeZone'], AMBIGUOUS_ZONE_MESSAGE),
     ...variants.flatMap(({ model = '' }, at) =>
       mistakeIf(
         model.includes('://'),

@@ -50,8 +50,13 @@ export function exceedsTimesPerHour(cron: string, limit: number): boolean {
  */
 const CLEAR_ABBREVIATION = /^(?:UTC|UCT|GMT|[CEMW]ET|JST|PRC|RO[CK])$/i;
 
+export const AMBIGUOUS_ZONE_MESSAGE = 'is an ambiguous abbreviation: write a time zone like Europe/Berlin';
+
+export function isAmbiguousZone(timeZone: string): boolean {
+  return /^[a-z]{3}$/i.test(timeZone) && !CLEAR_ABBREVIATION.test(timeZone);
+}
+
 export function isTimeZone(timeZone: string): boolean {
-  if (/^[a-z]{3}$/i.test(timeZone) && !CLEAR_ABBREVIATION.test(timeZone)) return false;
   try {
     return new Intl.DateTimeFormat('en', { timeZone }).resolvedOptions().timeZone !== '';
   } catch {

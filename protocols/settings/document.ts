@@ -121,7 +121,7 @@ export function collectProblems(document: SettingsDocument, schema: z.ZodType): 
       : problems.map((problem) => ({ ...problem, key: formatPath(written) }));
   });
   const blankProblems = document.blanks
-    .filter((path) => isRestriction(getSchemaAtPath(schema, path)))
+    .filter((path) => isRestriction(schema, path))
     .map((path) => ({ source: sourceOf(path), key: formatPath(path), text: BLANK_MESSAGE }));
   return [...document.problems, ...valueProblems, ...blankProblems].sort((a, b) => lineOf(a) - lineOf(b));
 }
@@ -133,7 +133,8 @@ function findShortForm(values: unknown, path: readonly PropertyKey[]): readonly 
   return typeof path.at(-1) === 'string' && path.keys().some(isPlain) ? path.slice(0, -1) : undefined;
 }
 
-function isRestriction(schema: z.ZodType | undefined): boolean {
+export function isRestriction(root: z.ZodType, path: readonly PropertyKey[]): boolean {
+  const schema = getSchemaAtPath(root, path);
   return schema !== undefined && RESTRICTIONS.has(schema);
 }
 

@@ -78,7 +78,7 @@ export const ScheduleSchema = z.strictObject({
     .describe('Minute, hour, day, month and weekday, such as "0 8 * * MON-FRI".'),
   timeZone: z
     .string()
-    .refine(isTimeZone, 'is not a time zone like Europe/Berlin (abbreviations like BST are ambiguous)')
+    .refine(isTimeZone, 'is not a time zone like Europe/Berlin')
     .default('UTC')
     .describe('Time zone of the expression, such as Europe/Berlin.'),
   ask: z

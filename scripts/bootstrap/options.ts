@@ -5,7 +5,7 @@ import { deriveNamespaces, type Layout, LayoutSchema } from '../../daemon/cli/co
 import { formatInvite } from '../../daemon/credentials/invites.ts';
 import { describeInvalidInvite, parseInvite } from '../../daemon/credentials/pasted-invite.ts';
 import { OrgNameSchema } from '../../protocols/orgs/credential.ts';
-import { isOff, isSwitchWord } from '../../protocols/settings/off.ts';
+import { isOff } from '../../protocols/settings/off.ts';
 import { describeZodError } from '../../protocols/zod-error.ts';
 
 export const USAGE = `usage: scripts/bootstrap-org.sh NAME [OPTIONS]
@@ -118,8 +118,6 @@ export function overrideLayout({ expose, ...layout }: Layout, options: Options):
   const { namespaces, profile, volumes, storageClass, invite } = options;
   const address = options.expose ?? expose?.address ?? 'off';
   if (options.exposeType && isOff(address)) throw new UsageError('--expose-type requires --expose');
-  if (!isOff(address) && isSwitchWord(address.split(':')[0]))
-    throw new UsageError('--expose is an address, not a switch: write HOST or HOST:PORT, or off');
   const base = namespaces.findLast((name) => !name.includes('='));
   const single = namespaces.filter((name) => name.includes('=')).map((pair) => pair.split('='));
   const { data, error } = LayoutSchema.safeParse({

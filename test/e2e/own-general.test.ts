@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -23,11 +23,13 @@ describe('a custom general', () => {
     await promisify(execFile)(command, [...args, 'generals', 'new', NAME, '--dir', join(dir, 'generals')], {
       cwd: dir,
     });
+    await writeFile(join(dir, 'generals/architecture.md'), '---\ntitle: Our generals\n---\nNotes.\n');
     const made = await testNode({
       overrides: {
         node: { generalsDir: join(dir, 'generals') },
         generals: [{ name: NAME, specialisations: ['billing'] }],
         routes: [{ match: { kind: 'pr_created' }, generals: [NAME] }],
+        overlay: { tags: null },
         routing: { defaults: false },
       },
     });
@@ -39,6 +41,12 @@ describe('a custom general', () => {
   after(async () => {
     await end?.();
     await rm(dir, { recursive: true, force: true });
+  });
+
+  it('e2e / own general / notes beside it and a list without a value only cause warnings', async () => {
+    const { concerns } = await mesh.status(NODE);
+    assert.match(JSON.stringify(concerns), /overlay\.tags has no value/);
+    assert.match(JSON.stringify(concerns), /architecture\.md is ignored/);
   });
 
   it('e2e / own general / the output of `generals new` works: the general is offered, gets events and answers them', async () => {

@@ -85,7 +85,11 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
     unreconciled: roles.reconciler?.problems(),
     notices: roles.notices?.problems(),
     publishProblem: roles.publishProblem?.(),
-    settings: [...findSettingsConcerns(loaded.settings, offered), ...core.orgPolicy.concerns],
+    settings: [
+      ...parts.findConfigMistakes(),
+      ...findSettingsConcerns(loaded.settings, offered),
+      ...core.orgPolicy.concerns,
+    ],
     refusedPolicy: core.orgPolicy.problem,
     ...collectCredentialFacts(core),
     partners: roles.partnerServices?.partners(),

@@ -1,3 +1,4 @@
+import type { Concern } from '../../../protocols/api/operator.ts';
 import type { Queries } from '../../../roles/operator/queries.ts';
 import type { LoadedConfig } from '../../config/load.ts';
 import type { RefusedJoins } from '../../credentials/refused-joins.ts';
@@ -9,6 +10,7 @@ import type { ServiceKeys } from './service-keys.ts';
 
 export interface HealthParts {
   readonly loaded: LoadedConfig;
+  readonly findConfigMistakes: () => readonly Concern[];
   readonly core: Core;
   readonly roles: Roles;
   readonly queries: Queries;

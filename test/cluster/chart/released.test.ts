@@ -19,6 +19,7 @@ import {
   ISSUER,
   PARTNERS,
   parseObjects,
+  readWarnings,
   render,
   renderText,
   TAILNET,
@@ -79,5 +80,27 @@ test('chart / released / renders with the defaults of a release, which --reuse-v
     writeFileSync(join(chart, 'values.yaml'), runProgram(HELM_4, ['show', 'values', released]));
     for (const added of [{}, { nodeSelector: { pool: 'agents' }, serviceAccount: {}, tolerations: null }])
       assert.deepEqual(render({ ...values, ...added }, { chart }), render({ ...values, ...added }));
+  }
+});
+
+test('chart / released / values of 78c75dc7 that allow too much keep their meaning, with a warning', () => {
+  const cases = [
+    ['ingress.hosts.webhooks', { ingress: { hosts: { webhooks: '' } } }],
+    ['expose.address', { expose: { address: 'on' } }],
+    ...[null, [], [{ namespaceSelector: null }]].map(
+      (to) => ['agentEgress', { agentEgress: [{ to, ports: [{ port: 3128 }] }] }] as const,
+    ),
+  ] as const;
+  const listRules = (objects: readonly (Manifest & { spec?: unknown })[]) =>
+    Object.fromEntries(
+      objects
+        .filter(({ kind }) => kind === 'Ingress' || kind === 'NetworkPolicy')
+        .map((each) => [refOf(each), each.spec]),
+    );
+  for (const [key, added] of cases) {
+    const values = { ...HOME, ...added };
+    const objects = render(values);
+    assert.ok(readWarnings(objects)?.includes(`${key} `), key);
+    assert.deepEqual(listRules(objects), listRules(render(values, { chart: RELEASED[0] })), key);
   }
 });

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import type { Concern } from '../../../../protocols/api/operator.ts';
 import type { RoleName } from '../../../../protocols/names.ts';
 import { findSettingsConcerns } from '../../../config/concerns.ts';
+import { findRiskyValues } from '../../../config/risky-values.ts';
 import { findUnclearValues } from '../../../config/unclear-values.ts';
 import { resolveConfigTarget, runAsServiceUser } from '../../client/service.ts';
 import type { CommandHandler } from '../../command.ts';
@@ -23,7 +24,7 @@ export const run: CommandHandler = async (args, terminal) => {
     const { org, node } = loaded.config;
     return {
       ...loaded,
-      unclear: findUnclearValues(loaded),
+      unclear: [...findRiskyValues(loaded), ...findUnclearValues(loaded)],
       policy: await loadPolicy({ file: org.policyFile, self: node.org }),
     };
   });
@@ -49,7 +50,6 @@ async function checkGenerals(dir: string, roles: readonly RoleName[]): Promise<C
   if (roles.includes('general')) {
     const { loadGenerals } = await import('../../../templates/generals.ts');
     await loadGenerals({ own: dir });
-  } else if (roles.includes('orchestrator') && existsSync(dir)) readLocalDefinitions(dir);
-  else return [];
-  return findSkippedFileConcerns(dir);
+  } else if (!roles.includes('orchestrator') || !existsSync(dir)) return [];
+  return [...readLocalDefinitions(dir).concerns, ...findSkippedFileConcerns(dir)];
 }

@@ -4,6 +4,7 @@ import { dirname, join, relative } from 'node:path';
 import type { LocalReviewView, ReviewRequest } from '../../../../protocols/api/review.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import type { Config } from '../../../config/config.ts';
+import { findInvalidFileConcerns } from '../../../config/definition-files.ts';
 import { CONFIG_FILE, loadClientConfig } from '../../../config/load.ts';
 import { withRunnerGitHub } from '../../../config/runner-github.ts';
 import { findUnclearModelLimits } from '../../../config/unclear-values.ts';
@@ -11,6 +12,7 @@ import type { ReviewOptions } from '../../../review/review.ts';
 import { type Args, getString, usageError } from '../../args.ts';
 import { toLoadOptions } from '../../config-flags.ts';
 import { useNetwork } from '../../network.ts';
+import { defuseCommands, sanitize } from '../../output/sanitize.ts';
 import type { Terminal } from '../../terminal.ts';
 
 const FULL_HASH = /^(?:[0-9a-f]{40}|[0-9a-f]{64})$/;
@@ -41,8 +43,9 @@ export async function runReview(
 export async function loadReviewConfig(args: Args, terminal: Terminal): Promise<Config> {
   useNetwork(terminal);
   const config = await readReviewConfig(args, terminal);
-  for (const { problem, fix } of findUnclearModelLimits(config.model))
-    terminal.stderr.write(`warning: ${problem}\nfix: ${fix}\n`);
+  const ignored = findInvalidFileConcerns({ ...config.node, roles: ['general'] });
+  for (const { problem, fix } of [...findUnclearModelLimits(config.model), ...ignored])
+    terminal.stderr.write(`warning: ${defuseCommands(sanitize(problem))}\nfix: ${fix}\n`);
   return config;
 }
 

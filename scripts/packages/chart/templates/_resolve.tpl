@@ -21,6 +21,7 @@ only once, so that all templates see the same random secret.
   {{- include "mindmesh.resolveWorkloads" . }}
   {{- include "mindmesh.reportUnknown" . }}
   {{- include "mindmesh.reportUnusedKeys" . }}
+  {{- include "mindmesh.reportEmpty" . }}
   {{- include "mindmesh.checkInvite" . }}
   {{- include "mindmesh.checkAddress" . }}
 {{- end }}

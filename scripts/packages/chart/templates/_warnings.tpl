@@ -52,6 +52,20 @@
   {{- end }}
 {{- end }}
 
+{{/* Reports empty values that Kubernetes reads as "any". compat: 78c75dc7 renders them, so they are not errors. */}}
+{{- define "mindmesh.reportEmpty" }}
+  {{- $v := .Values.resolved }}
+  {{- if regexMatch `:(null|"")|"(to|ports)":\[\]` (toJson ($v.agentEgress | default list)) }}
+    {{- include "mindmesh.warn" (list . "agentEgress has a key without a value, which Kubernetes reads as any address or port. Set a value, or delete the key.") }}
+  {{- end }}
+  {{- $ingress := $v.ingress | default dict }}
+  {{- range $key, $host := $ingress.hosts }}
+    {{- if and (eq (toString $host) "") (dig "enabled" true $ingress) (not $v.org.invite) }}
+      {{- include "mindmesh.warn" (list $ (printf "ingress.hosts.%s is empty, so its Ingress matches every host name. Set a name, or off." $key)) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
 {{/* (list $ PREFIX MAP KNOWN) */}}
 {{- define "mindmesh.reportKeys" }}
   {{- $root := first . }}
@@ -114,10 +128,10 @@ Rejects an org.invite in which `mindmesh join` would find no invite. A node that
 {{- define "mindmesh.checkAddress" }}
   {{- $v := .Values.resolved }}
   {{- with $v.expose.address }}
-    {{- if has (toString . | splitList ":" | first | lower) (concat $v.shipped.words.on $v.shipped.words.off) }}
-      {{- fail "expose.address is an address, not a switch: write HOST or HOST:PORT, or off" }}
-    {{- else if not (and (kindIs "string" .) (regexMatch $v.shipped.addressPattern .)) }}
+    {{- if not (and (kindIs "string" .) (regexMatch $v.shipped.addressPattern .)) }}
       {{- fail "expose.address is not an address: write HOST or HOST:PORT, like mesh.example.org:30946, without a scheme or path" }}
+    {{- else if has (splitList ":" . | first | lower) (concat $v.shipped.words.on $v.shipped.words.off) }}
+      {{- include "mindmesh.warn" (list $ "expose.address is read as a host name, not as a switch. Write HOST or HOST:PORT, or off.") }}
     {{- end }}
     {{- $port := include "mindmesh.exposedPort" $ | int }}
     {{- /* Not an error, because a cluster may have another range. */}}

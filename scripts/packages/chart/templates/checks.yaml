@@ -32,10 +32,6 @@
   {{- fail (printf "the installed nodes belong to the org %s, but org.issuer is for %s, whose nodes would not get their events. To start over, uninstall first" $v.liveOrg $v.issuer.org) }}
 {{- end }}
 
-{{- if regexMatch `:(null|"")|"(to|ports)":\[\]` (toJson ($v.agentEgress | default list)) }}
-  {{- fail "agentEgress has a key without a value, which Kubernetes would read as any address or port: set one, or delete the key" }}
-{{- end }}
-
 {{- $scalable := list }}
 {{- range $v.workloads }}{{ $scalable = append $scalable .name }}{{ end }}
 {{- range keys $v.replicas $v.resources }}

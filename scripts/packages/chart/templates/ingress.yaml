@@ -10,10 +10,7 @@
 {{- range $ingress := tpl (.Files.Get "files/ingress.yaml") . | fromYamlArray }}
 {{- $key := eq .metadata.name "gitlens-aggregator" | ternary "webhooks" "orchestrator" }}
 {{- $host := dig $key false ($given.hosts | default dict) }}
-{{- if eq (toString $host) "" }}
-  {{- fail (printf "ingress.hosts.%s is empty, which would match every host name: set a name, or off" $key) }}
-{{- end }}
-{{- if not (include "mindmesh.isOff" (list $ $host)) }}
+{{- if or (eq (toString $host) "") (not (include "mindmesh.isOff" (list $ $host))) }}
 {{- $_ := set (first .spec.rules) "host" $host }}
 {{- $_ = mergeOverwrite .metadata.annotations ($given.annotations | default dict) }}
 {{- with $given.className }}{{ $_ = set $ingress.spec "ingressClassName" . }}{{ end }}

@@ -58,8 +58,11 @@ test('cli / config validate / Markdown generals are checked for each role that r
     writeFileSync(join(cwd, 'mindmesh.yaml'), `node: { generalsDir: own, roles: [${role}] }\n`);
     writeFileSync(join(cwd, 'own/a.md'), '---\nwhen: isue\n---\nText');
     const invalid = await call(cwd, 'config', 'validate');
-    assert.equal(invalid.code, 2, role);
-    assert.match(invalid.err, /own\/a\.md:2: when\.events\[0\]: .*did you mean issue\?/);
+    assert.equal(invalid.code, 0, role);
+    assert.match(
+      invalid.out.replaceAll(/\s+/g, ' '),
+      /own\/a\.md is ignored: a\.md:2: when\.events\[0\]: .*did you mean issue\?/,
+    );
     writeFileSync(join(cwd, 'own/a.md'), '---\nwen: issue\n---\nText');
     const skipped = await call(cwd, 'config', 'validate');
     assert.equal(skipped.code, 0, role);

@@ -9,6 +9,7 @@ import {
   readGeneralFile,
   readLocalDefinitions,
 } from '../../../../daemon/config/definition-files.ts';
+import { DEFINITION_LIMITS } from '../../../../protocols/definitions/definitions.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
 import { temporaryFolder } from '../cli/operator-server.ts';
 
@@ -93,7 +94,35 @@ test('definition files / node.generalsDir / notes and directories do not keep a 
     findSkippedFileConcerns(dir).map(({ problem }) => problem.split(' ')[0]),
     ['notes.md', 'page.md', 'routes.yaml'].map((name) => join(dir, name)),
   );
-  writeFileSync(join(dir, 'b.md'), '---\nwhen: issue\nText');
-  assert.throws(() => readLocalDefinitions(dir), { code: 'definitions-invalid', message: /b\.md:1: .*not closed/ });
+  assert.deepEqual(readLocalDefinitions(dir).concerns, []);
   assert.equal(readGeneralFile(join(dir, 'a.md')).definitions.generals[0]?.manifest.name, 'a');
+});
+
+test('definition files / node.generalsDir / a file with any problem is ignored with a warning, and the others count', async (t) => {
+  const invalid = {
+    'Meeting notes.md': '---\nwhen: Monday\n---\nText',
+    'architecture.md': '---\ntitle: How our generals fit together\n---\nNotes.\n',
+    'b.md': '---\nwhen: issue\nText',
+    'billing.md': VALID,
+    'deployment.md': 'x'.repeat(3 * DEFINITION_LIMITS.fileBytes),
+    'security-general.md': '',
+  };
+  const dir = await createDirectory(t, {
+    ...invalid,
+    'a.md': VALID,
+    'security.md': 'Text',
+    'billing/manifest.json': '{}',
+  });
+  const { definitions, concerns } = readLocalDefinitions(dir);
+  assert.deepEqual(
+    [...definitions.generals, ...definitions.extensions].map(({ file }) => file),
+    ['a.md', 'security.md'],
+  );
+  assert.deepEqual(
+    concerns.map(({ problem }) => problem.split(' is ignored: ')[0]).sort(),
+    Object.keys(invalid).map((name) => join(dir, name)),
+  );
+  const many = Array.from({ length: DEFINITION_LIMITS.files + 1 }, (_, at) => [`g${at}.md`, VALID]);
+  const limited = readLocalDefinitions(await createDirectory(t, Object.fromEntries(many)));
+  assert.deepEqual([limited.files.length, limited.concerns.length], [DEFINITION_LIMITS.files, 1]);
 });

@@ -1,20 +1,26 @@
-// `off` and empty values never expose or widen anything. The tests walk the schemas, so they also cover new keys.
+// `off` and empty values widen nothing without a warning. The tests walk the schemas, so they also cover new keys.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import { DEFAULT_LAYOUT } from '../../../../daemon/cli/commands/org/layout.ts';
+import { SettingsSchema } from '../../../../daemon/config/config.ts';
 import { parseConfig } from '../../../../daemon/config/document.ts';
 import { readEnvironment } from '../../../../daemon/config/environment.ts';
 import { readFlags } from '../../../../daemon/config/flags.ts';
 import { type KeyInfo, listAllKeys } from '../../../../daemon/config/keys.ts';
 import { type Layers, mergeLayers } from '../../../../daemon/config/merge.ts';
+import { findRiskyValues } from '../../../../daemon/config/risky-values.ts';
+import { findUnclearValues } from '../../../../daemon/config/unclear-values.ts';
+import { parseDefinitions } from '../../../../protocols/definitions/parse-definitions.ts';
 import { SOURCES } from '../../../../protocols/names.ts';
+import { isRestriction } from '../../../../protocols/settings/document.ts';
 import { listSchemaKeys } from '../../../../protocols/settings/shapes.ts';
 import { getAtPath } from '../../../../protocols/settings/tree.ts';
 import { readPolicy } from '../../../../roles/policy/orgs/read-policy.ts';
 import { OrgsFileSchema } from '../../../../roles/policy/orgs/schema.ts';
 import { overrideLayout, parseOptions } from '../../../../scripts/bootstrap/options.ts';
-import { faultOf, settingsOf } from './loading.ts';
+import { configOf, faultOf, filesOf, settingsOf } from './loading.ts';
 
 const WORDS = ['off', 'OFF', 'false', 'no', 'none', 'None', 'null'];
 /** As YAML. */
@@ -25,6 +31,7 @@ const TYPED = [...WORDS.filter((word) => word !== 'null'), ...WORDS.map((word) =
 const ITEMS: Readonly<Record<string, object>> = {
   'mesh.peers': { peer: `12D3KooW${'a'.repeat(44)}` },
   'org.pods': { serviceAccount: 'agents/mindmesh', roles: ['general'] },
+  routes: { name: 'own', generals: ['triage'] },
   'routes[].schedule': { cron: '0 8 * * *', ask: 'Anything new?' },
   'tools.kubernetes.showValues': { namespace: 'shop', kind: 'ConfigMap', key: 'MODE' },
   'tools.mcp': { name: 'flags', url: 'http://127.0.0.1/mcp', allow: ['get'], approval: ['set'] },
@@ -73,6 +80,15 @@ function listAccepted({ key, variables, flags }: KeyInfo): unknown[] {
   ].flatMap((read) => (read === undefined ? [] : [read.value]));
 }
 
+/** Returns what `status` reports. */
+async function listWarnings(yaml: string, env = {}): Promise<string> {
+  const loaded = await configOf({ yaml, env: { MINDMESH_SECRET: 's'.repeat(32), ...env } });
+  assert.deepEqual(findUnclearValues(loaded), [], 'it would be reported twice');
+  return findRiskyValues(loaded)
+    .map(({ problem }) => problem)
+    .join('\n');
+}
+
 const KEYS = listAllKeys().filter(({ key }) => !/^(model|embeddings)\./.test(key));
 
 test('config / off / every list of mappings has a valid item here, so that only the tested key is rejected', () => {
@@ -82,12 +98,11 @@ test('config / off / every list of mappings has a valid item here, so that only 
   }
 });
 
-test('config / off / is never an address, a port, a network or an authorised login', () => {
+test('config / off / is never an address to dial, a port, a network or an authorised login', () => {
   const keys = KEYS.filter(
-    ({ key, takes }) =>
-      /port|NAME:PORT|multiaddr|CIDR|URL/i.test(takes) || /^(mesh|http|border)\.host$|\.always$/.test(key),
+    ({ key, takes }) => /port|NAME:PORT|multiaddr|CIDR|URL/i.test(takes) || key.endsWith('.always'),
   );
-  assert.ok(['mesh.expose', 'http.host', 'approvals.always'].every((name) => keys.some(({ key }) => key === name)));
+  assert.ok(['mesh.expose', 'approvals.always'].every((name) => keys.some(({ key }) => key === name)));
   for (const info of keys) {
     const taken = listAccepted(info).filter((value) => value !== undefined && !isDeepStrictEqual(value, []));
     assert.deepEqual(taken, [], info.key);
@@ -120,10 +135,12 @@ const UNRESTRICTING = [
   'runs[].from',
 ];
 
-test('config / off / a list without a value is rejected, unless it is then empty or restricts nothing', () => {
+test('config / off / a list without a value is reported, unless it is then empty or restricts nothing', () => {
   const lists = KEYS.filter(({ key, takes }) => takes.startsWith('list of') && !UNRESTRICTING.includes(key));
   const isWidened = ({ key, help }: KeyInfo) =>
     BLANKS.some((text) => {
+      const [path = []] = parseConfig(writeKey(key, text), 'file').blanks;
+      if (isRestriction(SettingsSchema, path)) return false;
       const read = readTyped(key, text);
       // Then an empty list is the default, and stands for more than nothing.
       const hasDescribedDefault = help.includes('Default:') && key !== 'org.keys';
@@ -135,17 +152,22 @@ test('config / off / a list without a value is rejected, unless it is then empty
   );
 });
 
-test('config / off / a condition or a host without a value is rejected, with its line', async () => {
+test('config / off / a restriction without a value keeps its default, with a warning', async () => {
   const keys = KEYS.map(({ key }) => key).filter((key) =>
     /\.match\.|showValues\[\]|^(mesh|http|border)\.host$/.test(key),
   );
   for (const key of [...keys, 'routes[].schedule', 'routes[].schedule.clusters', 'org.pods[].generals']) {
-    for (const text of BLANKS)
-      assert.match((await faultOf({ yaml: writeKey(key, text) })).message, /has no value/, key);
+    for (const text of BLANKS) assert.match(await listWarnings(writeKey(key, text)), /has no value/, key);
     assert.equal(readTyped(key, '""') === undefined || key === 'org.pods[].generals', true, key);
   }
+  const { settings: defaults } = await settingsOf({});
+  for (const key of ['overlay.tags', 'jobs.clusters', 'approvals.by', 'mesh.networks', 'tools.kubernetes.namespaces']) {
+    const yaml = writeKey(key, '');
+    assert.deepEqual((await settingsOf({ yaml })).settings, defaults, key);
+    assert.ok((await listWarnings(yaml)).startsWith(`${key} has no value`), key);
+  }
   const withoutDash = 'tools:\n  kubernetes:\n    showValues:\n      namespace: shop\n      key:\n';
-  assert.match((await faultOf({ yaml: withoutDash })).message, /:5: tools\.kubernetes\.showValues\.key: has no value/);
+  assert.match(await listWarnings(withoutDash), /^tools\.kubernetes\.showValues\.key has no value/);
   await settingsOf({ texts: { '/etc/mm/discovery.yml': 'http:\n  host:\n' } });
 });
 
@@ -153,18 +175,45 @@ test('config / off / a variable disables the exposure that the file sets, and @ 
   const yaml = 'mesh: { expose: mesh.example.org }\napprovals: { always: [alice, none, "@off"] }';
   const { settings } = await settingsOf({ yaml, env: { MINDMESH_EXPOSE: 'off' } });
   assert.deepEqual([settings.mesh.expose, settings.approvals.always], [undefined, ['alice', 'off']]);
-  assert.match(
-    (await faultOf({ yaml: 'mesh: { expose: true }' })).message,
-    /mesh\.expose: .*(not a switch|must be text)/,
+});
+
+test('config / off / as a host or a webhook secret, a switch is taken literally, with a warning', async () => {
+  for (const key of ['mesh.host', 'http.host', 'border.host', 'mesh.join', 'border.announce']) {
+    const word = key.endsWith('.host') ? 'off' : 'on';
+    assert.equal(await listWarnings(writeKey(key, word)), `${key}: ${word} is read as a host name, not as a switch`);
+  }
+  for (const source of SOURCES) {
+    const yaml = `ingest: { ${source}: { secrets: { env: SECRET } } }`;
+    for (const SECRET of WORDS)
+      assert.equal(await listWarnings(yaml, { SECRET }), `ingest.${source}.secrets has a weak secret`);
+    assert.equal((await faultOf({ yaml, env: { SECRET: '' } })).code, 'secret-unreadable');
+  }
+});
+
+test('config / off / a running node does not change to such a secret', async () => {
+  const texts = { '/etc/mm/mindmesh.yaml': 'ingest: { github: { secrets: { file: /hook } } }', '/hook': 'off' };
+  const { config } = await configOf({ files: filesOf(texts) });
+  const [secret = assert.fail()] = config.ingest.github.secrets;
+  assert.equal(await secret.renew(() => {}), false);
+  texts['/hook'] = 'null';
+  await assert.rejects(
+    secret.renew(() => {}),
+    { code: 'secret-unreadable' },
   );
 });
 
-test('config / off / is no webhook secret', async () => {
-  for (const source of SOURCES) {
-    const yaml = `ingest: { ${source}: { secrets: { env: SECRET } } }`;
-    for (const SECRET of [...WORDS, ''])
-      assert.equal((await faultOf({ yaml, env: { SECRET } })).code, 'secret-unreadable');
-  }
+test('config / off / a set, on which all versions must agree, is rejected where a node only warns', async () => {
+  const zoned = writeKey('routes[].schedule.timeZone', 'BST');
+  assert.match(await listWarnings(zoned), /timeZone: BST is ambiguous, and is read as Asia\/Dhaka$/);
+  for (const [name, text, key] of [
+    ['routes.yaml', zoned, 'routes[0].schedule.timeZone'],
+    ['routes.yaml', writeKey('routes[].match.label', ''), 'routes[0].match.label'],
+    ['a.md', '---\nwhen: { schedule: "0 8 * * *", timeZone: BST }\n---\nText', 'when.timeZone'],
+  ] as const)
+    assert.deepEqual(
+      parseDefinitions([{ name, text }]).problems.map((each) => each.key),
+      [key],
+    );
 });
 
 test('config / off / in orgs.yaml, it neither lifts a condition nor grants anything', () => {
@@ -187,5 +236,4 @@ test('config / off / the deployment script ends an exposure for each spelling', 
   const exposed = { ...DEFAULT_LAYOUT, expose: { address: 'mesh.example.org', type: 'NodePort' as const } };
   for (const word of WORDS)
     assert.equal(overrideLayout(exposed, parseOptions(['acme', '--expose', word])).expose, undefined);
-  assert.throws(() => overrideLayout(exposed, parseOptions(['acme', '--expose', 'on'])), /not a switch/);
 });

@@ -134,7 +134,7 @@ const REFUSED: readonly (readonly [yaml: string, says: RegExp])[] = [
   [`${SCHEDULE}ask: #12 is over?`, /schedule\.ask: .*quote/],
   [`${SCHEDULE.replace('0 8', '*/15 *')}ask: Why?`, /yaml:5: .*\*: quote/],
   [`${SCHEDULE.replace('0 8', '* *')}ask: Why?`, /yaml:5: .*\*.* quote/],
-  ...['BST', 'ist', 'EST', 'CEST'].map(
+  ...['CEST', 'Berlin'].map(
     (zone) => [`${SCHEDULE}ask: Why?\n      timeZone: ${zone}`, /timeZone: .*Europe\/Berlin/] as const,
   ),
   ['generals: [{ name: qa, capacity: 0.9 }]', /capacity: .*without decimals/],
