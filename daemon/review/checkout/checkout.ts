@@ -136,6 +136,14 @@ export class Checkout {
   }
 }
 
+/** Also true if git fails, so that the review of the index reports the reason. */
+export async function hasStagedChange(options: GitContext): Promise<boolean> {
+  const flags = ['--no-ext-diff', '--no-textconv', '--no-relative', '--ignore-submodules=none'];
+  return (await runGit(['diff', '--cached', '--quiet', ...flags], options)).code !== 0;
+}
+
+type GitContext = Pick<CheckoutOptions, 'cwd' | 'env'> & { readonly signal?: AbortSignal };
+
 interface GitOutcome {
   readonly code: number;
   readonly stdout: Buffer;
@@ -143,7 +151,7 @@ interface GitOutcome {
   readonly problem: string;
 }
 
-function runGit(args: GitArgs, { cwd, env, signal }: CheckoutOptions, input = ''): Promise<GitOutcome> {
+function runGit(args: GitArgs, { cwd, env, signal }: GitContext, input = ''): Promise<GitOutcome> {
   const fixed = { LC_ALL: 'C', GIT_OPTIONAL_LOCKS: '0', GIT_NO_REPLACE_OBJECTS: '1', GIT_TERMINAL_PROMPT: '0' };
   const options = { cwd, env: { ...env, ...fixed }, signal, maxBuffer: MAX_OUTPUT_BYTES, encoding: 'buffer' as const };
   return new Promise((done, reject) => {

@@ -8,7 +8,7 @@ const [{ entry, args }] = parse(readPage('.pre-commit-hooks.yaml'));
 /** What pre-commit passes after `mindmesh review`. */
 const HOOK: readonly string[] = [...entry.split(' ').slice(2), ...args];
 
-test("e2e / review command / the hook reviews pre-commit's range, whatever is checked out or staged", async (t) => {
+test("e2e / review command / the hook reviews pre-commit's range, and --staged does only if nothing is staged", async (t) => {
   const rig = await startRig(t);
   rig.commit({ 'src/login.ts': STRICT_LOGIN });
   rig.git('switch', '-qc', 'topic');
@@ -18,12 +18,18 @@ test("e2e / review command / the hook reviews pre-commit's range, whatever is ch
   rig.write({ 'src/staged.ts': 'stagedLine();\n' });
   rig.git('add', '.');
   const env = { ...rig.env, PRE_COMMIT_FROM_REF: 'main', PRE_COMMIT_TO_REF: 'topic' };
-  for (const words of [HOOK, ['--staged', ...args]]) {
+  const review = async (words: readonly string[]) => {
     const { code, change } = await rig.json(words, { env });
-    assert.deepEqual([code, change.name, change.files], [1, 'main...topic', 1]);
-  }
+    return [code, change.name, change.files];
+  };
+  assert.deepEqual(await review(HOOK), [1, 'main...topic', 1]);
   assert.doesNotMatch(rig.prompts(), /colleagueLine|stagedLine/);
   assert.equal((await rig.review([...HOOK, '--base', 'topic'], { env })).code, 2);
+  rig.write({ 'src/login.ts': LOGIN });
+  rig.git('add', '.');
+  assert.deepEqual(await review(['--staged', ...args]), [1, 'staged changes', 2]);
+  rig.git('reset', '-q');
+  assert.deepEqual(await review(['--staged', ...args]), [1, 'main...topic', 1]);
 });
 
 test('e2e / review command / the hook loads only a configuration file that is named', async (t) => {
