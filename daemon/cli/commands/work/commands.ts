@@ -176,7 +176,7 @@ export const WORK_COMMANDS: CommandTable = [
     summary: 'List the rules that route events to generals',
     featured: 'mesh',
     about:
-      'Shows the routes of the orchestrators, on any node: your own first, and how many events each matched in the last 7 days. Warns if the orchestrators have different routes, or if the routes of this node have no effect.',
+      'Shows the routes of the orchestrators, on any node: your own, and the built-in ones that matched an event in the last 7 days. -o wide shows every route in full. Warns if the orchestrators have different routes, or if the routes of this node have no effect.',
     isList: true,
     options: WATCHABLE_QUERY_OPTIONS,
     load: () => import('./routes.ts'),

@@ -1,3 +1,4 @@
+import { plural } from '../../../../lib/plural.ts';
 import { sumBy } from '../../../../lib/sum.ts';
 import type { Concern, RouteView } from '../../../../protocols/api/operator.ts';
 import { formatSetStamp } from '../../../../protocols/definitions/set-stamp.ts';
@@ -13,10 +14,25 @@ const PIPE_WIDTH = 80;
 /** Of the longest label, `except`, with the spaces around it. */
 const LABEL_WIDTH = 10;
 
+const MATCHED: Column<RouteView> = { head: 'MATCHED', right: true, cell: ({ matched }) => String(matched ?? '') };
+
 const COLUMNS: readonly Column<RouteView>[] = [
-  { head: 'MATCHED', right: true, cell: ({ matched }) => String(matched ?? '') },
+  MATCHED,
   { head: 'STRATEGY', cell: ({ strategy }) => strategy },
   { head: 'PRIORITY', cell: ({ priority }) => priority },
+];
+
+const BRIEF_COLUMNS: readonly Column<RouteView>[] = [
+  { head: 'BUILT-IN ROUTES', cell: ({ name }) => name, paint: (_route, paint) => paint.bold },
+  MATCHED,
+  {
+    head: 'TO',
+    flexible: true,
+    cell: (route) =>
+      listReceivers(route)
+        .join('; ')
+        .replaceAll(/-general\b/g, ''),
+  },
 ];
 
 /** Conditions are too long for a column, so each route has a row, and its conditions and generals below it. */
@@ -30,7 +46,7 @@ export const routesRendering: Rendering<readonly RouteView[]> = {
       file.length + applied.length === 0 ? ['You have no routes of your own.'] : [],
       renderSection('YOUR ROUTES', file, display),
       renderSection('APPLIED ROUTES', applied, display),
-      renderSection('BUILT-IN ROUTES', builtIn, display),
+      ...(display.wide ? [renderSection('BUILT-IN ROUTES', builtIn, display)] : summarizeBuiltIn(builtIn, display)),
     ];
     return parts.flatMap((lines) => (lines.length === 0 ? [] : `${lines.join('\n')}\n`)).join('\n');
   },
@@ -69,6 +85,19 @@ function renderSection(head: string, routes: readonly RouteView[], display: Disp
   const [header = '', ...rows] = renderTable(routes, [name, ...COLUMNS], display).split('\n');
   const renderDetails = (route: RouteView) => listDetails(route).flatMap((each) => renderDetail(each, display));
   return [header, ...routes.flatMap((route, i) => [rows[i] ?? '', ...renderDetails(route)])];
+}
+
+/** In full, the built-in routes fill several screens. compat: 78c75dc7 counts no matches, so all of its routes are listed. */
+function summarizeBuiltIn(routes: readonly RouteView[], display: Display): string[][] {
+  if (routes.length === 0) return [];
+  const { width = PIPE_WIDTH } = display;
+  const used = routes.filter(({ matched }) => matched !== 0);
+  const unused =
+    used.length < routes.length ? `${plural(routes.length - used.length, 'built-in route')} matched no event. ` : '';
+  return [
+    used.length === 0 ? [] : [renderTable(used, BRIEF_COLUMNS, { ...display, width }).trimEnd()],
+    wrap(`${unused}Add -o wide to see every route in full.`, width),
+  ];
 }
 
 type Detail = readonly [label: string, text: string];

@@ -19,8 +19,8 @@ const ROUTES = buildRouteViews(
 ).map((route) => ({ ...route, matched: 12, matchedSince: '2026-12-13T11:00:00.000Z', orchestrators: ['boss'] }));
 
 for (const width of [undefined, 80, 120]) {
-  test(`cli / routes / every condition is shown in full, in ${width ?? 'a pipe with 80'} columns`, () => {
-    const text = routesRendering.table(ROUTES, { paint: PLAIN, width, wide: false, now: 0 });
+  test(`cli / routes / -o wide shows every condition, in ${width ?? 'a pipe with 80'} columns`, () => {
+    const text = routesRendering.table(ROUTES, { paint: PLAIN, width, wide: true, now: 0 });
     for (const line of text.split('\n')) assert.ok(line.length <= (width ?? 80), line);
     const names = [...text.matchAll(/^(\S+) +12 /gm)].map(([, name]) => name);
     assert.deepEqual(names, routesRendering.names(ROUTES));
@@ -34,6 +34,17 @@ for (const width of [undefined, 80, 120]) {
     assert.match(text, /^unrouted .*\n +when +no other route matches$/m);
   });
 }
+
+test('cli / routes / own routes and the built-in ones that matched fit one screen', () => {
+  const routes = ROUTES.map((route, at) => ({ ...route, matched: at >= 1 && at <= 10 ? 12 : 0 }));
+  const text = routesRendering.table(routes, { paint: PLAIN, width: 80, wide: false, now: 0 });
+  const lines = text.split('\n');
+  assert.ok(lines.length <= 24 && lines.every(({ length }) => length <= 80), text);
+  const names = [...text.matchAll(/^(\S+) +\d+ /gm)].map(([, name]) => name);
+  assert.deepEqual(names, routesRendering.names(routes).slice(0, 11));
+  assert.match(text, /^billing .*\n +when +kind=deployment_created/m);
+  assert.ok(text.includes(`${routes.length - 11} built-in routes matched no event. Add -o wide`));
+});
 
 test('cli / routes / warnings go to standard error, and JSON remains a list', async (t) => {
   const concerns = [warning('settings', `other orchestrators differ: ${'chief, '.repeat(20)}boss`, 'Align them.')];
