@@ -14,7 +14,7 @@ import { getList, getString, usageError } from '../../args.ts';
 import { OperatorClient } from '../../client/client.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { print } from '../../format.ts';
+import { parseFormat, print } from '../../format.ts';
 import type { Terminal } from '../../terminal.ts';
 import { buildInstallCommands } from './install-commands.ts';
 import { loadOrgContext, parseRights, warnOfOrgMismatch } from './location.ts';
@@ -56,6 +56,10 @@ export const run: CommandHandler = async (args, terminal) => {
   await print({ org, invite, ...rights, endsAt: terminal.now() + ms, commands }, inviteRendering, args, terminal);
   if (nodes && isForGenerals && !addsCluster)
     terminal.stderr.write(`\nThis adds a node to the home cluster ${cluster}. For another one, pass --cluster NAME.\n`);
+  if (parseFormat(args) === 'table' && getString(args, 'cluster') === undefined && cluster !== settings.node.cluster)
+    terminal.stderr.write(
+      `\nThis adds a node to the cluster ${cluster}. For this node's cluster, pass --cluster ${settings.node.cluster}.\n`,
+    );
   if (settings.mesh.secret === undefined && settings.mesh.peers.length > 0) terminal.stderr.write(UNLISTED_WARNING);
   warnOfOrgMismatch(org, issuerFile, settings, terminal);
   return EXIT.ok;

@@ -70,7 +70,7 @@ async function explainReview({ task: { event }, toolContext, parts }: StepContex
   const reviews = await loadCommitReviews(event.subject, pull, withOfflineNodes(parts));
   const judged = await judgeCommit(reviews, context, { ...parts, forge, service });
   if (judged === undefined) {
-    const reason = `No review of ${commit}: mindmesh has received no event that triggers one.`;
+    const reason = `No review of ${commit} is on record: mindmesh has received no event that triggers one, or the records have expired. An existing check keeps its result.`;
     return [reason, ADVICE.request, ADVICE.override(head.sha)].join('\n\n');
   }
   const { title, summary } = toCheckBody(judged.verdict);

@@ -134,3 +134,11 @@ test('cli / org / init and invite warn if the keys of this node belong to anothe
   assert.equal(await readWarnings({ MINDMESH_ORG: 'acme' }, ...invite), '');
   assert.equal(await readWarnings({}, 'init', 'globex', '--dir', 'elsewhere'), '');
 });
+
+test('cli / org / invite says if its default cluster is not that of the issuer', async (t) => {
+  const { cwd, call } = await orgFolder(t);
+  await call('init', 'acme');
+  const terminal = fakeTerminal({ cwd, env: { MINDMESH_ORG: 'acme', MINDMESH_CLUSTER: 'home' } });
+  assert.equal(await runCli(['org', 'invite', '--roles', 'general', '--url', 'http://127.0.0.1:8090'], terminal), 0);
+  assert.match(terminal.err(), /cluster local\. .* pass --cluster home\./);
+});

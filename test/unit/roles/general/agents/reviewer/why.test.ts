@@ -63,7 +63,11 @@ const irrelevant = { ...result, engine: 'offline-rules', read: 'nothing', passed
 const noteOn = (head: string) => ({ title: 'Security', head, least: 'low', onLines: true }) as const;
 
 const CASES: readonly { id: string; records: (self: typeof OWNER) => readonly MeshRecord[]; says: RegExp }[] = [
-  { id: 'nobody has heard of it', records: () => [], says: /^No review of `bbbbbbb`: mindmesh has received no event/ },
+  {
+    id: 'nobody has heard of it',
+    records: () => [],
+    says: /^No review of `bbbbbbb` is on record: .*no event.*expired/,
+  },
   {
     id: 'no route',
     records: () => [opened, distributionRecord(1, [], { slots: [], review: { ...review, generals: [] } })],
