@@ -4,12 +4,11 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { explainFailedInstall, explainOldNode, findUnmet, hasNodePackage } from './install-state.js';
+import { explainFailedInstall, explainOldNode, findUnmet, hasNodePackage, WINDOWS_MESSAGE } from './install-state.js';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const LOCKFILE = 'package-lock.json';
-const windows = process.platform === 'win32';
-const packagedNode = join(root, 'node_modules', '.bin', windows ? 'node.cmd' : 'node');
+const packagedNode = join(root, 'node_modules', '.bin', 'node');
 const host = { platform: process.platform, arch: process.arch, libc: findLibc };
 
 /** NODE_ENV=production would omit the dev dependencies, and `npm run --silent` would hide the reason for a failure. */
@@ -25,6 +24,7 @@ if (problem !== undefined) {
 
 /** @returns {string | undefined} the error message, if the next script cannot run */
 function ensureInstall() {
+  if (host.platform === 'win32') return WINDOWS_MESSAGE;
   const wanted = readLockfile(LOCKFILE);
   if (wanted === undefined) return explainMissingLockfile(LOCKFILE);
   // Check that a usable Node will exist before installing half a gigabyte.
@@ -90,7 +90,6 @@ function install(folder, unmet) {
   const { command, args } = findNpm();
   const result = spawnSync(command, [...args, 'ci', ...CI_OPTIONS], {
     cwd: join(root, folder),
-    shell: windows && args.length === 0,
     encoding: 'utf8',
     maxBuffer: 64 * 1024 * 1024,
   });
@@ -114,7 +113,7 @@ function findNpm() {
  * removed, so that the system's Node is used.
  */
 function useRunnableNode() {
-  if (existsSync(packagedNode) && spawnSync(packagedNode, ['-v'], { shell: windows }).status !== 0) {
+  if (existsSync(packagedNode) && spawnSync(packagedNode, ['-v']).status !== 0) {
     rmSync(packagedNode, { force: true });
   }
   return checkNode();

@@ -7,6 +7,13 @@ export const OLDEST_NODE_MAJOR = 24;
 export const OLDEST_INSTALLING_NODE_MAJOR = 20;
 
 /**
+ * A node listens on a Unix socket, and the installed command is a shell script. `os` in package.json repeats the advice
+ * as an entry that matches no system: npm prints that field before it installs anything, and npm 12 runs no script.
+ */
+export const WINDOWS_MESSAGE =
+  'mindmesh does not run directly on Windows. Install WSL with `wsl --install`, then install Node and mindmesh inside it: https://learn.microsoft.com/windows/wsl/install';
+
+/**
  * One package in a lockfile of version 3.
  * @typedef {object} LockEntry
  * @property {string} [version]

@@ -12,7 +12,7 @@ const { npm_command: command, npm_package_resolved: packed, npm_execpath: npm = 
 // clone, which it removes.
 if (process.env._PACOTE_NO_PREPARE_ && process.env.npm_config_global === 'true') {
   process.stderr.write(
-    'mindmesh: npm cannot install from a git URL with --global; pack it first: `npm pack URL`, then `npm install --global ./mindmesh-*.tgz`.\n',
+    'mindmesh: npm cannot install from a git URL with --global; pack it first: `npm pack --allow-git=all URL`, then `npm install --global ./mindmesh-*.tgz`.\n',
   );
   process.exit(1);
 }

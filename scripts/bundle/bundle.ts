@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { type BuildOptions, build, type OutputChunk, type Plugin } from 'rolldown';
-import { OLDEST_NODE_MAJOR } from '../install-state.js';
+import { OLDEST_NODE_MAJOR, WINDOWS_MESSAGE } from '../install-state.js';
 import { keepSourcePaths, rejectExternals, requireAscii, threadName } from './plugins.ts';
 
 export interface BundleOptions {
@@ -22,7 +22,7 @@ export interface BundleOptions {
  * Bundles the daemon into a directory that starts without node_modules:
  *
  *     bin/mindmesh    starts mindmesh.js on the Node that was installed with it
- *     mindmesh.js     checks Node's version and runs app/main.js
+ *     mindmesh.js     checks the system and Node's version, and runs app/main.js
  *     loader.js       loads app/ together with its compiled code
  *     app/            the code, split so that a command loads only what it uses
  *     daemon/         entry points of threads, which load their code from app/
@@ -87,6 +87,10 @@ function hashOf(texts: readonly string[]): string {
 /** Uses no syntax newer than Node 14, so that an old Node can print the message. */
 function launcherOf(id: string): string {
   return `#!/usr/bin/env node
+if (process.platform === 'win32') {
+  console.error(${JSON.stringify(WINDOWS_MESSAGE)});
+  process.exit(1);
+}
 if (Number.parseInt(process.versions.node, 10) < ${OLDEST_NODE_MAJOR}) {
   process.stderr.write(
     'mindmesh needs Node ${OLDEST_NODE_MAJOR} or newer: this is Node ' + process.versions.node + '; install a newer one from https://nodejs.org.\\n',

@@ -1,8 +1,10 @@
 // Prints the directory of the program for this copy of the repository, after installing it if necessary.
 // With --ci-cache-key, only prints the key under which a CI system should keep it, or nothing if that would not help.
 // This directory runs on the system's Node (>= 20) when nothing is installed: plain JavaScript, no packages.
+
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { WINDOWS_MESSAGE } from '../install-state.js';
 import { buildProgram, identifyBuild } from './build-program.js';
 import { createCiCacheKey, restoreFromCiCache, saveToCiCache } from './ci-cache.js';
 import { findRelease } from './find-release.js';
@@ -13,6 +15,7 @@ import { downloadPackage } from './release-package.js';
 const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 
 async function main() {
+  if (process.platform === 'win32') throw new LaunchError(WINDOWS_MESSAGE);
   const cache = openCache();
   const build = identifyBuild(root);
   const release = findRelease(root);

@@ -55,7 +55,7 @@ describe('what people install', () => {
   it('host / packages / a git address, installed with the system’s Node', { timeout: 300_000 }, async () => {
     const project = join(dir, 'project');
     mkdirSync(project);
-    const { status, stderr } = typed(`npm install git+file://${ROOT}`, somebody, project);
+    const { status, stderr } = typed(`npm install --allow-git=all git+file://${ROOT}`, somebody, project);
     assert.equal(status, 0, stderr);
     await answersSample([join(project, 'node_modules/.bin/mindmesh')]);
   });
@@ -68,7 +68,7 @@ describe('what people install', () => {
       ROOT,
     );
     assert.equal(status, 1);
-    assert.match(stderr, /npm cannot install from a git URL with --global; pack it first: `npm pack URL`/);
+    assert.match(stderr, /npm cannot install from a git URL with --global; pack it first: `npm pack --allow-git=all URL`/);
   });
 
   it('host / packages / the one file, without any Node', async () => {

@@ -14,7 +14,7 @@ const INSTALL_MS = 420_000;
 const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
 const PAGE = readPage('docs/getting-started.md');
 const [PACK = '', INSTALL = ''] = blocksOf(PAGE).commands;
-const PACK_URL = /`(npm pack git\+\S+)`/.exec(PAGE)?.[1];
+const PACK_URL = /`(npm pack --allow-git=all git\+\S+)`/.exec(PAGE)?.[1];
 
 /** Types the lines in an empty directory, with a global prefix of its own, and checks the installed command. */
 function install(t: TestContext, lines: readonly string[]): void {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -7,6 +7,7 @@ import { join, resolve } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Plugin } from 'rolldown';
 import { bundle } from '../../../scripts/bundle/bundle.ts';
+import { AS_WINDOWS } from '../../support/as-windows.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 const scratch = mkdtempSync(join(tmpdir(), 'mindmesh-bundle-'));
@@ -118,4 +119,10 @@ test('scripts / bundle / a custom module is imported, also by code from the cach
   for (const _ of ['compiled', 'cached']) {
     assert.deepEqual(start('own-module', { args: [file] }), { main: true, came: ['customizePrompt'] });
   }
+});
+
+test('scripts / bundle / on Windows, it only prints a line that names WSL', () => {
+  const { status, stderr } = spawnSync(process.execPath, [join(outdir, 'mindmesh.js')], { env: AS_WINDOWS });
+  assert.equal(status, 1);
+  assert.match(String(stderr), /^.*WSL.*\n$/);
 });

@@ -4,6 +4,8 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } fro
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { after, test } from 'node:test';
+import packageJson from '../../../package.json' with { type: 'json' };
+import { AS_WINDOWS } from '../../support/as-windows.ts';
 
 const scripts = resolve(import.meta.dirname, '../../../scripts');
 const scratch = mkdtempSync(join(tmpdir(), 'mindmesh-install-'));
@@ -115,4 +117,22 @@ test('scripts / ensure install / a missing lockfile ends with one sentence that 
   const { status, stderr } = ensure(folder);
   assert.equal(status, 1);
   assert.match(stderr, /^mindmesh: package-lock.json is missing or damaged[^\n]*\n$/);
+});
+
+test('scripts / ensure install / on Windows, the scripts and npm install name WSL, and install nothing', () => {
+  const folder = makeProject('windows', pack('5.0.0'));
+  writeFileSync(
+    join(folder, 'package.json'),
+    JSON.stringify({ name: 'p', version: '1.0.0', type: 'module', os: packageJson.os }),
+  );
+  for (const { status, stderr } of [
+    ensure(folder, AS_WINDOWS),
+    run(folder, process.execPath, [join(scripts, 'launch/main.js')], AS_WINDOWS),
+    run(folder, 'npm', ['install', '--loglevel=error'], AS_WINDOWS),
+  ]) {
+    assert.equal(status, 1);
+    assert.match(stderr, /WSL/);
+  }
+  assert.ok(!existsSync(join(folder, 'node_modules')));
+  npm(folder, 'install');
 });
