@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { type BuildOptions, build, type OutputChunk, type Plugin } from 'rolldown';
 import { OLDEST_NODE_MAJOR, WINDOWS_MESSAGE } from '../install-state.js';
 import { keepSourcePaths, rejectExternals, requireAscii, threadName } from './plugins.ts';
@@ -135,5 +136,5 @@ async function copyGrammars(dir: string): Promise<void> {
 
 /** @param name one of `COPIED_PACKAGES` */
 function findPackage(name: string): string {
-  return dirname(new URL(import.meta.resolve(name)).pathname);
+  return dirname(fileURLToPath(import.meta.resolve(name)));
 }
