@@ -227,7 +227,7 @@ export const LAYER_RULES: LayerRules = {
     marked: ['daemon/dashboard/'],
     preact: ['daemon/dashboard/'],
     '@preact/*': ['daemon/dashboard/'],
-    'prom-client': ['daemon/metrics.ts'],
+    '@prometheus-io/client': ['daemon/metrics.ts'],
     selfsigned: ['daemon/http/'],
     semver: ['daemon/workspace/packages/javascript/'],
     'smol-toml': ['daemon/workspace/', 'protocols/repositories/tox.ts', 'roles/general/agents/developer/'],

@@ -54,7 +54,7 @@ test('cli / process / status loads neither the mesh, nor the store, nor a web se
   assert.equal(code, 0);
   const packages = packagesOf(err);
   assert.ok(packages.has('yargs') && packages.has('zod'), 'the imports were seen');
-  for (const name of ['libp2p', 'fastify', 'level', 'pino', 'openai', 'handlebars', 'prom-client', 'yaml']) {
+  for (const name of ['libp2p', 'fastify', 'level', 'pino', 'openai', 'handlebars', '@prometheus-io/client', 'yaml']) {
     assert.ok(!packages.has(name), name);
   }
   assert.ok(![...packages].some((name) => name.startsWith('@libp2p/')));
