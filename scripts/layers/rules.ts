@@ -141,7 +141,12 @@ export const LAYER_RULES: LayerRules = {
     { path: 'daemon/cli/commands/node/mcp.ts', imports: [...COMMAND, 'daemon/mcp/'], pure: false },
     {
       path: 'daemon/cli/commands/review/',
-      imports: [...COMMAND, 'daemon/review/review.ts', 'daemon/review/proof/check-tests.ts'],
+      imports: [
+        ...COMMAND,
+        'daemon/review/review.ts',
+        'daemon/review/proof/check-tests.ts',
+        'daemon/review/checkout/checkout.ts',
+      ],
       pure: false,
     },
     { path: 'daemon/cli/commands/backtest/', imports: [...COMMAND, 'daemon/backtest/backtest.ts'], pure: false },

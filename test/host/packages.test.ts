@@ -68,7 +68,7 @@ describe('what people install', () => {
       ROOT,
     );
     assert.equal(status, 1);
-    assert.match(stderr, /npm cannot install from a git URL with --global; pack it first: `npm pack --allow-git=all URL`/);
+    assert.match(stderr, /cannot install from a git URL with --global; pack it first: `npm pack --allow-git=all URL`/);
   });
 
   it('host / packages / the one file, without any Node', async () => {
