@@ -4,7 +4,14 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { explainFailedInstall, explainOldNode, findUnmet, hasNodePackage, WINDOWS_MESSAGE } from './install-state.js';
+import {
+  explainFailedInstall,
+  explainOldNode,
+  findUnmet,
+  hasNodePackage,
+  linkPackagedNode,
+  WINDOWS_MESSAGE,
+} from './install-state.js';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const LOCKFILE = 'package-lock.json';
@@ -121,6 +128,7 @@ function useRunnableNode() {
 
 /** @returns {string | undefined} */
 function checkNode() {
+  linkPackagedNode(root);
   return existsSync(packagedNode) ? undefined : explainOldNode(process.versions.node, host);
 }
 

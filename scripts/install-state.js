@@ -1,4 +1,7 @@
 // Plain JavaScript without packages: this runs on the system's Node before anything is installed.
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
 
 /** Oldest Node major that runs the source and the bundle. */
 export const OLDEST_NODE_MAJOR = 24;
@@ -103,6 +106,25 @@ export function hasNodePackage(wanted, host) {
   return Object.entries(wanted.packages).some(
     ([path, entry]) => /^node_modules\/node-(bin-)?(darwin|linux|win)-/.test(path) && fitsHost(entry, host),
   );
+}
+
+/**
+ * Restores node_modules/.bin/node, if the packaged Node runs here. npm 10 deletes that link when it skips the packages
+ * of the other platforms, whose command has the same name.
+ * @param {string} root
+ * @param {NodeJS.ProcessEnv} env for the trial run
+ */
+export function linkPackagedNode(root, env = process.env) {
+  const bin = join(root, 'node_modules', '.bin');
+  const link = join(bin, 'node');
+  if (existsSync(link)) return;
+  const target = ['node', 'node-bin']
+    .map((prefix) => `../${prefix}-${process.platform}-${process.arch}/bin/node`)
+    .find((path) => spawnSync(join(bin, path), ['-v'], { env }).status === 0);
+  if (target === undefined) return;
+  mkdirSync(bin, { recursive: true });
+  rmSync(link, { force: true });
+  symlinkSync(target, link);
 }
 
 /**

@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { linkPackagedNode } from './install-state.js';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const { npm_command: command, npm_package_resolved: packed, npm_execpath: npm = '' } = process.env;
@@ -16,6 +17,8 @@ if (process.env._PACOTE_NO_PREPARE_ && process.env.npm_config_global === 'true')
   );
   process.exit(1);
 }
+
+linkPackagedNode(root);
 
 // To install from a git URL, npm runs this twice in the same clone.
 const isBuilt = command === 'install' && existsSync(join(root, 'dist/mindmesh.js'));

@@ -3,7 +3,7 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { readGit } from '../bundle/git.js';
 import { listFiles, SOURCES } from '../bundle/sources.js';
-import { explainFailedInstall } from '../install-state.js';
+import { explainFailedInstall, linkPackagedNode } from '../install-state.js';
 import { selectBuildPackages } from './build-packages.js';
 import { BARE_ENV, LaunchError, log, run } from './processes.js';
 
@@ -96,6 +96,7 @@ function selectNpmVariables() {
  * @param {NodeJS.ProcessEnv} env
  */
 async function findPackagedNode(copy, env) {
+  linkPackagedNode(copy, env);
   const link = join(copy, 'node_modules/.bin/node');
   const { status, stderr } = await run(link, ['--version'], { env });
   if (status === 0) return fs.realpathSync(link);
