@@ -7,7 +7,7 @@ on:
 permissions: {}
 
 concurrency:
-  group: ci-${{ github.ref }}
+  group: ci-${{ github.workflow }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
@@ -22,3 +22,24 @@ jobs:
       # The sandbox needs user namespaces, which Ubuntu restricts.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run
+
+  # The two commands of the README.
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 30
+    permissions: { contents: read }
+    steps:
+      - uses: actions/checkout@df4cb1c069e1874edd31b4311f1884172cec0e10 # v6.0.3
+        with: { persist-credentials: false }
+      - name: npm start
+        timeout-minutes: 10
+        run: |
+          npm start > >(tee demo.log) 2>&1 &
+          demo=$!
+          until grep -qs 'Press Ctrl-C to stop' demo.log; do
+            kill -0 "$demo"
+            sleep 1
+          done
+          npm run --silent mindmesh -- status --check
+          kill "$demo"
+      - run: npm test

@@ -2,7 +2,7 @@ name: Images
 on:
   push: { branches: [main] }
   pull_request:
-  # For tags, by release.yml.
+  # For tags and dry runs, by release.yml.
   workflow_call:
 
 permissions: {}
@@ -17,7 +17,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        image: [daemon, agent]
+        # A finding in an image that is not published must not stop a release or a pull request.
+        image: ${{ fromJSON(vars.PUBLISH_AGENT_IMAGE == 'true' && '["daemon", "agent"]' || '["daemon"]') }}
         arch: [amd64, arm64]
         include:
           - { arch: amd64, runner: ubuntu-24.04 }
@@ -35,13 +36,13 @@ jobs:
       # Known holes for which there is a corrected version.
       - uses: aquasecurity/trivy-action@ed142fd0673e97e23eac54620cfb913e5ce36c25 # v0.36.0
         with: { input: image.tar, severity: 'HIGH,CRITICAL', ignore-unfixed: true, exit-code: '1' }
-      - if: github.event_name != 'pull_request' && (matrix.image == 'daemon' || env.WITH_AGENT == 'true')
+      - if: github.event_name != 'pull_request'
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with: { name: 'image-${{ matrix.image }}-${{ matrix.arch }}', path: image.tar, retention-days: 1 }
 
-  # One name for both architectures. Images of pull requests are built and scanned, but not published.
+  # One name for both architectures. Images of pull requests and dry runs are built and scanned, but not published.
   publish:
-    if: github.event_name != 'pull_request'
+    if: github.event_name == 'push'
     needs: build
     runs-on: ubuntu-24.04
     timeout-minutes: 15

@@ -1,6 +1,8 @@
 name: Release
 on:
   push: { tags: ['v*'] }
+  # A dry run: it tests, builds and scans everything, and publishes nothing.
+  workflow_dispatch:
 
 permissions: {}
 
@@ -34,16 +36,17 @@ jobs:
       - name: check that the tag names the version of the packages
         run: |
           version=$(node -p 'require("./package.json").version')
-          if [ "$GITHUB_REF_NAME" != "v$version" ]; then
+          if [ "$GITHUB_REF_TYPE" = tag ] && [ "$GITHUB_REF_NAME" != "v$version" ]; then
             echo "::error::The tag is $GITHUB_REF_NAME, but package.json has the version $version. Change one of them."
             exit 1
           fi
+          echo "IMAGE=ghcr.io/$GITHUB_REPOSITORY:v$version" >> "$GITHUB_ENV"
       - if: runner.os == 'Linux'
         run: sudo apt-get install --yes binutils-aarch64-linux-gnu
       # Archives are made with options of GNU tar.
       - if: runner.os == 'macOS'
         run: brew install gnu-tar && echo "$(brew --prefix gnu-tar)/libexec/gnubin" >> "$GITHUB_PATH"
-      - env: { IMAGE: 'ghcr.io/${{ github.repository }}:${{ github.ref_name }}', FOR: '${{ matrix.for }}' }
+      - env: { FOR: '${{ matrix.for }}' }
         # The bash of macOS is too old to lower a variable's case itself.
         run: |
           # shellcheck disable=SC2086 # several options
@@ -73,6 +76,7 @@ jobs:
       # Helm appends the chart's name, so without charts/ it would push into the repository of the image.
       - id: push
         name: push the chart
+        if: github.event_name == 'push'
         env: { REGISTRY: ghcr.io, TOKEN: '${{ github.token }}' }
         run: |
           helm registry login "$REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<< "$TOKEN"
@@ -89,5 +93,6 @@ jobs:
       - run: rm -f SHA256SUMS && sha256sum mindmesh* install.yaml > SHA256SUMS
         working-directory: release
       - name: a release with notes from the merged pull requests
+        if: github.event_name == 'push'
         env: { GH_TOKEN: '${{ github.token }}', GH_REPO: '${{ github.repository }}', TAG: '${{ github.ref_name }}' }
         run: gh release create "$TAG" --verify-tag --generate-notes release/*

@@ -27,3 +27,23 @@ for (const { name, text } of workflows) {
     }
   });
 }
+
+interface Job {
+  readonly if?: string;
+  readonly steps?: readonly { readonly if?: string; readonly run?: string }[];
+}
+
+test('host / workflows / a release that is started by hand publishes nothing', () => {
+  const [release, images] = ['release.yml', 'images.yml'].map((name) =>
+    parse(readFileSync(join(FOLDER, name), 'utf8')),
+  );
+  assert.ok('workflow_dispatch' in release.on);
+  const conditions = [release, images]
+    .flatMap(({ jobs }) => Object.values<Job>(jobs))
+    .flatMap((job) =>
+      (job.steps ?? [])
+        .filter(({ run = '' }) => /\b(login|push|publish|skopeo|gh release)\b/.test(run))
+        .map((step) => step.if ?? job.if),
+    );
+  assert.deepEqual(new Set(conditions), new Set(["github.event_name == 'push'"]));
+});
