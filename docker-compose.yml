@@ -1,10 +1,10 @@
 # A mesh on one machine, one container for each node:
 #
 #   printf 'MINDMESH_SECRET=%s\nGITHUB_WEBHOOK_SECRET=%s\n' $(openssl rand -hex 32) $(openssl rand -hex 32) > .env
-#   docker compose up -d
+#   docker compose up --build -d
 #   docker compose exec mindos-orchestrator mindmesh status
 #
-# `npm ci && npm run image` builds the image; add OPENAI_API_KEY and GITHUB_TOKEN to .env when you have them.
+# Add OPENAI_API_KEY and GITHUB_TOKEN to .env when you have them. For a published image, set MINDMESH_IMAGE and omit --build.
 x-node: &node
   image: ${MINDMESH_IMAGE:-mindmesh:0.3.0}
   command: [run]
@@ -25,6 +25,8 @@ x-environment: &environment
 services:
   gitlens-aggregator:
     <<: *node
+    # Builds the image of all nodes once. Compose ignores that the others cannot pull it before.
+    build: .
     environment:
       <<: *environment
       MINDMESH_NAME: gitlens-aggregator

@@ -7,6 +7,7 @@ import { installGitea } from '../gitea/install.ts';
 import { installMcpGrafana } from '../grafana/install-mcp.ts';
 import { agentImage } from '../images/agent-image.ts';
 import { daemonImage } from '../images/daemon-image.ts';
+import { installTestBase } from '../images/test-base.ts';
 import { installLlamaServer } from '../llama-server/install.ts';
 import { installActionlint, installCompose, installRipgrep } from '../packages/programs.ts';
 import { installPreCommit } from '../pre-commit/install.ts';
@@ -15,7 +16,7 @@ import { daemonOfRelease } from '../surface/daemon-of-release.ts';
 import { NEWEST_RELEASE, RELEASES } from '../surface/releases.ts';
 import { tailnetPrograms } from '../tailnet/tailnet.ts';
 import { filesOf, SUITES, type SuiteName, usesCluster } from './suites.ts';
-import { installTools } from './tools.ts';
+import { checkTools, installTools } from './tools.ts';
 
 /** Downloads and builds, which would otherwise count against the timeout of the first test that needs them. */
 const PROGRAMS: Partial<Record<SuiteName, readonly (() => unknown)[]>> = {
@@ -24,7 +25,7 @@ const PROGRAMS: Partial<Record<SuiteName, readonly (() => unknown)[]>> = {
   gitea: [installGitea],
   developer: [installGitea],
   agents: [installAgents, installFormerPi, installOtherAgents, installLlamaServer],
-  packages: [installCompose, daemonImage, agentImage],
+  packages: [installCompose, daemonImage, agentImage, installTestBase],
   recipes: [
     installAct,
     installActionlint,
@@ -42,7 +43,9 @@ const PROGRAMS: Partial<Record<SuiteName, readonly (() => unknown)[]>> = {
  * @param files all test files of the repository
  */
 export async function install(names: readonly SuiteName[], files: readonly string[]): Promise<void> {
-  installTools(names.flatMap((name) => SUITES[name].tools ?? []));
+  const tools = names.flatMap((name) => SUITES[name].tools ?? []);
+  installTools(tools);
+  checkTools(tools);
   for (const get of names.flatMap((name) => PROGRAMS[name] ?? [])) await get();
   const inCluster = names.filter(usesCluster).flatMap((name) => filesOf(name, files));
   if (inCluster.length > 0) await Promise.all([openToolbox(), prepareTests(inCluster)]);

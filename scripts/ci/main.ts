@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util';
 import { withUsage } from '../with-usage.ts';
 import { install } from './install.ts';
 import { commandsOf, FULL_SUITES, isSuite, needsRoot, SUITE_NAMES, SUITES, type SuiteName } from './suites.ts';
+import { listToolVariables } from './tools.ts';
 
 const describe = (names: readonly SuiteName[]) =>
   names.map((name) => `  ${name.padEnd(17)}${SUITES[name].about}`).join('\n');
@@ -34,9 +35,8 @@ process.exitCode = await withUsage(USAGE, async () => {
     console.log(names.join('\n'));
     return 0;
   }
-  // sudo resets PATH, which has Node and micromamba.
   if (names.some(needsRoot) && process.getuid?.() !== 0)
-    return run(['sudo', 'env', `PATH=${process.env.PATH}`, ...process.argv]);
+    return run(['sudo', 'env', ...listToolVariables(), ...process.argv]);
   const files = globSync('test/**/*.test.ts');
   try {
     await install(names, files);

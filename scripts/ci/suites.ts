@@ -80,15 +80,18 @@ const TABLE = {
   },
   packages: {
     about: 'packages, images and compose; the README and the server manual as typed',
-    tests: inHost('packages', 'images', 'compose', 'readme', 'running'),
+    tests: inHost('packages', 'images', 'dockerfile', 'compose', 'readme', 'running'),
     tools: [
+      'buildah',
       'bwrap',
       'caddy',
       'ip',
+      'mmdebstrap',
       'openssl',
       'python3',
       'skopeo',
       'systemd-nspawn',
+      '/usr/share/keyrings/debian-archive-keyring.gpg',
       '/usr/lib/python3/dist-packages/pip',
     ],
     // Each unpacks and builds hundreds of megabytes on all processors.

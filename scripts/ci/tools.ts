@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 
 /** Programs in PATH, or files by their absolute path, that tests need → the Debian packages that contain them. */
@@ -11,6 +12,7 @@ export const TOOLS = {
   '/usr/share/doc/python3-venv': 'python3-venv',
   '/usr/share/keyrings/debian-archive-keyring.gpg': 'debian-archive-keyring',
   bash: 'bash',
+  buildah: 'buildah',
   bwrap: 'bubblewrap',
   caddy: 'caddy',
   cargo: 'cargo',
@@ -24,6 +26,7 @@ export const TOOLS = {
   go: 'golang-go',
   ip: 'iproute2',
   javac: 'default-jdk-headless',
+  mmdebstrap: 'mmdebstrap',
   mount: 'mount',
   mvn: 'maven',
   'nats-server': 'nats-server',
@@ -42,6 +45,32 @@ export const TOOLS = {
 } as const satisfies Record<string, string>;
 
 export type Tool = keyof typeof TOOLS;
+
+/** Tools for which PATH often has only the shim of a version manager → an argument that shows whether they run. */
+const PROBES: Partial<Record<Tool, string>> = {
+  cargo: '--version',
+  go: 'version',
+  javac: '-version',
+  mvn: '--version',
+  python3: '--version',
+};
+
+/** Returns what root needs to run this user's tools, as `NAME=VALUE`: sudo resets PATH and HOME. */
+export function listToolVariables(env = process.env, home = homedir()): string[] {
+  return [`PATH=${env.PATH}`, `RUSTUP_HOME=${env.RUSTUP_HOME || join(home, '.rustup')}`];
+}
+
+/** Fails for a tool that is in PATH but does not run. Installing its package would not help: the shim comes first. */
+export function checkTools(tools: readonly Tool[], env = process.env): void {
+  for (const tool of new Set(tools)) {
+    const probe = PROBES[tool];
+    if (probe === undefined) continue;
+    const { status, stderr, error } = spawnSync(tool, [probe], { env, encoding: 'utf8' });
+    if (status === 0) continue;
+    const fix = `Repair ${tool}, or remove it from PATH so that the package ${TOOLS[tool]} is used.`;
+    throw new Error(`${tool} ${probe} failed: ${error?.message ?? stderr.trim()}\n${fix}`);
+  }
+}
 
 export function hasTool(tool: string): boolean {
   if (tool.startsWith('/')) return existsSync(tool);

@@ -51,7 +51,10 @@ async function main(): Promise<number> {
   if (rest.length > 0 || (kind !== undefined && !isImageKind(kind))) {
     return refuse('specify at most one of daemon, agent and editor');
   }
-  if (!isInstalled('dpkg-query')) return fail('images are made of dpkg packages: build them on Debian or Ubuntu');
+  if (!isInstalled('dpkg-query'))
+    return fail(
+      'this command requires Debian or Ubuntu. On other systems, use `docker build .` (docs/releases.md#images)',
+    );
   if (values.push === undefined) return writeArchive(kind ?? 'daemon', values.name, values.out);
   if (values.name !== undefined || values.out !== undefined) {
     return refuse('--push cannot be combined with --name or --out');

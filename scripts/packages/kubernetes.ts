@@ -20,20 +20,25 @@ export function installManifest(image: string): string {
 }
 
 /** Writes the Helm chart: the templates of chart/, and what they take from deploy/. */
+export function writeChartDirectory(chart: string, version: string, image: string): void {
+  rmSync(chart, { recursive: true, force: true });
+  cpSync(join(import.meta.dirname, 'chart'), chart, { recursive: true });
+  const values = renderValuesFile().replaceAll(IMAGE, image);
+  writeFileSync(join(chart, 'values.yaml'), values);
+  writeFileSync(join(chart, 'values.schema.json'), renderValuesSchema());
+  writeFileSync(join(chart, 'README.md'), renderReadme().replaceAll(IMAGE, image));
+  mkdirSync(join(chart, 'files'));
+  for (const [name, text] of Object.entries({ ...chartFiles(), 'defaults.yaml': values })) {
+    writeFileSync(join(chart, 'files', name), text);
+  }
+  writeFileSync(join(chart, 'Chart.yaml'), stringify(chartMetadata(version)));
+}
+
+/** Writes the chart as an archive, with GNU tar. */
 export function writeChart(archive: string, version: string, image: string): void {
   const dir = mkdtempSync(join(tmpdir(), 'mindmesh-chart-'));
-  const chart = join(dir, 'mindmesh');
   try {
-    cpSync(join(import.meta.dirname, 'chart'), chart, { recursive: true });
-    const values = renderValuesFile().replaceAll(IMAGE, image);
-    writeFileSync(join(chart, 'values.yaml'), values);
-    writeFileSync(join(chart, 'values.schema.json'), renderValuesSchema());
-    writeFileSync(join(chart, 'README.md'), renderReadme().replaceAll(IMAGE, image));
-    mkdirSync(join(chart, 'files'));
-    for (const [name, text] of Object.entries({ ...chartFiles(), 'defaults.yaml': values })) {
-      writeFileSync(join(chart, 'files', name), text);
-    }
-    writeFileSync(join(chart, 'Chart.yaml'), stringify(chartMetadata(version)));
+    writeChartDirectory(join(dir, 'mindmesh'), version, image);
     runProgram('tar', ['--create', '--gzip', '--file', archive, ...REPRODUCIBLE, '--directory', dir, 'mindmesh']);
   } finally {
     rmSync(dir, { recursive: true });

@@ -6,11 +6,11 @@ import { sha256Of } from '../hash-file.ts';
 import { releasedDaemon } from '../released-daemon.ts';
 import { withUsage } from '../with-usage.ts';
 import { writeDebianPackage } from './debian.ts';
-import { installManifest, writeChart } from './kubernetes.ts';
+import { installManifest, writeChart, writeChartDirectory } from './kubernetes.ts';
 import { writeOneFile } from './one-file.ts';
 import { CURRENT_PLATFORM, type Platform, platformOf } from './platforms.ts';
 
-const USAGE = `npm run package -- [--for PLATFORM]... [--image IMAGE] [--out FOLDER]
+const USAGE = `npm run package -- [--for PLATFORM]... [--chart] [--image IMAGE] [--out FOLDER]
 
 Builds packages that install without Node or npm, with checksums and an SBOM, into release/ or FOLDER:
   mindmesh-VERSION-PLATFORM    self-contained executable
@@ -21,25 +21,33 @@ Builds packages that install without Node or npm, with checksums and an SBOM, in
   SHA256SUMS                   sha256sum --check SHA256SUMS
 
   --for    linux-x64, linux-arm64, darwin-x64 or darwin-arm64. Default: this machine's
+  --chart  writes only the Helm chart, as the directory mindmesh-chart. This needs no GNU tar
   --image  image of the nodes in Kubernetes. Default: mindmesh:VERSION
 `;
 
 const ROOT = join(import.meta.dirname, '../..');
+const CHART_DIRECTORY = 'mindmesh-chart';
 
 async function main(): Promise<number> {
   const { values } = parseArgs({
     options: {
       for: { type: 'string', multiple: true, default: [CURRENT_PLATFORM] },
+      chart: { type: 'boolean' },
       image: { type: 'string' },
       out: { type: 'string', default: 'release' },
     },
   });
   const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
   const out = resolve(values.out);
+  const { image = `mindmesh:${version}` } = values;
+  if (values.chart) {
+    writeChartDirectory(join(out, CHART_DIRECTORY), version, image);
+    console.log(`package: ${join(out, CHART_DIRECTORY)}`);
+    return 0;
+  }
   const platforms = values.for.map(platformOf);
   mkdirSync(out, { recursive: true });
   for (const platform of platforms) await writePackages(out, version, platform);
-  const { image = `mindmesh:${version}` } = values;
   await write(out, `mindmesh-chart-${version}.tgz`, (file) => writeChart(file, version, image));
   await write(out, 'install.yaml', (file) => writeFileSync(file, installManifest(image)));
   const [entry = ''] = (await releasedDaemon()).args;
@@ -64,7 +72,7 @@ async function write(out: string, name: string, make: (file: string) => Promise<
 }
 
 async function writeChecksums(out: string): Promise<void> {
-  const names = readdirSync(out).filter((name) => /^(mindmesh|install)/.test(name));
+  const names = readdirSync(out).filter((name) => /^(mindmesh|install)/.test(name) && name !== CHART_DIRECTORY);
   const lines = await Promise.all(names.sort().map(async (name) => `${await sha256Of(join(out, name))}  ${name}\n`));
   writeFileSync(join(out, 'SHA256SUMS'), lines.join(''));
 }

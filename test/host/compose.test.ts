@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { daemonImage } from '../../scripts/images/daemon-image.ts';
+import { DAEMON_IMAGE, daemonImage } from '../../scripts/images/daemon-image.ts';
 import { installCompose } from '../../scripts/packages/programs.ts';
 import { runProgram } from '../../scripts/run-program.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -27,7 +27,7 @@ describe('docker-compose.yml', () => {
   let dir: string;
   let containers: Containers | undefined;
   let config: ImageConfig;
-  let services: Readonly<Record<string, Service & { readonly image: string }>>;
+  let services: Readonly<Record<string, Service & { readonly image: string; readonly build?: object }>>;
 
   before(async () => {
     dir = mkdtempSync(join(tmpdir(), 'mm-compose-'));
@@ -58,6 +58,11 @@ describe('docker-compose.yml', () => {
     const generals = REVIEWERS.map((name) => `llm-general-${name}`);
     const names = [AGGREGATOR, 'headscale', 'mindos-orchestrator', ...generals];
     assert.deepEqual(Object.keys(services).sort(), names.sort());
+  });
+
+  it('host / compose / one service builds the image that all nodes use', () => {
+    const builds = Object.values(services).flatMap(({ image, build }) => (build ? [{ image, ...build }] : []));
+    assert.deepEqual(builds, [{ image: DAEMON_IMAGE, context: join(dir, 'project'), dockerfile: 'Dockerfile' }]);
   });
 
   it('host / compose / every node becomes healthy, as its image tests it', async () => {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { EventLine } from '../../../protocols/api/operator.ts';
 import { runProgram } from '../../../scripts/run-program.ts';
-import { blocksOf, readPage } from '../../journeys/manual.ts';
+import { blocksOf, readPage, readSection } from '../../journeys/manual.ts';
 import { type Sender, startSender } from '../../support/sender.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { kubectl } from '../kubectl.ts';
@@ -14,9 +14,13 @@ export const ROOT = join(import.meta.dirname, '../../..');
 /** As the manual names it. */
 export const REPOSITORY = 'registry.example.org/mindmesh';
 
-/** Returns the block of commands in a page of the manual that contains the text. */
+export const QUICK_START = readSection('docs/kubernetes.md', '## Try it on kind');
+
+/** Returns the block of commands in a page of the manual that contains the text, outside the quick start. */
 export function manual(part: string, name = 'kubernetes'): string {
-  const block = blocksOf(readPage(`docs/${name}.md`), 'sh').find((each) => each.includes(part));
+  const block = blocksOf(readPage(`docs/${name}.md`).replace(QUICK_START, ''), 'sh').find((each) =>
+    each.includes(part),
+  );
   return block ?? assert.fail(`the manual has no command with ${part}`);
 }
 
