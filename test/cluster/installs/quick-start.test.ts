@@ -4,6 +4,7 @@ import { cpSync, mkdtempDisposableSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
+import type { StatusView } from '../../../protocols/api/operator.ts';
 import { DAEMON_IMAGE } from '../../../scripts/images/daemon-image.ts';
 import { installHelm } from '../../../scripts/packages/programs.ts';
 import { blocksOf, fillIn } from '../../journeys/manual.ts';
@@ -32,6 +33,11 @@ test('cluster / quick start / leads from a clone to a mesh with credentials, wit
 
   const hasGenerals = async () => /^generals-0 .*online/m.test(await mindmesh('mindmesh', 'peers'));
   await waitFor('the generals to join', hasGenerals, 120_000);
-  assert.match(await mindmesh('mindmesh', 'config', 'view'), /requireCredentials\W+true/);
-  await waitFor('a status without problems', () => mindmesh('mindmesh', 'status', '--check'), 60_000);
+  assert.match(await mindmesh('mindmesh', 'config', 'view'), /^org\.requireCredentials .* true$/m);
+  const { concerns }: StatusView = JSON.parse(await mindmesh('mindmesh', 'status', '--output=json'));
+  assert.deepEqual(
+    concerns.map(({ level, about }) => `${level} ${about}`),
+    ['warning github', 'warning ingest', 'warning model'],
+    JSON.stringify(concerns),
+  );
 });
