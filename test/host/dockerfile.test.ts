@@ -35,7 +35,9 @@ describe('host / Dockerfile', () => {
   /** Builds an image, and creates a container of the same name. */
   async function build(name: string, ...options: string[]): Promise<void> {
     const args = ['build', '--pull-never', '--layers', '--build-arg', `BASE=${BASE}`, '--tag', name, ...options, clone];
-    await promisify(execFile)('buildah', [...storage, ...args], { env, ...BUILD });
+    // In a PID namespace, so that a timeout also ends buildah's children before the cleanup starts.
+    const isolated = ['--pid', '--mount-proc', '--kill-child', 'buildah', ...storage, ...args];
+    await promisify(execFile)('unshare', isolated, { env, timeout: BUILD.timeout - 10_000, killSignal: 'SIGKILL' });
     buildah('from', '--pull-never', '--name', name, `localhost/${name}`);
   }
 
