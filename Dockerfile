@@ -16,6 +16,8 @@ WORKDIR /src
 COPY package.json package-lock.json ./
 RUN npm ci --include=dev --ignore-scripts --no-audit --no-fund && rm -rf ~/.npm
 COPY . .
+# Skipped by --ignore-scripts. With npm 10, it restores the link to the packaged Node.
+RUN node scripts/prepare.js
 
 FROM sources AS agent-files
 RUN npm run image -- agent --out image.tar \
