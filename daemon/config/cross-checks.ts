@@ -13,7 +13,7 @@ export interface ConfigConflict {
 }
 
 /** sun_path has 104 bytes on macOS and 108 on Linux, including the terminating zero. */
-const MAX_SOCKET_PATH_BYTES = 100;
+export const MAX_SOCKET_PATH_BYTES = 100;
 
 /** @param sharingRoles the roles that `http.port` would serve; only one is valid */
 export function crossCheck(settings: Settings, sharingRoles: readonly RoleName[]): ConfigConflict[] {

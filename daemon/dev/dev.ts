@@ -12,6 +12,7 @@ import { DEMO_NODES, withDemoRouting } from './plan.ts';
 import { buildDevReport, renderReport } from './report.ts';
 import { followEvent, sendSample } from './sample.ts';
 import { type DevSettings, loadDevSettings, withoutGithub } from './settings.ts';
+import { SocketPaths } from './socket-paths.ts';
 import { prepareTwoOrgs, runTwoOrgsDemo, type TwoOrgs } from './two-orgs.ts';
 
 export interface DevOptions {
@@ -38,12 +39,13 @@ export async function runDev(options: DevOptions): Promise<number> {
   const dir = options.dataDir === undefined ? await mkdtemp(join(tmpdir(), 'mindmesh-dev-')) : resolve(options.dataDir);
   const print = options.headless || options.json ? () => undefined : printProgress;
   const preferPorts = options.ports === 'default';
-  const common = { dir, preferPorts, launcher: currentLauncher(), env };
+  using socketPaths = new SocketPaths();
+  const common = { dir, preferPorts, launcher: currentLauncher(), env, socketPaths };
   const twoOrgs = options.orgs === 2 ? await prepareTwoOrgs(common) : undefined;
   const mesh =
     twoOrgs?.acme ?? (await DevMesh.prepare({ ...common, nodes: DEMO_NODES, overrides: withDemoRouting(overrides) }));
   const meshes = twoOrgs === undefined ? [mesh] : [twoOrgs.acme, twoOrgs.globex];
-  const crashes = new CrashServer(mesh, join(dir, 'crash.sock'));
+  const crashes = new CrashServer(mesh, socketPaths.fit(join(dir, 'crash.sock')));
   try {
     await Promise.race([
       twoOrgs ? runOrgs(twoOrgs, dir, options, print) : runMesh(mesh, crashes, dir, options, print),

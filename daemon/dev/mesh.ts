@@ -9,6 +9,7 @@ import { loadIdentity } from '../mesh/identity.ts';
 import { type Child, type Launcher, readLogTail, startChild } from './child.ts';
 import { buildNodeConfig, type DevNode, nodeFilePaths, type PlannedNode, type SharedNodeSettings } from './plan.ts';
 import { pickPort } from './ports.ts';
+import type { SocketPaths } from './socket-paths.ts';
 
 export interface DevMeshOptions {
   readonly dir: string;
@@ -16,6 +17,8 @@ export interface DevMeshOptions {
   /** Uses the ports of the documentation if they are free. */
   readonly preferPorts: boolean;
   readonly launcher: Launcher;
+  /** Default: each socket is in the directory of its node, however long the path. */
+  readonly socketPaths?: SocketPaths;
   /** Added to the environment that the children inherit. */
   readonly env: Readonly<Record<string, string>>;
   /** Merged into every node's configuration. */
@@ -138,11 +141,11 @@ export class DevMesh {
 
   /** Name of a node → its socket. */
   get sockets(): Record<string, string> {
-    return Object.fromEntries(this.nodes.map((node) => [node.name, nodeFilePaths(node.dir).socket]));
+    return Object.fromEntries(this.nodes.map((node) => [node.name, node.socket]));
   }
 
   client(name: string): OperatorClient {
-    return new OperatorClient(nodeFilePaths(this.node(name).dir).socket);
+    return new OperatorClient(this.node(name).socket);
   }
 
   status(name: string): Promise<StatusView> {
@@ -192,6 +195,7 @@ async function planNode(node: DevNode, options: DevMeshOptions): Promise<Planned
   return {
     ...node,
     dir,
+    socket: options.socketPaths?.fit(files.socket) ?? files.socket,
     peer: identity.peer,
     httpPort: await pickPort(options.preferPorts ? node.preferredPort : undefined),
     meshPort: await pickPort(),

@@ -81,6 +81,7 @@ function defineNode(
 /** A node with the values that are only known at run time. */
 export interface PlannedNode extends DevNode {
   readonly dir: string;
+  readonly socket: string;
   readonly peer: PeerId;
   readonly httpPort: number;
   readonly meshPort: number;
@@ -118,7 +119,7 @@ export function buildNodeConfig(
       region: self.region,
       roles: [self.role],
       dataDir: files.data,
-      socket: files.socket,
+      socket: self.socket,
       ballast: 0,
     },
     mesh: { host: '127.0.0.1', port: self.meshPort, peers: all.filter((other) => other !== self).map(toPeerEntry) },

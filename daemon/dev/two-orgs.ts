@@ -17,7 +17,7 @@ export interface TwoOrgs {
   readonly globex: DevMesh;
 }
 
-type CommonMeshOptions = Pick<DevMeshOptions, 'dir' | 'preferPorts' | 'launcher' | 'env'>;
+type CommonMeshOptions = Pick<DevMeshOptions, 'dir' | 'preferPorts' | 'launcher' | 'env' | 'socketPaths'>;
 
 /** As in the default of `mesh.network`. Orgs that work together use one network. */
 const NETWORK = 'mindmesh';

@@ -31,7 +31,8 @@ describe('the demo, with the installed program', () => {
     dir = mkdtempSync(join(tmpdir(), 'mm-demo-'));
     const { command, args } = await releasedDaemon();
     const PATH = [join(dirname(args[0] ?? ''), 'bin'), dirname(command), process.env.PATH].join(delimiter);
-    const tmp = join(dir, 'tmp');
+    // Too long for any socket.
+    const tmp = join(dir, 't'.repeat(100));
     user = { tmp, env: { PATH, HOME: dir, TMPDIR: tmp, XDG_RUNTIME_DIR: dir } };
     mkdirSync(tmp);
     // The commands must reach the demo, although they are typed where another node is configured.

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, describe, it } from 'node:test';
 import { OperatorClient } from '../../daemon/cli/client/client.ts';
@@ -16,25 +17,31 @@ import { waitFor } from '../support/wait-for.ts';
 describe('mindmesh dev --orgs 2', () => {
   let dev: ChildProcess;
   let report: OrgsReport;
+  let ended: ReturnType<typeof once>;
   let home: string;
   let launcher: Awaited<ReturnType<typeof releasedDaemon>>;
 
   before(async () => {
     home = await mkdtemp(join(tmpdir(), 'mindmesh-orgs-test-'));
+    // Too long for any socket.
+    const TMPDIR = join(home, 't'.repeat(100));
+    await mkdir(TMPDIR);
     launcher = await releasedDaemon();
     dev = spawn(launcher.command, [...launcher.args, 'dev', '--orgs', '2', '--json', '--headless', '--ports', 'auto'], {
       stdio: ['ignore', 'pipe', 'inherit'],
-      env: { ...process.env, XDG_RUNTIME_DIR: home, OPENAI_API_KEY: '', OPENAI_BASE_URL: '' },
+      env: { ...process.env, TMPDIR, XDG_RUNTIME_DIR: home, OPENAI_API_KEY: '', OPENAI_BASE_URL: '' },
     });
     assert.ok(dev.stdout);
-    const [line] = await once(createInterface({ input: dev.stdout }), 'line');
+    ended = once(dev, 'exit');
+    const [line] = await Promise.race([once(createInterface({ input: dev.stdout }), 'line'), ended]);
+    assert.equal(typeof line, 'string', `it ended with ${line}`);
     report = JSON.parse(line);
   });
   after(async () => {
-    const ended = once(dev, 'exit');
     dev.kill('SIGTERM');
     await ended;
     await rm(home, { recursive: true, force: true });
+    assert.deepEqual(Object.values(report.sockets).map(dirname).filter(existsSync), []);
   });
 
   const mindmesh = (...args: readonly string[]) =>
