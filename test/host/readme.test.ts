@@ -25,7 +25,7 @@ const COMMANDS_OF_PAGES: Readonly<Record<string, string>> = {
   'npm pack': 'readme-install.test.ts runs it',
   'npm install --global ./mindmesh-*.tgz': 'readme-install.test.ts runs it',
   'npm start': 'run',
-  'npm test': 'this test is one of those it does not run, and the others have been or will be',
+  'npm test': 'the suite newcomer runs it',
   [EMIT]: 'run',
 };
 
@@ -148,7 +148,7 @@ describe('README and getting started, in a fresh clone', () => {
 
   it('host / README / npm test -- PATH runs the tests below that path', () => {
     const output = typeWell('npm test -- test/unit/roles/policy/backoff');
-    assert.match(output, /ℹ fail 0\n/);
+    assert.match(output, / passed, 0 failed\n/);
   });
 });
 

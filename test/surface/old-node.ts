@@ -4,6 +4,9 @@ import { type Child, type Launcher, readLogTail, startChild } from '../../daemon
 import { waitFor } from '../support/wait-for.ts';
 import { ask } from './told.ts';
 
+/** Includes the rebuild of its tables, on a busy machine. */
+const START_MS = 100_000;
+
 /**
  * Starts a node that only reports the contents of a data directory: an aggregator decides nothing, and with this
  * retention nothing expires.
@@ -37,9 +40,13 @@ export async function startTelling(dir: string, launcher: Launcher): Promise<{ c
   void child.exited.then((code) => {
     end = code;
   });
-  await waitFor('the node to answer', async () => {
+  try {
+    await waitFor('the node to answer', () => end !== undefined || ask(socket, '/v1/status'), START_MS);
     if (end !== undefined) throw new Error(`it ended with ${end}:\n${await readLogTail(logFile)}`);
-    return ask(socket, '/v1/status').catch(() => undefined);
-  });
+  } catch (error) {
+    child.signal('SIGKILL');
+    await child.exited;
+    throw error;
+  }
   return { child, socket };
 }

@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { after, test } from 'node:test';
+import { pickPort } from '../../../daemon/dev/ports.ts';
+import { waitFor } from '../../support/wait-for.ts';
 
 const runner = resolve(import.meta.dirname, '../../../scripts/run-tests.ts');
 const scratch = mkdtempSync(join(tmpdir(), 'mindmesh-runner-'));
@@ -14,8 +18,13 @@ const passes = `${head}test('a / passes', () => {});\n`;
 const fails = `${head}test('a / fails', () => { throw new Error('on purpose'); });\n`;
 
 const cases: readonly Case[] = [
-  { id: 'a passing test', files: { 'test/unit/a.test.ts': passes }, status: 0, says: /ℹ tests 1\n/ },
-  { id: 'a failing test', files: { 'test/unit/a.test.ts': fails }, status: 1, says: /ℹ fail 1\n/ },
+  { id: 'a passing test', files: { 'test/unit/a.test.ts': passes }, status: 0, says: /^1 passed, 0 failed$/m },
+  {
+    id: 'a failing test',
+    files: { 'test/unit/a.test.ts': fails },
+    status: 1,
+    says: /✖ a \/ fails \(test\/unit\/a\.test\.ts:2\)\n +Error: on purpose.*\n0 passed, 1 failed\n/s,
+  },
   { id: 'no test folder', files: { 'a.ts': passes }, status: 1, says: /no test file matches/ },
   { id: 'no test file', files: { 'test/a.ts': passes }, status: 1, says: /no test file matches/ },
   {
@@ -55,7 +64,7 @@ const cases: readonly Case[] = [
       'test/unit/b.test.ts': passes,
     },
     status: 0,
-    says: /ℹ tests 2\n/,
+    says: /^2 passed, 0 failed$/m,
   },
   {
     id: 'a file with a hook for all its tests, which those of another file do without',
@@ -106,6 +115,18 @@ const cases: readonly Case[] = [
     says: /marked as todo: a \/ later\n/,
   },
   {
+    id: 'a file that cannot be loaded',
+    files: { 'test/unit/a.test.ts': `${passes}import './missing.ts';\n` },
+    status: 1,
+    says: /Cannot find module/,
+  },
+  {
+    id: 'an error after the last test',
+    files: { 'test/a.test.ts': `${head}test('a', () => { setTimeout(() => { throw new Error('late'); }, 50); });\n` },
+    status: 1,
+    says: /Error: late/,
+  },
+  {
     id: 'a file that never ends',
     files: { 'test/a.test.ts': `${head}test('a / leaks', () => { setInterval(() => {}, 1000); });\n` },
     env: { TEST_SILENCE_MS: '5000' },
@@ -117,7 +138,7 @@ const cases: readonly Case[] = [
     files: { 'test/a.test.ts': passes, 'test/b.test.ts': fails },
     args: ['test/a.test.ts'],
     status: 0,
-    says: /ℹ tests 1\n/,
+    says: /^1 passed, 0 failed$/m,
   },
 ];
 
@@ -138,6 +159,40 @@ for (const { id, files, args = [], env = {}, status, says } of cases) {
     const result = spawnSync(process.execPath, [runner, ...args], options);
     assert.equal(result.status, status, result.stdout + result.stderr);
     assert.match(result.stdout + result.stderr, says);
+  });
+}
+
+const ENDINGS = {
+  'a failed test': "throw new Error('on purpose')",
+  'a test that times out': 'return new Promise(() => {})',
+  'a crashed process': "process.kill(process.pid, 'SIGKILL')",
+  'an interrupted run': "process.kill(process.ppid, 'SIGINT'); return new Promise(() => {})",
+};
+
+for (const [id, ending] of Object.entries(ENDINGS)) {
+  test(`scripts / run tests / ${id} leaves no daemon behind, and does not hold the run`, async () => {
+    const root = mkdtempSync(join(scratch, 'case-'));
+    const port = await pickPort();
+    const daemon = `require('net').createServer().listen(${port}, '127.0.0.1', () => console.log('up'))`;
+    write(
+      join(root, 'test/a.test.ts'),
+      `${head}import { spawn } from 'node:child_process';
+      import { once } from 'node:events';
+      const daemon = spawn(process.execPath, ['-e', ${JSON.stringify(daemon)}], { detached: true });
+      await once(daemon.stdout, 'data');
+      test('a / leaks', { timeout: 200 }, () => { ${ending}; });`,
+    );
+    const env = { ...process.env, TEST_TIMEOUT_MS: '12000' };
+    const { status, error } = spawnSync(process.execPath, [runner], { cwd: root, env, timeout: 60_000 });
+    assert.deepEqual([status, error], [1, undefined]);
+    const isGone = () => {
+      const socket = connect(port, '127.0.0.1');
+      return once(socket, 'connect').then(
+        () => void socket.destroy(),
+        () => true,
+      );
+    };
+    await waitFor('the daemon to end', isGone);
   });
 }
 

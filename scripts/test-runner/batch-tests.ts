@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 /** Test files per process. With more, one processor would be idle at the end. */
@@ -14,11 +14,12 @@ const ALONE = /^(?:(?:before|after)(?:Each)?\(|\/\/ Needs its own process)/m;
  */
 const DECLARES_TESTS = /^\s*(?:test|it|describe|suite)\(/m;
 
-export interface Batches {
-  /** Files to pass to node:test, each of which gets its own process. */
-  readonly entries: readonly string[];
-  /** Test files that share a process. */
-  readonly together: ReadonlySet<string>;
+/** Test files that share a process. */
+export interface Batch {
+  readonly name: string;
+  /** The file to pass to node:test. */
+  readonly entry: string;
+  readonly files: readonly string[];
 }
 
 /**
@@ -28,16 +29,20 @@ export interface Batches {
  * @param folders directories whose tests may share a process
  * @param scratch an empty directory
  */
-export function batchTests(files: readonly string[], folders: readonly string[], scratch: string): Batches {
+export function batchTests(files: readonly string[], folders: readonly string[], scratch: string): Batch[] {
   const shared = files.filter((file) => folders.some((folder) => file.startsWith(folder)) && mayShare(file));
   const batches = Array.from({ length: Math.ceil(shared.length / BATCH) }, (_, at) => {
-    const batch = join(scratch, `batch-${at + 1}.mjs`);
-    const imports = shared.slice(at * BATCH, (at + 1) * BATCH).map((file) => `import '${pathToFileURL(file)}';\n`);
-    writeFileSync(batch, imports.join(''));
-    return batch;
+    const entry = join(scratch, `batch-${at + 1}.mjs`);
+    const members = shared.slice(at * BATCH, (at + 1) * BATCH);
+    writeFileSync(entry, members.map((file) => `import ${JSON.stringify(pathToFileURL(file))};\n`).join(''));
+    return toBatch(entry, members);
   });
-  const together = new Set(shared);
-  return { entries: [...batches, ...files.filter((file) => !together.has(file))], together };
+  return [...batches, ...files.filter((file) => !shared.includes(file)).map((file) => toBatch(file, [file]))];
+}
+
+function toBatch(entry: string, files: readonly string[]): Batch {
+  const [first = '', ...others] = files;
+  return { name: relative('.', first) + (others.length > 0 ? ` and ${others.length} more` : ''), entry, files };
 }
 
 function mayShare(file: string): boolean {
