@@ -42,7 +42,7 @@ const WATCH_DEADLINE_MS = (WATCH_TIMEOUT_S + 15) * 1_000;
 const INITIAL_BACKOFF_MS = 100;
 /** A longer backoff would delay noticing that the API server is back. */
 const MAX_BACKOFF_MS = 5_000;
-/** Consecutive failures after which a warning is logged. */
+/** Consecutive failures for each warning. */
 const FAILURES_BEFORE_WARNING = 6;
 
 /**
@@ -159,7 +159,9 @@ export class Informer<T extends KubeObject> {
   #log(error: unknown, failures: number): void {
     const { log } = this.#parts.runtime;
     const facts = { resource: this.#options.resource, failures, problem: errorMessage(error) };
-    if (failures === FAILURES_BEFORE_WARNING) log.warn(facts, 'Kubernetes watch keeps failing; will retry');
+    const retryMs = FAILURES_BEFORE_WARNING * MAX_BACKOFF_MS;
+    if (failures % FAILURES_BEFORE_WARNING === 0)
+      log.warn({ ...facts, retryMs }, 'Kubernetes watch keeps failing; will retry');
     else log.debug(facts, 'Kubernetes watch interrupted');
   }
 }

@@ -8,6 +8,7 @@ import { BodyReplicator } from '../../roles/aggregator/body-replicator.ts';
 import { withPolls } from '../../roles/aggregator/poll/polled-repositories.ts';
 import { Announcer } from '../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../roles/membership/roster.ts';
+import { FailingWork } from '../../roles/operator/health/failing-work.ts';
 import { PressureWatch, shouldReleaseBallast } from '../../roles/operator/pressure-watch.ts';
 import type { Platforms } from '../../roles/ports/forge/platform.ts';
 import type { DispatchHandler } from '../../roles/ports/mesh/dispatcher.ts';
@@ -26,6 +27,7 @@ import { listRecordPositions } from '../../roles/replica/tables/record-positions
 import { getRow } from '../../roles/replica/tables/rows.ts';
 import { OwnSecrets } from '../../roles/text/secrets/own-secrets.ts';
 import { createRedactor, type Redact } from '../../roles/text/secrets/redact.ts';
+import { clock } from '../clock.ts';
 import type { Config } from '../config/config.ts';
 import type { LoadedConfig } from '../config/load.ts';
 import { resolvePublicPeers } from '../config/public-peers.ts';
@@ -65,6 +67,7 @@ export interface Core extends OrgMembership {
   readonly card: NodeCard;
   readonly runtime: Runtime;
   readonly metrics: Metrics;
+  readonly failingWork: FailingWork;
   readonly identity: Identity;
   readonly store: Store;
   readonly replica: Replica;
@@ -112,7 +115,8 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
   const { config } = loaded;
   const secrets = new OwnSecrets(collectSecrets(config));
   const redact = createRedactor(secrets);
-  const log = createLog({ ...config.log, fields: { node: config.node.name } }, { redact });
+  const failingWork = new FailingWork(clock);
+  const log = failingWork.watch(createLog({ ...config.log, fields: { node: config.node.name } }, { redact }));
   const runtime = createRuntime(log);
   const metrics = new Metrics();
   const policyOptions = { file: config.org.policyFile, self: config.node.org };
@@ -254,6 +258,7 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
     card,
     runtime,
     metrics,
+    failingWork,
     identity,
     membership,
     record,

@@ -39,7 +39,15 @@ export const RunRequestedRecordSchema = z.object({
 export type RunRequestedRecord = z.infer<typeof RunRequestedRecordSchema>;
 
 /** The controller of the home cluster gives the run all its branches at once. */
-export const RunAdmittedRecordSchema = z.object({ ...runFields, type: z.literal('run-admitted') });
+export const RunAdmittedRecordSchema = z.object({
+  ...runFields,
+  type: z.literal('run-admitted'),
+  /**
+   * Set when the admission is repeated because the attempt's job is gone. The run's general then requests the next
+   * attempt with this `lost`, which an orchestrator's credential does not allow. compat: 59284aba ignores a repeat.
+   */
+  lost: z.int().nonnegative().optional(),
+});
 
 /**
  * Written before the job is created. Until the run ends, the model gateway serves the holder of the token with this

@@ -306,7 +306,10 @@ export class EventFlow {
       }
     } catch (error) {
       const problem = asMeshError(error).message;
-      this.#parts.runtime.log.error({ eventId: event.id, problem }, 'event processing failed; will retry');
+      this.#parts.runtime.log.error(
+        { eventId: event.id, problem, retryMs: FAULT_RETRY_MS },
+        'event processing failed; will retry',
+      );
       event.isQueued = false;
       this.#due.set(event.id, this.#now() + FAULT_RETRY_MS);
       this.#endTakeover(event);

@@ -1,7 +1,8 @@
 import { BoundedMap } from '../../lib/bounded-map.ts';
-import { asMeshError, hasCode } from '../../protocols/errors.ts';
+import { asMeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { type EventId, EventIdSchema, type PeerId } from '../../protocols/ids.ts';
+import type { NodeCard } from '../../protocols/presence.ts';
 import type { PermissionLookup } from '../../protocols/repositories/permission.ts';
 import { HOUR_MS, timestamp } from '../../protocols/time.ts';
 import { OVERRIDE_WAIT_MS, type OverrideFacts, type OverrideLookup } from '../../protocols/work/override.ts';
@@ -37,6 +38,8 @@ export interface PermissionsParts {
   readonly forge: Pick<Forge, 'permission'>;
   /** Returns undefined for a comment of this node's own account. @throws MeshError with a category */
   readonly readOverrideFacts: (event: MeshEvent, signal: AbortSignal) => Promise<OverrideFacts | undefined>;
+  /** Whether the lookups that a node records count (T2). */
+  readonly mayVouch: (card: NodeCard) => boolean;
   readonly journal: Journal;
   readonly tables: Tables;
   readonly roster: Roster;
@@ -154,16 +157,14 @@ export class Permissions {
   async #recordOverride(lookup: Lookup, signal: AbortSignal): Promise<void> {
     const { event, purpose } = lookup;
     const { journal, runtime } = this.#parts;
+    if (!this.#listAskers(lookup).some((card) => card.peer === this.#options.self && this.#parts.mayVouch(card))) {
+      if (this.#isLast(lookup))
+        await journal.append(buildRefusalRecord(event, [{ code: 'unconfirmed' }], timestamp(runtime)));
+      return;
+    }
     const answer = await this.#fetchOverride(lookup, signal);
     if (answer.problem !== undefined && !this.#isLast(lookup)) return;
-    try {
-      await journal.append(buildPermissionRecord(event, purpose, answer, timestamp(runtime)));
-    } catch (error) {
-      // This node's credential does not let it vouch for a permission. If no other node can, the owner need not wait.
-      if (hasCode(error, 'record-refused') && this.#isLast(lookup))
-        await journal.append(buildRefusalRecord(event, [{ code: 'unconfirmed' }], timestamp(runtime)));
-      throw error;
-    }
+    await journal.append(buildPermissionRecord(event, purpose, answer, timestamp(runtime)));
   }
 
   /** Reads the pull request only for somebody who may approve. @throws MeshError if the failure is transient */
@@ -212,20 +213,28 @@ export class Permissions {
     return answer;
   }
 
-  /** The nodes with access to the forge, in the order of their turns. */
-  #turnOrder({ event: { id, repository }, purpose }: Lookup): PeerId[] {
+  /** The live nodes with access to the forge. */
+  #listAskers({ event, purpose }: Lookup): NodeCard[] {
     const canAsk = purpose === 'override' ? readsOverrides : hasForgeAccess;
-    const eligible = this.#parts.roster
+    return this.#parts.roster
       .members()
-      .filter(({ live, presence: { card } }) => live && card.org === this.#options.org && canAsk(card, repository));
+      .flatMap(({ live, presence: { card } }) => (live ? [card] : []))
+      .filter((card) => card.org === this.#options.org && canAsk(card, event.repository));
+  }
+
+  /** Those whose lookup counts take turns. If there is none, another refuses an override, so that nobody waits for it. */
+  #turnOrder(lookup: Lookup): PeerId[] {
+    const askers = this.#listAskers(lookup);
+    const vouching = askers.filter(this.#parts.mayVouch);
+    const eligible = vouching.length === 0 && lookup.purpose === 'override' ? askers : vouching;
     const order = rendezvousOrder(
-      id,
+      lookup.event.id,
       eligible.map(({ peer }) => peer),
     );
-    if (purpose === 'approval') return order;
-    // Where credentials are required, the answer of a node that is only a general does not count.
+    if (lookup.purpose === 'approval') return order;
+    // compat: 59284aba puts them last, and all nodes must agree on who is.
     const isGeneralOnly = (peer: PeerId) =>
-      eligible.some((each) => each.peer === peer && each.presence.card.roles.every((role) => role === 'general'));
+      eligible.some((card) => card.peer === peer && card.roles.every((role) => role === 'general'));
     return order.toSorted((a, b) => Number(isGeneralOnly(a)) - Number(isGeneralOnly(b)));
   }
 

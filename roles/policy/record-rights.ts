@@ -110,6 +110,11 @@ function getRecordGeneral(record: MeshRecord): string | undefined {
   return 'slot' in record ? generalOfSlot(record.slot) : undefined;
 }
 
+/** Whether a writer's lookup of a person's permission counts. */
+export function mayVouch({ roles }: Pick<WriterRights, 'roles'>): boolean {
+  return INGEST.some((role) => roles.includes(role));
+}
+
 export function coversGeneral(general: string, { generals }: WriterRights): boolean {
   return generals.includes('*') || generals.includes(general);
 }

@@ -145,13 +145,13 @@ export class StandbyRunner {
   #retry(error: unknown, work: SharedWork, attempt: Attempt): void {
     const { log, random, wall } = this.#runtime;
     const { message, fix, retryable, retryAt = 0 } = asMeshError(error);
+    const failed = attempt.failed + 1;
+    const retryMs = retryable ? Math.max(backoffMs(failed, random()), retryAt - wall()) : undefined;
     log.warn(
-      { ...work.facts, problem: message, fix },
+      { ...work.facts, problem: message, fix, retryMs },
       `${this.#options.failure}; ${retryable ? 'will retry' : 'this attempt is not retried'}`,
     );
-    if (!retryable) return;
-    const failed = attempt.failed + 1;
-    this.#repeat(Math.max(backoffMs(failed, random()), retryAt - wall()), work, { ...attempt, failed });
+    if (retryMs !== undefined) this.#repeat(retryMs, work, { ...attempt, failed });
   }
 
   /** Skipped if newer work with the same key is already pending. */

@@ -24,6 +24,17 @@ export interface Runtime {
   readonly tracer?: Tracer;
 }
 
+/**
+ * Fields of a warning or error about background work, which `status` shows if the work keeps failing. Other text
+ * fields name the piece of work. Work that has a concern of its own omits `retryMs`.
+ */
+export interface WorkFailure {
+  readonly problem: string;
+  readonly fix?: string;
+  /** Longest wait before the next attempt; infinite if that needs a restart. */
+  readonly retryMs: number;
+}
+
 /** The message is a fixed phrase, and variable data goes into fields. */
 export interface Logger {
   debug(facts: object, phrase: string): void;

@@ -221,6 +221,11 @@ export class Replica implements Journal {
     return toPosition(last);
   }
 
+  /** Whether this node's credential allows a record (T2). */
+  mayAppend(record: MeshRecord): boolean {
+    return this.writers.ownProblem(record, this.#own.log) === undefined;
+  }
+
   /**
    * Verifies a batch that a peer sent and writes it up to its head.
    * @throws MeshError `frame-malformed`, `record-too-large`, `chain-broken`, `head-forged`, `head-forked`.

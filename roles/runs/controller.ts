@@ -7,7 +7,7 @@ import type { Journal } from '../ports/store/journal.ts';
 import type { Tables } from '../ports/store/tables.ts';
 import { loadOpenRuns, type OpenRunDetails } from '../replica/queries/open-runs.ts';
 import { admit } from './admit.ts';
-import { ReconcileLoop } from './reconcile-loop.ts';
+import { POLL_MS, ReconcileLoop } from './reconcile-loop.ts';
 import type { RunLeadership } from './run-leadership.ts';
 
 export interface RunControllerOptions {
@@ -55,7 +55,7 @@ export class RunController {
     try {
       if (await this.#parts.leadership.isHeld()) await this.#decide();
     } catch (error) {
-      this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot admit runs; will retry');
+      this.#parts.runtime.log.warn({ problem: errorMessage(error), retryMs: POLL_MS }, 'cannot admit runs; will retry');
     }
   }
 

@@ -1,18 +1,22 @@
 import { asMeshError, errorMessage } from '../../protocols/errors.ts';
+import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
+import type { MeshRecord } from '../../protocols/records/record.ts';
+import { timestamp } from '../../protocols/time.ts';
 import { deriveRunId } from '../../protocols/work/run.ts';
 import type { JobName, Jobs, ObservedJob } from '../ports/runs/jobs.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';
 import type { Tables } from '../ports/store/tables.ts';
 import { loadOpenRunRows, type OpenRunRow } from '../replica/queries/open-runs.ts';
+import { buildNextRequest } from '../replica/queries/run-request.ts';
 import { getSessionOrders, isResumedSince } from '../replica/queries/session-orders.ts';
 import { affectsRuns } from './affects-runs.ts';
 import { type EndRunParts, endRun } from './end-run.ts';
 import { isSurplus, type RunAction, reconcile } from './reconcile.ts';
-import { ReconcileLoop } from './reconcile-loop.ts';
+import { POLL_MS, ReconcileLoop } from './reconcile-loop.ts';
 import type { RunLeadership } from './run-leadership.ts';
-import { jobNameOf, loadRunRequest, type StartJobParts, startJob } from './start-job.ts';
+import { jobNameOf, type StartJobParts, startJob } from './start-job.ts';
 
 export interface RunDriverOptions {
   readonly self: NodeCard;
@@ -25,6 +29,8 @@ export interface RunDriverParts extends StartJobParts, EndRunParts {
   readonly journal: Journal;
   readonly tables: Tables;
   readonly jobs: Jobs;
+  /** Whether this node's credential allows a record (T2). */
+  mayAppend(record: MeshRecord): boolean;
 }
 
 interface ActiveStep {
@@ -119,7 +125,7 @@ export class RunDriver {
       }
       this.#removeSurplus(observed, wanted);
     } catch (error) {
-      runtime.log.warn({ problem: errorMessage(error) }, 'cannot reconcile run jobs; will retry');
+      runtime.log.warn({ problem: errorMessage(error), retryMs: POLL_MS }, 'cannot reconcile run jobs; will retry');
     }
   }
 
@@ -149,7 +155,7 @@ export class RunDriver {
         this.#steps.delete(name);
         if (controller.signal.aborted) return;
         this.#parts.runtime.log.warn(
-          { job: name, step: action.do, problem: errorMessage(error) },
+          { job: name, step: action.do, problem: errorMessage(error), retryMs: POLL_MS },
           'run step failed; will retry at the next check',
         );
       },
@@ -182,13 +188,15 @@ export class RunDriver {
     }
   }
 
-  /** Requests the next attempt with the time of the first request, so that the run keeps its turn on its branches. */
+  /** Requests the next attempt, or asks the run's general to if this node may not. The run keeps its branches. */
   async #requestNext(row: OpenRunRow, lost: number): Promise<void> {
-    const requested = await loadRunRequest(row, this.#parts);
-    const attempt = row.attempt + 1;
-    await this.#parts.journal.append({ ...requested, attempt, lost });
-    this.#parts.runtime.log.info(
-      { run: deriveRunId(row.eventId, row.slot), attempt },
+    const { journal, runtime } = this.#parts;
+    const { eventId, slot, attempt } = row;
+    const next = await buildNextRequest(row, lost, this.#parts);
+    const admission = { v: WIRE_VERSION, type: 'run-admitted', at: timestamp(runtime), eventId, slot } as const;
+    await journal.append(this.#parts.mayAppend(next) ? next : { ...admission, attempt, lost });
+    runtime.log.info(
+      { run: deriveRunId(eventId, slot), attempt: next.attempt },
       'run job lost; starting the next attempt',
     );
   }
@@ -207,7 +215,10 @@ export class RunDriver {
     try {
       await this.#parts.jobs.remove(name, this.#stopping.signal);
     } catch (error) {
-      this.#parts.runtime.log.debug({ job: name, problem: errorMessage(error) }, 'cannot remove job');
+      this.#parts.runtime.log.warn(
+        { job: name, problem: errorMessage(error), retryMs: POLL_MS },
+        'cannot remove a job; will retry',
+      );
     }
     this.#removing.delete(name);
   }

@@ -1,7 +1,7 @@
 import type { Runtime } from '../ports/runtime.ts';
 
 /** Table rows of received records may appear a little later than their commit is reported. */
-const POLL_MS = 5_000;
+export const POLL_MS = 5_000;
 
 /** Runs work when triggered and every few seconds, never concurrently. */
 export class ReconcileLoop {

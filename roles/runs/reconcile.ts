@@ -68,7 +68,7 @@ function chooseAction(
     cancelledBy,
   }: Required<Omit<RunCircumstances, 'behind' | 'cancelledBy'>> & Pick<RunCircumstances, 'cancelledBy'>,
 ): RunAction | undefined {
-  const { requested, admitted, begun, ended } = run;
+  const { requested, admitted, begun, interrupted, ended } = run;
   if (requested?.hasTask !== true || ended !== undefined) return undefined;
   // Its general records the same end, but may be unavailable.
   if (cancelledBy !== undefined) {
@@ -78,6 +78,7 @@ function chooseAction(
   if (admitted === undefined) return undefined;
   // A job that ended on its own counts as ended. The next attempt begins once the run is resumed.
   if (isSuspended && (job === undefined || !isFinished(job))) return job && { do: 'suspend' };
+  if (interrupted !== undefined) return undefined;
   if (job === undefined) return begun === undefined ? { do: 'begin' } : handleLostJob(requested, isResumed);
   // The `run-begun` record has not arrived yet, or was lost with the former leader's disk. Without it, the model
   // gateway rejects the agent's token.

@@ -9,7 +9,7 @@ import type { Journal } from '../ports/store/journal.ts';
 import { type Tables, tableKey } from '../ports/store/tables.ts';
 import { getRow, type Row, rangeRows } from '../replica/tables/rows.ts';
 import { affectsRuns } from './affects-runs.ts';
-import { ReconcileLoop } from './reconcile-loop.ts';
+import { POLL_MS, ReconcileLoop } from './reconcile-loop.ts';
 import type { RunLeadership } from './run-leadership.ts';
 import { buildRequestView, buildRunView } from './run-view.ts';
 import { loadRunsSnapshot, type RunsSnapshot } from './runs-snapshot.ts';
@@ -81,7 +81,7 @@ export class RunResourceSync {
       await work();
     } catch (error) {
       this.#parts.runtime.log.warn(
-        { eventId, problem: errorMessage(error) },
+        { eventId, problem: errorMessage(error), retryMs: POLL_MS },
         'cannot update the status of a run; will retry',
       );
     }

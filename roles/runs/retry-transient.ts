@@ -16,8 +16,9 @@ export async function retryTransient<T>(work: () => Promise<T>, { runtime, signa
     } catch (error) {
       signal.throwIfAborted();
       if (!(error instanceof MeshError && error.retryable)) throw error;
-      runtime.log.warn({ problem: errorMessage(error), tries }, 'run step failed; will retry');
-      await sleep(runtime, backoffMs(tries, runtime.random()), signal);
+      const retryMs = backoffMs(tries, runtime.random());
+      runtime.log.warn({ problem: errorMessage(error), fix: error.fix, tries, retryMs }, 'run step failed; will retry');
+      await sleep(runtime, retryMs, signal);
       signal.throwIfAborted();
     }
   }

@@ -1,4 +1,3 @@
-import { MeshError } from '../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { RunRequestedRecord } from '../../protocols/records/run-records.ts';
 import { timestamp } from '../../protocols/time.ts';
@@ -9,6 +8,7 @@ import type { Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';
 import { type Tables, tableKey } from '../ports/store/tables.ts';
 import type { OpenRunRow } from '../replica/queries/open-runs.ts';
+import { loadRunRequest } from '../replica/queries/run-request.ts';
 import { getRow } from '../replica/tables/rows.ts';
 import { retryTransient } from './retry-transient.ts';
 
@@ -54,18 +54,4 @@ export async function startJob(row: OpenRunRow, parts: StartJobParts, signal: Ab
 
 export function jobNameOf({ eventId, slot, attempt }: Pick<OpenRunRow, 'eventId' | 'slot' | 'attempt'>): JobName {
   return `${deriveRunId(eventId, slot)}-${attempt}`;
-}
-
-/** @throws MeshError `not-found` */
-export async function loadRunRequest(
-  row: OpenRunRow,
-  { journal }: Pick<StartJobParts, 'journal'>,
-): Promise<RunRequestedRecord> {
-  const decoded = await journal.read(row.requested);
-  if (decoded?.ok && decoded.record.type === 'run-requested') return decoded.record;
-  throw new MeshError(
-    'not-found',
-    { what: 'request of the run', id: deriveRunId(row.eventId, row.slot) },
-    { fix: 'This node cannot read the request. Upgrade the node if others are newer, or start the run again.' },
-  );
 }

@@ -26,7 +26,7 @@ interface ConditionState {
 }
 
 /** Stages of a run that the log has. */
-export type RunStages = Pick<Row<'runs'>, 'attempt' | 'requested' | 'admitted' | 'begun' | 'ended'>;
+export type RunStages = Pick<Row<'runs'>, 'attempt' | 'requested' | 'admitted' | 'begun' | 'interrupted' | 'ended'>;
 
 export interface RunStatusContext {
   /** Runs that hold one of its branches or have waited for it longer (`admit`). */
@@ -70,13 +70,20 @@ const SUSPENDED: Stage = {
   message: 'The run is suspended. Use `mindmesh runs resume` to continue it.',
 };
 
+const INTERRUPTED: Stage = {
+  phase: 'Pending',
+  reason: 'Lost',
+  message: 'The job is gone. The run waits for its general to request the next one.',
+};
+
 function deriveStage(
-  { admitted, begun, ended }: RunStages,
+  { admitted, begun, interrupted, ended }: RunStages,
   job: ObservedJob | undefined,
   { behind = [], isSuspended = false, endMessage }: RunStatusContext,
 ): Stage {
   if (ended !== undefined) return { ...FINAL_STAGES[ended.outcome], ...omitUndefined({ message: endMessage }) };
   if (isSuspended) return SUSPENDED;
+  if (interrupted !== undefined) return INTERRUPTED;
   if (admitted === undefined) {
     if (behind.length === 0)
       return { phase: 'Pending', reason: 'Requested', message: 'The run is about to be admitted.' };

@@ -1,9 +1,13 @@
+import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { OperatorClient } from '../../daemon/cli/client/client.ts';
 import { loadConfig } from '../../daemon/config/load.ts';
+import { pickPort } from '../../daemon/dev/ports.ts';
 import { composeNode } from '../../daemon/node/node.ts';
+import { requireCredentials } from '../support/required-credentials.ts';
+import { waitFor } from '../support/wait-for.ts';
 import { awaitCrds, kubectl } from './kubectl.ts';
 
 const CRDS = join(import.meta.dirname, '../../deploy/talos/crds');
@@ -35,7 +39,8 @@ export async function addRunKinds(): Promise<void> {
 }
 
 /**
- * Starts a node in this process that is orchestrator and general, and runs coding agents in a namespace of the cluster.
+ * Starts an orchestrator and a general in this process, with required credentials. They run coding agents in a
+ * namespace of the cluster.
  */
 export async function startRunDaemon(options: RunDaemonOptions): Promise<RunDaemon> {
   const { namespace, jobs, script, kubeconfig } = options;
@@ -44,10 +49,12 @@ export async function startRunDaemon(options: RunDaemonOptions): Promise<RunDaem
   const templates = join(dir, 'templates/docs');
   await mkdir(templates, { recursive: true });
   if (script !== undefined) await writeFile(join(templates, 'container.sh.hbs'), script);
-  const file = join(dir, 'mindmesh.yaml');
+  const [file, generalFile] = [join(dir, 'mindmesh.yaml'), join(dir, 'general.yaml')];
+  await writeFile(join(dir, 'secret'), 'a secret of thirty-two characters', { mode: 0o600 });
+  const mesh = { host: '127.0.0.1', port: await pickPort(), secret: { file: 'secret' } };
   const config = {
-    node: { name: 'only', dataDir: 'data', roles: ['orchestrator', 'general'], ballast: 0 },
-    mesh: { host: '127.0.0.1', port: 0 },
+    node: { name: 'orchestrator', dataDir: 'data', roles: ['orchestrator'], ballast: 0 },
+    mesh,
     http: { host: '127.0.0.1', orchestrator: { port: 0 }, general: { port: 0 } },
     generals: options.generals ?? ['documentation-general', 'developer-general'],
     model: { baseUrl: 'http://127.0.0.1:1/v1' },
@@ -61,7 +68,15 @@ export async function startRunDaemon(options: RunDaemonOptions): Promise<RunDaem
       ...jobs,
     },
   };
+  const generalConfig = {
+    ...config,
+    node: { name: 'general', dataDir: 'general', roles: ['general'], ballast: 0 },
+    mesh: { ...mesh, port: 0, join: [`127.0.0.1:${mesh.port}`] },
+  };
   await writeFile(file, JSON.stringify(config));
+  await writeFile(generalFile, JSON.stringify(generalConfig));
+  if (!existsSync(join(dir, 'data'))) await requireCredentials([file, generalFile]);
+  const general = await composeNode(await loadConfig({ cwd: dir, env: {}, file: generalFile }), '0.0.0');
   const loaded = await loadConfig({ cwd: dir, env: {}, file });
   const { KUBECONFIG: ours = '' } = process.env;
   if (kubeconfig !== undefined) {
@@ -73,9 +88,13 @@ export async function startRunDaemon(options: RunDaemonOptions): Promise<RunDaem
     process.env.KUBECONFIG = ours;
   });
   await daemon.start();
+  await general.start();
+  const client = new OperatorClient(loaded.config.node.socket);
+  await waitFor('the general to join', async () => (await client.status()).peers.ready === 1, 60_000);
   return {
-    client: new OperatorClient(loaded.config.node.socket),
+    client,
     stop: async () => {
+      await general.stop();
       await daemon.stop();
       if (options.dir === undefined) await rm(dir, { recursive: true });
     },

@@ -8,7 +8,7 @@ import { scriptCheck } from '../fakes/findings-check.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { applySuggestion } from '../support/github-lab/suggestions.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { NODE, testNode } from './mesh.ts';
+import { NODE, testInstall } from './mesh.ts';
 
 const QA = 'quality-assurance-general';
 const WAIT_MS = 60_000;
@@ -73,7 +73,7 @@ describe('a review with fixes, a wish and a mistake', () => {
     model.on({ userMessage: /./ }, { content: JSON.stringify(answer) });
     await model.start();
     lab = await startGitHubLab({ repositories: [{ name: 'acme/app', files: { 'README.md': '# App\n' } }] });
-    ({ mesh, end: stop } = await testNode({
+    ({ mesh, end: stop } = await testInstall({
       generals: [QA],
       env: { APP_KEY: lab.privateKey, OPENAI_API_KEY: 'key', OPENAI_BASE_URL: `${model.url}/v1` },
       overrides: {

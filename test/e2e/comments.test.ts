@@ -4,7 +4,7 @@ import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import { parseEffectKey, parseHops } from '../../protocols/effects/marker.ts';
 import { type EmulatedGitHub, emulatedGitHub, REPOSITORY, TOKENS } from '../support/emulated-github.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
-import { NODE, settledStory, testNode } from './mesh.ts';
+import { NODE, settledStory, testInstall } from './mesh.ts';
 
 const [OWNER = '', REPO = ''] = REPOSITORY.split('/');
 
@@ -29,7 +29,7 @@ describe('a mesh that may comment', () => {
 
   before(async () => {
     github = await emulatedGitHub();
-    const made = await testNode({
+    const made = await testInstall({
       env: { GITHUB_TOKEN: TOKENS['mesh-bot'] },
       overrides: {
         effects: { comments: 'on' },

@@ -6,7 +6,7 @@ import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { type Mind, type ModelServer, startModelServer } from '../support/model-servers/model-server.ts';
 import { vllm } from '../support/model-servers/vllm.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { NODE, testNode } from './mesh.ts';
+import { NODE, testInstall } from './mesh.ts';
 
 const SETTINGS = {
   'acme/windows': '\uFEFFreviews:\r\n  paths:\r\n    - !private/**\r\n    - ![Ss]ecrets/\r\n',
@@ -34,7 +34,7 @@ describe('repositories that exclude files, and a mesh with a model', () => {
     }));
     lab = await startGitHubLab({ repositories });
     model = await startModelServer(vllm, curious);
-    ({ mesh, end: stop } = await testNode({
+    ({ mesh, end: stop } = await testInstall({
       generals: ['code-review-general'],
       env: { GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token },
       overrides: {

@@ -7,7 +7,7 @@ import { PLAIN } from '../../daemon/cli/output/paint.ts';
 import { scriptCheck } from '../fakes/findings-check.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { NODE, testNode } from './mesh.ts';
+import { NODE, testInstall } from './mesh.ts';
 
 const QA = 'quality-assurance-general';
 const WAIT_MS = 90_000;
@@ -31,7 +31,7 @@ test('e2e / experiments / each variant asks its model, also after kill -9, and i
   const lab = await startGitHubLab({ repositories: [{ name: 'acme/app', files: { 'README.md': '# App\n' } }] });
   const variants = [{ name: 'usual' }, { name: 'new', model: 'lab/candidate' }];
   const prices = { input: 1, output: 1 };
-  const { mesh, end } = await testNode({
+  const { mesh, end } = await testInstall({
     generals: [QA],
     env: { APP_KEY: lab.privateKey, OPENAI_API_KEY: 'key', OPENAI_BASE_URL: `${model.url}/v1` },
     overrides: {

@@ -1,20 +1,24 @@
+import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Launcher } from '../../daemon/dev/child.ts';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
-import type { DevNode } from '../../daemon/dev/plan.ts';
+import { type DevNode, nodeFilePaths } from '../../daemon/dev/plan.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { GENERALS } from '../../protocols/generals.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import { ROLES } from '../../protocols/names.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { listRefusedRecords, requireCredentials } from '../support/required-credentials.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 const ALL_GENERALS = GENERALS.map(({ name }) => name);
 
-/** Name of the only node of `testNode`. */
+/** Name of the aggregator and orchestrator of `testInstall`, and of the only node of `testNode`. */
 export const NODE = 'node';
+/** Name of the node with the generals. */
+export const AGENTS = 'general';
 
 /** One process per role; the general offers all thirteen generals. */
 export const ONE_OF_EACH: readonly DevNode[] = [
@@ -31,14 +35,21 @@ export interface TestMeshOptions {
   readonly nodes?: readonly DevNode[];
   readonly env?: Readonly<Record<string, string>>;
   readonly overrides?: Readonly<Record<string, unknown>>;
+  /** For tests of a mesh whose org has no keys. */
+  readonly withoutCredentials?: boolean;
+  /** Default: this build. */
+  readonly launcher?: Launcher;
 }
 
-/** Prepares a mesh of real processes in a temporary directory; `end` stops them and removes it. */
+/**
+ * Prepares a mesh of real processes that requires credentials, in a temporary directory. `end` stops them, removes the
+ * directory, and fails if a node was not allowed to write a record.
+ */
 export async function testMesh(
   options: TestMeshOptions = {},
 ): Promise<{ mesh: DevMesh; dir: string; launcher: Launcher; end(): Promise<void> }> {
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-e2e-'));
-  const launcher = await releasedDaemon();
+  const launcher = options.launcher ?? (await releasedDaemon());
   const mesh = await DevMesh.prepare({
     dir,
     nodes: options.nodes ?? ONE_OF_EACH,
@@ -47,9 +58,13 @@ export async function testMesh(
     overrides: options.overrides ?? {},
     env: { OPENAI_API_KEY: '', OPENAI_BASE_URL: '', LOG_LEVEL: 'info', ...options.env },
   });
+  const files = mesh.nodes.map((node) => nodeFilePaths(node.dir));
+  if (!options.withoutCredentials) await requireCredentials(files.map(({ config }) => config));
   const end = async () => {
     await mesh.stop();
+    const refused = await listRefusedRecords(files.map(({ log }) => log));
     await rm(dir, { recursive: true, force: true });
+    assert.deepEqual(refused, [], 'a record of an honest node does not count');
   };
   return { mesh, dir, launcher, end };
 }
@@ -59,7 +74,19 @@ interface TestNodeOptions extends Omit<TestMeshOptions, 'nodes'> {
   readonly generals?: readonly string[];
 }
 
-/** Prepares one process with all roles, for tests that are not about several nodes. `url` is that of its webhooks. */
+/** Prepares the two nodes that the Helm chart installs. `url(NODE)` is that of the webhooks. */
+export function testInstall({ generals = ALL_GENERALS, ...options }: TestNodeOptions = {}) {
+  const overrides = {
+    node: { roles: ['aggregator', 'orchestrator'] },
+    http: { orchestrator: { port: 0 }, dashboard: { port: 0 } },
+  };
+  return testMesh({
+    ...options,
+    nodes: [{ ...role(NODE, 'aggregator', []), overrides }, role(AGENTS, 'general', generals)],
+  });
+}
+
+/** Prepares one process with all roles, as `init` does, for tests about a single process. `url` is that of its webhooks. */
 export function testNode({ generals = ALL_GENERALS, overrides = {}, ...options }: TestNodeOptions = {}) {
   return testMesh({
     ...options,

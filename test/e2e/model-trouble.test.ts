@@ -4,7 +4,7 @@ import { LLMock } from '@copilotkit/aimock';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { NODE, settledStory, testNode } from './mesh.ts';
+import { NODE, settledStory, testInstall } from './mesh.ts';
 
 const PULL = exampleWebhooks().find(({ event }) => event === 'pull_request') as Webhook;
 const ANSWER = { summary: 'Read.', findings: [], recommendations: [], confidence: 1 };
@@ -23,7 +23,7 @@ describe('a mesh whose model misbehaves', () => {
   before(async () => {
     await model.start();
     const env = { OPENAI_BASE_URL: `${model.url}/v1`, OPENAI_API_KEY: 'test' };
-    const made = await testNode({ env, overrides: { model: { name: 'local', timeout: '3s' }, ...ONE_GENERAL } });
+    const made = await testInstall({ env, overrides: { model: { name: 'local', timeout: '3s' }, ...ONE_GENERAL } });
     mesh = made.mesh;
     stop = made.end;
     mesh.startAll();

@@ -8,7 +8,7 @@ import { ANSWER } from '../fakes/scripted-model.ts';
 import { notification } from '../support/alerts.ts';
 import { serveFlags } from '../support/node-tools/mcp-server.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { NODE, testNode } from './mesh.ts';
+import { AGENTS, NODE, testInstall } from './mesh.ts';
 
 const NAME = 'flags-general';
 const TOKEN = 'the-token-of-the-flags';
@@ -43,7 +43,7 @@ test('e2e / node tools / an alert reads MCP servers, and an approved call is mad
     { name: 'flags', url: flags.url, token: { env: 'FLAGS' }, allow: ['list_flags'], approval: ['set_flag'] },
     { name: 'local', command: [process.execPath, PROGRAM], secrets: { KEY: { env: 'FLAGS' } }, allow: ['variable'] },
   ];
-  const { mesh, end } = await testNode({
+  const { mesh, end } = await testInstall({
     env: { FLAGS: TOKEN, OPENAI_API_KEY: 'key', OPENAI_BASE_URL: `${model.url}/v1` },
     overrides: {
       node: { generalsDir: writeGeneral(t) },
@@ -79,10 +79,10 @@ test('e2e / node tools / an alert reads MCP servers, and an approved call is mad
   await client.approve({ subject, verdict: 'approved', by: 'ada' });
   await waitFor('the call', async () => set.length > 0, DEADLINE_MS);
 
-  const child = mesh.child(NODE) ?? assert.fail();
+  const child = mesh.child(AGENTS) ?? assert.fail();
   child.signal('SIGKILL');
   await child.exited;
-  mesh.start(NODE);
+  mesh.start(AGENTS);
   const isDone = async () => (await client.events({ limit: 10 })).some(({ state }) => state === 'done');
   await waitFor('the answer', isDone, DEADLINE_MS);
   assert.deepEqual(set, ['new-checkout']);

@@ -6,7 +6,7 @@ import { scriptCheck } from '../fakes/findings-check.ts';
 import { APP } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { NODE, testNode } from './mesh.ts';
+import { AGENTS, NODE, testInstall } from './mesh.ts';
 
 const REPOSITORY = 'acme/app';
 const WAIT_MS = 60_000;
@@ -84,10 +84,10 @@ describe('three generals and one review', () => {
       observe: ({ login, method, path }) => {
         if (login !== APP.login || method !== 'POST' || !path.endsWith('/reviews') || isKilled) return;
         isKilled = true;
-        mesh.child(NODE)?.signal('SIGKILL');
+        mesh.child(AGENTS)?.signal('SIGKILL');
       },
     });
-    const made = await testNode({
+    const made = await testInstall({
       generals: GENERALS,
       env: { APP_KEY: lab.privateKey, OPENAI_API_KEY: 'key', OPENAI_BASE_URL: `${model.url}/v1` },
       overrides: {
@@ -117,11 +117,13 @@ describe('three generals and one review', () => {
 
   it('e2e / one review / each fault is reported once, on its line, in one review per head and one summary, with the node killed while it posts the review', async () => {
     const alice = lab.as('alice');
+    const isRequired = async () => (await mesh.client(AGENTS).peers()).some(({ credential }) => credential?.required);
+    await waitFor('the general to know that credentials are required', isRequired, WAIT_MS);
     await alice.push({ branch: 'login', files: { [PATH]: FIRST } });
-    const child = mesh.child(NODE);
+    const child = mesh.child(AGENTS);
     const number = await alice.openPull({ head: 'login', title: 'Add a login' });
     assert.equal(await child?.exited, 'SIGKILL');
-    mesh.start(NODE);
+    mesh.start(AGENTS);
     const isFirst = async () => (await summaries(number)).some((text) => text.includes('4 remarks, 1 serious'));
     await waitFor('the summary', isFirst, WAIT_MS);
     assert.deepEqual(

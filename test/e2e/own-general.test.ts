@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
-import { NODE, settledStory, testNode } from './mesh.ts';
+import { NODE, settledStory, testInstall } from './mesh.ts';
 
 const NAME = 'billing-general';
 
@@ -24,7 +24,7 @@ describe('a custom general', () => {
       cwd: dir,
     });
     await writeFile(join(dir, 'generals/architecture.md'), '---\ntitle: Our generals\n---\nNotes.\n');
-    const made = await testNode({
+    const made = await testInstall({
       overrides: {
         node: { generalsDir: join(dir, 'generals') },
         generals: [{ name: NAME, specialisations: ['billing'] }],

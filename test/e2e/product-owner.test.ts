@@ -7,7 +7,7 @@ import { parseEffectKey } from '../../protocols/effects/marker.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { NODE, testNode } from './mesh.ts';
+import { NODE, testInstall } from './mesh.ts';
 
 const REPOSITORY = 'acme/app';
 const WAIT_MS = 60_000;
@@ -20,7 +20,7 @@ describe('a product owner at GitHub, without a model', () => {
 
   before(async () => {
     lab = await startGitHubLab({ repositories: [{ name: REPOSITORY, files: { 'README.md': '# App\n' } }] });
-    const made = await testNode({
+    const made = await testInstall({
       generals: ['product-owner-general', 'developer-general'],
       env: { GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token },
       overrides: {

@@ -5,7 +5,7 @@ import type { ExplainView } from '../../protocols/api/operator.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { NODE, testNode } from './mesh.ts';
+import { NODE, testInstall } from './mesh.ts';
 
 const REPOSITORY = 'acme/app';
 const FILE = '.mindmesh.yaml';
@@ -18,7 +18,7 @@ describe('a repository with settings, and a mesh without a model', () => {
   before(async () => {
     const files = { 'README.md': '# App\n', [FILE]: 'reviews:\n  branches: !next\n  paths:\n    - !dist/**\n' };
     lab = await startGitHubLab({ repositories: [{ name: REPOSITORY, files }] });
-    const made = await testNode({
+    const made = await testInstall({
       generals: ['code-review-general'],
       env: { GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token },
       overrides: {

@@ -5,7 +5,7 @@ import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { listOf, type ModelServer, startModelServer } from '../support/model-servers/model-server.ts';
 import { openAi } from '../support/model-servers/openai.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { NODE, testNode } from './mesh.ts';
+import { NODE, testInstall } from './mesh.ts';
 
 const REVIEWERS = ['code-review', 'security', 'architecture', 'quality-assurance', 'deployment'];
 const SETTINGS = `reviews:
@@ -38,7 +38,7 @@ describe('what the reviewers of a pull request are told', () => {
     lab = await startGitHubLab({ repositories: [{ name: 'acme/app', files: BASE }] });
     const value = { summary: 'Read.', findings: [], recommendations: [], confidence: 1 };
     model = await startModelServer(openAi, () => ({ value }));
-    const { mesh, end } = await testNode({
+    const { mesh, end } = await testInstall({
       generals: REVIEWERS.map((name) => `${name}-general`),
       env: { GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token, OPENAI_API_KEY: 'key' },
       overrides: {

@@ -7,7 +7,7 @@ import { scriptCheck } from '../fakes/findings-check.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { NODE, testNode } from './mesh.ts';
+import { NODE, testInstall } from './mesh.ts';
 
 const REPOSITORY = 'acme/app';
 
@@ -48,7 +48,7 @@ describe('a reviewer with tools, a model and GitHub', () => {
     model.on({ hasToolResult: true }, { content: JSON.stringify(ANSWER) });
     await model.start();
     lab = await startGitHubLab({ repositories: [{ name: REPOSITORY, files: { 'README.md': '# App\n' } }] });
-    const made = await testNode({
+    const made = await testInstall({
       generals: ['code-review-general'],
       env: { GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token, OPENAI_API_KEY: 'key', OPENAI_BASE_URL: `${model.url}/v1` },
       overrides: {

@@ -6,7 +6,7 @@ import { buildEventId } from '../../protocols/ids.ts';
 import { type HeldRefusal, heldRefusal } from '../support/broken-server.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { NODE, testNode } from './mesh.ts';
+import { AGENTS, NODE, testInstall } from './mesh.ts';
 
 const ISSUE = exampleWebhooks().find(({ event }) => event === 'issues') as Webhook;
 const SETTLE_MS = 120_000;
@@ -19,7 +19,7 @@ describe('sessions that people pause, resume and end', () => {
   before(async () => {
     // Other events of the same subject wait behind the first execution.
     refusing = await heldRefusal();
-    const made = await testNode({
+    const made = await testInstall({
       generals: ['triage-general'],
       env: { OPENAI_BASE_URL: refusing.url, OPENAI_API_KEY: 'test' },
       overrides: {
@@ -64,10 +64,10 @@ describe('sessions that people pause, resume and end', () => {
     assert.deepEqual(await client.deadLetters(), [], 'what a person ended is no dead letter to look at');
     assert.equal(await outcome(held), undefined);
 
-    const child = mesh.child(NODE);
+    const child = mesh.child(AGENTS);
     child?.signal('SIGKILL');
     await child?.exited;
-    mesh.start(NODE);
+    mesh.start(AGENTS);
     await waitFor('it to be in hand again', async () => (await stateOf(held)) === 'paused', SETTLE_MS);
     await client.orderSession({ id: held, order: 'steer', text: 'mind the cache', by: 'ada' });
     const view = await client.session({ id: held });

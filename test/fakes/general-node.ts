@@ -23,6 +23,7 @@ import { cardOf, peerNamed } from './cards.ts';
 import type { OutsideWorld } from './effect-world.ts';
 import { meshEvent } from './events.ts';
 import { fakeIdentity } from './fake-identity.ts';
+import { assertCounts, rightsOf } from './honest-replica.ts';
 import { countingMeter, ManualClock, manualRuntime, settled } from './manual-runtime.ts';
 import { MemoryDisk } from './memory-disk.ts';
 
@@ -80,6 +81,8 @@ export interface BootOptions {
   readonly borrowed?: (parts: Pick<AgentParts, 'journal' | 'tables' | 'runtime'>) => BorrowedGenerals;
 }
 
+const ALL_GENERALS = { roles: ['general'], generals: ['*'] };
+
 let boots = 0;
 
 /** Starts one process with generals: the real role and the real log on an in-memory disk. */
@@ -100,7 +103,9 @@ export async function bootGeneral(options: BootOptions = {}) {
   const replica = new Replica({ card, waitingRows: 0 }, parts);
   await replica.start();
   const notes: { readonly to: string; readonly note: Note }[] = [];
-  const journal = mortal(replica, options.death);
+  const journal = mortal(replica, options.death, (record) =>
+    assertCounts(record, options.borrowed || options.applied ? ALL_GENERALS : rightsOf(card)),
+  );
   const adapters = options.adapters ?? (options.world && { comment: options.world.adapter() });
   const effects = adapters && assembleEffects({ self: card.peer }, { adapters, journal, tables: disk, runtime, meter });
   const defaults = defaultParts(card);
@@ -161,7 +166,11 @@ export async function bootGeneral(options: BootOptions = {}) {
 export type GeneralNode = Awaited<ReturnType<typeof bootGeneral>>;
 
 /** Wraps the journal so that a dead process waits forever: it does nothing more, and nothing learns of it. */
-function mortal(replica: Replica, death: Death | undefined): Journal & { die(): void; isAlive(): boolean } {
+function mortal(
+  replica: Replica,
+  death: Death | undefined,
+  check: (record: MeshRecord) => void,
+): Journal & { die(): void; isAlive(): boolean } {
   let isAlive = true;
   let count = 0;
   const forever = () => {
@@ -173,6 +182,7 @@ function mortal(replica: Replica, death: Death | undefined): Journal & { die(): 
       return replica.epoch;
     },
     append: async (record) => {
+      check(record);
       count += 1;
       if (!isAlive || (death?.when === 'before' && death.record === count)) return forever();
       const isLast = death?.when === 'after' && death.record === count;

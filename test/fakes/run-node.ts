@@ -1,8 +1,14 @@
+import { findRecordProblem } from '../../roles/policy/record-rights.ts';
 import type { JobSpec } from '../../roles/ports/runs/jobs.ts';
+import type { Journal } from '../../roles/ports/store/journal.ts';
+import { loadOpenRunRows } from '../../roles/replica/queries/open-runs.ts';
+import { buildNextRequest } from '../../roles/replica/queries/run-request.ts';
+import type { Replica } from '../../roles/replica/replica.ts';
 import { RunController } from '../../roles/runs/controller.ts';
 import { RunDriver, type RunDriverParts } from '../../roles/runs/driver.ts';
 import { RunLeadership } from '../../roles/runs/run-leadership.ts';
 import { FakeJobs } from './fake-jobs.ts';
+import { assertCounts } from './honest-replica.ts';
 import { type ManualRuntime, seeded } from './manual-runtime.ts';
 import { memberOf } from './members.ts';
 import { keeperOf, MemoryBlobs } from './memory-blobs.ts';
@@ -20,6 +26,10 @@ export interface RunNodeOptions {
   readonly between?: (parts: RunDriverParts) => RunDriverParts;
   readonly prepare?: RunDriverParts['prepare'];
   readonly seed?: number;
+  /** Roles of its credential. Default: only orchestrator. */
+  readonly roles?: readonly string[];
+  /** No general requests the next attempt of a run. */
+  readonly isGeneralAway?: boolean;
 }
 
 /** Starts the only orchestrator of a cluster, with a real log: it admits runs and drives them. */
@@ -29,7 +39,18 @@ export async function runNode(options: RunNodeOptions = {}) {
     ...(options.disk && { disk: options.disk }),
     ...(options.runtime && { runtime: options.runtime }),
   });
-  const { card: self, replica: journal, disk: tables, runtime } = node;
+  const { card: self, replica, disk: tables, runtime } = node;
+  const rights = { roles: options.roles ?? self.roles, generals: ['*'] };
+  const journal: Journal = {
+    epoch: replica.epoch,
+    read: (position) => replica.read(position),
+    onCommit: (listener) => replica.onCommit(listener),
+    append: (record) => {
+      assertCounts(record, rights);
+      return replica.append(record);
+    },
+  };
+  if (!options.isGeneralAway) await playGeneral(replica);
   const lead = { is: true, tell: () => {} };
   const leadership = {
     isLeader: () => lead.is,
@@ -60,6 +81,7 @@ export async function runNode(options: RunNodeOptions = {}) {
     tables,
     runtime,
     jobs,
+    mayAppend: (record) => findRecordProblem(record, rights) === undefined,
     blobs: keeperOf(blobs),
     redact: (text) => text.replaceAll('hunter2', '[hidden]'),
     prepare: options.prepare ?? (async (_, token) => ({ ...prepared, secrets: { TOKEN: token } })),
@@ -82,6 +104,20 @@ export async function runNode(options: RunNodeOptions = {}) {
       lead.tell();
     },
   };
+}
+
+/** Writes what the general of an interrupted run does. */
+async function playGeneral(journal: Replica): Promise<void> {
+  const requestNext = async () => {
+    for (const row of await loadOpenRunRows(journal.tables))
+      if (row.interrupted) await journal.append(await buildNextRequest(row, row.interrupted.lost, { journal }));
+  };
+  journal.onCommit((entries) => {
+    // A crashed disk accepts nothing more.
+    if (entries.some(({ decoded }) => decoded.ok && decoded.record.type === 'run-admitted'))
+      requestNext().catch(() => {});
+  });
+  await requestNext();
 }
 
 export const KEEP_MS = 60_000;

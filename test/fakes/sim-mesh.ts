@@ -10,12 +10,13 @@ import { MeshRoster } from '../../roles/membership/roster.ts';
 import { Orchestrator, type OrchestratorOptions } from '../../roles/orchestrator/orchestrator.ts';
 import type { Dispatcher } from '../../roles/ports/mesh/dispatcher.ts';
 import { loadEventHistory, loadFacts } from '../../roles/replica/queries/event-histories.ts';
-import { Replica } from '../../roles/replica/replica.ts';
+import type { Replica } from '../../roles/replica/replica.ts';
 import type { EventHistory } from '../../roles/replica/tables/event-history.ts';
 import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { cardOf } from './cards.ts';
 import { fakeIdentity } from './fake-identity.ts';
 import { GossipBus } from './gossip-bus.ts';
+import { HonestReplica } from './honest-replica.ts';
 import { countingMeter, ManualClock, type ManualRuntime, manualRuntime, settled } from './manual-runtime.ts';
 import { MemoryDisk } from './memory-disk.ts';
 import { SimGeneral } from './sim-general.ts';
@@ -176,7 +177,7 @@ export class SimMesh {
   #build(card: NodeCard, runtime: ManualRuntime, disk: MemoryDisk): Boot {
     const meter = countingMeter();
     const identity = fakeIdentity(card.peer);
-    const replica = new Replica(
+    const replica = new HonestReplica(
       { card, waitingRows: 0 },
       { disk, tables: disk, identity, runtime, projections: PROJECTIONS, meter, redact: (text: string) => text },
     );
@@ -205,14 +206,7 @@ export class SimMesh {
   async #start(node: SimNode): Promise<void> {
     await node.boot.replica.start();
     // The card comes first, because absent nodes are remembered by it.
-    await node.boot.replica.append({
-      v: 1,
-      type: 'general-status',
-      at: 0,
-      cluster: 'none',
-      general: 'none',
-      status: 'active',
-    });
+    await node.boot.replica.append({ v: 1, type: 'card', at: Math.round(node.runtime.wall()), card: node.card });
     await node.boot.orchestrator?.start();
     node.boot.announcer.start();
     await this.#connect(node);

@@ -5,6 +5,7 @@ import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { Permission } from '../../protocols/repositories/permission.ts';
 import { Permissions } from '../../roles/people/permissions.ts';
 import { computeEventTextHash } from '../../roles/policy/development.ts';
+import { mayVouch } from '../../roles/policy/record-rights.ts';
 import { rendezvousOrder } from '../../roles/policy/rendezvous.ts';
 import { conversationRecord } from '../fakes/agent-records.ts';
 import { issueEvent } from '../fakes/events.ts';
@@ -24,7 +25,7 @@ function okOf(association: MeshEvent['authorassociation'], body = '/mindmesh ok'
 }
 
 /** Returns a mesh with an orchestrator without a token, and two nodes with one. */
-async function meshWith(answers: { readonly gen1: Answer; readonly gen2: Answer }) {
+async function meshWith(answers: { readonly gen1: Answer; readonly gen2: Answer }, generalOnly?: string) {
   const mesh = new SimMesh(only({ generals: ['triage'] }));
   await mesh.add('agg', { roles: ['aggregator'] });
   await mesh.add('orc', { roles: ['orchestrator'] });
@@ -32,7 +33,7 @@ async function meshWith(answers: { readonly gen1: Answer; readonly gen2: Answer 
   const now: Record<'gen1' | 'gen2', Answer> = { ...answers };
   for (const name of ['gen1', 'gen2'] as const) {
     const { card, runtime, disk, boot } = await mesh.add(name, {
-      roles: ['general'],
+      roles: name === generalOnly ? ['general'] : ['aggregator', 'general'],
       offers: ['triage-general'],
       asksGitHub: true,
     });
@@ -45,7 +46,7 @@ async function meshWith(answers: { readonly gen1: Answer; readonly gen2: Answer 
     const parts = { forge: { permission }, journal: boot.replica, tables: disk, roster: boot.roster, runtime };
     await new Permissions(
       { self: card.peer, org: card.org },
-      { ...parts, readOverrideFacts: () => assert.fail('no comment is an override') },
+      { ...parts, mayVouch, readOverrideFacts: () => assert.fail('no comment is an override') },
     ).start();
   }
   const told = {
@@ -53,7 +54,7 @@ async function meshWith(answers: { readonly gen1: Answer; readonly gen2: Answer 
     status: 'ready_for_dev',
     textHash: computeEventTextHash(ISSUE) ?? '',
   } as const;
-  await mesh.append('agg', conversationRecord(1, told));
+  await mesh.append('gen1', conversationRecord(1, told));
   await mesh.advance(3_000);
   const [first, second] = rendezvousOrder(
     ISSUE.id,
@@ -114,4 +115,15 @@ test('permissions / a member’s comment without a command / is decided at once,
   const { decide, asked } = await meshWith({ gen1: 'never', gen2: 'never' });
   assert.ok((await decide(okOf('MEMBER', 'I have it too.'))).ms < 1_000);
   assert.deepEqual(asked, []);
+});
+
+test('permissions / turns / a node that is only a general has none, because its answer would not count', async () => {
+  for (const [general, other] of [
+    ['gen1', 'gen2'],
+    ['gen2', 'gen1'],
+  ]) {
+    const { decide, asked } = await meshWith({ gen1: undefined, gen2: undefined }, general);
+    assert.ok((await decide(okOf('CONTRIBUTOR'))).ms < 1_000);
+    assert.deepEqual(asked, [other]);
+  }
 });

@@ -8,6 +8,7 @@ import type { Permission } from '../../protocols/repositories/permission.ts';
 import { buildExplainView } from '../../roles/operator/events/explain-view.ts';
 import { createReplayEvent } from '../../roles/operator/events/replay.ts';
 import { Permissions } from '../../roles/people/permissions.ts';
+import { mayVouch } from '../../roles/policy/record-rights.ts';
 import { pullRequestEvent } from '../fakes/events.ts';
 import { SimMesh } from '../fakes/sim-mesh.ts';
 import { only } from '../fakes/sim-orchestration.ts';
@@ -48,7 +49,7 @@ async function startMesh(answers: Record<string, Answer>, nodes = { withCredenti
     if (i < nodes.asking)
       await new Permissions(
         { self: card.peer, org: card.org },
-        { ...parts, readOverrideFacts: () => assert.fail('no comment is an override') },
+        { ...parts, mayVouch, readOverrideFacts: () => assert.fail('no comment is an override') },
       ).start();
   }
   await mesh.advance(3_000);

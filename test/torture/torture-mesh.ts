@@ -4,6 +4,7 @@ import type { Launcher } from '../../daemon/dev/child.ts';
 import { DevMesh } from '../../daemon/dev/mesh.ts';
 import { type DevNode, nodeFilePaths, type PlannedNode } from '../../daemon/dev/plan.ts';
 import { GENERALS } from '../../protocols/generals.ts';
+import { requireCredentials } from '../support/required-credentials.ts';
 import type { Chance } from './chance.ts';
 import { ChaosProxy } from './chaos-proxy.ts';
 import type { Outside } from './outside.ts';
@@ -58,6 +59,7 @@ export async function prepareMesh(
     overrides: OVERRIDES,
     env: { OPENAI_API_KEY: '', OPENAI_BASE_URL: '', OUTSIDE_TOKEN: outside.token },
   });
+  await requireCredentials(mesh.nodes.map((node) => nodeFilePaths(node.dir).config));
   const proxies: ChaosProxy[] = [];
   const portTo = async (from: PlannedNode, to: PlannedNode) => {
     const proxy = new ChaosProxy(to.meshPort, { chance: chance.branch(`${from.name} to ${to.name}`) });

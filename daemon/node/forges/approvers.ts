@@ -4,12 +4,14 @@ import type { PeopleOptions } from '../../../roles/orchestrator/people.ts';
 import { Permissions, type PermissionsParts } from '../../../roles/people/permissions.ts';
 import type { ApproverOptions } from '../../../roles/policy/approvers.ts';
 import { toMentionedLogin } from '../../../roles/policy/mentions.ts';
+import { mayVouch } from '../../../roles/policy/record-rights.ts';
 import type { Platform } from '../../../roles/ports/forge/platform.ts';
 import { loadCodeKey } from '../../../roles/replica/queries/code-key.ts';
 import { matchesRepository, restrictsRepository } from '../../../roles/text/patterns/glob.ts';
 import type { Config } from '../../config/config.ts';
 import type { Core } from '../core.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
+import { findRights } from '../orgs/org-nodes.ts';
 
 const LOGIN_LOOKUP_INTERVAL_MS = 60_000;
 
@@ -82,7 +84,12 @@ export function composePermissions(approvers: ApproverOptions, core: Core): Life
     const { createOverrideReader } = await import('../../../roles/general/review/overrides/read-facts.ts');
     return createOverrideReader({ ...parts, redact, threads: await client.loadThreads() })(event, signal);
   };
-  const permissions = new Permissions({ self: card.peer, org: card.org, approvers }, { ...parts, readOverrideFacts });
+  const isVouching: PermissionsParts['mayVouch'] = (node) =>
+    journal.writers.requirement === undefined || mayVouch(findRights(journal, node.peer) ?? node);
+  const permissions = new Permissions(
+    { self: card.peer, org: card.org, approvers },
+    { ...parts, readOverrideFacts, mayVouch: isVouching },
+  );
   return { name: 'permissions', start: () => permissions.start(), stop: () => permissions.stop() };
 }
 

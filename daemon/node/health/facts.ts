@@ -1,13 +1,13 @@
 import { SOURCES } from '../../../protocols/names.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import type { ConcernFacts } from '../../../roles/operator/concerns/concern.ts';
-import { listLocallyRouted } from '../../../roles/operator/concerns/work.ts';
+import { listLocallyRouted, STRANDED_RUN_MS } from '../../../roles/operator/concerns/work.ts';
 import { listStalledReviews } from '../../../roles/operator/reviews/review-view.ts';
 import { countDeadLetters } from '../../../roles/operator/work/dead-letters.ts';
 import { buildLockLines, findContestedBranches } from '../../../roles/operator/work/lock-lines.ts';
 import { countWaitingTasks } from '../../../roles/operator/work/waiting-work.ts';
 import { getAlertDecision, listLimitedAlerts } from '../../../roles/replica/queries/incidents.ts';
-import { loadOpenRuns } from '../../../roles/replica/queries/open-runs.ts';
+import { listStrandedRuns, loadOpenRuns } from '../../../roles/replica/queries/open-runs.ts';
 import { findSettingsConcerns } from '../../config/concerns.ts';
 import { listEnabledWrites } from '../../config/sections/effects.ts';
 import { filterInvited } from '../../credentials/invites.ts';
@@ -97,6 +97,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
     refusedJoins: await parts.refusedJoins.list(),
     revocation: findOwnRevocation(core),
     refusal: mesh.refusal() ?? findOwnCredentialGap(core) ?? findPartnerCredentialGap(core),
+    failingWork: core.failingWork.concerns(core.redact),
     bareAgents: roles.runs?.isBare === true,
     closed,
   };
@@ -111,6 +112,7 @@ export async function collectWorkFacts({ core, queries }: HealthParts): Promise<
   const startsAt = oldest && getAlertDecision(oldest.eventId, tables)?.startsAt;
   return {
     contested: findContestedBranches(buildLockLines(await loadOpenRuns(tables))),
+    strandedRuns: await listStrandedRuns(runtime.wall() - STRANDED_RUN_MS, tables),
     waiting: await countWaitingTasks(roster.members(), { journal, tables }),
     retentionHolds: core.retention.holds(),
     deadLetters: await countDeadLetters(tables),

@@ -47,7 +47,10 @@ export function createIntroductionStep({
     const recording =
       replica.lacksCredential || isForgotten(card.peer, replica.tables) ? introduce() : Promise.resolve();
     recording.catch((error: unknown) =>
-      runtime.log.warn({ problem: errorMessage(error) }, 'cannot record the card of this node; will retry'),
+      runtime.log.warn(
+        { problem: errorMessage(error), retryMs: CHECK_INTERVAL_MS },
+        'cannot record the card of this node; will retry',
+      ),
     );
     cancel = runtime.after(CHECK_INTERVAL_MS, check, 'poll');
   };

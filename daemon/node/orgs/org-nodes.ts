@@ -133,7 +133,10 @@ export function createRequireCredentialsStep({ org }: Config, core: Core): Lifec
   const watch = () => {
     check()
       .catch((error: unknown) =>
-        runtime.log.warn({ problem: errorMessage(error) }, 'cannot apply org.requireCredentials; will retry'),
+        runtime.log.warn(
+          { problem: errorMessage(error), retryMs: CHECK_INTERVAL_MS },
+          'cannot apply org.requireCredentials; will retry',
+        ),
       )
       .finally(() => {
         cancel = runtime.after(CHECK_INTERVAL_MS, watch, 'poll');

@@ -3,8 +3,8 @@ import type { RunTask } from '../../../protocols/work/run.ts';
 import { parseRepositoryUrl } from '../../../roles/policy/run-branch.ts';
 import type { Platforms } from '../../../roles/ports/forge/platform.ts';
 import { findRunByToken } from '../../../roles/replica/queries/open-runs.ts';
+import { loadRunRequest } from '../../../roles/replica/queries/run-request.ts';
 import { isHostedAt, type RepositoryGrant, resolveGrant } from '../../../roles/runs/repository-grants.ts';
-import { loadRunRequest } from '../../../roles/runs/start-job.ts';
 import type { Core } from '../core.ts';
 import type { LentRuns } from './lent-runs.ts';
 

@@ -52,6 +52,7 @@ export async function composeRuns(
       jobs: host.jobs,
       redact,
       seal: lent.seal,
+      mayAppend: (record) => journal.mayAppend(record),
       prepare: composeJobSpecs(config, { platform: core.platform, gatewayUrl, lent }),
       secret: () => secrets.learn(randomBytes(32).toString('base64url')),
     },

@@ -70,7 +70,10 @@ export class DamageWatch {
   scrub(): Promise<void> {
     this.#scrubbing ??= this.#round()
       .catch((error: unknown) =>
-        this.#parts.log.warn({ problem: errorMessage(error) }, 'cannot verify the store; will retry'),
+        this.#parts.log.warn(
+          { problem: errorMessage(error), retryMs: SCRUB_INTERVAL_MS },
+          'cannot verify the store; will retry',
+        ),
       )
       .finally(() => {
         this.#scrubbing = undefined;

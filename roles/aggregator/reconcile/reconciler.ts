@@ -157,7 +157,10 @@ export class Reconciler {
     try {
       await this.#compareDue();
     } catch (error) {
-      runtime.log.warn({ problem: asMeshError(error).message }, 'cannot list the connected repositories; will retry');
+      runtime.log.warn(
+        { problem: asMeshError(error).message, retryMs: RECONCILE_INTERVAL_MS },
+        'cannot list the connected repositories; will retry',
+      );
     }
     const waits = [...this.#watches.values()].map(({ dueAt }) => dueAt - runtime.monotonic());
     this.#schedule(Math.max(FOLLOW_UP_MS, Math.min(RECONCILE_INTERVAL_MS, ...waits)));

@@ -86,7 +86,7 @@ export class RevocationWatch {
       await cancelRevokedTasks(options, this.#parts);
     } catch (error) {
       this.#parts.runtime.log.warn(
-        { problem: errorMessage(error) },
+        { problem: errorMessage(error), retryMs: START_DELAY_MS },
         'cannot cancel the tasks of a removed partner; will retry',
       );
       this.#schedule(START_DELAY_MS);

@@ -53,7 +53,7 @@ export class ReturningTasks {
       await work();
     } catch (error) {
       this.#parts.log.warn(
-        { eventId, slot, problem: errorMessage(error) },
+        { eventId, slot, problem: errorMessage(error), retryMs: Number.POSITIVE_INFINITY },
         'cannot resume a returned task; will retry when this node restarts',
       );
     }

@@ -60,8 +60,12 @@ export const WAITS: Readonly<Record<WaitKind, WaitRule>> = {
   partner: { isOver: (task, { isDecided }) => isDecided?.(task) ?? true },
   run: {
     wakes: (record) => (record.type === 'run-ended' ? { eventId: record.eventId, slot: record.slot } : undefined),
+    isNews: (record) => record.type === 'run-admitted',
     // The row of a replicated record may appear a little later than its commit.
-    isOver: ({ eventId, slot }, { tables }) => getRow(tables, 'runs', tableKey(eventId, slot))?.ended !== undefined,
+    isOver: ({ eventId, slot }, { tables }) => {
+      const row = getRow(tables, 'runs', tableKey(eventId, slot));
+      return row?.ended !== undefined || (row?.requested !== undefined && row.interrupted !== undefined);
+    },
   },
   children: {
     isNews: (record) => 'eventId' in record && isQuestionSubject(record.eventId ?? ''),

@@ -48,6 +48,9 @@ export interface RefusedJoin {
 /** The facts that the checks of a node read. */
 export interface ConcernFacts {
   readonly self: NodeCard;
+  readonly failingWork?: readonly Concern[];
+  /** Runs without a job, whose general does not request the next one. */
+  readonly strandedRuns?: readonly string[];
   /** The node belongs to `mindmesh dev`. */
   readonly isDemo?: boolean;
   /** Monotonic milliseconds. */

@@ -19,6 +19,7 @@ import {
   checkExpiringKeys,
   checkGiteaCredentials,
   checkGitHubCredentials,
+  checkPermissionLookups,
   checkRefusedKeys,
   checkUnreadableChecks,
 } from './keys.ts';
@@ -55,6 +56,7 @@ import {
   checkLimitedAlerts,
   checkMissingOrchestrator,
   checkOldestOpenEvent,
+  checkStrandedRuns,
   checkUnavailableServices,
   checkUnofferedGenerals,
   checkUnsandboxedAgents,
@@ -95,6 +97,7 @@ const NODE_CHECKS: readonly ConcernCheck[] = [
   checkUnreadableChecks,
   exceptInDemo(checkGitHubCredentials),
   checkGiteaCredentials,
+  checkPermissionLookups,
   checkRefusedDeliveries,
   exceptInDemo(checkMissingSweep),
   exceptInDemo(checkMissingModel),
@@ -122,6 +125,8 @@ const NODE_CHECKS: readonly ConcernCheck[] = [
   checkUnsandboxedAgents,
   checkRefusedJoins,
   checkRefusedInvitees,
+  // Last, because another concern often names its cause.
+  ({ failingWork = [] }) => [...failingWork],
 ];
 
 /** Every node detects these from its roster and connections. They come first, because they explain many others. */
@@ -139,6 +144,7 @@ const ROSTER_CHECKS: readonly ConcernCheck[] = [
 /** Every node detects these from its own tables. */
 const WORK_CHECKS: readonly ConcernCheck[] = [
   checkContestedBranches,
+  checkStrandedRuns,
   checkUnavailableServices,
   checkFailingGenerals,
   checkDeadLetters,

@@ -2,6 +2,7 @@ import type { Concern } from '../../../protocols/api/operator.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
 import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
+import { mayVouch } from '../../policy/record-rights.ts';
 import { type ConcernFacts, error, warning } from './concern.ts';
 
 /** Enough time to replace a key, even over holidays. */
@@ -57,6 +58,19 @@ export function checkGitHubCredentials({ self, members, servesGitHub }: ConcernF
   const problem = `there is no GitHub credential on ${names.join(', ')}: generals there cannot read diffs or write to GitHub`;
   const fix =
     'Set github.app or github.token on those nodes, and restart them. See docs/github.md. If you do not use GitHub, remove its webhook secret (ingest.github.secrets) from the aggregators.';
+  return [warning('github', problem, fix)];
+}
+
+/** Only for GitHub, because an aggregator that serves Gitea always has a token. */
+export function checkPermissionLookups({ self, members, servesGitHub, revocations }: ConcernFacts): Concern[] {
+  if (!servesGitHub || !revocations?.isRequired) return [];
+  const askers = members
+    .map(({ presence }) => presence.card)
+    .filter((card) => card.org === self.org && card.asksGitHub);
+  if (askers.length === 0 || askers.some(mayVouch)) return [];
+  const problem =
+    'only generals have a GitHub credential, and their permission lookups do not count: overrides fail, and private members cannot approve';
+  const fix = 'Set github.app or github.token on the orchestrators too (with Helm, in settings.ops), and restart them.';
   return [warning('github', problem, fix)];
 }
 

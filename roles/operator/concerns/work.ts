@@ -70,6 +70,19 @@ export function checkContestedBranches({ contested = [] }: ConcernFacts): Concer
   );
 }
 
+/** A general that is up needs a second. */
+export const STRANDED_RUN_MS = 30_000;
+
+export function checkStrandedRuns({ strandedRuns = [] }: ConcernFacts): Concern[] {
+  return strandedRuns.map((run) =>
+    warning(
+      'runs',
+      `run ${run} has no job and holds its branch, because its general has not requested the next attempt`,
+      `Start the node of that general, or upgrade it if \`mindmesh peers\` shows a version before 0.3.0. To release the branch instead, run \`mindmesh runs cancel ${run}\`.`,
+    ),
+  );
+}
+
 export function checkUnsandboxedAgents({ bareAgents: isBare = false }: ConcernFacts): Concern[] {
   if (!isBare) return [];
   const problem =

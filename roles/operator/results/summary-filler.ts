@@ -70,8 +70,9 @@ export class SummaryFiller {
   #retryLater(error: unknown): void {
     if (this.#cancelRetry !== undefined) return;
     const { runtime } = this.#parts;
-    runtime.log.warn({ problem: errorMessage(error) }, 'cannot store summaries of events; will retry');
-    this.#cancelRetry = runtime.after(exponentialBackoff(this.#retries++, DELAY_MS, MAX_RETRY_MS), () => {
+    const retryMs = exponentialBackoff(this.#retries++, DELAY_MS, MAX_RETRY_MS);
+    runtime.log.warn({ problem: errorMessage(error), retryMs }, 'cannot store summaries of events; will retry');
+    this.#cancelRetry = runtime.after(retryMs, () => {
       this.#cancelRetry = undefined;
       this.#wake();
     });

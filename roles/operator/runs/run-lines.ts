@@ -16,10 +16,11 @@ export function toRunLine(row: Row<'runs'>, tables: Pick<Tables, 'get'>): RunLin
   const phase: RunPhase =
     (ended && PHASE_BY_OUTCOME[ended.outcome]) ??
     (isPaused ? 'Suspended' : undefined) ??
+    (row.interrupted && 'Pending') ??
     (begun && 'Running') ??
     (admitted && 'Pending') ??
     'Locked';
-  const since = (ended ?? begun ?? admitted ?? requested).at;
+  const since = (ended ?? row.interrupted ?? begun ?? admitted ?? requested).at;
   const run = deriveRunId(eventId, slot);
   const usage = getTaskUsage(row, tables);
   return { run, eventId, slot, attempt, kind, phase, since, repository, branches, cluster, usage };

@@ -100,7 +100,7 @@ export class ChildKeeper {
       this.#due.delete(child);
       await this.#check(child).catch((error: unknown) =>
         this.#parts.runtime.log.error(
-          { eventId: child, problem: errorMessage(error) },
+          { eventId: child, problem: errorMessage(error), retryMs: CHECK_INTERVAL_MS },
           'cannot process a question between generals; will retry',
         ),
       );

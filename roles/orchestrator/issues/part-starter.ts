@@ -56,7 +56,7 @@ export class PartStarter {
       .then(() => this.#beginDuePart(parent))
       .catch((error: unknown) =>
         log.error(
-          { subject: parent, problem: errorMessage(error) },
+          { subject: parent, problem: errorMessage(error), retryMs: Number.POSITIVE_INFINITY },
           'cannot start the next part of a split issue; will retry at the next start of this node',
         ),
       );

@@ -133,7 +133,7 @@ export class PullWatch {
       }
     } catch (error) {
       runtime.log.error(
-        { subject, problem: errorMessage(error) },
+        { subject, problem: errorMessage(error), retryMs: STANDBY_POLL_MS },
         'cannot check whether a pull request needs a repair or proofs; will retry',
       );
       this.#schedule(subject, STANDBY_POLL_MS);

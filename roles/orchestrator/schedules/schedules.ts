@@ -107,7 +107,7 @@ export class Schedules {
     for (const cursor of this.#cursors) {
       await this.#check(cursor).catch((error: unknown) =>
         runtime.log.error(
-          { route: cursor.route.name, problem: errorMessage(error) },
+          { route: cursor.route.name, problem: errorMessage(error), retryMs: MAX_SLEEP_MS },
           'cannot fire a schedule; will retry',
         ),
       );

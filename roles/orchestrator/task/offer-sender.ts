@@ -6,6 +6,7 @@ import type { Permission } from '../../../protocols/repositories/permission.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import type { Offer, OfferReply, Priority } from '../../../protocols/work/dispatch.ts';
 import type { ReviewTeam } from '../../../protocols/work/review-team.ts';
+import { BACKOFF_CAP_MS } from '../../policy/backoff.ts';
 import type { Dispatcher } from '../../ports/mesh/dispatcher.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
 import { PriorityLimiter } from '../priority-limiter.ts';
@@ -81,7 +82,7 @@ export class OfferSender {
     } catch (error) {
       const { eventId } = task.assignment;
       this.#parts.runtime.log.error(
-        { eventId, problem: asMeshError(error).message },
+        { eventId, problem: asMeshError(error).message, retryMs: BACKOFF_CAP_MS },
         'cannot send a task to a node; will retry',
       );
       if (stateIfAssigned(peer, task) !== undefined) task.onReply({ type: 'unreachable' });

@@ -39,7 +39,7 @@ export class AbandonedLogs {
     } catch (error) {
       // A failed write ends the process. The next start, or the next peer that refuses the log, tries again.
       runtime.log.error(
-        { log: key, problem: errorMessage(error) },
+        { log: key, problem: errorMessage(error), retryMs: Number.POSITIVE_INFINITY },
         'cannot reissue the open events of an abandoned log; will retry at the next start',
       );
     }

@@ -91,7 +91,11 @@ export class OwnLog {
     const { redact } = this.#parts;
     const masked = () => maskRecord(record, redact);
     const problem = this.#parts.writers.ownProblem(record, this.log);
-    if (problem !== undefined) throw new MeshError('record-refused', { type: record.type, problem });
+    if (problem !== undefined) {
+      const facts = { type: record.type, problem };
+      this.#parts.runtime.log.warn({ code: 'record-refused', ...facts }, 'this node may not write a record');
+      throw new MeshError('record-refused', facts);
+    }
     if (record.type === 'card') return [this.#appendToChain(checkRecord(this.#withCredential(record)))];
     const checked = encoded === undefined ? checkRecord(masked()) : { record, encoded };
     const isFirst = this.#parts.heads.open(this.log).pending.length === 0;

@@ -53,7 +53,10 @@ export class OpenCount {
     try {
       this.#value = await this.#count();
     } catch (error) {
-      this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot count open events; will retry');
+      this.#parts.runtime.log.warn(
+        { problem: errorMessage(error), retryMs: RECOUNT_MS },
+        'cannot count open events; will retry',
+      );
     }
     if (!this.#stopped) this.#cancel = this.#parts.runtime.after(RECOUNT_MS, () => void this.#recount());
   }

@@ -1,9 +1,10 @@
 import { MeshError } from '../../../protocols/errors.ts';
-import { deriveRunId } from '../../../protocols/work/run.ts';
+import { deriveRunId, type RunId } from '../../../protocols/work/run.ts';
 import type { OpenRun } from '../../policy/run-order.ts';
 import { hashRunToken, parseTokenJob } from '../../policy/run-token.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { getRow, type Row, rangeRows } from '../tables/rows.ts';
+import { getSessionOrders } from './session-orders.ts';
 
 /** A requested run that has not ended, with details for display. */
 export interface OpenRunDetails extends OpenRun, Pick<Row<'runs'>, 'eventId' | 'slot' | 'attempt'> {
@@ -12,6 +13,13 @@ export interface OpenRunDetails extends OpenRun, Pick<Row<'runs'>, 'eventId' | '
   readonly cluster: string;
   /** Wall clock, milliseconds; absent while the run waits. */
   readonly admittedAt?: number;
+}
+
+/** Returns the runs whose general should have requested the next attempt before this time, by the wall clock. */
+export async function listStrandedRuns(before: number, tables: Tables): Promise<RunId[]> {
+  return (await loadOpenRunRows(tables))
+    .filter((row) => (row.interrupted?.at ?? before) < before && getSessionOrders(row, tables).state !== 'paused')
+    .map(({ eventId, slot }) => deriveRunId(eventId, slot));
 }
 
 export async function loadOpenRuns(tables: Tables): Promise<OpenRunDetails[]> {

@@ -59,7 +59,7 @@ export function deriveTransitions(record: MeshRecord, { slots, hasRun = false }:
     case 'run-requested':
       return { run: 'Locked' };
     case 'run-admitted':
-      return { run: 'Pending' };
+      return record.lost === undefined ? { run: 'Pending' } : {};
     case 'run-begun':
       return { run: 'Running' };
     case 'run-ended':

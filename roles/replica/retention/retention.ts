@@ -240,7 +240,10 @@ export class Retention {
     try {
       await this.sweep();
     } catch (error) {
-      this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot drop old records; will retry');
+      this.#parts.runtime.log.warn(
+        { problem: errorMessage(error), retryMs: this.#options.everyMs },
+        'cannot drop old records; will retry',
+      );
     }
   }
 

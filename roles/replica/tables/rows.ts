@@ -347,6 +347,8 @@ export const ROWS = {
       .optional(),
     admitted: z.object({ ...positionFields, at }).optional(),
     begun: z.object({ ...positionFields, at, job: z.string(), tokenHash: z.string() }).optional(),
+    /** The job is gone, and the general has to request the next attempt. */
+    interrupted: z.object({ ...positionFields, at, lost: z.int().nonnegative() }).optional(),
     ended: z.object({ ...positionFields, at, outcome: z.enum(RUN_OUTCOMES) }).optional(),
   }),
   openRuns: z.literal(true),

@@ -5,14 +5,14 @@ import { byType, type EntryOf, type Projection, put, type RowReader, remove } fr
 import type { Row } from './rows.ts';
 
 type RunEntry = EntryOf<'run-requested'> | EntryOf<'run-admitted'> | EntryOf<'run-begun'> | EntryOf<'run-ended'>;
-type RunStages = Pick<Row<'runs'>, 'requested' | 'admitted' | 'begun' | 'ended'>;
+type RunStages = Pick<Row<'runs'>, 'requested' | 'admitted' | 'begun' | 'interrupted' | 'ended'>;
 
 /**
  * Which runs exist and how far each has come. The highest attempt counts, and for each of its stages the oldest record.
  */
 export const RUNS: Projection = {
   name: 'runs',
-  version: 3,
+  version: 4,
   tables: ['runs', 'openRuns'],
   project: byType({
     'run-requested': (entry, rows) => {
@@ -22,7 +22,11 @@ export const RUNS: Projection = {
       const request = { kind, repository, branches, cluster, hasTask, ...(lost && { lost }) };
       return advance(entry, rows, { requested: { ...toStamp(entry), ...request } });
     },
-    'run-admitted': (entry, rows) => advance(entry, rows, { admitted: toStamp(entry) }),
+    'run-admitted': (entry, rows) => {
+      const { lost } = entry.record;
+      const admitted = toStamp(entry);
+      return advance(entry, rows, { admitted, interrupted: lost === undefined ? undefined : { ...admitted, lost } });
+    },
     'run-begun': (entry, rows) => {
       const { job, tokenHash } = entry.record;
       return advance(entry, rows, { begun: { ...toStamp(entry), job, tokenHash } });
@@ -40,6 +44,7 @@ function advance({ record }: RunEntry, rows: RowReader, update: RunStages): read
   const requested = pickOlder(before.requested, update.requested);
   const admitted = pickOlder(before.admitted, update.admitted);
   const begun = pickOlder(before.begun, update.begun);
+  const interrupted = pickOlder(before.interrupted, update.interrupted);
   const ended = pickOlder(before.ended, update.ended);
   const row = {
     eventId,
@@ -48,6 +53,7 @@ function advance({ record }: RunEntry, rows: RowReader, update: RunStages): read
     ...(requested && { requested }),
     ...(admitted && { admitted }),
     ...(begun && { begun }),
+    ...(interrupted && { interrupted }),
     ...(ended && { ended }),
   };
   const isOpen = requested !== undefined && ended === undefined;

@@ -32,6 +32,8 @@ export async function startForge() {
   const admit = (name: string, { login }: GiteaAccount) =>
     owner.request(`PUT /repos/acme/${name}/collaborators/${login}`, { permission: 'write' });
   return {
+    url: server.url,
+    owner,
     listed: LISTED,
     /** Returns the name that mindmesh has for a repository. */
     nameOf,
@@ -62,9 +64,9 @@ export async function startForge() {
       await waitFor('the merge', merge, WAIT_MS);
       return (await owner.request<{ merge_commit_sha: string }>(`GET ${path}`)).merge_commit_sha;
     },
-    async sendPullRequestsTo(url: string): Promise<void> {
+    async sendEventsTo(url: string, events = ['pull_request']): Promise<void> {
       const config = { url, content_type: 'json', secret: WEBHOOK_SECRET };
-      await owner.request('POST /orgs/acme/hooks', { type: 'gitea', active: true, events: ['pull_request'], config });
+      await owner.request('POST /orgs/acme/hooks', { type: 'gitea', active: true, events, config });
     },
     stop: () => server.stop(),
   };

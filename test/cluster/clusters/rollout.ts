@@ -96,7 +96,7 @@ async function plantRollout({ home, eu }: Pair, forge: Forge): Promise<void> {
   const numbers: number[] = [];
   for (const change of CHANGES) numbers.push(await forge.propose(listed, change));
   // Only now, so that nothing is reviewed. The mesh must know the merges, or it could not blame the latest.
-  await forge.sendPullRequestsTo(`${await ingestUrl('mindmesh')}/webhook/gitea`);
+  await forge.sendEventsTo(`${await ingestUrl('mindmesh')}/webhook/gitea`);
   for (const number of numbers) commit = await forge.merge(listed, number);
   const listMerges = async () =>
     (await home.mindmesh<EventLine[]>('events')).filter(({ kind }) => kind === 'pr_merged');

@@ -28,7 +28,7 @@ import type { Border } from '../../../roles/ports/orgs/border.ts';
 import type { Identity, Runtime } from '../../../roles/ports/runtime.ts';
 import type { BlobStore, Blobs } from '../../../roles/ports/store/blobs.ts';
 import { replicateKeys } from '../../../roles/replica/queries/lent-texts.ts';
-import { Replica } from '../../../roles/replica/replica.ts';
+import type { Replica } from '../../../roles/replica/replica.ts';
 import { BlobSync } from '../../../roles/replica/sync/blob-sync.ts';
 import { LogSync } from '../../../roles/replica/sync/log-sync.ts';
 import { Readiness } from '../../../roles/replica/sync/readiness.ts';
@@ -36,6 +36,7 @@ import { PROJECTIONS } from '../../../roles/replica/tables/projections.ts';
 import { listRecordPositions } from '../../../roles/replica/tables/record-positions.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { defaultParts } from '../../fakes/agent-parts.ts';
+import { HonestReplica } from '../../fakes/honest-replica.ts';
 import type { Chance } from '../whole/chance.ts';
 import type { SimDisk } from '../whole/disk.ts';
 import type { SimNetwork } from '../whole/network.ts';
@@ -101,7 +102,7 @@ export async function orgNode(parts: OrgNodeParts): Promise<OrgNode> {
   });
   const meter = SILENT_METER;
   const storage = { disk, tables: disk, projections: PROJECTIONS };
-  const replica = new Replica({ card }, { redact: (text: string) => text, ...storage, identity, runtime, meter });
+  const replica = new HonestReplica({ card }, { redact: (text: string) => text, ...storage, identity, runtime, meter });
   replica.onFatal((error) => parts.isAlive() && parts.ended(errorMessage(error)));
   replica.onCommit((entries) => {
     for (const { decoded, own } of entries) if (parts.isAlive() && decoded.ok) parts.committed(decoded.record, own);

@@ -29,6 +29,7 @@ import type { Route } from '../../../roles/orchestrator/routing/routes.ts';
 import { CommandReplies } from '../../../roles/people/command-replies.ts';
 import { Permissions } from '../../../roles/people/permissions.ts';
 import type { ApproverOptions } from '../../../roles/policy/approvers.ts';
+import { mayVouch } from '../../../roles/policy/record-rights.ts';
 import type { AppliedDefinitions } from '../../../roles/ports/applied-definitions.ts';
 import type { EffectAdapters } from '../../../roles/ports/effects.ts';
 import type { Feed } from '../../../roles/ports/forge/feed.ts';
@@ -39,7 +40,7 @@ import type { Identity, Runtime } from '../../../roles/ports/runtime.ts';
 import type { Journal } from '../../../roles/ports/store/journal.ts';
 import type { Tables } from '../../../roles/ports/store/tables.ts';
 import { AppliedSets } from '../../../roles/replica/definitions/applied-sets.ts';
-import { Replica } from '../../../roles/replica/replica.ts';
+import type { Replica } from '../../../roles/replica/replica.ts';
 import { Retention } from '../../../roles/replica/retention/retention.ts';
 import { LogSync, type LogSyncOptions } from '../../../roles/replica/sync/log-sync.ts';
 import { Readiness } from '../../../roles/replica/sync/readiness.ts';
@@ -51,6 +52,7 @@ import { RunLeadership } from '../../../roles/runs/run-leadership.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { defaultParts } from '../../fakes/agent-parts.ts';
 import { peerNamed } from '../../fakes/cards.ts';
+import { HonestReplica } from '../../fakes/honest-replica.ts';
 import { keeperOf } from '../../fakes/memory-blobs.ts';
 import type { Chance } from './chance.ts';
 import type { SimClock } from './clock.ts';
@@ -162,8 +164,12 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
     projections: PROJECTIONS,
     ...(plant === 'stored epoch' && { epochAfter: lastEpoch }),
   };
-  const replica = new Replica(
-    { card, ...(keepMs !== undefined && { keepMs }) },
+  const replica = new HonestReplica(
+    {
+      card,
+      keepMs,
+      rights: optIn && { roles: card.roles, generals: ['*'] },
+    },
     { redact: (text: string) => text, ...storage, identity, runtime, meter },
   );
   replica.onFatal((error) => isAlive && probe.ended(card.name, errorMessage(error)));
@@ -298,7 +304,8 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const people = { self: card.peer, org: card.org, approvers: office?.approvers };
   const reading = card.asksGitHub && forge && { ...common, forge, threads: equipment?.threads, redact: maskSecrets };
   const permissions =
-    reading && new Permissions(people, { ...reading, roster, readOverrideFacts: createOverrideReader(reading) });
+    reading &&
+    new Permissions(people, { ...reading, roster, mayVouch, readOverrideFacts: createOverrideReader(reading) });
   const replies = publishing && new CommandReplies(people, publishing);
   const notifier = publishing && new DevelopmentFailureNotifier({ self: card.peer, cluster: card.cluster }, publishing);
   const publisher = publishing && new ReviewPublisher({ self: card.peer, verdicts: false }, publishing);

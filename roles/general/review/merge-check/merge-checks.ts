@@ -176,7 +176,7 @@ export class MergeChecks {
       },
       (error: unknown) =>
         this.#parts.runtime.log.warn(
-          { problem: asMeshError(error).message },
+          { problem: asMeshError(error).message, retryMs: SWEEP_INTERVAL_MS },
           'cannot list open pull requests to update their checks; will retry',
         ),
     );

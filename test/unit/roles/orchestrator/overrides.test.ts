@@ -1,15 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sharedKey } from '../../../../protocols/effects/effects.ts';
-import { MeshError } from '../../../../protocols/errors.ts';
 import { NODE_LEVEL } from '../../../../protocols/presence.ts';
-import { PERMISSION_ASKED } from '../../../../protocols/repositories/permission.ts';
 import { OVERRIDE_WAIT_MS, type OverrideFacts, type OverrideLookup } from '../../../../protocols/work/override.ts';
 import { AwaitedPermissions } from '../../../../roles/orchestrator/awaited-permissions.ts';
 import { PeopleCommands } from '../../../../roles/orchestrator/people.ts';
 import { Permissions } from '../../../../roles/people/permissions.ts';
 import type { ApproverOptions } from '../../../../roles/policy/approvers.ts';
-import type { Journal } from '../../../../roles/ports/store/journal.ts';
+import { mayVouch } from '../../../../roles/policy/record-rights.ts';
 import { listOverrideRefusals } from '../../../../roles/replica/queries/override-lookups.ts';
 import { listOverrides } from '../../../../roles/replica/queries/overrides.ts';
 import { buildPermissionRecord } from '../../../../roles/replica/queries/permissions.ts';
@@ -102,19 +100,9 @@ test('orchestrator / override / waits for the forge up to its limit, if any node
 test('orchestrator / override / does not wait for a node whose credential cannot record the answer', async () => {
   const { peer, replica, disk: tables, runtime } = await startedNode('me');
   const me = { ...memberOf('me', { roles: ['general'], asksGitHub: true, level: NODE_LEVEL }), peer };
-  const journal: Journal = {
-    epoch: replica.epoch,
-    read: (position) => replica.read(position),
-    onCommit: (listener) => replica.onCommit(listener),
-    append: async (record) => {
-      if (record.type === 'action' && record.actionType === PERMISSION_ASKED)
-        throw new MeshError('record-refused', { type: record.type, problem: 'it has only the role general' });
-      return replica.append(record);
-    },
-  };
   const forge = { permission: async () => 'write' as const };
   const roster = { members: () => [me], onChange: () => {} };
-  const parts = { forge, readOverrideFacts: async () => facts, journal, tables, roster, runtime };
+  const parts = { forge, readOverrideFacts: async () => facts, mayVouch, journal: replica, tables, roster, runtime };
   await new Permissions({ self: peer, org: me.presence.card.org }, parts).start();
   await replica.append({ ...eventRecord(1), at: runtime.wall(), event: EVENT });
   await runtime.advance(1);

@@ -7,6 +7,7 @@ import { deriveRunId, type RunTask, RunTaskSchema } from '../../../../protocols/
 import { hashRunToken, parseTokenJob } from '../../../../roles/policy/run-token.ts';
 import type { JobName } from '../../../../roles/ports/runs/jobs.ts';
 import { tableKey } from '../../../../roles/ports/store/tables.ts';
+import { listStrandedRuns } from '../../../../roles/replica/queries/open-runs.ts';
 import { getRow } from '../../../../roles/replica/tables/rows.ts';
 import type { RunDriverParts } from '../../../../roles/runs/driver.ts';
 import { sessionOrderRecord } from '../../../fakes/agent-records.ts';
@@ -150,6 +151,34 @@ test('runs / driver / a lost job is started again, and the run keeps its turn an
   assert.deepEqual([rowOf(1)?.attempt, rowOf(1)?.requested?.at], [2, AT + 1]);
   assert.equal(rowOf(2)?.admitted, undefined, 'who came later waits on');
   assert.notEqual(jobs.made[0]?.secrets.TOKEN, jobs.made[1]?.secrets.TOKEN);
+  await stop();
+});
+
+test('runs / driver / while its general is away, a run that lost its job keeps its branch and is reported', async () => {
+  const { request, jobs, rowOf, runtime, disk, stop } = await setting({ script: 'sleep 600', isGeneralAway: true });
+  await request(1);
+  await request(2, { branches: ['b1'] });
+  const lostAt = runtime.wall();
+  await jobs.remove(jobOf(1));
+  await runtime.advance(60_000);
+  const admissions = (await recordsOn(disk)).filter((record) => record.type === 'run-admitted');
+  assert.deepEqual(
+    admissions.map(({ lost }) => lost),
+    [undefined, 1],
+  );
+  assert.deepEqual([jobs.made.length, rowOf(2)?.admitted], [1, undefined]);
+  assert.deepEqual(await listStrandedRuns(lostAt, disk), []);
+  assert.deepEqual(await listStrandedRuns(runtime.wall(), disk), [deriveRunId(eventId(1), SLOT)]);
+  await stop();
+});
+
+test('runs / driver / a node that may request the next attempt needs no general, which may be older', async () => {
+  const roles = ['orchestrator', 'general'];
+  const { request, jobs, runtime, stop } = await setting({ script: 'sleep 600', isGeneralAway: true, roles });
+  await request(1);
+  await jobs.remove(jobOf(1));
+  await runtime.advance(10);
+  assert.equal(jobs.made[1]?.name, jobOf(1, 2));
   await stop();
 });
 

@@ -5,6 +5,7 @@ import type { RunEndedRecord, RunRequestedRecord } from '../../../../../protocol
 import { timestamp } from '../../../../../protocols/time.ts';
 import { deriveRunId } from '../../../../../protocols/work/run.ts';
 import { tableKey } from '../../../../ports/store/tables.ts';
+import { buildNextRequest } from '../../../../replica/queries/run-request.ts';
 import { getRow, type Row } from '../../../../replica/tables/rows.ts';
 import type { AgentParts } from '../../../context/agent-parts.ts';
 import { type Analysis, createNoteAnalysis } from '../../../workflow/analysis.ts';
@@ -71,7 +72,12 @@ async function conclude(
   const { eventId, slot, attempt } = context.assignment;
   const run = deriveRunId(eventId, slot);
   const row = getRow(parts.tables, 'runs', tableKey(eventId, slot));
-  if (row?.ended === undefined) return { wait: 'run' };
+  if (row?.ended === undefined) {
+    if (row?.requested === undefined || row.interrupted === undefined) return { wait: 'run' };
+    await parts.journal.append(await buildNextRequest(row, row.interrupted.lost, parts));
+    // A finished step, so that many lost jobs do not look like a crash loop.
+    return { to: 'conclude', state: requestedAttempt };
+  }
   // The run failed in an earlier execution, which this one retries.
   if (row.ended.outcome !== 'done' && requestedAttempt !== attempt) return { to: 'request', state: 0 };
   const ended = await readRecord(row.ended, 'run-ended', parts);

@@ -451,6 +451,30 @@ const cases: readonly Case[] = [
     expected: [['warning', 'work', /^security-general .*failed.* gen\b.* 12 tasks/]],
   },
   {
+    id: 'a run waits for its general, and background work keeps failing',
+    facts: {
+      strandedRuns: ['mm-1'],
+      failingWork: [{ level: 'warning', about: 'work', problem: 'fails', fix: 'Fix the cause.' }],
+    },
+    expected: [
+      ['warning', 'work', /^fails/],
+      ['warning', 'runs', /mm-1 has no job/],
+    ],
+  },
+  ...[
+    { isRequired: true, roles: ['general' as const], isShown: true },
+    { isRequired: false, roles: ['general' as const], isShown: false },
+    { isRequired: true, roles: ['orchestrator' as const], isShown: false },
+  ].map(({ isRequired, roles, isShown }) => ({
+    id: `only the ${roles} can ask GitHub, and credentials are ${isRequired ? 'required' : 'optional'}`,
+    facts: {
+      servesGitHub: true,
+      revocations: { isRequired, digest: undefined },
+      members: [...HEALTHY.members, memberOf('asker', { roles, asksGitHub: true })],
+    },
+    expected: isShown ? [['warning', 'github', /permission lookups/] as const] : [],
+  })),
+  {
     id: 'tasks were given up',
     facts: { deadLetters: 3 },
     expected: [['warning', 'work', /^3 tasks .*dead/]],

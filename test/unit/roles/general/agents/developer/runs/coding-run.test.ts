@@ -8,6 +8,7 @@ import { buildSlotId } from '../../../../../../../protocols/ids.ts';
 import { ManifestSchema } from '../../../../../../../protocols/manifest.ts';
 import type { RunEndedRecord } from '../../../../../../../protocols/records/run-records.ts';
 import { type LastPr, RunTaskSchema } from '../../../../../../../protocols/work/run.ts';
+import { MAX_RESUMES } from '../../../../../../../roles/general/workflow/session.ts';
 import { createRunEvent } from '../../../../../../../roles/operator/runs/run-event.ts';
 import type { ForgePullRequest } from '../../../../../../../roles/ports/forge/forge.ts';
 import { approvalRecord, sessionOrderRecord } from '../../../../../../fakes/agent-records.ts';
@@ -249,4 +250,22 @@ suite('general / coding run', () => {
     assert.ok(second?.type === 'run-requested');
     assert.deepEqual([second.attempt, second.branches], [2, ['feature/task-1-implementation']]);
   });
+});
+
+test('general / coding run / each lost job gets the next attempt with the first request, also across restarts', async () => {
+  let node = await working();
+  await offered(node);
+  const requests = () => recorded(node, 'run-requested');
+  await until('the request', async () => (await requests()).length === 1);
+  const [first] = await requests();
+  for (let attempt = 1; attempt <= MAX_RESUMES + 2; attempt++) {
+    const isRestarted = attempt % 3 === 0;
+    if (isRestarted) node = await bootGeneral({ card: node.card, disk: node.kill() });
+    const about = { eventId: EVENT.id, slot: SLOT, attempt, lost: 3 };
+    await node.replica.append({ v: 1, type: 'run-admitted', at: node.runtime.wall(), ...about });
+    if (isRestarted) await node.general.start();
+    await until('the next request', async () => (await requests()).length > attempt);
+    assert.deepEqual((await requests()).slice(attempt), [{ ...first, attempt: attempt + 1, lost: 3 }]);
+  }
+  assert.deepEqual(await recorded(node, 'failed'), []);
 });
