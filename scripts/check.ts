@@ -22,7 +22,7 @@ const checks: readonly Step[] = [
     args: [join(packages, 'typescript/bin/tsc'), '--noEmit', '-p', 'daemon/dashboard/page'],
   },
   { name: 'unused code', args: [join(packages, 'knip/bin/knip.js'), '--no-progress'] },
-  { name: 'layers', args: ['scripts/run-tests.ts', 'test/layers.test.ts'] },
+  { name: 'layers', args: ['scripts/run-tests.ts', 'test/layers.integration.test.ts'] },
   ...findGenerators().map((file) => ({ name: `${file} is up to date`, args: [file, '--check'] })),
 ];
 

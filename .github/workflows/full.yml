@@ -19,6 +19,7 @@ jobs:
           - developer
           - agents
           - packages
+          - newcomer
           - recipes
           - releases
           - bench

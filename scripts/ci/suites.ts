@@ -9,8 +9,8 @@ export interface Suite {
   /** Calls of `npm run`, for a suite without test files. */
   readonly scripts?: readonly string[];
   readonly tools?: readonly Tool[];
-  /** Whether its files run one at a time. */
-  readonly isSerial?: boolean;
+  /** Variables for the test runner, as `NAME=VALUE`. */
+  readonly env?: readonly string[];
 }
 
 const CLUSTER: readonly Tool[] = ['ip', 'openssl'];
@@ -24,7 +24,16 @@ const PYTHON: readonly Tool[] = [
 const inHost = (...names: readonly string[]) => names.map((name) => `host/${name}`);
 
 const TABLE = {
-  test: { about: 'npm test: what needs only npm packages and git', isGate: true, tests: [''] },
+  test: {
+    about: 'npm test: the fast tests, and one review on a real mesh',
+    isGate: true,
+    tests: ['', 'e2e/one-review.'],
+  },
+  integration: {
+    about: 'real processes and long simulations that need only npm packages and git',
+    isGate: true,
+    tests: ['e2e/', 'journeys/'],
+  },
   journeys: {
     about: 'journeys and contracts on Gitea, the sandbox and Chromium; an upgrade',
     isGate: true,
@@ -95,7 +104,14 @@ const TABLE = {
       '/usr/lib/python3/dist-packages/pip',
     ],
     // Each unpacks and builds hundreds of megabytes on all processors.
-    isSerial: true,
+    env: ['TEST_CONCURRENCY=1'],
+  },
+  newcomer: {
+    about: 'npm start and npm test for another user, path, locale and date, and on a busy machine',
+    tests: ['host/newcomer.'],
+    tools: ['faketime', '/usr/share/i18n/locales'],
+    // One of its tests is a whole run of `npm test`.
+    env: ['TEST_SILENCE_MS=1800000'],
   },
   recipes: {
     about: 'the Action, the GitLab jobs and the hook, on act, gitlab-ci-local and pre-commit',
@@ -161,6 +177,8 @@ export function isSuite(name: string): name is SuiteName {
 
 /** @param file relative to the repository */
 export function suiteOf(file: string): SuiteName {
+  // So that a slow file can stay beside the fast tests of its topic.
+  if (file.endsWith('.integration.test.ts')) return 'integration';
   const matches = SUITE_NAMES.flatMap((name) =>
     (SUITES[name].tests ?? []).filter((start) => file.startsWith(`test/${start}`)).map((start) => ({ name, start })),
   );
@@ -174,11 +192,10 @@ export function filesOf(name: SuiteName, files: readonly string[]): string[] {
 
 /** @param files all test files of the repository */
 export function commandsOf(name: SuiteName, files: readonly string[]): string[][] {
-  const { scripts } = SUITES[name];
+  const { scripts, env = [] } = SUITES[name];
   if (scripts !== undefined) return scripts.map((script) => ['npm', 'run', '--silent', ...script.split(' ')]);
   const script = usesCluster(name) ? 'test:cluster' : 'test';
-  const env = SUITES[name].isSerial ? ['env', 'TEST_CONCURRENCY=1'] : [];
-  return [[...env, 'npm', 'run', '--silent', script, '--', ...filesOf(name, files)]];
+  return [['env', ...env, 'npm', 'run', '--silent', script, '--', ...filesOf(name, files)]];
 }
 
 export function usesCluster(name: SuiteName): boolean {

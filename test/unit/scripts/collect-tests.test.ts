@@ -4,6 +4,8 @@ import { selectTests } from '../../../scripts/collect-tests.ts';
 
 const paths = [
   'test/e2e/dev.test.ts',
+  'test/e2e/one-review.test.ts',
+  'test/unit/c.integration.test.ts',
   'test/host/clone.test.ts',
   'test/cluster/job.test.ts',
   'test/tailnet/join.test.ts',
@@ -24,7 +26,7 @@ const cases = [
       'test/unit/a.test.ts',
       'test/unit/b.test.ts',
       'test/mesh/links.test.ts',
-      'test/e2e/dev.test.ts',
+      'test/e2e/one-review.test.ts',
       'test/layers.test.ts',
     ],
   },
