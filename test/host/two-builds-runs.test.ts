@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { test } from 'node:test';
+import { nodeFilePaths } from '../../daemon/dev/plan.ts';
+import { RunTaskSchema } from '../../protocols/work/run.ts';
+import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { daemonOfRelease } from '../../scripts/surface/daemon-of-release.ts';
+import { testMesh } from '../e2e/mesh.ts';
+import { makeBareRepository, startGitServer } from '../support/git-server.ts';
+import { waitFor } from '../support/wait-for.ts';
+import { needTool } from './need.ts';
+import { processesWith } from './processes-with.ts';
+
+const WAIT_MS = 90_000;
+const MARK = `56${process.pid}.5`;
+const FILE = '.taskmaster/docs/task-1/task.md';
+
+test('host / two builds / a run that 59284aba has stranded continues after the upgrade, and that release agrees', {
+  timeout: 400_000,
+}, async (t) => {
+  needTool('bwrap');
+  const [old = '', current = ''] = [(await daemonOfRelease('59284aba')).args[0], (await releasedDaemon()).args[0]];
+  const dir = await mkdtemp('/var/tmp/mindmesh-runs-');
+  await chmod(dir, 0o711);
+  const writeAgent = (script: string) =>
+    writeFile(join(dir, 'test-agent'), `#!/bin/sh\ncat > /dev/null\n${script}\n`, { mode: 0o755 });
+  await writeAgent(`exec sleep ${MARK}`);
+  const git = await startGitServer(dir);
+  const bare = makeBareRepository(dir, 'acme/platform', { '.taskmaster/tasks/tasks.json': '{"master":{"tasks":[]}}' });
+  const { mesh, end } = await testMesh({
+    launcher: { command: process.execPath, args: [resolve(import.meta.dirname, '../surface/either-build.js')] },
+    env: { PATH: `${dir}:${process.env.PATH}`, MINDMESH_BUILD: old },
+    overrides: { model: { baseUrl: `${git.url}/no-model`, name: 'opus' }, jobs: { agent: 'test-agent' } },
+  });
+  t.after(async () => {
+    await end();
+    await git.close();
+    await rm(dir, { recursive: true, force: true });
+  });
+  const upgrade = async (name: string) => {
+    await mesh.kill(name);
+    mesh.start(name, { MINDMESH_BUILD: current });
+    await mesh.waitUntilReady();
+  };
+  const listProblems = async (name: string) =>
+    (await mesh.status(name)).concerns.filter(({ about }) => about === 'runs' || about === 'log');
+  mesh.startAll();
+  await mesh.waitUntilReady();
+
+  const client = mesh.client('orchestrator');
+  const spec = { repositoryUrl: `${git.url}/acme/platform`, sourceBranch: 'main', githubUser: 'octocat' };
+  const { branch, eventId: id } = await client.wantRun({ task: RunTaskSchema.parse({ kind: 'docs', spec }) });
+  await waitFor('the agent to work', async () => (await processesWith(MARK)) > 0, WAIT_MS);
+  await client.orderSession({ id, order: 'pause' });
+  await waitFor('the agent to end', async () => (await processesWith(MARK)) === 0, WAIT_MS);
+  await writeAgent(`mkdir -p $(dirname ${FILE}) && echo Done. > ${FILE}`);
+  await client.orderSession({ id, order: 'resume' });
+  const { log } = nodeFilePaths(mesh.node('orchestrator').dir);
+  await waitFor('the run to strand', async () => (await readFile(log, 'utf8')).includes('"step":"repeat"'), WAIT_MS);
+
+  await upgrade('orchestrator');
+  const { fix } = await waitFor('a warning', async () => (await listProblems('orchestrator'))[0], WAIT_MS);
+  assert.match(fix, /upgrade/);
+
+  await upgrade('general');
+  await waitFor('the event to settle', async () => (await mesh.client('aggregator').explain(id)).settled, WAIT_MS);
+  assert.equal(execFileSync('git', ['-C', bare, 'show', `${branch}:${FILE}`], { encoding: 'utf8' }), 'Done.\n');
+  // The aggregator is still of the release.
+  for (const name of ['orchestrator', 'aggregator']) {
+    const runs = await mesh.client(name).runs({ all: true });
+    assert.deepEqual(
+      runs.map(({ phase, attempt }) => [phase, attempt]),
+      [['Succeeded', 2]],
+      name,
+    );
+    assert.deepEqual(await listProblems(name), [], name);
+  }
+});
