@@ -7,7 +7,7 @@ import { PLAIN } from '../../daemon/cli/output/paint.ts';
 import { scriptCheck } from '../fakes/findings-check.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { NODE, testInstall } from './mesh.ts';
+import { AGENTS, NODE, testInstall } from './mesh.ts';
 
 const QA = 'quality-assurance-general';
 const WAIT_MS = 90_000;
@@ -72,9 +72,9 @@ test('e2e / experiments / each variant asks its model, also after kill -9, and i
     names.push(await waitFor('the variant', findVariant, WAIT_MS));
   }
   await waitFor('the candidate to be asked', () => asked.includes('candidate'), WAIT_MS);
-  mesh.child(NODE)?.signal('SIGKILL');
-  await mesh.child(NODE)?.exited;
-  mesh.start(NODE);
+  mesh.child(AGENTS)?.signal('SIGKILL');
+  await mesh.child(AGENTS)?.exited;
+  mesh.start(AGENTS);
   killed.resolve();
   const counts = variants.map(({ name }) => names.filter((each) => each === name).length);
   const isCounted = async () => {

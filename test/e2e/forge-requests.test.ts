@@ -5,7 +5,7 @@ import { scriptCheck } from '../fakes/findings-check.ts';
 import { APP } from '../support/github-lab/accounts.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { NODE, testInstall } from './mesh.ts';
+import { NODE, testNode } from './mesh.ts';
 
 const REPOSITORY = 'acme/app';
 /** Relevant to every default reviewer. */
@@ -36,7 +36,7 @@ test('e2e / requests to the forge / the default generals and the publisher of a 
   t.after(() => lab.stop());
   const alice = lab.as('alice');
   await alice.push({ branch: 'login', files: { [PATH]: 'export const login = (a: string, b: string) => a == b;\n' } });
-  const { mesh, end } = await testInstall({
+  const { mesh, end } = await testNode({
     env: { APP_KEY: lab.privateKey, OPENAI_API_KEY: 'key', OPENAI_BASE_URL: `${model.url}/v1` },
     overrides: {
       effects: { comments: 'on', reviews: 'on' },

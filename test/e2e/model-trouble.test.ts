@@ -4,7 +4,7 @@ import { LLMock } from '@copilotkit/aimock';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { NODE, settledStory, testInstall } from './mesh.ts';
+import { AGENTS, NODE, settledStory, testInstall } from './mesh.ts';
 
 const PULL = exampleWebhooks().find(({ event }) => event === 'pull_request') as Webhook;
 const ANSWER = { summary: 'Read.', findings: [], recommendations: [], confidence: 1 };
@@ -67,10 +67,10 @@ describe('a mesh whose model misbehaves', () => {
   it('e2e / model trouble / status and doctor report an assumed context window, which is no concern', async () => {
     does((local) => local.on({ model: 'local' }, { content: JSON.stringify(ANSWER) }));
     await resultOf(await post());
-    const { assumedContexts, concerns } = await mesh.client(NODE).status();
+    const { assumedContexts, concerns } = await mesh.client(AGENTS).status();
     assert.deepEqual(assumedContexts, [{ model: 'openai/local', tokens: 32_768 }]);
     assert.doesNotMatch(JSON.stringify(concerns), /context window/);
-    const check = (await mesh.client(NODE).doctor()).find(({ name }) => name === 'models of openai');
+    const check = (await mesh.client(AGENTS).doctor()).find(({ name }) => name === 'models of openai');
     assert.deepEqual([check?.state, check?.fix?.includes('model.catalog')], ['warning', true]);
   });
 

@@ -57,7 +57,7 @@ test('e2e / node tools / an alert reads MCP servers, and an approved call is mad
   t.after(end);
   mesh.startAll();
   await mesh.waitUntilReady();
-  const checks = (await mesh.client(NODE).doctor()).filter(({ name }) => name.startsWith('tools'));
+  const checks = (await mesh.client(AGENTS).doctor()).filter(({ name }) => name.startsWith('tools'));
   assert.deepEqual(
     checks.slice(0, 2).map(({ state, about }) => [state, about]),
     [

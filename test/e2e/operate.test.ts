@@ -38,6 +38,8 @@ describe('a mesh with two replicas of one general, and one general that no node 
       },
     ];
     const made = await testMesh({
+      // Only then do generals accept an operator's orders.
+      withoutCredentials: true,
       nodes: [
         node('aggregator', 'aggregator'),
         { ...node('orchestrator', 'orchestrator'), overrides: { routes } },

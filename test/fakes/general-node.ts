@@ -103,9 +103,8 @@ export async function bootGeneral(options: BootOptions = {}) {
   const replica = new Replica({ card, waitingRows: 0 }, parts);
   await replica.start();
   const notes: { readonly to: string; readonly note: Note }[] = [];
-  const journal = mortal(replica, options.death, (record) =>
-    assertCounts(record, options.borrowed || options.applied ? ALL_GENERALS : rightsOf(card)),
-  );
+  const rights = options.borrowed || options.applied ? ALL_GENERALS : rightsOf(card);
+  const journal = mortal(replica, options.death, (record) => assertCounts(record, rights));
   const adapters = options.adapters ?? (options.world && { comment: options.world.adapter() });
   const effects = adapters && assembleEffects({ self: card.peer }, { adapters, journal, tables: disk, runtime, meter });
   const defaults = defaultParts(card);

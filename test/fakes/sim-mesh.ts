@@ -8,6 +8,7 @@ import { findSupersedingReview, isReview } from '../../roles/general/tasks/redun
 import { Announcer } from '../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../roles/membership/roster.ts';
 import { Orchestrator, type OrchestratorOptions } from '../../roles/orchestrator/orchestrator.ts';
+import type { WriterRights } from '../../roles/policy/record-rights.ts';
 import type { Dispatcher } from '../../roles/ports/mesh/dispatcher.ts';
 import { loadEventHistory, loadFacts } from '../../roles/replica/queries/event-histories.ts';
 import type { Replica } from '../../roles/replica/replica.ts';
@@ -48,6 +49,7 @@ export interface SimNode {
 export class SimMesh {
   readonly clock = new ManualClock();
   readonly nodes = new Map<string, SimNode>();
+  readonly #rights = new Map<PeerId, WriterRights | undefined>();
   readonly #bus = new GossipBus();
   readonly #options: Partial<OrchestratorOptions>;
   readonly #copying = new Map<string, Promise<void>>();
@@ -56,14 +58,20 @@ export class SimMesh {
     this.#options = options;
   }
 
-  async add(name: string, fields: CardFields = {}): Promise<SimNode> {
+  async add(name: string, fields: CardFields = {}, rights?: WriterRights): Promise<SimNode> {
     const card = cardOf(name, fields);
+    this.#rights.set(card.peer, rights);
     const runtime = manualRuntime({ clock: this.clock, seed: this.nodes.size + 1 });
     const disk = new MemoryDisk();
     const node: SimNode = { card, runtime, disk, isCut: false, boot: this.#build(card, runtime, disk) };
     this.nodes.set(name, node);
     await this.#start(node);
     return node;
+  }
+
+  /** Adds `desk`, whose credential is that of an orchestrator, but which never owns an event. */
+  addDesk(): Promise<SimNode> {
+    return this.add('desk', { roles: ['aggregator'] }, { roles: ['aggregator', 'orchestrator'], generals: [] });
   }
 
   node(name: string): SimNode {
@@ -178,7 +186,7 @@ export class SimMesh {
     const meter = countingMeter();
     const identity = fakeIdentity(card.peer);
     const replica = new HonestReplica(
-      { card, waitingRows: 0 },
+      { card, waitingRows: 0, rights: this.#rights.get(card.peer) },
       { disk, tables: disk, identity, runtime, projections: PROJECTIONS, meter, redact: (text: string) => text },
     );
     const mesh = this.#bus.mesh(card.peer);

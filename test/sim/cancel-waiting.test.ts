@@ -11,11 +11,12 @@ const DEVELOPER = buildSlotId('developer-general');
 /** Returns an event that waits for two generals, after a node that does not own it has cancelled some slots. */
 async function cancelWaiting(slots: readonly string[]): Promise<{ readonly mesh: SimMesh; readonly id: EventId }> {
   const mesh = await meshOf({}, only({ generals: ['triage', 'developer'] }));
+  await mesh.addDesk();
   const id = await mesh.emit(eventAbout('acme/app#7'));
   await mesh.until('both wait', async () => (await mesh.story(id)).distribution?.waiting.length === 2);
   for (const task of selectTasksForOrder(await mesh.story(id), 'cancel').filter(({ slot }) => slots.includes(slot))) {
     for (const record of buildOrderRecords(task, { order: 'cancel', by: 'ada', at: 1 }))
-      await mesh.append('agg', record);
+      await mesh.append('desk', record);
   }
   return { mesh, id };
 }

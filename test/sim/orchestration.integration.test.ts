@@ -139,10 +139,11 @@ test('orchestration / groups / an approval that arrives in the same batch as its
   const mesh = await meshOf({ gen1: 'prod-us' });
   const event = issueEvent({ labels: ['ready-for-dev'] }, { kind: 'issue_updated' });
   const textHash = computeEventTextHash(event) ?? '';
-  mesh.cut('gen1');
-  await mesh.append('gen1', approvalRecord(1, { subject: event.subject, textHash, via: 'cli' }));
-  await mesh.emit(event, 'gen1');
-  await mesh.mend('gen1');
+  await mesh.addDesk();
+  mesh.cut('desk');
+  await mesh.append('desk', approvalRecord(1, { subject: event.subject, textHash, via: 'cli' }));
+  await mesh.emit(event, 'desk');
+  await mesh.mend('desk');
   const story = await mesh.settle(event.id);
   assert.deepEqual(story.distribution?.development, { textHash });
 });

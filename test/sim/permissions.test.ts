@@ -34,7 +34,7 @@ async function meshWith(answers: { readonly gen1: Answer; readonly gen2: Answer 
   for (const name of ['gen1', 'gen2'] as const) {
     const { card, runtime, disk, boot } = await mesh.add(name, {
       roles: name === generalOnly ? ['general'] : ['aggregator', 'general'],
-      offers: ['triage-general'],
+      offers: ['triage-general', 'security-general'],
       asksGitHub: true,
     });
     const permission = async () => {

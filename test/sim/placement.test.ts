@@ -96,7 +96,7 @@ test('placement / a result shows that an older node has a model', async () => {
   const mesh = await start({ old: WITHOUT_MODELS_FIELD, reads: FORGE });
   assert.equal(await hasRecordedModel(mesh.node('orc').disk), false);
   const done = doneRecord(99);
-  await mesh.append('old', { ...done, result: { ...done.result, engine: 'model' } });
+  await mesh.append('old', { ...done, slot: buildSlotId(REVIEWER), result: { ...done.result, engine: 'model' } });
   await mesh.advance(6_000);
   assert.equal(await hasRecordedModel(mesh.node('orc').disk), true);
   assert.deepEqual(await spread(mesh), ['old']);
@@ -273,6 +273,6 @@ test('placement / an alert waits for a model and says so, but not for its cluste
   const { tasks, distribution } = await mesh.story(id);
   assert.deepEqual(tasks, []);
   assert.match(distribution?.waiting[0]?.reason ?? '', /bare in lab is missing a model/);
-  await mesh.add('spare', { ...ALERT_OFFERS, ...MODEL, cluster: 'us' });
+  await mesh.add('spare', { roles: ['general'], ...ALERT_OFFERS, ...MODEL, cluster: 'us' });
   assert.deepEqual(await listWorkers(mesh, id), ['spare', 'spare']);
 });

@@ -24,16 +24,24 @@ async function endOf(mesh: SimMesh, ids: readonly EventId[]): Promise<string[]> 
   return rules.sort();
 }
 
+/** The node of the general is the second aggregator. */
+async function start(): Promise<SimMesh> {
+  const mesh = await meshOf({});
+  await mesh.add('gen1', { roles: ['aggregator', 'general'], offers: ['triage-general'] });
+  await mesh.advance(3_000);
+  return mesh;
+}
+
 const ONCE = ['only', 'same-act'];
 
 test('orchestration / same act / an event stored by two aggregators at once starts its generals once', async () => {
-  const mesh = await meshOf({ gen1: 'prod-us' });
+  const mesh = await start();
   const ids = await Promise.all(['agg', 'gen1'].map((by) => tell(mesh, by)));
   assert.deepEqual(await endOf(mesh, ids), ONCE);
 });
 
 test('orchestration / same act / an event reported again after it was settled starts no generals', async () => {
-  const mesh = await meshOf({ gen1: 'prod-us' });
+  const mesh = await start();
   const first = await tell(mesh, 'agg');
   await mesh.settle(first);
   const second = await tell(mesh, 'gen1');
@@ -41,7 +49,7 @@ test('orchestration / same act / an event reported again after it was settled st
 });
 
 test('orchestration / same act / an owner that is killed between the two reports knows the first one', async () => {
-  const mesh = await meshOf({ gen1: 'prod-us' });
+  const mesh = await start();
   mesh.cut('gen1');
   const hidden = await tell(mesh, 'gen1');
   const seen = await tell(mesh, 'agg');
@@ -53,7 +61,7 @@ test('orchestration / same act / an owner that is killed between the two reports
 });
 
 test('orchestration / same act / both reports exist before there is an owner', async () => {
-  const mesh = await meshOf({ gen1: 'prod-us' });
+  const mesh = await start();
   await mesh.crash('orc');
   const ids = [await tell(mesh, 'agg'), await tell(mesh, 'gen1')];
   await mesh.restart('orc');

@@ -213,14 +213,16 @@ test('tasks / dead letters / a task that no retry can fix becomes one after a si
   );
 });
 
-test('tasks / dead letters / one can be retried from any node, and is then settled again', async () => {
+test('tasks / dead letters / one can be retried from a node that does not own it, and is then settled again', async () => {
   const mesh = await meshOf(TWO);
   const refusal = { type: 'refuse', reason: 'not my kind of work', final: true } as const;
   for (const name of ['gen1', 'gen2']) mesh.general(name).behaviour.answer = refusal;
   const id = await mesh.emit(eventAbout('acme/app#1'));
   assert.equal((await mesh.settle(id)).settled?.outcome, 'dead');
   await mesh.advance(1_000);
-  const { letters } = operatorOn(mesh, 'gen1');
+  await mesh.addDesk();
+  await mesh.advance(1_000);
+  const { letters } = operatorOn(mesh, 'desk');
   const [letter] = (await letters.list({ limit: 10 })).items;
   assert.match(letter?.reason ?? '', /refused the task: not my kind of work/);
   assert.deepEqual([letter?.eventId, letter?.slot, letter?.round], [id, TRIAGE, 0]);
@@ -251,8 +253,9 @@ test('tasks / dead letters / an owner that does not know of the retry cannot set
   behaviour.durationMs = 30_000;
   await operatorOn(mesh, 'orc').letters.retry(id);
   await mesh.advance(1_000);
-  await mesh.append('agg', { v: 1, type: 'settled', at: 0, eventId: id, outcome: 'dead' });
-  await mesh.append('agg', { v: 1, type: 'dead', at: 0, eventId: id, slot: TRIAGE, reason: 'long ago' });
+  await mesh.addDesk();
+  await mesh.append('desk', { v: 1, type: 'settled', at: 0, eventId: id, outcome: 'dead' });
+  await mesh.append('desk', { v: 1, type: 'dead', at: 0, eventId: id, slot: TRIAGE, reason: 'long ago' });
   await mesh.advance(1_000);
   assert.equal(mesh.orchestrator('orc').stats().open, 1);
   assert.equal((await mesh.settle(id)).settled?.outcome, 'done');

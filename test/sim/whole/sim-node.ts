@@ -52,7 +52,7 @@ import { RunLeadership } from '../../../roles/runs/run-leadership.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { defaultParts } from '../../fakes/agent-parts.ts';
 import { peerNamed } from '../../fakes/cards.ts';
-import { HonestReplica } from '../../fakes/honest-replica.ts';
+import { HonestReplica, rightsOf } from '../../fakes/honest-replica.ts';
 import { keeperOf } from '../../fakes/memory-blobs.ts';
 import type { Chance } from './chance.ts';
 import type { SimClock } from './clock.ts';
@@ -74,6 +74,8 @@ import { SimWriter } from './sim-writer.ts';
 
 export interface SimNodeOptions {
   readonly card: NodeCard;
+  /** Generals that its credential names, besides those of the card. */
+  readonly offers: readonly string[];
   readonly mode: Mode;
   /** Milliseconds for which logs keep ended events. Undefined: forever. */
   readonly keepMs: number | undefined;
@@ -168,7 +170,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
     {
       card,
       keepMs,
-      rights: optIn && { roles: card.roles, generals: ['*'] },
+      rights: { roles: card.roles, generals: optIn ? ['*'] : [...options.offers, ...rightsOf(card).generals] },
     },
     { redact: (text: string) => text, ...storage, identity, runtime, meter },
   );

@@ -24,6 +24,7 @@ import type { Trace } from './trace.ts';
 export interface Host {
   /** That of its next process. */
   card: NodeCard;
+  readonly offers: readonly string[];
   readonly identity: Identity;
   disk: SimDisk;
   node: SimNode | undefined;
@@ -125,7 +126,7 @@ export class World {
       aheadMs: () => host.aheadMs,
       probe: this.#probe,
     };
-    const node = simNode({ card, mode, keepMs, plant, optIn }, parts);
+    const node = simNode({ card, offers: host.offers, mode, keepMs, plant, optIn }, parts);
     host.node = node;
     node.start().catch((error: unknown) => {
       if (node.isAlive()) this.#probe.trouble(card.name, 'the node could not start', { error });
@@ -192,6 +193,7 @@ export class World {
     const disk = new SimDisk({ honest }, { clock: this.clock, chance: this.#chance.fork(`disk of ${name}`) });
     return {
       card,
+      offers,
       identity: simIdentity(peer),
       disk,
       node: undefined,
