@@ -9,6 +9,7 @@ import type { HandlerParts } from '../../roles/general/handlers.ts';
 import { AppliedGenerals, type AppliedGeneralsParts } from '../../roles/general/offers/applied-generals.ts';
 import type { Manifests } from '../../roles/general/prompts/manifests.ts';
 import type { AgentHandler } from '../../roles/general/workflow/runner.ts';
+import type { WriterRights } from '../../roles/policy/record-rights.ts';
 import type { EffectAdapters } from '../../roles/ports/effects.ts';
 import type { Forge } from '../../roles/ports/forge/forge.ts';
 import type { Model } from '../../roles/ports/models/model.ts';
@@ -70,6 +71,8 @@ export interface BootOptions {
   readonly sources?: HandlerParts['sources'];
   readonly death?: Death;
   readonly card?: NodeCard;
+  /** Of its credential. Default: what the card offers. */
+  readonly rights?: WriterRights;
   readonly clock?: ManualClock;
   readonly drainMs?: number;
   /** Gets the notes at once, like an owner in the same process. */
@@ -103,7 +106,7 @@ export async function bootGeneral(options: BootOptions = {}) {
   const replica = new Replica({ card, waitingRows: 0 }, parts);
   await replica.start();
   const notes: { readonly to: string; readonly note: Note }[] = [];
-  const rights = options.borrowed || options.applied ? ALL_GENERALS : rightsOf(card);
+  const rights = options.rights ?? (options.borrowed || options.applied ? ALL_GENERALS : rightsOf(card));
   const journal = mortal(replica, options.death, (record) => assertCounts(record, rights));
   const adapters = options.adapters ?? (options.world && { comment: options.world.adapter() });
   const effects = adapters && assembleEffects({ self: card.peer }, { adapters, journal, tables: disk, runtime, meter });

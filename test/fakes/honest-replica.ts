@@ -15,7 +15,7 @@ export function rightsOf({ roles, generals }: NodeCard): WriterRights {
 
 /** Fails the running test, even if the code under test catches all errors. */
 function failTest(problem: string): void {
-  queueMicrotask(() => {
+  process.nextTick(() => {
     throw new Error(`a record of an honest node does not count: ${problem}`);
   });
 }

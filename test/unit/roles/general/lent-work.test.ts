@@ -7,6 +7,7 @@ import { cardOf } from '../../../fakes/cards.ts';
 import { OutsideWorld } from '../../../fakes/effect-world.ts';
 import { issueEvent, pullRequestEvent } from '../../../fakes/events.ts';
 import { bootGeneral, OWNER, offerOf, recordsOn, SECURITY, until } from '../../../fakes/general-node.ts';
+import { rightsOf } from '../../../fakes/honest-replica.ts';
 import { MemoryForge } from '../../../fakes/memory-forge.ts';
 import { ANSWER, ScriptedModel } from '../../../fakes/scripted-model.ts';
 
@@ -54,7 +55,8 @@ test('general / inbox / a node hands back the tasks of generals that it no longe
   await first.general.start();
   await first.general.offer(OWNER, offerOf());
   await until('it has begun', async () => (await recordsOn(first.disk)).length > 0);
-  const next = await bootGeneral({ disk: first.kill(), card: cardOf('node', { offers: ['metrics-general'] }) });
+  const card = cardOf('node', { offers: ['metrics-general'] });
+  const next = await bootGeneral({ disk: first.kill(), card, rights: rightsOf(first.card) });
   await next.general.start();
   await until('it is handed back', async () => (await recordsOn(next.disk)).at(-1)?.type === 'handed-back');
   assert.deepEqual(next.disk.rows('inbox'), []);
