@@ -109,7 +109,7 @@ const TABLE = {
   newcomer: {
     about: 'npm start and npm test for another user, path, locale and date, and on a busy machine',
     tests: ['host/newcomer.'],
-    tools: ['faketime', '/usr/share/i18n/locales'],
+    tools: ['cc', 'faketime', '/usr/share/i18n/locales'],
     // One of its tests is a whole run of `npm test`.
     env: ['TEST_SILENCE_MS=1800000'],
   },

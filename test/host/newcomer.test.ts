@@ -9,6 +9,7 @@ import { type Newcomer, newcomer, type Running, startTyped } from './newcomer.ts
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const NOBODY = 65_534;
+const SHIFT_S = 2 * 365 * 86_400;
 const LOCALE = 'tr_TR.UTF-8';
 /** For the installation of packages, or all tests, with a fifth of a slow machine. */
 const LONG = { timeout: 1_800_000 };
@@ -20,7 +21,7 @@ describe('a newcomer', { timeout: 3 * LONG.timeout }, () => {
   let shiftedDate: readonly string[];
 
   before(() => {
-    for (const tool of ['faketime', '/usr/share/i18n/locales'] as const) needTool(tool);
+    for (const tool of ['cc', 'faketime', '/usr/share/i18n/locales'] as const) needTool(tool);
     home = mkdtempSync('/var/tmp/mindmesh-newcomer-');
     project = join(home, 'My Projects', 'mindmesh main');
     mkdirSync(project, { recursive: true });
@@ -34,7 +35,10 @@ describe('a newcomer', { timeout: 3 * LONG.timeout }, () => {
     const registry = runProgram('npm', ['config', 'get', 'registry']).trim();
     user = { tmp, env: { ...kept, ...account, ...place, npm_config_registry: registry } };
     const [library] = globSync('/usr/lib/*/faketime/libfaketime.so.1');
-    shiftedDate = ['env', `LD_PRELOAD=${library}`, 'FAKETIME=+2y', 'FAKETIME_DONT_FAKE_MONOTONIC=1'];
+    const [source, shim] = [join(import.meta.dirname, 'shift-file-times.c'), join(home, 'shim.so')];
+    runProgram('cc', ['-shared', '-fPIC', '-Wall', '-Werror', `-DSHIFT_S=${SHIFT_S}`, '-o', shim, source, '-ldl']);
+    const faketime = [`FAKETIME=+${SHIFT_S}`, 'FAKETIME_DONT_FAKE_MONOTONIC=1', 'NO_FAKE_STAT=1'];
+    shiftedDate = ['env', `LD_PRELOAD=${shim}:${library}`, ...faketime];
     runProgram('chown', ['-R', `${NOBODY}:${NOBODY}`, home]);
   });
   after(() => rmSync(home, { recursive: true, force: true }));
@@ -68,7 +72,7 @@ describe('a newcomer', { timeout: 3 * LONG.timeout }, () => {
       '[new Date().getUTCFullYear(), process.getuid(), Intl.DateTimeFormat().resolvedOptions().locale].join()';
     const probe = type(...shiftedDate, 'node_modules/.bin/node', '--print', facts);
     await probe.exitCode();
-    const year = new Date(Date.now() + 2 * 365 * 86_400_000).getUTCFullYear();
+    const year = new Date(Date.now() + SHIFT_S * 1_000).getUTCFullYear();
     assert.equal(probe.stdout(), `${year},${NOBODY},tr-TR\n`);
     await assertDemo(type(...shiftedDate, 'npm', 'start'));
   });
