@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite, test } from 'node:test';
@@ -26,7 +26,8 @@ function commandsOf(agent: string): string[] {
       gatewayUrl: 'http://gateway',
     };
     const { files, env } = renderRun(task, settings, { templates });
-    for (const [name, text] of Object.entries(files)) writeFileSync(join(dir, name), text);
+    // As a Job mounts them.
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(dir, name), text, { mode: 0o555 });
     const script = 'source "$CONFIG_DIR/agent.sh"; for i in 1 2; do choose_agent; echo "${command[@]}"; done';
     const places = { CONFIG_DIR: dir, WORKSPACE_DIR: dir, HOME: dir };
     const variables = { PATH: process.env.PATH, ...env, ...places };
@@ -35,6 +36,8 @@ function commandsOf(agent: string): string[] {
       encoding: 'utf8',
       stdio: ['ignore', 'pipe', 'inherit'],
     });
+    const isReadOnly = (file: string) => (statSync(join(dir, file)).mode & 0o200) === 0;
+    assert.deepEqual(globSync('agent/**', { cwd: dir }).filter(isReadOnly), [], 'the next attempt replaces these');
     return output
       .trimEnd()
       .replaceAll(dir, '/config')
