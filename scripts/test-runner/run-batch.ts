@@ -28,7 +28,7 @@ export async function runBatch(batch: Batch, report: Report, interrupted: AbortS
     clearTimeout(timer);
     const ms = results.isOverWithFailure ? CLEANUP_MS : SILENCE_MS;
     timer = setTimeout(() => {
-      results.fail({ name: batch.name, details: `Killed after ${ms / 1_000} s without a result or an exit.` });
+      results.noteKill(`Killed after ${ms / 1_000} s of silence: a test hangs, or left a process or a server running.`);
       kill();
     }, ms);
   };
@@ -87,16 +87,21 @@ class BatchResults {
     });
   }
 
-  fail(failure: Failure): void {
+  noteKill(details: string): void {
+    if (this.isOverWithFailure) this.#output += `${details}\n`;
+    else this.#fail({ name: this.#batch.name, details });
+  }
+
+  #fail(failure: Failure): void {
     this.#hasFailed = true;
     this.#report.fail(failure);
   }
 
   end(): void {
-    if (!this.#hasFailed && !this.#isSuccess) this.fail({ name: this.#batch.name, details: 'The process failed.' });
+    if (!this.#hasFailed && !this.#isSuccess) this.#fail({ name: this.#batch.name, details: 'The process failed.' });
     // A failure can keep the other files of its process from running.
     if (!this.#hasFailed)
-      for (const file of this.#withoutTests) this.fail({ name: `no test ran in ${relative('.', file)}` });
+      for (const file of this.#withoutTests) this.#fail({ name: `no test ran in ${relative('.', file)}` });
     this.#report.endBatch(this.#batch, performance.now() - this.#began, this.#hasFailed ? this.#output : '');
   }
 
@@ -115,14 +120,14 @@ class BatchResults {
     if (this.#killed.aborted || isRepeat || this.#rejectSkipped(test)) return;
     const { cause = details.error } = details.error;
     const text = typeof cause === 'string' ? cause : inspect(cause);
-    if (name === this.#batch.entry) this.fail({ name: this.#batch.name, details: text });
-    else this.fail({ name, where: file && `${relative('.', file)}:${line}`, details: text });
+    if (name === this.#batch.entry) this.#fail({ name: this.#batch.name, details: text });
+    else this.#fail({ name, where: file && `${relative('.', file)}:${line}`, details: text });
   }
 
   /** `skip` and `todo` are true or a reason; a computed reason may be false. */
   #rejectSkipped({ name, skip = false, todo = false }: EventData.TestPass | EventData.TestFail): boolean {
     if (skip === false && todo === false) return false;
-    this.fail({ name: `no test may be skipped or marked as todo: ${name}` });
+    this.#fail({ name: `no test may be skipped or marked as todo: ${name}` });
     return true;
   }
 }
