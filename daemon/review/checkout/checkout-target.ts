@@ -163,7 +163,8 @@ async function readCommits(checkout: Checkout, baseName: string, headName: strin
       `This shallow clone does not contain the merge base of ${headName} and ${baseName}, so the changes of the branch are unknown. Run \`git fetch --unshallow\`, or clone with the full history.`,
     staleBase,
     formatSubmodules((await listDifferences(checkout, ['diff-tree', base, head])).submodules),
-    Boolean(status) && 'Uncommitted changes are not included. To review them, run `mindmesh review` without --base.',
+    Boolean(status) &&
+      'Uncommitted changes are not included. To review them, run `mindmesh review` without --base or --pre-commit.',
   ];
   return {
     change: { kind: 'commits', name: `${baseName}...${headName}`, base: mergeBase, head },

@@ -78,7 +78,7 @@ export function checkStrandedRuns({ strandedRuns = [] }: ConcernFacts): Concern[
     warning(
       'runs',
       `run ${run} has no job and holds its branch, because its general has not requested the next attempt`,
-      `Start the node of that general, or upgrade it if \`mindmesh peers\` shows a version before 0.3.0. To release the branch instead, run \`mindmesh runs cancel ${run}\`.`,
+      `\`mindmesh tasks\` names the node of its task. Start that node, or upgrade it if \`mindmesh peers\` shows a version before 0.3.0. To release the branch instead, run \`mindmesh runs cancel ${run}\`.`,
     ),
   );
 }

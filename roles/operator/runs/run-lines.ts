@@ -2,9 +2,9 @@ import type { RunLine } from '../../../protocols/api/run.ts';
 import type { RunEndedRecord } from '../../../protocols/records/run-records.ts';
 import { deriveRunId, PHASE_BY_OUTCOME, type RunPhase } from '../../../protocols/work/run.ts';
 import type { Journal } from '../../ports/store/journal.ts';
-import type { Tables } from '../../ports/store/tables.ts';
+import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { isSuspended } from '../../replica/queries/session-orders.ts';
-import type { Row } from '../../replica/tables/rows.ts';
+import { getRow, type Row } from '../../replica/tables/rows.ts';
 import { getTaskUsage } from '../../replica/tables/usage.ts';
 
 /** Returns undefined if the first record of the run has not arrived yet. */
@@ -20,7 +20,8 @@ export function toRunLine(row: Row<'runs'>, tables: Pick<Tables, 'get'>): RunLin
     (begun && 'Running') ??
     (admitted && 'Pending') ??
     'Locked';
-  const since = (ended ?? row.interrupted ?? begun ?? admitted ?? requested).at;
+  const paused = isPaused ? getRow(tables, 'session_orders', tableKey(eventId, slot))?.newest : undefined;
+  const since = (ended ?? paused ?? row.interrupted ?? begun ?? admitted ?? requested).at;
   const run = deriveRunId(eventId, slot);
   const usage = getTaskUsage(row, tables);
   return { run, eventId, slot, attempt, kind, phase, since, repository, branches, cluster, usage };
