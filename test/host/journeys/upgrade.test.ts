@@ -8,7 +8,7 @@ import { daemonOfRelease } from '../../../scripts/surface/daemon-of-release.ts';
 import { NEWEST_RELEASE } from '../../../scripts/surface/releases.ts';
 import type { Running } from '../../journeys/terminal.ts';
 import { FINDING } from './scripted-model.ts';
-import { REPOSITORY, Shop } from './shop.ts';
+import { API, REPOSITORY, Shop } from './shop.ts';
 
 /** Tells the new build from the old one in `mindmesh status`. */
 const COMMIT = '1a2b3c4';
@@ -35,6 +35,9 @@ test('journey / upgrade / the newest release is set up', async () => {
 test('journey / upgrade / it reviews a pull request', async () => {
   await shop.openPull('Before the upgrade');
   await shop.awaitComment(BEFORE, FINDING.title);
+  // The check is written once more after the summary, to link to it.
+  const readStatuses = () => shop.alice.request(`GET ${API}/commits/before-the-upgrade/statuses`);
+  await terminal.until('the link of the check', async () => /#issuecomment/.test(JSON.stringify(await readStatuses())));
   await shop.awaitEvents();
   old = { result: await explain(BEFORE), status: await readStatus() };
   assert.notEqual(old.status.commit, COMMIT);
