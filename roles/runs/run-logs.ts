@@ -7,6 +7,7 @@ import type { JobName, Jobs } from '../ports/runs/jobs.ts';
 import type { Blobs } from '../ports/store/blobs.ts';
 import type { Journal } from '../ports/store/journal.ts';
 import { type Tables, tableKey } from '../ports/store/tables.ts';
+import { isSuspended } from '../replica/queries/session-orders.ts';
 import { getRow, type Row } from '../replica/tables/rows.ts';
 import { findMaskableLength } from '../text/secrets/mask-parts.ts';
 import type { Redact } from '../text/secrets/redact.ts';
@@ -74,6 +75,7 @@ export class RunLogs {
   /** For an ended run, returns the saved output. @throws MeshError `not-found` */
   async *read(run: RunRef, { follow, signal }: ReadOptions): AsyncGenerator<string> {
     const aborted = new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
+    yield* this.#explainMissingJob(this.#requireRow(run));
     for (let streamed: JobName | undefined; !signal.aborted; ) {
       // Taken first, so that no change is missed while rows are read.
       const changed = this.#changed.promise;
@@ -91,6 +93,14 @@ export class RunLogs {
       }
       if (!follow) return;
     }
+  }
+
+  /** The output of an attempt is removed with its job. The lines have the form of those of the job's script. */
+  #explainMissingJob(row: Row<'runs'>): readonly string[] {
+    if (row.ended !== undefined) return [];
+    if (isSuspended(row, this.#parts.tables))
+      return ['run: suspended, and the output of its job is not kept. Continue with `mindmesh runs resume`.'];
+    return row.interrupted ? ['run: the job is gone, and its general has not requested the next one yet'] : [];
   }
 
   async *#streamLines(job: JobName, options: ReadOptions): AsyncGenerator<string> {

@@ -89,7 +89,7 @@ export class RunService {
           fix:
             end === undefined
               ? `The run has not finished, and its branch has what it has pushed so far. Follow it with \`mindmesh runs logs -f ${run}\`.`
-              : 'The run ended without storing any. Run `mindmesh runs --all` to see how it ended.',
+              : 'The run ended without storing any. Run `mindmesh runs --all` to see how it ended, and which branch has its commits.',
         },
       );
     const bytes = await this.#parts.blobs.get(name, row.eventId);

@@ -5,6 +5,7 @@ import type { JobName } from '../../../../roles/ports/runs/jobs.ts';
 import { formatAgentOutput } from '../../../../roles/runs/readable-output.ts';
 import { RunLogs } from '../../../../roles/runs/run-logs.ts';
 import type { Redact } from '../../../../roles/text/secrets/redact.ts';
+import { sessionOrderRecord } from '../../../fakes/agent-records.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { eventId, runRequestedRecord, SLOT } from '../../../fakes/records.ts';
 import { runNode } from '../../../fakes/run-node.ts';
@@ -130,4 +131,13 @@ suite('runs / logs', () => {
       '1 tool call, 10 input tokens, 2 output tokens, $0.25',
     ]);
   });
+});
+
+test('runs / logs / a suspended run says why it has no output', async () => {
+  const { logs, replica, runtime, stop } = await setting('sleep 600');
+  await replica.append(sessionOrderRecord(1, { ...run, order: 'pause' }));
+  await runtime.advance(10);
+  const lines = await all(logs.read(run, { follow: false, signal }));
+  assert.match(lines.join(), /^run: suspended.*runs resume/);
+  await stop();
 });
