@@ -40,35 +40,42 @@ async function addOrchestrator(org: Org, more: object): Promise<void> {
   });
 }
 
-testFaults('faults among nodes', [
-  {
-    title: 'one key that runs twice',
-    seenOn: 'orchestrator',
-    problem: /two processes use the node key \w+, .*copy.* and general/,
-    fix: /Stop the duplicate/,
-    cause: (org) => startTwin(org, 'general'),
-    mend: async ({ mesh }) => {
-      twin?.signal('SIGTERM');
-      await twin?.exited;
-      const isBack = async () =>
-        (await mesh.client('orchestrator').peers()).some(({ name, state }) => name === 'general' && state === 'online');
-      await waitFor('the original to count as live', isBack, 60_000);
+testFaults(
+  'faults among nodes',
+  [
+    {
+      title: 'one key that runs twice',
+      seenOn: 'orchestrator',
+      problem: /two processes use the node key \w+, .*copy.* and general/,
+      fix: /Stop the duplicate/,
+      cause: (org) => startTwin(org, 'general'),
+      mend: async ({ mesh }) => {
+        twin?.signal('SIGTERM');
+        await twin?.exited;
+        const isBack = async () =>
+          (await mesh.client('orchestrator').peers()).some(
+            ({ name, state }) => name === 'general' && state === 'online',
+          );
+        await waitFor('the original to count as live', isBack, 60_000);
+      },
     },
-  },
-  {
-    title: 'orchestrators with different routes',
-    seenOn: 'general',
-    problem: /the orchestrators have different routes: aggregator vs\. orchestrator/,
-    fix: /Give every orchestrator the same routes/,
-    cause: (org) => addOrchestrator(org, { routes: ROUTES }),
-    mend: (org) => org.reconfigure('orchestrator', (config) => (config.routes = ROUTES)),
-  },
-  {
-    title: 'orchestrators with different policies',
-    seenOn: 'general',
-    problem: /the orchestrators have different orgs\.yaml: aggregator vs\. orchestrator/,
-    fix: /the same orgs\.yaml\. No restart/,
-    cause: ({ mesh }) => writeFile(join(mesh.node('aggregator').dir, 'orgs.yaml'), PARTNER),
-    mend: ({ mesh }) => writeFile(join(mesh.node('aggregator').dir, 'orgs.yaml'), '# no partners\norgs: {}'),
-  },
-]);
+    {
+      title: 'orchestrators with different routes',
+      seenOn: 'general',
+      problem: /the orchestrators have different routes: aggregator vs\. orchestrator/,
+      fix: /Give every orchestrator the same routes/,
+      cause: (org) => addOrchestrator(org, { routes: ROUTES }),
+      mend: (org) => org.reconfigure('orchestrator', (config) => (config.routes = ROUTES)),
+    },
+    {
+      title: 'orchestrators with different policies',
+      seenOn: 'general',
+      problem: /the orchestrators have different orgs\.yaml: aggregator vs\. orchestrator/,
+      fix: /the same orgs\.yaml\. No restart/,
+      cause: ({ mesh }) => writeFile(join(mesh.node('aggregator').dir, 'orgs.yaml'), PARTNER),
+      mend: ({ mesh }) => writeFile(join(mesh.node('aggregator').dir, 'orgs.yaml'), '# no partners\norgs: {}'),
+    },
+  ],
+  // A node gets another role.
+  { withoutCredentials: true },
+);

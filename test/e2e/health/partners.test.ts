@@ -52,5 +52,9 @@ testFaults(
       },
     },
   ],
-  { overrides: { node: { org: 'acme' }, border: { host: '127.0.0.1', port: await pickPort() } } },
+  // The test creates the keys, as the manual does.
+  {
+    withoutCredentials: true,
+    overrides: { node: { org: 'acme' }, border: { host: '127.0.0.1', port: await pickPort() } },
+  },
 );
