@@ -13,7 +13,8 @@ const SECRET = 's'.repeat(40);
 const DISCONNECT_MS = 60_000;
 
 test('e2e / stalled peers / two of them disconnect no healthy node, and delay no event', async (t) => {
-  const { mesh, end } = await testMesh({ env: { MINDMESH_SECRET: SECRET } });
+  // The stalled peers have no credential, and would be rejected for that first.
+  const { mesh, end } = await testMesh({ env: { MINDMESH_SECRET: SECRET }, withoutCredentials: true });
   t.after(end);
   const listDisconnected = async (name: string): Promise<string[]> => {
     const lines = (await readFile(nodeFilePaths(mesh.node(name).dir).log, 'utf8')).split('\n');
