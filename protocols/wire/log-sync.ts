@@ -90,6 +90,8 @@ const FloorHeaderSchema = z.object({
    * (L10). Absent: as in the last such frame, or none.
    */
   kept: z.array(z.string().max(KEPT_DIGEST_LENGTH)).max(MAX_KEPT_DIGESTS).optional(),
+  /** The last credential among the dropped records, with its position. It applies to the records after them (T2). */
+  shown: z.object({ seq: z.int().nonnegative(), credential: z.string(), issuer: z.string() }).optional(),
 });
 export type FloorHeader = z.infer<typeof FloorHeaderSchema>;
 

@@ -131,6 +131,7 @@ export class Replica implements Journal {
     this.floors = new Floors({
       disk,
       writers,
+      tables: this.#rows,
       heads: this.#heads,
       own: this.#own,
       intake: this.#intake,

@@ -2,11 +2,14 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { LogLengths, MeshRecord } from '../../protocols/records/record.ts';
 import { Retention } from '../../roles/replica/retention/retention.ts';
+import { remove } from '../../roles/replica/tables/projection.ts';
+import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { getRow } from '../../roles/replica/tables/rows.ts';
 import { approvalRecord } from '../fakes/agent-records.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import { seeded } from '../fakes/manual-runtime.ts';
 import { cardRecord, doneRecord, eventId, eventRecord, settledRecord, statusRecord } from '../fakes/records.ts';
+import { restored } from '../fakes/restored-disk.ts';
 import { type SimReplica, SimReplicas } from '../fakes/sim-replicas.ts';
 import { FakeWriterCredentials, fakeCredential } from '../fakes/writer-credentials.ts';
 
@@ -166,6 +169,83 @@ describe('replica / which records count', () => {
       assert.notEqual(getRow(sim.node('late').disk, 'ids', eventId(number)), undefined, `event ${number}`);
     }
     assert.equal(sim.node('late').replica.stats().refused, 0);
+  });
+
+  describe('a log that was dropped as ended continues after a partition, and its events count', () => {
+    /** Returns a mesh in which `issuer` has retired the log of `ingest`, which stored event 2 in the meantime. */
+    async function partitioned(): Promise<SimReplicas> {
+      const sim = simOf();
+      await sim.bootAll('issuer', 'ingest');
+      await sim.append('ingest', cardRecord('ingest'));
+      await requireCredentials(sim);
+      const { replica, disk, runtime, meter, peer } = sim.node('issuer');
+      await sim.append('ingest', { ...eventRecord(1), at: runtime.wall() });
+      await sim.append('issuer', settledRecord(1, { at: runtime.wall() }));
+      await sim.clock.advance(1_000);
+      sim.cut('issuer', 'ingest');
+      await sim.clock.advance(KEEP_MS + 60_000);
+      const mesh = { lowestOf: () => Number.POSITIVE_INFINITY, isMember: (each: string) => each === peer };
+      const retention = new Retention({ keepMs: KEEP_MS }, { replica, disk, tables: disk, runtime, meter, ...mesh });
+      for (let round = 0; round < 3; round++) await retention.sweep();
+      const log = { origin: peerNamed('ingest'), epoch: sim.node('ingest').replica.epoch };
+      assert.equal(replica.pastLengthOf(log), sim.node('ingest').replica.lengthOf(log));
+      await sim.append('ingest', { ...eventRecord(2), at: runtime.wall() });
+      return sim;
+    }
+
+    async function heal(sim: SimReplicas): Promise<void> {
+      sim.connectAll();
+      await sim.clock.advance(60_000);
+    }
+
+    function assertCounts({ replica }: SimReplica): void {
+      assert.deepEqual([getRow(replica.tables, 'ids', eventId(2)) !== undefined, replica.stats().refused], [true, 0]);
+    }
+
+    test('at the node that dropped it', async () => {
+      const sim = await partitioned();
+      await heal(sim);
+      assertCounts(sim.node('issuer'));
+    });
+
+    test('after a restart of that node', async () => {
+      const sim = await partitioned();
+      await sim.boot('issuer', await sim.kill('issuer'));
+      await heal(sim);
+      assertCounts(sim.node('issuer'));
+    });
+
+    test('at a node that joins at that floor when the writer is gone, also after a rebuild', async () => {
+      const sim = await partitioned();
+      await heal(sim);
+      await sim.kill('ingest');
+      await sim.boot('late');
+      await heal(sim);
+      assertCounts(sim.node('late'));
+      const disk = await sim.kill('late');
+      await disk.commit({ batches: [], ops: PROJECTIONS.map(({ name }) => remove('versions', name)) });
+      assertCounts(await sim.boot('late', disk));
+    });
+
+    test('at a node that is restored from a backup', async () => {
+      const sim = await partitioned();
+      await heal(sim);
+      await sim.node('issuer').replica.stop();
+      assertCounts(await sim.boot('issuer', await restored(await sim.kill('issuer'))));
+    });
+
+    test('but not under a credential that a peer invents for the floor', async () => {
+      const sim = await partitioned();
+      await heal(sim);
+      const { replica, peer } = sim.node('issuer');
+      const log = { origin: peerNamed('ingest'), epoch: sim.node('ingest').replica.epoch };
+      const head = replica.floorOf(log) ?? assert.fail();
+      const forged = { ...fakeCredential(log.origin, { roles: ['issuer'] }), issuer: 'nobody', seq: 0 };
+      const late = (await sim.boot('late')).replica;
+      assert.equal(await late.floors.jump({ head, shown: forged }, peer), 'applied');
+      assert.equal(late.writers.rightsAt({ ...log, seq: head.length }), undefined);
+      assert.equal(late.floors.describe(head).shown, undefined);
+    });
   });
 
   test('a revoked credential adds nothing, and what it did before stays, also where the news comes late', async () => {

@@ -15,6 +15,7 @@ import type { Disk } from '../../ports/store/disk.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { streamUsageTotals } from '../retention/record-usage-totals.ts';
 import { encodeBatch, encodeFloor } from '../sync/frames.ts';
+import { describeFloor } from '../tables/floor-credentials.ts';
 import { streamBlobFrames } from './blobs.ts';
 
 export interface BackupOptions {
@@ -57,7 +58,7 @@ export async function* streamBackup(
   if (key !== undefined) yield writer.add(encodeFrame({ type: 'key' }, [key]));
   for (const { kind, name, bytes } of files) yield writer.add(encodeFrame({ type: 'file', kind, name }, [bytes]));
   for (const head of heads) {
-    for await (const frame of streamLogFrames(head, disk)) yield writer.add(frame);
+    for await (const frame of streamLogFrames(head, { disk, tables })) yield writer.add(frame);
   }
   // After the logs, so that the totals cover records that retention has dropped in the meantime.
   for await (const totals of streamUsageTotals(tables)) yield writer.add(encodeFrame(totals));
@@ -74,7 +75,10 @@ function sumLengths(heads: readonly SignedHead[]): number {
   return sumBy(heads, ({ length }) => length);
 }
 
-async function* streamLogFrames(head: SignedHead, disk: Disk): AsyncGenerator<Uint8Array> {
+async function* streamLogFrames(
+  head: SignedHead,
+  { disk, tables }: Pick<BackupParts, 'disk' | 'tables'>,
+): AsyncGenerator<Uint8Array> {
   for (let from = 0; from < head.length; ) {
     // Stop at the head taken at the start. It is signed, so a batch can end there.
     const limits = { records: Math.min(LIMITS.groupRecords, head.length - from), bytes: LIMITS.groupBytes };
@@ -83,7 +87,7 @@ async function* streamLogFrames(head: SignedHead, disk: Disk): AsyncGenerator<Ui
     // Records below the floor were dropped, before the call or since (L5).
     const end = batch?.head ?? (await findFloor(head, disk));
     if (end === undefined || end.length <= from) return;
-    if (batch === undefined) yield encodeFloor(end);
+    if (batch === undefined) yield encodeFloor(describeFloor(end, tables));
     from = end.length;
   }
 }

@@ -9,6 +9,8 @@ import type { Tables } from '../../ports/store/tables.ts';
 import { emptyTip, type Tip } from '../log/chain.ts';
 import { checkShape, fitBatch } from '../log/check-batch.ts';
 import type { LogMessage } from '../sync/frames.ts';
+import { storeFloorCredential } from '../tables/floor-credentials.ts';
+import type { RowReader } from '../tables/projection.ts';
 import { getRow } from '../tables/rows.ts';
 import { raiseTotals } from '../tables/usage.ts';
 import type { BlobPiece } from './blobs.ts';
@@ -43,6 +45,7 @@ export async function restoreAll(
   { disk, tables, blobs, verify }: RestoreParts,
 ): Promise<RestoreStats> {
   const tips = new Map<string, Tip>();
+  const rows: RowReader = { get: (table, key) => getRow(tables, table, key) };
   let records = 0;
   for await (const piece of pieces) {
     if (piece.type === 'blob') {
@@ -50,7 +53,7 @@ export async function restoreAll(
       continue;
     }
     if (piece.type === 'usage-totals') {
-      await disk.commit({ batches: [], ops: raiseTotals(piece, { get: (table, key) => getRow(tables, table, key) }) });
+      await disk.commit({ batches: [], ops: raiseTotals(piece, rows) });
       continue;
     }
     const head = piece.type === 'batch' ? piece.batch.head : piece.head;
@@ -59,7 +62,7 @@ export async function restoreAll(
     if (!verify(head.origin, headBytes(head), head.signature)) {
       throw new MeshError('head-forged', { log, length: head.length, peer: from });
     }
-    await disk.commit(group);
+    await disk.commit({ ...group, ops: piece.type === 'floor' ? storeFloorCredential(piece, rows) : [] });
     tips.set(log, { length: head.length, hash: head.hash });
     records += group.batches[0]?.records.length ?? 0;
   }
@@ -67,15 +70,15 @@ export async function restoreAll(
 }
 
 /** @throws MeshError `chain-broken` if the piece does not continue the log */
-function toCommitGroup(piece: LogPiece, tip: Tip, from: PeerId): CommitGroup {
+function toCommitGroup(piece: LogPiece, tip: Tip, from: PeerId): Omit<CommitGroup, 'ops'> {
   const chainError = ({ length, ...head }: SignedHead) =>
     new MeshError('chain-broken', { peer: from, log: logKey(head), length });
   if (piece.type === 'floor') {
     if (piece.head.length <= tip.length) throw chainError(piece.head);
-    return { batches: [], ops: [], floors: [piece.head] };
+    return { batches: [], floors: [piece.head] };
   }
   checkShape(piece.batch, from);
   const fit = fitBatch(piece.batch, tip);
   if (fit.kind !== 'next') throw chainError(piece.batch.head);
-  return { batches: [fit.batch], ops: [] };
+  return { batches: [fit.batch] };
 }

@@ -1,6 +1,8 @@
 import { type EventId, type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import type { Disk } from '../../ports/store/disk.ts';
+import type { Tables } from '../../ports/store/tables.ts';
+import { describeFloor, type Floor, storeFloorCredential } from '../tables/floor-credentials.ts';
 import type { RowChange } from '../tables/projection.ts';
 import type { Writers } from '../tables/writers.ts';
 import type { Backlog } from './backlog.ts';
@@ -17,7 +19,8 @@ export interface FloorsParts {
   readonly own: Pick<OwnLog, 'holds' | 'onRecovered'>;
   readonly intake: Pick<Intake, 'verify'>;
   readonly backlog: Pick<Backlog, 'skip'>;
-  readonly writers: Pick<Writers, 'forget'>;
+  readonly writers: Pick<Writers, 'forget' | 'remember' | 'isValid'>;
+  readonly tables: Pick<Tables, 'get'>;
   readonly oldEvents: OldEvents;
   readonly queue: Pick<CommitQueue<CommitItem>, 'add'>;
   assertRunning(): void;
@@ -88,8 +91,9 @@ export class Floors {
    * this node jumped over. Younger ones stay open, because no honest floor passes them.
    * @throws MeshError `head-forged`.
    */
-  async jump(floor: SignedHead, from: PeerId): Promise<ApplyResult> {
+  async jump(offered: Floor, from: PeerId): Promise<ApplyResult> {
     const { heads, own, intake, backlog, oldEvents, queue } = this.#parts;
+    const floor = offered.head;
     this.#parts.assertRunning();
     if (heads.get(floor)?.quarantined) return 'quarantined';
     intake.verify(floor, from);
@@ -101,7 +105,8 @@ export class Floors {
     heads.open(floor).pending = { length: floor.length, hash: floor.hash };
     own.onRecovered(floor);
     backlog.skip(floor, floor.length);
-    await queue.add({ kind: 'floor', head: floor, isJump: true, records: 0, bytes: 0 });
+    const change = this.#adoptCredential(offered);
+    await queue.add({ kind: 'floor', head: floor, isJump: true, change, records: 0, bytes: 0 });
     await oldEvents.forgetBelow(floor);
     return 'applied';
   }
@@ -134,6 +139,12 @@ export class Floors {
     if (head === undefined || heads.pastLengthOf(log) === 0) return;
     heads.load(head);
     heads.open(head).floor = head;
+    this.#adoptCredential({ head });
+  }
+
+  /** Returns a floor of this node as it is sent to peers. */
+  describe(head: SignedHead): Floor {
+    return describeFloor(head, this.#parts.tables);
   }
 
   /** Returns the final heads of the given logs that have no records left, retired or not. */
@@ -142,5 +153,17 @@ export class Floors {
     const isPast = (log: LogId) => heads.pastLengthOf(log) > 0 || heads.get(log)?.floor?.length === heads.lengthOf(log);
     const past = new Set(logs.filter(isPast).map(logKey));
     return past.size === 0 ? [] : (await disk.floors()).filter((floor) => past.has(logKey(floor)));
+  }
+
+  /**
+   * Applies the credential of a floor, or else the stored one, and returns the rows to write. The peer's choice among
+   * the writer's credentials cannot be verified, but grants nothing that the writer could not claim in its own log.
+   */
+  #adoptCredential({ head, shown: offered }: Floor): RowChange {
+    const { writers } = this.#parts;
+    const isValid = offered !== undefined && offered.seq < head.length && writers.isValid(offered, head.origin);
+    const { shown } = isValid ? { shown: offered } : this.describe(head);
+    if (shown !== undefined) writers.remember(head, shown);
+    return (rows) => storeFloorCredential({ head, shown }, rows);
   }
 }

@@ -7,12 +7,12 @@ import type { DecodedRecord } from '../../../protocols/records/record.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
 import type { BlobStore } from '../../ports/store/blobs.ts';
 import type { Batch, Disk } from '../../ports/store/disk.ts';
-import { type BulkTables, type TableOp, tableKey } from '../../ports/store/tables.ts';
+import { type BulkTables, tableKey } from '../../ports/store/tables.ts';
 import { findExpiredKeys } from '../queries/lent-texts.ts';
 import type { Replica } from '../replica.ts';
 import { type ClosedParts, isBelowFloor, isEventKnown, loadActiveEventIds } from '../tables/closed.ts';
 import { type ExpireParts, expireDecisions, expireEvents, expireStaleSubjects } from '../tables/expire-events.ts';
-import { put, type RowReader, remove } from '../tables/projection.ts';
+import { cutCredentials, retireCredentials } from '../tables/floor-credentials.ts';
 import { getRow, rangeRows } from '../tables/rows.ts';
 import { type ClassifiedRecord, copyNeededRecords } from './copy-needed.ts';
 import { CutRows } from './cut-rows.ts';
@@ -204,11 +204,7 @@ export class Retention {
     const retiring = empty.filter((log) => this.#empty.has(logKey(log)));
     for (const log of retiring) replica.floors.retire(log);
     this.#empty = new Set(empty.map(logKey));
-    const keys = retiring.map(({ origin, epoch }) => tableKey(origin, epoch));
-    const ops = keys.flatMap((key) =>
-      getRow(this.#parts.tables, 'credentials', key) ? [remove('credentials', key)] : [],
-    );
-    if (ops.length > 0) await replica.note(ops);
+    if (retiring.length > 0) await replica.note([], (rows) => retiring.flatMap((log) => retireCredentials(log, rows)));
   }
 
   #listLogs(): readonly ListedLog[] {
@@ -376,8 +372,8 @@ export class Retention {
   }
 
   /**
-   * Returns the highest possible floor. The credential that applies to the remaining records must remain too: a node
-   * that joins here could not authorise them otherwise (T2).
+   * Returns the highest possible floor. The credential that applies to the remaining records must remain too (T2).
+   * compat: 59284aba. A node that joins here reads it only from the records.
    */
   async #findHighestFloor(last: SignedHead, log: ListedLog): Promise<SignedHead | undefined> {
     const { tables, replica, disk } = this.#parts;
@@ -387,14 +383,6 @@ export class Retention {
     const floor = inForce === undefined ? last : await disk.headAt(log, inForce.seq);
     return floor && floor.length > (replica.floorOf(log)?.length ?? 0) ? floor : undefined;
   }
-}
-
-/** Drops credentials that apply to no remaining record of the log. */
-function cutCredentials({ origin, epoch }: LogId, floor: number, rows: RowReader): readonly TableOp[] {
-  const key = tableKey(origin, epoch);
-  const row = rows.get('credentials', key);
-  const first = row?.shown.findLastIndex(({ seq }) => seq <= floor) ?? 0;
-  return row === undefined || first <= 0 ? [] : [put('credentials', key, { ...row, shown: row.shown.slice(first) })];
 }
 
 function countRecords(segments: readonly Segment[]): number {

@@ -4,6 +4,7 @@ import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Floors } from '../log/floors.ts';
 import type { Replica } from '../replica.ts';
+import type { Floor } from '../tables/floor-credentials.ts';
 import { MAX_LINKS } from './choose-links.ts';
 
 /** A link on which this node reads. */
@@ -33,7 +34,7 @@ interface Gap {
   /** Number of records that this node had of it. */
   readonly length: number;
   /** Where the copy of each of these peers begins. */
-  readonly floors: Map<PeerId, SignedHead>;
+  readonly floors: Map<PeerId, Floor>;
   /** Links that have sent everything that they have, or reported where their copy begins. */
   readonly answered: Set<ReceiverLink>;
   /** Monotonic milliseconds. */
@@ -73,7 +74,7 @@ export class FloorWait {
   readonly #resumed = new Set<PeerId>();
   #skips: readonly Skip[] = [];
   /** Floors of logs that this node has up to there, by log and peer. */
-  readonly #announced = new Map<string, Map<PeerId, SignedHead>>();
+  readonly #announced = new Map<string, Map<PeerId, Floor>>();
   /** Peers whose floors are unconfirmed only because other peers may still connect. */
   readonly #doubted = new Set<PeerId>();
   readonly #startedAt: number;
@@ -111,8 +112,8 @@ export class FloorWait {
   }
 
   /** Records where the copy of a peer begins. The log continues there if no other link has the records. */
-  onFloorOffered(floor: SignedHead, from: ReceiverLink): void {
-    const gap = this.#gaps.get(logKey(floor)) ?? this.#open(floor, from);
+  onFloorOffered(floor: Floor, from: ReceiverLink): void {
+    const gap = this.#gaps.get(logKey(floor.head)) ?? this.#open(floor.head, from);
     gap.floors.set(from.peer, floor);
     gap.answered.add(from);
     this.#schedulePoll();
@@ -127,9 +128,9 @@ export class FloorWait {
       if (!this.#isAnyoneAwaited(from)) return floor;
       this.#doubted.add(from);
     }
-    const announced = this.#announced.get(logKey(floor)) ?? new Map<PeerId, SignedHead>();
-    this.#announced.set(logKey(floor), announced.set(from, floor));
-    return sortFloors({ floors: announced }).at(-2)?.[1];
+    const announced = this.#announced.get(logKey(floor)) ?? new Map<PeerId, Floor>();
+    this.#announced.set(logKey(floor), announced.set(from, { head: floor }));
+    return sortFloors({ floors: announced }).at(-2)?.[1].head;
   }
 
   /** Call when a link has sent everything that it has. */
@@ -233,7 +234,7 @@ export class FloorWait {
 
   #isFilled({ log, floors }: Gap): boolean {
     const length = this.#parts.replica.expectedLengthOf(log);
-    return [...floors.values()].some((floor) => floor.length <= length);
+    return [...floors.values()].some(({ head }) => head.length <= length);
   }
 
   /** Jumps to the lowest floor, which skips the least. Never rejects. */
@@ -253,7 +254,7 @@ export class FloorWait {
         };
         this.#skips = [...this.#recentSkips(), skip];
         this.#parts.runtime.log.warn(
-          { peer, log: logKey(log), floor: floor.length },
+          { peer, log: logKey(log), floor: floor.head.length },
           'no reachable peer has the missed records any more; continuing with the oldest remaining record',
         );
       }
@@ -282,6 +283,8 @@ function listAnsweredPeers({ answered }: Gap): Set<PeerId> {
   return new Set([...answered].map(({ peer }) => peer));
 }
 
-function sortFloors({ floors }: Pick<Gap, 'floors'>): readonly (readonly [PeerId, SignedHead])[] {
-  return [...floors].sort(([, a], [, b]) => a.length - b.length);
+/** Lowest first. Among equal floors, one with its credential comes first: older nodes send none. */
+function sortFloors({ floors }: Pick<Gap, 'floors'>): readonly (readonly [PeerId, Floor])[] {
+  const position = ({ shown }: Floor) => shown?.seq ?? -1;
+  return [...floors].sort(([, a], [, b]) => a.head.length - b.head.length || position(b) - position(a));
 }

@@ -11,12 +11,13 @@ import {
   type StoredLengths,
 } from '../../../protocols/wire/log-sync.ts';
 import type { Batch } from '../../ports/store/disk.ts';
+import type { Floor } from '../tables/floor-credentials.ts';
 
 /** Messages on `/mindmesh/log/1`. */
 export type LogMessage =
   | { readonly type: 'have'; readonly have: Have }
   | { readonly type: 'batch'; readonly batch: Batch }
-  | { readonly type: 'floor'; readonly head: SignedHead; readonly kept?: readonly string[] }
+  | ({ readonly type: 'floor'; readonly kept?: readonly string[] } & Floor)
   | { readonly type: 'more'; readonly stored: StoredLengths; readonly enough: readonly PeerId[] }
   | { readonly type: 'list'; readonly parts: readonly number[] | undefined }
   | { readonly type: 'caught-up' };
@@ -64,11 +65,9 @@ export function encodeBatch({ from, records, head }: Batch): Uint8Array {
   return encodeFrame(header, [head.signature, head.hash, ...records]);
 }
 
-export function encodeFloor(
-  { origin, epoch, length, hash, signature }: SignedHead,
-  kept?: readonly string[],
-): Uint8Array {
-  return encodeFrame({ type: 'floor', origin, epoch, length, kept }, [signature, hash]);
+export function encodeFloor({ head, shown }: Floor, kept?: readonly string[]): Uint8Array {
+  const { origin, epoch, length, hash, signature } = head;
+  return encodeFrame({ type: 'floor', origin, epoch, length, kept, shown }, [signature, hash]);
 }
 
 /** @throws MeshError `frame-malformed`, `version-unknown`. */
@@ -89,7 +88,7 @@ export function decodeLogFrame(bytes: Uint8Array, peer: PeerId): LogMessage {
     case 'batch':
       return { type: 'batch', batch: decodeBatch(frame, parts, peer) };
     case 'floor':
-      return { type: 'floor', head: decodeHead(frame, parts, peer), kept: frame.kept };
+      return { type: 'floor', head: decodeHead(frame, parts, peer), kept: frame.kept, shown: frame.shown };
   }
 }
 

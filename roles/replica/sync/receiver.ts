@@ -8,6 +8,7 @@ import type { Logger, Meter } from '../../ports/runtime.ts';
 import type { Batch } from '../../ports/store/disk.ts';
 import type { Floors } from '../log/floors.ts';
 import type { Replica } from '../replica.ts';
+import type { Floor } from '../tables/floor-credentials.ts';
 import type { FloorWait } from './floor-wait.ts';
 import { decodeLogFrame, encodeHave, encodeMore, type LogMessage } from './frames.ts';
 
@@ -177,7 +178,7 @@ export class LogReceiver implements LinkHandler {
         this.#trackWrite(() => this.#write(message.batch));
         break;
       case 'floor':
-        this.#trackWrite(() => this.#jump(message.head, message.kept));
+        this.#trackWrite(() => this.#jump(message, message.kept));
         break;
       case 'list':
         this.#sendHave(message.parts ?? 'all');
@@ -235,17 +236,17 @@ export class LogReceiver implements LinkHandler {
   }
 
   /** Never rejects: an error ends the link. */
-  async #jump(floor: SignedHead, kept: readonly string[] | undefined): Promise<BatchAck> {
+  async #jump({ head: floor, shown }: Floor, kept: readonly string[] | undefined): Promise<BatchAck> {
     const { replica, floorWait } = this.#parts;
     try {
       replica.floors.onAnnounced(floor, this.peer, kept);
       if (floorWait !== undefined && replica.floors.lacks(floor, this.peer)) {
-        floorWait.onFloorOffered(floor, this);
+        floorWait.onFloorOffered({ head: floor, shown }, this);
         return {};
       }
       const agreed = floorWait === undefined ? floor : floorWait.confirmFloor(floor, this.peer);
       if (agreed === undefined) return {};
-      const jumped = await replica.floors.jump(agreed, this.peer);
+      const jumped = await replica.floors.jump(agreed === floor ? { head: floor, shown } : { head: agreed }, this.peer);
       if (jumped === 'applied') {
         const { origin, epoch, length } = floor;
         this.#parts.log.warn(

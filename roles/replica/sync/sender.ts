@@ -26,7 +26,7 @@ const MAX_EXCEPTED = 4_096;
 export interface LogSenderParts {
   readonly link: Link;
   readonly replica: Pick<Replica, 'have' | 'digest' | 'lengthOf' | 'readBatch' | 'floorOf'> & {
-    readonly floors: Pick<Floors, 'findPastHeads' | 'keptEvents'>;
+    readonly floors: Pick<Floors, 'findPastHeads' | 'keptEvents' | 'describe'>;
   };
   readonly meter: Meter;
   /**
@@ -301,10 +301,12 @@ export class LogSender implements LinkHandler {
     this.#floors.delete(key);
     this.#floorSentAt.set(key, this.#cursors.get(key) ?? 0);
     this.#inFlight.push(0);
-    const kept = await this.#parts.replica.floors.keptEvents();
+    const { floors } = this.#parts.replica;
+    const described = floors.describe(floor);
+    const kept = await floors.keptEvents();
     const hasChanged = kept.join() !== this.#sentKept;
     this.#sentKept = kept.join();
-    await this.#parts.link.send(encodeFloor(floor, hasChanged ? kept : undefined));
+    await this.#parts.link.send(encodeFloor(described, hasChanged ? kept : undefined));
   }
 
   async #sendCaughtUp(): Promise<void> {

@@ -13,6 +13,7 @@ import { put } from './projection.ts';
 import { getRow, type Row, rangeRows } from './rows.ts';
 
 type CardRecord = Extract<MeshRecord, { type: 'card' }>;
+type ShownCredential = Row<'credentials'>['shown'][number];
 
 /** Row of the table `versions` that stores the rules by which the records in the tables were authorised. */
 export const AUTHORISATION_ROW_KEY = 'writers';
@@ -138,6 +139,16 @@ export class Writers {
     });
   }
 
+  /** Whether the org signed this credential for the writer. */
+  isValid(credential: LoggedCredential, writer: PeerId): boolean {
+    return this.#credentials?.rightsOf(credential, writer) !== undefined;
+  }
+
+  /** Applies a credential whose record is below the floor of its log. */
+  remember(log: LogId, shown: ShownCredential): void {
+    this.#logs.set(logKey(log), addCredential(this.#logs.get(logKey(log)), log, shown));
+  }
+
   forget(log: LogId): void {
     this.#logs.delete(logKey(log));
   }
@@ -193,6 +204,16 @@ export function applyCard(
     shown: isNew ? [...shown, { seq, credential, issuer }].sort(compareBySeq) : shown,
     ...(nextMarks.length > 0 && { marks: nextMarks }),
   };
+}
+
+export function addCredential(
+  row: Row<'credentials'> | undefined,
+  { origin, epoch }: LogId,
+  added: ShownCredential,
+): Row<'credentials'> {
+  const { shown = [] } = row ?? {};
+  if (row !== undefined && shown.some(({ seq }) => seq === added.seq)) return row;
+  return { ...row, origin, epoch, shown: [...shown, added].sort(compareBySeq) };
 }
 
 function compareBySeq(a: { readonly seq: number }, b: { readonly seq: number }): number {

@@ -101,7 +101,7 @@ export class Liar {
       frame: async (bytes) => {
         if (decodeLogFrame(bytes, link.peer).type !== 'have' || this.#lies.has('silence')) return;
         const floors = this.#lies.has('floors') ? [...this.#heads.values()].slice(-MAX_FLOORS) : [];
-        for (const floor of floors) await link.send(encodeFloor(floor));
+        for (const floor of floors) await link.send(encodeFloor({ head: floor }));
         await link.send(encodeCaughtUp());
       },
       closed: () => undefined,

@@ -9,7 +9,6 @@ import type { Disk } from '../../../../../roles/ports/store/disk.ts';
 import { streamBackup } from '../../../../../roles/replica/backup/backup.ts';
 import { BlobAssembler } from '../../../../../roles/replica/backup/blobs.ts';
 import { type LogPiece, restoreAll } from '../../../../../roles/replica/backup/restore.ts';
-import { decodeLogFrame } from '../../../../../roles/replica/sync/frames.ts';
 import { lessonRecord } from '../../../../fakes/agent-records.ts';
 import { peerNamed } from '../../../../fakes/cards.ts';
 import { fakeIdentity } from '../../../../fakes/fake-identity.ts';
@@ -17,31 +16,9 @@ import { MemoryBlobs } from '../../../../fakes/memory-blobs.ts';
 import { MemoryDisk } from '../../../../fakes/memory-disk.ts';
 import { eventId, eventRecord } from '../../../../fakes/records.ts';
 import { startedNode } from '../../../../fakes/replica-node.ts';
+import { about, piecesOf, restored, verify } from '../../../../fakes/restored-disk.ts';
 import { SetNodes } from '../../../../fakes/set-nodes.ts';
 import { SimReplicas } from '../../../../fakes/sim-replicas.ts';
-
-const { verify } = fakeIdentity(peerNamed('a'));
-
-const about = { node: 'a', peer: peerNamed('a'), org: 'acme', version: '1', madeAt: 1 };
-
-async function* piecesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<LogPiece> {
-  for await (const frame of readBackup(bytes, 'b')) {
-    if (frame.type !== 'batch' && frame.type !== 'floor') continue;
-    const message = decodeLogFrame(frame.bytes, about.peer);
-    if (message.type === 'batch' || message.type === 'floor') yield message;
-  }
-}
-
-async function restored(disk: MemoryDisk): Promise<MemoryDisk> {
-  const copy = new MemoryDisk();
-  await restoreAll(piecesOf(streamBackup({ about }, { disk, tables: disk, blobs: new MemoryBlobs() })), about.peer, {
-    disk: copy,
-    tables: copy,
-    blobs: new MemoryBlobs(),
-    verify,
-  });
-  return copy;
-}
 
 const ends = async (disk: Disk) => (await disk.heads()).map(endOf).sort();
 const endOf = ({ origin, epoch, length, hash }: SignedHead) =>

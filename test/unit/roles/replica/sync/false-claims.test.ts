@@ -41,14 +41,14 @@ describe('replica / false claims / floors', () => {
     await replica.apply(batchOf(0, 4), liar);
     await runtime.advance(DAY_MS);
     // The events were received one millisecond after another, and the first two are a day old now.
-    assert.equal(await replica.floors.jump(batchOf(0, 4).head, liar), 'known');
+    assert.equal(await replica.floors.jump({ head: batchOf(0, 4).head }, liar), 'known');
     assert.deepEqual(openAt(disk), [eventId(2), eventId(3)]);
   });
 
   test('young events below a floor that this node jumps to are kept with their records', async () => {
     const { replica, disk } = await startedNode('a');
     await replica.apply(batchOf(0, 3), liar);
-    assert.equal(await replica.floors.jump(batchOf(0, 9).head, liar), 'applied');
+    assert.equal(await replica.floors.jump({ head: batchOf(0, 9).head }, liar), 'applied');
     assert.deepEqual(openAt(disk), [eventId(0), eventId(1), eventId(2)]);
     const own = { origin: a, epoch: replica.epoch };
     const kept = await Promise.all([1, 2, 3].map((seq) => replica.read({ ...own, seq })));
@@ -64,7 +64,7 @@ describe('replica / false claims / floors', () => {
     const records = [eventRecord(0), ...held, intendedRecord(0), effectRecord(0)].map(encodeRecord);
     const headOf = (all: readonly Uint8Array[]) => signHead(ORIGIN, LOG, extendTip(emptyTip(LOG), all));
     await replica.apply({ from: 0, records, head: headOf(records) }, liar);
-    assert.equal(await replica.floors.jump(headOf([...records, ...records]), liar), 'applied');
+    assert.equal(await replica.floors.jump({ head: headOf([...records, ...records]) }, liar), 'applied');
     const kept = listRecordRefs(eventId(0), replica.tables).filter(({ position }) => position.origin === a);
     assert.deepEqual(kept.map(({ type }) => type).toSorted(), ['effect', 'event', 'intended']);
     assert.deepEqual(disk.rows('inbox'), []);
@@ -74,8 +74,8 @@ describe('replica / false claims / floors', () => {
 describe('replica / false claims / that events have ended', () => {
   const runtime = manualRuntime();
   const jumps: SignedHead[] = [];
-  const jump = async (floor: SignedHead) => {
-    jumps.push(floor);
+  const jump = async ({ head }: { head: SignedHead }) => {
+    jumps.push(head);
     return 'applied' as const;
   };
   const remembered: (typeof a)[] = [];
@@ -112,7 +112,7 @@ describe('replica / false claims / that events have ended', () => {
 
   test('one peer is not believed about other logs either, once a log had to continue after its floor', async () => {
     const wait = waitWith(b, liar);
-    wait.onFloorOffered(low, { peer: liar } as LogReceiver);
+    wait.onFloorOffered({ head: low }, { peer: liar } as LogReceiver);
     await runtime.advance(6 * 60_000);
     assert.deepEqual(jumps, [low]);
     assert.deepEqual(wait.listSkippedLogs(liar).length, 1);
@@ -135,7 +135,7 @@ for (const { id, peer, skips } of [
       remembered: () => [],
       resume: () => {},
     });
-    wait.onFloorOffered(batchOf(0, 4).head, { peer } as LogReceiver);
+    wait.onFloorOffered({ head: batchOf(0, 4).head }, { peer } as LogReceiver);
     await runtime.advance(6 * 60_000);
     assert.deepEqual([jump.mock.callCount(), wait.isWaiting], [skips, false]);
   });

@@ -49,7 +49,7 @@ function setUp(lengths: Map<LogId, number>, options: SetUp = { answers: true }) 
   const find = (log: LogId) => [...lengths.keys()].find(({ origin }) => origin === log.origin) ?? log;
   const lengthOf = (log: LogId) => lengths.get(find(log)) ?? 0;
   const replica: LogSenderParts['replica'] = {
-    floors: { findPastHeads: async () => [], keptEvents: async () => [] },
+    floors: { findPastHeads: async () => [], keptEvents: async () => [], describe: (head) => ({ head }) },
     have: () => [...lengths].map(([{ origin, epoch }, length]) => [origin, epoch, length, `hash ${length}`] as const),
     digest: () => ({
       open: [],
