@@ -24,7 +24,10 @@ const REMEDIES: readonly (readonly [message: RegExp, fix: string])[] = [
     /persistentvolumeclaim\b|unbound .*PersistentVolumeClaims|persistent volumes to bind|enough free storage/i,
     'The workspace volume cannot be provisioned. Provide a StorageClass (the default or jobs.storageClass) that supports jobs.workspaceSize.',
   ],
-  [/nodes (are )?available/, 'Add or uncordon a Kubernetes node, or remove a taint.'],
+  [
+    /nodes (are )?available/,
+    'Add or uncordon a Kubernetes node, tolerate its taint in jobs.tolerations, or correct jobs.nodeSelector.',
+  ],
   [
     /secret "[^"]*" not found|couldn't find key/,
     'Create that Secret in the namespace of the runs, or use another Secret.',

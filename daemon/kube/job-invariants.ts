@@ -1,9 +1,11 @@
+import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
+import { omitUndefined } from '../../lib/omit-undefined.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { describeZodError } from '../../protocols/zod-error.ts';
 import type { JobSpec } from '../../roles/ports/runs/jobs.ts';
 import { EDITOR, EDITOR_DIRS, EDITOR_PORT } from './editor-manifest.ts';
-import { type JobSettings, resolvePriorityClass } from './job-manifest.ts';
+import { type JobSettings, resolvePlacement, resolvePriorityClass } from './job-manifest.ts';
 
 const ResourcesSchema = z.object({
   requests: z.object({ cpu: z.string(), memory: z.string() }),
@@ -75,7 +77,8 @@ const PodSpecSchema = z.strictObject({
     fsGroupChangePolicy: z.string(),
     seccompProfile: z.strictObject({ type: z.literal('RuntimeDefault') }),
   }),
-  tolerations: z.array(z.object({ key: z.string().startsWith('node.kubernetes.io/') })),
+  nodeSelector: z.unknown().optional(),
+  tolerations: z.array(z.unknown()),
   initContainers: z.tuple([EditorContainerSchema]).optional(),
   containers: z.tuple([AgentContainerSchema]),
   volumes: z.array(VolumeSchema),
@@ -99,13 +102,16 @@ const MIN_SECRET_LENGTH = 8;
  * Validates the final Job before it is created, so that a mistake elsewhere cannot give an agent excess privileges.
  * @throws MeshError `job-refused`
  */
-export function checkJob(job: unknown, jobSpec: JobSpec, settings: Pick<JobSettings, 'priorityClass'>): void {
+export function checkJob(job: unknown, jobSpec: JobSpec, settings: JobSettings): void {
   const { name, secrets, files } = jobSpec;
   const parsed = JobInvariantsSchema.safeParse(job);
   if (!parsed.success) refuse(name, describeZodError(parsed.error));
-  const { priorityClassName } = parsed.data.spec.template.spec;
+  const { priorityClassName, nodeSelector, tolerations } = parsed.data.spec.template.spec;
   if (priorityClassName !== resolvePriorityClass(jobSpec, settings).priorityClassName) {
     refuse(name, `the PriorityClass ${priorityClassName} does not match the event's trust level ${jobSpec.trust}`);
+  }
+  if (!isDeepStrictEqual(omitUndefined({ nodeSelector, tolerations }), resolvePlacement(settings))) {
+    refuse(name, 'its placement differs from jobs.nodeSelector and jobs.tolerations');
   }
   const readable = JSON.stringify([job, files]);
   const leak = Object.entries(secrets).find(

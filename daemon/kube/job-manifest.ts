@@ -5,8 +5,24 @@ import { JOB_PATHS, type JobSpec, type ObservedJob } from '../../roles/ports/run
 import { buildCaVariables, CA_BUNDLE_FILE } from '../network/child-variables.ts';
 import { buildEditorContainer, EDITOR_DIRS, type EditorSettings } from './editor-manifest.ts';
 
+/** Where the operator wants the Pods of Jobs to run. */
+export interface Placement {
+  readonly nodeSelector?: Readonly<Record<string, string>>;
+  readonly tolerations?: readonly Toleration[];
+  /** Of the Pods. */
+  readonly annotations?: Readonly<Record<string, string>>;
+}
+
+interface Toleration {
+  readonly key?: string;
+  readonly operator?: string;
+  readonly value?: string;
+  readonly effect?: string;
+  readonly tolerationSeconds?: number;
+}
+
 /** The settings from which the objects of a job are built. */
-export interface JobSettings {
+export interface JobSettings extends Placement {
   readonly image: string;
   /** Names of Secrets in the namespace of the Jobs. */
   readonly imagePullSecrets?: readonly string[];
@@ -90,7 +106,7 @@ export function buildJobManifest(jobSpec: JobSpec, settings: JobSettings) {
           { action: 'FailJob', onExitCodes: { containerName: AGENT, operator: 'NotIn', values: [0] } },
         ],
       },
-      template: { metadata: { labels }, spec: buildPodSpec(jobSpec, settings) },
+      template: { metadata: buildPodMetadata(labels, settings), spec: buildPodSpec(jobSpec, settings) },
     },
   };
 }
@@ -107,7 +123,10 @@ function buildPodSpec(jobSpec: JobSpec, settings: JobSettings) {
 }
 
 /** Returns the spec of a Job's Pod without its containers and volumes. */
-export function buildRestrictedPodSpec(jobSpec: Pick<JobSpec, 'trust'>, settings: JobSettings) {
+export function buildRestrictedPodSpec(
+  jobSpec: Pick<JobSpec, 'trust'>,
+  settings: Placement & Pick<JobSettings, 'imagePullSecrets' | 'priorityClass'>,
+) {
   const imagePullSecrets = (settings.imagePullSecrets ?? []).map((name) => ({ name }));
   return {
     restartPolicy: 'Never',
@@ -125,13 +144,26 @@ export function buildRestrictedPodSpec(jobSpec: Pick<JobSpec, 'trust'>, settings
       fsGroupChangePolicy: 'OnRootMismatch',
       seccompProfile: { type: 'RuntimeDefault' },
     },
-    tolerations: ['not-ready', 'unreachable'].map((state) => ({
+    ...resolvePlacement(settings),
+  };
+}
+
+/** Returns the fields of a Pod's spec that choose its machine. */
+export function resolvePlacement({ nodeSelector = {}, tolerations = [] }: Placement) {
+  const evictions = ['not-ready', 'unreachable'].map(
+    (state): Toleration => ({
       key: `node.kubernetes.io/${state}`,
       operator: 'Exists',
       effect: 'NoExecute',
       tolerationSeconds: EVICTION_TOLERATION_S,
-    })),
-  };
+    }),
+  );
+  // The first match applies, so a toleration of every taint does not keep a Pod on an unresponsive machine.
+  return { ...(Object.keys(nodeSelector).length > 0 && { nodeSelector }), tolerations: [...evictions, ...tolerations] };
+}
+
+export function buildPodMetadata(labels: Readonly<Record<string, string>>, { annotations = {} }: Placement) {
+  return { labels, ...(Object.keys(annotations).length > 0 && { annotations }) };
 }
 
 function buildEditorSidecar({ name }: JobSpec, editor: EditorSettings, { workspaceSize }: JobSettings) {

@@ -1,7 +1,14 @@
 import { hash } from 'node:crypto';
 import * as z from 'zod';
 import { JOB_PATHS } from '../../roles/ports/runs/jobs.ts';
-import { AGENT, APP_LABELS, buildRestrictedPodSpec, CONTAINER_SECURITY, type JobSettings } from './job-manifest.ts';
+import {
+  AGENT,
+  APP_LABELS,
+  buildPodMetadata,
+  buildRestrictedPodSpec,
+  CONTAINER_SECURITY,
+  type JobSettings,
+} from './job-manifest.ts';
 
 /** What the probe Job of `mindmesh doctor` connects to. */
 export interface ProbeTargets {
@@ -61,7 +68,7 @@ const RESULT_TTL_S = 300;
 
 /**
  * Returns a Job with the image, limits and restrictions of a run, but without the label by which the controller finds
- * runs. Its deadline and TTL remove it if the node does not. Its name is a hash of the peer and the spec, so the next
+ * runs. Its deadline and TTL remove it if the node does not. Its name is a hash of the peer and the Pod, so the next
  * call finds it unless the settings have changed.
  */
 export function buildProbeManifest(peer: string, targets: ProbeTargets, settings: JobSettings) {
@@ -81,15 +88,16 @@ export function buildProbeManifest(peer: string, targets: ProbeTargets, settings
     terminationMessagePolicy: 'FallbackToLogsOnError',
   };
   const spec = { ...buildRestrictedPodSpec({ trust: 'owner' }, settings), containers: [container] };
+  const template = { metadata: buildPodMetadata(labels, settings), spec };
   return {
     apiVersion: 'batch/v1',
     kind: 'Job',
-    metadata: { name: `mindmesh-doctor-${hash('sha256', JSON.stringify([peer, spec])).slice(0, 10)}`, labels },
+    metadata: { name: `mindmesh-doctor-${hash('sha256', JSON.stringify([peer, template])).slice(0, 10)}`, labels },
     spec: {
       backoffLimit: 0,
       activeDeadlineSeconds: PROBE_DEADLINE_S,
       ttlSecondsAfterFinished: RESULT_TTL_S,
-      template: { metadata: { labels }, spec },
+      template,
     },
   };
 }

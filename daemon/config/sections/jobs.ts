@@ -5,6 +5,7 @@ import { listOf, TYPE_HINTS } from '../../../protocols/settings/type-hints.ts';
 import { duration, repositoryPattern, slug } from '../../../protocols/settings/values.ts';
 import type { Section } from '../section.ts';
 import { asNumber, asText, port, webUrl } from '../values.ts';
+import { PLACEMENT_KEYS } from './placement.ts';
 
 /** Kubernetes quantities: https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/ */
 function quantity(pattern: RegExp, problem: string) {
@@ -149,6 +150,7 @@ const schema = z
       .describe(
         'PriorityClass of the Jobs, which must exist. `*` is replaced by the role of the person who caused the event (owner, member, collaborator, stranger, bot), so that a ResourceQuota can limit each role. Default: the cluster’s default.',
       ),
+    ...PLACEMENT_KEYS,
     editor: z
       .strictObject({
         enabled: z

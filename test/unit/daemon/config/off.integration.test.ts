@@ -36,6 +36,7 @@ const ITEMS: Readonly<Record<string, object>> = {
   'tools.kubernetes.showValues': { namespace: 'shop', kind: 'ConfigMap', key: 'MODE' },
   'tools.mcp': { name: 'flags', url: 'http://127.0.0.1/mcp', allow: ['get'], approval: ['set'] },
   'jobs.tools.servers': { name: 'docs', command: 'serve' },
+  'jobs.tolerations': { key: 'dedicated' },
   'jobs.homes': { repository: 'acme/*', cluster: 'eu' },
   generals: { name: 'security' },
   'routes[].variants': { name: 'a' },

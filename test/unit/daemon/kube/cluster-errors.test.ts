@@ -64,7 +64,8 @@ const unscheduled: readonly (readonly [reason: string, fix: RegExp])[] = [
   ['1 node(s) had volume node affinity conflict', /Kubernetes node.*workspace/],
   ["1 node(s) didn't match PersistentVolume's node affinity", /Kubernetes node.*workspace/],
   ['1 node(s) were unschedulable', /uncordon/],
-  ['1 node(s) had untolerated taint(s)', /taint/],
+  ['1 node(s) had untolerated taint(s)', /jobs\.tolerations/],
+  ["1 node(s) didn't match Pod's node affinity/selector", /jobs\.nodeSelector/],
   ['1 Insufficient memory, 1 node(s) had untolerated taint(s)', /jobs\.memoryRequest/],
 ];
 

@@ -64,6 +64,16 @@ const breaches: readonly { readonly id: string; readonly job: unknown; readonly 
     job: withPod(() => ({ priorityClassName: 'runs-owner' })),
     names: /trust level member/,
   },
+  {
+    id: 'a toleration that is not configured',
+    job: withPod(({ tolerations }) => ({ tolerations: [...tolerations, { operator: 'Exists' }] })),
+    names: /jobs\.tolerations/,
+  },
+  {
+    id: 'a node selector that is not configured',
+    job: withPod(() => ({ nodeSelector: { 'node-role.kubernetes.io/control-plane': '' } })),
+    names: /jobs\.nodeSelector/,
+  },
   { id: 'another command', job: withAgent({ command: ['sh', '-c', 'id'] }), names: /command/ },
   { id: 'no resource limits', job: withAgent({ resources: {} }), names: /resources/ },
   {
