@@ -1,6 +1,6 @@
-import { parse } from 'smol-toml';
 import { asList, asObject, isObject, type JsonObject } from '../../lib/json.ts';
 import { joinShellWords } from '../../lib/shell-words.ts';
+import { parseToml } from '../../lib/toml.ts';
 
 /** The environment of tox that runs a project's tests. https://tox.wiki/en/stable/config.html */
 export interface ToxEnvironment {
@@ -103,21 +103,12 @@ function findConfiguration(text: (name: string) => string | undefined) {
     if (/^\[(?:testenv[\]:]|tox[\]:])/m.test(text(file) ?? '')) return { file, sections: parseIni(text(file) ?? '') };
   }
   const pyproject = text('pyproject.toml') ?? '';
-  const table = asObject(asObject(parseTable(pyproject.includes('tox') ? pyproject : '').tool).tox);
+  const table = asObject(asObject(parseToml(pyproject.includes('tox') ? pyproject : '').tool).tox);
   if (typeof table.legacy_tox_ini === 'string')
     return { file: 'pyproject.toml', sections: parseIni(table.legacy_tox_ini) };
   if (Object.keys(table).length > 0) return { file: 'pyproject.toml', sections: toSections(table) };
   const own = text('tox.toml');
-  return own ? { file: 'tox.toml', sections: toSections(parseTable(own)) } : undefined;
-}
-
-function parseTable(text: string): JsonObject {
-  try {
-    return parse(text);
-  } catch {
-    // tox would not run either.
-    return {};
-  }
+  return own ? { file: 'tox.toml', sections: toSections(parseToml(own)) } : undefined;
 }
 
 function parseIni(text: string): Sections {

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { asObject } from '../../../lib/json.ts';
+import { findCargoRoot, readCargoManifest } from '../../../protocols/repositories/cargo-workspace.ts';
 import { MAX_WHOLE_SUITE_CRATES } from '../../../protocols/work/proof.ts';
 import { readCargoAccess } from '../registries/access/cargo.ts';
 import type { InstallSession, StepOptions } from '../registries/session.ts';
@@ -14,7 +15,6 @@ import {
   isAtOrBelow,
   limitFolders,
   type Project,
-  parseToml,
 } from './ecosystem.ts';
 import { findNearest } from './pins.ts';
 import { chooseRust } from './rust-toolchain.ts';
@@ -51,9 +51,9 @@ export const CARGO: Ecosystem = {
   isUsed: (project) => findRoots(project).length > 0,
   select: selectCrates,
   selectRuntime: (project) => chooseRust(project, listFolders(project)).runtime,
-  listDependencies: ({ manifests }) =>
-    manifests.flatMap(({ path, text }) => {
-      const file = path.endsWith('Cargo.toml') ? parseToml(text) : {};
+  listDependencies: (project) =>
+    project.manifests.flatMap(({ path }) => {
+      const file = path.endsWith('Cargo.toml') ? readCargoManifest(folderOf(path), project) : {};
       const tables = [file, file.workspace, ...Object.values(asObject(file.target))].flatMap((each) =>
         DEPENDENCY_KINDS.map((kind) => asObject(asObject(each)[kind])),
       );
@@ -108,8 +108,8 @@ function selectCrates(project: Project, focus: string): string[] | undefined {
 function listSmallWorkspaces(project: Project): string[] {
   const crates = findFolders(project, /^Cargo\.toml$/);
   return findRoots(project).filter((root) => {
-    const members = crates.filter((folder) => folder !== root && isAtOrBelow(folder, root)).length;
-    const isSelected = project.selected?.some((folder) => isAtOrBelow(folder, root));
+    const members = crates.filter((folder) => folder !== root && findCargoRoot(folder, project) === root).length;
+    const isSelected = project.selected?.some((folder) => findCargoRoot(folder, project) === root);
     return isSelected && members > 0 && members <= MAX_WHOLE_SUITE_CRATES;
   });
 }
@@ -119,7 +119,7 @@ function listFolders(project: Project): readonly string[] {
 }
 
 function readName(project: Project, folder: string): string | undefined {
-  const { name } = asObject(parseToml(project.text(posix.join(folder, 'Cargo.toml'))).package);
+  const { name } = asObject(readCargoManifest(folder, project).package);
   return typeof name === 'string' ? name : undefined;
 }
 
@@ -158,11 +158,11 @@ async function compileDependencies(
   });
 }
 
-/** A workspace covers its members. */
+/** A workspace covers its members. Fuzz targets have no tests, and so need no packages. */
 function findRoots(project: Project): string[] {
-  const folders = findFolders(project, /^Cargo\.toml$/);
-  const workspaces = folders.filter(
-    (folder) => parseToml(project.text(posix.join(folder, 'Cargo.toml'))).workspace !== undefined,
+  const isFuzzer = (folder: string) =>
+    asObject(asObject(readCargoManifest(folder, project).package).metadata)['cargo-fuzz'];
+  return findFolders(project, /^Cargo\.toml$/).filter(
+    (each) => findCargoRoot(each, project) === each && !isFuzzer(each),
   );
-  return folders.filter((folder) => !workspaces.some((root) => root !== folder && isAtOrBelow(folder, root)));
 }

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { parseXml, selectTexts } from '../../../../lib/xml.ts';
 import type { InstalledRuntime } from '../../../sandbox/runtimes.ts';
 import type { Project } from '../ecosystem.ts';
 import { describeMismatch, findNearest, listAncestors, type Pin, parseVersion, readToolPin } from '../pins.ts';
@@ -10,15 +11,26 @@ interface Requirement extends Pin {
   readonly isMinimum: boolean;
 }
 
-/** By file name. Gradle's toolchains require exactly that version. */
-const REQUIREMENTS: readonly (readonly [name: string, pattern: RegExp, isMinimum: boolean])[] = [
-  ['.java-version', /(\d[\d.]*)/, false],
-  ['.sdkmanrc', /^java=(\d[\d.]*)/m, false],
-  ...['build.gradle', 'build.gradle.kts'].flatMap((name) => [
-    [name, /(?:JavaLanguageVersion\.of|jvmToolchain)\((\d+)\)/, false] as const,
-    [name, /sourceCompatibility *= *(?:JavaVersion\.VERSION_|['"])?(\d[\d._]*)/, true] as const,
+type Reader = (text: string) => string | undefined;
+
+/** Not those in profiles, which often apply only to certain JDKs. */
+const POM_VERSION_PATHS = [
+  ...['release', 'source', 'target'].map((name) => `properties/maven.compiler.${name}`),
+  'properties/java.version',
+  ...['build', 'build/pluginManagement'].flatMap((parent) => [
+    `${parent}/plugins/plugin/configuration/release`,
+    `${parent}/plugins/plugin/executions/execution/configuration/release`,
   ]),
-  ['pom.xml', /<(?:maven\.compiler\.(?:release|source|target)|java\.version|release)>(\d[\d.]*)</, true],
+];
+/** By file name. Gradle's toolchains require exactly that version. */
+const REQUIREMENTS: readonly (readonly [name: string, read: Reader, isMinimum: boolean])[] = [
+  ['.java-version', capture(/(\d[\d.]*)/), false],
+  ['.sdkmanrc', capture(/^java=(\d[\d.]*)/m), false],
+  ...['build.gradle', 'build.gradle.kts'].flatMap((name) => [
+    [name, capture(/(?:JavaLanguageVersion\.of|jvmToolchain)\((\d+)\)/), false] as const,
+    [name, capture(/sourceCompatibility *= *(?:JavaVersion\.VERSION_|['"])?(\d[\d._]*)/), true] as const,
+  ]),
+  ['pom.xml', readPomVersion, true],
 ];
 /** How compilers, Gradle and the JVM report a JDK that is too old or too new. */
 const WRONG_JDK =
@@ -48,15 +60,22 @@ function findRequirement(project: Project, folder: string): Requirement | undefi
   if (pin !== undefined) return { ...pin, version: toMajor(pin.version), isMinimum: false };
   // Maven takes precedence over Gradle.
   const isMaven = findNearest(project, folder, 'pom.xml') !== undefined;
-  for (const [name, pattern, isMinimum] of REQUIREMENTS.filter(([each]) => !isMaven || !each.includes('gradle'))) {
+  for (const [name, read, isMinimum] of REQUIREMENTS.filter(([each]) => !isMaven || !each.includes('gradle'))) {
     for (const path of listAncestors(folder).map((each) => posix.join(each, name))) {
-      // Profiles often apply only to certain JDKs.
-      const text = project.text(path)?.replace(/<profiles>.*/s, '');
-      const version = parseVersion(pattern.exec(text ?? '')?.[1]?.replaceAll('_', '.'));
+      const version = parseVersion(read(project.text(path) ?? '')?.replaceAll('_', '.'));
       if (version !== undefined) return { version: toMajor(version), path, isMinimum };
     }
   }
   return undefined;
+}
+
+function capture(pattern: RegExp): Reader {
+  return (text) => pattern.exec(text)?.[1];
+}
+
+function readPomVersion(text: string): string | undefined {
+  const { root } = parseXml(text);
+  return POM_VERSION_PATHS.flatMap((path) => selectTexts(root, path)).find((each) => /^\d[\d.]*$/.test(each));
 }
 
 function fits({ version }: InstalledRuntime, required: Requirement): boolean {

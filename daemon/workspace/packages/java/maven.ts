@@ -1,3 +1,4 @@
+import { findElements, parseXml, selectTexts } from '../../../../lib/xml.ts';
 import { selectJavaModule } from '../../../../protocols/repositories/java-modules.ts';
 import type { InstallSession } from '../../registries/session.ts';
 import { PACKAGES_DIR } from '../../sandbox-args.ts';
@@ -49,12 +50,8 @@ export async function installWithMaven(session: InstallSession, target: BuildTar
 }
 
 export function parsePom(text: string): Dependency[] {
-  return text
-    .split(/<(?:dependency|plugin)>/)
-    .slice(1)
-    .map((rest) => {
-      const [block = ''] = rest.split(/<\/(?:dependency|plugin)>|<exclusions>/, 1);
-      const read = (tag: string) => new RegExp(`<${tag}>([^<]*)<`).exec(block)?.[1]?.trim();
-      return [`${read('groupId') ?? 'org.apache.maven.plugins'}:${read('artifactId')}`, read('version') ?? ''];
-    });
+  return findElements(parseXml(text).root, 'dependency', 'plugin').map((element) => {
+    const read = (name: string) => selectTexts(element, name)[0];
+    return [`${read('groupId') ?? 'org.apache.maven.plugins'}:${read('artifactId')}`, read('version') ?? ''];
+  });
 }

@@ -1,6 +1,7 @@
+import { parseEnv } from 'node:util';
 import type { Environment } from '../../../network/settings.ts';
 import { parseUrls, type RegistryAccess, redirect, removeLogin, splitList } from '../registry.ts';
-import { findConfigDir, parseIni, readLogin, readUserFile } from './user-files.ts';
+import { findConfigDir, readLogin, readUserFile } from './user-files.ts';
 
 const PUBLIC_GO = 'https://proxy.golang.org/';
 const HINTS = {
@@ -11,8 +12,8 @@ const HINTS = {
 /** Only module proxies are contacted, never the modules' own repositories. https://go.dev/ref/mod#module-proxy */
 export function readGoAccess(env: Environment): RegistryAccess {
   // `go env -w` writes this file.
-  const file = parseIni(env.GOENV ? readUserFile(env.GOENV) : readUserFile(findConfigDir(env), 'go/env'));
-  const read = (name: string) => env[name] || file.get(name);
+  const file = parseEnv(env.GOENV ? readUserFile(env.GOENV) : readUserFile(findConfigDir(env), 'go/env'));
+  const read = (name: string) => env[name] || file[name];
   const [key = 'sum.golang.org', address] = splitList(read('GOSUMDB'));
   // go never uses a proxy for a loopback address, so the database is addressed by its name.
   const database = `https://${key.split('+')[0]}/`;

@@ -1,17 +1,20 @@
+import { escapeHtml } from '../../../../lib/html.ts';
+import { findElements, parseXml, selectElements, selectTexts, type Xml } from '../../../../lib/xml.ts';
 import type { Environment } from '../../../network/settings.ts';
 import { SANDBOX_HOME } from '../../../sandbox/bubblewrap-args.ts';
 import { PROXY_PORT } from '../bridge.ts';
 import { Login } from '../login.ts';
 import { allow, parseUrls, type RegistryAccess, redirect, removeLogin } from '../registry.ts';
-import { readUserFile } from './user-files.ts';
+import { denyUntilFixed, readUserFile } from './user-files.ts';
 
 const MAVEN_CENTRAL = 'https://repo.maven.apache.org/maven2/';
 const GRADLE_PLUGINS = 'https://plugins.gradle.org/m2/';
+const REPOSITORIES = 'repositories/repository';
+const PLUGIN_REPOSITORIES = 'pluginRepositories/pluginRepository';
 const HINTS = {
   allow: "a <repository> of a profile in the node's ~/.m2/settings.xml, or MAVEN_MIRROR_URL",
   login: "a <server> with the id of the repository in the node's ~/.m2/settings.xml",
 };
-const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" };
 
 /** A `<repository>`, `<pluginRepository>` or `<mirror>`. */
 interface Repository {
@@ -22,24 +25,29 @@ interface Repository {
 
 /** Maven's settings also decide what Gradle may read. https://maven.apache.org/settings.html */
 export function readJavaAccess(env: Environment): RegistryAccess {
-  const settings = readUserFile(env.HOME, '.m2/settings.xml').replaceAll(/<!--.*?-->/gs, '');
-  const list = (xml: string, tag: string) => listElements(xml, tag).flatMap((each) => parseRepository(each, env));
-  const mirrors = list(settings, 'mirror');
-  const own = [...mirrors, ...list(settings, 'repository'), ...list(settings, 'pluginRepository')];
+  const text = readUserFile(env.HOME, '.m2/settings.xml');
+  const { root: settings, invalidLine } = text.trim() === '' ? {} : parseXml(text);
+  const list = (parents: readonly Xml[], path: string) =>
+    parents.flatMap((each) => selectElements(each, path)).flatMap((each) => parseRepository(each, env));
+  const profiles = selectElements(settings, 'profiles/profile');
+  const mirrors = list([settings], 'mirrors/mirror');
+  const own = [...mirrors, ...list(profiles, REPOSITORIES), ...list(profiles, PLUGIN_REPOSITORIES)];
   const named = parseUrls(env.MAVEN_MIRROR_URL);
-  const central =
-    named.length > 0
-      ? named
-      : mirrors
-          .filter(isMirrorOfCentral)
-          .slice(0, 1)
-          .map(({ url }) => url);
-  const activeIds = listElements(settings, 'activeProfile').map((id) => id.trim());
-  const active = listElements(settings, 'profile')
-    .filter((each) => activeIds.includes(readProfileId(each)) || readText(each, 'activeByDefault', env) === 'true')
-    .join('');
-  const sandboxSettings = formatSettings(mirrors, list(active, 'repository'), list(active, 'pluginRepository'));
-  return {
+  // Maven prefers an exact id to a pattern.
+  const mirror = mirrors.find(({ mirrorOf }) => mirrorOf === 'central') ?? mirrors.find(isMirrorOfCentral);
+  const central = named.length > 0 || mirror === undefined ? named : [mirror.url];
+  const activeIds = selectTexts(settings, 'activeProfiles/activeProfile');
+  const active = profiles.filter(
+    (each) =>
+      activeIds.includes(readText(each, 'id', env) ?? '') ||
+      readText(each, 'activation/activeByDefault', env) === 'true',
+  );
+  const sandboxSettings = formatSettings(mirrors, list(active, REPOSITORIES), list(active, PLUGIN_REPOSITORIES));
+  const fix =
+    invalidLine === undefined
+      ? checkMirrors(settings, env)
+      : `line ${invalidLine} of the node's ~/.m2/settings.xml to valid XML`;
+  return denyUntilFixed(fix, {
     registries: [
       ...[MAVEN_CENTRAL, 'https://repo1.maven.org/maven2/'].map((prefix) =>
         redirect(prefix, central.length > 0 ? central : [MAVEN_CENTRAL]),
@@ -54,15 +62,24 @@ export function readJavaAccess(env: Environment): RegistryAccess {
     env: {},
     files: { [`${SANDBOX_HOME}/.m2/settings.xml`]: sandboxSettings },
     hints: HINTS,
-  };
+  });
 }
 
-function isMirrorOfCentral({ mirrorOf = '' }: Repository): boolean {
+/** Returns the fix for a mirror of Maven Central whose URL is invalid. */
+function checkMirrors(settings: Xml, env: Environment): string | undefined {
+  const isInvalid = selectElements(settings, 'mirrors/mirror').some((each) => {
+    const [url, mirrorOf] = ['url', 'mirrorOf'].map((tag) => readText(each, tag, env));
+    return url !== undefined && parseUrls(url).length === 0 && isMirrorOfCentral({ mirrorOf });
+  });
+  return isInvalid ? "the <url> of the mirror in the node's ~/.m2/settings.xml to a valid URL" : undefined;
+}
+
+function isMirrorOfCentral({ mirrorOf = '' }: Pick<Repository, 'mirrorOf'>): boolean {
   const ids = mirrorOf.split(/\s*,\s*/);
   return !ids.includes('!central') && ['central', '*', 'external:*'].some((id) => ids.includes(id));
 }
 
-function parseRepository(xml: string, env: Environment): Repository[] {
+function parseRepository(xml: Xml, env: Environment): Repository[] {
   const [id = '', address, mirrorOf] = ['id', 'url', 'mirrorOf'].map((tag) => readText(xml, tag, env));
   return parseUrls(address)
     .filter(({ protocol }) => protocol !== 'file:')
@@ -70,11 +87,11 @@ function parseRepository(xml: string, env: Environment): Repository[] {
 }
 
 /** The node's settings name both the id and the URL: a repository cannot attract a login by using its id. */
-function findServerLogin(settings: string, { id, url }: Repository, env: Environment): Login | undefined {
-  const server = listElements(settings, 'server').find((each) => readText(each, 'id', env) === id) ?? '';
+function findServerLogin(settings: Xml, { id, url }: Repository, env: Environment): Login | undefined {
+  const server = selectElements(settings, 'servers/server').find((each) => readText(each, 'id', env) === id);
   const scope = { prefix: removeLogin(url) };
-  const header = listElements(server, 'property').find((each) => readText(each, 'name', env) === 'Authorization');
-  const authorization = readText(header ?? '', 'value', env);
+  const header = findElements(server, 'property').find((each) => readText(each, 'name', env) === 'Authorization');
+  const authorization = readText(header, 'value', env);
   if (authorization !== undefined) return new Login(scope, authorization);
   const password = readText(server, 'password', env);
   // A password in braces is encrypted.
@@ -87,7 +104,7 @@ function formatSettings(mirrors: Repository[], repositories: Repository[], plugi
   const element = (tag: string, ...content: string[]) => `<${tag}>${content.join('')}</${tag}>`;
   const fields = (values: Readonly<Record<string, string | number | undefined>>) =>
     Object.entries(values).flatMap(([tag, value]) =>
-      value === undefined ? [] : element(tag, String(value).replaceAll('&', '&amp;').replaceAll('<', '&lt;')),
+      value === undefined ? [] : element(tag, escapeHtml(String(value))),
     );
   const format = (tag: string, all: Repository[]) =>
     all.map(({ id, url, mirrorOf }) => element(tag, ...fields({ id, url: removeLogin(url), mirrorOf })));
@@ -109,22 +126,8 @@ function formatSettings(mirrors: Repository[], repositories: Repository[], plugi
   );
 }
 
-function readProfileId(profile: string): string {
-  const own = profile.replaceAll(/<(repositories|pluginRepositories|properties)>.*?<\/\1>/gs, '');
-  return listElements(own, 'id')[0]?.trim() ?? '';
-}
-
-/** Returns the contents of all elements of this name. Maven's settings have no attributes, and no such element nests. */
-function listElements(xml: string, tag: string): string[] {
-  return [...xml.matchAll(new RegExp(`<${tag}>(.*?)</${tag}>`, 'gs'))].map(([, content = '']) => content);
-}
-
 /** Undefined also if the text refers to an unset variable. */
-function readText(xml: string, tag: string, env: Environment): string | undefined {
-  const raw = listElements(xml, tag)[0]?.trim();
-  const text = (
-    /^<!\[CDATA\[(.*)\]\]>$/s.exec(raw ?? '')?.[1] ??
-    raw?.replaceAll(/&(\w+);/g, (whole, name: string) => ENTITIES[name] ?? whole)
-  )?.replaceAll(/\$\{env\.(\w+)\}/g, (whole, name: string) => env[name] ?? whole);
+function readText(xml: Xml, path: string, env: Environment): string | undefined {
+  const text = selectTexts(xml, path)[0]?.replaceAll(/\$\{env\.(\w+)\}/g, (whole, name: string) => env[name] ?? whole);
   return text?.includes('${env.') ? undefined : text;
 }

@@ -1,7 +1,8 @@
+import { parse } from 'ini';
 import type { Environment } from '../../../network/settings.ts';
 import { Login, type LoginScope } from '../login.ts';
 import { allow, parseUrls, type RegistryAccess, redirect, removeLogin } from '../registry.ts';
-import { parseIni, readUserFile } from './user-files.ts';
+import { denyUntilFixed, expandHome, readUserFile } from './user-files.ts';
 
 export const PUBLIC_NPM = 'https://registry.npmjs.org/';
 const PUBLIC_PREFIXES = [PUBLIC_NPM, 'https://registry.yarnpkg.com/'];
@@ -16,6 +17,7 @@ const PACKAGE_PATH = new RegExp(
   ].join('|'),
   'i',
 );
+const REGISTRY_KEY = /^(?:(@[\w.-]+):)?registry$/;
 const LOGIN_KEY = /^(\/\/.+?)\/?:(?:_authToken|_auth|_password)$/i;
 const LOOPBACK = /^\/\/(?:localhost|127(?:\.\d+){3}|\[::1\])[:/]/;
 const HINTS = {
@@ -33,15 +35,16 @@ export function readNpmAccess(env: Environment): RegistryAccess {
   const settings = readSettings(env);
   const main = parseUrls(settings.get('registry'))[0] ?? new URL(PUBLIC_NPM);
   const scopes = [...settings].flatMap(([key, value]) => {
-    const name = /^(@[\w.-]+):registry$/.exec(key)?.[1];
+    const name = REGISTRY_KEY.exec(key)?.[1];
     // Clients differ in how they write the slash after a scope.
     const toStarts = (url: URL) => ['/', '%2f', '%2F'].map((slash) => ({ url, start: `${name}${slash}` }));
     return name === undefined ? [] : parseUrls(value).flatMap(toStarts);
   });
   const named = [main, ...scopes.map(({ url }) => url)];
   const own = [...named, ...listLoginUrls(settings, named)].filter((url) => !isPublic(url));
-  const caFile = settings.get('cafile');
-  return {
+  const caFile = expandHome(settings.get('cafile'), env);
+  const [invalid] = [...settings].find(([key, url]) => REGISTRY_KEY.test(key) && parseUrls(url).length === 0) ?? [];
+  return denyUntilFixed(invalid && `${invalid} in the node's ~/.npmrc or npm_config_${invalid} to a valid URL`, {
     registries: [
       ...PUBLIC_PREFIXES.flatMap((prefix) => [
         redirect(prefix, [main]),
@@ -60,7 +63,7 @@ export function readNpmAccess(env: Environment): RegistryAccess {
     ].filter((each) => each !== undefined),
     env: { npm_config_registry: PUBLIC_NPM },
     hints: buildHints(env),
-  };
+  });
 }
 
 /** Returns the URL of the registry that replaces the public one on this node. */
@@ -91,8 +94,16 @@ function listSettings(env: Environment): (readonly [string, string])[] {
     /^npm_config_/i.test(name) && value ? [[name.slice('npm_config_'.length), value] as const] : [],
   );
   const file = variables.find(([name]) => name.toLowerCase() === 'userconfig')?.[1];
-  const lines = parseIni(file === undefined ? readUserFile(env.HOME, '.npmrc') : readUserFile(file));
-  const expand = (text: string) => text.replaceAll(/\$\{(\w+)\??\}/g, (whole, name: string) => env[name] || whole);
+  const text = file === undefined ? readUserFile(env.HOME, '.npmrc') : readUserFile(expandHome(file, env));
+  // Sections, lists and switches set no registry.
+  const lines = Object.entries<unknown>(parse(text)).flatMap(([key, value]) =>
+    typeof value === 'string' || typeof value === 'number' ? [[key, String(value)] as const] : [],
+  );
+  const expand = (each: string) =>
+    each.replaceAll(
+      /\$\{(\w+)(\?)?\}/g,
+      (whole, name: string, optional?: string) => env[name] || (optional ? '' : whole),
+    );
   // Paths are case-sensitive.
   const normalize = (key: string) => key.replace(/[^:]*$/, (name) => name.toLowerCase());
   return [...lines, ...variables].map(([key, value]) => [normalize(expand(key)), expand(value)] as const);

@@ -1,9 +1,11 @@
-import { resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Environment } from '../../../network/settings.ts';
 import { Login } from '../login.ts';
 import { allow, parseUrls, type RegistryAccess, redirect, removeLogin, splitList, toFolderUrl } from '../registry.ts';
-import { findConfigDir, parseIni, readLogin, readUserFile } from './user-files.ts';
+import { parsePipConf } from './pip-conf.ts';
+import { denyUntilFixed, expandHome, findConfigDir, readLogin, readUserFile } from './user-files.ts';
 
 const PUBLIC_PYPI = 'https://pypi.org/simple/';
 const HINTS = {
@@ -13,9 +15,10 @@ const HINTS = {
 
 /** https://pip.pypa.io/en/stable/topics/configuration/ */
 export function readPythonAccess(env: Environment): RegistryAccess {
-  const read = readSettings(env);
-  const index = parseUrls(read('index-url'))[0] ?? new URL(PUBLIC_PYPI);
-  const extras = parseUrls(read('extra-index-url'));
+  const { read, fix } = readSettings(env);
+  const index = parseIndexes(read('index-url'))[0] ?? new URL(PUBLIC_PYPI);
+  const extras = parseIndexes(read('extra-index-url'));
+  const invalid = ['index-url', 'extra-index-url'].find((name) => read(name) && parseIndexes(read(name)).length === 0);
   const links = splitList(env.PIP_FIND_LINKS).map(
     (each) => URL.parse(each) ?? toFolderUrl(pathToFileURL(resolve(each))),
   );
@@ -37,10 +40,10 @@ export function readPythonAccess(env: Environment): RegistryAccess {
   const isTrusted = ({ host, hostname }: URL) => trusted.includes(host) || trusted.includes(hostname);
   const plain = all.filter(({ protocol }) => protocol === 'http:').map(({ host }) => host);
   const own = all.filter(({ href, protocol }) => href !== PUBLIC_PYPI && protocol !== 'file:');
-  return {
+  return denyUntilFixed(fix ?? (invalid && `pip's ${invalid} on the node to a valid URL`), {
     registries: registries.map((each) => ({
       ...each,
-      caFile: read('cert'),
+      caFile: expandHome(read('cert'), env),
       isUnverified: each.sources.some(isTrusted),
     })),
     logins: own
@@ -53,19 +56,30 @@ export function readPythonAccess(env: Environment): RegistryAccess {
       PIP_TRUSTED_HOST: plain.join(' '),
     },
     hints: HINTS,
-  };
+  });
 }
 
-/** Returns a reader for pip's options: from its variable, else from the user's files. */
-function readSettings(env: Environment): (option: string) => string | undefined {
-  const texts = [
-    readUserFile(env.HOME, '.pip/pip.conf'),
-    readUserFile(findConfigDir(env), 'pip/pip.conf'),
-    readUserFile(env.PIP_CONFIG_FILE),
-  ];
-  // An indented line continues a list.
-  const file = parseIni(texts.join('\n').replaceAll(/\r?\n[ \t]+(?![\w-]+ *=)/g, ' '));
-  return (option) =>
-    env[`PIP_${option.toUpperCase().replaceAll('-', '_')}`] ||
-    (file.get(`install.${option}`) ?? file.get(`global.${option}`));
+/** An index may be a directory. */
+function parseIndexes(text: string | undefined): URL[] {
+  return splitList(text).flatMap((each) => parseUrls(each.startsWith('/') ? pathToFileURL(each).href : each));
+}
+
+/** Returns a reader for pip's options: from its variable, else from the user's files. An empty value does not count. */
+function readSettings(env: Environment): { read(option: string): string | undefined; readonly fix?: string } {
+  const [named, dir] = [env.PIP_CONFIG_FILE, findConfigDir(env)];
+  const paths =
+    named && existsSync(named)
+      ? [named]
+      : [env.HOME && join(env.HOME, '.pip/pip.conf'), dir && join(dir, 'pip/pip.conf')];
+  const files = paths.map((path) => parsePipConf(readUserFile(path)));
+  const values = new Map(files.flatMap((file) => [...file.values]));
+  const invalidLine = files.find((file) => file.invalidLine !== undefined)?.invalidLine;
+  return {
+    read: (option) =>
+      env[`PIP_${option.toUpperCase().replaceAll('-', '_')}`] ||
+      // compat: 59284aba accepts quotes, unlike pip.
+      (values.get(`install.${option}`) || values.get(`global.${option}`))?.replace(/^(["'])(.*)\1$/s, '$2') ||
+      undefined,
+    fix: invalidLine === undefined ? undefined : `line ${invalidLine} of the node's pip.conf to valid syntax`,
+  };
 }

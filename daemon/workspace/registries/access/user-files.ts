@@ -2,9 +2,11 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Environment } from '../../../network/settings.ts';
 import { Login, type LoginScope } from '../login.ts';
+import type { RegistryAccess } from '../registry.ts';
 
 /** Variables through which the files in the home directory are found. Some launchers set them for every program. */
 const HOME_VARIABLES = /^(?:HOME|XDG_CONFIG_HOME|CARGO_HOME|npm_config_userconfig|NETRC|PIP_CONFIG_FILE|GOENV)$/i;
+const ENCODING_BY_MARK: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' };
 
 /** Returns an environment in which no settings file of the node's user is found. */
 export function withoutUserFiles(env: Environment): Environment {
@@ -14,7 +16,10 @@ export function withoutUserFiles(env: Environment): Environment {
 /** Reads a settings file of the node's user. One that is missing or unreadable is empty, as for package managers. */
 export function readUserFile(dir: string | undefined, path = ''): string {
   try {
-    return dir ? readFileSync(join(dir, path), 'utf8') : '';
+    if (!dir) return '';
+    const bytes = readFileSync(join(dir, path));
+    // The decoder drops the byte order mark.
+    return new TextDecoder(ENCODING_BY_MARK[bytes.toString('hex', 0, 2)]).decode(bytes);
   } catch {
     return '';
   }
@@ -24,17 +29,17 @@ export function findConfigDir({ XDG_CONFIG_HOME, HOME }: Environment): string | 
   return XDG_CONFIG_HOME || (HOME && join(HOME, '.config'));
 }
 
-/** Parses `name = value` lines. A name has its section as a prefix, and later lines win. */
-export function parseIni(text: string): Map<string, string> {
-  const values = new Map<string, string>();
-  let section = '';
-  for (const line of text.split(/\r?\n/)) {
-    const heading = /^\[(.*)\]\s*$/.exec(line)?.[1];
-    if (heading !== undefined) section = `${heading}.`;
-    const [, name, value = ''] = /^\s*([^\s#;=[][^=]*)=(.*)$/.exec(line) ?? [];
-    if (name !== undefined) values.set(section + name.trim(), value.trim().replace(/^(["'])(.*)\1$/, '$2'));
-  }
-  return values;
+/** npm and pip expand a leading `~` in the path of a file. */
+export function expandHome(path: string | undefined, { HOME }: Environment): string | undefined {
+  return HOME && path?.startsWith('~/') ? join(HOME, path.slice(2)) : path;
+}
+
+/**
+ * Allows no registry while a setting is invalid, because the public one may have other packages under private names.
+ * @param fix follows "set", and quotes no value, which may be a secret; undefined if the settings are valid
+ */
+export function denyUntilFixed(fix: string | undefined, access: RegistryAccess): RegistryAccess {
+  return fix === undefined ? access : { ...access, registries: [], logins: [], hints: { allow: fix, login: fix } };
 }
 
 /**

@@ -6,6 +6,7 @@ import type { Ecosystem, Project } from '../../../../daemon/workspace/packages/e
 import { GO } from '../../../../daemon/workspace/packages/go.ts';
 import { listIndependent } from '../../../../daemon/workspace/packages/go-packages.ts';
 import { chooseRust } from '../../../../daemon/workspace/packages/rust-toolchain.ts';
+import type { InstallSession } from '../../../../daemon/workspace/registries/session.ts';
 import { MAX_WHOLE_SUITE_GO_FILES } from '../../../../protocols/work/proof.ts';
 
 type Files = Readonly<Record<string, string>>;
@@ -108,6 +109,22 @@ suite('workspace / packages / Rust', () => {
       const { runtime, notes } = chooseRust(toProject(CARGO, files, runtimes), ['a']);
       assert.deepEqual([runtime?.version, notes[0]], [version, note]);
     });
+
+  test('crates outside a workspace are installed separately, except fuzz targets', async () => {
+    const project = toProject(CARGO, {
+      'Cargo.toml': '[workspace]\nmembers = ["a"]\nexclude = ["out"]',
+      'a/Cargo.toml': '[package]',
+      'out/Cargo.toml': '[package]',
+      'fuzz/Cargo.toml': '[workspace]\n[package.metadata]\ncargo-fuzz = true',
+    });
+    const folders: (string | undefined)[] = [];
+    const run: InstallSession['run'] = async (_, options) => {
+      folders.push(options?.folder);
+      return { ok: true, output: '' };
+    };
+    await CARGO.install({ run } as InstallSession, project);
+    assert.deepEqual(folders, ['', 'out']);
+  });
 
   test('a focus selects its crate, and the root if it has no integration tests', () => {
     const project = toProject(CARGO, {

@@ -10,13 +10,19 @@ function makeProject(files: Readonly<Record<string, string>>): Project {
   const paths = Object.keys(files);
   return { paths, manifests: [], runtimes, has: (path) => path in files, text: (path) => files[path] };
 }
-const toRelease = (version: number) => `<maven.compiler.release>${version}</maven.compiler.release>`;
+const toProperty = (version: number) =>
+  `<properties><maven.compiler.release>${version}</maven.compiler.release></properties>`;
+const toRelease = (version: number, before = '') => `<project>${before}${toProperty(version)}</project>`;
+const PROFILES = `<profiles><profile>${toProperty(25)}</profile></profiles>`;
+const PLUGIN = '<plugins><plugin><configuration><release> 21 </release></configuration></plugin></plugins>';
 
 test('JDK / the default is used if it fits, else the oldest one that does', () => {
   for (const [files, expected] of [
     [{ 'pom.xml': toRelease(8) }, '17.0.2'],
     [{ 'pom.xml': toRelease(19) }, '21.0.4'],
-    [{ 'pom.xml': `<profiles>${toRelease(25)}</profiles>` }, '17.0.2'],
+    [{ 'pom.xml': `<project>${PROFILES}</project>` }, '17.0.2'],
+    [{ 'pom.xml': toRelease(19, `<!-- ${toProperty(25)} -->${PROFILES}`) }, '21.0.4'],
+    [{ 'pom.xml': `<project><build>${PLUGIN}</build></project>` }, '21.0.4'],
     [{ 'pom.xml': toRelease(8), '.java-version': '1.8\n' }, '1.8.0'],
     [{ 'fee/build.gradle.kts': 'languageVersion = JavaLanguageVersion.of(25)' }, '25.0.1'],
   ] as const)

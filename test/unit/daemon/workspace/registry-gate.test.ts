@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
@@ -18,6 +15,7 @@ import { readRepositoryAccess } from '../../../../daemon/workspace/registries/ac
 import { RegistryGate } from '../../../../daemon/workspace/registries/gate.ts';
 import { findLogin } from '../../../../daemon/workspace/registries/login.ts';
 import type { RegistryAccess } from '../../../../daemon/workspace/registries/registry.ts';
+import { withFiles } from '../../../support/package-settings.ts';
 import { type PrivateRegistry, startPrivateRegistry } from '../../../support/private-registry.ts';
 
 const TOKEN = 'word-of-the-node-0123456789';
@@ -27,12 +25,7 @@ const toVariable = (name: string) => `\${${name}}`;
 const loginFor = ({ logins }: RegistryAccess, url: string) => findLogin(logins, new URL(url))?.authorization;
 
 function withHome<T>(files: Readonly<Record<string, string>>, read: (env: Environment) => T, env: Environment = {}): T {
-  using home = mkdtempDisposableSync(join(tmpdir(), 'mindmesh-home-'));
-  for (const [path, content] of Object.entries(files)) {
-    mkdirSync(dirname(join(home.path, path)), { recursive: true });
-    writeFileSync(join(home.path, path), content);
-  }
-  return read({ HOME: home.path, ...env });
+  return withFiles(files, (HOME) => read({ HOME, ...env }));
 }
 
 /** Requests a URL through a gate whose npm registry is at `/npm/`. */

@@ -1,4 +1,6 @@
 import { asObject } from '../../../../../lib/json.ts';
+import { parseToml } from '../../../../../lib/toml.ts';
+import { parseXml, selectTexts } from '../../../../../lib/xml.ts';
 import { findFoldersWith, isWithin, joinPath, type RepositoryFacts } from './facts.ts';
 import { parseManifestFields } from './manifest-fields.ts';
 import type { TestSuite } from './suite.ts';
@@ -18,8 +20,11 @@ interface Language {
   selectRequirements?(text: string): string;
 }
 
-const parseTomlName = (text: string) =>
-  /^\[(?:package|project|tool\.poetry)\][\s\S]*?^name\s*=\s*["']([\w.-]+)/m.exec(text)?.[1];
+function parseTomlName(text: string): string | undefined {
+  const file = parseToml(text);
+  const names = [file.package, file.project, asObject(file.tool).poetry].map((table) => asObject(table).name);
+  return names.find((name) => typeof name === 'string');
+}
 
 const PYTHON_MANIFEST = /^(?:pyproject\.toml|setup\.(?:py|cfg)|requirements[^/]*\.txt)$/;
 
@@ -46,10 +51,7 @@ const LANGUAGES: readonly Language[] = [
     manifest: PYTHON_MANIFEST,
     parseName: (text) => parseTomlName(text) ?? /\bname\s*=\s*["']?([\w.-]+)/.exec(text)?.[1],
   },
-  {
-    manifest: /^pom\.xml$/,
-    parseName: (text) => /<artifactId>([^<]+)/.exec(text.replace(/<parent>[\s\S]*?<\/parent>/, ''))?.[1],
-  },
+  { manifest: /^pom\.xml$/, parseName: (text) => selectTexts(parseXml(text).root, 'artifactId')[0] },
 ];
 
 /** Returns the names of the packages that a package.json requires in any way. */

@@ -1,6 +1,8 @@
 import { asObject } from '../../../../../lib/json.ts';
 import { resolvePath } from '../../../../../lib/resolve-path.ts';
-import { findFoldersWith, isWithin, joinPath, listAncestors, type RepositoryFacts } from './facts.ts';
+import { parseXml, selectElements, selectTexts } from '../../../../../lib/xml.ts';
+import { findCargoRoot } from '../../../../../protocols/repositories/cargo-workspace.ts';
+import { findFoldersWith, joinPath, listAncestors, type RepositoryFacts } from './facts.ts';
 
 // Which projects the test command of a workspace covers. In doubt a project is not covered, and gets its own command.
 
@@ -31,29 +33,9 @@ export function isRecursiveScript(scripts: unknown): boolean {
   );
 }
 
-/** Returns the `[workspace]` table of a directory's Cargo.toml; undefined if it has none. */
-export function readCargoWorkspace(folder: string, facts: RepositoryFacts): string | undefined {
-  const tables = facts
-    .text(joinPath(folder, 'Cargo.toml'))
-    ?.replaceAll(/#.*/g, '')
-    .split(/^(?=\[)/m);
-  return tables?.find((table) => table.startsWith('[workspace]'));
-}
-
-/** Whether a crate belongs to a workspace above it. */
+/** Whether a crate belongs to a workspace in another directory. */
 export function isCargoMember(folder: string, facts: RepositoryFacts): boolean {
-  if (readCargoWorkspace(folder, facts) !== undefined) return false;
-  return listAncestors(folder).some((root) => {
-    const table = readCargoWorkspace(root, facts);
-    if (table === undefined) return false;
-    const isListed = (key: string) => {
-      const list = new RegExp(`^[ \\t]*${key} *= *\\[([^\\]]*)`, 'm').exec(table)?.[1] ?? '';
-      return [...list.matchAll(/["']([^"']+)["']/g)]
-        .flatMap(([, path = '']) => resolvePath(root, path) ?? [])
-        .some((path) => isWithin(`${folder}/`, path));
-    };
-    return isListed('members') || !isListed('exclude');
-  });
+  return findCargoRoot(folder, facts) !== folder;
 }
 
 /** Returns the directories of the Maven projects that no other one builds as a module. */
@@ -74,12 +56,12 @@ export function listMavenRoots(facts: RepositoryFacts): string[] {
   );
 }
 
-/** Omits comments, and profiles that must be requested by name. */
-function parseModules(pom = ''): string[] {
-  const active = pom
-    .replaceAll(/<!--.*?(?:-->|$)/gs, '')
-    .replaceAll(/<profile>.*?(?:<\/profile>|$)/gs, (profile) => (profile.includes('<activation>') ? profile : ''));
-  // Plugins such as ModiTect have a <module> with child elements.
-  const modules = [...active.matchAll(/<module>([^<]+)<\/module>/g)];
-  return modules.map(([, path = '']) => path.trim().replace(/[^/]*\.xml$/, ''));
+/** Omits profiles that must be requested by name. */
+function parseModules(pom: string | undefined): string[] {
+  const { root } = parseXml(pom);
+  const profiles = selectElements(root, 'profiles/profile').filter(
+    (each) => selectElements(each, 'activation').length > 0,
+  );
+  const modules = [root, ...profiles].flatMap((each) => selectTexts(each, 'modules/module'));
+  return modules.map((path) => path.replace(/[^/]*\.xml$/, ''));
 }

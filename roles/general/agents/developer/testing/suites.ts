@@ -1,4 +1,5 @@
 import { asObject } from '../../../../../lib/json.ts';
+import { readCargoWorkspace } from '../../../../../protocols/repositories/cargo-workspace.ts';
 import { findScriptManager } from '../../../../../protocols/repositories/package-managers.ts';
 import type { RepositorySettings } from '../../../../../protocols/repositories/repository-settings.ts';
 import { addDependencies } from './dependants.ts';
@@ -12,7 +13,7 @@ import {
   type RepositoryFacts,
 } from './facts.ts';
 import { parseManifestFields } from './manifest-fields.ts';
-import { isCargoMember, isRecursiveScript, listMavenRoots, readCargoWorkspace } from './members.ts';
+import { isCargoMember, isRecursiveScript, listMavenRoots } from './members.ts';
 import { detectPythonSuites } from './python-suites.ts';
 import { buildScriptCommand } from './script-command.ts';
 import { type TestSuite, withCountOptions } from './suite.ts';

@@ -1,6 +1,6 @@
-import { parse } from 'smol-toml';
 import { asObject, type JsonObject } from '../../../../../../lib/json.ts';
 import { resolvePath } from '../../../../../../lib/resolve-path.ts';
+import { readCargoManifest } from '../../../../../../protocols/repositories/cargo-workspace.ts';
 import { folderOf, isWithin, joinPath, listAncestors, type RepositoryFacts } from '../../testing/facts.ts';
 import { toRelative } from './narrowing.ts';
 
@@ -26,7 +26,7 @@ const FOLDER_BY_KIND = { bin: 'src/bin', test: 'tests', example: 'examples', ben
 export function findCrate(path: string, facts: RepositoryFacts): Crate | undefined {
   const folder = listAncestors(folderOf(path)).find((each) => facts.paths.includes(joinPath(each, 'Cargo.toml')));
   if (folder === undefined) return undefined;
-  const manifest = parseManifest(facts.text(joinPath(folder, 'Cargo.toml')));
+  const manifest = readCargoManifest(folder, facts);
   const { name } = asObject(manifest.package);
   return typeof name === 'string' ? { name, folder, manifest } : undefined;
 }
@@ -76,12 +76,4 @@ function listTargets(crate: Crate, paths: readonly string[]): Target[] {
     return [...completed, ...(isAutomatic ? discovered : [])].flatMap((each) => create(kind, each));
   });
   return [...create('lib', library), ...others];
-}
-
-function parseManifest(text = ''): JsonObject {
-  try {
-    return parse(text);
-  } catch {
-    return {};
-  }
 }

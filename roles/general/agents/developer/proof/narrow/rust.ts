@@ -1,7 +1,8 @@
 import { joinShellWords } from '../../../../../../lib/shell-words.ts';
+import { readCargoWorkspace } from '../../../../../../protocols/repositories/cargo-workspace.ts';
 import { MAX_WHOLE_SUITE_CRATES } from '../../../../../../protocols/work/proof.ts';
 import { findFoldersWith, isWithin, joinPath, type RepositoryFacts } from '../../testing/facts.ts';
-import { isCargoMember, readCargoWorkspace } from '../../testing/members.ts';
+import { isCargoMember } from '../../testing/members.ts';
 import type { TestSuite } from '../../testing/suite.ts';
 import { COMPOUND, IDENTIFIER, type Narrower, toRelative, withArguments } from './narrowing.ts';
 import { listTestFeatures } from './rust-features.ts';

@@ -18,6 +18,7 @@ const commandsOf = (files: Files) =>
 
 const packageJson = (test?: string, more: object = {}) =>
   JSON.stringify({ scripts: { ...(test !== undefined && { test }) }, ...more });
+const toModules = (path: string) => `<modules><module>${path}</module></modules>`;
 const PYTEST = 'from a import b\n\n\ndef test_b():\n    assert b\n';
 const UNITTEST = 'import unittest\n\n\nclass B(unittest.TestCase):\n    def test_b(self):\n        pass\n';
 
@@ -163,8 +164,8 @@ const LAYOUTS: readonly (readonly [what: string, files: Files, ...commands: stri
   [
     'Maven, modules and test input',
     {
-      'pom.xml': '<module>a</module>',
-      'a/pom.xml': '<module>../b/pom.xml</module>',
+      'pom.xml': `<project>${toModules('a')}</project>`,
+      'a/pom.xml': `<project><profiles><profile><activation/>${toModules('../b/pom.xml')}</profile></profiles></project>`,
       'a/src/it/pom.xml': '',
       'b/pom.xml': '',
     },
@@ -173,7 +174,7 @@ const LAYOUTS: readonly (readonly [what: string, files: Files, ...commands: stri
   [
     'Maven, projects that the parent does not build',
     {
-      'pom.xml': '<!-- <module>a</module> --><profile><module>b</module></profile>',
+      'pom.xml': `<project><!-- ${toModules('a')} --><profiles><profile>${toModules('b')}</profile></profiles></project>`,
       'a/pom.xml': '',
       'b/pom.xml': '',
     },
