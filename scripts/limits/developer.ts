@@ -7,6 +7,7 @@ import { MAX_RUNTIMES } from '../../daemon/workspace/packages/javascript/runtime
 import { DEFAULT_BOUNDS as PACKAGE_CACHE } from '../../daemon/workspace/packages/package-cache.ts';
 import { DEFAULT_SANDBOX_LIMITS, HOME_BYTES, PACKAGE_ROOM_BYTES } from '../../daemon/workspace/sandbox-args.ts';
 import { DEFAULT_WORKSPACE_BOUNDS } from '../../daemon/workspace/workspace-bounds.ts';
+import { MAX_XML_CHARS } from '../../lib/xml.ts';
 import { TEXT_LIMITS } from '../../protocols/events/event-constants.ts';
 import { MAX_SETUP_COMMANDS } from '../../protocols/repositories/repository-settings.ts';
 import { TOKEN_SHARES } from '../../roles/general/agents/developer/ask.ts';
@@ -161,6 +162,7 @@ export const DEVELOPER_LIMITS: readonly LimitTopic[] = [
       ['`setup` commands', count(MAX_SETUP_COMMANDS), 'The setting is invalid.'],
       ['Test commands', count(MAX_SUITES), 'The rest is listed as not run.'],
       ['Directories with their own packages, per language except Go', count(MAX_FOLDERS), 'The rest is skipped.'],
+      ['`pom.xml`', count(MAX_XML_CHARS, 'characters'), 'Its modules, dependencies and JDK version are not detected.'],
       ['Versions of Node and Bun that one installation fetches', count(MAX_RUNTIMES), 'Further pins are ignored.'],
       ['Submodules', count(MAX_SUBMODULES), 'The rest is skipped.'],
       [
