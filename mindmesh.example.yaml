@@ -91,7 +91,7 @@ effects:
   reviews: on
   labels: on
   checks: on
-  # Implements approved issues. Requires a model and bubblewrap: docs/developer.md.
+  # Implements approved issues. Requires a model and a sandbox: docs/developer.md.
   # pullRequests: on
 
 log:

@@ -1,6 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import * as z from 'zod';
 import type { ClusterKind, ClusterLocation } from '../../roles/ports/node-tools.ts';
+import type { PodProcess } from '../sandbox/pods.ts';
 import { clusterUnavailableError, toClusterError } from './cluster-errors.ts';
 import { formatApiPath } from './discovery.ts';
 import {
@@ -42,9 +43,15 @@ export interface KubeRequest {
   readonly namespace?: string;
   readonly name?: string;
   /** A subresource. */
-  readonly part?: 'status' | 'log';
+  readonly part?: 'status' | 'log' | 'exec';
   readonly query?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal;
+}
+
+interface ExecRequest {
+  readonly name: string;
+  readonly container: string;
+  readonly argv: readonly string[];
 }
 
 type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
@@ -115,6 +122,19 @@ export class KubeClient {
   /** Deletes an object. Kubernetes deletes the objects that it owns in the background. */
   remove(request: KubeRequest): Promise<unknown> {
     return this.#request('DELETE', { ...request, query: { propagationPolicy: 'Background', ...request.query } });
+  }
+
+  /** Starts a process in a container of the Pod with this name. */
+  async exec({ name, container, argv }: ExecRequest): Promise<PodProcess> {
+    const request = { resource: 'pods', name, part: 'exec' } as const;
+    const url = new URL(`${this.#config.getCurrentCluster()?.server}${this.#buildPath(request)}`);
+    const streams = ['stdin', 'stdout', 'stderr'].map((stream) => [stream, 'true']);
+    url.search = String(
+      new URLSearchParams([['container', container], ...streams, ...argv.map((arg) => ['command', arg])]),
+    );
+    const options = {};
+    await this.#config.applyToHTTPSOptions(options);
+    return (await import('./exec.ts')).openExec(url, options, describeRequest('GET', request));
   }
 
   /** Yields the bytes of a response as they arrive, until the server ends it. */

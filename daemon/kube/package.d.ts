@@ -19,6 +19,8 @@ export declare class KubeConfig {
    * time.
    */
   applySecurityAuthentication(context: RequestContext): Promise<void>;
+  /** The same for the options of a request of `node:https`. */
+  applyToHTTPSOptions(options: object): Promise<void>;
 }
 
 /** Open connections: a dispatcher of undici. */

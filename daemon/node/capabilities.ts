@@ -1,4 +1,5 @@
 import { describeGap, formatCapabilities, NEED_FIXES } from '../../protocols/display/capability-text.ts';
+import { hasTrait } from '../../protocols/generals.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import { parseForgeHost, toForgeHost } from '../../protocols/repositories/repository-name.ts';
 import { readRepositoryName, readRepositoryPattern } from '../../protocols/repositories/repository-pattern.ts';
@@ -7,8 +8,8 @@ import { buildOffer, getDefaultSettings, runsInCluster } from '../../roles/gener
 import type { Logger } from '../../roles/ports/runtime.ts';
 import type { Config } from '../config/config.ts';
 import { listToolNames } from '../config/node-tools.ts';
-import type { Sandbox } from '../workspace/sandbox.ts';
 import { listModelIds } from './models/model-plan.ts';
+import { type ComposedSandbox, composeSandbox, NO_SANDBOX } from './sandbox.ts';
 
 export type Equipment = Pick<
   NodeCard,
@@ -19,16 +20,16 @@ export type Equipment = Pick<
 export async function inspectEquipment(
   config: Config,
   log: Pick<Logger, 'warn'>,
-): Promise<{ readonly equipment: Equipment; readonly sandbox?: Sandbox }> {
+): Promise<{ readonly equipment: Equipment; readonly sandbox: ComposedSandbox }> {
   const { node, github, gitea } = config;
   const isGeneral = node.roles.includes('general');
   const asksGitHub = github.token !== undefined || github.app !== undefined;
   const forges = gitea.url !== undefined && gitea.token !== undefined ? [toForgeHost(gitea.url)] : [];
   const readsCode = isGeneral && (asksGitHub || forges.length > 0);
-  const sandbox = readsCode
-    ? await (await import('./forges/repository-access.ts')).composeSandbox(config, log)
-    : undefined;
   const generals = isGeneral ? await listOffers(config) : [];
+  const offersDeveloper = generals.some(({ name }) => hasTrait(name, 'develops'));
+  const sandbox = readsCode ? await composeSandbox(config, log, offersDeveloper) : NO_SANDBOX;
+  const hasSandbox = sandbox.sandboxes !== undefined;
   const mayRunGenerals = generals.length > 0 || (isGeneral && config.definitions.from.length > 0);
   const tools = isGeneral ? listToolNames(config.tools) : [];
   const writes = readsCode ? listWritableEffects(config) : [];
@@ -41,8 +42,8 @@ export async function inspectEquipment(
     ...(writes.length > 0 && { writes }),
     ...(tools.length > 0 && { tools }),
     models: mayRunGenerals ? listModelIds(config.model) : [],
-    sandbox: sandbox !== undefined && pushes,
-    ...(sandbox !== undefined && !pushes && { proofSandbox: true as const }),
+    sandbox: hasSandbox && pushes,
+    ...(hasSandbox && !pushes && { proofSandbox: true as const }),
     ...(servesCode.length > 0 && { servesCode }),
   };
   return { equipment, sandbox };

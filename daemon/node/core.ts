@@ -46,7 +46,6 @@ import { createRuntime } from '../runtime.ts';
 import { Ballast } from '../store/ballast.ts';
 import { createDiskGauge } from '../store/disk-gauge.ts';
 import { openStore, type Store } from '../store/level.ts';
-import type { Sandbox } from '../workspace/sandbox.ts';
 import { type Equipment, inspectEquipment } from './capabilities.ts';
 import { composePlatform } from './forges/platform.ts';
 import { withSweeps } from './forges/swept-hooks.ts';
@@ -57,6 +56,7 @@ import { createDefinitionsStep } from './orgs/definitions.ts';
 import { createIntroductionStep } from './orgs/introduction.ts';
 import { composeMembership, createLoggedCredentials, type OrgMembership } from './orgs/membership.ts';
 import { composeOverlay } from './orgs/overlay.ts';
+import type { ComposedSandbox } from './sandbox.ts';
 import { collectSecrets } from './secrets.ts';
 
 /** Name of the store's directory inside the data directory. */
@@ -89,7 +89,7 @@ export interface Core extends OrgMembership {
   readonly bodies: BodyReplicator | undefined;
   readonly platform: Platforms;
   /** Tested before the card is written, which announces it. */
-  readonly sandbox: Sandbox | undefined;
+  readonly sandbox: ComposedSandbox;
   /** What is shared with other orgs, and what they may request. */
   readonly orgPolicy: FilePolicy;
   readonly overlay: Overlay;
@@ -332,6 +332,7 @@ export function buildCoreSteps(core: Core): {
       createDefinitionsStep(core),
       { name: 'open events', start: () => openCount.start(), stop: () => openCount.stop() },
       { name: 'room', start: () => pressure.start(), stop: () => pressure.stop() },
+      { name: 'sandbox', start: () => core.sandbox.start?.(), stop: () => core.sandbox.stop?.() },
       { name: 'policy', start: () => orgPolicy.start(), stop: () => orgPolicy.stop() },
     ],
     above: [

@@ -47,7 +47,8 @@ export async function composeGeneral(
   { accounts, approvals, borrowed }: GeneralDependencies,
 ): Promise<ComposedGeneral> {
   const { card, replica, store, dispatcher, runtime, metrics, late, announcer, pressure, blobs, redact } = core;
-  const { platform, sandbox } = core;
+  const { platform } = core;
+  const sandbox = core.sandbox.sandboxes;
   const logs = { journal: replica, tables: store.tables, blobs, runtime };
   // Loaded on demand: the model client is a seventh of a node's code.
   const hasModel = listConfiguredProviders(config.model).length > 0;

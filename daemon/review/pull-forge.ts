@@ -12,6 +12,7 @@ import type { TargetParts } from './target.ts';
 
 /** GitHub writes `pull`, Gitea `pulls`. */
 const PULL_PATH = /^(?<site>.*?)\/(?<repository>[\w.-]+\/[\w.-]+)\/(?<word>pulls?)\/(?<number>[1-9]\d{0,8})(?:\/.*)?$/;
+const REPOSITORY_PATH = /^(?<site>.*)\/(?<repository>[\w.-]+\/[\w.-]+?)(?:\.git)?\/?$/;
 
 interface PullAddress {
   readonly siteUrl: string;
@@ -37,6 +38,24 @@ export async function connectToPull(text: string, parts: TargetParts): Promise<P
   }
   const connect = word === 'pulls' ? connectToGitea : connectToGitHub;
   return connect(text, { siteUrl: site, at: { repository, number: Number(number) } }, parts);
+}
+
+/** The same for the URL of a repository, which does not show its kind of forge. */
+export async function connectToRepository(text: string, parts: TargetParts): Promise<PullForge> {
+  const url = URL.parse(text);
+  const { site, repository } = REPOSITORY_PATH.exec(url ? `${url.origin}${url.pathname}` : '')?.groups ?? {};
+  const { gitea, github } = parts.config;
+  const sites = [toSiteUrl(github.baseUrl), ...(gitea.url ? [gitea.url.replace(/\/+$/, '')] : [])];
+  const known = sites.findLastIndex((each) => URL.parse(each)?.href === URL.parse(site ?? '')?.href);
+  if (site === undefined || repository === undefined || known === -1) {
+    const fix = `Pass a URL such as ${sites.map((each) => `${each}/OWNER/NAME`).join(' or ')}.`;
+    throw new MeshError('usage', { problem: `${text} is not a repository on a configured forge` }, { fix });
+  }
+  return (known === 0 ? connectToGitHub : connectToGitea)(
+    text,
+    { siteUrl: site, at: { repository, number: 1 } },
+    parts,
+  );
 }
 
 /** GitHub rejects an empty password, even for a public repository. */

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { KeyedMutex } from '../../lib/keyed-mutex.ts';
-import { MeshError } from '../../protocols/errors.ts';
+import { hasCode, MeshError } from '../../protocols/errors.ts';
 import type { GrepQuery, GrepResult } from '../../roles/ports/code/git-reader.ts';
 import type {
   AddedPackages,
@@ -14,12 +14,13 @@ import type {
 import type { ChangedFile, Listing } from '../../roles/ports/forge/forge.ts';
 import { computeChanges } from './diffs/changes.ts';
 import { DEFAULT_DIFF_BOUNDS } from './diffs/git-diffs.ts';
-import { explainExhaustedLimits } from './exhausted-limits.ts';
 import type { Git, GitCredential } from './git.ts';
 import { findReplacedPointer, selectLfsPaths } from './origin/lfs.ts';
 import type { Installer, WorkspaceState } from './packages/installer.ts';
 import { grepCommit } from './reader/grep.ts';
 import { toBranchRef, validateSha } from './refs.ts';
+import type { Sandbox } from './sandbox.ts';
+import { explainResult, type Unsupported } from './sandbox-notes.ts';
 import { listCommitFiles } from './shallow-clone.ts';
 import { Snapshots } from './snapshots.ts';
 import { Tree } from './tree.ts';
@@ -32,13 +33,18 @@ export interface GitWorkspaceOptions {
   readonly repository: string;
   readonly baseSha: string;
   readonly bounds: WorkspaceBounds;
+  /** What the repository asks for, and this kind of sandbox does not have. */
+  readonly unsupported: Unsupported;
 }
 
 export interface GitWorkspaceParts extends Omit<WorkspaceStatesParts, 'snapshots'> {
   readonly git: Git;
   readonly installer: Installer;
+  readonly sandbox: Sandbox;
   credential(signal: AbortSignal): Promise<GitCredential | undefined>;
 }
+
+export const SANDBOX_ATTEMPTS = 3;
 
 export class GitWorkspace implements Workspace {
   readonly baseSha: string;
@@ -87,17 +93,15 @@ export class GitWorkspace implements Workspace {
     await this.#parts.git.run(['clean', '-f', '-f', '-d', '-x', '--quiet']);
   }
 
-  run(command: SandboxCommand, signal: AbortSignal): Promise<SandboxResult> {
-    return this.#withState(signal, async (state) => {
+  async run(command: SandboxCommand, signal: AbortSignal): Promise<SandboxResult> {
+    const outcome = await this.#withState(signal, async (state) => {
       const { run, ...missing } = await this.#parts.installer.prepare(state);
       const result = await this.#keepCommittable(
         (await run?.(command)) ?? { exitCode: 1, timedOut: false, output: '' },
       );
-      const { installProblem } = missing;
-      const output = installProblem === undefined ? result.output : `${result.output}\n${installProblem}\n`.trimStart();
-      const notes = [...(missing.notes ?? []), ...(result.exitCode === 0 ? [] : explainExhaustedLimits(output))];
-      return { ...result, ...missing, output, ...(notes.length > 0 && { notes }) };
+      return explainResult({ ...result, ...missing }, this.#parts.sandbox.image, this.#options.unsupported);
     });
+    return { exitCode: null, timedOut: false, output: '', ...outcome };
   }
 
   /** Drops changes inside submodules, and LFS content, which would be committed in place of its pointer. */
@@ -132,8 +136,8 @@ export class GitWorkspace implements Workspace {
     });
   }
 
-  install(signal: AbortSignal): Promise<AddedPackages> {
-    return this.#withState(signal, async (state) => {
+  async install(signal: AbortSignal): Promise<AddedPackages> {
+    const outcome = await this.#withState(signal, async (state): Promise<AddedPackages> => {
       const result = await this.#parts.installer.renew(state);
       const { fileBytes } = this.#options.bounds;
       const large = result.lockFiles.find(({ text }) => Buffer.byteLength(text) > fileBytes);
@@ -146,10 +150,25 @@ export class GitWorkspace implements Workspace {
       for (const { path, text } of result.lockFiles) await this.write(path, text);
       return result;
     });
+    return 'unavailable' in outcome ? { lockFiles: [], added: [], problem: outcome.unavailable } : outcome;
   }
 
-  #withState<T>(signal: AbortSignal, work: (state: WorkspaceState) => Promise<T>): Promise<T> {
-    return this.#enqueue(async () => work(await this.#states.take(signal)));
+  /** Repeats the work if its sandbox was lost. */
+  #withState<T>(
+    signal: AbortSignal,
+    work: (state: WorkspaceState) => Promise<T>,
+  ): Promise<T | { readonly unavailable: string }> {
+    return this.#enqueue(async () => {
+      for (let attempt = 1; ; attempt++) {
+        try {
+          return await work(await this.#states.take(signal));
+        } catch (error) {
+          if (!hasCode(error, 'sandbox-unavailable')) throw error;
+          if (error.facts.reason !== 'lost' || attempt === SANDBOX_ATTEMPTS)
+            return { unavailable: `${error.message}. ${error.fix}` };
+        }
+      }
+    });
   }
 
   /** Runs one at a time, because installations and snapshots replace one another's files. */
@@ -191,6 +210,7 @@ export class GitWorkspace implements Workspace {
   }
 
   async close(): Promise<void> {
+    await this.#parts.sandbox.close();
     await rm(this.#options.dir, { recursive: true, force: true });
   }
 

@@ -14,10 +14,12 @@ import type { Origin } from './origin/origin.ts';
 import { Supplements } from './origin/supplements.ts';
 import type { PackageKinds } from './packages/ecosystems.ts';
 import { Installer } from './packages/installer.ts';
+import { selectOfficialImage } from './packages/official-image.ts';
 import { PackageCache } from './packages/package-cache.ts';
 import { toBranchRef, toCloneUrl, validateSha } from './refs.ts';
-import type { Sandbox } from './sandbox.ts';
+import type { Sandboxes } from './sandbox.ts';
 import { checkOut, checkOutLocally, listWithinBounds, SHALLOW_FETCH } from './shallow-clone.ts';
+import { Snapshots } from './snapshots.ts';
 import { DEFAULT_WORKSPACE_BOUNDS, type WorkspaceBounds } from './workspace-bounds.ts';
 
 export interface WorkspacesOptions {
@@ -32,6 +34,8 @@ export interface WorkspacesOptions {
   readonly bounds?: Partial<WorkspaceBounds>;
   /** Languages whose packages are installed for the tests of a repository. Default: `none`. */
   readonly packages?: PackageKinds;
+  /** URLs from which installations and `setup` may also download. */
+  readonly registries?: readonly string[];
 }
 
 /**
@@ -44,12 +48,13 @@ export type GitCredentialProvider = (
 ) => Promise<Pick<GitCredential, 'username' | 'password'> | undefined>;
 
 export interface WorkspacesParts {
-  readonly sandbox: Sandbox;
+  readonly sandbox: Sandboxes;
   readonly credentials: GitCredentialProvider;
   /** Default: only public submodules are fetched, and the repository counts as the user's own for registry logins. */
   readonly privateAccess?: PrivateAccess;
 }
 
+const DEFAULT_REF = 'refs/default';
 const VISIBILITY_TIMEOUT_MS = 30_000;
 const StateSchema = z.object({ repository: z.string(), base: z.string(), baseSha: z.string() });
 
@@ -83,9 +88,17 @@ export class GitWorkspaces implements Workspaces {
     const isReusable = isSame && (spec.baseSha ?? state.baseSha) === state.baseSha;
     const baseSha = isReusable ? state.baseSha : await this.#clone({ spec, url, ref, dir, git }, signal);
     const credential = (callSignal: AbortSignal) => this.#credential(spec.repository, url, callSignal);
-    const { sandbox } = this.#parts;
-    const { packages: kinds = 'none' } = this.#options;
-    const { target, exclusions } = spec;
+    const { packages: kinds = 'none', registries = [] } = this.#options;
+    const { target, exclusions, image, services = [], focus } = spec;
+    const findSharedCommit = async (callSignal: AbortSignal) =>
+      target === undefined ? baseSha : this.#fetchTarget({ spec, url, ref: target.sha, dir, git }, callSignal);
+    const findImage = async (callSignal: AbortSignal) => {
+      if (image !== undefined) return image;
+      // Without a target, the base may be the branch of a pull request, which must not choose its image.
+      const sha = await (target ? findSharedCommit(callSignal) : this.#fetchDefault({ spec, url, git }, callSignal));
+      return selectOfficialImage(sha === undefined ? undefined : await new Snapshots(dir, git).load(sha), focus);
+    };
+    const sandbox = this.#parts.sandbox.open({ key: dir, services, findImage });
     const origin = this.#createOrigin(spec.repository, dir);
     // On the command line, the target may be any revision, such as HEAD~1.
     const isLocal = target !== undefined && origin instanceof CheckoutOrigin;
@@ -95,16 +108,15 @@ export class GitWorkspaces implements Workspaces {
         dir: join(dir, 'installed'),
         scope: JSON.stringify([url, history, exclusions?.patterns ?? []]),
         kinds,
+        registries,
         setup: spec.setup ?? [],
         isPublic: () => this.#isPublic(spec.repository),
-        focus: spec.focus,
+        focus,
         onProgress: spec.onProgress,
       },
       { sandbox, cache: this.#cache },
     );
     const isExcluded = (path: string) => exclusions?.has(path) === true;
-    const findSharedCommit = async (callSignal: AbortSignal) =>
-      target === undefined ? baseSha : this.#fetchTarget({ spec, url, ref: target.sha, dir, git }, callSignal);
     const supplements = new Supplements({
       dir: join(dir, 'supplements'),
       git,
@@ -112,9 +124,10 @@ export class GitWorkspaces implements Workspaces {
       origin,
       isExcluded,
     });
+    const unsupported = this.#parts.sandbox.hasImages ? {} : { image, services };
     return new GitWorkspace(
-      { dir, url, baseSha, repository: withoutHost(spec.repository), bounds: this.#bounds },
-      { git, installer, supplements, credential, isExcluded, findSharedCommit },
+      { dir, url, baseSha, repository: withoutHost(spec.repository), bounds: this.#bounds, unsupported },
+      { git, installer, sandbox, supplements, credential, isExcluded, findSharedCommit },
     );
   }
 
@@ -133,6 +146,12 @@ export class GitWorkspaces implements Workspaces {
       if (signal.aborted) throw error;
       return undefined;
     }
+  }
+
+  async #fetchDefault({ spec, url, git }: Pick<CloneRequest, 'spec' | 'url' | 'git'>, signal: AbortSignal) {
+    const credential = await this.#credential(spec.repository, url, signal);
+    await git.run(['fetch', ...SHALLOW_FETCH, url, `+HEAD:${DEFAULT_REF}`], { credential, signal });
+    return (await git.run(['rev-parse', DEFAULT_REF], { signal })).trim();
   }
 
   async #isPublic(repository: string): Promise<boolean> {

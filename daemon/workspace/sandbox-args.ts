@@ -11,7 +11,7 @@ import {
 
 /** Limits for a command of a repository. */
 export interface SandboxLimits extends BubblewrapLimits {
-  /** Space for new files, each in the working tree, in /tmp and in the packages directory. */
+  /** Space for new files, each in the working tree, in /tmp, in /var/tmp and in the packages directory. */
   readonly diskBytes: number;
   /** Time limit for one command, in milliseconds. */
   readonly timeMs: number;
@@ -42,9 +42,12 @@ export const TAR_BLOCKS = 256;
  * Unpacks the repository from concatenated tar archives on the standard input, because the sandbox user cannot enter
  * the source directories.
  */
-const UNPACK = `tar -x -i -b ${TAR_BLOCKS} -f - -C / && exec </dev/null && : > ${START_MARKER} && ${WAIT_FOR_NEXT_TICK}`;
+export const UNPACK = `tar -x -i -b ${TAR_BLOCKS} -f - -C / && exec </dev/null && : > ${START_MARKER} && ${WAIT_FOR_NEXT_TICK}`;
 export const MAX_REPORT_BYTES = 8 * 2 ** 20;
-const COLLECT_REPORTS = `find ${WORK_DIR} /tmp -type f -name 'TEST-*.xml' -cnewer ${START_MARKER} -exec cat {} + | head -c ${MAX_REPORT_BYTES}`;
+export const COLLECT_REPORTS = `find ${WORK_DIR} /tmp -type f -name 'TEST-*.xml' -cnewer ${START_MARKER} -exec cat {} + | head -c ${MAX_REPORT_BYTES}`;
+/** Writes what an installation leaves for later commands. */
+export const PACK = `tar -c -b ${TAR_BLOCKS} -f - -C / ${[WORK_DIR, PACKAGES_DIR, SANDBOX_HOME].map((path) => path.slice(1)).join(' ')}`;
+export const DEFAULT_OUTPUT_TAIL_BYTES = 65_536;
 export const HOME_BYTES = 64 * 2 ** 20;
 
 export interface SandboxPlan {
@@ -66,6 +69,12 @@ const ENV = { GOCACHE: '/tmp/go-cache', GOTOOLCHAIN: 'local', GOPROXY: 'off' };
 /** Compilers start one job per core by default, which exceeds the limits of a sandbox on a large machine. */
 const MEMORY_PER_JOB_BYTES = 512 * 2 ** 20;
 
+/** Returns the variables of every command, unless its installation sets others. */
+export function buildCompilerEnv({ memoryBytes }: SandboxLimits, cores: number): Record<string, string> {
+  const jobs = String(Math.min(cores, Math.ceil(memoryBytes / MEMORY_PER_JOB_BYTES)));
+  return { ...ENV, GOMAXPROCS: jobs, CARGO_BUILD_JOBS: jobs };
+}
+
 /** Returns the arguments of bubblewrap: an empty home, a directory for the copy of the repository, and no network. */
 export function buildSandboxArgs({
   treeBytes,
@@ -77,9 +86,9 @@ export function buildSandboxArgs({
   places,
 }: SandboxPlan): string[] {
   const diskBytes = Math.max(limits.diskBytes, roomBytes);
-  const jobs = String(Math.min(availableParallelism(), Math.ceil(limits.memoryBytes / MEMORY_PER_JOB_BYTES)));
   const mounts = [
     ...tmpfsArgs('/tmp', diskBytes),
+    ...tmpfsArgs('/var/tmp', diskBytes),
     ...tmpfsArgs(SANDBOX_HOME, HOME_BYTES),
     ...tmpfsArgs(WORK_DIR, treeBytes + diskBytes),
     ...(packageBytes === undefined ? [] : tmpfsArgs(PACKAGES_DIR, packageBytes + diskBytes)),
@@ -91,7 +100,7 @@ export function buildSandboxArgs({
     network: 'none',
     mounts,
     workDir: WORK_DIR,
-    env: { ...ENV, GOMAXPROCS: jobs, CARGO_BUILD_JOBS: jobs, ...env },
+    env: { ...buildCompilerEnv(limits, availableParallelism()), ...env },
   });
 }
 

@@ -15,8 +15,21 @@ const CONCATENATE = 'while [ "$1" != -- ]; do cat -- "$1" || exit; shift; done; 
 export function packInput(archives: readonly string[], layers: readonly string[]): Readable {
   const folders = layers.map((from) => from.slice(1));
   const transforms = folders.map((from) => `--transform=s|^${escapeTarPattern(from)}|${WORK_DIR.slice(1)}|S`);
-  const tar = ['tar', '-c', '-b', String(TAR_BLOCKS), '-f', '-', '-C', '/', ...transforms, '--', ...folders];
-  const args = ['-c', CONCATENATE, 'sh', ...archives, '--', ...(folders.length > 0 ? tar : ['true'])];
+  const tar = [
+    'tar',
+    '-c',
+    '-b',
+    String(TAR_BLOCKS),
+    '-f',
+    '-',
+    '-C',
+    '/',
+    ...transforms,
+    '--files-from=/dev/null',
+    '--',
+    ...folders,
+  ];
+  const args = ['-c', CONCATENATE, 'sh', ...archives, '--', ...tar];
   // If the process cannot start, tar in the sandbox reports the empty input.
   return spawn('sh', args, { stdio: ['ignore', 'pipe', 'ignore'] }).on('error', () => {}).stdout;
 }

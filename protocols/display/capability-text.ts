@@ -31,7 +31,7 @@ export const NEED_FIXES: Readonly<Record<Need, string>> = {
   comments: 'Set effects.comments: on.',
   checks: 'Set effects.checks: on.',
   sandbox:
-    'Set effects.pullRequests: on, keep sandbox.enabled at auto, and install bubblewrap. Proofs alone need only sandbox.enabled: always.',
+    'Set effects.pullRequests: on, and keep sandbox.enabled at auto. In Kubernetes, set sandbox.jobs.enabled; on a server, install bubblewrap. Proofs alone need only sandbox.enabled: always.',
   tools: 'Set tools.kubernetes.enabled, tools.prometheus.url or tools.mcp.',
 };
 

@@ -73,11 +73,17 @@ export const REPOSITORY_ERRORS = {
     text: 'cannot run repository commands, because this machine has no working sandbox: {problem}',
     fix: 'Install bubblewrap (`apt-get install bubblewrap`) and prlimit (util-linux), and enable user namespaces. Until then, repository commands are not run.',
   },
+  'sandbox-unavailable': {
+    retryable: true,
+    http: 503,
+    text: '{problem}',
+    fix: 'Check the events in the namespace of the sandboxes, and try again.',
+  },
   'developer-unequipped': {
     retryable: true,
     http: 501,
     text: 'this node is not configured to implement {subject}: it needs {missing}',
-    fix: 'The task is retried on another node. If it fails there too, give one node that runs developer-general a model, forge credentials, `effects.pullRequests: on` and bubblewrap (docs/developer.md), then run `mindmesh dlq retry EVENT`. `mindmesh dlq ls` shows the EVENT.',
+    fix: 'Give one node that runs developer-general a model, forge credentials, `effects.pullRequests: on` and a sandbox: `sandbox.jobs.enabled` in Kubernetes, or bubblewrap on a server (docs/developer.md). Then run `mindmesh dlq retry EVENT`. `mindmesh dlq ls` shows the EVENT.',
   },
   'edit-refused': {
     retryable: false,

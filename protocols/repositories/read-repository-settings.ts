@@ -72,11 +72,11 @@ const PATTERN_LIST_KEYS = ['branches', 'paths', 'labels', 'authors'];
  * it. The paths of an instruction or a specialist exclude nothing.
  */
 const PATH_RELATED_KEY =
-  /^(?:reviews|(?:reviews\.)?<<.*)$|^(?!tests|reviews\.(?:instructions|specialists)\b).*(?:\bpaths?\b|ignore|exclu)/i;
+  /^(?:reviews|(?:reviews\.)?<<.*)$|^(?!tests|services|reviews\.(?:instructions|specialists)\b).*(?:\bpaths?\b|ignore|exclu)/i;
 
 /** Whether an unknown key has an exclusion below it, unless the key is a misspelling of one that is not about files. */
 function hasStrayExclusion({ value }: SettingsDocument): boolean {
-  const { reviews, tests: _, ...others } = value;
+  const { reviews, tests: _tests, services: _services, ...others } = value;
   const known = listSchemaKeys('', RepositorySettingsSchema).map(({ key }) => key.replace('reviews.', ''));
   return [...Object.entries(others), ...Object.entries(isObject(reviews) ? reviews : {})].some(([name, child]) => {
     const isOtherKey = (findNearest(name, known) ?? 'paths') !== 'paths';

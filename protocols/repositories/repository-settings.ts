@@ -5,6 +5,7 @@ import { GENERALS, parseGeneralName } from '../generals.ts';
 import { findNearest } from '../settings/nearest.ts';
 import { hasEmbeddedExclusion, mapPattern, normalizePattern } from '../settings/pattern.ts';
 import { listOf } from '../settings/type-hints.ts';
+import { ImageSchema, ServicesSchema } from './test-environment.ts';
 
 /** Read from the default branch of the repository. */
 export const REPOSITORY_SETTINGS_FILE = '.mindmesh.yaml';
@@ -170,6 +171,9 @@ function asTests(value: unknown): unknown {
 /** Settings that a repository's maintainers choose for the mesh. */
 export const RepositorySettingsSchema = z.strictObject({
   reviews: z.preprocess((value) => (isNever(value) ? { enabled: false } : value), ReviewsSchema.prefault({})),
+  /** In which the tests run, where the sandbox is a Job. Default: the official image of the language. */
+  image: ImageSchema.optional(),
+  services: ServicesSchema,
   /** Shell commands that run before the tests. */
   setup: listOf(CommandSchema)
     .refine((all) => all.length <= MAX_SETUP_COMMANDS, `has more than ${MAX_SETUP_COMMANDS} commands`)

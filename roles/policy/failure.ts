@@ -114,7 +114,7 @@ export function countsAgainstGeneral(error: MeshError): boolean {
   if (hasCategory(error, 'not-found')) return false;
   if (hasCode(error, 'git-failed') && GIT_NOT_FOUND.test(error.message)) return false;
   if (isTooSlow(error) || isUnusableAnswer(error)) return false;
-  return !hasCode(error, 'session-cancelled') && !FINAL_CODES.some((code) => hasCode(error, code));
+  return !hasCode(error, 'session-cancelled') && !isFinal(error);
 }
 
 /**
@@ -145,7 +145,12 @@ function decideRetry(error: MeshError, wall: number): Pick<Failure, 'final' | 'n
     const nextMonth = Date.UTC(now.getUTCFullYear(), now.getUTCMonth() + 1);
     return { notBefore: error.facts.period === 'month' ? nextMonth : (Math.floor(wall / DAY_MS) + 1) * DAY_MS };
   }
-  return FINAL_CODES.some((code) => hasCode(error, code)) ? { final: true } : {};
+  return isFinal(error) ? { final: true } : {};
+}
+
+function isFinal(error: MeshError): boolean {
+  if (hasCode(error, 'developer-unequipped')) return error.facts.reason === 'no node';
+  return FINAL_CODES.some((code) => hasCode(error, code));
 }
 
 /**

@@ -15,9 +15,10 @@ export const DAEMON_IMAGE = `mindmesh:${packageJson.version}`;
 const APP = '/opt/mindmesh';
 const DATA = '/var/lib/mindmesh';
 /**
- * Generals need git to read repositories. The rest is for git and the daemon themselves, and for debugging in a Pod.
+ * Generals need git to read repositories. The rest is for git and the daemon themselves, for the helper of a sandbox,
+ * and for debugging in a Pod.
  */
-const PACKAGES = ['dash', 'coreutils', 'grep', 'tar', 'git'];
+const PACKAGES = ['dash', 'coreutils', 'findutils', 'grep', 'sed', 'tar', 'git'];
 
 /**
  * Builds the image of the daemon from this machine's Debian packages and Node, without a container engine, and returns

@@ -178,7 +178,7 @@ export const LAYER_RULES: LayerRules = {
       pure: false,
     },
     // Like the workspace, it runs a model's patterns with a time limit.
-    { path: 'daemon/kube/', imports: [...ADAPTER, 'daemon/search-lines.ts'], pure: false },
+    { path: 'daemon/kube/', imports: [...ADAPTER, 'daemon/search-lines.ts', 'daemon/sandbox/pods.ts'], pure: false },
     // Shared by the forge adapters.
     { path: 'daemon/forge/', imports: [...ADAPTER, CUT], pure: false },
     { path: 'daemon/github/', imports: [...ADAPTER, 'daemon/forge/', RANK, 'roles/policy/failure.ts'], pure: false },
@@ -243,7 +243,7 @@ export const LAYER_RULES: LayerRules = {
     ulid: ['daemon/runtime.ts'],
     'web-tree-sitter': ['daemon/retrieval/'],
     'wrap-ansi': ['daemon/cli/'],
-    ws: ['daemon/http/'],
+    ws: ['daemon/http/', 'daemon/kube/exec.ts'],
     yaml: ['protocols/settings/', 'daemon/cli/', 'daemon/config/joined.ts', 'daemon/orgs/', 'daemon/workspace/'],
     yargs: ['daemon/cli/'],
     zod: ['protocols/', 'roles/', 'daemon/'],

@@ -1,15 +1,20 @@
 import { BROWSER_TOKEN_TTL_MS, MAX_ISSUED, MAX_ISSUED_PER_USER } from '../../daemon/http/auth/browser-tokens.ts';
+import { SANDBOX_ATTEMPTS } from '../../daemon/workspace/git-workspace.ts';
+import { IDLE_POD_MS, POD_REUSE_MS } from '../../daemon/workspace/jobs/job-sandboxes.ts';
+import { SERVICE_START_MS } from '../../daemon/workspace/jobs/pod.ts';
+import { LEASE_S } from '../../daemon/workspace/jobs/scripts.ts';
 import { LFS_BOUNDS } from '../../daemon/workspace/origin/lfs.ts';
 import { MAX_SUBMODULES } from '../../daemon/workspace/origin/submodules.ts';
 import { MAX_TAG_DISTANCE } from '../../daemon/workspace/origin/version.ts';
 import { MAX_FOLDERS } from '../../daemon/workspace/packages/ecosystem.ts';
 import { MAX_RUNTIMES } from '../../daemon/workspace/packages/javascript/runtimes.ts';
-import { DEFAULT_BOUNDS as PACKAGE_CACHE } from '../../daemon/workspace/packages/package-cache.ts';
+import { MAX_DISK_SHARE, DEFAULT_BOUNDS as PACKAGE_CACHE } from '../../daemon/workspace/packages/package-cache.ts';
 import { DEFAULT_SANDBOX_LIMITS, HOME_BYTES, PACKAGE_ROOM_BYTES } from '../../daemon/workspace/sandbox-args.ts';
 import { DEFAULT_WORKSPACE_BOUNDS } from '../../daemon/workspace/workspace-bounds.ts';
 import { MAX_XML_CHARS } from '../../lib/xml.ts';
 import { TEXT_LIMITS } from '../../protocols/events/event-constants.ts';
 import { MAX_SETUP_COMMANDS } from '../../protocols/repositories/repository-settings.ts';
+import { MAX_SERVICES } from '../../protocols/repositories/test-environment.ts';
 import { TOKEN_SHARES } from '../../roles/general/agents/developer/ask.ts';
 import { MAX_TEMPLATE_CHARS } from '../../roles/general/agents/developer/conventions/brief.ts';
 import { HISTORY_LIMIT } from '../../roles/general/agents/developer/conventions/commit-conventions.ts';
@@ -176,17 +181,27 @@ export const DEVELOPER_LIMITS: readonly LimitTopic[] = [
         `${size(PACKAGE_ROOM_BYTES)}, or \`sandbox.disk\` if that is more`,
         'The installation fails.',
       ],
-      ['Home directory', size(HOME_BYTES), 'The write fails.'],
+      ['Home directory in bubblewrap', size(HOME_BYTES), 'The write fails.'],
       [
-        'File that a command writes',
+        'File that a command writes in bubblewrap',
         `${size(DEFAULT_SANDBOX_LIMITS.fileBytes)}, or half of \`sandbox.disk\` if that is more`,
         'The write fails.',
       ],
       [
         'Cache of installed packages',
-        `${size(PACKAGE_CACHE.bytes)}, ${duration(PACKAGE_CACHE.ageMs)}`,
+        `${size(PACKAGE_CACHE.bytes)} and ${100 * MAX_DISK_SHARE} % of its disk, ${duration(PACKAGE_CACHE.ageMs)}`,
         'The packages are installed again.',
       ],
+      ['`services`', count(MAX_SERVICES), 'The setting is invalid.'],
+      ['Start of a service', duration(SERVICE_START_MS), 'The tests could not be run.'],
+      ['Files of a Job', 'three times the data of an installation', 'The Pod is evicted.'],
+      ['Pods that one command tries', count(SANDBOX_ATTEMPTS), 'The tests could not be run.'],
+      [
+        'Reuse of a Pod',
+        `${duration(POD_REUSE_MS)}, or ${duration(IDLE_POD_MS)} without a command`,
+        'The next command gets a new Pod.',
+      ],
+      ['Pod without its node', duration(LEASE_S * 1_000), 'The Job ends.'],
     ],
   },
   {

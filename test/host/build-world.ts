@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Grammars } from '../../daemon/retrieval/grammars.ts';
 import { GrammarSyntax } from '../../daemon/retrieval/syntax.ts';
+import { BubblewrapSandbox } from '../../daemon/workspace/bubblewrap/bubblewrap-sandbox.ts';
 import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
 import type { PrivateAccess } from '../../daemon/workspace/origin/forge-origin.ts';
-import { Sandbox } from '../../daemon/workspace/sandbox.ts';
 import { loadRepositoryFacts } from '../../roles/general/agents/developer/context.ts';
 import { evaluateTestAttempt } from '../../roles/general/agents/developer/test-run.ts';
 import { detectTestSuites } from '../../roles/general/agents/developer/testing/suites.ts';
@@ -41,7 +41,7 @@ export async function withBuilds(
   const server = await startGitServer(dir);
   const workspaces = new GitWorkspaces(
     { dir: join(dir, 'workspaces'), siteUrlOf: () => server.url, packages: 'all' },
-    { sandbox: new Sandbox({ hidden: [] }), credentials: async () => undefined, privateAccess },
+    { sandbox: new BubblewrapSandbox({ hidden: [] }), credentials: async () => undefined, privateAccess },
   );
   let tasks = 0;
   const open: BuildWorld['open'] = (spec) =>

@@ -6,13 +6,13 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import { Secret } from '../../daemon/config/secret.ts';
 import { applyNetwork } from '../../daemon/network/process-wide.ts';
+import { BubblewrapSandbox } from '../../daemon/workspace/bubblewrap/bubblewrap-sandbox.ts';
 import { Git } from '../../daemon/workspace/git.ts';
 import { readGoAccess } from '../../daemon/workspace/registries/access/go.ts';
 import { readNpmAccess } from '../../daemon/workspace/registries/access/npm.ts';
 import { readPythonAccess } from '../../daemon/workspace/registries/access/python.ts';
 import type { RegistryAccess } from '../../daemon/workspace/registries/registry.ts';
 import { runSession } from '../../daemon/workspace/registries/run-session.ts';
-import { Sandbox } from '../../daemon/workspace/sandbox.ts';
 import { errorMessage } from '../../protocols/errors.ts';
 
 const signal = AbortSignal.timeout(120_000);
@@ -21,7 +21,7 @@ const token = new Secret('made-up-token', 'the test');
 async function install(argv: readonly string[], access: RegistryAccess) {
   const tree = await mkdtemp(join(process.cwd(), 'install-'));
   const plan = { tree, content: {}, access: [access], archive: `${tree}.tar`, signal };
-  const result = await runSession(new Sandbox({ hidden: [] }), plan, (session) => session.run(argv));
+  const result = await runSession(new BubblewrapSandbox({ hidden: [] }), plan, (session) => session.run(argv));
   if ('problem' in result) throw new Error(result.problem);
   if (!result.value.ok) throw new Error(result.value.output);
 }

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { Grammars } from '../../daemon/retrieval/grammars.ts';
 import { GrammarSyntax } from '../../daemon/retrieval/syntax.ts';
 import { loadTemplates } from '../../daemon/templates/templates.ts';
+import { BubblewrapSandbox } from '../../daemon/workspace/bubblewrap/bubblewrap-sandbox.ts';
 import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
-import { Sandbox } from '../../daemon/workspace/sandbox.ts';
 import { effectKey } from '../../protocols/effects/effects.ts';
 import { withRemarkMarker } from '../../protocols/effects/marker.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
@@ -55,7 +55,7 @@ export async function startProofRepository() {
     syntax: new GrammarSyntax({ grammars: new Grammars() }),
     workspaces: new GitWorkspaces(
       { dir: join(dir, 'workspaces'), siteUrlOf: () => server.url, packages: 'none' },
-      { sandbox: new Sandbox({ hidden: [] }), credentials: async () => undefined },
+      { sandbox: new BubblewrapSandbox({ hidden: [] }), credentials: async () => undefined },
     ),
   };
   const close = async () => {

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { Grammars } from '../../daemon/retrieval/grammars.ts';
 import { GrammarSyntax } from '../../daemon/retrieval/syntax.ts';
+import { BubblewrapSandbox } from '../../daemon/workspace/bubblewrap/bubblewrap-sandbox.ts';
 import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
-import { Sandbox } from '../../daemon/workspace/sandbox.ts';
 import { loadRepositoryContext } from '../../roles/general/agents/developer/context.ts';
 import type { Change } from '../../roles/general/agents/developer/form.ts';
 import { buildBranchName, formatCommitMessage } from '../../roles/general/agents/developer/names.ts';
@@ -44,7 +44,7 @@ test('host / developer / the first patch fails the real tests of the repository,
   const bare = makeBareRepository(dir, 'acme/app', FILES);
   const server = await startGitServer(dir);
   try {
-    const parts = { sandbox: new Sandbox({ hidden: [] }), credentials: async () => undefined };
+    const parts = { sandbox: new BubblewrapSandbox({ hidden: [] }), credentials: async () => undefined };
     const workspaces = new GitWorkspaces({ dir: join(dir, 'work'), siteUrlOf: () => server.url }, parts);
     const open = () => workspaces.open({ key: 'mm-1', repository: 'acme/app', base: 'main' }, never);
     const grammars = new Grammars();

@@ -6,9 +6,9 @@ import { inspect } from 'node:util';
 import { Grammars } from '../../daemon/retrieval/grammars.ts';
 import { GrammarSyntax } from '../../daemon/retrieval/syntax.ts';
 import { loadTemplates } from '../../daemon/templates/templates.ts';
+import { BubblewrapSandbox } from '../../daemon/workspace/bubblewrap/bubblewrap-sandbox.ts';
 import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
 import type { PackageKinds } from '../../daemon/workspace/packages/ecosystems.ts';
-import { Sandbox } from '../../daemon/workspace/sandbox.ts';
 import { PullRequestBodySchema } from '../../protocols/effects/effect-bodies.ts';
 import { effectKey } from '../../protocols/effects/effects.ts';
 import { withMarker } from '../../protocols/effects/marker.ts';
@@ -295,7 +295,7 @@ async function makeWorld(files: Readonly<Record<string, string>>, packages: Pack
         syntax: new GrammarSyntax({ grammars }),
         workspaces: new GitWorkspaces(
           { dir: join(dir, folder), siteUrlOf: () => server.url, packages },
-          { sandbox: new Sandbox({ hidden: [] }), credentials: async () => undefined },
+          { sandbox: new BubblewrapSandbox({ hidden: [] }), credentials: async () => undefined },
         ),
       },
       ...(death && { death }),

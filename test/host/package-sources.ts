@@ -58,7 +58,7 @@ export function makeWheel(dir: string): void {
 }
 
 /** Starts a registry with one package, which has a program, and a script that must not run. */
-export async function startRegistry(dir: string, marker: string, onRequest = () => {}) {
+export async function startRegistry(dir: string, marker: string, onRequest = () => {}, host = '127.0.0.1') {
   const half = {
     name: 'half',
     version: '1.0.0',
@@ -79,15 +79,15 @@ export async function startRegistry(dir: string, marker: string, onRequest = () 
     asked.push(request.url ?? '');
     logins.add(request.headers.authorization);
     const { port } = server.address() as AddressInfo;
-    const dist = { tarball: `http://127.0.0.1:${port}/half.tgz` };
+    const dist = { tarball: `http://${host}:${port}/half.tgz` };
     const packument = { name: 'half', 'dist-tags': { latest: '1.0.0' }, versions: { '1.0.0': { ...half, dist } } };
     if (request.url === '/half') response.end(JSON.stringify(packument));
     else if (request.url === '/half.tgz') response.end(readFileSync(join(dir, 'half.tgz')));
     else response.writeHead(404).end('{}');
   });
-  await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));
+  await new Promise<void>((done) => server.listen(0, host, done));
   const close = () => new Promise((done) => server.close(done));
-  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, asked, logins, close };
+  return { url: `http://${host}:${(server.address() as AddressInfo).port}`, asked, logins, close };
 }
 
 /** Starts an empty index of Python packages. @returns its URL, and how to close it */

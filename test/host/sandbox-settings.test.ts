@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { inspectEquipment } from '../../daemon/node/capabilities.ts';
-import { composeSandbox } from '../../daemon/node/forges/repository-access.ts';
+import { composeSandbox } from '../../daemon/node/sandbox.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
 import { configOf } from '../unit/daemon/config/loading.ts';
 import { needTool } from './need.ts';
@@ -12,7 +12,8 @@ import { needTool } from './need.ts';
 const ON = 'effects: { pullRequests: on }\ngithub: { token: { env: T } }\n';
 const sandboxOf = async (yaml: string) => {
   const { config } = await configOf({ yaml: `${ON}${yaml}`, env: { T: 't' } });
-  return composeSandbox(config, manualRuntime().log);
+  const { sandboxes } = await composeSandbox(config, manualRuntime().log);
+  return sandboxes?.open({ key: '', services: [], findImage: async () => '' });
 };
 
 test('host / sandbox / settings / the configuration sets the limits for time, memory and disk', async () => {
@@ -41,7 +42,7 @@ test('host / sandbox / settings / without pull requests, only `always` starts th
   const announce = async (yaml: string) => {
     const { config } = await configOf({ yaml: `github: { token: { env: T } }\n${yaml}`, env: { T: 't' } });
     const { equipment, sandbox } = await inspectEquipment(config, manualRuntime().log);
-    return [sandbox !== undefined, equipment.sandbox, equipment.proofSandbox];
+    return [sandbox.sandboxes !== undefined, equipment.sandbox, equipment.proofSandbox];
   };
   for (const yaml of ['', 'sandbox: { enabled: on }'])
     assert.deepEqual(await announce(yaml), [false, false, undefined]);

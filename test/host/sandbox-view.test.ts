@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { findToolchains } from '../../daemon/sandbox/toolchains.ts';
-import { Sandbox } from '../../daemon/workspace/sandbox.ts';
+import { BubblewrapSandbox } from '../../daemon/workspace/bubblewrap/bubblewrap-sandbox.ts';
 import { needTool } from './need.ts';
 
 /** Every repository's tests can read these. Review an addition as a change of the security model. */
@@ -29,7 +29,11 @@ async function run(script: string, hidden: readonly string[] = []): Promise<stri
   needTool('bwrap');
   using tree = mkdtempDisposableSync(join(tmpdir(), 'mindmesh-view-'));
   const { signal } = new AbortController();
-  const { exitCode, output } = await new Sandbox({ hidden }).run(tree.path, { argv: ['sh', '-ec', script] }, signal);
+  const { exitCode, output } = await new BubblewrapSandbox({ hidden }).run(
+    tree.path,
+    { argv: ['sh', '-ec', script] },
+    signal,
+  );
   assert.equal(exitCode, 0, output);
   return output.split('\n').slice(0, -1);
 }

@@ -4,7 +4,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { Sandbox, type SandboxOptions } from '../../daemon/workspace/sandbox.ts';
+import { BubblewrapSandbox, type SandboxOptions } from '../../daemon/workspace/bubblewrap/bubblewrap-sandbox.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { needTool } from './need.ts';
@@ -32,7 +32,7 @@ async function withNode(body: (node: Node) => Promise<void>, limits: SandboxOpti
   });
   await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));
   const { port } = server.address() as AddressInfo;
-  const sandbox = new Sandbox({ limits, hidden: [data] });
+  const sandbox = new BubblewrapSandbox({ limits, hidden: [data] });
   const script = async (text: string, timeoutMs = LONG_MS, signal = never) => {
     await writeFile(join(tree, 'test.sh'), text);
     return sandbox.run(tree, { argv: ['sh', 'test.sh'], timeoutMs, keepBytes: 20_000 }, signal);
@@ -52,8 +52,8 @@ interface Node {
   readonly tree: string;
   readonly port: number;
   readonly heard: readonly string[];
-  readonly sandbox: Sandbox;
-  script(text: string, timeoutMs?: number, signal?: AbortSignal): ReturnType<Sandbox['run']>;
+  readonly sandbox: BubblewrapSandbox;
+  script(text: string, timeoutMs?: number, signal?: AbortSignal): ReturnType<BubblewrapSandbox['run']>;
 }
 
 describe('a hostile test script', () => {
@@ -225,7 +225,7 @@ describe('a hostile test script', () => {
       await writeFile(join(home, 'secret'), SECRET);
       await withEnv({ PATH: `${join(home, 'gradle/bin')}:${process.env.PATH}` }, async () => {
         const argv = ['sh', '-c', `gradle; cat ${home}/secret; touch ${home}/gradle/left`];
-        const { output } = await new Sandbox({ hidden: [] }).run(tree, { argv }, never);
+        const { output } = await new BubblewrapSandbox({ hidden: [] }).run(tree, { argv }, never);
         assert.match(output, /^it is found\n/);
         assert.ok(!output.includes(SECRET), output);
         assert.deepEqual((await readdir(join(home, 'gradle'))).sort(), ['bin', 'init.d']);
@@ -248,7 +248,7 @@ describe('a hostile test script', () => {
       const command = { argv: ['true'], timeoutMs: LONG_MS };
       const path = process.env.PATH;
       await assert.rejects(sandbox.run(join(tree, 'absent'), command, never));
-      const none = new Sandbox({ hidden: [], programs: '/nonexistent' });
+      const none = new BubblewrapSandbox({ hidden: [], programs: '/nonexistent' });
       await assert.rejects(none.check(), (error) => hasCode(error, 'sandbox-missing') && /bubblewrap/.test(error.fix));
       assert.equal(process.env.PATH, path);
     });

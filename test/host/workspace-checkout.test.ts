@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { BubblewrapSandbox } from '../../daemon/workspace/bubblewrap/bubblewrap-sandbox.ts';
 import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
-import { Sandbox } from '../../daemon/workspace/sandbox.ts';
 import type { Workspace, WorkspaceSpec } from '../../roles/ports/code/workspace.ts';
 import { Checkout } from '../support/checkout.ts';
 import { startGitServer } from '../support/git-server.ts';
@@ -27,7 +27,7 @@ async function open(t: TestContext, checkout: Checkout, spec: Partial<WorkspaceS
     siteUrlOf: () => forge.url,
     checkout: { root, gitDir, objectsDir: join(gitDir, 'objects') },
   };
-  const parts = { sandbox: new Sandbox({ hidden: [] }), credentials: async () => undefined };
+  const parts = { sandbox: new BubblewrapSandbox({ hidden: [] }), credentials: async () => undefined };
   const baseSha = checkout.git(['rev-parse', 'HEAD']).trim();
   return new GitWorkspaces(options, parts).open(
     { key: 'a', repository: 'acme/app', base: 'main', baseSha, ...spec },

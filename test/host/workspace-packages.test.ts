@@ -5,8 +5,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { BubblewrapSandbox } from '../../daemon/workspace/bubblewrap/bubblewrap-sandbox.ts';
 import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
-import { Sandbox } from '../../daemon/workspace/sandbox.ts';
 import { ScriptedModel } from '../fakes/scripted-model.ts';
 import { makeBareRepository, startGitServer } from '../support/git-server.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -37,7 +37,7 @@ test('host / workspace / tests have the packages that the branch requires, fetch
   const server = await startGitServer(dir);
   const workspaces = new GitWorkspaces(
     { dir: join(dir, 'workspaces'), siteUrlOf: () => server.url, packages: 'npm' },
-    { sandbox: new Sandbox({ hidden: [] }), credentials: async () => undefined },
+    { sandbox: new BubblewrapSandbox({ hidden: [] }), credentials: async () => undefined },
   );
   const open = (repository: string) => workspaces.open({ key: repository, repository, base: 'main' }, never);
   try {
@@ -82,7 +82,7 @@ test('host / workspace / Python tests have the wheels that the branch requires a
   const server = await startGitServer(dir);
   const workspaces = new GitWorkspaces(
     { dir: join(dir, 'workspaces'), siteUrlOf: () => server.url, packages: 'all' },
-    { sandbox: new Sandbox({ hidden: [] }), credentials: async () => undefined },
+    { sandbox: new BubblewrapSandbox({ hidden: [] }), credentials: async () => undefined },
   );
   try {
     await withEnv({ PIP_INDEX_URL: index.url, PIP_FIND_LINKS: join(dir, 'wheels') }, async () => {

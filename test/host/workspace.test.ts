@@ -4,8 +4,8 @@ import { lstat, mkdir, mkdtemp, readdir, readFile, rm, symlink, utimes, writeFil
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
+import { BubblewrapSandbox } from '../../daemon/workspace/bubblewrap/bubblewrap-sandbox.ts';
 import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
-import { Sandbox } from '../../daemon/workspace/sandbox.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import { makeBareRepository, startGitServer } from '../support/git-server.ts';
 import { needTool } from './need.ts';
@@ -39,7 +39,7 @@ async function withForge(
   try {
     const options = { dir: join(dir, 'workspaces'), siteUrlOf: () => url, bounds };
     const workspaces = new GitWorkspaces(options, {
-      sandbox: new Sandbox({ hidden: [] }),
+      sandbox: new BubblewrapSandbox({ hidden: [] }),
       credentials: async () => ({ username: 'x-access-token', password }),
     });
     await body({ dir, bare, url, credentials, open: (key = OF.key) => workspaces.open({ ...OF, key }, never) });
@@ -202,7 +202,7 @@ describe('a workspace', () => {
       ]) {
         await assert.rejects(workspace.push({ ...COMMIT, branch }, never), fails('git-failed'), branch);
       }
-      const parts = { sandbox: new Sandbox({ hidden: [] }), credentials: async () => undefined };
+      const parts = { sandbox: new BubblewrapSandbox({ hidden: [] }), credentials: async () => undefined };
       const workspaces = new GitWorkspaces({ dir: join(dir, 'w'), siteUrlOf: () => url }, parts);
       for (const repository of ['--upload-pack=id/x', 'a/b/c', '../x', 'a/..', 'a']) {
         await assert.rejects(workspaces.open({ ...OF, repository }, never), fails('git-failed'), repository);

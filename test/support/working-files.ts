@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { Grammars } from '../../daemon/retrieval/grammars.ts';
 import { GrammarSyntax } from '../../daemon/retrieval/syntax.ts';
+import { BubblewrapSandbox } from '../../daemon/workspace/bubblewrap/bubblewrap-sandbox.ts';
 import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
-import { Sandbox } from '../../daemon/workspace/sandbox.ts';
 import { viewWorkingCopy } from '../../roles/general/agents/developer/tools/work-context.ts';
 import { WorkingCopy } from '../../roles/general/agents/developer/tools/working-copy.ts';
 import type { ToolContext } from '../../roles/general/context/tool-context.ts';
@@ -25,7 +25,7 @@ export async function openWorkingFiles(
   const { repository, number, redact, signal } = toolContext;
   const workspace = await new GitWorkspaces(
     { dir: join(checkout.root, 'workspaces'), siteUrlOf: () => server.url },
-    { sandbox: new Sandbox({ hidden: [] }), credentials: async () => undefined },
+    { sandbox: new BubblewrapSandbox({ hidden: [] }), credentials: async () => undefined },
   ).open({ key: 'work', repository, base: 'main' }, signal);
   const entries = Object.entries(edits);
   const draft = {

@@ -1,25 +1,12 @@
 import * as z from 'zod';
 import packageJson from '../../../package.json' with { type: 'json' };
 import { RESTRICTIONS } from '../../../protocols/settings/off.ts';
-import { listOf, TYPE_HINTS } from '../../../protocols/settings/type-hints.ts';
+import { listOf } from '../../../protocols/settings/type-hints.ts';
 import { duration, repositoryPattern, slug } from '../../../protocols/settings/values.ts';
 import type { Section } from '../section.ts';
 import { asNumber, asText, port, webUrl } from '../values.ts';
+import { cores, memory, namespaceName, secretName } from './kubernetes-values.ts';
 import { PLACEMENT_KEYS } from './placement.ts';
-
-/** Kubernetes quantities: https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/ */
-function quantity(pattern: RegExp, problem: string) {
-  return z
-    .preprocess((value) => (typeof value === 'number' ? String(value) : value), z.string().regex(pattern, problem))
-    .register(TYPE_HINTS, { takes: 'amount' });
-}
-
-/** Rejects likely typos: `500m` of memory would be half a byte, and `4` four bytes. */
-const memory = quantity(
-  /^(0|\d{7,}|\d{10,}m|\d+(\.\d+)?(k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei))$/,
-  'is not an amount like 512Mi or 4Gi',
-);
-const cores = quantity(/^\d+(\.\d+)?m?$/, 'is not a number of cores like 2, 0.5 or 500m');
 
 const schema = z
   .strictObject({
@@ -109,9 +96,7 @@ const schema = z
       .describe(
         'Directory that replaces Kubernetes Secrets when agents run in processes of this node. It has a subdirectory for each Secret and a file for each key, e.g. github-pat-LOGIN/token. Relative to the configuration file.',
       ),
-    namespace: z
-      .string()
-      .regex(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, 'is not a valid namespace name')
+    namespace: namespaceName
       .default('default')
       .describe('Kubernetes namespace in which the Jobs of coding agents are created.'),
     image: z
@@ -119,7 +104,7 @@ const schema = z
       .min(1)
       .default(`mindmesh-agent:${packageJson.version}`)
       .describe('Container image in which coding agents run in Kubernetes.'),
-    imagePullSecrets: listOf(z.string().regex(/^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/, 'is not a valid Secret name'))
+    imagePullSecrets: listOf(secretName)
       .default([])
       .describe('Secrets in `jobs.namespace` with the credentials of private registries, for agents and editors.'),
     ttl: duration('1800s').describe(

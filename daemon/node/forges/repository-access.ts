@@ -1,23 +1,28 @@
 import { join } from 'node:path';
-import { errorMessage } from '../../../protocols/errors.ts';
 import type { HandlerParts } from '../../../roles/general/handlers.ts';
 import { IndexedCodeSearch } from '../../../roles/general/tools/code-search.ts';
 import type { Platforms } from '../../../roles/ports/forge/platform.ts';
-import type { Logger, Runtime } from '../../../roles/ports/runtime.ts';
+import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import type { Config } from '../../config/config.ts';
 import type { Embedder } from '../../retrieval/embeddings.ts';
+import type { WorkspacesOptions } from '../../workspace/git-workspaces.ts';
 import type { GitDirectories } from '../../workspace/reader/git-directories.ts';
-import type { Sandbox } from '../../workspace/sandbox.ts';
+import type { Sandboxes } from '../../workspace/sandbox.ts';
 
 /** Maps the values of `sandbox.packages`. */
-export const PACKAGE_ACCESS = { on: 'all', npm: 'npm', off: 'none' } as const;
+const PACKAGE_ACCESS = { on: 'all', npm: 'npm', off: 'none' } as const;
+
+/** Returns what the installations of a workspace may download. */
+export function toPackageOptions({ sandbox }: Config): Pick<WorkspacesOptions, 'packages' | 'registries'> {
+  return { packages: PACKAGE_ACCESS[sandbox.packages], registries: sandbox.registries };
+}
 
 export type RepositoryAccess = Pick<HandlerParts, 'search' | 'git' | 'workspaces' | 'syntax'>;
 
 interface RepositoryAccessParts {
   readonly platform: Platforms;
-  readonly sandbox: Sandbox | undefined;
+  readonly sandbox: Sandboxes | undefined;
   readonly runtime: Runtime;
   readonly redact: Redact;
 }
@@ -43,7 +48,7 @@ export async function composeRepositoryAccess(
   // An App that only proves has no write permission to request.
   const access = config.effects.pullRequests === 'on' ? 'write' : 'read';
   const workspaces = new GitWorkspaces(
-    { dir: join(config.node.dataDir, 'workspaces'), siteUrlOf, packages: PACKAGE_ACCESS[config.sandbox.packages] },
+    { dir: join(config.node.dataDir, 'workspaces'), siteUrlOf, ...toPackageOptions(config) },
     {
       sandbox,
       credentials: (repository) => client.git.credentials(repository, access),
@@ -74,30 +79,6 @@ export async function composeCodeReaders(
   );
   const search = new IndexedCodeSearch({ sources: new GitSources(directories), retrieval, runtime });
   return { search, git: new CommitReader(directories), syntax: new GrammarSyntax({ grammars }) };
-}
-
-/** Undefined if the configuration enables no sandbox, or the machine does not support it. */
-export async function composeSandbox(config: Config, log: Pick<Logger, 'warn'>): Promise<Sandbox | undefined> {
-  const { enabled } = config.sandbox;
-  if (enabled === 'off' || (enabled === 'auto' && config.effects.pullRequests !== 'on')) return undefined;
-  const sandbox = await createSandbox(config);
-  try {
-    await sandbox.check();
-    return sandbox;
-  } catch (error) {
-    log.warn(
-      { problem: errorMessage(error) },
-      'the sandbox is unavailable; the developer agent cannot run builds or tests',
-    );
-    return undefined;
-  }
-}
-
-/** @param hidden directories that no command may see, besides the node's data */
-export async function createSandbox({ sandbox, node }: Config, hidden: readonly string[] = []): Promise<Sandbox> {
-  const { Sandbox: Bubblewrap } = await import('../../workspace/sandbox.ts');
-  const { time: timeMs, memory: memoryBytes, disk: diskBytes, processes } = sandbox;
-  return new Bubblewrap({ limits: { timeMs, memoryBytes, diskBytes, processes }, hidden: [node.dataDir, ...hidden] });
 }
 
 /** OpenAI's URL, the default of `model.baseUrl`. */

@@ -1,3 +1,4 @@
+import { hasTrait } from '../../../protocols/generals.ts';
 import { SOURCES } from '../../../protocols/names.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import type { ConcernFacts } from '../../../roles/operator/concerns/concern.ts';
@@ -9,6 +10,7 @@ import { countWaitingTasks } from '../../../roles/operator/work/waiting-work.ts'
 import { getAlertDecision, listLimitedAlerts } from '../../../roles/replica/queries/incidents.ts';
 import { listStrandedRuns, loadOpenRuns } from '../../../roles/replica/queries/open-runs.ts';
 import { findSettingsConcerns } from '../../config/concerns.ts';
+import type { Config } from '../../config/config.ts';
 import { listEnabledWrites } from '../../config/sections/effects.ts';
 import { filterInvited } from '../../credentials/invites.ts';
 import { findRejection } from '../../mesh/dial.ts';
@@ -98,6 +100,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
     revocation: findOwnRevocation(core),
     refusal: mesh.refusal() ?? findOwnCredentialGap(core) ?? findPartnerCredentialGap(core),
     failingWork: core.failingWork.concerns(core.redact),
+    missingSandbox: findMissingSandbox(config, core),
     bareAgents: roles.runs?.isBare === true,
     closed,
   };
@@ -120,6 +123,13 @@ export async function collectWorkFacts({ core, queries }: HealthParts): Promise<
     stalledReviews: await listStalledReviews({ journal, tables, runtime }),
     ...(oldest && { oldestOpen: { eventId: oldest.eventId, ageMs: runtime.wall() - (startsAt ?? oldest.at) } }),
   };
+}
+
+function findMissingSandbox({ runs, sandbox }: Config, core: Core): ConcernFacts['missingSandbox'] {
+  // Coding agents build without one, and their drafts say that they are untested.
+  const isOptional = runs.length > 0 && sandbox.enabled === 'auto' && !sandbox.jobs.enabled;
+  const develops = core.card.generals.some(({ name }) => hasTrait(name, 'develops'));
+  return develops && !isOptional ? core.sandbox.findProblem() : undefined;
 }
 
 export function listRejections({ mesh, revoked }: Core): ConcernFacts['rejections'] {

@@ -29,14 +29,17 @@ import { createOpenedEvent, measureChange } from '../event.ts';
 import { MemoryLog } from '../memory-log.ts';
 import type { ReviewOptions } from '../review.ts';
 import { keepAlive, PEER, SILENT_LOG, SILENT_METER } from '../standalone.ts';
-import type { ReviewTarget, TargetParts } from '../target.ts';
+import type { TargetParts } from '../target.ts';
 import { withTemporaryDirectory } from '../temporary-directory.ts';
+import { openRepositoryTarget, type TestTarget } from './repository-target.ts';
 import { prepareWorkspaces } from './workspaces.ts';
 
 interface CheckRequest {
   readonly cwd: string;
-  /** Relative to `cwd`. Default: a typical source file. */
+  /** Relative to `cwd`, or to the root of `repository`. Default: a typical source file. */
   readonly file?: string;
+  /** Is checked in place of the checkout. */
+  readonly repository?: { readonly url: string; readonly branch?: string };
 }
 
 type CheckOptions = Pick<ReviewOptions, 'config' | 'env' | 'signal' | 'onProgress'>;
@@ -54,10 +57,10 @@ const UNCOMMITTED_NOTE =
   'The check used your uncommitted settings. Commit them to the base branch: proofs read them from there.';
 
 /**
- * Checks the test environment of a checkout as a proof does, without a model.
+ * Checks the test environment of a checkout or a repository as a proof does, without a model.
  * @throws MeshError `usage`, `not-found`, `git-failed`, `sandbox-missing`, `exclusions-unknown`
  */
-export function checkTests({ cwd, file }: CheckRequest, options: CheckOptions): Promise<TestCheckView> {
+export function checkTests({ cwd, file, repository }: CheckRequest, options: CheckOptions): Promise<TestCheckView> {
   const { config, env, signal } = options;
   return withTemporaryDirectory(tmpdir(), async (dir) => {
     using _ = keepAlive();
@@ -66,9 +69,11 @@ export function checkTests({ cwd, file }: CheckRequest, options: CheckOptions): 
     const secrets = new OwnSecrets(collectSecrets(config));
     const redact = createRedactor(secrets);
     const parts = { config, env, dir, runtime, redact, learnSecret: secrets.learn, signal };
-    const target = await openCheckoutTarget({ cwd, generals: [], post: false }, parts);
+    const target = await (repository
+      ? openRepositoryTarget(repository.url, repository.branch, parts)
+      : openCheckoutTarget({ cwd, generals: [], post: false }, parts));
     const withWorkspaces = await prepareWorkspaces(target, parts);
-    const path = file === undefined ? undefined : toRepositoryPath(resolve(cwd, file), target);
+    const path = file === undefined || repository ? file : toRepositoryPath(resolve(cwd, file), target);
     const onProgress = (text: string) => options.onProgress(redact(text.replace(/^./, (first) => first.toUpperCase())));
     const checked = await withWorkspaces((workspaces) =>
       abortable(checkFile(path, target, workspaces, createStep(target, parts), onProgress), signal),
@@ -77,14 +82,14 @@ export function checkTests({ cwd, file }: CheckRequest, options: CheckOptions): 
   });
 }
 
-function toRepositoryPath(path: string, { source }: ReviewTarget): string {
+function toRepositoryPath(path: string, { source }: TestTarget): string {
   return relative(source.checkout?.root ?? '', existsSync(path) ? realpathSync(path) : path);
 }
 
-function createStep({ pull, forge }: ReviewTarget, { config, runtime, redact, signal }: TargetParts): StepContext {
+function createStep({ pull, forge }: TestTarget, { config, runtime, redact, signal }: TargetParts): StepContext {
   const { org, cluster, region } = config.node;
   const opened = createOpenedEvent(pull, measureChange([]), org, runtime);
-  // Settings come from the working tree: no model sees a file, and its code runs anyway.
+  // Settings come from what is checked: no model sees a file, and its code runs anyway.
   const event = { ...opened, data: { ...opened.data, defaultBranch: pull.head.ref } };
   const self = { peer: PEER, name: 'review', org, cluster, region, roles: [], generals: [], version: '' };
   const log = new MemoryLog(PEER, runtime.ulid(), redact);
@@ -104,7 +109,7 @@ function createStep({ pull, forge }: ReviewTarget, { config, runtime, redact, si
 
 async function checkFile(
   named: string | undefined,
-  { pull }: ReviewTarget,
+  { pull }: TestTarget,
   workspaces: Workspaces,
   pinned: StepContext,
   onProgress: (text: string) => void,
@@ -144,9 +149,9 @@ async function checkFile(
 function selectFile(named: string | undefined, checkout: Checkout): string {
   const file = named ?? selectTypicalFile(checkout);
   if (file === undefined)
-    throw new MeshError('usage', { problem: 'this checkout has no source file' }, { fix: 'Name the file to check.' });
+    throw new MeshError('usage', { problem: 'there is no source file' }, { fix: 'Name the file to check.' });
   if (checkout.facts.paths.includes(file)) return file;
-  const fix = 'Name a source file of this checkout that git does not ignore, and reviews.paths does not exclude.';
+  const fix = 'Name a source file that git does not ignore, and reviews.paths does not exclude.';
   throw new MeshError('not-found', { what: 'file', id: file }, { fix });
 }
 

@@ -2,7 +2,8 @@ import { join } from 'node:path';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { Workspaces } from '../../../roles/ports/code/workspace.ts';
 import { toSiteUrl } from '../../github/addresses.ts';
-import { createSandbox, PACKAGE_ACCESS } from '../../node/forges/repository-access.ts';
+import { toPackageOptions } from '../../node/forges/repository-access.ts';
+import { openSandboxes } from '../../node/sandbox.ts';
 import { removeAbandoned } from '../../workspace/abandoned.ts';
 import { GitWorkspaces } from '../../workspace/git-workspaces.ts';
 import { openCacheDirectory } from '../cache-directory.ts';
@@ -16,7 +17,10 @@ export type WithWorkspaces = <T>(work: (workspaces: Workspaces) => Promise<T>) =
  * Checks that the sandbox works, so that nobody pays for a review whose findings cannot be proved.
  * @throws MeshError `sandbox-missing`
  */
-export async function prepareWorkspaces({ source }: ReviewTarget, parts: TargetParts): Promise<WithWorkspaces> {
+export async function prepareWorkspaces(
+  { source }: Pick<ReviewTarget, 'source'>,
+  parts: TargetParts,
+): Promise<WithWorkspaces> {
   const { config, env } = parts;
   const { siteUrl = toSiteUrl(config.github.baseUrl), credentials = async () => undefined } = source;
   const { checkout, privateAccess } = source;
@@ -25,8 +29,7 @@ export async function prepareWorkspaces({ source }: ReviewTarget, parts: TargetP
     throw new MeshError('sandbox-missing', { problem: 'sandbox.enabled is "off"' }, { fix });
   }
   // A checkout below /usr, as in many images, would be visible with its ignored and excluded files.
-  const sandbox = await createSandbox(config, checkout ? [checkout.root] : []);
-  await sandbox.check();
+  const sandbox = await openSandboxes(config, checkout ? [checkout.root] : []);
   return async (work) => {
     // Workspaces hold hard links to cached packages, so both must be on one file system.
     const parent = openCacheDirectory(env, 'workspaces') ?? parts.dir;
@@ -35,10 +38,12 @@ export async function prepareWorkspaces({ source }: ReviewTarget, parts: TargetP
       siteUrlOf: () => siteUrl,
       checkout,
       cacheDir: join(parent, 'cache'),
-      packages: PACKAGE_ACCESS[config.sandbox.packages],
+      ...toPackageOptions(config),
     };
     return withTemporaryDirectory(parent, (dir) =>
-      work(new GitWorkspaces({ ...options, dir }, { sandbox, credentials, privateAccess })),
+      work(new GitWorkspaces({ ...options, dir }, { sandbox, credentials, privateAccess })).finally(() =>
+        sandbox.close(),
+      ),
     );
   };
 }

@@ -31,9 +31,9 @@ export async function createInstallation(
 ): Promise<Installation> {
   await removeInstallation(path);
   const result = await runSession(sandbox, { ...plan, archive: `${path}.tar` }, async (session) => {
-    if (keeps === 'new') await session.run(['sh', '-c', LIST_FILES]);
+    if (keeps === 'new') await session.run(['sh', '-c', LIST_FILES], { isFileWork: true });
     const { lacking = [], problems = [], notes = [], env, envByFolder = {} } = await install(session);
-    await session.run(['sh', '-c', REMOVE_FILES[keeps]]);
+    await session.run(['sh', '-c', REMOVE_FILES[keeps]], { isFileWork: true });
     // The repository's code can forge the sizes.
     const sizeOf = async (dir: string) => Math.min(await measure(session, dir), 2 * sandbox.packageRoomBytes);
     const size = { treeBytes: await sizeOf(WORK_DIR), packageBytes: await sizeOf(PACKAGES_DIR) };
@@ -53,6 +53,6 @@ export function toArchives({ size }: Installation, path: string): SandboxArchive
 }
 
 async function measure(session: InstallSession, dir: string): Promise<number> {
-  const { output } = await session.run(['du', '-sk', dir]);
+  const { output } = await session.run(['du', '-sk', dir], { isFileWork: true });
   return Number(/^(\d+)\t/m.exec(output)?.[1] ?? 0) * 1_024;
 }

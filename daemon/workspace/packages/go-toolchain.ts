@@ -26,6 +26,15 @@ export function selectGo(project: Project, modules: readonly ManifestText[]): In
   return usable.find(({ version }) => pin && matchesPin(version, pin.version)) ?? usable[0] ?? runtimes[0];
 }
 
+/** Returns the pinned version of all modules, else their minimum. */
+export function findGoVersion(project: Project): string | undefined {
+  const { pin, minimum } = readRequirement(
+    project,
+    project.manifests.filter(({ path }) => path.endsWith('go.mod')),
+  );
+  return (pin ?? minimum)?.version;
+}
+
 /** Downloads the required Go from the module proxy, unless it is installed. */
 export async function provideGo(
   session: InstallSession,

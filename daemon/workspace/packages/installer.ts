@@ -90,12 +90,16 @@ export class Installer {
   /** Installs the packages that the current files require, unless they are already installed. */
   async prepare(state: WorkspaceState, mayExtend = this.#options.focus !== undefined): Promise<Preparation> {
     const { working, current, submodules, signal } = state;
-    const installed: Installed[] = [];
-    for (const ecosystem of await this.#projects.selectEcosystems(current))
-      installed.push(await this.#install(ecosystem, state));
+    const isBase = await this.#start(state);
+    const [installed, skipped]: [Installed[], string[]] = [[], []];
+    for (const ecosystem of await this.#projects.selectEcosystems(current)) {
+      if (await this.#projects.isMissing(ecosystem)) skipped.push(this.#describeMissing(ecosystem));
+      else installed.push(await this.#install(ecosystem, state));
+    }
     const toolchains = installed.flatMap(({ toolchain }) => toolchain ?? []);
     const overlay = await working.getOverlay();
     const content = {
+      isBase,
       toolchains,
       folders: submodules.folders,
       overlay: overlay.folder,
@@ -105,7 +109,7 @@ export class Installer {
     const all = [...(setup ? [setup.installation] : []), ...installed.map(({ installation }) => installation)];
     const lacking = all.flatMap((each) => each.lacking).slice(0, MAX_LACKING);
     const installProblem = joinProblems(all.flatMap(({ problems }) => problems));
-    const notes = [...all, submodules, overlay].flatMap((each) => each.notes ?? []);
+    const notes = [...skipped, ...[...all, submodules, overlay].flatMap((each) => each.notes ?? [])];
     const missing = {
       ...(notes.length > 0 && { notes }),
       ...(lacking.length > 0 && { lacking }),
@@ -114,7 +118,7 @@ export class Installer {
     if (setup !== undefined && setup.installation.problems.length > 0) return missing;
     // The archive of `setup` has all files, as its commands left them.
     const [tree, files] = setup
-      ? [undefined, { toolchains, archives: toArchives(setup.installation, setup.path) }]
+      ? [undefined, { isBase, toolchains, archives: toArchives(setup.installation, setup.path) }]
       : [await working.checkOut(), content];
     const offlineEnv = Object.assign({}, ...installed.map(({ ecosystem }) => ecosystem.offlineEnv));
     const run = (command: SandboxCommand) => {
@@ -162,6 +166,7 @@ export class Installer {
     const lockFiles: ManifestText[] = [];
     const added = new Set<string>();
     const problems: string[] = [];
+    await this.#start(state);
     for (const ecosystem of ECOSYSTEMS[this.#options.kinds]) {
       const project = await this.#projects.load(state.current, ecosystem);
       const before = ecosystem.listDependencies(await this.#projects.load(state.base, ecosystem));
@@ -178,12 +183,25 @@ export class Installer {
     return { lockFiles, added: [...added].sort(), ...(problems.length > 0 && { problem: joinProblems(problems) }) };
   }
 
+  /** Returns whether the current files are the base of all changes. */
+  async #start({ current, shared, signal }: WorkspaceState): Promise<boolean> {
+    const isBase = current.id === shared?.id;
+    await this.#parts.sandbox.start({ isBase }, signal);
+    return isBase;
+  }
+
+  #describeMissing({ name }: Ecosystem): string {
+    return `The image ${this.#parts.sandbox.image} has no ${name}, so its packages were not installed.`;
+  }
+
   #report(text: string): void {
     this.#hasReported = true;
     this.#options.onProgress?.(text);
   }
 
   async #updateLocks(ecosystem: Ecosystem, project: Project, changed: readonly Dependency[], state: WorkspaceState) {
+    if (await this.#projects.isMissing(ecosystem))
+      return { lockFiles: [], problems: [this.#describeMissing(ecosystem)] };
     const path = await this.#locate(ecosystem.name, 'changed');
     const key = await this.#projects.computeKey(state.current, ecosystem, state.submodules);
     const last = await readInstallation(path);
@@ -251,6 +269,7 @@ export class Installer {
     const project = await this.#projects.load(from, ecosystem);
     const toolchain = ecosystem.selectRuntime?.(project)?.toolchain;
     const content = {
+      isBase: from.id === state.shared?.id,
       toolchains: toolchain ? [toolchain] : [],
       folders: submodules.folders,
       overlay: (await from.getOverlay()).folder,
@@ -284,7 +303,7 @@ export class Installer {
   /** Runs again for every change and is never cached, because stale build output would invalidate the tests. */
   async #setUp(installed: readonly Installed[], content: SandboxContent, { base, working, signal }: WorkspaceState) {
     const { setup, kinds } = this.#options;
-    const key = JSON.stringify([working.id, setup]);
+    const key = JSON.stringify([working.id, setup, await this.#parts.sandbox.identify()]);
     const path = await this.#locate('setup', working.id === base.id ? 'base' : 'changed');
     const last = await readInstallation(path);
     if (last?.key === key) return { path, installation: last };

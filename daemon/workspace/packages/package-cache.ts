@@ -1,4 +1,4 @@
-import { link, mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
+import { link, mkdir, readdir, readFile, rename, rm, stat, statfs, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { parseJson } from '../../../lib/json.ts';
@@ -48,6 +48,9 @@ export interface CacheBounds {
 }
 
 export const DEFAULT_BOUNDS: CacheBounds = { bytes: 10 * 2 ** 30, ageMs: 7 * 86_400_000 };
+
+/** The volume of a node in Kubernetes is no larger than the cache may be, and also holds its store. */
+export const MAX_DISK_SHARE = 0.25;
 
 /** Keeps installations between tasks. Workspaces hold hard links, so that removing an entry disturbs no task. */
 export class PackageCache {
@@ -99,7 +102,8 @@ export class PackageCache {
         return { path, bytes: isValid ? archive.size : Number.POSITIVE_INFINITY, usedAt: record?.mtimeMs ?? 0 };
       }),
     );
-    let room = this.#bounds.bytes;
+    const { blocks, bsize } = await statfs(this.#dir);
+    let room = Math.min(this.#bounds.bytes, blocks * bsize * MAX_DISK_SHARE);
     for (const { path, bytes } of entries.sort((a, b) => b.usedAt - a.usedAt)) {
       if (bytes <= room) room -= bytes;
       else await removeInstallation(path);

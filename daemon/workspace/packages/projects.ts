@@ -4,7 +4,7 @@ import type { WorkspaceSpec } from '../../../roles/ports/code/workspace.ts';
 import type { Submodules } from '../origin/submodules.ts';
 import type { SandboxSnapshot } from '../origin/supplements.ts';
 import { readRepositoryAccess } from '../registries/access/repository-access.ts';
-import type { RegistryAccess } from '../registries/registry.ts';
+import { allow, type RegistryAccess } from '../registries/registry.ts';
 import type { Sandbox } from '../sandbox.ts';
 import type { Ecosystem, ManifestText, Project } from './ecosystem.ts';
 import { ECOSYSTEMS, type PackageKinds, SOURCE_FILES } from './ecosystems.ts';
@@ -14,6 +14,8 @@ export interface ProjectsOptions extends Pick<WorkspaceSpec, 'focus'> {
   /** Repository, branch and exclusions. An installation runs their code, so no others may use its result. */
   readonly scope: string;
   readonly kinds: PackageKinds;
+  /** URLs that the operator allows besides those of the package managers. */
+  readonly registries: readonly string[];
   /** Whether everybody can read the repository, and thus the output of its tests. */
   readonly isPublic: () => Promise<boolean>;
 }
@@ -49,11 +51,17 @@ export class Projects {
     return getOrCreate(projects, ecosystem, () => this.#read(snapshot, ecosystem));
   }
 
-  readAccess(ecosystem: Ecosystem): Promise<RegistryAccess> {
-    return readRepositoryAccess(ecosystem.readAccess, process.env, async () => {
+  async readAccess(ecosystem: Ecosystem): Promise<RegistryAccess> {
+    const access = await readRepositoryAccess(ecosystem.readAccess, process.env, async () => {
       this.#isPublic ??= await this.#options.isPublic();
       return this.#isPublic;
     });
+    return { ...access, registries: [...access.registries, ...this.#options.registries.map(allow)] };
+  }
+
+  /** Whether the sandbox is an image without the language, so that its packages cannot be installed. */
+  async isMissing({ runtimeKinds: [kind] = ['node'] }: Ecosystem): Promise<boolean> {
+    return this.#sandbox.image !== undefined && !!kind && (await this.#sandbox.listRuntimes(kind)).length === 0;
   }
 
   /**
@@ -72,27 +80,37 @@ export class Projects {
     const hashes = snapshot.files
       .filter(({ path }) => (sources.has(path) || project.text(path) !== undefined) && !texts.has(path))
       .map((file) => [file.path, file.hash]);
-    const machine = [process.version, await this.#sandbox.path(), await this.readAccess(ecosystem)];
+    const machine = [process.version, await this.#sandbox.identify(), await this.readAccess(ecosystem)];
     const selection = [ecosystem.name, project.selected, project.runtimes];
     const parts = [CACHE_FORMAT, this.#options.scope, selection, machine, [...texts].sort(), hashes, submodules.id];
     return createHash('sha256').update(JSON.stringify(parts)).digest('hex');
   }
 
-  async #read({ files, read, version }: SandboxSnapshot, ecosystem: Ecosystem): Promise<Project> {
-    const { focus } = this.#options;
-    const { manifest, pinFile, runtimeKinds = [] } = ecosystem;
-    const paths = new Set(files.map(({ path }) => path));
-    const texts = await read(
-      files.filter(({ path }) => [manifest, TOOL_PIN_FILE, pinFile].some((each) => each?.test(path))),
-    );
-    const project: Project = {
-      version,
-      paths: [...paths],
-      manifests: [...texts].filter(([path]) => manifest.test(path)).map(([path, text]) => ({ path, text })),
-      runtimes: (await Promise.all(runtimeKinds.map((kind) => this.#sandbox.listRuntimes(kind)))).flat(),
-      has: (path) => paths.has(path),
-      text: (path) => texts.get(path),
-    };
-    return focus === undefined ? project : { ...project, selected: ecosystem.select?.(project, focus) };
+  async #read(snapshot: SandboxSnapshot, ecosystem: Ecosystem): Promise<Project> {
+    const { runtimeKinds = [] } = ecosystem;
+    const runtimes = await Promise.all(runtimeKinds.map((kind) => this.#sandbox.listRuntimes(kind)));
+    return readProject(snapshot, ecosystem, runtimes.flat(), this.#options.focus);
   }
+}
+
+export async function readProject(
+  { files, read, version }: Pick<SandboxSnapshot, 'files' | 'read'> & Pick<Project, 'version'>,
+  ecosystem: Ecosystem,
+  runtimes: Project['runtimes'],
+  focus: string | undefined,
+): Promise<Project> {
+  const { manifest, pinFile } = ecosystem;
+  const paths = new Set(files.map(({ path }) => path));
+  const texts = await read(
+    files.filter(({ path }) => [manifest, TOOL_PIN_FILE, pinFile].some((each) => each?.test(path))),
+  );
+  const project: Project = {
+    version,
+    paths: [...paths],
+    manifests: [...texts].filter(([path]) => manifest.test(path)).map(([path, text]) => ({ path, text })),
+    runtimes,
+    has: (path) => paths.has(path),
+    text: (path) => texts.get(path),
+  };
+  return focus === undefined ? project : { ...project, selected: ecosystem.select?.(project, focus) };
 }

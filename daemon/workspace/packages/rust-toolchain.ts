@@ -37,6 +37,11 @@ export function chooseRust(project: Project, folders: readonly string[]): RustCh
   return { runtime, notes: [`${required}, but ${actual}. Run \`rustup toolchain install ${unmet.version}\`.`] };
 }
 
+/** Returns the release that the root pins; undefined for a channel. */
+export function findRustVersion(project: Project): string | undefined {
+  return parseVersion(readPin(project, '')?.version);
+}
+
 function readPin(project: Project, folder: string): Pin | undefined {
   const [file] = ['rust-toolchain', 'rust-toolchain.toml']
     .flatMap((name) => findNearest(project, folder, name) ?? [])

@@ -13,7 +13,8 @@ const MAX_CONNECTIONS = 256;
 const MAX_NOTES = 3;
 const MAX_NOTE_CHARS = 250;
 /** For `setup`, which may use any package manager. */
-const GENERAL_HINT = 'Add it to the registries of the node: see "Use your own registry" in docs/developer-tests.md.';
+const GENERAL_HINT =
+  'To allow it, add its URL to sandbox.registries of the node (docs/developer-tests.md#use-your-own-registry).';
 
 /**
  * The HTTP proxy of an installation sandbox, and its only network access. It terminates TLS with a CA that only this

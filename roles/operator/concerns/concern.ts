@@ -45,6 +45,12 @@ export interface RefusedJoin {
   readonly at: number;
 }
 
+/** Why a node whose settings need a sandbox runs no tests. */
+export interface MissingSandbox {
+  readonly problem: string;
+  readonly fix: string;
+}
+
 /** The facts that the checks of a node read. */
 export interface ConcernFacts {
   readonly self: NodeCard;
@@ -161,6 +167,7 @@ export interface ConcernFacts {
   readonly refusal?: { readonly message: string; readonly fix: string };
   /** Coding agents run as processes of this node without a sandbox. */
   readonly bareAgents?: boolean;
+  readonly missingSandbox?: MissingSandbox | undefined;
   /** Waiting tasks by general; known while one of the generals accepts no work. */
   readonly waiting?: ReadonlyMap<string, number>;
   /** Tasks that were dead-lettered and neither retried nor dropped since. */

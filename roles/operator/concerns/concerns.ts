@@ -39,6 +39,7 @@ import { checkAbsentPartners, checkPartnerQuotas } from './partners.ts';
 import { checkRetentionHolds } from './retention.ts';
 import { checkReconciliation, checkStalledReviews } from './reviews.ts';
 import { checkRevocations } from './revocations.ts';
+import { checkSandbox } from './sandbox.ts';
 import {
   checkDisabledEffects,
   checkMissingModel,
@@ -122,6 +123,7 @@ const NODE_CHECKS: readonly ConcernCheck[] = [
   checkLogs,
   checkRetentionHolds,
   checkReadiness,
+  checkSandbox,
   checkUnsandboxedAgents,
   checkRefusedJoins,
   checkRefusedInvitees,

@@ -1,3 +1,4 @@
+import type { RepositorySettings } from '../../../protocols/repositories/repository-settings.ts';
 import type { ChangedFile, Listing } from '../forge/forge.ts';
 import type { GrepQuery, GrepResult } from './git-reader.ts';
 import type { IndexedFile } from './retrieval.ts';
@@ -11,7 +12,10 @@ export interface Workspaces {
   open(spec: WorkspaceSpec, signal: AbortSignal): Promise<Workspace>;
 }
 
-export interface WorkspaceSpec {
+/** What a repository's settings on its default branch ask for, for `Workspace.run` and `install`. */
+type TestEnvironment = Partial<Pick<RepositorySettings, 'image' | 'services' | 'setup'>>;
+
+export interface WorkspaceSpec extends TestEnvironment {
   /** Identifies the work: an effect key. */
   readonly key: string;
   readonly repository: string;
@@ -19,8 +23,6 @@ export interface WorkspaceSpec {
   readonly base: string;
   /** Commit of the base branch to start from. Default: the newest. */
   readonly baseSha?: string;
-  /** Shell commands from the repository's settings that prepare the working tree for `Workspace.run`. */
-  readonly setup?: readonly string[];
   /**
    * The branch that `base` is proposed for, and its commit. Only installations of this commit are then cached, for all
    * changes to that branch.
@@ -147,6 +149,8 @@ export interface SandboxResult {
   readonly installProblem?: string;
   /** Remarks on the environment that may explain why tests cannot run, such as a pinned version that is unavailable. */
   readonly notes?: readonly string[];
+  /** Why the command could not be run, such as an image that cannot be pulled. Says nothing about the code. */
+  readonly unavailable?: string;
 }
 
 export interface CommitSpec {

@@ -3,8 +3,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { BubblewrapSandbox } from '../../../daemon/workspace/bubblewrap/bubblewrap-sandbox.ts';
 import { GitWorkspaces } from '../../../daemon/workspace/git-workspaces.ts';
-import { Sandbox } from '../../../daemon/workspace/sandbox.ts';
 import { toForgeHost, withoutHost } from '../../../protocols/repositories/repository-name.ts';
 import type { Forge } from '../../../roles/ports/forge/forge.ts';
 import { Checkout } from '../../support/checkout.ts';
@@ -57,7 +57,7 @@ async function run(repository: string, base: string, script: string, forge = FOR
   const credentials = async () => ({ username: bot.login, password: bot.token });
   const workspaces = new GitWorkspaces(
     { dir: join(dir, 'workspaces'), siteUrlOf: () => gitea.url },
-    { sandbox: new Sandbox({ hidden: [] }), credentials, privateAccess: { forge, credentials } },
+    { sandbox: new BubblewrapSandbox({ hidden: [] }), credentials, privateAccess: { forge, credentials } },
   );
   const spec = { key: repository, repository: `${toForgeHost(gitea.url)}/${repository}`, base };
   const workspace = await workspaces.open(spec, never);

@@ -13,22 +13,26 @@ const EXIT_CODES: Readonly<Record<TestCheckView['result'], number>> = {
   'not-run': EXIT.failed,
   inconclusive: REVIEW_EXIT.incomplete,
 };
-const REVIEW_OPTIONS = ['staged', 'base', 'head', 'prove', 'post', 'fail-on', 'require-model', 'reviewers', 'general'];
+const REVIEW_OPTIONS = ['staged', 'base', 'prove', 'post', 'fail-on', 'require-model', 'reviewers', 'general'];
 
 export const runTestCheck: CommandHandler = async (args, terminal) => {
-  const other = REVIEW_OPTIONS.find((name) => args[name] !== false && getList(args, name).length > 0);
+  const [operand, format = 'table'] = [getString(args, 'url'), getString(args, 'output')];
+  const [url, path] = /^https?:\/\//.test(operand ?? '') ? (operand?.split('#') ?? []) : [];
+  const refused = url === undefined ? [...REVIEW_OPTIONS, 'head'] : REVIEW_OPTIONS;
+  const other = refused.find((name) => args[name] !== false && getList(args, name).length > 0);
   if (other !== undefined) throw usageError(`--check-tests cannot be combined with --${other}`);
-  const [file, format = 'table'] = [getString(args, 'url'), getString(args, 'output')];
-  if (/^https?:\/\//.test(file ?? '')) throw usageError('--check-tests takes a file of this checkout, not a URL');
   if (!FORMATS.some((each) => each === format)) throw usageError(`--check-tests has no output format ${format}`);
   const config = await loadReviewConfig(args, terminal);
   const { checkTests } = await import('../../../review/proof/check-tests.ts');
   const signal = terminal.interrupted();
   const progress = createStepProgress(terminal);
+  const { cwd } = terminal;
   let view: TestCheckView;
   try {
     view = await checkTests(
-      { cwd: terminal.cwd, file },
+      url === undefined
+        ? { cwd, file: operand }
+        : { cwd, file: path, repository: { url, branch: getString(args, 'head') } },
       { config, env: terminal.env, signal, onProgress: progress.step },
     );
   } catch (error) {

@@ -13,7 +13,7 @@ export const REVIEW_COMMANDS: CommandTable = [
     operands: [
       {
         name: 'url',
-        help: 'URL of a pull request (default: the changes in this checkout), or the file for --check-tests',
+        help: 'URL of a pull request (default: the changes in this checkout), or for --check-tests a file, or a repository as URL[#FILE]',
       },
     ],
     options: [
@@ -28,7 +28,7 @@ export const REVIEW_COMMANDS: CommandTable = [
         name: 'head',
         type: 'text',
         value: 'REF',
-        help: 'last commit to review with --base, or the hash that the head of the pull request must have',
+        help: 'last commit to review with --base, the hash that the head of the pull request must have, or the branch for --check-tests URL',
         fallback: 'HEAD',
       },
       { name: 'prove', type: 'switch', help: 'try to reproduce the most severe defects with tests, in the sandbox' },

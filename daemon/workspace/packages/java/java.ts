@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import { findJavaModule, type JavaBuild } from '../../../../protocols/repositories/java-modules.ts';
 import { readJavaAccess } from '../../registries/access/java.ts';
-import { PROXY_PORT } from '../../registries/bridge.ts';
 import { AUTHORITY_FILE } from '../../registries/run-session.ts';
+import { PROXY_PORT } from '../../sandbox.ts';
 import { type Ecosystem, findFolders, isAtOrBelow, limitFolders, type Project } from '../ecosystem.ts';
 import type { BuildOutcome, BuildTarget } from './build.ts';
 import { GRADLE_ENV, installWithGradle, parseGradle } from './gradle.ts';

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { subset, validRange } from 'semver';
+import { intersects, subset, validRange } from 'semver';
 import { asObject } from '../../../../lib/json.ts';
 import { folderOf, type Project } from '../ecosystem.ts';
 import { listAncestors, readToolPin } from '../pins.ts';
@@ -38,6 +38,14 @@ export function findRuntimePin(
     (chosen, pin) => (chosen === undefined || isNarrower(pin, chosen) ? pin : chosen),
     undefined,
   );
+}
+
+/** Returns the newest major version with long-term support that fits the root's pin. */
+export function selectNodeMajor(project: Pick<Project, 'text'>): number {
+  const { range = '*' } = findRuntimePin(project, 'node', '') ?? {};
+  const majors = LTS_NAMES.map((_, index) => 4 + 2 * index).reverse();
+  // An installation fetches any other version.
+  return majors.find((major) => intersects(String(major), range)) ?? Math.max(...majors);
 }
 
 function isNarrower({ range }: RangePin, { range: other }: RangePin): boolean {

@@ -2,7 +2,7 @@ import { escapeHtml } from '../../../../lib/html.ts';
 import { findElements, parseXml, selectElements, selectTexts, type Xml } from '../../../../lib/xml.ts';
 import type { Environment } from '../../../network/settings.ts';
 import { SANDBOX_HOME } from '../../../sandbox/bubblewrap-args.ts';
-import { PROXY_PORT } from '../bridge.ts';
+import { PROXY_PORT } from '../../sandbox.ts';
 import { Login } from '../login.ts';
 import { allow, parseUrls, type RegistryAccess, redirect, removeLogin } from '../registry.ts';
 import { denyUntilFixed, readUserFile } from './user-files.ts';

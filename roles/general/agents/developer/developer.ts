@@ -290,9 +290,12 @@ async function openWorkspace(
 ): Promise<Workspace> {
   const key = `${assignment.eventId} ${assignment.slot}`;
   const { repository, branch } = locateEvent(event);
-  const { setup } = await loadRepositorySettings({ repository, branch, forge, signal });
+  const { image, services, setup } = await loadRepositorySettings({ repository, branch, forge, signal });
   const onProgress = (progress: string) => runtime.log.info({ eventId: event.id, progress }, 'preparing the tests');
-  return workspaces.open({ key, repository: event.repository, base, baseSha, setup, onProgress }, signal);
+  return workspaces.open(
+    { key, repository: event.repository, base, baseSha, image, services, setup, onProgress },
+    signal,
+  );
 }
 
 async function openStep(state: DeveloperState, work: AssignedTask, parts: DeveloperParts): Promise<DeveloperStep> {

@@ -1,5 +1,5 @@
-import { MeshError } from '../../../../protocols/errors.ts';
 import { hasTrait } from '../../../../protocols/generals.ts';
+import { WORK_NEEDS } from '../../../../protocols/work/capabilities.ts';
 import { isRepairEvent } from '../../../policy/repair.ts';
 import { lookupEventPull } from '../../../replica/tables/developed-pulls.ts';
 import type { AgentParts } from '../../context/agent-parts.ts';
@@ -9,7 +9,7 @@ import { type AgentHandler, toAgentHandler } from '../../workflow/runner.ts';
 import type { TaskContext } from '../../workflow/workflow.ts';
 import { createDeveloperWorkflow } from './developer.ts';
 import type { DevelopmentParts } from './parts.ts';
-import { canDevelop, listMissingPrerequisites } from './prerequisites.ts';
+import { canDevelop, listMissingPrerequisites, unequippedError } from './prerequisites.ts';
 import { withBaseMerge } from './pull/base-merge.ts';
 
 /** Event kinds that can complete the pair of label and approval (roles/orchestrator/routing/default-routes.ts). */
@@ -33,8 +33,8 @@ export function selectDeveloper(parts: DevelopmentParts): HandlerSelector {
 
 function createUnequippedHandler(parts: DevelopmentParts): AgentHandler {
   const missing = listMissingPrerequisites(parts).join(', ');
-  return (_runner, { event: { subject } }) =>
-    Promise.reject(new MeshError('developer-unequipped', { subject, missing }));
+  return (_runner, { event }) =>
+    Promise.reject(unequippedError(event, { missing, needs: WORK_NEEDS.development }, parts));
 }
 
 /** Whether a development starts here, or its pull request got a review or a comment, or may need a repair. */

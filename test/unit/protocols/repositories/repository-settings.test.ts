@@ -212,7 +212,7 @@ for (const { id, text, reviews = {}, tests = [], setup = [], problems = [], lack
     assert.deepEqual(read.problems, problems);
     assert.equal(read.lacksExclusions, lacksExclusions);
     const { reviews: defaults } = DEFAULT_REPOSITORY_SETTINGS;
-    assert.deepEqual(read.settings, { reviews: { ...defaults, ...reviews }, setup, tests });
+    assert.deepEqual(read.settings, { reviews: { ...defaults, ...reviews }, services: [], setup, tests });
   });
 }
 

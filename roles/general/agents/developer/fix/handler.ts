@@ -1,10 +1,10 @@
-import { MeshError } from '../../../../../protocols/errors.ts';
 import { hasTrait } from '../../../../../protocols/generals.ts';
 import { hasFixCommand, isFeedbackOnOwnPull } from '../../../../replica/queries/fix-request.ts';
 import { isByApprover } from '../../../development/actor-permission.ts';
 import type { HandlerSelector } from '../../../workflow/runner.ts';
 import { toAgentHandler } from '../../../workflow/runner.ts';
 import type { DevelopmentParts } from '../parts.ts';
+import { unequippedError } from '../prerequisites.ts';
 import type { FixAgents } from './agents.ts';
 import { createFixWorkflow } from './workflow.ts';
 
@@ -18,13 +18,9 @@ export function selectFixCommand(agents: FixAgents, parts: DevelopmentParts): Ha
     if (!(await isByApprover(task, parts))) return undefined;
     if (forge === undefined || effects?.serves('comment') !== true) {
       const missing = forge === undefined ? 'github.app or github.token' : 'effects.comments: on';
-      throw new MeshError(
-        'developer-unequipped',
-        { subject: event.subject, missing },
-        {
-          fix: 'Configure this on a node that runs the developer general. If the task has failed permanently, comment `/mindmesh fix` again.',
-        },
-      );
+      const fix =
+        'Configure this on a node that runs the developer general. If the task has failed permanently, comment `/mindmesh fix` again.';
+      throw unequippedError(event, { missing, needs: ['forge', 'comments'], fix }, parts);
     }
     return toAgentHandler(createFixWorkflow(agents, { ...parts, forge, effects }));
   };

@@ -13,7 +13,8 @@ export async function explainIgnoredSettings(step: CheckoutStep): Promise<string
   const text = path && (await read(path));
   if (path === undefined || text === undefined) return undefined;
   const used = (await loadSettingsWithProblems(step.toolContext)).settings;
-  const toKey = ({ tests, setup }: RepositorySettings) => JSON.stringify([tests, setup]);
+  const toKey = ({ tests, setup, image, services }: RepositorySettings) =>
+    JSON.stringify([tests, setup, image, services]);
   if (toKey(readRepositorySettings(text, path).settings) === toKey(used)) return undefined;
-  return `Your change to \`${path}\` was not used: proofs read \`tests\` and \`setup\` from the base. Commit it to the default branch first.`;
+  return `Your change to \`${path}\` was not used: proofs read the settings of tests from the base. Commit it to the default branch first.`;
 }

@@ -18,11 +18,12 @@ export async function openProofWorkspace(
   { toolContext }: StepContext,
 ): Promise<Workspace> {
   const { repository, ref, signal } = toolContext;
-  const { setup, tests } = (await loadSettingsWithProblems(toolContext)).settings;
+  const { image, services, setup, tests } = (await loadSettingsWithProblems(toolContext)).settings;
   // The repository's own commands may need any package.
   const needsAll = setup.length > 0 || tests.some(({ command }) => detectCommandLanguage(command) === undefined);
   const needed = needsAll ? undefined : focus;
   const patterns = ((await toolContext.reviewedPaths?.()) ?? []).filter((pattern) => pattern.startsWith('!'));
   const exclusions = { patterns, has: (path: string) => !isPathReadable(patterns, path) };
-  return workspaces.open({ ...spec, repository, base: branch, baseSha: ref, setup, focus: needed, exclusions }, signal);
+  const environment = { image, services, setup, focus: needed, exclusions };
+  return workspaces.open({ ...spec, repository, base: branch, baseSha: ref, ...environment }, signal);
 }

@@ -1,9 +1,9 @@
-import { MeshError } from '../../../../../../protocols/errors.ts';
 import { hasTrait } from '../../../../../../protocols/generals.ts';
 import { asksForProofs } from '../../../../../policy/proof.ts';
 import { isByApprover } from '../../../../development/actor-permission.ts';
 import { type HandlerSelector, toAgentHandler } from '../../../../workflow/runner.ts';
 import type { DevelopmentParts } from '../../parts.ts';
+import { unequippedError } from '../../prerequisites.ts';
 import { createProofWorkflow } from './workflow.ts';
 
 /** Selects `/mindmesh prove` and `reviews.prove`. A node that cannot reply fails the task, so that another gets it. */
@@ -17,7 +17,7 @@ export function selectProofs(parts: DevelopmentParts): HandlerSelector {
     if (forge === undefined || effects?.serves('comment') !== true) {
       const missing = forge === undefined ? 'github.app or github.token' : 'effects.comments: on';
       const fix = 'Configure this on a node that runs the developer general, then comment `/mindmesh prove`.';
-      throw new MeshError('developer-unequipped', { subject: event.subject, missing }, { fix });
+      throw unequippedError(event, { missing, needs: ['forge', 'comments'], fix }, parts);
     }
     return toAgentHandler(createProofWorkflow(assignment, { ...parts, forge, effects }));
   };

@@ -7,6 +7,7 @@ import { cardOf } from '../../../../../fakes/cards.ts';
 import { OutsideWorld } from '../../../../../fakes/effect-world.ts';
 import { type BootOptions, bootGeneral, OWNER, offerOf, recordsOn, until } from '../../../../../fakes/general-node.ts';
 import { IssueWorld } from '../../../../../fakes/issue-world.ts';
+import { memberOf } from '../../../../../fakes/members.ts';
 import { ScriptedModel } from '../../../../../fakes/scripted-model.ts';
 
 const GENERAL = 'developer-general';
@@ -46,7 +47,21 @@ for (const { id, has, missing } of CASES) {
     assert.ok(record?.type === 'failed');
     const { code, message, final } = record;
     const text = `this node is not configured to implement ${READY.subject}: it needs ${missing}`;
-    assert.deepEqual([code, message, final], ['developer-unequipped', text, undefined]);
+    assert.deepEqual([code, message, final], ['developer-unequipped', text, true]);
+  });
+}
+
+for (const [sandbox, final] of [
+  [true, undefined],
+  [undefined, undefined],
+  [false, true],
+] as const) {
+  test(`general / developer / beside a node whose sandbox is ${sandbox}, the failure is ${final ? 'final' : 'retried'}`, async () => {
+    const equipment = { models: ['openai/gpt'], asksGitHub: true as const, writes: ['comment'], sandbox };
+    const member = memberOf('other');
+    const presence = { ...member.presence, card: cardOf('other', { offers: [GENERAL], ...equipment }) };
+    const record = await endOf(READY, { roster: { members: () => [{ ...member, presence }] } });
+    assert.equal(record?.type === 'failed' && record.final, final);
   });
 }
 

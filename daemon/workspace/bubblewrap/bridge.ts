@@ -1,9 +1,8 @@
+import { MAX_REPLY_CHARS, PROXY_PORT } from '../sandbox.ts';
+
 /** Paths, inside an installation sandbox, of its sockets to the node. */
 export const GATE_SOCKET = '/run/gate';
 export const CONTROL_SOCKET = '/run/control';
-export const PROXY_PORT = 3128;
-/** Limits the tail of a command's output, and the size of a file that is read. */
-export const MAX_REPLY_CHARS = 4 * 2 ** 20;
 
 /**
  * The program inside that sandbox; it must run on any Node version. It forwards a port to the gate, because package

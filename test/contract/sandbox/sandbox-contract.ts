@@ -1,0 +1,167 @@
+// What every sandbox does for a workspace. test/host/ runs it against bubblewrap, and test/cluster/ against Jobs.
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { GitWorkspaces } from '../../../daemon/workspace/git-workspaces.ts';
+import type { Sandboxes } from '../../../daemon/workspace/sandbox.ts';
+import type { SandboxCommand, Workspace, WorkspaceSpec } from '../../../roles/ports/code/workspace.ts';
+import { startRegistry } from '../../host/package-sources.ts';
+import { makeBareRepository, startGitServer } from '../../support/git-server.ts';
+
+export const MEMORY_BYTES = 800 * 2 ** 20;
+export const never = new AbortController().signal;
+
+const SECRET = 'the-secret-of-the-node';
+const FILES = {
+  'package.json': JSON.stringify({ type: 'module', dependencies: { half: '1.0.0' } }),
+  'src/a.js': "import { half } from 'half';\nconsole.log(half(8));\n",
+  'old.txt': 'old\n',
+};
+
+/** Serves the repositories `acme/app`, with a package, and `acme/plain`, and opens workspaces of them. */
+export function useRepositories(getSandboxes: () => Sandboxes) {
+  const dir = mkdtempSync(join(tmpdir(), 'mindmesh-contract-'));
+  const servers = {} as Record<'git' | 'npm' | 'other', { url: string; close(): Promise<unknown> }>;
+  const asked = { npm: [] as string[], other: [] as string[] };
+  before(async () => {
+    makeBareRepository(dir, 'acme/app', FILES);
+    makeBareRepository(dir, 'acme/plain', { 'a.js': '' });
+    servers.git = await startGitServer(dir);
+    for (const name of ['npm', 'other'] as const) {
+      const registry = await startRegistry(join(dir, name), join(dir, 'marker'));
+      [servers[name], asked[name]] = [registry, registry.asked];
+    }
+    Object.assign(process.env, { npm_config_registry: servers.npm.url, MINDMESH_TEST_SECRET: SECRET });
+  });
+  after(async () => {
+    await getSandboxes().close();
+    await Promise.all(Object.values(servers).map((each) => each.close()));
+    rmSync(dir, { recursive: true });
+  });
+  let tasks = 0;
+  const open = (spec: Partial<WorkspaceSpec> = {}, { sandbox = getSandboxes(), registries = [] as string[] } = {}) =>
+    new GitWorkspaces(
+      { dir: join(dir, 'workspaces'), siteUrlOf: () => servers.git.url, packages: 'all', registries },
+      { sandbox, credentials: async () => undefined },
+    ).open({ key: `task ${tasks++}`, repository: 'acme/app', base: 'main', ...spec }, never);
+  return { dir, open, servers, asked };
+}
+
+export function sh(workspace: Workspace, script: string, command: Partial<SandboxCommand> = {}, signal = never) {
+  return workspace.run({ argv: ['sh', '-c', script], ...command }, signal);
+}
+
+/** @param getSandboxes with the memory limit `MEMORY_BYTES` */
+export function sandboxContract(name: string, getSandboxes: () => Sandboxes): void {
+  describe(`contract / sandbox / ${name}`, () => {
+    const { open, servers, asked } = useRepositories(getSandboxes);
+    let app: Workspace;
+    before(async () => {
+      app = await open();
+    });
+
+    test('its check passes', () => getSandboxes().check());
+
+    test('installs packages through the node, and runs a command with them in a directory', async () => {
+      const { exitCode, output, installProblem } = await sh(app, 'node a.js; pwd >&2; exit 3', { folder: 'src' });
+      assert.deepEqual([exitCode, output, installProblem], [3, '4\n/work/src\n', undefined]);
+      assert.deepEqual(asked.npm, ['/half', '/half.tgz']);
+    });
+
+    test('passes arguments literally, and a missing program is an ordinary failure', async () => {
+      const words = ['$(id)', '--help; id', '"$@"', "it's", 'two\nlines', '$NL', ''];
+      const { output } = await app.run({ argv: ['printf', '%s|', ...words] }, never);
+      assert.equal(output, `${words.join('|')}|`);
+      assert.equal((await app.run({ argv: ['no-such-program'] }, never)).exitCode, 127);
+    });
+
+    test('has private directories that its user owns, and discards what a command wrote', async () => {
+      const dirs = '/work /tmp /var/tmp $HOME /dev/shm';
+      const write = `for d in ${dirs}; do [ -O $d ] && mkdir $d/left && : > $d/left/x && chmod 0 $d/left || echo $d; done`;
+      assert.equal((await sh(app, `${write}; rm -r node_modules old.txt; touch /usr/left 2>/dev/null`)).output, '');
+      const look = `for d in ${dirs}; do [ ! -e $d/left ] || echo $d; done; ls /usr/left 2>/dev/null; node src/a.js; cat old.txt`;
+      assert.equal((await sh(app, look)).output, '4\nold\n');
+    });
+
+    test('has an account and a repository that git accepts, and nothing of the node’s environment', async () => {
+      const { output } = await sh(app, 'id -un; git status --porcelain -uno; env; cat /proc/[0-9]*/environ');
+      assert.match(output, /^agent\n\w+=/);
+      assert.doesNotMatch(output, new RegExp(`${SECRET}|_proxy=`, 'i'));
+    });
+
+    test('lets a command reach its own server, but not the proxy of the installation', async () => {
+      const script = `const net = require('node:net');
+        const knock = (port) => net.connect(port, 'localhost', () => console.log('open')).unref().on('error', () => console.log('closed'));
+        net.createServer((socket) => socket.end()).listen(0, 'localhost', function () {
+          knock(this.address().port).on('close', () => knock(3128).ref().on('close', () => this.close())).resume();
+        });`;
+      assert.equal(
+        (await app.run({ argv: ['node', '--input-type=commonjs', '-e', script] }, never)).output,
+        'open\nclosed\n',
+      );
+    });
+
+    test('ends every process with its command', async () => {
+      const start = `trap '' TERM; nohup sleep 777 >/dev/null 2>&1 & (sleep 777 &); echo started`;
+      assert.equal((await sh(app, start)).output, 'started\n');
+      assert.doesNotMatch((await sh(app, 'cat /proc/[0-9]*/cmdline')).output, /777/);
+    });
+
+    test('returns the reports that a command wrote, and not its output', async () => {
+      const { reports } = await sh(
+        app,
+        `echo '<testsuite tests="8"/>'; echo '<testsuite tests="1"/>' > /tmp/TEST-a.xml`,
+      );
+      assert.equal(reports, '<testsuite tests="1"/>\n');
+    });
+
+    test('returns the files that a command changed', async () => {
+      const { changes } = await sh(app, 'rm old.txt; echo new > src/new.txt', { returnsChanges: true });
+      const files = [
+        { path: 'old.txt', text: null },
+        { path: 'src/new.txt', text: 'new\n' },
+      ];
+      assert.deepEqual(changes, { files, unreadable: [] });
+    });
+
+    test('keeps both ends of a long output', async () => {
+      const script = 'echo start; yes 0123456789 | head -c 20000000; echo end';
+      const { output, isTruncated } = await sh(app, script, { keepBytes: 4, keepStartBytes: 6 });
+      assert.deepEqual([output, isTruncated], ['start\n\n[20000000 bytes before this are left out]\nend\n', true]);
+    });
+
+    test('ends a command at its time limit and at its memory limit, and runs the next one', async () => {
+      const late = await sh(app, 'echo early; sleep 777', { timeoutMs: 3_000 });
+      assert.deepEqual([late.exitCode, late.timedOut, late.output], [null, true, 'early\n']);
+      const fill = 'node -e "const a=[];for(let i=0;i<30;i++)a.push(Buffer.alloc(8388608,1));setTimeout(()=>a,9000)"';
+      const large = await sh(app, `for i in 1 2 3 4 5; do ${fill} & done; wait`);
+      assert.deepEqual([large.exitCode, large.over], [null, 'memory']);
+      assert.equal((await sh(app, 'node src/a.js')).output, '4\n');
+    });
+
+    test('runs a change with the cached packages of the base', async () => {
+      const other = await open();
+      await other.write('src/a.js', FILES['src/a.js'].replace('8', '10'));
+      await other.remove('old.txt');
+      assert.equal((await sh(other, 'node src/a.js; ls *.txt 2>/dev/null')).output, '5\n');
+      assert.equal(asked.npm.length, 2);
+      await other.close();
+    });
+
+    test('lets `setup` download only from the URLs that the operator allows', async () => {
+      const setup = [`npm view half version --registry=${servers.other.url} --fetch-retries=0 > /work/version`];
+      const denied = await open({ repository: 'acme/plain', setup });
+      assert.match(
+        (await sh(denied, 'cat version')).installProblem ?? '',
+        /not in an allowed registry.*sandbox\.registries/,
+      );
+      assert.deepEqual(asked.other, []);
+      await denied.close();
+      const allowed = await open({ repository: 'acme/plain', setup }, { registries: [servers.other.url] });
+      assert.equal((await sh(allowed, 'cat version')).output, '1.0.0\n');
+      await allowed.close();
+    });
+  });
+}
