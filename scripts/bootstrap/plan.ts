@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { SANDBOX_ROLE } from '../deploy/sandboxes.ts';
 import type { OrgFolder } from './folder.ts';
 import { OWNER_LABEL, ownerOf, readLog } from './inventory.ts';
 import { getLive, kustomize, list } from './kubectl.ts';
@@ -36,6 +37,9 @@ export function makePlan(wanted: readonly Manifest[], folder: OrgFolder): Plan {
   const labelled = Object.values(folder.layout.namespaces).flatMap((namespace) =>
     list(PRUNED_KINDS, `--namespace=${namespace}`, `--selector=${OWNER_LABEL}=${ownerOf(folder)}`),
   );
+  // The permission ends with `sandbox.jobs.enabled`. The empty namespace stays until undo.sh.
+  const selectors = [`--selector=${OWNER_LABEL}=${ownerOf(folder)}`, `--field-selector=metadata.name=${SANDBOX_ROLE}`];
+  labelled.push(...list('rolebindings', '--all-namespaces', ...selectors));
   // cert-manager also copies labels, from an Ingress to its Secret. Such objects were never applied, so they are kept.
   const prune = [...labelled.filter(lastAppliedOf), ...adopt].filter((object) => !findSame(wanted, object));
   return {

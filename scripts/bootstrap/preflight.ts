@@ -1,8 +1,10 @@
+import { SANDBOX_ROLE } from '../deploy/sandboxes.ts';
 import type { OrgFolder } from './folder.ts';
 import { OWNER_LABEL, ownerOf } from './inventory.ts';
 import { list } from './kubectl.ts';
 import { findSame, isWorkload, type Manifest, PART_OF, refOf } from './manifest.ts';
 import type { Plan } from './plan.ts';
+import { ENFORCE_LABEL } from './sandboxes.ts';
 
 /** kubectl copies each applied object into an annotation, and annotations are limited to 256 KiB in total. */
 export const MAX_OBJECT_KIB = 250;
@@ -13,6 +15,7 @@ export function preflight(plan: Plan, folder: OrgFolder): void {
   const problems = [
     ...checkNames(plan, folder),
     ...checkSharedNamespaces(plan, folder),
+    ...checkSandboxNamespace(plan),
     ...checkStorage(plan),
     ...checkSizes(plan),
   ];
@@ -56,6 +59,20 @@ function* checkSharedNamespaces({ apply, foreign }: Plan, { version, layout }: O
   if (others.length > 0) {
     yield `The quota and the NetworkPolicy of coding agents would also apply to ${summarize(others)}. Choose another --namespace jobs=NAME`;
   }
+}
+
+/** The script does not label a namespace of somebody else. */
+function* checkSandboxNamespace({ apply, foreign }: Plan): Generator<string> {
+  const { namespace } =
+    apply.find(({ kind, metadata }) => kind === 'Role' && metadata.name === SANDBOX_ROLE)?.metadata ?? {};
+  const existing = foreign.find(({ kind, metadata }) => kind === 'Namespace' && metadata.name === namespace);
+  if (existing === undefined) return;
+  if (existing.metadata.labels?.[ENFORCE_LABEL] !== 'restricted') {
+    yield `Generals could start privileged Pods in the existing namespace ${namespace}. Run: kubectl label --overwrite namespace/${namespace} ${ENFORCE_LABEL}=restricted`;
+  }
+  const others = list('pods', `--namespace=${namespace}`, '--selector=app.kubernetes.io/name!=mindmesh-sandbox');
+  if (others.length > 0)
+    yield `Generals could run commands in ${summarize(others)}. Choose another sandbox.jobs.namespace`;
 }
 
 function* checkStorage({ create }: Plan): Generator<string> {

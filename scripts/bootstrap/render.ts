@@ -18,6 +18,7 @@ import {
   type Workload,
 } from './manifest.ts';
 import { extendReaderRole } from './reader-role.ts';
+import { addSandboxes } from './sandboxes.ts';
 import { checkClusterKeys, renderSecrets } from './secrets.ts';
 import { NodeSettings } from './settings.ts';
 
@@ -56,7 +57,10 @@ export async function render(manifests: readonly Manifest[], folder: OrgFolder, 
       );
       settings.setDefault('node.generalsDir', 'generals');
     }
-    if (part === 'agents') extendReaderRole(objects, settings);
+    if (part === 'agents') {
+      extendReaderRole(objects, settings);
+      added.push(...addSandboxes(objects, settings, namespaces, keys));
+    }
     // tailscaled would create it, but then undo.sh would not know it.
     if (part === 'border') added.push(coreObject('Secret', namespace, 'tailnet-state'));
   }

@@ -1,8 +1,7 @@
 import { createSecureContext } from 'node:tls';
 import * as z from 'zod';
-import type { Namespaces } from '../../daemon/cli/commands/org/layout.ts';
 import { parseJson } from '../../lib/json.ts';
-import { KNOWN_KEYS, SECRET_TYPES } from '../deploy/known-keys.ts';
+import { KNOWN_KEYS, type Part, SECRET_TYPES } from '../deploy/known-keys.ts';
 import type { Keys } from './keys.ts';
 import { coreObject, type Manifest } from './manifest.ts';
 import type { NodeSettings } from './settings.ts';
@@ -11,19 +10,14 @@ import type { NodeSettings } from './settings.ts';
 const ORG_KEYS = ['root.json', 'issuer.json'];
 
 /** Returns the Secrets of one namespace: each gets only the keys that its Pods read. */
-export function renderSecrets(
-  part: keyof Namespaces,
-  namespace: string,
-  keys: Keys,
-  settings?: NodeSettings,
-): Manifest[] {
+export function renderSecrets(part: Part, namespace: string, keys: Keys, settings?: NodeSettings): Manifest[] {
   const secrets = new Map<string, Record<string, string>>();
   const add = (secret: string, field: string, key: string): void => {
     const text = keys.use(key);
     if (text !== undefined)
       secrets.set(secret, { ...secrets.get(secret), [field]: Buffer.from(text).toString('base64') });
   };
-  if (part !== 'jobs') add('mindmesh', 'secret', 'mesh-secret');
+  if (part !== 'jobs' && part !== 'sandboxes') add('mindmesh', 'secret', 'mesh-secret');
   if (part === 'ops') {
     for (const key of keys.names()) if (/^(issuer|revoked-.*)\.json$/.test(key)) add('mindmesh-issuer', key, key);
   }

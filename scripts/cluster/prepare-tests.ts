@@ -5,6 +5,7 @@ import { installGitea } from '../gitea/install.ts';
 import { agentImage } from '../images/agent-image.ts';
 import { daemonImage } from '../images/daemon-image.ts';
 import { editorImage } from '../images/editor-image.ts';
+import { goImage, nodeImage, postgresImage, pythonImage, pythonWheels } from '../images/language-images.ts';
 import { installHelm, installHelm3, installRegistry } from '../packages/programs.ts';
 import { releasedChart, releasedInstall } from '../surface/released-install.ts';
 import { NEWEST_RELEASE } from '../surface/releases.ts';
@@ -53,6 +54,7 @@ function needsOf(texts: readonly string[]): readonly Need[] {
     { sign: 'openPair(', tools: {}, get: installHelm },
     { sign: 'publishRelease(', tools: { skopeo: 'skopeo' }, get: installRegistry },
     { sign: 'startForge(', tools: {}, get: installGitea },
+    { sign: 'openOffice(', tools: {}, get: installGitea },
     { sign: 'installHelm(', tools: {}, get: installHelm },
     { sign: 'installHelm3(', tools: {}, get: installHelm3 },
     { sign: "'./render.ts'", tools: {}, get: installHelm },
@@ -61,6 +63,12 @@ function needsOf(texts: readonly string[]): readonly Need[] {
     { sign: 'releasedChart(NEWEST_RELEASE)', tools: {}, get: () => releasedChart(NEWEST_RELEASE) },
     { sign: 'releasedInstall()', tools: {}, get: releasedInstall },
     { sign: 'releasedInstall(NEWEST_RELEASE)', tools: {}, get: () => releasedInstall(NEWEST_RELEASE) },
+    { sign: 'images/language-images.ts', tools: {}, get: daemonImage },
+    { sign: 'nodeImage(', tools: {}, get: nodeImage },
+    { sign: 'goImage(', tools: {}, get: goImage },
+    { sign: 'pythonImage(', tools: {}, get: pythonImage },
+    { sign: 'postgresImage(', tools: {}, get: postgresImage },
+    { sign: 'pythonWheels(', tools: {}, get: pythonWheels },
     { sign: 'tailnet/tailnet.ts', tools: {}, get: tailnetPrograms },
     { sign: 'images/editor-image.ts', tools: {}, get: editorImage },
   ];

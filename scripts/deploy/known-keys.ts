@@ -1,10 +1,12 @@
 import type { Namespaces } from '../../daemon/cli/commands/org/layout.ts';
 
+export type Part = keyof Namespaces | 'sandboxes';
+
 /** A key that is passed to Pods by name: a file in `keys/` of an org directory, or an entry of the chart's `keys`. */
 export interface KnownKey {
   readonly secret: string;
   readonly field: string;
-  readonly namespaces: readonly (keyof Namespaces)[];
+  readonly namespaces: readonly Part[];
   /** The key is omitted if this setting refers to a key file, because its variable would override the setting. */
   readonly setting?: string;
 }
@@ -32,7 +34,11 @@ export const KNOWN_KEYS: Readonly<Record<string, KnownKey>> = {
   'otlp-endpoint': { secret: 'mindmesh-proxy', field: 'OTEL_EXPORTER_OTLP_ENDPOINT', namespaces: NODES },
   'otlp-headers': { secret: 'mindmesh-proxy', field: 'OTEL_EXPORTER_OTLP_HEADERS', namespaces: NODES },
   'ca-certificates': { secret: 'mindmesh-keys', field: 'ca-certificates', namespaces: NODES },
-  'registry-auth': { secret: 'mindmesh-registry', field: '.dockerconfigjson', namespaces: [...NODES, 'jobs'] },
+  'registry-auth': {
+    secret: 'mindmesh-registry',
+    field: '.dockerconfigjson',
+    namespaces: [...NODES, 'jobs', 'sandboxes'],
+  },
   'tls-cert': { secret: 'mindmesh-tls', field: 'tls.crt', namespaces: ['ops'] },
   'tls-key': { secret: 'mindmesh-tls', field: 'tls.key', namespaces: ['ops'] },
 };

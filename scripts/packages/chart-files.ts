@@ -4,12 +4,13 @@ import { parse, parseAllDocuments, stringify } from 'yaml';
 import * as z from 'zod';
 import { ExposeSchema, renameNamespaces, SHIPPED_LAYOUT } from '../../daemon/cli/commands/org/layout.ts';
 import { SettingsSchema } from '../../daemon/config/config.ts';
-import { GENERALS } from '../../protocols/generals.ts';
+import { DEVELOPER, GENERALS } from '../../protocols/generals.ts';
 import { PORTS } from '../../protocols/names.ts';
 import { BORDER_PORT } from '../../protocols/orgs/border.ts';
 import { OFF_WORDS, ON_WORDS } from '../../protocols/settings/off.ts';
 import { RUN_KINDS } from '../../protocols/work/run.ts';
 import { KNOWN_KEYS, SECRET_TYPES } from '../deploy/known-keys.ts';
+import { buildSandboxObjects, DEVELOPER_ACCOUNT } from '../deploy/sandboxes.ts';
 import { COMMON_CONTAINER, COMMON_POD } from '../deploy/workload.ts';
 import { AGGREGATOR, BORDER, DECIDERS, generalWorkload, ORCHESTRATOR, WORKERS } from '../deploy/workloads.ts';
 import { PLATFORM_VALUES } from './chart-values.ts';
@@ -39,7 +40,15 @@ interface Shape {
 /** Returns the files that the chart's templates read, generated from deploy/ and the source, by file name. */
 export function chartFiles(): Record<string, string> {
   const groups = Object.entries(GROUPS).map(([group, files]) => [`${group}.yaml`, listObjects(files)]);
-  return { ...Object.fromEntries(groups), 'shipped.json': JSON.stringify(shippedFacts(), null, 2) };
+  const sandboxes = buildSandboxObjects({
+    namespace: '{{ .Values.resolved.namespaces.sandboxes }}',
+    account: { name: '{{ .Values.resolved.developerAccount }}', namespace: '{{ .Values.resolved.namespaces.agents }}' },
+  });
+  return {
+    ...Object.fromEntries(groups),
+    'sandboxes.yaml': JSON.stringify(sandboxes, null, 2),
+    'shipped.json': JSON.stringify(shippedFacts(), null, 2),
+  };
 }
 
 /** Omits the nodes' settings, which come from the values. */
@@ -80,6 +89,7 @@ function shippedFacts(): object {
     words: { off: OFF_WORDS, on: ON_WORDS },
     runKinds: RUN_KINDS,
     generals: GENERALS.map(({ name }) => name),
+    developer: { name: DEVELOPER, account: DEVELOPER_ACCOUNT },
     settings: shapeOf(z.toJSONSchema(SettingsSchema, { io: 'input', unrepresentable: 'any' })),
     addressPattern: z.toJSONSchema(ExposeSchema.shape.address).pattern,
     platformValues: Object.keys(PLATFORM_VALUES),

@@ -48,7 +48,13 @@ export const PLATFORM_VALUES = {
   priorityClassName: text.describe('Existing PriorityClass of the Pods.'),
   imagePullSecrets: z
     .array(z.union([z.object({ name: text }), text]))
-    .describe('Existing pull Secrets of the Pods and of coding agents, like `{ name: NAME }`, in each namespace.'),
+    .describe('Existing pull Secrets of the Pods and of all Jobs, like `{ name: NAME }`, in each namespace.'),
+  userId: z.int().positive().describe('User and group id of the nodes’ Pods.'),
+  extraEnv: z.array(mapping).describe('More variables of the nodes, as in a container’s `env`.'),
+  extraVolumes: z.array(mapping).describe('More volumes of the nodes’ Pods.'),
+  extraVolumeMounts: z
+    .array(mapping)
+    .describe('Where the nodes mount them, e.g. a registry’s settings at `/home/agent/.npmrc`.'),
   commonLabels: strings.describe('Labels of all objects and Pods.'),
   commonAnnotations: strings.describe('Annotations of all objects, but not of their Pods.'),
   podLabels: strings.describe('Labels of the Pods.'),
@@ -198,7 +204,7 @@ export const ChartValuesSchema = z
       .object({
         ops: mapping.describe('`mindmesh.yaml` of the orchestrators and aggregators.'),
         agents: mapping.describe(
-          '`mindmesh.yaml` of the generals. `tools.kubernetes.enabled` also installs a role that lets them read the cluster, except Secrets.',
+          '`mindmesh.yaml` of the generals. `tools.kubernetes.enabled` also installs a role that lets them read the cluster, except Secrets. `sandbox.jobs.enabled` installs the namespace `NAME-sandboxes`, and a role that lets the developer start Jobs there.',
         ),
       })
       .describe(
@@ -230,6 +236,10 @@ export const DEFAULT_VALUES = {
   topologySpreadConstraints: [],
   priorityClassName: '',
   imagePullSecrets: [],
+  userId: 1000,
+  extraEnv: [],
+  extraVolumes: [],
+  extraVolumeMounts: [],
   commonLabels: {},
   commonAnnotations: {},
   podLabels: {},

@@ -4,7 +4,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
-import { type Manifest, refOf } from '../../../scripts/bootstrap/manifest.ts';
+import { isWorkload, type Manifest, refOf } from '../../../scripts/bootstrap/manifest.ts';
 import { runProgram } from '../../../scripts/run-program.ts';
 import { releasedChart } from '../../../scripts/surface/released-install.ts';
 import { NEWEST_RELEASE } from '../../../scripts/surface/releases.ts';
@@ -103,4 +103,17 @@ test('chart / released / values of 78c75dc7 that allow too much keep their meani
     assert.ok(readWarnings(objects)?.includes(`${key} `), key);
     assert.deepEqual(listRules(objects), listRules(render(values, { chart: RELEASED[0] })), key);
   }
+});
+
+test('chart / released / an upgrade grants no permission, also where a sandbox or pull requests were enabled', () => {
+  const listRights = (objects: readonly Manifest[]) =>
+    objects.flatMap((object) => {
+      if (/Role|ServiceAccount/.test(object.kind)) return [{ ...object, metadata: refOf(object) }];
+      if (!isWorkload(object)) return [];
+      const { serviceAccountName, automountServiceAccountToken } = object.spec.template.spec;
+      return [{ metadata: refOf(object), serviceAccountName, automountServiceAccountToken }];
+    });
+  const agents = { sandbox: { enabled: 'always' }, effects: { pullRequests: 'on' } };
+  for (const values of [...Object.values(INSTALLS), { ...HOME, settings: { agents } }])
+    assert.deepEqual(listRights(render(values)), listRights(render(values, { chart: RELEASED.at(-1) })));
 });

@@ -2,7 +2,7 @@
 {{- define "mindmesh.resolvePlatform" }}
   {{- $v := .Values.resolved }}
   {{- $defaults := .Files.Get "files/defaults.yaml" | fromYaml }}
-  {{- range $name := $v.shipped.platformValues }}
+  {{- range $name := without $v.shipped.platformValues "userId" }}
     {{- include "mindmesh.keepType" (list $ $v $name $name (get $defaults $name)) }}
   {{- end }}
   {{- include "mindmesh.keepType" (list . $v.serviceAccount "annotations" "serviceAccount.annotations" dict) }}
@@ -19,7 +19,7 @@
     {{- end }}
   {{- end }}
 
-  {{- range $name := list "tolerations" "topologySpreadConstraints" "imagePullSecrets" }}
+  {{- range $name := list "tolerations" "topologySpreadConstraints" "imagePullSecrets" "extraEnv" "extraVolumes" "extraVolumeMounts" }}
     {{- $items := list }}
     {{- range $index, $item := get $v $name }}
       {{- if and $item (eq $name "imagePullSecrets") (kindIs "string" $item) }}{{ $item = dict "name" $item }}{{ end }}
@@ -31,6 +31,16 @@
     {{- end }}
     {{- $_ := set $v $name $items }}
   {{- end }}
+  {{- range $v.extraEnv }}
+    {{- if and (hasKey . "value") (not (kindIs "string" .value)) }}{{ $_ := set . "value" (kindIs "invalid" .value | ternary "" (toJson .value)) }}{{ end }}
+  {{- end }}
+  {{- /* A file gives a float, and --set an integer. */}}
+  {{- $userId := kindIs "invalid" $v.userId | ternary $defaults.userId $v.userId | toJson | trimAll `"` }}
+  {{- if not (regexMatch "^[1-9][0-9]{0,9}$" $userId) }}
+    {{- include "mindmesh.warn" (list . "userId is ignored, because it is not a number above 0.") }}
+    {{- $userId = $defaults.userId }}
+  {{- end }}
+  {{- $_ := set $v "userId" (int $userId) }}
   {{- $pullSecrets := list }}
   {{- range $index, $item := $v.imagePullSecrets }}
     {{- with $item.name }}

@@ -11,12 +11,13 @@
 {{- $isMember := and $v.issuer (not $isIssuer) }}
 {{- $isBorder := eq $w.namespace "border" }}
 {{- $runKinds := and $w.hasTemplates $v.shipped.runKinds | default list }}
-serviceAccountName: {{ $w.serviceAccount }}
-{{- if and $v.readsCluster (eq $w.role "general") }}
+{{- $startsSandboxes := and $v.developerAccount (has $w.name (list "generals" $v.shipped.developer.name)) }}
+serviceAccountName: {{ and $startsSandboxes $v.developerAccount | default $w.serviceAccount }}
+{{- if or $startsSandboxes (and $v.readsCluster (eq $w.role "general")) }}
 automountServiceAccountToken: true
 {{- end }}
 {{ omit $v.shipped.pod "securityContext" | toYaml }}
-securityContext: {{- toYaml $v.shipped.pod.securityContext | nindent 2 }}
+securityContext: {{- merge (dict "runAsUser" $v.userId "runAsGroup" $v.userId "fsGroup" $v.userId) $v.shipped.pod.securityContext | toYaml | nindent 2 }}
   {{- if $v.volumes.enabled }}
   fsGroupChangePolicy: OnRootMismatch
   {{- end }}
@@ -86,6 +87,7 @@ containers:
       - name: MINDMESH_ORG_PODS
         value: {{ $v.namespaces.ops }}/mindmesh=aggregator,{{ $v.namespaces.agents }}/mindmesh=general
           {{- if $v.tailnet.authKey }},{{ $v.namespaces.border }}/mindmesh=orchestrator{{ end }}
+          {{- if not (has $v.developerAccount (list "" "mindmesh")) }},{{ $v.namespaces.agents }}/{{ $v.developerAccount }}=general{{ end }}
       {{- else if $isMember }}
       - { name: MINDMESH_ORG_KEYS, valueFrom: { configMapKeyRef: { name: mindmesh-org, key: keys } } }
       - { name: MINDMESH_ISSUER_URL, value: 'http://mindos-orchestrator.{{ $v.namespaces.ops }}:{{ $v.shipped.ports.orchestrator }}/enrol' }
@@ -94,10 +96,20 @@ containers:
       - { name: MINDMESH_TAILSCALED, value: /var/run/tailscale/tailscaled.sock }
       - { name: JOB_HOST, value: 'off' }
       {{- end }}
+      {{- if ne $v.userId 1000 }}
+      {{- /* The image has no account for this user. */}}
+      - { name: HOME, value: /home/agent }
+      {{- end }}
+      {{- range $v.extraEnv }}
+      - {{ toJson . }}
+      {{- end }}
     volumeMounts:
       - { name: data, mountPath: /var/lib/mindmesh }
       - { name: tmp, mountPath: /tmp }
       - { name: config, mountPath: /etc/mindmesh, readOnly: true }
+      {{- range $v.extraVolumeMounts }}
+      - {{ toJson . }}
+      {{- end }}
       {{- range $runKinds }}
       - { name: claude-templates-{{ . }}, mountPath: /claude-templates/{{ . }}, readOnly: true }
       {{- end }}
@@ -121,6 +133,9 @@ volumes:
   - { name: data, emptyDir: {} }
   {{- end }}
   - { name: tmp, emptyDir: {} }
+  {{- range $v.extraVolumes }}
+  - {{ toJson . }}
+  {{- end }}
   - name: config
     projected:
       sources:

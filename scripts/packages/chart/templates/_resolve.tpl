@@ -17,6 +17,7 @@ only once, so that all templates see the same random secret.
   {{- include "mindmesh.resolveReferences" . }}
   {{- include "mindmesh.resolveKept" . }}
   {{- include "mindmesh.resolveSettings" . }}
+  {{- include "mindmesh.resolveSandboxes" . }}
   {{- include "mindmesh.resolveSecrets" . }}
   {{- include "mindmesh.resolveWorkloads" . }}
   {{- include "mindmesh.reportUnknown" . }}

@@ -40,14 +40,15 @@ by the chart's own names of Secret and field. A namespace gets only the keys tha
     {{- $config := get $v.config $part | default dict }}
     {{- $fields := list }}
     {{- $live = lookup "v1" "Secret" (get $v.namespaces $part) "mindmesh" }}
-    {{- if $v.org.invite }}
+    {{- $joins := and $v.org.invite (eq $part "agents") }}
+    {{- if $joins }}
       {{- $fields = append $fields (list "mindmesh-invite" "invite" $v.org.invite) }}
     {{- else if and $config (or $v.secret (not $live) (include "mindmesh.owns" (list $ $live))) }}
       {{- $fields = append $fields (list "mindmesh" "secret" $meshSecret) }}
     {{- end }}
     {{- if eq $part "ops" }}
       {{- $fields = append $fields (list "mindmesh-issuer" "issuer.json" $v.org.issuer) }}
-    {{- else if or (eq $part "border") $v.org.invite }}
+    {{- else if or (eq $part "border") $joins }}
       {{- $fields = append $fields (list "tailnet" "auth-key" $v.tailnet.authKey) }}
       {{- with and (kindIs "string" $v.tailnet.authKey) $v.tailnet.loginServer }}{{ $fields = append $fields (list "tailnet" "options" (print "--login-server=" .)) }}{{ end }}
     {{- end }}

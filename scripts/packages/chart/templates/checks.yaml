@@ -1,6 +1,6 @@
 {{- include "mindmesh.resolve" . }}
 {{- $v := .Values.resolved }}
-{{- if ne (values $v.namespaces | uniq | len) 4 }}
+{{- if ne (omit $v.namespaces "sandboxes" | values | uniq | len) 4 }}
   {{- fail "namespaces.ops, agents, jobs and border must all differ, because they isolate Secrets from each other" }}
 {{- end }}
 {{- if and $v.org.issuer (kindIs "string" $v.org.issuer) (not $v.issuer.certificate) }}

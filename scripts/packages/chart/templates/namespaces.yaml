@@ -7,7 +7,7 @@
 {{- /* --create-namespace creates the release's namespace after this lookup. */}}
 {{- $exists := or $live (and $v.seesCluster (eq $name $.Release.Namespace)) }}
 {{- if or (not $exists) (include "mindmesh.owns" (list $ $live)) }}
-{{- $level := or (eq $part "border") (and $v.org.invite $v.tailnet.authKey) | empty | ternary "restricted" "privileged" }}
+{{- $level := or (eq $part "border") (and (eq $part "agents") $v.org.invite $v.tailnet.authKey) | empty | ternary "restricted" "privileged" }}
 {{- $labels := dict "app.kubernetes.io/part-of" "mindmesh" "pod-security.kubernetes.io/enforce" $level }}
 ---
 apiVersion: v1

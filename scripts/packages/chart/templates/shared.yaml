@@ -34,6 +34,9 @@
     {{- $_ := set . "rules" (append .rules (dict "apiGroups" $apiGroups "resources" (list "*") "verbs" (list "get" "list"))) }}
   {{- end }}
 {{- end }}
+{{- if and (eq $group "clusterTools") (eq .kind "ClusterRoleBinding") (not (has $v.developerAccount (list "" "mindmesh"))) }}
+  {{- $_ := set . "subjects" (append .subjects (merge (dict "name" $v.developerAccount) (first .subjects))) }}
+{{- end }}
 {{- if or (not $v.org.invite) (eq $group "clusterTools") (eq (get .metadata "namespace") $v.namespaces.agents) }}
 ---
 {{ include "mindmesh.object" (list $ .) }}

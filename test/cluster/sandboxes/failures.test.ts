@@ -1,0 +1,130 @@
+// What only Jobs can do wrong. None of it is a failed test.
+import assert from 'node:assert/strict';
+import { before, describe, test } from 'node:test';
+import type { JobSandboxes } from '../../../daemon/workspace/jobs/job-sandboxes.ts';
+import { hasCode } from '../../../protocols/errors.ts';
+import { ServicesSchema } from '../../../protocols/repositories/test-environment.ts';
+import type { WorkspaceSpec } from '../../../roles/ports/code/workspace.ts';
+import { BUSYBOX_IMAGE } from '../../../scripts/cluster/base-images.ts';
+import { buildSandboxObjects, SANDBOX_ROLE } from '../../../scripts/deploy/sandboxes.ts';
+import { LANGUAGE_IMAGES, nodeImage, postgresImage } from '../../../scripts/images/language-images.ts';
+import { sh, useRepositories } from '../../contract/sandbox/sandbox-contract.ts';
+import { waitFor } from '../../support/wait-for.ts';
+import { giveImage } from '../own-images.ts';
+import { useSandboxNamespace } from './jobs.ts';
+
+const { state, create } = useSandboxNamespace();
+const kubectl = (...args: string[]) => state.namespace.kubectl(...args);
+const listJobs = async () => (await kubectl('get', 'jobs', '-o', 'name')).split('\n').filter(Boolean);
+
+describe('cluster / sandboxes / failures', () => {
+  let sandboxes: JobSandboxes | undefined;
+  const { open } = useRepositories(() => {
+    sandboxes ??= create({ images: ['docker.io/library/*', 'mindmesh.test/busybox'] });
+    return sandboxes;
+  });
+  before(async () => {
+    for (const image of [await nodeImage(), await postgresImage()]) giveImage(image);
+  });
+
+  async function runOnce(spec: Partial<WorkspaceSpec>, script = 'true', sandbox?: JobSandboxes) {
+    const workspace = await open({ repository: 'acme/plain', ...spec }, { sandbox });
+    try {
+      return await sh(workspace, script);
+    } finally {
+      await workspace.close();
+      assert.deepEqual(await listJobs(), []);
+    }
+  }
+
+  async function setQuota(pods: number): Promise<void> {
+    await kubectl('patch', 'quota', SANDBOX_ROLE, '--type=merge', '-p', JSON.stringify({ spec: { hard: { pods } } }));
+    const read = () => kubectl('get', 'quota', SANDBOX_ROLE, '-ojsonpath={.status.hard.pods}');
+    await waitFor('the quota to apply', async () => (await read()) === String(pods), 60_000);
+  }
+
+  test('an image with only a shell runs `setup` and a command, and says which packages it cannot install', async () => {
+    const spec = { repository: 'acme/app', image: BUSYBOX_IMAGE, setup: ['echo made > /work/by-setup'] };
+    const { exitCode, output, notes } = await runOnce(spec, 'cat by-setup');
+    assert.deepEqual([exitCode, output], [0, 'made\n']);
+    assert.match(String(notes), /has no JavaScript, so its packages were not installed/);
+  });
+
+  const postgres = { image: LANGUAGE_IMAGES.postgres, port: 5432 };
+  const CASES = [
+    [
+      'an image that is not allowed',
+      { image: 'evil.test/node' },
+      /is not allowed\. Add evil\.test\/node to sandbox\.jobs\.images/,
+    ],
+    [
+      'a service that is not allowed',
+      { services: ServicesSchema.parse({ ...postgres, image: 'acme/db' }) },
+      /acme\/db is not allowed/,
+    ],
+    [
+      'a service that exits',
+      { services: ServicesSchema.parse(postgres) },
+      /postgres:18 exited with code 1 .*password is not specified/,
+    ],
+  ] as const;
+  for (const [name, spec, reason] of CASES) {
+    test(`${name} could not be run`, async () => {
+      const { exitCode, unavailable = '' } = await runOnce(spec);
+      assert.equal(exitCode, null);
+      assert.match(unavailable, reason);
+    });
+  }
+
+  test('an image that the mirror does not have could not be run', async () => {
+    const { unavailable = '' } = await runOnce({ image: 'ruby:3.4' }, 'true', create({ mirror: '127.0.0.1:1/hub' }));
+    assert.match(unavailable, /image 127\.0\.0\.1:1\/hub\/library\/ruby:3\.4 cannot be pulled/);
+  });
+
+  test('a full quota could not be run, and one Pod is enough for a base and a change', async () => {
+    await setQuota(0);
+    assert.match(
+      (await runOnce({}, 'true', create({ limits: { timeMs: 1_000 } }))).unavailable ?? '',
+      /exceeded quota.*Raise/,
+    );
+    await setQuota(1);
+    const workspace = await open();
+    await workspace.write('new.txt', '');
+    assert.equal((await sh(workspace, 'node src/a.js')).output, '4\n');
+    await workspace.close();
+    await setQuota(20);
+  });
+
+  test('the base and the change have a Pod each, which later commands reuse and the settings place', async () => {
+    const tolerations = [{ key: 'dedicated', operator: 'Exists' }];
+    const placement = { nodeSelector: { 'kubernetes.io/os': 'linux' }, tolerations, annotations: { team: 'shop' } };
+    const workspace = await open({ repository: 'acme/plain' }, { sandbox: create({}, placement) });
+    const readHost = async () => (await sh(workspace, 'cat /proc/sys/kernel/hostname')).output.trim();
+    const base = await readHost();
+    await workspace.write('new.txt', '');
+    const hosts = [await readHost(), await readHost()];
+    await workspace.reset();
+    assert.deepEqual([hosts[0] === base, hosts[1], await readHost()], [false, hosts[0], base]);
+    const { metadata, spec } = JSON.parse(await kubectl('get', 'pod', base, '-ojson'));
+    assert.deepEqual(
+      [spec.nodeSelector, spec.tolerations.at(-1), metadata.annotations.team],
+      [placement.nodeSelector, tolerations[0], 'shop'],
+    );
+    await kubectl('delete', 'pod', base);
+    assert.match(await readHost(), new RegExp(`^(?!${base})sandbox-`));
+    await workspace.close();
+  });
+
+  test('without a policy no command runs, unless the operator accepts that', async (t) => {
+    const [policy = {}] = buildSandboxObjects({
+      namespace: state.namespace.name,
+      account: { name: '', namespace: '' },
+    });
+    await kubectl('delete', 'networkpolicy', SANDBOX_ROLE);
+    t.after(() => state.namespace.apply(policy));
+    const isRefusal = (error: unknown) => hasCode(error, 'sandbox-missing') && /isolation: unchecked/.test(error.fix);
+    await assert.rejects(create().check(), isRefusal);
+    assert.match((await runOnce({})).unavailable ?? '', /does not isolate sandboxes/);
+    assert.equal((await runOnce({}, 'echo ran', create({ checksIsolation: false }))).output, 'ran\n');
+  });
+});

@@ -1,0 +1,45 @@
+import { after, before } from 'node:test';
+import { KubeClient } from '../../../daemon/kube/client.ts';
+import { findCluster } from '../../../daemon/kube/find-cluster.ts';
+import { KubeConfig } from '../../../daemon/kube/package.js';
+import { KubeSandboxPods } from '../../../daemon/kube/sandbox/sandbox-pods.ts';
+import { JobSandboxes, type JobSandboxesOptions } from '../../../daemon/workspace/jobs/job-sandboxes.ts';
+import { buildSandboxObjects } from '../../../scripts/deploy/sandboxes.ts';
+import { DAEMON_IMAGE } from '../../../scripts/images/daemon-image.ts';
+import { waitFor } from '../../support/wait-for.ts';
+import { configOf } from '../../unit/daemon/config/loading.ts';
+import { giveDaemonImage } from '../daemon-pods.ts';
+import { type Namespace, openNamespace } from '../namespace.ts';
+
+/** A namespace with the shipped objects, and sandboxes in it that have only the shipped Role. */
+export function useSandboxNamespace() {
+  const state = {} as { namespace: Namespace; client: KubeClient; jobs: Awaited<ReturnType<typeof loadDefaults>> };
+  const loadDefaults = async () => (await configOf({ yaml: '' })).config.sandbox.jobs;
+  before(async () => {
+    await giveDaemonImage();
+    const namespace = await openNamespace();
+    await namespace.kubectl('create', 'serviceaccount', 'general');
+    const account = { name: 'general', namespace: namespace.name };
+    for (const object of buildSandboxObjects({ namespace: namespace.name, account })) await namespace.apply(object);
+    const who = `--as=system:serviceaccount:${namespace.name}:general`;
+    await waitFor('the role to count', () => namespace.kubectl('auth', 'can-i', 'create', 'jobs', who), 60_000);
+    const config = new KubeConfig();
+    config.loadFromOptions({
+      clusters: [{ ...findCluster().getCurrentCluster(), name: 'test' }],
+      users: [{ name: 'general', token: (await namespace.kubectl('create', 'token', 'general')).trim() }],
+      contexts: [{ name: 'test', cluster: 'test', user: 'general' }],
+      currentContext: 'test',
+    });
+    Object.assign(state, { namespace, jobs: await loadDefaults() });
+    state.client = new KubeClient({ namespace: namespace.name }, { config });
+  });
+  after(() => state.namespace.close());
+  return {
+    state,
+    create(options: Partial<JobSandboxesOptions> = {}, settings: object = {}): JobSandboxes {
+      const jobs = { ...state.jobs, helperImage: DAEMON_IMAGE };
+      const pods = new KubeSandboxPods({ ...jobs, ...settings }, state);
+      return new JobSandboxes({ ...jobs, cores: 2, checksIsolation: true, ...options }, { pods });
+    },
+  };
+}
