@@ -50,19 +50,28 @@ export const sessionRendering: Rendering<SessionView> = {
   },
 };
 
-/** An order, and the sessions that received it. */
-export const orderedRendering: Rendering<SessionOrderResult> = {
-  names: ({ eventId, slots }) => slots.map((slot) => `${eventId} ${slot}`),
-  table: ({ order, eventId, slots }) =>
-    slots.map((slot) => `${slot} of ${sanitize(eventId)}: ${ORDER_EFFECTS[order]}\n`).join(''),
-};
-
 const ORDER_EFFECTS: Readonly<Record<SessionOrderResult['order'], string>> = {
   pause: 'will pause after its current step',
   resume: 'resumed',
   cancel: 'cancelled permanently',
   steer: 'will read the message in its next turn',
 };
+
+/** An order, and the sessions that received it. */
+export const orderedRendering = createOrderRendering(ORDER_EFFECTS);
+
+export const runOrderedRendering = createOrderRendering({
+  ...ORDER_EFFECTS,
+  pause: 'will be suspended now, which aborts the current step of its agent',
+});
+
+function createOrderRendering(effects: typeof ORDER_EFFECTS): Rendering<SessionOrderResult> {
+  return {
+    names: ({ eventId, slots }) => slots.map((slot) => `${eventId} ${slot}`),
+    table: ({ order, eventId, slots }) =>
+      slots.map((slot) => `${slot} of ${sanitize(eventId)}: ${effects[order]}\n`).join(''),
+  };
+}
 
 function formatName({ eventId, slot }: SessionLine): string {
   return `${eventId} ${slot}`;

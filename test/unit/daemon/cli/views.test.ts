@@ -42,7 +42,12 @@ import { tasksRendering } from '../../../../daemon/cli/commands/work/tasks-view.
 import { COLOURS, PLAIN } from '../../../../daemon/cli/output/paint.ts';
 import { render, toYaml } from '../../../../daemon/cli/output/render.ts';
 import type { Display, Format, Rendering } from '../../../../daemon/cli/output/rendering.ts';
-import { orderedRendering, sessionRendering, sessionsRendering } from '../../../../daemon/cli/views/sessions.ts';
+import {
+  orderedRendering,
+  runOrderedRendering,
+  sessionRendering,
+  sessionsRendering,
+} from '../../../../daemon/cli/views/sessions.ts';
 import { statusRendering } from '../../../../daemon/cli/views/status.ts';
 import { usageRendering } from '../../../../daemon/cli/views/usage.ts';
 import type { EvalCaseView } from '../../../../protocols/api/eval.ts';
@@ -166,6 +171,11 @@ const SHOWN: Readonly<Record<string, (format: Format) => Promise<string>>> = {
   'sessions-ls': shown(sessionsRendering, SESSIONS),
   'sessions-show': shown(sessionRendering, SESSION),
   'sessions-pause': shown(orderedRendering, { order: 'pause', eventId: EVENT, slots: [buildSlotId('triage-general')] }),
+  'runs-suspend': shown(runOrderedRendering, {
+    order: 'pause',
+    eventId: EVENT,
+    slots: [buildSlotId('developer-general')],
+  }),
   'sessions-steer': shown(orderedRendering, { order: 'steer', eventId: EVENT, slots: [buildSlotId('triage-general')] }),
   'approvals-ls': shown(approvalsRendering, APPROVALS),
   'approvals-approve': shown(approvalRendering, {
