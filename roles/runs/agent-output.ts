@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { parseJson } from '../../lib/json.ts';
 import { omitUndefined } from '../../lib/omit-undefined.ts';
+import { type AgentAction, readActions } from './agent-actions.ts';
 
 /** Progress of an agent, read from its output so far. */
 export interface AgentProgress {
@@ -22,6 +23,7 @@ export interface AgentProgress {
 
 type TokenUsage = Pick<AgentProgress, 'promptTokens' | 'completionTokens' | 'costUsd'>;
 type ProgressUpdate = Partial<AgentProgress> & {
+  readonly actions?: readonly AgentAction[];
   /** Usage of one message, which is repeated with each part of it. */
   readonly spent?: TokenUsage & { readonly message?: string };
   /** Usage of the whole session, as the agent counts it. */
@@ -44,16 +46,29 @@ export class AgentOutput {
     return this.#progress;
   }
 
-  /** @param part next piece of the output, which may end anywhere */
-  push(part: string): void {
+  /**
+   * @param part next piece of the output, which may end anywhere
+   * @returns what the agent did in the lines that are now complete
+   */
+  push(part: string): AgentAction[] {
     const lines = (this.#partialLine + part).split('\n');
     this.#partialLine = (lines.pop() ?? '').slice(-MAX_LINE_CHARS);
-    for (const line of lines) this.#apply(readLine(line));
+    return lines.flatMap((line) => this.#apply(readLine(line)));
   }
 
-  #apply({ spent, total, toolCalls = 0, ...update }: ProgressUpdate): void {
-    const { toolCalls: calls, ...old } = this.#progress;
-    this.#progress = { ...old, ...update, toolCalls: calls + toolCalls, ...this.#sum(spent, total) };
+  #apply({ spent, total, actions = [], ...update }: ProgressUpdate): readonly AgentAction[] {
+    const calls = actions.filter((action) => action.kind === 'call');
+    this.#progress = {
+      ...this.#progress,
+      ...update,
+      ...omitUndefined({
+        lastMessage: actions.findLast((each) => each.kind === 'message')?.text,
+        tool: calls.at(-1)?.tool,
+      }),
+      toolCalls: this.#progress.toolCalls + calls.length,
+      ...this.#sum(spent, total),
+    };
+    return actions;
   }
 
   #sum(spent: ProgressUpdate['spent'], total: TokenUsage | undefined): TokenUsage {
@@ -85,12 +100,12 @@ function readLine(line: string): ProgressUpdate {
     return step.startsWith(FAILED_PREFIX) ? { step, problem: step.slice(FAILED_PREFIX.length) } : { step };
   }
   if (!line.startsWith('{')) return {};
-  return AgentLineSchema.safeParse(parseJson(line)).data ?? {};
+  const event = parseJson(line);
+  return { ...AgentLineSchema.safeParse(event).data, actions: readActions(event) };
 }
 
 const count = z.number().nonnegative().catch(0).default(0);
 const text = z.string();
-const contentParts = z.array(z.looseObject({ type: text, text: text.optional(), name: text.optional() })).catch([]);
 
 /** https://docs.claude.com/en/api/messages */
 const claudeUsage = z
@@ -113,7 +128,7 @@ const piUsage = z
     costUsd: cost.total,
   }));
 
-/** Parses lines of Claude Code and Qwen Code (the first three) and of pi (the others) into progress updates. */
+/** Parses lines of Claude Code and Qwen Code (the first three), pi (two), Codex and OpenCode into progress updates. */
 const AgentLineSchema = z.union([
   z
     .object({ type: z.literal('system'), subtype: z.literal('init'), session_id: text, model: text })
@@ -121,11 +136,9 @@ const AgentLineSchema = z.union([
   z
     .object({
       type: z.literal('assistant'),
-      message: z.object({ id: text, content: contentParts, usage: claudeUsage }),
+      message: z.object({ id: text, usage: claudeUsage }),
     })
-    .transform(({ message: { id, content, usage } }): ProgressUpdate => {
-      return { ...parseContent(content, 'tool_use'), spent: { ...usage, costUsd: 0, message: id } };
-    }),
+    .transform(({ message: { id, usage } }): ProgressUpdate => ({ spent: { ...usage, costUsd: 0, message: id } })),
   z
     .object({ type: z.literal('result'), session_id: text, usage: claudeUsage, total_cost_usd: count })
     .transform(({ session_id: session, usage, total_cost_usd: costUsd }): ProgressUpdate => {
@@ -135,16 +148,13 @@ const AgentLineSchema = z.union([
   z
     .object({
       type: z.literal('message_end'),
-      message: z.object({ role: z.literal('assistant'), content: contentParts, model: text, usage: piUsage }),
+      message: z.object({ role: z.literal('assistant'), model: text, usage: piUsage }),
     })
-    .transform(({ message: { content, model, usage: spent } }): ProgressUpdate => {
-      return { ...parseContent(content, 'toolCall'), model, spent };
-    }),
+    .transform(({ message: { model, usage: spent } }): ProgressUpdate => ({ model, spent })),
+  z
+    .object({ type: z.literal('thread.started'), thread_id: text })
+    .transform(({ thread_id: session }): ProgressUpdate => ({ session })),
+  z
+    .object({ type: z.literal('step_start'), sessionID: text })
+    .transform(({ sessionID: session }): ProgressUpdate => ({ session })),
 ]);
-
-function parseContent(content: z.infer<typeof contentParts>, call: string): ProgressUpdate {
-  const lastMessage = content.flatMap((part) => (part.type === 'text' && part.text ? [part.text] : [])).at(-1);
-  const tools = content.flatMap(({ type, name }) => (type === call && name ? [name] : []));
-  const tool = tools.at(-1);
-  return omitUndefined({ lastMessage, tool, toolCalls: tools.length });
-}

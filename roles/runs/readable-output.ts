@@ -1,18 +1,25 @@
 import { plural } from '../../lib/plural.ts';
-import { AgentOutput, type AgentProgress } from './agent-output.ts';
+import type { Redact } from '../text/secrets/redact.ts';
+import type { AgentAction } from './agent-actions.ts';
+import { AgentOutput } from './agent-output.ts';
+
+const MAX_COMMAND_CHARS = 500;
+const MAX_FAILURE_LINES = 20;
+const MAX_FAILURE_CHARS = 2_000;
 
 /**
- * Makes a job's output readable: the agent's messages and tool calls, and at the end its usage. Lines of unknown
- * agents, and everything that is not JSON of an agent, stay unchanged.
+ * Makes a job's output readable: the agent's messages, its tool calls with their commands, the end of the output of
+ * those that failed, and at the end its usage. Lines of unknown agents, and everything that is not JSON of an agent,
+ * stay unchanged.
+ * @param redact masks again after decoding, because JSON's escapes can hide a secret from the first pass
  */
-export async function* formatAgentOutput(lines: AsyncIterable<string>): AsyncGenerator<string> {
+export async function* formatAgentOutput(lines: AsyncIterable<string>, redact: Redact): AsyncGenerator<string> {
   const output = new AgentOutput();
+  const format = createActionFormatter(redact);
   for await (const line of lines) {
-    const previous = output.progress;
-    output.push(`${line}\n`);
-    const current = output.progress;
-    if (current.session === undefined || !line.startsWith('{')) yield line;
-    else yield* formatChanges(previous, current);
+    const actions = output.push(`${line}\n`);
+    if (output.progress.session === undefined || !line.startsWith('{')) yield line;
+    else yield* actions.flatMap(format);
   }
   const { toolCalls, promptTokens, completionTokens, costUsd } = output.progress;
   if (promptTokens === 0) return;
@@ -20,8 +27,27 @@ export async function* formatAgentOutput(lines: AsyncIterable<string>): AsyncGen
   yield `${plural(toolCalls, 'tool call')}, ${promptTokens} input tokens, ${completionTokens} output tokens${cost}`;
 }
 
-function* formatChanges(previous: AgentProgress, current: AgentProgress): Generator<string> {
-  if (current.lastMessage !== undefined && current.lastMessage !== previous.lastMessage) yield current.lastMessage;
-  const calls = current.toolCalls - previous.toolCalls;
-  if (calls > 0) yield `-> ${current.tool}${calls > 1 ? ` and ${calls - 1} more` : ''}`;
+/** Texts are masked before they are truncated, so that no part of a secret remains. */
+function createActionFormatter(redact: Redact): (action: AgentAction) => string[] {
+  /** Calls may run in parallel, so a failure repeats its call. */
+  const calls = new Map<string | undefined, string>();
+  return (action) => {
+    if (action.kind === 'message') return [redact(action.text)];
+    if (action.kind === 'failure') {
+      const end = takeEnd(redact(action.output).trim());
+      return [`<- failed: ${calls.get(action.id) ?? 'a tool call'}`, ...end.map((line) => `   ${line}`)];
+    }
+    const command = redact(action.command ?? '')
+      .trim()
+      .replace(/\r?\n/g, '\\n');
+    const shown = command.length > MAX_COMMAND_CHARS ? `${command.slice(0, MAX_COMMAND_CHARS)}…` : command;
+    const label = shown === '' ? action.tool : `${action.tool}: ${shown}`;
+    calls.set(action.id, label);
+    return [`-> ${label}`];
+  };
+}
+
+function takeEnd(text: string): string[] {
+  const lines = text === '' ? [] : text.slice(-MAX_FAILURE_CHARS).split('\n').slice(-MAX_FAILURE_LINES);
+  return lines.join('\n') === text ? lines : ['…', ...lines];
 }

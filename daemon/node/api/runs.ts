@@ -13,7 +13,7 @@ const ORCHESTRATOR = 'a node with the role orchestrator';
 
 /** Handles requests about coding agents. @param host absent if no coding agents run here */
 export function composeRunsApi(
-  { replica: journal, store, runtime, card, blobs, roster }: Core,
+  { replica: journal, store, runtime, card, blobs, roster, redact }: Core,
   host?: RunHostQueries,
 ): Handlers<typeof RUN_ENDPOINTS> & Pick<OperatorApi, 'runLogs' | 'runOutput'> {
   const inspect = host && { inspect: host.inspect };
@@ -40,7 +40,7 @@ export function composeRunsApi(
       const other = host.logs.findRemoteLocation(row);
       if (other !== undefined) throw new MeshError('run-elsewhere', { what, where: describeLocation(other, roster) });
       const lines = host.logs.read(row, { follow, signal });
-      return raw ? lines : formatAgentOutput(lines);
+      return raw ? lines : formatAgentOutput(lines, redact);
     },
     runOutput: (query) => service.readOutput(query),
   };

@@ -126,7 +126,7 @@ suite('runs / logs', () => {
     const source = (async function* () {
       yield* lines;
     })();
-    assert.deepEqual(await all(formatAgentOutput(source)), [
+    assert.deepEqual(await all(formatAgentOutput(source, (text) => text)), [
       ...['run: claude begins', '{"type":"unknown"}', 'I look.', '-> Read', 'run: done'],
       '1 tool call, 10 input tokens, 2 output tokens, $0.25',
     ]);
