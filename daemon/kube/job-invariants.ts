@@ -6,6 +6,7 @@ import { describeZodError } from '../../protocols/zod-error.ts';
 import type { JobSpec } from '../../roles/ports/runs/jobs.ts';
 import { EDITOR, EDITOR_DIRS, EDITOR_PORT } from './editor-manifest.ts';
 import { type JobSettings, resolvePlacement, resolvePriorityClass } from './job-manifest.ts';
+import { COPY_AGENT, COPY_COMMAND, ENTER_COMMAND } from './repository-image.ts';
 
 const ResourcesSchema = z.object({
   requests: z.object({ cpu: z.string(), memory: z.string() }),
@@ -21,7 +22,7 @@ const SecurityContextSchema = z.strictObject({
 const AgentContainerSchema = z.strictObject({
   name: z.string(),
   image: z.string().min(1),
-  command: z.tuple([z.literal('bash'), z.literal('/config/container.sh')]),
+  command: z.tuple([z.literal('bash'), z.literal(['/config/container.sh', ENTER_COMMAND[1]])]),
   workingDir: z.string(),
   env: z.array(z.unknown()),
   envFrom: z.tuple([z.object({ secretRef: z.object({ name: z.string() }) })]),
@@ -29,6 +30,20 @@ const AgentContainerSchema = z.strictObject({
   securityContext: SecurityContextSchema,
   terminationMessagePath: z.string(),
   volumeMounts: z.array(z.unknown()),
+});
+
+/** The container that copies the agent sees no key, token or repository. */
+const CopyContainerSchema = z.strictObject({
+  name: z.literal(COPY_AGENT),
+  image: z.string().min(1),
+  command: z.tuple([z.literal(COPY_COMMAND[0]), z.literal(COPY_COMMAND[1])]),
+  env: z.array(z.strictObject({ name: z.enum(['AGENT', 'AGENT_DIR']), value: z.string() })),
+  resources: ResourcesSchema,
+  securityContext: SecurityContextSchema,
+  terminationMessagePolicy: z.string(),
+  volumeMounts: z.array(
+    z.strictObject({ name: z.enum(['config', COPY_AGENT]), mountPath: z.string(), readOnly: z.boolean().optional() }),
+  ),
 });
 
 /** The editor has access to the repositories and to nothing else of the run. */
@@ -79,7 +94,10 @@ const PodSpecSchema = z.strictObject({
   }),
   nodeSelector: z.unknown().optional(),
   tolerations: z.array(z.unknown()),
-  initContainers: z.tuple([EditorContainerSchema]).optional(),
+  initContainers: z
+    .array(z.discriminatedUnion('name', [CopyContainerSchema, EditorContainerSchema]))
+    .max(2)
+    .optional(),
   containers: z.tuple([AgentContainerSchema]),
   volumes: z.array(VolumeSchema),
 });
@@ -106,13 +124,15 @@ export function checkJob(job: unknown, jobSpec: JobSpec, settings: JobSettings):
   const { name, secrets, files } = jobSpec;
   const parsed = JobInvariantsSchema.safeParse(job);
   if (!parsed.success) refuse(name, describeZodError(parsed.error));
-  const { priorityClassName, nodeSelector, tolerations } = parsed.data.spec.template.spec;
+  const { priorityClassName, nodeSelector, tolerations, containers } = parsed.data.spec.template.spec;
   if (priorityClassName !== resolvePriorityClass(jobSpec, settings).priorityClassName) {
     refuse(name, `the PriorityClass ${priorityClassName} does not match the event's trust level ${jobSpec.trust}`);
   }
   if (!isDeepStrictEqual(omitUndefined({ nodeSelector, tolerations }), resolvePlacement(settings))) {
     refuse(name, 'its placement differs from jobs.nodeSelector and jobs.tolerations');
   }
+  const [{ image }] = containers;
+  if (image !== (jobSpec.image ?? settings.image)) refuse(name, `the image ${image} is not the configured one`);
   const readable = JSON.stringify([job, files]);
   const leak = Object.entries(secrets).find(
     ([, value]) => value.length >= MIN_SECRET_LENGTH && readable.includes(JSON.stringify(value).slice(1, -1)),

@@ -4,6 +4,14 @@ import { RunIdSchema } from '../../protocols/work/run.ts';
 import { JOB_PATHS, type JobSpec, type ObservedJob } from '../../roles/ports/runs/jobs.ts';
 import { buildCaVariables, CA_BUNDLE_FILE } from '../network/child-variables.ts';
 import { buildEditorContainer, EDITOR_DIRS, type EditorSettings } from './editor-manifest.ts';
+import {
+  AGENT_DIR,
+  buildCopyContainer,
+  buildPasswdFile,
+  COPY_AGENT,
+  ENTER_COMMAND,
+  PASSWD_MOUNT,
+} from './repository-image.ts';
 
 /** Where the operator wants the Pods of Jobs to run. */
 export interface Placement {
@@ -114,9 +122,11 @@ export function buildJobManifest(jobSpec: JobSpec, settings: JobSettings) {
 function buildPodSpec(jobSpec: JobSpec, settings: JobSettings) {
   const volumes = buildVolumes(jobSpec, settings);
   const editor = settings.editor?.enabled === 'on' ? buildEditorSidecar(jobSpec, settings.editor, settings) : undefined;
+  const copy = jobSpec.image && { ...buildCopyContainer(jobSpec), image: settings.image, ...buildLimits(settings) };
+  const initContainers = [...(copy ? [copy] : []), ...(editor ? [editor.container] : [])];
   return {
     ...buildRestrictedPodSpec(jobSpec, settings),
-    ...(editor && { initContainers: [editor.container] }),
+    ...(initContainers.length > 0 && { initContainers }),
     containers: [buildAgentContainer(jobSpec, settings, volumes)],
     volumes: [...volumes.map(({ volume }) => volume), ...(editor?.volumes ?? [])],
   };
@@ -184,32 +194,43 @@ export function resolvePriorityClass(
 
 function buildAgentContainer(jobSpec: JobSpec, settings: JobSettings, volumes: readonly MountedVolume[]) {
   const authorities = jobSpec.authorities && buildCaVariables(`${JOB_PATHS.CONFIG_DIR}/${CA_BUNDLE_FILE}`);
-  const env = Object.entries({ ...JOB_PATHS, ...authorities, ...jobSpec.env, HOME }).map(([name, value]) => ({
-    name,
-    value,
-  }));
+  const { image } = jobSpec;
+  const env = Object.entries({ ...JOB_PATHS, ...authorities, ...jobSpec.env, HOME, ...(image && { AGENT_DIR }) }).map(
+    ([name, value]) => ({
+      name,
+      value,
+    }),
+  );
   const fromSecrets = jobSpec.envFromSecrets.map(({ name, secretName, secretKey }) => ({
     name,
     valueFrom: { secretKeyRef: { name: secretName, key: secretKey } },
   }));
+  const mounts = volumes.map(({ volume, path, readOnly }) => ({
+    name: volume.name,
+    mountPath: path,
+    ...omitUndefined({ readOnly }),
+  }));
   return {
     name: AGENT,
-    image: settings.image,
-    command: ['bash', `${JOB_PATHS.CONFIG_DIR}/container.sh`],
+    image: image ?? settings.image,
+    command: image ? ENTER_COMMAND : ['bash', `${JOB_PATHS.CONFIG_DIR}/container.sh`],
     workingDir: JOB_PATHS.WORKSPACE_DIR,
     env: [...env, ...fromSecrets],
     envFrom: [{ secretRef: { name: jobSpec.name } }],
+    ...buildLimits(settings),
+    terminationMessagePath: JOB_PATHS.LEFT_FILE,
+    volumeMounts: [...mounts, ...(image ? [PASSWD_MOUNT] : [])],
+  };
+}
+
+/** An init container with the agent's resources adds nothing to those of the Pod. */
+function buildLimits(settings: JobSettings) {
+  return {
     resources: {
       requests: { cpu: settings.cpuRequest, memory: settings.memoryRequest },
       limits: { cpu: settings.cpuLimit, memory: settings.memoryLimit },
     },
     securityContext: CONTAINER_SECURITY,
-    terminationMessagePath: JOB_PATHS.LEFT_FILE,
-    volumeMounts: volumes.map(({ volume, path, readOnly }) => ({
-      name: volume.name,
-      mountPath: path,
-      ...omitUndefined({ readOnly }),
-    })),
   };
 }
 
@@ -234,6 +255,8 @@ function buildVolumes(jobSpec: JobSpec, { workspaceSize }: JobSettings): Mounted
     { path: STATE_DIR, volume: { name: 'state', ...empty } },
     { path: HOME, volume: { name: 'home', ...empty } },
     { path: '/tmp', volume: { name: 'tmp', ...empty } },
+    { path: '/var/tmp', volume: { name: 'var-tmp', ...empty } },
+    ...(jobSpec.image ? [{ path: AGENT_DIR, readOnly: true as const, volume: { name: COPY_AGENT, ...empty } }] : []),
     ...jobSpec.gitSecrets.map((secretName, index) => ({
       path: `${GIT_SECRETS_DIR}/${secretName}`,
       readOnly: true as const,
@@ -252,8 +275,12 @@ export function buildOwnedMetadata(jobSpec: JobSpec, uid: string) {
 
 /** Returns the ConfigMap and the Secret that the Pod of a job reads. */
 export function buildContentManifests(jobSpec: JobSpec, uid: string) {
-  const { files, authorities, secrets } = jobSpec;
-  const data = { ...files, ...(authorities && { [CA_BUNDLE_FILE]: authorities }) };
+  const { files, authorities, secrets, image } = jobSpec;
+  const data = {
+    ...files,
+    ...(authorities && { [CA_BUNDLE_FILE]: authorities }),
+    ...(image && buildPasswdFile(USER_ID, HOME)),
+  };
   const common = { apiVersion: 'v1', metadata: buildOwnedMetadata(jobSpec, uid) };
   return {
     configMap: { ...common, kind: 'ConfigMap', immutable: true, data },

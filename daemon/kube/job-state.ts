@@ -2,6 +2,7 @@ import type { JobProblem, ObservedJob } from '../../roles/ports/runs/jobs.ts';
 import { findRemedy } from './cluster-errors.ts';
 import { type JobSettings, parseJobLabels } from './job-manifest.ts';
 import type { KubeCondition, KubeContainerStatus, KubeJob, KubePod } from './object-schemas.ts';
+import { COPY_AGENT } from './repository-image.ts';
 
 export interface JobObjects {
   readonly job: KubeJob;
@@ -82,11 +83,23 @@ function explainFailure(failure: KubeCondition, objects: JobObjects, context: Jo
   }
   const disruption = findDisruption(failure, pod);
   if (disruption) return problem('lost', `the Pod was evicted: ${disruption}`);
+  const copied = pod?.metadata.deletionTimestamp === undefined ? findCopyStatus(pod)?.state.terminated : undefined;
+  if (copied !== undefined && copied.exitCode !== 0) {
+    const detail = copied.message?.trim() || copied.reason;
+    const hint = `${context.settings.image} cannot copy its agent into the repository's image: set jobs.image (JOB_IMAGE) to an agent image, or raise jobs.workspaceSize`;
+    return hasStarted(copied) ? problem('image', `the image ${hint} (${detail})`) : explainStartFailure(detail, hint);
+  }
   // The Pod of a job that ended normally remains as long as its Job.
   if (terminated === undefined || pod?.metadata.deletionTimestamp !== undefined) {
     return problem('lost', 'the Pod was deleted while it was running');
   }
-  if (!hasStarted(terminated)) return explainStartFailure(terminated.message ?? terminated.reason, context);
+  if (!hasStarted(terminated)) {
+    const image = findRepositoryImage(pod);
+    const hint = image
+      ? `${image} has no bash: install it there, or set another image in jobs.images`
+      : `${context.settings.image} cannot start an agent: set jobs.image (JOB_IMAGE) to an agent image`;
+    return explainStartFailure(terminated.message ?? terminated.reason, hint);
+  }
   return problem('exit', `the agent exited with code ${terminated.exitCode}: check the run's output`);
 }
 
@@ -112,12 +125,10 @@ const START_FAILURES = ['StartError', 'ContainerCannotRun'];
 /** runc's error when the program is missing from the image or not executable. Retrying elsewhere cannot help. */
 const EXEC_FAILED = /container process: exec/;
 
-function explainStartFailure(detail: string, { settings }: JobContext): JobProblemDetail {
+/** @param imageHint the explanation to use if the image is at fault */
+function explainStartFailure(detail: string, imageHint: string): JobProblemDetail {
   if (!EXEC_FAILED.test(detail)) return problem('lost', `the Kubernetes node could not start the container: ${detail}`);
-  return problem(
-    'image',
-    `the image ${settings.image} cannot start an agent: set jobs.image (JOB_IMAGE) to an agent image (${detail})`,
-  );
+  return problem('image', `the image ${imageHint} (${detail})`);
 }
 
 function hasStarted({ reason }: { readonly reason: string }): boolean {
@@ -151,8 +162,12 @@ function explainWait(
   const { containerStatuses, initContainerStatuses } = pod.status;
   const agent = `${settings.image} cannot be pulled: set jobs.image (JOB_IMAGE) to an available image`;
   const editor = `${settings.editor?.image} of the editor cannot be pulled: set jobs.editor.image to an available image, or jobs.editor.enabled to "off"`;
-  const blocked =
-    explainContainerWait(initContainerStatuses[0], editor) ?? explainContainerWait(containerStatuses[0], agent);
+  const image = findRepositoryImage(pod);
+  const own = image && `${image} cannot be pulled: correct it in jobs.images, or set jobs.imagePullSecrets`;
+  const blocked = [
+    ...initContainerStatuses.map((each) => explainContainerWait(each, each.name === COPY_AGENT ? agent : editor)),
+    explainContainerWait(containerStatuses[0], own ?? agent),
+  ].find((each) => each !== undefined);
   if (blocked) return blocked;
   const scheduled = pod.status.conditions.find(({ type }) => type === 'PodScheduled');
   return scheduled?.status === 'False' ? unschedulableProblem(scheduled.message || scheduled.reason) : undefined;
@@ -193,6 +208,15 @@ function problem(reason: JobProblem, message: string): JobProblemDetail {
 
 function findTrueCondition(conditions: readonly KubeCondition[], conditionType: string): KubeCondition | undefined {
   return conditions.find(({ type, status }) => type === conditionType && status === 'True');
+}
+
+function findCopyStatus(pod: KubePod | undefined): KubeContainerStatus | undefined {
+  return pod?.status.initContainerStatuses.find(({ name }) => name === COPY_AGENT);
+}
+
+/** Undefined if the agent runs in `jobs.image`. */
+function findRepositoryImage(pod: KubePod | undefined): string | undefined {
+  return findCopyStatus(pod) && pod?.status.containerStatuses[0]?.image;
 }
 
 function getTerminatedState(pod: KubePod | undefined) {

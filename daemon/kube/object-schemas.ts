@@ -30,6 +30,8 @@ export const KubeJobSchema = z.object({
 export type KubeJob = z.infer<typeof KubeJobSchema>;
 
 const containerStatus = z.object({
+  name: z.string().optional(),
+  image: z.string().optional(),
   state: z
     .object({
       waiting: z.object({ reason: z.string().default(''), message: z.string().default('') }).optional(),
@@ -55,7 +57,6 @@ export const KubePodSchema = z.object({
       message: z.string().default(''),
       conditions: z.array(condition).default([]),
       containerStatuses: z.array(containerStatus).default([]),
-      /** The status of the editor, if there is one. */
       initContainerStatuses: z.array(containerStatus).default([]),
     })
     .prefault({}),

@@ -26,10 +26,12 @@ export interface RunSettings extends ToolSettings {
   readonly protocol?: 'responses' | 'chat';
   /** Maximum tokens per answer that the budgets allow. Default: the agent's own limit. */
   readonly answerTokens?: number;
+  /** The repository's image, from `jobs.images`. */
+  readonly image?: string;
 }
 
 /** The part of a job spec that depends on the task. */
-export type RenderedRun = Pick<JobSpec, 'files' | 'env' | 'gitSecrets' | 'envFromSecrets' | 'workspace'>;
+export type RenderedRun = Pick<JobSpec, 'files' | 'image' | 'env' | 'gitSecrets' | 'envFromSecrets' | 'workspace'>;
 
 /**
  * Renders a run's files and variables. Scripts get values as variables only; templates render text for the agent, and
@@ -69,9 +71,10 @@ export function renderRun(task: RunTask, settings: RunSettings, parts: { readonl
   const reserved = { ...env, ...buildModelSecretEnv(''), GIT_TOKEN: '' };
   return {
     files: {
-      ...renderRunFiles(kind, settings.agent, context, parts),
+      ...renderRunFiles(kind, settings, context, parts),
       ...(kind === 'code' && spec.issue && { 'issue.md': `# ${spec.issue.title}\n\n${spec.issue.body}\n` }),
     },
+    ...omitUndefined({ image: settings.image }),
     env,
     gitSecrets: listGitSecrets(task),
     envFromSecrets: kind === 'code' ? spec.envFromSecrets.filter(({ name }) => !(name in reserved)) : [],

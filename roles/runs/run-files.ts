@@ -35,6 +35,7 @@ const FILES_BY_AGENT: Readonly<Record<string, readonly string[]>> = {
   pi: ['pi-models.json', 'pi-settings.json'],
   opencode: ['opencode.json'],
 };
+const IMAGE_FILES = ['copy-agent.mjs', 'enter-image.sh'];
 
 const strings = z.array(z.string());
 const hook = z.object({ type: z.literal('command'), command: z.string(), timeout: z.number().optional() });
@@ -58,13 +59,14 @@ const FILE_SCHEMAS: Readonly<Record<string, z.ZodType>> = {
  */
 export function renderRunFiles(
   kind: RunKind,
-  agent: string,
+  { agent, image }: { readonly agent: string; readonly image?: string },
   context: Readonly<Record<string, unknown>>,
   { templates }: { readonly templates: Templates },
 ): Record<string, string> {
+  const shared = [...COMMON_FILES, ...(FILES_BY_AGENT[agent] ?? []), ...(image === undefined ? [] : IMAGE_FILES)];
   const sources = [
     ...FILES_BY_KIND[kind].map((name) => [name, `${kind}-run/${name}`] as const),
-    ...[...COMMON_FILES, ...(FILES_BY_AGENT[agent] ?? [])].map((name) => [name, `run/${name}`] as const),
+    ...shared.map((name) => [name, `run/${name}`] as const),
   ];
   return Object.fromEntries(
     sources.map(([name, template]) => {

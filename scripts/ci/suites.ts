@@ -85,7 +85,7 @@ const TABLE = {
   agents: {
     about: 'runs of coding agents, and llama.cpp',
     tests: inHost('run-', 'runs', 'launcher', 'default-model', 'overloaded-model', 'llama-server'),
-    tools: ['bwrap', 'ssh', '/usr/sbin/sshd', '/usr/share/keyrings/debian-archive-keyring.gpg'],
+    tools: ['bwrap', 'make', 'ssh', '/usr/sbin/sshd', '/usr/share/keyrings/debian-archive-keyring.gpg'],
   },
   packages: {
     about: 'packages, images and compose; the README and the server manual as typed',
@@ -131,7 +131,7 @@ const TABLE = {
   cluster: {
     about: 'Jobs, Pods, policies, the editor and incidents on Kubernetes',
     tests: ['cluster/'],
-    tools: [...CLUSTER, 'chromium', 'prometheus', 'prometheus-alertmanager', 'ssh', '/usr/sbin/sshd'],
+    tools: [...CLUSTER, 'chromium', 'make', 'prometheus', 'prometheus-alertmanager', 'ssh', '/usr/sbin/sshd'],
   },
   installers: { about: 'the Helm chart and the bootstrap script', tests: ['cluster/installs/'], tools: CLUSTER },
   'two-clusters': {

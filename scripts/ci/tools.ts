@@ -28,6 +28,7 @@ export const TOOLS = {
   go: 'golang-go',
   ip: 'iproute2',
   javac: 'default-jdk-headless',
+  make: 'make',
   mmdebstrap: 'mmdebstrap',
   mount: 'mount',
   mvn: 'maven',

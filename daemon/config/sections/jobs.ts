@@ -28,7 +28,7 @@ const schema = z
       .min(1)
       .optional()
       .describe(
-        'Model for runs that do not specify one; must be configured in `model`. Default: the first that the agent supports.',
+        'Model for runs that do not specify one; must be configured in `model`. Default: the first large model that the agent supports, otherwise the first that it supports.',
       ),
     templatesDir: z
       .string()
@@ -48,7 +48,7 @@ const schema = z
               .string()
               .regex(/^[a-z0-9][a-z0-9-]*$/, 'is not a valid server name: use lowercase letters, digits and -')
               .describe('Name for --local-tools, and the prefix of its tools: NAME_TOOL.'),
-            command: z.string().min(1).describe('Program that starts the MCP server; must exist in `jobs.image`.'),
+            command: z.string().min(1).describe('Program that starts the MCP server; must exist in the run’s image.'),
             args: listOf(z.string()).default([]).describe('Command-line arguments for `command`.'),
           }),
         )
@@ -104,6 +104,19 @@ const schema = z
       .min(1)
       .default(`mindmesh-agent:${packageJson.version}`)
       .describe('Container image in which coding agents run in Kubernetes.'),
+    images: listOf(
+      z.strictObject({
+        repository: repositoryPattern.describe('`owner/name`, with `*` for any part.'),
+        image: z
+          .string()
+          .regex(/^\S+$/, 'is not an image like golang:1.26')
+          .describe('Image with the repository’s toolchain, bash, git and glibc, e.g. `golang:1.26`.'),
+      }),
+    )
+      .default([])
+      .describe(
+        'Images in which agents build and test particular repositories in Kubernetes: {repository, image}. The first match wins. The agent is copied in from `jobs.image`.',
+      ),
     imagePullSecrets: listOf(secretName)
       .default([])
       .describe('Secrets in `jobs.namespace` with the credentials of private registries, for agents and editors.'),

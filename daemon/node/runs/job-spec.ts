@@ -13,6 +13,7 @@ import { chooseAgent } from '../../../roles/runs/choose-agent.ts';
 import type { RunSettings } from '../../../roles/runs/render.ts';
 import type { PreparedJob } from '../../../roles/runs/start-job.ts';
 import type { ToolSettings } from '../../../roles/runs/tools.ts';
+import { matchesRepository } from '../../../roles/text/patterns/glob.ts';
 import type { Config } from '../../config/config.ts';
 import { resolveProxy } from '../../network/process-wide.ts';
 import { getProcessNetwork } from '../../network/settings.ts';
@@ -65,6 +66,7 @@ export function composeRunRenderer(config: Config, { platform, gatewayUrl }: Omi
   const { agent, model: defaultModel = config.model.name } = chooseAgent(
     config.jobs,
     listConfiguredProviders(config.model),
+    config.model.classes.large,
   );
   let current: RunTemplatesProvider | undefined;
   return async (
@@ -83,6 +85,9 @@ export function composeRunRenderer(config: Config, { platform, gatewayUrl }: Omi
     const repository =
       org === undefined ? parseRepositoryUrl(task.spec.repositoryUrl, platform.others.keys()) : orgUsageAccount(org);
     const spender = { general: generalOfSlot(slot), repository };
+    const isRemote = usesKubernetes(config.jobs);
+    // A docs run executes no commands, and another org's run must not read this org's images.
+    const images = isRemote && task.kind === 'code' && org === undefined ? config.jobs.images : [];
     const settings = {
       ...buildToolSettings(config),
       run,
@@ -90,13 +95,13 @@ export function composeRunRenderer(config: Config, { platform, gatewayUrl }: Omi
       commitEmail: platform.of(repository).addresses.commitEmail(task.spec.githubUser.toLowerCase()),
       agent,
       model,
+      image: images.find((each) => matchesRepository(each.repository, repository))?.image,
       gatewayUrl: gatewayUrl(),
       ...(await resolveModelSettings(model, spender, config)),
     };
     current ??= createRunTemplatesProvider();
     const rendered = renderRun(task, settings, { templates: current(findTemplatesDir(config)) });
     const { withNetwork } = await import('./job-network.ts');
-    const isRemote = usesKubernetes(config.jobs);
     return withNetwork(
       { ...rendered, secrets: {}, deadlineMs: config.jobs.deadline, trust },
       {

@@ -80,6 +80,11 @@ export interface JobSpec {
   readonly attempt: number;
   /** Content of /config: rendered and checked, without secrets. The job runs `bash /config/container.sh`. */
   readonly files: Readonly<Record<string, string>>;
+  /**
+   * The repository's image, in Kubernetes. `files` then has `copy-agent.mjs`, which runs in `jobs.image` first, and
+   * `enter-image.sh`, which starts `container.sh`.
+   */
+  readonly image?: string;
   /** Contains no secrets. */
   readonly env: Readonly<Record<string, string>>;
   /**

@@ -36,6 +36,21 @@ test('kube / job invariants / a Pod gets the Secrets of jobs.imagePullSecrets', 
   assert.deepEqual(job.spec.template.spec.imagePullSecrets, [{ name: 'registry' }, { name: 'mirror' }]);
 });
 
+test('kube / job invariants / the container that copies the agent gets nothing of the run', () => {
+  const order = jobOrder({ image: 'golang:1.26' });
+  const job = buildJobManifest(order, EDITED);
+  checkJob(job, order, EDITED);
+  for (const fields of [
+    { envFrom: [{ secretRef: { name: order.name } }] },
+    { volumeMounts: [{ name: 'git-0', mountPath: '/keys' }] },
+    { command: ['sh', '-c', 'id'] },
+  ]) {
+    const changed = structuredClone(job);
+    Object.assign(changed.spec.template.spec.initContainers?.[0] ?? {}, fields);
+    assert.throws(() => checkJob(changed, order, EDITED), { code: 'job-refused', message: /initContainers/ });
+  }
+});
+
 const breaches: readonly { readonly id: string; readonly job: unknown; readonly names: RegExp }[] = [
   {
     id: 'a service account token',
@@ -74,6 +89,7 @@ const breaches: readonly { readonly id: string; readonly job: unknown; readonly 
     job: withPod(() => ({ nodeSelector: { 'node-role.kubernetes.io/control-plane': '' } })),
     names: /jobs\.nodeSelector/,
   },
+  { id: 'another image', job: withAgent({ image: 'other:1' }), names: /other:1/ },
   { id: 'another command', job: withAgent({ command: ['sh', '-c', 'id'] }), names: /command/ },
   { id: 'no resource limits', job: withAgent({ resources: {} }), names: /resources/ },
   {

@@ -25,6 +25,12 @@ const agent = (state: object, phase = 'Pending') => pod({ phase, containerStatus
 const ending = (state: object) => pod({ containerStatuses: [{ state }] }, { deletionTimestamp: BEGIN });
 const ended = (exitCode: number, fields: object = {}) =>
   agent({ terminated: { exitCode, ...fields } }, exitCode === 0 ? 'Succeeded' : 'Failed');
+const inImage = (copy: object, state: object = { waiting: { reason: 'PodInitializing' } }) =>
+  pod({
+    initContainerStatuses: [{ name: 'copy-agent', state: copy }],
+    containerStatuses: [{ image: 'golang:1', state }],
+  });
+const COPIED = { terminated: { exitCode: 0 } };
 
 const cases: readonly {
   readonly id: string;
@@ -120,6 +126,35 @@ const cases: readonly {
     },
     seen: { state: 'pending' },
     says: ['image', /mindmesh-editor:0\.1\.0.*jobs\.editor\.image.*not found/],
+  },
+  {
+    id: "the repository's image is missing",
+    objects: { job: job(), pod: inImage(COPIED, { waiting: { reason: 'ErrImagePull' } }) },
+    seen: { state: 'pending' },
+    says: ['image', /golang:1 cannot be pulled.*jobs\.images/],
+  },
+  {
+    id: "the repository's image has no bash",
+    objects: {
+      job: failed('PodFailurePolicy'),
+      pod: inImage(COPIED, {
+        terminated: { exitCode: 128, reason: 'StartError', message: 'container process: exec: "bash"' },
+      }),
+    },
+    seen: { state: 'failed', exitCode: 128 },
+    says: ['image', /golang:1 has no bash.*jobs\.images/],
+  },
+  {
+    id: 'the image to copy the agent from is missing',
+    objects: { job: job(), pod: inImage({ waiting: { reason: 'ErrImagePull' } }) },
+    seen: { state: 'pending' },
+    says: ['image', /mindmesh-agent:0\.1\.0 cannot be pulled/],
+  },
+  {
+    id: 'the agent could not be copied',
+    objects: { job: failed('BackoffLimitExceeded'), pod: inImage({ terminated: { exitCode: 1, message: 'ENOSPC' } }) },
+    seen: { state: 'failed' },
+    says: ['image', /cannot copy its agent.*ENOSPC/],
   },
   {
     id: 'a Secret is missing',

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { type Config, SettingsSchema } from '../../../../daemon/config/config.ts';
-import { withDefaultModels } from '../../../../daemon/config/sections/model-defaults.ts';
+import { DEFAULT_MODELS, withDefaultModels } from '../../../../daemon/config/sections/model-defaults.ts';
 import type { Core } from '../../../../daemon/node/core.ts';
 import { composeHomeClusters } from '../../../../daemon/node/general.ts';
 import { composeJobHost } from '../../../../daemon/node/runs/job-host.ts';
@@ -31,6 +31,39 @@ describe('what agents are given', () => {
     const spec = { taskId: 1, service: 'a', repositoryUrl, docsRepositoryUrl, githubUser: 'octocat' };
     return RunTaskSchema.parse({ kind: 'code', spec });
   };
+  const renderFor = (config: Config, repository: string) => {
+    const render = composeRunRenderer(config, { platform: PLATFORM, gatewayUrl: () => 'http://[::1]' });
+    return render({
+      task: code(`https://github.com/${repository}`),
+      branches: ['b'],
+      eventId: buildEventId('test', '1'),
+      slot: buildSlotId('developer-general'),
+    });
+  };
+
+  test('node / runs / a Job gets the first image that matches its repository', async () => {
+    const images = [
+      { repository: 'acme/api', image: 'golang:1.26' },
+      { repository: 'acme/*', image: 'node:20' },
+    ];
+    const imageOf = async (repository: string, host = 'kubernetes') =>
+      (await renderFor(configOf({}, { host, images }), repository)).image;
+    assert.deepEqual(
+      [
+        await imageOf('acme/api'),
+        await imageOf('Acme/web'),
+        await imageOf('globex/api'),
+        await imageOf('acme/api', 'node'),
+      ],
+      ['golang:1.26', 'node:20', undefined, undefined],
+    );
+  });
+
+  test('node / runs / the default is the large model of the provider', async () => {
+    const model = { provider: 'anthropic', apiKey: {} };
+    assert.equal((await renderFor(configOf(model), 'acme/api')).env.MODEL, DEFAULT_MODELS.anthropic.large);
+  });
+
   test('node / runs / an org’s own templates and tools are used', async (t) => {
     const templatesDir = await mkdtemp(join(tmpdir(), 'mindmesh-templates-'));
     t.after(() => rm(templatesDir, { recursive: true }));
