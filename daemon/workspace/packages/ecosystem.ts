@@ -1,6 +1,4 @@
 import { posix } from 'node:path';
-import { parse } from 'smol-toml';
-import type { JsonObject } from '../../../lib/json.ts';
 import { truncate } from '../../../lib/truncate.ts';
 import type { SandboxCommand } from '../../../roles/ports/code/workspace.ts';
 import type { Environment } from '../../network/settings.ts';
@@ -161,13 +159,4 @@ export function listLinkedFiles({ paths, manifests }: Project, pattern: RegExp):
     [...text.matchAll(pattern)].map(([, target = '']) => posix.join(folderOf(path), target).replace(/^\.$|\/$/, '')),
   );
   return paths.filter((path) => folders.some((folder) => isAtOrBelow(path, folder)));
-}
-
-/** Returns no fields for an invalid file: its package manager will report that. */
-export function parseToml(text = ''): JsonObject {
-  try {
-    return parse(text);
-  } catch {
-    return {};
-  }
 }

@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { asObject } from '../../../lib/json.ts';
-import { folderOf, type Project, parseToml } from './ecosystem.ts';
+import { parseToml } from '../../../lib/toml.ts';
+import { folderOf, type Project } from './ecosystem.ts';
 
 /** A version that a repository requires, and the file that says so. */
 export interface Pin {

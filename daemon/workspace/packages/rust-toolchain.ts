@@ -1,7 +1,8 @@
 import { asObject } from '../../../lib/json.ts';
+import { parseToml } from '../../../lib/toml.ts';
 import { compareVersions } from '../../../lib/versions.ts';
 import type { InstalledRuntime } from '../../sandbox/runtimes.ts';
-import { type Project, parseToml } from './ecosystem.ts';
+import type { Project } from './ecosystem.ts';
 import { findNearest, listAncestors, matchesPin, type Pin, parseVersion, readToolPin } from './pins.ts';
 
 // https://rust-lang.github.io/rustup/overrides.html#the-toolchain-file

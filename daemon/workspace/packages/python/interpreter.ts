@@ -1,8 +1,9 @@
 import { posix } from 'node:path';
 import { asObject } from '../../../../lib/json.ts';
+import { parseToml } from '../../../../lib/toml.ts';
 import { compareVersions } from '../../../../lib/versions.ts';
 import type { InstalledRuntime } from '../../../sandbox/runtimes.ts';
-import { findFolders, limitFolders, type Project, parseToml } from '../ecosystem.ts';
+import { findFolders, limitFolders, type Project } from '../ecosystem.ts';
 import { findNearest, listAncestors, matchesPin, parseVersion, readToolPin } from '../pins.ts';
 import { PROJECT_FILE } from './needs.ts';
 

@@ -1,7 +1,8 @@
 import { posix } from 'node:path';
+import { parseToml } from '../../../../lib/toml.ts';
 import type { InstallSession } from '../../registries/session.ts';
 import { PACKAGES_DIR, WORK_DIR } from '../../sandbox-args.ts';
-import { describeFailure, type InstallOutcome, limitFolders, type Project, parseToml } from '../ecosystem.ts';
+import { describeFailure, type InstallOutcome, limitFolders, type Project } from '../ecosystem.ts';
 import { buildVersionEnv } from './git-version.ts';
 import type { LocalProject, Needs } from './needs.ts';
 import { parsePackageName } from './requirements.ts';

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { asObject } from '../../../../lib/json.ts';
+import { parseToml } from '../../../../lib/toml.ts';
 import { readToxEnvironment } from '../../../../protocols/repositories/tox.ts';
 import { readPythonAccess } from '../../registries/access/python.ts';
 import type { InstallSession } from '../../registries/session.ts';
@@ -15,7 +16,6 @@ import {
   listLinkedFiles,
   type ManifestText,
   type Project,
-  parseToml,
 } from '../ecosystem.ts';
 import { listAncestors } from '../pins.ts';
 import { chooseInterpreter, readPin } from './interpreter.ts';

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { stringify } from 'smol-toml';
 import { asObject } from '../../../../lib/json.ts';
+import { parseToml } from '../../../../lib/toml.ts';
 import type { Environment } from '../../../network/settings.ts';
-import { parseToml } from '../../packages/ecosystem.ts';
 import { PACKAGES_DIR } from '../../sandbox-args.ts';
 import { Login, TOKEN_PLACEHOLDER } from '../login.ts';
 import { allow, parseUrls, type RegistryAccess, removeLogin } from '../registry.ts';
