@@ -29,20 +29,21 @@ const MIN_PART_CHARS = 300;
 /**
  * Keeps the sections, paragraphs and list items of a guide for contributors that are about code, style, tests or review.
  * The text ends with the headings of the omitted sections.
- * @param keepsProcess whether commands and the like stay in these parts
+ * @param isAuthor whether the reader writes code. Commands and the like then stay in these parts, and the other
+ * sections fill the rest of the limit, because no heading shows which of them the work needs.
  * @returns `isTruncated` if something was omitted because of the limit
  */
 export function excerptGuide(
   guide: string,
   maxChars: number,
-  keepsProcess: boolean,
+  isAuthor: boolean,
 ): { readonly text: string; readonly isTruncated: boolean } {
   const all = splitSections(guide);
-  const sections = classifySections(keepsProcess ? all : removeProcess(all));
+  const sections = classifySections(isAuthor ? all : removeProcess(all));
   // Without a known heading, as in another language, nothing shows what is irrelevant.
   const isUnderstood = sections.some(({ topic }) => topic !== 'unknown');
-  const wanted = ['code', 'unknown', 'process']
-    .flatMap((topic) => sections.filter((section) => section.topic === topic))
+  const ranked = ['code', 'unknown', 'process'].flatMap((topic) => sections.filter((each) => each.topic === topic));
+  const wanted = ranked
     .map((section) => ({
       section,
       text: section.topic !== 'code' && isUnderstood ? selectBlocks(section) : section.text,
@@ -56,11 +57,18 @@ export function excerptGuide(
     shown.set(section, part);
     remaining -= part.length + 1;
   }
+  const isTruncated = wanted.some(({ section, text }) => shown.get(section) !== text);
+  for (const section of isAuthor ? ranked : []) {
+    const growth = section.text.length - (shown.get(section)?.length ?? -1);
+    if (growth <= 0 || growth > remaining) continue;
+    shown.set(section, section.text);
+    remaining -= growth;
+  }
   const omitted = sections.filter((section) => !shown.has(section)).map(formatHeading);
   const note = omitted.length === 0 ? [] : [`[Omitted sections: ${formatShortList(omitted)}.]`];
   return {
     text: [...sections.flatMap((section) => shown.get(section) ?? []), ...note].join('\n'),
-    isTruncated: wanted.some(({ section, text }) => shown.get(section) !== text),
+    isTruncated,
   };
 }
 

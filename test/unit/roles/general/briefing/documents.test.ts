@@ -106,8 +106,17 @@ test('briefing / house rules / a rule that is commented out is removed with a no
   assert.match(texts.join(), /^=== AGENTS\.md\nUse tabs\.\n\nBe brief\.\n\(.*1 HTML comment\.\)$/);
 });
 
-async function loadRules(content: Parameters<typeof createLinkedForge>[0], paths: readonly string[] = []) {
-  const { documents, caveats } = await loadGuidelines(['api/a.ts'], toToolContext(paths), createLinkedForge(content));
+async function loadRules(
+  content: Parameters<typeof createLinkedForge>[0],
+  paths: readonly string[] = [],
+  reader?: 'reviewer',
+) {
+  const { documents, caveats } = await loadGuidelines(
+    ['api/a.ts'],
+    toToolContext(paths),
+    createLinkedForge(content),
+    reader,
+  );
   return { texts: documents.map(({ text }) => text), caveats };
 }
 
@@ -202,9 +211,18 @@ test('briefing / guide for contributors / only sections and list items about cod
     `## Steps\n1. Clone the code\n${item}\n3. Push\n\nOur style:\n\n- no tabs\n\nThanks!`,
   ].join('\n');
   const omitted =
-    '[Omitted sections: Contributing to Community Shop, Code of conduct, Getting started, Fork the code, Sign the CLA, History.]';
+    '[Omitted sections: Contributing to Community Shop, Code of conduct, Getting started, Fork the code, Running tests, Sign the CLA, History.]';
+  assert.deepEqual(await loadRules({ files: { 'CONTRIBUTING.md': guide } }, [], 'reviewer'), {
+    texts: [['=== CONTRIBUTING.md', '## Steps', item, 'Our style:\n- no tabs', omitted].join('\n')],
+    caveats: [],
+  });
+});
+
+test('briefing / guide for contributors / an author also gets the other sections that fit', async () => {
+  const [style, locales] = ['## Style\nUse tabs.', '## Localization\nCompile the catalogs first.'];
+  const guide = [`## History\n${lines('year', 1_000)}`, locales, style].join('\n');
   assert.deepEqual(await loadRules({ files: { 'CONTRIBUTING.md': guide } }), {
-    texts: [['=== CONTRIBUTING.md', tests, '## Steps', item, 'Our style:\n- no tabs', omitted].join('\n')],
+    texts: [['=== CONTRIBUTING.md', locales, style, '[Omitted sections: History.]'].join('\n')],
     caveats: [],
   });
 });
