@@ -19,7 +19,10 @@ export interface GoOutput {
 
 const KIND_BY_ACTION = { pass: 'passed', fail: 'failed', skip: 'skipped' } as const;
 
-/** Parses the output of `go test -json`; undefined for any other output. Subtests count as part of their test. */
+/**
+ * Parses the output of `go test -json`; undefined for any other output. Subtests count as part of their test, unless
+ * they are skipped: their test then still passes.
+ */
 export function parseGoOutput(output: string): GoOutput | undefined {
   const results = new Map<string, keyof TestCounts>();
   const chunks: { readonly key: string; readonly text: string }[] = [];
@@ -37,7 +40,8 @@ export function parseGoOutput(output: string): GoOutput | undefined {
     if (text !== undefined) chunks.push({ key, text });
     // The package has no tests, whatever else its binary printed.
     if (test === undefined && text?.trimEnd().endsWith('[no tests to run]') === true) empty.add(name);
-    if (test !== undefined && !test.includes('/') && isTerminalAction(action)) results.set(key, KIND_BY_ACTION[action]);
+    if (test !== undefined && isTerminalAction(action) && (action === 'skip' || !test.includes('/')))
+      results.set(`${name} ${test}`, KIND_BY_ACTION[action]);
   }
   if (!hasEvents) return undefined;
   const counted = [...results].filter(([key]) => !empty.has(key.split(' ')[0] ?? '')).map(([, kind]) => kind);

@@ -17,6 +17,8 @@ interface SummaryFormat {
   readonly firstLine: RegExp;
   /** Matches further lines of the same summary. */
   readonly continuation?: RegExp;
+  /** Matches a line of the same summary directly above the first one. */
+  readonly preamble?: RegExp;
   /** One command prints several summaries: one per crate, module or project. */
   readonly isOneOfMany?: true;
 }
@@ -46,7 +48,7 @@ const RUNNERS: Readonly<Record<string, SummaryFormat>> = {
   // https://node-tap.org/tap-format/
   tap: { firstLine: /^# \{ total: \d+(?:, [a-z]+: \d+)* \}$/ },
   // https://playwright.dev/docs/test-reporters#line-reporter
-  playwright: { firstLine: /^ *\d+ passed \(\d+(?:\.\d+)?m?s\)$/ },
+  playwright: { firstLine: /^ *\d+ passed \(\d+(?:\.\d+)?(?:m?s|m|h)\)$/, preamble: /^ *\d+ skipped$/ },
   // https://bun.com/docs/test
   bun: { firstLine: /^ *\d+ pass$/, continuation: /^ *\d+ (?:fail|skip|todo)$/ },
   // https://docs.deno.com/runtime/fundamentals/testing/
@@ -141,7 +143,8 @@ export function countSummaries(output: string): number {
 function parseSummaries(output: string): RunSummary[] {
   const runs: RunSummary[] = [];
   let files = 0;
-  for (const line of separateTasks(output)) {
+  const lines = separateTasks(output);
+  for (const [at, line] of lines.entries()) {
     const text = line.length > MAX_LINE_CHARS ? '' : line.trimEnd();
     if (text === '') continue;
     if (FILE_AS_TEST.test(text)) files += 1;
@@ -155,6 +158,8 @@ function parseSummaries(output: string): RunSummary[] {
     if (runner === undefined) continue;
     const counts = { ran: 0, passed: 0, failed: 0, skipped: 0 };
     addCounts(text, counts);
+    const above = lines[at - 1]?.slice(0, MAX_LINE_CHARS).trimEnd() ?? '';
+    if (RUNNERS[runner]?.preamble?.test(above) === true) addCounts(above, counts);
     runs.push({ runner, counts });
   }
   return runs;
@@ -176,7 +181,7 @@ function subtractFileTests(counts: RunSummary['counts'], files: number): 0 {
 }
 
 function addCounts(line: string, counts: RunSummary['counts']): void {
-  const isLabelFirst = /[A-Za-z][:=] *\d|^(?:ℹ|#) /.test(line) && !/^Tests: +\d+ [a-z]/.test(line);
+  const isLabelFirst = /[A-Za-z][:=] *\d|^(?:ℹ|#) /.test(line) && !/: +\d+ [a-z]+(?:,|$| \()/.test(line);
   const pairs = [...line.matchAll(isLabelFirst ? LABEL_FIRST : NUMBER_FIRST)].map(([, one = '', other = '']) =>
     isLabelFirst ? ([one, other] as const) : ([other, one] as const),
   );

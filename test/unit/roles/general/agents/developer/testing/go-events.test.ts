@@ -21,3 +21,12 @@ test('developer / Go / code that does not compile is broken, with the message of
     exitCode: 1,
   });
 });
+
+test('developer / Go / a skipped subtest is counted, although its test passes', () => {
+  const ends = { 'TestA/one': 'pass', 'TestA/two': 'skip', TestA: 'pass', TestB: 'skip' };
+  const output = Object.entries(ends)
+    .map(([name, action]) => JSON.stringify({ Action: action, Package: 'example.org/depth', Test: name }))
+    .join('\n');
+  const { counts } = evaluateTestRun({ exitCode: 0, timedOut: false, output }, maskSecrets).report;
+  assert.deepEqual(counts, { passed: 1, failed: 0, skipped: 2 });
+});
