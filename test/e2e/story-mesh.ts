@@ -201,7 +201,11 @@ function assertOnce(seen: Seen, told: ReadonlySet<string>, { name, builder }: Om
   const isOfMesh = builder === 'developer' || builder === 'agent';
   assert.equal(checks.length, 1, 'quality assurance looks at each commit once');
   assert.deepEqual(reviews, [], 'nothing was found on a line');
-  assertEach(onIssue, [QUESTION, '/mindmesh ok ']);
+  assertEach(onIssue, [
+    QUESTION,
+    '/mindmesh ok ',
+    ...(isOfMesh ? [`Opened the draft pull request #${seen.pulls[0]}.`] : []),
+  ]);
   const answer = isOfMesh ? ['It says so now.'] : [];
   const [summary = '', ...others] = REVIEWS;
   assertEach(onPull, [summary, `URL: <https://shop.example/${name}>`, ...answer]);

@@ -14,6 +14,8 @@ export class IssueWorld {
   readonly comments: ForgeComment[] = [];
   /** Writes that changed something, in order. */
   readonly writes: string[] = [];
+  /** Every text that a comment of an agent has had, in order. */
+  readonly texts: string[] = [];
   #events = 0;
 
   constructor(issue: Partial<Issue> = {}) {
@@ -87,10 +89,12 @@ export class IssueWorld {
         list: async (_target, key) => refs(key),
         write: async (_target, marker, body) => {
           this.writes.push('comment');
+          this.texts.push(String(body));
           return { id: this.#comment('mesh-bot', withMarker(String(body), marker)).id };
         },
         rewrite: async (_target, id, marker, body) => {
           const at = this.comments.findIndex((comment) => comment.id === id);
+          this.texts.push(String(body));
           const there = this.comments[at];
           if (there !== undefined) this.comments[at] = { ...there, body: withMarker(String(body), marker) };
         },

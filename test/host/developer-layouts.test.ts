@@ -190,7 +190,7 @@ const UNSHOWN: Readonly<Record<string, Unshown>> = {
     mended: {},
     asked: ['broken'],
     told: [
-      /^\*\*The test results are inconclusive\.\*\*/m,
+      /^\*\*This change is untested\*\*: no test ran\./m,
       /\| \*\*tests could not run\*\*: `never_published_here` is missing \|$/m,
       /^Packages that could not be installed: `never-published-here`\.$/m,
     ],

@@ -77,11 +77,12 @@ test('host / developer / a newly approved issue text is built into the open pull
     await finished(node, edit);
     assert.deepEqual(commitsOn(world), ['The mean of nothing is 0', 'Add the mean']);
     assert.deepEqual([world.pulls.length, world.git('branch', '--format=%(refname:short)')], [1, `${BRANCH}\nmain`]);
-    assert.match(world.issues.ofAgents[0]?.body ?? '', /For the newly approved text of issue 9:\n\nIn `/);
+    assert.match(world.issues.ofAgents[0]?.body ?? '', /The result is in pull request #1\./);
+    assert.match(world.issues.ofAgents[1]?.body ?? '', /For the newly approved text of issue 9:\n\nIn `/);
     const review = world.reviewed(REMARK);
     await node.general.offer(OWNER, offered(review));
     await finished(node, review);
-    assert.match(world.issues.ofAgents[1]?.body ?? '', /^### Developer\n\nIn `[0-9a-f]{7}`:/);
+    assert.match(world.issues.ofAgents[2]?.body ?? '', /^### Developer\n\nIn `[0-9a-f]{7}`:/);
   });
 });
 
@@ -162,12 +163,14 @@ test('host / developer / someone else’s push is kept, and the review is answer
  * A new issue text shares its steps with an answer from the second one on, so testing a third of the kill points is
  * enough. An answer shares steps with a development, so half of them are enough.
  */
-const FURTHER: readonly { id: string; every: number; event: (world: DeveloperWorld) => MeshEvent }[] = [
-  { id: 'an answer', every: 2, event: ({ reviewed }) => reviewed(REMARK) },
-  { id: 'another text', every: 3, event: ({ issues }) => issues.edited(EDITED) },
-];
-for (const { id, every, event: happens } of FURTHER) {
-  test(`host / developer / after kills during ${id} it continues, also in a new folder: one commit, one comment`, {
+const FURTHER: readonly { id: string; every: number; comments: number; event: (world: DeveloperWorld) => MeshEvent }[] =
+  [
+    { id: 'an answer', every: 2, comments: 1, event: ({ reviewed }) => reviewed(REMARK) },
+    // The progress on the issue, and the answer on the pull request.
+    { id: 'another text', every: 3, comments: 2, event: ({ issues }) => issues.edited(EDITED) },
+  ];
+for (const { id, every, comments, event: happens } of FURTHER) {
+  test(`host / developer / after kills during ${id} it continues, also in a new folder: one commit, each comment once`, {
     timeout: 400_000,
   }, async () => {
     let record = 2;
@@ -188,7 +191,7 @@ for (const { id, every, event: happens } of FURTHER) {
         if ((await doneIn(disk, event)) === undefined) await next.general.offer(OWNER, offered(event));
         await finished(next, event);
         assert.equal(commitsOn(world).length, 2, `killed after record ${record}`);
-        assert.equal(world.issues.ofAgents.length, 1, `killed after record ${record}`);
+        assert.equal(world.issues.ofAgents.length, comments, `killed after record ${record}`);
         assert.equal(world.pulls.length, 1, `killed after record ${record}`);
       });
     }

@@ -8,7 +8,7 @@ import { waitFor } from '../support/wait-for.ts';
 import { BRANCH, begun, building, doneIn, finished, LARGE, offered, PLAN, withWorld } from './developer-world.ts';
 
 test('host / developer / an approved issue becomes a draft pull request after a first patch fails the real tests and a second one passes', async () => {
-  await withWorld(async ({ event, model, pulls, boot, git }) => {
+  await withWorld(async ({ event, issues, model, pulls, boot, git }) => {
     const disk = new MemoryDisk();
     const node = await boot(disk, 'work');
     await begun(event, node);
@@ -36,6 +36,17 @@ test('host / developer / an approved issue becomes a draft pull request after a 
     assert.deepEqual([made[1]?.filesChanged, made[1]?.testsGenerated], [['mean.js'], ['mean.test.js']]);
     const actions = records.flatMap((record) => (record.type === 'action' ? [record.actionType] : []));
     assert.deepEqual(actions, ['planned', 'wrote', 'tried', 'wrote', 'tried']);
+    assert.deepEqual(
+      issues.texts.map((text) => text.replace('### Developer\n\n', '')),
+      [
+        'Writing the change.',
+        'Running the tests.',
+        'Writing the change (attempt 2).',
+        'Running the tests (attempt 2).',
+        'Opened the draft pull request #1.',
+      ],
+    );
+    assert.equal(issues.ofAgents.length, 1);
   });
 });
 
@@ -169,7 +180,7 @@ test('host / developer / after kills it continues, also in a new folder, and eve
   // Tests only every second record: the others are covered by the kills while it answers a review, which has the same
   // steps.
   for (let isOver = false; !isOver; record += 2) {
-    await withWorld(async ({ event, pulls, boot, git }) => {
+    await withWorld(async ({ event, issues, pulls, boot, git }) => {
       let disk = new MemoryDisk();
       await begun(event, await boot(disk, 'first'));
       const dying = await boot(disk, 'first', { when: 'after', record });
@@ -184,6 +195,11 @@ test('host / developer / after kills it continues, also in a new folder, and eve
       if ((await doneIn(disk)) === undefined) await next.general.offer(OWNER, offered(event));
       await finished(next);
       assert.equal(pulls.length, 1, `killed after record ${record}`);
+      assert.deepEqual(
+        issues.ofAgents.map(({ body }) => body.split('\n\n')[1]),
+        ['Opened the draft pull request #1.'],
+        `killed after record ${record}`,
+      );
       assert.equal(
         git('rev-list', '--count', 'main..feature/9-a-mean-of-numbers'),
         '1',

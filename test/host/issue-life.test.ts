@@ -85,6 +85,7 @@ describe('an issue off the straight way', () => {
       .flatMap((each) => each.tasks)
       .filter(({ general }) => general === 'developer-general');
     assert.match(JSON.stringify(tasks), /cancelled by alice/);
+    await said(issue, 'The work on this issue was cancelled.');
     stopHolding();
 
     await story.killing('general', () => alice.editIssue(issue, { state: 'open' }));

@@ -78,6 +78,7 @@ describe('an issue that coding agents build', () => {
     assert.match(String((await pullOf(built?.branches[0]))?.body), tested);
     const docs = await waitFor('the pull request of the documentation', () => pullOf(documented?.branches[0]));
     assert.equal(Object(docs.base).ref, 'main');
+    assert.match(String(docs.body), /^These tests pass:/m);
     assert.match(await story.lab.bare().text(['show', `${documented?.branches[0]}:README.md`]), /src\/rebate\.js/);
   });
 });

@@ -7,7 +7,7 @@ import { MeshError } from '../../../protocols/errors.ts';
 import { DEVELOPER } from '../../../protocols/generals.ts';
 import { REPOSITORY_SETTINGS_FILES } from '../../../protocols/repositories/repository-settings.ts';
 import { NO_TEST_COMMAND } from '../../../roles/general/agents/developer/proof/causes.ts';
-import { checkEnvironment } from '../../../roles/general/agents/developer/proof/check.ts';
+import { checkEnvironment, type EnvironmentCheck } from '../../../roles/general/agents/developer/proof/check.ts';
 import { type Checkout, loadCheckout } from '../../../roles/general/agents/developer/proof/checkout.ts';
 import { selectSuite } from '../../../roles/general/agents/developer/proof/commands.ts';
 import { selectTypicalFile } from '../../../roles/general/agents/developer/proof/existing-tests.ts';
@@ -15,6 +15,7 @@ import { detectTestLanguage } from '../../../roles/general/agents/developer/proo
 import { openProofWorkspace } from '../../../roles/general/agents/developer/proof/open-workspace.ts';
 import { createTestRunner, type RunTests } from '../../../roles/general/agents/developer/proof/run-tests.ts';
 import type { TestSuite } from '../../../roles/general/agents/developer/testing/suite.ts';
+import { SandboxUnavailableError } from '../../../roles/general/agents/developer/testing/unavailable.ts';
 import { createStepContext, pinToHead, type StepContext } from '../../../roles/general/context/step-context.ts';
 import { createDefaultParts } from '../../../roles/general/handlers.ts';
 import { loadSettingsWithProblems } from '../../../roles/general/settings/repository-settings.ts';
@@ -129,7 +130,20 @@ async function checkFile(
   const suite = selectSuite(checkout.suites, file);
   if (suite === undefined) return { result: 'not-run', reason: NO_TEST_COMMAND, file, notes };
   const run = createTestRunner(checkout, Number.POSITIVE_INFINITY, await open(file));
-  const { result, reason, attempt } = await checkEnvironment({ path: file, suite }, checkout, { run, onProgress });
+  try {
+    const check = await checkEnvironment({ path: file, suite }, checkout, { run, onProgress });
+    return await describeCheck(check, { file, notes }, run);
+  } catch (error) {
+    if (!(error instanceof SandboxUnavailableError)) throw error;
+    return { result: 'not-run', reason: error.message, file, notes };
+  }
+}
+
+async function describeCheck(
+  { result, reason, attempt }: EnvironmentCheck,
+  { file, notes }: Pick<Checked, 'file' | 'notes'>,
+  run: RunTests,
+): Promise<Checked> {
   if (attempt === undefined) return { result, reason, file, notes };
   const { test, command, isNarrowed } = attempt;
   const { counts, installProblem, notes: remarks = [] } = attempt.run.report;

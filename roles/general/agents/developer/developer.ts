@@ -26,11 +26,20 @@ import {
 } from './give-up.ts';
 import { describeChanges } from './names.ts';
 import type { DevelopmentParts } from './parts.ts';
+import {
+  describeAnswer,
+  describeDraft,
+  reportProgress,
+  reportSkip,
+  TESTING,
+  WRITING,
+  withAttempt,
+} from './progress.ts';
 import type { Stage } from './prompts/tasks.ts';
 import { findProtectionReason } from './protected-paths.ts';
 import { type AssignedTask, publishPullRequest } from './publish.ts';
 import { type DeveloperState, DeveloperStateSchema, remainingPaths } from './state.ts';
-import { evaluateTestAttempt, formatFeedback, type TestVerdict } from './test-run.ts';
+import { evaluateTestAttempt, formatFeedback, formatSkipFeedback, type TestVerdict } from './test-run.ts';
 import { callWorkTools } from './tools/call-tools.ts';
 import { dropRepeatedEdits, EMPTY_DRAFT, toChanges } from './tools/conversation.ts';
 import { applyToWorkspaceBase, tryChanges } from './workbench.ts';
@@ -47,6 +56,7 @@ export type DeveloperParts = DevelopmentParts & {
 };
 
 type State = DeveloperState | null;
+type Step = Workflow<State>['steps'][string];
 
 /** After this many failed test runs, another one rarely helps. */
 export const MAX_TEST_ATTEMPTS = 4;
@@ -71,15 +81,29 @@ export function createDeveloperWorkflow(parts: DeveloperParts): Workflow<State> 
     begin: () => ({ step: 'begin', state: null }),
     decode: (state) => (state === null ? null : DeveloperStateSchema.safeParse(state).data),
     steps: {
-      begin: (_state, context) => beginDevelopment(context, parts),
-      plan: timed(plan, parts),
+      begin: (_state, context) => begin(context, parts),
+      plan: reporting(WRITING, timed(plan, parts), parts),
       look: timed((state, work) => callTools('plan', state, work, parts), parts),
-      write: timed(writeChanges, parts),
+      write: reporting(WRITING, timed(writeChanges, parts), parts),
       act: timed((state, work) => callTools('write', state, work, parts), parts),
-      try: timed(testChanges, parts),
+      try: reporting(TESTING, timed(testChanges, parts), parts),
       decline: timed(postDecline, parts),
       publish: timed(publishChanges, parts),
     },
+  };
+}
+
+async function begin(context: TaskContext, parts: DeveloperParts): Promise<StepResult<State>> {
+  const next = await beginDevelopment(context, parts);
+  if ('end' in next) await reportSkip(next.end.answer.summary, context, parts);
+  return next;
+}
+
+function reporting(activity: string, step: Step, parts: DeveloperParts): Step {
+  return async (state, context) => {
+    const attempt = Math.min((state?.trials ?? 0) + 1, MAX_TEST_ATTEMPTS);
+    await reportProgress(withAttempt(activity, attempt), context, parts);
+    return step(state, context);
   };
 }
 
@@ -87,7 +111,7 @@ export function createDeveloperWorkflow(parts: DeveloperParts): Workflow<State> 
 function timed(
   step: (state: DeveloperState, work: AssignedTask, parts: DeveloperParts) => Promise<StepResult<State>>,
   parts: DeveloperParts,
-): (state: State, context: TaskContext) => Promise<StepResult<State>> {
+): Step {
   return async (state, context) => {
     const { assignment } = context;
     if (assignment === undefined || state === null) return { to: 'begin', state: null, skipCheckpoint: true };
@@ -119,7 +143,7 @@ async function writeChanges(
   const step = await openStep(before, work, parts);
   const form = before.review?.description === undefined ? CHANGE_FORM : UPDATE_FORM;
   const reply = await askModel('write', form, { ...before, baseSha: step.parts.workspace.baseSha }, step);
-  if (reply.next === 'stop') return giveUp(before, describeStop(reply), work, parts);
+  if (reply.next === 'stop') return stop(before, describeStop(reply), work, parts);
   const { state, actions } = reply;
   if (reply.next !== 'answer') return { to: reply.next === 'act' ? 'act' : 'write', state, actions };
   const { decline, ...answer } = reply.answer;
@@ -163,7 +187,19 @@ async function postDecline(
   parts: DeveloperParts,
 ): Promise<StepResult<State>> {
   const obstacle = state.decline === undefined ? describeEmptyChange(state) : describeDecline(state.decline);
-  return giveUp(state, obstacle, work, parts);
+  return stop(state, obstacle, work, parts);
+}
+
+/** Gives up, unless the changes had passed before the model was asked about skipped tests: those are then published. */
+async function stop(
+  { passedChanges, ...state }: DeveloperState,
+  obstacle: Obstacle,
+  work: AssignedTask,
+  parts: DeveloperParts,
+): Promise<StepResult<State>> {
+  if (passedChanges === undefined) return giveUp(state, obstacle, work, parts);
+  const changes = state.changes.slice(0, passedChanges);
+  return { to: 'try', state: { ...state, changes, trials: MAX_TEST_ATTEMPTS, decline: undefined } };
 }
 
 async function testChanges(
@@ -204,10 +240,18 @@ async function testChanges(
   if (context.signal.aborted) throw shutdownError();
   const trials = state.trials + 1;
   const { outcome, baseline, tests, lacking } = trial;
-  const feedback = outcome === 'refused' ? `${formatFeedback(trial)}\n${NOT_APPLIED}` : formatFeedback(trial);
+  const isPassed = outcome !== 'failed' && outcome !== 'refused';
+  // The skipped tests of a merge are those of the pull request.
+  const mayAsk = state.passedChanges === undefined && trials < MAX_TEST_ATTEMPTS && state.review?.merge === undefined;
+  const problems = outcome === 'refused' ? `${formatFeedback(trial)}\n${NOT_APPLIED}` : formatFeedback(trial);
+  const feedback = isPassed && mayAsk ? formatSkipFeedback(tests) : problems;
   const payload = { outcome, feedback, ...(tests.length > 0 && { tests }) };
   const actions = [{ type: 'tried', name: `trial-${trials}`, payload }];
-  if (outcome !== 'failed' && outcome !== 'refused') {
+  if (isPassed && feedback !== '') {
+    const passedChanges = state.changes.length;
+    return { to: 'write', state: { ...state, baseline: [...baseline], feedback, trials, passedChanges }, actions };
+  }
+  if (isPassed) {
     const results = { tested: outcome, tests: [...tests], lacking: [...lacking] };
     return { to: 'publish', state: { ...state, ...results, dialogue: undefined }, actions };
   }
@@ -228,7 +272,7 @@ async function retryOrGiveUp(
   const trials = state.trials + 1;
   if (trials < MAX_TEST_ATTEMPTS) return { to: 'write', state: { ...state, trials } };
   const why = `no attempt succeeded.\n\nAfter ${MAX_TEST_ATTEMPTS} attempts: ${state.feedback.slice(0, 1_500)}`;
-  return giveUp(state, { ...obstacle, why }, work, parts);
+  return stop(state, { ...obstacle, why }, work, parts);
 }
 
 function describeObstacle(
@@ -260,11 +304,13 @@ async function publishChanges(
   const changeSet = { files, base, baseSha: workspace.baseSha };
   const { review } = state;
   try {
+    const number = review?.number ?? (await publishPullRequest(changeSet, state, context, parts));
     const summary =
       review === undefined
-        ? `Pull request #${await publishPullRequest(changeSet, state, context, parts)}: ${describeChanges(state.changes).commitMessage.split('\n', 1)[0]}`
+        ? `Pull request #${number}: ${describeChanges(state.changes).commitMessage.split('\n', 1)[0]}`
         : await publishAnswer(changeSet, { ...state, review }, context, parts);
     if (isWait(summary)) return summary;
+    await reportProgress(review === undefined ? describeDraft(number) : describeAnswer(number), context, parts);
     await workspace.close();
     return { end: toDeveloperAnalysis(state, summary.slice(0, 2_000), 0.8) };
   } catch (error) {

@@ -22,6 +22,7 @@ import type { Redact } from '../../../text/secrets/redact.ts';
 import { locateEvent } from '../../context/tool-context.ts';
 import { formatHeading, joinBlocks } from '../../markdown/result-comment.ts';
 import { isDevelopment } from './handler.ts';
+import { asProgress, hasProgressComment, isAboutIssue, PROGRESS_EFFECT } from './progress.ts';
 
 export interface FailureNotifierOptions {
   readonly self: PeerId;
@@ -41,6 +42,7 @@ export interface FailureNotifierParts {
 const TURN_MS = 60_000;
 /** Older failures have been reported already, or a report is no longer useful. */
 const MAX_REPORT_AGE_MS = HOUR_MS;
+const CANCELLED = 'The work on this issue was cancelled.';
 /** The failures that people hear of, by error code. */
 const PUBLIC_CAUSES: Readonly<Record<string, IncompleteCause>> = {
   'model-nonsense': 'answer',
@@ -108,25 +110,38 @@ export class DevelopmentFailureNotifier {
   async #write(eventId: EventId, slot: SlotId, signal: AbortSignal): Promise<void> {
     const { event, tasks } = await loadEventHistory(eventId, this.#parts);
     const task = tasks.find((each) => each.slot === slot);
-    if (event === undefined || task === undefined || !this.#isFinal(event, task)) return;
+    if (event === undefined || task?.state !== 'dead') return;
+    const isIssue = isAboutIssue(event);
+    // Progress must end, even if a person stopped the task.
+    const isFinal = this.#isFinal(event, task);
+    if (!isFinal && !(isIssue && hasProgressComment({ eventId, slot }, this.#parts.tables))) return;
     const { repository, number, since } = locateEvent(event);
     if (number === undefined) return;
-    const effect = { eventId, slot, name: 'unbuilt', kind: 'comment', hops: event.hops + 1, isRepeat: true } as const;
+    const effect = {
+      eventId,
+      slot,
+      name: PROGRESS_EFFECT,
+      kind: 'comment',
+      hops: event.hops + 1,
+      isRepeat: true,
+    } as const;
     // Every push may trigger another repair or proof event.
     const name = isRepairEvent(event) ? 'unrepaired' : parseProofEvent(event) && 'unproved';
     const once = name !== undefined && { key: sharedKey(event.subject, name) };
     const target = { repository, number, ...(!once && { since }) };
-    await this.#parts.service.perform({ ...effect, ...once, target, body: this.#formatNotice(event, task) }, signal);
+    const heading = formatHeading({ general: DEVELOPER, cluster: this.#options.cluster, redact: this.#parts.redact });
+    const body = joinBlocks([heading, isFinal ? this.#formatNotice(event, task) : CANCELLED]);
+    const progress = isIssue && asProgress(effect, body);
+    await this.#parts.service.perform({ ...effect, ...once, ...progress, target, body }, signal);
   }
 
-  /** False if the task was retried in the meantime, or a person ended it or withdrew the approval. */
+  /** False if a person cancelled or dropped the task, or withdrew the approval. */
   #isFinal(event: MeshEvent, task: Task): boolean {
-    const isDead = task.state === 'dead' && task.dead?.dropped === false;
     const { slot, attempts } = task;
     const context = { event, assignment: { eventId: event.id, slot, attempt: attempts.length, isRepeat: true } };
     const isApproved = findLastFailure(task)?.code !== 'approval-wanted';
     return (
-      isDead &&
+      task.dead?.dropped === false &&
       isApproved &&
       event.hops + 1 <= MAX_HOPS &&
       (hasFixCommand(event) || asksForProofs(event) || isDevelopment(context, this.#parts))
@@ -136,18 +151,15 @@ export class DevelopmentFailureNotifier {
   /** Omits the error message, which is for operators. They see it in `mindmesh dlq ls`. */
   #formatNotice(event: MeshEvent, task: Task): string {
     const { data } = event;
-    const { cluster } = this.#options;
-    const isIssue = data.pullRequest === undefined && data.issue?.isPullRequest !== true;
     const failure = isRepairEvent(event)
       ? 'This pull request could not be checked or repaired automatically'
       : `This ${data.review === undefined ? 'request' : 'review'} could not be answered automatically`;
     const cause = PUBLIC_CAUSES[findLastFailure(task)?.code ?? ''];
     const because = cause === undefined ? '' : `, because ${formatCause({ cause })}`;
     const unproved = `The findings could not be proved${because}. A maintainer can comment \`/mindmesh prove\` to try again.`;
-    const undone = isIssue
+    const undone = isAboutIssue(event)
       ? `This issue could not be implemented automatically${because}. Implement it manually, or ask a mindmesh operator to retry.`
       : `${failure}${because}. Make the changes manually, or ask a mindmesh operator to retry.`;
-    const text = asksForProofs(event) ? unproved : undone;
-    return joinBlocks([formatHeading({ general: DEVELOPER, cluster, redact: this.#parts.redact }), text]);
+    return asksForProofs(event) ? unproved : undone;
   }
 }

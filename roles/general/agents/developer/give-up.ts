@@ -81,7 +81,7 @@ export async function giveUp(
   }
   const text = `No pull request was opened: ${what} ${way === undefined ? 'Implement' : `${way.issue}, or implement`} it manually.${said}`;
   const by = { engine: 'model', model: state.model } as const;
-  const wait = await postReply({ text, number: state.issue.number, by, isQuestion: true }, work, parts);
+  const wait = await postReply({ text, number: state.issue.number, by, endsBuild: true }, work, parts);
   if (wait !== undefined) return wait;
   await recordGeneration(buildGeneration(state, work, 'failed', parts), work.assignment, parts);
   return { end: toDeveloperAnalysis(ended, `No pull request: ${why}`, 0.2) };

@@ -74,6 +74,8 @@ const StateSchema = z.object({
   tests: z
     .array(z.object({ folder: z.string(), command: z.string(), before: TestReportSchema, after: TestReportSchema }))
     .optional(),
+  /** Number of changes that passed with newly skipped tests. Set when the model gets them back, once. */
+  passedChanges: z.int().optional(),
   /** Packages that could not be installed for the tests. */
   lacking: z.array(z.string()).optional(),
   /** Packages that the change adds to manifests. */

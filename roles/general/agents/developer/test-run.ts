@@ -1,5 +1,7 @@
+import { plural } from '../../../../lib/plural.ts';
 import type { ChangeProblem } from './rework.ts';
 import type { Baseline, DeveloperState } from './state.ts';
+import { countNewSkips } from './testing/skipped.ts';
 import type { TestRun } from './testing/summary.ts';
 import {
   compareWithBaseline,
@@ -24,6 +26,8 @@ export interface TestVerdict {
   readonly lacking: readonly string[];
 }
 
+const SKIP_ADVICE =
+  'A skipped test shows nothing. Make these tests run here, or add tests that do. If that is not possible, give no files, and explain why in the notes.';
 const MAX_FEEDBACK_CHARS = 16_000;
 /** Minimum for each output, however many there are. */
 const MIN_OUTPUT_CHARS = 500;
@@ -31,10 +35,12 @@ const MIN_OUTPUT_CHARS = 500;
 /** Compares a test run with the base. Also runs the suites on the base, unless their results are known. */
 export async function evaluateTestAttempt(
   trial: TestAttempt,
-  known: readonly Baseline[],
+  earlier: readonly Baseline[],
   plan: Omit<TestPlan, 'suites'>,
   parts: Pick<WorkbenchParts, 'workspace' | 'redact'>,
 ): Promise<TestVerdict> {
+  // The sandbox may have recovered.
+  const known = earlier.filter(({ report }) => report.unavailable === undefined);
   const empty = { problems: [], worse: [], tests: [], baseline: known, lacking: [] };
   if (trial.outcome === 'refused') return { ...empty, outcome: 'refused', problems: trial.problems };
   const { runs } = trial;
@@ -52,6 +58,18 @@ function classifyTrial(runs: readonly SuiteRun[], isWorse: boolean): TestVerdict
   const ends = runs.map(({ report }) => report.end);
   if (ends.length > 0 && ends.every((end) => end === 'passed')) return 'passed';
   return ends.includes('failed') ? 'as-before' : 'untested';
+}
+
+/** Describes for the model the tests that are skipped only with its changes; empty if there are none. */
+export function formatSkipFeedback(tests: readonly TestRun[]): string {
+  const lines = tests.flatMap((run) => {
+    const skipped = countNewSkips([run]);
+    const where = run.folder === '' ? '' : ` in ${run.folder}/`;
+    return skipped === 0
+      ? []
+      : `${run.command}${where}: ${plural(skipped, 'more skipped test')} than without your changes.`;
+  });
+  return lines.length === 0 ? '' : [...lines, SKIP_ADVICE].join('\n');
 }
 
 /** Describes for the model what went wrong: for each command that got worse, the error and the end of its output. */

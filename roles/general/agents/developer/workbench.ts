@@ -161,7 +161,9 @@ const NON_FAILING_ENDS: ReadonlySet<TestReport['end']> = new Set(['passed', 'unc
 const MAX_REASON_CHARS = 4_000;
 
 function explainRegression({ report, output, why }: SuiteRun, before: Baseline | undefined): string | undefined {
-  const previous = before?.report;
+  if (report.unavailable !== undefined) return undefined;
+  // A base that could not be tested excuses no failure.
+  const previous = before?.report.unavailable === undefined ? before?.report : undefined;
   const ran = (previous?.counts?.passed ?? 0) + (previous?.counts?.failed ?? 0);
   switch (report.end) {
     case 'passed':

@@ -72,7 +72,7 @@ export function planRevertEffects(
   const branch: BranchBody = { expected: null, revert: { commit, parent, message, author: { ...author }, at } };
   const request: PullRequestBody = {
     title: `Revert #${number}: it breaks ${environment}`,
-    text: `${reason} This reverts #${number}, file by file. Check that this is right before you merge it.`,
+    text: `${reason} This reverts #${number}, file by file. No tests were run. Check that this is right before you merge it.`,
     draft: false,
   };
   return [

@@ -15,6 +15,7 @@ import { TOOLS } from '../../../tools/tools.ts';
 import { isWait } from '../../../workflow/waits.ts';
 import type { AuditedAction } from '../../../workflow/workflow.ts';
 import { formatCommand } from '../testing/suite.ts';
+import { SandboxUnavailableError } from '../testing/unavailable.ts';
 import { EMPTY_DRAFT } from '../tools/conversation.ts';
 import { type CommandContext, TRY_COMMAND } from '../tools/run-command.ts';
 import { viewWorkingCopy } from '../tools/work-context.ts';
@@ -55,7 +56,15 @@ type ProofProgress = ({ readonly state: ProofState } | { readonly proof: Proof }
  * @throws MeshError of the workspace, `exclusions-unknown`, or while the model is unavailable
  */
 export async function advanceProof(state: ProofState, step: ProofStep): Promise<ProofProgress> {
-  const progress = await takeStep(state, step);
+  try {
+    return await withIgnoredSettings(await takeStep(state, step), step);
+  } catch (error) {
+    if (!(error instanceof SandboxUnavailableError)) throw error;
+    return { proof: abandonProof(state, error.message), actions: [] };
+  }
+}
+
+async function withIgnoredSettings(progress: ProofProgress, step: ProofStep): Promise<ProofProgress> {
   if (!('proof' in progress) || progress.proof.result !== 'not-run') return progress;
   const ignored = await explainIgnoredSettings(step);
   if (ignored === undefined) return progress;

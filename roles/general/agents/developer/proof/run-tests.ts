@@ -1,10 +1,14 @@
 import { shutdownError } from '../../../../policy/failure.ts';
 import type { TestSuite } from '../testing/suite.ts';
+import { SandboxUnavailableError } from '../testing/unavailable.ts';
 import { runSuite, type SuiteRun, writeFiles } from '../workbench.ts';
 import type { Checkout, CheckoutStep } from './checkout.ts';
 import type { Overlay } from './versions.ts';
 
-/** Runs a command on the head with these files. By default, it may take all remaining time. */
+/**
+ * Runs a command on the head with these files. By default, it may take all remaining time.
+ * @throws SandboxUnavailableError
+ */
 export type RunTests = (command: TestSuite, files: Overlay, maxMs?: number) => Promise<SuiteRun>;
 
 const KEEP_BYTES = 262_144;
@@ -21,6 +25,7 @@ export function createTestRunner({ hidden }: Checkout, deadline: number, { task,
     const outcome = await runSuite(command, { limits, signal: task.signal }, parts);
     // The command was killed by a shutdown, and runs again when the task continues.
     if (task.signal.aborted) throw shutdownError();
+    if (outcome.report.unavailable !== undefined) throw new SandboxUnavailableError(outcome.report.unavailable);
     return outcome;
   };
 }

@@ -5,6 +5,7 @@ import { createNoteAnalysis } from '../../../workflow/analysis.ts';
 import { isWait, type Wait } from '../../../workflow/waits.ts';
 import type { Workflow } from '../../../workflow/workflow.ts';
 import type { DevelopmentParts } from '../parts.ts';
+import { reportProgress, reportSkip, withAttempt } from '../progress.ts';
 import {
   createRunWorkflow,
   type DelegatedWork,
@@ -13,7 +14,7 @@ import {
   readRecord,
 } from './awaited-run.ts';
 import type { FindTask } from './coding-task.ts';
-import { publishRun } from './publish-run.ts';
+import { publishRun, reportNoChange } from './publish-run.ts';
 import { resolveRunTrust } from './run-trust.ts';
 
 /** Delegates work on a repository of this org to a coding agent, and publishes what it pushed. */
@@ -43,7 +44,9 @@ async function buildRunRequest(
   parts: DevelopmentParts,
 ): Promise<RequestedRun | string | Wait> {
   const task = await findTask(context);
+  if (typeof task === 'string') await reportSkip(task, context, parts);
   if (typeof task === 'string' || isWait(task)) return task;
+  await reportProgress(withAttempt('Waiting for a coding agent', context.assignment.attempt), context, parts);
   const { repository, time } = context.event;
   const cluster = parts.homeOf(repository);
   const branches = [deriveRunBranch(task, time)];
@@ -59,7 +62,7 @@ async function publishOutcome(
   const request = requested && (await readRecord(requested, 'run-requested', parts));
   const [branch] = request?.branches ?? [];
   if (left === undefined || request?.task === undefined || branch === undefined) {
-    return 'The coding agent made no changes.';
+    return reportNoChange(context, parts);
   }
   return publishRun({ lastPr: left, branch, task: request.task }, context, parts);
 }

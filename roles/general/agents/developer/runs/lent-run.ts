@@ -11,6 +11,7 @@ import type { DevelopmentParts } from '../parts.ts';
 import { createRunWorkflow } from './awaited-run.ts';
 
 const NO_CHANGE = 'The coding agent changed nothing.';
+const UNTESTED = 'No tests were run on the patch. Any statements about tests are the coding agent’s own.';
 const TOO_LARGE = `The patch exceeds ${BORDER_LIMITS.patchBytes / 1024} KiB and was not sent. Split the issue.`;
 
 /** Whether a coding agent of this org does the work: on issues only. */
@@ -36,8 +37,9 @@ export function createLentRun(parts: DevelopmentParts): Workflow<number> {
         const { promptTokens = 0, completionTokens = 0, costNanoUsd = 0 } = getTaskUsage(row, parts.tables) ?? {};
         const isTooLarge = patch !== undefined && patch.length > BORDER_LIMITS.patchBytes;
         const summary = left?.body || (patch === undefined ? NO_CHANGE : 'The coding agent produced a patch.');
+        const recommendations = patch === undefined ? [] : [isTooLarge ? TOO_LARGE : UNTESTED];
         return {
-          answer: { summary, findings: [], recommendations: isTooLarge ? [TOO_LARGE] : [], confidence: 1 },
+          answer: { summary, findings: [], recommendations, confidence: 1 },
           engine: 'model',
           agent: left?.agent ?? 'of the run',
           ...(left?.model && { model: left.model }),

@@ -10,3 +10,7 @@ export interface PushedRun {
   readonly branch: string;
   readonly task: RunTask;
 }
+
+export function getTargetBranch({ lastPr, task }: PushedRun): string {
+  return task.kind === 'docs' ? task.spec.sourceBranch : lastPr.base;
+}

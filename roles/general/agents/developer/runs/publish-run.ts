@@ -6,12 +6,13 @@ import {
   type PullCandidate,
   toPullCandidate,
 } from '../../../../replica/tables/developed-pulls.ts';
-import { renderCode } from '../../../markdown/outgoing.ts';
+import { renderBlocks, renderCode } from '../../../markdown/outgoing.ts';
 import { joinBlocks } from '../../../markdown/result-comment.ts';
 import type { Wait } from '../../../workflow/waits.ts';
 import { postAnswer } from '../answer.ts';
 import type { DevelopmentParts } from '../parts.ts';
 import { findPriorWork } from '../prior-work.ts';
+import { describeAnswer, describeDraft, reportProgress } from '../progress.ts';
 import { updateDescription } from '../pull/description.ts';
 import { loadRepairReason } from '../pull/repair.ts';
 import { loadAskedPlaces } from '../pull/rounds.ts';
@@ -32,15 +33,27 @@ export async function publishRun(
   const { lastPr, branch } = outcome;
   const open = await findExistingPull(outcome, context, parts);
   if (open !== undefined) return replyOnPull(open, outcome, context, parts);
-  if (lastPr.sha === undefined) return 'The coding agent made no changes.';
+  if (lastPr.sha === undefined) return reportNoChange(context, parts);
   await recordBuild(outcome, 'generated', context, parts);
   const number = await openPullRequest(outcome, context, parts);
   const sha = lastPr.sha.slice(0, 12);
   const pushed =
     lastPr.sha === lastPr.before ? `${branch} was already at ${sha}` : `The agent pushed ${sha} to ${branch}`;
-  if (number === undefined) return `${pushed}. Pull requests are disabled on this node (effects.pullRequests).`;
+  if (number === undefined) {
+    const untested = `${pushed}. No tests were run. Pull requests are disabled on this node (effects.pullRequests).`;
+    await reportProgress(renderBlocks(untested, parts.redact), context, parts);
+    return untested;
+  }
   await recordBuild({ ...outcome, number }, 'pr_created', context, parts);
+  await reportProgress(describeDraft(number), context, parts);
   return `${pushed}: pull request #${number}.`;
+}
+
+/** @returns a summary of the outcome */
+export async function reportNoChange(context: RunTaskContext, parts: DevelopmentParts): Promise<string> {
+  const summary = 'The coding agent made no changes.';
+  await reportProgress(summary, context, parts);
+  return summary;
 }
 
 /**
@@ -97,5 +110,6 @@ async function replyOnPull(
       await updateDescription(commit, context, { ...parts, effects });
     }
   }
+  await reportProgress(describeAnswer(number), context, parts);
   return isNew ? `Updated #${number} with commit ${sha.slice(0, 7)}.` : `Replied on #${number} without changes.`;
 }

@@ -8,7 +8,7 @@ import { listReviewers } from '../conventions/approver.ts';
 import { applyCommitConventions, loadCommitConventions } from '../conventions/commit-conventions.ts';
 import { stripDirectives } from '../names.ts';
 import type { DevelopmentParts } from '../parts.ts';
-import type { PushedRun, RunTaskContext } from './outcome.ts';
+import { getTargetBranch, type PushedRun, type RunTaskContext } from './outcome.ts';
 import { verifyRun } from './verify-run.ts';
 
 /**
@@ -53,11 +53,8 @@ function chooseCommitType({ kind }: RunTask, { data }: MeshEvent): 'feat' | 'fix
 }
 
 /** Returns source and target branch. */
-export function toPullTarget(
-  { lastPr, branch, task: { kind, spec } }: PushedRun,
-  { repository }: Pick<MeshEvent, 'repository'>,
-) {
-  return { repository, head: branch, base: kind === 'docs' ? spec.sourceBranch : lastPr.base };
+export function toPullTarget(outcome: PushedRun, { repository }: Pick<MeshEvent, 'repository'>) {
+  return { repository, head: outcome.branch, base: getTargetBranch(outcome) };
 }
 
 /** Returns the lines that the forge acts on. Only the daemon writes them. */

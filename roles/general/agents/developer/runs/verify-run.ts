@@ -5,9 +5,10 @@ import { locateEvent } from '../../../context/tool-context.ts';
 import { loadRepositorySettings } from '../../../settings/repository-settings.ts';
 import { loadRepositoryFacts } from '../context.ts';
 import type { DevelopmentParts } from '../parts.ts';
+import { reportProgress, TESTING } from '../progress.ts';
 import { selectFactFiles } from '../testing/facts.ts';
 import { detectTestSuites, findEditedDefinition, MAX_SUITES, selectAffectedSuites } from '../testing/suites.ts';
-import { formatTestResults } from '../testing/summary.ts';
+import { formatTestResults, formatUntested } from '../testing/summary.ts';
 import {
   compareWithBaseline,
   markRedefined,
@@ -16,23 +17,24 @@ import {
   type SuiteRun,
   toSkippedRun,
 } from '../workbench.ts';
-import type { PushedRun, RunTaskContext } from './outcome.ts';
+import { getTargetBranch, type PushedRun, type RunTaskContext } from './outcome.ts';
 
-const MENTIONS_TESTS = /\b(?:tests?|tested|specs?|suites?|pytest|jest|vitest|unittest)\b/i;
-const UNVERIFIED_NOTE = 'Any statements about tests are the coding agent’s own: mindmesh has not run the tests.';
+const UNVERIFIED = 'Any statements about tests are the coding agent’s own.';
+const NO_SANDBOX = formatUntested(`the node that published this change has no sandbox. ${UNVERIFIED}`);
+/** The error is for operators. */
+const FAILED = formatUntested(`they could not be started, and the node’s log has the cause. ${UNVERIFIED}`);
 /** Failing tests may be named anywhere in the output. */
 const TEST_LIMITS = { keepBytes: 262_144 };
 
 /**
  * Runs the repository's tests on the commit that a coding agent pushed, and on its target branch for comparison. If
- * this node cannot run them, returns a note that the agent's claims about tests are unverified; empty if it makes none.
+ * this node cannot run them, returns a note that the change is untested.
  */
 export async function verifyRun(outcome: PushedRun, context: RunTaskContext, parts: DevelopmentParts): Promise<string> {
-  const { lastPr, branch, task } = outcome;
-  const disclaimer = MENTIONS_TESTS.test(`${lastPr.title}\n${lastPr.body}`) ? UNVERIFIED_NOTE : '';
+  const { lastPr, branch } = outcome;
   const { workspaces } = parts;
-  // A change of documentation needs no tests.
-  if (workspaces === undefined || lastPr.sha === undefined || task.kind === 'docs') return disclaimer;
+  if (workspaces === undefined) return NO_SANDBOX;
+  await reportProgress(`${TESTING}.`, context, parts);
   const key = `${context.assignment.eventId} ${context.assignment.slot}`;
   const { repository } = context.event;
   const opened: Workspace[] = [];
@@ -48,7 +50,7 @@ export async function verifyRun(outcome: PushedRun, context: RunTaskContext, par
       forge: parts.forge,
       signal: context.signal,
     });
-    const before = await open({ key: `${key} before`, base: lastPr.base, setup });
+    const before = await open({ key: `${key} before`, base: getTargetBranch(outcome), setup });
     const after = await open({ key: `${key} after`, base: branch, baseSha: lastPr.sha, setup });
     return await testAndCompare(before, after, tests, context, parts);
   } catch (error) {
@@ -57,7 +59,7 @@ export async function verifyRun(outcome: PushedRun, context: RunTaskContext, par
       { repository, problem: errorMessage(error) },
       'cannot run the tests of a run; the change is published as untested',
     );
-    return disclaimer;
+    return FAILED;
   } finally {
     for (const workspace of opened) await workspace.close();
   }

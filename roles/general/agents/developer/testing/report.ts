@@ -65,6 +65,8 @@ export const TestReportSchema = z.object({
   notes: z.array(z.string()).optional(),
   /** What the output of a failed run says is missing from the sandbox, and how to fix that. */
   cause: z.string().optional(),
+  /** Why the sandbox could not run the command. Says nothing about the code, although `end` is `broken`. */
+  unavailable: z.string().optional(),
 });
 export type TestReport = z.infer<typeof TestReportSchema>;
 
@@ -81,6 +83,11 @@ const NO_TESTS =
 
 /** Evaluates a test run. It passes only with exit code 0 and at least one counted test, none of which failed. */
 export function evaluateTestRun(result: SandboxResult, redact: Redact): SuiteOutcome {
+  if (result.unavailable !== undefined) {
+    const unavailable = redact(result.unavailable);
+    // compat: 59284aba knows no other `end`, and shows `detail`.
+    return { report: { end: 'broken', detail: unavailable, unavailable }, output: '' };
+  }
   const go = parseGoOutput(result.output);
   const printed = go?.text ?? result.output;
   // Redact before truncating: a partial secret is not recognised.

@@ -1,6 +1,9 @@
+import { plural } from '../../../../../lib/plural.ts';
 import type { Redact } from '../../../../text/secrets/redact.ts';
 import { escapeCell, renderCode, renderInline } from '../../../markdown/outgoing.ts';
 import type { TestReport } from './report.ts';
+import { countNewSkips, hasRunMoreTests } from './skipped.ts';
+import { describeUnavailable } from './unavailable.ts';
 
 /** Results of one command, without the change and with it. */
 export interface TestRun {
@@ -10,14 +13,19 @@ export interface TestRun {
   readonly after: TestReport;
 }
 
-const NO_TESTS_NOTE =
-  '**No tests were run**: no test command was detected. Set `tests` in the repository’s `.mindmesh.yaml`.';
+const NO_TEST_COMMAND = 'no test command was detected. Set `tests` in the repository’s `.mindmesh.yaml`.';
 /** The only text that claims a pass, and only for what the table shows. */
 const PASSED_HEADLINE = 'These tests pass:';
 const AS_BEFORE_HEADLINE = '**Some tests fail.** All of them failed before this change too.';
 const WORSE_HEADLINE = '**Tests fail with this change.**';
 const PARTIAL_HEADLINE = '**Not everything that this change affects was tested.** The tests that ran pass:';
 const INCONCLUSIVE_HEADLINE = '**The test results are inconclusive.** Results by command:';
+const UNTESTED_HEADLINE = '**This change is untested**: no test ran.';
+
+/** Says that code is offered without a test run. @param why follows a colon */
+export function formatUntested(why: string): string {
+  return `**No tests were run**: ${why}`;
+}
 
 /**
  * Describes in a pull request which test commands ran, and their results.
@@ -29,17 +37,7 @@ export function formatTestResults(
   redact: Redact,
   isWorse = false,
 ): string {
-  if (runs.length === 0) return NO_TESTS_NOTE;
-  const ends = runs.map(({ after }) => after.end);
-  const isKnown = ends.every((end) => end === 'passed' || end === 'failed');
-  const failureHeadline = isWorse ? WORSE_HEADLINE : isKnown ? AS_BEFORE_HEADLINE : INCONCLUSIVE_HEADLINE;
-  const isPartial =
-    !isWorse && ends.includes('passed') && ends.every((end) => end === 'passed' || end === 'left' || end === 'none');
-  const headline = ends.every((end) => end === 'passed')
-    ? PASSED_HEADLINE
-    : isPartial
-      ? PARTIAL_HEADLINE
-      : failureHeadline;
+  if (runs.length === 0) return formatUntested(NO_TEST_COMMAND);
   const rows = runs.map(({ folder, command, before, after }) => {
     const where = folder === '' ? '' : ` in ${escapeCell(renderCode(folder, redact))}`;
     return `| ${escapeCell(renderCode(command, redact))}${where} | ${formatTestReport(before, redact)} | ${formatTestReport(after, redact)} |`;
@@ -52,16 +50,44 @@ export function formatTestResults(
   const causes = runs.flatMap(({ before, after }) => (before.cause === undefined ? [] : (after.cause ?? [])));
   const notes = runs.flatMap(({ after }) => (after.end === 'passed' ? [] : (after.notes ?? [])));
   const remarks = [...new Set([...causes, ...notes])].map((text) => `- ${renderInline(text, redact)}`).join('\n');
+  const unavailable = new Set(runs.flatMap(({ before, after }) => after.unavailable ?? before.unavailable ?? []));
   return [
-    headline,
+    formatHeadline(runs, isWorse),
     table,
+    ...[...unavailable].map((reason) => renderInline(describeUnavailable(reason), redact)),
     ...(reasons === '' ? [] : [`Problems during setup:\n\n${reasons}`]),
     ...(remarks === '' ? [] : [`About the test environment:\n\n${remarks}`]),
     ...(absent === '' ? [] : [`Packages that could not be installed: ${absent}.`]),
   ].join('\n\n');
 }
 
-export function formatTestReport({ end, counts, exitCode, detail, isPartial }: TestReport, redact: Redact): string {
+function formatHeadline(runs: readonly TestRun[], isWorse: boolean): string {
+  const headline = selectHeadline(runs, isWorse);
+  const skipped = countNewSkips(runs);
+  if (skipped === 0) return headline;
+  const fact = hasRunMoreTests(runs) ? 'Not every new test ran' : 'No new test ran';
+  const warning = `**${fact}**: this change has ${plural(skipped, 'more skipped test')} than its base.`;
+  return headline === PASSED_HEADLINE ? `${warning} The tests that ran pass:` : `${warning}\n\n${headline}`;
+}
+
+function selectHeadline(runs: readonly TestRun[], isWorse: boolean): string {
+  if (isWorse) return WORSE_HEADLINE;
+  const reports = runs.map(({ after }) => after);
+  const isPassed = ({ end }: TestReport) => end === 'passed';
+  if (reports.every(isPassed)) return PASSED_HEADLINE;
+  if (reports.every(hasNotRun)) return UNTESTED_HEADLINE;
+  const isOmitted = ({ end, unavailable }: TestReport) => end === 'left' || end === 'none' || unavailable !== undefined;
+  if (reports.some(isPassed) && reports.every((each) => isPassed(each) || isOmitted(each))) return PARTIAL_HEADLINE;
+  return reports.every(({ end }) => end === 'passed' || end === 'failed') ? AS_BEFORE_HEADLINE : INCONCLUSIVE_HEADLINE;
+}
+
+function hasNotRun({ end, counts }: TestReport): boolean {
+  return ['none', 'broken', 'missing', 'left'].includes(end) && (counts?.passed ?? 0) === 0;
+}
+
+export function formatTestReport(report: TestReport, redact: Redact): string {
+  const { end, counts, exitCode, detail, isPartial, unavailable } = report;
+  if (unavailable !== undefined) return '**could not be run**';
   const numbers = counts === undefined ? '' : `${isPartial === true ? 'at least ' : ''}${formatCounts(counts)}`;
   const suffix = numbers === '' ? '' : ` (${numbers})`;
   const why = detail === undefined ? '' : `: ${escapeCell(renderCode(detail, redact))}`;

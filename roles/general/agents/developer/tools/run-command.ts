@@ -4,12 +4,14 @@ import type { SandboxResult } from '../../../../ports/code/workspace.ts';
 import { stripTerminalCodes } from '../../../../text/terminal-codes.ts';
 import { defineTool } from '../../../tools/tool.ts';
 import { formatTextResult } from '../../../tools/tool-result.ts';
+import { SandboxUnavailableError } from '../testing/unavailable.ts';
 import type { WorkContext } from './work-context.ts';
 
 export const MAX_OUTPUT_CHARS = 12_000;
 /** Of each end of the output. Far more than is shown, so that no secret is split before it is masked. */
 const KEEP_BYTES = 65_536;
 const MAX_LIST_CHARS = 4_000;
+const NOT_RUN = 'The command could not be run. That says nothing about the code: continue without running commands.';
 
 export type CommandContext = Omit<WorkContext, 'hasSeen' | 'noteWritten'>;
 
@@ -30,12 +32,12 @@ export const RUN_COMMAND = defineTool({
   run: async ({ keepChanges, ...command }, context: WorkContext) => {
     const ran = await runCommand(command, keepChanges, context);
     if ('refusal' in ran) return ran;
-    if (!keepChanges) return { text: ran.text };
+    if (!keepChanges || ran.result.unavailable !== undefined) return { text: ran.text };
     return { text: `${ran.text}\n${await adoptChanges(ran.result, context)}`, wrote: true };
   },
 });
 
-/** `run_command` for agents that may not change files. */
+/** `run_command` for proofs, which may not change files. @throws SandboxUnavailableError */
 export const TRY_COMMAND = defineTool({
   access: 'read',
   description:
@@ -43,7 +45,9 @@ export const TRY_COMMAND = defineTool({
   arguments: CommandSchema,
   run: async (command, context: CommandContext) => {
     const ran = await runCommand(command, false, context);
-    return 'refusal' in ran ? ran : { text: ran.text };
+    if ('refusal' in ran) return ran;
+    if (ran.result.unavailable !== undefined) throw new SandboxUnavailableError(context.redact(ran.result.unavailable));
+    return { text: ran.text };
   },
 });
 
@@ -63,6 +67,8 @@ async function runCommand(
   const result = await workspace.run({ argv, ...where, ...limits, returnsChanges }, signal);
   // The command was killed by a shutdown, and runs again when the task continues.
   if (signal.aborted) throw shutdownError();
+  if (result.unavailable !== undefined)
+    return { text: formatTextResult('REASON', result.unavailable, redact, [NOT_RUN], MAX_OUTPUT_CHARS), result };
   const notes = result.exitCode === 0 ? [] : (result.notes ?? []);
   const output = stripTerminalCodes([result.output, ...notes].join('\n'));
   return { text: formatTextResult('OUTPUT', output, redact, [describeEnd(result)], MAX_OUTPUT_CHARS), result };

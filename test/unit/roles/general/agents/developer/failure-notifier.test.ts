@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { effectKey } from '../../../../../../protocols/effects/effects.ts';
 import { MeshError } from '../../../../../../protocols/errors.ts';
 import { buildSlotId } from '../../../../../../protocols/ids.ts';
 import { DevelopmentFailureNotifier } from '../../../../../../roles/general/agents/developer/failure-notifier.ts';
@@ -105,3 +106,21 @@ test('developer / unbuilt / while GitHub cannot be asked it waits, and a node th
   await runtime.advance(120_000);
   assert.equal(effects.done.length, 2, 'the effect itself knows that it was said');
 });
+
+for (const [code, text] of [
+  ['model-nonsense', /could not be implemented automatically/],
+  ['session-cancelled', /The work on this issue was cancelled/],
+  ['approval-wanted', /The work on this issue was cancelled/],
+] as const) {
+  test(`developer / unbuilt / the progress comment is replaced after ${code}`, async () => {
+    const { effects, giveUp, replica, runtime } = await failedDevelopment(code);
+    const key = effectKey(EVENT_ID, slot, 'unbuilt');
+    const progress = { eventId: EVENT_ID, slot, key, kind: 'comment', target: {} };
+    await replica.append({ v: 1, type: 'intended', at: runtime.wall(), ...progress });
+    if (code === 'session-cancelled') await replica.append(records.droppedRecord(1, { slot }));
+    await giveUp();
+    const [said, ...more] = effects.done;
+    assert.deepEqual([said?.key, said?.isStanding, typeof said?.says, more], [key, true, 'string', []]);
+    assert.match(String(said?.body), text);
+  });
+}

@@ -547,3 +547,18 @@ suite('developer / proof / environment', () => {
     assert.ok(runs.every(({ command }) => command?.startsWith('node --test ')));
   });
 });
+
+test('developer / proof / ends as not run, with the whole reason, at any command that the sandbox cannot run', async () => {
+  const unavailable = `the image cannot be pulled${', and so on'.repeat(50)}. Set \`image\`.`;
+  const result = { exitCode: null, unavailable };
+  const expected = ['not-run', `The tests could not be run: ${unavailable}`];
+  const { proof: reproduced, runs } = await proveWith(script());
+  assert.equal(reproduced.result, 'reproduced');
+  for (const at of runs.keys()) {
+    const { proof, requests } = await proveWith(replacing({ [at]: result }));
+    assert.deepEqual([proof.result, proof.reason, requests.length], [...expected, 1], `run ${at}`);
+  }
+  const calls = [{ id: 'call', name: 'run_command', arguments: '{"command":"npm test"}' }];
+  const { proof } = await proveWith(() => result, { turns: [{ text: '', calls }] });
+  assert.deepEqual([proof.result, proof.reason], expected);
+});

@@ -46,6 +46,9 @@ const LEFT: LastPr = {
   body: 'Closes #5. Ask @ada.',
 };
 
+const UNTESTED =
+  '**No tests were run**: the node that published this change has no sandbox. Any statements about tests are the coding agent’s own.';
+
 const OPEN: ForgePullRequest = {
   repository: 'acme/trader',
   number: 12,
@@ -109,7 +112,7 @@ suite('general / coding run', () => {
     const [done] = await recorded(node, 'done');
     assert.ok(done?.type === 'done');
     assert.deepEqual([done.result.engine, done.result.agent, done.result.model], ['model', 'claude', 'opus']);
-    const text = `Closes issue 5. Ask ada.\n\nWritten by a coding agent for \`${EVENT.id}\`.`;
+    const text = `Closes issue 5. Ask ada.\n\n${UNTESTED}\n\nWritten by a coding agent for \`${EVENT.id}\`.`;
     assert.deepEqual(
       world.items.map(({ body }) => body),
       [{ title: 'Trade on Sundays', text, draft: true }],
@@ -120,15 +123,19 @@ suite('general / coding run', () => {
     assert.deepEqual(intended, [where], 'where it goes was decided before the agent began');
   });
 
-  test('statements of the agent about tests are marked as its own', async () => {
+  test('a change whose tests cannot be started is published as untested', async () => {
     const world = new OutsideWorld();
-    const node = await working({ adapters: { 'pull-request': world.exact() } });
+    const workshop = { workspaces: { open: () => Promise.reject(new Error('no clone')) } };
+    const node = await working({ adapters: { 'pull-request': world.exact() }, workshop });
     await offered(node);
     await until('it waits', () => isWaiting(node));
     await ended(node, { left: { ...LEFT, body: 'All 41 tests pass.' } });
     await until('it is done', async () => (await recorded(node, 'done')).length > 0);
     const [pull] = world.items.map(({ body }) => PullRequestBodySchema.parse(body));
-    assert.match(pull?.text ?? '', /^All 41 tests pass\.\n\nAny statements about tests are the coding agent’s own/);
+    assert.match(
+      pull?.text ?? '',
+      /^All 41 tests pass\.\n\n\*\*No tests were run\*\*: they could not be started.* agent’s own/,
+    );
   });
 
   test('a second run of a task continues the open pull request of its branch: GitHub would refuse another', async () => {
@@ -142,6 +149,7 @@ suite('general / coding run', () => {
     await until('it is done', async () => (await recorded(node, 'done')).length > 0);
     const effects = (await recorded(node, 'intended')).map((record) => record.type === 'intended' && record.kind);
     assert.deepEqual(effects, ['comment']);
+    assert.ok(String(world.items[0]?.body).includes(UNTESTED));
     const [done] = await recorded(node, 'done');
     assert.ok(done?.type === 'done');
     assert.match(done.result.answer.summary, /Updated #12 with commit ccccccc/);

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { effectKey } from '../../../../../../../protocols/effects/effects.ts';
-import { withMarker } from '../../../../../../../protocols/effects/marker.ts';
+import { parseHops, withMarker } from '../../../../../../../protocols/effects/marker.ts';
+import { MeshError } from '../../../../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../../../../protocols/events/event.ts';
 import { buildEventId, buildSlotId } from '../../../../../../../protocols/ids.ts';
 import type { RunRequestedRecord } from '../../../../../../../protocols/records/run-records.ts';
@@ -10,6 +11,7 @@ import type { RunSource } from '../../../../../../../protocols/work/run.ts';
 import { Inbox } from '../../../../../../../roles/general/tasks/inbox.ts';
 import { computeEventTextHash } from '../../../../../../../roles/policy/development.ts';
 import { REPAIR_TYPE } from '../../../../../../../roles/policy/repair.ts';
+import type { EffectAdapters } from '../../../../../../../roles/ports/effects.ts';
 import type { Forge, ForgePullRequest } from '../../../../../../../roles/ports/forge/forge.ts';
 import { PULL_REQUEST_EFFECT } from '../../../../../../../roles/replica/tables/developed-pulls.ts';
 import { approvalRecord, codeGenerationRecord } from '../../../../../../fakes/agent-records.ts';
@@ -82,14 +84,19 @@ suite('general / events that become runs', () => {
   const developer = 'developer-general';
 
   /** The owner of the issue has decided that it is built; perhaps somebody has approved it. */
-  async function ready({ isApproved = true, answers = [] as string[], fields = {} as Partial<MeshEvent> } = {}) {
+  async function ready({
+    isApproved = true,
+    answers = [] as string[],
+    fields = {} as Partial<MeshEvent>,
+    more = {} as EffectAdapters,
+  } = {}) {
     const issues = new IssueWorld(ISSUE);
     for (const answer of answers) issues.says('ada', answer);
     const world = new OutsideWorld();
     const descriptions = new OutsideWorld();
     const adapters = { ...issues.adapters(), 'pull-request': world.exact(), description: descriptions.exact() };
     const forge: Forge = Object.assign(issues.forge(), { pullRequest: async () => EARLIER });
-    const node = await working(developer, 'issues', { forge, adapters });
+    const node = await working(developer, 'issues', { forge, adapters: { ...adapters, ...more } });
     const event: MeshEvent = { ...issues.labeled('ready-for-dev'), ...fields };
     const { subject, id: eventId } = event;
     const textHash = computeEventTextHash(event) ?? '';
@@ -109,6 +116,37 @@ suite('general / events that become runs', () => {
     await until('it is done', async () => (await all()).some(({ type }) => type === 'done'));
     return (await all()).flatMap((record) => (record.type === 'code-generation' ? [record] : []));
   }
+
+  test('one comment on the issue shows the wait for the agent, and then names the draft', async () => {
+    const { node, event, issues } = await ready();
+    const listTexts = () => issues.ofAgents.map(({ body }) => body.split('\n\n')[1]);
+    await requestOf(node, developer, event);
+    assert.deepEqual(listTexts(), ['Waiting for a coding agent.']);
+    await ended(node, event);
+    assert.deepEqual(listTexts(), ['Opened the draft pull request #1.']);
+    assert.equal(parseHops(issues.ofAgents[0]?.body ?? ''), 1, 'the text of an agent starts no general');
+  });
+
+  test('a retry that succeeds replaces the comment about the failure', async () => {
+    const { node, event, issues } = await ready();
+    const marker = { hops: 1, key: effectKey(event.id, buildSlotId(developer), 'unbuilt') };
+    issues.says('mesh-bot', withMarker('This issue could not be implemented automatically.', marker));
+    await requestOf(node, developer, event);
+    await ended(node, event);
+    assert.deepEqual(
+      issues.ofAgents.map(({ body }) => body),
+      [withMarker('### Developer\n\nOpened the draft pull request #1.', marker)],
+    );
+  });
+
+  test('a progress comment that the forge rejects does not fail the work', async () => {
+    const refusal = new MeshError('github-forbidden', { request: 'POST comments', problem: 'locked' });
+    const comment = { ...new OutsideWorld().adapter(), write: () => Promise.reject(refusal) };
+    const { node, event, world } = await ready({ more: { comment } });
+    await requestOf(node, developer, event);
+    await ended(node, event);
+    assert.equal(world.items.length, 1);
+  });
 
   test('an approved issue is built by a code run, whose pull request closes it and is followed', async () => {
     const { node, event, world } = await ready({ fields: { authorassociation: 'NONE' } });
@@ -146,8 +184,9 @@ suite('general / events that become runs', () => {
     assert.deepEqual([request.task.spec.continueSession, request.task.spec.contextVersion], [true, 2]);
     const last = (await ended(node, event)).at(-1);
     assert.deepEqual([last?.generationId, last?.textHash], [KEY, computeEventTextHash(event)]);
-    assert.deepEqual([world.items, issues.ofAgents.length], [[], 1]);
-    assert.match(issues.ofAgents[0]?.body ?? '', /In `bbbbbbb`:\n\nThere is one\./);
+    assert.deepEqual([world.items, issues.ofAgents.length], [[], 2]);
+    assert.match(issues.ofAgents[0]?.body ?? '', /The result is in pull request #1\./);
+    assert.match(issues.ofAgents[1]?.body ?? '', /In `bbbbbbb`:\n\nThere is one\./);
   });
 
   /** The open pull request of a run, with a failed check and a conflict. */
