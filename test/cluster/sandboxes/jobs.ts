@@ -9,37 +9,41 @@ import { DAEMON_IMAGE } from '../../../scripts/images/daemon-image.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { configOf } from '../../unit/daemon/config/loading.ts';
 import { giveDaemonImage } from '../daemon-pods.ts';
-import { type Namespace, openNamespace } from '../namespace.ts';
+import { openNamespace } from '../namespace.ts';
 
-/** A namespace with the shipped objects, and sandboxes in it that have only the shipped Role. */
-export function useSandboxNamespace() {
-  const state = {} as { namespace: Namespace; client: KubeClient; jobs: Awaited<ReturnType<typeof loadDefaults>> };
-  const loadDefaults = async () => (await configOf({ yaml: '' })).config.sandbox.jobs;
-  before(async () => {
-    await giveDaemonImage();
-    const namespace = await openNamespace();
-    await namespace.kubectl('create', 'serviceaccount', 'general');
-    const account = { name: 'general', namespace: namespace.name };
-    for (const object of buildSandboxObjects({ namespace: namespace.name, account })) await namespace.apply(object);
-    const who = `--as=system:serviceaccount:${namespace.name}:general`;
-    await waitFor('the role to count', () => namespace.kubectl('auth', 'can-i', 'create', 'jobs', who), 60_000);
-    const config = new KubeConfig();
-    config.loadFromOptions({
-      clusters: [{ ...findCluster().getCurrentCluster(), name: 'test' }],
-      users: [{ name: 'general', token: (await namespace.kubectl('create', 'token', 'general')).trim() }],
-      contexts: [{ name: 'test', cluster: 'test', user: 'general' }],
-      currentContext: 'test',
-    });
-    Object.assign(state, { namespace, jobs: await loadDefaults() });
-    state.client = new KubeClient({ namespace: namespace.name }, { config });
+/** Opens a namespace with the shipped objects, for sandboxes that have only the shipped Role. */
+export async function openSandboxNamespace() {
+  await giveDaemonImage();
+  const namespace = await openNamespace();
+  await namespace.kubectl('create', 'serviceaccount', 'general');
+  const account = { name: 'general', namespace: namespace.name };
+  for (const object of buildSandboxObjects({ namespace: namespace.name, account })) await namespace.apply(object);
+  const who = `--as=system:serviceaccount:${namespace.name}:general`;
+  await waitFor('the role to count', () => namespace.kubectl('auth', 'can-i', 'create', 'jobs', who), 60_000);
+  const config = new KubeConfig();
+  config.loadFromOptions({
+    clusters: [{ ...findCluster().getCurrentCluster(), name: 'test' }],
+    users: [{ name: 'general', token: (await namespace.kubectl('create', 'token', 'general')).trim() }],
+    contexts: [{ name: 'test', cluster: 'test', user: 'general' }],
+    currentContext: 'test',
   });
-  after(() => state.namespace.close());
+  const client = new KubeClient({ namespace: namespace.name }, { config });
+  const jobs = { ...(await configOf({ yaml: '' })).config.sandbox.jobs, helperImage: DAEMON_IMAGE };
   return {
-    state,
+    namespace,
+    client,
     create(options: Partial<JobSandboxesOptions> = {}, settings: object = {}): JobSandboxes {
-      const jobs = { ...state.jobs, helperImage: DAEMON_IMAGE };
-      const pods = new KubeSandboxPods({ ...jobs, ...settings }, state);
+      const pods = new KubeSandboxPods({ ...jobs, ...settings }, { client });
       return new JobSandboxes({ ...jobs, cores: 2, checksIsolation: true, ...options }, { pods });
     },
   };
+}
+
+/** Keeps such a namespace for the tests of a file. */
+export function useSandboxNamespace() {
+  const state = {} as Awaited<ReturnType<typeof openSandboxNamespace>>;
+  before(async () => void Object.assign(state, await openSandboxNamespace()));
+  after(() => state.namespace.close());
+  const create: typeof state.create = (...args) => state.create(...args);
+  return { state, create };
 }
