@@ -69,9 +69,9 @@ for (const [what, { turns, cause, told }] of Object.entries(ENDINGS)) {
       const { result } = await developWith(new ScriptedModel(...turns), world);
       assert.deepEqual([world.pulls, world.git('branch', '--format=%(refname:short)')], [[], 'main']);
       assert.deepEqual(result.incomplete, { state: 'not-done', cause });
-      assert.equal(world.issues.ofAgents.length, 1);
-      assert.match(world.issues.ofAgents[0]?.body ?? '', told);
-      assert.doesNotMatch(world.issues.ofAgents[0]?.body ?? '', /[^`]@octocat/);
+      assert.equal(world.issues.ofAgents.length, 2, 'the progress, and a new comment, of which the forge notifies');
+      assert.match(world.issues.ofAgents[1]?.body ?? '', told);
+      assert.doesNotMatch(world.issues.ofAgents[1]?.body ?? '', /[^`]@octocat/);
     });
   });
 }
@@ -98,7 +98,7 @@ test('host / developer / a decline is posted once, wherever the node is killed',
     record += 1;
     await withWorld(async (world) => {
       hasDied = await developWithKill(new ScriptedModel(planning({ decline: ELSEWHERE })), record, world);
-      assert.deepEqual([world.issues.ofAgents.length, world.pulls], [1, []], `killed after record ${record}`);
+      assert.deepEqual([world.issues.ofAgents.length, world.pulls], [2, []], `killed after record ${record}`);
     });
   }
   assert.ok(record > 4, `only ${record} records`);

@@ -71,7 +71,8 @@ test('host / developer / a change that never passes the tests leads to no pull r
     await finished(node);
     assert.deepEqual(model.asked, ['plan', 'write', 'mend', 'mend', 'mend']);
     assert.deepEqual([pulls.length, git('branch', '--format=%(refname:short)')], [0, 'main']);
-    const said = issues.ofAgents.map(({ body }) => body);
+    const [progress = '', ...said] = issues.ofAgents.map(({ body }) => body);
+    assert.match(progress, /Stopped\. The reason is below/);
     assert.equal(said.length, 1);
     assert.match(
       said[0] ?? '',
@@ -119,7 +120,8 @@ test('host / developer / a change that is too long for one answer is requested o
     const node = await building({ event, boot }, disk);
     await finished(node);
     assert.deepEqual([model.asked, pulls.length], [['plan', 'write'], 0]);
-    const said = issues.ofAgents.map(({ body }) => body);
+    const [progress = '', ...said] = issues.ofAgents.map(({ body }) => body);
+    assert.match(progress, /Stopped\. The reason is below/);
     assert.equal(said.length, 1);
     assert.match(
       said[0] ?? '',
@@ -150,7 +152,7 @@ test('host / developer / the time budget covers the whole development, and the a
     await finished(node);
     assert.deepEqual([asked, pulls.length], [['plan', 'change'], 0]);
     assert.match(
-      issues.ofAgents[0]?.body ?? '',
+      issues.ofAgents[1]?.body ?? '',
       /No pull request was opened: the change is too large to implement at once/,
     );
   });

@@ -107,7 +107,7 @@ test('chart / released / values of 78c75dc7 that allow too much keep their meani
 
 test('chart / released / an upgrade grants no permission, also where a sandbox or pull requests were enabled', () => {
   const listRights = (objects: readonly Manifest[]) =>
-    objects.flatMap((object) => {
+    objects.flatMap((object): object[] => {
       if (/Role|ServiceAccount/.test(object.kind)) return [{ ...object, metadata: refOf(object) }];
       if (!isWorkload(object)) return [];
       const { serviceAccountName, automountServiceAccountToken } = object.spec.template.spec;

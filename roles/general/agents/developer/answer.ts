@@ -13,7 +13,6 @@ import { resolveManifest } from '../../prompts/manifests.ts';
 import type { Analysis } from '../../workflow/analysis.ts';
 import { isWait, type Wait } from '../../workflow/waits.ts';
 import { describeChanges, findNewDescription, formatCommitMessage } from './names.ts';
-import { asProgress } from './progress.ts';
 import { type AssignedTask, buildCommit, type ChangeSet, collectPaths, type PublishParts } from './publish.ts';
 import { updateDescription } from './pull/description.ts';
 import { type AskedPlaces, type PullAnswer, placeAnswer, toAskedPlaces } from './pull/places.ts';
@@ -83,11 +82,8 @@ export interface DeveloperReply {
   readonly by: Attribution;
   /** Deduplicates a notice that several tasks may post. */
   readonly key?: EffectKey;
-  /**
-   * The text ends a build: it replaces the progress, and agents that read the issue later see it before the replies to
-   * it.
-   */
-  readonly endsBuild?: boolean;
+  /** Agents that read the issue later see the text before the replies to it. */
+  readonly isQuestion?: boolean;
 }
 
 /** Replies once in each thread that has a request, and once on the pull request itself. */
@@ -121,7 +117,7 @@ export async function postAnswer(
 
 /** Posts one comment per task. Returns a wait while an approval that the manifest requires is pending. */
 export async function postReply(
-  { text, number, by, key, endsBuild }: DeveloperReply,
+  { text, number, by, key, isQuestion }: DeveloperReply,
   work: AssignedTask,
   parts: PublishParts,
 ): Promise<Wait | undefined> {
@@ -133,7 +129,7 @@ export async function postReply(
   const blocks = renderBlocks(text, redact);
   const body = joinBlocks([
     formatHeading(signature),
-    endsBuild ? markQuestion(blocks) : blocks,
+    isQuestion ? markQuestion(blocks) : blocks,
     formatFooter(by, signature),
   ]);
   const target = {
@@ -142,8 +138,7 @@ export async function postReply(
     ...(key === undefined && { since: locateEvent(event).since }),
   };
   const comment = { name: 'answer', kind: 'comment', target, body, hops: event.hops + 1, key } as const;
-  const planned = endsBuild ? { ...comment, ...asProgress(work.assignment, body) } : comment;
-  const refused = await performPlan([planned], createStepContext(work, parts));
+  const refused = await performPlan([comment], createStepContext(work, parts));
   return isWait(refused) ? refused : undefined;
 }
 

@@ -7,6 +7,7 @@ import type { StepResult } from '../../workflow/workflow.ts';
 import { postReply } from './answer.ts';
 import type { Decline } from './form.ts';
 import { sanitizeDescription } from './names.ts';
+import { reportSkip } from './progress.ts';
 import { type AssignedTask, buildGeneration, type PublishParts } from './publish.ts';
 import type { DeveloperState } from './state.ts';
 
@@ -81,8 +82,10 @@ export async function giveUp(
   }
   const text = `No pull request was opened: ${what} ${way === undefined ? 'Implement' : `${way.issue}, or implement`} it manually.${said}`;
   const by = { engine: 'model', model: state.model } as const;
-  const wait = await postReply({ text, number: state.issue.number, by, endsBuild: true }, work, parts);
+  const wait = await postReply({ text, number: state.issue.number, by, isQuestion: true }, work, parts);
   if (wait !== undefined) return wait;
+  // The reason has its own comment, because forges notify nobody of an edit.
+  await reportSkip('Stopped. The reason is below.', work, parts);
   await recordGeneration(buildGeneration(state, work, 'failed', parts), work.assignment, parts);
   return { end: toDeveloperAnalysis(ended, `No pull request: ${why}`, 0.2) };
 }

@@ -44,14 +44,16 @@ export async function verifyRun(outcome: PushedRun, context: RunTaskContext, par
     return workspace;
   };
   try {
-    const { setup, tests } = await loadRepositorySettings({
+    const { setup, image, services, tests } = await loadRepositorySettings({
       repository,
       branch: locateEvent(context.event).branch,
       forge: parts.forge,
       signal: context.signal,
     });
-    const before = await open({ key: `${key} before`, base: getTargetBranch(outcome), setup });
-    const after = await open({ key: `${key} after`, base: branch, baseSha: lastPr.sha, setup });
+    const [environment, ref] = [{ setup, image, services }, getTargetBranch(outcome)];
+    const before = await open({ ...environment, key: `${key} before`, base: ref });
+    const target = { ref, sha: before.baseSha };
+    const after = await open({ ...environment, key: `${key} after`, base: branch, baseSha: lastPr.sha, target });
     return await testAndCompare(before, after, tests, context, parts);
   } catch (error) {
     context.signal.throwIfAborted();

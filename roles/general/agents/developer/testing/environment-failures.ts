@@ -42,7 +42,7 @@ const RULES: readonly Rule[] = [
       /: Connection refused\b|\] Connection refused\b|\bConnectionRefused(?:Error)?[:,]|\bcode: ['"](?:ECONNREFUSED|ConnectionRefused)['"]/,
     ],
     describe: (address = 'a service') =>
-      `The connection to ${address} was refused. Start the service in the \`tests\` command of \`.mindmesh.yaml\`: processes of \`setup\` end before the tests start.`,
+      `The connection to ${address} was refused. In \`.mindmesh.yaml\`, add the service to \`services\` (in Kubernetes), or start it in the \`tests\` command: processes of \`setup\` end before the tests start.`,
   },
   {
     kind: 'git',
@@ -72,7 +72,7 @@ const RULES: readonly Rule[] = [
       /\bCannot run program "([\w@./+-]+)"/,
     ],
     describe: (name) =>
-      `The program ${name} is missing. Install it below /usr on this machine, or with \`setup\` in \`.mindmesh.yaml\`.`,
+      `The program ${name} is missing. Install it with \`setup\` in \`.mindmesh.yaml\`, in the \`image\` (in Kubernetes), or below /usr (on a server).`,
   },
   {
     kind: 'file',
