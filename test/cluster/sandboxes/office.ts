@@ -51,8 +51,17 @@ export async function openOffice() {
     async approveIssue(name: string, files: Files, tests: Files): Promise<void> {
       const title = `Extend ${name}`;
       const toEdits = (texts: Files) => Object.entries(texts).map(([path, code]) => ({ path, code, edits: [] }));
+      const toPlan = (texts: Files) => Object.keys(texts).map((path) => ({ path, action: 'create', what: title }));
+      const developer = {
+        systemMessage: 'You write code and its tests for an issue',
+        predicate: hasBeenTold(new RegExp(title)),
+      };
       script(
-        { systemMessage: 'You write code and its tests for an issue', predicate: hasBeenTold(new RegExp(title)) },
+        { ...developer, userMessage: /Plan the change:/ },
+        { summary: title, kind: 'feature', wants: [], files: toPlan(files), tests: toPlan(tests), confidence: 0.9 },
+      );
+      script(
+        { ...developer, userMessage: /Write the change and its tests/ },
         { files: toEdits(files), tests: toEdits(tests), remove: [], commitMessage: title, notes: '', confidence: 0.9 },
       );
       await forge.owner.request(`POST /repos/acme/${name}/issues`, { title, body: 'We need one more function.' });
