@@ -27,7 +27,7 @@ export function readCollected(
 }
 
 /** Reads the output of `COLLECT_CHANGES`; undefined if it is incomplete. Its paths are untrusted. */
-export function parseChanges(output: string): CommandChanges | undefined {
+function parseChanges(output: string): CommandChanges | undefined {
   const fields = output.split('\0');
   if (fields.pop() !== END || fields.length % 2 !== 0) return undefined;
   const files: CommandChanges['files'][number][] = [];

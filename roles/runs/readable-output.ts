@@ -1,4 +1,5 @@
 import { plural } from '../../lib/plural.ts';
+import { truncate } from '../../lib/truncate.ts';
 import type { Redact } from '../text/secrets/redact.ts';
 import type { AgentAction } from './agent-actions.ts';
 import { AgentOutput } from './agent-output.ts';
@@ -40,7 +41,7 @@ function createActionFormatter(redact: Redact): (action: AgentAction) => string[
     const command = redact(action.command ?? '')
       .trim()
       .replace(/\r?\n/g, '\\n');
-    const shown = command.length > MAX_COMMAND_CHARS ? `${command.slice(0, MAX_COMMAND_CHARS)}…` : command;
+    const shown = truncate(command, MAX_COMMAND_CHARS);
     const label = shown === '' ? action.tool : `${action.tool}: ${shown}`;
     calls.set(action.id, label);
     return [`-> ${label}`];

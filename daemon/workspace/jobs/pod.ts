@@ -119,7 +119,7 @@ export class Pod {
   async pack(file: string, onArchive: (chunk: Buffer) => void): Promise<void> {
     const name = toStoredName(file);
     this.#stored.delete(name);
-    // Like bubblewrap, goes on without the files that the repository's code has made unreadable.
+    // Like bubblewrap, continues without the files that the repository's code has made unreadable.
     await this.runHelper(`${PACK} 2>/dev/null | tee ${STORE_DIR}/${name}`, { onOutput: onArchive });
     this.#stored.set(name, await readVersion(file));
   }

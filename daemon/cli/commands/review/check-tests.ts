@@ -17,7 +17,7 @@ const REVIEW_OPTIONS = ['staged', 'base', 'prove', 'post', 'fail-on', 'require-m
 
 export const runTestCheck: CommandHandler = async (args, terminal) => {
   const [operand, format = 'table'] = [getString(args, 'url'), getString(args, 'output')];
-  const [url, path] = /^https?:\/\//.test(operand ?? '') ? (operand?.split('#') ?? []) : [];
+  const [url, path] = /^(https?:\/\/[^#]*)(?:#(.*))?/.exec(operand ?? '')?.slice(1) ?? [];
   const refused = url === undefined ? [...REVIEW_OPTIONS, 'head'] : REVIEW_OPTIONS;
   const other = refused.find((name) => args[name] !== false && getList(args, name).length > 0);
   if (other !== undefined) throw usageError(`--check-tests cannot be combined with --${other}`);
