@@ -1,4 +1,4 @@
-import { type ChatCompletionRequest, LLMock } from '@copilotkit/aimock';
+import { type ChatCompletionRequest, getTextContent, LLMock } from '@copilotkit/aimock';
 import { scriptCheck } from '../fakes/findings-check.ts';
 import { ANSWER, changeFor, REVIEWS } from './issue-story.ts';
 
@@ -42,7 +42,7 @@ export async function scriptedGenerals(names: readonly string[] = []): Promise<L
 /** Matches all user messages of a conversation, whereas `userMessage` matches only the last. */
 export function hasBeenTold(pattern: RegExp): (request: ChatCompletionRequest) => boolean {
   return ({ messages }) =>
-    pattern.test(messages.flatMap(({ role, content }) => (role === 'user' ? [content] : [])).join('\n'));
+    pattern.test(messages.flatMap(({ role, content }) => (role === 'user' ? [getTextContent(content)] : [])).join('\n'));
 }
 
 /**

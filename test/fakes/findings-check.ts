@@ -1,4 +1,4 @@
-import type { LLMock } from '@copilotkit/aimock';
+import { getTextContent, type LLMock } from '@copilotkit/aimock';
 
 export interface ShownFinding {
   readonly id: string;
@@ -23,7 +23,8 @@ export function answerCheck(prompt: string, decide: Decide = () => undefined) {
 
 /** Makes a model answer checks of findings. The first fixture that matches counts, so call this first. */
 export function scriptCheck(model: LLMock, decide?: Decide): void {
-  model.on({ userMessage: CHECK_PROMPT }, ({ messages }) => ({
-    content: JSON.stringify(answerCheck(String(messages.find(({ role }) => role === 'user')?.content), decide)),
-  }));
+  model.on({ userMessage: CHECK_PROMPT }, ({ messages }) => {
+    const prompt = getTextContent(messages.find(({ role }) => role === 'user')?.content ?? null);
+    return { content: JSON.stringify(answerCheck(prompt ?? '', decide)) };
+  });
 }
