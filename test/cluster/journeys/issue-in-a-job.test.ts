@@ -12,6 +12,7 @@ import { DAEMON_IMAGE } from '../../../scripts/images/daemon-image.ts';
 import { LANGUAGE_IMAGES, nodeImage } from '../../../scripts/images/language-images.ts';
 import { writeChart } from '../../../scripts/packages/kubernetes.ts';
 import { installHelm } from '../../../scripts/packages/programs.ts';
+import { hasBeenTold } from '../../e2e/scripted-generals.ts';
 import { startRegistry } from '../../host/package-sources.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { giveDaemonImage } from '../daemon-pods.ts';
@@ -164,10 +165,7 @@ describe('cluster / journeys / an issue in a Job', () => {
 
   test('a finding is proved in the image of the default branch, whatever the pull request asks for', async () => {
     const review = { summary: 'Simplifies shares.', findings: [FINDING], recommendations: [], confidence: 0.9 };
-    office.script(
-      { userMessage: /^Event of kind pr_created.*Simplify shares.*\nYou are code-review-general/s },
-      review,
-    );
+    office.script({ userMessage: /^You are code-review-general/, predicate: hasBeenTold(/Simplify shares/) }, review);
     const test = { path: 'test/odd.test.js', name: 'share', code: toTest('share', 'assert.equal(share(9), 4);') };
     office.script(
       { systemMessage: 'You check one finding of a code review by writing one test.' },
