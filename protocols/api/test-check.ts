@@ -1,6 +1,6 @@
 /** The result of `mindmesh review --check-tests`. */
 export interface TestCheckView {
-  /** `inconclusive`: there is no test, or those that ran are skipped or merely fail. Only `not-run` prevents proofs. */
+  /** `inconclusive`: no test ran and passed, or the settings have a mistake. Only `not-run` prevents proofs. */
   readonly result: 'works' | 'inconclusive' | 'not-run';
   /** The cause, and the setting that fixes it. Empty if the test works. */
   readonly reason: string;
@@ -21,7 +21,7 @@ interface CheckedTest {
   readonly command: string;
   /** Where the command ran, relative to the repository. Empty for its root. */
   readonly directory: string;
-  /** False if the command runs the whole suite. */
+  /** False if the command runs as configured, which may leave out the file. */
   readonly isNarrowed: boolean;
   readonly counts?: { readonly passed: number; readonly failed: number; readonly skipped: number };
   /** The end of the output. */

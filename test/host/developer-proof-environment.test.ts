@@ -150,6 +150,15 @@ test(
     assert.deepEqual([fixed.code, result, ran?.isNarrowed], [0, 'works', true], fixed.out);
     assert.match(notes.join(), /uncommitted settings/);
 
+    rig.write({ '.mindmesh.yaml': 'imag: ruby\ntests: sh start-db.sh && npm test\n' });
+    const mistaken = await check();
+    assert.equal(mistaken.code, 6, mistaken.out);
+    assert.match(mistaken.out, /Inconclusive: .*defaults replaced/);
+
+    rig.write({ '.mindmesh.yaml': 'tests: sh other.sh\n', 'other.sh': 'node --test other.js', 'other.js': '' });
+    const other = (await check('half.js')).out.replaceAll(/\s+/g, ' ');
+    assert.match(other, /^File: half\.js Command: .*Works: .*unknown whether the command includes half\.test\.js/);
+
     rig.git('rm', '-q', 'half.test.js');
     const codes = [
       await check('half.js'),

@@ -5,8 +5,8 @@ import { textWidth, wrapHanging } from '../output/wrap.ts';
 import { toVisibleCode } from './review-proof.ts';
 
 const LABELS = { works: 'Works', inconclusive: 'Inconclusive', 'not-run': 'Could not be run' } as const;
-const WHOLE_SUITE_NOTE =
-  'The command runs the whole suite, and a proof repeats it at least six times. If that is slow, set `tests` in `.mindmesh.yaml` to a command that calls the test runner directly.';
+const NOT_NARROWED_NOTE =
+  'The command could not be narrowed to one test file, and a proof repeats it at least six times. To narrow it, pass `$MINDMESH_TEST_FILE` to the test runner in `tests` of `.mindmesh.yaml`.';
 const LABEL_WIDTH = 9;
 /** Without `-o wide`. */
 const OUTPUT_LINES = 20;
@@ -20,14 +20,19 @@ export const testCheckRendering: Rendering<TestCheckView> = {
       text ? [`${`${label}:`.padEnd(LABEL_WIDTH)}${sanitize(text)}`] : [];
     const output = test && (wide || result !== 'works') ? test.output.split('\n').slice(wide ? 0 : -OUTPUT_LINES) : [];
     const passed = `${test?.counts?.passed} of ${(test?.counts?.passed ?? 0) + (test?.counts?.failed ?? 0)} passed.`;
-    const next = result === 'inconclusive' ? ' Proofs are tried anyway.' : '';
+    const isWhole = test?.isNarrowed === false;
+    const next = {
+      works: isWhole ? ` It is unknown whether the command includes ${test.path}.` : '',
+      inconclusive: ' Proofs are tried anyway.',
+      'not-run': '',
+    }[result];
     const colour = { works: paint.green, inconclusive: paint.yellow, 'not-run': paint.red }[result];
     const lines = [
       ...field('File', file),
-      ...field('Test', test && [test.path, test.name].filter(Boolean).join(', ')),
+      ...field('Test', test?.isNarrowed ? [test.path, test.name].filter(Boolean).join(', ') : undefined),
       ...field('Command', test && `${test.directory && `cd ${test.directory} && `}${test.command}`),
       ...field('Runtime', runtime),
-      ...[...notes, ...(test?.isNarrowed === false ? [WHOLE_SUITE_NOTE] : [])].flatMap((note) =>
+      ...[...notes, ...(isWhole ? [NOT_NARROWED_NOTE] : [])].flatMap((note) =>
         wrapHanging('Note:'.padEnd(LABEL_WIDTH), sanitize(note), width),
       ),
       ...(output.length > 0 ? ['Output:', ...output.map((line) => paint.dim(`  ${toVisibleCode(line)}`))] : []),

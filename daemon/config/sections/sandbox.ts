@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import packageJson from '../../../package.json' with { type: 'json' };
+import { RESTRICTIONS } from '../../../protocols/settings/off.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
 import { duration } from '../../../protocols/settings/values.ts';
 import type { Section } from '../section.ts';
@@ -25,9 +26,8 @@ const jobs = z
       .describe('Image of mindmesh’s nodes, which copies the files beside the repository’s image.'),
     images: listOf(z.string().regex(/^[\w*][\w.:/@*-]*$/, 'is not a pattern like postgres or ghcr.io/acme/*'))
       .default(['docker.io/library/*'])
-      .describe(
-        'Images that tests and services may use, with `*` for any part. A name without a tag allows every tag.',
-      ),
+      .describe('Images that tests and services may use, with `*` for any part. A name without a tag allows every tag.')
+      .register(RESTRICTIONS),
     mirror: z
       .string()
       .regex(/^[\w.-]+(:\d+)?(\/[\w.-]+)*$/, 'is not a registry like mirror.gcr.io or registry.example.org/hub')

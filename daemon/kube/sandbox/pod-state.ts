@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { truncate } from '../../../lib/truncate.ts';
 import type { PodLoss } from '../../sandbox/pods.ts';
 import { KubePodSchema } from '../object-schemas.ts';
 
@@ -98,5 +99,5 @@ function describeExit({ state, lastState }: Container): string {
 }
 
 function shorten(text = ''): string {
-  return text.replaceAll(/\s+/g, ' ').trim().slice(0, MAX_LOG_CHARS);
+  return truncate(text.replaceAll(/\s+/g, ' ').trim(), MAX_LOG_CHARS);
 }

@@ -6,12 +6,13 @@ import type { TestCheckView } from '../../../protocols/api/test-check.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { DEVELOPER } from '../../../protocols/generals.ts';
 import { REPOSITORY_SETTINGS_FILES } from '../../../protocols/repositories/repository-settings.ts';
-import { NO_TEST_COMMAND } from '../../../roles/general/agents/developer/proof/causes.ts';
+import { NO_TEST_COMMAND, toSentence } from '../../../roles/general/agents/developer/proof/causes.ts';
 import { checkEnvironment, type EnvironmentCheck } from '../../../roles/general/agents/developer/proof/check.ts';
 import { type Checkout, loadCheckout } from '../../../roles/general/agents/developer/proof/checkout.ts';
 import { selectSuite } from '../../../roles/general/agents/developer/proof/commands.ts';
 import { selectTypicalFile } from '../../../roles/general/agents/developer/proof/existing-tests.ts';
 import { detectTestLanguage } from '../../../roles/general/agents/developer/proof/file-roles.ts';
+import { TEST_FILE_VARIABLE } from '../../../roles/general/agents/developer/proof/narrow/variable.ts';
 import { openProofWorkspace } from '../../../roles/general/agents/developer/proof/open-workspace.ts';
 import { createTestRunner, type RunTests } from '../../../roles/general/agents/developer/proof/run-tests.ts';
 import type { TestSuite } from '../../../roles/general/agents/developer/testing/suite.ts';
@@ -56,6 +57,10 @@ const VERSION_COMMANDS: Readonly<Record<string, string>> = {
 };
 const UNCOMMITTED_NOTE =
   'The check used your uncommitted settings. Commit them to the base branch: proofs read them from there.';
+const IGNORED_SETTINGS = {
+  result: 'inconclusive',
+  reason: 'The test passed, but defaults replaced the settings that have a mistake. Fix what the notes name.',
+} as const;
 
 /**
  * Checks the test environment of a checkout or a repository as a proof does, without a model.
@@ -132,10 +137,11 @@ async function checkFile(
   const run = createTestRunner(checkout, Number.POSITIVE_INFINITY, await open(file));
   try {
     const check = await checkEnvironment({ path: file, suite }, checkout, { run, onProgress });
-    return await describeCheck(check, { file, notes }, run);
+    const isMisleading = check.result === 'works' && problems.length > 0;
+    return await describeCheck(isMisleading ? { ...check, ...IGNORED_SETTINGS } : check, { file, notes }, run);
   } catch (error) {
     if (!(error instanceof SandboxUnavailableError)) throw error;
-    return { result: 'not-run', reason: error.message, file, notes };
+    return { result: 'not-run', reason: toSentence(error.reason), file, notes };
   }
 }
 
@@ -150,11 +156,12 @@ async function describeCheck(
   const output = attempt.run.output.trim().slice(-MAX_OUTPUT_CHARS).toWellFormed();
   const ran = { command: command.shown, directory: command.folder, isNarrowed, counts, output };
   const others = [...remarks, ...(result === 'not-run' ? [] : (installProblem?.split('\n') ?? []))];
+  const isByName = isNarrowed && !command.shown.includes(TEST_FILE_VARIABLE);
   return {
     result,
     reason,
     file,
-    test: { path: test.path, name: test.name || undefined, ...ran },
+    test: { path: test.path, name: (isByName && test.name) || undefined, ...ran },
     runtime: await readRuntime(file, command, run),
     notes: [...others.filter((note) => !reason.includes(note)), ...notes],
   };

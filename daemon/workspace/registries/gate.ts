@@ -115,6 +115,8 @@ export class RegistryGate {
       if (!closed.signal.aborted || error instanceof ExposedLoginError) {
         this.#failedDownloads += 1;
         this.#note(`The node cannot read ${url.host}: ${hideProxySecrets(errorMessage(error), getProcessNetwork())}`);
+        const [only, other] = this.#access;
+        if (only && !other) this.#note(`To use another registry, set ${only.hints.allow}.`);
       }
       if (!response.headersSent) response.writeHead(502).end();
     }

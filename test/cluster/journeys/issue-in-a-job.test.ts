@@ -99,7 +99,9 @@ describe('cluster / journeys / an issue in a Job', () => {
 
   test('the values of the guides install sandboxes, in which a repository is checked without a model', async () => {
     const extraEnv = [{ name: 'npm_config_registry', value: registry.url }];
-    writeFileSync(join(dir, 'values.yaml'), JSON.stringify({ ...office.readValues(), extraEnv }));
+    const values = { ...office.readValues(), extraEnv };
+    values.settings.agents.effects.reviews = 'on';
+    writeFileSync(join(dir, 'values.yaml'), JSON.stringify(values));
     await type(INSTALL_COMMANDS);
     const output = await type(office.toCheckCommand('shop'));
     assert.match(output, /Works: 1 of 1 passed/);

@@ -80,7 +80,8 @@ async function installAll(wanted: readonly string[], session: InstallSession, en
   const problems: string[] = [];
   while (remaining.length > 0) {
     const result = await session.run(['pip', 'install', ...flags, ...remaining], { env });
-    if (result.ok) return { lacking, problems };
+    const without = lacking.length > 0 ? `All packages but ${lacking.join(', ')} were installed. ` : '';
+    if (result.ok) return { lacking, problems: problems.map((problem) => without + problem) };
     if (problems.length === 0) problems.push(describeFailure('pip install', '', result));
     // An unreachable index is not contacted again.
     if (result.isRegistryUnreachable) flags = [...PIP_FLAGS, '--no-index'];

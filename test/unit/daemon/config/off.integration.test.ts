@@ -37,6 +37,7 @@ const ITEMS: Readonly<Record<string, object>> = {
   'tools.mcp': { name: 'flags', url: 'http://127.0.0.1/mcp', allow: ['get'], approval: ['set'] },
   'jobs.tools.servers': { name: 'docs', command: 'serve' },
   'jobs.tolerations': { key: 'dedicated' },
+  'sandbox.jobs.tolerations': { key: 'dedicated' },
   'jobs.images': { repository: 'acme/*', image: 'golang:1.26' },
   'jobs.homes': { repository: 'acme/*', cluster: 'eu' },
   generals: { name: 'security' },

@@ -5,7 +5,7 @@ import type { SuiteOutcome } from '../testing/report.ts';
 /** Leave room for the fix in the reason of a proof. */
 const MAX_PROBLEM_CHARS = 420;
 const MAX_NOTES_CHARS = 500;
-const FIX_INSTALLATION = 'Fix that, or install the packages with `setup` in `.mindmesh.yaml`.';
+const FIX_INSTALLATION = 'Fix that if the tests need it, or install what they lack with `setup` in `.mindmesh.yaml`.';
 export const NO_TEST_COMMAND = 'No test command was detected for this file. Set `tests` in `.mindmesh.yaml`.';
 export const FIX_COMMAND = 'Set `tests` or `setup` in `.mindmesh.yaml`.';
 /** As the installer reports it, before any other problem. */
@@ -47,7 +47,7 @@ export function explainEnvironment({ report, output }: SuiteOutcome, control?: S
   const hasRun = (counts?.passed ?? 0) > 0;
   const problem = hasRun ? undefined : installProblem;
   const sentences = [
-    problem && toSentence(`Problem during setup: ${truncate(problem.replaceAll(/\s+/g, ' '), MAX_PROBLEM_CHARS)}`),
+    problem && toSentence(`Installation problem: ${truncate(problem.replaceAll(/\s+/g, ' '), MAX_PROBLEM_CHARS)}`),
     (!hasRun || failure) && truncate(notes.map(toSentence).join(' '), problem ? MAX_NOTES_CHARS / 2 : MAX_NOTES_CHARS),
     problem ? FIX_INSTALLATION : failure,
     end === 'missing' &&

@@ -7,8 +7,16 @@ import { narrowJavaScript } from './narrow/javascript.ts';
 import type { NarrowCommand, Narrower, TestTarget } from './narrow/narrowing.ts';
 import { narrowPython } from './narrow/python.ts';
 import { narrowRust } from './narrow/rust.ts';
+import { narrowByVariable } from './narrow/variable.ts';
 
-const NARROWERS: readonly Narrower[] = [narrowJavaScript, narrowPython, narrowGo, narrowRust, narrowJava];
+const NARROWERS: readonly Narrower[] = [
+  narrowByVariable,
+  narrowJavaScript,
+  narrowPython,
+  narrowGo,
+  narrowRust,
+  narrowJava,
+];
 const LANGUAGE_BY_COMMAND: readonly (readonly [RegExp, string])[] = [
   [/\b(?:npm|pnpm|yarn|npx|node|deno|bun|jest|vitest)\b/, 'JavaScript'],
   [/\b(?:python3?|pytest)\b/, 'Python'],

@@ -12,12 +12,14 @@ const NOISE = new RegExp(
 );
 
 /** Gradle and RSpec print a heading, and the error in the next line. */
-const HEADING = /^(?:\* What went wrong|[A-Z][\w:]*Error):$/;
+const HEADING = /^(?:\* What went wrong|[A-Z][\w:]*Error|[A-Z]\w*(?:::\w+)+):$/;
 
 /** Most informative first. A group selects the part of the line to quote. */
 const ERROR_PATTERNS: readonly (readonly [which: 'find' | 'findLast', pattern: RegExp])[] = [
   // Ruby starts with a long path, and ends with the class of the exception.
   ['find', /:\d+:in [`'][^']*': (.* \([A-Z][\w:]*\))$/],
+  // RSpec, for an exception whose name does not end in Error.
+  ['find', /^[A-Z]\w*(?:::\w+)+: /],
   // Elixir
   ['find', /^\*\* \([\w.]+\) /],
   // JavaScript, Python, Java, PHP and .NET. The last of chained exceptions is the one to act on.

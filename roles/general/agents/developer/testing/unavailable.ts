@@ -1,7 +1,10 @@
 /** Ends a proof or a check at a command that the sandbox could not run, so that no conclusion is drawn from it. */
 export class SandboxUnavailableError extends Error {
+  readonly reason: string;
+
   constructor(reason: string) {
     super(describeUnavailable(reason));
+    this.reason = reason;
   }
 }
 

@@ -18,6 +18,7 @@ const CASES: readonly (readonly [Files | string, string, string | undefined])[] 
     ': npx --no -- vitest run --coverage.enabled=false a.spec.ts',
   ],
   [npm('lint && check'), 'a.spec.ts', undefined],
+  ['rspec $MINDMESH_TEST_FILE', 'a_spec.rb', ': export MINDMESH_TEST_FILE=a_spec.rb; rspec $MINDMESH_TEST_FILE'],
   [
     { ...npm('pnpm -r test'), 'pnpm-workspace.yaml': '', 'pnpm-lock.yaml': '', 'web/package.json': manifest('vitest') },
     'web/a.test.ts',

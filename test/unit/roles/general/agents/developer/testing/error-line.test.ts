@@ -40,6 +40,8 @@ suite('developer / error line', () => {
   test('RSpec names the exception in a line of its own', () => {
     const output = 'Failure/Error: require "a"\n\nLoadError:\n  cannot load such file -- a\n# ./spec/a_spec.rb:1';
     assert.equal(findErrorLine(output), 'LoadError: cannot load such file -- a');
+    const other = "Failure/Error: require 'bundler/setup'\n\nBundler::GemNotFound:\n  Could not find gem 'a'";
+    assert.equal(findErrorLine(other), "Bundler::GemNotFound: Could not find gem 'a'");
   });
 
   test('the model gets the error even if the end of the output does not reach back to it', () => {
