@@ -52,7 +52,7 @@ function parseObjects(yaml: string): Manifest[] {
 }
 
 /** Renders a folder that uses every setting. */
-async function renderFolder(layout: Layout, changed: Record<string, string> = {}) {
+async function renderFolder(layout: Layout, changed: Record<string, string> = {}, agents = {}) {
   const path = mkdtempSync(join(dir, 'org-'));
   const { key } = await openOrg(join(path, 'keys'), { org: 'acme', network: 'mindmesh' }, Date.now() / 1_000);
   await createFolder(path, 'acme');
@@ -70,11 +70,12 @@ async function renderFolder(layout: Layout, changed: Record<string, string> = {}
     ...Object.fromEntries(
       Object.entries(GENERALS['billing-general']).map(([name, text]) => [`generals/billing-general/${name}`, text]),
     ),
-    'kubernetes/base/settings.yaml':
-      `${read('kubernetes/base/settings.yaml')}    model: ${JSON.stringify(MODEL)}\n`.replaceAll(
-        'cluster: acme',
-        'org: acme, cluster: local',
-      ),
+    'kubernetes/base/settings.yaml': Object.entries({ model: MODEL, ...agents })
+      .reduce(
+        (text, [key, value]) => `${text}    ${key}: ${JSON.stringify(value)}\n`,
+        read('kubernetes/base/settings.yaml'),
+      )
+      .replaceAll('cluster: acme', 'org: acme, cluster: local'),
     'kubernetes/base/kustomization.yaml': read('kubernetes/base/kustomization.yaml').replaceAll(
       /# (- target| {2}patch)/g,
       '$1',
@@ -180,7 +181,8 @@ const LAYOUTS: readonly Layout[] = [
 
 for (const layout of LAYOUTS) {
   test(`cluster / rendering / chart and script agree on ${layout.profile} in ${layout.namespaces.ops}`, async () => {
-    const { read, objects } = await renderFolder(layout);
+    const agents = layout.volumes ? { sandbox: { jobs: { enabled: true } } } : {};
+    const { read, objects } = await renderFolder(layout, {}, agents);
     const values = {
       profile: layout.profile,
       namespaces: layout.namespaces,
@@ -194,7 +196,7 @@ for (const layout of LAYOUTS) {
         className: 'nginx',
         hosts: { webhooks: 'webhooks.example.org', orchestrator: 'mindmesh.example.org' },
       },
-      settings: { agents: { model: MODEL } },
+      settings: { agents: { model: MODEL, ...agents } },
       replicas:
         layout.profile === 'full'
           ? { 'gitlens-aggregator': 1, 'mindos-orchestrator': 1, 'code-review-general': 1 }

@@ -109,7 +109,8 @@ test('cluster / existing secrets / every key is required where its value would b
   const required = listRequired(yaml);
   for (const [name, { namespaces }] of Object.entries(KNOWN_KEYS)) {
     const suffix = `/${PREDEFINED[name]?.name} ${PREDEFINED[name]?.key}`;
-    const expected = namespaces.map((part) => HOME.namespaces[part] + suffix);
+    // This install has no sandboxes.
+    const expected = namespaces.flatMap((part) => (part === 'sandboxes' ? [] : HOME.namespaces[part] + suffix));
     assert.deepEqual(required.filter((line) => line.endsWith(suffix)).sort(), expected.sort());
   }
 
