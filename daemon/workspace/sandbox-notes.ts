@@ -1,4 +1,4 @@
-import type { SandboxResult, WorkspaceSpec } from '../../roles/ports/code/workspace.ts';
+import { IMAGE_NOTE, type SandboxResult, type WorkspaceSpec } from '../../roles/ports/code/workspace.ts';
 import { explainExhaustedLimits } from './exhausted-limits.ts';
 
 export type Unsupported = Pick<WorkspaceSpec, 'image' | 'services'>;
@@ -28,7 +28,7 @@ export function explainResult(
     ...(unsupported.image === undefined ? [] : [`The image ${unsupported.image} was not used, ${NEEDS_JOBS}.`]),
     ...(image === undefined
       ? []
-      : [`The tests run in the image ${image}. For other programs or versions, set \`image\` in \`.mindmesh.yaml\`.`]),
+      : [`${IMAGE_NOTE} ${image}. For other programs or versions, set \`image\` in \`.mindmesh.yaml\`.`]),
   ];
   return { ...result, output, ...(installProblem !== '' && { installProblem }), ...(notes.length > 0 && { notes }) };
 }

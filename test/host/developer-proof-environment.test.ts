@@ -155,11 +155,19 @@ test(
     assert.equal(mistaken.code, 6, mistaken.out);
     assert.match(mistaken.out, /Inconclusive: .*defaults replaced/);
 
-    rig.write({ '.mindmesh.yaml': 'tests: sh other.sh\n', 'other.sh': 'node --test other.js', 'other.js': '' });
+    rig.write({ 'other.sh': 'node --test other.js', 'other.js': BASE['half.test.js'] });
+    rig.write({ '.mindmesh.yaml': 'tests: sh other.sh\n' });
     const other = (await check('half.js')).out.replaceAll(/\s+/g, ' ');
     assert.match(other, /^File: half\.js Command: .*Works: .*unknown whether the command includes half\.test\.js/);
 
-    rig.git('rm', '-q', 'half.test.js');
+    const command = 'tests: sh start-db.sh && node --test $MINDMESH_TEST_FILE\n';
+    rig.write({ '.mindmesh.yaml': command, 'lost.test.js': `import './lost.js';\n${BASE['half.test.js']}` });
+    const named = await check('lost.test.js');
+    assert.equal(named.code, 1, named.out);
+    assert.match(named.out, /^Test: +lost\.test\.js$/m);
+
+    rig.git('add', 'lost.test.js');
+    rig.git('rm', '-qf', 'half.test.js', 'lost.test.js');
     const codes = [
       await check('half.js'),
       await check('missing.js'),

@@ -11,7 +11,7 @@ import { checkEnvironment, type EnvironmentCheck } from '../../../roles/general/
 import { type Checkout, loadCheckout } from '../../../roles/general/agents/developer/proof/checkout.ts';
 import { selectSuite } from '../../../roles/general/agents/developer/proof/commands.ts';
 import { selectTypicalFile } from '../../../roles/general/agents/developer/proof/existing-tests.ts';
-import { detectTestLanguage } from '../../../roles/general/agents/developer/proof/file-roles.ts';
+import { detectTestLanguage, isTestFile } from '../../../roles/general/agents/developer/proof/file-roles.ts';
 import { TEST_FILE_VARIABLE } from '../../../roles/general/agents/developer/proof/narrow/variable.ts';
 import { openProofWorkspace } from '../../../roles/general/agents/developer/proof/open-workspace.ts';
 import { createTestRunner, type RunTests } from '../../../roles/general/agents/developer/proof/run-tests.ts';
@@ -136,7 +136,8 @@ async function checkFile(
   if (suite === undefined) return { result: 'not-run', reason: NO_TEST_COMMAND, file, notes };
   const run = createTestRunner(checkout, Number.POSITIVE_INFINITY, await open(file));
   try {
-    const check = await checkEnvironment({ path: file, suite }, checkout, { run, onProgress });
+    const requested = named !== undefined && isTestFile(named) ? named : undefined;
+    const check = await checkEnvironment({ path: file, suite }, checkout, { run, requested, onProgress });
     const isMisleading = check.result === 'works' && problems.length > 0;
     return await describeCheck(isMisleading ? { ...check, ...IGNORED_SETTINGS } : check, { file, notes }, run);
   } catch (error) {

@@ -162,3 +162,6 @@ export interface CommitSpec {
   /** Wall-clock milliseconds; fixed, so that a retry creates the same commit. */
   readonly at: number;
 }
+
+/** Starts the note that names the image of a command. Every result in a Job has it, so it is no sign of a problem. */
+export const IMAGE_NOTE = 'The tests run in the image';

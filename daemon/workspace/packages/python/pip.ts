@@ -80,7 +80,7 @@ async function installAll(wanted: readonly string[], session: InstallSession, en
   const problems: string[] = [];
   while (remaining.length > 0) {
     const result = await session.run(['pip', 'install', ...flags, ...remaining], { env });
-    const without = lacking.length > 0 ? `All packages but ${lacking.join(', ')} were installed. ` : '';
+    const without = lacking.length > 0 ? `The automatic installation left out only ${lacking.join(', ')}. ` : '';
     if (result.ok) return { lacking, problems: problems.map((problem) => without + problem) };
     if (problems.length === 0) problems.push(describeFailure('pip install', '', result));
     // An unreachable index is not contacted again.

@@ -1,11 +1,12 @@
 import { truncate } from '../../../../../lib/truncate.ts';
+import { IMAGE_NOTE } from '../../../../ports/code/workspace.ts';
 import { findEnvironmentFailure } from '../testing/environment-failures.ts';
 import type { SuiteOutcome } from '../testing/report.ts';
 
 /** Leave room for the fix in the reason of a proof. */
 const MAX_PROBLEM_CHARS = 420;
 const MAX_NOTES_CHARS = 500;
-const FIX_INSTALLATION = 'Fix that if the tests need it, or install what they lack with `setup` in `.mindmesh.yaml`.';
+const FIX_INSTALLATION = 'Fix the installation if the tests need it, or change `setup` or `tests` in `.mindmesh.yaml`.';
 export const NO_TEST_COMMAND = 'No test command was detected for this file. Set `tests` in `.mindmesh.yaml`.';
 export const FIX_COMMAND = 'Set `tests` or `setup` in `.mindmesh.yaml`.';
 /** As the installer reports it, before any other problem. */
@@ -38,7 +39,7 @@ export function explainFailedSetup({ report }: SuiteOutcome, hidden: readonly st
  * @param control a run whose failures do not count
  */
 export function explainEnvironment({ report, output }: SuiteOutcome, control?: SuiteOutcome): string | undefined {
-  const { end, detail, installProblem, notes = [], counts } = report;
+  const { end, detail, installProblem, counts } = report;
   if (end === 'passed') return undefined;
   if (end === 'late') return 'Set `tests` in `.mindmesh.yaml` to a faster command, or raise `sandbox.time`.';
   if (end === 'over') return `Raise \`sandbox.${detail}\`.`;
@@ -46,6 +47,7 @@ export function explainEnvironment({ report, output }: SuiteOutcome, control?: S
   const failure = findEnvironmentFailure(output.replace(installProblem ?? '', ''), control?.output)?.text;
   const hasRun = (counts?.passed ?? 0) > 0;
   const problem = hasRun ? undefined : installProblem;
+  const notes = (report.notes ?? []).filter((note) => failure !== undefined || !note.startsWith(IMAGE_NOTE));
   const sentences = [
     problem && toSentence(`Installation problem: ${truncate(problem.replaceAll(/\s+/g, ' '), MAX_PROBLEM_CHARS)}`),
     (!hasRun || failure) && truncate(notes.map(toSentence).join(' '), problem ? MAX_NOTES_CHARS / 2 : MAX_NOTES_CHARS),

@@ -35,6 +35,8 @@ interface Attempt {
 
 export interface CheckParts {
   readonly run: RunTests;
+  /** A test file for which no other may stand in. */
+  readonly requested?: string | undefined;
   onProgress?(text: string): void;
 }
 
@@ -85,11 +87,12 @@ async function tryTests(
   suite: TestSuite,
   files: Overlay,
   checkout: Checkout,
-  { run, onProgress }: CheckParts,
+  { run, requested, onProgress }: CheckParts,
 ): Promise<EnvironmentCheck> {
   const checks: Required<EnvironmentCheck>[] = [];
   const progress = `checking the environment at the ${files.size > 0 ? 'base' : 'head'} with`;
   for await (const test of tests) {
+    if (requested !== undefined && test.path !== requested) continue;
     const narrow = narrowSuite(suite, test, await addModuleFiles(test.path, checkout));
     const command = narrow ?? suite;
     onProgress?.(`${progress} \`${command.shown}\``);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { MeshError } from '../../../../../../../protocols/errors.ts';
 import { MAX_SUITE_FILES } from '../../../../../../../roles/general/agents/developer/proof/judge.ts';
-import type { SandboxResult, Workspace } from '../../../../../../../roles/ports/code/workspace.ts';
+import { IMAGE_NOTE, type SandboxResult, type Workspace } from '../../../../../../../roles/ports/code/workspace.ts';
 import { answerWithTest, BASE, type ProofScene, prove } from '../../../../../../fakes/prover.ts';
 
 const RIGHT = 'export const double = (n) => n * 2;';
@@ -446,6 +446,7 @@ const CHECKS: Readonly<Record<string, readonly [readonly Run[], RegExp?]>> = {
   'a passing test': [[passing()]],
   'a test that fails, and one that passes': [[failing(`✖ old\n${REFUSED}`), passing()]],
   'tests that merely fail': [[failing('✖ old'), failing('✖ old')]],
+  'tests that merely fail in an image': [Array(2).fill({ ...failing('✖ old'), notes: [`${IMAGE_NOTE} node:26.`] })],
   'skipped tests': [[passing(0, 1), passing(0, 1)]],
   'a test file that throws': [[failing('/work/a.test.js:1\n✖ a.test.js (3ms)'), failing('✖ old')]],
   'a timeout': [[{ timedOut: true }], /timed out.*`tests` in `\.mindmesh\.yaml`.*`sandbox\.time`/],
