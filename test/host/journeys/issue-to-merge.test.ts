@@ -162,7 +162,7 @@ async function replyInThread(): Promise<void> {
 }
 
 async function assertIssue(): Promise<void> {
-  assertTexts(await shop.listOwn(`issues/${ISSUE}/comments`), [QUESTION, APPROVAL]);
+  assertTexts(await shop.listOwn(`issues/${ISSUE}/comments`), [QUESTION, APPROVAL, 'Opened the draft pull request']);
   const timeline = await shop.listOwn(`issues/${ISSUE}/timeline`);
   const labelling = timeline.flatMap(({ label, body }) => (label ? `${body === '1' ? '+' : '-'}${label.name}` : []));
   assert.deepEqual(labelling.sort(), ['+needs-clarification', '+ready-for-dev', '-needs-clarification']);
