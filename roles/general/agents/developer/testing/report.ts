@@ -143,6 +143,8 @@ const LOAD_FAILURE = new RegExp(
     '^error: could not compile',
     'COMPILATION ERROR',
     String.raw`: error TS\d+: `,
+    // RSpec
+    '^An error occurred while loading ',
     // Bun
     '^# Unhandled error between tests',
     // Jest and Vitest

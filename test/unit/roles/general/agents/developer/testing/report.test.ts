@@ -18,6 +18,12 @@ const OUTPUTS: readonly (readonly [what: string, exitCode: number, output: strin
     'ℹ tests 4\nℹ suites 1\nℹ pass 1\nℹ fail 1\nℹ cancelled 0\nℹ skipped 1\nℹ todo 1\nℹ duration_ms 271.859379\n\n✖ failing tests:\n',
     '**2 ran: 1 passed, 1 failed, 2 skipped**',
   ],
+  [
+    'rspec, a file that does not load',
+    1,
+    'An error occurred while loading ./a_spec.rb.\nLoadError:\n  cannot load such file -- idn\n0 examples, 0 failures, 1 error occurred outside of examples',
+    '**tests could not start**: `LoadError: cannot load such file -- idn`',
+  ],
   ['node, no file', 0, 'ℹ tests 0\nℹ suites 0\nℹ pass 0\nℹ fail 0\nℹ cancelled 0', '**no test ran**'],
   [
     'node, a file without tests that imitates closing lines',
