@@ -74,11 +74,13 @@ export async function checkEnvironment(
   const base: Overlay = new Map([...(reverted?.files ?? []), ...(reverted?.tests ?? [])]);
   const paths = [...new Set([...checkout.facts.paths, ...base.keys()])].filter((each) => base.get(each) !== null);
   const source = { ...checkout, facts: { ...checkout.facts, paths }, read: applyOverlay(base, checkout.read) };
+  const tryHead = () => tryTests(findExistingTests(path, checkout), suite, new Map(), checkout, parts);
+  if (parts.requested !== undefined && !paths.includes(parts.requested)) return tryHead();
   const atBase = await tryTests(findExistingTests(path, source), suite, base, checkout, parts);
   if (atBase.result !== 'not-run' || base.size === 0 || (atBase.attempt && exceedsLimit(atBase.attempt.run)))
     return atBase;
   // The change may remove a dependency of the base, or repair the tests.
-  const atHead = await tryTests(findExistingTests(path, checkout), suite, new Map(), checkout, parts);
+  const atHead = await tryHead();
   return atHead.result === 'not-run' ? atBase : atHead;
 }
 
