@@ -18,7 +18,7 @@ const HOST_PATHS = [
 /** Mounted only on some machines. */
 const OPTIONAL_PATHS = /^\/(?:s?bin|lib(?:32|64|x32)?|etc\/java(?:-\d+-openjdk)?|proc\/.+)$/;
 /** Created for the sandbox. */
-const OWN_PATHS = ['/', '/dev', '/dev/pts', '/dev/shm', '/home/agent', '/proc', '/tmp', '/work'];
+const OWN_PATHS = ['/', '/dev', '/dev/pts', '/dev/shm', '/home/agent', '/proc', '/tmp', '/var/tmp', '/work'];
 const OWN_FILES = ['group', 'hosts', 'passwd'].map(inEtc);
 
 function inEtc(name: string): string {
