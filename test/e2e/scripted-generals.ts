@@ -42,7 +42,9 @@ export async function scriptedGenerals(names: readonly string[] = []): Promise<L
 /** Matches all user messages of a conversation, whereas `userMessage` matches only the last. */
 export function hasBeenTold(pattern: RegExp): (request: ChatCompletionRequest) => boolean {
   return ({ messages }) =>
-    pattern.test(messages.flatMap(({ role, content }) => (role === 'user' ? [getTextContent(content)] : [])).join('\n'));
+    pattern.test(
+      messages.flatMap(({ role, content }) => (role === 'user' ? [getTextContent(content)] : [])).join('\n'),
+    );
 }
 
 /**
