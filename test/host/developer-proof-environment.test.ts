@@ -166,6 +166,10 @@ test(
     assert.equal(named.code, 1, named.out);
     assert.match(named.out, /^Test: +lost\.test\.js$/m);
 
+    rig.write({ 'half.test.js': `import './lost.js';\n${BASE['half.test.js']}` });
+    const edited = await check('half.test.js');
+    assert.equal(edited.code, 1, edited.out);
+
     rig.git('add', 'lost.test.js');
     rig.git('rm', '-qf', 'half.test.js', 'lost.test.js');
     const codes = [

@@ -35,7 +35,7 @@ interface Attempt {
 
 export interface CheckParts {
   readonly run: RunTests;
-  /** A test file for which no other may stand in. */
+  /** The only test file to try. It runs at the head, as its user sees it. */
   readonly requested?: string | undefined;
   onProgress?(text: string): void;
 }
@@ -70,12 +70,12 @@ export async function checkEnvironment(
   checkout: Checkout,
   parts: CheckParts,
 ): Promise<EnvironmentCheck> {
+  const tryHead = () => tryTests(findExistingTests(path, checkout), suite, new Map(), checkout, parts);
+  if (parts.requested !== undefined) return tryHead();
   const reverted = await revertProduct('', checkout);
   const base: Overlay = new Map([...(reverted?.files ?? []), ...(reverted?.tests ?? [])]);
   const paths = [...new Set([...checkout.facts.paths, ...base.keys()])].filter((each) => base.get(each) !== null);
   const source = { ...checkout, facts: { ...checkout.facts, paths }, read: applyOverlay(base, checkout.read) };
-  const tryHead = () => tryTests(findExistingTests(path, checkout), suite, new Map(), checkout, parts);
-  if (parts.requested !== undefined && !paths.includes(parts.requested)) return tryHead();
   const atBase = await tryTests(findExistingTests(path, source), suite, base, checkout, parts);
   if (atBase.result !== 'not-run' || base.size === 0 || (atBase.attempt && exceedsLimit(atBase.attempt.run)))
     return atBase;
