@@ -29,8 +29,8 @@ import type { DevelopmentParts } from './parts.ts';
 import {
   describeAnswer,
   describeDraft,
+  endProgress,
   reportProgress,
-  reportSkip,
   TESTING,
   WRITING,
   withAttempt,
@@ -95,7 +95,7 @@ export function createDeveloperWorkflow(parts: DeveloperParts): Workflow<State> 
 
 async function begin(context: TaskContext, parts: DeveloperParts): Promise<StepResult<State>> {
   const next = await beginDevelopment(context, parts);
-  if ('end' in next) await reportSkip(next.end.answer.summary, context, parts);
+  if ('end' in next) await endProgress(next.end.answer.summary, context, parts);
   return next;
 }
 

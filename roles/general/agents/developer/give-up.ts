@@ -7,7 +7,7 @@ import type { StepResult } from '../../workflow/workflow.ts';
 import { postReply } from './answer.ts';
 import type { Decline } from './form.ts';
 import { sanitizeDescription } from './names.ts';
-import { reportSkip } from './progress.ts';
+import { endProgress } from './progress.ts';
 import { type AssignedTask, buildGeneration, type PublishParts } from './publish.ts';
 import type { DeveloperState } from './state.ts';
 
@@ -85,7 +85,7 @@ export async function giveUp(
   const wait = await postReply({ text, number: state.issue.number, by, isQuestion: true }, work, parts);
   if (wait !== undefined) return wait;
   // The reason has its own comment, because forges notify nobody of an edit.
-  await reportSkip('Stopped. The reason is below.', work, parts);
+  await endProgress('Stopped. The reason is below.', work, parts);
   await recordGeneration(buildGeneration(state, work, 'failed', parts), work.assignment, parts);
   return { end: toDeveloperAnalysis(ended, `No pull request: ${why}`, 0.2) };
 }

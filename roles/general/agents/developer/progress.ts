@@ -66,8 +66,8 @@ export async function reportProgress(text: string, context: TaskContext, parts: 
   }
 }
 
-/** Ends the comment of an earlier execution, if the task now has nothing to do. */
-export async function reportSkip(summary: string, context: TaskContext, parts: AgentParts): Promise<void> {
+/** Gives the progress comment its last text. Posts nothing if the task has none. */
+export async function endProgress(summary: string, context: TaskContext, parts: AgentParts): Promise<void> {
   if (context.assignment !== undefined && hasProgressComment(context.assignment, parts.tables))
     await reportProgress(renderBlocks(summary, parts.redact), context, parts);
 }

@@ -5,7 +5,7 @@ import { createNoteAnalysis } from '../../../workflow/analysis.ts';
 import { isWait, type Wait } from '../../../workflow/waits.ts';
 import type { Workflow } from '../../../workflow/workflow.ts';
 import type { DevelopmentParts } from '../parts.ts';
-import { reportProgress, reportSkip, withAttempt } from '../progress.ts';
+import { endProgress, reportProgress, withAttempt } from '../progress.ts';
 import {
   createRunWorkflow,
   type DelegatedWork,
@@ -44,7 +44,7 @@ async function buildRunRequest(
   parts: DevelopmentParts,
 ): Promise<RequestedRun | string | Wait> {
   const task = await findTask(context);
-  if (typeof task === 'string') await reportSkip(task, context, parts);
+  if (typeof task === 'string') await endProgress(task, context, parts);
   if (typeof task === 'string' || isWait(task)) return task;
   await reportProgress(withAttempt('Waiting for a coding agent', context.assignment.attempt), context, parts);
   const { repository, time } = context.event;
