@@ -45,8 +45,11 @@ export const TAR_BLOCKS = 256;
 export const UNPACK = `tar -x -i -b ${TAR_BLOCKS} -f - -C / && exec </dev/null && : > ${START_MARKER} && ${WAIT_FOR_NEXT_TICK}`;
 export const MAX_REPORT_BYTES = 8 * 2 ** 20;
 export const COLLECT_REPORTS = `find ${WORK_DIR} /tmp -type f -name 'TEST-*.xml' -cnewer ${START_MARKER} -exec cat {} + | head -c ${MAX_REPORT_BYTES}`;
-/** Writes what an installation leaves for later commands. */
-export const PACK = `tar -c -b ${TAR_BLOCKS} -f - -C / ${[WORK_DIR, PACKAGES_DIR, SANDBOX_HOME].map((path) => path.slice(1)).join(' ')}`;
+/**
+ * Writes what an installation leaves for later commands, without unreadable files. Fails if the archive is truncated.
+ * Exit code 1 of tar only means that a file changed meanwhile.
+ */
+export const PACK = `tar -c --ignore-failed-read -b ${TAR_BLOCKS} -f - -C / ${[WORK_DIR, PACKAGES_DIR, SANDBOX_HOME].map((path) => path.slice(1)).join(' ')} || [ $? = 1 ]`;
 export const DEFAULT_OUTPUT_TAIL_BYTES = 65_536;
 export const HOME_BYTES = 64 * 2 ** 20;
 

@@ -145,7 +145,7 @@ export class BubblewrapSandbox implements Sandbox, Sandboxes {
           },
           user,
           listRootOnlyDirs(places.toolchains),
-          command.returnsChanges ? COLLECT_CHANGES : installation && PACK,
+          command.returnsChanges ? COLLECT_CHANGES : installation && `${PACK} || exit 1`,
         ),
         limits,
         programs: this.#programs,

@@ -62,7 +62,7 @@ export class Pod {
 
   /** Makes the Pod ready for a repository's code. @throws MeshError `sandbox-unavailable` */
   async prepare(services: readonly TestService[], checksIsolation: boolean): Promise<void> {
-    const { localAddress = '' } = await this.#holdLease();
+    const { localAddress } = await this.#holdLease();
     const isolate = async () => {
       if (checksIsolation && !(await confirmIsolation((argv) => this.start('helper', argv), localAddress)))
         throw toLossError(await this.explainLoss('the check of the isolation did not finish'));
@@ -119,8 +119,8 @@ export class Pod {
   async pack(file: string, onArchive: (chunk: Buffer) => void): Promise<void> {
     const name = toStoredName(file);
     this.#stored.delete(name);
-    // Like bubblewrap, continues without the files that the repository's code has made unreadable.
-    await this.runHelper(`${PACK} 2>/dev/null | tee ${STORE_DIR}/${name}`, { onOutput: onArchive });
+    // The shell has no `pipefail`.
+    await this.runHelper(`{ ${PACK} || kill $$; } | tee ${STORE_DIR}/${name}`, { onOutput: onArchive });
     this.#stored.set(name, await readVersion(file));
   }
 
@@ -185,7 +185,8 @@ export class Pod {
     const ports = services.map(({ port }) => port);
     for (const until = performance.now() + SERVICE_START_MS; ports.length > 0; ) {
       const closed = await findClosedPort((argv) => this.start('helper', argv), ports, SERVICE_POLL_MS);
-      if (closed === undefined) return;
+      if (closed === 'none') return;
+      if (closed === undefined) throw toLossError(await this.explainLoss('the check of the services did not finish'));
       const loss = this.#isClosed ? { problem: 'the Pod was deleted' } : await this.findLoss();
       if (loss !== undefined) throw toLossError(loss);
       if (performance.now() < until) continue;

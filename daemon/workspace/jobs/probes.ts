@@ -15,11 +15,15 @@ const ISOLATED = 'isolated';
 const ISOLATION_FIX =
   'Enforce NetworkPolicies in the cluster: on Talos, set kubeNetworkPoliciesEnabled or install Cilium. Check that the namespace of the sandboxes has its policy. To run tests with network access instead, set sandbox.jobs.isolation: unchecked.';
 
+/** How a firewall or a closed port rejects a connection. Any other error says nothing about the network. */
+const REJECTION = /^E(CONNREFUSED|HOSTUNREACH|NETUNREACH|TIMEDOUT|PERM|ACCES)$/;
+
 const CONNECT = `
-const connects = (host, port) => new Promise((resolve) => {
+const connects = (host, port) => new Promise((resolve, reject) => {
   const socket = require('node:net').connect({ host, port, timeout: ${CONNECT_TIMEOUT_MS} });
   const end = (isOpen) => () => { socket.destroy(); resolve(isOpen); };
-  socket.on('connect', end(true)).on('error', end(false)).on('timeout', end(false));
+  socket.on('connect', end(true)).on('timeout', end(false));
+  socket.on('error', (error) => (${REJECTION}.test(error.code) ? resolve(false) : reject(error)));
 });
 const pause = () => new Promise((resolve) => setTimeout(resolve, 200));`;
 
@@ -39,12 +43,13 @@ const AWAIT_PORTS = `${CONNECT}
 (async () => {
   const until = Date.now() + Number(process.argv[1]);
   for (const port of process.argv.slice(2)) {
-    while (!(await connects('127.0.0.1', Number(port))) && !(await connects('::1', Number(port)))) {
+    const isOpen = (host) => connects(host, Number(port)).catch(() => false);
+    while (!(await isOpen('127.0.0.1')) && !(await isOpen('::1'))) {
       if (Date.now() > until) return console.log(port);
       await pause();
     }
   }
-  console.log('open');
+  console.log('none');
 })();`;
 
 /**
@@ -53,7 +58,8 @@ const AWAIT_PORTS = `${CONNECT}
  * @returns false if the probe did not finish
  * @throws MeshError `sandbox-unavailable` if the Pod has a network
  */
-export async function confirmIsolation(run: RunHelper, address: string): Promise<boolean> {
+export async function confirmIsolation(run: RunHelper, address: string | undefined): Promise<boolean> {
+  if (address === undefined) return false;
   const server = createServer((socket) => socket.destroy());
   await once(server.listen(0, address), 'listening');
   try {
@@ -66,14 +72,17 @@ export async function confirmIsolation(run: RunHelper, address: string): Promise
   }
 }
 
-/** Waits up to `waitMs` for the ports on localhost. Returns the first that stays closed; undefined if all are open. */
+/**
+ * Waits up to `waitMs` for the ports on localhost.
+ * @returns the first that stays closed; undefined if the probe did not finish
+ */
 export async function findClosedPort(
   run: RunHelper,
   ports: readonly number[],
   waitMs: number,
-): Promise<number | undefined> {
+): Promise<number | 'none' | undefined> {
   const answer = await ask(run, AWAIT_PORTS, [waitMs, ...ports].map(String));
-  return answer === 'open' ? undefined : Number(answer ?? ports[0]);
+  return answer === undefined || answer === 'none' ? answer : Number(answer);
 }
 
 async function ask(run: RunHelper, script: string, args: readonly string[]): Promise<string | undefined> {

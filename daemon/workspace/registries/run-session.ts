@@ -78,6 +78,6 @@ export async function runSession<T>(
 function describeEnd({ timedOut, over, output }: SandboxResult): string {
   if (timedOut) return "it exceeded the node's sandbox.time";
   return over === undefined
-    ? `the sandbox exited: ${output.trim().slice(-300)}`
+    ? `the sandbox exited: ${output.trim().slice(-300) || 'a process was killed'}`
     : `it exceeded the node's sandbox.${over}`;
 }

@@ -12,6 +12,8 @@ import { makeBareRepository, startGitServer } from '../../support/git-server.ts'
 
 export const MEMORY_BYTES = 800 * 2 ** 20;
 export const never = new AbortController().signal;
+/** Waits for the tar that packs an installation, and kills it. */
+export const KILL_PACKING = `while :; do for p in /proc/[0-9]*; do read -r line < $p/cmdline; case $line in tar-c*) kill -9 \${p#/proc/} && exit;; esac; done; done 2>/dev/null`;
 
 const SECRET = 'the-secret-of-the-node';
 const FILES = {
@@ -148,6 +150,18 @@ export function sandboxContract(name: string, getSandboxes: () => Sandboxes): vo
       assert.equal((await sh(other, 'node src/a.js; ls *.txt 2>/dev/null')).output, '5\n');
       assert.equal(asked.npm.length, 2);
       await other.close();
+    });
+
+    test('stores an installation without its unreadable files, and never uses a truncated one', async () => {
+      const write = 'truncate -s 100M /work/large; : > /work/locked; chmod 0 /work/locked; echo whole > $HOME/last';
+      const whole = await open({ repository: 'acme/plain', setup: [write] });
+      assert.equal((await sh(whole, 'cat $HOME/last')).output, 'whole\n');
+      await whole.close();
+      // In a Job, tar is out of the repository's reach.
+      const killed = await open({ repository: 'acme/plain', setup: [write, `(${KILL_PACKING}) >/dev/null 2>&1 &`] });
+      const { output, installProblem } = await sh(killed, 'cat $HOME/last');
+      assert.match(installProblem ?? output, getSandboxes().hasImages ? /^whole\n$/ : /a process was killed/);
+      await killed.close();
     });
 
     test('lets `setup` download only from the URLs that the operator allows', async () => {
