@@ -20,6 +20,8 @@ export interface ParsedRepositorySettings {
   readonly problems: readonly string[];
   /** Set if the unreadable part may exclude files. Then no file may be sent to a model. */
   readonly lacksExclusions?: true;
+  /** Set if there are problems, and none of them can change how tests run. */
+  readonly hasIntactTests?: true;
 }
 
 /** Far above any real file. The text may come from an untrusted pull request. */
@@ -36,6 +38,8 @@ export function readRepositorySettings(text: string, file = REPOSITORY_SETTINGS_
     settings: parseLeniently(RepositorySettingsSchema, document.value),
     problems: problems.map(formatProblem),
     ...(mayLackExclusions && EXCLUSION_HINT.test(text) && { lacksExclusions: true }),
+    ...(problems.length > 0 &&
+      problems.every(({ key = '' }) => UNRELATED_TO_TESTS.test(key)) && { hasIntactTests: true }),
   };
 }
 
@@ -64,6 +68,9 @@ function findJoinedCommands(text: string, { file, value, lineOf }: SettingsDocum
 
 /** A file without any of these excludes nothing, however broken it is. */
 const EXCLUSION_HINT = /[!！]|ignore|exclu/i;
+
+/** A key of the tests below `reviews` is indented wrongly. */
+const UNRELATED_TO_TESTS = /^(?:signOff|reviews\.(?!test|setup|image|service))/i;
 
 const PATTERN_LIST_KEYS = ['branches', 'paths', 'labels', 'authors'];
 

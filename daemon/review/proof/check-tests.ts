@@ -127,7 +127,7 @@ async function checkFile(
   const checkout = await loadCheckout(await open(named));
   const file = selectFile(named, checkout);
   onProgress(`checking the tests of ${file}`);
-  const { problems } = await loadSettingsWithProblems(pinned.toolContext);
+  const { problems, hasIntactTests } = await loadSettingsWithProblems(pinned.toolContext);
   const isUncommitted = checkout.changes.items.some(({ path }) =>
     REPOSITORY_SETTINGS_FILES.some((each) => each === path),
   );
@@ -138,7 +138,7 @@ async function checkFile(
   try {
     const requested = named !== undefined && isTestFile(named) ? named : undefined;
     const check = await checkEnvironment({ path: file, suite }, checkout, { run, requested, onProgress });
-    const isMisleading = check.result === 'works' && problems.length > 0;
+    const isMisleading = check.result === 'works' && problems.length > 0 && !hasIntactTests;
     return await describeCheck(isMisleading ? { ...check, ...IGNORED_SETTINGS } : check, { file, notes }, run);
   } catch (error) {
     if (!(error instanceof SandboxUnavailableError)) throw error;

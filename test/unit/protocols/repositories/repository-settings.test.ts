@@ -403,3 +403,14 @@ test('repository settings / thousands of aliases are refused before they are res
   const { problems } = readRepositorySettings(`setup: &a make\ntests: [${'*a,'.repeat(4_000)}]\n`);
   assert.match(problems.join('\n'), /has more than 500 aliases/);
 });
+
+for (const [text, hasIntactTests] of [
+  ['reviews: { severity: worst }', true],
+  ['reviews: { tests: make }', undefined],
+  ['reviews: { severity: worst }\nimag: ruby', undefined],
+  ['reviews: [', undefined],
+] as const) {
+  test(`repository settings / whether ${JSON.stringify(text)} leaves the tests intact`, () => {
+    assert.equal(readRepositorySettings(text).hasIntactTests, hasIntactTests);
+  });
+}
