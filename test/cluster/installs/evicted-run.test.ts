@@ -12,6 +12,7 @@ import type { RunLine } from '../../../protocols/api/run.ts';
 import { NODE_ADDRESS } from '../../../scripts/cluster/cluster.ts';
 import { AGENT_IMAGE, agentImage } from '../../../scripts/images/agent-image.ts';
 import { DAEMON_IMAGE } from '../../../scripts/images/daemon-image.ts';
+import { nodeImage } from '../../../scripts/images/language-images.ts';
 import { writeChart } from '../../../scripts/packages/kubernetes.ts';
 import { installHelm } from '../../../scripts/packages/programs.ts';
 import { blocksOf, fillIn, readSection } from '../../journeys/manual.ts';
@@ -28,6 +29,12 @@ const API = '/repos/acme/shop';
 const JOBS = 'mindmesh-jobs';
 const INSTALL = readSection('docs/kubernetes.md', '## Install with Helm');
 const RUNS = readSection('docs/runs.md', '### In Kubernetes');
+const TESTS = readSection('docs/developer-tests.md', '### In Kubernetes');
+/** The work of the second Job breaks the test. */
+const FILES = {
+  'package.json': JSON.stringify({ scripts: { test: 'node --test' } }),
+  'test/files.test.js': `require('node:test')('one file', (t) => t.assert.ok(!require('node:fs').existsSync('second.txt')));\n`,
+};
 
 describe('cluster / installs / an evicted run', () => {
   const dir = mkdtempSync(join(tmpdir(), 'mindmesh-evicted-'));
@@ -60,8 +67,9 @@ describe('cluster / installs / an evicted run', () => {
     tagImage(DAEMON_IMAGE, `${REPOSITORY}:${version}`);
     giveImage(await agentImage());
     tagImage(AGENT_IMAGE, `${REPOSITORY}-agent:${version}`);
+    giveImage(await nodeImage());
     forge = await startForge();
-    await forge.create('shop', { 'README.md': '# Shop\n' });
+    await forge.create('shop', FILES);
     scriptModel();
     await model.start();
   });
@@ -82,6 +90,7 @@ describe('cluster / installs / an evicted run', () => {
     };
     const runs = parse(fillIn(blocksOf(RUNS, 'yaml')[0], addresses));
     for (const part of ['ops', 'agents']) Object.assign(guide.settings[part], runs.settings[part]);
+    Object.assign(guide.settings.agents, parse(blocksOf(TESTS, 'yaml')[0] ?? '').settings.agents);
     const keys = { ...forge.keys, anthropic: 'the-key-of-the-model' };
     writeFileSync(join(dir, 'values.yaml'), JSON.stringify({ ...runs, ...guide, keys }));
     writeFileSync(join(dir, 'gitea-token'), `${keys['gitea-token']}\n`);
@@ -131,5 +140,11 @@ describe('cluster / installs / an evicted run', () => {
       ['generals-0', 'mindmesh-agents'],
     ] as const)
       assert.doesNotMatch(await kubectl(['logs', pod, '-n', namespace]), /record-refused/);
+  });
+
+  test('the general ran the tests in its own Jobs, and reports the one that the agent broke', async () => {
+    const { body } = await read<{ body: string }>('pulls/2');
+    assert.match(body, /\| 1 ran: 1 passed, 0 failed \| 1 ran: 0 passed, 1 failed/);
+    assert.doesNotMatch(body, /These tests pass/);
   });
 });
