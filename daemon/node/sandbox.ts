@@ -3,6 +3,8 @@ import type { MissingSandbox } from '../../roles/operator/concerns/concern.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import type { Config } from '../config/config.ts';
 import { isPod } from '../kube/is-pod.ts';
+import { ClusterWatch } from '../workspace/jobs/cluster-watch.ts';
+import type { JobSandboxes } from '../workspace/jobs/job-sandboxes.ts';
 import type { Sandboxes } from '../workspace/sandbox.ts';
 import type { LifecycleStep } from './lifecycle.ts';
 
@@ -15,8 +17,11 @@ export interface ComposedSandbox extends Omit<LifecycleStep, 'name'> {
 }
 
 export const NO_SANDBOX: ComposedSandbox = { findProblem: () => undefined };
-/** Between two checks of a cluster that starts no sandbox. One that does is not checked, so that it has no idle Pod. */
-const RECHECK_MS = 60_000;
+const UNCONFIRMED: MissingSandbox = {
+  problem: 'this node is still checking whether the cluster starts its sandboxes',
+  fix: 'Wait for the result, which takes up to two minutes.',
+  isPending: true,
+};
 
 const POD_PROBLEM = 'bubblewrap cannot run in a Pod';
 const POD_FIX =
@@ -42,27 +47,21 @@ export async function composeSandbox(
 
 /** A cluster may be repaired at any time, so the node keeps its sandbox and checks it in the background. */
 async function superviseJobs(config: Config, log: Pick<Logger, 'warn'>): Promise<ComposedSandbox> {
-  let problem: MissingSandbox | undefined;
-  let timer: NodeJS.Timeout | undefined;
-  let [isChecking, isStopped] = [false, false];
-  const check = async () => {
-    if (isChecking || isStopped) return;
-    clearTimeout(timer);
-    isChecking = true;
-    problem = await sandboxes.check().then(() => undefined, toMissingSandbox);
-    isChecking = false;
-    if (problem === undefined || isStopped) return;
-    log.warn(problem, 'cannot start a sandbox in the cluster; tests do not run');
-    timer = setTimeout(check, RECHECK_MS);
-  };
-  const sandboxes = await createJobSandboxes(config, () => void check());
+  let problem: MissingSandbox | undefined = UNCONFIRMED;
+  const sandboxes = await createJobSandboxes(config, () => watch.check());
+  const watch: ClusterWatch = new ClusterWatch({
+    sandboxes,
+    onResult(error) {
+      problem = error === undefined ? undefined : toMissingSandbox(error);
+      if (problem !== undefined) log.warn(problem, 'cannot start a sandbox in the cluster; tests do not run');
+    },
+  });
   return {
     sandboxes,
     findProblem: () => problem,
-    start: () => void check(),
+    start: () => watch.check(),
     async stop() {
-      isStopped = true;
-      clearTimeout(timer);
+      watch.stop();
       await sandboxes.close();
     },
   };
@@ -93,7 +92,7 @@ async function createBubblewrap(config: Config, hidden: readonly string[]): Prom
   return new BubblewrapSandbox({ limits: toLimits(config), hidden: [config.node.dataDir, ...hidden] });
 }
 
-async function createJobSandboxes(config: Config, onFailedStart?: () => void): Promise<Sandboxes> {
+async function createJobSandboxes(config: Config, onFailedStart?: () => void): Promise<JobSandboxes> {
   const { jobs } = config.sandbox;
   if (isInKubernetes() && !isPod() && !process.env.KUBECONFIG) {
     const fix = 'Set sandbox.jobs.enabled in the Helm values or the settings of the bootstrap script, which mount one.';

@@ -9,6 +9,8 @@ export interface SandboxPods {
    * @throws MeshError `sandbox-unavailable`, `cluster-unavailable`
    */
   start(spec: SandboxPodSpec, signal: AbortSignal): Promise<SandboxPod>;
+  /** Whether the cluster would create the Job and its Pod, at least when its quota has room. Creates nothing. */
+  admits(spec: SandboxPodSpec, signal: AbortSignal): Promise<boolean>;
 }
 
 export interface SandboxPodSpec {

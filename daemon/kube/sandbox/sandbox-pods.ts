@@ -12,6 +12,9 @@ interface Waiting extends Pick<SandboxPodSpec, 'onWait'> {
   readonly signal: AbortSignal;
 }
 
+type SandboxJob = ReturnType<typeof buildSandboxJob>;
+
+const DRY_RUN = { dryRun: 'All' };
 const POLL_MS = 250;
 const QUOTA_POLL_MS = 2_000;
 /** The kubelet pulls again after ten seconds, and a registry may have failed only once. */
@@ -36,7 +39,7 @@ export class KubeSandboxPods implements SandboxPods {
     const waiting = { until: performance.now() + spec.startMs, signal, onWait: spec.onWait };
     const remove = async () => void (await this.#client.remove({ resource: 'jobs', name }).catch(() => {}));
     try {
-      await this.#awaitAdmission(name, job.spec.template, waiting);
+      await this.#awaitAdmission(job, waiting);
       await this.#client.create({ resource: 'jobs', signal }, job);
       const { metadata, status } = await this.#awaitStart(name, waiting);
       return {
@@ -52,21 +55,30 @@ export class KubeSandboxPods implements SandboxPods {
     }
   }
 
+  async admits(spec: SandboxPodSpec, signal: AbortSignal): Promise<boolean> {
+    const job = buildSandboxJob('sandbox-dry-run', spec, this.#settings);
+    try {
+      await this.#client.create({ resource: 'jobs', query: DRY_RUN, signal }, job);
+      await this.#dryRunPod(job, signal);
+      return true;
+    } catch (error) {
+      return isTemporaryRefusal(error);
+    }
+  }
+
   /** A Job does not report why its Pod was rejected, and retries ever more slowly. A dry run gives the reason at once. */
-  async #awaitAdmission(
-    name: string,
-    { metadata, spec }: { readonly metadata: object; readonly spec: object },
-    { until, signal, onWait }: Waiting,
-  ): Promise<void> {
-    const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { ...metadata, name }, spec };
+  async #dryRunPod(job: SandboxJob, signal: AbortSignal): Promise<void> {
+    const { metadata, spec } = job.spec.template;
+    const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { ...metadata, name: job.metadata.name }, spec };
+    await this.#client.create({ resource: 'pods', query: DRY_RUN, signal }, pod);
+  }
+
+  async #awaitAdmission(job: SandboxJob, { until, signal, onWait }: Waiting): Promise<void> {
     for (;;) {
       try {
-        await this.#client.create({ resource: 'pods', query: { dryRun: 'All' }, signal }, pod);
-        return;
+        return await this.#dryRunPod(job, signal);
       } catch (error) {
-        // The controllers of a new namespace need a moment for its quota and its account.
-        const isTemporary = hasCode(error, 'cluster-refused') && TEMPORARY_REFUSAL.test(error.message);
-        if (!isTemporary || performance.now() > until) throw error;
+        if (!isTemporaryRefusal(error) || performance.now() > until) throw error;
       }
       onWait?.();
       await delay(QUOTA_POLL_MS, undefined, { signal });
@@ -102,6 +114,11 @@ const NO_POD: PodWait = {
   problem: 'the Job got no Pod',
   fix: 'Check the events and the ResourceQuota in the namespace of the sandboxes.',
 };
+
+/** The controllers of a new namespace need a moment for its quota and its account. */
+function isTemporaryRefusal(error: unknown): boolean {
+  return hasCode(error, 'cluster-refused') && TEMPORARY_REFUSAL.test(error.message);
+}
 
 function explainRefusal(message: string): MeshError {
   const isMissing = /User "[^"]*" cannot|namespaces "[^"]*" not found/.test(message);

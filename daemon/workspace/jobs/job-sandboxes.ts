@@ -66,10 +66,18 @@ export class JobSandboxes implements Sandboxes {
     return Math.max(PACKAGE_ROOM_BYTES, this.#limits.diskBytes);
   }
 
+  get #checkSpec(): SandboxPodSpec {
+    return this.#toSpec({ image: this.#options.helperImage, services: [] }, CHECK_START_MS);
+  }
+
+  /** Whether the cluster still admits sandboxes. Unlike `check`, starts no Pod. */
+  isAdmitted(): Promise<boolean> {
+    return this.#parts.pods.admits(this.#checkSpec, this.#closed.signal);
+  }
+
   async check(): Promise<void> {
     try {
-      const environment = { image: this.#options.helperImage, services: [] };
-      const pod = await this.#startPod(environment, CHECK_START_MS, this.#closed.signal);
+      const pod = await this.#startPod(this.#checkSpec, this.#closed.signal);
       await pod.unpack(undefined, {}).finally(() => pod.close());
     } catch (error) {
       const fix = error instanceof MeshError ? error.fix : undefined;
@@ -150,7 +158,8 @@ export class JobSandboxes implements Sandboxes {
     const onWait = () => {
       for (const [other, { idleTimer }] of this.#kept) if (idleTimer !== undefined) void this.#drop(other);
     };
-    const pod = await this.#startPod(environment, this.#limits.timeMs, either, onWait).catch((error: unknown) => {
+    const spec = { ...this.#toSpec(environment, this.#limits.timeMs), onWait };
+    const pod = await this.#startPod(spec, either).catch((error: unknown) => {
       if (hasCode(error, 'sandbox-unavailable')) this.#parts.onFailedStart?.();
       throw error;
     });
@@ -159,9 +168,9 @@ export class JobSandboxes implements Sandboxes {
     return kept;
   }
 
-  async #startPod(environment: Environment, startMs: number, signal: AbortSignal, onWait?: () => void): Promise<Pod> {
+  #toSpec(environment: Environment, startMs: number): SandboxPodSpec {
     const { memoryBytes, timeMs } = this.#limits;
-    const spec: SandboxPodSpec = {
+    return {
       ...environment,
       command: ['sh', '-c', AWAIT_LEASE_END],
       sharedDirs: SHARED_DIRS,
@@ -171,13 +180,15 @@ export class JobSandboxes implements Sandboxes {
       startMs,
       // The start, the files and the last command each have the time limit.
       deadlineMs: POD_REUSE_MS + 3 * timeMs,
-      onWait,
     };
+  }
+
+  async #startPod(spec: SandboxPodSpec, signal: AbortSignal): Promise<Pod> {
     const pod = new Pod(await this.#parts.pods.start(spec, signal));
     const close = () => void pod.close();
     signal.addEventListener('abort', close, { once: true });
     try {
-      await pod.prepare(environment.services, this.#options.checksIsolation);
+      await pod.prepare(spec.services, this.#options.checksIsolation);
       signal.throwIfAborted();
       return pod;
     } catch (error) {

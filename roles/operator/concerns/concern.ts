@@ -49,6 +49,8 @@ export interface RefusedJoin {
 export interface MissingSandbox {
   readonly problem: string;
   readonly fix: string;
+  /** The first check has not ended. */
+  readonly isPending?: boolean;
 }
 
 /** The facts that the checks of a node read. */

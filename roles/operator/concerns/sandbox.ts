@@ -4,7 +4,8 @@ import { type ConcernFacts, warning } from './concern.ts';
 /** A node that announces a sandbox gets work for it. One that does not matters only if no other node has one. */
 export function checkSandbox({ missingSandbox, self, members }: ConcernFacts): Concern[] {
   if (missingSandbox === undefined) return [];
-  const { problem, fix } = missingSandbox;
+  const { problem, fix, isPending } = missingSandbox;
+  if (isPending) return [warning('sandbox', problem, fix)];
   if (self.sandbox || self.proofSandbox)
     return [
       warning('sandbox', `tests cannot run, so drafts are untested and findings are not proved: ${problem}`, fix),

@@ -8,7 +8,7 @@ import type { WorkspaceSpec } from '../../../roles/ports/code/workspace.ts';
 import { BUSYBOX_IMAGE } from '../../../scripts/cluster/base-images.ts';
 import { buildSandboxObjects, SANDBOX_ROLE } from '../../../scripts/deploy/sandboxes.ts';
 import { LANGUAGE_IMAGES, nodeImage, postgresImage } from '../../../scripts/images/language-images.ts';
-import { sh, useRepositories } from '../../contract/sandbox/sandbox-contract.ts';
+import { KILL_PACKING, sh, useRepositories } from '../../contract/sandbox/sandbox-contract.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { giveImage } from '../own-images.ts';
 import { useSandboxNamespace } from './jobs.ts';
@@ -112,6 +112,39 @@ describe('cluster / sandboxes / failures', () => {
     );
     await kubectl('delete', 'pod', base);
     assert.match(await readHost(), new RegExp(`^(?!${base})sandbox-`));
+    await workspace.close();
+  });
+
+  test('a dry run notices a removed permission, and starts no Job', async (t) => {
+    const account = { name: 'general', namespace: state.namespace.name };
+    const awaitAdmission = (is: boolean) =>
+      waitFor('the role', async () => (await create().isAdmitted()) === is, 60_000);
+    t.after(async () => {
+      for (const object of buildSandboxObjects({ namespace: account.namespace, account }))
+        await state.namespace.apply(object);
+      await awaitAdmission(true);
+    });
+    assert.deepEqual([await create().isAdmitted(), await listJobs()], [true, []]);
+    await kubectl('delete', 'rolebinding', SANDBOX_ROLE);
+    await awaitAdmission(false);
+  });
+
+  test('an installation whose archive is truncated is repeated in another Pod', async () => {
+    const setup = ['truncate -s 200M /work/large; cat /proc/sys/kernel/hostname > $HOME/host'];
+    const workspace = await open({ repository: 'acme/plain', setup });
+    const result = sh(workspace, 'cat $HOME/host');
+    const killInHelper = async () => {
+      const pod = await kubectl(
+        'get',
+        'pods',
+        '--sort-by=.metadata.creationTimestamp',
+        '-ojsonpath={.items[-1].metadata.name}',
+      );
+      await kubectl('exec', pod, '-c', 'helper', '--', 'sh', '-c', KILL_PACKING);
+      return pod;
+    };
+    const first = await waitFor('tar to be killed', killInHelper, 120_000);
+    assert.match((await result).output, new RegExp(`^(?!${first})sandbox-`));
     await workspace.close();
   });
 

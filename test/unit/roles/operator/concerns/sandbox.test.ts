@@ -21,3 +21,8 @@ for (const [name, own, other, expected] of CASES) {
     assert.deepEqual(checkSandbox(facts), []);
   });
 }
+
+test('sandbox concerns / a pending check is neither a success nor a failure', () => {
+  const facts = { missingSandbox: { ...missingSandbox, isPending: true } } as ConcernFacts;
+  assert.deepEqual(checkSandbox(facts), [{ level: 'warning', about: 'sandbox', ...missingSandbox }]);
+});
