@@ -160,8 +160,15 @@ test(
     const other = (await check('half.js')).out.replaceAll(/\s+/g, ' ');
     assert.match(other, /^File: half\.js Command: .*Works: .*unknown whether the command includes half\.test\.js/);
 
+    assert.equal((await check('half.test.js')).code, 6, 'the command ran another file');
+    rig.write({ 'other.sh': 'node --test other.js lost.test.js', 'lost.test.js': `(\n${BASE['half.test.js']}` });
+    assert.equal((await check('lost.test.js')).code, 6, 'only the other file loads');
+    rig.write({ '.mindmesh.yaml': 'tests: sh other.sh $MINDMESH_TEST_FILE\n' });
+    assert.equal((await check('half.test.js')).code, 6, 'the script ignores its argument');
+
     const command = 'tests: sh start-db.sh && node --test $MINDMESH_TEST_FILE\n';
     rig.write({ '.mindmesh.yaml': command, 'lost.test.js': `import './lost.js';\n${BASE['half.test.js']}` });
+    assert.equal((await check('half.test.js')).code, 0);
     const named = await check('lost.test.js');
     assert.equal(named.code, 1, named.out);
     assert.match(named.out, /^Test: +lost\.test\.js$/m);

@@ -22,7 +22,7 @@ export const testCheckRendering: Rendering<TestCheckView> = {
     const passed = `${test?.counts?.passed} of ${(test?.counts?.passed ?? 0) + (test?.counts?.failed ?? 0)} passed.`;
     const isWhole = test?.isNarrowed === false;
     const next = {
-      works: isWhole ? ` It is unknown whether the command includes ${test.path}.` : '',
+      works: isWhole && file !== test.path ? ` It is unknown whether the command includes ${test.path}.` : '',
       inconclusive: ' Proofs are tried anyway.',
       'not-run': '',
     }[result];

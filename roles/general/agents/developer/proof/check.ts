@@ -11,6 +11,7 @@ import { findExistingTests } from './existing-tests.ts';
 import { detectTestLanguage } from './file-roles.ts';
 import type { NarrowCommand, TestTarget } from './narrow/narrowing.ts';
 import { addModuleFiles } from './narrow/rust-features.ts';
+import { TEST_FILE_VARIABLE } from './narrow/variable.ts';
 import { MAX_SUITE_MS } from './regression.ts';
 import type { RunTests } from './run-tests.ts';
 import { countOf, exceedsLimit, explainNoResult } from './runs.ts';
@@ -42,6 +43,7 @@ export interface CheckParts {
 
 /** Test files that a check tries. */
 export const MAX_CHECKED_TESTS = 3;
+const OTHER_TESTS = `Nothing shows that the passing tests are in this file. Make \`tests\` run only $${TEST_FILE_VARIABLE}.`;
 const MAX_ERROR_CHARS = 240;
 const INSTALL_SCRIPT = /"(postinstall|prepare)"\s*:/;
 const MANIFESTS = [
@@ -71,7 +73,7 @@ export async function checkEnvironment(
   parts: CheckParts,
 ): Promise<EnvironmentCheck> {
   const tryHead = () => tryTests(findExistingTests(path, checkout), suite, new Map(), checkout, parts);
-  if (parts.requested !== undefined) return tryHead();
+  if (parts.requested !== undefined) return confirmOwnTests(await tryHead(), parts);
   const reverted = await revertProduct('', checkout);
   const base: Overlay = new Map([...(reverted?.files ?? []), ...(reverted?.tests ?? [])]);
   const paths = [...new Set([...checkout.facts.paths, ...base.keys()])].filter((each) => base.get(each) !== null);
@@ -118,6 +120,17 @@ async function tryTests(
   const attempt = { test, command: wider, isNarrowed: false, run: await run(wider, files, MAX_SUITE_MS) };
   const whole = evaluate(attempt, checkout);
   return whole.result === 'not-run' ? best : { ...whole, attempt };
+}
+
+/** A repository's own command may run other files instead, so fewer tests must pass without the requested one. */
+async function confirmOwnTests(check: EnvironmentCheck, { run, onProgress }: CheckParts): Promise<EnvironmentCheck> {
+  if (check.result !== 'works' || check.attempt === undefined) return check;
+  const { test, command, isNarrowed, run: first } = check.attempt;
+  if (isNarrowed && !command.shown.includes(TEST_FILE_VARIABLE)) return check;
+  onProgress?.(`running the same command without ${test.path}`);
+  const control = await run(command, new Map([[test.path, null]]));
+  if (!exceedsLimit(control) && countOf(control).passed < countOf(first).passed) return check;
+  return { ...check, result: 'inconclusive', reason: OTHER_TESTS };
 }
 
 function evaluate({ test, run }: Attempt, checkout: Checkout): Omit<EnvironmentCheck, 'attempt'> {
