@@ -29,6 +29,7 @@ export interface StoryMeshOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** Merged into the configuration of every node. */
   readonly overrides?: Readonly<Record<string, unknown>>;
+  readonly withoutCredentials?: boolean;
 }
 
 /**
@@ -63,6 +64,7 @@ export class StoryMesh {
     env,
     overrides,
     isRepairing,
+    withoutCredentials,
   }: StoryMeshOptions): Promise<StoryMesh> {
     const login: string = as === 'app' ? APP.login : 'mesh-bot';
     let started: StoryMesh | undefined;
@@ -74,6 +76,7 @@ export class StoryMesh {
     const own = as === 'app' ? { app: { id: lab.app.id, privateKey: { env: 'OWN' } } } : { token: { env: 'OWN' } };
     const { mesh, end } = await testMesh({
       nodes,
+      withoutCredentials,
       env: {
         ...env,
         OWN: as === 'app' ? lab.privateKey : ACCOUNTS['mesh-bot'].token,

@@ -36,6 +36,8 @@ export async function startWeek(dir: string): Promise<StoryMesh> {
     as: 'token',
     names: ['rebate'],
     nodes: NODES,
+    // Those of a test mesh are valid only today, and are not renewed.
+    withoutCredentials: true,
     routes: [{ name: 'second-reviewer', match: { kind: 'pr_created' }, generals: ['code-review'], variants }],
     env: { CLOCK_FILE: join(dir, 'clock'), NODE_OPTIONS: `--import ${import.meta.resolve('./shifted-clock.ts')}` },
     overrides: { node: { org: 'acme' }, model: { budgets: { month: { usd: 5 } } } },
