@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
 import { after, test } from 'node:test';
+import { findPageDirectory } from '../../../daemon/dashboard/page-directory.ts';
 import type { EventLine } from '../../../protocols/api/operator.ts';
+import { bundlePage } from '../../../scripts/bundle/page.ts';
 import { OrgNode } from '../../e2e/org-node.ts';
 import { openBrowser } from '../../support/browser.ts';
 import { ACCOUNTS } from '../../support/github-lab/accounts.ts';
@@ -13,6 +16,8 @@ const TITLE = 'Refund within a week';
 const QUESTION = 'Is seven days *enough* for a refund?\n\n/mindmesh why';
 
 for (const tool of ['git', 'chromium'] as const) needTool(tool);
+// These nodes run from the sources, and a new clone has no built page.
+if (!existsSync(findPageDirectory())) await bundlePage(findPageDirectory());
 const [worker, aggregator] = [await OrgNode.create({ after }, 'worker'), await OrgNode.create({ after }, 'poller')];
 const lab = await startGitHubLab({
   repositories: ['acme/app', 'acme/quiet'].map((name) => ({ name, files: { 'README.md': '# App\n' } })),
