@@ -1,9 +1,11 @@
 import { randomUUID } from 'node:crypto';
+import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
 import { LRUCache } from 'lru-cache';
 
 interface CachedResponse {
   readonly etag: string;
   readonly headers: Readonly<Record<string, string>>;
+  /** Compressed, because each pull request in a list repeats its repository twice. */
   readonly body: Uint8Array<ArrayBuffer>;
 }
 
@@ -36,15 +38,23 @@ export class ConditionalFetch {
       if (cached !== undefined) headers.set('if-none-match', cached.etag);
       const response = await send(input, { ...init, headers });
       if (response.status === 304 && cached !== undefined) {
-        return new Response(cached.body, { headers: { ...Object.fromEntries(response.headers), ...cached.headers } });
+        return new Response(inflateRawSync(cached.body), {
+          headers: { ...Object.fromEntries(response.headers), ...cached.headers },
+        });
       }
       this.#cache.delete(key);
       const etag = response.headers.get('etag');
       if (response.status !== 200 || etag === null) return response;
       const body = new Uint8Array(await response.arrayBuffer());
       const cachedHeaders = Object.fromEntries([...response.headers].filter(([name]) => CACHED_HEADERS.includes(name)));
-      if (body.length <= MAX_RESPONSE_BYTES) this.#cache.set(key, { etag, headers: cachedHeaders, body });
+      if (body.length <= MAX_RESPONSE_BYTES)
+        this.#cache.set(key, { etag, headers: cachedHeaders, body: compress(body) });
       return new Response(body, { headers: response.headers });
     };
   }
+}
+
+/** Copies the result, which would otherwise keep zlib's whole buffer in memory. */
+function compress(body: Uint8Array): Uint8Array<ArrayBuffer> {
+  return new Uint8Array(deflateRawSync(body, { level: constants.Z_BEST_SPEED }));
 }
