@@ -1,6 +1,6 @@
 import { asMeshError, errorMessage, hasCategory } from '../../../protocols/errors.ts';
 import type { PollReport } from '../../../protocols/presence.ts';
-import { timestamp } from '../../../protocols/time.ts';
+import { MINUTE_MS, timestamp } from '../../../protocols/time.ts';
 import type { CursorStore, Feed } from '../../ports/forge/feed.ts';
 import type { Meter } from '../../ports/runtime.ts';
 import type { ReporterParts } from './reporter.ts';
@@ -8,6 +8,11 @@ import { RepositoryPoll, type RepositoryPollOptions } from './repository-poll.ts
 
 /** Failed requests count against the rate limit, so a repository that keeps failing skips up to this many rounds. */
 const MAX_SKIPPED_ROUNDS = 4;
+
+/** After this time a busy repository waits until the others were polled. */
+const TURN_MS = 10_000;
+/** A repository is late if its poll has not ended this long after its round began. */
+const LATE_MS = 10 * MINUTE_MS;
 
 export interface PollerOptions extends Omit<RepositoryPollOptions, 'repository'> {
   readonly repositories: readonly string[];
@@ -32,6 +37,10 @@ export interface PollProblem {
 interface Watch {
   readonly repository: string;
   poll?: RepositoryPoll;
+  /** A poll that has used up its turn. */
+  unfinished?: ReturnType<RepositoryPoll['run']> | undefined;
+  /** Start of the round since which it waits for a poll to end, in monotonic milliseconds. */
+  waitsSince?: number | undefined;
   /** End of the last complete poll, in wall-clock milliseconds. */
   polledAt?: number;
   /** `retryAt` is in monotonic milliseconds. */
@@ -50,6 +59,7 @@ export class Poller {
   #cancel: () => void = () => undefined;
   #state: 'new' | 'polling' | 'pausing' = 'new';
   #isOutdated = false;
+  #lastRoundMs = 0;
 
   constructor(options: PollerOptions, parts: PollerParts) {
     this.#options = options;
@@ -60,15 +70,14 @@ export class Poller {
   start(): void {
     this.#state = 'polling';
     this.#isOutdated = false;
-    this.#round = this.#runRound().then(() => {
+    this.#round = this.#runRound().then((pauseMs) => {
       if (this.#shutdown.signal.aborted) return;
       if (this.#isOutdated) {
         this.start();
         return this.#round;
       }
       this.#state = 'pausing';
-      if (this.#watches.length > 0)
-        this.#cancel = this.#parts.runtime.after(this.#options.intervalMs, () => this.start());
+      if (this.#watches.length > 0) this.#cancel = this.#parts.runtime.after(pauseMs, () => this.start());
       return undefined;
     });
   }
@@ -113,7 +122,19 @@ export class Poller {
     );
   }
 
-  async #runRound(): Promise<void> {
+  /** Returns the repositories whose polls do not fail, but take too long or wait for others. */
+  listLate(): string[] {
+    const now = this.#parts.runtime.monotonic();
+    const isLate = ({ waitsSince = now, failure }: Watch) =>
+      !failure && Math.max(this.#lastRoundMs, now - waitsSince) > LATE_MS;
+    return this.#watches.filter(isLate).map(({ repository }) => repository);
+  }
+
+  /** @returns the milliseconds until the next round */
+  async #runRound(): Promise<number> {
+    const { runtime } = this.#parts;
+    const start = runtime.monotonic();
+    for (const watch of this.#watches) watch.waitsSince ??= start;
     if (this.#idlePulls.length === 0) {
       this.#idlePulls = this.#watches.flatMap(
         (watch) => watch.poll?.listIdlePulls().map((number) => ({ watch, number })) ?? [],
@@ -121,11 +142,21 @@ export class Poller {
     }
     const idle = this.#idlePulls.shift();
     for (const watch of this.#watches) {
-      if (this.#shutdown.signal.aborted) return;
+      if (this.#shutdown.signal.aborted) break;
       if (watch.failure !== undefined && this.#parts.runtime.monotonic() < watch.failure.retryAt) continue;
       const idlePull = idle?.watch === watch ? idle.number : undefined;
       await this.#poll(watch, idlePull).catch((error: unknown) => this.#recordFailure(watch, error));
     }
+    this.#lastRoundMs = runtime.monotonic() - start;
+    const next = runtime.monotonic() + this.#options.intervalMs;
+    // Busy repositories take turns during the pause.
+    const busy = this.#watches.filter(({ unfinished }) => unfinished);
+    for (const watch of busy) {
+      if (this.#shutdown.signal.aborted || this.#isOutdated || runtime.monotonic() >= next) break;
+      await this.#continue(watch).catch((error: unknown) => this.#recordFailure(watch, error));
+      if (watch.unfinished) busy.push(watch);
+    }
+    return Math.max(0, next - runtime.monotonic());
   }
 
   async #poll(watch: Watch, idlePull: number | undefined): Promise<void> {
@@ -136,15 +167,32 @@ export class Poller {
     );
     await watch.poll.open();
     if (!this.#parts.isReady()) return;
-    const [failure] = await watch.poll.run(idlePull);
+    watch.unfinished ??= watch.poll.run(idlePull);
+    await this.#continue(watch);
+  }
+
+  async #continue(watch: Watch): Promise<void> {
+    const { runtime } = this.#parts;
+    for (const until = runtime.monotonic() + TURN_MS; watch.unfinished && runtime.monotonic() < until; ) {
+      const step = await watch.unfinished.next();
+      if (step.done) this.#recordEnd(watch, step.value);
+    }
+  }
+
+  #recordEnd(watch: Watch, [failure]: readonly unknown[]): void {
+    [watch.unfinished, watch.waitsSince] = [undefined, undefined];
     // The rest of the repository works, so it does not back off.
-    if (failure !== undefined) return this.#recordFailure(watch, failure, 1);
+    if (failure !== undefined) {
+      this.#recordFailure(watch, failure, 1);
+      return;
+    }
     watch.failure = undefined;
     watch.polledAt = timestamp(this.#parts.runtime);
     this.#parts.meter.count('mindmesh_polls_total', { outcome: 'done' });
   }
 
   #recordFailure(watch: Watch, error: unknown, count = (watch.failure?.count ?? 0) + 1): void {
+    [watch.unfinished, watch.waitsSince] = [undefined, undefined];
     if (this.#shutdown.signal.aborted) return;
     const { runtime, meter } = this.#parts;
     const backoffMs = Math.min(count - 1, MAX_SKIPPED_ROUNDS) * this.#options.intervalMs;

@@ -62,11 +62,11 @@ export class RepositoryPoll {
   }
 
   /**
-   * Reports new acts.
+   * Reports new acts. Yields after each thread, so that other repositories can be polled in between.
    * @param idlePull a pull request whose checks are read in addition to the active ones
    * @returns the failures of individual threads and checks, which are retried in the next round
    */
-  async run(idlePull?: number): Promise<readonly unknown[]> {
+  async *run(idlePull?: number): AsyncGenerator<void, readonly unknown[]> {
     const cursor = await this.open();
     const { items, now, cut } = await this.#parts.feed.listUpdated(cursor.since, this.#parts.signal);
     this.#now = now;
@@ -74,13 +74,13 @@ export class RepositoryPoll {
     const updates = items.filter(({ updatedAt }) => updatedAt >= since).sort((a, b) => a.updatedAt - b.updatedAt);
     if (cut || updates.length < items.length)
       this.#log.warn({}, 'skipping updates that are too old or exceed the limit; they create no events');
-    const failures = await this.#tryEach(updates, (update) => this.#pollThread(update, cursor, since));
+    const failures = yield* this.#tryEach(updates, (update) => this.#pollThread(update, cursor, since));
     if (updates.every((update) => isUpToDate(cursor.threads[update.number], update))) advance(cursor, items, now);
     const idle = this.#listOpenPulls().filter(({ state }) => state.number === idlePull);
     const checked = new Set([...this.#listActivePulls(), ...idle]);
     if (checked.size > 0 || this.#listOpenPulls().length === 0)
-      this.#checkFailures = await this.#tryEach(checked, (pull) => this.#pollChecks(pull, cursor));
-    const queueFailures = await this.#tryEach([cursor], (each) => this.#pollQueue(each));
+      this.#checkFailures = yield* this.#tryEach(checked, (pull) => this.#pollChecks(pull, cursor));
+    const queueFailures = yield* this.#tryEach([cursor], (each) => this.#pollQueue(each));
     await this.#save();
     return [...failures, ...this.#checkFailures, ...queueFailures];
   }
@@ -108,11 +108,12 @@ export class RepositoryPoll {
   }
 
   /** Returns the failures. */
-  async #tryEach<T>(items: Iterable<T>, poll: (item: T) => Promise<void>): Promise<unknown[]> {
+  async *#tryEach<T>(items: Iterable<T>, poll: (item: T) => Promise<void>): AsyncGenerator<void, unknown[]> {
     const failures: unknown[] = [];
     for (const item of items) {
       if (this.#parts.signal.aborted || failures.filter(isUnavailable).length >= MAX_OUTAGES) break;
       await poll(item).catch((error: unknown) => failures.push(error));
+      yield;
     }
     return failures;
   }

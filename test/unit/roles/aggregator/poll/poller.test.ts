@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Poller, type PollerParts } from '../../../../../roles/aggregator/poll/poller.ts';
-import { countingMeter, manualRuntime } from '../../../../fakes/manual-runtime.ts';
+import { countingMeter, manualRuntime, settled } from '../../../../fakes/manual-runtime.ts';
 
 /** No feed opens, so each attempt at a repository is one call. */
 function startPoller(repositories: readonly string[], answer: Promise<void> = Promise.resolve()) {
@@ -48,4 +48,37 @@ test('aggregator / poller / a list that changes during a round follows it withou
   poller.setRepositories(['acme/late']);
   await poller.drained();
   assert.deepEqual(asked, ['acme/old', 'acme/new']);
+});
+
+test('aggregator / poller / a busy repository takes turns with a quiet one, and is reported while it is late', async () => {
+  const runtime = manualRuntime();
+  const polledAt: number[] = [];
+  const read = new Set<number>();
+  const listing = (items: object[]) => ({ items, now: runtime.wall(), cut: false });
+  const updates = Array.from({ length: 100 }, (_, number) => ({ number, isPull: true, updatedAt: runtime.wall() }));
+  const openFeed = async (repository: string) => ({
+    listOpenPulls: async () => listing([]),
+    async listUpdated() {
+      if (repository === 'acme/quiet') polledAt.push(runtime.monotonic());
+      return listing(repository === 'acme/busy' ? updates.splice(0) : []);
+    },
+    async readThread({ number }: { number: number }) {
+      await new Promise<void>((resolve) => runtime.after(9_000, resolve));
+      read.add(number);
+      throw new Error('unreadable');
+    },
+  });
+  const cursors = { load: async () => undefined, save: async () => {} };
+  const parts = { runtime, meter: countingMeter(), openFeed, cursors, tables: { get: () => {} }, isReady: () => true };
+  const options = { org: 'acme', repositories: ['acme/busy', 'acme/quiet'], intervalMs: 30_000, horizonMs: 3_600_000 };
+  const poller = new Poller(options, parts as unknown as PollerParts);
+  poller.start();
+  await settled();
+  await runtime.advance(11 * 60_000);
+  assert.deepEqual(poller.listLate(), ['acme/busy']);
+  await runtime.advance(5 * 60_000);
+  assert.deepEqual([poller.listLate(), read.size], [[], 100]);
+  const pauses = [...polledAt, runtime.monotonic()].map((at, index) => at - (polledAt[index - 1] ?? 0));
+  assert.ok(Math.max(...pauses) <= 60_000, String(pauses));
+  await poller.stop();
 });
