@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { SetReportSchema } from './definitions/set-report.ts';
+import { PostedProblemSchema } from './effects/posted-problem.ts';
 import { findGeneralKind } from './generals.ts';
 import { compareText, EpochSchema, PeerIdSchema } from './ids.ts';
 import { ROLES } from './names.ts';
@@ -48,6 +49,12 @@ const FEATURE_LEVELS = {
   incidents: 7,
   /** Knows the sets from `mindmesh apply`. compat: 78c75dc7 only stores and forwards them. */
   definitions: 8,
+  /** Tells an issuer what it knows about a node that returns. compat: 59284aba does not know the request. */
+  returns: 9,
+  /** Posts lasting problems to its channels. compat: 59284aba does not. */
+  healthNotices: 10,
+  /** Resumes a failed review. compat: 59284aba would answer that the commit is already reviewed. */
+  resumedReviews: 11,
 } as const;
 
 /** The `level` on the card of this version. */
@@ -127,6 +134,8 @@ export const NodeCardSchema = z.object({
    * sends it development. compat: 78c75dc7 always omits this.
    */
   proofSandbox: z.literal(true).optional(),
+  /** The node has no generals, but writes pending checks while those are down. Any `writes` would make it a publisher. */
+  reportsOutages: z.literal(true).optional(),
   /**
    * Names and patterns of the repositories whose code the node reads for investigations (T11). Omitted if there are
    * none. compat: 78c75dc7 always omits this.
@@ -185,6 +194,9 @@ const HealthSchema = z.object({
   /** Most severe first. `level` is any string, so that a later version may add one. */
   concerns: z.array(
     z.object({
+      /** compat: 59284aba omits these two. */
+      id: z.string().optional(),
+      explains: z.array(z.string()).optional(),
       level: z.string(),
       about: z.string(),
       problem: z.string(),
@@ -199,6 +211,8 @@ const HealthSchema = z.object({
   assumedContexts: z.array(AssumedContextSchema).optional(),
   /** As many of the card's `polls` as fit, failing ones first. compat: 17d5b54b always omits this. */
   polls: z.array(PollReportSchema).optional(),
+  /** What this aggregator knows to have been posted, as much as fits, if another one may have to continue. */
+  posted: z.array(PostedProblemSchema).optional(),
   /** Digests of the settings that all orchestrators must share, by name. */
   settings: z.record(z.string(), z.string()).optional(),
   /** Digest of the routes that choose reviewers, if an applied set changes them. Otherwise `settings.routes` holds. */

@@ -9,9 +9,10 @@ import {
   computeKeyId,
   type SignedRevocations,
 } from '../../protocols/orgs/credential.ts';
-import type { CredentialProblem } from '../../roles/policy/credential.ts';
 import {
   type CredentialClaims,
+  type CredentialExpectations,
+  type CredentialProblem,
   findCredentialProblem,
   findIssuerProblem,
   findValidityProblem,
@@ -88,24 +89,25 @@ export class SignedCredentials implements Credentials {
     role?: CredentialRole,
     graceSeconds = 0,
   ): Promise<CredentialHolder> {
-    const verified = await this.#verify(credential);
-    const problem: CredentialProblem | undefined =
-      typeof verified === 'string' ? { message: verified } : this.#findProblem(verified, { peer, role, graceSeconds });
-    if (typeof verified === 'string' || problem !== undefined) {
-      const { message = '', reason, network } = problem ?? {};
-      const claimedOrg = CredentialSchema.safeParse(credential).success
-        ? readUnverifiedClaims(credential.node)?.iss
-        : undefined;
-      throw new MeshError('credential-refused', {
-        peer,
-        problem: message,
-        ...omitUndefined({ claimedOrg, reason, network }),
-      });
-    }
+    const verified = await this.#verify(credential, peer);
+    await this.#advanceTimeFloor(verified);
+    const { end } = toValidity(verified);
+    const isLate = this.#now() > end && this.#now() <= end + graceSeconds;
+    this.#assertValid(credential, verified, { peer, role, now: isLate ? end : this.#now() });
     return toHolder(verified);
   }
 
-  problemOf({ org, root, peer, id, issuer, expiresAt }: CredentialHolder): string | undefined {
+  /**
+   * Checks that a credential was valid when it was issued, and is not revoked. The caller judges its age.
+   * @throws MeshError `credential-refused`
+   */
+  async checkAsIssued(credential: Credential, peer: PeerId): Promise<CredentialClaims> {
+    const verified = await this.#verify(credential, peer);
+    this.#assertValid(credential, verified, { peer, now: Math.max(verified.node.iat, verified.issuer.iat) });
+    return verified;
+  }
+
+  problemOf({ org, root, peer, id, issuer, expiresAt, granted }: CredentialHolder): string | undefined {
     const { keysOf, record } = this.#parts;
     const keys = keysOf(org);
     if (keys.length === 0) return `the org ${org} is no longer known to this node`;
@@ -113,7 +115,8 @@ export class SignedCredentials implements Credentials {
       return `a root key of ${org} was removed`;
     // The clock tolerance is for handshakes: an open connection has had half a day to present a new credential.
     const now = this.#now() + CREDENTIAL_TIMES.tolerance;
-    return findValidityProblem({ peer, id, issuer, end: expiresAt / 1_000 }, now, record.revoked(org))?.message;
+    return findValidityProblem({ peer, id, issuer, granted, end: expiresAt / 1_000 }, now, record.revoked(org))
+      ?.message;
   }
 
   /**
@@ -147,44 +150,39 @@ export class SignedCredentials implements Credentials {
     throw new MeshError('signature-refused', { peer, problem: 'it was signed with another key, or modified' });
   }
 
-  /** Verifies the signatures. Returns the claims or the reason for rejection. */
-  async #verify(credential: Credential): Promise<VerifiedClaims | string> {
+  /** Verifies the signatures. */
+  async #verify(credential: Credential, peer: PeerId): Promise<VerifiedClaims> {
     const parsed = CredentialSchema.safeParse(credential);
-    if (!parsed.success) return 'it is incomplete or too long';
+    if (!parsed.success) throw refuseCredential(undefined, peer, { message: 'it is incomplete or too long' });
     const certified = await verifyCertificate(parsed.data.issuer, this.#parts.keysOf);
-    if (typeof certified === 'string') return certified;
+    if (typeof certified === 'string') throw refuseCredential(credential, peer, { message: certified });
     const { claims: issuer, root } = certified;
     const node = await verifyCredential(parsed.data.node, issuer);
-    if (typeof node === 'string') return node;
-    await this.#advanceTimeFloor({ issuer, node });
+    if (typeof node === 'string') throw refuseCredential(credential, peer, { message: node });
     return { issuer, node, root };
   }
 
   /**
    * Credentials from issuers of this org give a lower bound for the time, so a clock that was set back cannot revive
-   * expired ones.
+   * expired ones. The certificate must have begun by this node's clock, because an issuer has some for years ahead.
    */
   async #advanceTimeFloor({ issuer, node }: CredentialClaims): Promise<void> {
-    const { record } = this.#parts;
+    const { record, runtime } = this.#parts;
     const isOwn = issuer.iss === this.#options.org && !record.revoked(issuer.iss).issuers.has(issuer.sub);
-    if (isOwn && node.iat <= issuer.exp) await record.advanceTime(node.iat);
+    const hasBegun = issuer.iat <= runtime.wall() / 1_000 + CREDENTIAL_TIMES.tolerance;
+    if (isOwn && hasBegun && node.iat <= issuer.exp) await record.advanceTime(node.iat);
   }
 
-  #findProblem(
+  #assertValid(
+    credential: Credential,
     claims: CredentialClaims,
-    {
-      peer,
-      role,
-      graceSeconds,
-    }: { readonly peer: PeerId; readonly role?: CredentialRole; readonly graceSeconds: number },
-  ): CredentialProblem | undefined {
+    expected: Pick<CredentialExpectations, 'peer' | 'role' | 'now'>,
+  ): void {
     const { record, networkOf } = this.#parts;
     const { iss } = claims.issuer;
     const network = networkOf?.(iss) ?? this.#options.network;
-    const { end } = toValidity(claims);
-    const isLate = this.#now() > end && this.#now() <= end + graceSeconds;
-    const now = isLate ? end : this.#now();
-    return findCredentialProblem(claims, { peer, role, network, now, revoked: record.revoked(iss) });
+    const problem = findCredentialProblem(claims, { ...expected, network, revoked: record.revoked(iss) });
+    if (problem !== undefined) throw refuseCredential(credential, expected.peer, problem);
   }
 
   /** Unix time in seconds. */
@@ -193,8 +191,17 @@ export class SignedCredentials implements Credentials {
   }
 }
 
+function refuseCredential(
+  credential: Credential | undefined,
+  peer: PeerId,
+  { message: problem, reason, network }: CredentialProblem,
+): MeshError {
+  const claimedOrg = credential && readUnverifiedClaims(credential.node)?.iss;
+  return new MeshError('credential-refused', { peer, problem, ...omitUndefined({ claimedOrg, reason, network }) });
+}
+
 function toHolder({ issuer, node, root }: VerifiedClaims): CredentialHolder {
-  const { end } = toValidity({ issuer, node });
+  const { end, granted } = toValidity({ issuer, node });
   return {
     org: node.iss,
     peer: node.sub,
@@ -205,5 +212,6 @@ function toHolder({ issuer, node, root }: VerifiedClaims): CredentialHolder {
     cluster: node.cluster,
     generals: node.generals,
     expiresAt: end * 1_000,
+    granted,
   };
 }

@@ -3,14 +3,14 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { type PeerId, PeerIdSchema } from '../../protocols/ids.ts';
-import { CREDENTIAL_ROLES, KeyIdSchema } from '../../protocols/orgs/credential.ts';
+import { CREDENTIAL_ROLES, type Credential, CredentialSchema, KeyIdSchema } from '../../protocols/orgs/credential.ts';
 import {
   type EnrolmentClaims,
   type JoinRefusalReason,
   type Welcome,
   WelcomeSchema,
 } from '../../protocols/orgs/enrolment.ts';
-import { createFileAtomic } from '../config/write-file.ts';
+import { createFileAtomic, writeFileAtomic } from '../config/write-file.ts';
 import type { CredentialGrant } from './issue.ts';
 import { readJson } from './read-json.ts';
 import { seal, unseal } from './sealed.ts';
@@ -93,6 +93,15 @@ export async function filterInvited(dir: string, peers: readonly PeerId[]): Prom
   const names = (await readdir(folder).catch(() => [])).filter((name) => name.endsWith(USED_SUFFIX));
   const used = await Promise.all(names.map((name) => readJson(join(folder, name), RedemptionSchema).catch(() => {})));
   return peers.filter((peer) => used.some((each) => each?.peer === peer));
+}
+
+/** Returns the last credential that this issuer gave to a node that is no Pod. The node need not put it into its log. */
+export function readIssued(dir: string, peer: PeerId): Promise<Credential | undefined> {
+  return readJson(inviteFile(dir, peer), CredentialSchema);
+}
+
+export function saveIssued(dir: string, peer: PeerId, credential: Credential): Promise<void> {
+  return writeFileAtomic(inviteFile(dir, peer), JSON.stringify(credential));
 }
 
 /** Builds the claim with which a node proves that it has the invite. */

@@ -2,22 +2,17 @@ import { randomUUID } from 'node:crypto';
 import {
   CREDENTIAL_TIMES,
   CREDENTIAL_TYPES,
-  type IssuerClaims,
   type NodeClaims,
   type RevocationClaims,
 } from '../../protocols/orgs/credential.ts';
 import { signJws } from './jws.ts';
 import type { OrgKey } from './org-key.ts';
 
-/** Signs the certificate of an issuing key with the root key. `now` is in seconds. */
-export function certifyIssuer(org: string, issuer: Pick<OrgKey, 'id' | 'key'>, root: OrgKey, now: number) {
-  const iat = Math.floor(now);
-  const claims: IssuerClaims = { iss: org, sub: issuer.id, key: issuer.key, iat, exp: iat + CREDENTIAL_TIMES.issuer };
-  return signJws(CREDENTIAL_TYPES.issuer, claims, root);
-}
-
 /** What an issuer decides about a node. */
-export type CredentialGrant = Pick<NodeClaims, 'iss' | 'sub' | 'aud' | 'roles' | 'cluster' | 'generals'>;
+export type CredentialGrant = Pick<
+  NodeClaims,
+  'iss' | 'sub' | 'aud' | 'roles' | 'cluster' | 'generals' | 'granted' | 'wrongFloor'
+>;
 
 /** Signs a credential for one node, with a unique id. `now` is in seconds. */
 export function issueCredential(grant: CredentialGrant, issuer: OrgKey, now: number): Promise<string> {

@@ -2,13 +2,7 @@ import { ThrottledLog } from '../../lib/throttled-log.ts';
 import type { AskResult } from '../../protocols/api/ask.ts';
 import { ERRORS, errorMessage, MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
-import {
-  CREDENTIAL_ROLES,
-  CREDENTIAL_TIMES,
-  CREDENTIAL_TYPES,
-  type Credential,
-  computeKeyId,
-} from '../../protocols/orgs/credential.ts';
+import { CREDENTIAL_TIMES, CREDENTIAL_TYPES, type Credential, computeKeyId } from '../../protocols/orgs/credential.ts';
 import {
   ENROLMENT_TYPE,
   EnrolmentClaimsSchema,
@@ -19,6 +13,7 @@ import {
 } from '../../protocols/orgs/enrolment.ts';
 import type { CredentialHolder } from '../../roles/ports/orgs/credentials.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
+import { readIssuerExpiry } from './certificates.ts';
 import type { SignedCredentials } from './credentials.ts';
 import {
   deriveInviteId,
@@ -26,17 +21,19 @@ import {
   type Invite,
   type InviteRefusal,
   type NodeRights,
+  readIssued,
   redeemInvite,
+  saveIssued,
   sealWelcome,
 } from './invites.ts';
-import { isRenewalDue } from './issue.ts';
+import { type CredentialGrant, isRenewalDue } from './issue.ts';
 import { readJws } from './jws.ts';
-import { type IssuerFile, readIssuer, readIssuerExpiry } from './org-files.ts';
+import { type IssuerFile, readIssuer } from './org-files.ts';
 import { issueMemberFile, loadValidIssuer } from './org-folder.ts';
 import { openPod } from './pods.ts';
 import type { CredentialRecord } from './record.ts';
 import type { RefusedJoins } from './refused-joins.ts';
-import { readUnverifiedClaims } from './signatures.ts';
+import { authorizeRenewal, type RenewalParts } from './renewal.ts';
 
 const POD_FIX = 'Add the Pod’s service account to org.pods on the issuer.';
 
@@ -76,7 +73,7 @@ export interface IssuerOptions {
   readonly issuerFile: string;
 }
 
-export interface IssuerParts {
+export interface IssuerParts extends RenewalParts {
   readonly credentials: SignedCredentials;
   readonly record: CredentialRecord;
   readonly runtime: Pick<Runtime, 'wall' | 'monotonic' | 'log'>;
@@ -132,7 +129,7 @@ export class Issuer {
     const claims = EnrolmentClaimsSchema.safeParse(await credentials.open(signed, ENROLMENT_TYPE, peer));
     if (!claims.success)
       throw enrolmentRefused('the request is malformed', 'Run the same version of mindmesh on both nodes.');
-    const { invite: claimed, pod, credential, verifyAt } = claims.data;
+    const { invite: claimed, pod, credential, verifyAt, floor = 0 } = claims.data;
     // Read each time, so that a new key needs no restart.
     const { dir, issuerFile } = this.#options;
     if ((await readIssuer(issuerFile)) === undefined)
@@ -151,7 +148,9 @@ export class Issuer {
         throw this.#logged(peer, enrolmentRefused(UNKNOWN_ROOT.problem, UNKNOWN_ROOT.fix));
       await this.#redeem(invite, { peer, credential, isRevoked });
       const welcome = await sealWelcome(await this.#parts.welcome(), invite.token);
-      return { membership: await this.#issue(issuer, peer, invite), revocations, welcome };
+      const membership = await this.#issue(issuer, peer, invite);
+      await saveIssued(dir, peer, membership.credential);
+      return { membership, revocations, welcome };
     }
     if (isRevoked && (pod !== undefined || verifyAt !== undefined)) throw this.#logged(peer, joinRefused('revoked'));
     if (pod !== undefined) {
@@ -161,21 +160,27 @@ export class Issuer {
       return { membership: await this.#issue(issuer, peer, rights), revocations };
     }
     if (credential === undefined) throw enrolmentRefused('the request has neither an invite nor a credential');
-    // Allow a grace period: no issuer may have been available to renew it in time.
-    const holder = await credentials.check(credential, peer, undefined, CREDENTIAL_TIMES.late);
-    if (holder.org !== issuer.org) throw enrolmentRefused(`this node belongs to the org ${holder.org}`);
+    const current = await credentials.checkAsIssued(credential, peer);
+    if (current.node.iss !== issuer.org) throw enrolmentRefused(`this node belongs to the org ${current.node.iss}`);
     if (verifyAt !== undefined) {
+      const holder = await credentials.check(credential, peer, undefined, CREDENTIAL_TIMES.late);
       if (Math.abs(this.#now() - verifyAt) > CREDENTIAL_TIMES.tolerance)
         throw enrolmentRefused('the clocks of this node and the issuer differ', 'Synchronize both clocks (NTP).');
       return { revocations, asked: await this.#parts.askTestQuestion?.(holder) };
     }
-    const currentClaims = readUnverifiedClaims(credential.node);
+    const wrongFloor = record.isAheadOf(this.#now(), floor) ? floor : undefined;
     // After the root key was replaced, nodes move to the new one at once.
     const isSameRoot = readRootKeyId(credential.issuer) === readRootKeyId(issuer.certificate);
     // A credential ends with its issuing key, so after a late rotation it cannot wait for half of its lifetime.
-    const isCutShort = holder.expiresAt < Math.min(currentClaims?.exp ?? 0, readIssuerExpiry(issuer)) * 1_000;
-    if (currentClaims && isSameRoot && !isCutShort && !isRenewalDue(currentClaims, this.#now())) return { revocations };
-    return { membership: await this.#issue(issuer, peer, toRights(holder)), revocations };
+    const isCutShort = current.issuer.exp < Math.min(current.node.exp, readIssuerExpiry(issuer));
+    if (isSameRoot && !isCutShort && !wrongFloor && !isRenewalDue(current.node, this.#now())) return { revocations };
+    const newest = await authorizeRenewal(credential, current, this.#now(), this.#parts).catch((error: unknown) => {
+      throw this.#logged(peer, error);
+    });
+    const granted = Math.min(newest.granted ?? newest.iat, Math.floor(this.#now()));
+    const membership = await this.#issue(issuer, peer, { ...newest, granted, wrongFloor });
+    if (await readIssued(dir, peer)) await saveIssued(dir, peer, membership.credential);
+    return { membership, revocations };
   }
 
   /** @throws MeshError `enrolment-refused` */
@@ -224,18 +229,15 @@ export class Issuer {
     return { ...rights, cluster: pods.cluster };
   }
 
-  #issue(issuer: IssuerFile, peer: PeerId, { roles, cluster, generals }: NodeRights | Invite) {
-    return issueMemberFile(issuer, { sub: peer, roles, cluster, generals }, { now: this.#now() });
+  #issue(issuer: IssuerFile, peer: PeerId, grant: Omit<CredentialGrant, 'iss' | 'sub' | 'aud'>) {
+    const { roles, cluster, generals, granted, wrongFloor } = grant;
+    return issueMemberFile(issuer, { sub: peer, roles, cluster, generals, granted, wrongFloor }, { now: this.#now() });
   }
 
   /** Unix time in seconds. */
   #now(): number {
     return this.#parts.runtime.wall() / 1_000;
   }
-}
-
-function toRights({ roles, cluster, generals }: CredentialHolder): NodeRights {
-  return { roles: CREDENTIAL_ROLES.filter((role) => roles.includes(role)), cluster, generals: [...generals] };
 }
 
 /** Returns the id of the root key that signed the certificate of an issuing key. */

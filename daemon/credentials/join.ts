@@ -63,7 +63,7 @@ export async function joinOrg(invite: InviteLink, identity: Identity, credential
  * @param now Unix time in seconds
  */
 export async function isCredentialUsable({ url, credential }: MemberFile, identity: Identity, now: number) {
-  if (now > (readUnverifiedClaims(credential.node)?.exp ?? 0) + CREDENTIAL_TIMES.late) return false;
+  if (now > (readUnverifiedClaims(credential.node)?.exp ?? 0) + CREDENTIAL_TIMES.absence) return false;
   try {
     if (url !== undefined) await enrol(url, { credential }, identity);
     return true;

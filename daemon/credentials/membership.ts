@@ -4,19 +4,12 @@ import type { Credential, CredentialRole, NodeClaims } from '../../protocols/org
 import type { EnrolmentClaims } from '../../protocols/orgs/enrolment.ts';
 import type { Identity, Runtime } from '../../roles/ports/runtime.ts';
 import { cacheByStamp, computeFileStamp } from '../config/file-stamp.ts';
+import { readIssuerExpiry, selectCertificate } from './certificates.ts';
 import { SignedCredentials } from './credentials.ts';
 import { enrol } from './enrol.ts';
 import { isRenewalDue } from './issue.ts';
-import {
-  type IssuerFile,
-  type MemberFile,
-  ORG_FILES,
-  readIssuer,
-  readIssuerExpiry,
-  readMember,
-  writeOrgFile,
-} from './org-files.ts';
-import { issueMemberFile } from './org-folder.ts';
+import { type IssuerFile, type MemberFile, ORG_FILES, readIssuer, readMember, writeOrgFile } from './org-files.ts';
+import { extendIssuer, issueMemberFile } from './org-folder.ts';
 import { claimPod } from './pods.ts';
 import type { CredentialRecord } from './record.ts';
 import { RevocationFiles } from './revocation-files.ts';
@@ -59,7 +52,9 @@ export interface MembershipStatus {
   readonly endsAt?: number;
   /** Why the last renewal failed. */
   readonly problem?: string;
-  /** When the certificate of this node's issuing key expires. */
+  /** The issuer's fix, if it has refused the renewal. */
+  readonly fix?: string;
+  /** When this node's issuing key expires. */
   readonly issuerEndsAt?: number;
   /** The org of that key. */
   readonly issuerOrg?: string;
@@ -79,7 +74,7 @@ export class Membership {
   readonly #parts: MembershipParts;
   #member: MemberFile | undefined;
   #issuer: IssuerFile | undefined;
-  readonly #problems: { files?: string; renewal?: string } = {};
+  readonly #problems: Partial<Record<'files' | 'renewal', Pick<MembershipStatus, 'problem' | 'fix'>>> = {};
   readonly #revocations: RevocationFiles;
   /** Requests since the last successful one. */
   #failedAttempts = 0;
@@ -124,12 +119,13 @@ export class Membership {
 
   /** Returns undefined if the node has no credential and expects none. */
   facts(): MembershipStatus | undefined {
-    const problem = this.#problems.files ?? this.#problems.renewal;
+    const { problem, fix } = this.#problems.files ?? this.#problems.renewal ?? {};
     if (this.#member === undefined && problem === undefined) return undefined;
     return {
       org: this.#member?.org ?? this.#options.org,
       ...(this.#member && { endsAt: this.#endsAt() }),
       problem,
+      ...(fix && { fix }),
       ...(this.#issuer && { issuerEndsAt: readIssuerExpiry(this.#issuer) * 1_000, issuerOrg: this.#issuer.org }),
     };
   }
@@ -137,7 +133,13 @@ export class Membership {
   async #pollFiles(): Promise<void> {
     await this.#attempt('files', async () => {
       await this.#readChanged();
-      await this.#renewAsIssuer();
+      if (this.#ownKeys().length > 0) await this.#parts.record.begin(this.#parts.runtime.wall() / 1_000);
+      try {
+        await this.#extendIssuer();
+      } finally {
+        // A root key that this user cannot read must not stop renewals.
+        await this.#renewAsIssuer();
+      }
     });
     if (!this.#isStopped)
       this.#cancelFilePoll = this.#parts.runtime.after(FILE_POLL_MS, () => void this.#pollFiles(), 'poll');
@@ -158,13 +160,13 @@ export class Membership {
   }
 
   async #attempt(what: 'files' | 'renewal', action: () => Promise<void>): Promise<void> {
-    const before = this.#problems[what];
+    const before = this.#problems[what]?.problem;
     try {
       await action();
       delete this.#problems[what];
     } catch (error) {
       const problem = errorMessage(error);
-      this.#problems[what] = problem;
+      this.#problems[what] = { problem, fix: hasCode(error, 'daemon-refused') ? error.fix : undefined };
       if (problem === before) return;
       this.#parts.runtime.log.warn({ problem }, 'cannot renew the credential of this node; will retry');
     }
@@ -192,9 +194,17 @@ export class Membership {
     for (const folder of new Set([dir, dirname(issuerFile)])) await this.#revocations.read(folder);
   }
 
+  async #extendIssuer(): Promise<void> {
+    const { runtime } = this.#parts;
+    const extended = this.#issuer && (await extendIssuer(this.#options, this.#issuer, runtime.wall() / 1_000));
+    if (extended === undefined) return;
+    this.#issuer = extended;
+    runtime.log.info({ endsAt: readIssuerExpiry(extended) * 1_000 }, 'extended the issuing key with the root key');
+  }
+
   /** An issuer needs no invite. */
   async #renewAsIssuer(): Promise<void> {
-    const { identity, runtime } = this.#parts;
+    const { identity, runtime, record } = this.#parts;
     const { org, roles, cluster, issuerFile } = this.#options;
     const issuer = this.#issuer;
     const now = runtime.wall();
@@ -204,9 +214,10 @@ export class Membership {
       const fix = 'Correct node.org, or replace the file with an issuing key of this node’s org.';
       throw new MeshError('file-unusable', { file: issuerFile, problem }, { fix });
     }
+    if (record.isAheadOf(now / 1_000)) await record.resetTime(now / 1_000);
     const own = this.#claims();
     // The old issuing key may be revoked.
-    const isSameKey = this.#member?.credential.issuer === issuer.certificate;
+    const isSameKey = this.#member?.credential.issuer === selectCertificate(issuer, now / 1_000);
     if (own !== undefined && isSameKey && !isRenewalDue(own, now / 1_000)) return;
     const grant = { sub: identity.peer, roles: [...roles, 'issuer' as const], cluster, generals: ['*'] };
     await this.#save(await issueMemberFile(issuer, grant, { now: now / 1_000 }));
@@ -217,7 +228,8 @@ export class Membership {
     const now = this.#parts.runtime.wall();
     if (this.#issuer !== undefined && isUsable(this.#issuer, now)) return;
     if (pod === undefined) return this.#renewByCredential();
-    if (this.#endsAt() > now && !(await isRefused(this.#renewByCredential()))) return;
+    const hasUse = this.#endsAt() > now || (this.#member !== undefined && this.#parts.record.isAheadOf(now / 1_000));
+    if (hasUse && !(await isRefused(this.#renewByCredential()))) return;
     const { issuerUrl, tokenFile, secret } = pod;
     const claims = { pod: await claimPod(tokenFile, { peer: this.#parts.identity.peer, secret }) };
     const membership = await this.#enrol(issuerUrl, claims);
@@ -227,16 +239,22 @@ export class Membership {
   async #renewByCredential(): Promise<void> {
     const { url, credential } = this.#member ?? {};
     if (url === undefined || credential === undefined) return;
-    const membership = await this.#enrol(url, { credential });
+    const { record, runtime } = this.#parts;
+    const floor = record.isAheadOf(runtime.wall() / 1_000) ? record.newest : undefined;
+    const membership = await this.#enrol(url, { credential, floor });
     if (membership && this.#member) await this.#save({ ...this.#member, credential: membership.credential });
   }
 
   /** Returns a new credential if the issuer sent one. It is accepted only under a known root key. */
   async #enrol(url: string, claims: EnrolmentClaims): Promise<MemberFile | undefined> {
-    const { identity } = this.#parts;
+    const { identity, record } = this.#parts;
     const { membership, revocations } = await enrol(url, claims, identity);
     for (const list of revocations) await this.credentials.learn(list);
-    if (membership !== undefined) await this.credentials.check(membership.credential, identity.peer);
+    if (membership === undefined) return undefined;
+    const { node } = await this.credentials.checkAsIssued(membership.credential, identity.peer);
+    // It names this very floor, so it is no replay of an old response.
+    if (node.iss === this.#options.org && node.wrongFloor === record.newest) await record.resetTime(node.iat);
+    await this.credentials.check(membership.credential, identity.peer);
     return membership;
   }
 

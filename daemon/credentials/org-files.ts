@@ -3,8 +3,7 @@ import * as z from 'zod';
 import { parseJson } from '../../lib/json.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import {
-  CREDENTIAL_TYPES,
-  IssuerClaimsSchema,
+  CREDENTIAL_TIMES,
   KeyIdSchema,
   OrgNameSchema,
   SignedRevocationsSchema,
@@ -13,7 +12,6 @@ import { MembershipSchema } from '../../protocols/orgs/enrolment.ts';
 import { REAL_FILE_SYSTEM } from '../config/files.ts';
 import { readSecretFile } from '../config/read-secret.ts';
 import { writeFileAtomic } from '../config/write-file.ts';
-import { readJws } from './jws.ts';
 import { type OrgKey, parseOrgKey } from './org-key.ts';
 import { readJson } from './read-json.ts';
 
@@ -43,6 +41,10 @@ const IssuerFileSchema = z.object({
   /** Public root keys. */
   keys: z.array(KeyIdSchema).min(1),
   certificate: z.string(),
+  /** The certificates that follow the first. compat: 59284aba ignores them. */
+  later: z.array(z.string()).optional(),
+  /** What the operator chose, in seconds. Absent: the default. */
+  lifetime: z.number().positive().max(CREDENTIAL_TIMES.issuingKey).optional(),
   key: privateKey,
 });
 export type IssuerFile = z.output<typeof IssuerFileSchema>;
@@ -72,13 +74,6 @@ export function isRevocationsFile(name: string): boolean {
 /** Writes JSON on one line, as secret files require. */
 export function writeOrgFile(file: string, value: object): Promise<void> {
   return writeFileAtomic(file, `${JSON.stringify(value)}\n`);
-}
-
-/** Returns when the certificate of an issuing key expires, as Unix time in seconds. */
-export function readIssuerExpiry({ certificate }: IssuerFile): number {
-  const read = readJws(certificate, CREDENTIAL_TYPES.issuer);
-  const claims = IssuerClaimsSchema.safeParse(typeof read === 'string' ? undefined : read.claims);
-  return claims.data?.exp ?? 0;
 }
 
 /**

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { MeshError } from '../../protocols/errors.ts';
 import { PeerIdSchema } from '../../protocols/ids.ts';
 import {
+  CREDENTIAL_TIMES,
   KeyIdSchema,
   MAX_SET_RULINGS,
   type RevocationClaims,
@@ -9,14 +10,14 @@ import {
   type SetRulings,
 } from '../../protocols/orgs/credential.ts';
 import { createFileAtomic } from '../config/write-file.ts';
-import { type CredentialGrant, certifyIssuer, issueCredential, signRevocations } from './issue.ts';
+import { certifyLifetime, readIssuerExpiry, selectCertificate } from './certificates.ts';
+import { type CredentialGrant, issueCredential, signRevocations } from './issue.ts';
 import {
   type IssuerFile,
   type MemberFile,
   ORG_FILES,
   type RootFile,
   readIssuer,
-  readIssuerExpiry,
   readRevocations,
   readRoot,
   revocationsFile,
@@ -24,7 +25,7 @@ import {
 } from './org-files.ts';
 import { createOrgKey, toPem } from './org-key.ts';
 import { CredentialRecord } from './record.ts';
-import { readUnverifiedRevocations } from './signatures.ts';
+import { readUnverifiedCertificate, readUnverifiedRevocations } from './signatures.ts';
 
 /** The keys of an org after `mindmesh org init` or `mindmesh org issuer`. */
 export interface OrgKeys {
@@ -36,48 +37,77 @@ export interface OrgKeys {
   readonly issuerFile: string;
   /** Key id of the issuing key. */
   readonly issuer: string;
-  /** When the certificate of the issuing key expires, in wall-clock milliseconds. */
+  /** When the issuing key expires, in wall-clock milliseconds. */
   readonly issuerEnds: number;
 }
+
+type NewOrg = Pick<IssuerFile, 'org' | 'network' | 'lifetime'>;
+
+/** A node with the root key extends its issuing key this long before the end, and so before `status` warns. */
+const EXTENSION_LEAD = 30 * 24 * 60 * 60;
 
 /**
  * Creates the root key of an org and its first issuing key. `now` is in seconds.
  * @throws MeshError `file-exists`
  */
-export async function createOrg(dir: string, info: Pick<RootFile, 'org' | 'network'>, now: number): Promise<OrgKeys> {
+export async function createOrg(dir: string, { lifetime, ...info }: NewOrg, now: number): Promise<OrgKeys> {
   const file = join(dir, ORG_FILES.root);
   if (!(await createFileAtomic(file, `${JSON.stringify({ ...info, key: toPem(createOrgKey()) })}\n`))) {
     const fix =
       'The file is a root key. Run `mindmesh org issuer` to create a new issuing key with it, or use another --dir for another org.';
     throw new MeshError('file-exists', { file }, { fix });
   }
-  return replaceIssuer(dir, now);
+  return replaceIssuer(dir, now, lifetime);
 }
 
 /**
  * Returns the keys of an org, and creates those that are missing.
  * @throws MeshError `file-exists` if they belong to another org
  */
-export async function openOrg(dir: string, info: Pick<RootFile, 'org' | 'network'>, now: number): Promise<OrgKeys> {
+export async function openOrg(dir: string, info: NewOrg, now: number): Promise<OrgKeys> {
   const root = await readRoot(dir);
   if (root?.org !== info.org) return createOrg(dir, info, now);
   const issuer = await readIssuer(join(dir, ORG_FILES.issuer));
-  return issuer === undefined ? replaceIssuer(dir, now) : toOrgKeys(dir, issuer);
+  return issuer === undefined ? replaceIssuer(dir, now, info.lifetime) : toOrgKeys(dir, issuer);
 }
 
 /**
  * Creates a new issuing key. Credentials that the old one signed stay valid until they expire.
  * @throws MeshError `org-key-missing`
  */
-export async function replaceIssuer(dir: string, now: number): Promise<OrgKeys> {
+export async function replaceIssuer(dir: string, now: number, lifetime?: number): Promise<OrgKeys> {
   const root = await readRoot(dir);
   if (root === undefined) throw new MeshError('org-key-missing', { what: 'root key', dir });
-  const { org, network, key } = root;
-  const issuer = createOrgKey();
-  const certificate = await certifyIssuer(org, issuer, key, now);
-  const issuerFile: IssuerFile = { org, network, keys: [key.key], certificate, key: issuer };
-  await writeOrgFile(join(dir, ORG_FILES.issuer), { ...issuerFile, key: toPem(issuer) });
-  return toOrgKeys(dir, issuerFile);
+  const issuer = { org: root.org, network: root.network, keys: [root.key.key], key: createOrgKey(), lifetime };
+  return toOrgKeys(dir, await writeIssuer(join(dir, ORG_FILES.issuer), issuer, root, now));
+}
+
+/** Certifies the same issuing key again if that is due, and its root key is in `dir`. Returns undefined otherwise. */
+export async function extendIssuer(
+  { dir, issuerFile }: Pick<RevocationPaths, 'dir' | 'issuerFile'>,
+  issuer: IssuerFile,
+  now: number,
+): Promise<IssuerFile | undefined> {
+  const { lifetime = CREDENTIAL_TIMES.issuingKey } = issuer;
+  // The clock was ahead at the last extension.
+  const isEarly = now + CREDENTIAL_TIMES.node < (readUnverifiedCertificate(issuer.certificate)?.iat ?? 0);
+  if (!isEarly && now < readIssuerExpiry(issuer) - Math.min(EXTENSION_LEAD, lifetime * (2 / 3))) return undefined;
+  const root = await readRoot(dir);
+  if (root === undefined || !issuer.keys.includes(root.key.key)) return undefined;
+  // Backdated, because peers get the certificate at once, and their clocks may be behind.
+  return writeIssuer(issuerFile, issuer, root, now - CREDENTIAL_TIMES.node);
+}
+
+async function writeIssuer(
+  file: string,
+  uncertified: Omit<IssuerFile, 'certificate'>,
+  root: RootFile,
+  now: number,
+): Promise<IssuerFile> {
+  const { key, lifetime = CREDENTIAL_TIMES.issuingKey } = uncertified;
+  const issuer = { ...uncertified, ...(await certifyLifetime(key, root, now, lifetime)) };
+  await writeOrgFile(file, { ...issuer, key: toPem(key) });
+  return issuer;
 }
 
 function toOrgKeys(dir: string, issuer: IssuerFile): OrgKeys {
@@ -104,9 +134,9 @@ export async function issueMemberFile(
   grant: Omit<CredentialGrant, 'iss' | 'aud'>,
   { now, url }: { readonly now: number; readonly url?: string },
 ): Promise<MemberFile> {
-  const { org, network, keys, certificate, key } = issuer;
+  const { org, network, keys, key } = issuer;
   const node = await issueCredential({ ...grant, iss: org, aud: network }, key, now);
-  return { org, keys, credential: { node, issuer: certificate }, url };
+  return { org, keys, credential: { node, issuer: selectCertificate(issuer, now) }, url };
 }
 
 export interface Revocation {
@@ -167,7 +197,7 @@ export async function revoke(
     throw new MeshError('file-unusable', { file, problem: 'the revocation list is full' }, { fix });
   }
   const list = await signRevocations(next, signer.key);
-  await writeOrgFile(file, { list, ...('certificate' in signer && { issuer: signer.certificate }) });
+  await writeOrgFile(file, { list, ...('certificate' in signer && { issuer: selectCertificate(signer, now) }) });
   return { file, claims: next, isChanged };
 }
 

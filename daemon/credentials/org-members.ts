@@ -10,7 +10,7 @@ import type { RevokedNodes } from './revoked-nodes.ts';
 
 export interface OrgMembersParts {
   readonly credentials: Pick<SignedCredentials, 'own' | 'check' | 'problemOf' | 'learn'>;
-  readonly revoked: Pick<RevokedNodes, 'findList' | 'hasRevokedCredential'>;
+  readonly revoked: Pick<RevokedNodes, 'findList' | 'needsCredential'>;
   readonly record: Pick<CredentialRecord, 'onAdd'>;
   readonly runtime: Pick<Runtime, 'monotonic'>;
   readonly isRequired: () => boolean;
@@ -39,7 +39,7 @@ export class OrgMembers implements MemberCheck {
   }
 
   isRequiredOf(peer: PeerId): boolean {
-    return this.#parts.isRequired() || this.#parts.revoked.hasRevokedCredential(peer);
+    return this.#parts.isRequired() || this.#parts.revoked.needsCredential(peer);
   }
 
   revocationOf(peer: PeerId): SignedRevocations | undefined {

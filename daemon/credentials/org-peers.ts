@@ -1,7 +1,7 @@
 import { asMeshError, hasCode, MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
-import type { EnrolmentReply, EnrolmentRequest } from '../../protocols/orgs/enrolment.ts';
+import type { EnrolmentReply, EnrolmentRequest, NodeHistory } from '../../protocols/orgs/enrolment.ts';
 import {
   decodeOrgReply,
   decodeOrgRequest,
@@ -22,6 +22,8 @@ export interface OrgPeersParts {
   readonly record: Pick<CredentialRecord, 'all' | 'onAdd'>;
   /** Returns the other nodes that may have an issuing key. */
   readonly issuers: () => readonly PeerId[];
+  /** Returns what this node knows about another. */
+  readonly recall: (peer: PeerId) => Promise<NodeHistory>;
 }
 
 /** Returns undefined if another issuer created the invite. */
@@ -32,7 +34,7 @@ const MAX_CONCURRENT_LOOKUPS = 8;
 
 /**
  * The org protocol for credentials: nodes forward new revocations at once, and issuers find the one that created an
- * invite.
+ * invite, or ask about a node that returns.
  */
 export class OrgPeers {
   readonly #parts: OrgPeersParts;
@@ -79,6 +81,17 @@ export class OrgPeers {
     }
   }
 
+  /** Returns what those of the witnesses that respond know about a node, and stores their revocations. */
+  async recall(peer: PeerId, witnesses: readonly PeerId[]): Promise<NodeHistory[]> {
+    const histories = witnesses.map(async (witness) => {
+      const answer = await this.#ask(witness, { type: 'recall', peer });
+      if (answer?.type !== 'recalled') return [];
+      for (const signed of answer.revocations) await this.#learn(signed, witness);
+      return [answer.history];
+    });
+    return (await Promise.all(histories)).flat();
+  }
+
   async #askIssuers(request: EnrolmentRequest): Promise<EnrolmentReply | undefined> {
     const requests = this.#parts.issuers().map(async (peer) => {
       const answer = await this.#ask(peer, { type: 'enrol', request });
@@ -106,6 +119,10 @@ export class OrgPeers {
     if (question.type === 'revoked') {
       await this.#learn(question.signed, peer);
       return { type: 'learnt' };
+    }
+    if (question.type === 'recall') {
+      const revocations = this.#parts.record.all().map(({ signed }) => signed);
+      return { type: 'recalled', history: await this.#parts.recall(question.peer), revocations };
     }
     try {
       const reply = await this.#enrolHere(question.request);

@@ -1,5 +1,11 @@
 import * as z from 'zod';
-import { KeyIdSchema, RevocationClaimsSchema, SignedRevocationsSchema } from '../../protocols/orgs/credential.ts';
+import { parseJson } from '../../lib/json.ts';
+import {
+  CREDENTIAL_TIMES,
+  KeyIdSchema,
+  RevocationClaimsSchema,
+  SignedRevocationsSchema,
+} from '../../protocols/orgs/credential.ts';
 import { mergeRevocations, type RevocationList, type RevokedSet } from '../../roles/policy/credential.ts';
 import { writeFileAtomic } from '../config/write-file.ts';
 import { readJson } from './read-json.ts';
@@ -16,6 +22,8 @@ const RecordSchema = z.object({
   /** Newest time in seconds that an issuer of this node's org has signed. */
   newest: z.int().nonnegative(),
   lists: z.array(ListSchema).readonly(),
+  /** See `NodeHistory`. `restored`: the next start. compat: 59284aba omits it. */
+  since: z.union([z.number(), z.literal('restored')]).optional(),
 });
 
 type RecordState = z.infer<typeof RecordSchema>;
@@ -23,22 +31,30 @@ type RecordState = z.infer<typeof RecordSchema>;
 /** Name of the file in the data directory of a node. */
 export const RECORD_FILE = 'credentials.json';
 
-/** One list per signer. An org has a few issuers; without a limit it could fill the disk. */
-const MAX_LISTS_PER_ORG = 8;
+/** One list per signer. Enough for years of rotations; without a limit an org could fill the disk. */
+const MAX_LISTS_PER_ORG = 64;
+
+/** In seconds. */
+const MAX_DRIFT = 60 * 60;
 
 /** What a node must remember about credentials across restarts. */
 export class CredentialRecord {
   readonly #save: (state: RecordState) => Promise<void>;
   #newest: number;
+  #since: RecordState['since'];
   #lists: readonly RevocationListRow[];
   #revoked = new Map<string, RevokedSet>();
   #writing: Promise<void> = Promise.resolve();
   readonly #listeners: ((row: RevocationListRow) => void)[] = [];
 
   /** @param save replaces what was saved before; resolves once it is on disk */
-  constructor(save: (state: RecordState) => Promise<void>, { newest, lists }: RecordState = { newest: 0, lists: [] }) {
+  constructor(
+    save: (state: RecordState) => Promise<void>,
+    { newest, lists, since }: RecordState = { newest: 0, lists: [] },
+  ) {
     this.#save = save;
     this.#newest = newest;
+    this.#since = since;
     this.#lists = lists;
   }
 
@@ -50,6 +66,29 @@ export class CredentialRecord {
 
   get newest(): number {
     return this.#newest;
+  }
+
+  get since(): number {
+    return typeof this.#since === 'number' ? this.#since : Number.MAX_SAFE_INTEGER;
+  }
+
+  /** Sets `since` at the first start. After an upgrade it covers the credentials that could still be renewed before. */
+  async begin(now: number): Promise<void> {
+    if (typeof this.#since === 'number') return;
+    const isUpgraded = this.#since === undefined && this.#newest > 0;
+    this.#since = Math.floor(now) - (isUpgraded ? CREDENTIAL_TIMES.node + CREDENTIAL_TIMES.late : 0);
+    await this.#write();
+  }
+
+  /** Whether the time floor is further ahead of a clock than clocks drift. One of the two is wrong. */
+  isAheadOf(now: number, floor = this.#newest): boolean {
+    return floor > now + MAX_DRIFT;
+  }
+
+  /** Replaces a time floor that came from a wrong clock. Only an issuer's present time may do that. */
+  async resetTime(time: number): Promise<void> {
+    this.#newest = Math.floor(time);
+    await this.#write();
   }
 
   /** Resolves once the time is on disk. */
@@ -93,10 +132,16 @@ export class CredentialRecord {
   }
 
   #write(): Promise<void> {
-    const write = () => this.#save({ newest: this.#newest, lists: this.#lists });
+    const write = () => this.#save({ newest: this.#newest, lists: this.#lists, since: this.#since });
     this.#writing = this.#writing.then(write, write);
     return this.#writing;
   }
+}
+
+/** Returns the file of a backup as it is restored. What the node learnt after the backup is missing from it. */
+export function markRestored(bytes: Uint8Array): Uint8Array {
+  const state = RecordSchema.safeParse(parseJson(Buffer.from(bytes).toString())).data;
+  return state === undefined ? bytes : Buffer.from(JSON.stringify({ ...state, since: 'restored' }));
 }
 
 /** The root's lists first, then the newest. */

@@ -3,7 +3,7 @@ import type { NodeClaims, SetRulings, SignedRevocations } from '../../protocols/
 import type { SetRevocations, SetWriter } from '../../roles/ports/orgs/set-revocations.ts';
 import type { LoggedCredential } from '../../roles/ports/orgs/writer-credentials.ts';
 import type { CredentialRecord } from './record.ts';
-import { readUnverifiedClaims, readUnverifiedIssuerId } from './signatures.ts';
+import { readUnverifiedCertificate, readUnverifiedClaims } from './signatures.ts';
 
 export interface RevokedNodesParts {
   /** Holds only lists whose signatures this node has verified. */
@@ -40,6 +40,12 @@ export class RevokedNodes implements SetRevocations {
     return presented !== undefined && credentials.has(readUnverifiedClaims(presented.credential)?.jti ?? '');
   }
 
+  /** Whether the node must present a credential even if others need not. Its logs may have expired. */
+  needsCredential(peer: PeerId): boolean {
+    const isUnknown = () => this.#parts.lastShownBy(peer) === undefined;
+    return this.hasRevokedCredential(peer) || (this.#parts.record.revoked(this.#org).holders.has(peer) && isUnknown());
+  }
+
   /** Whether the node or its last credential is revoked. */
   has(peer: PeerId): boolean {
     return this.findList(peer) !== undefined || this.hasRevokedCredential(peer);
@@ -52,7 +58,7 @@ export class RevokedNodes implements SetRevocations {
   }
 
   isIssuerRevoked(set: SetWriter): boolean {
-    const issuer = set.credential && readUnverifiedIssuerId(set.credential.issuer);
+    const issuer = set.credential && readUnverifiedCertificate(set.credential.issuer)?.sub;
     return this.#parts.record.revoked(this.#org).issuers.has(issuer ?? '') && !this.#isSpared(set);
   }
 
@@ -68,10 +74,9 @@ export class RevokedNodes implements SetRevocations {
     return this.#listRulings().some(({ spared }) => spared.some((set) => set.id === id && set.writer === writer));
   }
 
-  #isCredentialRevoked({ jti, sub, iat }: NodeClaims): boolean {
-    if (this.#parts.record.revoked(this.#org).credentials.has(jti)) return true;
-    const holders = this.#listRulings().flatMap((rulings) => rulings.holders);
-    return holders.some(({ peer, issuedBefore }) => peer === sub && iat < issuedBefore);
+  #isCredentialRevoked({ jti, sub, iat, granted = iat }: NodeClaims): boolean {
+    const { credentials, holders } = this.#parts.record.revoked(this.#org);
+    return credentials.has(jti) || granted < (holders.get(sub) ?? 0);
   }
 
   #listRulings(): readonly SetRulings[] {

@@ -46,10 +46,10 @@ export function readUnverifiedClaims(text: string): NodeClaims | undefined {
   return typeof read === 'string' ? undefined : read.claims;
 }
 
-/** Returns the key id in a certificate without verifying its signature. */
-export function readUnverifiedIssuerId(certificate: string): string | undefined {
+/** Returns the claims of a certificate without verifying its signature. */
+export function readUnverifiedCertificate(certificate: string): IssuerClaims | undefined {
   const read = readClaims(certificate, CREDENTIAL_TYPES.issuer, IssuerClaimsSchema);
-  return typeof read === 'string' ? undefined : read.claims.sub;
+  return typeof read === 'string' ? undefined : read.claims;
 }
 
 /** Returns the claims of a revocation list without verifying its signature. */

@@ -1,6 +1,6 @@
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Proof } from '../../protocols/orgs/proof.ts';
-import { findCredentialProblem, type RevokedSet } from '../../roles/policy/credential.ts';
+import { findCredentialProblem, mergeRevocations, type RevokedSet } from '../../roles/policy/credential.ts';
 import type { Identity } from '../../roles/ports/runtime.ts';
 import { readJws } from './jws.ts';
 import { type RootKeyLookup, verifyCertificate, verifyCredential } from './signatures.ts';
@@ -21,7 +21,7 @@ export interface ExpectedSigner {
 }
 
 /** Today's revocations do not apply: the text was checked against the lists of its time when it arrived. */
-const NOTHING_REVOKED: RevokedSet = { peers: new Set(), credentials: new Set(), issuers: new Set() };
+const NOTHING_REVOKED: RevokedSet = mergeRevocations([]);
 
 /**
  * Verifies what a node of another org signed in the past. Returns the claims or the reason for rejection. The org's

@@ -13,7 +13,16 @@ import { type ComposedSandbox, composeSandbox, NO_SANDBOX } from './sandbox.ts';
 
 export type Equipment = Pick<
   NodeCard,
-  'generals' | 'asksGitHub' | 'forges' | 'writes' | 'tools' | 'models' | 'sandbox' | 'proofSandbox' | 'servesCode'
+  | 'generals'
+  | 'asksGitHub'
+  | 'forges'
+  | 'writes'
+  | 'tools'
+  | 'models'
+  | 'sandbox'
+  | 'proofSandbox'
+  | 'servesCode'
+  | 'reportsOutages'
 >;
 
 /** Returns the part of a node's card that placement reads (W13), and the sandbox that it announces. */
@@ -40,6 +49,7 @@ export async function inspectEquipment(
     ...(asksGitHub && { asksGitHub }),
     forges,
     ...(writes.length > 0 && { writes }),
+    ...(!isGeneral && config.effects.checks === 'on' && { reportsOutages: true as const }),
     ...(tools.length > 0 && { tools }),
     models: mayRunGenerals ? listModelIds(config.model) : [],
     sandbox: hasSandbox && pushes,

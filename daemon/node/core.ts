@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { omitUndefined } from '../../lib/omit-undefined.ts';
+import type { Concern } from '../../protocols/api/operator.ts';
 import { errorMessage } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
 import { type GeneralLoad, type Health, NODE_LEVEL, type NodeCard } from '../../protocols/presence.ts';
@@ -55,6 +56,7 @@ import { describeChannels } from './notice-channels.ts';
 import { createDefinitionsStep } from './orgs/definitions.ts';
 import { createIntroductionStep } from './orgs/introduction.ts';
 import { composeMembership, createLoggedCredentials, type OrgMembership } from './orgs/membership.ts';
+import { loadNodeHistory } from './orgs/node-history.ts';
 import { composeOverlay } from './orgs/overlay.ts';
 import type { ComposedSandbox } from './sandbox.ts';
 import { collectSecrets } from './secrets.ts';
@@ -98,6 +100,10 @@ export interface Core extends OrgMembership {
   readonly redact: Redact;
   /** Whether this node has every record it knows of, apart from those in flight, and its store is undamaged. */
   isReady(): boolean;
+  /** Records from before this wall-clock time may have expired before this node first started. */
+  readonly knownSince: number;
+  /** Writes rows that no record describes, unless the store is damaged. */
+  readonly note: Replica['note'];
   /** Set by the roles once they are built: the mesh calls them, and they need the mesh. */
   readonly late: LateBindings;
 }
@@ -107,6 +113,7 @@ interface LateBindings {
   note?: DispatchHandler['note'];
   load?: () => readonly GeneralLoad[];
   health?: () => Health | undefined;
+  concerns?: () => Promise<readonly Concern[]>;
   partners?: () => string[] | undefined;
 }
 
@@ -191,7 +198,8 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
     roster.members().flatMap(({ peer, live, presence }) => {
       return live && peer !== card.peer && presence.card.roles.includes('orchestrator') ? [peer] : [];
     });
-  const orgPeers = new OrgPeers({ mesh, runtime, record, credentials: membership.credentials, issuers });
+  const recall = (peer: PeerId) => loadNodeHistory(peer, { dir: config.org.dir, tables, record });
+  const orgPeers = new OrgPeers({ mesh, runtime, record, credentials: membership.credentials, issuers, recall });
   const isOfOrg = (peer: PeerId) =>
     roster.members().some((member) => member.peer === peer && member.presence.card.org === card.org);
   const others = () => roster.members().flatMap(({ peer }) => (peer === card.peer ? [] : [peer]));
@@ -284,6 +292,8 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
     secrets,
     redact,
     isReady,
+    knownSince: reconcilesSince - config.node.retention,
+    note: async (...args) => (store.damage.problem === undefined ? replica.note(...args) : undefined),
     late,
   };
 }

@@ -16,10 +16,7 @@ export function createGoodbyeStep({ replica, card, runtime, store }: Core): Life
   return { name: 'goodbye', stop };
 }
 
-export function createSightingsStep({ replica, card, roster, runtime, store }: Core): LifecycleStep {
-  const note: Core['replica']['note'] = async (ops) => {
-    if (store.damage.problem === undefined) await replica.note(ops);
-  };
+export function createSightingsStep({ card, roster, runtime, note }: Core): LifecycleStep {
   const recorder = new SightingRecorder({ self: card.peer }, { roster, note, runtime });
   return { name: 'sightings', start: () => recorder.start(), stop: () => recorder.stop() };
 }

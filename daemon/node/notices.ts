@@ -1,5 +1,9 @@
+import type { PostedProblem } from '../../protocols/effects/posted-problem.ts';
 import { assembleEffects } from '../../roles/effects/assemble.ts';
 import { withMasking } from '../../roles/effects/masking-adapters.ts';
+import { HealthChannel } from '../../roles/notices/health/health-channel.ts';
+import { watchHealth } from '../../roles/notices/health/health-notices.ts';
+import { compareImportance } from '../../roles/notices/health/posted-problems.ts';
 import { Notices } from '../../roles/notices/notices.ts';
 import type { EffectAdapters } from '../../roles/ports/effects.ts';
 import type { NoticeProblem } from '../../roles/ports/notice-channel.ts';
@@ -12,6 +16,8 @@ import { type Chat, type ConfiguredChannel, listChannels } from './notice-channe
 export interface NoticesStep extends LifecycleStep {
   /** Returns one problem for each channel that gets no notices. */
   problems(): readonly NoticeProblem[];
+  /** Returns the problems of `status` that were posted, for the other aggregators. */
+  posted?(): PostedProblem[];
 }
 
 const TOKEN_FIXES: Readonly<Record<Chat, string>> = {
@@ -50,15 +56,24 @@ export async function composeNotices(config: Config, core: Core): Promise<Notice
       new Notices({ ...options, channel, postIntervalMs }, { ...parts, roster, adapter, service: effects.service }),
     ];
   });
+  const health = channels.flatMap(({ id, target, effect, chat, waiting }) => {
+    const adapter = adapters[effect];
+    if (id === undefined || !waiting || adapter?.class !== 'converging') return [];
+    const channel = { id, target, self: card, postIntervalMs: POST_INTERVALS_MS[chat] };
+    return [new HealthChannel(channel, { ...parts, roster, adapter, note: core.note })];
+  });
+  const watch = watchHealth(health, { runtime, concerns: async () => core.late.concerns?.() ?? [] });
   return {
     name,
-    problems: () => [...misconfigured, ...queues.flatMap(({ problem }) => problem ?? [])],
+    problems: () => [...misconfigured, ...[...queues, ...health].flatMap(({ problem }) => problem ?? [])],
+    posted: () => health.flatMap((channel) => channel.listShared()).sort(compareImportance),
     start: async () => {
       await effects.start();
       for (const queue of queues) queue.start();
+      if (health.length > 0) watch.start();
     },
     stop: async () => {
-      await Promise.all(queues.map((queue) => queue.stop()));
+      await Promise.all([...queues, watch].map((each) => each.stop()));
       await effects.stop();
     },
   };

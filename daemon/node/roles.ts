@@ -18,6 +18,7 @@ import type { Model } from '../../roles/ports/models/model.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from './core.ts';
 import { buildApprovalPolicy, composePermissions } from './forges/approvers.ts';
+import { composeOutageChecks } from './forges/outage-checks.ts';
 import { composeActMatcher, composePoller } from './forges/poller.ts';
 import { composeReconciler } from './forges/reconciler.ts';
 import { composeSweeper } from './forges/sweeper.ts';
@@ -106,6 +107,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
       ...toSteps('poller', poller),
       ...toSteps('reconciler', reconciler),
       ...(notices ? [notices] : []),
+      ...(await composeOutageChecks(core)),
       ...(orchestrator
         ? [{ name: 'orchestrator', start: () => orchestrator.start(), stop: () => orchestrator.stop() }]
         : []),

@@ -2,7 +2,7 @@ import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { VerifyQuery, VerifyView } from '../../protocols/api/audit.ts';
-import type { PeerId } from '../../protocols/ids.ts';
+import { logKey, type PeerId } from '../../protocols/ids.ts';
 import { verifyStored } from '../../roles/operator/verify/verify.ts';
 import { tableKey } from '../../roles/ports/store/tables.ts';
 import { catchUpProjections } from '../../roles/replica/log/rebuild.ts';
@@ -71,7 +71,8 @@ export async function verifyBackup(
 
 /** Whether the tables are missing records of a log, after a crash. */
 async function isBehind({ disk, tables }: Store): Promise<boolean> {
-  const heads = await disk.heads();
+  const floors = new Map((await disk.floors()).map((floor) => [logKey(floor), floor.length]));
+  const heads = (await disk.heads()).filter((head) => head.length !== floors.get(logKey(head)));
   return heads.some(({ origin, epoch, length }) => {
     const seen = Object.values(getRow(tables, 'positions', tableKey(origin, epoch)) ?? {});
     return seen.length === 0 || seen.some((reached) => reached < length);

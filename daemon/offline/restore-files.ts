@@ -5,6 +5,7 @@ import { MeshError } from '../../protocols/errors.ts';
 import { JOINED_SECRET_FILE, withSecretFile } from '../config/joined.ts';
 import type { NodePaths } from '../config/node-paths.ts';
 import { createFileAtomic } from '../config/write-file.ts';
+import { markRestored } from '../credentials/record.ts';
 import { resolveRestorePath } from '../node/node-files.ts';
 
 export interface RestoredFile extends BackupFileRef {
@@ -34,10 +35,7 @@ export class FileRestorer {
   async restoreFile({ bytes, ...file }: BackupFile): Promise<RestoredFile> {
     const path = resolveRestorePath(file, this.#paths);
     if (path === undefined) return file;
-    const secretFile = join(this.#paths.orgDir, JOINED_SECRET_FILE);
-    const content =
-      file.kind === 'joined' ? Buffer.from(withSecretFile(Buffer.from(bytes).toString(), secretFile)) : bytes;
-    return { ...file, path, ...(!(await this.#write(path, content)) && { isKept: true }) };
+    return { ...file, path, ...(!(await this.#write(path, this.#adapt(file.kind, bytes))) && { isKept: true }) };
   }
 
   async undo(): Promise<void> {
@@ -46,6 +44,12 @@ export class FileRestorer {
       // Succeeds after the last file of a directory.
       if (dirname(path).startsWith(join(this.#paths.dataDir, '/'))) await rmdir(dirname(path)).catch(() => undefined);
     }
+  }
+
+  #adapt(kind: string, bytes: Uint8Array): Uint8Array {
+    if (kind === 'known-revocations') return markRestored(bytes);
+    if (kind !== 'joined') return bytes;
+    return Buffer.from(withSecretFile(Buffer.from(bytes).toString(), join(this.#paths.orgDir, JOINED_SECRET_FILE)));
   }
 
   /** Returns whether the file has this content now. */

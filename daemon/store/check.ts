@@ -68,8 +68,10 @@ class StoreChecker {
     const lengths = await this.#readLengths();
     const behind: string[] = [];
     for (const [log, { id, length }] of lengths) {
+      const before = this.#records;
       await this.#collect(log, this.#checkLog(id));
-      if (!this.#isProjected(id, length)) behind.push(log);
+      // A retired log has neither records nor a position.
+      if (this.#records > before && !this.#isProjected(id, length)) behind.push(log);
     }
     for (const table of Object.values(TABLES)) await this.#collect(table, this.#readTable(table));
     return { logs: lengths.size, records: this.#records, heads: this.#heads, problems: this.#problems, behind };

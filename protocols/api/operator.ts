@@ -112,6 +112,10 @@ export type Remedy = z.infer<typeof RemedySchema>;
 
 /** A problem that a person should know about, with its fix. */
 export const ConcernSchema = z.object({
+  /** `CHECK/ABOUT`, and `/SUBJECT` if a check finds several. It stays the same while the text changes. */
+  id: z.string().optional(),
+  /** Its consequences, which are not listed while it lasts: their ids, or the first parts of them. */
+  explains: z.array(z.string()).optional(),
   level: z.enum(['error', 'warning']),
   about: z.string(),
   problem: z.string(),

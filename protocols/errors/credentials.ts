@@ -17,7 +17,7 @@ export const CREDENTIAL_ERRORS = {
     retryable: true,
     http: 403,
     text: 'the node {peer} rejected the credential of this node: {problem}',
-    fix: 'The org requires a valid credential that is not revoked. Run `mindmesh org invite` on a node with the issuing key, then `mindmesh join` with that invite on this node.',
+    fix: 'The org requires a valid credential that is not revoked. A running issuer renews an expired one within a minute. Otherwise run `mindmesh org invite` on a node with the issuing key, then `mindmesh join` with that invite on this node.',
   },
   'node-revoked': {
     retryable: false,
@@ -65,7 +65,7 @@ export const CREDENTIAL_ERRORS = {
     retryable: false,
     http: 409,
     text: 'the certificate of the issuing key {file} expired at {end}',
-    fix: 'Create a new issuing key on the machine with the root key (`mindmesh org issuer`), and copy it to this node.',
+    fix: 'Create a new issuing key on the machine with the root key (`mindmesh org issuer`), and copy it to each issuer.',
   },
   'enrolment-refused': {
     retryable: false,

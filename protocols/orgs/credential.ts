@@ -14,6 +14,8 @@ export const CREDENTIAL_TYPES = {
 
 /** In seconds. */
 export const CREDENTIAL_TIMES = {
+  /** Default and maximum lifetime of an issuing key, which has consecutive certificates. */
+  issuingKey: 3_650 * 24 * 60 * 60,
   /** Maximum lifetime of an issuer certificate. */
   issuer: 90 * 24 * 60 * 60,
   /** Maximum lifetime of a node credential. */
@@ -23,6 +25,8 @@ export const CREDENTIAL_TIMES = {
    * it.
    */
   late: 7 * 24 * 60 * 60,
+  /** How long after its expiry an issuer still renews a credential. No connection accepts one of that age. */
+  absence: 180 * 24 * 60 * 60,
   /** Tolerated clock skew between nodes. */
   tolerance: 60,
 } as const;
@@ -71,6 +75,10 @@ export const NodeClaimsSchema = z.object({
   /** Generals whose results count; `*` for all. */
   generals: z.array(z.string().max(64)).max(64),
   iat: seconds,
+  /** When the rights were granted, if that was before `iat`. compat: 59284aba omits this. */
+  granted: seconds.optional(),
+  /** A time floor that the node has reported, and that is ahead of the issuer's clock. */
+  wrongFloor: seconds.optional(),
   nbf: seconds.optional(),
   exp: seconds,
 });
@@ -83,7 +91,7 @@ export const MAX_SET_RULINGS = 256;
 const SetRulingsSchema = z.object({
   /** Sets that were in effect when their writer or its issuer was revoked. They still count. */
   spared: z.array(z.object({ writer: PeerIdSchema, id: z.string().max(64) })).max(MAX_SET_RULINGS),
-  /** Holders of revoked credentials. Their earlier credentials, however old, cannot sign a set either. */
+  /** Holders of revoked credentials. Their earlier credentials, however old, are revoked too. */
   holders: z.array(z.object({ peer: PeerIdSchema, issuedBefore: seconds })).max(MAX_SET_RULINGS),
 });
 export type SetRulings = z.infer<typeof SetRulingsSchema>;

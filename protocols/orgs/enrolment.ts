@@ -37,6 +37,8 @@ export const EnrolmentClaimsSchema = z.object({
   credential: CredentialSchema.optional(),
   /** Requests a test question to the credential's cluster instead of a renewal. Unix time in seconds, against replays. */
   verifyAt: z.number().optional(),
+  /** The node's time floor, if it is ahead of its clock. Only an issuer can say which of the two is wrong. */
+  floor: z.int().nonnegative().optional(),
 });
 export type EnrolmentClaims = z.infer<typeof EnrolmentClaimsSchema>;
 
@@ -61,6 +63,18 @@ export const EnrolmentReplySchema = z.object({
   asked: AskResultSchema.optional(),
 });
 export type EnrolmentReply = z.infer<typeof EnrolmentReplySchema>;
+
+export const MAX_RECALLED_CREDENTIALS = 32;
+
+/** What one node knows about another that asks for a renewal. */
+export const NodeHistorySchema = z.object({
+  /** Unix time in seconds since which this node has kept all that it learnt. A restore resets it. */
+  since: z.number(),
+  isForgotten: z.boolean(),
+  /** Not verified. */
+  credentials: z.array(CredentialSchema).max(MAX_RECALLED_CREDENTIALS),
+});
+export type NodeHistory = z.infer<typeof NodeHistorySchema>;
 
 /** What a new node must know about the mesh of its org. */
 export const WelcomeSchema = z.object({

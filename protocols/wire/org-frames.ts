@@ -1,7 +1,8 @@
 import * as z from 'zod';
 import { createParser } from '../compiled-parser.ts';
+import { PeerIdSchema } from '../ids.ts';
 import { SignedRevocationsSchema } from '../orgs/credential.ts';
-import { EnrolmentReplySchema, EnrolmentRequestSchema } from '../orgs/enrolment.ts';
+import { EnrolmentReplySchema, EnrolmentRequestSchema, NodeHistorySchema } from '../orgs/enrolment.ts';
 import { decodeHeader, encodeFrame } from './frames.ts';
 
 /**
@@ -13,6 +14,8 @@ const OrgRequestSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('revoked'), signed: SignedRevocationsSchema }),
   /** An enrolment request with an invite of another issuer. */
   z.object({ type: z.literal('enrol'), request: EnrolmentRequestSchema }),
+  /** An issuer asks about a node that returns after a long absence. */
+  z.object({ type: z.literal('recall'), peer: PeerIdSchema }),
 ]);
 const parseRequest = createParser(OrgRequestSchema);
 export type OrgRequest = z.infer<typeof OrgRequestSchema>;
@@ -21,6 +24,7 @@ const OrgReplySchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('learnt') }),
   z.object({ type: z.literal('enrolled'), reply: EnrolmentReplySchema }),
   z.object({ type: z.literal('refused'), problem: z.string(), fix: z.string().optional() }),
+  z.object({ type: z.literal('recalled'), history: NodeHistorySchema, revocations: z.array(SignedRevocationsSchema) }),
   /** The invite was created elsewhere. */
   z.object({ type: z.literal('unknown') }),
 ]);

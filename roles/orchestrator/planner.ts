@@ -11,6 +11,7 @@ import { isEventPaused } from '../policy/definitions/pause.ts';
 import {
   getHeadToReview,
   hasReviewableChange,
+  isResumedReview,
   listNamedSpecialists,
   parseReviewCommand,
   parseReviewRetry,
@@ -293,7 +294,7 @@ export class Planner {
     const command = parseReviewCommand(event);
     const isFull = command?.name === 'review' && command.isFull;
     const named = listNamedSpecialists(event);
-    const isAgain = command !== undefined && named.length === 0;
+    const isAgain = (command !== undefined && named.length === 0) || isResumedReview(event);
     const reviewing = routing.demands.filter(({ general, team }) => team !== undefined || this.#isReviewer(general));
     const covered = reviewing.flatMap(({ general, rule }) => {
       // The other task of a named specialist may skip the change.

@@ -75,19 +75,28 @@ export interface CredentialValidity {
   readonly issuer: string;
   /** Seconds since 1970. */
   readonly end: number;
+  /** When its rights were granted. A renewal keeps this time, so it cannot escape a revocation. */
+  readonly granted?: number;
 }
 
 export function toValidity({ issuer, node }: CredentialClaims): CredentialValidity {
-  return { peer: node.sub, id: node.jti, issuer: issuer.sub, end: Math.min(node.exp, issuer.exp) };
+  return {
+    peer: node.sub,
+    id: node.jti,
+    issuer: issuer.sub,
+    end: Math.min(node.exp, issuer.exp),
+    granted: node.granted ?? node.iat,
+  };
 }
 
 export function findValidityProblem(
-  { peer, id, issuer, end }: CredentialValidity,
+  { peer, id, issuer, end, granted = end }: CredentialValidity,
   now: number,
   revoked: RevokedSet,
 ): CredentialProblem | undefined {
   if (revoked.peers.has(peer)) return revokedProblem(`the node ${peer}`);
   if (revoked.credentials.has(id)) return revokedProblem(`the credential ${id}`);
+  if (granted < (revoked.holders.get(peer) ?? 0)) return revokedProblem('a later credential of the node');
   if (revoked.issuers.has(issuer)) return revokedProblem(`its issuer ${issuer}`);
   return findExpiryProblem('it', end, now);
 }
@@ -138,14 +147,20 @@ export interface RevokedSet {
   readonly peers: ReadonlySet<string>;
   readonly credentials: ReadonlySet<string>;
   readonly issuers: ReadonlySet<string>;
+  /** Peer → the time before which all its credentials are revoked. */
+  readonly holders: ReadonlyMap<string, number>;
 }
 
 /** Merges the lists of one org. Only the root revokes issuers, and lists of those issuers no longer count. */
 export function mergeRevocations(lists: readonly RevocationList[]): RevokedSet {
   const issuers = new Set(lists.flatMap(({ isRoot, claims }) => (isRoot ? claims.issuers : [])));
   const valid = lists.filter(({ signer }) => !issuers.has(signer));
+  const holders = valid
+    .flatMap(({ claims }) => claims.sets?.holders ?? [])
+    .sort((a, b) => a.issuedBefore - b.issuedBefore);
   return {
     issuers,
+    holders: new Map(holders.map(({ peer, issuedBefore }) => [peer, issuedBefore])),
     peers: new Set(valid.flatMap(({ claims }) => claims.peers)),
     credentials: new Set(valid.flatMap(({ claims }) => claims.credentials)),
   };

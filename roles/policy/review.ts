@@ -111,3 +111,8 @@ export function parseReviewRetry({
   const isRetry = causationid !== undefined && typeof head === 'string' && typeof number === 'number';
   return isRetry ? { head, number } : undefined;
 }
+
+/** Whether reconciliation requests a review again that an outage has made fail. Reviewers then read what is unread. */
+export function isResumedReview({ data }: Pick<MeshEvent, 'data'>): boolean {
+  return data.facts?.resumed === true;
+}

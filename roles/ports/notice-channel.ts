@@ -21,7 +21,7 @@ export interface NoticeChannel {
   readonly results: readonly Kind[];
   /** Globs over the names of the scheduled routes whose results are posted. */
   readonly schedules: readonly string[];
-  /** Whether it gets approvals, questions and dead letters. */
+  /** Whether it gets approvals, questions, dead letters and lasting problems. */
   readonly waiting: boolean;
 }
 

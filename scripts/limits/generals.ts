@@ -185,12 +185,21 @@ export const GENERAL_LIMITS: readonly LimitTopic[] = [
         `${count(MAX_EVENTS)}, within \`node.retention\``,
         'Older events are not counted.',
       ],
-      ['Lifetime of an issuing key', duration(CREDENTIAL_TIMES.issuer * 1_000), 'Credentials are no longer renewed.'],
+      [
+        'Lifetime of an issuing key',
+        duration(CREDENTIAL_TIMES.issuingKey * 1_000),
+        'Credentials are no longer renewed.',
+      ],
       ['Lifetime of a credential', duration(CREDENTIAL_TIMES.node * 1_000), 'Partners reject the node.'],
       [
         'Grace period of an expired credential, while no issuer is reachable',
         duration(CREDENTIAL_TIMES.late * 1_000),
-        'Your own nodes reject the node, which needs an invite.',
+        'Your own nodes reject the node until it has renewed.',
+      ],
+      [
+        'Age of an expired credential that is still renewed',
+        duration(CREDENTIAL_TIMES.absence * 1_000),
+        'The node needs an invite.',
       ],
     ],
   },

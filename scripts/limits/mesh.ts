@@ -12,6 +12,7 @@ import { MAX_RESUMES } from '../../roles/general/workflow/session.ts';
 import { CARD_TTL_MS } from '../../roles/orchestrator/cluster-view.ts';
 import { BACKOFF_CAP_MS } from '../../roles/policy/backoff.ts';
 import { AGEING_MS } from '../../roles/policy/priority.ts';
+import { FORMER_TTL_MS, REPLACED_TTL_MS } from '../../roles/replica/retention/expire-nodes.ts';
 import { REVIEW_TTL_MS } from '../../roles/replica/retention/expire-reviews.ts';
 import { MAX_LINKS } from '../../roles/replica/sync/choose-links.ts';
 import { ANSWER_TIMEOUT_MS, UNREACHABLE_TIMEOUT_MS } from '../../roles/replica/sync/floor-wait.ts';
@@ -58,6 +59,16 @@ export const MESH_LIMITS: readonly LimitTopic[] = [
         'Wait for a peer that is unreachable, or copies no more records',
         duration(MAX_PEER_HOLD_MS),
         'Old records are dropped even if that peer is missing them.',
+      ],
+      [
+        'Knowledge of a replaced Pod, unless it was killed while it could store events',
+        duration(REPLACED_TTL_MS),
+        'It is deleted when its records have expired.',
+      ],
+      [
+        'Knowledge of any other node that has left, or is replaced or forgotten',
+        duration(FORMER_TTL_MS),
+        'It is deleted.',
       ],
       ['Review state of a pull request', duration(REVIEW_TTL_MS), 'The state is dropped.'],
       ['Wait for all links to confirm a floor', duration(ANSWER_TIMEOUT_MS), 'The node skips to the floor.'],

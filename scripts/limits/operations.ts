@@ -8,6 +8,7 @@ import { ROUND_BYTES } from '../../daemon/store/damage/scrubber.ts';
 import { SCRUB_INTERVAL_MS } from '../../daemon/store/damage/watch.ts';
 import { MAX_PAGE_ITEMS } from '../../protocols/api/page.ts';
 import { SILENCE_TIMEOUT_MS } from '../../roles/membership/duplicate-detector.ts';
+import { MAX_PROBLEMS } from '../../roles/notices/health/problem-watch.ts';
 import { MAX_ABSENT_NODES } from '../../roles/operator/concerns/absent-nodes.ts';
 import { ISSUER_EXPIRY_WARNING_MS, RENEWAL_OVERDUE_MS } from '../../roles/operator/concerns/credential.ts';
 import { KEY_EXPIRY_WARNING_MS } from '../../roles/operator/concerns/keys.ts';
@@ -44,6 +45,7 @@ export const OPERATION_LIMITS: readonly LimitTopic[] = [
         duration(KEY_EXPIRY_WARNING_MS),
         `\`status\` warns, except for named tokens created for ${duration(2 * KEY_EXPIRY_WARNING_MS)} or less.`,
       ],
+      ['Problems that are posted to a chat at one time', count(MAX_PROBLEMS), 'Errors go first. `status` lists all.'],
       ['Notice before the issuing key expires', duration(ISSUER_EXPIRY_WARNING_MS), '`status` warns from then on.'],
       ['Notice before a node’s credential expires', duration(RENEWAL_OVERDUE_MS), '`status` warns from then on.'],
       ['Time since a node with a duplicate key stopped', duration(SILENCE_TIMEOUT_MS), '`status` stops reporting it.'],

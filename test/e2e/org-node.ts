@@ -11,7 +11,7 @@ import { type Answer, exampleWebhooks, postWebhook } from '../support/github.ts'
 import { fakeTerminal } from '../unit/daemon/cli/fake-terminal.ts';
 
 const HOST = '127.0.0.1';
-const HOOK_SECRET = 'the secret of the webhooks in this test';
+export const HOOK_SECRET = 'the secret of the webhooks in this test';
 
 type Sections = Readonly<Record<string, object>>;
 
@@ -95,6 +95,19 @@ export class OrgNode {
 
   async text(...args: readonly string[]): Promise<string> {
     return (await this.cli(...args)).text;
+  }
+
+  /** Runs a command that must succeed. */
+  async json(...args: readonly string[]) {
+    const { code, text, out } = await this.cli(...args, '-o', 'json');
+    assert.equal(code, 0, text);
+    return JSON.parse(out);
+  }
+
+  /** Makes another node a member, with the options of `org invite`. */
+  async invite(other: OrgNode, ...options: readonly string[]): Promise<void> {
+    const { invite } = await this.json('org', 'invite', '--url', `http://${HOST}:${this.ports.api}/enrol`, ...options);
+    await other.json('join', invite);
   }
 
   /** Posts the webhook of an opened issue or pull request. */

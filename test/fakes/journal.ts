@@ -2,7 +2,7 @@ import { MeshError } from '../../protocols/errors.ts';
 import type { Epoch, Position } from '../../protocols/ids.ts';
 import type { DecodedRecord, MeshRecord } from '../../protocols/records/record.ts';
 import type { CommittedRecord, Journal } from '../../roles/ports/store/journal.ts';
-import type { KeyRange, TableName, Tables } from '../../roles/ports/store/tables.ts';
+import type { KeyRange, TableName, TableOp, Tables } from '../../roles/ports/store/tables.ts';
 import { CONNECTIONS } from '../../roles/replica/tables/connections.ts';
 import { EVENTS } from '../../roles/replica/tables/events.ts';
 import { CARDS } from '../../roles/replica/tables/nodes.ts';
@@ -36,6 +36,10 @@ export class MemoryTables implements Tables {
       for (const { table, key, value } of ops) this.write(table, key, value);
     }
   }
+
+  readonly note = async (ops: readonly TableOp[]): Promise<void> => {
+    for (const { table, key, value } of ops) this.write(table, key, value);
+  };
 
   write(table: TableName, key: string, value: unknown): void {
     const rows = this.#rows.get(table) ?? new Map<string, string>();

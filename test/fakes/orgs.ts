@@ -1,4 +1,5 @@
-import { type CredentialGrant, certifyIssuer, issueCredential } from '../../daemon/credentials/issue.ts';
+import { certifyIssuer } from '../../daemon/credentials/certificates.ts';
+import { type CredentialGrant, issueCredential } from '../../daemon/credentials/issue.ts';
 import { signJws } from '../../daemon/credentials/jws.ts';
 import { createOrgKey, type OrgKey } from '../../daemon/credentials/org-key.ts';
 import type { PeerId } from '../../protocols/ids.ts';
@@ -39,3 +40,9 @@ export async function testOrg(
     sign: async (claims) => ({ issuer: certificate, node: await signJws(CREDENTIAL_TYPES.node, claims, issuer) }),
   };
 }
+
+/** The parts of an issuer, or of its peer, that knows no other node. */
+export const NO_HISTORY = {
+  recall: async () => ({ since: 0, isForgotten: false, credentials: [] }),
+  recallAtPeers: async () => [],
+};

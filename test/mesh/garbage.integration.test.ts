@@ -21,6 +21,7 @@ import { fakeIdentity } from '../fakes/fake-identity.ts';
 import { memberOf } from '../fakes/members.ts';
 import { MemoryBlobs } from '../fakes/memory-blobs.ts';
 import { MemoryDisk } from '../fakes/memory-disk.ts';
+import { NO_HISTORY } from '../fakes/orgs.ts';
 import { runNamed } from '../fakes/runs.ts';
 import { drawBytes } from '../support/seeded-data.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -64,7 +65,14 @@ before(async () => {
       throw new Error('there is none');
     });
     const credentials = { learn: async () => void listsLearnt++ };
-    new OrgPeers({ mesh, runtime, credentials, record: { all: () => [], onAdd: () => {} }, issuers: () => [] });
+    new OrgPeers({
+      ...NO_HISTORY,
+      mesh,
+      runtime,
+      credentials,
+      record: { all: () => [], onAdd: () => {} },
+      issuers: () => [],
+    });
     const within = { self: peerNamed('any'), org: 'acme', mesh, runtime, members: () => [] };
     const counter = new OfferCounter(within);
     counter.serve(async () => {

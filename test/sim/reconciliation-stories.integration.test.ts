@@ -217,6 +217,22 @@ test('state / a review waits for its retry, is given up and fails, and an operat
   assert.deepEqual([check(number), reviewers(number)], ['success', REVIEWERS]);
 });
 
+test('reconciliation / a review that the model failed resumes on the node that remembers it, once', async () => {
+  const { mesh, github, habit, check, subjectOf, reconciled } = await openReviewDesk();
+  await mesh.pass(MINUTE_MS);
+  habit.failure = MODEL_FAILURES.refused;
+  const number = github.openPull('ada', { branch: 'cart', files: FLAWED });
+  // Uses up the retries.
+  for (let retries = 0; retries <= 3; retries++) {
+    await mesh.during(requestReviewNow(subjectOf(number), mesh.partsOf('desk')));
+    await mesh.pass(20_000);
+  }
+  assert.deepEqual([check(number), reconciled()], ['given-up', []]);
+  habit.failure = undefined;
+  await mesh.pass(45 * MINUTE_MS);
+  assert.deepEqual([check(number), reconciled().length], ['failure', 1]);
+});
+
 test('reconciliation / a pull request that was opened during a restart is reviewed, as its author’s', async () => {
   const { mesh, github, check, reviewers, reconciled } = await openReviewDesk();
   for (const { name } of NODES) mesh.killIn(0, name, 2 * MINUTE_MS);

@@ -31,6 +31,7 @@ export function startReconcilingNode({ repositories, since, openFeed }: Reconcil
       // No task runs here, so no pull request is skipped.
       forge: { pullRequest: () => assert.fail('read a pull request') },
       loadSettings: () => assert.fail('read the settings'),
+      note: journal.tables.note,
       isReady: () => true,
     },
   );

@@ -22,7 +22,7 @@ const schema = z
       '`on` lets the product owner propose splitting a large issue and open the sub-issues of an approved plan, and lets the triage general open issues for alerts (`alerts.issues`).',
     ),
     checks: permissionSwitch(
-      '`on` publishes the `mindmesh` check, which branch protection can require, and the checks of individual generals. They are check runs with github.app, and commit statuses with a token, because only GitHub Apps can write check runs.',
+      '`on` publishes the `mindmesh` check, which branch protection can require, and the checks of individual generals. They are check runs with github.app, and commit statuses with a token, because only GitHub Apps can write check runs. A node without generals writes only a pending check while those are down.',
     ),
     pullRequests: permissionSwitch(
       '`on` lets generals create branches with commits, open pull requests from them, and mark drafts as ready for review.',

@@ -33,7 +33,9 @@ const ChannelSchema = z
     waiting: z
       .boolean()
       .default(true)
-      .describe('Post items that need a person: approvals, questions and dead letters.'),
+      .describe(
+        'Post items that need a person: approvals, questions, dead letters, and lasting problems of `mindmesh status`.',
+      ),
   })
   .refine(
     ({ slack, discord }) => (slack === undefined) !== (discord === undefined),

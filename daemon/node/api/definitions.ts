@@ -11,7 +11,8 @@ import {
 } from '../../../roles/orchestrator/routing/definitions/narrowed-reviews.ts';
 import { isRepositoryPaused } from '../../../roles/policy/definitions/pause.ts';
 import { hasLeft } from '../../../roles/replica/queries/nodes/current-members.ts';
-import { loadKnownNodes, selectAbsentNodes } from '../../../roles/replica/queries/nodes/known-nodes.ts';
+import { loadKnownNodes } from '../../../roles/replica/queries/nodes/known-nodes.ts';
+import { selectAbsentNodes } from '../../../roles/replica/queries/nodes/replaced-nodes.ts';
 import { listConnections } from '../../../roles/replica/tables/connections.ts';
 import { parseLeadingRepository } from '../../../roles/replica/tables/repository-names.ts';
 import type { HealthParts } from '../health/parts.ts';

@@ -42,7 +42,10 @@ export async function composeEffects(
     publishing,
   );
   const checks = service.serves('check-run')
-    ? new MergeChecks({ self: card }, { ...publishing, sets, isReady: () => core.isReady() })
+    ? new MergeChecks(
+        { self: card },
+        { ...publishing, sets, knownSince: core.knownSince, isReady: () => core.isReady() },
+      )
     : undefined;
   return {
     service,

@@ -23,6 +23,7 @@ export function composeReconciler(config: Config, core: Core, poller: Poller | u
       polling,
       openFeed,
       isReady,
+      note: core.note,
       forge,
       sets: core.definitions,
       loadSettings: (repository, signal) => loadSettingsWithProblems({ repository, forge, signal }),

@@ -1,9 +1,11 @@
+import { X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import type { TokenLine } from '../../../protocols/api/token.ts';
 import type { ExpiringKey } from '../../../roles/operator/concerns/concern.ts';
 import { KEY_EXPIRY_WARNING_MS, replaceKeyFix } from '../../../roles/operator/concerns/keys.ts';
 import type { HealthParts } from './parts.ts';
 
-/** Returns this node's GitHub token and named tokens that have an expiry date. */
+/** Returns this node's GitHub token, certificate and named tokens that have an expiry date. */
 export function listExpiringKeys({ loaded, core, tokens }: HealthParts): ExpiringKey[] {
   const now = core.runtime.wall();
   const { token } = loaded.config.github;
@@ -12,10 +14,30 @@ export function listExpiringKeys({ loaded, core, tokens }: HealthParts): Expirin
     token === undefined || expiresAt === undefined
       ? []
       : [{ about: 'github', name: 'the GitHub token', expiresAt, fix: replaceKeyFix(token.origin) }];
-  return [...githubKeys, ...listExpiringTokens(tokens.list(), now)].map((key) => ({
+  const certificates = core.card.roles.includes('orchestrator')
+    ? readCertificateExpiry(loaded.config.http.dashboard.certFile, now)
+    : [];
+  return [...githubKeys, ...certificates, ...listExpiringTokens(tokens.list(), now)].map((key) => ({
     ...key,
     leftMs: key.expiresAt - now,
   }));
+}
+
+export function readCertificateExpiry(file: string | undefined, now: number): Omit<ExpiringKey, 'leftMs'>[] {
+  if (file === undefined) return [];
+  try {
+    const { validFromDate, validToDate } = new X509Certificate(readFileSync(file));
+    const expiresAt = validToDate.getTime();
+    // A short-lived one is renewed automatically, when a third of its lifetime is left.
+    const isShortLived = expiresAt - validFromDate.getTime() <= 3 * KEY_EXPIRY_WARNING_MS;
+    const fix = `Write a new certificate into ${file}. No restart is needed.`;
+    return isShortLived && expiresAt > now
+      ? []
+      : [{ about: 'dashboard', name: 'the certificate of the dashboard', expiresAt, fix }];
+  } catch {
+    // The dashboard's port reports a file that it cannot use.
+    return [];
+  }
 }
 
 export function listExpiringTokens(tokens: readonly TokenLine[], now: number): Omit<ExpiringKey, 'leftMs'>[] {

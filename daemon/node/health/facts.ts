@@ -84,6 +84,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
       problem === undefined || fix === undefined ? [] : [{ hook, problem, fix }],
     ),
     polls: roles.poller?.problems(),
+    latePolls: roles.poller?.listLate(),
     unreconciled: roles.reconciler?.problems(),
     notices: roles.notices?.problems(),
     publishProblem: roles.publishProblem?.(),
@@ -120,7 +121,7 @@ export async function collectWorkFacts({ core, queries }: HealthParts): Promise<
     retentionHolds: core.retention.holds(),
     deadLetters: await countDeadLetters(tables),
     limitedAlerts: await listLimitedAlerts(runtime.wall() - HOUR_MS, tables),
-    stalledReviews: await listStalledReviews({ journal, tables, runtime }),
+    stalledReviews: await listStalledReviews({ journal, tables, runtime, knownSince: core.knownSince }),
     ...(oldest && { oldestOpen: { eventId: oldest.eventId, ageMs: runtime.wall() - (startsAt ?? oldest.at) } }),
   };
 }
@@ -142,13 +143,14 @@ export function listRejections({ mesh, revoked }: Core): ConcernFacts['rejection
 function collectCredentialFacts({ membership, runtime }: Core): Pick<ConcernFacts, 'credential'> {
   const facts = membership.facts();
   if (facts === undefined) return {};
-  const { org, problem, endsAt, issuerEndsAt, issuerOrg } = facts;
+  const { org, problem, fix, endsAt, issuerEndsAt, issuerOrg } = facts;
   const now = runtime.wall();
   return {
     credential: {
       org,
       ...(endsAt !== undefined && { leftMs: endsAt - now }),
       problem,
+      fix,
       ...(issuerEndsAt !== undefined && { issuerLeftMs: issuerEndsAt - now, issuerOrg }),
     },
   };

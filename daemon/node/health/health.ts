@@ -1,7 +1,7 @@
 import { checkAbsentNodes, listAbsentNodes } from '../../../roles/operator/concerns/absent-nodes.ts';
 import type { ConcernFacts } from '../../../roles/operator/concerns/concern.ts';
 import { findConcerns, findNodeConcerns } from '../../../roles/operator/concerns/concerns.ts';
-import { mergeOrgHealth, type OrgHealth } from '../../../roles/operator/health/org-health.ts';
+import { mergeOrgHealth, type OrgHealth, readConcerns } from '../../../roles/operator/health/org-health.ts';
 import { HealthReport } from '../../../roles/operator/health/report.ts';
 import { type KnownNode, loadKnownNodes } from '../../../roles/replica/queries/nodes/known-nodes.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
@@ -55,6 +55,7 @@ export function composeHealth(parts: HealthParts): LifecycleStep {
     },
     assumedContexts: () => parts.roles.model?.assumedContexts,
     polls: () => parts.roles.poller?.reports(),
+    posted: () => parts.roles.notices?.posted?.(),
     settings: () => digestSharedSettings(parts.loaded.config, orgPolicy, routes.current().digest),
     reviewRoutes: () => (orchestrator === undefined ? undefined : routes.current().reviewDigest),
     changed: () => announcer.changed(),
@@ -62,6 +63,19 @@ export function composeHealth(parts: HealthParts): LifecycleStep {
     runtime,
   });
   late.health = () => report.health;
+  late.concerns = async () => {
+    const { concerns } = await loadOrgHealth(parts).catch((error: unknown) => {
+      // A store that cannot be read must still be posted.
+      if (parts.core.store.damage.problem === undefined) throw error;
+      return { concerns: readConcerns(report.health) };
+    });
+    return concerns.map((each) => ({
+      nodes: [parts.core.card.name],
+      ...each,
+      problem: redact(each.problem),
+      fix: redact(each.fix),
+    }));
+  };
   metrics.gauge('mindmesh_key_expiry_timestamp_seconds', () => readExpiryGauge(parts));
   metrics.gauge('mindmesh_concerns', async () => {
     const facts = await collectMeshFacts(parts);

@@ -1,7 +1,10 @@
 import { BoundedMap } from '../../../lib/bounded-map.ts';
 import { type AskRequest, type AskResult, DEFAULT_ASKED_GENERAL } from '../../../protocols/api/ask.ts';
+import { MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import { toEnrolmentPort, type Welcome } from '../../../protocols/orgs/enrolment.ts';
+import { hasFeature } from '../../../protocols/presence.ts';
+import { STARTUP_GRACE_MS } from '../../../roles/operator/concerns/concern.ts';
 import type { CredentialHolder } from '../../../roles/ports/orgs/credentials.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import type { Config } from '../../config/config.ts';
@@ -12,6 +15,7 @@ import type { Routes } from '../../http/app.ts';
 import { enrolmentRoutes } from '../../http/routes/enrolment.ts';
 import { HttpServer } from '../../http/server.ts';
 import type { Core } from '../core.ts';
+import { loadNodeHistory } from './node-history.ts';
 
 /** Audience of the token that docs/kubernetes.md mounts into a Pod. */
 const POD_AUDIENCE = 'mindmesh';
@@ -63,10 +67,24 @@ export function composeEnrolment(config: Config, core: Core, refusedJoins: Refus
       },
       askTestQuestion: createTestAsker(core, ask),
       others: (request) => orgPeers.enrol(request),
+      recall: (peer) => loadNodeHistory(peer, { dir, tables: core.store.tables, record }),
+      recallAtPeers: async (peer) => orgPeers.recall(peer, listWitnesses(peer, core)),
     },
   );
   orgPeers.serveInvites((request) => issuer.enrolHere(request));
   return enrolmentRoutes((request) => issuer.enrol(request));
+}
+
+/** @throws MeshError `enrolment-refused` until this node has met its peers, because it may have been away itself */
+function listWitnesses(returning: PeerId, { roster, card, mesh, isReady }: Core): PeerId[] {
+  if (!isReady() || mesh.listeningMs() < STARTUP_GRACE_MS)
+    throw new MeshError(
+      'enrolment-refused',
+      { problem: 'the issuer is still catching up with its peers' },
+      { fix: 'Wait: the node asks again.' },
+    );
+  const others = roster.members().filter(({ peer, live }) => live && peer !== card.peer && peer !== returning);
+  return others.flatMap(({ peer, presence }) => (hasFeature(presence.card, 'returns') ? [peer] : []));
 }
 
 /**

@@ -10,7 +10,7 @@ import { coversGeneral, findCredentialGap } from '../../../roles/policy/record-r
 import { getRow, type Row, rangeRows } from '../../../roles/replica/tables/rows.ts';
 import type { CredentialRequirement } from '../../../roles/replica/tables/writers.ts';
 import type { Config } from '../../config/config.ts';
-import { readUnverifiedIssuerId } from '../../credentials/signatures.ts';
+import { readUnverifiedCertificate } from '../../credentials/signatures.ts';
 import type { Core } from '../core.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
 
@@ -50,7 +50,7 @@ function findRevocationProblem({ revoked, replica, record, card }: Core, peer: P
   if (revoked.hasRevokedCredential(peer)) return 'the credential is revoked';
   const { issuers } = record.revoked(card.org);
   const lastCredential = issuers.size > 0 ? replica.writers.findLastCredential(peer) : undefined;
-  return lastCredential && issuers.has(readUnverifiedIssuerId(lastCredential.issuer) ?? '')
+  return lastCredential && issuers.has(readUnverifiedCertificate(lastCredential.issuer)?.sub ?? '')
     ? 'the issuing key of the credential is revoked'
     : undefined;
 }

@@ -14,6 +14,8 @@ export interface ConnectedRepository {
   readonly since: number;
   /** Its key in the table `connections`; absent if it is polled, and so known only by name. */
   readonly key?: string;
+  /** It has sent no webhook for long, and may have been disconnected. Only failed reviews are requested again. */
+  readonly isDormant?: true;
 }
 
 export interface ConnectedParts {
@@ -21,6 +23,13 @@ export interface ConnectedParts {
   readonly roster: Pick<Roster, 'members'>;
   /** Absent if this node polls nothing. */
   readonly polling?: { readonly cursors: Pick<CursorStore, 'load'>; repositories(): readonly string[] };
+}
+
+/** Why repositories are reconciled without a recent webhook. */
+interface Backlog {
+  /** Keys of those that this node reconciled until an outage. */
+  readonly interrupted?: ReadonlySet<string>;
+  readonly hasFailedReviews?: (name: string) => boolean;
 }
 
 /**
@@ -31,6 +40,7 @@ export async function listConnected(
   self: NodeCard,
   webhookCutoff: number,
   { tables, roster, polling }: ConnectedParts,
+  { interrupted, hasFailedReviews }: Backlog = {},
 ): Promise<ConnectedRepository[]> {
   const polled: ConnectedRepository[] = [];
   for (const name of polling?.repositories() ?? []) {
@@ -40,13 +50,17 @@ export async function listConnected(
   const polledNames = new Set(polled.map(({ name }) => name.toLowerCase()));
   const others = roster.members().flatMap(({ live, presence }) => (live && presence.ready ? [presence.card] : []));
   const cards = [self, ...others.filter(({ peer, org }) => peer !== self.peer && org === self.org)];
-  const delivering = (await listConnections(tables)).flatMap(([key, { name, webhookAt, urlKey }]) => {
-    const peers = cards.filter((card) => canReconcile(card) && hasForgeAccess(card, name)).map(({ peer }) => peer);
-    // compat: 78c75dc7 hashes the key that it derives from the URL.
-    const isOwn = webhookAt > webhookCutoff && rendezvousOwner(urlKey ?? key, peers) === self.peer;
-    const since = getRow(tables, 'repositories', key)?.at ?? webhookAt;
-    return isOwn && !polledNames.has(name.toLowerCase()) ? [{ name, since, key }] : [];
-  });
+  const delivering = (await listConnections(tables)).flatMap(
+    ([key, { name, webhookAt, urlKey }]): ConnectedRepository[] => {
+      const peers = cards.filter((card) => canReconcile(card) && hasForgeAccess(card, name)).map(({ peer }) => peer);
+      // compat: 78c75dc7 hashes the key that it derives from the URL.
+      const isOwn = rendezvousOwner(urlKey ?? key, peers) === self.peer;
+      const since = getRow(tables, 'repositories', key)?.at ?? webhookAt;
+      if (polledNames.has(name.toLowerCase()) || !peers.includes(self.peer)) return [];
+      if ((isOwn && webhookAt > webhookCutoff) || interrupted?.has(key)) return [{ name, since, key }];
+      return isOwn && webhookAt > 0 && hasFailedReviews?.(name) ? [{ name, since, key, isDormant: true }] : [];
+    },
+  );
   return [...polled, ...delivering];
 }
 

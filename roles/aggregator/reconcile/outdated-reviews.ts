@@ -29,6 +29,8 @@ export interface Repeat {
   readonly cause?: string;
   /** Tasks that the routes would not repeat, because they count as done. */
   readonly tasks: readonly RetriedTask[];
+  /** Set if the review has failed. */
+  readonly isResumed?: true;
 }
 
 /** Ends the requests for one head if its generals keep skipping it, as when they see other settings than this node. */

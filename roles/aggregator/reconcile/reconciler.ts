@@ -17,6 +17,8 @@ import type { ReviewEnd } from '../../replica/tables/review-ends.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 import type { PollProblem } from '../poll/poller.ts';
 import { type ConnectedParts, type ConnectedRepository, listConnected } from './connected.ts';
+import { Coverage, type CoverageParts } from './coverage.ts';
+import { FailedReviews, REPAIR_WAIT_MS } from './failed-reviews.ts';
 import { RepositoryReconciler, type RepositoryReconcilerParts, type RoundBudget } from './repository-reconciler.ts';
 
 export interface ReconcilerOptions {
@@ -28,6 +30,7 @@ export interface ReconcilerOptions {
 export interface ReconcilerParts
   extends ConnectedParts,
     ReviewStateParts,
+    Pick<CoverageParts, 'note'>,
     Pick<RepositoryReconcilerParts, 'forge' | 'loadSettings' | 'sets'> {
   readonly runtime: Runtime;
   openFeed(repository: string): Promise<Feed>;
@@ -60,6 +63,8 @@ interface Watch {
 export class Reconciler {
   readonly #options: ReconcilerOptions;
   readonly #parts: ReconcilerParts;
+  readonly #coverage: Coverage;
+  readonly #failed: FailedReviews;
   readonly #watches = new Map<string, Watch>();
   /** Repositories, by their name in subjects, in which a review may have just been missed. */
   readonly #suspects = new Set<string>();
@@ -69,10 +74,14 @@ export class Reconciler {
   #isStarted = false;
   /** A node with a model has started, and may be the one that reviews wait for. */
   #hasNewModel = false;
+  /** Repositories with failed reviews, by their name in subjects, and the monotonic time of the next search. */
+  #failing = { names: new Set<string>(), until: Number.NEGATIVE_INFINITY };
 
   constructor(options: ReconcilerOptions, parts: ReconcilerParts) {
     this.#options = options;
     this.#parts = parts;
+    this.#coverage = new Coverage(options.horizonMs, parts);
+    this.#failed = new FailedReviews({ ...parts, coverage: this.#coverage });
     parts.journal.onCommit((entries) => {
       for (const { decoded } of entries) if (decoded.ok && this.#isStarted) this.#onRecord(decoded.record);
     });
@@ -169,7 +178,13 @@ export class Reconciler {
   async #compareDue(): Promise<void> {
     const { self, horizonMs } = this.#options;
     const { runtime, tables } = this.#parts;
-    const connected = await listConnected(self, runtime.wall() - horizonMs, this.#parts);
+    const interrupted = await this.#coverage.beginRound();
+    const failing = await this.#listFailing();
+    const hasFailedReviews = (name: string) => failing.has(resolveKnownName(name, tables));
+    const connected = await listConnected(self, runtime.wall() - horizonMs, this.#parts, {
+      interrupted,
+      hasFailedReviews,
+    });
     const names = new Set(connected.map(({ name }) => name));
     for (const name of this.#watches.keys()) if (!names.has(name)) this.#watches.delete(name);
     if (this.#hasNewModel) await this.#suspectRuleReviews();
@@ -178,11 +193,28 @@ export class Reconciler {
     const start = await loadReconciliationStart(self, tables);
     const budget = { ...ROUND_BUDGET };
     const dueAt = ({ name }: ConnectedRepository) => this.#watches.get(name)?.dueAt ?? 0;
+    const compared: ConnectedRepository[] = [];
     // The longest overdue first, so that one repository cannot use up the budget of every round.
     for (const repository of connected.toSorted((a, b) => dueAt(a) - dueAt(b))) {
       const isDue = dueAt(repository) <= runtime.monotonic() || suspects.has(resolveKnownName(repository.name, tables));
-      if (isDue && !this.#shutdown.signal.aborted) await this.#compare(repository, start, budget);
+      if (isDue && !this.#shutdown.signal.aborted && (await this.#compare(repository, start, budget)))
+        compared.push(repository);
     }
+    const toIds = (some: typeof connected) =>
+      some.flatMap(({ key, name, isDormant }) => (isDormant ? [] : [key ?? name]));
+    await this.#coverage.endRound(toIds(connected), toIds(compared));
+  }
+
+  async #listFailing(): Promise<ReadonlySet<string>> {
+    const now = this.#parts.runtime.monotonic();
+    if (now < this.#failing.until) return this.#failing.names;
+    const { items } = await listReviewStates(this.#parts);
+    const failed = items.filter(({ generals }) => generals.some((each) => this.#failed.isRepairable(each)));
+    this.#failing = {
+      names: new Set(failed.map(({ subject }) => getSubjectRepository(subject))),
+      until: now + REPAIR_WAIT_MS.min,
+    };
+    return this.#failing.names;
   }
 
   async #suspectRuleReviews(): Promise<void> {
@@ -193,11 +225,17 @@ export class Reconciler {
     }
   }
 
-  async #compare(repository: ConnectedRepository, start: number, budget: RoundBudget): Promise<void> {
+  /** @returns whether nothing is left to do in the repository */
+  async #compare(repository: ConnectedRepository, start: number, budget: RoundBudget): Promise<boolean> {
     const { runtime } = this.#parts;
     const { name } = repository;
     const watch = this.#watches.get(name) ?? {
-      reconciler: new RepositoryReconciler(this.#options, { ...this.#parts, signal: this.#shutdown.signal }),
+      reconciler: new RepositoryReconciler(this.#options, {
+        ...this.#parts,
+        coverage: this.#coverage,
+        failed: this.#failed,
+        signal: this.#shutdown.signal,
+      }),
       isPolled: repository.key === undefined,
       dueAt: 0,
     };
@@ -207,8 +245,9 @@ export class Reconciler {
       const { isUnfinished, problem } = await watch.reconciler.run(feed, repository, start, budget);
       watch.problem = problem;
       watch.dueAt = runtime.monotonic() + (isUnfinished ? FOLLOW_UP_MS : RECONCILE_INTERVAL_MS);
+      return !isUnfinished;
     } catch (error) {
-      if (this.#shutdown.signal.aborted) return;
+      if (this.#shutdown.signal.aborted) return false;
       const { message, fix, retryAt = 0 } = asMeshError(error);
       const problem = `cannot check open pull requests for missing reviews: ${message}`;
       if (problem !== watch.problem?.problem)
@@ -216,6 +255,8 @@ export class Reconciler {
       // The poller reports its own repositories, and one that was deleted has no pull requests.
       watch.problem = repository.key === undefined || hasCategory(error, 'not-found') ? undefined : { problem, fix };
       watch.dueAt = runtime.monotonic() + Math.max(RECONCILE_INTERVAL_MS, retryAt - runtime.wall());
+      // Taking away the access to a repository disconnects it.
+      return hasCategory(error, 'not-found') || hasCategory(error, 'forbidden');
     }
   }
 }

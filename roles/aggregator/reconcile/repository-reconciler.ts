@@ -14,6 +14,7 @@ import type { Runtime } from '../../ports/runtime.ts';
 import { listOverrides } from '../../replica/queries/overrides.ts';
 import { appendRetry } from '../../replica/queries/retry-review.ts';
 import { type HeadReview, loadHeadReview, type ReviewStateParts } from '../../replica/queries/review-state.ts';
+import { REVIEW_TTL_MS } from '../../replica/retention/expire-reviews.ts';
 import { getSubjectNumber, getSubjectRepository } from '../../replica/tables/pulls.ts';
 import { repositoryIdKey } from '../../replica/tables/repository-keys.ts';
 import { resolveSubjectName, withKnownName } from '../../replica/tables/repository-names.ts';
@@ -22,6 +23,8 @@ import { NORMALIZERS } from '../normalize.ts';
 import { derivePolledId } from '../poll/act-matcher.ts';
 import type { PollProblem } from '../poll/poller.ts';
 import type { ConnectedRepository } from './connected.ts';
+import type { Coverage } from './coverage.ts';
+import type { FailedReviews } from './failed-reviews.ts';
 import { OpenPulls } from './open-pulls.ts';
 import { type OutdatedReviewParts, OutdatedReviews, type Repeat } from './outdated-reviews.ts';
 
@@ -37,6 +40,8 @@ export interface RepositoryReconcilerParts extends ReviewStateParts, OutdatedRev
   readonly runtime: Runtime;
   readonly signal: AbortSignal;
   readonly sets?: Pick<AppliedDefinitions, 'current'>;
+  readonly coverage: Pick<Coverage, 'getHorizonMs'>;
+  readonly failed: Pick<FailedReviews, 'find'>;
 }
 
 export interface Comparison {
@@ -63,6 +68,13 @@ interface Round {
   isUnfinished: boolean;
 }
 
+/** Why an event is written. */
+interface Occasion extends Pick<Repeat, 'isResumed'> {
+  readonly row: Row<'pulls'> | undefined;
+  readonly isFirst?: boolean;
+  readonly task?: RetriedTask;
+}
+
 interface OpenPull extends ThreadState {
   readonly subject: string;
   readonly pull: PullState;
@@ -70,7 +82,7 @@ interface OpenPull extends ThreadState {
 
 /** Compares the open pull requests of one repository with their states. */
 export class RepositoryReconciler {
-  readonly #options: { readonly self: NodeCard; readonly horizonMs: number };
+  readonly #options: { readonly self: NodeCard };
   readonly #parts: RepositoryReconcilerParts;
   readonly #openPulls = new OpenPulls();
   readonly #outdated: OutdatedReviews;
@@ -79,7 +91,7 @@ export class RepositoryReconciler {
   /** By number: since when the forge has shown what no event has reported. */
   readonly #unreportedSince = new Map<number, number>();
 
-  constructor(options: { readonly self: NodeCard; readonly horizonMs: number }, parts: RepositoryReconcilerParts) {
+  constructor(options: { readonly self: NodeCard }, parts: RepositoryReconcilerParts) {
     this.#options = options;
     this.#parts = parts;
     this.#outdated = new OutdatedReviews(options.self.org, parts);
@@ -102,8 +114,9 @@ export class RepositoryReconciler {
     const toForgeTime = (wall: number) => wall + Math.round((now - runtime.wall()) / MINUTE_MS) * MINUTE_MS;
     const firstEventAt = toForgeTime(getRow(tables, 'repositories', key)?.at ?? Number.POSITIVE_INFINITY);
     const connectedAt = connected.key === undefined ? Math.min(connected.since, firstEventAt) : firstEventAt;
+    const horizonMs = connected.isDormant ? 0 : this.#parts.coverage.getHorizonMs(connected.key ?? connected.name);
     // Forges count whole seconds.
-    const since = Math.floor(Math.max(connectedAt, toForgeTime(start), now - this.#options.horizonMs) / 1_000) * 1_000;
+    const since = Math.floor(Math.max(connectedAt, toForgeTime(start), now - horizonMs) / 1_000) * 1_000;
     const round: Round = { feed, repository, now, since, start, budget, isUnfinished: false };
     this.#outdated.beginRound(repository.name, now, new Set(items.map(({ number }) => number)));
     const prefix = `${resolveSubjectName(identity, tables)}#`;
@@ -145,6 +158,8 @@ export class RepositoryReconciler {
     const repeat =
       isRecent && !isPaused && (await this.#outdated.find(open, review, () => spendOrWait(round, 'reads')));
     if (repeat && (await this.#repeat(open, repeat, row, round))) return;
+    const repair = !isPaused && this.#parts.failed.find(review);
+    if (repair && (await this.#repeat(open, repair, row, round))) return;
     // Without this, `status` and the check would show an outdated state.
     const isWorthKnowing = row !== undefined || review.generals.length > 0 || listOverrides(subject, tables).length > 0;
     if (!isReported && isWorthKnowing) await this.#report(subject, row, round);
@@ -178,7 +193,10 @@ export class RepositoryReconciler {
       return false;
     }
     spend(round, 'requests');
-    await this.#append(id, head, { row, isFirst: getRow(tables, 'reviews', open.subject) === undefined }, round);
+    const isFirst = getRow(tables, 'reviews', open.subject) === undefined;
+    // This node may have just forgotten a failed review that the others still count as done.
+    const isResumed = (isFirst && round.now - Math.max(round.since, thread.createdAt) >= REVIEW_TTL_MS) || undefined;
+    await this.#append(id, head, { row, isFirst, isResumed }, round);
     runtime.log.info({ subject: open.subject, head: pull.head, eventId: id }, 'requested a missing review');
     return true;
   }
@@ -186,7 +204,7 @@ export class RepositoryReconciler {
   /** Requests a review again, however old its head is. @returns false if these requests were already made */
   async #repeat(
     open: OpenPull,
-    { cause, tasks }: Repeat,
+    { cause, tasks, isResumed }: Repeat,
     row: Row<'pulls'> | undefined,
     round: Round,
   ): Promise<boolean> {
@@ -200,9 +218,12 @@ export class RepositoryReconciler {
     if (thread === undefined) return true;
     const head = await (await thread.readTimeline(round.since)).describeHead();
     spend(round, 'requests');
-    if (isDue) await this.#append(id, head, { row, isFirst: true }, round);
+    if (isDue) await this.#append(id, head, { row, isFirst: true, isResumed }, round);
     for (const task of due) await this.#append(deriveRetryId(task), head, { row, task }, round);
-    runtime.log.info({ subject, head: pull.head }, 'requested a review that is no longer excluded or sufficient');
+    runtime.log.info(
+      { subject, head: pull.head },
+      'requested a review that failed, or is no longer excluded or sufficient',
+    );
     return true;
   }
 
@@ -243,11 +264,7 @@ export class RepositoryReconciler {
   async #append(
     id: EventId,
     { name, payload }: Webhook,
-    {
-      row,
-      isFirst,
-      task,
-    }: { readonly row: Row<'pulls'> | undefined; readonly isFirst?: boolean; readonly task?: RetriedTask },
+    { row, isFirst, isResumed, task }: Occasion,
     { feed, repository }: Round,
   ): Promise<void> {
     const { journal, tables, runtime } = this.#parts;
@@ -263,7 +280,16 @@ export class RepositoryReconciler {
     const described = {
       ...envelope,
       time,
-      data: { ...data, pullRequest, facts: { ...data.facts, reconciled: true, ...(isFirst && { firstReview: true }) } },
+      data: {
+        ...data,
+        pullRequest,
+        facts: {
+          ...data.facts,
+          reconciled: true,
+          ...(isFirst && { firstReview: true }),
+          ...(isResumed && { resumed: true }),
+        },
+      },
     };
     // The event of the task may have expired.
     const event = task === undefined ? described : createRetryEvent({ ...described, id: task.eventId }, task);

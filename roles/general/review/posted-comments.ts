@@ -1,6 +1,6 @@
 import { sharedKey } from '../../../protocols/effects/effects.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { listNamedSpecialists, parseReviewRetry } from '../../policy/review.ts';
+import { isResumedReview, listNamedSpecialists, parseReviewRetry } from '../../policy/review.ts';
 import type { Syntax } from '../../ports/code/syntax.ts';
 import type { ChangedFile, Forge, ForgePullRequest } from '../../ports/forge/forge.ts';
 import type { ReviewThread } from '../../ports/forge/review-threads.ts';
@@ -34,6 +34,7 @@ export interface ForgeState {
 export function deriveReviewKey(subject: string, head: string, event: MeshEvent) {
   const isFollowUp =
     parseReviewRetry(event) !== undefined ||
+    isResumedReview(event) ||
     event.data.facts?.oldBase !== undefined ||
     listNamedSpecialists(event).length > 0;
   return sharedKey(subject, isFollowUp ? `review ${head} ${event.id}` : `review ${head}`);

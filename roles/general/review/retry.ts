@@ -1,7 +1,7 @@
 import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import { DAY_MS, MINUTE_MS, timestamp } from '../../../protocols/time.ts';
 import { MAX_REVIEW_RETRIES } from '../../../protocols/work/incomplete.ts';
-import { parseReviewRetry } from '../../policy/review.ts';
+import { isResumedReview, parseReviewRetry } from '../../policy/review.ts';
 import type { StepContext } from '../context/step-context.ts';
 import type { Analysis } from '../workflow/analysis.ts';
 import type { ReviewSession } from './reviewing.ts';
@@ -22,6 +22,8 @@ export function withRetry(
   const retries = parseReviewRetry(task.event)?.number ?? 0;
   if (incomplete === undefined || !TRANSIENT_CAUSES.has(incomplete.cause) || retries >= MAX_REVIEW_RETRIES)
     return analysis;
+  // Reconciliation requests the next attempt.
+  if (isResumedReview(task.event)) return analysis;
   // A retry could not read or post there either.
   if (isUnconfirmed || task.event.hops + 1 > MAX_HOPS) return analysis;
   const now = timestamp(parts.runtime);

@@ -3,7 +3,13 @@ import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
 import { ShownCodeSchema } from '../../../protocols/work/code-place.ts';
 import { OpenRequestSchema } from '../../../protocols/work/review-team.ts';
-import { getHeadToReview, OUTDATED_REQUEST, parseReviewCommand, parseReviewRetry } from '../../policy/review.ts';
+import {
+  getHeadToReview,
+  isResumedReview,
+  OUTDATED_REQUEST,
+  parseReviewCommand,
+  parseReviewRetry,
+} from '../../policy/review.ts';
 import { digestPaths } from '../../policy/review-scope.ts';
 import type { ForgePullRequest, IssueRef } from '../../ports/forge/forge.ts';
 import { cleanJson } from '../../text/markdown/untrusted.ts';
@@ -128,7 +134,7 @@ function findSkipCause(own: readonly Review[], target: ReviewTarget, task: TaskC
     return { skip: 'The pull request has a newer commit.', leftOut: OUTDATED_REQUEST };
   const isInsufficient =
     last?.incomplete !== undefined || last?.degraded !== undefined || last?.note.paths !== target.paths;
-  const isWanted = retry === undefined ? isExplicitlyRequested(event) : isInsufficient;
+  const isWanted = retry === undefined ? isExplicitlyRequested(event) || isResumedReview(event) : isInsufficient;
   // compat: 78c75dc7 drops the team of a request for a specialist, but keeps its number, 0.
   const isRequested = retry?.number === 0 || team?.requested?.some((each) => each.general === general.name) === true;
   if (!isKnown || isWanted || (isRequested && last.passed !== undefined)) return undefined;

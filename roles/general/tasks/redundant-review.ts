@@ -3,7 +3,7 @@ import { hasTrait } from '../../../protocols/generals.ts';
 import { comparePositions, type EventId, EventIdSchema, generalOfSlot, SlotIdSchema } from '../../../protocols/ids.ts';
 import type { OfferedGeneral } from '../../../protocols/presence.ts';
 import type { Result } from '../../../protocols/work/result.ts';
-import { coversHead, getHeadToReview } from '../../policy/review.ts';
+import { coversHead, getHeadToReview, isResumedReview } from '../../policy/review.ts';
 import { getReviewHeadState, outdates } from '../../policy/supersede.ts';
 import { KEY_SEPARATOR } from '../../ports/store/tables.ts';
 import { type EventHistoryParts, loadFacts } from '../../replica/queries/event-histories.ts';
@@ -83,6 +83,7 @@ export class OwnReviews {
 
   /** Returns another event for which the same head was reviewed. */
   for(task: ReviewTask): EventId | undefined {
+    if (isResumedReview(task.event)) return undefined;
     const by = this.#done.get(headKey(task));
     return by === task.eventId || getHeadToReview(task.event) === undefined ? undefined : by;
   }
@@ -127,7 +128,7 @@ function findDuplicateRequests(
   tables: EventHistoryParts['tables'],
 ): EventId[] {
   const wanted = getHeadToReview(event);
-  if (wanted === undefined) return [];
+  if (wanted === undefined || isResumedReview(event)) return [];
   const requests = Object.entries(getRow(tables, 'reviews', subject) ?? {});
   return requests.flatMap(([id, { base, head, generals }]) => {
     const isSame = base === wanted.base && head === wanted.head && generals.includes(general);

@@ -1,10 +1,11 @@
 import { plural } from '../../../lib/plural.ts';
+import { CONCERN_IDS } from '../../../protocols/api/concern-ids.ts';
 import type { Concern } from '../../../protocols/api/operator.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import { type NodeCard, presenceIntervalMs } from '../../../protocols/presence.ts';
-import { decodeEpochTime } from '../../replica/log/next-epoch.ts';
 import type { KnownNode } from '../../replica/queries/nodes/known-nodes.ts';
-import { type ConcernFacts, warning } from './concern.ts';
+import { findReplacedNodes } from '../../replica/queries/nodes/replaced-nodes.ts';
+import { type ConcernFacts, warning, withSubject } from './concern.ts';
 import { formatTime } from './work.ts';
 
 /** A node that is cut off from a large mesh misses all others. */
@@ -12,17 +13,14 @@ export const MAX_ABSENT_NODES = 10;
 /** A node that has just started allows its peers as many heartbeats as the roster does (W1). */
 const GRACE_INTERVALS = 3;
 
-/**
- * The name of a Deployment's Pod: DEPLOYMENT-HASH-RANDOM, and `.CLUSTER` after `mindmesh join`. Kubernetes generates
- * the hash without vowels.
- */
-const POD_NAME = /^(.+)-[bcdfghj-np-tv-xz24-9]{5,10}-[a-z0-9]{5}(?:\..+)?$/;
-
 /** Reports nodes that stopped without a goodbye, and clusters without a node, until they return or are forgotten (W1). */
 export function checkAbsentNodes(facts: ConcernFacts): Concern[] {
   const { lost, silent, unmet } = findAbsences(facts);
   return [
-    ...lost.map(({ name, first, others }) => describeLostCluster(name, first, others)),
+    ...lost.map(({ name, first, others }) => ({
+      ...withSubject(name, describeLostCluster(name, first, others)),
+      explains: [first, ...others].map(({ card }) => `${CONCERN_IDS.unheardNode}/${card.name}`),
+    })),
     ...describeSilentNodes(silent, facts.self),
     ...unmet.map(describeUnmetPeer),
   ];
@@ -45,11 +43,12 @@ function findAbsences(facts: ConcernFacts) {
     (isSettled && (node.state === 'missing' || (node.state === 'unknown' && isListed(node))));
 
   const ofOrg = known.filter(({ card }) => card.org === self.org);
+  const replaced = findReplacedNodes(ofOrg);
   const clusters = [...Map.groupBy(ofOrg, ({ card }) => card.cluster)].map(([name, nodes]) => ({
     name,
     nodes,
     isDown: name !== self.cluster && !nodes.some(isRunning),
-    silent: nodes.filter((node) => isMissed(node) && !isRunning(node) && !node.isForgotten && !isReplaced(node, nodes)),
+    silent: nodes.filter((node) => isMissed(node) && !isRunning(node) && !node.isForgotten && !replaced.has(node)),
   }));
   const lost = clusters.flatMap(({ name, nodes, isDown, silent }) => {
     if (!isDown) return [];
@@ -62,17 +61,6 @@ function findAbsences(facts: ConcernFacts) {
   const met = new Set([...members, ...known.map(({ card }) => card)].map(({ peer }) => peer));
   const unmet = isSettled ? listed.filter(({ peer }) => !met.has(peer)) : [];
   return { lost, silent, unmet };
-}
-
-/** A node without its old disk has a new key. It keeps its name, unless it is a Pod of a Deployment. */
-function isReplaced({ card, epoch, aliveAt }: KnownNode, cluster: readonly KnownNode[]): boolean {
-  const deployment = POD_NAME.exec(card.name)?.[1];
-  return cluster.some((other) => {
-    if (other.card.peer === card.peer) return false;
-    if (other.card.name === card.name) return other.state === 'live' || compareText(other.epoch, epoch) > 0;
-    const isSibling = deployment !== undefined && POD_NAME.exec(other.card.name)?.[1] === deployment;
-    return isSibling && decodeEpochTime(other.epoch) > aliveAt;
-  });
 }
 
 function describeLostCluster(cluster: string, first: KnownNode, others: readonly KnownNode[]): Concern {
@@ -94,7 +82,8 @@ function describeSilentNodes(nodes: readonly KnownNode[], self: NodeCard): Conce
   const named = sorted.slice(0, MAX_ABSENT_NODES).map((node) => {
     const { name, cluster } = node.card;
     const who = cluster === self.cluster ? name : `${name} (cluster ${cluster})`;
-    return warning('mesh', describeSilence(node, who), suggestFix('the node', name));
+    const concern = warning('mesh', describeSilence(node, who), suggestFix('the node', name));
+    return { ...withSubject(`${cluster}/${name}`, concern), explains: [`${CONCERN_IDS.unheardNode}/${name}`] };
   });
   const others = sorted.slice(MAX_ABSENT_NODES);
   if (others.length === 0) return named;

@@ -135,6 +135,8 @@ export interface ConcernFacts {
   readonly polls?:
     | readonly { readonly repository: string; readonly problem: string; readonly fix: string }[]
     | undefined;
+  /** Repositories whose polls do not fail, but are overdue. */
+  readonly latePolls?: readonly string[];
   /** Repositories whose open pull requests this node cannot compare with their reviews (W12). */
   readonly unreconciled?: ConcernFacts['polls'];
   /** Why people are not notified of events. */
@@ -154,6 +156,8 @@ export interface ConcernFacts {
     readonly leftMs?: number;
     /** Why the last renewal failed. */
     readonly problem?: string;
+    /** The issuer's fix for that, if it has refused. */
+    readonly fix?: string;
     /** Remaining lifetime of this node's issuing key. */
     readonly issuerLeftMs?: number;
     /** The org of that key. */
@@ -220,6 +224,13 @@ export function warning(about: string, problem: string, fix: string, remedy?: Re
   return { level: 'warning', about, problem, fix, ...(remedy && { remedy }) };
 }
 
+/** Distinguishes a concern from others of its check, so that a new one is posted although an old one lasts. */
+export function withSubject(subject: string, concern: Concern): Concern {
+  return { ...concern, id: subject };
+}
+
+/** Among errors, causes come first. */
 export function sortErrorsFirst(concerns: readonly Concern[]): Concern[] {
-  return concerns.toSorted((a, b) => Number(b.level === 'error') - Number(a.level === 'error'));
+  const rank = ({ level, explains }: Concern) => (level === 'error' ? 1 + Number(explains !== undefined) : 0);
+  return concerns.toSorted((a, b) => rank(b) - rank(a));
 }

@@ -3,9 +3,10 @@ import { borrowedName } from '../../../protocols/orgs/lent-work.ts';
 import { isReservedName } from '../../../protocols/reserved-names.ts';
 import { checkAbsentNodes } from './absent-nodes.ts';
 import { type ConcernCheck, type ConcernFacts, error, sortErrorsFirst, warning } from './concern.ts';
-import { checkCredential } from './credential.ts';
+import { checkCredential, checkIssuingKey } from './credential.ts';
 import {
   checkIngest,
+  checkLatePolls,
   checkMissingAggregator,
   checkMissingCopies,
   checkMissingSweep,
@@ -63,9 +64,12 @@ import {
   checkUnsandboxedAgents,
 } from './work.ts';
 
+/** By the first part of the ids of their concerns, which chat channels remember. */
+type Checks = Readonly<Record<string, ConcernCheck>>;
+
 /** Returns the problems that this node detects, errors first, each with its fix. A healthy node has none. */
 export function findConcerns(facts: ConcernFacts): Concern[] {
-  return runChecks([...ROSTER_CHECKS, ...NODE_CHECKS, ...WORK_CHECKS], facts);
+  return runChecks({ ...ROSTER_CHECKS, ...NODE_CHECKS, ...WORK_CHECKS }, facts);
 }
 
 /** Returns the concerns that only this node can detect. They are gossiped with its presence. */
@@ -73,10 +77,13 @@ export function findNodeConcerns(facts: ConcernFacts): Concern[] {
   return runChecks(NODE_CHECKS, facts);
 }
 
-function runChecks(checks: readonly ConcernCheck[], facts: ConcernFacts): Concern[] {
+function runChecks(checks: Checks, facts: ConcernFacts): Concern[] {
   // All other problems of a revoked node are consequences of the revocation.
   if (facts.revocation !== undefined) return [error('org', facts.revocation.message, facts.revocation.fix)];
-  return sortErrorsFirst(checks.flatMap((check) => check(facts)));
+  const found = Object.entries(checks).flatMap(([name, check]) =>
+    check(facts).map((concern) => ({ ...concern, id: [name, concern.about, concern.id].filter(Boolean).join('/') })),
+  );
+  return sortErrorsFirst(found);
 }
 
 /** For setup that only real repositories require. The demo omits it on purpose, and says so when it starts. */
@@ -84,76 +91,78 @@ function exceptInDemo(check: ConcernCheck): ConcernCheck {
   return (facts) => (facts.isDemo ? [] : check(facts));
 }
 
-const NODE_CHECKS: readonly ConcernCheck[] = [
-  checkStoreDamage,
-  checkIsolation,
-  checkOverlay,
-  checkUndeliveredWork,
-  checkUnlistedNodes,
-  checkUselessForward,
-  checkUnofferedGenerals,
-  checkDuplicateNodes,
-  checkRefusedKeys,
-  checkExpiringKeys,
-  checkUnreadableChecks,
-  exceptInDemo(checkGitHubCredentials),
-  checkGiteaCredentials,
-  checkPermissionLookups,
-  checkRefusedDeliveries,
-  exceptInDemo(checkMissingSweep),
-  exceptInDemo(checkMissingModel),
-  checkModel,
-  exceptInDemo(checkDisabledEffects),
-  checkIngest,
-  checkSweeps,
-  checkPolls,
-  checkReconciliation,
-  checkNotices,
-  checkPublishing,
-  checkPolicy,
-  ({ settings = [] }) => [...settings],
-  checkCredential,
-  checkRevocations,
-  checkAbsentPartners,
-  checkPartnerQuotas,
-  checkNameCollisions,
-  checkMissingCopies,
-  checkDiskSpace,
-  checkBallast,
-  checkLogs,
-  checkRetentionHolds,
-  checkReadiness,
-  checkSandbox,
-  checkUnsandboxedAgents,
-  checkRefusedJoins,
-  checkRefusedInvitees,
+const NODE_CHECKS: Checks = {
+  'store-damage': checkStoreDamage,
+  isolation: checkIsolation,
+  overlay: checkOverlay,
+  'undelivered-work': checkUndeliveredWork,
+  'unlisted-nodes': checkUnlistedNodes,
+  'useless-forward': checkUselessForward,
+  'unoffered-generals': checkUnofferedGenerals,
+  'duplicate-nodes': checkDuplicateNodes,
+  'refused-keys': checkRefusedKeys,
+  'expiring-keys': checkExpiringKeys,
+  'unreadable-checks': checkUnreadableChecks,
+  'github-credentials': exceptInDemo(checkGitHubCredentials),
+  'gitea-credentials': checkGiteaCredentials,
+  'permission-lookups': checkPermissionLookups,
+  'refused-deliveries': checkRefusedDeliveries,
+  'missing-sweep': exceptInDemo(checkMissingSweep),
+  'missing-model': exceptInDemo(checkMissingModel),
+  model: checkModel,
+  'disabled-effects': exceptInDemo(checkDisabledEffects),
+  ingest: checkIngest,
+  sweeps: checkSweeps,
+  polls: checkPolls,
+  'late-polls': checkLatePolls,
+  reconciliation: checkReconciliation,
+  notices: checkNotices,
+  publishing: checkPublishing,
+  policy: checkPolicy,
+  settings: ({ settings = [] }) => [...settings],
+  'issuing-key': checkIssuingKey,
+  credential: checkCredential,
+  revocations: checkRevocations,
+  'absent-partners': checkAbsentPartners,
+  'partner-quotas': checkPartnerQuotas,
+  'name-collisions': checkNameCollisions,
+  'missing-copies': checkMissingCopies,
+  'disk-space': checkDiskSpace,
+  ballast: checkBallast,
+  logs: checkLogs,
+  'retention-holds': checkRetentionHolds,
+  readiness: checkReadiness,
+  sandbox: checkSandbox,
+  'unsandboxed-agents': checkUnsandboxedAgents,
+  'refused-joins': checkRefusedJoins,
+  'refused-invitees': checkRefusedInvitees,
   // Last, because another concern often names its cause.
-  ({ failingWork = [] }) => [...failingWork],
-];
+  'failing-work': ({ failingWork = [] }) => [...failingWork],
+};
 
 /** Every node detects these from its roster and connections. They come first, because they explain many others. */
-const ROSTER_CHECKS: readonly ConcernCheck[] = [
-  checkShutdown,
-  checkRejections,
-  checkAbsentNodes,
-  checkClockDrift,
-  checkMissingAggregator,
-  checkMissingOrchestrator,
-  checkSettingsDrift,
-  checkSplitReviewers,
-];
+const ROSTER_CHECKS: Checks = {
+  shutdown: checkShutdown,
+  rejections: checkRejections,
+  'absent-nodes': checkAbsentNodes,
+  'clock-drift': checkClockDrift,
+  'missing-aggregator': checkMissingAggregator,
+  'missing-orchestrator': checkMissingOrchestrator,
+  'settings-drift': checkSettingsDrift,
+  'split-reviewers': checkSplitReviewers,
+};
 
 /** Every node detects these from its own tables. */
-const WORK_CHECKS: readonly ConcernCheck[] = [
-  checkContestedBranches,
-  checkStrandedRuns,
-  checkUnavailableServices,
-  checkFailingGenerals,
-  checkDeadLetters,
-  checkLimitedAlerts,
-  checkStalledReviews,
-  checkOldestOpenEvent,
-];
+const WORK_CHECKS: Checks = {
+  'contested-branches': checkContestedBranches,
+  'stranded-runs': checkStrandedRuns,
+  'unavailable-services': checkUnavailableServices,
+  'failing-generals': checkFailingGenerals,
+  'dead-letters': checkDeadLetters,
+  'limited-alerts': checkLimitedAlerts,
+  'stalled-reviews': checkStalledReviews,
+  'oldest-open-event': checkOldestOpenEvent,
+};
 
 /** Finds custom generals whose slots collide with those of the mesh itself or of a partner's general (W7). */
 export function checkNameCollisions({ members, partners }: Pick<ConcernFacts, 'partners' | 'members'>): Concern[] {

@@ -1,7 +1,7 @@
 import { plural } from '../../../lib/plural.ts';
 import type { Concern } from '../../../protocols/api/operator.ts';
 import { DAY_MS, HOUR_MS } from '../../../protocols/time.ts';
-import { type ConcernFacts, error, warning } from './concern.ts';
+import { type ConcernFacts, error, warning, withSubject } from './concern.ts';
 
 /** Renewal starts 12 hours before expiry, so by then it has failed for an hour. */
 export const RENEWAL_OVERDUE_MS = 11 * HOUR_MS;
@@ -11,15 +11,29 @@ export const ISSUER_EXPIRY_WARNING_MS = 14 * DAY_MS;
 const RENEW_FIX =
   'Start an issuer of the org, or get a new credential: run `mindmesh join` with an invite, or `mindmesh org issue`. In Kubernetes, run the command that `mindmesh org invite` prints.';
 
-export function checkCredential({ self, credential, refusal }: ConcernFacts): Concern[] {
-  const refused = refusal === undefined ? [] : [error('org', refusal.message, refusal.fix)];
+/** What a node reports when it cannot connect to the others. */
+const DISCONNECTION = [
+  ...['rejections', 'isolation', 'undelivered-work', 'absent-nodes', 'absent-partners', 'readiness', 'missing-copies'],
+  ...[
+    'missing-aggregator',
+    'missing-orchestrator',
+    'unoffered-generals',
+    'retention-holds',
+    'stalled-reviews',
+    'oldest-open-event',
+  ],
+];
+
+export function checkCredential(facts: ConcernFacts): Concern[] {
+  const { self, credential, refusal } = facts;
+  const refused = refusal === undefined ? [] : [withSubject('refused', error('org', refusal.message, refusal.fix))];
   if (credential === undefined) return refused;
-  const { org, leftMs = Number.POSITIVE_INFINITY, problem, issuerLeftMs = ISSUER_EXPIRY_WARNING_MS } = credential;
+  const { org, leftMs = Number.POSITIVE_INFINITY, problem, fix = RENEW_FIX } = credential;
   const why = problem === undefined ? '' : `: ${problem}`;
   const { issuerOrg = self.org } = credential;
   const obtainFix =
     issuerOrg === self.org
-      ? RENEW_FIX
+      ? fix
       : `Set \`node.org: ${issuerOrg}\` on this node and the others of its mesh, and restart them. Or remove the issuing key, if it is not meant for this node.`;
   return [
     ...refused,
@@ -33,22 +47,29 @@ export function checkCredential({ self, credential, refusal }: ConcernFacts): Co
           ),
         ]),
     ...(credential.leftMs === undefined ? [warning('org', `this node cannot get a credential${why}`, obtainFix)] : []),
-    ...(leftMs <= 0
-      ? [error('org', `the credential of this node has expired, so other orgs reject this node${why}`, RENEW_FIX)]
-      : []),
-    ...checkOverdueRenewal(leftMs, why),
-    ...(issuerLeftMs < ISSUER_EXPIRY_WARNING_MS
-      ? [
-          warning(
-            'org',
-            issuerLeftMs > 0
-              ? `the issuing key expires in ${formatRemaining(issuerLeftMs, DAY_MS, 'day')}`
-              : 'the issuing key has expired: this node cannot issue or renew credentials',
-            'Create a new issuing key on the machine with the root key (`mindmesh org issuer`), and copy it to each issuer: see docs/credentials.md#rotate-the-issuing-key.',
-          ),
-        ]
-      : []),
+    ...(leftMs <= 0 ? [describeExpiry(why, fix, facts)] : []),
+    ...checkOverdueRenewal(leftMs, why).map((concern) => withSubject('expiry', concern)),
   ];
+}
+
+function describeExpiry(why: string, fix: string, { credential, revocations }: ConcernFacts): Concern {
+  // If no issuer responds, its absence is the cause, and must stay listed.
+  const isRejected = revocations?.isRequired === true && credential?.fix !== undefined;
+  const problem = `the credential of this node has expired, so other ${isRejected ? 'nodes' : 'orgs'} reject this node${why}`;
+  const explains = ['credential/org/refused', ...(isRejected ? DISCONNECTION : ['absent-partners'])];
+  return { ...withSubject('expiry', error('org', problem, fix)), explains };
+}
+
+export function checkIssuingKey({ credential, revocations }: ConcernFacts): Concern[] {
+  const { issuerLeftMs: leftMs = ISSUER_EXPIRY_WARNING_MS } = credential ?? {};
+  if (leftMs >= ISSUER_EXPIRY_WARNING_MS) return [];
+  const fix =
+    'Run `mindmesh org issuer` on the machine with the root key, and copy the new issuing key, which lasts ten years, to each issuer: see docs/credentials.md#rotate-the-issuing-key.';
+  if (leftMs > 0) return [warning('org', `the issuing key expires in ${formatRemaining(leftMs, DAY_MS, 'day')}`, fix)];
+  const who = revocations?.isRequired ? 'nodes and partners reject each other' : 'partners reject your nodes';
+  const problem = `the issuing key has expired: this node cannot issue or renew credentials, without which ${who}`;
+  const explains = ['credential', ...(revocations?.isRequired ? DISCONNECTION : ['absent-partners'])];
+  return [{ ...error('org', problem, `${fix} The nodes then renew their credentials by themselves.`), explains }];
 }
 
 export function checkOverdueRenewal(leftMs: number, why = ''): Concern[] {

@@ -1,6 +1,7 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
+import { computeDigest } from '../../../protocols/ids.ts';
 import { formatNames } from '../../policy/format-names.ts';
-import { type ConcernFacts, error, STARTUP_GRACE_MS, warning } from './concern.ts';
+import { type ConcernFacts, error, STARTUP_GRACE_MS, warning, withSubject } from './concern.ts';
 import { lacksOrchestrator } from './work.ts';
 
 export function checkIngest({ self, webhookSecrets, closed, draining }: ConcernFacts): Concern[] {
@@ -31,7 +32,7 @@ export function checkRefusedDeliveries({ refusedHooks = [] }: ConcernFacts): Con
   return refusedHooks.map(({ hook, count, problem, fix }) => {
     const which = count === 1 ? 'the last delivery' : `the last ${count} deliveries`;
     const refused = `${which} of the webhook ${hook} ${count === 1 ? 'was' : 'were'} rejected: ${problem}`;
-    return error('ingest', refused, `${fix} Then redeliver from the sender.`);
+    return withSubject(hook, error('ingest', refused, `${fix} Then redeliver from the sender.`));
   });
 }
 
@@ -65,8 +66,16 @@ export function checkSweeps({ sweeps = [] }: ConcernFacts): Concern[] {
 export function checkPolls({ polls = [] }: ConcernFacts): Concern[] {
   return [...Map.groupBy(polls, ({ fix }) => fix)].map(([fix, failed]) => {
     const names = formatNames(failed.map(({ repository }) => repository));
-    return error('ingest', `cannot poll ${names}: ${failed[0]?.problem}`, fix);
+    return withSubject(computeDigest([fix], 8), error('ingest', `cannot poll ${names}: ${failed[0]?.problem}`, fix));
   });
+}
+
+export function checkLatePolls({ latePolls = [] }: ConcernFacts): Concern[] {
+  if (latePolls.length === 0) return [];
+  const problem = `the polling of ${formatNames(latePolls)} is late, so reviews and commands there are delayed`;
+  const fix =
+    'Check how fast the forge responds. If it is healthy, use webhooks, or split ingest.poll.repositories among several aggregators.';
+  return [warning('ingest', problem, fix)];
 }
 
 export function checkMissingCopies({ self, members, copiesWanted, uptimeMs }: ConcernFacts): Concern[] {

@@ -1,17 +1,26 @@
+import { CONCERN_IDS } from '../../../protocols/api/concern-ids.ts';
 import type { Concern } from '../../../protocols/api/operator.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
 import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import { mayVouch } from '../../policy/record-rights.ts';
-import { type ConcernFacts, error, warning } from './concern.ts';
+import { type ConcernFacts, error, warning, withSubject } from './concern.ts';
 
 /** Enough time to replace a key, even over holidays. */
 export const KEY_EXPIRY_WARNING_MS = 14 * DAY_MS;
 
-export function checkRefusedKeys({ refusedKeys: refused = [] }: ConcernFacts): Concern[] {
-  return refused.map(({ about, service, origin, refusal }) =>
-    error(about, `${service} rejects the key in ${origin}: ${refusal}`, replaceKeyFix(origin)),
-  );
+export function checkRefusedKeys({ self, refusedKeys: refused = [] }: ConcernFacts): Concern[] {
+  return refused.map(({ about, service, origin, refusal }) => {
+    const concern = error(about, `${service} rejects the key in ${origin}: ${refusal}`, replaceKeyFix(origin));
+    // With two forges, the other one may have problems of its own.
+    const reads = self.asksGitHub && self.forges?.length ? [] : ['polls', 'sweeps', 'reconciliation'];
+    const calls =
+      about === 'model'
+        ? [CONCERN_IDS.failedModelCall]
+        : [...reads, `publishing/${about}`, 'failing-work', 'failing-generals'];
+    const explains = [...calls, `unavailable-services/${about}`, 'stalled-reviews', 'oldest-open-event'];
+    return { ...withSubject(service, concern), explains };
+  });
 }
 
 export function checkUnreadableChecks({ unreadableChecks = [] }: ConcernFacts): Concern[] {
@@ -35,9 +44,9 @@ export function checkExpiringKeys({ expiringKeys: expiring = [] }: ConcernFacts)
     .filter(({ leftMs }) => leftMs < KEY_EXPIRY_WARNING_MS)
     .map(({ about, name, expiresAt, leftMs, fix }) => {
       const day = new Date(expiresAt).toISOString().slice(0, 10);
-      return leftMs > 0
-        ? warning(about, `${name} expires on ${day}`, fix)
-        : error(about, `${name} expired on ${day}`, fix);
+      const concern =
+        leftMs > 0 ? warning(about, `${name} expires on ${day}`, fix) : error(about, `${name} expired on ${day}`, fix);
+      return withSubject(name, concern);
     });
 }
 

@@ -1,7 +1,7 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
 import type { Member } from '../../ports/mesh/roster.ts';
 import type { ConnectionProblem, PartnerState } from '../../ports/orgs/border.ts';
-import { type ConcernFacts, type PartnerFacts, warning } from './concern.ts';
+import { type ConcernFacts, type PartnerFacts, warning, withSubject } from './concern.ts';
 
 /** Why a partner is not connected, and what to do. */
 export interface PartnerDiagnosis {
@@ -25,7 +25,7 @@ export function checkAbsentPartners({ partners, members }: Pick<ConcernFacts, 'p
     if (isConnectedElsewhere(state, members) || state.obstacles.some(({ cause }) => cause === 'no-credential'))
       return [];
     const { problem, fix } = diagnosePartner(state, partners.own);
-    return [warning('partners', problem, fix)];
+    return [withSubject(state.name, warning('partners', problem, fix))];
   });
 }
 

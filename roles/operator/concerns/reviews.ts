@@ -2,7 +2,7 @@ import type { Concern } from '../../../protocols/api/operator.ts';
 import type { ReviewView } from '../../../protocols/api/review-view.ts';
 import { formatNames } from '../../policy/format-names.ts';
 import { isStalled, suggestFix, suggestsRetry } from '../reviews/review-view.ts';
-import { type ConcernFacts, warning } from './concern.ts';
+import { type ConcernFacts, warning, withSubject } from './concern.ts';
 import { formatTime } from './work.ts';
 
 const MAX_NAMES = 5;
@@ -40,7 +40,7 @@ function describeGroup(group: readonly StalledGeneral[]): Concern[] {
   const all = subjects.length > MAX_NAMES ? ` Run \`mindmesh tasks${state}\` to list all.` : '';
   const fix = suggestFix(first, isOne ? first.subject : 'OWNER/NAME#NUMBER') + all;
   const remedy = isOne && suggestsRetry(first) ? { action: 'retry-review', target: first.subject } : undefined;
-  return [warning('reviews', problem, fix, remedy)];
+  return [withSubject([first.reason, first.cause].filter(Boolean).join('/'), warning('reviews', problem, fix, remedy))];
 }
 
 /** Repositories with the same fix are one concern. Skips those that already have a polling error. */

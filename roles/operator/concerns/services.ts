@@ -8,7 +8,7 @@ import { GITHUB } from '../../policy/forges/github.ts';
 import { formatNames } from '../../policy/format-names.ts';
 import type { RetiringModel } from '../../ports/models/model.ts';
 import { mayReviewWithModel } from '../../replica/queries/nodes/capable-nodes.ts';
-import { type ConcernFacts, warning } from './concern.ts';
+import { type ConcernFacts, warning, withSubject } from './concern.ts';
 
 /** A general that also runs on a node with a model gets no work here that needs one (W13). */
 export function checkMissingModel(facts: ConcernFacts): Concern[] {
@@ -59,11 +59,15 @@ function listGeneralNodes({ self, members, known = [] }: ConcernFacts): NodeCard
 export function checkModel({ self, model }: ConcernFacts): Concern[] {
   const { unpriced = [] } = model;
   if (!self.roles.includes('general')) return [...unpriced];
-  const persistent = [...unpriced, ...(model.retiring ?? []).map(toRetirementWarning)];
+  const persistent = [
+    ...unpriced,
+    ...(model.retiring ?? []).map((each) => withSubject(each.name, toRetirementWarning(each))),
+  ];
   if (model.problem === undefined) return persistent;
   const problem = `the last model call failed: ${model.problem}`;
-  const fix = 'Check the model’s URL, its API key and the provider’s status. Waiting tasks resume automatically.';
-  return [warning('model', problem, fix), ...persistent];
+  const fix =
+    'Check the model’s name, its URL, its API key and the provider’s status. Waiting tasks resume automatically.';
+  return [withSubject('call', warning('model', problem, fix)), ...persistent];
 }
 
 function toRetirementWarning({ name, date, successor }: RetiringModel): Concern {

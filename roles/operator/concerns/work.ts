@@ -110,11 +110,8 @@ export function checkUnavailableServices(facts: ConcernFacts): Concern[] {
     const name = serviceName(service);
     const since = formatTime(Math.min(...paused.map((each) => each.since)));
     const problem = `${name} has been unavailable since ${since} for ${formatLocations(paused)}: ${describeWaiting(paused, facts)}`;
-    return warning(
-      service,
-      problem,
-      'Work resumes automatically. If this persists, check the service’s URL, its key and its rate limits.',
-    );
+    const fix = 'Work resumes automatically. If this persists, check the service’s URL, its key and its rate limits.';
+    return { ...warning(service, problem, fix), explains: ['oldest-open-event'] };
   });
 }
 
@@ -124,11 +121,8 @@ export function checkFailingGenerals(facts: ConcernFacts): Concern[] {
     const since = formatTime(Math.min(...paused.map((each) => each.since)));
     const nodes = paused.map(({ node }) => node).join(', ');
     const problem = `${general} has failed several times in a row on ${nodes} since ${since}: ${describeWaiting(paused, facts)}`;
-    return warning(
-      'work',
-      problem,
-      'One task per minute is retried until one succeeds. Run `mindmesh tasks` to see the errors.',
-    );
+    const fix = 'One task per minute is retried until one succeeds. Run `mindmesh tasks` to see the errors.';
+    return warning('work', problem, fix);
   });
 }
 

@@ -1,9 +1,10 @@
 import { BoundedMap } from '../../../lib/bounded-map.ts';
 import type { Concern } from '../../../protocols/api/operator.ts';
+import { computeDigest } from '../../../protocols/ids.ts';
 import { MINUTE_MS } from '../../../protocols/time.ts';
 import type { Logger, Runtime, WorkFailure } from '../../ports/runtime.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
-import { warning } from '../concerns/concern.ts';
+import { warning, withSubject } from '../concerns/concern.ts';
 
 /** Consecutive failures of one piece of work. Times are monotonic milliseconds. */
 interface Streak {
@@ -51,7 +52,9 @@ export class FailingWork {
     const lasting = [...this.#streaks.values()].filter((streak) => isLasting(streak) && this.#isOpen(streak));
     lasting.sort((a, b) => a.since - b.since);
     return [...Map.groupBy(lasting, ({ phrase }) => phrase).values()].flatMap(([oldest, ...others]) =>
-      oldest === undefined ? [] : [toConcern(oldest, others.length, redact)],
+      oldest === undefined
+        ? []
+        : [withSubject(computeDigest([oldest.phrase], 8), toConcern(oldest, others.length, redact))],
     );
   }
 

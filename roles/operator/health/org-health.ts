@@ -1,4 +1,5 @@
 import { plural } from '../../../lib/plural.ts';
+import { isConcernOf, isExplained } from '../../../protocols/api/concern-ids.ts';
 import type { Concern, StatusView } from '../../../protocols/api/operator.ts';
 import type { Health, NodeCard } from '../../../protocols/presence.ts';
 import type { AssumedContext } from '../../../protocols/work/context-window.ts';
@@ -7,7 +8,16 @@ import { sortErrorsFirst, warning } from '../concerns/concern.ts';
 
 export type OrgHealth = Pick<StatusView, 'concerns' | 'assumedContexts' | 'unreported' | 'olderNodes'>;
 
-/** Merges the concerns of this node with those that the others announce, without duplicates. */
+/** A problem of any node can cause these. All others have their cause on their own node. */
+const ORG_CONCERNS = [
+  'credential/org/expiry',
+  'unavailable-services',
+  'failing-generals',
+  'stalled-reviews',
+  'oldest-open-event',
+];
+
+/** Merges the concerns of this node with those that the others announce, without duplicates and consequences. */
 export function mergeOrgHealth(
   self: NodeCard,
   own: readonly Concern[],
@@ -23,7 +33,12 @@ export function mergeOrgHealth(
     ...own.map((concern) => ({ concern, node: self })),
     ...others.flatMap(({ card, health }) => readConcerns(health).map((concern) => ({ concern, node: card }))),
   ];
-  const groups = Map.groupBy(reports, ({ concern }) => [concern.level, concern.about, concern.problem].join('\n'));
+  const causes = reports.filter(({ concern }) => concern.explains !== undefined);
+  const listed = reports.filter(({ concern: { id }, node }) => {
+    const isShared = ORG_CONCERNS.some((start) => isConcernOf(start, id));
+    return !causes.some((cause) => (isShared || cause.node === node) && isExplained(id, [cause.concern]));
+  });
+  const groups = Map.groupBy(listed, ({ concern }) => [concern.level, concern.about, concern.problem].join('\n'));
   const concerns = [...groups.values()].flatMap((group) => {
     const isOwn = group.every(({ node }) => node === self);
     const nodes = [...new Set(group.map(({ node }) => node.name))].sort();
@@ -42,7 +57,7 @@ export function mergeOrgHealth(
   };
 }
 
-function readConcerns(health: Health | undefined): Concern[] {
+export function readConcerns(health: Health | undefined): Concern[] {
   const { concerns = [], omitted } = health ?? {};
   const known = concerns.map((each): Concern => ({ ...each, level: each.level === 'error' ? 'error' : 'warning' }));
   if (omitted === undefined) return known;

@@ -12,6 +12,8 @@ export interface HealthReportParts {
   readonly concerns: () => Promise<readonly Concern[]>;
   readonly assumedContexts?: () => readonly AssumedContext[] | undefined;
   readonly polls?: () => readonly PollReport[] | undefined;
+  /** The most important first. */
+  readonly posted?: () => Health['posted'];
   readonly settings: () => Health['settings'];
   readonly reviewRoutes?: () => Health['reviewRoutes'];
   /** Called when a concern appears or disappears, or a setting changes. */
@@ -53,11 +55,13 @@ export class HealthReport {
     const reviewRoutes = this.#parts.reviewRoutes?.();
     const assumed = this.#parts.assumedContexts?.()?.slice(0, MAX_ASSUMED_CONTEXTS) ?? [];
     const polls = limitPolls(this.#parts.polls?.() ?? []);
+    const posted = takeFitting(this.#parts.posted?.() ?? []);
     this.#health = {
       boot: this.#boot,
       ...limitConcerns(concerns, redact),
       ...(assumed.length > 0 && { assumedContexts: assumed }),
       ...(polls.length > 0 && { polls }),
+      ...(posted.length > 0 && { posted }),
       ...(digests && { settings: digests }),
       ...(reviewRoutes !== undefined && reviewRoutes !== digests?.routes && { reviewRoutes }),
     };
@@ -83,9 +87,7 @@ function toCheckFailedConcern(cause: unknown): Concern {
 function limitConcerns(all: readonly Concern[], redact: Redact): Pick<Health, 'concerns' | 'omitted'> {
   const clean = (text: string) => truncate(redact(text), MAX_CHARS).toWellFormed();
   const concerns = takeFitting(
-    all.values().map(({ level, about, problem, fix, remedy }) => {
-      return { level, about, problem: clean(problem), fix: clean(fix), remedy };
-    }),
+    all.values().map((each) => ({ ...each, problem: clean(each.problem), fix: clean(each.fix) })),
   );
   return concerns.length === all.length ? { concerns } : { concerns, omitted: all.length - concerns.length };
 }

@@ -1,7 +1,7 @@
 import type { PeerId } from '../../../protocols/ids.ts';
 import { presenceIntervalMs } from '../../../protocols/presence.ts';
+import { decodeEpochTime } from '../../../protocols/records/next-epoch.ts';
 import { LEASE_MS } from '../../../protocols/work/dispatch.ts';
-import { decodeEpochTime } from '../../replica/log/next-epoch.ts';
 import { findLeaseEnd, type OfflineNodeParts } from '../../replica/queries/nodes/offline-nodes.ts';
 import { findLastNode, type Task } from '../../replica/tables/event-history.ts';
 

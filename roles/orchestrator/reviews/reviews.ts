@@ -11,6 +11,7 @@ import {
   getHeadToReview,
   hasReviewableChange,
   isReply,
+  isResumedReview,
   isReviewOfClosedPull,
   parseReviewCommand,
   type ReviewedHead,
@@ -156,8 +157,8 @@ export class Reviews {
   ): readonly (readonly [slot: SlotId, by: EventId])[] {
     const own = this.#readRequests(event.subject)[event.id];
     const state = getReviewHeadState(event);
-    // A review that a person requested, or a replay, is never replaced.
-    if (own === undefined || state === undefined) return [];
+    // A review that a person requested, a replay, or one that resumes a failed review is never replaced.
+    if (own === undefined || state === undefined || isResumedReview(event)) return [];
     const request = { ...own, eventId: event.id, progress: new Map(), state };
     const newest = pickNewestHead(getRow(this.#parts.tables, 'pull_heads', event.subject));
     return tasks.flatMap(({ slot, plan }) => {

@@ -17,6 +17,8 @@ export interface CredentialHolder {
   readonly generals: readonly string[];
   /** Wall-clock milliseconds. */
   readonly expiresAt: number;
+  /** When its rights were granted, as Unix time in seconds. */
+  readonly granted?: number;
 }
 
 /** Credentials of this node and of others. */

@@ -180,6 +180,10 @@ const META_TABLES = {
   quarantine: 'quarantine',
   /** Peer → its presence when this node last saw it start, leave or fall silent (W1). */
   sightings: 'sightings',
+  /** Id of a chat channel → the problems of `status` that were posted there. */
+  postedProblems: 'posted_problems',
+  /** Times that say how far back this node may request missing reviews (W12). */
+  coverage: 'coverage',
 } as const;
 
 export const TABLES = { ...PROJECTION_TABLES, ...SUMMARY_TABLES, ...META_TABLES } as const;
@@ -212,6 +216,9 @@ export const TASK_TABLES: readonly TableName[] = [
   'session_orders',
   'owed_reviews',
 ];
+
+/** Row of `coverage` with the time since which this node has seen all events. Skipping some deletes it. */
+export const COMPLETE_SINCE = 'complete';
 
 export const KEY_SEPARATOR = '\u0000';
 

@@ -1,9 +1,11 @@
 import { type EventId, type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import type { Disk } from '../../ports/store/disk.ts';
-import type { Tables } from '../../ports/store/tables.ts';
+import { COMPLETE_SINCE, type Tables } from '../../ports/store/tables.ts';
 import { describeFloor, type Floor, storeFloorCredential } from '../tables/floor-credentials.ts';
 import type { RowChange } from '../tables/projection.ts';
+import { remove } from '../tables/projection.ts';
+import { getRow } from '../tables/rows.ts';
 import type { Writers } from '../tables/writers.ts';
 import type { Backlog } from './backlog.ts';
 import type { CommitQueue } from './commit-group.ts';
@@ -19,7 +21,7 @@ export interface FloorsParts {
   readonly own: Pick<OwnLog, 'holds' | 'onRecovered'>;
   readonly intake: Pick<Intake, 'verify'>;
   readonly backlog: Pick<Backlog, 'skip'>;
-  readonly writers: Pick<Writers, 'forget' | 'remember' | 'isValid'>;
+  readonly writers: Pick<Writers, 'forget' | 'remember' | 'isValid' | 'rightsAt'>;
   readonly tables: Pick<Tables, 'get'>;
   readonly oldEvents: OldEvents;
   readonly queue: Pick<CommitQueue<CommitItem>, 'add'>;
@@ -105,7 +107,13 @@ export class Floors {
     heads.open(floor).pending = { length: floor.length, hash: floor.hash };
     own.onRecovered(floor);
     backlog.skip(floor, floor.length);
-    const change = this.#adoptCredential(offered);
+    const adopt = this.#adoptCredential(offered);
+    const writer =
+      this.#parts.writers.rightsAt({ ...floor, seq: floor.length }) ??
+      getRow(this.#parts.tables, 'cards', floor.origin)?.card;
+    // The log of a general has no requests for reviews.
+    const gap = writer?.roles.every((role) => role === 'general') ? [] : [remove('coverage', COMPLETE_SINCE)];
+    const change: RowChange = (rows) => [...adopt(rows), ...gap];
     await queue.add({ kind: 'floor', head: floor, isJump: true, change, records: 0, bytes: 0 });
     await oldEvents.forgetBelow(floor);
     return 'applied';

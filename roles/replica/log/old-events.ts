@@ -1,5 +1,6 @@
 import { computeDigest, type EventId, type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
+import { decodeEpochTime } from '../../../protocols/records/next-epoch.ts';
 import type { RecordType } from '../../../protocols/records/record.ts';
 import { KEPT_DIGEST_LENGTH, MAX_KEPT_DIGESTS } from '../../../protocols/wire/log-sync.ts';
 import type { Runtime } from '../../ports/runtime.ts';
@@ -10,7 +11,6 @@ import { getNewestPosition } from '../tables/kept.ts';
 import type { RowChange } from '../tables/projection.ts';
 import { getRow } from '../tables/rows.ts';
 import { expireSummaries } from '../tables/summaries.ts';
-import { decodeEpochTime } from './next-epoch.ts';
 import { reissue } from './reissue.ts';
 
 export interface OldEventsParts {

@@ -2,6 +2,7 @@ import { MeshError } from '../../../protocols/errors.ts';
 import { compareText, type Epoch, type LogId, logKey, type Position } from '../../../protocols/ids.ts';
 import { LIMITS, WIRE_VERSION } from '../../../protocols/names.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
+import { nextEpoch } from '../../../protocols/records/next-epoch.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import type { LoggedCredential, WriterCredentials } from '../../ports/orgs/writer-credentials.ts';
@@ -13,7 +14,6 @@ import { type CheckedRecord, checkRecord } from './checked-record.ts';
 import type { OwnItem } from './group.ts';
 import type { Heads } from './heads.ts';
 import { maskRecord } from './mask-record.ts';
-import { nextEpoch } from './next-epoch.ts';
 
 export interface OwnLogParts {
   readonly heads: Heads;

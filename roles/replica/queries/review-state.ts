@@ -21,6 +21,8 @@ import { type HeadEvents, listQueuedRequests, loadHeadEvents, mayReview } from '
 
 export interface ReviewStateParts extends EventHistoryParts {
   readonly runtime: Pick<Runtime, 'wall'>;
+  /** Wall-clock time from which the mesh still had all records when this node first started. */
+  readonly knownSince?: number;
   /** See `withOfflineNodes`. Absent: the state does not say that a node is offline. */
   readonly isLongOffline?: (peer: PeerId) => boolean;
 }
@@ -51,10 +53,11 @@ const REASON_ORDER: readonly ReviewProgress['reason'][] = [
   'running',
 ];
 
-/** Returns the state of an open pull request (W12); undefined if it is closed, or no event has described it. */
+/** Returns the state of an open pull request (W12); undefined if it is closed, or this node does not know it. */
 export async function loadReviewState(subject: string, parts: ReviewStateParts): Promise<ReviewState | undefined> {
   const row = getRow(parts.tables, 'pulls', subject);
-  return row?.isOpen ? (await loadHeadReview(subject, row, parts)).state : undefined;
+  const review = row?.isOpen ? await loadHeadReview(subject, row, parts) : undefined;
+  return review && !isPartlyKnown(review, parts) ? review.state : undefined;
 }
 
 /** Returns the states of all open pull requests, by subject. `cut`: there are more. */
@@ -155,4 +158,17 @@ function combine(generals: readonly GeneralProgress[], known: HeadEvents, pull: 
     nextAttemptAt,
     canRetry: generals.some(({ canRetry }) => canRetry),
   };
+}
+
+/**
+ * Whether this node may have only the remains of a review. Logs expire at different times, so a node that joins just
+ * then gets a request without its results.
+ */
+export function isPartlyKnown(
+  { commit, generals }: HeadReview,
+  { knownSince = 0 }: Pick<ReviewStateParts, 'knownSince'>,
+): boolean {
+  if (commit === undefined || commit.at >= knownSince) return false;
+  const hasAllEnds = commit.generals !== undefined && generals.every(({ end }) => end !== undefined);
+  return !hasAllEnds || generals.every(({ since }) => since < knownSince);
 }

@@ -7,17 +7,19 @@ import type { DecodedRecord } from '../../../protocols/records/record.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
 import type { BlobStore } from '../../ports/store/blobs.ts';
 import type { Batch, Disk } from '../../ports/store/disk.ts';
-import { type BulkTables, tableKey } from '../../ports/store/tables.ts';
+import { type BulkTables, KEY_SEPARATOR, tableKey } from '../../ports/store/tables.ts';
 import { findExpiredKeys } from '../queries/lent-texts.ts';
 import type { Replica } from '../replica.ts';
 import { type ClosedParts, isBelowFloor, isEventKnown, loadActiveEventIds } from '../tables/closed.ts';
 import { type ExpireParts, expireDecisions, expireEvents, expireStaleSubjects } from '../tables/expire-events.ts';
 import { cutCredentials, retireCredentials } from '../tables/floor-credentials.ts';
+import { remove } from '../tables/projection.ts';
 import { getRow, rangeRows } from '../tables/rows.ts';
 import { type ClassifiedRecord, copyNeededRecords } from './copy-needed.ts';
 import { CutRows } from './cut-rows.ts';
 import { expireAgents } from './expire-agents.ts';
 import { expireLessons } from './expire-lessons.ts';
+import { expireNodes } from './expire-nodes.ts';
 import { expireReviews } from './expire-reviews.ts';
 import { expireUsage } from './expire-usage.ts';
 import { type MeshState, type RetentionHold, RetentionHolds } from './holds.ts';
@@ -186,6 +188,8 @@ export class Retention {
     await expireLessons(cutoff, { tables, replica });
     await this.#dropBlobs(cutoff);
     await this.#retireLogs();
+    await this.#dropPositions();
+    await expireNodes(this.#parts.mesh?.roster.members() ?? [], runtime.wall(), this.#parts);
     if (records > 0) {
       meter.count('mindmesh_log_cut_records_total', {}, records);
       runtime.log.info({ records, events }, 'old records dropped');
@@ -205,6 +209,19 @@ export class Retention {
     for (const log of retiring) replica.floors.retire(log);
     this.#empty = new Set(empty.map(logKey));
     if (retiring.length > 0) await replica.note([], (rows) => retiring.flatMap((log) => retireCredentials(log, rows)));
+  }
+
+  /** Deletes how far retired logs were projected. If one continues, it does so at its floor. */
+  async #dropPositions(): Promise<void> {
+    const { replica, tables } = this.#parts;
+    const keys = (await tables.range('positions')).map(([key]) => key);
+    const isRetired = (key: string) => {
+      const [origin, epoch] = key.split(KEY_SEPARATOR);
+      return replica.pastLengthOf({ origin, epoch } as LogId) > 0;
+    };
+    // Again when the rows are written, because a log may continue at any time.
+    const listRetired = () => keys.filter(isRetired);
+    if (listRetired().length > 0) await replica.note([], () => listRetired().map((key) => remove('positions', key)));
   }
 
   #listLogs(): readonly ListedLog[] {

@@ -62,7 +62,7 @@ export const NODES: Projection = {
   name: 'nodes',
   version: 2,
   tables: ['nodes'],
-  // One row for each node. Only an operator ends what it says, not the retention.
+  // One row for each node, which outlasts its records.
   keeps: () => true,
   project: byType({
     card: ({ record: { card, at, isGoodbye }, position }, rows) => {

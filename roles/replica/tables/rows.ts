@@ -5,6 +5,7 @@ import { DefinedReviewerSchema, DefinedReviewSchema } from '../../../protocols/d
 import { SetStampSchema } from '../../../protocols/definitions/set-stamp.ts';
 import { DefinitionFilesSchema, SetHeaderSchema } from '../../../protocols/definitions/signed-set.ts';
 import { EffectKeySchema, EffectRefSchema, EffectTargetSchema } from '../../../protocols/effects/effects.ts';
+import { PostedProblemSchema } from '../../../protocols/effects/posted-problem.ts';
 import { KindSchema } from '../../../protocols/events/event.ts';
 import { EpochSchema, EventIdSchema, PeerIdSchema, SlotIdSchema } from '../../../protocols/ids.ts';
 import { NodeCardSchema } from '../../../protocols/presence.ts';
@@ -393,6 +394,8 @@ export const ROWS = {
   versions: z.string(),
   quarantine: z.object({ at, length: count, ours: z.string(), theirs: z.string(), from: z.string() }),
   sightings: z.object({ card: NodeCardSchema, epoch: EpochSchema, at, state: z.enum(['live', 'left', 'silent']) }),
+  posted_problems: z.array(PostedProblemSchema),
+  coverage: z.number(),
 } as const satisfies Record<TableName, z.ZodType>;
 
 export type Row<T extends TableName> = z.infer<(typeof ROWS)[T]>;

@@ -1,8 +1,9 @@
 // Invites that do not work, with real processes: what the node does, and what its home reports.
+
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
@@ -192,9 +193,15 @@ describe('e2e / health / joins', { timeout: 180_000 }, () => {
   test('other nodes warn of an issuing key that expires soon, until it is rotated', async () => {
     const warning = /the issuing key expires in 10 days/;
     const isWarned = async () => warning.test((await eu.run('status')).out);
-    await replaceIssuer(join(home.cwd, '.mindmesh/org'), (Date.now() - 80 * DAY_MS) / 1_000);
+    const move = (name: string, from: string, to: string) =>
+      rename(join(home.cwd, from, name), join(home.cwd, to, name));
+    // With the root key, the node would extend the issuing key itself.
+    await move('root.json', '.mindmesh/org', '.');
+    await replaceIssuer(home.cwd, (Date.now() - 80 * DAY_MS) / 1_000, (90 * DAY_MS) / 1_000);
+    await move('issuer.json', '.', '.mindmesh/org');
     await waitFor('the warning', isWarned, WAIT_MS);
-    await home.read('org', 'issuer');
+    await home.read('org', 'issuer', '--dir', '.');
+    await move('issuer.json', '.', '.mindmesh/org');
     await waitFor('the end of the warning', async () => !(await isWarned()), WAIT_MS);
   });
 

@@ -12,7 +12,7 @@ import { parsePeerId } from '../../../protocols/ids.ts';
 import { fakeIdentity } from '../../fakes/fake-identity.ts';
 import { FakeNetwork } from '../../fakes/fake-mesh.ts';
 import { ManualClock, manualRuntime } from '../../fakes/manual-runtime.ts';
-import { testOrg } from '../../fakes/orgs.ts';
+import { NO_HISTORY, testOrg } from '../../fakes/orgs.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { stopAtEnd, stopEverything } from '../mesh-of.ts';
 import { assertNothingUncaught } from '../process-watch.ts';
@@ -66,8 +66,9 @@ test('border / validity / a file with revocations at an issuer ends connections 
   );
   stopAtEnd(async () => issuer.stop());
   const parts = { runtime, issuers: () => [] };
-  new OrgPeers({ ...parts, mesh: network.mesh(ISSUER), credentials: issuer.credentials, record });
-  for (const node of [honest, met, other]) new OrgPeers({ ...parts, ...node, mesh: network.mesh(node.peer) });
+  new OrgPeers({ ...NO_HISTORY, ...parts, mesh: network.mesh(ISSUER), credentials: issuer.credentials, record });
+  for (const node of [honest, met, other])
+    new OrgPeers({ ...NO_HISTORY, ...parts, ...node, mesh: network.mesh(node.peer) });
   network.connect(ISSUER, honest.peer);
   network.connect(met.peer, other.peer);
   await issuer.start();

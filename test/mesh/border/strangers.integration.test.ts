@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Stream } from '@libp2p/interface';
-import { certifyIssuer, signRevocations } from '../../../daemon/credentials/issue.ts';
+import { certifyIssuer } from '../../../daemon/credentials/certificates.ts';
+import { signRevocations } from '../../../daemon/credentials/issue.ts';
 import { signJws } from '../../../daemon/credentials/jws.ts';
 import { createOrgKey, type OrgKey } from '../../../daemon/credentials/org-key.ts';
 import type { HostPort } from '../../../daemon/mesh/addresses.ts';

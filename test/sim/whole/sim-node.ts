@@ -326,6 +326,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
         isReady,
         forge,
         sets,
+        note: (ops) => replica.note(ops),
         openFeed: async () => feed,
         loadSettings: (repository, signal) => loadSettingsWithProblems({ repository, forge, signal }),
       },

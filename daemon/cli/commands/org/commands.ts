@@ -11,6 +11,13 @@ const DIR_OPTION: Option = {
   help: "directory of the organisation's keys (default: org.dir)",
 };
 
+const KEY_TTL_OPTION: Option = {
+  name: 'ttl',
+  type: 'text',
+  value: 'TIME',
+  help: 'lifetime of the issuing key, from 30d to 3650d (default: 3650d)',
+};
+
 const GRANT_OPTIONS: readonly Option[] = [
   {
     name: 'roles',
@@ -51,6 +58,7 @@ export const ORG_COMMANDS: CommandTable = [
         value: 'FOLDER',
         help: 'also create a folder with configuration, policy, generals and manifests, and put the keys in it',
       },
+      KEY_TTL_OPTION,
       { name: 'new-root', type: 'switch', help: 'replace a lost root key; see docs/credentials.md' },
       ...OUTPUT_OPTIONS,
       CONFIG_FILE,
@@ -70,10 +78,10 @@ export const ORG_COMMANDS: CommandTable = [
   },
   {
     name: 'org issuer',
-    summary: 'Rotate the issuing key before it expires',
+    summary: 'Replace the issuing key',
     about:
-      'An issuing key is valid for 90 days. Copy the new key over the old one on each issuer. Running nodes reload it without a restart, and credentials signed by the old key stay valid until they expire.',
-    options: [DIR_OPTION, ...OUTPUT_OPTIONS, CONFIG_FILE],
+      'Copy the new key over the old one on each issuer. Running nodes reload it without a restart, and credentials signed by the old key stay valid until they expire. The old key can issue credentials until it expires too, so the command prints how to revoke it.',
+    options: [DIR_OPTION, KEY_TTL_OPTION, ...OUTPUT_OPTIONS, CONFIG_FILE],
     load: () => import('./issuer.ts'),
   },
   {

@@ -11,7 +11,7 @@ import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { createFolder, isOrgFolder } from './folder.ts';
-import { loadOrgContext, warnOfOrgMismatch } from './location.ts';
+import { loadOrgContext, parseKeyLifetime, warnOfOrgMismatch } from './location.ts';
 import { orgKeysRendering } from './org-view.ts';
 
 /** Creates the keys of an org. Existing keys are never replaced; another call with the same folder shows them again. */
@@ -31,7 +31,11 @@ export const run: CommandHandler = async (args, terminal) => {
       (isOn(args, 'new-root') ? undefined : await findRootKeyEvidence(org, settings, home));
     if (sign !== undefined) throw new MeshError('org-exists', { org, sign });
   }
-  const created = await (home === undefined ? createOrg : openOrg)(keys, { org, network }, now);
+  const created = await (home === undefined ? createOrg : openOrg)(
+    keys,
+    { org, network, lifetime: parseKeyLifetime(args) },
+    now,
+  );
   // After the keys: a folder without keys counts as a clone, so an interrupted call could not be repeated.
   if (home !== undefined) await createFolder(home, org);
   const isOnNode = created.rootFile.startsWith(settings.node.dataDir + sep);

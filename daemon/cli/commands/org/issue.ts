@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { PeerIdSchema } from '../../../../protocols/ids.ts';
 import { resolveArgPath } from '../../../config/paths.ts';
+import { saveIssued } from '../../../credentials/invites.ts';
 import { writeOrgFile } from '../../../credentials/org-files.ts';
 import { issueMemberFile, loadValidIssuer } from '../../../credentials/org-folder.ts';
 import { getString, usageError } from '../../args.ts';
@@ -16,12 +17,13 @@ export const run: CommandHandler = async (args, terminal) => {
   const rights = parseRights(args);
   const url = getString(args, 'url');
   if (url !== undefined && !URL.canParse(url)) throw usageError(`${url} is not a valid URL`);
-  const { dir, issuerFile, now } = await loadOrgContext(args, terminal);
+  const { dir, issuerFile, settings, now } = await loadOrgContext(args, terminal);
   const issuer = await loadValidIssuer(dir, issuerFile, now);
   const fileArg = getString(args, 'file');
   const file = fileArg === undefined ? join(dir, `${peer.data}.json`) : resolveArgPath(fileArg, terminal);
   const member = await issueMemberFile(issuer, { ...rights, sub: peer.data }, { now, url });
   await writeOrgFile(file, member);
+  if (dir === settings.org.dir) await saveIssued(dir, peer.data, member.credential);
   await print({ org: member.org, peer: peer.data, ...rights, file }, issuedRendering, args, terminal);
   return EXIT.ok;
 };

@@ -1,6 +1,8 @@
 import { join } from 'node:path';
 import { resolveGeneralName } from '../../../../protocols/generals.ts';
-import { CREDENTIAL_ROLES, type CredentialRole } from '../../../../protocols/orgs/credential.ts';
+import { CREDENTIAL_ROLES, CREDENTIAL_TIMES, type CredentialRole } from '../../../../protocols/orgs/credential.ts';
+import { parseDuration } from '../../../../protocols/settings/units.ts';
+import { DAY_MS } from '../../../../protocols/time.ts';
 import type { Settings } from '../../../config/config.ts';
 import { resolveArgPath } from '../../../config/paths.ts';
 import { ORG_FILES } from '../../../credentials/org-files.ts';
@@ -24,6 +26,18 @@ export async function loadOrgContext(args: Args, terminal: Terminal): Promise<Or
   if (dirArg === undefined) return { dir: settings.org.dir, issuerFile: settings.org.issuerFile, settings, now };
   const dir = resolveArgPath(dirArg, terminal);
   return { dir, issuerFile: join(dir, ORG_FILES.issuer), settings, now };
+}
+
+/** A shorter key would be reported as expiring for most of its life. */
+const MIN_KEY_TTL_MS = 30 * DAY_MS;
+
+/** Reads the lifetime of an issuing key from `--ttl`, in seconds. @throws MeshError `usage` */
+export function parseKeyLifetime(args: Args): number | undefined {
+  const ttl = getString(args, 'ttl');
+  if (ttl === undefined) return undefined;
+  const ms = parseDuration(ttl) ?? 0;
+  if (ms >= MIN_KEY_TTL_MS && ms <= CREDENTIAL_TIMES.issuingKey * 1_000) return ms / 1_000;
+  throw usageError(`--ttl takes a duration from 30d to 3650d, not ${ttl}`);
 }
 
 export interface GrantedRights {

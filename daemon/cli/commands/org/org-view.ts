@@ -1,3 +1,4 @@
+import { joinShellWords } from '../../../../lib/shell-words.ts';
 import { BORDER_PORT } from '../../../../protocols/orgs/border.ts';
 import { renderFacts } from '../../output/facts.ts';
 import type { Rendering } from '../../output/rendering.ts';
@@ -17,11 +18,13 @@ export interface OrgKeysView {
   readonly issuerEnds: number;
   /** The root key is in the data directory of a node. */
   readonly isOnNode?: boolean;
+  /** The previous issuing key, if it can still be misused. */
+  readonly replaced?: { readonly id: string; readonly ends: number; readonly dir: string } | undefined;
 }
 
 export const orgKeysRendering: Rendering<OrgKeysView> = {
   names: ({ key }) => [key],
-  table: ({ org, network, key, rootFile, issuerFile, issuer, issuerEnds, isOnNode }, display) =>
+  table: ({ org, network, key, rootFile, issuerFile, issuer, issuerEnds, isOnNode, replaced }, display) =>
     [
       renderFacts(
         [
@@ -37,6 +40,9 @@ export const orgKeysRendering: Rendering<OrgKeysView> = {
       ),
       isOnNode
         ? '\nwarning: the root key is in the data directory of a node, and would be lost or stolen with it. Move it to another machine, and pass its directory there with --dir.\n'
+        : '',
+      replaced
+        ? `\nA copy of the old issuing key can be misused until ${new Date(replaced.ends).toISOString()}. To revoke it, give all issuers the new key, and wait a day for the nodes to renew. Its own revocations end with it, so append their ids to this command (docs/credentials.md#revoke-the-old-key):\n  ${sanitize(joinShellWords(['mindmesh', 'org', 'revoke', '--dir', replaced.dir, '--', replaced.id]))}\n`
         : '',
       '\nPartners add this to their orgs.yaml:\n',
       `  orgs:\n    ${sanitize(org)}:\n      keys: [${sanitize(key)}]\n      network: ${sanitize(network)}\n      addresses: [HOST:${BORDER_PORT}]\n`,

@@ -1,5 +1,4 @@
 import { sharedKey } from '../../../../protocols/effects/effects.ts';
-import { MAX_HOPS } from '../../../../protocols/effects/marker.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { computeDigest, type EventId } from '../../../../protocols/ids.ts';
 import type { ParsedRepositorySettings } from '../../../../protocols/repositories/read-repository-settings.ts';
@@ -12,7 +11,7 @@ import { reliesOnExclusions } from '../../../replica/queries/exclusions.ts';
 import type { CurrentPull } from '../../../replica/queries/general-review.ts';
 import { loadJudgements } from '../../../replica/queries/judgements.ts';
 import { formatOverrideCommand, listFindingOverrides } from '../../../replica/queries/overrides.ts';
-import type { ReviewStateParts } from '../../../replica/queries/review-state.ts';
+import { isPartlyKnown, type ReviewStateParts } from '../../../replica/queries/review-state.ts';
 import { loadDecidedEvents } from '../../../replica/queries/subject-events.ts';
 import { loadThreadChanges } from '../../../replica/queries/thread-changes.ts';
 import { withCurrentName } from '../../../replica/tables/connections.ts';
@@ -32,7 +31,7 @@ import { loadMissedReviewers } from './missed-reviewers.ts';
 import { UNCHECKED_MS } from './open-findings.ts';
 import { loadSummaryAnchor } from './summary-anchor.ts';
 import { isInProgress, isPassing, MERGED_EARLY, toCheckBody } from './verdict.ts';
-import { CHECK_SLOT, encodeWrittenCheck, findLastWrite } from './written-check.ts';
+import { describeCheckEffect, encodeWrittenCheck, findLastWrite } from './written-check.ts';
 
 export interface CommitCheckInput extends Pick<JudgeContext, 'routes' | 'sets'> {
   readonly subject: string;
@@ -66,6 +65,7 @@ export async function updateCommitCheck(
   const { runtime, service, tables } = parts;
   const reviews = await loadCommitReviews(subject, pull, parts);
   const { open } = reviews;
+  if (!queued && open.some((each) => !each.override && isPartlyKnown(each, parts))) return undefined;
   const eventIds = queued ? [queued.event.id] : reviews.eventIds;
   const sha = queued?.sha ?? pull.head;
   const key = sharedKey(getSubjectRepository(subject), `check ${sha}`);
@@ -104,18 +104,9 @@ export async function updateCommitCheck(
     const isRefreshed = !isChanged && last?.is !== 'provisional';
     await service.perform(
       {
-        eventId: event.id,
-        slot: CHECK_SLOT,
-        name: 'check',
-        kind: 'check-run',
-        target: { repository: current.repository, sha },
+        ...describeCheckEffect(current, sha, key),
         body: check,
-        key,
-        isStanding: true,
         says: encodeWrittenCheck({ inputs, is, body, at, context, isVolatile: judged.isVolatile, isRefreshed }),
-        // The resulting webhook changes no state, and a marker in a description must not suppress a failure.
-        hops: Math.min(event.hops + 1, MAX_HOPS),
-        isRepeat: false,
       },
       signal,
     );
@@ -175,7 +166,7 @@ async function digestContext(
   return computeDigest([JSON.stringify(inputs)], 12);
 }
 
-async function loadFirstEvent(ids: readonly EventId[], parts: PublishReviewParts): Promise<MeshEvent | undefined> {
+export async function loadFirstEvent(ids: readonly EventId[], parts: ReviewStateParts): Promise<MeshEvent | undefined> {
   for (const id of ids) {
     const { event } = await loadEventHistory(id, parts);
     if (event !== undefined) return event;

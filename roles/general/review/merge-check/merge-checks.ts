@@ -24,6 +24,7 @@ import { listRouteDigests } from '../../../replica/queries/exclusions.ts';
 import { isLongOffline, withOfflineNodes } from '../../../replica/queries/nodes/offline-nodes.ts';
 import { type HeadOverride, isOverrideRecord, listOverrides } from '../../../replica/queries/overrides.ts';
 import { loadReconciliationStart } from '../../../replica/queries/reconciliation-start.ts';
+import type { ReviewStateParts } from '../../../replica/queries/review-state.ts';
 import { getEventRow } from '../../../replica/queries/subject-events.ts';
 import { isThreadChangeRecord } from '../../../replica/queries/thread-changes.ts';
 import { withCurrentName } from '../../../replica/tables/connections.ts';
@@ -38,7 +39,7 @@ import { findQueuedCommit, isQueueSubject, outdatesQueuedCommit, type QueuedComm
 import { isSummaryRecord } from './summary-anchor.ts';
 import { isCheckOfOlderNode } from './written-check.ts';
 
-export interface MergeChecksParts extends PublishReviewParts {
+export interface MergeChecksParts extends PublishReviewParts, Pick<ReviewStateParts, 'knownSince'> {
   readonly roster: Pick<Roster, 'members'>;
   readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'monotonic' | 'log'>;
   readonly sets?: Pick<AppliedDefinitions, 'current'> & SetHistory;

@@ -1,6 +1,9 @@
 import type { EffectKey } from '../../../../protocols/effects/effects.ts';
+import { MAX_HOPS } from '../../../../protocols/effects/marker.ts';
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { buildSlotId, type EventId } from '../../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
+import type { Effect } from '../../../ports/effects.ts';
 import { type Tables, tableKey } from '../../../ports/store/tables.ts';
 import { getRow } from '../../../replica/tables/rows.ts';
 
@@ -29,6 +32,26 @@ const CONTEXT = 'context=';
 const VOLATILE = 'volatile';
 /** compat: 78c75dc7 updates the summary when it finds this last. */
 const REFRESHED = 'refreshed';
+
+/** @param event under the current name of its repository */
+export function describeCheckEffect(
+  { id, repository, hops }: MeshEvent,
+  sha: string,
+  key: EffectKey,
+): Omit<Effect, 'body'> {
+  return {
+    eventId: id,
+    slot: CHECK_SLOT,
+    name: 'check',
+    kind: 'check-run',
+    target: { repository, sha },
+    key,
+    isStanding: true,
+    // The resulting webhook changes no state, and a marker in a description must not suppress a failure.
+    hops: Math.min(hops + 1, MAX_HOPS),
+    isRepeat: false,
+  };
+}
 
 export function encodeWrittenCheck({ inputs, is, body, at, context, isVolatile, isRefreshed }: WrittenCheck): string {
   const extras = [context !== undefined && CONTEXT + context, isVolatile && VOLATILE, isRefreshed && REFRESHED];

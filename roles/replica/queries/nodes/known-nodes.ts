@@ -44,18 +44,6 @@ export async function loadKnownNodes(members: readonly Member[], tables: Tables)
   });
 }
 
-/** Returns the nodes that are not in the roster and may return: nobody has forgotten them or taken their name. */
-export function selectAbsentNodes(known: readonly KnownNode[], members: readonly Pick<Member, 'peer'>[]): KnownNode[] {
-  const toName = ({ card }: KnownNode) => [card.org, card.cluster, card.name].join('/');
-  const isReplaced = (node: KnownNode) =>
-    known.some(
-      (other) => toName(other) === toName(node) && (other.state === 'live' || compareText(other.epoch, node.epoch) > 0),
-    );
-  return known.filter(
-    (node) => !node.isForgotten && !members.some(({ peer }) => peer === node.card.peer) && !isReplaced(node),
-  );
-}
-
 function describeNode(
   peer: PeerId,
   logged: Row<'cards'> | undefined,

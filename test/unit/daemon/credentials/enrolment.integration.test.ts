@@ -21,6 +21,7 @@ import { type PeerId, parsePeerId } from '../../../../protocols/ids.ts';
 import { CREDENTIAL_TIMES, computeKeyId } from '../../../../protocols/orgs/credential.ts';
 import { fakeIdentity } from '../../../fakes/fake-identity.ts';
 import { ManualClock, manualRuntime } from '../../../fakes/manual-runtime.ts';
+import { NO_HISTORY } from '../../../fakes/orgs.ts';
 import { serveRoutes } from '../../../support/http-servers.ts';
 import { waitFor } from '../../../support/wait-for.ts';
 
@@ -69,6 +70,7 @@ async function orgOf(t: TestContext) {
       record,
       runtime,
       refusedJoins: await openRefusals(),
+      ...NO_HISTORY,
       welcome: () => WELCOME,
       pods: async () => pods,
     };
@@ -166,7 +168,7 @@ test('enrolment / a stale invite is a problem only for a node without a usable c
 
   const offline = { ...member, url: `http://127.0.0.1:${await pickPort()}/enrol` };
   const isUsableAfter = (days: number) => isCredentialUsable(offline, self, NOW + days * 24 * 3_600);
-  assert.deepEqual(await Promise.all([0, 7, 9].map(isUsableAfter)), [true, true, false]);
+  assert.deepEqual(await Promise.all([0, 180, 182].map(isUsableAfter)), [true, true, false]);
   assert.equal(await isCredentialUsable(member, self, NOW), true);
   const claims = { iss: 'acme', seq: 1, iat: NOW, peers: [PEER], credentials: [], issuers: [] };
   const { key } = (await readRoot(dir)) ?? assert.fail();
@@ -210,7 +212,7 @@ test('enrolment / a member renews its credential at half-life, until it is revok
   await assert.rejects(enrol((await invite()).url, verification, fakeIdentity(PEER)), { fix: /join as a new node/ });
 });
 
-test('enrolment / a credential that ended while no issuer was there is renewed within 7 days', async (t) => {
+test('enrolment / a credential that ended while no issuer was there is renewed within 7 days, even if nobody knows its node', async (t) => {
   const { dir, dirOf, invite, nodeOf } = await orgOf(t);
   const { url } = await invite();
   const day = 24 * 3_600;
@@ -342,7 +344,7 @@ test('enrolment / after a stolen issuing key is replaced and revoked, issuers an
 for (const [when, hours] of Object.entries({ 'just before': 1, after: 3 })) {
   test(`enrolment / a credential that ends with its issuing key is renewed when the key is rotated ${when} that`, async (t) => {
     const { clock, dir, first, invite } = await orgOf(t);
-    await replaceIssuer(dir, NOW - CREDENTIAL_TIMES.issuer + 2 * 3_600);
+    await replaceIssuer(dir, NOW - CREDENTIAL_TIMES.issuer + 2 * 3_600, CREDENTIAL_TIMES.issuer);
     const self = fakeIdentity(PEER);
     const { url, member } = await joinOrg(await invite(), self);
     const renew = async () => (await enrol(url, { credential: member.credential }, self)).membership;

@@ -19,6 +19,7 @@ import { computeKeyId } from '../../../../protocols/orgs/credential.ts';
 import { fakeIdentity } from '../../../fakes/fake-identity.ts';
 import { FakeNetwork } from '../../../fakes/fake-mesh.ts';
 import { manualRuntime, settled } from '../../../fakes/manual-runtime.ts';
+import { NO_HISTORY } from '../../../fakes/orgs.ts';
 import { serveRoutes } from '../../../support/http-servers.ts';
 import { waitFor } from '../../../support/wait-for.ts';
 
@@ -48,7 +49,7 @@ async function replicasOf(t: TestContext) {
       record,
       keysOf: () => [],
     });
-    const parts = { credentials, record, runtime };
+    const parts = { ...NO_HISTORY, credentials, record, runtime };
     const issuers = () => REPLICAS.filter((other) => other !== peer);
     const peers = new OrgPeers({ ...parts, mesh: network.mesh(peer), issuers });
     const welcome = () => ({ network: 'mindmesh', peers: [] });
@@ -123,10 +124,10 @@ test('org peers / invented invites keep the other issuers busy only within limit
   assert.ok(self && other);
   const parts = { runtime: manualRuntime(), credentials: { learn: async () => undefined } };
   const record = { all: () => [], onAdd: () => {} };
-  const asking = new OrgPeers({ ...parts, record, mesh: network.mesh(self), issuers: () => [other] });
+  const asking = new OrgPeers({ ...NO_HISTORY, ...parts, record, mesh: network.mesh(self), issuers: () => [other] });
   let asked = 0;
   const busy = Promise.withResolvers<undefined>();
-  new OrgPeers({ ...parts, record, mesh: network.mesh(other), issuers: () => [] }).serveInvites(() => {
+  new OrgPeers({ ...NO_HISTORY, ...parts, record, mesh: network.mesh(other), issuers: () => [] }).serveInvites(() => {
     asked++;
     return busy.promise;
   });

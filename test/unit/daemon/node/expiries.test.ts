@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
-import { listExpiringTokens } from '../../../../daemon/node/health/expiries.ts';
+import { generate } from 'selfsigned';
+import { listExpiringTokens, readCertificateExpiry } from '../../../../daemon/node/health/expiries.ts';
+import { DAY_MS } from '../../../../protocols/time.ts';
 
 const DAY = 86_400_000;
 
@@ -11,4 +16,16 @@ test('node / expiries / only named tokens that were meant to last are watched, u
   const namesAt = (day: number) => listExpiringTokens(tokens, day * DAY).map(({ name }) => name);
   assert.deepEqual(namesAt(1), ['the token prometheus']);
   assert.deepEqual(namesAt(90), []);
+});
+
+test('expiries / a certificate is reported, and a short-lived one only after its end', async () => {
+  await using dir = await mkdtempDisposable(join(tmpdir(), 'mindmesh-expiry-'));
+  const file = join(dir.path, 'tls.crt');
+  const start = 1_800_000_000_000;
+  const listEnds = async (days: number, today: number) => {
+    const dates = { notBeforeDate: new Date(start), notAfterDate: new Date(start + days * DAY_MS) };
+    await writeFile(file, (await generate([{ name: 'commonName', value: 'mesh' }], { keyType: 'ec', ...dates })).cert);
+    return readCertificateExpiry(file, start + today * DAY_MS).map(({ expiresAt }) => (expiresAt - start) / DAY_MS);
+  };
+  assert.deepEqual([await listEnds(90, 80), await listEnds(6, 5), await listEnds(6, 7)], [[90], [], [6]]);
 });

@@ -6,7 +6,7 @@ import { readRepositorySettings } from '../../../../../protocols/repositories/re
 import type { Result } from '../../../../../protocols/work/result.ts';
 import { digestLabels, digestPaths, type ReviewedPull } from '../../../../../roles/policy/review-scope.ts';
 import { checkExclusions, reliesOnExclusions } from '../../../../../roles/replica/queries/exclusions.ts';
-import { type HeadReview, loadHeadReview } from '../../../../../roles/replica/queries/review-state.ts';
+import { type HeadReview, isPartlyKnown, loadHeadReview } from '../../../../../roles/replica/queries/review-state.ts';
 import { sessionOrderRecord } from '../../../../fakes/agent-records.ts';
 import { cardOf, epochNumber } from '../../../../fakes/cards.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
@@ -223,5 +223,17 @@ for (const [name, record, { reviews = '', routes = [], ...present }, expected] o
     });
     const detail = status.is === 'ended' ? status.partial.map(({ general }) => general) : [Object(status).setting];
     assert.equal(reliesOnExclusions(review) ? [status.is, ...detail].join(' ').trim() : 'not needed', expected);
+  });
+}
+
+for (const [name, commit, generals, expected] of [
+  ['a recent request', { at: 10 }, [], false],
+  ['an old request without its decision', { at: 9 }, [{ since: 11, end: {} }], true],
+  ['an old request with one result missing', { at: 9, generals: [] }, [{ since: 11, end: {} }, { since: 9 }], true],
+  ['an old request with old results', { at: 9, generals: [] }, [{ since: 9, end: {} }], true],
+  ['an old request that has ended recently', { at: 9, generals: [] }, [{ since: 11, end: {} }], false],
+] as const) {
+  test(`review state / whether a young node may know only a part of ${name}`, () => {
+    assert.equal(isPartlyKnown({ commit, generals } as unknown as HeadReview, { knownSince: 10 }), expected);
   });
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { parseEpoch } from '../../../../../protocols/ids.ts';
-import { nextEpoch } from '../../../../../roles/replica/log/next-epoch.ts';
+import { parseEpoch } from '../../../../protocols/ids.ts';
+import { nextEpoch } from '../../../../protocols/records/next-epoch.ts';
 
 const CHANCE = 'ABCDEFGHJKMNPQRS';
 const cases: { id: string; fresh: string; earlier: string[]; next: string }[] = [

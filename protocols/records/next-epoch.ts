@@ -1,4 +1,4 @@
-import { compareText, type Epoch, parseEpoch } from '../../../protocols/ids.ts';
+import { compareText, type Epoch, parseEpoch } from '../ids.ts';
 
 const DIGITS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 /** A ULID has ten digits of milliseconds, followed by sixteen random ones. */
