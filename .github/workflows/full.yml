@@ -22,6 +22,7 @@ jobs:
           - newcomer
           - recipes
           - releases
+          - year
           - bench
           - cluster
           - installers

@@ -35,6 +35,7 @@ const PROGRAMS: Partial<Record<SuiteName, readonly (() => unknown)[]>> = {
     fetchBuildPackages,
   ],
   releases: RELEASES.map((release) => () => daemonOfRelease(release)),
+  year: [() => daemonOfRelease('59284aba')],
   tailnet: [tailnetPrograms],
 };
 

@@ -123,6 +123,7 @@ const TABLE = {
     tests: inHost('upgrade', 'checkpoints/downgrade.', 'two-builds', 'asking', 'load-balancer'),
     tools: ['bwrap', 'chromium'],
   },
+  year: { about: 'a mesh that nobody attends for a year; real processes at later dates', tests: ['year/'] },
   bench: {
     about: 'trial runs of the benchmarks',
     tests: inHost('bench', 'retrieval-bench'),
