@@ -18,13 +18,14 @@ export function isExplained(id: string | undefined, concerns: readonly Pick<Conc
   return concerns.some(({ explains }) => explains?.some((start) => isConcernOf(start, id)));
 }
 
-/** Only a task shows the first four, so a restart clears them. The others change their id, or expire. */
-const UNPROBED = [
-  ...[CONCERN_IDS.failedModelCall, 'unavailable-services', 'failing-generals', 'publishing'],
-  ...['stalled-reviews', 'dead-letters', 'oldest-open-event', 'limited-alerts', 'refused-deliveries'],
+/** Nodes check these by themselves. Any other may need a task to show it, so that a restart clears it, or may expire. */
+const PROBED = [
+  ...[CONCERN_IDS.refusedKey, 'expiring-keys', 'issuing-key', 'credential', 'settings', 'policy'],
+  ...['absent-nodes', 'absent-partners', 'isolation', 'clock-drift', 'missing-orchestrator', 'unoffered-generals'],
+  ...['disk-space', 'polls'],
 ];
 
-/** Whether `status` may stop reporting a problem although nothing was repaired. */
-export function mayEndUnrepaired(id: string): boolean {
-  return UNPROBED.some((start) => isConcernOf(start, id));
+/** Whether the end of a problem in `status` shows that it was repaired. */
+export function isProbed(id: string): boolean {
+  return PROBED.some((start) => isConcernOf(start, id));
 }

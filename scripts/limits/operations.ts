@@ -45,7 +45,11 @@ export const OPERATION_LIMITS: readonly LimitTopic[] = [
         duration(KEY_EXPIRY_WARNING_MS),
         `\`status\` warns, except for named tokens created for ${duration(2 * KEY_EXPIRY_WARNING_MS)} or less.`,
       ],
-      ['Problems that are posted to a chat at one time', count(MAX_PROBLEMS), 'Errors go first. `status` lists all.'],
+      [
+        'Problems that are posted to a chat at one time',
+        count(MAX_PROBLEMS),
+        'Errors go first, and one message says that `status` lists more.',
+      ],
       ['Notice before the issuing key expires', duration(ISSUER_EXPIRY_WARNING_MS), '`status` warns from then on.'],
       ['Notice before a node’s credential expires', duration(RENEWAL_OVERDUE_MS), '`status` warns from then on.'],
       ['Time since a node with a duplicate key stopped', duration(SILENCE_TIMEOUT_MS), '`status` stops reporting it.'],

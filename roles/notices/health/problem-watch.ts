@@ -10,6 +10,14 @@ export const LASTING_MS = 15 * MINUTE_MS;
 /** The most severe ones are posted. */
 export const MAX_PROBLEMS = 30;
 
+const OVERFLOW = {
+  id: 'overflow',
+  level: 'warning',
+  about: 'notices',
+  problem: `there are more than ${MAX_PROBLEMS} problems, so not all are posted`,
+  fix: 'Run `mindmesh status` to list all.',
+} as const satisfies Concern;
+
 interface Episode {
   readonly since: number;
   seenAt: number;
@@ -30,6 +38,7 @@ export class ProblemWatch {
     [this.#concerns, this.#now, this.#startedAt] = [concerns, now, Math.min(now, this.#startedAt)];
     // compat: 59284aba announces no ids.
     const groups = Map.groupBy(concerns, ({ id, level, about }) => id ?? `${level}/${about}`);
+    if (groups.size > MAX_PROBLEMS) groups.set(OVERFLOW.id, [OVERFLOW]);
     this.#problems = new Map(
       [...groups].flatMap(([id, [first, ...others]]) => (first ? [[id, [first, ...others]] as const] : [])),
     );
@@ -50,7 +59,7 @@ export class ProblemWatch {
   /** Returns the ids of the problems that have been reported for long enough, at least half of the time. */
   listLasting(): string[] {
     const isLasting = (id: string) => this.#now - (this.#episodes.get(id)?.since ?? this.#now) >= LASTING_MS;
-    return [...this.#problems.keys()].filter(isLasting).slice(0, MAX_PROBLEMS);
+    return [...this.#problems.keys()].filter(isLasting).filter((id, rank) => rank < MAX_PROBLEMS || id === OVERFLOW.id);
   }
 
   /** Whether a problem may still exist: it is reported, or its cause is, or its nodes cannot report it. */

@@ -5,7 +5,7 @@ import type { Notice } from '../../../../protocols/effects/notice.ts';
 import { NODE_LEVEL } from '../../../../protocols/presence.ts';
 import { MINUTE_MS } from '../../../../protocols/time.ts';
 import { HealthChannel, type HealthChannelParts } from '../../../../roles/notices/health/health-channel.ts';
-import { ProblemWatch } from '../../../../roles/notices/health/problem-watch.ts';
+import { MAX_PROBLEMS, ProblemWatch } from '../../../../roles/notices/health/problem-watch.ts';
 import { cardOf } from '../../../fakes/cards.ts';
 import { MemoryTables } from '../../../fakes/journal.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
@@ -23,7 +23,7 @@ const concern = (id: string, more: Partial<Concern> = {}): Concern => ({
   fix: 'Fix it.',
   ...more,
 });
-const TOKEN = concern('token');
+const TOKEN = concern('refused-keys', { problem: 'token' });
 
 function openChat(...names: string[]) {
   const chat = { messages: [] as (Notice & { key: string })[], fault: '', down: '', isSplit: false, minute: 0 };
@@ -89,7 +89,10 @@ test('health notices / a warning that becomes an error, and a second problem, ar
   assert.deepEqual(chat.titles(), ['mindmesh warning: token', 'mindmesh error: token', 'mindmesh error: token/other']);
 });
 
-for (const other of [concern('cause', { explains: ['token'] }), concern('absence', { explains: ['unheard/worker'] })]) {
+for (const other of [
+  concern('cause', { explains: ['refused-keys'] }),
+  concern('absence', { explains: ['unheard/worker'] }),
+]) {
   test(`health notices / a problem that ${other.id} hides is not called resolved`, async () => {
     const chat = openChat('a');
     await chat.pass(20, [{ ...TOKEN, nodes: ['worker'] }]);
@@ -130,7 +133,17 @@ test('health notices / an outage of the chat, a lost response and a partition le
 
 test('health notices / a problem that a restart hides is closed, but not called resolved', async () => {
   const chat = openChat('a');
-  await chat.pass(20, [concern('model/model/call')]);
+  await chat.pass(20, [concern('model/model/call'), concern('unknown')]);
   await chat.pass(20);
-  assert.equal(chat.titles()[1], 'No longer reported: model/model/call');
+  assert.deepEqual(chat.titles().slice(2), ['No longer reported: model/model/call', 'No longer reported: unknown']);
+});
+
+test('health notices / the chat is told if there are too many problems to post', async () => {
+  const chat = openChat('a');
+  await chat.pass(
+    20,
+    Array.from({ length: 2 * MAX_PROBLEMS }, (_, index) => concern(`polls/${index}`)),
+  );
+  assert.equal(chat.messages.length, MAX_PROBLEMS + 1);
+  assert.match(chat.messages.at(-1)?.text ?? '', /^there are more than 30 problems.*mindmesh status/s);
 });
