@@ -134,8 +134,8 @@ export const NodeCardSchema = z.object({
    * sends it development. compat: 78c75dc7 always omits this.
    */
   proofSandbox: z.literal(true).optional(),
-  /** The node has no generals, but writes pending checks while those are down. Any `writes` would make it a publisher. */
-  reportsOutages: z.literal(true).optional(),
+  /** With `effects.checks`, in any role: its GitHub App, or `token`. Only the same author can complete a check there. */
+  checkAuthor: z.string().optional(),
   /**
    * Names and patterns of the repositories whose code the node reads for investigations (T11). Omitted if there are
    * none. compat: 78c75dc7 always omits this.

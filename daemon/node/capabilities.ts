@@ -22,7 +22,7 @@ export type Equipment = Pick<
   | 'sandbox'
   | 'proofSandbox'
   | 'servesCode'
-  | 'reportsOutages'
+  | 'checkAuthor'
 >;
 
 /** Returns the part of a node's card that placement reads (W13), and the sandbox that it announces. */
@@ -49,7 +49,7 @@ export async function inspectEquipment(
     ...(asksGitHub && { asksGitHub }),
     forges,
     ...(writes.length > 0 && { writes }),
-    ...(!isGeneral && config.effects.checks === 'on' && { reportsOutages: true as const }),
+    ...(config.effects.checks === 'on' && { checkAuthor: String(github.app?.id ?? 'token') }),
     ...(tools.length > 0 && { tools }),
     models: mayRunGenerals ? listModelIds(config.model) : [],
     sandbox: hasSandbox && pushes,

@@ -5,7 +5,7 @@ import type { LifecycleStep } from '../lifecycle.ts';
 /** Returns no step unless this node has a forge credential and `effects.checks`, but no generals. */
 export async function composeOutageChecks(core: Core): Promise<LifecycleStep[]> {
   const { card, replica, store, roster, runtime, metrics, platform, definitions: sets, isReady, knownSince } = core;
-  if (platform.client === undefined || !card.reportsOutages) return [];
+  if (platform.client === undefined || card.checkAuthor === undefined || card.roles.includes('general')) return [];
   const { watchOutageChecks } = await import('../../../roles/general/review/merge-check/outage-checks.ts');
   const adapters = { 'check-run': (await platform.client.loadEffects())['check-run'] };
   const parts = { journal: replica, tables: store.tables, runtime, meter: metrics };

@@ -2,6 +2,8 @@ import { Repeater } from '../../../../lib/repeater.ts';
 import { sharedKey } from '../../../../protocols/effects/effects.ts';
 import { errorMessage } from '../../../../protocols/errors.ts';
 import type { PeerId } from '../../../../protocols/ids.ts';
+import type { NodeCard } from '../../../../protocols/presence.ts';
+import { parseForgeHost } from '../../../../protocols/repositories/repository-name.ts';
 import { MINUTE_MS } from '../../../../protocols/time.ts';
 import { isEventPaused } from '../../../policy/definitions/pause.ts';
 import { hasForgeAccess, writesToForge } from '../../../policy/forge-access.ts';
@@ -59,22 +61,24 @@ export function watchOutageChecks(self: PeerId, parts: OutageCheckParts): Repeat
 
 async function listUnattended(self: PeerId, { tables, roster }: OutageCheckParts): Promise<string[]> {
   const members = roster.members();
-  // Otherwise nothing would ever complete the check.
   const generals = (await rangeRows(tables, 'cards')).flatMap(([, { card }]) =>
     card.writes?.includes('check-run') && !isForgotten(card.peer, tables) ? [card] : [],
   );
   return (await tables.range('open_pulls')).flatMap(([subject]) => {
     if (rankWriters(subject, { kind: 'check-run', subject }, members).length > 0) return [];
-    const reporters = members.filter(
-      ({ live, presence: { card } }) => live && card.reportsOutages && hasForgeAccess(card, subject),
+    const reporters = members.flatMap(({ peer, live, presence: { card } }) =>
+      live && generals.some((general) => canStandIn(card, general, subject)) ? [peer] : [],
     );
-    const isOwn =
-      rendezvousOwner(
-        getSubjectRepository(subject),
-        reporters.map(({ peer }) => peer),
-      ) === self;
-    return isOwn && generals.some((card) => writesToForge(card, subject)) ? [subject] : [];
+    return rendezvousOwner(getSubjectRepository(subject), reporters) === self ? [subject] : [];
   });
+}
+
+/** Whether a node may begin a check that a general must complete. One that stays pending would block the merge. */
+export function canStandIn(node: NodeCard, general: NodeCard, subject: string): boolean {
+  const writes = node.checkAuthor !== undefined && !node.roles.includes('general') && hasForgeAccess(node, subject);
+  // Other forges have only commit statuses, which any account can replace.
+  const isSameAuthor = parseForgeHost(subject) !== undefined || node.checkAuthor === general.checkAuthor;
+  return writes && isSameAuthor && writesToForge(general, subject);
 }
 
 /** @returns false if the head needs none */
