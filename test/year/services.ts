@@ -5,7 +5,15 @@ import { LLMock } from '@copilotkit/aimock';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
 
-const CLEAN = { summary: 'Read.', findings: [], recommendations: [], confidence: 0.9, labels: [] };
+/** Minor, so that the check passes, but published, so that a duplicate shows. */
+const FINDING = {
+  severity: 'low',
+  title: 'The sum is a constant',
+  detail: 'It adds nothing.',
+  where: 'sum.js',
+  line: 1,
+};
+const ANSWER = { summary: 'Read.', findings: [FINDING], recommendations: [], confidence: 0.9, labels: [] };
 
 /** Starts GitHub and a model, each of which accepts one key at a time. */
 export async function startServices(repositories: readonly string[]) {
@@ -13,7 +21,7 @@ export async function startServices(repositories: readonly string[]) {
     repositories: repositories.map((name) => ({ name, files: { 'README.md': name } })),
   });
   const model = new LLMock({ port: 0 });
-  model.on({ predicate: () => true }, { content: JSON.stringify(CLEAN) });
+  model.on({ predicate: () => true }, { content: JSON.stringify(ANSWER) });
   await model.start();
   const keys = { github: 'the-first-token-of-the-mesh', model: 'the-first-key-of-the-model' };
   const github = await startGate(lab.url, () => keys.github);
@@ -43,8 +51,10 @@ export async function startServices(repositories: readonly string[]) {
         /** Newest first. */
         listChecks,
         hasPassed: async () => (await listChecks())[0]?.startsWith('success') === true,
-        listComments: async () =>
-          (await alice.all(`GET /repos/{owner}/{repo}/issues/${number}/comments`)).map(({ body }) => String(body)),
+        countComments: async () => ({
+          summaries: (await alice.all(`GET /repos/{owner}/{repo}/issues/${number}/comments`)).length,
+          remarks: (await alice.all(`GET /repos/{owner}/{repo}/pulls/${number}/comments`)).length,
+        }),
       };
     },
     stop: () => Promise.all([github.stop(), provider.stop(), lab.stop(), model.stop()]),

@@ -25,7 +25,8 @@ async function openPull(): Promise<Pull> {
 }
 
 async function review(): Promise<void> {
-  await runUntil(`a review on day ${mesh.today()}`, (await openPull()).hasPassed);
+  const { hasPassed, countComments } = await openPull();
+  await runUntil(`a review on day ${mesh.today()}`, async () => (await hasPassed()) && (await countComments()).remarks);
 }
 
 /** Replaces the Pod on each day that is not skipped, and stays long enough for a problem to be posted. */
@@ -166,13 +167,13 @@ describe('year / a mesh that nobody attends', () => {
     );
   });
 
-  stage('after a year each head has one verdict and one summary, and each problem is closed', async () => {
+  stage('after a year each head has one verdict, summary and remark, and each problem is closed', async () => {
     await review();
     await followChat();
-    for (const { listChecks, listComments } of pulls) {
+    for (const { number, listChecks, countComments } of pulls) {
       const states = (await listChecks()).map((each) => each.split(':')[0]).reverse();
       assert.doesNotMatch(states.join(), /success,(?!success)/, 'a head was reviewed again');
-      assert.equal((await listComments()).length, 1);
+      assert.deepEqual({ number, ...(await countComments()) }, { number, summaries: 1, remarks: 1 });
     }
   });
 });
