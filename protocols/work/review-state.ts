@@ -90,6 +90,12 @@ export const ReviewStateSchema = ProgressSchema.extend({
 });
 export type ReviewState = z.infer<typeof ReviewStateSchema>;
 
+/** Whether a failed review certainly has a cause outside its pull request, so that a repair resumes it (W12). */
+export function awaitsRepair({ reason, cause, by }: Pick<ReviewProgress, 'reason' | 'cause' | 'by'>): boolean {
+  const isOutage = reason === 'no-node' || (reason === 'incomplete' && (cause === 'model' || cause === 'budget'));
+  return isOutage && by === undefined;
+}
+
 /** Returns why a review is in its state, in lower case. Safe to publish: no model text and no service errors. */
 export function formatReviewReason({
   reason,

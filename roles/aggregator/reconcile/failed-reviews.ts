@@ -1,7 +1,7 @@
 import { CONCERN_IDS, isConcernOf } from '../../../protocols/api/concern-ids.ts';
 import { hasFeature, type NodeCard } from '../../../protocols/presence.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../protocols/time.ts';
-import type { GeneralReview } from '../../../protocols/work/review-state.ts';
+import { awaitsRepair, type GeneralReview } from '../../../protocols/work/review-state.ts';
 import { hasForgeAccess } from '../../policy/forge-access.ts';
 import type { Roster } from '../../ports/mesh/roster.ts';
 import type { Runtime } from '../../ports/runtime.ts';
@@ -23,8 +23,6 @@ export interface FailedReviewParts {
 export const REPAIR_WAIT_MS = { min: 15 * MINUTE_MS, max: 12 * HOUR_MS } as const;
 /** While a model fails, one pull request in this time finds out whether it works again. */
 const PROBE_INTERVAL_MS = HOUR_MS;
-/** Causes of an incomplete review that lie outside its pull request. */
-const OUTSIDE_CAUSES: ReadonlySet<string> = new Set(['model', 'budget']);
 /** An outage of the forge causes these, but so does a huge file or a mistake in the repository. */
 const DOUBTFUL_CAUSES: ReadonlySet<string> = new Set(['diff', 'settings']);
 /** A review that fails so often on healthy nodes has a cause of its own. */
@@ -45,9 +43,7 @@ export class FailedReviews {
     if (state !== 'given-up' || since < coverage.startedAt || by !== undefined) return false;
     if (reason === 'dead')
       return isPendingDeadLetter(getRow(tables, 'dead', tableKey(eventId ?? '', slot ?? '')) ?? {});
-    return (
-      reason === 'no-node' || (reason === 'incomplete' && (OUTSIDE_CAUSES.has(cause) || DOUBTFUL_CAUSES.has(cause)))
-    );
+    return awaitsRepair({ reason, cause }) || (reason === 'incomplete' && DOUBTFUL_CAUSES.has(cause));
   }
 
   /** The request goes to all reviewers, because the node that writes the check may be younger than their results. */
@@ -56,11 +52,11 @@ export class FailedReviews {
     const { subject, state, generals } = review.state;
     const failed = generals.filter((each) => this.isRepairable(each) && hasWaited(each, review, now));
     if (state !== 'given-up' || failed.length === 0 || generals.some(({ by }) => by !== undefined)) return undefined;
-    const outlooks = new Set(failed.map(({ general }) => this.#assess(general, subject)));
-    if (outlooks.has('model-fails')) {
+    const states = new Set(failed.map(({ general }) => this.#assess(general, subject)));
+    if (states.has('model-fails')) {
       if (Math.abs(now - this.#probedAt) < PROBE_INTERVAL_MS) return undefined;
       this.#probedAt = now;
-    } else if (!outlooks.has('ready')) return undefined;
+    } else if (!states.has('ready')) return undefined;
     return { tasks: [], cause: `failed ${Math.max(...generals.map(({ since }) => since))}`, isResumed: true };
   }
 

@@ -1,5 +1,6 @@
 import { formatCause, formatUnreadFiles } from '../../../protocols/work/incomplete.ts';
 import type { Incomplete } from '../../../protocols/work/result.ts';
+import { awaitsRepair } from '../../../protocols/work/review-state.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { renderCode, renderInline } from './outgoing.ts';
 
@@ -12,19 +13,22 @@ export function formatIncompleteTitle({ state }: Pick<Incomplete, 'state'>): str
 
 /** Public notice that a pull request review is incomplete, with the cause and the next step. */
 export function formatIncompleteNotice(incomplete: Incomplete, redact: Redact): string {
-  const { cause, retryAt } = incomplete;
-  const hint =
-    cause === 'size'
-      ? 'Split the pull request or exclude files with `reviews.paths` in `.mindmesh.yaml`. A maintainer can then comment `/mindmesh review`.'
-      : RETRY_HINT;
-  return `${formatIncompleteReason(incomplete, redact)} ${retryAt === undefined ? hint : 'The review will be retried.'}`;
+  return `${formatIncompleteReason(incomplete, redact)} ${formatNextStep(incomplete)}`;
+}
+
+function formatNextStep({ cause, retryAt }: Incomplete): string {
+  if (retryAt !== undefined) return 'The review will be retried.';
+  if (cause === 'size')
+    return 'Split the pull request or exclude files with `reviews.paths` in `.mindmesh.yaml`. A maintainer can then comment `/mindmesh review`.';
+  const resumes = awaitsRepair({ reason: 'incomplete', cause });
+  return resumes ? `The review normally resumes when that is fixed. ${RETRY_HINT}` : RETRY_HINT;
 }
 
 export function formatCancelledNotice(by: string, redact: Redact): string {
   return `Not reviewed: cancelled by ${renderInline(by, redact)}. ${RETRY_HINT}`;
 }
 
-/** The notice without the next step, for a commit outside a pull request. */
+/** The notice without the next step, where no node would take it. */
 export function formatIncompleteReason(incomplete: Incomplete, redact: Redact): string {
   const unread = formatUnreadFiles(incomplete, (path) => renderCode(path, redact));
   const files = unread === '' ? '' : ` Not fully read: ${unread}.`;

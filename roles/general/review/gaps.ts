@@ -2,7 +2,7 @@ import { findGeneralKind, hasTrait } from '../../../protocols/generals.ts';
 import { serviceName } from '../../policy/failure.ts';
 import { findLastFailure, isEnded } from '../../replica/tables/event-history.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
-import { formatCancelledNotice, formatIncompleteNotice } from '../markdown/incomplete.ts';
+import { formatCancelledNotice, formatIncompleteNotice, formatIncompleteReason } from '../markdown/incomplete.ts';
 import { titleOf } from '../prompts/prompt.ts';
 import { listUnmetRequests } from './awaited-specialists.ts';
 import { filterReviewTasks } from './history.ts';
@@ -38,11 +38,14 @@ export function isFullyRead({ incomplete, passed }: Review): boolean {
   return incomplete === undefined && passed === undefined;
 }
 
+/** @param isStandalone set if no node may be there to retry */
 export function findReviewGaps(
   head: string,
   { reviews, open }: Pick<PullRecords, 'reviews' | 'open'>,
   redact: Redact,
+  isStandalone = false,
 ): ReviewGap[] {
+  const format = isStandalone ? formatIncompleteReason : formatIncompleteNotice;
   const counted = selectReviewsForHead(head, reviews);
   const hasComplete = counted.some(isFullyRead);
   const ended = counted.flatMap(({ general, note, incomplete, joined, cancelledBy }): ReviewGap[] => {
@@ -56,7 +59,7 @@ export function findReviewGaps(
       isPending: retryAt !== undefined,
       needsNotice: cause !== 'no-model',
     };
-    const text = cancelledBy ? formatCancelledNotice(cancelledBy, redact) : formatIncompleteNotice(incomplete, redact);
+    const text = cancelledBy ? formatCancelledNotice(cancelledBy, redact) : format(incomplete, redact);
     return [{ title: note.title, text, ...facts }];
   });
   const tasks = open.flatMap(filterReviewTasks).filter((task) => !isEnded(task));

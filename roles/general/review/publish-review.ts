@@ -126,7 +126,7 @@ export async function publishReview(
   const remarks = isSame ? all : await locate(read.collect(reviews, recorded.verdicts));
   const override = getHeadOverride(subject, { base: pull.base.ref, head }, parts.tables);
   const key = deriveReviewKey(subject, head, event);
-  const gaps = findReviewGaps(head, recorded, redact);
+  const gaps = findReviewGaps(head, recorded, redact, options.isStandalone);
   const hasSummary = published.summary !== undefined || written.some((each) => each.key === summaryKey(subject));
   const plan = planReview({
     remarks,
@@ -139,6 +139,7 @@ export async function publishReview(
   });
   const facts = {
     ...buildSummaryFacts(pull, plan, recorded, redact),
+    gaps,
     isStandalone: options.isStandalone,
     override,
     isUnreviewed,

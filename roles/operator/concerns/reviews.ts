@@ -1,5 +1,6 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
 import type { ReviewView } from '../../../protocols/api/review-view.ts';
+import { awaitsRepair } from '../../../protocols/work/review-state.ts';
 import { formatNames } from '../../policy/format-names.ts';
 import { isStalled, suggestFix, suggestsRetry } from '../reviews/review-view.ts';
 import { type ConcernFacts, warning, withSubject } from './concern.ts';
@@ -31,7 +32,8 @@ function describeGroup(group: readonly StalledGeneral[]): Concern[] {
   if (first === undefined) return [];
   const subjects = [...new Set(group.map(({ subject }) => subject))];
   const isOne = subjects.length === 1;
-  const verb = first.state === 'pending' ? `${isOne ? 'is' : 'are'} pending` : 'failed permanently';
+  const failed = awaitsRepair(first) ? 'failed' : 'failed permanently';
+  const verb = first.state === 'pending' ? `${isOne ? 'is' : 'are'} pending` : failed;
   const generals = formatNames([...new Set(group.map(({ general }) => general))]);
   const times = group.flatMap(({ nextAttemptAt }) => nextAttemptAt ?? []);
   const next = times.length === 0 ? '' : `; next attempt by ${formatTime(Math.min(...times))}`;
@@ -40,7 +42,9 @@ function describeGroup(group: readonly StalledGeneral[]): Concern[] {
   const all = subjects.length > MAX_NAMES ? ` Run \`mindmesh tasks${state}\` to list all.` : '';
   const fix = suggestFix(first, isOne ? first.subject : 'OWNER/NAME#NUMBER') + all;
   const remedy = isOne && suggestsRetry(first) ? { action: 'retry-review', target: first.subject } : undefined;
-  return [withSubject([first.reason, first.cause].filter(Boolean).join('/'), warning('reviews', problem, fix, remedy))];
+  // The same before and after the last retry, so that the chat does not close a problem when it gets worse.
+  const id = first.cause ?? (first.reason === 'dead' ? 'failed' : first.reason) ?? '';
+  return [withSubject(id, warning('reviews', problem, fix, remedy))];
 }
 
 /** Repositories with the same fix are one concern. Skips those that already have a polling error. */

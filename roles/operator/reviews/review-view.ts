@@ -1,5 +1,6 @@
 import type { ReviewView } from '../../../protocols/api/review-view.ts';
 import {
+  awaitsRepair,
   formatReviewReason,
   type GeneralReview,
   REVIEW_CAUSES,
@@ -17,6 +18,7 @@ export interface StalledReviews {
 /** Omits `lost`: reconciliation either repairs such a review or marks it as failed. */
 const WAITING_REASONS: readonly ReviewProgress['reason'][] = ['retry', 'failed', 'unavailable', 'no-node'];
 const ASK_AGAIN = 'Comment `/mindmesh review` on the pull request.';
+const RESUMES = 'The review resumes within 12 hours of a repair, unless a node older than 0.3.0 was involved.';
 const EQUIP_NODE =
   'Give one node that runs the reviewers both a model and a credential for the forge. The review then starts automatically. If you removed the model on purpose, run `mindmesh peers forget` for each node that had one.';
 
@@ -52,18 +54,18 @@ function toReviewView(state: ReviewState): ReviewView {
 }
 
 /** Returns what an operator can do about a stalled review. */
-export function suggestFix({ state, reason, cause, canRetry }: GeneralReview, subject: string): string {
+export function suggestFix(review: GeneralReview, subject: string): string {
+  const { state, reason, cause, canRetry } = review;
   if (cause === REVIEW_CAUSES.unequipped) return EQUIP_NODE;
   if (reason === 'no-node') {
     const start =
       'Start a node that runs the general, or enable the general on the Mesh page of the dashboard (`mindmesh ui`).';
-    return state === 'pending' ? start : `${start} ${ASK_AGAIN}`;
+    return state === 'pending' ? start : `${start} ${RESUMES} To retry sooner, comment \`/mindmesh review\`.`;
   }
   const explain = `Run \`mindmesh explain ${subject}\` to see the error.`;
   if (reason === 'failed' || reason === 'unavailable') return `The review is retried automatically. ${explain}`;
   const retry = canRetry ? `Retry now with \`mindmesh dlq retry ${subject}\`.` : ASK_AGAIN;
-  const before = FIXES_BY_CAUSE.get(cause);
-  return before === undefined ? retry : `${before} ${retry}`;
+  return [FIXES_BY_CAUSE.get(cause), awaitsRepair(review) && RESUMES, retry].filter(Boolean).join(' ');
 }
 
 /** Whether `suggestFix` recommends a manual retry. */

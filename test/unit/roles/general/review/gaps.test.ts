@@ -46,3 +46,13 @@ for (const { id, reviews, gaps } of cases) {
     );
   });
 }
+
+test('review / gaps / only a node says that a review resumes, and only after an outage', () => {
+  const describe = (cause: string, isStandalone: boolean) => {
+    const reviews = [reviewOf('security', [], { incomplete: { ...GIVEN_UP, cause } })];
+    return findReviewGaps(HEADS[0], { reviews, open: [] }, (text) => text, isStandalone)[0]?.text ?? assert.fail();
+  };
+  assert.match(describe('model', false), /resumes when that is fixed/);
+  assert.doesNotMatch(describe('answer', false), /resumes/);
+  assert.doesNotMatch(describe('model', true), /resumes|mindmesh review/);
+});

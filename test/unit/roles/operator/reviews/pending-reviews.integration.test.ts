@@ -92,6 +92,18 @@ test('pending reviews / tasks, status and explain give the reason, the next atte
   }
 });
 
+test('pending reviews / an outage stays one problem after the last retry, and is not called permanent', async (t) => {
+  const outage = { state: 'not-done', cause: 'model' } as const;
+  const { concerns } = await serve(t, reviewed(1, { ...outage, retryAt: RETRY_AT }), reviewed(2, outage), givenUp(3));
+  const found = await concerns();
+  const [waiting, failed, other] = [1, 2, 3].map((number) =>
+    found.find(({ problem }) => problem.includes(`#${number}`)),
+  );
+  assert.deepEqual([waiting?.id, failed?.id, other?.id], ['model', 'model', 'answer']);
+  assert.match(`${failed?.problem} ${failed?.fix}`, /#2 failed \(.*resumes within 12 hours/);
+  assert.match(`${other?.problem} ${other?.fix}`, /#3 failed permanently (?!.*resumes)/);
+});
+
 const CONCERNS = [
   ['complete', reviewed(1), 0],
   ['queued', opened(1), 0],
