@@ -117,7 +117,7 @@ const ERRNO_MESSAGES: Readonly<Record<string, string>> = {
   ENAMETOOLONG: FILE_SOURCE.hint,
 };
 
-async function wrapFileError<T>(name: string, file: string, action: () => Promise<T>): Promise<T> {
+export async function wrapFileError<T>(name: string, file: string, action: () => Promise<T>): Promise<T> {
   try {
     return await action();
   } catch (error) {

@@ -10,7 +10,7 @@ import {
 } from '../../protocols/orgs/credential.ts';
 import { MembershipSchema } from '../../protocols/orgs/enrolment.ts';
 import { REAL_FILE_SYSTEM } from '../config/files.ts';
-import { readSecretFile } from '../config/read-secret.ts';
+import { readSecretFile, wrapFileError } from '../config/read-secret.ts';
 import { writeFileAtomic } from '../config/write-file.ts';
 import { type OrgKey, parseOrgKey } from './org-key.ts';
 import { readJson } from './read-json.ts';
@@ -81,7 +81,7 @@ export function writeOrgFile(file: string, value: object): Promise<void> {
  * @throws MeshError `secret-exposed`, `secret-unreadable`, `file-unusable`
  */
 async function readSecretJson<T extends z.ZodType>(file: string, schema: T): Promise<z.output<T> | undefined> {
-  if ((await REAL_FILE_SYSTEM.read(file)) === undefined) return undefined;
+  if ((await wrapFileError('org key', file, () => REAL_FILE_SYSTEM.read(file))) === undefined) return undefined;
   const text = (await readSecretFile('org key', file, REAL_FILE_SYSTEM)).reveal();
   const parsed = schema.safeParse(parseJson(text));
   if (parsed.success) return parsed.data;

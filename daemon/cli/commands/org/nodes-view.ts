@@ -1,6 +1,6 @@
 import { NODE_REVOKED, type PeerView } from '../../../../protocols/api/operator.ts';
 import type { Paint } from '../../output/paint.ts';
-import type { Rendering } from '../../output/rendering.ts';
+import type { Display, Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import { type Column, renderTable } from '../../output/table.ts';
 
@@ -33,9 +33,10 @@ export const orgNodesRendering: Rendering<readonly PeerView[]> = {
   },
 };
 
-function formatCredentialState({ credential, state }: PeerView): string {
+function formatCredentialState({ credential, state }: PeerView, { now }: Display): string {
   const { endsAt, problem = state === 'banned' ? 'revoked' : undefined } = credential ?? {};
-  return problem ?? (endsAt === undefined ? '' : `valid until ${new Date(endsAt).toISOString()}`);
+  if (problem !== undefined || endsAt === undefined) return problem ?? '';
+  return `${endsAt > now ? 'valid until' : 'expired at'} ${new Date(endsAt).toISOString()}`;
 }
 
 function paintState({ credential }: PeerView, paint: Paint): (text: string) => string {

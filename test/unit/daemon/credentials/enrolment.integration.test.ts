@@ -357,3 +357,7 @@ for (const [when, hours] of Object.entries({ 'just before': 1, after: 3 })) {
     assert.equal(expiresAt, NOW * 1_000 + (hours + 24) * HOUR_MS);
   });
 }
+
+test('enrolment / a file in place of the directory of keys is the user’s mistake', async () => {
+  await assert.rejects(replaceIssuer(import.meta.filename, NOW), { code: 'secret-unreadable', message: /directory/ });
+});
