@@ -70,7 +70,11 @@ export const MESH_LIMITS: readonly LimitTopic[] = [
         duration(FORMER_TTL_MS),
         'It is deleted.',
       ],
-      ['Review state of a pull request', duration(REVIEW_TTL_MS), 'The state is dropped.'],
+      [
+        'Review state of a pull request',
+        duration(REVIEW_TTL_MS),
+        'The state is dropped. An outage of a repository delays that for up to two years.',
+      ],
       ['Wait for all links to confirm a floor', duration(ANSWER_TIMEOUT_MS), 'The node skips to the floor.'],
       [
         'Wait at a floor that is in doubt',

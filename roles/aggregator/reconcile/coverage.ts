@@ -1,6 +1,6 @@
 import { DAY_MS, MINUTE_MS } from '../../../protocols/time.ts';
 import type { Runtime } from '../../ports/runtime.ts';
-import { COMPLETE_SINCE, type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts';
+import { COMPARED, COMPLETE_SINCE, type TableOp, type Tables } from '../../ports/store/tables.ts';
 import { REVIEW_TTL_MS } from '../../replica/retention/expire-reviews.ts';
 import { put, remove } from '../../replica/tables/projection.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';
@@ -13,7 +13,6 @@ export interface CoverageParts {
 }
 
 const STARTED = 'started';
-const COMPARED = tableKey('compared', '');
 /** Time for a node that was away to renew its credential, and to learn which records it has missed. */
 const RETURN_MS = 2 * MINUTE_MS;
 

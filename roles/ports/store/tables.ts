@@ -222,6 +222,9 @@ export const COMPLETE_SINCE = 'complete';
 
 export const KEY_SEPARATOR = '\u0000';
 
+/** Prefix of the keys in `coverage` that say when a repository last had no missing review. */
+export const COMPARED = tableKey('compared', '');
+
 export function tableKey(...parts: readonly (string | number)[]): string {
   return parts.join(KEY_SEPARATOR);
 }

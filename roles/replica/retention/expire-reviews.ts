@@ -1,6 +1,6 @@
 import type { EventId } from '../../../protocols/ids.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
-import type { TableName, TableOp } from '../../ports/store/tables.ts';
+import { COMPARED, type TableName, type TableOp } from '../../ports/store/tables.ts';
 import { isEventKnown } from '../tables/closed.ts';
 import type { ExpireParts } from '../tables/expire-events.ts';
 import { put, remove } from '../tables/projection.ts';
@@ -10,6 +10,9 @@ import { getRow, type Row, rangeRows } from '../tables/rows.ts';
 /** How long reviewed heads are remembered: longer than most pull requests stay open. */
 export const REVIEW_TTL_MS = 90 * DAY_MS;
 
+/** So that a repository that is never compared again does not keep all reviews for ever. */
+const MAX_HOLD_MS = 730 * DAY_MS;
+
 /** Rows read at a time. */
 const PAGE_SIZE = 512;
 
@@ -18,7 +21,9 @@ const PAGE_SIZE = 512;
  * because a review for an expired event counts as done.
  */
 export async function expireReviews(cutoff: number, now: number, { tables, replica }: ExpireParts): Promise<void> {
-  const since = now - REVIEW_TTL_MS;
+  // Reconciliation looks back to a repository's last comparison, and would take a forgotten review for a missing one.
+  const holds = (await rangeRows(tables, 'coverage', { prefix: COMPARED })).map(([, at]) => at - DAY_MS);
+  const since = Math.min(now - REVIEW_TTL_MS, ...holds.filter((at) => at > now - MAX_HOLD_MS));
   const isDeadBeforeCutoff = (eventId: string) => {
     const settled = getRow(tables, 'settled', eventId);
     // With recorded ends, the review still shows as failed after its event expires.

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
+import { COMPARED } from '../../../../../roles/ports/store/tables.ts';
 import { expireReviews } from '../../../../../roles/replica/retention/expire-reviews.ts';
+import { put } from '../../../../../roles/replica/tables/projection.ts';
 import { overrideRecord } from '../../../../fakes/agent-records.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
@@ -61,4 +63,16 @@ test('replica / reviews / an override stays while its pull request is open, and 
   assert.deepEqual(listSubjects(), [open, 'acme/recent#1']);
   await expire(AT + 84 * DAY, AT + 91 * DAY);
   assert.deepEqual(listSubjects(), []);
+});
+
+test('replica / reviews / a review from just before an outage stays until its repository is compared again', async () => {
+  const { expire, known, disk } = await asked();
+  for (const [comparedAt, expected] of [
+    [AT - 1, [eventId(2)]],
+    [AT + 100 * DAY, []],
+  ] as const) {
+    await disk.commit({ batches: [], ops: [put('coverage', `${COMPARED}acme/app`, comparedAt)] });
+    await expire(AT + 93 * DAY, AT + 100 * DAY);
+    assert.deepEqual(known(), expected);
+  }
 });
