@@ -127,7 +127,7 @@ export function formatReviewReason({
     case 'lost':
       return 'no task has reviewed this commit';
     case 'dead':
-      return 'the task failed too many times';
+      return 'the task failed too many times, or for too long';
     case 'excluded':
       if (cause === UNTRUSTED) return 'the reviewer’s manifest excludes the author’s trust level';
       if (cause === REPOSITORY_PAUSED) return 'mindmesh is paused';

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MeshError } from '../../protocols/errors.ts';
 import { MAX_REVIEW_RETRIES } from '../../protocols/work/incomplete.ts';
+import { countDeadLetters } from '../../roles/operator/work/dead-letters.ts';
 import { tooSlowError } from '../../roles/policy/failure.ts';
 import type { Forge } from '../../roles/ports/forge/forge.ts';
 import type { Model, TurnRequest } from '../../roles/ports/models/model.ts';
@@ -167,6 +168,19 @@ test('incomplete reviews / a task that waits for the model is in progress, and e
   await mesh.pass(30 * MINUTE);
   assert.equal(check(number), 'given-up: Not reviewed: the task failed too many times');
   assert.match(summary(number), /^### Partly reviewed/);
+});
+
+test('incomplete reviews / a review that resumes leaves no dead letter', async () => {
+  const slow = tooSlowError('m', 'it sent nothing', 'Wait.');
+  const { mesh, state, open, check } = await office(({ general }) => (general === QA ? slow : undefined));
+  const count = () => mesh.during(countDeadLetters(mesh.partsOf('gate').tables));
+  await mesh.pass(MINUTE);
+  const number = await open({ 'src/cart.ts': filler('cart', 2) });
+  await mesh.pass(14 * MINUTE);
+  assert.equal(await count(), 1);
+  state.habit = () => undefined;
+  await mesh.pass(40 * MINUTE);
+  assert.deepEqual([check(number), await count()], ['success: No findings', 0]);
 });
 
 test('incomplete reviews / the shipped generals let a model reason for ten minutes in each batch', async () => {

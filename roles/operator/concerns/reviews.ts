@@ -1,8 +1,7 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
 import type { ReviewView } from '../../../protocols/api/review-view.ts';
-import { awaitsRepair } from '../../../protocols/work/review-state.ts';
 import { formatNames } from '../../policy/format-names.ts';
-import { isStalled, suggestFix, suggestsRetry } from '../reviews/review-view.ts';
+import { isStalled, mayResume, suggestFix, suggestsRetry } from '../reviews/review-view.ts';
 import { type ConcernFacts, warning, withSubject } from './concern.ts';
 import { formatTime } from './work.ts';
 
@@ -32,7 +31,7 @@ function describeGroup(group: readonly StalledGeneral[]): Concern[] {
   if (first === undefined) return [];
   const subjects = [...new Set(group.map(({ subject }) => subject))];
   const isOne = subjects.length === 1;
-  const failed = awaitsRepair(first) ? 'failed' : 'failed permanently';
+  const failed = mayResume(first) ? 'failed' : 'failed permanently';
   const verb = first.state === 'pending' ? `${isOne ? 'is' : 'are'} pending` : failed;
   const generals = formatNames([...new Set(group.map(({ general }) => general))]);
   const times = group.flatMap(({ nextAttemptAt }) => nextAttemptAt ?? []);
@@ -43,7 +42,7 @@ function describeGroup(group: readonly StalledGeneral[]): Concern[] {
   const fix = suggestFix(first, isOne ? first.subject : 'OWNER/NAME#NUMBER') + all;
   const remedy = isOne && suggestsRetry(first) ? { action: 'retry-review', target: first.subject } : undefined;
   // The same before and after the last retry, so that the chat does not close a problem when it gets worse.
-  const id = first.cause ?? (first.reason === 'dead' ? 'failed' : first.reason) ?? '';
+  const id = first.reason === 'dead' || first.reason === 'unavailable' ? 'failed' : (first.cause ?? first.reason ?? '');
   return [withSubject(id, warning('reviews', problem, fix, remedy))];
 }
 

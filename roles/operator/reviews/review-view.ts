@@ -18,7 +18,7 @@ export interface StalledReviews {
 /** Omits `lost`: reconciliation either repairs such a review or marks it as failed. */
 const WAITING_REASONS: readonly ReviewProgress['reason'][] = ['retry', 'failed', 'unavailable', 'no-node'];
 const ASK_AGAIN = 'Comment `/mindmesh review` on the pull request.';
-const RESUMES = 'The review resumes within 12 hours of a repair, unless a node older than 0.3.0 was involved.';
+const RESUMES = 'If an outage was the cause, the review normally resumes within 12 hours of its end.';
 const EQUIP_NODE =
   'Give one node that runs the reviewers both a model and a credential for the forge. The review then starts automatically. If you removed the model on purpose, run `mindmesh peers forget` for each node that had one.';
 
@@ -65,7 +65,12 @@ export function suggestFix(review: GeneralReview, subject: string): string {
   const explain = `Run \`mindmesh explain ${subject}\` to see the error.`;
   if (reason === 'failed' || reason === 'unavailable') return `The review is retried automatically. ${explain}`;
   const retry = canRetry ? `Retry now with \`mindmesh dlq retry ${subject}\`.` : ASK_AGAIN;
-  return [FIXES_BY_CAUSE.get(cause), awaitsRepair(review) && RESUMES, retry].filter(Boolean).join(' ');
+  return [FIXES_BY_CAUSE.get(cause), mayResume(review) && RESUMES, retry].filter(Boolean).join(' ');
+}
+
+/** A task that waits for a service until its deadline is a dead letter too. */
+export function mayResume(review: GeneralReview): boolean {
+  return awaitsRepair(review) || (review.reason === 'dead' && review.by === undefined);
 }
 
 /** Whether `suggestFix` recommends a manual retry. */

@@ -12,6 +12,7 @@ import { getEventRow } from '../../replica/queries/subject-events.ts';
 import { toPendingReview } from '../../replica/tables/pending-reviews.ts';
 import { getRow, type Row, rangeRows } from '../../replica/tables/rows.ts';
 import { DelayQueue } from '../delay-queue.ts';
+import { dropReplacedDeadLetters } from './replaced-dead-letters.ts';
 import { findReturnedHead } from './returned-head.ts';
 
 export interface PendingReviewsParts extends EventHistoryParts {
@@ -67,7 +68,7 @@ export class PendingReviews {
     await Promise.all(this.#inFlight);
   }
 
-  onCommit({ position, decoded }: CommittedRecord): void {
+  onCommit({ position, decoded, own }: CommittedRecord): void {
     if (!decoded.ok) return;
     const { record } = decoded;
     if (record.type === 'event' && this.#isRunning && findRerunCommit(record.event))
@@ -77,6 +78,8 @@ export class PendingReviews {
       this.#expedite(({ origin, at }) => origin === position.origin && at < record.at);
     const isKnownHead = record.type === 'distribution' && record.reviewedFor !== undefined;
     if (isKnownHead && record.kind === 'pr_updated') this.#checkReturnedHead(record.subject);
+    if (record.type === 'settled' && own && this.#isRunning && this.#parts.tables.get('review_ends', record.eventId))
+      this.#track(dropReplacedDeadLetters(record.eventId, this.#parts));
     if (record.type !== 'done') return;
     if (record.result.review !== undefined)
       this.#checkReturnedHead(getEventRow(record.eventId, this.#parts.tables)?.subject);
