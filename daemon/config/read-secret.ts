@@ -117,6 +117,10 @@ const ERRNO_MESSAGES: Readonly<Record<string, string>> = {
   ENAMETOOLONG: FILE_SOURCE.hint,
 };
 
+const ERRNO_FIXES: Readonly<Record<string, string>> = {
+  ENOTDIR: 'Correct the option or setting that gives this path: it names a file where a directory is expected.',
+};
+
 export async function wrapFileError<T>(name: string, file: string, action: () => Promise<T>): Promise<T> {
   try {
     return await action();
@@ -129,7 +133,7 @@ export async function wrapFileError<T>(name: string, file: string, action: () =>
     };
     throw new MeshError('secret-unreadable', facts, {
       cause: error,
-      fix: code === 'EACCES' ? formatChownFix(facts.file) : undefined,
+      fix: code === 'EACCES' ? formatChownFix(facts.file) : ERRNO_FIXES[code],
     });
   }
 }
