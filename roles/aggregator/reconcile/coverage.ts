@@ -62,12 +62,15 @@ export class Coverage {
     const { tables, runtime } = this.#parts;
     const now = runtime.wall();
     const stored = new Set((await tables.range('coverage', { prefix: COMPARED })).map(([key]) => key));
-    const gone = stored.difference(new Set(connected.map((id) => COMPARED + id)));
+    const keys = new Set(connected.map((id) => COMPARED + id));
     const due = compared
       .map((id) => COMPARED + id)
       .filter((key) => !stored.has(key) || (this.#isSettled && Math.abs(now - this.#read(key)) > DAY_MS));
+    // An outage may begin before the first comparison has succeeded.
+    const uncompared = keys.difference(stored).difference(new Set(due));
     await this.#write([
-      ...[...gone].map((key) => remove('coverage', key)),
+      ...[...stored.difference(keys)].map((key) => remove('coverage', key)),
+      ...[...uncompared].map((key) => put('coverage', key, now - DAY_MS)),
       ...due.map((key) => put('coverage', key, now)),
     ]);
   }

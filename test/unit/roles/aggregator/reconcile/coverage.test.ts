@@ -24,3 +24,12 @@ test('coverage / reaches back through any outage, but not before an upgrade or a
   tables.write('coverage', COMPLETE_SINCE, undefined);
   assert.deepEqual(await compareAfter(1), [7]);
 });
+
+test('coverage / reaches back through an outage that began before the first comparison', async () => {
+  const [tables, runtime] = [new MemoryTables(), manualRuntime()];
+  const coverage = new Coverage(7 * DAY_MS, { tables, runtime, note: tables.note });
+  await coverage.beginRound();
+  await coverage.endRound(['shop'], []);
+  await runtime.advance(100 * DAY_MS);
+  assert.deepEqual([...(await coverage.beginRound()), coverage.getHorizonMs('shop') / DAY_MS], ['shop', 100]);
+});
