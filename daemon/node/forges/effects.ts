@@ -8,6 +8,7 @@ import { CommandReplies } from '../../../roles/people/command-replies.ts';
 import type { ApproverOptions } from '../../../roles/policy/approvers.ts';
 import type { Config } from '../../config/config.ts';
 import type { Core } from '../core.ts';
+import { isGeneralPermitted } from '../orgs/org-nodes.ts';
 
 export interface ComposedEffects extends AssembledEffects {
   /** Why findings cannot be published on the forge; undefined if they can. */
@@ -32,7 +33,7 @@ export async function composeEffects(
   const { service, start, stop } = assembleEffects({ self: card.peer }, { adapters: masked, ...parts });
   const failureNotifier = new DevelopmentFailureNotifier(
     { self: card.peer, cluster: card.cluster },
-    { ...parts, roster, service, redact },
+    { ...parts, roster, service, redact, isPermitted: (general) => isGeneralPermitted(core, general) },
   );
   const replies = new CommandReplies({ self: card.peer, approvers }, { ...parts, roster, service });
   const settings = new SettingsChecks({ self: card.peer }, { ...parts, roster, service, forge, redact, sets });

@@ -1,4 +1,5 @@
 import { createDispatcher, type MeshDispatcher } from '../../../daemon/mesh/dispatch/dispatcher.ts';
+import { isGeneralPermitted } from '../../../daemon/node/orgs/org-nodes.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import { compareText, type Epoch, type LogId, type PeerId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
@@ -309,7 +310,10 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
     reading &&
     new Permissions(people, { ...reading, roster, mayVouch, readOverrideFacts: createOverrideReader(reading) });
   const replies = publishing && new CommandReplies(people, publishing);
-  const notifier = publishing && new DevelopmentFailureNotifier({ self: card.peer, cluster: card.cluster }, publishing);
+  const isPermitted = (name: string) => isGeneralPermitted({ replica, card }, name);
+  const notifier =
+    publishing &&
+    new DevelopmentFailureNotifier({ self: card.peer, cluster: card.cluster }, { ...publishing, isPermitted });
   const publisher = publishing && new ReviewPublisher({ self: card.peer, verdicts: false }, publishing);
   const writesChecks = card.reconcilesSince !== undefined && publishing?.service.serves('check-run');
   const checks =

@@ -1,8 +1,8 @@
-import { sharedKey } from '../../../../protocols/effects/effects.ts';
+import { effectKey, sharedKey } from '../../../../protocols/effects/effects.ts';
 import { MAX_HOPS } from '../../../../protocols/effects/marker.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { DEVELOPER, hasTrait } from '../../../../protocols/generals.ts';
-import { type EventId, generalOfSlot, type PeerId, type SlotId } from '../../../../protocols/ids.ts';
+import { buildSlotId, type EventId, generalOfSlot, type PeerId, type SlotId } from '../../../../protocols/ids.ts';
 import { HOUR_MS } from '../../../../protocols/time.ts';
 import { formatCause, type IncompleteCause } from '../../../../protocols/work/incomplete.ts';
 import { asksForProofs, parseProofEvent } from '../../../policy/proof.ts';
@@ -36,12 +36,16 @@ export interface FailureNotifierParts {
   readonly service: EffectService;
   readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'log'>;
   readonly redact: Redact;
+  /** Whether this node's credential allows it to act for a general (T2). */
+  readonly isPermitted: (general: string) => boolean;
 }
 
 /** Long enough for the previous node in the order to have posted, if it could. */
 const TURN_MS = 60_000;
 /** Older failures have been reported already, or a report is no longer useful. */
 const MAX_REPORT_AGE_MS = HOUR_MS;
+/** Every credential allows records in it. The comment's key is the same in either slot, so it is posted once. */
+const SHARED_SLOT = buildSlotId('commands');
 const CANCELLED = 'The work on this issue was cancelled.';
 /** The failures that people hear of, by error code. */
 const PUBLIC_CAUSES: Readonly<Record<string, IncompleteCause>> = {
@@ -119,7 +123,8 @@ export class DevelopmentFailureNotifier {
     if (number === undefined) return;
     const effect = {
       eventId,
-      slot,
+      slot: this.#parts.isPermitted(task.general) ? slot : SHARED_SLOT,
+      key: effectKey(eventId, slot, PROGRESS_EFFECT),
       name: PROGRESS_EFFECT,
       kind: 'comment',
       hops: event.hops + 1,
@@ -131,7 +136,7 @@ export class DevelopmentFailureNotifier {
     const target = { repository, number, ...(!once && { since }) };
     const heading = formatHeading({ general: DEVELOPER, cluster: this.#options.cluster, redact: this.#parts.redact });
     const body = joinBlocks([heading, isFinal ? this.#formatNotice(event, task) : CANCELLED]);
-    const progress = isIssue && asProgress(effect, body);
+    const progress = isIssue && asProgress({ eventId, slot }, body);
     await this.#parts.service.perform({ ...effect, ...once, ...progress, target, body }, signal);
   }
 

@@ -16,14 +16,17 @@ const slot = buildSlotId('developer-general');
 const EVENT_ID = records.eventId(1);
 
 /** A node where the development of an issue failed, beside another general that is live. */
-async function failedDevelopment(code = 'developer-unequipped', kind = 'issue_labeled') {
+async function failedDevelopment(code = 'developer-unequipped', kind = 'issue_labeled', isPermitted = () => true) {
   const node = await startedNode('me');
   const { peer, replica: journal, disk: tables, runtime } = node;
   const other = memberOf('other', { roles: ['general'] });
   const members = [{ ...other, peer }, other];
   const effects = new EffectRecorder();
   const parts = { journal, tables, roster: { members: () => members, onChange: () => {} }, service: effects, runtime };
-  const unbuilt = new DevelopmentFailureNotifier({ self: peer, cluster: 'prod' }, { ...parts, redact: maskSecrets });
+  const unbuilt = new DevelopmentFailureNotifier(
+    { self: peer, cluster: 'prod' },
+    { ...parts, redact: maskSecrets, isPermitted },
+  );
   const event = issueEvent({ number: 7 }, { id: EVENT_ID, kind } as never);
   const message = code === 'developer-unequipped' ? 'this node is not configured: it needs a model' : 'at /srv/secret';
   await journal.append({ ...records.eventRecord(1), event });
@@ -54,6 +57,15 @@ test('developer / unbuilt / below an approved issue that no node can build stand
   const { number, repository } = Object(said?.target);
   assert.deepEqual([repository, number], ['acme/app', 7]);
   assert.match(String(said?.body), /could not be implemented automatically\. Implement it manually, or ask/);
+});
+
+test('developer / unbuilt / a node whose credential does not name the developer posts the same comment', async () => {
+  const { effects, giveUp } = await failedDevelopment(undefined, undefined, () => false);
+  await giveUp();
+  assert.deepEqual(
+    effects.done.map((each) => [each.slot, each.key]),
+    [['commands', effectKey(EVENT_ID, slot, 'unbuilt')]],
+  );
 });
 
 test('developer / unbuilt / a failure of the model is named, without its message', async () => {
