@@ -21,7 +21,7 @@ const QUOTA_POLL_MS = 2_000;
 const PULL_GRACE_MS = 15_000;
 /** Objects that the chart and the bootstrap script install. */
 const INSTALL_FIX =
-  'Upgrade the Helm release or run the bootstrap script again, which install the namespace and the Role (docs/developer-tests.md#in-kubernetes).';
+  'Upgrade the Helm release or run the bootstrap script again, which install the namespace, the Role and its binding (docs/developer-tests.md#in-kubernetes).';
 
 /** Starts each sandbox as a Job in the client's namespace. */
 export class KubeSandboxPods implements SandboxPods {

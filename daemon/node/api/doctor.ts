@@ -30,6 +30,8 @@ import { checkAuthorities, checkGit, checkProxy } from './doctor-network.ts';
 import { assertPartnerClocks, buildPartnerChecks } from './doctor-partners.ts';
 import { checkWebhookEvents } from './doctor-webhooks.ts';
 
+const MAX_CONCERNS = 5;
+
 export function composeDoctor(parts: DoctorParts): Handlers<typeof DOCTOR_ENDPOINTS> {
   const { core, roles } = parts;
   const { config } = parts.loaded;
@@ -66,11 +68,14 @@ export function composeDoctor(parts: DoctorParts): Handlers<typeof DOCTOR_ENDPOI
 
 /** The other checks cover only this node, which may have no model and no GitHub credential. */
 async function checkHealth(parts: HealthParts): Promise<string> {
-  const [first, ...others] = (await loadOrgHealth(parts)).concerns;
-  if (first === undefined) return 'no node reports a problem';
-  const more = others.length === 0 ? '' : ` (and ${others.length} more, see mindmesh status)`;
-  const where = first.nodes === undefined ? '' : `on ${first.nodes.join(', ')}: `;
-  throw new CheckFailure(`${where}${first.problem}${more}`, first.fix, { isWarning: true });
+  const { concerns } = await loadOrgHealth(parts);
+  if (concerns.length === 0) return 'no node reports a problem';
+  const shown = concerns.slice(0, MAX_CONCERNS);
+  const more =
+    concerns.length > MAX_CONCERNS ? ` (and ${concerns.length - MAX_CONCERNS} more, see mindmesh status)` : '';
+  const join = (texts: string[]) => texts.map((text, i) => (texts.length > 1 ? `(${i + 1}) ${text}` : text)).join(' ');
+  const problems = shown.map(({ nodes, problem }) => (nodes ? `on ${nodes.join(', ')}: ${problem}` : problem));
+  throw new CheckFailure(join(problems) + more, join(shown.map(({ fix }) => fix)), { isWarning: true });
 }
 
 /** These warnings are not part of the health check, because they must not fail `status --check`. */

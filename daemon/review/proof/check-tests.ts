@@ -171,7 +171,11 @@ async function describeCheck(
 function selectFile(named: string | undefined, checkout: Checkout): string {
   const file = named ?? selectTypicalFile(checkout);
   if (file === undefined)
-    throw new MeshError('usage', { problem: 'there is no source file' }, { fix: 'Name the file to check.' });
+    throw new MeshError(
+      'usage',
+      { problem: 'there is no source file' },
+      { fix: 'Name the file to check: `--check-tests FILE`, or `--check-tests URL#FILE`.' },
+    );
   if (checkout.facts.paths.includes(file)) return file;
   const fix = 'Name a source file that git does not ignore, and reviews.paths does not exclude.';
   throw new MeshError('not-found', { what: 'file', id: file }, { fix });
