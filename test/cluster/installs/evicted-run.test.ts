@@ -144,7 +144,7 @@ describe('cluster / installs / an evicted run', () => {
 
   test('the general ran the tests in its own Jobs, and reports the one that the agent broke', async () => {
     const { body } = await read<{ body: string }>('pulls/2');
-    assert.match(body, /\| 1 ran: 1 passed, 0 failed \| 1 ran: 0 passed, 1 failed/);
+    assert.match(body, /Tests fail with this change.*\| 1 ran: 1 passed, 0 failed \| \*\*1 ran: 0 passed, 1 failed/s);
     assert.doesNotMatch(body, /These tests pass/);
   });
 });
