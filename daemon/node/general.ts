@@ -2,6 +2,8 @@ import type { RunSource } from '../../protocols/work/run.ts';
 import { type RunTerms, resolveRunTerms } from '../../roles/general/context/run-terms.ts';
 import { SharedReads } from '../../roles/general/context/shared-reads.ts';
 import { type BorrowedGenerals, General } from '../../roles/general/general.ts';
+import type { HandlerParts } from '../../roles/general/handlers.ts';
+import { createSetHandlers } from '../../roles/general/set-handlers.ts';
 import { copyCheckpoints } from '../../roles/general/tasks/checkpoint-copies.ts';
 import type { Accounts } from '../../roles/models/accounts.ts';
 import { MaskingModel } from '../../roles/models/masking-model.ts';
@@ -24,6 +26,8 @@ import type { ComposedNodeTools } from './node-tools.ts';
 
 export interface ComposedGeneral {
   readonly general: General;
+  /** What its tasks run with, apart from applied definitions. */
+  readonly handlerParts: HandlerParts;
   /** Undefined if the generals use only the fixed rules. */
   readonly model?: Model;
   /** Human-readable names of the models. */
@@ -67,39 +71,46 @@ export async function composeGeneral(
     ? (await import('./node-tools.ts')).composeNodeTools(config.tools, card.version, { runtime, redact })
     : undefined;
   const applied = composeAppliedGenerals(config, core, folders.localNames, () => general.offersChanged());
+  const handlerParts: HandlerParts = {
+    ...logs,
+    self: card,
+    roster: core.roster,
+    sets: core.definitions,
+    meter: metrics,
+    ...folders,
+    model,
+    offline: config.effects.offline,
+    effects: effects?.service,
+    forge: platform.client?.forge,
+    reads,
+    sample: SAMPLE_REPOSITORY,
+    addressesOf: (repository) => platform.of(repository).addresses,
+    threads: await platform.client?.loadThreads(),
+    ...access,
+    nodeTools,
+    redact,
+    isApprovalWanted: isWanted,
+    isMergeWanted,
+    alerts: config.alerts,
+    sources: composeCodeSources(config, core, access.git),
+    parseFileUrl: platform.parseFileUrl,
+    approvers,
+    codeKey: createCodeKeyLoader(core),
+    homeOf: composeHomeClusters(config, core),
+    runTerms: composeRunTerms(config, platform),
+  };
   const general: General = new General(
     { self: card, generals: card.generals },
     {
       ...logs,
+      handlerOf: createSetHandlers(handlerParts),
       borrowed,
       applied,
       dispatcher,
-      roster: core.roster,
-      sets: core.definitions,
+      redact,
       meter: metrics,
       mayAccept: () => canAccept(pressure.now),
       isReady: () => core.isReady(),
-      ...folders,
-      model,
-      offline: config.effects.offline,
-      effects: effects?.service,
-      forge: platform.client?.forge,
-      reads,
-      sample: SAMPLE_REPOSITORY,
-      addressesOf: (repository) => platform.of(repository).addresses,
-      threads: await platform.client?.loadThreads(),
-      ...access,
-      nodeTools,
-      redact,
-      isApprovalWanted: isWanted,
-      isMergeWanted,
-      alerts: config.alerts,
-      sources: composeCodeSources(config, core, access.git),
-      parseFileUrl: platform.parseFileUrl,
-      approvers,
-      codeKey: createCodeKeyLoader(core),
-      homeOf: composeHomeClusters(config, core),
-      runTerms: composeRunTerms(config, platform),
     },
   );
   copyCheckpoints(card.peer, logs);
@@ -108,6 +119,7 @@ export async function composeGeneral(
   general.onChange(() => announcer.changed());
   return {
     general,
+    handlerParts,
     nodeTools,
     model,
     models: model && formatModelNames(config.model),

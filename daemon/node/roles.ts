@@ -136,7 +136,7 @@ async function loadGeneral(config: Config, core: Core, parts: GeneralDependencie
     import('./trials.ts'),
   ]);
   const composed = await composeGeneral(config, core, parts);
-  return { ...composed, trials: composeTrialServer(core, composed.general.handlerParts) };
+  return { ...composed, trials: composeTrialServer(core, composed.handlerParts) };
 }
 
 function toSteps(name: string, service: Sweeper | Poller | Reconciler | undefined): LifecycleStep[] {

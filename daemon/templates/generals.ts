@@ -1,9 +1,10 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Definitions } from '../../protocols/definitions/definitions.ts';
+import { listDefinedNames } from '../../protocols/definitions/definitions.ts';
 import { hasCode, MeshError } from '../../protocols/errors.ts';
 import type { Manifest } from '../../protocols/manifest.ts';
-import { listDefinedNames, withDefinitions } from '../../roles/general/prompts/definitions.ts';
+import { withDefinitions } from '../../roles/general/prompts/definitions.ts';
 import type { Customisation } from '../../roles/ports/templates.ts';
 import { readLocalDefinitions } from '../config/definition-files.ts';
 import { importCustomModule } from './custom-module.ts';

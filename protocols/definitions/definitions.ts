@@ -50,3 +50,8 @@ export interface Definitions {
   /** Patterns of the repositories that `routes.yaml` pauses. */
   readonly paused?: readonly string[];
 }
+
+/** Returns the generals that the files define or extend. */
+export function listDefinedNames({ generals, extensions }: Pick<Definitions, 'generals' | 'extensions'>): string[] {
+  return [...generals.map(({ manifest }) => manifest.name), ...extensions.map(({ general }) => general)];
+}

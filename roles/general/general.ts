@@ -7,10 +7,9 @@ import { REPOSITORY_PAUSED } from '../../protocols/work/pause.ts';
 import type { Result } from '../../protocols/work/result.ts';
 import type { AppliedSet } from '../ports/applied-definitions.ts';
 import type { Dispatcher, DispatchHandler } from '../ports/mesh/dispatcher.ts';
+import type { Meter } from '../ports/runtime.ts';
 import type { CommittedRecord } from '../ports/store/journal.ts';
-import type { HandlerParts } from './handlers.ts';
 import type { AppliedGenerals } from './offers/applied-generals.ts';
-import { createSetHandlers } from './set-handlers.ts';
 import { type AdmissionState, DRAINING_RETRY_MS } from './tasks/admission.ts';
 import { CircuitBreaker, MODEL_PROBE_MS } from './tasks/breaker.ts';
 import { DirectJob } from './tasks/direct-job.ts';
@@ -27,7 +26,7 @@ import { TaskStats } from './tasks/stats.ts';
 import { findSupersedingEvent } from './tasks/successor.ts';
 import { createNoteAnalysis } from './workflow/analysis.ts';
 import { type AgentHandler, WorkflowRunner } from './workflow/runner.ts';
-import { Sessions } from './workflow/session.ts';
+import { Sessions, type SessionsParts } from './workflow/session.ts';
 
 export interface GeneralOptions {
   readonly self: NodeCard;
@@ -50,9 +49,10 @@ export interface BorrowedGenerals {
   pauseOf?(general: string): { readonly since: number; readonly retryAt: number } | undefined;
 }
 
-export interface GeneralParts extends Omit<HandlerParts, 'self'> {
-  /** Processes the events of every general. Default: roles/general/handlers.ts chooses by general. */
-  readonly handler?: AgentHandler;
+export interface GeneralParts extends SessionsParts {
+  /** Returns what does a general's task that runs with this set. Absent: the node only forwards work. */
+  readonly handlerOf?: (general: string, set?: AppliedSet) => AgentHandler;
+  readonly meter: Meter;
   readonly borrowed?: BorrowedGenerals;
   /** Absent: this node has not opted in to applied definitions. */
   readonly applied?: AppliedGenerals;
@@ -134,8 +134,6 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     this.#breaker = new CircuitBreaker(parts.runtime);
     const concurrencyOf = (general: string) => generals.find(({ name }) => name === general)?.concurrency;
     this.#queue = new TaskQueue({ get: concurrencyOf }, () => parts.runtime.monotonic());
-    const { handler: only } = parts;
-    const ownHandlerOf = only ? () => only : createSetHandlers({ ...parts, self });
     const runner = new WorkflowRunner(parts);
     this.#executions = new Executions(options, {
       ...parts,
@@ -145,7 +143,8 @@ export class General implements Pick<DispatchHandler, 'offer'> {
         const isPaused = task !== undefined && session?.position === undefined && parts.applied?.isPaused(job.event);
         const handler = isPaused
           ? skipPaused
-          : (borrowed?.handlerOf(general.name) ?? ownHandlerOf(general.name, this.#findSet(job, general)));
+          : (borrowed?.handlerOf(general.name) ?? parts.handlerOf?.(general.name, this.#findSet(job, general)));
+        if (handler === undefined) throw this.#createNotHereError(general.name);
         const orders = () => job.orders();
         this.#parked.began(job);
         return handler(
@@ -240,11 +239,6 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     for (const job of others) void this.#release(job);
     this.#executions.pump();
     this.#onChange();
-  }
-
-  /** What its tasks run with, apart from applied definitions. */
-  get handlerParts(): HandlerParts {
-    return { ...this.#parts, self: this.#options.self };
   }
 
   /** Reports changes of the load. */

@@ -1,8 +1,9 @@
 import { getOrCreate } from '../../lib/get-or-create.ts';
+import { listDefinedNames } from '../../protocols/definitions/definitions.ts';
 import type { AppliedSet } from '../ports/applied-definitions.ts';
 import { SharedReads } from './context/shared-reads.ts';
 import { createAgentHandler, type HandlerParts } from './handlers.ts';
-import { listDefinedNames, withDefinitions } from './prompts/definitions.ts';
+import { withDefinitions } from './prompts/definitions.ts';
 import type { AgentHandler } from './workflow/runner.ts';
 import { isWait } from './workflow/waits.ts';
 

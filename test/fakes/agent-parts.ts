@@ -1,8 +1,16 @@
-import { createDefaultParts } from '../../roles/general/handlers.ts';
+import type { GeneralParts } from '../../roles/general/general.ts';
+import { createDefaultParts, type HandlerParts } from '../../roles/general/handlers.ts';
+import { createSetHandlers } from '../../roles/general/set-handlers.ts';
+import type { AgentHandler } from '../../roles/general/workflow/runner.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { cardOf } from './cards.ts';
 
 /** What agents need besides their stores, as on a node with default settings. */
 export function defaultParts(self = cardOf('node')) {
   return { ...createDefaultParts(self), redact: maskSecrets };
+}
+
+/** Gives the general role one `handler` for all tasks, or else those of a node. */
+export function withHandlers({ handler, ...parts }: GeneralParts & HandlerParts & { handler?: AgentHandler }) {
+  return { ...parts, handlerOf: handler ? () => handler : createSetHandlers(parts) };
 }

@@ -19,7 +19,7 @@ import type { Templates } from '../../roles/ports/templates.ts';
 import { Replica } from '../../roles/replica/replica.ts';
 import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
-import { defaultParts } from './agent-parts.ts';
+import { defaultParts, withHandlers } from './agent-parts.ts';
 import { cardOf, peerNamed } from './cards.ts';
 import type { OutsideWorld } from './effect-world.ts';
 import { meshEvent } from './events.ts';
@@ -116,7 +116,7 @@ export async function bootGeneral(options: BootOptions = {}) {
     options.applied && new AppliedGenerals(card, { ...options.applied, journal, tables: disk, runtime, onCardChange });
   const general: General = new General(
     { self: card, generals: card.generals, ...(options.drainMs !== undefined && { drainMs: options.drainMs }) },
-    {
+    withHandlers({
       ...defaults,
       journal,
       tables: disk,
@@ -154,7 +154,7 @@ export async function bootGeneral(options: BootOptions = {}) {
       },
       runtime,
       meter,
-    },
+    }),
   );
   await general.prepare();
   /** Cuts the power: returns the disk with everything that was synced. This process does nothing more. */

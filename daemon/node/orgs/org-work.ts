@@ -16,7 +16,6 @@ import { Quotas } from '../../../roles/border/quotas.ts';
 import { grantSharedCode, type SharedCodeParts } from '../../../roles/border/shared-code.ts';
 import { withdrawCancelled } from '../../../roles/border/withdrawing.ts';
 import { type BorrowedGenerals, General } from '../../../roles/general/general.ts';
-import { createDefaultParts } from '../../../roles/general/handlers.ts';
 import { replaceOffers } from '../../../roles/general/offers/card-offers.ts';
 import { requireApproval } from '../../../roles/general/workflow/ask-approval.ts';
 import { type AgentHandler, toAgentHandler } from '../../../roles/general/workflow/runner.ts';
@@ -235,25 +234,14 @@ function createEventStorer(orchestrator: Pick<Orchestrator, 'distribute'>) {
   };
 }
 
-/** Returns the general role of a node without generals of its own. It never renders a prompt. */
+/** Returns the general role of a node without generals of its own. */
 function createForwardingGeneral(core: OrgWorkCore, borrowed: BorrowedGenerals): General {
   const { card, replica: journal, store, dispatcher, runtime, metrics: meter, announcer, late, redact } = core;
   const isReady = () => core.isReady?.() ?? true;
   const general = new General(
     // No drain time: another node requests the same task from the partner.
     { self: card, generals: card.generals, drainMs: 0 },
-    {
-      ...createDefaultParts(card),
-      journal,
-      tables: store.tables,
-      dispatcher,
-      runtime,
-      meter,
-      redact,
-      isReady,
-      borrowed,
-      templates: { render: () => '' },
-    },
+    { journal, tables: store.tables, dispatcher, runtime, meter, redact, isReady, borrowed },
   );
   late.offer = (from, offer) => general.offer(from, offer);
   late.load = () => general.load();

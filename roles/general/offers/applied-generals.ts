@@ -1,4 +1,5 @@
 import type { Definitions, GeneralDefinition } from '../../../protocols/definitions/definitions.ts';
+import { listDefinedNames } from '../../../protocols/definitions/definitions.ts';
 import { findGeneralKind } from '../../../protocols/generals.ts';
 import { isAppliedGeneral, type NodeCard, type OfferedGeneral } from '../../../protocols/presence.ts';
 import { isAmbiguousName } from '../../../protocols/reserved-names.ts';
@@ -7,7 +8,6 @@ import type { Offer, OfferReply } from '../../../protocols/work/dispatch.ts';
 import { isEventPaused } from '../../policy/definitions/pause.ts';
 import { isFromOtherOrg } from '../../policy/orgs/questions.ts';
 import type { AppliedDefinitions, AppliedSet } from '../../ports/applied-definitions.ts';
-import { listDefinedNames } from '../prompts/definitions.ts';
 import { buildOffer, getDefaultSettings, replaceOffers, runsInCluster } from './card-offers.ts';
 import { OpenTasks, type OpenTasksParts } from './open-tasks.ts';
 

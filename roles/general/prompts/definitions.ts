@@ -29,11 +29,6 @@ export function withDefinitions<T extends GeneralSources>(
   return { ...loaded, manifests, customisations };
 }
 
-/** Returns the generals that the files define or extend. */
-export function listDefinedNames({ generals, extensions }: Pick<Definitions, 'generals' | 'extensions'>): string[] {
-  return [...generals.map(({ manifest }) => manifest.name), ...extensions.map(({ general }) => general)];
-}
-
 /** Whether a Markdown file defines the general, rather than extending a built-in one. */
 export function isMarkdownGeneral(name: string, { customisations }: Partial<GeneralSources>): boolean {
   return findGeneralKind(name) === undefined && customisations?.get(name)?.instructions !== undefined;

@@ -35,7 +35,7 @@ import { Readiness } from '../../../roles/replica/sync/readiness.ts';
 import { PROJECTIONS } from '../../../roles/replica/tables/projections.ts';
 import { listRecordPositions } from '../../../roles/replica/tables/record-positions.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
-import { defaultParts } from '../../fakes/agent-parts.ts';
+import { defaultParts, withHandlers } from '../../fakes/agent-parts.ts';
 import { HonestReplica } from '../../fakes/honest-replica.ts';
 import type { Chance } from '../whole/chance.ts';
 import type { SimDisk } from '../whole/disk.ts';
@@ -143,7 +143,7 @@ export async function orgNode(parts: OrgNodeParts): Promise<OrgNode> {
   const general = roles.includes('general')
     ? new General(
         { self: card, generals: card.generals },
-        {
+        withHandlers({
           ...defaultParts(card),
           ...common,
           dispatcher,
@@ -151,7 +151,7 @@ export async function orgNode(parts: OrgNodeParts): Promise<OrgNode> {
           borrowed,
           handler: workOf(parts, replica, blobs),
           templates: { render: (name) => name },
-        },
+        }),
       )
     : undefined;
   if (general) {

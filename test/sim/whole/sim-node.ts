@@ -51,7 +51,7 @@ import { RunController } from '../../../roles/runs/controller.ts';
 import { RosterLeadership } from '../../../roles/runs/roster-leadership.ts';
 import { RunLeadership } from '../../../roles/runs/run-leadership.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
-import { defaultParts } from '../../fakes/agent-parts.ts';
+import { defaultParts, withHandlers } from '../../fakes/agent-parts.ts';
 import { peerNamed } from '../../fakes/cards.ts';
 import { HonestReplica, rightsOf } from '../../fakes/honest-replica.ts';
 import { keeperOf } from '../../fakes/memory-blobs.ts';
@@ -288,7 +288,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const general: General | undefined = has('general')
     ? new General(
         { self: card, generals: card.generals },
-        {
+        withHandlers({
           ...defaultParts(card),
           ...common,
           dispatcher,
@@ -298,7 +298,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
           applied,
           sets,
           isReady,
-        },
+        }),
       )
     : undefined;
   const publishing = equipment &&

@@ -6,7 +6,7 @@ import { General } from '../../../roles/general/general.ts';
 import { toAgentHandler } from '../../../roles/general/workflow/runner.ts';
 import { Replica } from '../../../roles/replica/replica.ts';
 import { PROJECTIONS } from '../../../roles/replica/tables/projections.ts';
-import { defaultParts } from '../../fakes/agent-parts.ts';
+import { defaultParts, withHandlers } from '../../fakes/agent-parts.ts';
 import { cardOf, peerNamed } from '../../fakes/cards.ts';
 import { meshEvent } from '../../fakes/events.ts';
 import { fakeIdentity } from '../../fakes/fake-identity.ts';
@@ -47,7 +47,7 @@ async function main(): Promise<void> {
   );
   const general = new General(
     { self: card, generals: card.generals },
-    {
+    withHandlers({
       ...defaultParts(card),
       journal,
       tables,
@@ -56,7 +56,7 @@ async function main(): Promise<void> {
       templates: { render: (name) => name },
       handler: toAgentHandler(talk(url, () => effects.service)),
       dispatcher: { offer: () => Promise.reject(new Error('a general offers nothing')), note: () => undefined },
-    },
+    }),
   );
   await effects.start();
   await general.start();
