@@ -17,6 +17,7 @@ import type { Dispatcher } from '../../roles/ports/mesh/dispatcher.ts';
 import type { Model } from '../../roles/ports/models/model.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from './core.ts';
+import { FOLLOWERS } from './followers.ts';
 import { buildApprovalPolicy, composePermissions } from './forges/approvers.ts';
 import { composeOutageChecks } from './forges/outage-checks.ts';
 import { composeActMatcher, composePoller } from './forges/poller.ts';
@@ -231,6 +232,7 @@ function composeOrchestrator(
       dispatcher: createThrottledDispatcher(core),
       runtime,
       meter: metrics,
+      followers: FOLLOWERS,
       isShared: (org, general, event) =>
         core.orgPolicy.rules.has(org) ? core.orgPolicy.share(org, general, event).allowed : undefined,
     },

@@ -1,6 +1,5 @@
-import { errorMessage } from '../../protocols/errors.ts';
 import { GENERALS, hasTrait } from '../../protocols/generals.ts';
-import { type EventId, EventIdSchema, type PeerId } from '../../protocols/ids.ts';
+import type { EventId, PeerId } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
 import type { DistributionRecord } from '../../protocols/records/record.ts';
@@ -12,13 +11,15 @@ import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import type { Task } from '../replica/tables/event-history.ts';
 import { rangeRows } from '../replica/tables/rows.ts';
 import type { ClusterView } from './cluster-view.ts';
-import { DelayQueue } from './delay-queue.ts';
+import { Follower } from './follower.ts';
 import type { Planner } from './planner.ts';
 
 export interface AlertFollowUpsParts {
   readonly journal: Journal;
   readonly tables: Tables;
   readonly runtime: Runtime;
+  /** How long to wait for the records of a former owner. */
+  readonly graceMs: number;
   readonly clusterView: Pick<ClusterView, 'openings' | 'owners'>;
   readonly planner: Pick<Planner, 'followUp' | 'needsOf'>;
   /** Whether this node owns the subject. */
@@ -33,47 +34,31 @@ const INVESTIGATORS = GENERALS.map(({ name }) => name).filter((name) => hasTrait
  * Lets the cluster of an alert investigate when it returns, if a stand-in answered meanwhile (W13). The event ends with
  * the stand-in's answer and is reopened, so a cluster that never returns leaves no open task and no dead letter.
  */
-export class AlertFollowUps {
-  readonly #graceMs: number;
+export class AlertFollowUps extends Follower {
   readonly #parts: AlertFollowUpsParts;
   readonly #watched = new Set<EventId>();
-  readonly #due: DelayQueue;
-  /** One check at a time, so that no event is reopened twice. */
-  #checks = Promise.resolve();
   /** The owners and the available investigators at the last change of the roster. */
   #situation = '';
-  #isRunning = false;
 
-  /** @param options.graceMs how long to wait for the records of a former owner */
-  constructor({ graceMs }: { readonly graceMs: number }, parts: AlertFollowUpsParts) {
-    this.#graceMs = graceMs;
+  constructor(parts: AlertFollowUpsParts) {
+    super('cannot follow up on an alert', parts.runtime);
     this.#parts = parts;
-    this.#due = new DelayQueue(parts.runtime, (id) => {
-      this.#checks = this.#checks.then(() => this.#check(EventIdSchema.parse(id)));
-    });
   }
 
-  async start(): Promise<void> {
-    this.#isRunning = true;
+  protected async catchUp(): Promise<void> {
     for (const [, row] of await rangeRows(this.#parts.tables, 'events', { limit: CATCH_UP_EVENTS }))
       if (isMonitoringAlert(row)) this.#watched.add(row.eventId);
-    this.refresh();
+    this.onRosterChange();
   }
 
-  async stop(): Promise<void> {
-    this.#isRunning = false;
-    this.#due.stop();
-    await this.#checks;
-  }
-
-  /** Must be called after a change of the roster. Most of those concern only loads, and are ignored. */
-  refresh(): void {
+  /** Most changes concern only loads, and are ignored. */
+  override onRosterChange(): void {
     const { clusterView } = this.#parts;
     const situation =
       this.#watched.size === 0 ? '' : JSON.stringify([clusterView.owners, ...clusterView.openings(INVESTIGATORS)]);
     if (situation === this.#situation) return;
     this.#situation = situation;
-    for (const id of this.#watched) this.#schedule(id, this.#graceMs);
+    for (const id of this.#watched) this.#schedule(id, this.#parts.graceMs);
   }
 
   onCommit({ decoded }: CommittedRecord): void {
@@ -81,22 +66,14 @@ export class AlertFollowUps {
     const { record } = decoded;
     if (record.type !== 'done' && record.type !== 'settled') return;
     if (record.type === 'done' && isFromStandIn(record.result)) this.#watched.add(record.eventId);
-    if (this.#watched.has(record.eventId)) this.#schedule(record.eventId, this.#graceMs);
+    if (this.#watched.has(record.eventId)) this.#schedule(record.eventId, this.#parts.graceMs);
   }
 
   #schedule(id: EventId, waitMs: number): void {
-    if (this.#isRunning) this.#due.set(id, this.#parts.runtime.monotonic() + waitMs);
-  }
-
-  async #check(id: EventId): Promise<void> {
-    try {
-      if (this.#isRunning && !(await this.#followUp(id))) this.#watched.delete(id);
-    } catch (error) {
-      this.#parts.runtime.log.error(
-        { eventId: id, problem: errorMessage(error) },
-        'cannot follow up on an alert; run `mindmesh replay EVENT` to investigate it again',
-      );
-    }
+    const check = async () => {
+      if (!(await this.#followUp(id))) this.#watched.delete(id);
+    };
+    this.schedule(id, check, waitMs);
   }
 
   /** @returns whether a node may still follow up */

@@ -21,7 +21,6 @@ import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import { getPermissionLookup } from '../replica/queries/permissions.ts';
 import { getRecordEventId } from '../replica/tables/event-history.ts';
 import { getRow } from '../replica/tables/rows.ts';
-import { AlertFollowUps } from './alert-follow-ups.ts';
 import { ChildKeeper } from './asking/child-keeper.ts';
 import { AwaitedPermissions } from './awaited-permissions.ts';
 import { ClusterView } from './cluster-view.ts';
@@ -29,16 +28,13 @@ import { DecisionWaits } from './decision-waits.ts';
 import { EventFlow } from './event-flow.ts';
 import { EventReopener } from './event-reopener.ts';
 import { EventWorker } from './event-worker.ts';
+import type { Follower } from './follower.ts';
 import { Incidents } from './incidents.ts';
-import { PartStarter } from './issues/part-starter.ts';
 import { OpenEvents } from './open-events.ts';
 import { areSameOwners, findOwner } from './ownership.ts';
 import { PeopleCommands, type PeopleOptions } from './people.ts';
 import { Planner, type SharingPredicate } from './planner.ts';
-import { PullWatch } from './repairs/pull-watch.ts';
-import { PendingReviews } from './reviews/pending-reviews.ts';
 import { Reviews } from './reviews/reviews.ts';
-import { SpecialistStarter } from './reviews/specialist-starter.ts';
 import { fixRoutes, type RouteSource } from './routing/definitions/route-source.ts';
 import { RouteLearner } from './routing/learning/route-learner.ts';
 import { mergeRoutes, type Route } from './routing/routes.ts';
@@ -82,7 +78,19 @@ export interface OrchestratorParts {
   readonly meter: Meter;
   /** Whether the policy shares an event with a general of another org. Absent: it shares nothing. */
   readonly isShared?: SharingPredicate;
+  /** Started in this order. */
+  readonly followers?: readonly FollowerClass[];
 }
+
+interface FollowerParts extends Pick<OrchestratorParts, 'journal' | 'tables' | 'runtime'> {
+  readonly routes: RouteSource;
+  readonly graceMs: number;
+  readonly clusterView: ClusterView;
+  readonly planner: Planner;
+  readonly isOwner: (subject: string) => boolean;
+}
+
+export type FollowerClass = new (parts: FollowerParts) => Follower;
 
 export interface OrchestratorStats {
   /** Unsettled events, and how many of them this node owns. */
@@ -115,13 +123,8 @@ export class Orchestrator {
   readonly #flow: EventFlow;
   readonly #waits: DecisionWaits;
   readonly #reopener: EventReopener;
-  readonly #pendingReviews: PendingReviews;
-  readonly #specialists: SpecialistStarter;
   readonly #incidents: Incidents;
-  readonly #followUps: AlertFollowUps;
-  readonly #pullWatch: PullWatch;
-  readonly #partStarter: PartStarter;
-  readonly #childKeeper: ChildKeeper;
+  readonly #followers: readonly Follower[];
 
   /** Subscribes to journal and roster at once, but acts only after `start`. */
   constructor(options: OrchestratorOptions, parts: OrchestratorParts) {
@@ -198,12 +201,8 @@ export class Orchestrator {
     this.#waits = new DecisionWaits(runtime);
     const isOwner = (subject: string) => this.ownerOf(subject) === self.peer;
     this.#reopener = new EventReopener({ graceMs }, { journal, tables, runtime, isOwner });
-    this.#pendingReviews = new PendingReviews({ journal, tables, runtime, isOwner });
-    this.#specialists = new SpecialistStarter({ journal, tables, runtime });
-    this.#followUps = new AlertFollowUps({ graceMs }, { journal, tables, runtime, clusterView, planner, isOwner });
-    this.#partStarter = new PartStarter({ journal, tables, runtime });
-    this.#childKeeper = new ChildKeeper({ journal, tables, runtime, isOwner });
-    this.#pullWatch = new PullWatch({ routes }, { journal, tables, runtime, isOwner });
+    const following = { journal, tables, runtime, routes, graceMs, clusterView, planner, isOwner };
+    this.#followers = [...(parts.followers ?? []), ChildKeeper].map((Kind) => new Kind(following));
     journal.beforeCommit?.((entries) => this.#flow.recordsAhead(entries));
     journal.onCommit((entries) => this.#onCommit(entries));
     roster.onChange(() => this.#refresh());
@@ -216,28 +215,14 @@ export class Orchestrator {
     await this.#incidents.start();
     this.#flow.start();
     this.#reopener.start();
-    await this.#pendingReviews.start();
-    await this.#specialists.start();
-    await this.#followUps.start();
-    await this.#pullWatch.start();
-    await this.#partStarter.start();
-    await this.#childKeeper.start();
+    for (const follower of this.#followers) await follower.start();
   }
 
   /** Resolves once all writes have finished. Open events stay open; their next owner resumes them. */
   async stop(): Promise<void> {
     this.#scheduler.stop();
     this.#reopener.stop();
-    await Promise.all([
-      this.#flow.stop(),
-      this.#learner.stop(),
-      this.#pendingReviews.stop(),
-      this.#specialists.stop(),
-      this.#followUps.stop(),
-      this.#pullWatch.stop(),
-      this.#partStarter.stop(),
-      this.#childKeeper.stop(),
-    ]);
+    await Promise.all([this.#flow.stop(), this.#learner.stop(), ...this.#followers.map((follower) => follower.stop())]);
   }
 
   /** Handles a note that an executor sent on the dispatch stream. */
@@ -306,7 +291,7 @@ export class Orchestrator {
   #refresh(): void {
     const previous = this.#clusterView.owners;
     this.#flow.refresh();
-    this.#followUps.refresh();
+    for (const follower of this.#followers) follower.onRosterChange?.();
     if (!areSameOwners(this.#clusterView.owners, previous)) void this.#reopener.scanRecent();
   }
 
@@ -330,12 +315,7 @@ export class Orchestrator {
     let hasNodeChanged = false;
     this.#detectRivalOwner(entries);
     const ended = this.#flow.closeSettled(listSettledIds(entries));
-    for (const entry of entries) this.#pendingReviews.onCommit(entry);
-    for (const entry of entries) this.#specialists.onCommit(entry);
-    for (const entry of entries) this.#followUps.onCommit(entry);
-    for (const entry of entries) this.#pullWatch.onCommit(entry);
-    for (const entry of entries) this.#partStarter.onCommit(entry);
-    for (const entry of entries) this.#childKeeper.onCommit(entry);
+    for (const follower of this.#followers) for (const entry of entries) follower.onCommit(entry);
     for (const { position, decoded } of entries) {
       if (!decoded.ok) continue;
       const { record } = decoded;

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { FOLLOWERS } from '../../daemon/node/followers.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
@@ -204,7 +205,7 @@ export class SimMesh {
     });
     const status = () => ({ ready: true, load: general.load() });
     const announcer = new Announcer({ self: card }, { mesh, roster, runtime, status });
-    const parts = { journal: replica, tables: disk, roster, dispatcher, runtime, meter };
+    const parts = { journal: replica, tables: disk, roster, dispatcher, runtime, meter, followers: FOLLOWERS };
     const isOrchestrator = card.roles.includes('orchestrator');
     const orchestrator = isOrchestrator ? new Orchestrator({ self: card, ...this.#options }, parts) : undefined;
     replica.onGrowth(() => this.#spread(card.peer));

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { FOLLOWERS } from '../../daemon/node/followers.ts';
 import { loadTemplates } from '../../daemon/templates/templates.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { EventId } from '../../protocols/ids.ts';
@@ -58,7 +59,14 @@ async function oneNode(behave: (call: ModelCall, now: number) => Behaviour, gene
   };
   const orchestrator: Orchestrator = new Orchestrator(
     { self: card, ...only({ generals: [general] }) },
-    { ...logs, roster, runtime, meter, dispatcher: { offer: (to, offer) => node.general.offer(to, offer), note() {} } },
+    {
+      ...logs,
+      roster,
+      runtime,
+      meter,
+      followers: FOLLOWERS,
+      dispatcher: { offer: (to, offer) => node.general.offer(to, offer), note() {} },
+    },
   );
   await orchestrator.start();
   await node.general.start();

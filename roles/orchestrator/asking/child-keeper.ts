@@ -1,5 +1,4 @@
 import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
-import { errorMessage } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { type EventId, EventIdSchema, type SlotId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
@@ -15,10 +14,11 @@ import { foldEventHistory } from '../../replica/queries/fold-history.ts';
 import { selectTasksForOrder } from '../../replica/queries/session-orders.ts';
 import { type Fact, filterByType, isEnded } from '../../replica/tables/event-history.ts';
 import { getRow } from '../../replica/tables/rows.ts';
+import { Follower } from '../follower.ts';
 import { buildChildEvent } from './child-event.ts';
 
 export interface ChildKeeperParts extends EventHistoryParts {
-  readonly runtime: Pick<Runtime, 'wall' | 'after' | 'log'>;
+  readonly runtime: Runtime;
   readonly isOwner: (subject: string) => boolean;
 }
 
@@ -38,35 +38,25 @@ const ENDINGS: ReadonlySet<string> = new Set(['done', 'dead', 'superseded', 'set
  * Writes the event for each question that a general asks, and cancels it when nobody is waiting for it any more (W11).
  * Every orchestrator tracks all open children, and the owner of a child's subject acts.
  */
-export class ChildKeeper {
+export class ChildKeeper extends Follower {
   readonly #parts: ChildKeeperParts;
   readonly #children = new Map<EventId, Parent>();
-  readonly #due = new Set<EventId>();
-  #queue: Promise<void> = Promise.resolve();
-  #cancelTimer: (() => void) | undefined;
-  #isRunning = false;
 
   constructor(parts: ChildKeeperParts) {
+    super('cannot process a question between generals', parts.runtime);
     this.#parts = parts;
   }
 
   /** Resumes the children that were open before this start. */
-  async start(): Promise<void> {
-    this.#isRunning = true;
+  protected async catchUp(): Promise<void> {
     for (const [key] of await this.#parts.tables.range('open')) {
       const types = isQuestionSubject(key) ? (['asked', 'event'] as const) : (['asked'] as const);
       for (const { record } of await loadFacts(EventIdSchema.parse(key), this.#parts, { types })) this.#note(record);
     }
   }
 
-  stop(): Promise<void> {
-    this.#isRunning = false;
-    this.#cancelTimer?.();
-    return this.#queue;
-  }
-
   onCommit({ decoded }: CommittedRecord): void {
-    if (!decoded.ok || !this.#isRunning) return;
+    if (!decoded.ok || !this.isRunning) return;
     this.#note(decoded.record.type === 'kept' ? decoded.record.record : decoded.record);
   }
 
@@ -93,33 +83,18 @@ export class ChildKeeper {
     this.#enqueue(child);
   }
 
-  #enqueue(child: EventId): void {
-    if (this.#due.has(child)) return;
-    this.#due.add(child);
-    this.#queue = this.#queue.then(async () => {
-      this.#due.delete(child);
-      await this.#check(child).catch((error: unknown) =>
-        this.#parts.runtime.log.error(
-          { eventId: child, problem: errorMessage(error), retryMs: CHECK_INTERVAL_MS },
-          'cannot process a question between generals; will retry',
-        ),
-      );
-      this.#schedule();
-    });
-  }
-
-  #schedule(): void {
-    if (!this.#isRunning || this.#children.size === 0 || this.#cancelTimer !== undefined) return;
-    this.#cancelTimer = this.#parts.runtime.after(CHECK_INTERVAL_MS, () => {
-      this.#cancelTimer = undefined;
-      for (const child of this.#children.keys()) this.#enqueue(child);
-    });
+  #enqueue(child: EventId, delayMs = 0): void {
+    const check = async () => {
+      await this.#check(child);
+      if (this.#children.has(child)) this.#enqueue(child, CHECK_INTERVAL_MS);
+    };
+    this.schedule(child, check, delayMs);
   }
 
   async #check(child: EventId): Promise<void> {
     const { tables, runtime, isOwner } = this.#parts;
     const parent = this.#children.get(child);
-    if (parent === undefined || !this.#isRunning) return;
+    if (parent === undefined) return;
     const isWritten = getRow(tables, 'ids', child) !== undefined;
     const isLate = runtime.wall() >= parent.deadline;
     // An event that another owner has written is followed again when it arrives.
@@ -145,7 +120,7 @@ export class ChildKeeper {
     );
     if (asked === undefined || parent === undefined || distribution === undefined) return;
     if (parent.hops >= MAX_HOPS || isFromOtherOrg(parent)) return;
-    if (!this.#isRunning || getRow(tables, 'ids', child) !== undefined) return;
+    if (!this.isRunning || getRow(tables, 'ids', child) !== undefined) return;
     const event = buildChildEvent(asked.record, parent, distribution);
     await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
   }
@@ -153,7 +128,7 @@ export class ChildKeeper {
   async #cancel(child: EventId, by: string): Promise<void> {
     const { journal, runtime } = this.#parts;
     const tasks = selectTasksForOrder(await loadEventHistory(child, this.#parts), 'cancel');
-    if (!this.#isRunning) return;
+    if (!this.isRunning) return;
     const records = tasks.flatMap((task) => buildOrderRecords(task, { order: 'cancel', by, at: timestamp(runtime) }));
     await Promise.all(records.map((record) => journal.append(record)));
   }

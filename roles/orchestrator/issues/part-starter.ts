@@ -1,4 +1,3 @@
-import { errorMessage } from '../../../protocols/errors.ts';
 import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { timestamp } from '../../../protocols/time.ts';
@@ -10,10 +9,11 @@ import { KEY_SEPARATOR, tableKey } from '../../ports/store/tables.ts';
 import { getConversation } from '../../replica/queries/conversation.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { getRow } from '../../replica/tables/rows.ts';
+import { Follower } from '../follower.ts';
 import { createBlankIssue, createIssueEvent } from './issue-event.ts';
 
 export interface PartStarterParts extends EventHistoryParts {
-  readonly runtime: Pick<Runtime, 'wall' | 'log'>;
+  readonly runtime: Runtime;
 }
 
 /**
@@ -21,29 +21,22 @@ export interface PartStarterParts extends EventHistoryParts {
  * that a person approved, and inherits that approval (T6). The event id is derived from the part, so several
  * orchestrators start it only once.
  */
-export class PartStarter {
+export class PartStarter extends Follower {
   readonly #parts: PartStarterParts;
-  #queue: Promise<void> = Promise.resolve();
-  #isRunning = false;
 
   constructor(parts: PartStarterParts) {
+    super('cannot start the next part of a split issue', parts.runtime);
     this.#parts = parts;
   }
 
   /** Resumes the plans that were in development before this start. */
-  async start(): Promise<void> {
-    this.#isRunning = true;
+  protected async catchUp(): Promise<void> {
     const rows = await this.#parts.tables.range('conversations_status', { prefix: tableKey('in_development', '') });
     for (const [key] of rows) this.#enqueue(key.slice(key.indexOf(KEY_SEPARATOR) + 1));
   }
 
-  stop(): Promise<void> {
-    this.#isRunning = false;
-    return this.#queue;
-  }
-
   onCommit({ decoded }: CommittedRecord): void {
-    if (!decoded.ok || !this.#isRunning) return;
+    if (!decoded.ok) return;
     const { record } = decoded;
     if (record.type === 'conversation' && record.status === 'in_development') this.#enqueue(record.conversationId);
     // Logs arrive in any order.
@@ -51,15 +44,7 @@ export class PartStarter {
   }
 
   #enqueue(parent: string): void {
-    const { log } = this.#parts.runtime;
-    this.#queue = this.#queue
-      .then(() => this.#beginDuePart(parent))
-      .catch((error: unknown) =>
-        log.error(
-          { subject: parent, problem: errorMessage(error), retryMs: Number.POSITIVE_INFINITY },
-          'cannot start the next part of a split issue; will retry at the next start of this node',
-        ),
-      );
+    this.schedule(parent, () => this.#beginDuePart(parent));
   }
 
   async #beginDuePart(parent: string): Promise<void> {

@@ -1,4 +1,3 @@
-import { errorMessage } from '../../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { timestamp } from '../../../protocols/time.ts';
@@ -11,7 +10,7 @@ import type { CommittedRecord, Journal } from '../../ports/store/journal.ts';
 import type { EventHistoryParts } from '../../replica/queries/event-histories.ts';
 import { getEventRow } from '../../replica/queries/subject-events.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';
-import { DelayQueue } from '../delay-queue.ts';
+import { Follower } from '../follower.ts';
 import type { RouteSource } from '../routing/definitions/route-source.ts';
 import { findDueEvents, findProofEvents, MAX_CAUSE_AGE_MS } from './due-events.ts';
 
@@ -20,6 +19,7 @@ const AFFECTING_ACTIONS = [CHECKS_ENDED.type, REMARKS_JUDGED, FINDING_RESOLVED, 
 export interface PullWatchParts extends EventHistoryParts {
   readonly journal: EventHistoryParts['journal'] & Pick<Journal, 'append'>;
   readonly runtime: Runtime;
+  readonly routes: RouteSource;
   /** Whether this node owns the subject. */
   readonly isOwner: (subject: string) => boolean;
 }
@@ -35,28 +35,19 @@ const STANDBY_POLL_MS = 60_000;
  * Watches the open pull requests of developers and those that want proofs, and writes the events that are due for them.
  * Stateless: another owner, or this one after a restart, finds the same events.
  */
-export class PullWatch {
+export class PullWatch extends Follower {
   readonly #parts: PullWatchParts;
-  readonly #routes: RouteSource;
   readonly #open = new Set<string>();
-  readonly #due: DelayQueue;
-  /** One subject at a time, so that no event is written twice. */
-  #working = Promise.resolve();
-  #isRunning = false;
 
-  constructor({ routes }: { readonly routes: RouteSource }, parts: PullWatchParts) {
+  constructor(parts: PullWatchParts) {
+    super('cannot check whether a pull request needs a repair or proofs', parts.runtime);
     this.#parts = parts;
-    this.#routes = routes;
-    routes.onChange(() => {
+    parts.routes.onChange(() => {
       for (const subject of this.#open) this.#schedule(subject, DEBOUNCE_MS);
-    });
-    this.#due = new DelayQueue(parts.runtime, (subject) => {
-      this.#working = this.#working.then(() => this.#inspect(subject));
     });
   }
 
-  async start(): Promise<void> {
-    this.#isRunning = true;
+  protected async catchUp(): Promise<void> {
     for (const [, row] of await rangeRows(this.#parts.tables, 'code_generations')) {
       this.#track({ conversationId: row.conversation_id, prNumber: row.pr_number, status: row.status }, START_WAIT_MS);
     }
@@ -64,12 +55,6 @@ export class PullWatch {
     for (const [, row] of await rangeRows(this.#parts.tables, 'agent_actions', { prefix: PROOFS_WANTED.idPrefix })) {
       if (row.conversation_id !== null && row.created_at > since) this.#schedule(row.conversation_id, START_WAIT_MS);
     }
-  }
-
-  async stop(): Promise<void> {
-    this.#isRunning = false;
-    this.#due.stop();
-    await this.#working;
   }
 
   onCommit({ decoded }: CommittedRecord): void {
@@ -114,29 +99,20 @@ export class PullWatch {
   }
 
   #schedule(subject: string, delayMs: number): void {
-    if (this.#isRunning) this.#due.set(subject, this.#parts.runtime.monotonic() + delayMs);
+    this.schedule(subject, () => this.#inspect(subject), delayMs);
   }
 
   async #inspect(subject: string): Promise<void> {
-    const { journal, tables, runtime, isOwner } = this.#parts;
-    if (!this.#isRunning) return;
-    try {
-      const due = await findDueEvents(subject, timestamp(runtime), this.#parts);
-      if (due === undefined) this.#open.delete(subject);
-      const steps = this.#routes.current().routes.flatMap(({ match }) => match.development ?? []);
-      const proofs = steps.includes('prove') ? await findProofEvents(subject, timestamp(runtime), this.#parts) : [];
-      for (const event of [...(due ?? []), ...proofs]) {
-        if (getRow(tables, 'ids', event.id) !== undefined || (isRepairEvent(event) && !steps.includes('repair')))
-          continue;
-        if (isOwner(subject)) await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
-        else this.#schedule(subject, STANDBY_POLL_MS);
-      }
-    } catch (error) {
-      runtime.log.error(
-        { subject, problem: errorMessage(error), retryMs: STANDBY_POLL_MS },
-        'cannot check whether a pull request needs a repair or proofs; will retry',
-      );
-      this.#schedule(subject, STANDBY_POLL_MS);
+    const { journal, tables, runtime, routes, isOwner } = this.#parts;
+    const due = await findDueEvents(subject, timestamp(runtime), this.#parts);
+    if (due === undefined) this.#open.delete(subject);
+    const steps = routes.current().routes.flatMap(({ match }) => match.development ?? []);
+    const proofs = steps.includes('prove') ? await findProofEvents(subject, timestamp(runtime), this.#parts) : [];
+    for (const event of [...(due ?? []), ...proofs]) {
+      if (getRow(tables, 'ids', event.id) !== undefined || (isRepairEvent(event) && !steps.includes('repair')))
+        continue;
+      if (isOwner(subject)) await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
+      else this.#schedule(subject, STANDBY_POLL_MS);
     }
   }
 }

@@ -1,4 +1,3 @@
-import { errorMessage } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import { findRerunCommit } from '../../policy/review-rerun.ts';
@@ -11,7 +10,7 @@ import { appendRetry, requestReviewNow } from '../../replica/queries/retry-revie
 import { getEventRow } from '../../replica/queries/subject-events.ts';
 import { toPendingReview } from '../../replica/tables/pending-reviews.ts';
 import { getRow, type Row, rangeRows } from '../../replica/tables/rows.ts';
-import { DelayQueue } from '../delay-queue.ts';
+import { Follower } from '../follower.ts';
 import { dropReplacedDeadLetters } from './replaced-dead-letters.ts';
 import { findReturnedHead } from './returned-head.ts';
 
@@ -36,50 +35,42 @@ const CATCH_UP_EVENTS = 500;
  * again. Also requests a review for a head that has returned, and after "Re-run" on its check. The request is an event
  * whose id is derived from the task, so several owners make one request.
  */
-export class PendingReviews {
+export class PendingReviews extends Follower {
   readonly #parts: PendingReviewsParts;
   /** By the id of their retry, with its time on the monotonic clock. */
   readonly #pending = new Map<string, { readonly review: PendingReview; readonly dueAt: number }>();
-  readonly #due: DelayQueue;
-  readonly #inFlight = new Set<Promise<void>>();
-  #isRunning = false;
 
   constructor(parts: PendingReviewsParts) {
+    super('cannot retry a pending review', parts.runtime);
     this.#parts = parts;
-    this.#due = new DelayQueue(parts.runtime, (id) => this.#track(this.#requestOrStandBy(id)));
   }
 
-  async start(): Promise<void> {
+  protected async catchUp(): Promise<void> {
     const { tables } = this.#parts;
-    this.#isRunning = true;
     for (const [, review] of await rangeRows(tables, 'owed_reviews')) {
       const isRestarted = (getRow(tables, 'cards', review.origin)?.at ?? 0) > review.at;
       if (getRow(tables, 'ids', deriveRetryId(review)) === undefined) this.#schedule(review, isRestarted);
     }
     for (const [, { eventId, type, at }] of await rangeRows(tables, 'events', { limit: CATCH_UP_EVENTS })) {
       const { event } = type.endsWith('.rerequested') ? await loadEventHistory(eventId, this.#parts) : {};
-      if (event !== undefined) this.#track(this.#rerun(event, at));
+      if (event !== undefined) this.schedule(`re-run ${eventId}`, () => this.#rerun(event, at));
     }
-  }
-
-  async stop(): Promise<void> {
-    this.#isRunning = false;
-    this.#due.stop();
-    await Promise.all(this.#inFlight);
   }
 
   onCommit({ position, decoded, own }: CommittedRecord): void {
     if (!decoded.ok) return;
     const { record } = decoded;
-    if (record.type === 'event' && this.#isRunning && findRerunCommit(record.event))
-      this.#track(this.#rerun(record.event, record.at));
+    if (record.type === 'event' && findRerunCommit(record.event))
+      this.schedule(`re-run ${record.event.id}`, () => this.#rerun(record.event, record.at));
     // A node that has started again may have a new key. Later cards, such as those after an apply, change no key.
     if (record.type === 'card' && position.seq === 0)
       this.#expedite(({ origin, at }) => origin === position.origin && at < record.at);
     const isKnownHead = record.type === 'distribution' && record.reviewedFor !== undefined;
     if (isKnownHead && record.kind === 'pr_updated') this.#checkReturnedHead(record.subject);
-    if (record.type === 'settled' && own && this.#isRunning && this.#parts.tables.get('review_ends', record.eventId))
-      this.#track(dropReplacedDeadLetters(record.eventId, this.#parts));
+    if (record.type === 'settled' && own && this.#parts.tables.get('review_ends', record.eventId))
+      this.schedule(`dead letters before ${record.eventId}`, () =>
+        dropReplacedDeadLetters(record.eventId, this.#parts),
+      );
     if (record.type !== 'done') return;
     if (record.result.review !== undefined)
       this.#checkReturnedHead(getEventRow(record.eventId, this.#parts.tables)?.subject);
@@ -98,7 +89,7 @@ export class PendingReviews {
   }
 
   #checkReturnedHead(subject: string | undefined): void {
-    if (subject !== undefined && this.#isRunning) this.#track(this.#scheduleReturn(subject));
+    if (subject !== undefined) this.schedule(subject, () => this.#scheduleReturn(subject));
   }
 
   async #scheduleReturn(subject: string): Promise<void> {
@@ -120,36 +111,20 @@ export class PendingReviews {
 
   #schedule(review: PendingReview, isLikelyRecovered: boolean): void {
     const { runtime } = this.#parts;
-    if (!this.#isRunning) return;
+    if (!this.isRunning) return;
     const id = deriveRetryId(review);
     // Never longer than the result intended, whatever this node's clock says.
     const remainingMs = Math.min(review.retryAt - runtime.wall(), review.retryAt - review.at);
     const wait = isLikelyRecovered && review.cause === 'model' ? MIN_WAIT_MS : Math.max(MIN_WAIT_MS, remainingMs);
     const dueAt = Math.min(runtime.monotonic() + wait, this.#pending.get(id)?.dueAt ?? Number.POSITIVE_INFINITY);
     this.#pending.set(id, { review, dueAt });
-    this.#due.set(id, dueAt);
-  }
-
-  #track(work: Promise<void>): void {
-    const tracked = work
-      .catch((error: unknown) =>
-        this.#parts.runtime.log.error(
-          { problem: errorMessage(error) },
-          'cannot retry a pending review; if it stays pending, comment `/mindmesh review` on the pull request',
-        ),
-      )
-      .finally(() => this.#inFlight.delete(tracked));
-    this.#inFlight.add(tracked);
+    this.schedule(id, () => this.#requestOrStandBy(id), dueAt - runtime.monotonic());
   }
 
   async #requestOrStandBy(id: string): Promise<void> {
     const { review } = this.#pending.get(id) ?? {};
-    try {
-      if (review !== undefined && (await this.#requestRetry(review))) this.#pending.delete(id);
-    } finally {
-      if (this.#isRunning && this.#pending.has(id))
-        this.#due.set(id, this.#parts.runtime.monotonic() + STANDBY_POLL_MS);
-    }
+    if (review === undefined || (await this.#requestRetry(review))) this.#pending.delete(id);
+    else this.schedule(id, () => this.#requestOrStandBy(id), STANDBY_POLL_MS);
   }
 
   /** @returns whether nothing is left to do */

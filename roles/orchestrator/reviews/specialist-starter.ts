@@ -1,4 +1,3 @@
-import { errorMessage } from '../../../protocols/errors.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import type { ReviewedHead } from '../../policy/review.ts';
 import type { Runtime } from '../../ports/runtime.ts';
@@ -8,6 +7,7 @@ import { loadHeadReview, type ReviewStateParts } from '../../replica/queries/rev
 import { getEventRow } from '../../replica/queries/subject-events.ts';
 import type { ReviewEnd } from '../../replica/tables/review-ends.ts';
 import { getRow } from '../../replica/tables/rows.ts';
+import { Follower } from '../follower.ts';
 
 export interface SpecialistStarterParts extends ReviewStateParts {
   readonly runtime: Runtime;
@@ -18,28 +18,20 @@ export interface SpecialistStarterParts extends ReviewStateParts {
  * which are due, so nothing is lost in a crash. Every orchestrator does this, whatever its own `routing.reviewers`: the
  * id of the event is derived from the skipped task, so they all write the same event.
  */
-export class SpecialistStarter {
+export class SpecialistStarter extends Follower {
   readonly #parts: SpecialistStarterParts;
-  /** One check at a time, so that each sees the events of the previous one. */
-  #checks = Promise.resolve();
-  #isRunning = false;
 
   constructor(parts: SpecialistStarterParts) {
+    super('cannot start a requested specialist', parts.runtime);
     this.#parts = parts;
   }
 
-  async start(): Promise<void> {
-    this.#isRunning = true;
+  protected async catchUp(): Promise<void> {
     for (const [subject] of await this.#parts.tables.range('open_pulls')) this.#enqueue(subject);
   }
 
-  async stop(): Promise<void> {
-    this.#isRunning = false;
-    await this.#checks;
-  }
-
   onCommit({ decoded }: CommittedRecord): void {
-    if (!decoded.ok || !this.#isRunning) return;
+    if (!decoded.ok) return;
     const { record } = decoded;
     // A pull request that is reopened, or returns to an earlier head, gets no new tasks.
     if (record.type === 'distribution' && record.reviewedFor !== undefined) this.#enqueue(record.subject);
@@ -59,14 +51,8 @@ export class SpecialistStarter {
   }
 
   #enqueue(subject: string, reviewed?: ReviewedHead): void {
-    this.#checks = this.#checks
-      .then(() => (this.#isRunning ? this.#startDue(subject, reviewed) : undefined))
-      .catch((error: unknown) =>
-        this.#parts.runtime.log.error(
-          { subject, problem: errorMessage(error) },
-          'cannot start a requested specialist; comment `/mindmesh review SPECIALIST` on the pull request',
-        ),
-      );
+    const key = reviewed === undefined ? subject : `${subject} ${reviewed.base}...${reviewed.head}`;
+    this.schedule(key, () => this.#startDue(subject, reviewed));
   }
 
   /** @param reviewed the head that a task found, which no event may have described */

@@ -1,5 +1,6 @@
 import { OrgBorder } from '../../../daemon/mesh/border/border.ts';
 import { createDispatcher } from '../../../daemon/mesh/dispatch/dispatcher.ts';
+import { FOLLOWERS } from '../../../daemon/node/followers.ts';
 import { composeOrgWork, type OrgWork, type OrgWorkCore } from '../../../daemon/node/orgs/org-work.ts';
 import { FilePolicy } from '../../../daemon/orgs/file-policy.ts';
 import { sleep } from '../../../lib/sleep.ts';
@@ -130,7 +131,13 @@ export async function orgNode(parts: OrgNodeParts): Promise<OrgNode> {
   const orchestrator = roles.includes('orchestrator')
     ? new Orchestrator(
         { self: card, routes: routesOf(org) },
-        { ...common, roster, dispatcher, isShared: (to, general, event) => policy.share(to, general, event).allowed },
+        {
+          ...common,
+          roster,
+          dispatcher,
+          followers: FOLLOWERS,
+          isShared: (to, general, event) => policy.share(to, general, event).allowed,
+        },
       )
     : undefined;
   if (orchestrator) late.note = (from, note) => orchestrator.note(from, note);

@@ -1,4 +1,5 @@
 import { createDispatcher, type MeshDispatcher } from '../../../daemon/mesh/dispatch/dispatcher.ts';
+import { FOLLOWERS } from '../../../daemon/node/followers.ts';
 import { isGeneralPermitted } from '../../../daemon/node/orgs/org-nodes.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import { compareText, type Epoch, type LogId, type PeerId } from '../../../protocols/ids.ts';
@@ -255,7 +256,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const orchestrator = has('orchestrator')
     ? new Orchestrator(
         { self: card, routes, people: office?.approvers },
-        { ...common, roster: view, dispatcher: observed(dispatcher, options, probe) },
+        { ...common, roster: view, followers: FOLLOWERS, dispatcher: observed(dispatcher, options, probe) },
       )
     : undefined;
   if (orchestrator) late.note = (from, note) => orchestrator.note(from, keepsPlaces ? withoutParking(note) : note);

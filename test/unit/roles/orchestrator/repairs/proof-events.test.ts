@@ -41,7 +41,7 @@ async function reviewed() {
   };
   /** Starts an orchestrator's watch, and returns the derived events after two minutes. */
   const watch = async ({ isOwner = true, rules = [] as FileRule[] } = {}) => {
-    const pulls = new PullWatch({ routes: fixRoutes(mergeRoutes(rules)) }, { ...parts, isOwner: () => isOwner });
+    const pulls = new PullWatch({ routes: fixRoutes(mergeRoutes(rules)), ...parts, isOwner: () => isOwner });
     await pulls.start();
     await runtime.advance(2 * MINUTE_MS);
     await pulls.stop();

@@ -35,10 +35,7 @@ async function failing() {
   await replica.append(actionRecord(3, { conversationId: SUBJECT, actionType: CHECKS_ENDED.type, payload }));
   /** Starts an orchestrator's watch, and returns the number of events for repairs after two minutes. */
   const watch = async ({ isOwner = () => true, rules = [] }: Watching = {}) => {
-    const pulls = new PullWatch(
-      { routes: fixRoutes(mergeRoutes(rules)) },
-      { journal: replica, tables, runtime, isOwner },
-    );
+    const pulls = new PullWatch({ routes: fixRoutes(mergeRoutes(rules)), journal: replica, tables, runtime, isOwner });
     await pulls.start();
     await runtime.advance(2 * MINUTE_MS);
     await pulls.stop();
