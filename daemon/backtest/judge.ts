@@ -1,11 +1,11 @@
 import * as z from 'zod';
+import { fenceUntrusted } from '../../agents/context/prompts/fence.ts';
+import { formatChange } from '../../agents/repository/diff/page-text.ts';
 import { truncate } from '../../lib/truncate.ts';
 import type { BacktestProblem, BugVerdict } from '../../protocols/api/backtest.ts';
 import type { ReviewFinding, ReviewUsage } from '../../protocols/api/review.ts';
 import { buildEventId, buildSlotId } from '../../protocols/ids.ts';
 import type { AssumedContext } from '../../protocols/work/context-window.ts';
-import { formatChange } from '../../roles/general/diff/page-text.ts';
-import { fenceUntrusted } from '../../roles/general/prompts/fence.ts';
 import type { ChangedFile } from '../../roles/ports/forge/forge.ts';
 import { isModelFailure } from '../../roles/ports/models/model.ts';
 import { cleanPlain } from '../../roles/text/markdown/untrusted.ts';

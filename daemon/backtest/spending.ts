@@ -1,7 +1,7 @@
+import { findSkipReason } from '../../agents/repository/diff/changed-files.ts';
 import { sumBy } from '../../lib/sum.ts';
 import type { BacktestProblem, Spending, SpendingLimit } from '../../protocols/api/backtest.ts';
 import type { ReviewUsage } from '../../protocols/api/review.ts';
-import { findSkipReason } from '../../roles/general/diff/changed-files.ts';
 import { computeCost } from '../../roles/models/cost.ts';
 import type { ModelChoice } from '../../roles/models/model-plan.ts';
 import type { ChangedFile } from '../../roles/ports/forge/forge.ts';

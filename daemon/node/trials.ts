@@ -1,5 +1,5 @@
-import type { HandlerParts } from '../../roles/general/handlers.ts';
-import { TrialServer } from '../../roles/general/trial/trial-server.ts';
+import type { HandlerParts } from '../../agents/handlers.ts';
+import { TrialServer } from '../../agents/try/trial-server.ts';
 import { createScheduleEvent } from '../../roles/orchestrator/routing/definitions/when.ts';
 import { canAccept } from '../../roles/policy/pressure.ts';
 import type { Core } from './core.ts';

@@ -1,3 +1,4 @@
+import { createAgentHandler, type HandlerParts } from '../../agents/handlers.ts';
 import { abortable } from '../../lib/timeout.ts';
 import type { ReviewRequest } from '../../protocols/api/review.ts';
 import { asMeshError, MeshError } from '../../protocols/errors.ts';
@@ -10,7 +11,6 @@ import type { ActionRecord } from '../../protocols/records/agent-records.ts';
 import { timestamp } from '../../protocols/time.ts';
 import type { Result } from '../../protocols/work/result.ts';
 import { formReviewTeam, type ReviewTeam } from '../../protocols/work/review-team.ts';
-import { createAgentHandler, type HandlerParts } from '../../roles/general/handlers.ts';
 import { type Analysis, createNoteAnalysis } from '../../roles/general/workflow/analysis.ts';
 import { WorkflowRunner } from '../../roles/general/workflow/runner.ts';
 import { isWait } from '../../roles/general/workflow/waits.ts';

@@ -1,12 +1,12 @@
+import type { HandlerParts } from '../../agents/handlers.ts';
+import { deriveReviewKey } from '../../agents/review/posted-comments.ts';
+import { publishReview } from '../../agents/review/publish-review.ts';
+import type { PullRecords } from '../../agents/review/pull-records.ts';
 import { asMeshError, hasCategory, hasCode, type MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { assembleEffects } from '../../roles/effects/assemble.ts';
 import { withMasking } from '../../roles/effects/masking-adapters.ts';
-import type { HandlerParts } from '../../roles/general/handlers.ts';
-import { deriveReviewKey } from '../../roles/general/review/posted-comments.ts';
-import { publishReview } from '../../roles/general/review/publish-review.ts';
-import type { PullRecords } from '../../roles/general/review/pull-records.ts';
 import type { EffectKind, EffectService } from '../../roles/ports/effects.ts';
 import type { ForgePullRequest } from '../../roles/ports/forge/forge.ts';
 import type { ReviewDestination } from './target.ts';

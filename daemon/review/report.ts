@@ -1,3 +1,4 @@
+import type { PullRecords } from '../../agents/review/pull-records.ts';
 import { plural } from '../../lib/plural.ts';
 import { sumBy } from '../../lib/sum.ts';
 import type { LocalGeneralReview, LocalReviewView, ReviewFinding, ReviewUsage } from '../../protocols/api/review.ts';
@@ -7,7 +8,6 @@ import { SEVERITIES } from '../../protocols/events/event-constants.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
 import { type AssumedContext, CONTEXT_FULL, ContextFullSchema } from '../../protocols/work/context-window.ts';
 import { formatCause, type IncompleteCause, type PartnerCause } from '../../protocols/work/incomplete.ts';
-import type { PullRecords } from '../../roles/general/review/pull-records.ts';
 import { getContextOverflow, isPolicyRefusal, isWorkspaceRefused } from '../../roles/ports/models/model-provider.ts';
 import type { ConfiguredProvider } from '../node/models/model-plan.ts';
 import type { GeneralOutcome } from './generals.ts';

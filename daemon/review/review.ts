@@ -1,4 +1,6 @@
 import { tmpdir } from 'node:os';
+import { withDefinitions } from '../../agents/context/prompts/definitions.ts';
+import { createDefaultParts } from '../../agents/handlers.ts';
 import { plural } from '../../lib/plural.ts';
 import { sumBy } from '../../lib/sum.ts';
 import { abortable } from '../../lib/timeout.ts';
@@ -7,8 +9,6 @@ import { formatJoined } from '../../protocols/display/specialist-text.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Manifest } from '../../protocols/manifest.ts';
 import type { AssumedContext } from '../../protocols/work/context-window.ts';
-import { createDefaultParts } from '../../roles/general/handlers.ts';
-import { withDefinitions } from '../../roles/general/prompts/definitions.ts';
 import { OwnSecrets } from '../../roles/text/secrets/own-secrets.ts';
 import { createRedactor, redactJson } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';

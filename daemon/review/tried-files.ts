@@ -1,8 +1,8 @@
+import { findSkipReason } from '../../agents/repository/diff/changed-files.ts';
+import { touchesPaths } from '../../agents/review/default-workflow/signals.ts';
 import type { Definitions, GeneralDefinition } from '../../protocols/definitions/definitions.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
-import { touchesPaths } from '../../roles/general/default-workflow/signals.ts';
-import { findSkipReason } from '../../roles/general/diff/changed-files.ts';
 import { isForPullRequests, matchesWhen } from '../../roles/orchestrator/routing/definitions/when.ts';
 import { getTrustLevel } from '../../roles/policy/trust.ts';
 import type { ChangedFile } from '../../roles/ports/forge/forge.ts';

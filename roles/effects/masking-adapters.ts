@@ -3,7 +3,7 @@ import { findMasks, type Redact, redactJson } from '../text/secrets/redact.ts';
 
 /**
  * Fields that hold identifiers or code. A secret in a new line of code is rejected where the code is written
- * (`roles/general/agents/developer/rework.ts`), and existing lines must not be changed here.
+ * (`agents/develop/developer/rework.ts`), and existing lines must not be changed here.
  */
 const UNMASKED_FIELDS: ReadonlySet<string> = new Set([
   'sha',

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 
 /** Everything that determines the contents of the bundle; packages are determined by the lockfile. */
 export const SOURCES = [
+  'agents',
   'daemon',
   'deploy',
   'lib',

@@ -58,7 +58,7 @@ function checkAmbient({ file, ambient }: SourceFile, room: Room): Breach[] {
 }
 
 function checkForgeWords({ file, imports, literals }: SourceFile, { forgeWords }: LayerRules): Breach[] {
-  if (!file.startsWith(forgeWords.under) || isUnder(file, forgeWords.except)) return [];
+  if (!isUnder(file, forgeWords.under) || isUnder(file, forgeWords.except)) return [];
   const specifiers = new Set(imports.map(({ specifier }) => specifier));
   return literals
     .filter(({ text }) => forgeWords.pattern.test(text) && !specifiers.has(text))

@@ -26,12 +26,21 @@ export interface LayerRules {
   /** Directories whose subdirectories must not import each other, directly or through others. */
   readonly acyclic: readonly string[];
   /** Literals that only the adapter and the table of a forge may contain. */
-  readonly forgeWords: { readonly pattern: RegExp; readonly under: string; readonly except: readonly string[] };
+  readonly forgeWords: {
+    readonly pattern: RegExp;
+    readonly under: readonly string[];
+    readonly except: readonly string[];
+  };
 }
 
 export const OWN = '.';
 
 const RULES_AND_PORTS = ['protocols/', 'roles/ports/', 'roles/policy/', 'roles/text/'];
+const MESH = [...RULES_AND_PORTS, 'roles/replica/', 'roles/aggregator/', 'roles/orchestrator/', 'roles/general/'];
+/** Each may import only those before it. */
+const AGENT_ORDER = ['context', 'repository', 'runtime', 'review', 'develop', 'proof', 'runs', 'investigate'].map(
+  (name) => `agents/${name}/`,
+);
 const ADAPTER = [OWN, 'protocols/', 'roles/ports/', 'daemon/config/', 'daemon/network/', 'package.json'];
 const FILTER = 'roles/text/secrets/redact.ts';
 /** Which files of a diff matter most, and which need no reading. */
@@ -39,7 +48,7 @@ const RANK = 'roles/text/diff/rank.ts';
 /** Where Markdown may be truncated so that its code stays code. */
 const CUT = 'roles/text/markdown/clip-markdown.ts';
 const COMPOSITION = {
-  imports: ['protocols/', 'roles/', 'daemon/'],
+  imports: ['protocols/', 'roles/', 'agents/', 'daemon/'],
   except: ['daemon/cli/', 'daemon/dev/', 'daemon/main.ts'],
   pure: false,
 };
@@ -72,14 +81,18 @@ export const LAYER_RULES: LayerRules = {
     { path: 'roles/text/', imports: [OWN, 'protocols/'], pure: true },
     { path: 'roles/policy/', imports: [OWN, 'protocols/', 'roles/text/'], pure: true },
     { path: 'roles/replica/', imports: [OWN, ...RULES_AND_PORTS], pure: true },
-    // Agents use the runtime of roles/general/, and never each other.
-    {
-      path: 'roles/general/agents/*/',
-      imports: [OWN, ...RULES_AND_PORTS, 'roles/replica/', 'roles/general/'],
-      except: ['roles/general/agents/'],
-      pure: true,
-    },
     { path: 'roles/*/', imports: [OWN, ...RULES_AND_PORTS, 'roles/replica/', 'roles/role.ts'], pure: true },
+    ...AGENT_ORDER.map((path, index) => ({
+      path,
+      imports: [...MESH, ...AGENT_ORDER.slice(0, index + 1)],
+      pure: true,
+    })),
+    // These join the capabilities. Any other directory needs a place in the order.
+    ...['agents/handlers.ts', 'agents/set-handlers.ts', 'agents/try/'].map((path) => ({
+      path,
+      imports: [...MESH, 'agents/'],
+      pure: true,
+    })),
     { path: 'daemon/config/', imports: [OWN, 'protocols/', 'package.json'], pure: false },
     { path: 'daemon/node/', ...COMPOSITION },
     { path: 'daemon/offline/', ...COMPOSITION, imports: [...COMPOSITION.imports, 'package.json'] },
@@ -91,8 +104,8 @@ export const LAYER_RULES: LayerRules = {
       imports: [
         ...ADAPTER,
         'daemon/config/definition-files.ts',
-        'roles/general/eval/try-templates.ts',
-        'roles/general/prompts/definitions.ts',
+        'agents/runtime/eval/try-templates.ts',
+        'agents/context/prompts/definitions.ts',
       ],
       pure: false,
     },
@@ -165,7 +178,7 @@ export const LAYER_RULES: LayerRules = {
     { path: 'daemon/cli/commands/generals/eval.ts', imports: [...COMMAND, 'daemon/offline/evaluate.ts'], pure: false },
     { path: 'daemon/cli/commands/backup-keys.ts', imports: [...COMMAND, 'daemon/backup/'], pure: false },
     // reviewdog posts their texts as comments.
-    { path: 'daemon/cli/views/reports/', imports: [...COMMAND, 'roles/general/markdown/outgoing.ts'], pure: false },
+    { path: 'daemon/cli/views/reports/', imports: [...COMMAND, 'agents/context/markdown/outgoing.ts'], pure: false },
     { path: 'daemon/cli/', imports: COMMAND, pure: false },
     { path: 'daemon/main.ts', imports: COMMAND, pure: false },
     { path: 'daemon/runtime.ts', imports: [...ADAPTER, 'daemon/clock.ts'], pure: false },
@@ -195,8 +208,8 @@ export const LAYER_RULES: LayerRules = {
     { path: 'daemon/orgs/', imports: [...ADAPTER, 'roles/policy/orgs/', FILTER], pure: false },
     { path: 'daemon/*/', imports: ADAPTER, pure: false },
     { path: 'daemon/', imports: ADAPTER.filter((path) => path !== OWN), pure: false },
-    { path: 'bench/', imports: [OWN, 'protocols/', 'roles/', 'daemon/', 'scripts/', 'test/'], pure: false },
-    { path: 'scripts/', imports: [OWN, 'protocols/', 'roles/', 'daemon/', 'package.json'], pure: false },
+    { path: 'bench/', imports: [OWN, 'protocols/', 'roles/', 'agents/', 'daemon/', 'scripts/', 'test/'], pure: false },
+    { path: 'scripts/', imports: [OWN, 'protocols/', 'roles/', 'agents/', 'daemon/', 'package.json'], pure: false },
   ],
   common: ['lib/'],
   pureBuiltins: ['node:buffer', 'node:crypto'],
@@ -225,7 +238,7 @@ export const LAYER_RULES: LayerRules = {
     jose: ['daemon/credentials/'],
     level: ['daemon/store/'],
     libp2p: ['daemon/mesh/'],
-    'lru-cache': ['daemon/', 'roles/general/diff/'],
+    'lru-cache': ['daemon/', 'agents/repository/diff/'],
     'markdown-it': ['roles/text/'],
     minisearch: ['daemon/retrieval/'],
     'node-diff3': ['daemon/cli/'],
@@ -246,16 +259,25 @@ export const LAYER_RULES: LayerRules = {
     ws: ['daemon/http/', 'daemon/kube/exec.ts'],
     yaml: ['protocols/settings/', 'daemon/cli/', 'daemon/config/joined.ts', 'daemon/orgs/', 'daemon/workspace/'],
     yargs: ['daemon/cli/'],
-    zod: ['protocols/', 'roles/', 'daemon/'],
+    zod: ['protocols/', 'roles/', 'agents/', 'daemon/'],
   },
   // Custom modules of generals, and the bundle.
   computed: ['daemon/templates/custom-module.ts', 'scripts/mindmesh.ts', 'scripts/bundle/loader.ts'],
   anyPackage: ['bench/', 'scripts/'],
-  acyclic: ['roles/general/', 'roles/replica/'],
+  acyclic: [
+    'roles/general/',
+    'roles/replica/',
+    'agents/',
+    'agents/context/',
+    'agents/repository/',
+    'agents/runtime/',
+    'agents/develop/',
+    'agents/runs/',
+  ],
   forgeWords: {
     // Event types, id prefixes, URLs and error codes. In a regular expression the dot is escaped.
     pattern: new RegExp([/\bcom\\*\.github|\bgithub(:|\\*\.com)/.source, ...GITHUB_CODES].join('|')),
-    under: 'roles/',
+    under: ['roles/', 'agents/'],
     except: ['roles/aggregator/github/', 'roles/policy/forges/'],
   },
 };

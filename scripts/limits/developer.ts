@@ -1,3 +1,37 @@
+import { TOKEN_SHARES } from '../../agents/develop/developer/ask.ts';
+import { MAX_TEMPLATE_CHARS } from '../../agents/develop/developer/conventions/brief.ts';
+import { HISTORY_LIMIT } from '../../agents/develop/developer/conventions/commit-conventions.ts';
+import { MAX_TEST_ATTEMPTS } from '../../agents/develop/developer/developer.ts';
+import { MAX_SUGGESTIONS } from '../../agents/develop/developer/fix/proposal.ts';
+import { MAX_FINDINGS as MAX_FIXED_FINDINGS } from '../../agents/develop/developer/fix/request.ts';
+import { MAX_TOTAL_CHARS as MAX_ISSUE_COMMENTS_CHARS } from '../../agents/develop/developer/issue-comments.ts';
+import { MAX_DIFF_BYTES } from '../../agents/develop/developer/prompts/pull-code.ts';
+import { MAX_SHOWN_BYTES } from '../../agents/develop/developer/prompts/shown-files.ts';
+import {
+  MAX_CONFLICTS,
+  MAX_CHARS as MAX_MERGED_CHARS,
+  MAX_FILES as MAX_MERGED_FILES,
+} from '../../agents/develop/developer/pull/base-merge.ts';
+import { MAX_REMARKS, MAX_REMARKS_CHARS, MAX_TALK_CHARS } from '../../agents/develop/developer/pull/conversation.ts';
+import { MAX_ENTRY_CHARS } from '../../agents/develop/developer/pull/description.ts';
+import { MAX_FILE_BYTES as MAX_MERGED_FILE_BYTES } from '../../agents/develop/developer/pull/merge-files.ts';
+import { MAX_FINDINGS as MAX_REPAIRED_FINDINGS } from '../../agents/develop/developer/pull/repair.ts';
+import { MAX_ROUNDS } from '../../agents/develop/developer/pull/rounds.ts';
+import { MAX_OUTPUT_CHARS as MAX_COMMAND_OUTPUT_CHARS } from '../../agents/develop/developer/tools/run-command.ts';
+import { MAX_CHANGED_FILES, MAX_DRAFT_CHARS } from '../../agents/develop/developer/tools/working-copy.ts';
+import { MAX_COMMENTS_CHARS } from '../../agents/develop/product-owner/ask.ts';
+import { MAX_QUESTIONS } from '../../agents/develop/product-owner/form.ts';
+import { MAX_PARTS, MAX_PLAN_BYTES } from '../../agents/develop/product-owner/split/proposal.ts';
+import {
+  MAX_ANNOTATIONS,
+  MAX_CHARS as MAX_CHECK_CHARS,
+  MAX_CHECKS,
+} from '../../agents/develop/shared/failed-checks.ts';
+import { MAX_SUITES } from '../../agents/repository/testing/suites.ts';
+import { MAX_OUTPUT_CHARS as MAX_TRANSCRIPT_CHARS } from '../../agents/runs/controller/end-run.ts';
+import { MAX_LOST_JOBS } from '../../agents/runs/controller/reconcile.ts';
+import { ANSWER_DEADLINE_SHARE } from '../../agents/runtime/loop/budget.ts';
+import { MIN_TOKENS_FOR_TOOLS } from '../../agents/runtime/loop/think.ts';
 import { BROWSER_TOKEN_TTL_MS, MAX_ISSUED, MAX_ISSUED_PER_USER } from '../../daemon/http/auth/browser-tokens.ts';
 import { SANDBOX_ATTEMPTS } from '../../daemon/workspace/git-workspace.ts';
 import { IDLE_POD_MS, POD_REUSE_MS } from '../../daemon/workspace/jobs/job-sandboxes.ts';
@@ -15,46 +49,8 @@ import { MAX_XML_CHARS } from '../../lib/xml.ts';
 import { TEXT_LIMITS } from '../../protocols/events/event-constants.ts';
 import { MAX_SETUP_COMMANDS } from '../../protocols/repositories/repository-settings.ts';
 import { MAX_SERVICES } from '../../protocols/repositories/test-environment.ts';
-import { TOKEN_SHARES } from '../../roles/general/agents/developer/ask.ts';
-import { MAX_TEMPLATE_CHARS } from '../../roles/general/agents/developer/conventions/brief.ts';
-import { HISTORY_LIMIT } from '../../roles/general/agents/developer/conventions/commit-conventions.ts';
-import { MAX_TEST_ATTEMPTS } from '../../roles/general/agents/developer/developer.ts';
-import { MAX_SUGGESTIONS } from '../../roles/general/agents/developer/fix/proposal.ts';
-import { MAX_FINDINGS as MAX_FIXED_FINDINGS } from '../../roles/general/agents/developer/fix/request.ts';
-import { MAX_TOTAL_CHARS as MAX_ISSUE_COMMENTS_CHARS } from '../../roles/general/agents/developer/issue-comments.ts';
-import { MAX_DIFF_BYTES } from '../../roles/general/agents/developer/prompts/pull-code.ts';
-import { MAX_SHOWN_BYTES } from '../../roles/general/agents/developer/prompts/shown-files.ts';
-import {
-  MAX_CONFLICTS,
-  MAX_CHARS as MAX_MERGED_CHARS,
-  MAX_FILES as MAX_MERGED_FILES,
-} from '../../roles/general/agents/developer/pull/base-merge.ts';
-import {
-  MAX_REMARKS,
-  MAX_REMARKS_CHARS,
-  MAX_TALK_CHARS,
-} from '../../roles/general/agents/developer/pull/conversation.ts';
-import { MAX_ENTRY_CHARS } from '../../roles/general/agents/developer/pull/description.ts';
-import { MAX_FILE_BYTES as MAX_MERGED_FILE_BYTES } from '../../roles/general/agents/developer/pull/merge-files.ts';
-import { MAX_FINDINGS as MAX_REPAIRED_FINDINGS } from '../../roles/general/agents/developer/pull/repair.ts';
-import { MAX_ROUNDS } from '../../roles/general/agents/developer/pull/rounds.ts';
-import { MAX_SUITES } from '../../roles/general/agents/developer/testing/suites.ts';
-import { MAX_OUTPUT_CHARS as MAX_COMMAND_OUTPUT_CHARS } from '../../roles/general/agents/developer/tools/run-command.ts';
-import { MAX_CHANGED_FILES, MAX_DRAFT_CHARS } from '../../roles/general/agents/developer/tools/working-copy.ts';
-import { MAX_COMMENTS_CHARS } from '../../roles/general/agents/product-owner/ask.ts';
-import { MAX_QUESTIONS } from '../../roles/general/agents/product-owner/form.ts';
-import { MAX_PARTS, MAX_PLAN_BYTES } from '../../roles/general/agents/product-owner/split/proposal.ts';
-import {
-  MAX_ANNOTATIONS,
-  MAX_CHARS as MAX_CHECK_CHARS,
-  MAX_CHECKS,
-} from '../../roles/general/development/failed-checks.ts';
-import { ANSWER_DEADLINE_SHARE } from '../../roles/general/loop/budget.ts';
-import { MIN_TOKENS_FOR_TOOLS } from '../../roles/general/loop/think.ts';
 import { APPROVER_WAIT_MS, OTHERS_WAIT_MS } from '../../roles/orchestrator/awaited-permissions.ts';
 import { MAX_REPAIRS } from '../../roles/policy/repair.ts';
-import { MAX_OUTPUT_CHARS as MAX_TRANSCRIPT_CHARS } from '../../roles/runs/end-run.ts';
-import { MAX_LOST_JOBS } from '../../roles/runs/reconcile.ts';
 import { count, duration, type LimitTopic, size } from './limit.ts';
 
 const CHARS = 'characters';

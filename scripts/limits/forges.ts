@@ -1,3 +1,4 @@
+import { LARGE_CHANGE } from '../../agents/runtime/loop/model-class.ts';
 import { MAX_REPOSITORIES } from '../../daemon/cli/commands/init/repository-address.ts';
 import { MAX_POLLED_REPOSITORIES } from '../../daemon/config/sections/poll.ts';
 import { POLL_LIMITS } from '../../daemon/forge/polled-thread.ts';
@@ -13,7 +14,6 @@ import { DEFAULT_BOUNDS } from '../../daemon/workspace/diffs/git-clones.ts';
 import { DEFAULT_DIFF_BOUNDS } from '../../daemon/workspace/diffs/git-diffs.ts';
 import { MIN_DELIVERY_AGE_MS } from '../../roles/aggregator/github/sweep.ts';
 import { ACTIVE_MS, MAX_ACTIVE_PULLS } from '../../roles/aggregator/poll/repository-poll.ts';
-import { LARGE_CHANGE } from '../../roles/general/loop/model-class.ts';
 import { MIN_AGENT_ANSWER_TOKENS } from '../../roles/models/answer-limit.ts';
 import { DEFAULT_CONTEXT_TOKENS } from '../../roles/models/context-windows.ts';
 import { MAX_RATE_WAIT_MS } from '../../roles/models/paid-calls.ts';

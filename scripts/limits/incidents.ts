@@ -1,4 +1,4 @@
-import { MAX_INCIDENT_CHARS } from '../../roles/general/agents/investigator/incident-summary.ts';
+import { MAX_INCIDENT_CHARS } from '../../agents/investigate/incident-summary.ts';
 import { MAX_CRITICAL_BROADCASTS } from '../../roles/notices/due/incident-turns.ts';
 import { ALERT_MEMORY_MS, MAX_REMEMBERED_ALERTS } from '../../roles/orchestrator/incidents.ts';
 import {

@@ -1,3 +1,56 @@
+import { MAX_MOVED_FILES } from '../../agents/context/task/moved-files.ts';
+import { MAX_CHECKED_TESTS } from '../../agents/proof/check.ts';
+import { MAX_SUITE_FILES, NEARBY_FILES } from '../../agents/proof/judge.ts';
+import { MAX_ATTEMPTS, MAX_OUTPUT_CHARS, PROOF_BUDGET } from '../../agents/proof/prove.ts';
+import { MAX_SUITE_MS } from '../../agents/proof/regression.ts';
+import { NEAR_LINES } from '../../agents/proof/versions.ts';
+import { MAX_BRIEFING_CHARS } from '../../agents/repository/briefing/briefing.ts';
+import { MAX_AGENT_CHARS, MAX_GUIDE_CHARS } from '../../agents/repository/briefing/guidelines.ts';
+import { MAX_LANGUAGES } from '../../agents/repository/briefing/language-hints.ts';
+import { MAX_LESSONS } from '../../agents/repository/briefing/lessons.ts';
+import { MAX_ISSUE_CHARS, MAX_ISSUES } from '../../agents/repository/briefing/linked-issues.ts';
+import { MAX_REQUESTS_CHARS } from '../../agents/repository/briefing/requests/text.ts';
+import { MAX_FILES as MAX_GUIDELINE_FILES } from '../../agents/repository/briefing/rule-files.ts';
+import { MAX_CHARS as MAX_CALLEE_CHARS, MAX_LINES as MAX_CALLEE_LINES } from '../../agents/repository/code/callees.ts';
+import { MAX_LIST_CHARS, MAX_LISTED_NAMES, MAX_USES } from '../../agents/repository/code/callers.ts';
+import { MAX_READ_FILES, MAX_TOTAL } from '../../agents/repository/code/select-uses.ts';
+import { MINIMAL, NARROW, WIDE } from '../../agents/repository/code/widen.ts';
+import { MAX_RECOMMENDATIONS } from '../../agents/review/advice.ts';
+import { MAX_FINDINGS, MAX_PROMPT_TOKENS, MIN_CHECK_TIMEOUT_MS } from '../../agents/review/check/check-findings.ts';
+import { MAX_CITED_LINES } from '../../agents/review/check/cited-code.ts';
+import { EVIDENCE_SIZES, MAX_CITATIONS } from '../../agents/review/check/evidence.ts';
+import { MAX_SHOWN_PLACES } from '../../agents/review/check/shown-code.ts';
+import { MAX_PASSAGES_PER_FINDING, MAX_SUPPORT_FILES } from '../../agents/review/check/supporting-code.ts';
+import { MAX_BATCHES, MAX_REVIEW_BYTES } from '../../agents/review/default-workflow/batches.ts';
+import { BRIEFING_SHARE, MAX_PAGE_TOKENS } from '../../agents/review/default-workflow/change-text.ts';
+import { MAX_LISTED_DISMISSALS } from '../../agents/review/dismissals/summary-text.ts';
+import { MAX_SHOWN_FINDINGS } from '../../agents/review/handlers/conversation/findings.ts';
+import { MAX_ANSWERS } from '../../agents/review/handlers/conversation/limits.ts';
+import {
+  MAX_COMMENT_CHARS,
+  MAX_EARLIER_COMMENTS,
+  MAX_QUESTION_CHARS,
+} from '../../agents/review/handlers/conversation/open.ts';
+import { MAX_CONTEXT_BYTES } from '../../agents/review/handlers/conversation/prompt.ts';
+import { MAX_REPLY_CHARS } from '../../agents/review/handlers/conversation/reply-text.ts';
+import { BUDGET as ANSWER_BUDGET } from '../../agents/review/handlers/conversation/think.ts';
+import { MAX_LINE_COMMENTS } from '../../agents/review/plan.ts';
+import {
+  FOLLOW_UP_MS,
+  RECONCILE_INTERVAL_MS,
+  ROUND_BUDGET,
+  START_DELAY_MS,
+} from '../../agents/review/reconcile/reconciler.ts';
+import { GRACE_MS } from '../../agents/review/reconcile/repository-reconciler.ts';
+import { RETRY_DELAYS_MS } from '../../agents/review/retry.ts';
+import { MAX_RANGE_LINES } from '../../agents/review/suggestion.ts';
+import {
+  MAX_ADVICE_CHARS,
+  MAX_LISTED_REMARKS,
+  MAX_SENTENCE_CHARS,
+  MAX_BYTES as MAX_SUMMARY_BYTES,
+  MAX_UNFOLDED,
+} from '../../agents/review/summary.ts';
 import { POLL_LIMITS } from '../../daemon/forge/polled-thread.ts';
 import { MAX_BODY_CHARS, MAX_MESSAGES } from '../../daemon/review/checkout/checkout-target.ts';
 import { MAX_UNTRACKED_BYTES } from '../../daemon/review/checkout/skipped-paths.ts';
@@ -9,63 +62,6 @@ import { MAX_INSTRUCTION_CHARS } from '../../protocols/repositories/repository-s
 import { DEFAULT_YAML_BOUNDS } from '../../protocols/settings/yaml-bounds.ts';
 import { OVERRIDE_WAIT_MS } from '../../protocols/work/override.ts';
 import { MAX_WHOLE_SUITE_CRATES, MAX_WHOLE_SUITE_GO_FILES } from '../../protocols/work/proof.ts';
-import {
-  FOLLOW_UP_MS,
-  RECONCILE_INTERVAL_MS,
-  ROUND_BUDGET,
-  START_DELAY_MS,
-} from '../../roles/aggregator/reconcile/reconciler.ts';
-import { GRACE_MS } from '../../roles/aggregator/reconcile/repository-reconciler.ts';
-import { MAX_CHECKED_TESTS } from '../../roles/general/agents/developer/proof/check.ts';
-import { MAX_SUITE_FILES, NEARBY_FILES } from '../../roles/general/agents/developer/proof/judge.ts';
-import { MAX_ATTEMPTS, MAX_OUTPUT_CHARS, PROOF_BUDGET } from '../../roles/general/agents/developer/proof/prove.ts';
-import { MAX_SUITE_MS } from '../../roles/general/agents/developer/proof/regression.ts';
-import { NEAR_LINES } from '../../roles/general/agents/developer/proof/versions.ts';
-import { MAX_SHOWN_FINDINGS } from '../../roles/general/agents/reviewer/conversation/findings.ts';
-import { MAX_ANSWERS } from '../../roles/general/agents/reviewer/conversation/limits.ts';
-import {
-  MAX_COMMENT_CHARS,
-  MAX_EARLIER_COMMENTS,
-  MAX_QUESTION_CHARS,
-} from '../../roles/general/agents/reviewer/conversation/open.ts';
-import { MAX_CONTEXT_BYTES } from '../../roles/general/agents/reviewer/conversation/prompt.ts';
-import { MAX_REPLY_CHARS } from '../../roles/general/agents/reviewer/conversation/reply-text.ts';
-import { BUDGET as ANSWER_BUDGET } from '../../roles/general/agents/reviewer/conversation/think.ts';
-import { MAX_BRIEFING_CHARS } from '../../roles/general/briefing/briefing.ts';
-import { MAX_AGENT_CHARS, MAX_GUIDE_CHARS } from '../../roles/general/briefing/guidelines.ts';
-import { MAX_LANGUAGES } from '../../roles/general/briefing/language-hints.ts';
-import { MAX_LESSONS } from '../../roles/general/briefing/lessons.ts';
-import { MAX_ISSUE_CHARS, MAX_ISSUES } from '../../roles/general/briefing/linked-issues.ts';
-import { MAX_REQUESTS_CHARS } from '../../roles/general/briefing/requests/text.ts';
-import { MAX_FILES as MAX_GUIDELINE_FILES } from '../../roles/general/briefing/rule-files.ts';
-import { MAX_CHARS as MAX_CALLEE_CHARS, MAX_LINES as MAX_CALLEE_LINES } from '../../roles/general/code/callees.ts';
-import { MAX_LIST_CHARS, MAX_LISTED_NAMES, MAX_USES } from '../../roles/general/code/callers.ts';
-import { MAX_READ_FILES, MAX_TOTAL } from '../../roles/general/code/select-uses.ts';
-import { MINIMAL, NARROW, WIDE } from '../../roles/general/code/widen.ts';
-import { MAX_MOVED_FILES } from '../../roles/general/context/moved-files.ts';
-import { MAX_BATCHES, MAX_REVIEW_BYTES } from '../../roles/general/default-workflow/batches.ts';
-import { BRIEFING_SHARE, MAX_PAGE_TOKENS } from '../../roles/general/default-workflow/change-text.ts';
-import { MAX_RECOMMENDATIONS } from '../../roles/general/review/advice.ts';
-import {
-  MAX_FINDINGS,
-  MAX_PROMPT_TOKENS,
-  MIN_CHECK_TIMEOUT_MS,
-} from '../../roles/general/review/check/check-findings.ts';
-import { MAX_CITED_LINES } from '../../roles/general/review/check/cited-code.ts';
-import { EVIDENCE_SIZES, MAX_CITATIONS } from '../../roles/general/review/check/evidence.ts';
-import { MAX_SHOWN_PLACES } from '../../roles/general/review/check/shown-code.ts';
-import { MAX_PASSAGES_PER_FINDING, MAX_SUPPORT_FILES } from '../../roles/general/review/check/supporting-code.ts';
-import { MAX_LISTED_DISMISSALS } from '../../roles/general/review/dismissals/summary-text.ts';
-import { MAX_LINE_COMMENTS } from '../../roles/general/review/plan.ts';
-import { RETRY_DELAYS_MS } from '../../roles/general/review/retry.ts';
-import { MAX_RANGE_LINES } from '../../roles/general/review/suggestion.ts';
-import {
-  MAX_ADVICE_CHARS,
-  MAX_LISTED_REMARKS,
-  MAX_SENTENCE_CHARS,
-  MAX_BYTES as MAX_SUMMARY_BYTES,
-  MAX_UNFOLDED,
-} from '../../roles/general/review/summary.ts';
 import { MAX_COMMANDS } from '../../roles/policy/commands.ts';
 import { ANSWER_LIMITS } from '../../roles/policy/fit-answer.ts';
 import { MAX_AUTOMATIC_PROOFS, MAX_PROOFS } from '../../roles/policy/proof.ts';

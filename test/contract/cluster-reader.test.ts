@@ -6,11 +6,11 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { parseAllDocuments } from 'yaml';
+import { SUMMARIES } from '../../agents/runtime/tools/node/kube/summaries.ts';
 import { KubeClient, MAX_THROTTLED_RETRIES } from '../../daemon/kube/client.ts';
 import { KubeClusterReader } from '../../daemon/kube/cluster-reader.ts';
 import { KubeConfig } from '../../daemon/kube/package.js';
 import { checkCluster } from '../../daemon/node/node-tools.ts';
-import { SUMMARIES } from '../../roles/general/tools/node/kube/summaries.ts';
 import { COMMON_KINDS, formatKind } from '../../roles/ports/node-tools.ts';
 import { callTool } from '../support/node-tools/call-tool.ts';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { findQueuedCommit } from '../../agents/review/merge-check/merge-queue.ts';
 import type { GitHub } from '../../daemon/github/client.ts';
 import { createGitHubFeed } from '../../daemon/github/poll/feed.ts';
 import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
-import { findQueuedCommit } from '../../roles/general/review/merge-check/merge-queue.ts';
 import { getTrustLevel } from '../../roles/policy/trust.ts';
 import { getNewCommentOrReview, isAddedByNonApprover } from '../../roles/replica/queries/permissions.ts';
 import { SECRET } from '../support/deliveries.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { loadMcpSpecs } from '../../agents/runtime/tools/node/mcp-specs.ts';
 import { NO_TOOLS } from '../../daemon/config/node-tools.ts';
 import { Secret } from '../../daemon/config/secret.ts';
 import { LazyMcpConnection, type McpServerOptions } from '../../daemon/mcp/client/connection.ts';
 import { composeNodeTools } from '../../daemon/node/node-tools.ts';
-import { loadMcpSpecs } from '../../roles/general/tools/node/mcp-specs.ts';
 import { runDoctorChecks } from '../../roles/operator/doctor.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';

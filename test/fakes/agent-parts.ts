@@ -1,6 +1,6 @@
+import { createDefaultParts, type HandlerParts } from '../../agents/handlers.ts';
+import { createSetHandlers } from '../../agents/set-handlers.ts';
 import type { GeneralParts } from '../../roles/general/general.ts';
-import { createDefaultParts, type HandlerParts } from '../../roles/general/handlers.ts';
-import { createSetHandlers } from '../../roles/general/set-handlers.ts';
 import type { AgentHandler } from '../../roles/general/workflow/runner.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { cardOf } from './cards.ts';

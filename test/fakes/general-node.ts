@@ -1,13 +1,13 @@
+import type { Manifests } from '../../agents/context/prompts/manifests.ts';
+import type { AgentParts } from '../../agents/context/task/agent-parts.ts';
+import type { HandlerParts } from '../../agents/handlers.ts';
 import { buildSlotId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import { decodeRecord, type MeshRecord } from '../../protocols/records/record.ts';
 import type { Note, Offer } from '../../protocols/work/dispatch.ts';
 import { assembleEffects } from '../../roles/effects/assemble.ts';
-import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
 import { type BorrowedGenerals, General } from '../../roles/general/general.ts';
-import type { HandlerParts } from '../../roles/general/handlers.ts';
 import { AppliedGenerals, type AppliedGeneralsParts } from '../../roles/general/offers/applied-generals.ts';
-import type { Manifests } from '../../roles/general/prompts/manifests.ts';
 import type { AgentHandler } from '../../roles/general/workflow/runner.ts';
 import type { WriterRights } from '../../roles/policy/record-rights.ts';
 import type { EffectAdapters } from '../../roles/ports/effects.ts';

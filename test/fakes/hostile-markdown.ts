@@ -5,7 +5,7 @@ import {
   renderIndented,
   renderInline,
   truncateMarkdown,
-} from '../../roles/general/markdown/outgoing.ts';
+} from '../../agents/context/markdown/outgoing.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 
 /** Each is harmful in prose. `evil` is in every address that must not become a link or an image. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { AgentParts } from '../../roles/general/context/agent-parts.ts';
-import { createAgentHandler } from '../../roles/general/handlers.ts';
+import type { AgentParts } from '../../agents/context/task/agent-parts.ts';
+import { createAgentHandler } from '../../agents/handlers.ts';
 import type { Analysis } from '../../roles/general/workflow/analysis.ts';
 import { WorkflowRunner } from '../../roles/general/workflow/runner.ts';
 import { isWait } from '../../roles/general/workflow/waits.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
+import { createStepContext } from '../../agents/context/task/step-context.ts';
+import type { ProofAnswer } from '../../agents/proof/form.ts';
+import { advanceProof } from '../../agents/proof/prove.ts';
+import { type Claim, createProofState, ProofStateSchema } from '../../agents/proof/state.ts';
 import { Grammars } from '../../daemon/retrieval/grammars.ts';
 import { GrammarSyntax } from '../../daemon/retrieval/syntax.ts';
 import { loadTemplates } from '../../daemon/templates/templates.ts';
-import type { ProofAnswer } from '../../roles/general/agents/developer/proof/form.ts';
-import { advanceProof } from '../../roles/general/agents/developer/proof/prove.ts';
-import { type Claim, createProofState, ProofStateSchema } from '../../roles/general/agents/developer/proof/state.ts';
-import { createStepContext } from '../../roles/general/context/step-context.ts';
 import type { Workspace } from '../../roles/ports/code/workspace.ts';
 import type { ChangedFile } from '../../roles/ports/forge/forge.ts';
 import { defaultParts } from './agent-parts.ts';

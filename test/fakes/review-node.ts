@@ -1,8 +1,8 @@
+import { ReviewPublisher, type ReviewPublisherParts } from '../../agents/review/publisher.ts';
 import { RemarkNoteBodySchema } from '../../protocols/effects/effect-bodies.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Finding } from '../../protocols/work/result.ts';
 import { assembleEffects } from '../../roles/effects/assemble.ts';
-import { ReviewPublisher, type ReviewPublisherParts } from '../../roles/general/review/publisher.ts';
 import type { CreationOutcome, EffectAdapters, EffectKind } from '../../roles/ports/effects.ts';
 import type { ForgePullRequest } from '../../roles/ports/forge/forge.ts';
 import type { ReviewThread, ReviewThreads } from '../../roles/ports/forge/review-threads.ts';

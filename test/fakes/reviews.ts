@@ -1,8 +1,8 @@
+import type { RemarkAtForge } from '../../agents/review/plan.ts';
+import type { Review } from '../../agents/review/remarks.ts';
 import { buildSlotId } from '../../protocols/ids.ts';
 import type { Proof } from '../../protocols/work/proof.ts';
 import type { Answer, Finding, Result, ReviewNote } from '../../protocols/work/result.ts';
-import type { RemarkAtForge } from '../../roles/general/review/plan.ts';
-import type { Review } from '../../roles/general/review/remarks.ts';
 import { eventId } from './records.ts';
 
 /** Commits of a pull request, oldest first. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { CHANGE_FORM, PLAN_FORM } from '../../agents/develop/developer/form.ts';
 import { MeshError } from '../../protocols/errors.ts';
-import { CHANGE_FORM, PLAN_FORM } from '../../roles/general/agents/developer/form.ts';
 import type { TurnRequest } from '../../roles/ports/models/model.ts';
 import { OWNER, recordsOn } from '../fakes/general-node.ts';
 import { MemoryDisk } from '../fakes/memory-disk.ts';

@@ -1,11 +1,11 @@
 // Maven and Maven Central.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { loadRepositoryFacts } from '../../roles/general/agents/developer/context.ts';
-import { narrowSuite } from '../../roles/general/agents/developer/proof/commands.ts';
-import { isReportedFailed } from '../../roles/general/agents/developer/proof/runs.ts';
-import { evaluateTestRun } from '../../roles/general/agents/developer/testing/report.ts';
-import { detectTestSuites } from '../../roles/general/agents/developer/testing/suites.ts';
+import { loadRepositoryFacts } from '../../agents/develop/developer/context.ts';
+import { narrowSuite } from '../../agents/proof/commands.ts';
+import { isReportedFailed } from '../../agents/proof/runs.ts';
+import { evaluateTestRun } from '../../agents/repository/testing/report.ts';
+import { detectTestSuites } from '../../agents/repository/testing/suites.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { never, withBuilds } from './build-world.ts';
 import { needTool } from './need.ts';

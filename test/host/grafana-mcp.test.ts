@@ -21,7 +21,7 @@ import { alertEvent } from '../support/alerting/alert-event.ts';
 import { drawn } from '../support/made-up-secrets.ts';
 import { scriptedHttp } from '../support/scripted-http.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { bootInvestigator, offerAlert } from '../unit/roles/general/agents/investigator/alert-node.ts';
+import { bootInvestigator, offerAlert } from '../unit/agents/investigate/alert-node.ts';
 
 const PAGE = 'docs/cluster-tools.md';
 const MANUAL = readFileSync(join(import.meta.dirname, '../..', PAGE), 'utf8');

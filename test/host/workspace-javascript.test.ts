@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { narrowSuite, selectSuite } from '../../roles/general/agents/developer/proof/commands.ts';
-import { isReportedFailed } from '../../roles/general/agents/developer/proof/runs.ts';
-import { evaluateTestRun } from '../../roles/general/agents/developer/testing/report.ts';
-import { detectTestSuites } from '../../roles/general/agents/developer/testing/suites.ts';
+import { narrowSuite, selectSuite } from '../../agents/proof/commands.ts';
+import { isReportedFailed } from '../../agents/proof/runs.ts';
+import { evaluateTestRun } from '../../agents/repository/testing/report.ts';
+import { detectTestSuites } from '../../agents/repository/testing/suites.ts';
 import type { Workspace } from '../../roles/ports/code/workspace.ts';
 import { never, withBuilds } from './build-world.ts';
 

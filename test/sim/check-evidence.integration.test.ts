@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { RECONCILE_INTERVAL_MS } from '../../agents/review/reconcile/reconciler.ts';
 import { HOUR_MS, MINUTE_MS } from '../../protocols/time.ts';
-import { RECONCILE_INTERVAL_MS } from '../../roles/aggregator/reconcile/reconciler.ts';
 import { formatOverrideCommand } from '../../roles/replica/queries/overrides.ts';
 import { filler, flaw } from '../fakes/flaw-finder.ts';
 import { BOT } from './month/payloads.ts';

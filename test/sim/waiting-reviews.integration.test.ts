@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { loadRemarkStates } from '../../agents/review/outcomes/remark-states.ts';
 import { repositoriesRendering } from '../../daemon/cli/commands/node/repositories-view.ts';
 import { eventOrSubjectRendering } from '../../daemon/cli/commands/work/explain/subject-view.ts';
 import { PLAIN } from '../../daemon/cli/output/paint.ts';
 import { HOUR_MS, MINUTE_MS } from '../../protocols/time.ts';
 import { MAX_REVIEW_RETRIES } from '../../protocols/work/incomplete.ts';
 import { REVIEW_CHECK } from '../../protocols/work/review-state.ts';
-import { loadRemarkStates } from '../../roles/general/review/outcomes/remark-states.ts';
 import { Queries } from '../../roles/operator/queries.ts';
 import { loadRepositoriesView } from '../../roles/operator/repositories-view.ts';
 import { createResultsApi } from '../../roles/operator/results/results.ts';

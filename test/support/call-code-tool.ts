@@ -1,5 +1,5 @@
-import type { ToolContext } from '../../roles/general/context/tool-context.ts';
-import { type BuiltInToolName, TOOLS } from '../../roles/general/tools/tools.ts';
+import type { ToolContext } from '../../agents/context/task/tool-context.ts';
+import { type BuiltInToolName, TOOLS } from '../../agents/runtime/tools/tools.ts';
 
 export async function call(tool: BuiltInToolName, given: object, toolContext: ToolContext): Promise<string> {
   const checked = TOOLS[tool].check(JSON.stringify(given));

@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import type { ToolContext } from '../../agents/context/task/tool-context.ts';
 import { CommitReader } from '../../daemon/workspace/reader/commit-reader.ts';
 import { LocalDirectory } from '../../daemon/workspace/reader/local-directory.ts';
-import type { ToolContext } from '../../roles/general/context/tool-context.ts';
 import type { ChangedFile } from '../../roles/ports/forge/forge.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 

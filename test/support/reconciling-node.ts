@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { RECONCILE_INTERVAL_MS, Reconciler } from '../../agents/review/reconcile/reconciler.ts';
 import { DAY_MS } from '../../protocols/time.ts';
-import { RECONCILE_INTERVAL_MS, Reconciler } from '../../roles/aggregator/reconcile/reconciler.ts';
 import type { Feed } from '../../roles/ports/forge/feed.ts';
 import { cardOf } from '../fakes/cards.ts';
 import { MemoryJournal } from '../fakes/journal.ts';

@@ -3,8 +3,8 @@ import { existsSync, lstatSync, mkdirSync, mkdtempSync, readFileSync, readlinkSy
 import { dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
+import type { RenderedRun } from '../../agents/runs/controller/render.ts';
 import { JOB_PATHS } from '../../roles/ports/runs/jobs.ts';
-import type { RenderedRun } from '../../roles/runs/render.ts';
 import { needTool } from '../host/need.ts';
 
 export interface JobSurroundings {

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
+import { loadRemarkStates } from '../../agents/review/outcomes/remark-states.ts';
 import { runCli } from '../../daemon/cli/cli.ts';
 import { mcpRoutes } from '../../daemon/http/routes/mcp.ts';
 import { type OperatorApi, operatorRoutes } from '../../daemon/http/routes/operator.ts';
 import { composeMcp } from '../../daemon/node/api/mcp.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import { NORMALIZERS } from '../../roles/aggregator/normalize.ts';
-import { loadRemarkStates } from '../../roles/general/review/outcomes/remark-states.ts';
 import { listAuditLines, listEffectLines } from '../../roles/operator/audit/audit.ts';
 import { readAuditFeed } from '../../roles/operator/audit/feed.ts';
 import { recordOperatorAction } from '../../roles/operator/people/operator-actions.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { loadRemarkStates } from '../../roles/general/review/outcomes/remark-states.ts';
+import { loadRemarkStates } from '../../agents/review/outcomes/remark-states.ts';
 import { Summaries } from '../../roles/operator/results/summaries.ts';
 import { type EventSummary, isCounted, omitTexts } from '../../roles/operator/results/summary.ts';
 import { computeSummary } from '../../roles/operator/results/summary-writer.ts';

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
+import type { ToolContext } from '../../agents/context/task/tool-context.ts';
+import { viewWorkingCopy } from '../../agents/develop/developer/tools/work-context.ts';
+import { WorkingCopy } from '../../agents/develop/developer/tools/working-copy.ts';
 import { Grammars } from '../../daemon/retrieval/grammars.ts';
 import { GrammarSyntax } from '../../daemon/retrieval/syntax.ts';
 import { BubblewrapSandbox } from '../../daemon/workspace/bubblewrap/bubblewrap-sandbox.ts';
 import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
-import { viewWorkingCopy } from '../../roles/general/agents/developer/tools/work-context.ts';
-import { WorkingCopy } from '../../roles/general/agents/developer/tools/working-copy.ts';
-import type { ToolContext } from '../../roles/general/context/tool-context.ts';
 import type { Checkout } from './checkout.ts';
 import { startGitServer } from './git-server.ts';
 

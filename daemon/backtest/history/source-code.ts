@@ -1,4 +1,4 @@
-import { isTestPath } from '../../../roles/general/code/changed-names.ts';
+import { isTestPath } from '../../../agents/repository/code/changed-names.ts';
 import { classifyGenerated } from '../../../roles/text/diff/rank.ts';
 
 const NOT_SOURCE = [

@@ -81,7 +81,7 @@ export function composePermissions(approvers: ApproverOptions, core: Core): Life
   const parts = { forge: client.forge, journal, tables: store.tables, roster, runtime };
   // Loaded on demand: a node without generals needs the code of reviews for nothing else.
   const readOverrideFacts: PermissionsParts['readOverrideFacts'] = async (event, signal) => {
-    const { createOverrideReader } = await import('../../../roles/general/review/overrides/read-facts.ts');
+    const { createOverrideReader } = await import('../../../agents/review/overrides/read-facts.ts');
     return createOverrideReader({ ...parts, redact, threads: await client.loadThreads() })(event, signal);
   };
   const isVouching: PermissionsParts['mayVouch'] = (node) =>

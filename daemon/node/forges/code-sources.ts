@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { CodeServer } from '../../../roles/general/agents/investigator/code/server.ts';
-import { CodeSources } from '../../../roles/general/agents/investigator/code/sources.ts';
+import { CodeServer } from '../../../agents/investigate/code/server.ts';
+import { CodeSources } from '../../../agents/investigate/code/sources.ts';
 import type { GitReader } from '../../../roles/ports/code/git-reader.ts';
 import type { Config } from '../../config/config.ts';
 import { GitOwnCommits } from '../../workspace/diffs/git-own-commits.ts';

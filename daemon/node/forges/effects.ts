@@ -1,9 +1,9 @@
+import { SettingsChecks } from '../../../agents/context/settings/settings-checks.ts';
+import { DevelopmentFailureNotifier } from '../../../agents/develop/developer/failure-notifier.ts';
+import { MergeChecks } from '../../../agents/review/merge-check/merge-checks.ts';
+import { ReviewPublisher, type ReviewPublisherParts } from '../../../agents/review/publisher.ts';
 import { type AssembledEffects, assembleEffects } from '../../../roles/effects/assemble.ts';
 import { withMasking } from '../../../roles/effects/masking-adapters.ts';
-import { DevelopmentFailureNotifier } from '../../../roles/general/agents/developer/failure-notifier.ts';
-import { MergeChecks } from '../../../roles/general/review/merge-check/merge-checks.ts';
-import { ReviewPublisher, type ReviewPublisherParts } from '../../../roles/general/review/publisher.ts';
-import { SettingsChecks } from '../../../roles/general/settings/settings-checks.ts';
 import { CommandReplies } from '../../../roles/people/command-replies.ts';
 import type { ApproverOptions } from '../../../roles/policy/approvers.ts';
 import type { Config } from '../../config/config.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import type { HandlerParts } from '../../../roles/general/handlers.ts';
-import { IndexedCodeSearch } from '../../../roles/general/tools/code-search.ts';
+import type { HandlerParts } from '../../../agents/handlers.ts';
+import { IndexedCodeSearch } from '../../../agents/runtime/tools/code-search.ts';
 import type { Platforms } from '../../../roles/ports/forge/platform.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';

@@ -1,4 +1,4 @@
-import { loadShareableChange } from '../../../roles/general/diff/shareable-change.ts';
+import { loadShareableChange } from '../../../agents/repository/diff/shareable-change.ts';
 import type { PartnerState } from '../../../roles/ports/orgs/border.ts';
 import type { Config } from '../../config/config.ts';
 import { createBorder } from '../../mesh/border/border.ts';

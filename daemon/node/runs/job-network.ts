@@ -1,5 +1,5 @@
+import type { PreparedJob } from '../../../agents/runs/controller/start-job.ts';
 import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import type { PreparedJob } from '../../../roles/runs/start-job.ts';
 import { getCaBundle } from '../../network/authorities.ts';
 import { buildProxyVariables } from '../../network/child-variables.ts';
 import { isLoopback, LOCAL_NETWORK, LOOPBACK } from '../../network/proxy-router.ts';

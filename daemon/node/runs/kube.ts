@@ -1,3 +1,5 @@
+import { RunResourceSync } from '../../../agents/runs/controller/resource-sync.ts';
+import type { RunLeadership } from '../../../agents/runs/controller/run-leadership.ts';
 import { EventIdSchema } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { timestamp } from '../../../protocols/time.ts';
@@ -6,8 +8,6 @@ import { createRunEvent } from '../../../roles/operator/runs/run-event.ts';
 import type { JobSpec, Jobs } from '../../../roles/ports/runs/jobs.ts';
 import type { Leadership } from '../../../roles/ports/runs/leadership.ts';
 import type { RunResources } from '../../../roles/ports/runs/run-resources.ts';
-import { RunResourceSync } from '../../../roles/runs/resource-sync.ts';
-import type { RunLeadership } from '../../../roles/runs/run-leadership.ts';
 import type { Config } from '../../config/config.ts';
 import type { KubeEditors } from '../../kube/editors.ts';
 import { isPod } from '../../kube/is-pod.ts';

@@ -1,8 +1,8 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { truncateAtLine } from '../../../agents/repository/briefing/document.ts';
 import type { ReviewRequest } from '../../../protocols/api/review.ts';
 import { MeshError } from '../../../protocols/errors.ts';
-import { truncateAtLine } from '../../../roles/general/briefing/document.ts';
 import type { ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
 import type { Config } from '../../config/config.ts';
 import type { GitDirectories } from '../../workspace/reader/git-directories.ts';

@@ -1,8 +1,8 @@
+import { findRunObstacle } from '../../../agents/develop/developer/fix/obstacles.ts';
+import type { HandlerParts } from '../../../agents/handlers.ts';
 import type { ReviewFinding } from '../../../protocols/api/review.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { Proof } from '../../../protocols/work/proof.ts';
-import { findRunObstacle } from '../../../roles/general/agents/developer/fix/obstacles.ts';
-import type { HandlerParts } from '../../../roles/general/handlers.ts';
 import { loadProofs } from '../../../roles/replica/queries/proofs.ts';
 import type { ReviewTarget, TargetParts } from '../target.ts';
 import { type ProofRun, proveFindings } from './prove-findings.ts';

@@ -1,12 +1,12 @@
+import { SUMMARY_SLOT } from '../../../agents/review/history.ts';
+import { createFileReader } from '../../../agents/review/note.ts';
+import { recordProof } from '../../../agents/review/proofs.ts';
+import { readPublished } from '../../../agents/review/published.ts';
+import { collectAllRemarks } from '../../../agents/review/restore-remarks.ts';
+import { recordJudgement } from '../../../agents/review/verdicts.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { generalOfSlot } from '../../../protocols/ids.ts';
-import { SUMMARY_SLOT } from '../../../roles/general/review/history.ts';
-import { createFileReader } from '../../../roles/general/review/note.ts';
-import { recordProof } from '../../../roles/general/review/proofs.ts';
-import { readPublished } from '../../../roles/general/review/published.ts';
-import { collectAllRemarks } from '../../../roles/general/review/restore-remarks.ts';
-import { recordJudgement } from '../../../roles/general/review/verdicts.ts';
 import { redactJson } from '../../../roles/text/secrets/redact.ts';
 import { listConfiguredProviders } from '../../node/models/model-plan.ts';
 import { type GeneralOutcome, recordDistribution, recordOutcomes } from '../generals.ts';

@@ -1,17 +1,17 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { loadSettingsWithProblems } from '../../../agents/context/settings/repository-settings.ts';
+import { filterReviewedFiles } from '../../../agents/context/task/reviewed-paths.ts';
+import { createStepContext, pinToHead } from '../../../agents/context/task/step-context.ts';
+import type { HandlerParts } from '../../../agents/handlers.ts';
+import { loadGuidelines } from '../../../agents/repository/briefing/guidelines.ts';
+import { findSkipReason } from '../../../agents/repository/diff/changed-files.ts';
+import { patchBody } from '../../../agents/repository/diff/interdiff.ts';
 import packageJson from '../../../package.json' with { type: 'json' };
 import type { ReviewRequest } from '../../../protocols/api/review.ts';
 import { COMMIT_FILE } from '../../../protocols/build.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
-import { loadGuidelines } from '../../../roles/general/briefing/guidelines.ts';
-import { filterReviewedFiles } from '../../../roles/general/context/reviewed-paths.ts';
-import { createStepContext, pinToHead } from '../../../roles/general/context/step-context.ts';
-import { findSkipReason } from '../../../roles/general/diff/changed-files.ts';
-import { patchBody } from '../../../roles/general/diff/interdiff.ts';
-import type { HandlerParts } from '../../../roles/general/handlers.ts';
-import { loadSettingsWithProblems } from '../../../roles/general/settings/repository-settings.ts';
 import { getTrustLevel } from '../../../roles/policy/trust.ts';
 import type { ChangedFile, Forge, ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
 import type { Config } from '../../config/config.ts';
@@ -36,7 +36,7 @@ export type ReuseParts = HandlerParts & { readonly forge: Forge };
 const ROOT = join(import.meta.dirname, '../../..');
 /** Contains a digest of the bundle's code. */
 const LAUNCHER_FILE = 'mindmesh.js';
-const SOURCE_FILES = ['{daemon,lib,protocols,roles}/**/*.ts', 'package-lock.json'];
+const SOURCE_FILES = ['{agents,daemon,lib,protocols,roles}/**/*.ts', 'package-lock.json'];
 
 /**
  * Returns a digest of the change and of everything that decides how it is reviewed. Commits, their messages and line

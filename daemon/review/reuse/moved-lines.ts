@@ -1,7 +1,7 @@
 import * as z from 'zod';
+import { findCommentableLines } from '../../../agents/repository/diff/lines.ts';
+import { createLineMapper } from '../../../agents/review/follow-line.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
-import { findCommentableLines } from '../../../roles/general/diff/lines.ts';
-import { createLineMapper } from '../../../roles/general/review/follow-line.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
 
 /** Enough to find a line again without the reviewed commit, which a clone does not have after a force push. */

@@ -1,9 +1,9 @@
 import * as z from 'zod';
+import { deriveRemarkId, isFact, isOpenRemark, listIds } from '../../../agents/review/remarks.ts';
 import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
 import { type Proof, ProofSchema } from '../../../protocols/work/proof.ts';
 import { type Finding, type Result, ResultSchema } from '../../../protocols/work/result.ts';
 import { JudgementSchema } from '../../../protocols/work/verdicts.ts';
-import { deriveRemarkId, isFact, isOpenRemark, listIds } from '../../../roles/general/review/remarks.ts';
 import type { ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
 import type { CollectedFindings } from '../findings.ts';
 import {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
+import type { BuiltInToolName } from '../../../agents/runtime/tools/tools.ts';
 import { KubeClient } from '../../../daemon/kube/client.ts';
 import { KubeClusterReader } from '../../../daemon/kube/cluster-reader.ts';
 import { findCluster } from '../../../daemon/kube/find-cluster.ts';
 import { hasCode } from '../../../protocols/errors.ts';
-import type { BuiltInToolName } from '../../../roles/general/tools/tools.ts';
 import type { ValueRule } from '../../../roles/ports/node-tools.ts';
 import { callTool } from '../../support/node-tools/call-tool.ts';
 import { kubectl } from '../kubectl.ts';

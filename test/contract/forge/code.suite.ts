@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { before, test } from 'node:test';
+import { readCode } from '../../../agents/investigate/code/reader.ts';
+import type { CodeQuery } from '../../../agents/runtime/tools/code-tools.ts';
 import { GitOwnCommits } from '../../../daemon/workspace/diffs/git-own-commits.ts';
 import { CloneCache } from '../../../daemon/workspace/reader/clone-cache.ts';
 import { CommitReader } from '../../../daemon/workspace/reader/commit-reader.ts';
 import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
-import { readCode } from '../../../roles/general/agents/investigator/code/reader.ts';
-import type { CodeQuery } from '../../../roles/general/tools/code-tools.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { cardOf } from '../../fakes/cards.ts';
 import { liteRuntime } from '../../fakes/runtime-lite.ts';

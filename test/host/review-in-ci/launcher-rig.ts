@@ -112,7 +112,9 @@ export async function startLauncherRig(t: TestContext) {
     'tsconfig.json': '{}',
     'daemon/main.ts': "import type { A } from 'types';\nimport { b } from 'used/b';\n",
     'scripts/build.ts': BUILD,
-    ...Object.fromEntries(['deploy', 'lib', 'protocols', 'roles', 'templates'].map((name) => [`${name}/file`, ''])),
+    ...Object.fromEntries(
+      ['agents', 'deploy', 'lib', 'protocols', 'roles', 'templates'].map((name) => [`${name}/file`, '']),
+    ),
   });
   for (const path of LAUNCHER)
     fs.cpSync(join(ROOT, 'scripts', path), join(origin, 'scripts', path), { recursive: true });

@@ -1,7 +1,7 @@
+import { MAX_CHILDREN } from '../../../agents/review/default-workflow/asking/plan-round.ts';
 import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import { isQuestionSubject } from '../../../protocols/work/question.ts';
-import { MAX_CHILDREN } from '../../../roles/general/default-workflow/asking/plan-round.ts';
 import type { AskingWorld } from './asking-world.ts';
 import { type CuriousModel, parseTurn } from './curious-model.ts';
 

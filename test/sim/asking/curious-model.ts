@@ -1,7 +1,7 @@
+import { estimateTokens } from '../../../agents/runtime/loop/budget.ts';
 import { getOrCreate } from '../../../lib/get-or-create.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { EventId } from '../../../protocols/ids.ts';
-import { estimateTokens } from '../../../roles/general/loop/budget.ts';
 import type { Model, TurnReply, TurnRequest } from '../../../roles/ports/models/model.ts';
 import { ANSWER, replyWith, type Said } from '../../fakes/scripted-model.ts';
 import type { Chance } from '../whole/chance.ts';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { MAX_EXPLANATIONS_PER_COMMIT } from '../../../agents/develop/ci/handler.ts';
 import { readDefinitions } from '../../../daemon/config/definition-files.ts';
 import { NoticeSchema } from '../../../protocols/effects/notice.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { HOUR_MS, MINUTE_MS, timestamp } from '../../../protocols/time.ts';
 import { assembleEffects } from '../../../roles/effects/assemble.ts';
-import { MAX_EXPLANATIONS_PER_COMMIT } from '../../../roles/general/agents/ci/handler.ts';
 import { SCHEDULE_ANSWER_TIMEOUT_MS } from '../../../roles/notices/due/unanswered.ts';
 import { Notices } from '../../../roles/notices/notices.ts';
 import { buildRouteTable } from '../../../roles/orchestrator/routing/definitions/route-table.ts';

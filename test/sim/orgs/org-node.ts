@@ -1,3 +1,4 @@
+import { processLentEvent } from '../../../agents/handlers.ts';
 import { OrgBorder } from '../../../daemon/mesh/border/border.ts';
 import { createDispatcher } from '../../../daemon/mesh/dispatch/dispatcher.ts';
 import { FOLLOWERS } from '../../../daemon/node/followers.ts';
@@ -16,7 +17,6 @@ import { Aggregator } from '../../../roles/aggregator/aggregator.ts';
 import { LentCodes } from '../../../roles/border/lent-codes.ts';
 import { OfferCounter } from '../../../roles/border/offer-counter.ts';
 import { General } from '../../../roles/general/general.ts';
-import { processLentEvent } from '../../../roles/general/handlers.ts';
 import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
 import type { AgentHandler } from '../../../roles/general/workflow/runner.ts';
 import { Announcer } from '../../../roles/membership/announcer.ts';

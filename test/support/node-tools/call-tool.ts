@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { locateEvent, type NodeAccess, type ToolContext } from '../../../roles/general/context/tool-context.ts';
-import { type BuiltInToolName, TOOLS } from '../../../roles/general/tools/tools.ts';
+import { locateEvent, type NodeAccess, type ToolContext } from '../../../agents/context/task/tool-context.ts';
+import { type BuiltInToolName, TOOLS } from '../../../agents/runtime/tools/tools.ts';
 import type { Journal } from '../../../roles/ports/store/journal.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { meshEvent } from '../../fakes/events.ts';

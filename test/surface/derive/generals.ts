@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { renderCustomPrompts } from '../../../agents/context/prompts/prompt.ts';
+import { EvalSetSchema } from '../../../agents/runtime/eval/cases.ts';
+import { WORKFLOW_VARIABLES } from '../../../agents/runtime/eval/try-templates.ts';
 import { GENERALS } from '../../../protocols/generals.ts';
 import { ManifestSchema } from '../../../protocols/manifest.ts';
-import { EvalSetSchema } from '../../../roles/general/eval/cases.ts';
-import { WORKFLOW_VARIABLES } from '../../../roles/general/eval/try-templates.ts';
-import { renderCustomPrompts } from '../../../roles/general/prompts/prompt.ts';
 import type { PromptFacts } from '../../../roles/ports/templates.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { cardOf } from '../../fakes/cards.ts';

@@ -1,10 +1,10 @@
+import { buildBranchName } from '../../../agents/develop/developer/names.ts';
+import { RESULT_EFFECT } from '../../../agents/runtime/outputs/repeated-findings.ts';
 import { effectKey, targetKey } from '../../../protocols/effects/effects.ts';
 import { parseEffectKey, parseHops, withMarker } from '../../../protocols/effects/marker.ts';
 import { buildEventId, buildSlotId } from '../../../protocols/ids.ts';
 import { RESERVED_LABELS } from '../../../protocols/manifest.ts';
 import { deriveRunId, type RunTask } from '../../../protocols/work/run.ts';
-import { buildBranchName } from '../../../roles/general/agents/developer/names.ts';
-import { RESULT_EFFECT } from '../../../roles/general/outputs/repeated-findings.ts';
 import { parseCommands } from '../../../roles/policy/commands.ts';
 import { READY_LABEL, UNCLEAR_LABEL } from '../../../roles/policy/development.ts';
 import { deriveRunBranch, isRunBranchName } from '../../../roles/policy/run-branch.ts';

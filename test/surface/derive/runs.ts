@@ -1,6 +1,6 @@
+import { type RunSettings, renderRun } from '../../../agents/runs/controller/render.ts';
 import { loadTemplates } from '../../../daemon/templates/templates.ts';
 import { type RunTask, RunTaskSchema } from '../../../protocols/work/run.ts';
-import { type RunSettings, renderRun } from '../../../roles/runs/render.ts';
 import { runNamed } from '../../fakes/runs.ts';
 import type { Area } from '../area.ts';
 import { shapeOfValue } from '../value-shape.ts';

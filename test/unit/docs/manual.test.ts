@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { parse, stringify } from 'yaml';
+import { EvalCaseSchema } from '../../../agents/runtime/eval/cases.ts';
 import { REAL_FILE_SYSTEM } from '../../../daemon/config/files.ts';
 import { loadSettings } from '../../../daemon/config/load.ts';
 import { parseDefinitions } from '../../../protocols/definitions/parse-definitions.ts';
@@ -8,7 +9,6 @@ import { asMeshError } from '../../../protocols/errors.ts';
 import { ManifestSchema } from '../../../protocols/manifest.ts';
 import { readRepositorySettings } from '../../../protocols/repositories/read-repository-settings.ts';
 import { formatProblem } from '../../../protocols/settings/problem.ts';
-import { EvalCaseSchema } from '../../../roles/general/eval/cases.ts';
 import { readPolicy } from '../../../roles/policy/orgs/read-policy.ts';
 import { blocksOf } from '../../journeys/manual.ts';
 import { PAGES, read as readPage } from './pages.ts';

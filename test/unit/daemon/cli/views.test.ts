@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parse, parseAllDocuments } from 'yaml';
+import { SUMMARY_SLOT } from '../../../../agents/review/history.ts';
 import { configRendering, keyRendering } from '../../../../daemon/cli/commands/config/config-view.ts';
 import { configValidationRendering } from '../../../../daemon/cli/commands/config/validate-view.ts';
 import { verifiedRendering } from '../../../../daemon/cli/commands/generals/audit-verify-view.ts';
@@ -53,7 +54,6 @@ import { usageRendering } from '../../../../daemon/cli/views/usage.ts';
 import type { EvalCaseView } from '../../../../protocols/api/eval.ts';
 import type { PeerView } from '../../../../protocols/api/operator.ts';
 import { buildEventId, buildSlotId, generalOfSlot } from '../../../../protocols/ids.ts';
-import { SUMMARY_SLOT } from '../../../../roles/general/review/history.ts';
 import { VERIFIED, VERIFIED_RANGE } from './fixture-audit.ts';
 import { APPROVALS, SESSION, SESSIONS, TOKENS } from './fixture-people.ts';
 import {

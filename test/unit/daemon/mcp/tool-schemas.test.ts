@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Ajv2020 } from 'ajv/dist/2020.js';
+import { type PlainSchema, repairSchema } from '../../../../agents/runtime/tools/node/mcp-schema.ts';
+import { offerTool } from '../../../../agents/runtime/tools/node/mcp-specs.ts';
 import { asList, asObject, type JsonObject } from '../../../../lib/json.ts';
-import { type PlainSchema, repairSchema } from '../../../../roles/general/tools/node/mcp-schema.ts';
-import { offerTool } from '../../../../roles/general/tools/node/mcp-specs.ts';
 import type { McpConnection } from '../../../../roles/ports/node-tools.ts';
 import { seeded } from '../../../fakes/manual-runtime.ts';
 import { pick, type Random } from '../../../support/json-schema/instances.ts';

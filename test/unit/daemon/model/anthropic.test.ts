@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import * as z from 'zod';
+import { SPLITTING_FORM } from '../../../../agents/develop/product-owner/form.ts';
+import { CHECK_FORM } from '../../../../agents/review/check/check-findings.ts';
+import { getAnswerForm } from '../../../../agents/review/default-workflow/answer-form.ts';
 import { Secret } from '../../../../daemon/config/secret.ts';
 import { fetchModelIds } from '../../../../daemon/model/fetch-models.ts';
 import { buildProviderHeaders } from '../../../../daemon/model/provider-headers.ts';
 import { toAnthropicSchema } from '../../../../daemon/model/strict-schema.ts';
-import { SPLITTING_FORM } from '../../../../roles/general/agents/product-owner/form.ts';
-import { getAnswerForm } from '../../../../roles/general/default-workflow/answer-form.ts';
-import { CHECK_FORM } from '../../../../roles/general/review/check/check-findings.ts';
 import {
   ACCESS_TOKEN,
   anthropic,

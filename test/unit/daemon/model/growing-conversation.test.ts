@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
+import { CHANGE_FORM, PLAN_FORM } from '../../../../agents/develop/developer/form.ts';
+import { TOOLS_ENDED } from '../../../../agents/runtime/loop/think.ts';
 import type { OptionalPart } from '../../../../daemon/model/protocol.ts';
 import { PROTOCOLS } from '../../../../daemon/model/protocols.ts';
 import { asList } from '../../../../lib/json.ts';
-import { CHANGE_FORM, PLAN_FORM } from '../../../../roles/general/agents/developer/form.ts';
-import { TOOLS_ENDED } from '../../../../roles/general/loop/think.ts';
 import type { Message } from '../../../../roles/ports/models/model.ts';
 import type { ModelCall } from '../../../../roles/ports/models/model-provider.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { describeModelFailure } from '../../../../agents/runtime/rules/offline-rules.ts';
 import type { ProtocolName } from '../../../../daemon/model/protocol.ts';
-import { describeModelFailure } from '../../../../roles/general/rules/offline-rules.ts';
 import { countsAgainstGeneral } from '../../../../roles/policy/failure.ts';
 import { getSpentTokens, isPolicyRefusal } from '../../../../roles/ports/models/model-provider.ts';
 import { choiceOf, FakeProvider, governed, saying } from '../../../fakes/governed.ts';

@@ -3,11 +3,11 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
+import { renderPrompts, renderReviewPrompts } from '../../../../agents/context/prompts/prompt.ts';
+import { classifyTopic, EVENT_TOPICS } from '../../../../agents/context/prompts/subject.ts';
 import { loadTemplates } from '../../../../daemon/templates/templates.ts';
 import { hasCode, type MeshError } from '../../../../protocols/errors.ts';
 import { GENERALS } from '../../../../protocols/generals.ts';
-import { renderPrompts, renderReviewPrompts } from '../../../../roles/general/prompts/prompt.ts';
-import { classifyTopic, EVENT_TOPICS } from '../../../../roles/general/prompts/subject.ts';
 import { maskSecrets } from '../../../../roles/text/secrets/redact.ts';
 import { cardOf } from '../../../fakes/cards.ts';
 import { issueEvent, meshEvent, pullRequestEvent, pushEvent } from '../../../fakes/events.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import MarkdownIt from 'markdown-it';
+import { renderInline } from '../../../../agents/context/markdown/outgoing.ts';
 import { effectKey } from '../../../../protocols/effects/effects.ts';
 import { withMasking } from '../../../../roles/effects/masking-adapters.ts';
-import { renderInline } from '../../../../roles/general/markdown/outgoing.ts';
 import type { EffectAdapters } from '../../../../roles/ports/effects.ts';
 import { createRedactor, maskSecrets } from '../../../../roles/text/secrets/redact.ts';
 import { eventId, SLOT } from '../../../fakes/records.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { resolveManifest } from '../../../../agents/context/prompts/manifests.ts';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
-import { resolveManifest } from '../../../../roles/general/prompts/manifests.ts';
 import { fitAnswer } from '../../../../roles/policy/fit-answer.ts';
 import type { Model } from '../../../../roles/ports/models/model.ts';
 import type { Templates } from '../../../../roles/ports/templates.ts';

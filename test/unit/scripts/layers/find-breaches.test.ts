@@ -166,7 +166,7 @@ const kindsOf = (...cases: readonly Case[]) => findBreaches(cases.map(source), L
 for (const literal of ['com.github.push', '^com\\.github\\.', 'github-not-found', 'github:', 'https://github.com/']) {
   test(`layers / forge / ${literal} stands only in GitHub's table and normaliser`, () => {
     const literals = [literal];
-    assert.deepEqual(kindsOf({ file: 'roles/general/review/plan.ts', literals }), ['forge']);
+    assert.deepEqual(kindsOf({ file: 'agents/review/plan.ts', literals }), ['forge']);
     assert.deepEqual(kindsOf({ file: 'roles/aggregator/senders.ts', literals }), ['forge']);
     for (const file of [
       'roles/policy/forges/github.ts',
@@ -194,8 +194,11 @@ for (const parent of ['roles/general', 'roles/replica']) {
   });
 }
 
-test('layers / agents / an agent imports the runtime and its own files, but no other agent', () => {
-  const file = 'roles/general/agents/developer/begin.ts';
-  assert.deepEqual(kindsOf({ file, imports: ['./testing/suite.ts', '../../workflow/runner.ts'] }), []);
-  assert.deepEqual(kindsOf({ file, imports: ['../product-owner/form.ts'] }), ['direction']);
+test('layers / agents / a capability imports the mesh and earlier ones, and the mesh imports none', () => {
+  const file = 'agents/develop/begin.ts';
+  assert.deepEqual(kindsOf({ file, imports: ['../review/remarks.ts', '../../roles/general/workflow/runner.ts'] }), []);
+  assert.deepEqual(kindsOf({ file, imports: ['../proof/prove.ts'] }), ['direction']);
+  assert.deepEqual(kindsOf({ file: 'agents/unlisted/a.ts' }), ['roomless']);
+  for (const role of ['general', 'orchestrator', 'replica', 'policy', 'operator'])
+    assert.deepEqual(kindsOf({ file: `roles/${role}/a.ts`, imports: ['../../agents/context/a.ts'] }), ['direction']);
 });

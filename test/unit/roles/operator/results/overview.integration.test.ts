@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { SUMMARY_SLOT } from '../../../../../agents/review/history.ts';
 import type { OverviewQuery, SubjectFinding } from '../../../../../protocols/api/results.ts';
 import { buildEventId, buildSlotId, type EventId } from '../../../../../protocols/ids.ts';
 import { DAY_MS, HOUR_MS } from '../../../../../protocols/time.ts';
 import { combineIncompleteStates } from '../../../../../protocols/work/incomplete.ts';
 import type { Result } from '../../../../../protocols/work/result.ts';
-import { SUMMARY_SLOT } from '../../../../../roles/general/review/history.ts';
 import { loadOverview } from '../../../../../roles/operator/results/overview.ts';
 import { Summaries } from '../../../../../roles/operator/results/summaries.ts';
 import { PROOF_TYPE } from '../../../../../roles/policy/proof.ts';

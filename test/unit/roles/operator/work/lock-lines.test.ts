@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { admit } from '../../../../../agents/runs/controller/admit.ts';
 import { buildLockLines, findContestedBranches } from '../../../../../roles/operator/work/lock-lines.ts';
-import { admit } from '../../../../../roles/runs/admit.ts';
 import { seeded, shuffled } from '../../../../fakes/manual-runtime.ts';
 import { knownRun } from '../../../../fakes/runs.ts';
 

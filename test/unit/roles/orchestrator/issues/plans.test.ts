@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { PartStarter } from '../../../../../agents/develop/followers/part-starter.ts';
 import type { IssuePlan } from '../../../../../protocols/work/issue-plan.ts';
-import { PartStarter } from '../../../../../roles/orchestrator/issues/part-starter.ts';
 import { computePlanHash, listPartIssues } from '../../../../../roles/policy/issue-plan.ts';
 import { recordsOn } from '../../../../fakes/general-node.ts';
 import { eventId } from '../../../../fakes/records.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { findGrant } from '../../../../../agents/develop/shared/grant.ts';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
-import { findGrant } from '../../../../../roles/general/development/grant.ts';
 import { Approvals } from '../../../../../roles/operator/people/approvals.ts';
 import type { PeopleOptions } from '../../../../../roles/orchestrator/people.ts';
 import { issueEvent } from '../../../../fakes/events.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
+import { filterReviewTasks } from '../../../../../agents/review/history.ts';
 import { isSlotOfReviewer } from '../../../../../protocols/orgs/lent-work.ts';
 import type { FileRule } from '../../../../../protocols/work/route.ts';
-import { filterReviewTasks } from '../../../../../roles/general/review/history.ts';
 import {
   buildFirstDistribution,
   planPlacement,

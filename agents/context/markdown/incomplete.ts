@@ -1,0 +1,36 @@
+import { formatCause, formatUnreadFiles } from '../../../protocols/work/incomplete.ts';
+import type { Incomplete } from '../../../protocols/work/result.ts';
+import { awaitsRepair } from '../../../protocols/work/review-state.ts';
+import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { renderCode, renderInline } from './outgoing.ts';
+
+const RETRY_HINT = 'A maintainer can comment `/mindmesh review` to retry.';
+
+/** Returns `Not reviewed` or `Partly reviewed`. */
+export function formatIncompleteTitle({ state }: Pick<Incomplete, 'state'>): string {
+  return state === 'partial' ? 'Partly reviewed' : 'Not reviewed';
+}
+
+/** Public notice that a pull request review is incomplete, with the cause and the next step. */
+export function formatIncompleteNotice(incomplete: Incomplete, redact: Redact): string {
+  return `${formatIncompleteReason(incomplete, redact)} ${formatNextStep(incomplete)}`;
+}
+
+function formatNextStep({ cause, retryAt }: Incomplete): string {
+  if (retryAt !== undefined) return 'The review will be retried.';
+  if (cause === 'size')
+    return 'Split the pull request or exclude files with `reviews.paths` in `.mindmesh.yaml`. A maintainer can then comment `/mindmesh review`.';
+  const resumes = awaitsRepair({ reason: 'incomplete', cause });
+  return resumes ? `The review normally resumes when that is fixed. ${RETRY_HINT}` : RETRY_HINT;
+}
+
+export function formatCancelledNotice(by: string, redact: Redact): string {
+  return `Not reviewed: cancelled by ${renderInline(by, redact)}. ${RETRY_HINT}`;
+}
+
+/** The notice without the next step, where no node would take it. */
+export function formatIncompleteReason(incomplete: Incomplete, redact: Redact): string {
+  const unread = formatUnreadFiles(incomplete, (path) => renderCode(path, redact));
+  const files = unread === '' ? '' : ` Not fully read: ${unread}.`;
+  return `${formatIncompleteTitle(incomplete)}, because ${formatCause(incomplete)}.${files}`;
+}

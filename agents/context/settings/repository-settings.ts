@@ -1,0 +1,84 @@
+import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import {
+  type ParsedRepositorySettings,
+  readRepositorySettings,
+  unreadableSettings,
+} from '../../../protocols/repositories/read-repository-settings.ts';
+import {
+  DEFAULT_REPOSITORY_SETTINGS,
+  REPOSITORY_SETTINGS_FILES,
+  type RepositorySettings,
+} from '../../../protocols/repositories/repository-settings.ts';
+import { isUnavailable } from '../../../roles/policy/failure.ts';
+import type { Forge } from '../../../roles/ports/forge/forge.ts';
+import { type ShareRead, UNSHARED } from '../../../roles/ports/forge/share-read.ts';
+import { followLinks } from './follow-links.ts';
+
+/** Where the settings file is read; `branch` is the default branch. */
+export interface SettingsSource {
+  readonly repository: string;
+  /** Default branch of the repository, if the event names it. */
+  readonly branch?: string;
+  readonly forge?: Forge;
+  /** Absent: each call reads the file. */
+  readonly share?: ShareRead;
+  readonly signal: AbortSignal;
+}
+
+/** Returns a repository's settings, with defaults for everything that is omitted or cannot be read. */
+export async function loadRepositorySettings(source: SettingsSource): Promise<RepositorySettings> {
+  return (await loadSettingsWithProblems(source)).settings;
+}
+
+/**
+ * Returns the settings with the problems of their file. Denied access to the file is one of them.
+ * @throws MeshError while the forge is unavailable, or the reason of an aborted signal
+ */
+export async function loadSettingsWithProblems({
+  repository,
+  branch = 'HEAD',
+  forge,
+  share = UNSHARED,
+  signal,
+}: SettingsSource): Promise<ParsedRepositorySettings> {
+  if (forge === undefined || repository === '') return { settings: DEFAULT_REPOSITORY_SETTINGS, problems: [] };
+  try {
+    const run = (signal: AbortSignal) => fetchSettingsFile({ repository, forge, signal }, branch);
+    const file = await share({ key: `settings ${repository} ${branch}`, of: 'branches', run }, signal);
+    return file?.read ?? { settings: DEFAULT_REPOSITORY_SETTINGS, problems: [] };
+  } catch (error) {
+    signal.throwIfAborted();
+    if (isUnavailable(error)) throw error;
+    return unreadableSettings(`could not be read: ${errorMessage(error)}`);
+  }
+}
+
+/** @throws MeshError `exclusions-unknown` */
+export function requireReviewedPaths(read: ParsedRepositorySettings, repository: string): readonly string[] {
+  if (read.lacksExclusions !== true) return read.settings.reviews.paths;
+  throw new MeshError('exclusions-unknown', { repository, problem: read.problems.join('; ') });
+}
+
+export interface SettingsFile {
+  readonly path: string;
+  readonly read: ParsedRepositorySettings;
+}
+
+/** Reads the file of a commit or branch; undefined if there is none. */
+export async function fetchSettingsFile(
+  { repository, forge, signal }: { repository: string; forge: Pick<Forge, 'file'>; signal: AbortSignal },
+  ref: string,
+): Promise<SettingsFile | undefined> {
+  for (const path of REPOSITORY_SETTINGS_FILES) {
+    const found = await followLinks(path, (each) => forge.file({ repository, path: each, ref }, signal));
+    if ('problem' in found) {
+      if (found.problem === 'missing') continue;
+      const problems = [`${path} is a symbolic link that does not point to a file in the repository`];
+      return { path, read: { settings: DEFAULT_REPOSITORY_SETTINGS, problems } };
+    }
+    const { file } = found;
+    const problem = 'is not UTF-8 text, or is larger than a megabyte';
+    return { path, read: file.cut ? unreadableSettings(problem, path) : readRepositorySettings(file.text, path) };
+  }
+  return undefined;
+}

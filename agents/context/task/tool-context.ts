@@ -1,0 +1,109 @@
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { DAY_MS } from '../../../protocols/time.ts';
+import type { CodeAccess } from '../../../roles/general/workflow/workflow.ts';
+import type { GitReader } from '../../../roles/ports/code/git-reader.ts';
+import type { CommitRange, Forge, IssueRef } from '../../../roles/ports/forge/forge.ts';
+import type { ShareRead } from '../../../roles/ports/forge/share-read.ts';
+import type { NodeTools } from '../../../roles/ports/node-tools.ts';
+import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
+import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import type { CodeSearch } from './code-search.ts';
+import type { FileView } from './file-view.ts';
+
+/** What the node's tools can access. */
+export interface NodeAccess extends NodeTools {
+  readonly history: EventHistoryParts;
+  /** Wall-clock milliseconds. */
+  readonly now: () => number;
+}
+
+/** What the tools of one task may read and write: the subject of the event, and only with `node` or `code` anything else. */
+export interface ToolContext {
+  readonly repository: string;
+  /** Number of the issue or pull request; absent for a push, an alert and the like. */
+  readonly number?: number;
+  readonly isPullRequest: boolean;
+  /** Commit or branch to read files at. */
+  readonly ref: string;
+  /** Default branch of the repository, if the event names it. */
+  readonly branch?: string;
+  /** Commit for check runs; absent if the event names none. */
+  readonly sha?: string;
+  /** Commit or branch to compare `sha` with, if a push brought several commits. */
+  readonly base?: string;
+  /** The commits of a pull request that are reviewed. Absent: its diff is read as it is at the moment. */
+  readonly commits?: CommitRange;
+  /** RFC 3339. Nothing that this task writes is older. */
+  readonly since: string;
+  /** The only labels that may be set. */
+  readonly labels: readonly string[];
+  /** Signature of everything written. */
+  readonly by: { readonly general: string; readonly cluster: string };
+  readonly redact: Redact;
+  readonly forge?: Forge;
+  /** Shares reads with the other work on this event. */
+  readonly share?: ShareRead;
+  readonly search?: CodeSearch;
+  readonly git?: GitReader;
+  /** The agent's own work, which the tools read in place of `ref`. */
+  readonly workingFiles?: FileView;
+  /** Patterns of files to review. Default: all files. @throws MeshError `exclusions-unknown` */
+  readonly reviewedPaths?: () => Promise<readonly string[]>;
+  /** Absent: the task may not use the tools of the node (T10). */
+  readonly node?: NodeAccess;
+  /** Absent: the task may not use the code tools (T11). */
+  readonly code?: CodeAccess;
+  /** Results of this turn's calls of `ask_general`, by their arguments. */
+  readonly answers?: ReadonlyMap<string, { readonly text: string } | { readonly refusal: string }> | undefined;
+  readonly signal: AbortSignal;
+}
+
+type Push = NonNullable<MeshEvent['data']['push']>;
+
+/** An answer is always newer than its event. One day covers any clock skew between GitHub and this node. */
+const CLOCK_SKEW_MS = DAY_MS;
+
+/** Derives the repository, issue and commits that an event refers to. */
+export function locateEvent(
+  event: MeshEvent,
+): Pick<ToolContext, 'repository' | 'number' | 'isPullRequest' | 'ref' | 'branch' | 'sha' | 'base' | 'since'> {
+  const { pullRequest, issue, push, check, deployment, defaultBranch } = event.data;
+  const number = isCommentable(event) ? (pullRequest?.number ?? issue?.number) : undefined;
+  const commit = pullRequest?.head.sha ?? (push && nonZeroSha(push.after)) ?? check?.headSha ?? deployment?.sha;
+  // compat: 1b75ea3 reports an annotated tag as the commit. The commit itself was checked when its branch was
+  // pushed.
+  const sha = push?.ref.startsWith('refs/tags/') ? undefined : commit;
+  const base = push && findPushBase(push, defaultBranch);
+  return {
+    repository: event.repository,
+    number,
+    isPullRequest: pullRequest !== undefined || issue?.isPullRequest === true,
+    ref: commit || defaultBranch || 'HEAD',
+    ...(defaultBranch && { branch: defaultBranch }),
+    ...(sha && { sha }),
+    ...(base && { base }),
+    since: new Date(Date.parse(event.time) - CLOCK_SKEW_MS).toISOString(),
+  };
+}
+
+/**
+ * Whether comments are possible. Discussions have no issue number and a different API; GitHub accepts no comments on
+ * locked or deleted subjects.
+ */
+function isCommentable({ kind, data }: MeshEvent): boolean {
+  return kind !== 'discussion' && data.readers !== 'nobody';
+}
+
+/** Returns what to compare a push with: its previous commit, or the default branch for a new branch. */
+function findPushBase({ ref, before }: Push, defaultBranch: string | undefined): string | undefined {
+  return nonZeroSha(before) ?? (ref === `refs/heads/${defaultBranch}` ? undefined : defaultBranch);
+}
+
+/** Git writes all zeros for "no commit": before a branch was created and after it was deleted. */
+function nonZeroSha(sha: string): string | undefined {
+  return /^0*$/.test(sha) ? undefined : sha;
+}
+
+export function toIssueRef({ repository, number }: ToolContext): IssueRef | undefined {
+  return number === undefined ? undefined : { repository, number };
+}

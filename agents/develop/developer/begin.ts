@@ -1,0 +1,59 @@
+import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
+import { createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
+import type { StepResult, TaskContext } from '../../../roles/general/workflow/workflow.ts';
+import { isRepairEvent } from '../../../roles/policy/repair.ts';
+import { issueTextHash } from '../../../roles/policy/text-hash.ts';
+import { findGrant } from '../shared/grant.ts';
+import { beginReview, createStateFromPull } from './begin-review.ts';
+import { HOP_LIMIT } from './hop-limit.ts';
+import { loadApprovedComments } from './issue-comments.ts';
+import { findPriorWork } from './prior-work.ts';
+import type { ReviewParts } from './publish.ts';
+import { loadEarlierRequests } from './pull/requests.ts';
+import { createDeveloperState, type DeveloperState } from './state.ts';
+
+/**
+ * Starts from an approved issue, or from a review of its pull request.
+ * Waits until the owner's decision and the approval have been replicated to this node.
+ */
+export async function beginDevelopment(
+  context: TaskContext,
+  parts: ReviewParts,
+): Promise<StepResult<DeveloperState | null>> {
+  const { event, signal, assignment } = context;
+  const { issue, defaultBranch, review } = event.data;
+  if (assignment !== undefined && isRepairEvent(event)) return beginReview({ ...context, assignment }, parts);
+  if (assignment === undefined || (review === undefined && issue === undefined) || event.hops + 1 > MAX_HOPS)
+    return {
+      end: createNoteAnalysis(
+        event.hops + 1 > MAX_HOPS ? `Skipped: ${HOP_LIMIT}.` : 'Skipped: the event is not about an issue.',
+      ),
+    };
+  if (issue === undefined || issue.isPullRequest || review !== undefined)
+    return beginReview({ ...context, assignment }, parts);
+  const grant = await findGrant(event, parts);
+  if (grant === undefined) return { wait: 'approval' };
+  const {
+    number,
+    title,
+    body,
+    state: issueState,
+  } = await parts.forge.issue({ repository: event.repository, number: issue.number }, signal);
+  if (issueState === 'closed') return { end: createNoteAnalysis('Skipped: the issue is closed.') };
+  const textHash = issueTextHash({ title, body });
+  if (textHash !== grant.textHash)
+    return {
+      end: createNoteAnalysis(
+        'Skipped: the issue was edited after it was approved. Approve it again with `/mindmesh ok`.',
+      ),
+    };
+  const said = await loadApprovedComments({ subject: event.subject, textHash }, context, parts);
+  const approved = { number, title, body, textHash, said };
+  const { open: pull, count: earlier } = await findPriorWork({ ...context, assignment }, parts);
+  const requests = pull && (await loadEarlierRequests(pull, context, parts)).text;
+  const state =
+    pull === undefined
+      ? { ...createDeveloperState(approved, defaultBranch || 'main'), earlier }
+      : await createStateFromPull(pull, { issue: approved, remarks: [], requests }, parts.forge, signal);
+  return { to: 'plan', state, skipCheckpoint: true };
+}

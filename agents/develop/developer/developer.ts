@@ -1,0 +1,357 @@
+import { hasCode } from '../../../protocols/errors.ts';
+import { isWait } from '../../../roles/general/workflow/waits.ts';
+import type { AuditedAction, StepResult, TaskContext, Workflow } from '../../../roles/general/workflow/workflow.ts';
+import { shutdownError } from '../../../roles/policy/failure.ts';
+import type { Syntax } from '../../../roles/ports/code/syntax.ts';
+import type { Workspace, Workspaces } from '../../../roles/ports/code/workspace.ts';
+import type { EffectService } from '../../../roles/ports/effects.ts';
+import type { Forge } from '../../../roles/ports/forge/forge.ts';
+import type { Model } from '../../../roles/ports/models/model.ts';
+import { renderCode } from '../../context/markdown/outgoing.ts';
+import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
+import { createStepContext } from '../../context/task/step-context.ts';
+import { locateEvent } from '../../context/task/tool-context.ts';
+import { publishAnswer } from './answer.ts';
+import { askModel, type DeveloperStep } from './ask.ts';
+import { beginDevelopment } from './begin.ts';
+import { loadRepositoryContext } from './context.ts';
+import { CHANGE_FORM, type Change, type Decline, PLAN_FORM, UPDATE_FORM } from './form.ts';
+import {
+  describeDecline,
+  describeEmptyChange,
+  describeStop,
+  giveUp,
+  type Obstacle,
+  toDeveloperAnalysis,
+} from './give-up.ts';
+import { describeChanges } from './names.ts';
+import type { DevelopmentParts } from './parts.ts';
+import {
+  describeAnswer,
+  describeDraft,
+  endProgress,
+  reportProgress,
+  TESTING,
+  WRITING,
+  withAttempt,
+} from './progress.ts';
+import type { Stage } from './prompts/tasks.ts';
+import { findProtectionReason } from './protected-paths.ts';
+import { type AssignedTask, publishPullRequest } from './publish.ts';
+import { type DeveloperState, DeveloperStateSchema, remainingPaths } from './state.ts';
+import { evaluateTestAttempt, formatFeedback, formatSkipFeedback, type TestVerdict } from './test-run.ts';
+import { callWorkTools } from './tools/call-tools.ts';
+import { dropRepeatedEdits, EMPTY_DRAFT, toChanges } from './tools/conversation.ts';
+import { applyToWorkspaceBase, tryChanges } from './workbench.ts';
+import { checkWholeFiles, refuseUnseen } from './writing/blind-replacements.ts';
+import { installDependencies } from './writing/dependencies.ts';
+
+/** The parts that a developer requires. */
+export type DeveloperParts = DevelopmentParts & {
+  readonly model: Model;
+  readonly forge: Forge;
+  readonly workspaces: Workspaces;
+  readonly syntax: Syntax;
+  readonly effects: EffectService;
+};
+
+type State = DeveloperState | null;
+type Step = Workflow<State>['steps'][string];
+
+/** After this many failed test runs, another one rarely helps. */
+export const MAX_TEST_ATTEMPTS = 4;
+const NOT_INSTALLED: Omit<Obstacle, 'why'> = {
+  what: 'the packages that the change adds could not be installed.',
+  way: {
+    issue: 'List the packages to use in the issue and approve it again with `/mindmesh ok`',
+    review: 'Name the packages to use',
+  },
+};
+const NOT_APPLIED = 'No file of that answer was applied: send all of them again. Earlier changes are kept.';
+/** Failing tests may be reported anywhere in the output. */
+const TEST_LIMITS = { keepBytes: 262_144 };
+
+/**
+ * Turns an approved issue into a draft pull request: read, plan, write, test, fix and test again, publish. While the
+ * pull request is open, a newly approved issue text or a person's review leads to another commit and an answer. The
+ * state carries the plan and the changes, never the workspace, so any node can continue and produce the same files.
+ */
+export function createDeveloperWorkflow(parts: DeveloperParts): Workflow<State> {
+  return {
+    begin: () => ({ step: 'begin', state: null }),
+    decode: (state) => (state === null ? null : DeveloperStateSchema.safeParse(state).data),
+    steps: {
+      begin: (_state, context) => begin(context, parts),
+      plan: reporting(WRITING, timed(plan, parts), parts),
+      look: timed((state, work) => callTools('plan', state, work, parts), parts),
+      write: reporting(WRITING, timed(writeChanges, parts), parts),
+      act: timed((state, work) => callTools('write', state, work, parts), parts),
+      try: reporting(TESTING, timed(testChanges, parts), parts),
+      decline: timed(postDecline, parts),
+      publish: timed(publishChanges, parts),
+    },
+  };
+}
+
+async function begin(context: TaskContext, parts: DeveloperParts): Promise<StepResult<State>> {
+  const next = await beginDevelopment(context, parts);
+  if ('end' in next) await endProgress(next.end.answer.summary, context, parts);
+  return next;
+}
+
+function reporting(activity: string, step: Step, parts: DeveloperParts): Step {
+  return async (state, context) => {
+    const attempt = Math.min((state?.trials ?? 0) + 1, MAX_TEST_ATTEMPTS);
+    await reportProgress(withAttempt(activity, attempt), context, parts);
+    return step(state, context);
+  };
+}
+
+/** Counts only time spent in steps. Time spent waiting between steps, for people or for the node, does not count. */
+function timed(
+  step: (state: DeveloperState, work: AssignedTask, parts: DeveloperParts) => Promise<StepResult<State>>,
+  parts: DeveloperParts,
+): Step {
+  return async (state, context) => {
+    const { assignment } = context;
+    if (assignment === undefined || state === null) return { to: 'begin', state: null, skipCheckpoint: true };
+    const startedAt = parts.runtime.monotonic();
+    const next = await step(state, { ...context, assignment }, parts);
+    if (!('to' in next) || next.state === null) return next;
+    const workedMs = (state.workedMs ?? 0) + parts.runtime.monotonic() - startedAt;
+    return { ...next, state: { ...next.state, workedMs } };
+  };
+}
+
+async function plan(before: DeveloperState, work: AssignedTask, parts: DeveloperParts): Promise<StepResult<State>> {
+  const step = await openStep(before, work, parts);
+  const reply = await askModel('plan', PLAN_FORM, { ...before, baseSha: step.parts.workspace.baseSha }, step);
+  if (reply.next === 'stop') return giveUp(before, describeStop(reply), work, parts);
+  const { state, actions } = reply;
+  if (reply.next !== 'answer') return { to: reply.next === 'act' ? 'look' : 'plan', state, actions };
+  const { decline, ...planned } = reply.answer;
+  if (decline !== null) return toDeclineStep(state, decline, actions);
+  const action = { type: 'planned', name: 'plan', payload: planned };
+  return { to: 'write', state: { ...state, plan: planned }, actions: [...actions, action] };
+}
+
+async function writeChanges(
+  before: DeveloperState,
+  work: AssignedTask,
+  parts: DeveloperParts,
+): Promise<StepResult<State>> {
+  const step = await openStep(before, work, parts);
+  const form = before.review?.description === undefined ? CHANGE_FORM : UPDATE_FORM;
+  const reply = await askModel('write', form, { ...before, baseSha: step.parts.workspace.baseSha }, step);
+  if (reply.next === 'stop') return stop(before, describeStop(reply), work, parts);
+  const { state, actions } = reply;
+  if (reply.next !== 'answer') return { to: reply.next === 'act' ? 'act' : 'write', state, actions };
+  const { decline, ...answer } = reply.answer;
+  if (decline !== null) return toDeclineStep(state, decline, actions);
+  const { draft } = state.dialogue;
+  const change = dropRepeatedEdits(answer, draft);
+  const action = { type: 'wrote', name: `change-${state.trials}-${state.changes.length}`, payload: summarize(change) };
+  // The answer is a separate, last change, so that rejecting it keeps the edits made with tools.
+  const earlier = [...state.changes, ...toChanges(draft, change.commitMessage)];
+  const { seen, unseen } = await checkWholeFiles(change, earlier, state.dialogue.seen, step.parts);
+  const dialogue = { ...state.dialogue, draft: EMPTY_DRAFT, seen };
+  return {
+    to: 'try',
+    state: { ...state, changes: [...earlier, change], unseen, dialogue },
+    actions: [...actions, action],
+  };
+}
+
+/** Executes the model's tool calls and returns to the calling step. */
+async function callTools(
+  to: Stage,
+  state: DeveloperState,
+  work: AssignedTask,
+  parts: DeveloperParts,
+): Promise<StepResult<State>> {
+  if (state.dialogue === undefined) return { to, state, skipCheckpoint: true };
+  const step = await openStep(state, work, parts);
+  const acted = await callWorkTools(state.dialogue, state, step, step.parts);
+  return isWait(acted) ? acted : { to, state: { ...state, dialogue: acted.conversation }, actions: acted.actions };
+}
+
+/** The reason is checkpointed before it is posted, because after a crash the model might answer differently. */
+function toDeclineStep(state: DeveloperState, decline: Decline, before: readonly AuditedAction[]): StepResult<State> {
+  const actions = [...before, { type: 'declined', name: 'decline', payload: decline }];
+  return { to: 'decline', state: { ...state, decline, dialogue: undefined }, actions };
+}
+
+async function postDecline(
+  state: DeveloperState,
+  work: AssignedTask,
+  parts: DeveloperParts,
+): Promise<StepResult<State>> {
+  const obstacle = state.decline === undefined ? describeEmptyChange(state) : describeDecline(state.decline);
+  return stop(state, obstacle, work, parts);
+}
+
+/** Gives up, unless the changes had passed before the model was asked about skipped tests: those are then published. */
+async function stop(
+  { passedChanges, ...state }: DeveloperState,
+  obstacle: Obstacle,
+  work: AssignedTask,
+  parts: DeveloperParts,
+): Promise<StepResult<State>> {
+  if (passedChanges === undefined) return giveUp(state, obstacle, work, parts);
+  const changes = state.changes.slice(0, passedChanges);
+  return { to: 'try', state: { ...state, changes, trials: MAX_TEST_ATTEMPTS, decline: undefined } };
+}
+
+async function testChanges(
+  { unseen = [], ...written }: DeveloperState,
+  context: AssignedTask,
+  parts: DeveloperParts,
+): Promise<StepResult<State>> {
+  // A review may need only an answer.
+  if (written.review !== undefined && written.changes.every(isEmpty))
+    return { to: 'publish', state: written, skipCheckpoint: true };
+  const workspace = await openWorkspace(written, context, parts);
+  const bench = { workspace, syntax: parts.syntax, redact: parts.redact };
+  const isPartial = remainingPaths(written).length > 0;
+  const isWhole =
+    !isPartial && unseen.length + (await applyToWorkspaceBase(written.changes, bench)).problems.length === 0;
+  const { problem, ...installed } = isWhole ? await installDependencies(written.changes, bench, context.signal) : {};
+  if (context.signal.aborted) throw shutdownError();
+  const state = { ...written, ...installed };
+  if (problem !== undefined && (state.added ?? []).length > 0) {
+    const feedback = `The packages that you added could not be installed:\n${problem}`;
+    const actions = [{ type: 'tried', name: `trial-${state.trials + 1}`, payload: { outcome: 'failed', feedback } }];
+    return { ...(await retryOrGiveUp({ ...state, feedback }, NOT_INSTALLED, context, parts)), actions };
+  }
+  if (isWhole && (await applyToWorkspaceBase(state.changes, bench)).files.size === 0)
+    return {
+      to: state.review === undefined ? 'decline' : 'publish',
+      state: { ...state, tests: [] },
+      skipCheckpoint: true,
+    };
+  // A partial change is only parsed: its tests would fail without the rest.
+  const { toolContext } = createStepContext(context, parts);
+  const suites = isPartial ? [] : (await loadRepositoryContext(workspace, toolContext)).suites;
+  const plan = { suites, limits: TEST_LIMITS, signal: context.signal };
+  const first = unseen.length > 0 ? refuseUnseen(unseen) : await tryChanges(state.changes, plan, bench);
+  if (isPartial && first.outcome !== 'refused')
+    return { to: 'write', state: { ...state, feedback: '' }, skipCheckpoint: true };
+  const trial = await evaluateTestAttempt(first, state.baseline ?? [], plan, { workspace, redact: parts.redact });
+  if (context.signal.aborted) throw shutdownError();
+  const trials = state.trials + 1;
+  const { outcome, baseline, tests, lacking } = trial;
+  const isPassed = outcome !== 'failed' && outcome !== 'refused';
+  // The skipped tests of a merge are those of the pull request.
+  const mayAsk = state.passedChanges === undefined && trials < MAX_TEST_ATTEMPTS && state.review?.merge === undefined;
+  const problems = outcome === 'refused' ? `${formatFeedback(trial)}\n${NOT_APPLIED}` : formatFeedback(trial);
+  const feedback = isPassed && mayAsk ? formatSkipFeedback(tests) : problems;
+  const payload = { outcome, feedback, ...(tests.length > 0 && { tests }) };
+  const actions = [{ type: 'tried', name: `trial-${trials}`, payload }];
+  if (isPassed && feedback !== '') {
+    const passedChanges = state.changes.length;
+    return { to: 'write', state: { ...state, baseline: [...baseline], feedback, trials, passedChanges }, actions };
+  }
+  if (isPassed) {
+    const results = { tested: outcome, tests: [...tests], lacking: [...lacking] };
+    return { to: 'publish', state: { ...state, ...results, dialogue: undefined }, actions };
+  }
+  // Later changes must not build on a rejected one.
+  const changes = outcome === 'refused' ? state.changes.slice(0, -1) : state.changes;
+  const wanted = [...new Set([...(state.wanted ?? []), ...unseen])];
+  const next = { ...state, baseline: [...baseline], changes, wanted, feedback };
+  return { ...(await retryOrGiveUp(next, describeObstacle(trial, parts), context, parts)), actions };
+}
+
+/** Counts a failed test run, whose result is `state.feedback`. */
+async function retryOrGiveUp(
+  state: DeveloperState,
+  obstacle: Omit<Obstacle, 'why'>,
+  work: AssignedTask,
+  parts: DeveloperParts,
+): Promise<StepResult<State>> {
+  const trials = state.trials + 1;
+  if (trials < MAX_TEST_ATTEMPTS) return { to: 'write', state: { ...state, trials } };
+  const why = `no attempt succeeded.\n\nAfter ${MAX_TEST_ATTEMPTS} attempts: ${state.feedback.slice(0, 1_500)}`;
+  return stop(state, { ...obstacle, why }, work, parts);
+}
+
+function describeObstacle(
+  { problems }: Pick<TestVerdict, 'problems'>,
+  { redact }: DeveloperParts,
+): Omit<Obstacle, 'why'> {
+  const protectedFile = problems.find(({ path }) => findProtectionReason(path) !== undefined);
+  if (protectedFile !== undefined) return { what: `agents may not change ${renderCode(protectedFile.path, redact)}.` };
+  const way = {
+    issue: 'Add the missing details to the issue and approve it again with `/mindmesh ok`',
+    review: 'Add more detail in another review',
+  };
+  const isTested = problems.length === 0;
+  return { way, what: isTested ? 'no attempt passed the tests.' : 'no attempt produced a usable change.' };
+}
+
+async function publishChanges(
+  state: DeveloperState,
+  context: AssignedTask,
+  parts: DeveloperParts,
+): Promise<StepResult<State>> {
+  // compat: 1b75ea3 did not store the result of each command.
+  if (state.tests === undefined && !state.changes.every(isEmpty)) return { to: 'try', state, skipCheckpoint: true };
+  const workspace = await openWorkspace(state, context, parts);
+  const { files, base, problems } = await applyToWorkspaceBase(state.changes, { ...parts, workspace });
+  // Checkpoints are redacted, so text that was masked as a secret is lost; the model must write it again.
+  if (problems.length > 0) return { to: 'try', state, skipCheckpoint: true };
+  if (files.size === 0 && state.review === undefined) return { to: 'decline', state, skipCheckpoint: true };
+  const changeSet = { files, base, baseSha: workspace.baseSha };
+  const { review } = state;
+  try {
+    const number = review?.number ?? (await publishPullRequest(changeSet, state, context, parts));
+    const summary =
+      review === undefined
+        ? `Pull request #${number}: ${describeChanges(state.changes).commitMessage.split('\n', 1)[0]}`
+        : await publishAnswer(changeSet, { ...state, review }, context, parts);
+    if (isWait(summary)) return summary;
+    await reportProgress(review === undefined ? describeDraft(number) : describeAnswer(number), context, parts);
+    await workspace.close();
+    return { end: toDeveloperAnalysis(state, summary.slice(0, 2_000), 0.8) };
+  } catch (error) {
+    // Someone pushed in the meantime: start again on the new head.
+    if (review === undefined || !hasCode(error, 'effect-conflict') || !(await hasBranchMoved(state, context, parts)))
+      throw error;
+    return { to: 'begin', state: null, skipCheckpoint: true };
+  }
+}
+
+async function hasBranchMoved(
+  { base, baseSha }: DeveloperState,
+  { event, signal }: AssignedTask,
+  { forge }: DeveloperParts,
+) {
+  return (await forge.tip({ repository: event.repository, branch: base }, signal)) !== baseSha;
+}
+
+async function openWorkspace(
+  { base, baseSha }: DeveloperState,
+  { event, assignment, signal }: AssignedTask,
+  { workspaces, forge, runtime }: DeveloperParts,
+): Promise<Workspace> {
+  const key = `${assignment.eventId} ${assignment.slot}`;
+  const { repository, branch } = locateEvent(event);
+  const { image, services, setup } = await loadRepositorySettings({ repository, branch, forge, signal });
+  const onProgress = (progress: string) => runtime.log.info({ eventId: event.id, progress }, 'preparing the tests');
+  return workspaces.open(
+    { key, repository: event.repository, base, baseSha, image, services, setup, onProgress },
+    signal,
+  );
+}
+
+async function openStep(state: DeveloperState, work: AssignedTask, parts: DeveloperParts): Promise<DeveloperStep> {
+  return createStepContext(work, { ...parts, workspace: await openWorkspace(state, work, parts) });
+}
+
+function isEmpty({ files, tests, remove, rest }: Change): boolean {
+  return files.length + tests.length + remove.length + rest.length === 0;
+}
+
+function summarize({ files, tests, remove, commitMessage }: Change) {
+  return { files: files.map(({ path }) => path), tests: tests.map(({ path }) => path), remove, commitMessage };
+}

@@ -1,0 +1,38 @@
+import type { TaskContext } from '../../../../roles/general/workflow/workflow.ts';
+import { type ApproverOptions, scopeApprovers } from '../../../../roles/policy/approvers.ts';
+import { canWrite, isTrustedAssociation } from '../../../../roles/policy/trust.ts';
+import type { Forge, ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
+import { unlessRefused } from '../../../context/task/unless-refused.ts';
+
+interface ObstacleParts {
+  readonly forge: Forge;
+  readonly approvers?: ApproverOptions;
+}
+
+/**
+ * Returns why the head of a pull request may not be run, as a clause that follows "because", or undefined. A member's
+ * request does not make an external contributor's code safe to run.
+ */
+export async function findRunObstacle(
+  { repository, head, author, association }: ForgePullRequest,
+  { forge, approvers }: ObstacleParts,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  if (head.repository !== repository) return 'the branch is in a fork';
+  if (author.endsWith('[bot]') || scopeApprovers(approvers, repository).isOwn?.(author) === true)
+    return 'a bot opened this pull request';
+  const permission = await unlessRefused(forge.permission({ repository, login: author }, signal), signal);
+  const mayWrite = permission === undefined ? isTrustedAssociation(association) : canWrite(permission);
+  return mayWrite ? undefined : 'the author of the pull request has no write permission';
+}
+
+/** Like `findRunObstacle`, for a commit that is tested and pushed. */
+export async function findPushObstacle(
+  pull: ForgePullRequest,
+  { event, signal }: Pick<TaskContext, 'event' | 'signal'>,
+  parts: ObstacleParts,
+): Promise<string | undefined> {
+  const isDefault = pull.head.ref === event.data.defaultBranch;
+  const obstacle = await findRunObstacle(pull, parts, signal);
+  return obstacle ?? (isDefault ? 'the source branch is the default branch' : undefined);
+}

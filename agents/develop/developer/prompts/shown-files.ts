@@ -1,0 +1,82 @@
+import { createReadableFilter } from '../../../context/task/reviewed-paths.ts';
+import { classifyPath } from '../../../runtime/rules/paths.ts';
+import type { DeveloperStep } from '../ask.ts';
+import { type DeveloperState, listOwnChanges } from '../state.ts';
+import { EMPTY_DRAFT, listOpenedFiles, toChanges } from '../tools/conversation.ts';
+import { applyToWorkspaceBase } from '../workbench.ts';
+import { fenceText } from './fence-text.ts';
+
+export interface ShownFiles {
+  /** Fenced; empty if there is nothing to show. */
+  readonly text: string;
+  /** The files that it holds in full. */
+  readonly shown: readonly string[];
+}
+
+interface FileQuery {
+  readonly bytes: number;
+  readonly canRead: boolean;
+  /** Files that the conversation already holds. Absent for a first prompt. */
+  readonly seen?: readonly string[];
+}
+
+/** About 150 000 tokens. */
+export const MAX_SHOWN_BYTES = 450_000;
+/** Of a longer file, a model with tools reads only the lines that it needs. */
+const MAX_UNREQUESTED_BYTES = 4_000;
+const OMITTED_FILES = 'These files are not shown. Change them only by edits:';
+const READ_HINT = 'Use read_file for the lines that you need.';
+
+/** Shows the files that the model is about to change or has requested, with the changes so far. */
+export async function showFiles(state: DeveloperState, query: FileQuery, step: DeveloperStep): Promise<ShownFiles> {
+  const changes = [...state.changes, ...toChanges(state.dialogue?.draft ?? EMPTY_DRAFT, '')];
+  const { files, base } = await applyToWorkspaceBase(changes, step.parts);
+  const isReadable = await createReadableFilter(step.toolContext);
+  const requested = [...(state.wanted ?? []), ...(state.plan?.wants ?? [])];
+  const generated = changes
+    .slice(state.review?.proofSeeds)
+    .flatMap((change) => [...change.files, ...change.tests])
+    .flatMap(({ path, madeBy }) => (madeBy === undefined ? [] : [path]));
+  const opened = state.dialogue === undefined ? [] : listOpenedFiles(state.dialogue);
+  const texts = new Map<string, string>();
+  const omitted: string[] = [];
+  let remaining = Math.min(MAX_SHOWN_BYTES, query.bytes);
+  const findReasonToOmit = (path: string, text: string) => {
+    if (!isReadable(path)) return 'excluded';
+    if (text.includes('\0')) return 'binary';
+    const isRequested = requested.includes(path);
+    if (!isRequested && (classifyPath(path).has('lock') || generated.includes(path))) return 'generated';
+    const limit = query.canRead && !isRequested ? Math.min(remaining, MAX_UNREQUESTED_BYTES) : remaining;
+    return Buffer.byteLength(text) > limit ? `too long: ${text.trimEnd().split('\n').length} lines` : undefined;
+  };
+  const unopened = listAffectedPaths(state, query).filter((path) => !opened.includes(path));
+  for (const path of new Set([...requested, ...unopened])) {
+    if (query.seen?.includes(path)) continue;
+    const text = files.has(path) ? files.get(path) : await base.get(path)?.read();
+    if (typeof text !== 'string') continue;
+    const reason = findReasonToOmit(path, text);
+    if (reason !== undefined) {
+      omitted.push(`${path} (${reason})`);
+      continue;
+    }
+    texts.set(path, text);
+    remaining -= Buffer.byteLength(text);
+  }
+  const { redact } = step.parts;
+  const code = [...texts].map(([path, text]) => `=== ${path} (whole)\n${text}`).join('\n\n');
+  const blocks = [
+    ...(texts.size === 0 ? [] : [fenceText('CODE', code, redact)]),
+    ...(omitted.length === 0 ? [] : [OMITTED_FILES, fenceText('PATHS', omitted.join('\n'), redact)]),
+    ...(omitted.length > 0 && query.canRead ? [READ_HINT] : []),
+  ];
+  return { text: blocks.join('\n'), shown: [...texts.keys()] };
+}
+
+function listAffectedPaths(state: DeveloperState, { canRead, seen }: FileQuery): string[] {
+  const { plan, review } = state;
+  const planned = [...(plan?.files.filter(({ action }) => action !== 'remove') ?? []), ...(plan?.tests ?? [])];
+  if (seen !== undefined) return planned.map(({ path }) => path);
+  // The diff shows the files of the pull request, which are also the first changes of a merge.
+  const written = listOwnChanges(state).flatMap(({ files, tests }) => [...files, ...tests]);
+  return [...[...written, ...planned].map(({ path }) => path), ...(canRead ? [] : (review?.paths ?? []))];
+}

@@ -1,0 +1,145 @@
+import type { BranchBody, CommitBody, PullRequestBody } from '../../../protocols/effects/effect-bodies.ts';
+import { effectKey } from '../../../protocols/effects/effects.ts';
+import type { GenerationState } from '../../../protocols/records/agent-records.ts';
+import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
+import type { BaseFile } from '../../../roles/ports/code/workspace.ts';
+import type { EffectService } from '../../../roles/ports/effects.ts';
+import type { Forge } from '../../../roles/ports/forge/forge.ts';
+import { PULL_REQUEST_EFFECT } from '../../../roles/replica/tables/developed-pulls.ts';
+import { getRow } from '../../../roles/replica/tables/rows.ts';
+import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { renderBlocks, renderCode } from '../../context/markdown/outgoing.ts';
+import { joinBlocks } from '../../context/markdown/result-comment.ts';
+import type { AgentParts } from '../../context/task/agent-parts.ts';
+import { locateEvent } from '../../context/task/tool-context.ts';
+import { formatTestResults } from '../../repository/testing/summary.ts';
+import { type Generation, recordGeneration } from '../shared/generations.ts';
+import { listReviewers } from './conventions/approver.ts';
+import { applyCommitConventions, loadCommitConventions } from './conventions/commit-conventions.ts';
+import type { Change } from './form.ts';
+import { buildBranchName, describeChanges, formatCommitMessage, sanitizeDescription } from './names.ts';
+import type { DevelopmentParts } from './parts.ts';
+import type { DeveloperState } from './state.ts';
+import { formatAddedPackages } from './writing/dependencies.ts';
+
+export type AssignedTask = TaskContext & { readonly assignment: NonNullable<TaskContext['assignment']> };
+export type PublishParts = DevelopmentParts & { readonly effects: EffectService };
+export type ReviewParts = PublishParts & { readonly forge: Forge };
+
+export interface ChangeSet {
+  readonly files: ReadonlyMap<string, string | null>;
+  /** Files of the base commit by path. */
+  readonly base: ReadonlyMap<string, BaseFile>;
+  readonly baseSha: string;
+}
+
+/**
+ * Publishes one branch with one commit, a draft pull request, and the record of the generated code. Idempotent: names
+ * derive from the task.
+ * @returns the number of the pull request
+ */
+export async function publishPullRequest(
+  changeSet: ChangeSet,
+  state: DeveloperState,
+  work: AssignedTask,
+  parts: PublishParts,
+): Promise<number> {
+  const { event, assignment, signal } = work;
+  const { repository } = event;
+  await recordGeneration(buildGeneration(state, work, 'generated', parts), assignment, parts);
+  const { plan, issue, earlier } = state;
+  const branch = buildBranchName({ kind: plan?.kind ?? 'feature', ...issue, earlier });
+  const effectBase = { ...assignment, hops: event.hops + 1 };
+  const commit = await buildCommit(changeSet, state, work, parts);
+  const push: BranchBody = { expected: null, commit };
+  await parts.effects.perform(
+    { ...effectBase, name: 'branch', kind: 'branch', target: { repository, branch }, body: push },
+    signal,
+  );
+  const { redact } = parts;
+  const pull: PullRequestBody = {
+    title: commit.message.split('\n')[0] ?? '',
+    text: formatPullDescription(state, redact),
+    notes: formatNotes(state, redact),
+    draft: true,
+    reviewers: listReviewers(event.subject, issue.textHash, parts.tables),
+  };
+  const target = { repository, head: branch, base: state.base };
+  const { ref } = await parts.effects.perform(
+    { ...effectBase, name: PULL_REQUEST_EFFECT, kind: 'pull-request', target, body: pull },
+    signal,
+  );
+  const prNumber = Number(ref.id);
+  await recordGeneration({ ...buildGeneration(state, work, 'pr_created', parts), prNumber }, assignment, parts);
+  return prNumber;
+}
+
+/** Builds a commit that follows the repository's conventions. */
+export async function buildCommit(
+  { files, base, baseSha }: ChangeSet,
+  { changes, issue, plan }: DeveloperState,
+  { event, general, signal }: AssignedTask,
+  { self, forge, redact }: Pick<AgentParts, 'self' | 'forge' | 'redact'>,
+): Promise<CommitBody> {
+  const form = await loadCommitConventions({ ...locateEvent(event), forge, signal });
+  const { commitMessage } = describeChanges(changes);
+  const message = applyCommitConventions(commitMessage, plan?.kind === 'feature' ? 'feat' : 'fix', form);
+  return {
+    parent: baseSha,
+    message: redact(formatCommitMessage(message, issue.number)),
+    ...(form.signOff && { signOff: true }),
+    author: { name: `${general.name} of ${self.org}`, email: `${general.name}@mindmesh.invalid` },
+    at: event.time,
+    files: [...files].map(([path, text]) => ({ path, text, executable: base.get(path)?.executable === true })),
+  };
+}
+
+const PRE_PULL_STATES: readonly GenerationState[] = ['generated', 'failed'];
+
+/** Describes the outcome of a development. @param status ignored if it would move a recorded status backwards */
+export function buildGeneration(
+  { changes, issue }: DeveloperState,
+  { event, assignment }: AssignedTask,
+  status: GenerationState,
+  { tables }: Pick<AgentParts, 'tables'>,
+): Generation {
+  const generationId = effectKey(assignment.eventId, assignment.slot, PULL_REQUEST_EFFECT);
+  const row = getRow(tables, 'code_generations', generationId);
+  return {
+    generationId,
+    conversationId: event.subject,
+    textHash: issue.textHash,
+    ...(typeof row?.pr_number === 'number' && { prNumber: row.pr_number }),
+    filesChanged: collectPaths(changes, 'files'),
+    testsGenerated: collectPaths(changes, 'tests'),
+    // Checks may have ended before this node recorded that it opened the pull request.
+    status: row === undefined || PRE_PULL_STATES.includes(row.status) ? status : row.status,
+    createdAt: Date.parse(event.time),
+  };
+}
+
+export function collectPaths(changes: readonly Change[], group: 'files' | 'tests'): string[] {
+  return [...new Set(changes.flatMap((change) => change[group].map(({ path }) => path)))];
+}
+
+/** Matches agents/develop/deployment/pull-monitor.ts, which gets no event if a repository has no checks. */
+const DRAFT_NOTE =
+  'This draft is marked as ready for review automatically once its checks have passed and it has no blocking findings. If the repository has no checks, mark it as ready yourself.';
+
+/** Starts with what was built, which may differ from the plan, and attributes the text to the model. */
+export function formatPullDescription(state: DeveloperState, redact: Redact): string {
+  const { issue, tests, lacking, added, model } = state;
+  return joinBlocks([
+    formatNotes(state, redact),
+    `Closes #${issue.number}`,
+    formatAddedPackages(added, redact),
+    formatTestResults(tests ?? [], lacking ?? [], redact),
+    DRAFT_NOTE,
+    `Written by ${renderCode(model, redact)} for the approved text of the issue.`,
+  ]);
+}
+
+function formatNotes({ issue, changes }: DeveloperState, redact: Redact): string {
+  const { notes, commitMessage } = describeChanges(changes);
+  return renderBlocks(sanitizeDescription(notes || commitMessage, issue.number), redact);
+}

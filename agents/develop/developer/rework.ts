@@ -1,0 +1,109 @@
+import { errorMessage, hasCode } from '../../../protocols/errors.ts';
+import type { Syntax } from '../../../roles/ports/code/syntax.ts';
+import { detectBlockedSecrets, findMasks, type Redact } from '../../../roles/text/secrets/redact.ts';
+import { applyEdit } from './apply-edits.ts';
+import type { Change, FileEdit } from './form.ts';
+import { findProtectionReason } from './protected-paths.ts';
+
+/** Why a change is rejected, in words that help the model fix it. */
+export interface ChangeProblem {
+  readonly path: string;
+  readonly what: string;
+}
+
+export interface AppliedChanges {
+  /** Every file that differs from the base after all changes: its text, or null if it was removed. */
+  readonly files: ReadonlyMap<string, string | null>;
+  readonly problems: readonly ChangeProblem[];
+}
+
+export interface ApplyChangesParts {
+  /** Returns the text of a file at the base; undefined if there is none. @throws MeshError `path-outside` */
+  base(path: string): Promise<string | undefined>;
+  readonly syntax: Syntax;
+  readonly redact: Redact;
+}
+
+/**
+ * Applies changes to the base in order. The result depends only on the changes and the base, never on the contents of a
+ * directory, so a process that takes over the task produces the same files.
+ */
+export async function applyChanges(changes: readonly Change[], parts: ApplyChangesParts): Promise<AppliedChanges> {
+  const overlay = new FileOverlay(parts);
+  for (const change of changes) {
+    for (const edit of [...change.files, ...change.tests]) await overlay.edit(edit);
+    for (const path of change.remove) await overlay.remove(path);
+  }
+  await overlay.dropUnchanged();
+  await overlay.checkSyntax();
+  await overlay.checkSecrets();
+  return { files: overlay.files, problems: overlay.problems };
+}
+
+class FileOverlay {
+  readonly files = new Map<string, string | null>();
+  readonly problems: ChangeProblem[] = [];
+  readonly #parts: ApplyChangesParts;
+
+  constructor(parts: ApplyChangesParts) {
+    this.#parts = parts;
+  }
+
+  async edit(edit: FileEdit): Promise<void> {
+    await this.#change(edit.path, (current) => applyEdit(current, edit));
+  }
+
+  async remove(path: string): Promise<void> {
+    await this.#change(path, () => null);
+  }
+
+  /** Forgets files whose changes were reverted. */
+  async dropUnchanged(): Promise<void> {
+    for (const [path, text] of this.files) {
+      if ((text ?? undefined) === (await this.#parts.base(path))) this.files.delete(path);
+    }
+  }
+
+  /** Checks changed files; skips those that were already broken at the base. */
+  async checkSyntax(): Promise<void> {
+    for (const [path, text] of this.files) {
+      if (text === null) continue;
+      const found = (await this.#parts.syntax.problems(path, text)) ?? [];
+      const before = await this.#parts.base(path);
+      const wasBroken = before !== undefined && ((await this.#parts.syntax.problems(path, before)) ?? []).length > 0;
+      if (wasBroken) continue;
+      for (const { line, column, what } of found)
+        this.problems.push({ path, what: `line ${line}, column ${column}: ${what}` });
+    }
+  }
+
+  /** Checks new lines. The agent sees masks instead of secrets; written back, the masks would replace the secrets. */
+  async checkSecrets(): Promise<void> {
+    const { base, redact } = this.#parts;
+    for (const [path, text] of this.files) {
+      const before = new Set((await base(path))?.split('\n'));
+      const added = (text ?? '').split('\n').filter((line) => !before.has(line));
+      const report = (what: string) => this.problems.push({ path, what });
+      for (const mask of findMasks(added.join('\n')))
+        report(`${mask} masks a secret that you cannot see: leave it unchanged, and edit only other lines`);
+      for (const kind of detectBlockedSecrets(added.join('\n'), redact))
+        report(`the file contains ${kind}, which must not be committed`);
+    }
+  }
+
+  async #change(path: string, transform: (current: string | undefined) => string | null): Promise<void> {
+    const why = findProtectionReason(path);
+    if (why !== undefined) {
+      this.problems.push({ path, what: `agents may not change this file: ${why}` });
+      return;
+    }
+    try {
+      const known = this.files.get(path);
+      const current = known === undefined ? await this.#parts.base(path) : (known ?? undefined);
+      this.files.set(path, transform(current));
+    } catch (error) {
+      if (!hasCode(error, 'edit-refused') && !hasCode(error, 'path-outside')) throw error;
+      this.problems.push({ path, what: errorMessage(error) });
+    }
+  }
+}

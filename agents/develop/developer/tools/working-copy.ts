@@ -1,0 +1,129 @@
+import { sumBy } from '../../../../lib/sum.ts';
+import { hasCode } from '../../../../protocols/errors.ts';
+import type { BaseFile, Workspace } from '../../../../roles/ports/code/workspace.ts';
+import type { Change, FileEdit } from '../form.ts';
+import { applyChanges } from '../rework.ts';
+import { applyToWorkspaceBase, type WorkbenchParts, writeFiles } from '../workbench.ts';
+import { type Draft, toChanges } from './conversation.ts';
+
+/** Every checkpoint holds the whole change. */
+export const MAX_CHANGED_FILES = 300;
+export const MAX_DRAFT_CHARS = 6_000_000;
+const MAX_FILE_BYTES = 2 * 2 ** 20;
+export const TOO_LARGE = `the file has more than ${MAX_FILE_BYTES} bytes`;
+
+/**
+ * The repository as the model's tools see it: the base, the earlier changes and the draft. It is rebuilt from the state
+ * for every step, so that another node can continue without the workspace directory.
+ */
+export class WorkingCopy {
+  readonly #base: ReadonlyMap<string, BaseFile>;
+  readonly #files: Map<string, string | null>;
+  readonly #parts: WorkingCopyParts;
+  #draft: Draft;
+  #isCheckedOut = false;
+
+  static async open(changes: readonly Change[], draft: Draft, parts: WorkingCopyParts): Promise<WorkingCopy> {
+    const { base, files } = await applyToWorkspaceBase([...changes, ...toChanges(draft, '')], parts);
+    return new WorkingCopy({ base, files, draft }, parts);
+  }
+
+  private constructor({ base, files, draft }: WorkingCopyContent, parts: WorkingCopyParts) {
+    this.#base = base;
+    this.#files = new Map(files);
+    this.#draft = draft;
+    this.#parts = parts;
+  }
+
+  get draft(): Draft {
+    return this.#draft;
+  }
+
+  listPaths(): string[] {
+    return [...new Set([...this.#base.keys(), ...this.#files.keys()])].filter((path) => this.has(path)).sort();
+  }
+
+  has(path: string): boolean {
+    return this.#files.has(path) ? this.#files.get(path) !== null : this.#base.has(path);
+  }
+
+  /** Whether the changes or the draft wrote or removed the file. */
+  isChanged(path: string): boolean {
+    return this.#files.has(path);
+  }
+
+  /** Reads a file without the changes and the draft. */
+  async readCommitted(path: string): Promise<string | undefined> {
+    return this.#base.get(path)?.read();
+  }
+
+  /** Whether a file of the base is too large to be read. */
+  isTooLarge(path: string): boolean {
+    return !this.#files.has(path) && (this.#base.get(path)?.bytes ?? 0) > MAX_FILE_BYTES;
+  }
+
+  async read(path: string): Promise<string | undefined> {
+    return this.#files.has(path) ? (this.#files.get(path) ?? undefined) : this.readCommitted(path);
+  }
+
+  /** Adds an edit to the draft. If it is rejected, returns the reason and changes nothing. */
+  edit(edit: FileEdit): Promise<string | undefined> {
+    const { edits, remove } = this.#draft;
+    const kept = edit.code === null ? edits : edits.filter(({ path }) => path !== edit.path);
+    const draft = { edits: [...kept, edit], remove: remove.filter((path) => path !== edit.path) };
+    return this.#apply(edit.path, { edits: [edit], remove: [] }, draft);
+  }
+
+  /** Like `edit`, for the removal of a file. */
+  remove(path: string): Promise<string | undefined> {
+    const { edits, remove } = this.#draft;
+    const draft = { edits: edits.filter((edit) => edit.path !== path), remove: [...remove, path] };
+    return this.#apply(path, { edits: [], remove: [path] }, draft);
+  }
+
+  /** Returns the workspace with exactly these files in its directory. */
+  async checkOut(): Promise<Workspace> {
+    if (!this.#isCheckedOut) await writeFiles(this.#files, this.#parts.workspace, this.#parts.hidden);
+    this.#isCheckedOut = true;
+    return this.#parts.workspace;
+  }
+
+  async #apply(path: string, step: Draft, draft: Draft): Promise<string | undefined> {
+    if (this.isTooLarge(path)) return TOO_LARGE;
+    const { syntax, redact } = this.#parts;
+    const base = (each: string) => this.read(each);
+    const { files, problems } = await applyChanges(toChanges(step, ''), { base, syntax, redact });
+    if (problems.length > 0) return problems.map(({ what }) => what).join('; ');
+    const text = files.get(path);
+    if (text === undefined) return undefined;
+    const isFull = !this.#files.has(path) && this.#files.size >= MAX_CHANGED_FILES;
+    if (isFull || countChars(draft) > MAX_DRAFT_CHARS)
+      return `tools may change at most ${MAX_CHANGED_FILES} files, and write ${MAX_DRAFT_CHARS} characters`;
+    try {
+      // The workspace rejects symlinks, directory names, and files that are too large.
+      const workspace = await this.checkOut();
+      await (text === null ? workspace.remove(path) : workspace.write(path, text));
+    } catch (error) {
+      if (!hasCode(error, 'path-outside') && !hasCode(error, 'workspace-full')) throw error;
+      return error.message;
+    }
+    this.#files.set(path, text);
+    this.#draft = draft;
+    return undefined;
+  }
+}
+
+interface WorkingCopyParts extends WorkbenchParts {
+  /** Files that commands must not see. */
+  readonly hidden?: readonly string[];
+}
+
+interface WorkingCopyContent {
+  readonly base: ReadonlyMap<string, BaseFile>;
+  readonly files: ReadonlyMap<string, string | null>;
+  readonly draft: Draft;
+}
+
+function countChars({ edits }: Draft): number {
+  return sumBy(edits, ({ code, edits: replacements }) => (code ?? JSON.stringify(replacements)).length);
+}

@@ -1,0 +1,143 @@
+import { sumBy } from '../../../lib/sum.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { isAtLeast } from '../../../protocols/events/event-constants.ts';
+import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
+import { parseIssueSubject } from '../../../protocols/repositories/subject-name.ts';
+import { DAY_MS } from '../../../protocols/time.ts';
+import { isPush, isThreadChange } from '../../../roles/policy/forges/forges.ts';
+import { PROOF_TYPE, PROOFS_WANTED } from '../../../roles/policy/proof.ts';
+import { CHECKS_ENDED, type ChecksEnd, REPAIR_TYPE } from '../../../roles/policy/repair.ts';
+import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
+import { loadJudgements } from '../../../roles/replica/queries/judgements.ts';
+import { listFindingOverrides } from '../../../roles/replica/queries/overrides.ts';
+import { isReviewPending } from '../../../roles/replica/queries/pending-reviews.ts';
+import type { ReviewStateParts } from '../../../roles/replica/queries/review-state.ts';
+import { loadSubjectActions } from '../../../roles/replica/queries/subject-actions.ts';
+import { getEventRow, loadDecidedEvents } from '../../../roles/replica/queries/subject-events.ts';
+import { loadThreadChanges } from '../../../roles/replica/queries/thread-changes.ts';
+import { lookupEventPull } from '../../../roles/replica/tables/developed-pulls.ts';
+import { listRecordPositions } from '../../../roles/replica/tables/record-positions.ts';
+import { pickNewestHead } from '../../../roles/replica/tables/reviews.ts';
+import { getRow } from '../../../roles/replica/tables/rows.ts';
+
+/** Older causes are ignored, for example after an upgrade. */
+export const MAX_CAUSE_AGE_MS = DAY_MS;
+/** A general may see the end of a review a little later than the owner, and is then asked again. */
+const MAX_EARLY_LOOKS = 3;
+
+/**
+ * Returns the events that are due for a developer's pull request: one for the developer if it may need a repair, and
+ * one for the general that keeps it a draft. Their ids are derived from their causes, so each is written once. The
+ * generals decide based on the forge's current state.
+ * @param now wall clock
+ * @returns undefined once the pull request is closed
+ */
+export async function findDueEvents(
+  subject: string,
+  now: number,
+  parts: ReviewStateParts,
+): Promise<readonly MeshEvent[] | undefined> {
+  const { tables } = parts;
+  const newest = pickNewestHead(getRow(tables, 'pull_heads', subject));
+  const { event } = newest === undefined ? {} : await loadEventHistory(newest.eventId, parts);
+  const pull = event?.data.pullRequest;
+  const generation = event && lookupEventPull(event, tables)?.generation;
+  if (event === undefined || pull === undefined || generation === undefined) return [];
+  if (pull.state !== 'open') return undefined;
+  const head = pull.head.sha;
+  // One repair then covers the checks and the findings.
+  if (await isReviewPending(subject, head, parts)) return [];
+  const isFresh = (at = 0) => at > now - MAX_CAUSE_AGE_MS;
+  const ends = (await loadSubjectActions(subject, CHECKS_ENDED, tables)).filter((each) => each.head === head);
+  const checks = ends.at(-1);
+  const reviews = await summarizeReviews(subject, parts);
+  const base = `${parseIssueSubject(subject)?.repository}@refs/heads/${pull.base.ref}`;
+  const push = (await loadDecidedEvents(base, tables)).find(isPush);
+  const causes = [
+    checks?.hasFailed === true && isFresh(getEventRow(checks.eventId, tables)?.at) ? checks.eventId : '',
+    reviews.isSerious && isFresh(reviews.at) ? reviews.state : '',
+    push !== undefined && push.at > generation.created_at && isFresh(push.at) ? push.eventId : '',
+  ];
+  const due = causes.some((cause) => cause !== '') ? [createRepairEvent(event, [head, ...causes], now)] : [];
+  if (checks?.heldBy === undefined || !pull.draft) return due;
+  const looks = Math.min(MAX_EARLY_LOOKS, ends.filter(({ heldBy }) => heldBy === 'reviews').length);
+  return [...due, ...(await createLookEvents(checks, [subject, head, reviews.state, `${looks}`], parts))];
+}
+
+/** Returns an event for each request of `reviews.prove`. The developer checks whether it is still wanted. */
+export async function findProofEvents(
+  subject: string,
+  now: number,
+  parts: EventHistoryParts,
+): Promise<readonly MeshEvent[]> {
+  const due: MeshEvent[] = [];
+  for (const { eventId, head, remarks } of await loadSubjectActions(subject, PROOFS_WANTED, parts.tables)) {
+    const { event } = await loadEventHistory(eventId, parts);
+    if (event === undefined) continue;
+    const { pullRequest, issue, defaultBranch, knownAs } = event.data;
+    const data = { pullRequest, issue, defaultBranch, knownAs, facts: { head, remarks: remarks.join(' ') } };
+    const name = `proof-${computeDigest([subject, head, ...remarks], 24)}`;
+    due.push(deriveEvent(event, { name, type: PROOF_TYPE, data }, now));
+  }
+  return due;
+}
+
+/** `state` differs whenever the open remarks may differ. */
+async function summarizeReviews(subject: string, parts: EventHistoryParts) {
+  const { tables } = parts;
+  const lines = await loadDecidedEvents(subject, tables);
+  const judged = (await loadJudgements(subject, tables)).filter(
+    (each) => each.remarks.length + each.verdicts.length > 0,
+  );
+  const summary = { count: 0, isSerious: false, at: judged.at(-1)?.at ?? 0 };
+  for (const { eventId } of lines) {
+    if (listRecordPositions(eventId, tables, { types: ['done'] }).length === 0) continue;
+    for (const { done } of (await loadEventHistory(eventId, parts)).tasks) {
+      if (done?.result.review === undefined || done.result.review.ofChecks === true) continue;
+      summary.count += 1;
+      summary.at = Math.max(summary.at, done.at);
+      summary.isSerious ||= done.result.answer.findings.some(({ severity }) => isAtLeast(severity, 'high'));
+    }
+  }
+  const recorded = sumBy(await loadThreadChanges(subject, tables), ({ number }) => number + 1);
+  const decisions = lines.filter(isThreadChange).length + recorded + listFindingOverrides(subject, tables).length;
+  return { ...summary, state: `${summary.count} ${judged.length} ${decisions}` };
+}
+
+function createRepairEvent(newest: MeshEvent, causes: readonly string[], now: number): MeshEvent {
+  const { action: _action, label: _label, facts: _facts, asked: _asked, ...data } = newest.data;
+  const name = `repair-${computeDigest([newest.subject, ...causes], 24)}`;
+  return deriveEvent(newest, { name, type: REPAIR_TYPE, data }, now);
+}
+
+/** compat: 17d5b54b. Older owners route this kind to nobody, and older developers ignore events from bots. */
+function deriveEvent(
+  { dataref: _dataref, severity: _severity, ...cause }: MeshEvent,
+  { name, type, data }: Pick<MeshEvent, 'type' | 'data'> & { readonly name: string },
+  now: number,
+): MeshEvent {
+  return {
+    ...cause,
+    id: buildEventId('replay', name),
+    causationid: cause.id,
+    type,
+    kind: 'status_changed',
+    time: new Date(now).toISOString(),
+    actor: 'mindmesh',
+    actortype: 'bot',
+    authorassociation: 'NONE',
+    data,
+  };
+}
+
+/** Replays the end of the checks for the general that saw it. */
+async function createLookEvents(
+  { eventId, general }: ChecksEnd,
+  causes: readonly string[],
+  parts: EventHistoryParts,
+): Promise<readonly MeshEvent[]> {
+  const { event } = await loadEventHistory(eventId, parts);
+  if (event === undefined) return [];
+  const id = buildEventId('replay', `draft-${computeDigest(causes, 24)}`);
+  return [{ ...event, id, causationid: event.id, data: { ...event.data, asked: { generals: [general] } } }];
+}

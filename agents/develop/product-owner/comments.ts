@@ -1,0 +1,77 @@
+import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
+import { CODE_DIGITS } from '../../../roles/policy/approval-code.ts';
+import { renderBlocks, renderInline } from '../../context/markdown/outgoing.ts';
+import { formatFooter, formatHeading, joinBlocks, type Signature } from '../../context/markdown/result-comment.ts';
+import { markQuestion } from '../../repository/issues/own-questions.ts';
+import { formatCodeMarker, markDescription } from '../../repository/issues/ready-comment.ts';
+import { formatProposal, type Proposal } from './split/proposal.ts';
+
+interface Attribution extends Omit<Analysis, 'answer' | 'usage'> {
+  /** A note on the parts of the issue that were not read. */
+  readonly unread?: string;
+}
+
+/** Returns one comment with all questions. Says so if they come from rules. */
+export function formatQuestionsComment(questions: readonly string[], by: Attribution, signature: Signature): string {
+  const intro =
+    by.engine === 'model'
+      ? 'Please answer these questions before development starts:'
+      : 'No model has read this issue. Fixed rules suggest that details are missing. Please answer the questions that apply:';
+  const { redact } = signature;
+  return joinBlocks([
+    formatHeading(signature),
+    intro,
+    markQuestion(questions.map((question, i) => `${i + 1}. ${renderInline(question, redact)}`).join('\n')),
+    'Answer in a comment, or edit the issue.',
+    by.unread ?? '',
+    formatFooter(by, signature),
+  ]);
+}
+
+export interface ReadyIssue {
+  readonly description: string;
+  readonly textHash: string;
+  /** Code that approves the issue. Default: its hash. */
+  readonly code?: string;
+  /** Development requires an approval. */
+  readonly isApprovalWanted: boolean;
+  /** Number of the pull request whose closing led to this comment. */
+  readonly closedPull?: number;
+  readonly proposal?: Proposal;
+}
+
+/** Returns the comment for a clear issue: how it was understood, and what starts its development. */
+export function formatReadyComment(ready: ReadyIssue, by: Attribution, signature: Signature): string {
+  const { description, textHash, code = textHash, closedPull, proposal = {} } = ready;
+  const { redact } = signature;
+  const shortCode = code.slice(0, CODE_DIGITS);
+  const understood = by.engine === 'model' && description !== '' ? renderBlocks(description, redact) : '';
+  // The developer of a part reads only its sub-issue, and nobody develops a text without a hash.
+  const isForDeveloper = understood !== '' && proposal.plan === undefined && textHash !== '';
+  return joinBlocks([
+    formatHeading(signature),
+    closedPull === undefined
+      ? ''
+      : `#${closedPull} was closed without being merged. Describe what should change in a comment before you approve again.`,
+    by.engine === 'model'
+      ? 'This issue is ready for development.'
+      : 'Fixed rules found no missing details. No model has evaluated the content.',
+    proposal.isOversized === true ? formatProposal(proposal, redact) : '',
+    // compat: 17d5b54b finds the description between this heading and the words "Development begins".
+    understood === '' ? '' : '**Understood as**',
+    isForDeveloper ? markDescription(understood) : understood,
+    proposal.plan === undefined ? '' : formatProposal(proposal, redact),
+    formatNextStep(ready, shortCode),
+    by.unread ?? '',
+    formatFooter(by, signature),
+    isForDeveloper ? formatCodeMarker(shortCode) : '',
+  ]);
+}
+
+function formatNextStep({ textHash, isApprovalWanted, proposal }: ReadyIssue, shortCode: string): string {
+  if (textHash === '') return 'This issue is too long for automatic development. Shorten it to less than 32 KiB.';
+  if (proposal?.plan !== undefined)
+    return `Each part becomes a sub-issue when someone with write access approves this plan: \`/mindmesh ok ${shortCode}\`. To get a different split or a single pull request, ask in a comment.`;
+  if (!isApprovalWanted) return `Development begins with the current version of this issue: \`${shortCode}\`.`;
+  return `Development begins when someone with write access approves the current version of this issue and its comments: \`/mindmesh ok ${shortCode}\`. Editing the issue requires a new approval.`;
+}

@@ -1,0 +1,150 @@
+import type { MeshEvent } from '../protocols/events/event.ts';
+import type { NodeCard } from '../protocols/presence.ts';
+import type { Analysis } from '../roles/general/workflow/analysis.ts';
+import {
+  type AgentHandler,
+  firstMatch,
+  type HandlerSelector,
+  toAgentHandler,
+} from '../roles/general/workflow/runner.ts';
+import { isWait, type Wait } from '../roles/general/workflow/waits.ts';
+import { isFromOtherOrg } from '../roles/policy/orgs/questions.ts';
+import type { Forge } from '../roles/ports/forge/forge.ts';
+import { LentTexts } from '../roles/replica/queries/lent-texts.ts';
+import { type Redact, redactJson } from '../roles/text/secrets/redact.ts';
+import type { AgentParts } from './context/task/agent-parts.ts';
+import { SharedReads } from './context/task/shared-reads.ts';
+import { selectFailedRun } from './develop/ci/handler.ts';
+import { selectDeployment } from './develop/deployment/handler.ts';
+import type { DeploymentParts } from './develop/deployment/parts.ts';
+import { selectFixCommand } from './develop/developer/fix/handler.ts';
+import { selectDeveloper } from './develop/developer/handler.ts';
+import type { DevelopmentParts } from './develop/developer/parts.ts';
+import { selectProductOwner } from './develop/product-owner/handler.ts';
+import type { ProductOwnerParts } from './develop/product-owner/parts.ts';
+import { selectAlerts } from './investigate/handler.ts';
+import type { InvestigatorParts } from './investigate/parts.ts';
+import { selectProofs } from './proof/mesh/handler.ts';
+import { withoutRuleAnswers } from './review/default-workflow/asking/question-handler.ts';
+import { createDefaultWorkflow } from './review/default-workflow/workflow.ts';
+import { selectConversation } from './review/handlers/conversation/handler.ts';
+import { selectWhyCommand } from './review/handlers/why.ts';
+import { withRepositorySettings } from './review/handlers/with-settings.ts';
+import { createFixAgents } from './runs/handlers/fix-run.ts';
+import { selectCodingRun } from './runs/handlers/handler.ts';
+import { createLentRun, isLentRun } from './runs/handlers/lent-run.ts';
+import { withChatOutput } from './runtime/outputs/chat.ts';
+
+/** What the handlers of all agents need together. */
+export interface HandlerParts extends AllAgentParts {
+  /** The demo repository, which is read from its own forge. */
+  readonly sample?: { readonly repository: string; readonly forge: Forge };
+}
+
+type AllAgentParts = DevelopmentParts & ProductOwnerParts & InvestigatorParts & DeploymentParts;
+
+/** Returns the parts of a process that runs generals without a node's configuration. */
+export function createDefaultParts(self: NodeCard) {
+  return {
+    self,
+    manifests: new Map(),
+    customisations: new Map(),
+    offline: 'all',
+    approvers: {},
+    alerts: {},
+    isApprovalWanted: () => true,
+    isMergeWanted: () => false,
+    codeKey: async () => undefined,
+    homeOf: () => self.cluster,
+    runTerms: () => undefined,
+  } satisfies Partial<HandlerParts>;
+}
+
+/** Returns the handler that turns any general's event into an answer. */
+export function createAgentHandler(nodeParts: HandlerParts): AgentHandler {
+  const parts = { ...nodeParts, reads: nodeParts.reads ?? new SharedReads(nodeParts) };
+  const answer = toAgentHandler(createDefaultWorkflow(parts));
+  const review = withRepositorySettings(answer, parts);
+  // The order matters: the first selector that matches a task gets it.
+  const handler = firstMatch(
+    [
+      selectLentWork(parts),
+      selectQuestion(parts),
+      selectSample(nodeParts),
+      selectFixCommand(createFixAgents(parts), parts),
+      selectProofs(parts),
+      selectWhyCommand(parts),
+      selectConversation(parts),
+      selectCodingRun(parts),
+      selectDeveloper(parts),
+      selectProductOwner(parts),
+      selectDeployment(review, parts),
+      selectAlerts(review, parts),
+      selectFailedRun(answer, parts),
+    ],
+    review,
+  );
+  return withChatOutput(handler, parts);
+}
+
+function selectLentWork(parts: DevelopmentParts): HandlerSelector {
+  const answer = withoutRuleAnswers(toAgentHandler(createDefaultWorkflow(withoutAccess(parts))));
+  const run = toAgentHandler(createLentRun(parts));
+  const handler: AgentHandler = (runner, context, session) => {
+    const work = (event: MeshEvent) =>
+      // The session of a run holds no text.
+      isLentRun(context.general.name, event)
+        ? run(runner, { ...context, event }, session)
+        : answer(runner, { ...context, event });
+    return processLentEvent(context.event, work, parts);
+  };
+  return ({ event }) => (isFromOtherOrg(event) ? handler : undefined);
+}
+
+/** The answer goes only to the asker, so effects are disabled. */
+function selectQuestion(parts: AgentParts): HandlerSelector {
+  const answer = withoutRuleAnswers(toAgentHandler(createDefaultWorkflow({ ...parts, effects: undefined })));
+  return ({ event }) => (event.data.question === undefined ? undefined : answer);
+}
+
+function selectSample({ sample, ...parts }: HandlerParts): HandlerSelector {
+  const handler = sample && createAgentHandler({ ...withoutAccess(parts), forge: sample.forge, offline: 'findings' });
+  return ({ event }) => (event.repository === sample?.repository ? handler : undefined);
+}
+
+/**
+ * Processes an event of another org. Its text and the answer are readable only here, so a session must not hold them: a
+ * crash repeats the work, which has no effects.
+ */
+export async function processLentEvent(
+  event: MeshEvent,
+  work: (event: MeshEvent) => Promise<Analysis | Wait>,
+  parts: Pick<AgentParts, 'blobs' | 'tables' | 'runtime' | 'redact'>,
+): Promise<Analysis | Wait> {
+  const texts = parts.blobs && new LentTexts({ ...parts, blobs: parts.blobs });
+  const opened = (await texts?.open(event)) ?? event;
+  // compat: 1b75ea3 would act on a lent event without the maximum hop count, which is otherwise meaningless.
+  const analysis = await work({ ...opened, hops: 0 });
+  return texts === undefined || isWait(analysis)
+    ? analysis
+    : texts.sealAnswer(event, redactAnalysis(analysis, parts.redact));
+}
+
+/** Secrets cannot be masked in an encrypted record. Only the answer is encrypted, so names of files are dropped. */
+function redactAnalysis({ skipped: _, ...analysis }: Analysis, redact: Redact): Analysis {
+  const { incomplete } = analysis;
+  const answer = redactJson(analysis.answer, redact) as Analysis['answer'];
+  if (incomplete?.unread === undefined) return { ...analysis, answer };
+  return { ...analysis, answer, incomplete: { ...incomplete, unread: { ...incomplete.unread, paths: [] } } };
+}
+
+/**
+ * Returns the only parts that a general may use while it works for another org: its prompts and the model. An
+ * allowlist, so that parts added later are excluded too.
+ */
+function withoutAccess(parts: AgentParts): HandlerParts {
+  const { self, model, offline, templates, manifests, customisations, redact } = parts;
+  const { blobs, journal, tables, runtime, meter } = parts;
+  const prompts = { templates, manifests, customisations };
+  return { ...createDefaultParts(self), ...prompts, model, offline, redact, blobs, journal, tables, runtime, meter };
+}

@@ -1,0 +1,117 @@
+import { GENERALS, hasTrait } from '../../protocols/generals.ts';
+import type { EventId, PeerId } from '../../protocols/ids.ts';
+import { WIRE_VERSION } from '../../protocols/names.ts';
+import { isMonitoringAlert } from '../../protocols/node-tools.ts';
+import type { DistributionRecord } from '../../protocols/records/record.ts';
+import { isFromStandIn } from '../../protocols/work/incomplete.ts';
+import type { ClusterView } from '../../roles/orchestrator/cluster-view.ts';
+import { Follower } from '../../roles/orchestrator/follower.ts';
+import type { Planner } from '../../roles/orchestrator/planner.ts';
+import type { Runtime } from '../../roles/ports/runtime.ts';
+import type { CommittedRecord, Journal } from '../../roles/ports/store/journal.ts';
+import type { Tables } from '../../roles/ports/store/tables.ts';
+import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
+import type { Task } from '../../roles/replica/tables/event-history.ts';
+import { rangeRows } from '../../roles/replica/tables/rows.ts';
+
+export interface AlertFollowUpsParts {
+  readonly journal: Journal;
+  readonly tables: Tables;
+  readonly runtime: Runtime;
+  /** How long to wait for the records of a former owner. */
+  readonly graceMs: number;
+  readonly clusterView: Pick<ClusterView, 'openings' | 'owners'>;
+  readonly planner: Pick<Planner, 'followUp' | 'needsOf'>;
+  /** Whether this node owns the subject. */
+  readonly isOwner: (subject: string) => boolean;
+}
+
+/** Recent events that a starting node searches for alerts which a stand-in has answered. */
+const CATCH_UP_EVENTS = 500;
+const INVESTIGATORS = GENERALS.map(({ name }) => name).filter((name) => hasTrait(name, 'investigates-alerts'));
+
+/**
+ * Lets the cluster of an alert investigate when it returns, if a stand-in answered meanwhile (W13). The event ends with
+ * the stand-in's answer and is reopened, so a cluster that never returns leaves no open task and no dead letter.
+ */
+export class AlertFollowUps extends Follower {
+  readonly #parts: AlertFollowUpsParts;
+  readonly #watched = new Set<EventId>();
+  /** The owners and the available investigators at the last change of the roster. */
+  #situation = '';
+
+  constructor(parts: AlertFollowUpsParts) {
+    super('cannot follow up on an alert', parts.runtime);
+    this.#parts = parts;
+  }
+
+  protected async catchUp(): Promise<void> {
+    for (const [, row] of await rangeRows(this.#parts.tables, 'events', { limit: CATCH_UP_EVENTS }))
+      if (isMonitoringAlert(row)) this.#watched.add(row.eventId);
+    this.onRosterChange();
+  }
+
+  /** Most changes concern only loads, and are ignored. */
+  override onRosterChange(): void {
+    const { clusterView } = this.#parts;
+    const situation =
+      this.#watched.size === 0 ? '' : JSON.stringify([clusterView.owners, ...clusterView.openings(INVESTIGATORS)]);
+    if (situation === this.#situation) return;
+    this.#situation = situation;
+    for (const id of this.#watched) this.#schedule(id, this.#parts.graceMs);
+  }
+
+  onCommit({ decoded }: CommittedRecord): void {
+    if (!decoded.ok) return;
+    const { record } = decoded;
+    if (record.type !== 'done' && record.type !== 'settled') return;
+    if (record.type === 'done' && isFromStandIn(record.result)) this.#watched.add(record.eventId);
+    if (this.#watched.has(record.eventId)) this.#schedule(record.eventId, this.#parts.graceMs);
+  }
+
+  #schedule(id: EventId, waitMs: number): void {
+    const check = async () => {
+      if (!(await this.#followUp(id))) this.#watched.delete(id);
+    };
+    this.schedule(id, check, waitMs);
+  }
+
+  /** @returns whether a node may still follow up */
+  async #followUp(id: EventId): Promise<boolean> {
+    const { planner, runtime, isOwner } = this.#parts;
+    const { event, distribution, tasks, settled } = await loadEventHistory(id, this.#parts);
+    if (event === undefined || distribution === undefined || distribution.deadline <= runtime.wall()) return false;
+    const awaited = tasks
+      .map((task) => {
+        const { namedClusters } = planner.needsOf(event, task.general);
+        return { general: task.general, peers: listAwaitedPeers(task, tasks, namedClusters) };
+      })
+      .filter(({ peers }) => peers.length > 0);
+    if (awaited.length === 0) return false;
+    // Only to stop watching. A node that returns changes the roster.
+    this.#schedule(id, distribution.deadline - runtime.wall());
+    if (settled === undefined || !isOwner(event.subject)) return true;
+    const [next] = awaited.flatMap(({ general, peers }) => planner.followUp(distribution, event, general, peers) ?? []);
+    if (next !== undefined) await this.#reopen(distribution, next);
+    return true;
+  }
+
+  async #reopen(previous: DistributionRecord, next: DistributionRecord): Promise<void> {
+    const { journal, runtime } = this.#parts;
+    const { eventId, at } = next;
+    const slots = next.slots.slice(previous.slots.length).map(({ slot }) => slot);
+    const retry = { v: WIRE_VERSION, type: 'retried', at, eventId, round: 1, attempts: 0 } as const;
+    await Promise.all([next, ...slots.map((slot) => ({ ...retry, slot }))].map((record) => journal.append(record)));
+    runtime.log.info({ eventId, slots }, 'reopened an alert, because its cluster can investigate it now');
+  }
+}
+
+/** Returns the candidates of a stand-in's task in the alert's clusters, unless their cluster has its own task. */
+function listAwaitedPeers(task: Task, tasks: readonly Task[], named: readonly string[]): PeerId[] {
+  const { general, plan, done } = task;
+  if (done === undefined || !isFromStandIn(done.result)) return [];
+  const served = tasks.filter((each) => each.general === general).map((each) => each.cluster);
+  return plan.candidates
+    .filter((each) => each.peer !== done.by && named.includes(each.cluster) && !served.includes(each.cluster))
+    .map(({ peer }) => peer);
+}

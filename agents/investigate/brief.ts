@@ -1,0 +1,83 @@
+import * as z from 'zod';
+import { formatChangeVerdict } from '../../protocols/display/change-text.ts';
+import type { Analysis } from '../../roles/general/workflow/analysis.ts';
+import type { StepResult, TaskContext, Workflow } from '../../roles/general/workflow/workflow.ts';
+import { listAlertClusters } from '../../roles/policy/alerts.ts';
+import { clipMarkdown } from '../../roles/text/markdown/clip-markdown.ts';
+import type { AnalysisState } from '../review/default-workflow/state.ts';
+import { summarizeIncident, toIncidentDocument } from './incident-summary.ts';
+import { describeLastDeployment } from './last-deployment.ts';
+import type { InvestigatorParts } from './parts.ts';
+import { loadRunbook, toRunbookDocument } from './runbook.ts';
+
+/** What code finds out about an alert before the model is asked. */
+const BriefSchema = z.object({
+  cameBefore: z.string().optional(),
+  incident: z.string().optional(),
+  runbook: z.union([z.object({ text: z.string() }), z.object({ problem: z.string() })]).optional(),
+});
+type Brief = z.infer<typeof BriefSchema>;
+
+const BriefedSchema = z.object({ brief: BriefSchema });
+type BriefedState = AnalysisState & { readonly brief?: Brief };
+
+/** Limits the model's summary, so that the verdict on changes still fits into a notice. */
+const MAX_SUMMARY_CHARS = 800;
+
+/**
+ * Adds the brief to the prompt and to the result. It is loaded once and kept in the checkpoints, so that the prompt is
+ * the same on every turn, also after a wait or on another node.
+ */
+export function withBrief(loop: Workflow<AnalysisState>, parts: InvestigatorParts): Workflow<BriefedState> {
+  const steps = Object.entries(loop.steps).map(([name, step]) => {
+    const briefed = async (state: BriefedState, context: TaskContext): Promise<StepResult<BriefedState>> => {
+      const clusters = listAlertClusters(context.event, parts.alerts.clusterLabel);
+      const brief = state.brief ?? (await loadBrief(context, clusters, parts));
+      const result = await step(state, addToContext(context, clusters, brief));
+      if ('end' in result) return { ...result, end: addToAnalysis(result.end, brief) };
+      return 'to' in result ? { ...result, state: { ...result.state, brief } } : result;
+    };
+    return [name, briefed] as const;
+  });
+  const decode = (stored: unknown): BriefedState | undefined => {
+    const state = loop.decode(stored);
+    return state && { ...state, ...BriefedSchema.safeParse(stored).data };
+  };
+  return { ...loop, decode, steps: Object.fromEntries(steps) };
+}
+
+async function loadBrief(context: TaskContext, clusters: readonly string[], parts: InvestigatorParts): Promise<Brief> {
+  const [cameBefore, runbook, incident] = await Promise.all([
+    describeLastDeployment(context.event, clusters, parts),
+    // Fixed rules have no use for these.
+    parts.model && loadRunbook(context, parts),
+    parts.model && summarizeIncident(context.event, parts),
+  ]);
+  return { cameBefore, runbook, incident };
+}
+
+function addToContext(context: TaskContext, clusters: readonly string[], brief: Brief): TaskContext {
+  const { cameBefore, runbook, incident } = brief;
+  const { event } = context;
+  const facts = {
+    ...event.data.facts,
+    ...(clusters.length > 0 && { firesIn: clusters.join(', ') }),
+    ...(cameBefore && { cameBefore }),
+  };
+  const documents = [
+    ...(incident ? [toIncidentDocument(incident)] : []),
+    ...(runbook ? [toRunbookDocument(runbook)] : []),
+  ];
+  return { ...context, event: { ...event, data: { ...event.data, facts } }, documents };
+}
+
+/** Changes are added to the summary, which every view shows and a notice truncates last. */
+function addToAnalysis(analysis: Analysis, { cameBefore, runbook }: Brief): Analysis {
+  const { answer, change } = analysis;
+  const [text, verdict] = [clipMarkdown(answer.summary, MAX_SUMMARY_CHARS), change && formatChangeVerdict(change)];
+  // The model's text probably names its suspect, so the warning comes first.
+  const paragraphs = change?.verdict === 'unconfirmed' ? [verdict, text] : [text, verdict];
+  const summary = [...paragraphs, change?.suspect === undefined && cameBefore].filter(Boolean).join('\n\n');
+  const unread = runbook && 'problem' in runbook && { notes: [`The runbook was not read: ${runbook.problem}`] };
+  return { ...analysis, ...unread, answer: { ...answer, summary } };
+}

@@ -1,0 +1,115 @@
+import { asMeshError } from '../../../protocols/errors.ts';
+import type { NodeCard } from '../../../protocols/presence.ts';
+import type { SourceReply } from '../../../protocols/wire/source-frames.ts';
+import { runWithTimeout } from '../../../roles/general/workflow/analysis.ts';
+import type { GitReader } from '../../../roles/ports/code/git-reader.ts';
+import type { OwnCommits } from '../../../roles/ports/code/own-commits.ts';
+import type { Forge } from '../../../roles/ports/forge/forge.ts';
+import type { Runtime } from '../../../roles/ports/runtime.ts';
+import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { loadSettingsWithProblems, requireReviewedPaths } from '../../context/settings/repository-settings.ts';
+import type { CodeQuery } from '../../runtime/tools/code-tools.ts';
+import { createFileContext } from '../../runtime/tools/files/file-tool.ts';
+import { searchLines } from '../../runtime/tools/files/grep.ts';
+import { readLines } from '../../runtime/tools/files/read-file.ts';
+import { maskText } from '../../runtime/tools/node/node-tool.ts';
+import { refuseUnlisted, servesRepository } from './listed.ts';
+import { listChanges, maskPaths, type RangeContext, readDiff, shorten } from './read-range.ts';
+
+export interface CodeReaderParts {
+  readonly self: NodeCard;
+  readonly forge: Forge;
+  readonly git: GitReader;
+  readonly ownCommits: OwnCommits;
+  readonly redact: Redact;
+  readonly runtime: Pick<Runtime, 'after'>;
+}
+
+export const CODE_READ_TIMEOUT_MS = 60_000;
+/** Lines of a file if the call names no last line. */
+export const DEFAULT_FILE_LINES = 200;
+const MAX_PROBLEM_CHARS = 600;
+
+/**
+ * Executes a call of a code tool with this node's forge credential: only in a repository that this node lists, only at
+ * its own commits, and without the files that its default branch excludes (T11). A failure becomes a refusal, because
+ * an investigation does not wait for a forge.
+ */
+export async function readCode(
+  repository: string,
+  query: CodeQuery,
+  signal: AbortSignal,
+  parts: CodeReaderParts,
+): Promise<SourceReply> {
+  const { self, redact, runtime } = parts;
+  if (!servesRepository(self, repository)) return refuseUnlisted(repository, self.name);
+  const limits = { ms: CODE_READ_TIMEOUT_MS, signal, late: (problem: string) => new Error(problem) };
+  try {
+    return await runWithTimeout((within) => execute(repository, query, within, parts), limits, runtime);
+  } catch (error) {
+    signal.throwIfAborted();
+    const { message, fix, code } = asMeshError(error);
+    const problem = maskText(code === 'internal' ? String(error) : `${message}. ${fix}`, redact);
+    const quoted = JSON.stringify(problem.slice(0, MAX_PROBLEM_CHARS));
+    return { refusal: `${self.name} cannot read ${repository}, so its code is unknown: ${quoted}` };
+  }
+}
+
+async function execute(
+  repository: string,
+  query: CodeQuery,
+  signal: AbortSignal,
+  parts: CodeReaderParts,
+): Promise<SourceReply> {
+  const names = 'commit' in query ? [query.commit] : [query.from, query.to];
+  const shas = await parts.ownCommits.resolve(repository, names, signal);
+  const [from, to] = [shas[0], shas.at(-1)];
+  if (from === undefined || to === undefined) {
+    const unknown = names.filter((_, index) => shas[index] === undefined).join(' or ');
+    return {
+      refusal: `No branch or tag of ${repository} has a commit ${unknown}. It may belong to another repository, a fork or a deleted branch. A hash needs at least 7 digits, and must be unique.`,
+    };
+  }
+  const context = await createContext(repository, to, signal, parts);
+  if (query.kind === 'changes') return listChanges({ from, to }, query, context);
+  if (query.kind === 'diff') return readDiff({ from, to }, query, context);
+  const files = await createFileContext(context);
+  const outcome =
+    query.kind === 'search'
+      ? await searchLines(query, files, 'code_grep')
+      : await readLines({ ...query, toLine: chooseLastLine(query) }, files, 'Search it with code_grep.');
+  if ('refusal' in outcome) return outcome;
+  const paths = maskPaths([...new Set(outcome.places?.map(({ path }) => path))], context);
+  const lines =
+    query.kind === 'file'
+      ? outcome.places?.map(({ path, from, to }) => ({ path: maskText(path, parts.redact), from, to }))
+      : undefined;
+  return {
+    text: `${repository} at ${shorten(to)}.\n${outcome.text}`,
+    read: { kind: query.kind, repository, to, paths, lines },
+  };
+}
+
+function chooseLastLine({
+  fromLine = 1,
+  toLine = 0,
+}: {
+  readonly fromLine?: number;
+  readonly toLine?: number;
+}): number {
+  return toLine >= fromLine ? toLine : fromLine + DEFAULT_FILE_LINES - 1;
+}
+
+/** @throws MeshError `exclusions-unknown` */
+async function createContext(
+  repository: string,
+  ref: string,
+  signal: AbortSignal,
+  { self, forge, git, ownCommits, redact }: CodeReaderParts,
+): Promise<RangeContext> {
+  const patterns = requireReviewedPaths(await loadSettingsWithProblems({ repository, forge, signal }), repository);
+  // A cause may lie outside the paths that are reviewed, so only the exclusions apply.
+  const reviewedPaths = async () => patterns.filter((pattern) => pattern.startsWith('!'));
+  const readOnly = { isPullRequest: false, since: '', labels: [], by: { general: '', cluster: self.cluster } };
+  return { ...readOnly, repository, ref, forge, git, ownCommits, redact, reviewedPaths, signal };
+}

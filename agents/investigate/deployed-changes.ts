@@ -1,0 +1,80 @@
+import type { CodeChange, CodeRead } from '../../protocols/work/code-read.ts';
+import { isNameOf, listCommits, type SeenChanges } from './seen-changes.ts';
+import type { Rollout } from './seen-rollouts.ts';
+
+type Seen = SeenChanges & { readonly codeRead: readonly CodeRead[] };
+
+/** The listed changes between two commits. `isUndone` marks those that only `from` has. */
+export interface Span {
+  readonly repository: string;
+  readonly from: string;
+  readonly to: string;
+  readonly changes: readonly CodeChange[];
+  readonly isPartial: boolean;
+}
+
+/** Returns what the task listed between deployed commits, also as a part of a wider range. */
+export function listDeployedSpans({ codeRead, deployedCommits }: Seen): Span[] {
+  const lists = codeRead.filter(({ kind }) => kind === 'changes');
+  return lists.flatMap(({ repository, from = '', to, changes = [], isPartial = false }) => {
+    if (from !== to && deployedCommits.includes(from) && deployedCommits.includes(to))
+      return [{ repository, from, to, changes, isPartial }];
+    const pages = lists.filter((other) => other.from === from && other.to === to);
+    return deployedCommits.flatMap((newer) =>
+      deployedCommits.flatMap((older) => findChain(repository, older, newer, pages) ?? []),
+    );
+  });
+}
+
+/** Returns what a rollout added and removed, in whichever direction the task compared its commits. */
+export function listSpansOf({ steps }: Rollout, { codeRead }: Seen): Span[] {
+  const lists = codeRead.filter(({ kind }) => kind === 'changes');
+  return [...Map.groupBy(lists, ({ repository }) => repository)].flatMap(([repository, reads]) => {
+    const resolve = (name: string) => reads.flatMap(listCommits).find((commit) => isNameOf(name, commit))?.sha;
+    const find = (from: string, to: string): Span | undefined => {
+      const pages = reads.filter((read) => read.from === from && read.to === to);
+      if (pages.length === 0) return findChain(repository, from, to, reads);
+      const isPartial = pages.every((page) => page.isPartial);
+      return { repository, from, to, changes: pages.flatMap(({ changes = [] }) => changes), isPartial };
+    };
+    return steps.flatMap(({ was, is }) => {
+      const [from, to] = [resolve(was), resolve(is)];
+      if (from === undefined || to === undefined) return [];
+      return find(from, to) ?? reverse(find(to, from)) ?? [];
+    });
+  });
+}
+
+/**
+ * Follows the order of the rollouts.
+ * @returns the rollout that removed a change, `runs` if a workload last got it, or nothing if no rollout is known to have it
+ */
+export function findFate({ head }: CodeChange, seen: Seen): Rollout | 'runs' | undefined {
+  const findLast = (rollouts: readonly Rollout[]) =>
+    rollouts.flatMap((rollout) => {
+      const change = listSpansOf(rollout, seen)
+        .flatMap(({ changes }) => changes)
+        .find((each) => each.head === head);
+      return change === undefined ? [] : [change.isUndone ? rollout : ('runs' as const)];
+    })[0];
+  const fates = Object.values(seen.workloads).flatMap((rollouts) => findLast(rollouts) ?? []);
+  return fates.includes('runs') ? 'runs' : (fates[0] ?? findLast(seen.deployments));
+}
+
+/** Follows each change to its base. A position in a list proves nothing, because it also has merged branches. */
+function findChain(repository: string, from: string, to: string, reads: readonly CodeRead[]): Span | undefined {
+  const byHead = new Map(reads.flatMap(({ changes = [] }) => changes.map((change) => [change.head, change] as const)));
+  const changes: CodeChange[] = [];
+  for (let change = byHead.get(to); change !== undefined; change = byHead.get(change.base)) {
+    byHead.delete(change.head);
+    changes.push({ ...change, isUndone: undefined });
+    if (change.base === from) return { repository, from, to, changes, isPartial: false };
+  }
+  return undefined;
+}
+
+function reverse(span: Span | undefined): Span | undefined {
+  if (span === undefined) return undefined;
+  const changes = span.changes.map((change) => ({ ...change, isUndone: !change.isUndone || undefined }));
+  return { ...span, from: span.to, to: span.from, changes };
+}

@@ -1,0 +1,105 @@
+import type { NodeCard } from '../../protocols/presence.ts';
+import type { AlertCause } from '../../protocols/work/incomplete.ts';
+import type { Answer, Incomplete } from '../../protocols/work/result.ts';
+import type { Analysis } from '../../roles/general/workflow/analysis.ts';
+import type { AgentHandler } from '../../roles/general/workflow/runner.ts';
+import { isWait } from '../../roles/general/workflow/waits.ts';
+import type { Workflow } from '../../roles/general/workflow/workflow.ts';
+import { listAlertClusters } from '../../roles/policy/alerts.ts';
+import { fitAnswer } from '../../roles/policy/fit-answer.ts';
+import { createStepContext } from '../context/task/step-context.ts';
+import type { AnalysisState } from '../review/default-workflow/state.ts';
+import { createDefaultWorkflow } from '../review/default-workflow/workflow.ts';
+import { isFailedResult } from '../runtime/loop/act.ts';
+import { listCallResults } from '../runtime/loop/transcript.ts';
+import { amendAnalysis } from './amend-analysis.ts';
+import { withBrief } from './brief.ts';
+import { withChangeVerdict } from './change-verdict.ts';
+import { withCodeAccess } from './code/access.ts';
+import { openAlertIssue } from './issue.ts';
+import type { InvestigatorParts } from './parts.ts';
+
+/**
+ * Extends the default workflow with what code determines: the brief, the verdict on changes, and what the answer
+ * could not cover. The answer is checkpointed before the issue is opened, so a crash repeats no model call.
+ */
+export function createInvestigator(parts: InvestigatorParts): AgentHandler {
+  const reading = withCodeAccess(withTextOnlyMark(createDefaultWorkflow(parts)), parts);
+  const loop = withBrief(withChangeVerdict(reading, parts), parts);
+  return async (runner, context, session) => {
+    const answered = await runner.run(loop, context, session);
+    if (isWait(answered)) return answered;
+    const clusters = listAlertClusters(context.event, parts.alerts.clusterLabel);
+    const gap = answered.engine === 'model' ? findGap(answered, clusters, context.general.name, parts) : undefined;
+    const analysis = { ...answered, ...(gap && { incomplete: gap }) };
+    const issue = await openAlertIssue(analysis, createStepContext(context, parts));
+    return { ...analysis, answer: fitAnswer(withIssue(analysis.answer, issue)) };
+  };
+}
+
+function findGap(
+  { incomplete }: Analysis,
+  clusters: readonly string[],
+  general: string,
+  parts: InvestigatorParts,
+): Incomplete | undefined {
+  return findBlindSpot(clusters, parts.self) ?? incomplete ?? findUncovered(clusters, general, parts);
+}
+
+/** An alert that fires in several clusters is not fully investigated while one of them has no node for it. */
+function findUncovered(
+  clusters: readonly string[],
+  general: string,
+  { self, roster }: InvestigatorParts,
+): Incomplete | undefined {
+  if (roster === undefined) return undefined;
+  const covered = roster
+    .members()
+    .filter(({ live, presence }) => live && presence.card.generals.some(({ name }) => name === general))
+    .map(({ presence }) => presence.card.cluster);
+  const uncovered = clusters.filter((each) => each !== self.cluster && !covered.includes(each));
+  return uncovered.length === 0
+    ? undefined
+    : markPartial('uncovered', `no node runs ${general} in ${uncovered.join(', ')}`);
+}
+
+/** Returns why this node cannot see where an alert fires. */
+function findBlindSpot(clusters: readonly string[], { name, cluster, tools = [] }: NodeCard): Incomplete | undefined {
+  if (clusters.length > 0 && !clusters.includes(cluster))
+    return markPartial('elsewhere', `the alert fires in ${clusters.join(', ')}, but was investigated in ${cluster}`);
+  return tools.length > 0
+    ? undefined
+    : markPartial('no-tools', `enable tools.kubernetes or tools.prometheus on ${name}`);
+}
+
+function markPartial(cause: AlertCause, problem?: string): Incomplete {
+  return { state: 'partial', cause, problem };
+}
+
+/** Marks an answer that no tool result supports, so that it does not look like an investigation. */
+function withTextOnlyMark(loop: Workflow<AnalysisState>): Workflow<AnalysisState> {
+  const { think } = loop.steps;
+  if (think === undefined) return loop;
+  const mark = (analysis: Analysis): Analysis =>
+    analysis.engine === 'model'
+      ? { ...analysis, incomplete: analysis.incomplete ?? markPartial('text-only') }
+      : analysis;
+  const thinkAndMark: typeof think = async (transcript, context) => {
+    const result = await think(transcript, context);
+    return hasEvidence(transcript) ? result : amendAnalysis(result, mark);
+  };
+  return { ...loop, steps: { ...loop.steps, think: thinkAndMark } };
+}
+
+const OBSERVING_TOOL = /^(?:kube_|prometheus_|mcp__)/;
+
+function hasEvidence({ messages }: AnalysisState): boolean {
+  return listCallResults(messages).some(
+    ({ call, result }) => OBSERVING_TOOL.test(call.name) && !isFailedResult(result),
+  );
+}
+
+/** Comes after the next step, and before the model's other recommendations. */
+function withIssue(answer: Answer, issue: string | undefined): Answer {
+  return issue === undefined ? answer : { ...answer, recommendations: answer.recommendations.toSpliced(1, 0, issue) };
+}

@@ -1,0 +1,132 @@
+import { sharedKey } from '../../protocols/effects/effects.ts';
+import { errorMessage, hasCategory } from '../../protocols/errors.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
+import { DAY_MS } from '../../protocols/time.ts';
+import { type Analysis, runWithTimeout } from '../../roles/general/workflow/analysis.ts';
+import type { TaskContext } from '../../roles/general/workflow/workflow.ts';
+import { isPrivateRepository } from '../../roles/policy/allowed-tools.ts';
+import { READY_LABEL } from '../../roles/policy/development.ts';
+import { shutdownError } from '../../roles/policy/failure.ts';
+import { issueTextHash } from '../../roles/policy/text-hash.ts';
+import type { EffectService } from '../../roles/ports/effects.ts';
+import type { Forge, ForgeIssue } from '../../roles/ports/forge/forge.ts';
+import { matchesRepository } from '../../roles/text/patterns/glob.ts';
+import type { StepContext } from '../context/task/step-context.ts';
+import { hasFindingAtLeast } from '../runtime/outputs/output.ts';
+import { findAlertRepository } from './alert-repository.ts';
+import { findEarlierIssue } from './earlier-alerts.ts';
+import { formatIssue } from './issue-text.ts';
+import type { InvestigatorParts } from './parts.ts';
+
+/** On-call engineers are waiting, so a forge outage must not delay the answer. */
+export const ISSUE_TIMEOUT_MS = 30_000;
+/** An issue that is no longer in the records is found if it was updated within this time. */
+export const SEARCH_WINDOW_MS = 30 * DAY_MS;
+/** How many closed issues of a group are skipped in the search for its open one. */
+const MAX_CLOSED_ISSUES = 10;
+
+interface IssueScope {
+  readonly repository: string;
+  readonly step: StepContext;
+  readonly assignment: NonNullable<TaskContext['assignment']>;
+  readonly effects: EffectService;
+  readonly forge: Forge;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Opens an issue about an investigation, unless its group of alerts has an open one.
+ * @returns a message about the outcome; undefined if neither the settings nor the answer require an issue
+ */
+export async function openAlertIssue(
+  analysis: Analysis,
+  step: StepContext<InvestigatorParts>,
+): Promise<string | undefined> {
+  const { task, parts } = step;
+  const { effects, forge, runtime } = parts;
+  const { assignment } = task;
+  const repository = chooseRepository(task.event, parts);
+  const isWorthIt = analysis.engine === 'model' && hasFindingAtLeast(analysis, 'medium');
+  if (repository === undefined || assignment === undefined || !isWorthIt) return undefined;
+  if (forge === undefined || effects?.serves('issue') !== true)
+    return `No issue was opened in ${repository}. Set effects.issues to "on" in the configuration of ${parts.self.name}.`;
+  const limits = { ms: ISSUE_TIMEOUT_MS, signal: task.signal, late: (problem: string) => new Error(problem) };
+  try {
+    const open = (signal: AbortSignal) =>
+      ensureIssue(analysis, { repository, step, assignment, effects, forge, signal });
+    return await runWithTimeout(open, limits, runtime);
+  } catch (error) {
+    if (task.signal.aborted) throw shutdownError();
+    runtime.log.warn(
+      { eventId: task.event.id, repository, problem: errorMessage(error) },
+      'cannot open an issue; run `mindmesh replay EVENT` to retry',
+    );
+    return `Cannot confirm that an issue was opened in ${repository}. Run \`mindmesh replay ${task.event.id}\` to retry. Cause: ${errorMessage(error)}`;
+  }
+}
+
+function chooseRepository(event: MeshEvent, parts: InvestigatorParts): string | undefined {
+  const { repositories = [], fallback } = parts.alerts.issues ?? {};
+  const named = findAlertRepository(event, parts);
+  return named !== undefined && repositories.some((pattern) => matchesRepository(pattern, named)) ? named : fallback;
+}
+
+/** The effect key of an issue derives from its predecessor, so that concurrent investigations open the same one. */
+async function ensureIssue(analysis: Analysis, scope: IssueScope): Promise<string> {
+  const { repository, step, forge, signal } = scope;
+  // Applies even without tools, because the labels and texts of an alert come from metrics.
+  if (!(await isPrivateRepository(forge, repository, signal)))
+    return `No issue was opened in ${repository}: the repository is public or inaccessible. Set a private repository in alerts.issues.`;
+  let number = await findEarlierIssue(step.task.event, repository, step.parts);
+  let issue = number === undefined ? undefined : await readEarlierIssue(number, scope);
+  for (let passed = 0; ; passed++) {
+    if (issue?.state === 'open') return `Issue: ${issue.url}${await explainApproval(issue, scope)}`;
+    if (issue?.isDiscarded === true) return `No new issue: ${issue.url} was closed as not planned.`;
+    if (passed > MAX_CLOSED_ISSUES)
+      return `No issue was opened in ${repository}: this alert has too many closed issues. Open one manually.`;
+    number = await createIssue(analysis, number, scope);
+    issue = await forge.issue({ repository, number }, signal);
+  }
+}
+
+/** Undefined if it was deleted or moved. */
+async function readEarlierIssue(
+  number: number,
+  { repository, forge, signal }: IssueScope,
+): Promise<ForgeIssue | undefined> {
+  try {
+    const issue = await forge.issue({ repository, number }, signal);
+    return issue.number === number ? issue : undefined;
+  } catch (error) {
+    if (hasCategory(error, 'not-found') || hasCategory(error, 'refused')) return undefined;
+    throw error;
+  }
+}
+
+async function createIssue(analysis: Analysis, previous: number | undefined, scope: IssueScope): Promise<number> {
+  const { repository, step, assignment, effects, signal } = scope;
+  const { event } = step.task;
+  const name = `issue ${repository} after ${previous ?? 0}`;
+  const target = { repository, since: new Date(Date.parse(event.time) - SEARCH_WINDOW_MS).toISOString() };
+  const effect = { name, key: sharedKey(event.subject, name), target, body: formatIssue(analysis, repository, step) };
+  const { ref } = await effects.perform({ ...assignment, ...effect, kind: 'issue', hops: event.hops + 1 }, signal);
+  return Number(ref.id);
+}
+
+/**
+ * Posts the approval command as a comment, because a text cannot contain its own hash. Only a person sets the label: if
+ * no approval is required, the label alone would start development from a model's text.
+ * @returns the instruction, if this node cannot comment
+ */
+async function explainApproval(issue: ForgeIssue, scope: IssueScope): Promise<string> {
+  const { repository, step, assignment, effects, signal } = scope;
+  const { event } = step.task;
+  const { number, labels, locked } = issue;
+  if (labels.includes(READY_LABEL) || locked === true) return '';
+  const body = `To have the developer agent implement this, add the label \`${READY_LABEL}\` and comment \`/mindmesh ok ${issueTextHash(issue)}\`.`;
+  if (!effects.serves('comment') || step.manifest.approval.includes('comment')) return ` ${body}`;
+  const name = `approval ${repository} ${number}`;
+  const effect = { name, key: sharedKey(event.subject, name), target: { repository, number }, body };
+  await effects.perform({ ...assignment, ...effect, kind: 'comment', hops: event.hops + 1 }, signal);
+  return '';
+}

@@ -1,0 +1,72 @@
+import * as z from 'zod';
+import type { CodeRead } from '../../protocols/work/code-read.ts';
+import { isFailedResult } from '../runtime/loop/act.ts';
+import { listCallResults } from '../runtime/loop/transcript.ts';
+import type { CodeState } from './code/access.ts';
+import { isOfOneWorkload, parseDeployment, parseRollouts, RolloutSchema } from './seen-rollouts.ts';
+
+/** What a task has seen of rollouts. Kept in checkpoints, because old tool results are removed from the transcript. */
+export const SeenChangesSchema = z.object({
+  /** The full hashes of the listed commits that were deployed. */
+  deployedCommits: z.array(z.string()),
+  /** The rollouts of each workload that was read, newest first. */
+  workloads: z.record(z.string(), z.array(RolloutSchema)),
+  /** The same from the forge. */
+  deployments: z.array(RolloutSchema),
+  hasFailedComparison: z.boolean(),
+});
+export type SeenChanges = z.infer<typeof SeenChangesSchema>;
+
+export const MIN_SHA_DIGITS = 7;
+
+/** Tools that report what runs in a cluster. A commit in a log or in the alert is no proof of a deployment. */
+const DEPLOYMENT_TOOLS: ReadonlySet<string> = new Set(['kube_rollouts', 'kube_describe', 'kube_list', 'ask_general']);
+
+/** @param lastDeployment what the brief says about the forge's deployments */
+export function updateSeenChanges(
+  { messages, codeRead = [], seenChanges: before }: CodeState & { readonly seenChanges?: SeenChanges },
+  lastDeployment: string,
+): SeenChanges {
+  const results = listCallResults(messages);
+  const done = results.filter(({ result }) => !isFailedResult(result));
+  const reports = done.filter(({ call }) => DEPLOYMENT_TOOLS.has(call.name)).map(({ result }) => result.text);
+  const isDeployed = createCommitMatcher([lastDeployment, ...reports].join('\n'));
+  const deployed = codeRead.flatMap(listCommits).flatMap((commit) => (isDeployed(commit) ? [commit.sha] : []));
+  const workloads = done
+    .filter(({ call, result }) => call.name === 'kube_rollouts' && isOfOneWorkload(result.text))
+    .map(({ call, result }) => [call.arguments, parseRollouts(result.text)] as const);
+  return {
+    deployedCommits: [...new Set([...(before?.deployedCommits ?? []), ...deployed])],
+    workloads: { ...before?.workloads, ...Object.fromEntries(workloads) },
+    deployments: parseDeployment(lastDeployment),
+    hasFailedComparison:
+      before?.hasFailedComparison === true ||
+      results.some(({ call, result }) => call.name === 'code_changes' && isFailedResult(result)),
+  };
+}
+
+interface Commit {
+  readonly sha: string;
+  /** What the model called it. */
+  readonly name?: string;
+}
+
+/** Returns the ends of a compared range, and of each change in it. */
+export function listCommits({ kind, from, to, asked, changes = [] }: CodeRead): Commit[] {
+  if (kind !== 'changes' || from === undefined) return [];
+  const inner = changes.flatMap(({ base, head }) => [{ sha: base }, { sha: head }]);
+  return [{ sha: from, name: asked?.from }, { sha: to, name: asked?.to }, ...inner];
+}
+
+/** A commit is named by the start of its hash, or by a version. A branch may have moved since the rollout. */
+export function isNameOf(word: string, { sha, name = '' }: Commit): boolean {
+  const toVersion = (text: string) => text.replace(/^v|\.$/g, '');
+  return (
+    (word.length >= MIN_SHA_DIGITS && sha.startsWith(word)) || (/\d/.test(name) && toVersion(name) === toVersion(word))
+  );
+}
+
+function createCommitMatcher(text: string): (commit: Commit) => boolean {
+  const words = [...new Set([...(text.match(/[0-9a-f]{7,}/g) ?? []), ...(text.match(/[\w.+-]+/g) ?? [])])];
+  return (commit) => words.some((word) => isNameOf(word, commit));
+}

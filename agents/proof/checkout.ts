@@ -1,0 +1,61 @@
+import { getOrCreate } from '../../lib/get-or-create.ts';
+import type { BaseFile } from '../../roles/ports/code/workspace.ts';
+import type { ChangedFile, Listing } from '../../roles/ports/forge/forge.ts';
+import type { Model } from '../../roles/ports/models/model.ts';
+import { loadSettingsWithProblems } from '../context/settings/repository-settings.ts';
+import type { AgentParts } from '../context/task/agent-parts.ts';
+import { createReadableFilter } from '../context/task/reviewed-paths.ts';
+import type { StepContext } from '../context/task/step-context.ts';
+import { loadRepositoryFacts } from '../develop/developer/context.ts';
+import type { WorkbenchParts } from '../develop/developer/workbench.ts';
+import type { RepositoryFacts } from '../repository/testing/facts.ts';
+import type { TestSuite } from '../repository/testing/suite.ts';
+import { detectTestSuites } from '../repository/testing/suites.ts';
+import { viewCommit } from '../runtime/tools/files/view-files.ts';
+
+/** Pinned to the head and the base of the change, with a workspace at the head. */
+export type ProofStep = StepContext<
+  AgentParts & WorkbenchParts & { readonly model: Model; onProgress?(text: string): void }
+>;
+
+/** Enough to read files and to run tests. */
+export type CheckoutStep = StepContext<AgentParts & Pick<WorkbenchParts, 'workspace'>>;
+
+/** The head of the change, without the files that the repository's settings exclude. */
+export interface Checkout {
+  readonly facts: RepositoryFacts;
+  readonly suites: readonly TestSuite[];
+  readonly hasSetup: boolean;
+  /** What differs from the base. */
+  readonly changes: Listing<ChangedFile>;
+  /** Paths of the excluded files. */
+  readonly hidden: readonly string[];
+  isReadable(path: string): boolean;
+  /** Returns undefined if there is no such file. */
+  read(path: string): Promise<string | undefined>;
+}
+
+export async function loadCheckout(step: CheckoutStep): Promise<Checkout> {
+  const { toolContext } = step;
+  const { files, hidden, isReadable } = await listFiles(step);
+  const facts = await loadRepositoryFacts([...files.values()]);
+  const { tests, setup } = (await loadSettingsWithProblems(toolContext)).settings;
+  const { items, cut } = await viewCommit(toolContext).listChanges();
+  const changed = items.filter(({ path, previousPath = path }) => isReadable(path) && isReadable(previousPath));
+  const texts = new Map<string, Promise<string | undefined>>();
+  const read = (path: string) => getOrCreate(texts, path, async () => files.get(path)?.read());
+  const suites = detectTestSuites(facts, tests);
+  return { facts, suites, hasSetup: setup.length > 0, changes: { items: changed, cut }, hidden, isReadable, read };
+}
+
+/** Separates the files of the head into those that a proof may see, and the paths of the others. */
+export async function listFiles({ toolContext, parts }: CheckoutStep) {
+  const isReadable = await createReadableFilter(toolContext);
+  const files = new Map<string, BaseFile>();
+  const hidden: string[] = [];
+  for (const file of await parts.workspace.baseFiles()) {
+    if (isReadable(file.path)) files.set(file.path, file);
+    else hidden.push(file.path);
+  }
+  return { files, hidden, isReadable };
+}

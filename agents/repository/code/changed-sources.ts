@@ -1,0 +1,43 @@
+import type { GitReader } from '../../../roles/ports/code/git-reader.ts';
+import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
+import { classifyGenerated, rankFiles } from '../../../roles/text/diff/rank.ts';
+import { createReadableFilter } from '../../context/task/reviewed-paths.ts';
+import type { ToolContext } from '../../context/task/tool-context.ts';
+import { detectLanguage, type Language } from './definitions.ts';
+import { type Hunk, matchesNewSide, parseHunks, splitLines } from './hunks.ts';
+
+/** A changed file of source code that existed before the change. */
+export interface ChangedSource {
+  readonly file: ChangedFile;
+  readonly language: Language;
+  readonly hunks: readonly Hunk[];
+  /** At the head. Absent if the file is removed or unreadable, or if it does not match its patch. */
+  readonly lines?: readonly string[];
+}
+
+const MAX_FILES = 200;
+
+/** Reads the most relevant changed files in one batch, and returns them in that order. @throws MeshError of `git` */
+export async function loadChangedSources(
+  files: readonly ChangedFile[],
+  toolContext: ToolContext,
+  git: GitReader,
+): Promise<ChangedSource[]> {
+  const { repository, ref, signal } = toolContext;
+  const isReadable = await createReadableFilter(toolContext);
+  const sources = rankFiles(files)
+    .filter(({ path, status }) => status !== 'added' && isReadable(path) && classifyGenerated(path) === undefined)
+    .flatMap((file) => {
+      const language = detectLanguage(file.path);
+      const hunks = language && file.patch !== undefined ? parseHunks(file.patch) : undefined;
+      return language && hunks ? [{ file, language, hunks }] : [];
+    })
+    .slice(0, MAX_FILES);
+  if (sources.length === 0) return [];
+  const texts = await git.readFiles({ repository, ref, paths: sources.map(({ file }) => file.path) }, signal);
+  return sources.map((source) => {
+    const text = texts.get(source.file.path);
+    const lines = text === undefined ? undefined : splitLines(text);
+    return lines && matchesNewSide(source.hunks, lines) ? { ...source, lines } : source;
+  });
+}

@@ -1,0 +1,50 @@
+import type { ChangedFile, CommitRange, Forge } from '../../../roles/ports/forge/forge.ts';
+import { filterReviewedFiles } from '../../context/task/reviewed-paths.ts';
+import type { ToolContext } from '../../context/task/tool-context.ts';
+import { unlessRefused } from '../../context/task/unless-refused.ts';
+import { fetchChangedFiles } from './changed-files.ts';
+import { interdiff } from './interdiff.ts';
+import type { PagedFile } from './pages.ts';
+
+/** What a review has to read. */
+export interface ReviewScope {
+  readonly files: readonly PagedFile[];
+  /** The whole change, of which `files` may be the new part. */
+  readonly change: readonly ChangedFile[];
+  /** The forge did not list all files. */
+  readonly isCut: boolean;
+  /** Head of the earlier review, if `files` has only what differs from it. */
+  readonly since?: string;
+}
+
+/**
+ * Returns undefined if the forge refuses the diff.
+ * @param since commits of the last complete review
+ * @throws MeshError while the forge is unavailable
+ */
+export async function loadReviewScope(toolContext: ToolContext, since?: CommitRange): Promise<ReviewScope | undefined> {
+  const { forge, signal } = toolContext;
+  const current = forge && (await unlessRefused(fetchChangedFiles(toolContext, forge), signal));
+  if (forge === undefined || current === undefined) return undefined;
+  const fullScope = { files: current.items, change: current.items, isCut: current.cut };
+  if (since === undefined || current.cut) return fullScope;
+  // A commit replaced by a force push may no longer exist.
+  const before = await unlessRefused(fetchChangedFiles({ ...toolContext, commits: since }, forge), signal);
+  if (before === undefined || before.cut) return fullScope;
+  const pushed = await fetchPushedFiles(since.head, toolContext, forge);
+  return { ...fullScope, files: interdiff({ before: before.items, now: current.items, pushed }), since: since.head };
+}
+
+/** Returns the files that new commits changed; empty if the history was rewritten. */
+export async function fetchPushedFiles(
+  base: string,
+  toolContext: ToolContext,
+  forge: Forge,
+): Promise<readonly ChangedFile[]> {
+  const { repository, sha: head, signal } = toolContext;
+  if (head === undefined || head === base) return [];
+  const comparison = await unlessRefused(forge.compare({ repository, base, head }, signal), signal);
+  return comparison === undefined || comparison.hasDiverged === true
+    ? []
+    : filterReviewedFiles(comparison.files.items, toolContext);
+}

@@ -1,0 +1,66 @@
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { isNewHead } from '../../../roles/policy/forges/forges.ts';
+import { parseReviewCommand } from '../../../roles/policy/review.ts';
+import { findReviewExclusion } from '../../../roles/policy/review-scope.ts';
+import type { Forge } from '../../../roles/ports/forge/forge.ts';
+import type { ShareableChange } from '../../../roles/ports/forge/shareable-change.ts';
+import { isPathReadable, isPathSelected } from '../../../roles/text/patterns/selection.ts';
+import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
+import { replaceExcludedOrigins } from '../../context/task/moved-files.ts';
+import { unlessRefused } from '../../context/task/unless-refused.ts';
+
+const NO_FORGE = { cause: 'diff', problem: 'the orchestrator has no credentials for the forge' } as const;
+const REFUSED = { cause: 'diff', problem: 'the forge denied access to the diff' } as const;
+
+/**
+ * Loads the diff of a pull request for another org, which never gets more than a local reviewer would.
+ * @returns undefined if the event is not about a pull request
+ * @throws MeshError while the forge is unavailable
+ */
+export async function loadShareableChange(
+  event: MeshEvent,
+  forge: Forge | undefined,
+  signal: AbortSignal,
+): Promise<ShareableChange | undefined> {
+  const { repository, data } = event;
+  const number = data.pullRequest?.number ?? (data.issue?.isPullRequest === true ? data.issue.number : undefined);
+  if (number === undefined || repository === '') return undefined;
+  if (forge === undefined) return NO_FORGE;
+  const pull = data.pullRequest ?? (await unlessRefused(forge.pullRequest({ repository, number }, signal), signal));
+  if (pull === undefined) return REFUSED;
+  const read = await loadSettingsWithProblems({ repository, branch: data.defaultBranch, forge, signal });
+  if (read.lacksExclusions === true) return { cause: 'settings', problem: read.problems.join('; ') };
+  const { reviews } = read.settings;
+  const isRequested = data.asked !== undefined || parseReviewCommand(event)?.name === 'review';
+  const facts = { ...pull, base: pull.base.ref, commits: isNewHead(event) ? data.pullRequest?.commits : undefined };
+  const exclusion = isRequested ? undefined : findReviewExclusion(reviews, facts);
+  if (exclusion !== undefined) return { leftOut: exclusion.setting, because: exclusion.because };
+  const commits = { base: pull.base.sha, head: pull.head.sha };
+  const changed = await unlessRefused(forge.changedFiles({ repository, number, commits }, signal), signal);
+  if (changed === undefined) return REFUSED;
+  const items = await replaceExcludedOrigins(
+    changed.items.filter(({ path }) => isPathSelected(reviews.paths, path)),
+    (path) => isPathReadable(reviews.paths, path),
+    // What was excluded does not leave the org. The file counts as unread, so that the partner's review cannot pass it.
+    async () => undefined,
+  );
+  if (items.length === 0 && changed.items.length > 0 && !changed.cut) {
+    return { leftOut: 'reviews.paths', because: 'it excludes every changed file' };
+  }
+  const current = data.pullRequest === undefined ? await refreshEvent(event, pull.labels, forge, signal) : event;
+  return { head: commits.head, files: { items, cut: changed.cut }, current };
+}
+
+/** A comment event has no commit. Since the comment, the head may have moved or the repository become private. */
+async function refreshEvent(
+  event: MeshEvent,
+  labels: readonly string[],
+  forge: Forge,
+  signal: AbortSignal,
+): Promise<MeshEvent> {
+  const { issue } = event.data;
+  const isNowPrivate = await unlessRefused(forge.isPrivate?.({ repository: event.repository }, signal), signal);
+  const isPrivate = event.data.private !== false || isNowPrivate !== false;
+  const data = { ...event.data, private: isPrivate, ...(issue && { issue: { ...issue, labels: [...labels] } }) };
+  return { ...event, data };
+}

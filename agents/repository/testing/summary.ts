@@ -1,0 +1,123 @@
+import { plural } from '../../../lib/plural.ts';
+import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { escapeCell, renderCode, renderInline } from '../../context/markdown/outgoing.ts';
+import type { TestReport } from './report.ts';
+import { countNewSkips, hasRunMoreTests } from './skipped.ts';
+import { describeUnavailable } from './unavailable.ts';
+
+/** Results of one command, without the change and with it. */
+export interface TestRun {
+  readonly folder: string;
+  readonly command: string;
+  readonly before: TestReport;
+  readonly after: TestReport;
+}
+
+const NO_TEST_COMMAND = 'no test command was detected. Set `tests` in the repository’s `.mindmesh.yaml`.';
+/** The only text that claims a pass, and only for what the table shows. */
+const PASSED_HEADLINE = 'These tests pass:';
+const AS_BEFORE_HEADLINE = '**Some tests fail.** All of them failed before this change too.';
+const WORSE_HEADLINE = '**Tests fail with this change.**';
+const PARTIAL_HEADLINE = '**Not everything that this change affects was tested.** The tests that ran pass:';
+const INCONCLUSIVE_HEADLINE = '**The test results are inconclusive.** Results by command:';
+const UNTESTED_HEADLINE = '**This change is untested**: no test ran.';
+
+/** Says that code is offered without a test run. @param why follows a colon */
+export function formatUntested(why: string): string {
+  return `**No tests were run**: ${why}`;
+}
+
+/**
+ * Describes in a pull request which test commands ran, and their results.
+ * @param isWorse something that passed without the change no longer does
+ */
+export function formatTestResults(
+  runs: readonly TestRun[],
+  lacking: readonly string[],
+  redact: Redact,
+  isWorse = false,
+): string {
+  if (runs.length === 0) return formatUntested(NO_TEST_COMMAND);
+  const rows = runs.map(({ folder, command, before, after }) => {
+    const where = folder === '' ? '' : ` in ${escapeCell(renderCode(folder, redact))}`;
+    return `| ${escapeCell(renderCode(command, redact))}${where} | ${formatTestReport(before, redact)} | ${formatTestReport(after, redact)} |`;
+  });
+  const table = ['| Tests | Before | With this change |', '|---|---|---|', ...rows].join('\n');
+  const absent = lacking.map((name) => renderCode(name, redact)).join(', ');
+  const problems = new Set(runs.flatMap(({ after }) => after.installProblem?.split('\n') ?? []));
+  const reasons = [...problems].map((problem) => `- ${renderCode(problem, redact)}`).join('\n');
+  // A cause that the base does not have is the change's own failure.
+  const causes = runs.flatMap(({ before, after }) => (before.cause === undefined ? [] : (after.cause ?? [])));
+  const notes = runs.flatMap(({ after }) => (after.end === 'passed' ? [] : (after.notes ?? [])));
+  const remarks = [...new Set([...causes, ...notes])].map((text) => `- ${renderInline(text, redact)}`).join('\n');
+  const unavailable = new Set(runs.flatMap(({ before, after }) => after.unavailable ?? before.unavailable ?? []));
+  return [
+    formatHeadline(runs, isWorse),
+    table,
+    ...[...unavailable].map((reason) => renderInline(describeUnavailable(reason), redact)),
+    ...(reasons === '' ? [] : [`Problems during setup:\n\n${reasons}`]),
+    ...(remarks === '' ? [] : [`About the test environment:\n\n${remarks}`]),
+    ...(absent === '' ? [] : [`Packages that could not be installed: ${absent}.`]),
+  ].join('\n\n');
+}
+
+function formatHeadline(runs: readonly TestRun[], isWorse: boolean): string {
+  const headline = selectHeadline(runs, isWorse);
+  const skipped = countNewSkips(runs);
+  if (skipped === 0) return headline;
+  const fact = hasRunMoreTests(runs) ? 'Not every new test ran' : 'No new test ran';
+  const warning = `**${fact}**: this change has ${plural(skipped, 'more skipped test')} than its base.`;
+  return headline === PASSED_HEADLINE ? `${warning} The tests that ran pass:` : `${warning}\n\n${headline}`;
+}
+
+function selectHeadline(runs: readonly TestRun[], isWorse: boolean): string {
+  if (isWorse) return WORSE_HEADLINE;
+  const reports = runs.map(({ after }) => after);
+  const isPassed = ({ end }: TestReport) => end === 'passed';
+  if (reports.every(isPassed)) return PASSED_HEADLINE;
+  if (reports.every(hasNotRun)) return UNTESTED_HEADLINE;
+  const isOmitted = ({ end, unavailable }: TestReport) => end === 'left' || end === 'none' || unavailable !== undefined;
+  if (reports.some(isPassed) && reports.every((each) => isPassed(each) || isOmitted(each))) return PARTIAL_HEADLINE;
+  return reports.every(({ end }) => end === 'passed' || end === 'failed') ? AS_BEFORE_HEADLINE : INCONCLUSIVE_HEADLINE;
+}
+
+function hasNotRun({ end, counts }: TestReport): boolean {
+  return ['none', 'broken', 'missing', 'left'].includes(end) && (counts?.passed ?? 0) === 0;
+}
+
+export function formatTestReport(report: TestReport, redact: Redact): string {
+  const { end, counts, exitCode, detail, isPartial, unavailable } = report;
+  if (unavailable !== undefined) return '**could not be run**';
+  const numbers = counts === undefined ? '' : `${isPartial === true ? 'at least ' : ''}${formatCounts(counts)}`;
+  const suffix = numbers === '' ? '' : ` (${numbers})`;
+  const why = detail === undefined ? '' : `: ${escapeCell(renderCode(detail, redact))}`;
+  switch (end) {
+    case 'passed':
+      return numbers;
+    case 'failed':
+      return counts?.failed === 0 ? `${numbers}, but **exit code ${exitCode ?? 'none'}**` : `**${numbers}**`;
+    case 'none':
+      return `**no test ran**${suffix}`;
+    case 'broken':
+      return `**tests could not start**${why}${counts?.passed ? suffix : ''}`;
+    case 'missing':
+      return `**tests could not run**: ${escapeCell(renderCode(detail ?? 'a dependency', redact))} is missing`;
+    case 'late':
+      return '**stopped**: timed out (`sandbox.time`)';
+    case 'over':
+      return `**stopped**: exceeded the ${detail ?? 'memory'} limit (\`sandbox.${detail ?? 'memory'}\`)`;
+    case 'uncounted':
+      return '**not counted**: exit code 0, but the output does not say how many tests ran';
+    case 'contradictory':
+      return `**failed**, though the exit code is 0${suffix}`;
+    case 'redefined':
+      return `${numbers}, by a command that **this change edits** in ${escapeCell(renderCode(detail ?? 'a file', redact))}`;
+    case 'left':
+      return '**not run**: too many test commands';
+  }
+}
+
+function formatCounts({ passed, failed, skipped }: NonNullable<TestReport['counts']>): string {
+  const suffix = skipped === 0 ? '' : `, ${skipped} skipped`;
+  return `${passed + failed} ran: ${passed} passed, ${failed} failed${suffix}`;
+}

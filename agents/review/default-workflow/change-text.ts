@@ -1,0 +1,150 @@
+import type { CodePlace } from '../../../protocols/work/code-place.ts';
+import type { StepContext } from '../../context/task/step-context.ts';
+import {
+  type Briefing,
+  formatBriefing,
+  listCaveats,
+  loadBriefing,
+  withCallees,
+} from '../../repository/briefing/briefing.ts';
+import { fitCallees, selectCallees } from '../../repository/briefing/called-functions.ts';
+import { formatDiffPage } from '../../repository/diff/page-text.ts';
+import {
+  type Cursor,
+  type DiffPage,
+  isUnseen,
+  listHiddenFiles,
+  listUnreadFiles,
+  nextPage,
+  type PagedFile,
+  type PageOptions,
+} from '../../repository/diff/pages.ts';
+import type { ReviewScope } from '../../repository/diff/scope.ts';
+import { fitWiderFiles } from '../../repository/diff/wider-files.ts';
+import { BYTES_PER_TOKEN } from '../../runtime/loop/budget.ts';
+import type { AnalysisState } from './state.ts';
+
+/** Models miss more in longer diffs, regardless of their context window. About 3 000 changed lines. */
+export const MAX_PAGE_TOKENS = 50_000;
+/** The estimate is too high for most text, so a page of this size is tried even if it seems not to fit. */
+const MIN_PAGE_TOKENS = 400;
+/** Share of the available tokens that the briefing may take from the diff. */
+export const BRIEFING_SHARE = 0.25;
+/** The functions around the hunks may add this share to a page, and to a small one `MIN_GROWTH_TOKENS`. */
+const MAX_GROWTH = 0.5;
+const MIN_GROWTH_TOKENS = 8_000;
+
+const WHOLE_FUNCTIONS =
+  'A file marked "whole functions" has every changed function in full, as it is at the head commit: do not read these functions again. In other files, a gap in the line numbers is omitted code.';
+
+interface Room {
+  readonly tokens: number;
+  /** What may be used to avoid another batch, and for the functions around the hunks. */
+  readonly mostTokens: number;
+  /** Whether the agent has a tool that writes. */
+  readonly canWrite: boolean;
+}
+
+interface PresentedChange {
+  readonly text: string;
+  readonly page: DiffPage;
+  readonly caveats: readonly string[];
+  /** The code outside the diff that the text shows: called functions, then callers. */
+  readonly places: readonly CodePlace[];
+}
+
+/** Returns the briefing and the next page of the diff, as the first prompt of a conversation has them. */
+export async function presentChange(
+  scope: ReviewScope,
+  transcript: AnalysisState,
+  { tokens, mostTokens, canWrite }: Room,
+  step: StepContext,
+): Promise<PresentedChange> {
+  const { redact } = step.toolContext;
+  const loaded = await loadBriefing(scope, step);
+  // An agent with write tools gets no text by untrusted authors (T6).
+  const documents = loaded.documents.filter(({ isByStranger }) => !(canWrite && isByStranger));
+  const maxChars = tokens * BRIEFING_SHARE * BYTES_PER_TOKEN;
+  // The page decides which called functions it needs, so their space is reserved first.
+  const reserved = formatBriefing(withCallees({ ...loaded, documents }, fitCallees(loaded.callees)), maxChars);
+  const toBytes = (limit: number) => limit * BYTES_PER_TOKEN - Buffer.byteLength(reserved);
+  const cursor = transcript.batches?.cursor ?? {};
+  const readPage = (limit: number) => {
+    const bytes = Math.max(
+      MIN_PAGE_TOKENS * BYTES_PER_TOKEN,
+      Math.min(MAX_PAGE_TOKENS * BYTES_PER_TOKEN, toBytes(limit)),
+    );
+    return nextPage(scope.files, cursor, { bytes, redact });
+  };
+  const rest = readPage(mostTokens);
+  const page = rest.isLast ? rest : readPage(tokens);
+  // More context is never worth another batch.
+  const shown = widenPage(scope, loaded, { page, cursor }, { bytes: toBytes(mostTokens), redact });
+  const diff = formatDiff(scope, shown, transcript, step);
+  const callees = selectCallees(loaded.callees, shown.files);
+  const briefing = withCallees({ ...loaded, documents }, callees);
+  return {
+    text: [formatBriefing(briefing, maxChars), diff].filter(Boolean).join('\n\n'),
+    page,
+    caveats: listCaveats(briefing, maxChars),
+    places: [...callees.map(({ place }) => place), ...loaded.callerPlaces],
+  };
+}
+
+/**
+ * Returns a page again, with as much of the changed functions as fits. Of its `files`, those that it shows only in part
+ * have no patch.
+ * @param cursor the position before it
+ */
+function widenPage(
+  { files }: ReviewScope,
+  { widened }: Briefing,
+  { page, cursor }: { readonly page: DiffPage; readonly cursor: Cursor },
+  { bytes, redact }: PageOptions,
+): DiffPage & { readonly files: readonly PagedFile[] } {
+  const used = Buffer.byteLength(page.text);
+  const maxGrowth = Math.max(MIN_GROWTH_TOKENS * BYTES_PER_TOKEN, used * MAX_GROWTH);
+  const spareBytes = Math.min(bytes - used - WHOLE_FUNCTIONS.length, maxGrowth);
+  const unread = new Set(listUnreadFiles(files, page.cursor));
+  const finished = files.filter((file) => page.paths.includes(file.path) && !unread.has(file));
+  // The position in a file that earlier batches started is valid only for its own patch.
+  const unseen = finished.filter((file) => isUnseen(file, cursor));
+  const started = finished.filter((file) => !isUnseen(file, cursor));
+  const unlimited = { bytes: Number.POSITIVE_INFINITY, redact };
+  const narrow = nextPage(finished, cursor, unlimited);
+  const whole = fitWiderFiles(unseen, widened, { spareBytes, redact });
+  const wide = nextPage([...started, ...whole], cursor, unlimited);
+  const partial = files.filter((file) => page.paths.includes(file.path) && !unseen.includes(file));
+  // The page may end with a part of a file that the next batch continues.
+  return {
+    ...page,
+    text: wide.text + page.text.slice(narrow.text.length),
+    hidden: [...wide.hidden, ...page.hidden.slice(narrow.hidden.length)],
+    hasWholeFunctions: wide.hasWholeFunctions,
+    files: [...whole, ...partial.map((file) => ({ ...file, patch: undefined }))],
+  };
+}
+
+function formatDiff(
+  { files, since }: ReviewScope,
+  page: DiffPage,
+  { batches }: AnalysisState,
+  { toolContext }: StepContext,
+): string {
+  const number = (batches?.count ?? 0) + 1;
+  const isBatch = number > 1 || !page.isLast;
+  const notes = [
+    since === undefined
+      ? 'This is the change, with the line numbers of the new version.'
+      : `You reviewed this pull request before, at commit ${since.slice(0, 7)}. Report only problems in what changed since; you have already reviewed the rest. These are the changes, with the line numbers of the new version.`,
+    ...(isBatch
+      ? [
+          `The change is too large for one prompt, and this is batch ${number}. Review only this batch. Other batches cover the rest.`,
+        ]
+      : []),
+    ...(page.hasWholeFunctions ? [WHOLE_FUNCTIONS] : []),
+  ];
+  const others = isBatch ? files.map(({ path }) => path).filter((path) => !page.paths.includes(path)) : [];
+  const lists = { 'Other changed files': others, 'Not shown': listHiddenFiles(files) };
+  return formatDiffPage(since === undefined ? 'DIFF' : 'NEWS', page, { notes, lists, redact: toolContext.redact });
+}

@@ -1,0 +1,157 @@
+import type { CodePlace } from '../../../protocols/work/code-place.ts';
+import { TOOL_ACCESS } from '../../../roles/policy/allowed-tools.ts';
+import type { Message, ToolSpec } from '../../../roles/ports/models/model.ts';
+import { fenceUntrusted } from '../../context/prompts/fence.ts';
+import { type ReviewPrompts, renderCustomPrompts, renderReviewPrompts } from '../../context/prompts/prompt.ts';
+import { listCallableTools, type StepContext } from '../../context/task/step-context.ts';
+import { formatDocuments } from '../../repository/briefing/document.ts';
+import { formatChange, MAX_FILE_LIST_CHARS } from '../../repository/diff/page-text.ts';
+import { type DiffPage, listHiddenFiles } from '../../repository/diff/pages.ts';
+import type { ReviewScope } from '../../repository/diff/scope.ts';
+import type { Prompt, PromptSpace } from '../../runtime/loop/agent.ts';
+import { ANSWER_TOKENS, BYTES_PER_TOKEN } from '../../runtime/loop/budget.ts';
+import { countPromptTokens } from '../../runtime/loop/context-window.ts';
+import { listMcpServers } from '../../runtime/tools/node/mcp-calls.ts';
+import { loadMcpSpecs } from '../../runtime/tools/node/mcp-specs.ts';
+import { toToolSpecs } from '../../runtime/tools/tools.ts';
+import { presentChange } from './change-text.ts';
+import type { AnalysisState } from './state.ts';
+
+export interface AnalysisPrompt extends Prompt {
+  /** The part of the diff in its first user message. */
+  readonly page?: DiffPage;
+  /** Notes on missing parts of the briefing. */
+  readonly caveats?: readonly string[];
+  /** The code outside the diff that the briefing shows. */
+  readonly places?: readonly CodePlace[];
+}
+
+/** Share of the context window that the event may take. */
+const EVENT_SHARE = 0.3;
+/** Share that the documents of the task may take. */
+const DOCUMENT_SHARE = 0.15;
+/** If the change needs it, tool results get a third of the free space instead of half: old ones can be removed. */
+const MAX_STRETCH = 4 / 3;
+/** Limits of a diff that is not reviewed. The model reads a larger one with `read_diff`, if it needs it. */
+export const SMALL_DIFF_BYTES = 18_000;
+const SMALL_DIFF_SHARE = 0.2;
+/** Sentences before a page, and the lists of files below it. */
+const PAGE_FRAME_TOKENS = 150 + (2 * MAX_FILE_LIST_CHARS) / BYTES_PER_TOKEN;
+
+export async function listToolSpecs(transcript: AnalysisState, step: StepContext): Promise<readonly ToolSpec[]> {
+  const names = listCallableTools(step, transcript);
+  const mcpSpecs = names.includes('mcp') ? await loadMcpSpecs(listMcpServers(step), step.toolContext.redact) : [];
+  return [...toToolSpecs(names), ...mcpSpecs];
+}
+
+interface Changes {
+  /** Absent: the task reviews no diff, or none is available. */
+  readonly scope?: ReviewScope;
+  /** The change that the event is about, if the task does not review it. */
+  readonly unreviewed?: ReviewScope;
+}
+
+export async function buildPrompt(
+  transcript: AnalysisState,
+  { scope, unreviewed }: Changes,
+  { tools, maxTokens, spareTokens }: PromptSpace,
+  step: StepContext,
+): Promise<AnalysisPrompt> {
+  const names = tools.map(({ name }) => name);
+  const small = unreviewed === undefined ? '' : formatSmallDiff(unreviewed, maxTokens, step);
+  const isReview = scope !== undefined;
+  const prompts = await renderPrompts(step, { names, maxTokens, isReview, hasDiff: isReview || small !== '' });
+  const directory = names.includes('ask_general') ? transcript.directory : undefined;
+  const documents = formatDocuments(step.task.documents ?? [], maxTokens * DOCUMENT_SHARE * BYTES_PER_TOKEN);
+  const place = formatPlace(transcript, step.parts.self.cluster, directory !== undefined);
+  const earlier = [documents, formatRequest(step), formatEarlier(transcript), place, directory]
+    .filter(Boolean)
+    .join('\n\n');
+  const fixed = arrangeMessages(prompts, small, earlier);
+  const affordable = remainingBudget(transcript, step) - countPromptTokens(fixed, tools);
+  const tokens = Math.min(spareTokens(fixed), affordable) - PAGE_FRAME_TOKENS;
+  const stretched = spareTokens(fixed) * (tools.length > 0 ? MAX_STRETCH : 1);
+  const mostTokens = Math.min(stretched, affordable) - PAGE_FRAME_TOKENS;
+  const canWrite = listCallableTools(step, transcript).some(
+    (name) => names.includes(name) && TOOL_ACCESS[name] === 'write',
+  );
+  const change = scope && (await presentChange(scope, transcript, { tokens, mostTokens, canWrite }, step));
+  return {
+    messages: arrangeMessages(prompts, change?.text ?? small, earlier),
+    page: change?.page,
+    caveats: change?.caveats,
+    places: change?.places,
+  };
+}
+
+/** Returns nothing for a diff that does not fit as a whole, because `read_diff` would repeat its start. */
+function formatSmallDiff({ files, isCut }: ReviewScope, maxTokens: number, { toolContext }: StepContext): string {
+  const bytes = Math.min(SMALL_DIFF_BYTES, maxTokens * SMALL_DIFF_SHARE * BYTES_PER_TOKEN);
+  const { text, unread } = formatChange(files, { bytes, redact: toolContext.redact });
+  const hasText = listHiddenFiles(files).length < files.length;
+  return hasText && !isCut && unread.length === 0 ? text : '';
+}
+
+/** @param earlier what only this general gets, such as its earlier answers, which is never part of the shared prefix */
+function arrangeMessages({ system, user, task }: ReviewPrompts, change: string, earlier: string): readonly Message[] {
+  const join = (...texts: readonly string[]) => texts.filter((text) => text !== '').join('\n\n');
+  const first = { role: 'system', text: system } as const;
+  if (task === undefined) return [first, { role: 'user', text: join(user, earlier, change) }];
+  return [
+    first,
+    { role: 'user', text: join(user, change), isShared: true },
+    { role: 'user', text: join(task, earlier) },
+  ];
+}
+
+/** Is not stored with the directory, because a takeover changes it. */
+function formatPlace({ beganIn, turns }: AnalysisState, cluster: string, hasDirectory: boolean): string {
+  const here = `You are in cluster ${cluster}.`;
+  if (beganIn === undefined || beganIn === cluster || turns === 0) return hasDirectory ? here : '';
+  return `${here} You took this task over from cluster ${beganIn}: tool results from before the takeover come from there, and your tools may differ now.`;
+}
+
+/** A model wrote the reason about untrusted text, so it is fenced. */
+function formatRequest({ task: { team, general } }: StepContext): string {
+  const reason = team?.requested?.find((each) => each.general === general.name)?.reason;
+  if (!reason) return '';
+  return `The code reviewer requested you for this reason. Examine it, and the rest of your field:\n${fenceUntrusted('REASON', reason)}`;
+}
+
+function formatEarlier({ memory, reviewing }: AnalysisState): string {
+  if (memory === '') return reviewing?.news ?? '';
+  return `Your earlier answers about the same subject. Do not repeat them, and report only what is new:\n${fenceUntrusted('MEMORY', memory)}`;
+}
+
+interface PromptShape {
+  readonly names: readonly string[];
+  readonly maxTokens: number;
+  readonly isReview: boolean;
+  readonly hasDiff: boolean;
+}
+
+function renderPrompts(
+  step: StepContext,
+  { names, maxTokens, isReview, hasDiff }: PromptShape,
+): Promise<ReviewPrompts> {
+  const { task, manifest, parts } = step;
+  const { templates, customisations, redact } = parts;
+  const eventChars = maxTokens * EVENT_SHARE * BYTES_PER_TOKEN;
+  const promptOptions = {
+    self: parts.self,
+    templates,
+    customisations,
+    manifest,
+    team: task.team,
+    tools: names,
+    redact,
+    eventChars,
+    hasDiff,
+  };
+  return (isReview ? renderReviewPrompts : renderCustomPrompts)(task.general, task.event, promptOptions);
+}
+
+/** As of the beginning of the conversation, so that all its turns get the same page. */
+function remainingBudget({ before }: AnalysisState, { manifest: { budget } }: StepContext): number {
+  return budget.tokens - (budget.perBatch ? 0 : (before?.tokens ?? 0)) - 2 * ANSWER_TOKENS;
+}

@@ -1,0 +1,88 @@
+import { truncate } from '../../../lib/truncate.ts';
+import { isAtLeast } from '../../../protocols/events/event-constants.ts';
+import type { ReviewSignal } from '../../../protocols/manifest.ts';
+import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
+import { isPathSelected } from '../../../roles/text/patterns/selection.ts';
+import { isTrustedAuthor } from '../../context/task/author-trust.ts';
+import { readSharedPull, type StepContext } from '../../context/task/step-context.ts';
+import { toIssueRef } from '../../context/task/tool-context.ts';
+import { unlessRefused } from '../../context/task/unless-refused.ts';
+import { findSkipReason } from '../../repository/diff/changed-files.ts';
+import type { ReviewScope } from '../../repository/diff/scope.ts';
+import { type LineFinding, NewLines } from '../../runtime/rules/facts/change.ts';
+import { findRuleFindings } from '../../runtime/rules/offline-answer.ts';
+import { classifyPath } from '../../runtime/rules/paths.ts';
+
+const MAX_PATH_CHARS = 200;
+
+/** Describes the first of a manifest's signals that the change shows, with its file. */
+export async function findSignal(
+  signals: readonly ReviewSignal[],
+  scope: ReviewScope,
+  step: StepContext,
+): Promise<string | undefined> {
+  // The whole patches, but only of files that changed since the general's last review.
+  const unread = new Set(scope.files.map(({ path }) => path));
+  const files = scope.change.filter(({ path }) => unread.has(path));
+  const lines = new NewLines(scope.change);
+  for (const signal of signals) {
+    let found = files.filter((file) => matchesSignal(signal, file, lines));
+    let { about } = signal;
+    if (found.length > 0 && signal.ruleFinding !== undefined) {
+      const { findings, hasGap } = await findRuleFindings(step);
+      const flagged = filterByFindings(found, findings, signal.ruleFinding);
+      // Rules that could not look have not ruled the signal out.
+      if (flagged.length === 0 && hasGap) about = 'files that the fixed rules could not check';
+      else found = flagged;
+    }
+    const [file] = found;
+    if (file !== undefined && (!signal.externalAuthor || (await hasExternalAuthor(step))))
+      return `${about} (${truncate(file.path, MAX_PATH_CHARS)})`;
+  }
+  return undefined;
+}
+
+/** A rename counts for both paths, so that it cannot move a file out of sight. */
+export function touchesPaths(patterns: readonly string[], { path, previousPath = path }: ChangedFile): boolean {
+  return [path, previousPath].some((each) => isPathSelected(patterns, each));
+}
+
+function matchesSignal(signal: ReviewSignal, file: ChangedFile, lines: NewLines): boolean {
+  const { paths, kind, adds, deleted, externalAuthor } = signal;
+  if (!touchesPaths(paths, file) || (kind !== undefined && !classifyPath(file.path).has(kind))) return false;
+  if (deleted && file.status !== 'removed') return false;
+  // Nobody reads a lock file, but who changed it matters.
+  if (!externalAuthor && (findSkipReason(file) !== undefined || isVersionBump(file))) return false;
+  return adds === undefined || lines.of(file).some(({ text }) => adds.some((each) => text.includes(each)));
+}
+
+/** `1.2.3`, `@v4`, `:3.12`, or the hash of a commit or an image. */
+const VERSION = /(?<![\d.])\d+\.\d+\.\d+(?![\d.])|(?<=@v)\d+|(?<=:)\d+\.\d+|\b[0-9a-f]{40}(?:[0-9a-f]{24})?\b/g;
+
+/** Whether the changed lines differ in versions only. */
+function isVersionBump({ patch = '' }: ChangedFile): boolean {
+  const lines = patch.split('\n');
+  const select = (sign: string) => lines.flatMap((line) => (line.startsWith(sign) ? line.slice(1) : [])).join('\n');
+  const [before, after] = [select('-'), select('+')];
+  return before !== after && before.replaceAll(VERSION, '0') === after.replaceAll(VERSION, '0');
+}
+
+function filterByFindings(
+  files: readonly ChangedFile[],
+  findings: readonly LineFinding[],
+  least: NonNullable<ReviewSignal['ruleFinding']>,
+): ChangedFile[] {
+  return files.filter(({ path }) =>
+    findings.some(({ where, severity }) => where === path && isAtLeast(severity, least)),
+  );
+}
+
+/** Asks the forge, because the event may be a member's comment. A bot in the repository was installed by its owners. */
+async function hasExternalAuthor({ toolContext }: StepContext): Promise<boolean> {
+  const { forge, signal } = toolContext;
+  const issueRef = toIssueRef(toolContext);
+  const pull = forge && issueRef && (await unlessRefused(readSharedPull(issueRef, forge, toolContext), signal));
+  if (forge === undefined || pull === undefined) return true;
+  const isOwnBot = pull.author.endsWith('[bot]') && pull.head.repository === pull.repository;
+  return !isOwnBot && !(await isTrustedAuthor(pull, forge, signal));
+}

@@ -1,0 +1,193 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
+import { CheckBodySchema } from '../../../protocols/effects/effect-bodies.ts';
+import { formatCause } from '../../../protocols/work/incomplete.ts';
+import { UNTRUSTED } from '../../../protocols/work/review-state.ts';
+import { type Analysis, createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
+import { isWait } from '../../../roles/general/workflow/waits.ts';
+import type { StepResult, TaskContext, Workflow } from '../../../roles/general/workflow/workflow.ts';
+import { cleanJson } from '../../../roles/text/markdown/untrusted.ts';
+import { loadMemory } from '../../context/prompts/memory.ts';
+import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
+import type { AgentParts } from '../../context/task/agent-parts.ts';
+import {
+  createStepContext,
+  hasUntrustedAuthor,
+  listCallableTools,
+  pinToHead,
+  type StepContext,
+  shouldReadDiff,
+} from '../../context/task/step-context.ts';
+import { act } from '../../runtime/loop/act.ts';
+import { grantTools, type WriteGuard } from '../../runtime/loop/toolbox.ts';
+import { EMPTY_TRANSCRIPT, listPendingCalls, resumeTranscript } from '../../runtime/loop/transcript.ts';
+import type { Intent } from '../../runtime/tools/tool.ts';
+import { withShownCode } from '../check/shown-code.ts';
+import { buildReviewResult } from '../note.ts';
+import { withRetry } from '../retry.ts';
+import { isHeadCurrent, isReview, startReview } from '../reviewing.ts';
+import { analyse, analyseWithoutModel } from './analyse.ts';
+import { requestWriteApproval, requiresApproval } from './approval.ts';
+import { consult } from './asking/consult.ts';
+import { describeDirectory } from './asking/directory-text.ts';
+import { adaptToQuestion, withAskTool, withInheritedBudget } from './asking/step.ts';
+import { withRequests, withRuleFindings } from './first-reviewer.ts';
+import { needsCheckpoint, PUBLISHED_ELSEWHERE, performPlan, planApproval, planEffects } from './publish.ts';
+import { type AnalysisState, decodeState } from './state.ts';
+import { markUnreadDiff, startWithoutForge } from './unread-diff.ts';
+
+/**
+ * Default workflow of a general: think, call tools, think again, answer, publish the answer. Each model turn is
+ * checkpointed before it is acted on, so a kill at any moment repeats no answered turn and no effect.
+ */
+export function createDefaultWorkflow(parts: AgentParts): Workflow<AnalysisState> {
+  const toStep = (context: TaskContext) => withAskTool(adaptToQuestion(createStepContext(context, parts)));
+  return {
+    begin: () => ({ step: 'think', state: EMPTY_TRANSCRIPT }),
+    decode: decodeState,
+    steps: {
+      think: (transcript, context) => askModel(transcript, toStep(context)),
+      act: (transcript, context) => callTools(transcript, toStep(context)),
+      publish: (transcript, context) => publish(transcript, toStep(context)),
+    },
+  };
+}
+
+async function askModel(before: AnalysisState, initial: StepContext): Promise<StepResult<AnalysisState>> {
+  const { manifest, trust } = initial;
+  if (!manifest.trust.includes(trust)) return completeWithAnswer(before, toUntrustedAnalysis(initial), initial);
+  const mayStart = before.turns === 0 && before.reviewing === undefined && manifest.output !== 'chat';
+  const start = mayStart ? ((await startReview(initial)) ?? (await startWithoutForge(initial))) : undefined;
+  // Leaves no visible trace, not even a check.
+  if (start?.skip !== undefined && start.reviewing === undefined) {
+    return { end: { ...createNoteAnalysis(start.skip), ...(start.leftOut && { leftOut: start.leftOut }) } };
+  }
+  const transcript = start?.reviewing === undefined ? before : { ...before, reviewing: start.reviewing };
+  const step = pinToHead(initial, transcript.reviewing);
+  const { parts } = step;
+  // A model has read the same lines at an earlier commit.
+  if (start?.skip !== undefined)
+    return completeWithAnswer(transcript, { ...createNoteAnalysis(start.skip), read: 'model' }, step);
+  const withheld = await withholdIfExclusionsUnknown(transcript, step);
+  if (withheld !== undefined) return completeWithAnswer(transcript, withheld, step);
+  const conclude = async (state: AnalysisState, analysis: Analysis) => {
+    const { joined, requested = [], reviewing } = state;
+    const answered = withRequests({ ...analysis, ...omitUndefined({ joined }) }, requested, step.task);
+    const full = await withRuleFindings(answered, reviewing, step);
+    return completeWithAnswer(state, await markUnreadDiff(full, reviewing, step), step);
+  };
+  if (parts.model === undefined) return conclude(transcript, await analyseWithoutModel(transcript, step));
+  const opened =
+    transcript.turns === 0
+      ? await openTranscript(transcript, step)
+      : resumeTranscript(transcript, parts.runtime.wall());
+  const thought = await analyse(opened, withInheritedBudget(step, opened), parts.model);
+  const next =
+    'analysis' in thought
+      ? await conclude(thought.transcript, thought.analysis)
+      : { to: thought.to, state: thought.transcript };
+  return { ...next, actions: thought.actions };
+}
+
+/** Returns the result of a review that may read no file, because the repository's exclusions are unknown. */
+async function withholdIfExclusionsUnknown(
+  transcript: AnalysisState,
+  step: StepContext,
+): Promise<Analysis | undefined> {
+  // A node that may not even see the pull request reports that. Batches that were answered are kept by `think`.
+  const isOwn = transcript.reviewing?.isUnconfirmed !== true && transcript.batches === undefined;
+  const read = isOwn && shouldReadDiff(step, transcript) ? await loadSettingsWithProblems(step.toolContext) : undefined;
+  if (read?.lacksExclusions !== true) return undefined;
+  const incomplete = { state: 'not-done', cause: 'settings', problem: read.problems.join('; ') } as const;
+  return { ...createNoteAnalysis(`Not reviewed, because ${formatCause(incomplete)}.`), incomplete };
+}
+
+async function callTools(transcript: AnalysisState, initial: StepContext): Promise<StepResult<AnalysisState>> {
+  const step = pinToHead(initial, transcript.reviewing);
+  const { round, ...resumed } = resumeTranscript(transcript, step.parts.runtime.wall());
+  const asked = await consult(listPendingCalls(resumed), { ...resumed, round }, withInheritedBudget(step, resumed));
+  if (isWait(asked)) return asked;
+  if (asked !== undefined && 'round' in asked) return { to: 'act', state: { ...transcript, ...asked } };
+  const guard: WriteGuard = async (intent, call) =>
+    transcript.hasUnread && isPassingCheck(intent)
+      ? 'You have not seen the whole change.'
+      : requestWriteApproval(intent, call, step);
+  const answered = { ...step, toolContext: { ...step.toolContext, answers: asked?.answers } };
+  const acted = await act(resumed, grantTools(listCallableTools(step, transcript), answered, guard), step);
+  if (isWait(acted)) return acted;
+  const childTokens = asked === undefined ? resumed.childTokens : (resumed.childTokens ?? 0) + asked.tokens;
+  const state = withShownCode({ ...acted.transcript, childTokens }, 'fetched', acted.places);
+  return { to: 'think', state, actions: acted.actions };
+}
+
+/** A neutral check satisfies a required one, too. */
+function isPassingCheck({ kind, body }: Intent): boolean {
+  return kind === 'check-run' && CheckBodySchema.safeParse(body).data?.conclusion !== 'failure';
+}
+
+async function publish(transcript: AnalysisState, step: StepContext): Promise<StepResult<AnalysisState>> {
+  const { analysis, planned, reviewing } = transcript;
+  if (analysis === undefined) return { to: 'think', state: EMPTY_TRANSCRIPT, skipCheckpoint: true };
+  const current = pinToHead(step, reviewing);
+  const plan = planned ?? [
+    ...(await planEffects(analysis, current, reviewing)),
+    ...planApproval(analysis, current, reviewing),
+  ];
+  const mustCheckpoint = needsCheckpoint(plan) || plan.some((each) => requiresApproval(each, current));
+  if (planned === undefined && mustCheckpoint) return { to: 'publish', state: { ...transcript, planned: plan } };
+  const isDue = reviewing === undefined || plan.length === 0 || (await isHeadCurrent(reviewing, current));
+  const refused = await performPlan(isDue ? plan : plan.filter((each) => each.isTold), current);
+  if (isWait(refused)) return refused;
+  const isPublishedElsewhere = reviewing !== undefined && !refused.some(({ name }) => name === PUBLISHED_ELSEWHERE);
+  const end = isPublishedElsewhere
+    ? { ...analysis, ...(await buildReviewResult(analysis, reviewing, current)) }
+    : analysis;
+  return { end, actions: refused };
+}
+
+/** Drops the messages once there is an answer, and keeps the usage. */
+function completeWithAnswer(
+  transcript: AnalysisState,
+  analysis: Analysis,
+  step: StepContext,
+): StepResult<AnalysisState> {
+  const { task, parts } = step;
+  const { turns, usage, childTokens = 0, began, reviewing } = transcript;
+  const spent = { ...analysis, usage: turns === 0 ? analysis.usage : usage, ...(childTokens > 0 && { childTokens }) };
+  const result = reviewing === undefined ? spent : withRetry(spent, reviewing, step);
+  // With nothing to publish, the `done` record is the only checkpoint needed.
+  if (task.assignment === undefined || (parts.effects === undefined && reviewing === undefined)) return { end: result };
+  const reviewState = reviewing && { reviewing: { ...reviewing, news: '' } };
+  const state = { ...EMPTY_TRANSCRIPT, began, turns, usage, ...reviewState, analysis: result };
+  return { to: 'publish', state, skipCheckpoint: analysis.engine !== 'model' && turns === 0 };
+}
+
+function toUntrustedAnalysis({ trust, task }: StepContext): Analysis {
+  return {
+    ...createNoteAnalysis(
+      `Skipped: this general does not accept events with trust level ${trust} (see trust in its manifest).`,
+    ),
+    degraded: 'the general’s manifest excludes this trust level',
+    // It must not count as a review.
+    ...(isReview(task.event) && { leftOut: UNTRUSTED }),
+  };
+}
+
+/** Sets the start time, restricts tools for an untrusted author, and loads earlier answers and the directory. */
+async function openTranscript(before: AnalysisState, step: StepContext): Promise<AnalysisState> {
+  const { task, parts } = step;
+  const { assignment, event } = task;
+  const began = parts.runtime.wall();
+  const directory = await describeDirectory(step);
+  const readsOnly = await hasUntrustedAuthor(step);
+  const transcript = { ...before, leftAt: undefined, readsOnly, directory, beganIn: parts.self.cluster };
+  // For a pull request, the review state already contains more than the memory.
+  if (assignment === undefined || transcript.reviewing !== undefined) return { ...transcript, began };
+  // A report, or the explanation of a failure, must be complete even if nothing is new.
+  if (step.manifest.output === 'chat' || task.failedRun !== undefined) return { ...transcript, began };
+  const { eventId, slot } = assignment;
+  const remembered = await loadMemory({ eventId, slot, subject: event.subject }, parts);
+  if (remembered.length === 0) return { ...transcript, began };
+  // Our own answers, but written by a model about other people's texts.
+  const { value } = cleanJson(remembered.map(({ kind, summary, findings }) => ({ kind, summary, findings })));
+  return { ...transcript, began, memory: JSON.stringify(value, null, 1) };
+}

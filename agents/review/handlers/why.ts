@@ -1,0 +1,86 @@
+import { createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
+import type { HandlerSelector } from '../../../roles/general/workflow/runner.ts';
+import { toAgentHandler } from '../../../roles/general/workflow/runner.ts';
+import { isWait } from '../../../roles/general/workflow/waits.ts';
+import type { StepResult, TaskContext, Workflow } from '../../../roles/general/workflow/workflow.ts';
+import { canRequestReview, parseReviewCommand } from '../../../roles/policy/review.ts';
+import { listRouteDigests } from '../../../roles/replica/queries/exclusions.ts';
+import { withOfflineNodes } from '../../../roles/replica/queries/nodes/offline-nodes.ts';
+import { getRow } from '../../../roles/replica/tables/rows.ts';
+import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { renderCode, renderInline } from '../../context/markdown/outgoing.ts';
+import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
+import { checkActor } from '../../context/task/actor-permission.ts';
+import type { AgentParts } from '../../context/task/agent-parts.ts';
+import { createStepContext, type StepContext } from '../../context/task/step-context.ts';
+import { toIssueRef } from '../../context/task/tool-context.ts';
+import { filterServedOutputs, performPlan } from '../default-workflow/publish.ts';
+import { judgeCommit, loadCommitReviews } from '../merge-check/commit-verdict.ts';
+import { toCheckBody } from '../merge-check/verdict.ts';
+import { ADVICE, renderTitle } from '../merge-check/verdict-text.ts';
+
+/** Answers `/mindmesh why` with the verdict of the check `mindmesh`. Any general can handle it. */
+export function selectWhyCommand(parts: AgentParts): HandlerSelector {
+  const explain = toAgentHandler(createWhyWorkflow(parts));
+  return async (context) => ((await isWhyCommand(context, parts)) ? explain : undefined);
+}
+
+async function isWhyCommand(task: TaskContext, parts: AgentParts): Promise<boolean> {
+  const { event, assignment } = task;
+  if (assignment === undefined || parseReviewCommand(event)?.name !== 'why') return false;
+  return checkActor(task, parts, (permission) => canRequestReview(event, parts.approvers, permission));
+}
+
+function createWhyWorkflow(parts: AgentParts): Workflow<null> {
+  return {
+    begin: () => ({ step: 'tell', state: null }),
+    decode: (state) => (state === null ? null : undefined),
+    steps: { tell: (_state, context) => postExplanation(createStepContext(context, parts)) },
+  };
+}
+
+async function postExplanation(step: StepContext): Promise<StepResult<null>> {
+  const issueRef = toIssueRef(step.toolContext);
+  const text = await explainReview(step);
+  if (issueRef === undefined) return { end: createNoteAnalysis(text) };
+  const intent = { kind: 'comment', target: { ...issueRef, since: step.toolContext.since }, body: text } as const;
+  const actions = await performPlan(filterServedOutputs([{ name: 'why', intent }], step), step);
+  return isWait(actions) ? actions : { end: createNoteAnalysis(text), actions };
+}
+
+async function explainReview({ task: { event }, toolContext, parts }: StepContext): Promise<string> {
+  const { forge, signal, redact } = toolContext;
+  const issueRef = toIssueRef(toolContext);
+  const { effects: service } = parts;
+  if (forge === undefined || service === undefined || issueRef === undefined)
+    return 'Cannot explain the review: this node cannot read or write pull requests. Run `mindmesh explain` instead.';
+  const { base, head, draft: isDraft, state } = await forge.pullRequest(issueRef, signal);
+  const commit = renderCode(head.sha.slice(0, 7), redact);
+  if (state === 'closed') return `No review of ${commit} is pending: the pull request is closed.`;
+  const at = getRow(parts.tables, 'pulls', event.subject)?.at ?? parts.runtime.wall();
+  const pull = { base: base.ref, head: head.sha, isDraft, isOpen: true, at };
+  const routes = listRouteDigests(parts.roster, parts.self.org);
+  const context = {
+    event,
+    routes,
+    sets: parts.sets,
+    signal,
+    loadSettings: () => loadSettingsWithProblems(toolContext),
+  };
+  const reviews = await loadCommitReviews(event.subject, pull, withOfflineNodes(parts));
+  const judged = await judgeCommit(reviews, context, { ...parts, forge, service });
+  if (judged === undefined) {
+    const reason = `No review of ${commit} is on record: mindmesh has received no event that triggers one, or the records have expired. An existing check keeps its result.`;
+    return [reason, ADVICE.request, ADVICE.override(head.sha)].join('\n\n');
+  }
+  const { title, summary } = toCheckBody(judged.verdict);
+  const mistakes = formatMistakes((await context.loadSettings()).problems, redact);
+  return [`**${commit}: ${renderTitle(title)}**`, summary, mistakes].filter(Boolean).join('\n\n');
+}
+
+/** A mistake in the settings may be why a reviewer was skipped. */
+function formatMistakes(problems: readonly string[], redact: Redact): string {
+  if (problems.length === 0) return '';
+  const lines = problems.map((problem) => `- ${renderInline(problem, redact)}`);
+  return ['Mistakes in the settings on the default branch:', '', ...lines].join('\n');
+}

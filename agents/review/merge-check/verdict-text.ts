@@ -1,0 +1,119 @@
+import { plural } from '../../../lib/plural.ts';
+import { describeDismissal, formatDismissed } from '../../../protocols/display/dismissal-text.ts';
+import { findGeneralKind } from '../../../protocols/generals.ts';
+import { REPOSITORY_SETTINGS_FILE } from '../../../protocols/repositories/repository-settings.ts';
+import { formatFindingId } from '../../../protocols/work/finding-id.ts';
+import { formatReviewReason } from '../../../protocols/work/review-state.ts';
+import type { GeneralProgress } from '../../../roles/replica/queries/general-review.ts';
+import { formatOverrideCommand, type Override } from '../../../roles/replica/queries/overrides.ts';
+import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
+import { renderInline } from '../../context/markdown/outgoing.ts';
+import type { DismissedFinding } from './open-findings.ts';
+
+/** Anybody can read a check, so it says who can use a command. */
+export const ADVICE = {
+  fix: 'Push a fix. If a finding is wrong, a maintainer can dismiss it with `/mindmesh override ID REASON`. The summary shows the ids.',
+  request: 'A maintainer can comment `/mindmesh review` to request a review.',
+  starts: 'The review starts within minutes. If it does not, a maintainer can comment `/mindmesh review`.',
+  resume: 'A maintainer can comment `/mindmesh resume` to continue.',
+  settings: `Fix \`${REPOSITORY_SETTINGS_FILE}\` on the default branch, or let mindmesh read it.`,
+  access: 'An operator must let mindmesh read the comments and reviews of this pull request.',
+  model:
+    'An operator must run the reviewers on a node with a model, or run `mindmesh peers forget` for each node that had one. A maintainer can then comment `/mindmesh review`.',
+  equip:
+    'An operator must give one node that runs the reviewers both a model and a credential for this forge: see `mindmesh status`. The review then starts automatically.',
+  offline:
+    'The review continues when that node returns, or another one can take it. An operator can see the node with `mindmesh tasks`.',
+  unoffered: (generals: readonly string[]) =>
+    `No node runs ${renderTitle(generals.join(', '))}. An operator must run it on a node, or remove its file: see \`mindmesh generals\`.`,
+  diff: 'An operator must route this pull request to a reviewer that can read its diff.',
+  override: (head: string) =>
+    `To pass the check for this commit anyway, a maintainer can comment:\n\n\`\`\`\n${formatOverrideCommand(head)}\n\`\`\``,
+} as const;
+
+/** A title may have the reason of an override, which a person wrote. */
+export function renderTitle(title: string): string {
+  return renderInline(title, maskSecrets);
+}
+
+export function describeOverride({ by, reason }: Pick<Override, 'by' | 'reason'>) {
+  const title = `Overridden by ${by}: ${reason}`;
+  const advice = `${renderTitle(title)}\n\nThis covers only this commit on its present base. Findings are still posted.`;
+  return { title, advice };
+}
+
+/**
+ * Names the serious findings that do not count.
+ * @param hidden number of those below `reviews.severity`
+ */
+export function describeDismissals(serious: readonly DismissedFinding[], hidden = 0) {
+  const titles = [
+    ...(serious.length > 0 ? [formatDismissed(serious)] : []),
+    ...(hidden > 0 ? [`${plural(hidden, 'high finding')} hidden by reviews.severity`] : []),
+  ];
+  const lines = serious.map((each) => `- ${formatFindingId(each.id)}: ${renderTitle(describeDismissal(each))}`);
+  return { title: titles.join('; '), text: lines.join('\n') };
+}
+
+/** @param readers the generals that read the change */
+export function describeCoverage(readers: readonly GeneralProgress[]) {
+  const { excluded = 0, skipped = 0, of = 0 } = readers.find(({ end }) => end?.otherFiles)?.end?.otherFiles ?? {};
+  const others = [
+    ...(excluded > 0 ? [`${plural(excluded, 'file')} excluded by reviews.paths`] : []),
+    ...(skipped > 0 ? [plural(skipped, 'generated, vendored or binary file')] : []),
+  ].join(' and ');
+  const isByModel = readers.some(({ read }) => read === 'model');
+  const who = describeReaders(readers);
+  return {
+    label: isByModel ? 'Reviewed' : 'Checked by fixed rules only',
+    text: others === '' ? who : `${who} Not read: ${others}.`,
+    /** For the title, which is all that a commit status shows. */
+    unread: others === '' ? '' : `; ${excluded + skipped} of ${plural(of, 'file')} not read`,
+    /** Set if the change has no other files. */
+    only: of > 0 && excluded + skipped === of ? others : undefined,
+  };
+}
+
+function describeReaders(readers: readonly GeneralProgress[]): string {
+  const models = readers.filter(({ read }) => read === 'model');
+  if (models.length === 0) return 'No node has a model, so fixed rules checked the change.';
+  return models.every(({ isAssumed }) => isAssumed)
+    ? 'An older version completed this review, and did not record whether a model read the change.'
+    : 'A model read every line to review.';
+}
+
+/** For the title, which is all that a commit status shows. */
+export function describeUnavailable(unavailable: readonly string[] = []): string {
+  return unavailable.length === 0 ? '' : `requested, but run by no node: ${unavailable.map(toTitle).join(', ')}`;
+}
+
+export function toTitle(general: string): string {
+  return findGeneralKind(general)?.title ?? general;
+}
+
+/**
+ * @param unavailable specialists that the code reviewer requested, and that no node offers
+ * @param queued reviewers that a person requested, and that wait for a node
+ */
+export function listReviewers(
+  generals: readonly GeneralProgress[],
+  unavailable: readonly string[] = [],
+  queued: readonly string[] = [],
+): string {
+  const toLine = (general: string, text: string) => `- ${toTitle(general)}: ${renderTitle(text)}`;
+  const isOutdatedSkip = ({ general, passed }: GeneralProgress) => passed !== undefined && queued.includes(general);
+  return [
+    ...generals.filter((each) => !isOutdatedSkip(each)).map((each) => toLine(each.general, describeProgress(each))),
+    ...queued.map((general) => toLine(general, 'requested by a person, and queued until a node runs this reviewer')),
+    ...unavailable.map((general) => toLine(general, 'requested by the code reviewer, but no node runs this reviewer')),
+  ].join('\n');
+}
+
+function describeProgress(progress: GeneralProgress): string {
+  const { state, reason, read, passed } = progress;
+  if (reason === 'retry') return `${formatReviewReason(progress)}; the review will be retried`;
+  if (state !== 'reviewed') return formatReviewReason(progress);
+  if (passed !== undefined) return `skipped: ${passed}`;
+  if (read === 'nothing') return 'answered without the diff';
+  return read === 'rules' ? 'checked this commit with fixed rules, without a model' : 'reviewed this commit';
+}

@@ -1,0 +1,85 @@
+import type { EffectKey } from '../../../protocols/effects/effects.ts';
+import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { buildSlotId, type EventId } from '../../../protocols/ids.ts';
+import type { MeshRecord } from '../../../protocols/records/record.ts';
+import type { Effect } from '../../../roles/ports/effects.ts';
+import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
+import { getRow } from '../../../roles/replica/tables/rows.ts';
+
+/** compat: 17d5b54b accepts this slot from any general, and its publisher ignores it. */
+export const CHECK_SLOT = buildSlotId('settings');
+
+/** What the effect record of a check remembers of it. */
+export interface WrittenCheck {
+  /** Digest of the review states. compat: 78c75dc7 computes the same, and leaves the check alone while it is equal. */
+  readonly inputs: string;
+  /** `is` of the verdict. */
+  readonly is: string;
+  /** Digest of the verdict. */
+  readonly body: string;
+  /** Wall clock. It makes each write differ from whatever its event has recorded before. */
+  readonly at: number;
+  /** Digest of the other inputs, such as overrides and settings. compat: 78c75dc7 omits it. */
+  readonly context?: string;
+  /** Whether people can change the verdict on the forge without an event. */
+  readonly isVolatile: boolean;
+  /** Whether it was written because they did. */
+  readonly isRefreshed: boolean;
+}
+
+const CONTEXT = 'context=';
+const VOLATILE = 'volatile';
+/** compat: 78c75dc7 updates the summary when it finds this last. */
+const REFRESHED = 'refreshed';
+
+/** @param event under the current name of its repository */
+export function describeCheckEffect(
+  { id, repository, hops }: MeshEvent,
+  sha: string,
+  key: EffectKey,
+): Omit<Effect, 'body'> {
+  return {
+    eventId: id,
+    slot: CHECK_SLOT,
+    name: 'check',
+    kind: 'check-run',
+    target: { repository, sha },
+    key,
+    isStanding: true,
+    // The resulting webhook changes no state, and a marker in a description must not suppress a failure.
+    hops: Math.min(hops + 1, MAX_HOPS),
+    isRepeat: false,
+  };
+}
+
+export function encodeWrittenCheck({ inputs, is, body, at, context, isVolatile, isRefreshed }: WrittenCheck): string {
+  const extras = [context !== undefined && CONTEXT + context, isVolatile && VOLATILE, isRefreshed && REFRESHED];
+  return [inputs, is, body, at, ...extras.filter(Boolean)].join(' ');
+}
+
+function decodeWrittenCheck(says: string): WrittenCheck {
+  const [inputs = '', is = '', body = '', at = '0', ...extras] = says.split(' ');
+  const context = extras.find((each) => each.startsWith(CONTEXT))?.slice(CONTEXT.length);
+  const flags = { isVolatile: extras.includes(VOLATILE), isRefreshed: extras.includes(REFRESHED) };
+  return { inputs, is, body, at: Number(at), context, ...flags };
+}
+
+/** compat: 78c75dc7 passes a check without evidence, and knows no overrides. */
+export function isCheckOfOlderNode(record: MeshRecord): boolean {
+  const written = decodeRecord(record);
+  return written !== undefined && written.context === undefined;
+}
+
+function decodeRecord(record: MeshRecord): WrittenCheck | undefined {
+  const isCheck = record.type === 'effect' && record.slot === CHECK_SLOT;
+  return isCheck && record.says ? decodeWrittenCheck(record.says) : undefined;
+}
+
+/** Undefined if none is known, or if the last one may have been interrupted. */
+export function findLastWrite(eventIds: readonly EventId[], key: EffectKey, tables: Tables): WrittenCheck | undefined {
+  const rows = eventIds.flatMap((id) => getRow(tables, 'effects', tableKey(id, CHECK_SLOT, key)) ?? []);
+  const [done] = rows.flatMap((row) => row.done ?? []).sort((a, b) => b.at - a.at);
+  if (done === undefined || rows.some(({ at }) => at > done.at)) return undefined;
+  return { ...decodeWrittenCheck(done.says ?? ''), at: done.at };
+}

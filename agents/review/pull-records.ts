@@ -1,0 +1,119 @@
+import type { MeshEvent } from '../../protocols/events/event.ts';
+import type { EventId } from '../../protocols/ids.ts';
+import type { ThreadChange } from '../../protocols/work/dismissal.ts';
+import { type EventHistoryParts, loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
+import { loadJudgements, type RecordedJudgement } from '../../roles/replica/queries/judgements.ts';
+import { listFindingOverrides, listOverrides } from '../../roles/replica/queries/overrides.ts';
+import { loadProofs, type RecordedProof } from '../../roles/replica/queries/proofs.ts';
+import { loadDecidedEventIds } from '../../roles/replica/queries/subject-events.ts';
+import { loadThreadChanges } from '../../roles/replica/queries/thread-changes.ts';
+import type { EventHistory } from '../../roles/replica/tables/event-history.ts';
+import { loadDetachedChecks } from './detached-checks.ts';
+import { type DecisionTime, listRecordedDismissals, listWithdrawals } from './dismissals/recorded-dismissals.ts';
+import {
+  extractReviews,
+  loadRecordedEffects,
+  loadReviewHistory,
+  type RecordedEffect,
+  type RecordedReview,
+} from './history.ts';
+import { isOpening } from './published.ts';
+import type { Decision, Review } from './remarks.ts';
+import { selectVerdicts } from './verdicts.ts';
+
+/** What the records say about a pull request. */
+export interface PullRecords {
+  /** Oldest first. */
+  readonly reviews: readonly Review[];
+  /** The newest event that a general has reviewed. */
+  readonly event?: MeshEvent;
+  /** Wall clock of the newest review. */
+  readonly at: number;
+  readonly open: readonly EventHistory[];
+  readonly written: readonly RecordedEffect[];
+  readonly judgements: readonly RecordedJudgement[];
+  /** The verdicts of `judgements` that apply, and the dismissals. */
+  readonly verdicts: readonly Decision[];
+  /** The newest change of each thread. */
+  readonly threadChanges: readonly ThreadChange[];
+  /** Overrides, withdrawals and `threadChanges`, oldest first. */
+  readonly decided: readonly DecisionTime[];
+  /** Oldest first. */
+  readonly proofs: readonly RecordedProof[];
+}
+
+/** @param except an event that is being processed: its own results are not earlier ones */
+export async function loadPullRecords(
+  subject: string,
+  parts: EventHistoryParts,
+  except?: EventId,
+): Promise<PullRecords> {
+  const entries: RecordedReview[] = [];
+  const open: EventHistory[] = [];
+  const written: RecordedEffect[] = [];
+  const reviewed: EventId[] = [];
+  // All events, because an open remark may be in the oldest.
+  for (const eventId of (await loadDecidedEventIds(subject, parts.tables, Number.POSITIVE_INFINITY)).toReversed()) {
+    if (eventId === except) continue;
+    const eventReviews = await loadReviewHistory(eventId, parts);
+    if (eventReviews.open !== undefined) open.push(eventReviews.open);
+    const found = eventReviews.reviews.filter(({ review }) => (review.note.subject ?? subject) === subject);
+    if (found.length === 0) continue;
+    entries.push(...found);
+    written.push(...eventReviews.written);
+    reviewed.push(eventId);
+  }
+  let event: MeshEvent | undefined;
+  for (const eventId of reviewed.toReversed()) event ??= (await loadEventHistory(eventId, parts)).event;
+  for (const history of await loadDetachedChecks(subject, parts)) {
+    if (history.eventId === except) continue;
+    entries.push(...extractReviews(history).filter(({ review }) => review.note.subject === subject));
+    event ??= history.event;
+    written.push(...(await loadRecordedEffects(history.eventId, parts)));
+  }
+  const relevant = dropRedundantPasses(entries);
+  const at = Math.max(0, ...relevant.map((each) => each.at));
+  const judged = await loadDecisions(subject, relevant, parts);
+  const proofs = await loadProofs(subject, parts.tables);
+  return { reviews: relevant.map(({ review }) => review), event, at, open, written, proofs, ...judged };
+}
+
+async function loadDecisions(subject: string, reviews: readonly RecordedReview[], { tables }: EventHistoryParts) {
+  const judgements = await loadJudgements(subject, tables);
+  const threadChanges = await loadThreadChanges(subject, tables);
+  const overrides = listFindingOverrides(subject, tables);
+  const dismissed = listRecordedDismissals({ reviews, judgements, overrides, threadChanges });
+  const decided = [...listOverrides(subject, tables), ...listWithdrawals(judgements), ...threadChanges]
+    .map(({ at, eventId }): DecisionTime => ({ at, eventId }))
+    .sort((a, b) => a.at - b.at);
+  return { judgements, verdicts: [...selectVerdicts(judgements), ...dismissed], threadChanges, decided };
+}
+
+/** Returns the records with the newest checks and dismissals, but without reviews that have arrived since. */
+export async function reloadDecisions<T extends PullRecords>(
+  subject: string,
+  recorded: T,
+  parts: EventHistoryParts,
+): Promise<T> {
+  const { judgements, verdicts, threadChanges, decided } = await loadPullRecords(subject, parts);
+  return { ...recorded, judgements, verdicts, threadChanges, decided };
+}
+
+/** Whether the event that opened a pull request is still stored, so that none of its records has expired. */
+export async function hasAllRecords(subject: string, parts: EventHistoryParts): Promise<boolean> {
+  const oldest = (await loadDecidedEventIds(subject, parts.tables, Number.POSITIVE_INFINITY)).at(-1);
+  const event = oldest && (await loadEventHistory(oldest, parts)).event;
+  return event !== undefined && isOpening(event);
+}
+
+/**
+ * Keeps the reviews of checks that failed, and of those that passed after a failure. Sorted by time, because the last
+ * result counts.
+ */
+function dropRedundantPasses(entries: readonly RecordedReview[]): readonly RecordedReview[] {
+  const isCheckReview = ({ review }: RecordedReview) => review.note.ofChecks === true;
+  const checks = entries.filter(isCheckReview).toSorted((a, b) => a.at - b.at);
+  const hasFailed = (each: RecordedReview | undefined) => each !== undefined && each.review.answer.findings.length > 0;
+  const relevant = checks.filter((each, i) => hasFailed(each) || hasFailed(checks[i - 1]));
+  return [...entries.filter((each) => !isCheckReview(each)), ...relevant];
+}

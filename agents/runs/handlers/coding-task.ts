@@ -1,0 +1,84 @@
+import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { hasTrait } from '../../../protocols/generals.ts';
+import type { RunTask } from '../../../protocols/work/run.ts';
+import { RunTaskSchema } from '../../../protocols/work/run.ts';
+import type { Wait } from '../../../roles/general/workflow/waits.ts';
+import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
+import { canAgentWrite } from '../../../roles/policy/allowed-tools.ts';
+import { isRunBranchName } from '../../../roles/policy/run-branch.ts';
+import { getTrustLevel } from '../../../roles/policy/trust.ts';
+import type { Tables } from '../../../roles/ports/store/tables.ts';
+import { resolveTrust } from '../../../roles/replica/tables/developed-pulls.ts';
+import { cleanPlain, presentMarkdown } from '../../../roles/text/markdown/untrusted.ts';
+import { isMarkdownGeneral } from '../../context/prompts/definitions.ts';
+import type { RunTerms } from '../../context/task/run-terms.ts';
+import { isDevelopment } from '../../develop/developer/handler.ts';
+import { HOP_LIMIT } from '../../develop/developer/hop-limit.ts';
+import type { DevelopmentParts } from '../../develop/developer/parts.ts';
+import type { ReviewParts } from '../../develop/developer/publish.ts';
+import { buildDevelopmentTask } from './development-task.ts';
+
+/** Returns the task of a coding agent for an event, or the reason that there is none. */
+export type FindTask = (context: TaskContext) => Promise<RunTask | string | Wait>;
+
+/** Undefined if the event is not one for coding agents: the general then processes it itself. */
+export async function selectTaskFinder(
+  { event, general, assignment, signal }: TaskContext,
+  parts: DevelopmentParts,
+): Promise<FindTask | undefined> {
+  // A Markdown file only instructs a model, even if a route sends it the request for a run (T12).
+  if (assignment === undefined || isMarkdownGeneral(general.name, parts)) return undefined;
+  if (event.data.run !== undefined) return findAppliedTask;
+  const { repository, data, kind } = event;
+  if (hasTrait(general.name, 'develops')) {
+    const terms = parts.runTerms(repository, 'issues');
+    if (terms === undefined || !hasReviewParts(parts) || !isDevelopment({ event, assignment }, parts)) return undefined;
+    const { issue } = data;
+    const pull = issue?.isPullRequest
+      ? await parts.forge.pullRequest({ repository, number: issue.number }, signal)
+      : data.pullRequest;
+    // A developer that worked without a run also answers the reviews, because the branch is its own.
+    if (pull !== undefined && !isRunBranchName('issue', pull.head.ref)) return undefined;
+    return (context) => buildDevelopmentTask(terms, context, parts);
+  }
+  const terms = hasTrait(general.name, 'updates-docs') ? parts.runTerms(repository, 'merges') : undefined;
+  if (terms === undefined || kind !== 'pr_merged' || data.pullRequest === undefined) return undefined;
+  // A docs run's own pull request needs no documentation.
+  if (isRunBranchName('docs', data.pullRequest.head.ref)) return undefined;
+  return async (context) => buildDocumentationTask(terms, context.event, parts);
+}
+
+async function findAppliedTask({ event }: TaskContext): Promise<RunTask | string> {
+  if (event.data.run === undefined) return 'The event contains no run.';
+  return canAgentWrite(getTrustLevel(event))
+    ? event.data.run
+    : 'No coding agent was started: the event’s sender is not an owner, member or collaborator. Ask one of them to request the run.';
+}
+
+function hasReviewParts(parts: DevelopmentParts): parts is ReviewParts {
+  return parts.forge !== undefined && parts.effects !== undefined;
+}
+
+/**
+ * Builds the task of a run that documents a merged pull request. A person with write access merged it, whoever wrote
+ * the change, but the agent sees its description only if its author is trusted.
+ */
+function buildDocumentationTask(
+  terms: RunTerms,
+  event: MeshEvent,
+  { tables }: { readonly tables: Pick<Tables, 'get'> },
+): RunTask | string {
+  const pull = event.data.pullRequest;
+  if (pull === undefined || event.hops + 1 > MAX_HOPS) return `Skipped: ${HOP_LIMIT}.`;
+  const isTrusted = canAgentWrite(resolveTrust(event, tables));
+  const description = isTrusted
+    ? { title: cleanPlain(pull.title).value, body: presentMarkdown(pull.body, event.repository) }
+    : { title: 'Title and description are omitted because the author is not trusted.' };
+  const { number, base, head } = pull;
+  const pullRequest = { number, ...description, base: base.sha, head: head.sha };
+  const task = RunTaskSchema.safeParse({ kind: 'docs', spec: { ...terms, sourceBranch: base.ref, pullRequest } });
+  return task.success
+    ? task.data
+    : `The merge event has a missing or invalid field: ${task.error.issues[0]?.path.join('.')}.`;
+}

@@ -1,0 +1,58 @@
+import type { GenerationState } from '../../../protocols/records/agent-records.ts';
+import { lookupDevelopedPull, type PullCandidate } from '../../../roles/replica/tables/developed-pulls.ts';
+import type { DevelopmentParts } from '../../develop/developer/parts.ts';
+import { buildGeneration } from '../../develop/developer/publish.ts';
+import { createDeveloperState } from '../../develop/developer/state.ts';
+import { type Generation, recordGeneration, withGenerationStatus } from '../../develop/shared/generations.ts';
+import { findGrant } from '../../develop/shared/grant.ts';
+import { classifyPath } from '../../runtime/rules/paths.ts';
+import type { PushedRun, RunTaskContext } from './outcome.ts';
+
+/** Records the result of a run for an issue, so that its pull request is tracked like one that the developer opened. */
+export async function recordBuild(
+  { lastPr, task, number }: PushedRun & { readonly number?: number },
+  status: GenerationState,
+  context: RunTaskContext,
+  parts: DevelopmentParts,
+): Promise<void> {
+  if (task.kind !== 'code' || task.spec.issue === undefined) return;
+  const grant = await findGrant(context.event, parts);
+  if (grant === undefined) return;
+  const issue = { ...task.spec.issue, number: task.spec.taskId, textHash: grant.textHash };
+  const generation = buildGeneration(createDeveloperState(issue, lastPr.base), context, status, parts);
+  const files = await listChangedFiles(lastPr, context, parts);
+  await recordGeneration(
+    { ...generation, ...files, prNumber: number ?? generation.prNumber },
+    context.assignment,
+    parts,
+  );
+}
+
+/** Updates the record of an open pull request with its current files and the most recently approved issue text. */
+export async function recordUpdate(
+  pull: PullCandidate,
+  { lastPr }: PushedRun,
+  context: RunTaskContext,
+  parts: DevelopmentParts,
+): Promise<void> {
+  const developed = lookupDevelopedPull(pull, parts.tables);
+  const generation = developed?.generation && withGenerationStatus(developed, developed.generation.status);
+  if (developed === undefined || generation === undefined) return;
+  const { textHash } = (await findGrant(context.event, parts)) ?? developed;
+  await recordGeneration(
+    { ...generation, ...(await listChangedFiles(lastPr, context, parts)), textHash },
+    context.assignment,
+    parts,
+  );
+}
+
+async function listChangedFiles(
+  { base, sha = base }: PushedRun['lastPr'],
+  { event: { repository }, signal }: RunTaskContext,
+  { forge }: DevelopmentParts,
+): Promise<Pick<Generation, 'filesChanged' | 'testsGenerated'>> {
+  const changed = await forge?.compare({ repository, base, head: sha }, signal);
+  const paths = changed?.files.items.map(({ path }) => path) ?? [];
+  const isTest = (path: string) => classifyPath(path).has('test');
+  return { filesChanged: paths.filter((path) => !isTest(path)), testsGenerated: paths.filter(isTest) };
+}

@@ -1,0 +1,101 @@
+import type { Analysis } from '../../../../roles/general/workflow/analysis.ts';
+import type { ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
+import { renderInline } from '../../../context/markdown/outgoing.ts';
+import { formatAnswerBody, formatFooter, formatHeading, joinBlocks } from '../../../context/markdown/result-comment.ts';
+import type { StepContext } from '../../../context/task/step-context.ts';
+import { toIssueRef } from '../../../context/task/tool-context.ts';
+import { createSignature, hasFindingAtLeast, type Output } from '../output.ts';
+import { classifyDeployment, type Deployment, formatDeploymentNotice } from './deployment-notice.ts';
+import { findBreakingChanges } from './notes.ts';
+import { findPreviousOutcome } from './previous-deployment.ts';
+import { decideRevert, planRevertEffects } from './revert.ts';
+
+/** A deployment may contain many changes; only this many pull requests are notified. */
+const MAX_NOTIFIED_PULLS = 10;
+/** GitHub reports `production: false` for such names unless the deployer sets it, so either one counts. */
+const PRODUCTION = /^prod(?:uction)?$/i;
+
+/** Reports the breaking changes of a merge and the outcome of a deployment, and proposes to revert a failed one. */
+export async function buildReleaseOutputs(analysis: Analysis, step: StepContext): Promise<readonly Output[]> {
+  const { event } = step.task;
+  const { deployment, check, pullRequest } = event.data;
+  if (deployment !== undefined) return buildDeploymentOutputs(deployment, analysis, step);
+  // The summary of the pull request reports failed checks (agents/develop/deployment/pull-monitor.ts).
+  if (check !== undefined) return [];
+  if (pullRequest?.merged === true) return buildMergeOutputs(analysis, step);
+  const { repository, number, since } = step.toolContext;
+  if (number === undefined || pullRequest?.state === 'closed' || !hasFindingAtLeast(analysis, 'medium')) return [];
+  const body = formatComment(formatAnswerBody(analysis.answer, step.toolContext.redact), analysis, step);
+  return [{ name: 'result', intent: { kind: 'comment', target: { repository, number, since }, body } }];
+}
+
+async function buildDeploymentOutputs(
+  deployment: Deployment,
+  analysis: Analysis,
+  step: StepContext,
+): Promise<readonly Output[]> {
+  const notice = formatDeploymentNotice(deployment, step.toolContext.redact);
+  if (notice === undefined) return [];
+  const pulls = (await listPullRequests(deployment.sha, step)).filter(({ merged }) => merged);
+  const notices = pulls.slice(0, MAX_NOTIFIED_PULLS).map((pull) => buildNotice(pull, notice, analysis, step));
+  return [...notices, ...(await buildRevertOutputs(deployment, pulls, step))];
+}
+
+async function buildRevertOutputs(deployment: Deployment, pulls: readonly ForgePullRequest[], step: StepContext) {
+  const { task, parts, toolContext } = step;
+  const { effects, forge } = parts;
+  const canRevert = effects?.serves('branch') === true && effects.serves('pull-request');
+  if (classifyDeployment(deployment) !== 'failed' || !canRevert || forge === undefined) return [];
+  const { environment, production = PRODUCTION.test(environment) } = deployment;
+  // Only production deployments are reverted.
+  const environments = production ? [environment] : [];
+  const before = await findPreviousOutcome(task.event, parts);
+  const decision = decideRevert({ deployment, pulls, before, environments });
+  if ('leave' in decision) return [];
+  const parent = await forge.tip(
+    { repository: toolContext.repository, branch: decision.revert.base.ref },
+    toolContext.signal,
+  );
+  if (parent === undefined) return [];
+  const email = parts.addressesOf?.(toolContext.repository).commitEmail('mindmesh');
+  const author = { name: 'mindmesh', email: email ?? 'mindmesh@mindmesh.invalid' };
+  const planned = planRevertEffects({ decision, deployment, parent, at: task.event.time, author }, parts.redact);
+  return planned.map(({ name, ...intent }): Output => ({ name, intent }));
+}
+
+/** Comments only on breaking changes and a model's findings. The release notes are in the result (`withReleaseNotes`). */
+async function buildMergeOutputs(analysis: Analysis, step: StepContext): Promise<readonly Output[]> {
+  const { forge, repository, since, signal, redact } = step.toolContext;
+  const at = toIssueRef(step.toolContext);
+  if (at === undefined || forge === undefined) return [];
+  const [pull, commits] = [await forge.pullRequest(at, signal), await forge.commits(at, signal)];
+  const breaking = findBreakingChanges(pull, commits.items).map((text) => `- ${renderInline(text, redact)}`);
+  const hasFindings = analysis.engine === 'model' && hasFindingAtLeast(analysis, 'medium');
+  const findingsSection = hasFindings ? formatAnswerBody(analysis.answer, redact) : '';
+  if (breaking.length === 0 && findingsSection === '') return [];
+  const breakingSection = breaking.length === 0 ? '' : ['**Breaking changes**', ...breaking].join('\n');
+  const body = joinBlocks([formatHeading(createSignature(step)), breakingSection, findingsSection]);
+  return [{ name: 'result', intent: { kind: 'comment', target: { repository, number: at.number, since }, body } }];
+}
+
+async function listPullRequests(sha: string, { toolContext }: StepContext): Promise<readonly ForgePullRequest[]> {
+  const { forge, repository, signal } = toolContext;
+  if (forge === undefined || sha === '' || repository === '') return [];
+  return (await forge.pullRequestsOf({ repository, sha }, signal)).items;
+}
+
+function buildNotice(pull: ForgePullRequest, text: string, analysis: Analysis, step: StepContext): Output {
+  const { repository, since } = step.toolContext;
+  const body = formatComment(text, analysis, step);
+  const target = { repository, number: pull.number, since };
+  return { name: noticeName(pull), intent: { kind: 'comment', target, body } };
+}
+
+function noticeName({ number }: ForgePullRequest): string {
+  return `notice-${number}`;
+}
+
+function formatComment(text: string, analysis: Analysis, step: StepContext): string {
+  const by = createSignature(step);
+  return joinBlocks([formatHeading(by), text, formatFooter(analysis, by)]);
+}

@@ -1,0 +1,42 @@
+import type { MeshEvent } from '../../../../protocols/events/event.ts';
+import { isDeploymentStatus } from '../../../../roles/policy/forges/forges.ts';
+import type { Journal } from '../../../../roles/ports/store/journal.ts';
+import type { Tables } from '../../../../roles/ports/store/tables.ts';
+import { iterateNewestEvents } from '../../../../roles/replica/queries/subject-events.ts';
+import { isInRepository } from '../../../../roles/replica/tables/repository-names.ts';
+import { getRow } from '../../../../roles/replica/tables/rows.ts';
+import { classifyDeployment } from './deployment-notice.ts';
+
+export interface PreviousDeploymentParts {
+  readonly journal: Journal;
+  readonly tables: Tables;
+}
+
+/** Returns how the previous deployment of another commit to the same environment ended; undefined if unknown. */
+export async function findPreviousOutcome(
+  event: MeshEvent,
+  parts: PreviousDeploymentParts,
+): Promise<'done' | 'failed' | undefined> {
+  const { deployment } = event.data;
+  if (deployment === undefined) return undefined;
+  for await (const line of iterateNewestEvents(parts.tables)) {
+    if (!isInRepository(line, event.repository, parts.tables) || !isDeploymentStatus(line)) continue;
+    const other = line.eventId === event.id ? undefined : await loadEvent(line.eventId, parts);
+    const ended = other?.data.deployment;
+    if (ended === undefined || ended.environment !== deployment.environment || ended.sha === deployment.sha) continue;
+    // Events arrive in any order.
+    if (other !== undefined && other.time > event.time) continue;
+    const outcome = classifyDeployment(ended);
+    if (outcome !== 'none') return outcome;
+  }
+  return undefined;
+}
+
+async function loadEvent(
+  id: MeshEvent['id'],
+  { journal, tables }: PreviousDeploymentParts,
+): Promise<MeshEvent | undefined> {
+  const row = getRow(tables, 'ids', id);
+  const decoded = row && (await journal.read(row));
+  return decoded?.ok && decoded.record.type === 'event' ? decoded.record.event : undefined;
+}

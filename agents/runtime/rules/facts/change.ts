@@ -1,0 +1,55 @@
+import type { Finding } from '../../../../protocols/work/result.ts';
+import type { ChangedFile } from '../../../../roles/ports/forge/forge.ts';
+import { parseDiffLines } from '../../../repository/diff/lines.ts';
+
+/**
+ * A certain finding about a change, with its location. The title identifies its remark across commits: after rewording
+ * one, add the old title to `../legacy.ts`. It must not contain `: `, where older nodes split it.
+ */
+export type LineFinding = Finding & { readonly where: string; readonly line: number };
+
+/** The parts of a change that rules look at. */
+export interface ChangeUnderReview {
+  /** Title of the pull request. */
+  readonly title?: string;
+  readonly files: readonly ChangedFile[];
+  /** Paths of all files after the change; undefined if they are unknown. */
+  readonly paths?: readonly string[];
+  /** Full texts of files after the change: those that `selectFullTextFiles` names, as far as they could be read. */
+  readonly texts: ReadonlyMap<string, string>;
+}
+
+export interface NewLine {
+  readonly text: string;
+  readonly line: number;
+}
+
+/** The new lines of a change. Lines that were only moved or indented are not new. */
+export class NewLines {
+  readonly #removed: ReadonlySet<string>;
+  readonly #cache = new Map<ChangedFile, readonly NewLine[]>();
+
+  constructor(files: readonly ChangedFile[]) {
+    const removed = files.flatMap(({ patch = '' }) => patch.split('\n').filter((line) => line.startsWith('-')));
+    this.#removed = new Set(removed.map((line) => line.slice(1).trim()));
+  }
+
+  of(file: ChangedFile): readonly NewLine[] {
+    const cached = this.#cache.get(file);
+    if (cached !== undefined) return cached;
+    const lines = parseDiffLines(file.patch ?? '').flatMap(({ text, line }): NewLine[] => {
+      const isNew = line !== undefined && text.startsWith('+') && !this.#removed.has(text.slice(1).trim());
+      return isNew ? [{ text: text.slice(1), line }] : [];
+    });
+    this.#cache.set(file, lines);
+    return lines;
+  }
+
+  /** Returns whether any removed line matches. */
+  hasRemovedLine(pattern: RegExp): boolean {
+    return [...this.#removed].some((line) => pattern.test(line));
+  }
+}
+
+/** A rule: returns what it finds in a change. */
+export type FactRule = (change: ChangeUnderReview, lines: NewLines) => readonly LineFinding[];

@@ -1,0 +1,54 @@
+import type { ChangedFile } from '../../../../roles/ports/forge/forge.ts';
+import { bySeverityDesc } from '../signal.ts';
+import { type ChangeUnderReview, type FactRule, type LineFinding, NewLines } from './change.ts';
+import { findCodeFacts } from './code.ts';
+import { findDependencyFacts, findLockFiles } from './dependencies.ts';
+import { findLeftoverFacts } from './leftovers.ts';
+import { findMigrationFacts } from './migrations.ts';
+import { findSecretFacts } from './secrets.ts';
+import { findUnpinnedFacts } from './unpinned.ts';
+import { isWorkflow } from './workflow.ts';
+import { findWorkflowFacts } from './workflows.ts';
+
+/** Rules by topic. */
+const RULES = {
+  secrets: findSecretFacts,
+  workflows: findWorkflowFacts,
+  unpinned: findUnpinnedFacts,
+  dependencies: findDependencyFacts,
+  migrations: findMigrationFacts,
+  leftBehind: findLeftoverFacts,
+  code: findCodeFacts,
+} as const satisfies Readonly<Record<string, FactRule>>;
+export type FactTopic = keyof typeof RULES;
+export const ALL_FACT_TOPICS = Object.keys(RULES) as readonly FactTopic[];
+
+/** Whether one of these rules looks at the paths of unchanged files. */
+export function needsPaths(topics: readonly FactTopic[]): boolean {
+  return topics.includes('dependencies') || topics.includes('migrations');
+}
+
+/** More than people would read. */
+const MAX_FACTS = 20;
+
+/** Returns what is certain about a change without understanding it, the most severe first. */
+export function findFacts(
+  change: ChangeUnderReview,
+  topics: readonly FactTopic[] = ALL_FACT_TOPICS,
+): readonly LineFinding[] {
+  const lines = new NewLines(change.files);
+  const facts = topics.flatMap((each) => RULES[each](change, lines));
+  return facts.sort(bySeverityDesc).slice(0, MAX_FACTS);
+}
+
+const MAX_FULL_TEXTS = 20;
+
+/** Returns the files to read in full: a diff shows neither when a workflow runs nor an unchanged lock file. */
+export function selectFullTextFiles(files: readonly ChangedFile[], paths: readonly string[]): readonly string[] {
+  const wanted = files.flatMap((file) => {
+    if (isWorkflow(file)) return [file.path];
+    const locks = file.status === 'removed' ? [] : findLockFiles(file, paths);
+    return locks.length === 0 ? [] : [file.path, ...locks];
+  });
+  return [...new Set(wanted)].slice(0, MAX_FULL_TEXTS);
+}

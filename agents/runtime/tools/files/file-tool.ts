@@ -1,0 +1,77 @@
+import * as z from 'zod';
+import { MeshError } from '../../../../protocols/errors.ts';
+import { hasTooManyAlternatives, MAX_ALTERNATIVES } from '../../../../roles/text/patterns/search-glob.ts';
+import type { SearchRefusal } from '../../../context/task/code-search.ts';
+import type { FileView } from '../../../context/task/file-view.ts';
+import { createReadableFilter } from '../../../context/task/reviewed-paths.ts';
+import type { ToolContext } from '../../../context/task/tool-context.ts';
+import { defineTool, type TextResult, type Tool } from '../tool.ts';
+import { viewFiles } from './view-files.ts';
+
+/** A line break would begin another pattern, and no argument of a process can hold NUL. */
+export const OneLineSchema = z
+  .string()
+  .max(1_000)
+  .refine((text) => !text.includes('\n') && !text.includes('\0'), { message: 'must be a single line' });
+
+export const PathSchema = OneLineSchema.overwrite((path) => path.replace(/^\.\/|\/$/g, ''))
+  // Keeps the path from leading to another URL of the forge.
+  .refine((path) => path.split(/[\\/]/).every((part) => part !== '..' && part !== '.' && part !== ''), {
+    message: 'must be relative to the repository root, without . or .. segments',
+  });
+
+/** A file, a directory or a glob. */
+export const PlaceSchema = OneLineSchema.refine((glob) => !hasTooManyAlternatives(glob), {
+  message: `may have at most ${MAX_ALTERNATIVES} alternatives in braces`,
+});
+
+export const LineSchema = z.int().min(1).max(1_000_000);
+
+export type FileOutcome = TextResult | SearchRefusal;
+
+/** The same for a path that only matches excluded files, whose names are private too. */
+export const NO_FILE_REFUSAL: SearchRefusal = {
+  refusal:
+    'No file matches this path. Paths start at the repository root; for a directory at any depth use **/name/**.',
+};
+
+export function refuseExcluded(path: string): SearchRefusal {
+  return { refusal: `${path} is excluded by the settings of the repository.` };
+}
+
+export interface FileContext extends ToolContext {
+  readonly files: FileView;
+  /** False for files that the repository's settings exclude. */
+  readonly isReadable: (path: string) => boolean;
+}
+
+/** Defines a tool that reads the files that its agent sees. */
+export function defineFileTool<A>(
+  description: string,
+  schema: z.ZodType<A>,
+  read: (args: A, context: FileContext) => Promise<FileOutcome>,
+): Tool {
+  return defineTool({
+    access: 'read',
+    description,
+    arguments: schema,
+    run: async (args, toolContext) => read(args, await createFileContext(toolContext)),
+  });
+}
+
+export async function createFileContext(toolContext: ToolContext): Promise<FileContext> {
+  return { ...toolContext, files: viewFiles(toolContext), isReadable: await createReadableFilter(toolContext) };
+}
+
+/** Reports a failure, such as a bad pattern or a failed fetch, to the model. The task can continue without git. */
+export async function refuseGitFailure(
+  read: Promise<FileOutcome>,
+  { redact, signal }: ToolContext,
+): Promise<FileOutcome> {
+  try {
+    return await read;
+  } catch (error) {
+    if (signal.aborted || !(error instanceof MeshError)) throw error;
+    return { refusal: `The read failed: ${JSON.stringify(redact(error.message))}` };
+  }
+}

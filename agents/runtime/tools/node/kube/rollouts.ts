@@ -1,0 +1,100 @@
+import * as z from 'zod';
+import { WITHHELD } from '../../../../../protocols/secrets/secret-patterns.ts';
+import { COMMON_KINDS } from '../../../../../roles/ports/node-tools.ts';
+import { readObject, readObjects, readText } from '../fields.ts';
+import { formatTime, joinParts } from '../node-tool.ts';
+import { defineKindSchema, NameSchema, NamespaceSchema } from './arguments.ts';
+import { defineKubeTool } from './kube-tool.ts';
+import { describeArgo } from './rollouts/argo.ts';
+import { compareObjects } from './rollouts/changes.ts';
+import { describeConfigMaps } from './rollouts/config-maps.ts';
+import { describeFlux } from './rollouts/flux.ts';
+import { listLatestRollouts } from './rollouts/latest.ts';
+import { completeOrigins, findOrigins, formatOrigins, hasCommit, type Origins } from './rollouts/origins.ts';
+import { getRevisionKind, type Revision, toRevisions, WORKLOAD_KINDS } from './rollouts/revisions.ts';
+import { formatSelector } from './selectors.ts';
+import { formatImages } from './summaries/workloads.ts';
+import { loadSummarizer } from './summaries.ts';
+import { createValuePolicy, type ValuePolicy, WITHHELD_NOTE, withholdValues } from './withhold.ts';
+
+type TracedRevision = Revision & { readonly origins: Origins };
+
+export const KUBE_ROLLOUTS = defineKubeTool({
+  label: 'KUBERNETES',
+  description:
+    'Lists the revisions of a workload, newest first, with their commits and what each changed. Also shows its ConfigMaps, and syncs of Argo CD or Flux. Without a name, lists the latest rollouts of all workloads.',
+  arguments: z.strictObject({
+    namespace: NamespaceSchema.optional(),
+    name: NameSchema.optional(),
+    kind: defineKindSchema(WORKLOAD_KINDS).optional().describe('Default: deployments.'),
+  }),
+  run: async ({ namespace, name, kind: given }, { cluster, signal, now }) => {
+    const reading = { cluster, signal };
+    const currentTime = `The current time is ${formatTime(now())}.`;
+    if (name === undefined) {
+      const { lines, notes } = await listLatestRollouts(given ? [given] : WORKLOAD_KINDS, namespace, reading);
+      return { lines, notes: [currentTime, ...notes] };
+    }
+    if (namespace === undefined) return { refusal: 'A name requires a namespace.' };
+    const kind = given ?? 'deployments';
+    const workload = await cluster.get({ resource: kind, namespace, name }, signal);
+    const resource = getRevisionKind(kind);
+    const labelSelector = formatSelector(readObject(workload, 'spec.selector'));
+    const { items, cut } = await cluster.list({ resource, namespace, labelSelector }, signal);
+    const uid = readText(workload, 'metadata.uid');
+    const policy = createValuePolicy(cluster.showValues, COMMON_KINDS[kind], namespace);
+    const owned = items.filter((item) =>
+      readObjects(item, 'metadata.ownerReferences').some((owner) => owner.uid === uid),
+    );
+    const traced = toRevisions(kind, owned).map((revision, at) => {
+      const described = [revision.template, revision.object, ...(at === 0 ? [workload] : [])];
+      return { ...revision, origins: findOrigins(withholdValues(revision.template, policy), described) };
+    });
+    const allOrigins = traced.map(({ origins }) => origins);
+    const revisions = traced.map((each) => ({ ...each, origins: completeOrigins(each.origins, allOrigins) }));
+    const [{ summarize }, argo, flux, configMaps] = await Promise.all([
+      loadSummarizer(COMMON_KINDS[kind], namespace, cluster, signal),
+      describeArgo(workload, reading),
+      describeFlux(workload, reading),
+      describeConfigMaps(
+        namespace,
+        revisions.map(({ template }) => template),
+        reading,
+      ),
+    ]);
+    const [newest = [], ...older] = revisions.map((each, at) => formatRevision(each, revisions[at + 1], policy));
+    // Older revisions come last, because the end of a long result is omitted.
+    const changes = [...newest, ...configMaps, ...argo, ...flux, ...older.flat()];
+    return {
+      lines: [summarize(workload).text, ...changes],
+      notes: [
+        `${currentTime} After a rollback, a revision keeps its original creation time.`,
+        ...describeCommits(revisions, argo.length + flux.length > 1),
+        ...(changes.some((line) => line.includes(WITHHELD)) ? [WITHHELD_NOTE] : []),
+        ...(cut ? ['Not all revisions were read.'] : []),
+      ],
+    };
+  },
+});
+
+function formatRevision(revision: TracedRevision, before: TracedRevision | undefined, policy: ValuePolicy): string[] {
+  const { number, created, template, readiness, origins } = revision;
+  return [
+    joinParts([`revision ${number} (created ${created})`, readiness, formatImages(template)]),
+    ...formatOrigins(origins, before?.origins),
+    ...(before ? compareObjects(before.template, template, policy) : []),
+  ];
+}
+
+/** Says what the lines cannot: which commits are unknown. */
+function describeCommits([newest, previous]: readonly TracedRevision[], hasManifests: boolean): string[] {
+  const isKnown = newest !== undefined && hasCommit(newest.origins);
+  return [
+    !isKnown && 'No application commit was found in the image tags, labels and annotations of the newest revision.',
+    isKnown &&
+      !(previous && hasCommit(previous.origins)) &&
+      'The application commit before the newest revision is unknown.',
+    hasManifests &&
+      'A manifests commit is what Argo CD or Flux applied. The image may be built from another commit or repository.',
+  ].filter((note) => note !== false);
+}

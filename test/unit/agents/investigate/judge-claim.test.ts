@@ -1,0 +1,315 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { judgeClaim } from '../../../../agents/investigate/judge-claim.ts';
+import { updateSeenChanges } from '../../../../agents/investigate/seen-changes.ts';
+import { EMPTY_TRANSCRIPT } from '../../../../agents/runtime/loop/transcript.ts';
+import { formatChangeVerdict } from '../../../../protocols/display/change-text.ts';
+import type { CodeChange, CodeRead } from '../../../../protocols/work/code-read.ts';
+import { ChangeClaimSchema } from '../../../../roles/general/workflow/change-claim.ts';
+import type { Message } from '../../../../roles/ports/models/model.ts';
+import { buildObject, createCluster } from '../../../support/node-tools/cluster.ts';
+
+const [OLD = '', GUILTY = '', NEW = '', LATER = ''] = ['a1', 'b2', 'c3', 'd4'].map((digits) => digits.repeat(20));
+const PATH = 'src/prices.ts';
+const CACHE: CodeChange = {
+  base: OLD,
+  head: GUILTY,
+  title: 'Cache\nprices',
+  author: 'alice',
+  pull: { number: 1, url: 'https://forge.test/acme/shop/pull/1' },
+  paths: [PATH],
+};
+const README: CodeChange = { ...CACHE, base: GUILTY, head: NEW, pull: { number: 3, url: '' }, paths: ['README.md'] };
+const RANGE: CodeRead = {
+  kind: 'changes',
+  repository: 'acme/shop',
+  from: OLD,
+  to: NEW,
+  paths: [],
+  changes: [CACHE, README],
+};
+const DIFF: CodeRead = {
+  kind: 'diff',
+  repository: 'acme/shop',
+  from: OLD,
+  to: GUILTY,
+  paths: [PATH],
+  lines: [{ path: PATH, from: 10, to: 16 }],
+};
+const BLAME = { cause: 'code', reason: 'The trace ends there', pullRequest: 1, path: PATH, line: 12, endLine: 14 };
+const UNLISTED = 'Set alerts.repositories.';
+const ALERT_HOUR = 12;
+const toTime = (hour: number) => new Date(Date.UTC(2026, 0, 31, hour)).toISOString();
+
+type Revision = readonly [tag: string, createdHour: number];
+
+/** Calls the real tool, whose text the verdict reads. @param revisions the oldest first */
+function roll(...revisions: Revision[]): Promise<string> {
+  const sets = revisions.map(([tag, hour], at) => {
+    const annotations = { 'deployment.kubernetes.io/revision': `${at + 1}` };
+    return buildObject(`shop-${at}`, {
+      metadata: { annotations, creationTimestamp: toTime(hour), ownerReferences: [{ uid: 'u' }] },
+      spec: { template: { spec: { containers: [{ name: 'app', image: `shop:${tag.slice(0, 7)}` }] } } },
+    });
+  });
+  const deployments = [buildObject('shop', { kind: 'Deployment', metadata: { uid: 'u' } })];
+  const { call } = createCluster({ 'deployments.apps': deployments, 'replicasets.apps': sets });
+  return call('kube_rollouts', { namespace: 'shop', name: 'shop' });
+}
+const rolled = async (...revisions: Revision[]) => called('kube_rollouts', await roll(...revisions));
+
+const ROLLOUT = await roll([OLD, 1], [NEW, 2]);
+const UNDONE: CodeRead = {
+  ...RANGE,
+  from: NEW,
+  to: OLD,
+  changes: [CACHE, README].map((each) => ({ ...each, isUndone: true })),
+};
+const UNDEPLOYED: CodeChange = { ...CACHE, base: NEW, head: LATER, pull: { number: 4, url: '' } };
+const WIDER: CodeRead = { ...RANGE, to: LATER, changes: [UNDEPLOYED, README, CACHE] };
+const SHARED: CodeRead = { ...RANGE, changes: [CACHE, { ...README, paths: [PATH] }] };
+const NONE = { cause: 'none' };
+const readFile = (to: string): CodeRead => ({ ...DIFF, kind: 'file', from: undefined, to });
+
+function called(name: string, text: string, isError = false): Message[] {
+  return [
+    { role: 'assistant', text: '', calls: [{ id: '1', name, arguments: '{}' }] },
+    { role: 'tool', callId: '1', text, isError },
+  ];
+}
+
+interface Case {
+  readonly claim?: object;
+  readonly messages?: Message[];
+  readonly codeRead?: CodeRead[];
+  readonly lastDeployment?: string;
+  readonly codeProblem?: string;
+}
+
+function judge(given: Case) {
+  const { messages = called('kube_rollouts', ROLLOUT), codeRead = [RANGE, DIFF], codeProblem } = given;
+  const seen = updateSeenChanges({ ...EMPTY_TRANSCRIPT, messages, codeRead }, given.lastDeployment ?? '');
+  return judgeClaim(ChangeClaimSchema.parse({ ...BLAME, ...given.claim }), {
+    ...seen,
+    codeRead,
+    codeProblem,
+    alertBeganAt: Date.parse(toTime(ALERT_HOUR)),
+  });
+}
+
+const withChange = (change: Partial<CodeChange>) => [{ ...RANGE, changes: [{ ...CACHE, ...change }] }, DIFF];
+const askedAs = (from: string, to: string) => [{ ...RANGE, asked: { from, to } }, DIFF];
+
+test('investigator / verdict / a suspect has the forge’s title, author and link, and the model’s lines', () => {
+  assert.deepEqual(formatChangeVerdict(judge({ claim: { title: 'Invented', author: 'mallory' } })).split('\n'), [
+    'Suspect: pull request acme/shop#1 “Cache prices” by alice, in `src/prices.ts:12-14` https://forge.test/acme/shop/pull/1',
+    'Evidence: The trace ends there.',
+  ]);
+});
+
+const VERDICTS: readonly (readonly [id: string, given: Case, verdict: string, says: RegExp])[] = [
+  [
+    'a loosely written claim',
+    { claim: { pullRequest: '#1', path: `./${PATH}:12`, repository: 'Shop' } },
+    'suspect',
+    /shop#1/,
+  ],
+  [
+    'a commit without a pull request',
+    { claim: { pullRequest: null, commit: 'b2b2b2b' }, codeRead: withChange({ pull: undefined }) },
+    'suspect',
+    /commit acme\/shop@b2b2b2b /,
+  ],
+  [
+    'a range from the forge’s deployments',
+    { messages: [], lastDeployment: 'at c3c3c3c3c3, replacing a1a1a1a1a1.' },
+    'suspect',
+    /#1/,
+  ],
+  [
+    'a range between versions',
+    { messages: called('kube_rollouts', 'was 1.2.2, is shop:1.2.3'), codeRead: askedAs('v1.2.2', 'v1.2.3') },
+    'suspect',
+    /#1/,
+  ],
+  ['a file that only its own diff lists', { codeRead: withChange({ paths: [] }) }, 'suspect', /#1/],
+  [
+    'a range that ends at a branch',
+    { messages: called('kube_rollouts', 'was a1a1a1a, tracks main'), codeRead: askedAs(OLD, 'main') },
+    'unconfirmed',
+    /do not show whether that was deployed/,
+  ],
+  ['a range that only a log names', { messages: called('kube_logs', ROLLOUT) }, 'unconfirmed', /do not show whether/],
+  ['an invented pull request', { claim: { pullRequest: 9 } }, 'unconfirmed', /pull request 9, which is not among/],
+  [
+    'the same number in another repository',
+    { claim: { repository: 'acme/billing' } },
+    'unconfirmed',
+    /not among the changes/,
+  ],
+  [
+    'the latest merge, for another one’s file',
+    { claim: { pullRequest: 3 } },
+    'unconfirmed',
+    /not seen to change `src\/prices.ts`/,
+  ],
+  ['a file that was not read', { codeRead: [RANGE] }, 'unconfirmed', /without reading/],
+  ['a claim without a file', { claim: { path: '' } }, 'unconfirmed', /named no file/],
+  ['a claim without a change', { claim: { pullRequest: 0, commit: '' } }, 'unconfirmed', /named no pull request/],
+  ['a claim without evidence', { claim: { reason: ' ' } }, 'unconfirmed', /gave no evidence/],
+  [
+    'a change that a rollback removed',
+    { messages: await rolled([NEW, 1], [OLD, 2]), codeRead: [UNDONE, DIFF] },
+    'rollout',
+    /It undid pull request acme\/shop#1/,
+  ],
+  ['configuration', { claim: { cause: 'configuration' } }, 'configuration', /^A change of configuration explains/],
+  [
+    'a rollout without commits',
+    { claim: { cause: 'rollout' }, codeRead: [], codeProblem: UNLISTED },
+    'rollout',
+    /alerts\.repositories/,
+  ],
+  [
+    'no change among those compared',
+    { claim: { cause: 'none' } },
+    'none',
+    /^No change explains the alert\. The trace ends there\.$/,
+  ],
+  [
+    'no change in a truncated list',
+    { claim: { cause: 'none' }, codeRead: [{ ...RANGE, isPartial: true }] },
+    'none',
+    /Only some/,
+  ],
+  [
+    'no change, in a workload without a rollout',
+    { claim: NONE, codeRead: [], messages: await rolled([NEW, 1]) },
+    'none',
+    /no commits were compared/,
+  ],
+  [
+    'no change after a restart, without a comparison',
+    { claim: NONE, codeRead: [], messages: await rolled([OLD, 1], [NEW, 2], [NEW, 3]) },
+    'unexamined',
+    /commits were not compared/,
+  ],
+  [
+    'no change after a restart',
+    { claim: NONE, messages: await rolled([OLD, 1], [NEW, 2], [NEW, 3]) },
+    'none',
+    /there\.$/,
+  ],
+  [
+    'no change, from a survey of all workloads',
+    { claim: NONE, codeRead: [], messages: called('kube_rollouts', 'Deployment shop/shop revision 2, was a, is b') },
+    'unexamined',
+    /No commits were compared, and no workload’s revisions were read/,
+  ],
+  ['no change in a wider range', { claim: NONE, codeRead: [WIDER] }, 'none', /there\.$/],
+  ['no change, without a comparison', { claim: NONE, codeRead: [] }, 'unexamined', /commits were not compared/],
+  [
+    'no change between images without a commit',
+    { claim: NONE, codeRead: [], messages: await rolled(['latest', 1], ['stable', 2]) },
+    'unexamined',
+    /commits were not compared/,
+  ],
+  [
+    'no change between a commit and itself',
+    { claim: NONE, codeRead: [{ ...RANGE, from: NEW, changes: [] }] },
+    'unexamined',
+    /commits were not compared/,
+  ],
+  [
+    'no change in an older rollout',
+    { claim: NONE, messages: await rolled([OLD, 1], [NEW, 2], [LATER, 3]) },
+    'unexamined',
+    /commits were not compared/,
+  ],
+  [
+    'a change rolled back before the alert',
+    { messages: await rolled([NEW, 1], [OLD, 2]) },
+    'unconfirmed',
+    /1, which was rolled back/,
+  ],
+  [
+    'a change rolled back at an unknown time',
+    { messages: await rolled([NEW, 14], [OLD, 13]) },
+    'unconfirmed',
+    /which was rolled back/,
+  ],
+  [
+    'a change that the forge rolled back',
+    { messages: [], lastDeployment: 'shop at a1a1a1a1a1 to prod, replacing c3c3c3c3c3.' },
+    'unconfirmed',
+    /which was rolled back/,
+  ],
+  [
+    'a change rolled back after the alert began',
+    { messages: await rolled([NEW, 1], [OLD, 13]) },
+    'suspect',
+    /^Suspect \(rolled back after the alert began\): pull/,
+  ],
+  [
+    'a change that a partial rollback kept',
+    { messages: await rolled([OLD, 1], [NEW, 2], [GUILTY, 3]) },
+    'suspect',
+    /^Suspect: /,
+  ],
+  ['a rollout that was compared backwards', { codeRead: [UNDONE, DIFF] }, 'suspect', /^Suspect: /],
+  ['a deployed change in a wider range', { codeRead: [WIDER, DIFF] }, 'suspect', /#1/],
+  [
+    'an undeployed change in a wider range',
+    { claim: { pullRequest: 4 }, codeRead: [WIDER, DIFF] },
+    'unconfirmed',
+    /do not show whether/,
+  ],
+  ['a line beyond the file', { claim: { line: 9999 } }, 'suspect', /`src\/prices.ts` /],
+  ['a last line that was not shown', { claim: { endLine: 17 } }, 'suspect', /`src\/prices.ts` /],
+  ['a shared file in the combined diff', { codeRead: [SHARED, { ...DIFF, to: NEW }] }, 'suspect', /`src\/prices.ts` /],
+  ['a shared file in its own diff', { codeRead: [SHARED, DIFF] }, 'suspect', /`src\/prices.ts:12-14`/],
+  ['lines of the old file', { codeRead: [RANGE, readFile(OLD)] }, 'suspect', /`src\/prices.ts` /],
+  ['lines of the deployed file', { codeRead: [RANGE, readFile(NEW)] }, 'suspect', /`src\/prices.ts:12-14`/],
+  [
+    'no change, without a listed repository',
+    { claim: { cause: 'none' }, codeRead: [], codeProblem: UNLISTED },
+    'unexamined',
+    /alerts\.repositories/,
+  ],
+  [
+    'no change, after a failed comparison',
+    {
+      claim: { cause: 'none' },
+      codeRead: [],
+      messages: [...called('kube_rollouts', ROLLOUT), ...called('code_changes', '', true)],
+    },
+    'unexamined',
+    /request .* failed/,
+  ],
+  [
+    'no change, without a rollout',
+    { claim: { cause: 'none' }, codeRead: [], messages: called('kube_rollouts', '', true) },
+    'unexamined',
+    /No commits were compared, and no workload’s revisions were read/,
+  ],
+  [
+    'an image without a commit',
+    { claim: { cause: 'unknown', reason: 'The tag is latest.' }, codeRead: [] },
+    'unexamined',
+    /^The model blames no change, but changes were not examined\. The tag is latest\. The newest rollout/,
+  ],
+];
+for (const [id, given, verdict, says] of VERDICTS) {
+  test(`investigator / verdict / ${verdict}: ${id}`, () => {
+    const change = judge(given);
+    assert.deepEqual([change.verdict, change.suspect !== undefined], [verdict, verdict === 'suspect']);
+    assert.match(formatChangeVerdict(change), says);
+  });
+}
+
+test('investigator / verdict / a range stays deployed when the rollouts are removed from the transcript', () => {
+  const state = { ...EMPTY_TRANSCRIPT, codeRead: [RANGE] };
+  const seenChanges = updateSeenChanges({ ...state, messages: called('kube_rollouts', ROLLOUT) }, '');
+  assert.equal(seenChanges.deployedCommits.length, 2);
+  assert.deepEqual(updateSeenChanges({ ...state, seenChanges }, ''), seenChanges);
+});
