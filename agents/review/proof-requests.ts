@@ -7,11 +7,11 @@ import { isNewHead } from '../../roles/policy/forges/forges.ts';
 import { MAX_AUTOMATIC_PROOFS, PROOF_STARTED, PROOFS_WANTED } from '../../roles/policy/proof.ts';
 import type { ForgePullRequest } from '../../roles/ports/forge/forge.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import { loadProofs } from '../../roles/replica/queries/proofs.ts';
 import { loadSubjectActions } from '../../roles/replica/queries/subject-actions.ts';
 import { loadDecidedEvents } from '../../roles/replica/queries/subject-events.ts';
 import { SUMMARY_SLOT } from './history.ts';
 import { bySeverityDesc } from './plan.ts';
+import { loadProofs } from './queries/proofs.ts';
 import { hasId, isOpenRemark, type Remark } from './remarks.ts';
 import type { VerdictParts } from './verdicts.ts';
 

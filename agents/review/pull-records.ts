@@ -4,9 +4,7 @@ import type { ThreadChange } from '../../protocols/work/dismissal.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
 import { loadJudgements, type RecordedJudgement } from '../../roles/replica/queries/judgements.ts';
 import { listFindingOverrides, listOverrides } from '../../roles/replica/queries/overrides.ts';
-import { loadProofs, type RecordedProof } from '../../roles/replica/queries/proofs.ts';
 import { loadDecidedEventIds } from '../../roles/replica/queries/subject-events.ts';
-import { loadThreadChanges } from '../../roles/replica/queries/thread-changes.ts';
 import type { EventHistory } from '../../roles/replica/tables/event-history.ts';
 import { loadDetachedChecks } from './detached-checks.ts';
 import { type DecisionTime, listRecordedDismissals, listWithdrawals } from './dismissals/recorded-dismissals.ts';
@@ -18,6 +16,8 @@ import {
   type RecordedReview,
 } from './history.ts';
 import { isOpening } from './published.ts';
+import { loadProofs, type RecordedProof } from './queries/proofs.ts';
+import { loadThreadChanges } from './queries/thread-changes.ts';
 import type { Decision, Review } from './remarks.ts';
 import { selectVerdicts } from './verdicts.ts';
 

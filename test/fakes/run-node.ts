@@ -1,11 +1,11 @@
 import { RunController } from '../../agents/runs/controller/controller.ts';
 import { RunDriver, type RunDriverParts } from '../../agents/runs/controller/driver.ts';
 import { RunLeadership } from '../../agents/runs/controller/run-leadership.ts';
+import { buildNextRequest } from '../../agents/runs/queries/run-request.ts';
 import { findRecordProblem } from '../../roles/policy/record-rights.ts';
 import type { JobSpec } from '../../roles/ports/runs/jobs.ts';
 import type { Journal } from '../../roles/ports/store/journal.ts';
 import { loadOpenRunRows } from '../../roles/replica/queries/open-runs.ts';
-import { buildNextRequest } from '../../roles/replica/queries/run-request.ts';
 import type { Replica } from '../../roles/replica/replica.ts';
 import { FakeJobs } from './fake-jobs.ts';
 import { assertCounts } from './honest-replica.ts';

@@ -1,8 +1,8 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { parseIssueSubject } from '../../../protocols/repositories/subject-name.ts';
 import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
-import { listOpenPullsAt } from '../../../roles/replica/queries/commit-pulls.ts';
 import { resolveSubjectName } from '../../../roles/replica/tables/repository-names.ts';
+import { listOpenPullsAt } from '../../review/queries/commit-pulls.ts';
 
 export interface FailedCommit {
   readonly sha: string;

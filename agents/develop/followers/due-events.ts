@@ -10,15 +10,15 @@ import { CHECKS_ENDED, type ChecksEnd, REPAIR_TYPE } from '../../../roles/policy
 import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
 import { loadJudgements } from '../../../roles/replica/queries/judgements.ts';
 import { listFindingOverrides } from '../../../roles/replica/queries/overrides.ts';
-import { isReviewPending } from '../../../roles/replica/queries/pending-reviews.ts';
 import type { ReviewStateParts } from '../../../roles/replica/queries/review-state.ts';
 import { loadSubjectActions } from '../../../roles/replica/queries/subject-actions.ts';
 import { getEventRow, loadDecidedEvents } from '../../../roles/replica/queries/subject-events.ts';
-import { loadThreadChanges } from '../../../roles/replica/queries/thread-changes.ts';
 import { lookupEventPull } from '../../../roles/replica/tables/developed-pulls.ts';
 import { listRecordPositions } from '../../../roles/replica/tables/record-positions.ts';
 import { pickNewestHead } from '../../../roles/replica/tables/reviews.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { isReviewPending } from '../../review/queries/pending-reviews.ts';
+import { loadThreadChanges } from '../../review/queries/thread-changes.ts';
 
 /** Older causes are ignored, for example after an upgrade. */
 export const MAX_CAUSE_AGE_MS = DAY_MS;

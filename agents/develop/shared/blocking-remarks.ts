@@ -1,7 +1,6 @@
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
 import type { ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
-import { isReviewPending } from '../../../roles/replica/queries/pending-reviews.ts';
 import { resolveKnownName } from '../../../roles/replica/tables/repository-names.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
@@ -9,6 +8,7 @@ import { locateEvent } from '../../context/task/tool-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { withResolvedThreads } from '../../review/dismissals/resolved-threads.ts';
 import { loadPullRecords } from '../../review/pull-records.ts';
+import { isReviewPending } from '../../review/queries/pending-reviews.ts';
 import { collectRemarks, hasId, isFact, isOpenRemark, type Remark } from '../../review/remarks.ts';
 
 export interface BlockingRemarks {

@@ -4,7 +4,6 @@ import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import type { StepResult, Workflow } from '../../../roles/general/workflow/workflow.ts';
 import { MAX_AUTOMATIC_PROOFS, MAX_PROOFS, PROOF_STARTED, parseProofEvent } from '../../../roles/policy/proof.ts';
 import type { ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
-import { loadProofs } from '../../../roles/replica/queries/proofs.ts';
 import { loadSubjectActions } from '../../../roles/replica/queries/subject-actions.ts';
 import { getSubjectNumber } from '../../../roles/replica/tables/pulls.ts';
 import { createStepContext, pinToHead } from '../../context/task/step-context.ts';
@@ -15,6 +14,7 @@ import type { AssignedTask, ReviewParts } from '../../develop/developer/publish.
 import { recordAction } from '../../develop/shared/record-action.ts';
 import { createFileReader } from '../../review/note.ts';
 import { recordProof } from '../../review/proofs.ts';
+import { loadProofs } from '../../review/queries/proofs.ts';
 import { openProofWorkspace } from '../open-workspace.ts';
 import { abandonProof, advanceProof } from '../prove.ts';
 import { ClaimSchema, createProofState, type ProofState, ProofStateSchema } from '../state.ts';

@@ -1,18 +1,18 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import { Follower } from '../../../roles/orchestrator/follower.ts';
-import { findRerunCommit } from '../../../roles/policy/review-rerun.ts';
 import { deriveRetryId, type RetriedTask } from '../../../roles/policy/review-retry.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { CommittedRecord, Journal } from '../../../roles/ports/store/journal.ts';
-import { listOpenPullsAt } from '../../../roles/replica/queries/commit-pulls.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
 import { appendRetry, requestReviewNow } from '../../../roles/replica/queries/retry-review.ts';
 import { getEventRow } from '../../../roles/replica/queries/subject-events.ts';
 import { toPendingReview } from '../../../roles/replica/tables/pending-reviews.ts';
 import { getRow, type Row, rangeRows } from '../../../roles/replica/tables/rows.ts';
+import { listOpenPullsAt } from '../queries/commit-pulls.ts';
 import { dropReplacedDeadLetters } from './replaced-dead-letters.ts';
 import { findReturnedHead } from './returned-head.ts';
+import { findRerunCommit } from './review-rerun.ts';
 
 export interface PendingReviewsParts extends EventHistoryParts {
   readonly journal: EventHistoryParts['journal'] & Pick<Journal, 'append'>;

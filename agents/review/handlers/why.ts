@@ -4,7 +4,6 @@ import { toAgentHandler } from '../../../roles/general/workflow/runner.ts';
 import { isWait } from '../../../roles/general/workflow/waits.ts';
 import type { StepResult, TaskContext, Workflow } from '../../../roles/general/workflow/workflow.ts';
 import { canRequestReview, parseReviewCommand } from '../../../roles/policy/review.ts';
-import { listRouteDigests } from '../../../roles/replica/queries/exclusions.ts';
 import { withOfflineNodes } from '../../../roles/replica/queries/nodes/offline-nodes.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
@@ -18,6 +17,7 @@ import { filterServedOutputs, performPlan } from '../default-workflow/publish.ts
 import { judgeCommit, loadCommitReviews } from '../merge-check/commit-verdict.ts';
 import { toCheckBody } from '../merge-check/verdict.ts';
 import { ADVICE, renderTitle } from '../merge-check/verdict-text.ts';
+import { listRouteDigests } from '../queries/exclusions.ts';
 
 /** Answers `/mindmesh why` with the verdict of the check `mindmesh`. Any general can handle it. */
 export function selectWhyCommand(parts: AgentParts): HandlerSelector {

@@ -4,11 +4,6 @@ import type { EventId } from '../../../protocols/ids.ts';
 import type { ParsedRepositorySettings } from '../../../protocols/repositories/read-repository-settings.ts';
 import type { SetHistory } from '../../../roles/ports/applied-definitions.ts';
 import { KEY_SEPARATOR, tableKey } from '../../../roles/ports/store/tables.ts';
-import {
-  checkExclusions,
-  type ExclusionStatus,
-  reliesOnExclusions,
-} from '../../../roles/replica/queries/exclusions.ts';
 import type { CurrentPull } from '../../../roles/replica/queries/general-review.ts';
 import { getHeadOverride, type Override } from '../../../roles/replica/queries/overrides.ts';
 import { type HeadReview, loadHeadReview, type ReviewStateParts } from '../../../roles/replica/queries/review-state.ts';
@@ -16,6 +11,7 @@ import { loadDecidedEventIds } from '../../../roles/replica/queries/subject-even
 import { getSubjectNumber, getSubjectRepository, pullCommitKey } from '../../../roles/replica/tables/pulls.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import type { PublishReviewParts } from '../publish-review.ts';
+import { checkExclusions, type ExclusionStatus, reliesOnExclusions } from '../queries/exclusions.ts';
 import { loadMissedReviewers } from './missed-reviewers.ts';
 import { loadOpenFindings } from './open-findings.ts';
 import { describePause, isInProgress, judgeReview, pickWorst, type ReviewEvidence, type Verdict } from './verdict.ts';

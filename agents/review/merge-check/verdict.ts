@@ -6,10 +6,10 @@ import { REPOSITORY_SETTINGS_FILE } from '../../../protocols/repositories/reposi
 import { REPOSITORY_PAUSED } from '../../../protocols/work/pause.ts';
 import { formatReviewReason, REVIEW_CAUSES, REVIEW_CHECK, UNTRUSTED } from '../../../protocols/work/review-state.ts';
 import { isExcludingSetting } from '../../../roles/policy/review-scope.ts';
-import type { ExclusionStatus } from '../../../roles/replica/queries/exclusions.ts';
 import type { GeneralProgress } from '../../../roles/replica/queries/general-review.ts';
 import type { Override } from '../../../roles/replica/queries/overrides.ts';
 import type { HeadReview } from '../../../roles/replica/queries/review-state.ts';
+import type { ExclusionStatus } from '../queries/exclusions.ts';
 import type { Remark } from '../remarks.ts';
 import { describeInfluence, describeParticipation, type InfluenceEvidence } from './applied-influence.ts';
 import { describeMissedReviewers, type MissedReviewers } from './missed-reviewers.ts';

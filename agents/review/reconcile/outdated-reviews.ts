@@ -6,14 +6,14 @@ import type { ReviewedPull } from '../../../roles/policy/review-scope.ts';
 import type { ThreadState } from '../../../roles/ports/forge/feed.ts';
 import type { Forge } from '../../../roles/ports/forge/forge.ts';
 import type { Roster } from '../../../roles/ports/mesh/roster.ts';
+import type { GeneralProgress } from '../../../roles/replica/queries/general-review.ts';
+import type { HeadReview } from '../../../roles/replica/queries/review-state.ts';
 import {
   awaitsOutdatedReviewer,
   checkExclusions,
   listRouteDigests,
   reliesOnExclusions,
-} from '../../../roles/replica/queries/exclusions.ts';
-import type { GeneralProgress } from '../../../roles/replica/queries/general-review.ts';
-import type { HeadReview } from '../../../roles/replica/queries/review-state.ts';
+} from '../queries/exclusions.ts';
 
 export interface OutdatedReviewParts {
   readonly forge: Pick<Forge, 'pullRequest'>;

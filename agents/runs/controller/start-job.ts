@@ -8,8 +8,8 @@ import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { Journal } from '../../../roles/ports/store/journal.ts';
 import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
 import type { OpenRunRow } from '../../../roles/replica/queries/open-runs.ts';
-import { loadRunRequest } from '../../../roles/replica/queries/run-request.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { loadRunRequest } from '../queries/run-request.ts';
 import { retryTransient } from './retry-transient.ts';
 
 /** A job spec without the fields that name it. */

@@ -8,10 +8,10 @@ import { type Analysis, createNoteAnalysis } from '../../../roles/general/workfl
 import { isWait, type Wait } from '../../../roles/general/workflow/waits.ts';
 import type { StepResult, TaskContext, Workflow } from '../../../roles/general/workflow/workflow.ts';
 import { tableKey } from '../../../roles/ports/store/tables.ts';
-import { buildNextRequest } from '../../../roles/replica/queries/run-request.ts';
 import { getRow, type Row } from '../../../roles/replica/tables/rows.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import type { DevelopmentParts } from '../../develop/developer/parts.ts';
+import { buildNextRequest } from '../queries/run-request.ts';
 
 /** Number of the execution that requested the run; 0 before that. The records hold everything else. */
 type State = number;

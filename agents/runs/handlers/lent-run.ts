@@ -4,10 +4,10 @@ import { BORDER_LIMITS } from '../../../protocols/orgs/border.ts';
 import { orgUsageAccount } from '../../../protocols/orgs/lent-work.ts';
 import type { LentRunEnd } from '../../../protocols/records/run-records.ts';
 import type { Workflow } from '../../../roles/general/workflow/workflow.ts';
-import { loadLentRunEnd } from '../../../roles/replica/queries/lent-run-end.ts';
 import { LentTexts } from '../../../roles/replica/queries/lent-texts.ts';
 import { getTaskUsage } from '../../../roles/replica/tables/usage.ts';
 import type { DevelopmentParts } from '../../develop/developer/parts.ts';
+import { loadLentRunEnd } from '../queries/lent-run-end.ts';
 import { createRunWorkflow } from './awaited-run.ts';
 
 const NO_CHANGE = 'The coding agent changed nothing.';

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { loadLentRunEnd } from '../../../agents/runs/queries/lent-run-end.ts';
 import { hasCode } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { OfferedGeneral } from '../../../protocols/presence.ts';
@@ -28,7 +29,6 @@ import type { Credentials } from '../../../roles/ports/orgs/credentials.ts';
 import type { OrgPolicy } from '../../../roles/ports/orgs/org-policy.ts';
 import type { Meter } from '../../../roles/ports/runtime.ts';
 import type { Blobs } from '../../../roles/ports/store/blobs.ts';
-import { loadLentRunEnd } from '../../../roles/replica/queries/lent-run-end.ts';
 import { LentTexts } from '../../../roles/replica/queries/lent-texts.ts';
 import type { Core } from '../core.ts';
 

@@ -8,6 +8,7 @@ import { createProofState, type ProofState } from '../../../agents/proof/state.t
 import { createFileReader } from '../../../agents/review/note.ts';
 import { selectProvable } from '../../../agents/review/proof-requests.ts';
 import { recordProof, selectProof } from '../../../agents/review/proofs.ts';
+import { loadProofs } from '../../../agents/review/queries/proofs.ts';
 import type { Remark } from '../../../agents/review/remarks.ts';
 import { plural } from '../../../lib/plural.ts';
 import { abortable } from '../../../lib/timeout.ts';
@@ -21,7 +22,6 @@ import type { Proof } from '../../../protocols/work/proof.ts';
 import { MAX_PROOFS } from '../../../roles/policy/proof.ts';
 import type { Workspaces } from '../../../roles/ports/code/workspace.ts';
 import type { Forge, ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
-import { loadProofs } from '../../../roles/replica/queries/proofs.ts';
 import type { WithWorkspaces } from './workspaces.ts';
 
 export interface ProofRun {

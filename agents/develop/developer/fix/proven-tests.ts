@@ -1,11 +1,11 @@
 import type { Proof } from '../../../../protocols/work/proof.ts';
 import type { ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
-import { loadProofs } from '../../../../roles/replica/queries/proofs.ts';
 import type { Redact } from '../../../../roles/text/secrets/redact.ts';
 import { renderCode, renderCodeBlock } from '../../../context/markdown/outgoing.ts';
 import { listSide, parseHunks } from '../../../repository/code/hunks.ts';
 import { createFileReader } from '../../../review/note.ts';
 import { loadPullRecords } from '../../../review/pull-records.ts';
+import { loadProofs } from '../../../review/queries/proofs.ts';
 import { hasId } from '../../../review/remarks.ts';
 import type { Change } from '../form.ts';
 import type { AssignedTask, ReviewParts } from '../publish.ts';

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { recordProof, selectProof } from '../../../../agents/review/proofs.ts';
+import { loadProofs } from '../../../../agents/review/queries/proofs.ts';
 import { listRemarkIds } from '../../../../agents/review/remarks.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { buildSlotId } from '../../../../protocols/ids.ts';
 import { ACTION_PAYLOAD_BYTES } from '../../../../protocols/records/agent-records.ts';
 import { MAX_PROOF_TEST_BYTES, type Proof } from '../../../../protocols/work/proof.ts';
 import { PROOFS_WANTED } from '../../../../roles/policy/proof.ts';
-import { loadProofs } from '../../../../roles/replica/queries/proofs.ts';
 import { loadSubjectActions } from '../../../../roles/replica/queries/subject-actions.ts';
 import { maskSecrets } from '../../../../roles/text/secrets/redact.ts';
 import { type Door, refused } from '../../../fakes/effect-world.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { checkExclusions, reliesOnExclusions } from '../../../../../agents/review/queries/exclusions.ts';
 import type { NodeCard } from '../../../../../protocols/presence.ts';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
 import { readRepositorySettings } from '../../../../../protocols/repositories/read-repository-settings.ts';
 import type { Result } from '../../../../../protocols/work/result.ts';
 import { digestLabels, digestPaths, type ReviewedPull } from '../../../../../roles/policy/review-scope.ts';
-import { checkExclusions, reliesOnExclusions } from '../../../../../roles/replica/queries/exclusions.ts';
 import { type HeadReview, isPartlyKnown, loadHeadReview } from '../../../../../roles/replica/queries/review-state.ts';
 import { sessionOrderRecord } from '../../../../fakes/agent-records.ts';
 import { cardOf, epochNumber } from '../../../../fakes/cards.ts';

@@ -6,8 +6,8 @@ import {
   type ThreadChange,
   ThreadChangeSchema,
 } from '../../../protocols/work/dismissal.ts';
-import type { Tables } from '../../ports/store/tables.ts';
-import { loadRecordedActions, type Recorded } from './subject-actions.ts';
+import type { Tables } from '../../../roles/ports/store/tables.ts';
+import { loadRecordedActions, type Recorded } from '../../../roles/replica/queries/subject-actions.ts';
 
 export const THREAD_CHANGE_ID_PREFIX = 'thread-';
 

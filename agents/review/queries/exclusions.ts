@@ -8,11 +8,11 @@ import {
   isReviewSetting,
   type ReviewedPull,
   type ReviewSettings,
-} from '../../policy/review-scope.ts';
-import type { Roster } from '../../ports/mesh/roster.ts';
-import { isStalled } from './defined-reviewers.ts';
-import type { GeneralProgress } from './general-review.ts';
-import type { HeadReview } from './review-state.ts';
+} from '../../../roles/policy/review-scope.ts';
+import type { Roster } from '../../../roles/ports/mesh/roster.ts';
+import { isStalled } from '../../../roles/replica/queries/defined-reviewers.ts';
+import type { GeneralProgress } from '../../../roles/replica/queries/general-review.ts';
+import type { HeadReview } from '../../../roles/replica/queries/review-state.ts';
 
 /** What decides at present whether a pull request, or some of its files, are excluded from reviews. */
 export interface ExclusionFacts {

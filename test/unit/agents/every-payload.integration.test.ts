@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { renderPrompts } from '../../../../agents/context/prompts/prompt.ts';
-import { analyseOffline } from '../../../../agents/runtime/rules/offline-rules.ts';
-import { loadTemplates } from '../../../../daemon/templates/templates.ts';
-import type { MeshEvent } from '../../../../protocols/events/event.ts';
-import { GENERALS } from '../../../../protocols/generals.ts';
-import { buildEventId } from '../../../../protocols/ids.ts';
-import { AnswerSchema } from '../../../../protocols/work/result.ts';
-import { NORMALIZERS } from '../../../../roles/aggregator/normalize.ts';
-import { fitAnswer } from '../../../../roles/policy/fit-answer.ts';
-import { maskSecrets } from '../../../../roles/text/secrets/redact.ts';
-import { cardOf } from '../../../fakes/cards.ts';
-import { exampleWebhooks } from '../../../support/github.ts';
+import { renderPrompts } from '../../../agents/context/prompts/prompt.ts';
+import { analyseOffline } from '../../../agents/runtime/rules/offline-rules.ts';
+import { loadTemplates } from '../../../daemon/templates/templates.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { GENERALS } from '../../../protocols/generals.ts';
+import { buildEventId } from '../../../protocols/ids.ts';
+import { AnswerSchema } from '../../../protocols/work/result.ts';
+import { NORMALIZERS } from '../../../roles/aggregator/normalize.ts';
+import { fitAnswer } from '../../../roles/policy/fit-answer.ts';
+import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
+import { cardOf } from '../../fakes/cards.ts';
+import { exampleWebhooks } from '../../support/github.ts';
 
 const OFFERED = GENERALS.map(({ name, specialisations }) => ({
   name,

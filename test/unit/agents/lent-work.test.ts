@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeshEvent } from '../../../../protocols/events/event.ts';
-import { lentEventId } from '../../../../protocols/orgs/lent-work.ts';
-import { decideDevelopment } from '../../../../roles/policy/development.ts';
-import { cardOf } from '../../../fakes/cards.ts';
-import { OutsideWorld } from '../../../fakes/effect-world.ts';
-import { issueEvent, pullRequestEvent } from '../../../fakes/events.ts';
-import { bootGeneral, OWNER, offerOf, recordsOn, SECURITY, until } from '../../../fakes/general-node.ts';
-import { rightsOf } from '../../../fakes/honest-replica.ts';
-import { MemoryForge } from '../../../fakes/memory-forge.ts';
-import { ANSWER, ScriptedModel } from '../../../fakes/scripted-model.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { lentEventId } from '../../../protocols/orgs/lent-work.ts';
+import { decideDevelopment } from '../../../roles/policy/development.ts';
+import { cardOf } from '../../fakes/cards.ts';
+import { OutsideWorld } from '../../fakes/effect-world.ts';
+import { issueEvent, pullRequestEvent } from '../../fakes/events.ts';
+import { bootGeneral, OWNER, offerOf, recordsOn, SECURITY, until } from '../../fakes/general-node.ts';
+import { rightsOf } from '../../fakes/honest-replica.ts';
+import { MemoryForge } from '../../fakes/memory-forge.ts';
+import { ANSWER, ScriptedModel } from '../../fakes/scripted-model.ts';
 
 /** Every access that a general can have. Each use is recorded. */
 async function equipped() {
