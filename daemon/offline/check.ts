@@ -2,8 +2,8 @@ import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import { headBytes, type SignedHead } from '../../protocols/records/log-chain.ts';
+import { TABLES } from '../../protocols/tables/tables.ts';
 import type { Disk } from '../../roles/ports/store/disk.ts';
-import { TABLES } from '../../roles/ports/store/tables.ts';
 import { rebuildProjections } from '../../roles/replica/log/rebuild.ts';
 import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';
@@ -106,7 +106,7 @@ function check(store: Store): Promise<CheckReport> {
 }
 
 function isTable(name: string): boolean {
-  return Object.values<string>(TABLES).includes(name);
+  return TABLES.some((table) => table === name);
 }
 
 /** Wraps a disk and reports how many records have been read. */

@@ -1,7 +1,8 @@
 import { errorMessage } from '../../protocols/errors.ts';
 import { type LogId, logKey } from '../../protocols/ids.ts';
 import { chainHash, genesisHash, type SignedHead } from '../../protocols/records/log-chain.ts';
-import { TABLES, type TableName, tableKey } from '../../roles/ports/store/tables.ts';
+import { TABLES, type TableName } from '../../protocols/tables/tables.ts';
+import { tableKey } from '../../roles/ports/store/tables.ts';
 import { readFloor } from './floor-row.ts';
 import { readLastRows } from './last-rows.ts';
 import { readSegment, readSegmentHead, readSegmentRecords, type Segment } from './segment.ts';
@@ -73,7 +74,7 @@ class StoreChecker {
       // A retired log has neither records nor a position.
       if (this.#records > before && !this.#isProjected(id, length)) behind.push(log);
     }
-    for (const table of Object.values(TABLES)) await this.#collect(table, this.#readTable(table));
+    for (const table of TABLES) await this.#collect(table, this.#readTable(table));
     return { logs: lengths.size, records: this.#records, heads: this.#heads, problems: this.#problems, behind };
   }
 

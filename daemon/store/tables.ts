@@ -1,8 +1,9 @@
 import type { Level } from 'level';
 import { type LogId, logKey } from '../../protocols/ids.ts';
-import { sortable, TABLES, type TableName } from '../../roles/ports/store/tables.ts';
+import { TABLES, type TableName } from '../../protocols/tables/tables.ts';
+import { sortable } from '../../roles/ports/store/tables.ts';
 
-/** All sublevels of the store. Once released, a name is never reused for anything else. */
+/** Sublevels of the store, besides one for each of `TABLES`. Once released, a name is never reused for anything else. */
 export const SUBLEVELS = {
   /**
    * (origin, epoch, seq of the first record) → the records of one commit group or batch, and the signed head after
@@ -19,8 +20,6 @@ export const SUBLEVELS = {
   modelCache: 'modelCache',
   /** `schema` → version of this layout. */
   meta: 'meta',
-  /** The projections of the logs and the replica's own tables, described at the port. */
-  ...TABLES,
 } as const;
 
 export type Database = Level<string, Buffer>;
@@ -41,7 +40,7 @@ function openBytes(db: Database, name: string) {
 /** Opens all sublevels first, because synchronous reads do not wait for that. */
 export async function openSublevels(db: Database) {
   const json = (name: string) => db.sublevel<string, unknown>(name, { valueEncoding: 'json' });
-  const tables = new Map<TableName, ReturnType<typeof json>>(Object.values(TABLES).map((name) => [name, json(name)]));
+  const tables = new Map<TableName, ReturnType<typeof json>>(TABLES.map((name) => [name, json(name)]));
   const segments = openBytes(db, SUBLEVELS.segments);
   const floors = openBytes(db, SUBLEVELS.floors);
   const blobs = openBytes(db, SUBLEVELS.blobs);

@@ -1,11 +1,12 @@
 import { effectKey } from '../../protocols/effects/effects.ts';
 import { buildEventId, buildSlotId, type PeerId, type Position } from '../../protocols/ids.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
+import type { TableName } from '../../protocols/tables/tables.ts';
 import { type AssembledEffects, assembleEffects } from '../../roles/effects/assemble.ts';
 import type { EffectLedger } from '../../roles/effects/ledger.ts';
 import type { Effect } from '../../roles/ports/effects.ts';
 import type { CommittedRecord, Journal } from '../../roles/ports/store/journal.ts';
-import type { KeyRange, TableName, Tables } from '../../roles/ports/store/tables.ts';
+import type { KeyRange, Tables } from '../../roles/ports/store/tables.ts';
 import { EFFECTS } from '../../roles/replica/tables/effects.ts';
 import { getRow } from '../../roles/replica/tables/rows.ts';
 import { epochNumber, peerNamed } from './cards.ts';

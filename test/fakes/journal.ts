@@ -1,8 +1,9 @@
 import { MeshError } from '../../protocols/errors.ts';
 import type { Epoch, Position } from '../../protocols/ids.ts';
 import type { DecodedRecord, MeshRecord } from '../../protocols/records/record.ts';
+import type { TableName } from '../../protocols/tables/tables.ts';
 import type { CommittedRecord, Journal } from '../../roles/ports/store/journal.ts';
-import type { KeyRange, TableName, TableOp, Tables } from '../../roles/ports/store/tables.ts';
+import type { KeyRange, TableOp, Tables } from '../../roles/ports/store/tables.ts';
 import { CONNECTIONS } from '../../roles/replica/tables/connections.ts';
 import { EVENTS } from '../../roles/replica/tables/events.ts';
 import { CARDS } from '../../roles/replica/tables/nodes.ts';

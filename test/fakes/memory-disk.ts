@@ -3,8 +3,9 @@ import { crc32 } from 'node:zlib';
 import { type ErrorCode, MeshError } from '../../protocols/errors.ts';
 import { type LogId, logKey } from '../../protocols/ids.ts';
 import type { SignedHead } from '../../protocols/records/log-chain.ts';
+import type { TableName } from '../../protocols/tables/tables.ts';
 import type { Batch, CommitGroup, Disk } from '../../roles/ports/store/disk.ts';
-import type { KeyRange, TableName, Tables } from '../../roles/ports/store/tables.ts';
+import type { KeyRange, Tables } from '../../roles/ports/store/tables.ts';
 
 export interface MemoryDiskOptions {
   /** Duration of a sync. Default: one microtask. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { Epoch, Position } from '../../protocols/ids.ts';
 import { encodeRecord } from '../../protocols/records/encode-record.ts';
 import { type DecodedRecord, decodeRecord, type MeshRecord } from '../../protocols/records/record.ts';
-import { PROJECTION_TABLES } from '../../roles/ports/store/tables.ts';
+import { PROJECTION_TABLES } from '../../protocols/tables/tables.ts';
 import { Draft } from '../../roles/replica/tables/draft.ts';
 import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';
@@ -40,7 +40,7 @@ export async function projected(placed: readonly Placed[], groupSize = () => 1):
 }
 
 export function dump(disk: MemoryDisk): Record<string, unknown> {
-  return Object.fromEntries(Object.values(PROJECTION_TABLES).map((table) => [table, disk.rows(table)]));
+  return Object.fromEntries(PROJECTION_TABLES.map((table) => [table, disk.rows(table)]));
 }
 
 /** Projects in both orders, which must give the same result, and returns the tables. */

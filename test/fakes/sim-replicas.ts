@@ -1,7 +1,7 @@
 import type { PeerId, Position } from '../../protocols/ids.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
+import { PROJECTION_TABLES, type TableName } from '../../protocols/tables/tables.ts';
 import type { WriterCredentials } from '../../roles/ports/orgs/writer-credentials.ts';
-import { PROJECTION_TABLES, type TableName } from '../../roles/ports/store/tables.ts';
 import { LogSync } from '../../roles/replica/sync/log-sync.ts';
 import { peerNamed } from './cards.ts';
 import { FakeNetwork, type FakeNetworkOptions } from './fake-mesh.ts';
@@ -127,7 +127,7 @@ export class SimReplicas {
    */
   pictures(nodes: readonly SimReplica[] = this.nodes): readonly string[] {
     return nodes.map(({ replica, disk }) => {
-      const tables = Object.values(PROJECTION_TABLES).filter((table) => !OWN_TABLES.includes(table));
+      const tables = PROJECTION_TABLES.filter((table) => !OWN_TABLES.includes(table));
       return JSON.stringify([replica.have(), tables.map((table) => disk.rows(table))]);
     });
   }

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { loadRemarkStates } from '../../agents/review/outcomes/remark-states.ts';
+import type { TableName } from '../../protocols/tables/tables.ts';
 import { Summaries } from '../../roles/operator/results/summaries.ts';
 import { type EventSummary, isCounted, omitTexts } from '../../roles/operator/results/summary.ts';
 import { computeSummary } from '../../roles/operator/results/summary-writer.ts';
-import { SUMMARY_TABLES } from '../../roles/ports/store/tables.ts';
 import type { Replica } from '../../roles/replica/replica.ts';
 import { rangeRows } from '../../roles/replica/tables/rows.ts';
 import { maskSecrets, type Redact } from '../../roles/text/secrets/redact.ts';
@@ -31,13 +31,13 @@ export async function computeSummaries(journal: Replica): Promise<EventSummary[]
 /** Checks that the rows are those that the logs give, and that no other row is left. Returns the summaries. */
 export async function assertStoredSummaries(journal: Replica): Promise<EventSummary[]> {
   const expected = await computeSummaries(journal);
-  const read = async (table: keyof typeof SUMMARY_TABLES) => journal.tables.range(SUMMARY_TABLES[table]);
-  const values = async (table: keyof typeof SUMMARY_TABLES) => (await read(table)).map(([, value]) => value);
-  assert.deepEqual([await read('staleEvents'), await read('staleSubjects')], [[], []]);
+  const read = async (table: TableName) => journal.tables.range(table);
+  const values = async (table: TableName) => (await read(table)).map(([, value]) => value);
+  assert.deepEqual([await read('stale_events'), await read('stale_subjects')], [[], []]);
   assert.deepEqual(await values('summaries'), expected);
-  assert.deepEqual(await values('countedSummaries'), expected.filter(isCounted).map(omitTexts));
+  assert.deepEqual(await values('counted_summaries'), expected.filter(isCounted).map(omitTexts));
   assert.equal((await read('summarized')).length, expected.length);
-  const indexed = new Set((await read('eventIndex')).map(([key]) => key.slice(key.indexOf('\0') + 1)));
+  const indexed = new Set((await read('event_index')).map(([key]) => key.slice(key.indexOf('\0') + 1)));
   assert.deepEqual(indexed, new Set((await journal.tables.range('events')).map(([key]) => key)));
   return expected;
 }

@@ -1,8 +1,8 @@
 // Real nodes on a fast clock. The operator reads only the chat, and is slow to do what it says.
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
+import { TABLES } from '../../protocols/tables/tables.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../protocols/time.ts';
-import { TABLES } from '../../roles/ports/store/tables.ts';
 import { runUntil } from './fast-clock.ts';
 import { startInstall } from './install.ts';
 
@@ -70,9 +70,7 @@ async function followChat(): Promise<void> {
 
 async function countRows(): Promise<Map<string, number>> {
   const { tables } = ops.core.store;
-  return new Map(
-    await Promise.all(Object.values(TABLES).map(async (name) => [name, (await tables.range(name)).length] as const)),
-  );
+  return new Map(await Promise.all(TABLES.map(async (name) => [name, (await tables.range(name)).length] as const)));
 }
 
 describe('year / a mesh that nobody attends', () => {

@@ -93,7 +93,7 @@ function shouldKeep(key: string, value: Buffer, logs: ChainVerifier): boolean {
 }
 
 /** Without the first two, every table is rebuilt (L9). */
-const DROPPED_SUBLEVELS: readonly string[] = [SUBLEVELS.versions, SUBLEVELS.positions, SUBLEVELS.modelCache];
+const DROPPED_SUBLEVELS: readonly string[] = ['versions', 'positions', SUBLEVELS.modelCache];
 
 /** Follows the chain of each log. Floors sort before segments. */
 class ChainVerifier {

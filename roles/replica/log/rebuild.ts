@@ -1,6 +1,7 @@
 import { comparePositions, type LogId, logKey, type Position } from '../../../protocols/ids.ts';
+import type { TableName } from '../../../protocols/tables/tables.ts';
 import type { Disk } from '../../ports/store/disk.ts';
-import { type TableName, type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts';
+import { type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { Draft } from '../tables/draft.ts';
 import { type Projection, put, remove, storedVersion } from '../tables/projection.ts';
 import type { Projector } from '../tables/projector.ts';

@@ -1,6 +1,7 @@
 import type { EventId } from '../../../protocols/ids.ts';
+import type { TableName } from '../../../protocols/tables/tables.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
-import { COMPARED, type TableName, type TableOp } from '../../ports/store/tables.ts';
+import { COMPARED, type TableOp } from '../../ports/store/tables.ts';
 import { isEventKnown } from '../tables/closed.ts';
 import type { ExpireParts } from '../tables/expire-events.ts';
 import { put, remove } from '../tables/projection.ts';

@@ -1,6 +1,7 @@
 import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { compareText } from '../../../protocols/ids.ts';
-import { sortable, type TableName, type TableOp, tableKey } from '../../ports/store/tables.ts';
+import type { TableName } from '../../../protocols/tables/tables.ts';
+import { sortable, type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { isNewerRecord, isRowCut } from './nodes.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader, remove } from './projection.ts';
 import { decodeRow, type Row } from './rows.ts';

@@ -1,4 +1,5 @@
-import type { BulkTables, KeyRange, Rows, TableName, TableOp } from '../../ports/store/tables.ts';
+import type { TableName } from '../../../protocols/tables/tables.ts';
+import type { BulkTables, KeyRange, Rows, TableOp } from '../../ports/store/tables.ts';
 import { compareKeys } from '../../ports/store/tables.ts';
 
 /** Every event reads one of a few rows that hardly ever change, so these are also cached on read. */

@@ -1,14 +1,7 @@
 import { type EventId, EventIdSchema, type LogId } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
-import {
-  type BulkTables,
-  EVENT_TABLES,
-  newestFirst,
-  TASK_TABLES,
-  type TableOp,
-  type Tables,
-  tableKey,
-} from '../../ports/store/tables.ts';
+import { EVENT_TABLES, TASK_TABLES } from '../../../protocols/tables/tables.ts';
+import { type BulkTables, newestFirst, type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { listIncidentKeys } from './alerts.ts';
 import { isEventClosed, isEventKnown, isWithoutRecords, loadActiveEventIds } from './closed.ts';
 import { macId } from './events.ts';

@@ -1,7 +1,8 @@
 import type { Position } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { DecodedRecord, MeshRecord, RecordType } from '../../../protocols/records/record.ts';
-import { sortable, type TableName, type TableOp, tableKey } from '../../ports/store/tables.ts';
+import type { TableName } from '../../../protocols/tables/tables.ts';
+import { sortable, type TableOp, tableKey } from '../../ports/store/tables.ts';
 import type { Row } from './rows.ts';
 
 /** One record to be projected into the tables, readable or not. */

@@ -1,11 +1,12 @@
 import type { EventId } from '../../../protocols/ids.ts';
 import type { UsageRecord } from '../../../protocols/records/agent-records.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
+import { SUMMARY_TABLES } from '../../../protocols/tables/tables.ts';
 import { toCost } from '../../../protocols/work/cost.ts';
 import { FINDING_REOPENED, FINDING_RESOLVED } from '../../../protocols/work/dismissal.ts';
 import { REMARK_PROVED } from '../../../protocols/work/proof.ts';
 import { REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
-import { newestFirst, SUMMARY_TABLES, type TableOp, tableKey } from '../../ports/store/tables.ts';
+import { newestFirst, type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { getRecordEventId } from './event-history.ts';
 import { type Projection, put, type RowChange, type RowReader, remove } from './projection.ts';
 import { parseLeadingRepository } from './repository-names.ts';
@@ -20,7 +21,7 @@ export const SUMMARIES: Projection = {
   name: 'summaries',
   // Also the version of what `summarizeEvent` returns.
   version: 4,
-  tables: Object.values(SUMMARY_TABLES),
+  tables: SUMMARY_TABLES,
   isRebuiltAfterDowngrade: true,
   project: ({ decoded }, rows) => {
     if (!decoded.ok) return [];

@@ -1,6 +1,6 @@
 import { buildEventId, type EventId, type LogId } from '../../../protocols/ids.ts';
+import { PROJECTION_TABLES, type TableName } from '../../../protocols/tables/tables.ts';
 import { findMissingEvents, isDue } from '../../../roles/aggregator/github/sweep.ts';
-import { PROJECTION_TABLES, type TableName } from '../../../roles/ports/store/tables.ts';
 import type { Replica } from '../../../roles/replica/replica.ts';
 import { isEnded } from '../../../roles/replica/tables/event-history.ts';
 import type { Observer } from './observer.ts';
@@ -36,7 +36,7 @@ export interface Violation {
 const OWN_TABLES: readonly TableName[] = ['inbox', 'ended'];
 /** A node that cannot read a record counts it differently in these tables. */
 const OF_VERSIONS: readonly TableName[] = ['counters', 'unreadable'];
-const SHARED_TABLES = Object.values(PROJECTION_TABLES).filter((table) => !OWN_TABLES.includes(table));
+const SHARED_TABLES = PROJECTION_TABLES.filter((table) => !OWN_TABLES.includes(table));
 
 /** Whether all nodes are ready and have the same logs, and nothing is open or in progress. */
 export function isConverged(schedule: Schedule, world: World, observer: Observer): boolean {

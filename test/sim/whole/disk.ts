@@ -1,14 +1,9 @@
 import { type EventId, type LogId, logKey } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import { decodeRecord } from '../../../protocols/records/record.ts';
+import type { TableName } from '../../../protocols/tables/tables.ts';
 import type { Batch, CommitGroup, Disk } from '../../../roles/ports/store/disk.ts';
-import {
-  KEY_SEPARATOR,
-  type KeyRange,
-  type TableName,
-  type Tables,
-  tableKey,
-} from '../../../roles/ports/store/tables.ts';
+import { KEY_SEPARATOR, type KeyRange, type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
 import type { Chance } from './chance.ts';
 import type { SimClock } from './clock.ts';
 import { SortedRows } from './sorted-rows.ts';

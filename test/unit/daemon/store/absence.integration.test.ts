@@ -6,7 +6,8 @@ import { test } from 'node:test';
 import { Level } from 'level';
 import { AbsenceFilters, BloomFilter } from '../../../../daemon/store/absence.ts';
 import { openSublevels, type Sublevels } from '../../../../daemon/store/tables.ts';
-import { type TableName, tableKey } from '../../../../roles/ports/store/tables.ts';
+import type { TableName } from '../../../../protocols/tables/tables.ts';
+import { tableKey } from '../../../../roles/ports/store/tables.ts';
 
 const COUNT = 300_000;
 const key = (i: number) => `github:72d3162e-cc78-11e3-81ab-${i.toString(16).padStart(12, '0')}`;

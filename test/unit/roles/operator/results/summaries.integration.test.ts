@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
+import { SUMMARY_TABLES } from '../../../../../protocols/tables/tables.ts';
 import { DAY_MS } from '../../../../../protocols/time.ts';
 import { REMARKS_JUDGED } from '../../../../../protocols/work/verdicts.ts';
 import { listEvents } from '../../../../../roles/operator/events/list.ts';
 import { searchEvents, searchSubjects } from '../../../../../roles/operator/results/search.ts';
 import { isCounted, omitTexts } from '../../../../../roles/operator/results/summary.ts';
 import { SummaryFiller } from '../../../../../roles/operator/results/summary-filler.ts';
-import { SUMMARY_TABLES } from '../../../../../roles/ports/store/tables.ts';
 import type { Replica } from '../../../../../roles/replica/replica.ts';
 import { Retention } from '../../../../../roles/replica/retention/retention.ts';
 import type { BufferedRows } from '../../../../../roles/replica/tables/buffered-rows.ts';
@@ -307,8 +307,7 @@ for (const isStored of [true, false]) {
     await runtime.advance(400 * DAY_MS);
     const parts = { replica, disk, tables: disk, runtime, meter, lowestOf: () => Number.POSITIVE_INFINITY };
     await new Retention({ keepMs: 7 * DAY_MS }, parts).sweep();
-    for (const table of ['events', ...Object.values(SUMMARY_TABLES)] as const)
-      assert.deepEqual(disk.rows(table), [], table);
+    for (const table of ['events', ...SUMMARY_TABLES] as const) assert.deepEqual(disk.rows(table), [], table);
   });
 }
 

@@ -4,19 +4,14 @@ import type { Epoch } from '../../../../../protocols/ids.ts';
 import { buildEventId, buildSlotId, logKey } from '../../../../../protocols/ids.ts';
 import { encodeRecord } from '../../../../../protocols/records/encode-record.ts';
 import { decodeRecord, isKeepable, type MeshRecord } from '../../../../../protocols/records/record.ts';
-import {
-  newestFirst,
-  PROJECTION_TABLES,
-  SUMMARY_TABLES,
-  type TableName,
-  tableKey,
-} from '../../../../../roles/ports/store/tables.ts';
+import { PROJECTION_TABLES, ROWS, SUMMARY_TABLES, type TableName } from '../../../../../protocols/tables/tables.ts';
+import { newestFirst, tableKey } from '../../../../../roles/ports/store/tables.ts';
 import { loadDecidedEvents } from '../../../../../roles/replica/queries/subject-events.ts';
 import { isPendingDeadLetter } from '../../../../../roles/replica/tables/ends.ts';
 import { COUNTERS, macId } from '../../../../../roles/replica/tables/events.ts';
 import { PROJECTIONS } from '../../../../../roles/replica/tables/projections.ts';
 import { listRecordPositions } from '../../../../../roles/replica/tables/record-positions.ts';
-import { getRow, ROWS, rangeRows } from '../../../../../roles/replica/tables/rows.ts';
+import { getRow, rangeRows } from '../../../../../roles/replica/tables/rows.ts';
 import {
   actionRecord,
   approvalAskedRecord,
@@ -69,7 +64,7 @@ const [A, B] = [peerNamed('a'), peerNamed('b')];
 describe('replica / projections', () => {
   test('every table of the port has one owner', () => {
     const owned = PROJECTIONS.flatMap(({ tables }) => tables);
-    assert.deepEqual([...owned].sort(), Object.values({ ...PROJECTION_TABLES, ...SUMMARY_TABLES }).sort());
+    assert.deepEqual([...owned].sort(), [...PROJECTION_TABLES, ...SUMMARY_TABLES].sort());
     assert.equal(new Set(PROJECTIONS.map(({ name }) => name)).size, PROJECTIONS.length);
   });
 
@@ -372,7 +367,7 @@ describe('replica / projections / order', () => {
       const random = seeded(seed);
       const logs = randomLogs(random);
       const expected = dump(await projected(logs.flat()));
-      assert.ok(Object.values(PROJECTION_TABLES).every((table) => table in expected));
+      assert.ok(PROJECTION_TABLES.every((table) => table in expected));
       for (let i = 0; i < 12; i++) {
         const disk = await projected(interleaved(logs, random), () => 1 + Math.floor(random() * 20));
         assert.deepEqual(dump(disk), expected, `interleaving ${i}`);
@@ -381,10 +376,10 @@ describe('replica / projections / order', () => {
   }
 
   test('the generated logs fill every table, and every row matches its schema', async () => {
-    const empty = new Set<TableName>(Object.values(PROJECTION_TABLES));
+    const empty = new Set<TableName>(PROJECTION_TABLES);
     for (let seed = 1; seed <= 20; seed++) {
       const disk = await projected(randomLogs(seeded(seed), 40).flat());
-      for (const table of Object.values(PROJECTION_TABLES)) {
+      for (const table of PROJECTION_TABLES) {
         for (const [key, value] of disk.rows(table)) {
           assert.ok(isRow(table, value), `${table} ${key} ${JSON.stringify(value)}`);
           empty.delete(table);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { PROJECTION_TABLES, TABLES } from '../../../../../roles/ports/store/tables.ts';
+import { PROJECTION_TABLES, TABLES } from '../../../../../protocols/tables/tables.ts';
 import { put } from '../../../../../roles/replica/tables/projection.ts';
 import type { MemoryDisk } from '../../../../fakes/memory-disk.ts';
 import { distributionRecord, eventId, eventRecord, settledRecord } from '../../../../fakes/records.ts';
@@ -18,7 +18,7 @@ async function nodeWith(waitingRows: number): Promise<ReplicaNode> {
 const idsOn = (disk: MemoryDisk) => disk.rows('ids').length;
 
 async function tablesOf({ replica }: ReplicaNode) {
-  return Promise.all(Object.values(PROJECTION_TABLES).map((table) => replica.tables.range(table)));
+  return Promise.all(PROJECTION_TABLES.map((table) => replica.tables.range(table)));
 }
 
 describe('replica / waiting rows', () => {
@@ -68,7 +68,7 @@ describe('replica / waiting rows', () => {
     for (let number = 1; number <= 30; number++) {
       await replica.append(eventRecord(number));
       let missing = 0;
-      for (const table of Object.values(TABLES)) {
+      for (const table of TABLES) {
         missing += (await replica.tables.range(table)).length - disk.rows(table).length;
       }
       assert.ok(missing <= 20, `${missing} rows wait`);
