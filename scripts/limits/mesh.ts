@@ -79,7 +79,7 @@ export const MESH_LIMITS: readonly LimitTopic[] = [
       [
         'Wait at a floor that is in doubt',
         duration(UNREACHABLE_TIMEOUT_MS),
-        'The node skips to the floor, unless the missing records are [too young](floor.md#below-a-floor).',
+        'The node skips to the floor, unless the missing records are [too young](replication.md#below-a-floor).',
       ],
     ],
   },

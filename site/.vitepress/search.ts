@@ -10,8 +10,7 @@ export const SEARCH_OPTIONS: SearchOptions = {
   processTerm: (term) => (/^(an?|and|do|how|i|in|is|my|of|the|to|what)$/i.test(term) ? null : term.toLowerCase()),
   // Guides come first: most readers search for a task.
   boostDocument: (id: string) => {
-    if (/\/(decisions\/|(architecture|floor|performance|replication|rules|scheduling|testing)\.html)/.test(id))
-      return 0.3;
+    if (/\/(decisions\/|(architecture|performance|replication|rules|scheduling|testing)\.html)/.test(id)) return 0.3;
     return /\/(reference\/|(commands|compatibility|configuration|errors|limits|metrics)\.html)/.test(id) ? 0.6 : 1;
   },
 };
