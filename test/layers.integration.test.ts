@@ -8,7 +8,7 @@ import { readSource, type SourceFile } from '../scripts/layers/read-source.ts';
 import { LAYER_RULES } from '../scripts/layers/rules.ts';
 
 const root = resolve(import.meta.dirname, '..');
-const SOURCE_FOLDERS = ['lib', 'protocols', 'roles', 'agents', 'daemon', 'bench', 'scripts'];
+const SOURCE_FOLDERS = ['lib', 'protocols', 'roles', 'agents', 'operator', 'daemon', 'bench', 'scripts'];
 const SOURCE = /\.(ts|mts|cts|tsx|js|mjs|cjs)$/;
 
 function listSources(): string[] {

@@ -1,10 +1,10 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { listAuditLines } from '../../operator/audit/audit.ts';
+import { listEvents } from '../../operator/events/list.ts';
+import { searchEvents } from '../../operator/results/search.ts';
 import type { Page } from '../../protocols/api/page.ts';
-import { listAuditLines } from '../../roles/operator/audit/audit.ts';
-import { listEvents } from '../../roles/operator/events/list.ts';
-import { searchEvents } from '../../roles/operator/results/search.ts';
 import { AT } from '../../test/fakes/records.ts';
 import { fillSummaries } from '../../test/support/summaries.ts';
 import { median } from '../median.ts';

@@ -1,9 +1,9 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { loadOverview } from '../../operator/results/overview.ts';
+import { searchEvents, searchSubjects } from '../../operator/results/search.ts';
 import { DAY_MS } from '../../protocols/time.ts';
-import { loadOverview } from '../../roles/operator/results/overview.ts';
-import { searchEvents, searchSubjects } from '../../roles/operator/results/search.ts';
 import { eachRow } from '../../roles/replica/tables/rows.ts';
 import { AT, eventRecord } from '../../test/fakes/records.ts';
 import { fillSummaries } from '../../test/support/summaries.ts';

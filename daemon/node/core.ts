@@ -1,6 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { omitUndefined } from '../../lib/omit-undefined.ts';
+import { FailingWork } from '../../operator/health/failing-work.ts';
+import { PressureWatch, shouldReleaseBallast } from '../../operator/pressure-watch.ts';
 import type { Concern } from '../../protocols/api/operator.ts';
 import { errorMessage } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
@@ -9,8 +11,6 @@ import { BodyReplicator } from '../../roles/aggregator/body-replicator.ts';
 import { withPolls } from '../../roles/aggregator/poll/polled-repositories.ts';
 import { Announcer } from '../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../roles/membership/roster.ts';
-import { FailingWork } from '../../roles/operator/health/failing-work.ts';
-import { PressureWatch, shouldReleaseBallast } from '../../roles/operator/pressure-watch.ts';
 import type { Platforms } from '../../roles/ports/forge/platform.ts';
 import type { DispatchHandler } from '../../roles/ports/mesh/dispatcher.ts';
 import type { Identity, Runtime } from '../../roles/ports/runtime.ts';

@@ -1,6 +1,6 @@
 import { channel } from 'node:diagnostics_channel';
+import { DAMAGE_FIX } from '../../operator/concerns/store.ts';
 import { errorMessage } from '../../protocols/errors.ts';
-import { DAMAGE_FIX } from '../../roles/operator/concerns/store.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import type { LoadedConfig } from '../config/load.ts';
 import { findUnclearValues } from '../config/unclear-values.ts';

@@ -1,10 +1,10 @@
+import { HealthChannel } from '../../operator/notices/health/health-channel.ts';
+import { watchHealth } from '../../operator/notices/health/health-notices.ts';
+import { compareImportance } from '../../operator/notices/health/posted-problems.ts';
+import { Notices } from '../../operator/notices/notices.ts';
 import type { PostedProblem } from '../../protocols/effects/posted-problem.ts';
 import { assembleEffects } from '../../roles/effects/assemble.ts';
 import { withMasking } from '../../roles/effects/masking-adapters.ts';
-import { HealthChannel } from '../../roles/notices/health/health-channel.ts';
-import { watchHealth } from '../../roles/notices/health/health-notices.ts';
-import { compareImportance } from '../../roles/notices/health/posted-problems.ts';
-import { Notices } from '../../roles/notices/notices.ts';
 import type { EffectAdapters } from '../../roles/ports/effects.ts';
 import type { NoticeProblem } from '../../roles/ports/notice-channel.ts';
 import type { Config } from '../config/config.ts';

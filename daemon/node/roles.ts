@@ -1,12 +1,12 @@
 import type { Reconciler } from '../../agents/review/reconcile/reconciler.ts';
 import type { TrialServer } from '../../agents/try/trial-server.ts';
+import type { DoctorCheck } from '../../operator/doctor.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { findNextTime } from '../../protocols/settings/cron.ts';
 import { Aggregator } from '../../roles/aggregator/aggregator.ts';
 import type { Sweeper } from '../../roles/aggregator/github/sweeper.ts';
 import type { Poller } from '../../roles/aggregator/poll/poller.ts';
 import type { General } from '../../roles/general/general.ts';
-import type { DoctorCheck } from '../../roles/operator/doctor.ts';
 import { relayCodeRequests } from '../../roles/orchestrator/code-relay.ts';
 import { Orchestrator } from '../../roles/orchestrator/orchestrator.ts';
 import type { PeopleOptions } from '../../roles/orchestrator/people.ts';

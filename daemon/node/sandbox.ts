@@ -1,5 +1,5 @@
+import type { MissingSandbox } from '../../operator/concerns/concern.ts';
 import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
-import type { MissingSandbox } from '../../roles/operator/concerns/concern.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import type { Config } from '../config/config.ts';
 import { isPod } from '../kube/is-pod.ts';

@@ -1,6 +1,6 @@
 import { plural } from '../../lib/plural.ts';
+import { Queries } from '../../operator/queries.ts';
 import type { RoleName } from '../../protocols/names.ts';
-import { Queries } from '../../roles/operator/queries.ts';
 import type { Config } from '../config/config.ts';
 import type { LoadedConfig } from '../config/load.ts';
 import type { Routes } from '../http/app.ts';

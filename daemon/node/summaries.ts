@@ -1,5 +1,5 @@
-import { Summaries } from '../../roles/operator/results/summaries.ts';
-import { SummaryFiller } from '../../roles/operator/results/summary-filler.ts';
+import { Summaries } from '../../operator/results/summaries.ts';
+import { SummaryFiller } from '../../operator/results/summary-filler.ts';
 import type { Core } from './core.ts';
 import type { LifecycleStep } from './lifecycle.ts';
 

@@ -1,9 +1,9 @@
 import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { verifyStored } from '../../operator/verify/verify.ts';
 import type { VerifyQuery, VerifyView } from '../../protocols/api/audit.ts';
 import { logKey, type PeerId } from '../../protocols/ids.ts';
-import { verifyStored } from '../../roles/operator/verify/verify.ts';
 import { tableKey } from '../../roles/ports/store/tables.ts';
 import { catchUpProjections } from '../../roles/replica/log/rebuild.ts';
 import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';

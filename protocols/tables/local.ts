@@ -19,7 +19,7 @@ export const SUMMARY_ROWS = {
   summarized: z.object({ at, kind: z.string(), subject: z.string(), repository: z.string(), hasRemarks: z.boolean() }),
   /**
    * (inverted time, event id) → what searches and figures need of the event's history.
-   * roles/operator/results/summary.ts has their type. The version of their projection guards it.
+   * operator/results/summary.ts has their type. The version of their projection guards it.
    */
   summaries: z.unknown(),
   /** The same without texts, for the events that count for a figure. */

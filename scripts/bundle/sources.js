@@ -8,6 +8,7 @@ export const SOURCES = [
   'daemon',
   'deploy',
   'lib',
+  'operator',
   'protocols',
   'roles',
   'scripts',

@@ -6,7 +6,7 @@ import { COPIED_PACKAGES, listFiles } from '../bundle/sources.js';
 /** @typedef {import('../install-state.js').Lockfile['packages']} Packages */
 
 /** The code that is bundled, and the code that bundles it. */
-const IMPORTERS = ['agents', 'daemon', 'lib', 'protocols', 'roles', 'scripts/bundle'];
+const IMPORTERS = ['agents', 'daemon', 'lib', 'operator', 'protocols', 'roles', 'scripts/bundle'];
 const TYPE_IMPORT = /^(?:import|export) type [^;]*;/gm;
 const IMPORTED_PACKAGE = /\b(?:from |import |import\()'((?:@[^/']+\/)?[^/']+)/g;
 

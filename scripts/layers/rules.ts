@@ -48,7 +48,7 @@ const RANK = 'roles/text/diff/rank.ts';
 /** Where Markdown may be truncated so that its code stays code. */
 const CUT = 'roles/text/markdown/clip-markdown.ts';
 const COMPOSITION = {
-  imports: ['protocols/', 'roles/', 'agents/', 'daemon/'],
+  imports: ['protocols/', 'roles/', 'agents/', 'operator/', 'daemon/'],
   except: ['daemon/cli/', 'daemon/dev/', 'daemon/main.ts'],
   pure: false,
 };
@@ -93,6 +93,7 @@ export const LAYER_RULES: LayerRules = {
       imports: [...MESH, 'agents/'],
       pure: true,
     })),
+    { path: 'operator/', imports: [OWN, ...RULES_AND_PORTS, 'roles/replica/', 'agents/'], pure: true },
     { path: 'daemon/config/', imports: [OWN, 'protocols/', 'package.json'], pure: false },
     { path: 'daemon/node/', ...COMPOSITION },
     { path: 'daemon/offline/', ...COMPOSITION, imports: [...COMPOSITION.imports, 'package.json'] },
@@ -208,8 +209,16 @@ export const LAYER_RULES: LayerRules = {
     { path: 'daemon/orgs/', imports: [...ADAPTER, 'roles/policy/orgs/', FILTER], pure: false },
     { path: 'daemon/*/', imports: ADAPTER, pure: false },
     { path: 'daemon/', imports: ADAPTER.filter((path) => path !== OWN), pure: false },
-    { path: 'bench/', imports: [OWN, 'protocols/', 'roles/', 'agents/', 'daemon/', 'scripts/', 'test/'], pure: false },
-    { path: 'scripts/', imports: [OWN, 'protocols/', 'roles/', 'agents/', 'daemon/', 'package.json'], pure: false },
+    {
+      path: 'bench/',
+      imports: [OWN, 'protocols/', 'roles/', 'agents/', 'operator/', 'daemon/', 'scripts/', 'test/'],
+      pure: false,
+    },
+    {
+      path: 'scripts/',
+      imports: [OWN, 'protocols/', 'roles/', 'agents/', 'operator/', 'daemon/', 'package.json'],
+      pure: false,
+    },
   ],
   common: ['lib/'],
   pureBuiltins: ['node:buffer', 'node:crypto'],
@@ -259,7 +268,7 @@ export const LAYER_RULES: LayerRules = {
     ws: ['daemon/http/', 'daemon/kube/exec.ts'],
     yaml: ['protocols/settings/', 'daemon/cli/', 'daemon/config/joined.ts', 'daemon/orgs/', 'daemon/workspace/'],
     yargs: ['daemon/cli/'],
-    zod: ['protocols/', 'roles/', 'agents/', 'daemon/'],
+    zod: ['protocols/', 'roles/', 'agents/', 'operator/', 'daemon/'],
   },
   // Custom modules of generals, and the bundle.
   computed: ['daemon/templates/custom-module.ts', 'scripts/mindmesh.ts', 'scripts/bundle/loader.ts'],
@@ -277,7 +286,7 @@ export const LAYER_RULES: LayerRules = {
   forgeWords: {
     // Event types, id prefixes, URLs and error codes. In a regular expression the dot is escaped.
     pattern: new RegExp([/\bcom\\*\.github|\bgithub(:|\\*\.com)/.source, ...GITHUB_CODES].join('|')),
-    under: ['roles/', 'agents/'],
+    under: ['roles/', 'agents/', 'operator/'],
     except: ['roles/aggregator/github/', 'roles/policy/forges/'],
   },
 };

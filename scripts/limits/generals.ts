@@ -16,6 +16,15 @@ import { DEFAULT_TIME_MS as GREP_TIME_MS, MAX_CHANGES } from '../../daemon/works
 import { MAX_OUTPUT_BYTES } from '../../daemon/workspace/reader/grep.ts';
 import { MAX_WAIT_MS as FETCH_WAIT_MS } from '../../daemon/workspace/reader/shared-fetch.ts';
 import { DEFAULT_WORKSPACE_BOUNDS as TREE } from '../../daemon/workspace/workspace-bounds.ts';
+import { MAX_FACTS } from '../../operator/events/api-event.ts';
+import { EDIT_INTERVAL_MS } from '../../operator/notices/channel-writer.ts';
+import { INCIDENT_WAIT_MS } from '../../operator/notices/due/incident-wait.ts';
+import { SCHEDULE_ANSWER_TIMEOUT_MS } from '../../operator/notices/due/unanswered.ts';
+import { MAX_NOTICE_AGE_MS } from '../../operator/notices/message.ts';
+import { GROUPS_PER_LIST, MAX_GROUP_CHARACTERS } from '../../operator/notices/messages/incident-notice.ts';
+import { MAX_TEXT_CHARACTERS } from '../../operator/notices/messages/result-notice.ts';
+import { MAX_EVENTS } from '../../operator/partners-view.ts';
+import { MAX_SEARCHED_EVENTS } from '../../operator/trial/trial-events.ts';
 import {
   MAX_DEFINED_BUDGET as BUDGET,
   DEFINITION_LIMITS,
@@ -30,15 +39,6 @@ import { CREDENTIAL_TIMES } from '../../protocols/orgs/credential.ts';
 import { SHARED_DIFF_LIMITS } from '../../protocols/orgs/shared-diff.ts';
 import { MAX_TRIAL_EVENTS } from '../../protocols/wire/trial-frames.ts';
 import { DEADLINE_MS as GITEA_DEADLINE_MS } from '../../roles/aggregator/gitea/completer.ts';
-import { EDIT_INTERVAL_MS } from '../../roles/notices/channel-writer.ts';
-import { INCIDENT_WAIT_MS } from '../../roles/notices/due/incident-wait.ts';
-import { SCHEDULE_ANSWER_TIMEOUT_MS } from '../../roles/notices/due/unanswered.ts';
-import { MAX_NOTICE_AGE_MS } from '../../roles/notices/message.ts';
-import { GROUPS_PER_LIST, MAX_GROUP_CHARACTERS } from '../../roles/notices/messages/incident-notice.ts';
-import { MAX_TEXT_CHARACTERS } from '../../roles/notices/messages/result-notice.ts';
-import { MAX_FACTS } from '../../roles/operator/events/api-event.ts';
-import { MAX_EVENTS } from '../../roles/operator/partners-view.ts';
-import { MAX_SEARCHED_EVENTS } from '../../roles/operator/trial/trial-events.ts';
 import { MAX_ALTERNATIVES } from '../../roles/text/patterns/search-glob.ts';
 import { count, duration, type LimitTopic, size } from './limit.ts';
 

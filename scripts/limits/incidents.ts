@@ -1,5 +1,5 @@
 import { MAX_INCIDENT_CHARS } from '../../agents/investigate/incident-summary.ts';
-import { MAX_CRITICAL_BROADCASTS } from '../../roles/notices/due/incident-turns.ts';
+import { MAX_CRITICAL_BROADCASTS } from '../../operator/notices/due/incident-turns.ts';
 import { ALERT_MEMORY_MS, MAX_REMEMBERED_ALERTS } from '../../roles/orchestrator/incidents.ts';
 import {
   CRITICAL_DELAY_MS,

@@ -7,10 +7,10 @@ import { MAX_ASK_SECONDS } from '../../daemon/mcp/tools.ts';
 import { FOREIGN_DIAL_BLOCK_MS } from '../../daemon/mesh/admission.ts';
 import { BAN_MS } from '../../daemon/mesh/gossip/repair.ts';
 import { CATCH_UP_TIMEOUT_MS } from '../../daemon/node/access.ts';
+import { MAX_QUOTED_FINDINGS } from '../../operator/results/code-quotes.ts';
+import { MAX_STEPS } from '../../operator/results/subject-view.ts';
+import { MATCH_PERIOD_MS, MAX_COUNTED_DISTRIBUTIONS } from '../../operator/routes/matches.ts';
 import { MAX_HOPS } from '../../protocols/effects/marker.ts';
-import { MAX_QUOTED_FINDINGS } from '../../roles/operator/results/code-quotes.ts';
-import { MAX_STEPS } from '../../roles/operator/results/subject-view.ts';
-import { MATCH_PERIOD_MS, MAX_COUNTED_DISTRIBUTIONS } from '../../roles/operator/routes/matches.ts';
 import { ANSWER_WAIT_MS } from '../../roles/orchestrator/awaited-trust.ts';
 import { count, duration, type LimitTopic, size } from './limit.ts';
 

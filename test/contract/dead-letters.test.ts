@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { computeCauseId } from '../../operator/work/dead-letters.ts';
 import type { DeadLetter } from '../../protocols/api/work.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { buildSlotId } from '../../protocols/ids.ts';
-import { computeCauseId } from '../../roles/operator/work/dead-letters.ts';
 import { deadRecord, distributionRecord, eventId, eventRecord } from '../fakes/records.ts';
 import { startedNode } from '../fakes/replica-node.ts';
 import { serveLists } from '../support/served-lists.ts';

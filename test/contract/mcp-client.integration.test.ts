@@ -6,7 +6,7 @@ import { NO_TOOLS } from '../../daemon/config/node-tools.ts';
 import { Secret } from '../../daemon/config/secret.ts';
 import { LazyMcpConnection, type McpServerOptions } from '../../daemon/mcp/client/connection.ts';
 import { composeNodeTools } from '../../daemon/node/node-tools.ts';
-import { runDoctorChecks } from '../../roles/operator/doctor.ts';
+import { runDoctorChecks } from '../../operator/doctor.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
 import { serveFlags } from '../support/node-tools/mcp-server.ts';

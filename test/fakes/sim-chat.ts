@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
+import { Notices } from '../../operator/notices/notices.ts';
 import { type Notice, NoticeSchema } from '../../protocols/effects/notice.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { MINUTE_MS } from '../../protocols/time.ts';
 import { assembleEffects } from '../../roles/effects/assemble.ts';
-import { Notices } from '../../roles/notices/notices.ts';
 import type { NoticeChannel } from '../../roles/ports/notice-channel.ts';
 import { type Door, OutsideWorld } from './effect-world.ts';
 import { countingMeter } from './manual-runtime.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { eventLineFromHistory } from '../../operator/events/line.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
-import { eventLineFromHistory } from '../../roles/operator/events/line.ts';
 import type { OrchestratorOptions } from '../../roles/orchestrator/orchestrator.ts';
 import { mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
 import { SimMesh } from '../fakes/sim-mesh.ts';

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatReply } from '../../agents/review/default-workflow/asking/answers.ts';
+import { ask } from '../../operator/asking/ask.ts';
+import { Queries } from '../../operator/queries.ts';
 import { buildAnswersView } from '../../protocols/api/answers.ts';
 import type { AskRequest } from '../../protocols/api/ask.ts';
 import { buildSlotId, type EventId } from '../../protocols/ids.ts';
 import type { Budget } from '../../protocols/manifest.ts';
 import { buildQuestionId } from '../../protocols/work/question.ts';
-import { ask } from '../../roles/operator/asking/ask.ts';
-import { Queries } from '../../roles/operator/queries.ts';
 import { mayUseNodeTools } from '../../roles/policy/allowed-tools.ts';
 import { buildOrderRecords } from '../../roles/policy/session-order.ts';
 import type { Model, TurnRequest } from '../../roles/ports/models/model.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { listSetActions } from '../../operator/definitions/audit.ts';
+import { checkDefinitions } from '../../operator/definitions/concerns.ts';
 import { shortenSetId } from '../../protocols/display/set-text.ts';
 import { buildEventId } from '../../protocols/ids.ts';
-import { listSetActions } from '../../roles/operator/definitions/audit.ts';
-import { checkDefinitions } from '../../roles/operator/definitions/concerns.ts';
 import { judgeSets } from './definitions/checks.ts';
 import { drawPlan, NODES, type Plan } from './definitions/plan.ts';
 import { runSets } from './definitions/run.ts';

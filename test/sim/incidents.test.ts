@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MAX_INCIDENT_CHARS, summarizeIncident } from '../../agents/investigate/incident-summary.ts';
+import { checkLimitedAlerts } from '../../operator/concerns/work.ts';
+import { eventLineFromHistory } from '../../operator/events/line.ts';
+import { createReplayEvent } from '../../operator/events/replay.ts';
 import { describeSkippedAlert, explainInvestigation, toEventDisplayState } from '../../protocols/display/alert-text.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { NODE_LEVEL } from '../../protocols/presence.ts';
-import { checkLimitedAlerts } from '../../roles/operator/concerns/work.ts';
-import { eventLineFromHistory } from '../../roles/operator/events/line.ts';
-import { createReplayEvent } from '../../roles/operator/events/replay.ts';
 import type { OrchestratorOptions } from '../../roles/orchestrator/orchestrator.ts';
 import { mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
 import { listLimitedAlerts } from '../../roles/replica/queries/incidents.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { countDeadLetters } from '../../operator/work/dead-letters.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { MAX_REVIEW_RETRIES } from '../../protocols/work/incomplete.ts';
-import { countDeadLetters } from '../../roles/operator/work/dead-letters.ts';
 import { tooSlowError } from '../../roles/policy/failure.ts';
 import type { Forge } from '../../roles/ports/forge/forge.ts';
 import type { Model, TurnRequest } from '../../roles/ports/models/model.ts';

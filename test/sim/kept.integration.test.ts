@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { loadOutcomesView } from '../../operator/outcomes-view.ts';
+import { loadUsageView } from '../../operator/usage-view.ts';
+import { DeadLetters } from '../../operator/work/dead-letters.ts';
 import { LIMITS } from '../../protocols/names.ts';
 import { encodeRecord } from '../../protocols/records/encode-record.ts';
 import { DAY_MS } from '../../protocols/time.ts';
-import { loadOutcomesView } from '../../roles/operator/outcomes-view.ts';
-import { loadUsageView } from '../../roles/operator/usage-view.ts';
-import { DeadLetters } from '../../roles/operator/work/dead-letters.ts';
 import { tableKey } from '../../roles/ports/store/tables.ts';
 import { rebuildProjections } from '../../roles/replica/log/rebuild.ts';
 import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { loadExperimentsView } from '../../operator/experiments/experiments-view.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import type { FileRule } from '../../protocols/work/route.ts';
-import { loadExperimentsView } from '../../roles/operator/experiments/experiments-view.ts';
 import { chooseVariant } from '../../roles/orchestrator/routing/learning/variants.ts';
 import { mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
 import { outcomesRecord } from '../fakes/agent-records.ts';

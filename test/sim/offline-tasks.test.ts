@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { tasksRendering } from '../../daemon/cli/commands/work/tasks-view.ts';
 import { PLAIN } from '../../daemon/cli/output/paint.ts';
 import { renderTask } from '../../daemon/cli/views/task.ts';
-import { Queries } from '../../roles/operator/queries.ts';
-import { buildTaskLines } from '../../roles/operator/work/task-lines.ts';
+import { Queries } from '../../operator/queries.ts';
+import { buildTaskLines } from '../../operator/work/task-lines.ts';
 import { pullRequestEvent } from '../fakes/events.ts';
 import { SimMesh } from '../fakes/sim-mesh.ts';
 

@@ -4,6 +4,8 @@ import { generalsRendering } from '../../daemon/cli/commands/generals/generals-v
 import { peersRendering } from '../../daemon/cli/commands/node/peers-view.ts';
 import { explainRendering } from '../../daemon/cli/commands/work/explain/event-view.ts';
 import { PLAIN } from '../../daemon/cli/output/paint.ts';
+import { forgetNode } from '../../operator/forget-node.ts';
+import { Queries } from '../../operator/queries.ts';
 import {
   describeExclusions,
   describeIdleReplicas,
@@ -11,8 +13,6 @@ import {
 } from '../../protocols/display/capability-text.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
-import { forgetNode } from '../../roles/operator/forget-node.ts';
-import { Queries } from '../../roles/operator/queries.ts';
 import { PlacementReport } from '../../roles/orchestrator/placement-report.ts';
 import { issueEvent, pullRequestEvent } from '../fakes/events.ts';
 import { eventId } from '../fakes/records.ts';

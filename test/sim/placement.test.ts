@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { forgetNode } from '../../operator/forget-node.ts';
+import { Queries } from '../../operator/queries.ts';
+import { buildTaskLines } from '../../operator/work/task-lines.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { buildSlotId, type EventId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import { type Strategy, StrategySchema } from '../../protocols/work/dispatch.ts';
-import { forgetNode } from '../../roles/operator/forget-node.ts';
-import { Queries } from '../../roles/operator/queries.ts';
-import { buildTaskLines } from '../../roles/operator/work/task-lines.ts';
 import { createRetryEvent } from '../../roles/policy/review-retry.ts';
 import { hasRecordedModel } from '../../roles/replica/queries/nodes/capable-nodes.ts';
 import { cardOf, peerNamed } from '../fakes/cards.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { createReplayEvent } from '../../operator/events/replay.ts';
+import { DeadLetters } from '../../operator/work/dead-letters.ts';
 import type { EventData, MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
-import { createReplayEvent } from '../../roles/operator/events/replay.ts';
-import { DeadLetters } from '../../roles/operator/work/dead-letters.ts';
 import { mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
 import { getHeadToReview } from '../../roles/policy/review.ts';
 import { pullRequestEvent } from '../fakes/events.ts';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { buildMessage } from '../../daemon/discord/message.ts';
+import { MAX_CRITICAL_BROADCASTS } from '../../operator/notices/due/incident-turns.ts';
+import { INCIDENT_WAIT_MS } from '../../operator/notices/due/incident-wait.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import { NODE_LEVEL } from '../../protocols/presence.ts';
 import { HOUR_MS, MINUTE_MS } from '../../protocols/time.ts';
-import { MAX_CRITICAL_BROADCASTS } from '../../roles/notices/due/incident-turns.ts';
-import { INCIDENT_WAIT_MS } from '../../roles/notices/due/incident-wait.ts';
 import type { OrchestratorOptions } from '../../roles/orchestrator/orchestrator.ts';
 import type { NoticeChannel } from '../../roles/ports/notice-channel.ts';
 import { getAlertDecision } from '../../roles/replica/queries/incidents.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { createReplayEvent } from '../../operator/events/replay.ts';
+import { DeadLetters } from '../../operator/work/dead-letters.ts';
+import { listTasks } from '../../operator/work/task-list.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { type EventId, EventIdSchema } from '../../protocols/ids.ts';
 import { LEASE_MS, MAX_ATTEMPTS } from '../../protocols/work/dispatch.ts';
-import { createReplayEvent } from '../../roles/operator/events/replay.ts';
-import { DeadLetters } from '../../roles/operator/work/dead-letters.ts';
-import { listTasks } from '../../roles/operator/work/task-list.ts';
 import { mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
 import { AGEING_MS } from '../../roles/policy/priority.ts';
 import { pullRequestEvent } from '../fakes/events.ts';

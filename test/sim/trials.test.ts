@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { loadExperimentsView } from '../../operator/experiments/experiments-view.ts';
 import { SlotIdSchema } from '../../protocols/ids.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
 import { DAY_MS } from '../../protocols/time.ts';
-import { loadExperimentsView } from '../../roles/operator/experiments/experiments-view.ts';
 import { retainTrials } from '../../roles/replica/retention/retain-trials.ts';
 import { usageRecord } from '../fakes/agent-records.ts';
 import { peerNamed } from '../fakes/cards.ts';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { buildExplainView } from '../../operator/events/explain-view.ts';
+import { createReplayEvent } from '../../operator/events/replay.ts';
 import { formatTrust } from '../../protocols/display/explain-text.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import type { Permission } from '../../protocols/repositories/permission.ts';
-import { buildExplainView } from '../../roles/operator/events/explain-view.ts';
-import { createReplayEvent } from '../../roles/operator/events/replay.ts';
 import { Permissions } from '../../roles/people/permissions.ts';
 import { mayVouch } from '../../roles/policy/record-rights.ts';
 import { pullRequestEvent } from '../fakes/events.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { loadRemarkStates } from '../../agents/review/outcomes/remark-states.ts';
+import { Summaries } from '../../operator/results/summaries.ts';
+import { type EventSummary, isCounted, omitTexts } from '../../operator/results/summary.ts';
+import { computeSummary } from '../../operator/results/summary-writer.ts';
 import type { TableName } from '../../protocols/tables/tables.ts';
-import { Summaries } from '../../roles/operator/results/summaries.ts';
-import { type EventSummary, isCounted, omitTexts } from '../../roles/operator/results/summary.ts';
-import { computeSummary } from '../../roles/operator/results/summary-writer.ts';
 import type { Replica } from '../../roles/replica/replica.ts';
 import { rangeRows } from '../../roles/replica/tables/rows.ts';
 import { maskSecrets, type Redact } from '../../roles/text/secrets/redact.ts';

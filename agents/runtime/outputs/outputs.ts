@@ -29,7 +29,7 @@ export const OUTPUT_BUILDERS: Readonly<Record<OutputKind, OutputBuilder>> = {
     ...buildLabelOutputs(analysis, step),
     ...(hasFindingAtLeast(analysis, 'high') ? buildCommentOutputs(analysis, step) : []),
   ],
-  // Aggregators post the result (`roles/notices`).
+  // Aggregators post the result (`operator/notices`).
   chat: async () => [],
 };
 

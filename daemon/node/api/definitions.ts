@@ -1,10 +1,10 @@
+import { checkDefinitions } from '../../../operator/definitions/concerns.ts';
+import { createDefinitionsApi } from '../../../operator/definitions/definitions.ts';
+import { selectUnmatched } from '../../../operator/definitions/repository-checks.ts';
+import type { NodeFacts } from '../../../operator/definitions/rollout.ts';
+import type { RoutesInForce } from '../../../operator/routes/routes-in-force.ts';
 import type { StatusView } from '../../../protocols/api/operator.ts';
 import type { SubjectView } from '../../../protocols/api/results.ts';
-import { checkDefinitions } from '../../../roles/operator/definitions/concerns.ts';
-import { createDefinitionsApi } from '../../../roles/operator/definitions/definitions.ts';
-import { selectUnmatched } from '../../../roles/operator/definitions/repository-checks.ts';
-import type { NodeFacts } from '../../../roles/operator/definitions/rollout.ts';
-import type { RoutesInForce } from '../../../roles/operator/routes/routes-in-force.ts';
 import {
   listNarrowedReviews,
   listReplacedRoutes,

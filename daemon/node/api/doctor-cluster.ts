@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
+import { CheckFailure, type DoctorCheck } from '../../../operator/doctor.ts';
 import type { RoleName } from '../../../protocols/names.ts';
-import { CheckFailure, type DoctorCheck } from '../../../roles/operator/doctor.ts';
 import type { Config } from '../../config/config.ts';
 import type { KubeClient } from '../../kube/client.ts';
 import { isPod, readPodNamespace } from '../../kube/is-pod.ts';

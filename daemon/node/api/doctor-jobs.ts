@@ -1,5 +1,5 @@
+import { CheckFailure } from '../../../operator/doctor.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
-import { CheckFailure } from '../../../roles/operator/doctor.ts';
 import type { Config } from '../../config/config.ts';
 import { findRemedy } from '../../kube/cluster-errors.ts';
 import type { JobProblemDetail } from '../../kube/job-state.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import { CheckFailure } from '../../../operator/doctor.ts';
 import { hasCode } from '../../../protocols/errors.ts';
-import { CheckFailure } from '../../../roles/operator/doctor.ts';
 import type { KubeClient } from '../../kube/client.ts';
 import { hasKubeStatus } from '../../kube/cluster-errors.ts';
 

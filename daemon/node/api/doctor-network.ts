@@ -1,6 +1,6 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { CheckFailure } from '../../../roles/operator/doctor.ts';
+import { CheckFailure } from '../../../operator/doctor.ts';
 import type { Platform } from '../../../roles/ports/forge/platform.ts';
 import type { Config } from '../../config/config.ts';
 import { buildProviderUrl } from '../../model/addresses.ts';

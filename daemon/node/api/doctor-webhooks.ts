@@ -1,5 +1,5 @@
+import { CheckFailure } from '../../../operator/doctor.ts';
 import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
-import { CheckFailure } from '../../../roles/operator/doctor.ts';
 import { digestRepositoryName } from '../../../roles/policy/repository-digest.ts';
 import type { Subscriptions } from '../../../roles/ports/forge/platform.ts';
 import type { Tables } from '../../../roles/ports/store/tables.ts';

@@ -1,14 +1,14 @@
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { plural } from '../../../lib/plural.ts';
+import { checkOverdueRenewal } from '../../../operator/concerns/credential.ts';
+import { checkRejections } from '../../../operator/concerns/mesh.ts';
+import { DAMAGE_FIX } from '../../../operator/concerns/store.ts';
+import { CheckFailure, type DoctorCheck, runDoctorChecks } from '../../../operator/doctor.ts';
 import type { DOCTOR_ENDPOINTS } from '../../../protocols/api/doctor.ts';
 import type { Handlers } from '../../../protocols/api/endpoint.ts';
 import { describeAssumedContext } from '../../../protocols/display/context-text.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
-import { checkOverdueRenewal } from '../../../roles/operator/concerns/credential.ts';
-import { checkRejections } from '../../../roles/operator/concerns/mesh.ts';
-import { DAMAGE_FIX } from '../../../roles/operator/concerns/store.ts';
-import { CheckFailure, type DoctorCheck, runDoctorChecks } from '../../../roles/operator/doctor.ts';
 import type { Platform } from '../../../roles/ports/forge/platform.ts';
 import type { Config } from '../../config/config.ts';
 import type { LoadedSettings } from '../../config/load.ts';

@@ -1,4 +1,4 @@
-import { attachSets } from '../../../roles/operator/general-views.ts';
+import { attachSets } from '../../../operator/general-views.ts';
 import { PlacementReport } from '../../../roles/orchestrator/placement-report.ts';
 import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
 import type { OperatorApi } from '../../http/routes/operator.ts';

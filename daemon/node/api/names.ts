@@ -1,6 +1,6 @@
+import { NameResolver } from '../../../operator/names/name-resolver.ts';
 import type { NamingFields } from '../../../protocols/api/naming-fields.ts';
 import { hasCode, MeshError } from '../../../protocols/errors.ts';
-import { NameResolver } from '../../../roles/operator/names/name-resolver.ts';
 import type { Tables } from '../../../roles/ports/store/tables.ts';
 import type { OperatorApi } from '../../http/routes/operator.ts';
 

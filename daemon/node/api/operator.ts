@@ -1,29 +1,25 @@
+import { ask } from '../../../operator/asking/ask.ts';
+import { createAuditApi } from '../../../operator/audit/audit.ts';
+import { loadEventBody } from '../../../operator/events/body.ts';
+import { LiveFeed } from '../../../operator/events/live-feed.ts';
+import { loadExperimentsView } from '../../../operator/experiments/experiments-view.ts';
+import { createPartnerTextApi } from '../../../operator/lent-text.ts';
+import { loadOutcomesView } from '../../../operator/outcomes-view.ts';
+import { loadPartnersView } from '../../../operator/partners-view.ts';
+import { recordOperatorAction } from '../../../operator/people/operator-actions.ts';
+import { createPeopleApi } from '../../../operator/people/people.ts';
+import { loadRepositoriesView, searchDismissedPulls, searchUnfixedPulls } from '../../../operator/repositories-view.ts';
+import { createResultsApi } from '../../../operator/results/results.ts';
+import type { Summaries } from '../../../operator/results/summaries.ts';
+import { loadUsageView } from '../../../operator/usage-view.ts';
+import { buildStatusView, type SelfFacts } from '../../../operator/views.ts';
+import { RoutingService } from '../../../operator/work/routing.ts';
+import { schedule } from '../../../operator/work/schedule.ts';
+import { createWorkApi } from '../../../operator/work/work.ts';
 import type { EventLine, StatusView } from '../../../protocols/api/operator.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { RoleName } from '../../../protocols/names.ts';
 import { NORMALIZERS } from '../../../roles/aggregator/normalize.ts';
-import { ask } from '../../../roles/operator/asking/ask.ts';
-import { createAuditApi } from '../../../roles/operator/audit/audit.ts';
-import { loadEventBody } from '../../../roles/operator/events/body.ts';
-import { LiveFeed } from '../../../roles/operator/events/live-feed.ts';
-import { loadExperimentsView } from '../../../roles/operator/experiments/experiments-view.ts';
-import { createPartnerTextApi } from '../../../roles/operator/lent-text.ts';
-import { loadOutcomesView } from '../../../roles/operator/outcomes-view.ts';
-import { loadPartnersView } from '../../../roles/operator/partners-view.ts';
-import { recordOperatorAction } from '../../../roles/operator/people/operator-actions.ts';
-import { createPeopleApi } from '../../../roles/operator/people/people.ts';
-import {
-  loadRepositoriesView,
-  searchDismissedPulls,
-  searchUnfixedPulls,
-} from '../../../roles/operator/repositories-view.ts';
-import { createResultsApi } from '../../../roles/operator/results/results.ts';
-import type { Summaries } from '../../../roles/operator/results/summaries.ts';
-import { loadUsageView } from '../../../roles/operator/usage-view.ts';
-import { buildStatusView, type SelfFacts } from '../../../roles/operator/views.ts';
-import { RoutingService } from '../../../roles/operator/work/routing.ts';
-import { schedule } from '../../../roles/operator/work/schedule.ts';
-import { createWorkApi } from '../../../roles/operator/work/work.ts';
 import { LentTexts } from '../../../roles/replica/queries/lent-texts.ts';
 import { withOfflineNodes } from '../../../roles/replica/queries/nodes/offline-nodes.ts';
 import { buildConfigRows } from '../../config/view.ts';

@@ -1,8 +1,8 @@
+import { isMissingRevocations } from '../../../operator/concerns/revocations.ts';
+import { forgetNode } from '../../../operator/forget-node.ts';
+import { attachLinks, buildForeignViews, type LinkFacts, toAbsentView } from '../../../operator/peer-views.ts';
+import { pingPeer } from '../../../operator/ping.ts';
 import type { PeerView } from '../../../protocols/api/operator.ts';
-import { isMissingRevocations } from '../../../roles/operator/concerns/revocations.ts';
-import { forgetNode } from '../../../roles/operator/forget-node.ts';
-import { attachLinks, buildForeignViews, type LinkFacts, toAbsentView } from '../../../roles/operator/peer-views.ts';
-import { pingPeer } from '../../../roles/operator/ping.ts';
 import type { OperatorApi } from '../../http/routes/operator.ts';
 import { parseHostPort, withoutPeer } from '../../mesh/addresses.ts';
 import type { Core } from '../core.ts';

@@ -1,19 +1,19 @@
 import { randomUUID } from 'node:crypto';
-import { MeshError, restoreError } from '../../../protocols/errors.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import type { Aggregator } from '../../../roles/aggregator/aggregator.ts';
-import { NORMALIZERS } from '../../../roles/aggregator/normalize.ts';
-import type { General } from '../../../roles/general/general.ts';
-import { buildAgentCard } from '../../../roles/operator/agent-card.ts';
+import { buildAgentCard } from '../../../operator/agent-card.ts';
 import {
   type ApiEventContext,
   eventFromDistributeRequest,
   eventFromPayload,
   eventFromSource,
-} from '../../../roles/operator/events/api-event.ts';
-import { buildProcessReply, chooseGeneral, eventFromProcessRequest } from '../../../roles/operator/events/process.ts';
-import { toDistributeResult } from '../../../roles/operator/mindos-view.ts';
-import type { Queries } from '../../../roles/operator/queries.ts';
+} from '../../../operator/events/api-event.ts';
+import { buildProcessReply, chooseGeneral, eventFromProcessRequest } from '../../../operator/events/process.ts';
+import { toDistributeResult } from '../../../operator/mindos-view.ts';
+import type { Queries } from '../../../operator/queries.ts';
+import { MeshError, restoreError } from '../../../protocols/errors.ts';
+import { computeDigest } from '../../../protocols/ids.ts';
+import type { Aggregator } from '../../../roles/aggregator/aggregator.ts';
+import { NORMALIZERS } from '../../../roles/aggregator/normalize.ts';
+import type { General } from '../../../roles/general/general.ts';
 import type { Orchestrator } from '../../../roles/orchestrator/orchestrator.ts';
 import { withKnownName } from '../../../roles/replica/tables/repository-names.ts';
 import type { Config } from '../../config/config.ts';

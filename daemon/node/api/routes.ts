@@ -1,10 +1,10 @@
+import { countMatches } from '../../../operator/routes/matches.ts';
+import { type OwnRoutes, RoutesInForce } from '../../../operator/routes/routes-in-force.ts';
+import { buildRouteViews, type RouteFacts } from '../../../operator/views.ts';
 import { asMeshError } from '../../../protocols/errors.ts';
 import { UNROUTED_GENERAL } from '../../../protocols/generals.ts';
 import type { Variant } from '../../../protocols/records/trial-records.ts';
 import { findNextTime } from '../../../protocols/settings/cron.ts';
-import { countMatches } from '../../../roles/operator/routes/matches.ts';
-import { type OwnRoutes, RoutesInForce } from '../../../roles/operator/routes/routes-in-force.ts';
-import { buildRouteViews, type RouteFacts } from '../../../roles/operator/views.ts';
 import { listVariants } from '../../../roles/orchestrator/routing/learning/variants.ts';
 import type { Route } from '../../../roles/orchestrator/routing/routes.ts';
 import type { Config } from '../../config/config.ts';

@@ -1,4 +1,4 @@
-import { type TryParts, tryGeneral } from '../../../roles/operator/trial/try-general.ts';
+import { type TryParts, tryGeneral } from '../../../operator/trial/try-general.ts';
 import { listFailedConditions, matchesWhen } from '../../../roles/orchestrator/routing/definitions/when.ts';
 import { resolveTrust } from '../../../roles/replica/tables/developed-pulls.ts';
 import type { TrialApi } from '../../http/routes/trial.ts';

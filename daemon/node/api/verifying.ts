@@ -1,5 +1,5 @@
+import type { VerifyParts } from '../../../operator/verify/verify.ts';
 import { headBytes } from '../../../protocols/records/log-chain.ts';
-import type { VerifyParts } from '../../../roles/operator/verify/verify.ts';
 import type { KnownOrg } from '../../../roles/ports/orgs/org-policy.ts';
 import type { Identity } from '../../../roles/ports/runtime.ts';
 import { verifyStoredProof } from '../../credentials/stored-proof.ts';

@@ -1,12 +1,12 @@
+import type { ConcernFacts } from '../../../operator/concerns/concern.ts';
+import { listLocallyRouted, STRANDED_RUN_MS } from '../../../operator/concerns/work.ts';
+import { listStalledReviews } from '../../../operator/reviews/review-view.ts';
+import { countDeadLetters } from '../../../operator/work/dead-letters.ts';
+import { buildLockLines, findContestedBranches } from '../../../operator/work/lock-lines.ts';
+import { countWaitingTasks } from '../../../operator/work/waiting-work.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
 import { SOURCES } from '../../../protocols/names.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
-import type { ConcernFacts } from '../../../roles/operator/concerns/concern.ts';
-import { listLocallyRouted, STRANDED_RUN_MS } from '../../../roles/operator/concerns/work.ts';
-import { listStalledReviews } from '../../../roles/operator/reviews/review-view.ts';
-import { countDeadLetters } from '../../../roles/operator/work/dead-letters.ts';
-import { buildLockLines, findContestedBranches } from '../../../roles/operator/work/lock-lines.ts';
-import { countWaitingTasks } from '../../../roles/operator/work/waiting-work.ts';
 import { getAlertDecision, listLimitedAlerts } from '../../../roles/replica/queries/incidents.ts';
 import { listStrandedRuns, loadOpenRuns } from '../../../roles/replica/queries/open-runs.ts';
 import { findSettingsConcerns } from '../../config/concerns.ts';

@@ -1,8 +1,8 @@
-import { checkAbsentNodes, listAbsentNodes } from '../../../roles/operator/concerns/absent-nodes.ts';
-import type { ConcernFacts } from '../../../roles/operator/concerns/concern.ts';
-import { findConcerns, findNodeConcerns } from '../../../roles/operator/concerns/concerns.ts';
-import { mergeOrgHealth, type OrgHealth, readConcerns } from '../../../roles/operator/health/org-health.ts';
-import { HealthReport } from '../../../roles/operator/health/report.ts';
+import { checkAbsentNodes, listAbsentNodes } from '../../../operator/concerns/absent-nodes.ts';
+import type { ConcernFacts } from '../../../operator/concerns/concern.ts';
+import { findConcerns, findNodeConcerns } from '../../../operator/concerns/concerns.ts';
+import { mergeOrgHealth, type OrgHealth, readConcerns } from '../../../operator/health/org-health.ts';
+import { HealthReport } from '../../../operator/health/report.ts';
 import { type KnownNode, loadKnownNodes } from '../../../roles/replica/queries/nodes/known-nodes.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
 import { readExpiryGauge } from './expiries.ts';

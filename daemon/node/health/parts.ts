@@ -1,5 +1,5 @@
+import type { Queries } from '../../../operator/queries.ts';
 import type { Concern } from '../../../protocols/api/operator.ts';
-import type { Queries } from '../../../roles/operator/queries.ts';
 import type { LoadedConfig } from '../../config/load.ts';
 import type { RefusedJoins } from '../../credentials/refused-joins.ts';
 import type { AcceptedTokens } from '../../http/auth/accepted-tokens.ts';

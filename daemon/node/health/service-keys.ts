@@ -1,5 +1,5 @@
+import type { RefusedKey } from '../../../operator/concerns/concern.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
-import type { RefusedKey } from '../../../roles/operator/concerns/concern.ts';
 import type { Platform } from '../../../roles/ports/forge/platform.ts';
 import type { Config } from '../../config/config.ts';
 import type { KeyState, Secret } from '../../config/secret.ts';

@@ -1,10 +1,10 @@
 import { BoundedMap } from '../../../lib/bounded-map.ts';
+import { STARTUP_GRACE_MS } from '../../../operator/concerns/concern.ts';
 import { type AskRequest, type AskResult, DEFAULT_ASKED_GENERAL } from '../../../protocols/api/ask.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import { toEnrolmentPort, type Welcome } from '../../../protocols/orgs/enrolment.ts';
 import { hasFeature } from '../../../protocols/presence.ts';
-import { STARTUP_GRACE_MS } from '../../../roles/operator/concerns/concern.ts';
 import type { CredentialHolder } from '../../../roles/ports/orgs/credentials.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import type { Config } from '../../config/config.ts';

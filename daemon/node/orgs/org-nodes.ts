@@ -1,3 +1,4 @@
+import type { RevocationFacts } from '../../../operator/concerns/concern.ts';
 import { NODE_REVOKED, type PeerView } from '../../../protocols/api/operator.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import { compareText, type LogId, type PeerId } from '../../../protocols/ids.ts';
@@ -5,7 +6,6 @@ import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import type { LogLengths } from '../../../protocols/records/record.ts';
 import { timestamp } from '../../../protocols/time.ts';
-import type { RevocationFacts } from '../../../roles/operator/concerns/concern.ts';
 import { coversGeneral, findCredentialGap } from '../../../roles/policy/record-rights.ts';
 import { getRow, type Row, rangeRows } from '../../../roles/replica/tables/rows.ts';
 import type { CredentialRequirement } from '../../../roles/replica/tables/writers.ts';

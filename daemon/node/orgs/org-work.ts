@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { loadLentRunEnd } from '../../../agents/runs/queries/lent-run-end.ts';
+import type { PartnerQuotas } from '../../../operator/concerns/concern.ts';
 import { hasCode } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { OfferedGeneral } from '../../../protocols/presence.ts';
@@ -20,7 +21,6 @@ import { type BorrowedGenerals, General } from '../../../roles/general/general.t
 import { replaceOffers } from '../../../roles/general/offers/card-offers.ts';
 import { requireApproval } from '../../../roles/general/workflow/ask-approval.ts';
 import { type AgentHandler, toAgentHandler } from '../../../roles/general/workflow/runner.ts';
-import type { PartnerQuotas } from '../../../roles/operator/concerns/concern.ts';
 import type { Orchestrator } from '../../../roles/orchestrator/orchestrator.ts';
 import { canAccept } from '../../../roles/policy/pressure.ts';
 import type { ChangeLoader } from '../../../roles/ports/forge/shareable-change.ts';

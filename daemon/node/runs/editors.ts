@@ -1,9 +1,9 @@
 import { findEditorHosts } from '../../../agents/runs/controller/editor-hosts.ts';
+import { toRunLine } from '../../../operator/runs/run-lines.ts';
+import { RunService } from '../../../operator/runs/runs.ts';
 import { asMeshError, hasCode, MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { RunId } from '../../../protocols/work/run.ts';
-import { toRunLine } from '../../../roles/operator/runs/run-lines.ts';
-import { RunService } from '../../../roles/operator/runs/runs.ts';
 import type { JobName } from '../../../roles/ports/runs/jobs.ts';
 import type { EditorApi } from '../../http/routes/editor.ts';
 import { type EditorConnection, openEditor, serveEditors } from '../../mesh/editors.ts';

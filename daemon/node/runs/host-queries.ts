@@ -1,9 +1,9 @@
 import { RunLogs } from '../../../agents/runs/controller/run-logs.ts';
 import { deriveLiveStatus, loadRunsSnapshot } from '../../../agents/runs/controller/runs-snapshot.ts';
+import type { RunInspector } from '../../../operator/runs/run-lines.ts';
 import type { RunPreview } from '../../../protocols/api/run.ts';
 import { buildEventId, buildSlotId } from '../../../protocols/ids.ts';
 import { deriveRunId, type RunTask } from '../../../protocols/work/run.ts';
-import type { RunInspector } from '../../../roles/operator/runs/run-lines.ts';
 import { deriveRunBranch } from '../../../roles/policy/run-branch.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import type { Core } from '../core.ts';

@@ -1,10 +1,10 @@
 import { RunResourceSync } from '../../../agents/runs/controller/resource-sync.ts';
 import type { RunLeadership } from '../../../agents/runs/controller/run-leadership.ts';
+import { SessionService } from '../../../operator/people/sessions.ts';
+import { createRunEvent } from '../../../operator/runs/run-event.ts';
 import { EventIdSchema } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { timestamp } from '../../../protocols/time.ts';
-import { SessionService } from '../../../roles/operator/people/sessions.ts';
-import { createRunEvent } from '../../../roles/operator/runs/run-event.ts';
 import type { JobSpec, Jobs } from '../../../roles/ports/runs/jobs.ts';
 import type { Leadership } from '../../../roles/ports/runs/leadership.ts';
 import type { RunResources } from '../../../roles/ports/runs/run-resources.ts';

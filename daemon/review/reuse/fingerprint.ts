@@ -36,7 +36,7 @@ export type ReuseParts = HandlerParts & { readonly forge: Forge };
 const ROOT = join(import.meta.dirname, '../../..');
 /** Contains a digest of the bundle's code. */
 const LAUNCHER_FILE = 'mindmesh.js';
-const SOURCE_FILES = ['{agents,daemon,lib,protocols,roles}/**/*.ts', 'package-lock.json'];
+const SOURCE_FILES = ['{agents,daemon,lib,operator,protocols,roles}/**/*.ts', 'package-lock.json'];
 
 /**
  * Returns a digest of the change and of everything that decides how it is reviewed. Commits, their messages and line

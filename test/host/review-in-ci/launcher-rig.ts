@@ -113,7 +113,7 @@ export async function startLauncherRig(t: TestContext) {
     'daemon/main.ts': "import type { A } from 'types';\nimport { b } from 'used/b';\n",
     'scripts/build.ts': BUILD,
     ...Object.fromEntries(
-      ['agents', 'deploy', 'lib', 'protocols', 'roles', 'templates'].map((name) => [`${name}/file`, '']),
+      ['agents', 'deploy', 'lib', 'operator', 'protocols', 'roles', 'templates'].map((name) => [`${name}/file`, '']),
     ),
   });
   for (const path of LAUNCHER)

@@ -1,10 +1,10 @@
+import { listEvents } from '../../../operator/events/list.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { toDisplayState } from '../../../protocols/work/incomplete.ts';
 import type { Result } from '../../../protocols/work/result.ts';
 import { REVIEW_CHECK } from '../../../protocols/work/review-state.ts';
 import { REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
-import { listEvents } from '../../../roles/operator/events/list.ts';
 import type { TeamGitHub } from '../month/github.ts';
 import type { OfficeMesh } from '../month/office.ts';
 import { BOT } from '../month/payloads.ts';

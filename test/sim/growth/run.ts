@@ -1,8 +1,8 @@
+import { ask } from '../../../operator/asking/ask.ts';
 import { hasCode } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildEventId } from '../../../protocols/ids.ts';
 import { MINUTE_MS } from '../../../protocols/time.ts';
-import { ask } from '../../../roles/operator/asking/ask.ts';
 import { flaw } from '../../fakes/flaw-finder.ts';
 import { ulidOf } from '../../fakes/manual-runtime.ts';
 import { alertEvent } from '../../support/alerting/alert-event.ts';

@@ -1,8 +1,8 @@
 import { readUnverifiedClaims } from '../../../daemon/credentials/signatures.ts';
+import { Approvals } from '../../../operator/people/approvals.ts';
 import { asMeshError, hasCode, MeshError } from '../../../protocols/errors.ts';
 import type { BorderReply, BorderRequest } from '../../../protocols/orgs/border.ts';
 import type { Credential } from '../../../protocols/orgs/credential.ts';
-import { Approvals } from '../../../roles/operator/people/approvals.ts';
 import type { Identity, Runtime } from '../../../roles/ports/runtime.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import { toUtcDay } from '../../../roles/replica/tables/usage.ts';

@@ -1,6 +1,6 @@
+import { buildRouteViews } from '../../../operator/views.ts';
 import { UNROUTED_GENERAL } from '../../../protocols/generals.ts';
 import { GITHUB_EVENTS, type KindRule } from '../../../roles/aggregator/github/events.ts';
-import { buildRouteViews } from '../../../roles/operator/views.ts';
 import type { Area } from '../area.ts';
 
 /** How events of GitHub are named here, and which generals get them by default: people's rules rely on both. */

@@ -73,7 +73,7 @@ test('metrics / table / each name ends in its unit and has a help text and few l
 
 test('metrics / table / every metric is used by the product', () => {
   const root = join(import.meta.dirname, '../../..');
-  const files = globSync(['roles/**/*.ts', 'agents/**/*.ts', 'daemon/**/*.ts'], { cwd: root }).filter(
+  const files = globSync('{roles,agents,operator,daemon}/**/*.ts', { cwd: root }).filter(
     (file) => !file.endsWith('ports/metrics.ts'),
   );
   const source = files.map((file) => readFileSync(join(root, file), 'utf8')).join('\n');

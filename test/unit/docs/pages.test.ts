@@ -7,7 +7,7 @@ import { blocksOf } from '../../journeys/manual.ts';
 import { PAGES, ROOT, read } from './pages.ts';
 
 /** Paths of this repository that a page names: between backticks, below one of its folders. */
-const PATH = /`((?:protocols|roles|agents|daemon|templates|scripts|test|bench|docs|deploy)\/[\w./-]*)`/g;
+const PATH = /`((?:protocols|roles|agents|operator|daemon|templates|scripts|test|bench|docs|deploy)\/[\w./-]*)`/g;
 
 /** Rows below a blank line without a header of their own: GitHub shows them as text. */
 const CUT_ROWS = /^(?:(?!\|).*)?\n(\|.*\|)\n(?!\| ?-)/gm;

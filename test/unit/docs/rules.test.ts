@@ -19,7 +19,7 @@ test('docs / rules / citations are found in every form, and only in comments', (
 
 test('docs / rules / every rule that a comment cites exists', () => {
   const rules = new Set(read('docs/rules.md').match(/(?<=\*\*)[A-Z]\d+(?=\*\*)/g));
-  const cited = globSync('{protocols,roles,agents,daemon}/**/*.{ts,tsx}', { cwd: ROOT }).flatMap((file) =>
+  const cited = globSync('{protocols,roles,agents,operator,daemon}/**/*.{ts,tsx}', { cwd: ROOT }).flatMap((file) =>
     findCitedRules(read(file)).map((id) => ({ file, id })),
   );
   assert.ok(cited.length > 100);

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadGenerals } from '../../../../daemon/templates/generals.ts';
+import { createReplayEvent } from '../../../../operator/events/replay.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { buildEventId } from '../../../../protocols/ids.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../../protocols/time.ts';
-import { createReplayEvent } from '../../../../roles/operator/events/replay.ts';
 import type { NodeTools, PrometheusReader } from '../../../../roles/ports/node-tools.ts';
 import { cardOf } from '../../../fakes/cards.ts';
 import { meshEvent, pullRequestEvent } from '../../../fakes/events.ts';

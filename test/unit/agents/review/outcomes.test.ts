@@ -5,10 +5,10 @@ import { loadRemarkStates } from '../../../../agents/review/outcomes/remark-stat
 import { recordProof } from '../../../../agents/review/proofs.ts';
 import { listRemarkIds } from '../../../../agents/review/remarks.ts';
 import { recordJudgement, withdrawRemark } from '../../../../agents/review/verdicts.ts';
+import { loadOutcomesView } from '../../../../operator/outcomes-view.ts';
 import type { OutcomeGroup } from '../../../../protocols/api/outcomes.ts';
 import { describeProof } from '../../../../protocols/display/results-text.ts';
 import { buildSlotId } from '../../../../protocols/ids.ts';
-import { loadOutcomesView } from '../../../../roles/operator/outcomes-view.ts';
 import type { ReviewThread } from '../../../../roles/ports/forge/review-threads.ts';
 import { COUNTERS } from '../../../../roles/replica/tables/events.ts';
 import { maskSecrets } from '../../../../roles/text/secrets/redact.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FailingWork } from '../../../../roles/operator/health/failing-work.ts';
+import { FailingWork } from '../../../../operator/health/failing-work.ts';
 import { Follower, RETRY_MS } from '../../../../roles/orchestrator/follower.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
 

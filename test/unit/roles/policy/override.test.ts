@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { createReplayEvent } from '../../../../operator/events/replay.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { buildEventId } from '../../../../protocols/ids.ts';
 import { OVERRIDE_LIMITS, type OverrideTarget } from '../../../../protocols/records/override-record.ts';
 import type { OverrideRefusal } from '../../../../protocols/work/override.ts';
-import { createReplayEvent } from '../../../../roles/operator/events/replay.ts';
 import { decideOverride, listOverrideCommands, type OverrideContext } from '../../../../roles/policy/override.ts';
 import { replyEvent } from '../../../fakes/replies.ts';
 

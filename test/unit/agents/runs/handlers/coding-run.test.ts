@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
+import { createRunEvent } from '../../../../../operator/runs/run-event.ts';
 import { PullRequestBodySchema } from '../../../../../protocols/effects/effect-bodies.ts';
 import { effectKey } from '../../../../../protocols/effects/effects.ts';
 import { withMarker } from '../../../../../protocols/effects/marker.ts';
@@ -9,7 +10,6 @@ import { ManifestSchema } from '../../../../../protocols/manifest.ts';
 import type { RunEndedRecord } from '../../../../../protocols/records/run-records.ts';
 import { type LastPr, RunTaskSchema } from '../../../../../protocols/work/run.ts';
 import { MAX_RESUMES } from '../../../../../roles/general/workflow/session.ts';
-import { createRunEvent } from '../../../../../roles/operator/runs/run-event.ts';
 import type { ForgePullRequest } from '../../../../../roles/ports/forge/forge.ts';
 import { approvalRecord, sessionOrderRecord } from '../../../../fakes/agent-records.ts';
 import { cardOf } from '../../../../fakes/cards.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findGrant } from '../../../../../agents/develop/shared/grant.ts';
+import { Approvals } from '../../../../../operator/people/approvals.ts';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
-import { Approvals } from '../../../../../roles/operator/people/approvals.ts';
 import type { PeopleOptions } from '../../../../../roles/orchestrator/people.ts';
 import { issueEvent } from '../../../../fakes/events.ts';
 import { recordsOn } from '../../../../fakes/general-node.ts';

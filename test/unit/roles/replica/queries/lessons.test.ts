@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { forgetLesson, listLessons } from '../../../../../operator/people/lessons.ts';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { buildEventId } from '../../../../../protocols/ids.ts';
-import { forgetLesson, listLessons } from '../../../../../roles/operator/people/lessons.ts';
 import { loadEventLessons } from '../../../../../roles/replica/queries/lessons.ts';
 import { lessonRecord } from '../../../../fakes/agent-records.ts';
 import { meshEvent } from '../../../../fakes/events.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { loadOutcomesView } from '../../../../../operator/outcomes-view.ts';
 import { REMARK_OUTCOMES } from '../../../../../protocols/records/outcome-records.ts';
 import { DAY_MS } from '../../../../../protocols/time.ts';
-import { loadOutcomesView } from '../../../../../roles/operator/outcomes-view.ts';
 import { put, remove } from '../../../../../roles/replica/tables/projection.ts';
 import { outcomesRecord } from '../../../../fakes/agent-records.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';

@@ -8,8 +8,8 @@ import { Decrypter, generateIdentity, identityToRecipient } from 'age-encryption
 import { runCli } from '../../../../../../daemon/cli/cli.ts';
 import { defaultNodePaths } from '../../../../../../daemon/config/node-paths.ts';
 import { readNodeFiles } from '../../../../../../daemon/node/node-files.ts';
+import { loadUsageView } from '../../../../../../operator/usage-view.ts';
 import type { BackupFile } from '../../../../../../protocols/backup.ts';
-import { loadUsageView } from '../../../../../../roles/operator/usage-view.ts';
 import { tableKey } from '../../../../../../roles/ports/store/tables.ts';
 import { streamBackup } from '../../../../../../roles/replica/backup/backup.ts';
 import { put } from '../../../../../../roles/replica/tables/projection.ts';

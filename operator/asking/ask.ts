@@ -1,0 +1,92 @@
+import { type AskRequest, type AskResult, DEFAULT_ASKED_GENERAL } from '../../protocols/api/ask.ts';
+import { MeshError } from '../../protocols/errors.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
+import { WIRE_VERSION } from '../../protocols/names.ts';
+import { OPERATOR_QUESTION_TYPE } from '../../protocols/node-tools.ts';
+import type { NodeCard } from '../../protocols/presence.ts';
+import { timestamp } from '../../protocols/time.ts';
+import { buildQuestionId } from '../../protocols/work/question.ts';
+import { describeAbsence, resolveAddress } from '../../roles/policy/asking/addressing.ts';
+import {
+  type Addressee,
+  canRouteQuestions,
+  formatAddressee,
+  listAddressees,
+} from '../../roles/policy/asking/directory.ts';
+import type { Runtime } from '../../roles/ports/runtime.ts';
+import type { Journal } from '../../roles/ports/store/journal.ts';
+import { type DirectoryParts, loadDirectoryFacts } from '../../roles/replica/queries/questions.ts';
+
+export interface AskParts extends DirectoryParts {
+  readonly journal: Journal;
+  readonly runtime: Pick<Runtime, 'wall' | 'ulid'>;
+}
+
+/**
+ * Records an operator's question for the generals that can take it now.
+ * @throws MeshError `nobody-to-ask`
+ */
+export async function ask(request: AskRequest, self: NodeCard, parts: AskParts): Promise<AskResult> {
+  const { journal, runtime } = parts;
+  // Where credentials are required, events of other nodes do not count (T2).
+  if (self.roles.every((role) => role === 'general')) {
+    const fix = 'Send the question to a node with the role orchestrator or aggregator.';
+    throw new MeshError('nobody-to-ask', { problem: `${self.name} only runs generals` }, { fix });
+  }
+  const facts = await loadDirectoryFacts(self.org, parts);
+  if (!canRouteQuestions(facts)) {
+    const fix = 'Start an orchestrator, or upgrade one. Run `mindmesh peers` to list the nodes.';
+    throw new MeshError('nobody-to-ask', { problem: 'no live orchestrator supports questions' }, { fix });
+  }
+  const { asked, absent } = resolveRequest(request, self, listAddressees(facts));
+  const at = timestamp(runtime);
+  const event = createQuestionEvent(request, asked, { org: self.org, at, unique: runtime.ulid() });
+  await journal.append({ v: WIRE_VERSION, type: 'event', at, event });
+  return { eventId: event.id, asked: asked.map(formatAddressee), notAsked: absent.map(describeAbsence) };
+}
+
+function resolveRequest({ general, clusters = [], partner }: AskRequest, self: NodeCard, all: readonly Addressee[]) {
+  const asker = { general: DEFAULT_ASKED_GENERAL, cluster: self.cluster, isGeneral: false };
+  const resolved = (clusters.length === 0 ? [undefined] : clusters).map((cluster) => {
+    const resolution = resolveAddress({ general, cluster, partner }, asker, all);
+    if ('problem' in resolution) throw new MeshError('nobody-to-ask', resolution);
+    return resolution;
+  });
+  return {
+    asked: [...new Set(resolved.flatMap(({ asked }) => asked))],
+    absent: [...new Set(resolved.flatMap(({ absent }) => absent))],
+  };
+}
+
+function createQuestionEvent(
+  { question, by = 'operator' }: AskRequest,
+  asked: readonly Addressee[],
+  { org, at, unique }: { readonly org: string; readonly at: number; readonly unique: string },
+): MeshEvent {
+  const id = buildQuestionId(unique);
+  const generals = [...new Set(asked.map(({ general }) => general))];
+  const clusters = asked.flatMap(({ cluster }) => cluster ?? []);
+  const strategy = clusters.length > 1 ? 'broadcast' : 'load_balanced';
+  return {
+    specversion: '1.0',
+    id,
+    source: `urn:mindmesh:org:${org}`,
+    type: OPERATOR_QUESTION_TYPE,
+    subject: id,
+    time: new Date(at).toISOString(),
+    datacontenttype: 'application/json',
+    kind: 'question',
+    org,
+    repository: '',
+    actor: by,
+    actortype: 'user',
+    authorassociation: 'OWNER',
+    hops: 0,
+    correlationid: id,
+    data: {
+      question: { text: question },
+      // High priority: the request is interactive.
+      asked: { generals, ...(clusters.length > 0 && { clusters }), strategy, priority: 'high' },
+    },
+  };
+}

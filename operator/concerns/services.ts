@@ -1,0 +1,106 @@
+import type { Concern } from '../../protocols/api/operator.ts';
+import { hasTrait } from '../../protocols/generals.ts';
+import type { NodeCard } from '../../protocols/presence.ts';
+import { parseForgeHost } from '../../protocols/repositories/repository-name.ts';
+import { deriveCapabilities, GITHUB as GITHUB_FORGE, meetsNeed } from '../../protocols/work/capabilities.ts';
+import { GITEA } from '../../roles/policy/forges/gitea.ts';
+import { GITHUB } from '../../roles/policy/forges/github.ts';
+import { formatNames } from '../../roles/policy/format-names.ts';
+import type { RetiringModel } from '../../roles/ports/models/model.ts';
+import { mayReviewWithModel } from '../../roles/replica/queries/nodes/capable-nodes.ts';
+import { type ConcernFacts, warning, withSubject } from './concern.ts';
+
+/** A general that also runs on a node with a model gets no work here that needs one (W13). */
+export function checkMissingModel(facts: ConcernFacts): Concern[] {
+  const { self, model } = facts;
+  if (!self.roles.includes('general') || model.configured) return [];
+  const fix = 'Set OPENAI_API_KEY, or OPENAI_BASE_URL for a local server.';
+  const others = listGeneralNodes(facts).filter((card) => card.peer !== self.peer && deriveCapabilities(card).hasModel);
+  if (others.length === 0)
+    return [warning('model', 'no model is configured: generals use only their fixed rules', fix)];
+  const covered = new Set(others.flatMap(({ generals }) => generals.map(({ name }) => name)));
+  const names = self.generals.map(({ name }) => name).filter((name) => !covered.has(name));
+  if (names.length === 0) return [];
+  const problem = `no model is configured, and no node with a model runs ${formatNames(names)}: only fixed rules answer`;
+  return [warning('model', problem, fix)];
+}
+
+/** A review goes to a node with the credential, and its check waits for one with a model (W12). */
+export function checkSplitReviewers(facts: ConcernFacts): Concern[] {
+  const nodes = listGeneralNodes(facts)
+    .filter(({ generals }) => generals.some(({ name, reviews }) => reviews || hasTrait(name, 'reviews-commits')))
+    .map((card) => ({ name: card.name, ...deriveCapabilities(card) }));
+  const nameNodes = (some: typeof nodes) => formatNames([...new Set(some.map(({ name }) => name))].sort());
+  const withModel = nameNodes(nodes.filter(({ hasModel }) => hasModel));
+  const forges = new Set(nodes.flatMap(({ forgeAccess = [] }) => forgeAccess.map(({ forge }) => forge)));
+  return [...forges].sort().flatMap((forge) => {
+    if (withModel === '' || nodes.some((node) => mayReviewWithModel(node, forge))) return [];
+    const withForge = nameNodes(nodes.filter((node) => meetsNeed(node, 'forge', forge)));
+    const [name, keys] =
+      forge === GITHUB_FORGE ? [GITHUB.name, 'github.token or github.app'] : [forge, 'gitea.url and gitea.token'];
+    return warning(
+      'reviews',
+      `no node has both a model and a credential for ${name}, so reviews stay pending (model: ${withModel}; credential: ${withForge})`,
+      `Set ${keys} on a node with a model, or model.apiKey or model.baseUrl on a node with the credential, and restart that node. Pending reviews then start automatically.`,
+    );
+  });
+}
+
+/** Includes nodes that are down, because work waits for them. */
+function listGeneralNodes({ self, members, known = [] }: ConcernFacts): NodeCard[] {
+  const forgotten = new Set(known.flatMap(({ card, isForgotten }) => (isForgotten ? card.peer : [])));
+  // After a restart, the roster has only the nodes that have been heard since.
+  const cards = [...known.map(({ card }) => card), ...members.map(({ presence }) => presence.card)];
+  return [...new Map(cards.map((card) => [card.peer, card])).values()].filter(
+    ({ peer, org, roles }) => org === self.org && roles.includes('general') && !forgotten.has(peer),
+  );
+}
+
+export function checkModel({ self, model }: ConcernFacts): Concern[] {
+  const { unpriced = [] } = model;
+  if (!self.roles.includes('general')) return [...unpriced];
+  const persistent = [
+    ...unpriced,
+    ...(model.retiring ?? []).map((each) => withSubject(each.name, toRetirementWarning(each))),
+  ];
+  if (model.problem === undefined) return persistent;
+  const problem = `the last model call failed: ${model.problem}`;
+  const fix =
+    'Check the model’s name, its URL, its API key and the provider’s status. Waiting tasks resume automatically.';
+  return [withSubject('call', warning('model', problem, fix)), ...persistent];
+}
+
+function toRetirementWarning({ name, date, successor }: RetiringModel): Concern {
+  const other = successor === undefined ? 'another model' : successor;
+  return warning(
+    'model',
+    `the provider retires the model ${name} on ${date}`,
+    `Use ${other} instead, in model.name or model.classes.`,
+  );
+}
+
+export function checkDisabledEffects({ self, effects }: ConcernFacts): Concern[] {
+  if (!self.roles.includes('general') || effects?.length !== 0) return [];
+  const { source, name } = self.forges?.length && !self.asksGitHub ? GITEA : GITHUB;
+  const fix = `Set effects.comments: on, and any other effects you want. See docs/${source}.md.`;
+  return [warning(source, `generals write nothing to ${name}: all effects are disabled`, fix)];
+}
+
+export function checkPublishing({ publishProblem }: ConcernFacts): Concern[] {
+  if (publishProblem === undefined) return [];
+  const { subject = '', text, fix } = publishProblem;
+  const { source } = parseForgeHost(subject) === undefined ? GITHUB : GITEA;
+  return [warning(source, text, fix)];
+}
+
+export function checkNotices({ notices = [] }: ConcernFacts): Concern[] {
+  return notices.map(({ text, fix }) => warning('notices', text, fix));
+}
+
+export function checkPolicy({ refusedPolicy }: ConcernFacts): Concern[] {
+  if (refusedPolicy === undefined) return [];
+  const problem = `the new policy for other organisations is invalid, so the previous one still applies: ${refusedPolicy}`;
+  return [
+    warning('policy', problem, 'Correct the file, and check it with `mindmesh policy test`. No restart is needed.'),
+  ];
+}

@@ -1,0 +1,181 @@
+import { plural } from '../../lib/plural.ts';
+import { sumBy } from '../../lib/sum.ts';
+import type { Concern } from '../../protocols/api/operator.ts';
+import { borrowedName } from '../../protocols/orgs/lent-work.ts';
+import type { CircuitStatus } from '../../protocols/presence.ts';
+import { serviceName } from '../../roles/policy/failure.ts';
+import { type ConcernFacts, error, STARTUP_GRACE_MS, warning } from './concern.ts';
+
+/** An event that is still open after this time deserves attention. */
+const OPEN_EVENT_WARNING_MS = 10 * 60_000;
+
+export function checkMissingOrchestrator(facts: ConcernFacts): Concern[] {
+  if (!lacksOrchestrator(facts)) return [];
+  return [
+    error(
+      'work',
+      `no orchestrator of ${facts.self.org} is live: events are stored, but not processed`,
+      'Start an orchestrator, or fix the connection to it.',
+    ),
+  ];
+}
+
+export function lacksOrchestrator({ members, self, uptimeMs }: ConcernFacts): boolean {
+  const isLive = members.some(
+    ({ live, presence: { card, draining } }) =>
+      live && !draining && card.org === self.org && card.roles.includes('orchestrator'),
+  );
+  return !isLive && !self.roles.includes('orchestrator') && uptimeMs >= STARTUP_GRACE_MS;
+}
+
+export function checkUnofferedGenerals({ members, routed, uptimeMs }: ConcernFacts): Concern[] {
+  if (uptimeMs < STARTUP_GRACE_MS) return [];
+  const offered = new Set(
+    members
+      .filter(({ live, presence }) => live && !presence.draining)
+      .flatMap(({ presence }) => presence.card.generals.map(({ name }) => name)),
+  );
+  const missing = [...new Set(routed)].filter((general) => !offered.has(general));
+  if (missing.length === 0) return [];
+  const problem = `routes name generals that no live node runs: ${missing.join(', ')}`;
+  return [
+    warning('work', problem, 'Add them to `generals` of a node with the role general, or remove them from the routes.'),
+  ];
+}
+
+/** Returns the generals that this org has to offer itself, because no partner lends them for the same route. */
+export function listLocallyRouted(
+  routes: readonly {
+    readonly generals: readonly string[];
+    readonly orgs?: readonly string[];
+    readonly variants?: readonly { readonly generals?: readonly string[] }[];
+  }[],
+  members: ConcernFacts['members'],
+): string[] {
+  const offered = new Set(members.flatMap(({ presence }) => presence.card.generals.map(({ name }) => name)));
+  return routes.flatMap(({ generals, orgs = [], variants }) =>
+    (variants?.flatMap((each) => each.generals ?? generals) ?? generals).filter(
+      (general) => !orgs.some((org) => offered.has(borrowedName(general, org))),
+    ),
+  );
+}
+
+export function checkContestedBranches({ contested = [] }: ConcernFacts): Concern[] {
+  return contested.map((branch) =>
+    warning(
+      'work',
+      `two runs hold the lock on ${branch}`,
+      'Git rejects the second push, and that run restarts. Run `mindmesh locks` to list both.',
+    ),
+  );
+}
+
+/** A general that is up needs a second. */
+export const STRANDED_RUN_MS = 30_000;
+
+export function checkStrandedRuns({ strandedRuns = [] }: ConcernFacts): Concern[] {
+  return strandedRuns.map((run) =>
+    warning(
+      'runs',
+      `run ${run} has no job and holds its branch, because its general has not requested the next attempt`,
+      `\`mindmesh tasks\` names the node of its task. Start that node, or upgrade it if \`mindmesh peers\` shows a version before 0.3.0. To release the branch instead, run \`mindmesh runs cancel ${run}\`.`,
+    ),
+  );
+}
+
+export function checkUnsandboxedAgents({ bareAgents: isBare = false }: ConcernFacts): Concern[] {
+  if (!isBare) return [];
+  const problem =
+    'bubblewrap is not installed, so coding agents are not sandboxed: they run only tasks submitted to this node with `mindmesh task`, with all permissions of this user';
+  return [warning('runs', problem, 'Run `apt-get install bubblewrap` and restart the node, or set jobs.host.')];
+}
+
+/** A general whose circuit is open on one node, so that it accepts no work. */
+interface PausedGeneral extends CircuitStatus {
+  readonly general: string;
+  readonly node: string;
+}
+
+function listPausedGenerals({ members }: ConcernFacts): PausedGeneral[] {
+  return members.flatMap(({ live, presence: { card, load } }) =>
+    live ? load.flatMap(({ name, rest }) => (rest ? [{ ...rest, general: name, node: card.name }] : [])) : [],
+  );
+}
+
+/** Reports the start of the outage, the affected generals, the waiting tasks and the next retry. */
+export function checkUnavailableServices(facts: ConcernFacts): Concern[] {
+  // An exhausted quota of a partner has its own concern.
+  const unavailable = listPausedGenerals(facts).filter(({ service }) => service !== undefined && service !== 'quota');
+  return [...Map.groupBy(unavailable, ({ service = '' }) => service)].map(([service, paused]) => {
+    const name = serviceName(service);
+    const since = formatTime(Math.min(...paused.map((each) => each.since)));
+    const problem = `${name} has been unavailable since ${since} for ${formatLocations(paused)}: ${describeWaiting(paused, facts)}`;
+    const fix = 'Work resumes automatically. If this persists, check the service’s URL, its key and its rate limits.';
+    return { ...warning(service, problem, fix), explains: ['oldest-open-event'] };
+  });
+}
+
+export function checkFailingGenerals(facts: ConcernFacts): Concern[] {
+  const failing = listPausedGenerals(facts).filter(({ service }) => service === undefined);
+  return [...Map.groupBy(failing, ({ general }) => general)].map(([general, paused]) => {
+    const since = formatTime(Math.min(...paused.map((each) => each.since)));
+    const nodes = paused.map(({ node }) => node).join(', ');
+    const problem = `${general} has failed several times in a row on ${nodes} since ${since}: ${describeWaiting(paused, facts)}`;
+    const fix = 'One task per minute is retried until one succeeds. Run `mindmesh tasks` to see the errors.';
+    return warning('work', problem, fix);
+  });
+}
+
+function describeWaiting(paused: readonly PausedGeneral[], { waiting }: ConcernFacts): string {
+  const generals = new Set(paused.map(({ general }) => general));
+  const count = sumBy([...generals], (general) => waiting?.get(general) ?? 0);
+  const next = formatTime(Math.min(...paused.map(({ retryAt }) => retryAt)));
+  return `${plural(count, 'task')} waiting, next retry at ${next}`;
+}
+
+function formatLocations(paused: readonly PausedGeneral[]): string {
+  return paused.map(({ general, node }) => `${general} on ${node}`).join(', ');
+}
+
+/** `2026-12-01 12:40:00 UTC` */
+export function formatTime(wall: number): string {
+  return `${new Date(wall).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
+}
+
+export function checkDeadLetters({ deadLetters: count = 0 }: ConcernFacts): Concern[] {
+  if (count === 0) return [];
+  const problem = `${plural(count, 'task is', 'tasks are')} in the dead-letter queue`;
+  return [
+    warning(
+      'work',
+      problem,
+      'Run `mindmesh dlq ls` to list them by cause. Fix the cause, then run `mindmesh dlq retry --cause ID`.',
+      { action: 'retry-dead-letters' },
+    ),
+  ];
+}
+
+export function checkLimitedAlerts({ limitedAlerts = [] }: Pick<ConcernFacts, 'limitedAlerts'>): Concern[] {
+  const [latest] = limitedAlerts;
+  if (latest === undefined) return [];
+  const groups = plural(limitedAlerts.length, 'alert group was', 'alert groups were');
+  return [
+    warning(
+      'alerts',
+      `${groups} not investigated in the last hour, because the limit of ${latest.limit} per hour was reached`,
+      `Run \`mindmesh replay ${latest.eventId}\` to investigate the latest; \`mindmesh events\` lists all as "not done". To allow more, raise alerts.investigationsPerHour on the orchestrators.`,
+    ),
+  ];
+}
+
+export function checkOldestOpenEvent({ oldestOpen }: ConcernFacts): Concern[] {
+  if (oldestOpen === undefined || oldestOpen.ageMs < OPEN_EVENT_WARNING_MS) return [];
+  const minutes = Math.round(oldestOpen.ageMs / 60_000);
+  return [
+    warning(
+      'work',
+      `event ${oldestOpen.eventId} has been open for ${minutes} min`,
+      `Run \`mindmesh explain ${oldestOpen.eventId}\` to see why.`,
+    ),
+  ];
+}

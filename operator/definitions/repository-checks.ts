@@ -1,0 +1,71 @@
+import { type Definitions, ROUTES_FILE } from '../../protocols/definitions/definitions.ts';
+import type { NodeCard } from '../../protocols/presence.ts';
+import { parseForgeHost, withoutHost } from '../../protocols/repositories/repository-name.ts';
+import { readRepositoryName } from '../../protocols/repositories/repository-pattern.ts';
+import { findNearest } from '../../protocols/settings/nearest.ts';
+import type { FileRule } from '../../protocols/work/route.ts';
+import { matchesRepository } from '../../roles/text/patterns/glob.ts';
+import type { PlanIssue } from './checks.ts';
+
+type ForgeCard = Pick<NodeCard, 'asksGitHub' | 'forges'>;
+
+/**
+ * Finds the repository patterns of a set that would have no effect.
+ * @param known all names of the repositories from which the mesh has had events
+ */
+export function checkRepositories(
+  { paused = [], generals, routes }: Definitions,
+  known: readonly string[],
+  cards: readonly ForgeCard[],
+): PlanIssue[] {
+  const places = [
+    { place: `paused in ${ROUTES_FILE}`, patterns: paused },
+    { place: `match.repository in ${ROUTES_FILE}`, patterns: listPatterns(routes) },
+    ...generals.map(({ file, routes }) => ({ place: `when.repositories in ${file}`, patterns: listPatterns(routes) })),
+  ];
+  return places.flatMap(({ place, patterns }) =>
+    selectUnmatched(patterns, known).map((pattern) => describeUnmatched(pattern, place, known, cards)),
+  );
+}
+
+export function selectUnmatched(patterns: readonly string[], known: readonly string[]): string[] {
+  return [...new Set(patterns)].filter(
+    (pattern) => pattern !== '**' && !known.some((name) => matchesRepository(pattern, name)),
+  );
+}
+
+function listPatterns(routes: readonly FileRule[]): string[] {
+  return routes.flatMap(({ match }) => match?.repository ?? []);
+}
+
+function describeUnmatched(
+  pattern: string,
+  place: string,
+  known: readonly string[],
+  cards: readonly ForgeCard[],
+): PlanIssue {
+  const fullNames = listMeantHosts(pattern, known, cards).map((host) => `${host}/${pattern}`);
+  if (fullNames.length > 0) {
+    const problem = `${place} has ${pattern}, which would have no effect: a name without a host means GitHub`;
+    const fix = `Write ${fullNames.join(' or ')}. If you do mean GitHub, write the URL.`;
+    return { level: 'error', problem, fix };
+  }
+  const nearest = findNearest(withoutHost(readRepositoryName(pattern)), known.map(withoutHost));
+  const meant = known.find((name) => withoutHost(name) === nearest);
+  return {
+    level: 'warning',
+    problem: `${place} has ${pattern}, which matches no repository that the mesh knows, so it has no effect now`,
+    fix: `${meant === undefined ? 'Check the name.' : `Did you mean ${meant}?`} The mesh knows a repository after its first event.`,
+  };
+}
+
+/** Returns the Gitea hosts that an `owner/name` evidently stands for. */
+function listMeantHosts(pattern: string, known: readonly string[], cards: readonly ForgeCard[]): string[] {
+  if (!/^[^/:]+\/[^/]+$/.test(pattern) || pattern.startsWith('**')) return [];
+  const namesakes = known.filter((name) => matchesRepository(pattern, withoutHost(name)));
+  if (namesakes.length > 0) return [...new Set(namesakes.flatMap((name) => parseForgeHost(name) ?? []))];
+  const hasGitHub = cards.some(({ asksGitHub }) => asksGitHub) || known.some((name) => !parseForgeHost(name));
+  // Where repositories are known, a misspelling is better served by the nearest name.
+  const isMisspelled = findNearest(pattern, known.map(withoutHost)) !== undefined;
+  return hasGitHub || isMisspelled ? [] : [...new Set(cards.flatMap(({ forges = [] }) => forges))];
+}

@@ -1,0 +1,218 @@
+import type { EffectView, ExplainView, TaskView } from '../../protocols/api/operator.ts';
+import type { RunLine } from '../../protocols/api/run.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
+import type { PeerId, SlotId } from '../../protocols/ids.ts';
+import { logKey, type Position } from '../../protocols/ids.ts';
+import type { CircuitStatus } from '../../protocols/presence.ts';
+import { AlertOutcomeSchema } from '../../protocols/records/alert-decision.ts';
+import type { Judgement } from '../../protocols/work/verdicts.ts';
+import { parseReviewCommand } from '../../roles/policy/review.ts';
+import { getEventTitle } from '../../roles/policy/title.ts';
+import {
+  type EffectHistory,
+  type EventHistory,
+  getRetryTime,
+  type Task,
+} from '../../roles/replica/tables/event-history.ts';
+import { findFix } from '../work/task-lines.ts';
+
+/** One offer of this node, and the reply. */
+export interface OfferNote {
+  readonly slot: SlotId;
+  readonly to: PeerId;
+  /** Wall-clock milliseconds. */
+  readonly at: number;
+  readonly answer: string;
+}
+
+export interface ExplainFacts {
+  /** Names of the nodes that this one knows. */
+  readonly names: ReadonlyMap<string, string>;
+  /** Offers that this node made for the event, oldest first. */
+  readonly offers: readonly OfferNote[];
+  /** Current and earlier runs of coding agents for the tasks. */
+  readonly runs?: readonly RunLine[];
+  /** Returns, for each node with this general, its open circuit, or undefined if it accepts work. */
+  readonly circuitsOf?: (general: string) => readonly (CircuitStatus | undefined)[];
+  /** Says which nodes a task waits for, if all that can do it are down. */
+  readonly describeWait?: (task: Task) => string | undefined;
+  readonly findOfflineHolder?: (task: Task) => TaskView['offline'];
+  /** Tasks that wait for a person. */
+  readonly awaited?: ReadonlyMap<SlotId, NonNullable<TaskView['awaits']>>;
+  /** Tasks that have asked other generals. */
+  readonly trees?: ReadonlyMap<SlotId, NonNullable<TaskView['tree']>>;
+  /** Tasks that the model's context window has limited. */
+  readonly contextFull?: ReadonlyMap<SlotId, NonNullable<TaskView['contextFull']>>;
+  /** Verdicts on remarks for this event. */
+  readonly judgements?: readonly Judgement[];
+  /** Current owner of the subject; absent if there is none, or this node does not know it. */
+  readonly owner?: PeerId;
+}
+
+/** Returns undefined until the event itself arrives: a decision about it may arrive first. */
+export function buildExplainView(history: EventHistory, facts: ExplainFacts): ExplainView | undefined {
+  const { event, position, receivedAt, settled, settledBy } = history;
+  if (event === undefined || position === undefined) return undefined;
+  const { kind, type, subject, repository, actor } = event;
+  const view: Omit<ExplainView, 'names'> = {
+    eventId: history.eventId,
+    kind,
+    type,
+    subject,
+    repository,
+    actor,
+    title: event.data.lentTo?.sealed === undefined ? getEventTitle(event) : '',
+    ...describeRequester(event),
+    ...describeQuestion(event),
+    ...(event.data.truncated && { truncated: [...event.data.truncated] }),
+    receivedAt: receivedAt ?? 0,
+    receivedBy: position.origin,
+    position: formatPosition(position),
+    owner: facts.owner,
+    ...describeDecision(history),
+    ...(isCommandIgnored(event, history) && { isCommandIgnored: true }),
+    waiting: (history.distribution?.waiting ?? []).map((waiting) => ({ ...waiting })),
+    tasks: history.tasks.map((task) => toTaskView(task, facts)),
+    ...(history.effects && { effects: history.effects.map(toEffectView) }),
+    ...(facts.judgements?.length && { judgements: [...facts.judgements] }),
+    ...(settled && { settled: { ...settled, ...(settledBy && { by: settledBy }) } }),
+  };
+  return { ...view, names: pickNames(view, facts.names) };
+}
+
+/** An accepted command would have matched its own route. */
+function isCommandIgnored(event: MeshEvent, { distribution }: EventHistory): boolean {
+  return distribution?.rule === 'pull-request-commented' && parseReviewCommand(event) !== undefined;
+}
+
+function describeRequester({ data: { lentTo } }: MeshEvent): Pick<ExplainView, 'askedBy'> {
+  if (lentTo === undefined) return {};
+  const { org, task, general, rule, proof, peer } = lentTo;
+  return { askedBy: { org, task, general, rule, ...(proof && peer && { peer }) } };
+}
+
+function describeQuestion({ causationid, data: { question } }: MeshEvent): Pick<ExplainView, 'question'> {
+  if (question === undefined) return {};
+  const { text, parent } = question;
+  return { question: { text, ...(parent && causationid && { parent: { eventId: causationid, ...parent } }) } };
+}
+
+function describeDecision({ distribution, distributedBy }: EventHistory): Partial<ExplainView> {
+  if (distribution === undefined) return {};
+  const { rule, strategy, priority, revision, at, trust, reviewedFor, keptHome, variants, weighings } = distribution;
+  return {
+    rule,
+    strategy,
+    priority,
+    revision,
+    distributedAt: at,
+    distributedBy,
+    trust,
+    author: distribution.author,
+    ...(distribution.definitions && { definitions: distribution.definitions }),
+    variants,
+    weighings,
+    keptHome,
+    ...(distribution.alert && { alert: AlertOutcomeSchema.parse(distribution.alert) }),
+    ...(reviewedFor && { reviewedFor: reviewedFor.map(({ general, eventId }) => ({ general, eventId })) }),
+  };
+}
+
+/** Returns what a task waits for. It continues automatically as soon as one node can take it. */
+function findWaitReason({ state, general }: Task, { circuitsOf }: ExplainFacts): TaskView['waitsFor'] {
+  if (state !== 'offered' && state !== 'failed') return undefined;
+  const all = circuitsOf?.(general) ?? [];
+  const openCircuits = all.filter((circuit) => circuit !== undefined);
+  const [first] = openCircuits.toSorted((a, b) => a.retryAt - b.retryAt);
+  if (first === undefined || openCircuits.length < all.length) return undefined;
+  return { until: first.retryAt, service: first.service };
+}
+
+function toTaskView(task: Task, facts: ExplainFacts): TaskView {
+  const { offers, runs = [] } = facts;
+  const { slot, general, state, plan, accepted, attempts, effects, done, dead, superseded, handedBack, round } = task;
+  const { rule, strategy, priority } = plan;
+  const wait = facts.describeWait?.(task);
+  const fix = wait === undefined ? findFix(task) : `The task is ${wait}.`;
+  const postponedUntil = getRetryTime(task);
+  const waits = findWaitReason(task, facts);
+  const run = runs.find((each) => each.slot === slot);
+  const awaits = facts.awaited?.get(slot);
+  const contextFull = facts.contextFull?.get(slot);
+  const tree = facts.trees?.get(slot);
+  return {
+    slot,
+    general,
+    rule,
+    strategy,
+    priority,
+    state,
+    candidates: plan.candidates.map((candidate) => ({ ...candidate })),
+    ...(accepted && { acceptedBy: accepted.by }),
+    attempts: attempts.map(({ number, by, startedAt, failed }) => ({
+      number,
+      by,
+      startedAt,
+      ...(failed && { error: `${failed.code}: ${failed.message}` }),
+    })),
+    ...(effects.length > 0 && { effects: effects.map(toEffectView) }),
+    run,
+    awaits,
+    tree,
+    ...(contextFull && { contextFull }),
+    fix,
+    putOffUntil: postponedUntil,
+    waitsFor: waits,
+    offline: facts.findOfflineHolder?.(task),
+    ...(done && { result: done.result, doneAt: done.at, doneBy: done.by }),
+    ...(superseded && { supersededBy: superseded.by }),
+    ...(dead && { dead: dead.dropped ? `${dead.reason} (dropped)` : dead.reason }),
+    ...(handedBack.length > 0 && { handedBack: [...handedBack] }),
+    ...(round > 0 && { round }),
+    offers: offers.filter((offer) => offer.slot === slot).map(({ to, at, answer }) => ({ to, at, answer })),
+  };
+}
+
+export function toEffectView({ key, kind, target, intended, done, removed }: EffectHistory): EffectView {
+  return {
+    key,
+    kind,
+    target,
+    removed,
+    intended: intended.map((each) => ({ ...each })),
+    ...(done && { doneAt: done.at, doneBy: done.by, ref: { ...done.ref } }),
+  };
+}
+
+function formatPosition(position: Position): string {
+  return `${logKey(position)}/${position.seq}`;
+}
+
+function listEffectPeers({ intended, doneBy }: EffectView): (string | undefined)[] {
+  return [doneBy, ...intended.map(({ by }) => by)];
+}
+
+/** Returns only the names that the view needs. */
+function pickNames(view: Omit<ExplainView, 'names'>, names: ReadonlyMap<string, string>): Record<string, string> {
+  const peers = [
+    view.receivedBy,
+    view.owner,
+    view.distributedBy,
+    view.settled?.by,
+    ...(view.effects ?? []).flatMap(listEffectPeers),
+    ...view.tasks.flatMap((task) => [
+      task.acceptedBy,
+      task.doneBy,
+      ...task.candidates.map(({ peer }) => peer),
+      ...task.attempts.map(({ by }) => by),
+      ...task.offers.map(({ to }) => to),
+      ...(task.handedBack ?? []),
+      ...(task.effects ?? []).flatMap(listEffectPeers),
+    ]),
+  ];
+  const known = peers.flatMap((peer) => {
+    const name = peer === undefined ? undefined : names.get(peer);
+    return peer === undefined || name === undefined ? [] : [[peer, name] as const];
+  });
+  return Object.fromEntries(known);
+}

@@ -1,0 +1,55 @@
+import type { EventState } from '../../protocols/api/event-state.ts';
+import type { EventLine } from '../../protocols/api/operator.ts';
+import { AlertOutcomeSchema } from '../../protocols/records/alert-decision.ts';
+import { combineIncompleteStates } from '../../protocols/work/incomplete.ts';
+import { getEventTitle } from '../../roles/policy/title.ts';
+import {
+  combineTaskOutcomes,
+  type EventHistory,
+  isEnded,
+  type RecordedTaskState,
+} from '../../roles/replica/tables/event-history.ts';
+import type { Row } from '../../roles/replica/tables/rows.ts';
+
+/** Most advanced first: one running task is more informative than three offered ones. */
+const STATES_BY_PROGRESS = ['running', 'failed', 'accepted', 'offered'] as const satisfies readonly RecordedTaskState[];
+
+function deriveEventState({ settled, distribution, tasks }: EventHistory): EventState {
+  if (settled !== undefined) return settled.outcome;
+  if (distribution === undefined) return 'received';
+  const open = tasks.filter((task) => !isEnded(task));
+  const furthest = STATES_BY_PROGRESS.find((state) => open.some((task) => task.state === state));
+  if (furthest === 'offered' && distribution.alert?.startsAt !== undefined) return 'waiting';
+  if (furthest !== undefined) return furthest;
+  return distribution.waiting.length > 0 || tasks.length === 0 ? 'waiting' : combineTaskOutcomes(tasks);
+}
+
+/** Returns one line of the list of events. */
+export function toEventLine(row: Row<'events'>, history: EventHistory): EventLine {
+  const { eventId, at, kind, type, subject, repository, actor } = row;
+  return { eventId, at, kind, type, subject, repository, actor, ...pickTitle(history), ...describeProgress(history) };
+}
+
+/** Like `toEventLine`, from the history alone; undefined until the event itself arrives. */
+export function eventLineFromHistory(history: EventHistory): EventLine | undefined {
+  const { event, eventId, receivedAt } = history;
+  if (event === undefined) return undefined;
+  const { kind, type, subject, repository, actor } = event;
+  const summary = { eventId, at: receivedAt ?? 0, kind, type, subject, repository, actor };
+  return { ...summary, ...pickTitle(history), ...describeProgress(history) };
+}
+
+function describeProgress(history: EventHistory): Pick<EventLine, 'state' | 'incomplete' | 'alert'> {
+  const alert = AlertOutcomeSchema.optional().parse(history.distribution?.alert);
+  const incomplete =
+    alert?.reason === 'limit'
+      ? 'not-done'
+      : combineIncompleteStates(history.tasks.flatMap(({ done }) => done?.result ?? []));
+  return { state: deriveEventState(history), ...(incomplete && { incomplete }), ...(alert && { alert }) };
+}
+
+function pickTitle({ event }: EventHistory): Pick<EventLine, 'title'> {
+  if (event === undefined || event.data.lentTo?.sealed !== undefined) return {};
+  const title = getEventTitle(event);
+  return title === event.type ? {} : { title };
+}

@@ -1,0 +1,53 @@
+import * as z from 'zod';
+import { sharedKey } from '../../../protocols/effects/effects.ts';
+import type { Notice } from '../../../protocols/effects/notice.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { computeDigest } from '../../../protocols/ids.ts';
+import { tableKey } from '../../../roles/ports/store/tables.ts';
+import { describeWantedApproval, findDecision } from '../../../roles/replica/queries/approval-decision.ts';
+import { getConversation } from '../../../roles/replica/queries/conversation.ts';
+import { getRow, rangeRows } from '../../../roles/replica/tables/rows.ts';
+import type { Message, MessageScope } from '../message.ts';
+import { buildApprovalNotice, buildQuestionsNotice } from '../messages/waiting-notice.ts';
+
+const QuestionsSchema = z.object({ questions: z.array(z.string()) });
+
+/** Returns a message for each pending approval and unanswered question of an event. */
+export async function listOpenRequests(event: MeshEvent, scope: MessageScope): Promise<readonly Message[]> {
+  return [...(await listAskedApprovals(event, scope)), ...listIssueRequests(event, scope)];
+}
+
+async function listAskedApprovals(event: MeshEvent, scope: MessageScope): Promise<readonly Message[]> {
+  const { tables, since } = scope;
+  if (getRow(tables, 'open', event.id) === undefined) return [];
+  const rows = await rangeRows(tables, 'approvals_asked', { prefix: tableKey(event.id, '') });
+  return rows
+    .filter(([, row]) => row.at >= since && findDecision(row, {}, tables) === undefined)
+    .map(([, { general, what, textHash }]) =>
+      toMessage(event, ['approval', textHash], buildApprovalNotice(event, `${general}: ${what}`), scope),
+    );
+}
+
+function listIssueRequests(event: MeshEvent, scope: MessageScope): readonly Message[] {
+  const { tables, since, needsApproval } = scope;
+  const conversation = getConversation(event.subject, tables);
+  if (conversation?.eventId !== event.id || conversation.updated_at < since) return [];
+  const { status, textHash, code = '', analysis, repo_full_name: repository, issue_number: number } = conversation;
+  if (status === 'needs_clarification') {
+    // Absent in a record that only restores the state, and asks nothing new.
+    const questions = QuestionsSchema.safeParse(analysis).data?.questions ?? [];
+    if (questions.length === 0) return [];
+    return [toMessage(event, ['questions', ...questions], buildQuestionsNotice(event, questions), scope)];
+  }
+  if (status !== 'ready_for_dev' || !needsApproval(repository)) return [];
+  const wanted = describeWantedApproval(conversation);
+  if (findDecision({ subject: event.subject, textHash }, wanted, tables) !== undefined) return [];
+  const notice = buildApprovalNotice(event, `development of issue #${number}`);
+  return [toMessage(event, ['development', textHash, code, String(wanted.round ?? 0)], notice, scope)];
+}
+
+/** @param request the values that identify the request. Several events of a subject may lead to the same one. */
+function toMessage(event: MeshEvent, request: readonly string[], notice: Notice, { channel }: MessageScope): Message {
+  const name = `${channel.name} waiting ${computeDigest(request, 20)}`;
+  return { eventId: event.id, name, key: sharedKey(event.subject, name), notice };
+}

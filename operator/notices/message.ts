@@ -1,0 +1,71 @@
+import { type EffectKey, effectKey } from '../../protocols/effects/effects.ts';
+import type { Notice } from '../../protocols/effects/notice.ts';
+import { buildSlotId, type EventId } from '../../protocols/ids.ts';
+import { HOUR_MS } from '../../protocols/time.ts';
+import type { NoticeChannel } from '../../roles/ports/notice-channel.ts';
+import { type Tables, tableKey } from '../../roles/ports/store/tables.ts';
+import type { EventHistoryParts } from '../../roles/replica/queries/event-histories.ts';
+import { getRow, type Row } from '../../roles/replica/tables/rows.ts';
+import type { AlertSummaries } from './alert-summaries.ts';
+
+/** Older notices are dropped, for example after failed sends or a long downtime. */
+export const MAX_NOTICE_AGE_MS = HOUR_MS;
+
+export const NOTICE_SLOT = buildSlotId('notice');
+
+/** A message that is posted to a channel once. */
+export interface Message {
+  readonly eventId: EventId;
+  /** Name of its effect, which starts with the channel's name. */
+  readonly name: string;
+  /** Set if several events may lead to the same message. */
+  readonly key?: EffectKey;
+  readonly notice: Notice;
+  /** The message that it replies to. */
+  readonly root?: Message;
+  /** Whether it reports something that the root message shows too. */
+  readonly updatesRoot?: boolean;
+  /** What a root message shows by now, if replies change it. */
+  readonly latest?: Notice;
+  /** Whether it is edited whenever its notice changes. */
+  readonly isLive?: boolean;
+}
+
+/** What an event makes due in a channel. */
+export interface DueMessages {
+  /** In order. Some may already have been posted. */
+  readonly messages: readonly Message[];
+  /** The incident whose overview shows the event. */
+  readonly incident?: EventId;
+  /** Set while the event waits for the decision about its incident, which may end the wait earlier. */
+  readonly waitMs?: number;
+  /** Time after which another message is due, unless new records prevent that. */
+  readonly nextDueMs?: number;
+}
+
+/** The context for finding the messages that are due in a channel. */
+export interface MessageScope extends EventHistoryParts {
+  readonly channel: NoticeChannel;
+  /** Wall-clock time of the oldest change that is still posted. */
+  readonly since: number;
+  readonly now: number;
+  /** Whether development in a repository requires approval. */
+  readonly needsApproval: (repository: string) => boolean;
+  readonly dashboardUrl?: string;
+  readonly alerts: AlertSummaries;
+  /** Whether the groups of an incident share a thread. */
+  readonly sharesThreads: boolean;
+  /** Whether a live orchestrator decides about incidents. */
+  readonly expectsDecisions: boolean;
+}
+
+type MessageName = Pick<Message, 'eventId' | 'name' | 'key'>;
+
+export function deriveMessageKey({ eventId, name, key }: MessageName): EffectKey {
+  return key ?? effectKey(eventId, NOTICE_SLOT, name);
+}
+
+/** Returns the recorded state of a message; undefined if no node has tried to post it. */
+export function getMessageRow(message: MessageName, tables: Pick<Tables, 'get'>): Row<'effects'> | undefined {
+  return getRow(tables, 'effects', tableKey(message.eventId, NOTICE_SLOT, deriveMessageKey(message)));
+}

@@ -1,0 +1,60 @@
+import type { Notice } from '../../../protocols/effects/notice.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
+import { getEventTitle } from '../../../roles/policy/title.ts';
+import { formatTopic, linkTo } from './event-notice.ts';
+import { COLOURS, shorten } from './style.ts';
+
+const MAX_LINE_CHARACTERS = 500;
+const MAX_QUESTIONS = 5;
+
+/** Omits the approval code: approvers should first read the text that the command shows. */
+export function buildApprovalNotice(event: MeshEvent, what: string): Notice {
+  const action = 'Review the request: `mindmesh approvals ls -o yaml`';
+  return buildWaitingNotice(event, { title: 'Approval required', lines: [what], action, colour: COLOURS.yellow });
+}
+
+export function buildQuestionsNotice(event: MeshEvent, questions: readonly string[]): Notice {
+  const more = questions.length > MAX_QUESTIONS ? [`${questions.length - MAX_QUESTIONS} more not shown.`] : [];
+  const lines = [...questions.slice(0, MAX_QUESTIONS).map((question) => `• ${question}`), ...more];
+  const action = 'Answer in a comment on the issue.';
+  return buildWaitingNotice(event, { title: 'Answers needed', lines, action, colour: COLOURS.yellow });
+}
+
+export function buildDeadLetterNotice(event: MeshEvent, slot: string, reason: string): Notice {
+  const action = `Retry: \`mindmesh dlq retry ${event.id}\``;
+  const lines = [`No result from ${slot}: ${reason}`];
+  return buildWaitingNotice(event, { title: 'Task failed', lines, action, colour: COLOURS.red });
+}
+
+export function buildUnansweredNotice(event: MeshEvent, missing: readonly string[], minutes: number): Notice {
+  return {
+    title: `No answer yet: ${formatTopic(event)}`,
+    text: [
+      shorten(`No answer after ${minutes} minutes from ${missing.join(', ')}.`, MAX_LINE_CHARACTERS),
+      `Late answers are still posted. See why: \`mindmesh explain ${event.id}\``,
+    ].join('\n'),
+    colour: COLOURS.yellow,
+  };
+}
+
+interface WaitingText {
+  readonly title: string;
+  readonly lines: readonly string[];
+  /** What a person does next. */
+  readonly action: string;
+  readonly colour: number;
+}
+
+function buildWaitingNotice(event: MeshEvent, { title, lines, action, colour }: WaitingText): Notice {
+  const org = parseRequestingOrg(event.id);
+  // Content from another org is never posted.
+  if (org !== undefined) return { title: `${title}: a task from ${org}`, text: action, colour };
+  const text = [getEventTitle(event), ...lines].map((line) => shorten(line, MAX_LINE_CHARACTERS));
+  return {
+    title: `${title}: ${formatTopic(event)}`,
+    text: [...text, action].join('\n'),
+    colour,
+    ...linkTo(event),
+  };
+}

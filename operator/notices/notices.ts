@@ -1,0 +1,266 @@
+import { asMeshError } from '../../protocols/errors.ts';
+import type { EventId, PeerId } from '../../protocols/ids.ts';
+import { isMonitoringAlert } from '../../protocols/node-tools.ts';
+import { backoffMs } from '../../roles/policy/backoff.ts';
+import { rendezvousOwner } from '../../roles/policy/rendezvous.ts';
+import type { Roster } from '../../roles/ports/mesh/roster.ts';
+import type { NoticeProblem } from '../../roles/ports/notice-channel.ts';
+import type { CommittedRecord, Journal } from '../../roles/ports/store/journal.ts';
+import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
+import { getAlertDecision } from '../../roles/replica/queries/incidents.ts';
+import { getEventRow } from '../../roles/replica/queries/subject-events.ts';
+import { AlertSummaries, rankSeverity } from './alert-summaries.ts';
+import { ChannelWriter, type ChannelWriterOptions, type ChannelWriterParts } from './channel-writer.ts';
+import { listDueMessages } from './due/due-messages.ts';
+import { loadIncidentMessages } from './due/incident-thread.ts';
+import { findAffectedEventId, loadRecentEventIds } from './due/recent-events.ts';
+import { getMessageRow, MAX_NOTICE_AGE_MS, type Message, type MessageScope } from './message.ts';
+import { type Job, PostQueue, type Wait } from './post-queue.ts';
+import { type ChannelStaff, findStaff } from './staff.ts';
+
+export interface NoticesOptions extends ChannelWriterOptions {
+  readonly self: PeerId;
+  /** Whether development in a repository requires approval. */
+  readonly needsApproval: (repository: string) => boolean;
+  readonly dashboardUrl?: string;
+  readonly clusterLabel?: string;
+}
+
+export interface NoticesParts extends ChannelWriterParts {
+  readonly journal: Journal;
+  readonly roster: Roster;
+}
+
+/**
+ * Two aggregators may receive one act from two hooks, and the decision determines whose event counts. Without an
+ * orchestrator there is no decision, so the notice waits only this long.
+ */
+const DECISION_TIMEOUT_MS = 3_000;
+const DECISION_POLL_MS = 100;
+
+/** Changes of an incident are collected for this long before its overview is built. */
+const OVERVIEW_DELAY_MS = 1_000;
+/** Whatever is no alert takes its turn with warnings. */
+const DEFAULT_RANK = rankSeverity('medium');
+/** One more than an alert has (T6). */
+const ALERT_HOPS = 1;
+
+/**
+ * Posts to one channel, one message after the other, the most severe alert first. What is due follows from the records
+ * alone, so any node can continue for another; the records of effects ensure that each message is posted once (E2).
+ */
+export class Notices {
+  readonly #options: NoticesOptions;
+  readonly #parts: NoticesParts;
+  readonly #shutdown = new AbortController();
+  readonly #writer: ChannelWriter;
+  readonly #alerts: AlertSummaries;
+  /** Events that may have due messages and are not ranked yet, oldest first → whether a scan found them. */
+  readonly #affected = new Map<EventId, boolean>();
+  readonly #queue = new PostQueue();
+  /** Events that this process stored, for a channel without an id. Another node's copy may be the one that counts. */
+  readonly #received = new Set<EventId>();
+  #staff: ChannelStaff = { posters: [], sharesThreads: false, expectsDecisions: false };
+  #cancelTimer: (() => void) | undefined;
+  #isStarted = false;
+  #isScanDue = false;
+  #working: Promise<void> | undefined;
+
+  constructor(options: NoticesOptions, parts: NoticesParts) {
+    this.#options = options;
+    this.#parts = parts;
+    this.#writer = new ChannelWriter(options, parts, this.#shutdown.signal);
+    this.#alerts = new AlertSummaries(options, parts);
+    parts.journal.onCommit((entries) => {
+      for (const entry of entries) this.#onCommit(entry);
+    });
+    parts.roster.onChange(() => this.#refreshStaff());
+  }
+
+  /** Why the last notice could not be sent; undefined if it was. */
+  get problem(): NoticeProblem | undefined {
+    return this.#writer.problem;
+  }
+
+  /** Resumes notices that an earlier boot left unfinished. */
+  start(): void {
+    this.#isStarted = true;
+    this.#isScanDue = true;
+    this.#refreshStaff();
+    this.#wake();
+  }
+
+  async stop(): Promise<void> {
+    this.#shutdown.abort();
+    this.#cancelTimer?.();
+    await this.#working;
+  }
+
+  get #since(): number {
+    return this.#parts.runtime.wall() - MAX_NOTICE_AGE_MS;
+  }
+
+  get #scope(): MessageScope {
+    const { journal, tables, runtime } = this.#parts;
+    const times = { since: this.#since, now: runtime.wall() };
+    return { ...this.#options, ...this.#staff, ...times, journal, tables, alerts: this.#alerts };
+  }
+
+  #onCommit({ own, decoded }: CommittedRecord): void {
+    const { channel } = this.#options;
+    if (!decoded.ok || decoded.record.at < this.#since) return;
+    if (channel.id === undefined && !(own && decoded.record.type === 'event')) return;
+    const eventId = findAffectedEventId(decoded.record, channel, this.#parts.tables);
+    if (eventId === undefined || this.#affected.has(eventId)) return;
+    if (channel.id === undefined) this.#received.add(eventId);
+    this.#affected.set(eventId, false);
+    this.#wake();
+  }
+
+  /** When the posters change, subjects are reassigned, so a scan is due. It also ends waits for a lost orchestrator. */
+  #refreshStaff(): void {
+    const { id } = this.#options.channel;
+    const staff = id === undefined ? this.#staff : findStaff(id, this.#parts.roster.members());
+    if (JSON.stringify(staff) === JSON.stringify(this.#staff)) return;
+    this.#staff = staff;
+    this.#writer.forgetTexts();
+    this.#isScanDue = true;
+    this.#wake();
+  }
+
+  #isPoster({ type, eventId }: Job): boolean {
+    const { self, channel } = this.#options;
+    const line = getEventRow(eventId, this.#parts.tables);
+    if (channel.id === undefined) return this.#received.has(eventId) || line?.by === self;
+    const { posters, sharesThreads } = this.#staff;
+    // One node posts all alerts, because their threads and their order span subjects.
+    const postsAlerts = sharesThreads && rendezvousOwner(channel.id, posters) === self;
+    if (type === 'incident') return postsAlerts;
+    if (line === undefined) return false;
+    return sharesThreads && isMonitoringAlert(line) ? postsAlerts : rendezvousOwner(line.subject, posters) === self;
+  }
+
+  #wake(): void {
+    if (!this.#isStarted || this.#working !== undefined || this.#shutdown.signal.aborted) return;
+    const { runtime } = this.#parts;
+    this.#cancelTimer?.();
+    const waitMs = this.#isScanDue || this.#affected.size > 0 ? 0 : this.#queue.getWaitMs(runtime.monotonic());
+    if (waitMs === undefined) return;
+    if (waitMs > 0) {
+      this.#cancelTimer = runtime.after(waitMs, () => this.#wake());
+      return;
+    }
+    this.#working = this.#work()
+      .catch((error: unknown) => this.#writer.report(error))
+      .finally(() => {
+        this.#working = undefined;
+        this.#wake();
+      });
+  }
+
+  /** Runs one job. A record that arrives meanwhile queues the job again. */
+  async #work(): Promise<void> {
+    const { runtime, tables } = this.#parts;
+    if (this.#isScanDue) {
+      this.#isScanDue = false;
+      const recent = await loadRecentEventIds(this.#options.channel, this.#since, tables);
+      for (const id of recent) this.#affected.set(id, true);
+    }
+    await this.#queueAffected();
+    const job = this.#queue.take(runtime.monotonic());
+    if (job === undefined) return;
+    const isDone =
+      !this.#isPoster(job) || (job.type === 'event' ? await this.#postEvent(job) : await this.#postOverview(job));
+    if (isDone) this.#received.delete(job.eventId);
+  }
+
+  async #queueAffected(): Promise<void> {
+    for (const [eventId, isRepeat] of this.#affected) {
+      this.#affected.delete(eventId);
+      const alert = await this.#alerts.load(eventId);
+      this.#queue.add({ type: 'event', eventId, rank: alert ? rankSeverity(alert.severity) : DEFAULT_RANK, isRepeat });
+    }
+  }
+
+  /** @returns false if the job is queued again */
+  async #postEvent(job: Job): Promise<boolean> {
+    const { tables, runtime } = this.#parts;
+    const { eventId, rank, isRepeat, attempts = 0 } = job;
+    const history = await loadEventHistory(eventId, this.#parts);
+    const { event, receivedAt = 0, act, distribution } = history;
+    const { messages, incident, waitMs, nextDueMs } = await listDueMessages(history, this.#scope);
+    if (waitMs !== undefined) {
+      this.#queue.add({ ...job, wait: this.#waitFor('records', waitMs) });
+      return false;
+    }
+    if (nextDueMs !== undefined) this.#queue.add({ ...job, attempts: 0, wait: this.#waitFor('records', nextDueMs) });
+    if (incident !== undefined) {
+      // A more severe group is investigated, and must not wait.
+      const isUrgent = getAlertDecision(eventId, tables)?.isInvestigated === true;
+      const wait = this.#waitFor('records', isUrgent ? 0 : OVERVIEW_DELAY_MS);
+      this.#queue.add({ type: 'incident', eventId: incident, rank, isRepeat, wait });
+    }
+    if (event === undefined || messages.length === 0) return true;
+    // The clock of the node that received the event may be ahead.
+    const mayWait =
+      runtime.wall() < receivedAt + DECISION_TIMEOUT_MS && attempts * DECISION_POLL_MS < DECISION_TIMEOUT_MS;
+    if (act === undefined || distribution !== undefined || !mayWait)
+      return this.#postAll(job, messages, event.hops + 1);
+    this.#queue.putBack({ ...job, attempts: attempts + 1, wait: this.#waitFor('channel', DECISION_POLL_MS) });
+    return false;
+  }
+
+  /** Posts what is missing from the thread of an incident, then edits what is outdated. */
+  async #postOverview(job: Job): Promise<boolean> {
+    const { news, lists } = await loadIncidentMessages(job.eventId, this.#scope);
+    // Long lists must not delay other severe alerts.
+    const routine = { ...job, rank: Math.min(job.rank, DEFAULT_RANK) };
+    if (!(await this.#postAll(job, news, ALERT_HOPS)) || !(await this.#postAll(routine, lists, ALERT_HOPS)))
+      return false;
+    const until = await this.#writer.refresh([...news, ...lists], ALERT_HOPS);
+    if (until !== undefined) this.#queue.add({ ...routine, attempts: 0, wait: { cause: 'records', until } });
+    return until === undefined;
+  }
+
+  /** @returns false if the job is queued again, after an error or to let a more severe alert go first */
+  async #postAll(job: Job, messages: readonly Message[], hops: number): Promise<boolean> {
+    const { tables, runtime } = this.#parts;
+    for (const message of messages) {
+      const known = getMessageRow(message, tables);
+      if (known?.done !== undefined) continue;
+      await this.#writer.awaitTurn();
+      if (this.#shutdown.signal.aborted) return false;
+      await this.#queueAffected();
+      if (this.#queue.hasReadyAbove(job.rank, runtime.monotonic())) {
+        this.#queue.putBack({ ...job, wait: undefined });
+        return false;
+      }
+      try {
+        await this.#writer.post(message, { hops, isRepeat: job.isRepeat });
+      } catch (error) {
+        if (this.#shutdown.signal.aborted) return false;
+        this.#writer.report(error, job.eventId);
+        const { retryable, retryAt } = asMeshError(error);
+        if (!retryable) continue;
+        this.#retry(job, retryAt, message.key !== undefined || known !== undefined);
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** @param needsLookup whether a rate limit may be on reading the channel, which other messages do not need */
+  #retry(job: Job, retryAt: number | undefined, needsLookup: boolean): void {
+    const { runtime } = this.#parts;
+    const attempts = retryAt === undefined ? (job.attempts ?? 0) + 1 : 0;
+    const wait =
+      retryAt === undefined
+        ? this.#waitFor('channel', backoffMs(attempts, runtime.random()))
+        : this.#waitFor(needsLookup ? 'lookup' : 'channel', retryAt - runtime.wall());
+    this.#queue.putBack({ ...job, attempts, wait });
+  }
+
+  #waitFor(cause: Wait['cause'], ms: number): Wait {
+    return { cause, until: this.#parts.runtime.monotonic() + ms };
+  }
+}

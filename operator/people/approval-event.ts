@@ -1,0 +1,71 @@
+import type { Issue, MeshEvent } from '../../protocols/events/event.ts';
+import { buildEventId } from '../../protocols/ids.ts';
+import { APPROVAL_SOURCE, READY_LABEL } from '../../roles/policy/development.ts';
+import { parseSplit } from '../../roles/policy/issue-plan.ts';
+import type { Row } from '../../roles/replica/tables/rows.ts';
+
+export interface ApprovalEventOptions {
+  readonly conversation: Row<'conversations'>;
+  /** URL of the conversation's repository. */
+  readonly source: string;
+  /** Hash of the approved text. */
+  readonly textHash: string;
+  readonly by: string;
+  /** Wall-clock milliseconds. */
+  readonly at: number;
+  readonly org: string;
+  /** Makes the event id unique. */
+  readonly unique: string;
+  /** Last event of the conversation, if it is still known. */
+  readonly last?: MeshEvent;
+}
+
+/**
+ * Returns an event for an approval that was given outside of the forge, so that the approval has its place among the
+ * events of the issue and development can start from it. The event carries the approved hash, and the label that
+ * matches the conversation's state.
+ */
+export function createApprovalEvent(options: ApprovalEventOptions): MeshEvent {
+  const { conversation, source, textHash, by, at, org, unique, last } = options;
+  const id = buildEventId(APPROVAL_SOURCE, unique);
+  const defaultBranch = last?.data.defaultBranch;
+  return {
+    specversion: '1.0',
+    id,
+    source,
+    type: 'dev.mindmesh.approval',
+    subject: conversation.id,
+    time: new Date(at).toISOString(),
+    datacontenttype: 'application/json',
+    kind: 'issue_updated',
+    org,
+    repository: conversation.repo_full_name,
+    actor: by,
+    actortype: 'unknown',
+    authorassociation: 'UNKNOWN',
+    hops: 0,
+    correlationid: last?.correlationid ?? id,
+    ...(last && { causationid: last.id }),
+    data: {
+      action: 'approved',
+      issue: buildIssue(conversation, last?.data.issue),
+      facts: { textHash, ...(parseSplit(conversation).plan && { decidedAt: at }) },
+      defaultBranch,
+    },
+  };
+}
+
+function buildIssue({ issue_number: number, status }: Row<'conversations'>, last: Issue | undefined): Issue {
+  const known = last ?? {
+    number,
+    title: '',
+    body: '',
+    url: '',
+    author: '',
+    comments: 0,
+    labels: [],
+    isPullRequest: false,
+  };
+  const labels = known.labels.filter((label) => label.toLowerCase() !== READY_LABEL);
+  return { ...known, state: 'open', labels: status === 'ready_for_dev' ? [...labels, READY_LABEL] : labels };
+}

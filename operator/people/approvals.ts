@@ -1,0 +1,233 @@
+import * as z from 'zod';
+import type { Page, PageQuery } from '../../protocols/api/page.ts';
+import type { ApprovalLine, ApprovalRequest } from '../../protocols/api/people.ts';
+import { MeshError } from '../../protocols/errors.ts';
+import { WIRE_VERSION } from '../../protocols/names.ts';
+import { timestamp } from '../../protocols/time.ts';
+import { CODE_DIGITS } from '../../roles/policy/approval-code.ts';
+import { computePlanHash, parseSplit } from '../../roles/policy/issue-plan.ts';
+import { isHashPrefix, issueTextHash, MIN_HASH_PREFIX } from '../../roles/policy/text-hash.ts';
+import type { RepositoryAddresses } from '../../roles/ports/forge/platform.ts';
+import type { Runtime } from '../../roles/ports/runtime.ts';
+import type { Journal } from '../../roles/ports/store/journal.ts';
+import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../../roles/ports/store/tables.ts';
+import {
+  describeWantedApproval,
+  findDecision,
+  type WantedApproval,
+} from '../../roles/replica/queries/approval-decision.ts';
+import { type ConversationRow, getConversation } from '../../roles/replica/queries/conversation.ts';
+import { findApprovalRound } from '../../roles/replica/queries/developments.ts';
+import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
+import { buildStopRecords } from '../../roles/replica/queries/stop-work.ts';
+import { resolveKnownSubject } from '../../roles/replica/tables/repository-names.ts';
+import { getRow, type Row, rangeRows } from '../../roles/replica/tables/rows.ts';
+import { paginate, sortAfter } from '../paging.ts';
+import { createApprovalEvent } from './approval-event.ts';
+
+/** The part of the product owner's analysis that an approver sees. */
+const AnalysisSchema = z.object({ refined_description: z.string() });
+
+export interface ApprovalsParts {
+  readonly journal: Journal;
+  readonly tables: Tables;
+  readonly runtime: Pick<Runtime, 'wall' | 'ulid'>;
+  readonly org: string;
+  readonly addresses: RepositoryAddresses;
+  /** Returns true if development in the repository requires approval. */
+  readonly isWanted: (repository: string) => boolean;
+}
+
+const DEFAULT_OPERATOR = 'operator';
+
+/** Approval requests and their decisions. A decision is a record and applies to exactly one text. */
+export class Approvals {
+  readonly #parts: ApprovalsParts;
+
+  constructor(parts: ApprovalsParts) {
+    this.#parts = parts;
+  }
+
+  /** Returns the oldest first. */
+  async list({ all, ...query }: PageQuery & { readonly all?: boolean }): Promise<Page<ApprovalLine>> {
+    const lines = [...(await this.#listRequested()), ...(all === true ? await this.#listUnrequested() : [])];
+    const keyed = lines
+      .filter(({ state }) => all === true || state === 'open')
+      .map((line) => [tableKey(sortable(line.at), line.subject, line.textHash), line] as const);
+    const page = await paginate('approvals', query, async (after) => sortAfter(keyed, after));
+    return { ...page, items: await Promise.all(page.items.map((line) => this.#withText(line))) };
+  }
+
+  /** Resolves once the decision is on disk. @throws MeshError `not-found`, `usage` if several texts match */
+  async decide({ subject, hash, verdict, reason, by = DEFAULT_OPERATOR }: ApprovalRequest): Promise<ApprovalLine> {
+    const line = selectRequest(await this.#listRequested(), resolveKnownSubject(subject, this.#parts.tables), hash);
+    const at = timestamp(this.#parts.runtime);
+    const decision = { by, via: 'cli', reason } as const;
+    const text = { subject: line.subject, textHash: line.textHash };
+    // Snapshot: a comment that arrives now starts another analysis, but the approval stays valid.
+    const ready = findReadyConversation(line.subject, this.#parts.tables);
+    const { plan } = verdict === 'approved' && ready?.textHash === line.textHash ? parseSplit(ready) : {};
+    if (plan !== undefined && (hash === undefined || ready?.code?.startsWith(hash) !== true)) {
+      const problem = `${line.subject} has a plan, so approving it requires its approval code: run \`mindmesh approvals ls -o yaml\` to see both`;
+      throw new MeshError(
+        'usage',
+        { problem },
+        { fix: `Read the plan, then run \`mindmesh approvals approve ${line.subject} CODE\`.` },
+      );
+    }
+    const round = verdict === 'approved' ? await findApprovalRound(text, this.#parts) : 0;
+    const approval = {
+      ...text,
+      verdict,
+      ...decision,
+      ...(round > 0 && { round }),
+      ...(plan && { plan: computePlanHash(plan) }),
+    };
+    await this.#parts.journal.append({ v: WIRE_VERSION, type: 'approval', at, ...approval });
+    if (verdict === 'approved' && ready?.textHash === line.textHash) await this.#notifyOwner(ready, by, at);
+    if (verdict === 'denied') await this.#stopDevelopment(line, by, at);
+    return { ...line, state: verdict, saidAt: at, ...decision };
+  }
+
+  async #stopDevelopment({ subject, textHash }: ApprovalLine, actor: string, at: number): Promise<void> {
+    const stop = { subject, actor, time: new Date(at).toISOString() };
+    for (const record of await buildStopRecords(stop, { at, textHash }, this.#parts))
+      await this.#parts.journal.append(record);
+  }
+
+  /** Adds what an approval covers: the text, and how the product owner understood it. */
+  async #withText(line: ApprovalLine): Promise<ApprovalLine> {
+    const text = (await this.#loadEventText(line)) ?? (await this.#loadConversationText(line));
+    if (text === undefined) return line;
+    const ready = findReadyConversation(line.subject, this.#parts.tables);
+    const understood = AnalysisSchema.safeParse(ready?.analysis).data?.refined_description;
+    const parts = parseSplit(ready).plan?.parts.map((part, i) => `Part ${i + 1}: ${part.title}\n${part.text}`) ?? [];
+    const texts = [text, understood && `The product owner’s interpretation: ${understood}`, ...parts];
+    return { ...line, text: texts.filter(Boolean).join('\n\n') };
+  }
+
+  async #loadEventText({ eventId, textHash }: ApprovalLine): Promise<string | undefined> {
+    const issue = eventId && (await loadEventHistory(eventId, this.#parts)).event?.data.issue;
+    if (issue === undefined || issueTextHash(issue) !== textHash) return undefined;
+    return [issue.title, issue.body].filter(Boolean).join('\n\n');
+  }
+
+  /** The record of an open conversation outlives the retention, unlike its event (L10). */
+  async #loadConversationText({ subject, textHash }: ApprovalLine): Promise<string | undefined> {
+    const row = getRow(this.#parts.tables, 'agent_rows', tableKey('conversations', subject));
+    const decoded = row?.textHash === textHash ? await this.#parts.journal.read(row) : undefined;
+    return decoded?.ok && decoded.record.type === 'conversation' ? decoded.record.text : undefined;
+  }
+
+  /** Notifies the owning orchestrator with an event, which may start development. */
+  async #notifyOwner(conversation: ConversationRow, by: string, at: number): Promise<void> {
+    const { journal, runtime, org, addresses } = this.#parts;
+    const { textHash } = conversation;
+    const { event: last } = await loadEventHistory(conversation.eventId, this.#parts);
+    const source = addresses.repositoryUrl(conversation.repo_full_name);
+    const event = createApprovalEvent({ conversation, source, textHash, by, at, org, unique: runtime.ulid(), last });
+    await journal.append({ v: WIRE_VERSION, type: 'event', at, event });
+  }
+
+  /** Returns each text once: requests of agents, and issues that are ready and wait for a member. */
+  async #listRequested(): Promise<ApprovalLine[]> {
+    const { tables } = this.#parts;
+    const lines = new Map<string, ApprovalLine>();
+    for (const [, row] of await rangeRows(tables, 'approvals_asked')) {
+      if (getRow(tables, 'open', row.eventId) === undefined) continue;
+      const { subject, textHash, what, general, eventId, slot, at } = row;
+      lines.set(tableKey(subject, textHash), this.#withState({ subject, textHash, what, general, eventId, slot, at }));
+    }
+    for (const line of await this.#listReadyIssues()) lines.set(tableKey(line.subject, line.textHash), line);
+    return [...lines.values()];
+  }
+
+  async #listReadyIssues(): Promise<ApprovalLine[]> {
+    const { tables, isWanted } = this.#parts;
+    const rows = await rangeRows(tables, 'conversations_status', { prefix: tableKey('ready_for_dev', '') });
+    return rows.flatMap(([key]) => {
+      const subject = key.slice(key.indexOf(KEY_SEPARATOR) + 1);
+      const conversation = findReadyConversation(subject, tables);
+      if (!conversation?.textHash || !isWanted(conversation.repo_full_name)) return [];
+      const { textHash, code, eventId, slot, updated_at: at } = conversation;
+      const what = `development of issue #${conversation.issue_number}`;
+      const shortCode = code === undefined ? {} : { code: code.slice(0, CODE_DIGITS) };
+      return [
+        this.#withState(
+          { subject, textHash, ...shortCode, what, eventId, slot, at },
+          describeWantedApproval(conversation),
+        ),
+      ];
+    });
+  }
+
+  /** Decisions without an open request: given in advance, or about work that has ended. */
+  async #listUnrequested(): Promise<ApprovalLine[]> {
+    const requested = new Set(
+      (await this.#listRequested()).map(({ subject, textHash }) => tableKey(subject, textHash)),
+    );
+    const rows = await rangeRows(this.#parts.tables, 'approvals');
+    return rows.flatMap(([key, row]) => {
+      const [subject = '', textHash = ''] = key.split(KEY_SEPARATOR);
+      return requested.has(key)
+        ? []
+        : [{ subject, textHash, what: 'no pending request', at: row.at, ...toDecisionFields(row) }];
+    });
+  }
+
+  #withState(request: Omit<ApprovalLine, 'state'>, wanted: WantedApproval = {}): ApprovalLine {
+    const row = findDecision(request, wanted, this.#parts.tables);
+    return row === undefined ? { ...request, state: 'open' } : { ...request, ...toDecisionFields(row) };
+  }
+}
+
+/** Reads the conversation again, because the index may be outdated: another text may be analysed by now. */
+function findReadyConversation(subject: string, tables: Pick<Tables, 'get'>): ConversationRow | undefined {
+  const conversation = getConversation(subject, tables);
+  return conversation?.status === 'ready_for_dev' ? conversation : undefined;
+}
+
+function toDecisionFields({ verdict, by, via, at, reason }: Row<'approvals'>) {
+  return { state: verdict, by, via, saidAt: at, reason };
+}
+
+function matchesHash(hash: string, { textHash, code }: ApprovalLine): boolean {
+  return textHash.startsWith(hash) || code?.startsWith(hash) === true;
+}
+
+/** Finds the named request. Decided ones can be named too, so that an approval can be withdrawn. */
+function selectRequest(lines: readonly ApprovalLine[], subject: string, hash: string | undefined): ApprovalLine {
+  if (hash !== undefined && !isHashPrefix(hash)) {
+    throw new MeshError(
+      'usage',
+      { problem: `invalid hash ${hash}: expected at least ${MIN_HASH_PREFIX} hex digits` },
+      { fix: 'Copy the code from `mindmesh approvals ls`.' },
+    );
+  }
+  const named = lines.filter((line) => line.subject.toLowerCase() === subject.toLowerCase());
+  const matches = named.filter((line) => (hash === undefined ? line.state === 'open' : matchesHash(hash, line)));
+  const [line, ...more] = matches;
+  if (line === undefined) {
+    throw new MeshError(
+      'not-found',
+      {
+        what: 'approval request for',
+        id: hash === undefined ? subject : `${subject} ${hash}`,
+      },
+      { fix: 'Run `mindmesh approvals ls` to list the pending requests.' },
+    );
+  }
+  if (more.length > 0) {
+    const hashes = matches
+      .map(({ textHash, code = textHash, what }) => `${code.slice(0, CODE_DIGITS)} (${what})`)
+      .join(', ');
+    throw new MeshError(
+      'usage',
+      {
+        problem: `${subject} has several pending approval requests; specify one of: ${hashes}`,
+      },
+      { fix: `Repeat the command with the code after ${subject}.` },
+    );
+  }
+  return line;
+}

@@ -1,0 +1,101 @@
+import type { Figures, Overview, OverviewQuery, WorkCounts } from '../../protocols/api/results.ts';
+import { countBySeverity, isRefuted } from '../../protocols/display/results-text.ts';
+import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
+import { sumCosts, toCost } from '../../protocols/work/cost.ts';
+import { isInRepository } from '../../roles/replica/tables/repository-names.ts';
+import { toUtcDay } from '../../roles/replica/tables/usage.ts';
+import { loadUsageView } from '../usage-view.ts';
+import { listReviews, type Review, rateWork } from './reviews.ts';
+import type { SearchParts } from './search.ts';
+import type { EventSummary } from './summary.ts';
+
+export interface OverviewRange extends OverviewQuery {
+  readonly now: number;
+  readonly keepMs: number;
+}
+
+export async function loadOverview(range: OverviewRange, { summaries, tables }: SearchParts): Promise<Overview> {
+  const { days, hours, repository, now, keepMs } = range;
+  const [length, periodMs] = hours === undefined ? [days, DAY_MS] : [hours, HOUR_MS];
+  const start = (Math.floor(now / periodMs) - length + 1) * periodMs;
+  const keptSince = now - keepMs;
+  const all = await summaries.counted(Math.max(start, keptSince), repository);
+  const events = repository === undefined ? all : all.filter(({ line }) => isInRepository(line, repository, tables));
+  const reviews = listReviews(events);
+  // Another node's clock may be ahead.
+  const findPeriod = (at: number) => Math.min(length - 1, Math.floor((at - start) / periodMs));
+  const eventsByPeriod = Map.groupBy(events, ({ line }) => findPeriod(line.at));
+  const reviewsByPeriod = Map.groupBy(reviews, ({ at }) => findPeriod(at));
+  const periods = Array.from({ length }, (_, index) => ({
+    at: start + index * periodMs,
+    figures: computeFigures(eventsByPeriod.get(index) ?? [], reviewsByPeriod.get(index) ?? []),
+  }));
+  const overview = {
+    total: computeFigures(events, reviews),
+    isUnpriced: events.some(({ cost }) => cost?.isUnpriced),
+    ...(keptSince > start && { keptSince }),
+  };
+  if (hours !== undefined)
+    return { ...overview, days: [], hours: periods.map(({ at, figures }) => ({ at, ...figures })) };
+
+  // The sums by day outlive the events.
+  const filter = { since: toUtcDay(start), repository, now };
+  const byDay = await loadUsageView({ ...filter, by: 'day' }, tables);
+  const byModel = await loadUsageView({ ...filter, by: 'model' }, tables);
+  const { nanoUsd, isUnpriced } = sumCosts(
+    byModel.lines.map((line) => toCost(line.promptTokens + line.completionTokens, line.costNanoUsd)),
+  );
+  return {
+    ...overview,
+    total: { ...overview.total, costNanoUsd: nanoUsd },
+    isUnpriced: isUnpriced || overview.isUnpriced,
+    days: periods.map(({ at, figures }) => {
+      const day = toUtcDay(at);
+      return { day, ...figures, costNanoUsd: byDay.lines.find(({ name }) => name === day)?.costNanoUsd ?? 0 };
+    }),
+  };
+}
+
+function computeFigures(events: readonly EventSummary[], reviews: readonly Review[]): Figures {
+  const atPulls = events.filter(({ type }) => type === 'pull-request');
+  const findings = atPulls.flatMap((each) => each.findings).filter((finding) => !isRefuted(finding));
+  const fixed = findings.filter(({ state }) => state === 'fixed').length;
+  const alerts = events.filter(({ type, status }) => type === 'alert' && status === 'firing');
+  return {
+    reviews: countWork(reviews.map(({ state }) => state)),
+    reviewMs: findMedian(reviews.flatMap(({ durationMs }) => durationMs ?? [])),
+    findings: countBySeverity(findings),
+    tracked: findings.filter(({ state }) => state !== 'reported').length,
+    fixed,
+    pullRequests: new Set(events.flatMap(({ tasks }) => tasks.flatMap(({ pullRequest }) => pullRequest ?? []))).size,
+    alerts: countWork(alerts.map(({ tasks }) => rateWork(tasks))),
+    costNanoUsd: sumCosts(events.flatMap(({ cost }) => cost ?? [])).nanoUsd,
+    ...computeUnitCosts(reviews, fixed),
+  };
+}
+
+function computeUnitCosts(reviews: readonly Review[], fixed: number): Pick<Figures, 'reviewCost' | 'fixCost'> {
+  const { tokens, nanoUsd, isUnpriced } = sumCosts(reviews.map(({ cost }) => cost));
+  // Reviews that failed or needed no model would make the typical one look cheap.
+  const paid = reviews.filter(({ state, cost }) => (state === 'done' || state === 'partial') && cost.tokens > 0);
+  const median = (key: 'tokens' | 'nanoUsd') => findMedian(paid.map(({ cost }) => cost[key])) ?? 0;
+  return {
+    ...(paid.length > 0 && { reviewCost: { tokens: median('tokens'), nanoUsd: median('nanoUsd'), isUnpriced } }),
+    ...(fixed > 0 && {
+      fixCost: { tokens: Math.round(tokens / fixed), nanoUsd: Math.round(nanoUsd / fixed), isUnpriced },
+    }),
+  };
+}
+
+/** Rounded, because the figures are integers. */
+function findMedian(numbers: readonly number[]): number | undefined {
+  const [sorted, middle] = [numbers.toSorted((a, b) => a - b), (numbers.length - 1) / 2];
+  const [lower, upper] = [sorted[Math.floor(middle)], sorted[Math.ceil(middle)]];
+  return lower === undefined || upper === undefined ? undefined : Math.round((lower + upper) / 2);
+}
+
+function countWork(ratings: readonly (keyof WorkCounts | undefined)[]): WorkCounts {
+  const counts = { done: 0, partial: 0, notDone: 0 };
+  for (const rating of ratings) if (rating !== undefined) counts[rating] += 1;
+  return counts;
+}

@@ -1,0 +1,57 @@
+import type { SubjectLine } from '../../protocols/api/results.ts';
+import { countBySeverity, isUnfixed } from '../../protocols/display/results-text.ts';
+import { mergeRepeats } from './findings.ts';
+import type { EventSummary } from './summary.ts';
+
+const WORST_FIRST = [
+  'dead',
+  'not done',
+  'failed',
+  'partial',
+  'waiting',
+  'running',
+  'accepted',
+  'offered',
+  'received',
+  'skipped',
+  'done',
+];
+
+/** @param events newest first */
+export function toSubjectLine(subject: string, events: readonly EventSummary[]): SubjectLine {
+  // An event about a check has the title of that check.
+  const described = events.find(({ type, line }) => type !== 'other' && line.title !== undefined) ?? events[0];
+  const statuses = events.flatMap(({ status }) => status || []);
+  const findings = mergeRepeats(events.flatMap((each) => each.findings));
+  const dismissed = findings.flatMap(({ severity, dismissal }) => (dismissal ? { severity, ...dismissal } : []));
+  return {
+    subject,
+    type: described?.type ?? 'other',
+    title: described?.line.title ?? '',
+    // Later events may have a short form of the pull request, in which a merged one is just closed.
+    status: statuses.includes('merged') ? 'merged' : statuses[0],
+    state: findWorstState(events),
+    severity: described?.line.severity,
+    at: events[0]?.line.at ?? 0,
+    findings: countBySeverity(findings.filter(isUnfixed)),
+    ...(dismissed.length > 0 && { dismissed }),
+  };
+}
+
+/** Only later work of the same type replaces a task's state: a reply to a comment does not complete a review. */
+function findWorstState(events: readonly EventSummary[]): string | undefined {
+  const latest = new Map<string, string>();
+  for (const { line, tasks } of events.toReversed()) {
+    if (line.state === 'received') latest.set(line.eventId, line.state);
+    const byWork = Map.groupBy(tasks, ({ general, isReview }) => `${general} ${isReview ? 'review' : line.type}`);
+    for (const [work, same] of byWork) {
+      const state = pickWorst(same.map((task) => task.state));
+      if (state !== undefined) latest.set(work, state);
+    }
+  }
+  return pickWorst([...latest.values()]);
+}
+
+function pickWorst(states: readonly string[]): string | undefined {
+  return WORST_FIRST.find((state) => states.includes(state));
+}

@@ -1,0 +1,87 @@
+import type { ReviewView } from '../../protocols/api/review-view.ts';
+import {
+  awaitsRepair,
+  formatReviewReason,
+  type GeneralReview,
+  REVIEW_CAUSES,
+  type ReviewProgress,
+  type ReviewState,
+} from '../../protocols/work/review-state.ts';
+import { listReviewStates, loadReviewState, type ReviewStateParts } from '../../roles/replica/queries/review-state.ts';
+
+export interface StalledReviews {
+  readonly items: readonly ReviewView[];
+  /** There are more open pull requests than were read. */
+  readonly cut: boolean;
+}
+
+/** Omits `lost`: reconciliation either repairs such a review or marks it as failed. */
+const WAITING_REASONS: readonly ReviewProgress['reason'][] = ['retry', 'failed', 'unavailable', 'no-node'];
+const ASK_AGAIN = 'Comment `/mindmesh review` on the pull request.';
+const RESUMES = 'If an outage was the cause, the review normally resumes within 12 hours of its end.';
+const EQUIP_NODE =
+  'Give one node that runs the reviewers both a model and a credential for the forge. The review then starts automatically. If you removed the model on purpose, run `mindmesh peers forget` for each node that had one.';
+
+/** Whether a review has failed permanently, or is pending for any reason other than a queue. */
+export function isStalled({ state, reason }: ReviewProgress): boolean {
+  return state === 'given-up' || (state === 'pending' && WAITING_REASONS.includes(reason));
+}
+
+export function isUnfinished({ state }: ReviewProgress): boolean {
+  return state === 'pending' || state === 'given-up';
+}
+
+/** Returns undefined unless the subject is an open pull request. */
+export async function loadReviewView(subject: string, parts: ReviewStateParts): Promise<ReviewView | undefined> {
+  const state = await loadReviewState(subject, parts);
+  return state && toReviewView(state);
+}
+
+/** Returns the open pull requests with a stalled reviewer, even if another one is still running. */
+export async function listStalledReviews(parts: ReviewStateParts): Promise<StalledReviews> {
+  const { items, cut } = await listReviewStates(parts);
+  return { items: items.filter(({ generals }) => generals.some(isStalled)).map(toReviewView), cut };
+}
+
+function toReviewView(state: ReviewState): ReviewView {
+  const fixes = new Set(state.generals.filter(isStalled).map((general) => suggestFix(general, state.subject)));
+  return {
+    ...state,
+    why: formatReviewReason(state),
+    ...(fixes.size > 0 && { fix: [...fixes].join(' ') }),
+    generals: state.generals.map((general) => ({ ...general, why: formatReviewReason(general) })),
+  };
+}
+
+/** Returns what an operator can do about a stalled review. */
+export function suggestFix(review: GeneralReview, subject: string): string {
+  const { state, reason, cause, canRetry } = review;
+  if (cause === REVIEW_CAUSES.unequipped) return EQUIP_NODE;
+  if (reason === 'no-node') {
+    const start =
+      'Start a node that runs the general, or enable the general on the Mesh page of the dashboard (`mindmesh ui`).';
+    return state === 'pending' ? start : `${start} ${RESUMES} To retry sooner, comment \`/mindmesh review\`.`;
+  }
+  const explain = `Run \`mindmesh explain ${subject}\` to see the error.`;
+  if (reason === 'failed' || reason === 'unavailable') return `The review is retried automatically. ${explain}`;
+  const retry = canRetry ? `Retry now with \`mindmesh dlq retry ${subject}\`.` : ASK_AGAIN;
+  return [FIXES_BY_CAUSE.get(cause), mayResume(review) && RESUMES, retry].filter(Boolean).join(' ');
+}
+
+/** A task that waits for a service until its deadline is a dead letter too. */
+export function mayResume(review: GeneralReview): boolean {
+  return awaitsRepair(review) || (review.reason === 'dead' && review.by === undefined);
+}
+
+/** Whether `suggestFix` recommends a manual retry. */
+export function suggestsRetry({ reason, canRetry }: GeneralReview): boolean {
+  return canRetry === true && reason !== 'no-node' && reason !== 'failed' && reason !== 'unavailable';
+}
+
+/** Causes that a retry alone does not fix. */
+const FIXES_BY_CAUSE: ReadonlyMap<string | undefined, string> = new Map([
+  ['no-model', 'Configure a model (see docs/models.md).'],
+  ['budget', 'Raise model.budgets, or wait until the budget resets.'],
+  ['budget-size', 'Raise model.budgets on the nodes that review, or lower model.maxTokens.'],
+  ['size', 'Split the pull request, or use a model with a larger context window.'],
+]);

@@ -1,0 +1,59 @@
+import { NEED_LABELS } from '../../protocols/display/capability-text.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
+import { isMonitoringAlert } from '../../protocols/node-tools.ts';
+import { hasFeature, type NodeCard } from '../../protocols/presence.ts';
+import { deriveCapabilities, meetsNeed, type Need, parseForge } from '../../protocols/work/capabilities.ts';
+import { listAlertClusters } from '../../roles/policy/alerts.ts';
+import { mayUseNodeTools } from '../../roles/policy/allowed-tools.ts';
+import type { Member } from '../../roles/ports/mesh/roster.ts';
+
+export interface TrialPlacement {
+  readonly self: NodeCard;
+  /** Absent for a schedule. */
+  readonly event?: MeshEvent;
+  /** Absent: any cluster. */
+  readonly clusters?: readonly string[];
+  readonly clusterLabel?: string;
+  /** The demo repository, which needs no credential. */
+  readonly sampleRepository?: string;
+}
+
+export interface TrialNode {
+  readonly card: NodeCard;
+  /** Why the node is not asked. Continues its name. */
+  readonly problem?: string;
+}
+
+/** Returns the nodes of the org that run generals, the best for a trial first. */
+export function rankTrialNodes(members: readonly Member[], placement: TrialPlacement): readonly TrialNode[] {
+  const { self, event, clusterLabel } = placement;
+  const firing = event !== undefined && isMonitoringAlert(event) ? listAlertClusters(event, clusterLabel) : [];
+  const wanted = event === undefined || mayUseNodeTools(event) ? 'tools' : 'comments';
+  const score = ({ presence: { card }, connected }: Member) =>
+    [
+      firing.includes(card.cluster),
+      has(card, wanted, placement),
+      card.cluster === self.cluster,
+      card.peer === self.peer || connected,
+    ].reduce((sum, isMet) => 2 * sum + Number(isMet), 0);
+  return members
+    .filter(({ presence: { card } }) => card.org === self.org && card.roles.includes('general'))
+    .toSorted((a, b) => score(b) - score(a))
+    .map((member) => ({ card: member.presence.card, problem: findProblem(member, placement) }));
+}
+
+function findProblem({ live, presence: { card, draining } }: Member, placement: TrialPlacement): string | undefined {
+  const { event, clusters, sampleRepository } = placement;
+  if (clusters?.includes(card.cluster) === false) return `is in the cluster ${card.cluster}`;
+  if (!live || draining) return 'is down';
+  if (!hasFeature(card, 'definitions')) return 'runs an older version';
+  const readsForge =
+    event !== undefined && !isMonitoringAlert(event) && !['', sampleRepository].includes(event.repository);
+  const needs: readonly Need[] = readsForge ? ['model', 'forge'] : ['model'];
+  const missing = needs.find((need) => !has(card, need, placement));
+  return missing && `is missing ${NEED_LABELS[missing]}`;
+}
+
+function has(card: NodeCard, need: Need, { event }: TrialPlacement): boolean {
+  return meetsNeed(deriveCapabilities(card), need, parseForge(event?.repository ?? '')) === true;
+}

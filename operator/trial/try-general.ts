@@ -1,0 +1,110 @@
+import type { TrialMessage, TrialRequest, TrialView } from '../../protocols/api/trial.ts';
+import { createParser } from '../../protocols/compiled-parser.ts';
+import type { DefinitionFile, GeneralDefinition } from '../../protocols/definitions/definitions.ts';
+import { invalidDefinitionsError } from '../../protocols/definitions/file-problems.ts';
+import { parseDefinitions } from '../../protocols/definitions/parse-definitions.ts';
+import { MeshError } from '../../protocols/errors.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
+import type { PeerId } from '../../protocols/ids.ts';
+import { PROTOCOLS } from '../../protocols/names.ts';
+import { decodeHeader, encodeFrame } from '../../protocols/wire/frames.ts';
+import {
+  type TrialControl,
+  type TrialEnd,
+  type TrialOrder,
+  TrialReplySchema,
+  toTrialError,
+} from '../../protocols/wire/trial-frames.ts';
+import { reachesChat } from '../../roles/policy/definitions/chat.ts';
+import type { Mesh } from '../../roles/ports/mesh/links.ts';
+import type { Roster } from '../../roles/ports/mesh/roster.ts';
+import { findTrialEvents, type TrialEventParts, type TriedGeneral } from './trial-events.ts';
+import { rankTrialNodes, type TrialPlacement } from './trial-nodes.ts';
+
+export interface TryParts extends TrialEventParts, Omit<TrialPlacement, 'event' | 'clusters'> {
+  readonly mesh: Pick<Mesh, 'open'>;
+  readonly roster: Pick<Roster, 'members'>;
+  readonly listFailedConditions: (definition: GeneralDefinition, event: MeshEvent) => readonly string[];
+  readonly getCredential: () => TrialOrder['credential'];
+  /** Absent unless this node has the role general. */
+  readonly own?: { run(order: TrialOrder, caller: PeerId, control: TrialControl): Promise<TrialEnd> };
+}
+
+const MAX_NAMED_NODES = 10;
+
+const parseReply = createParser(TrialReplySchema);
+
+/**
+ * Runs a trial on the best node that accepts it, and returns its last message.
+ * @throws MeshError `definitions-invalid`, `usage`, `not-found`, `trial-refused`
+ */
+export async function tryGeneral(request: TrialRequest, control: TrialControl, parts: TryParts): Promise<TrialMessage> {
+  const { file, cluster, by = 'operator' } = request;
+  const general = parseGeneral(file);
+  const [route] = general.definition?.routes ?? [];
+  if (route?.schedule !== undefined && request.event !== undefined)
+    throw new MeshError('usage', { problem: `${file.name} runs on a schedule` }, { fix: 'Omit the event.' });
+  const { events, matches } = route?.schedule
+    ? { events: [], matches: true }
+    : await findTrialEvents(general, request.event, parts);
+  const isChosen = request.event !== undefined;
+  const order = { file, events: events.map(({ id }) => id), isChosen, matches, by, credential: parts.getCredential() };
+  const clusters = cluster === undefined ? (route?.schedule?.clusters ?? route?.clusters) : [cluster];
+  const [event] = events;
+  const failed = !matches && general.definition && event ? parts.listFailedConditions(general.definition, event) : [];
+  const refusals: string[] = [];
+  for (const { card, problem } of rankTrialNodes(parts.roster.members(), { ...parts, event, clusters })) {
+    control.signal.throwIfAborted();
+    const end =
+      problem === undefined ? await send(order, card.peer, control, parts) : { type: 'refused' as const, problem };
+    if (end.type === 'result')
+      return { ...end, result: withChatNote({ ...end.result, notes: [...end.result.notes, ...failed] }, parts) };
+    if (end.type === 'error') return end;
+    refusals.push(`${card.name} ${end.problem}`);
+  }
+  const reasons = refusals.slice(0, MAX_NAMED_NODES).join('; ') || 'no node has the role general';
+  throw new MeshError('trial-refused', { file: file.name, reasons });
+}
+
+function parseGeneral(file: DefinitionFile): TriedGeneral {
+  const { definitions, problems } = parseDefinitions([file]);
+  if (problems.length > 0) throw invalidDefinitionsError(file.name, problems);
+  const [definition] = definitions.generals;
+  const name = definition?.manifest.name ?? definitions.extensions[0]?.general;
+  if (name !== undefined) return { name, definition };
+  const fix = 'Pass the Markdown file of a general. To test routes, run `mindmesh routes test`.';
+  throw new MeshError('usage', { problem: `${file.name} defines no general` }, { fix });
+}
+
+function withChatNote(view: TrialView, { roster }: TryParts): TrialView {
+  const { general, withheld, notes } = view;
+  const cards = roster.members().map(({ presence }) => presence.card);
+  if (reachesChat(general, cards) || !withheld.some(({ kind }) => kind === 'chat')) return view;
+  const note = `No aggregator has a chat channel for ${general}, so nobody would get the answer. Add one to notices.channels.`;
+  return { ...view, notes: [...notes, note] };
+}
+
+/** A node that has started the trial is not replaced by another, which would pay for it again. */
+async function send(order: TrialOrder, peer: PeerId, control: TrialControl, parts: TryParts): Promise<TrialEnd> {
+  const { self, own, mesh } = parts;
+  if (own !== undefined && peer === self.peer) return own.run(order, peer, control);
+  const { promise, resolve } = Promise.withResolvers<TrialEnd>();
+  const unreachable = { type: 'refused', problem: `is unreachable from ${self.name}` } as const;
+  let hasStarted = false;
+  const frame = (bytes: Uint8Array) => {
+    const reply = decodeHeader(bytes, peer, parseReply);
+    if (reply.type !== 'progress') return resolve(reply);
+    hasStarted = true;
+    control.onProgress(reply.text);
+  };
+  const closed = () => {
+    const error = new MeshError('peer-unreachable', { peer, problem: 'the connection closed during the trial' });
+    resolve(hasStarted ? toTrialError(error) : unreachable);
+  };
+  const link = await mesh.open(PROTOCOLS.trial, peer, { frame, closed }).catch(() => undefined);
+  if (link === undefined) return unreachable;
+  control.signal.addEventListener('abort', closed, { once: true });
+  if (control.signal.aborted) closed();
+  else link.send(encodeFrame(order)).catch(closed);
+  return promise.finally(() => link.close('the trial has ended'));
+}

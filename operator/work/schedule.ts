@@ -1,0 +1,186 @@
+import type { EventLine } from '../../protocols/api/operator.ts';
+import type { ScheduleRequest, ScheduleResult } from '../../protocols/api/schedule.ts';
+import { MeshError } from '../../protocols/errors.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
+import { TEXT_LIMITS } from '../../protocols/events/event-constants.ts';
+import { DEVELOPER } from '../../protocols/generals.ts';
+import { buildEventId, computeDigest } from '../../protocols/ids.ts';
+import { WIRE_VERSION } from '../../protocols/names.ts';
+import { borrowedName } from '../../protocols/orgs/lent-work.ts';
+import type { DistributionRecord } from '../../protocols/records/record.ts';
+import { timestamp } from '../../protocols/time.ts';
+import { RunTaskSchema } from '../../protocols/work/run.ts';
+import type { Runtime } from '../../roles/ports/runtime.ts';
+import type { Journal } from '../../roles/ports/store/journal.ts';
+import type { Tables } from '../../roles/ports/store/tables.ts';
+import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
+import { resolveKeyName } from '../../roles/replica/tables/repository-names.ts';
+import { createRunEvent } from '../runs/run-event.ts';
+
+export interface ScheduleContext {
+  /** The org of this node. */
+  readonly org: string;
+  /** Other orgs that the policy of this node names. */
+  readonly partners: readonly string[];
+  /** Repositories from which events came. */
+  readonly repositories: readonly string[];
+  /** URL of the git server. */
+  readonly gitUrl: string;
+  /** Wall-clock milliseconds. */
+  readonly now: number;
+  readonly unique: string;
+  /** Why no coding agent of this org can start. */
+  readonly obstacle?: string;
+}
+
+/** Marks events of tasks that no issue describes. */
+const SCHEDULED_FACTS = { scheduled: true };
+
+export interface ScheduleParts {
+  readonly journal: Journal;
+  readonly tables: Tables;
+  readonly runtime: Pick<Runtime, 'wall' | 'after'>;
+  /** Calls back with each new state of an event; the returned function unsubscribes. */
+  readonly onEvent: (listener: (line: EventLine) => void) => () => void;
+}
+
+/** A live orchestrator decides within milliseconds. */
+const DECISION_TIMEOUT_MS = 3_000;
+
+/**
+ * Records a task, and reports its assignment if that is decided in time.
+ * @throws MeshError `not-found`, `usage`, `job-refused`
+ */
+export async function schedule(
+  request: ScheduleRequest,
+  context: Omit<ScheduleContext, 'repositories' | 'now'>,
+  { journal, tables, runtime, onEvent }: ScheduleParts,
+): Promise<ScheduleResult> {
+  const names = (await tables.range('repositories')).flatMap(([key]) => resolveKeyName(key, tables) ?? []);
+  const repositories = [...new Set(names)];
+  const at = timestamp(runtime);
+  const event = createScheduledEvent(request, { ...context, repositories, now: at });
+  const problem = request.org === context.org ? context.obstacle : undefined;
+  if (problem !== undefined && request.ifRunnable === true) {
+    const fix = 'The task was not scheduled. Schedule it again when a coding agent can start.';
+    throw new MeshError('job-refused', { job: 'of this task', problem }, { fix });
+  }
+  const decided = Promise.withResolvers<void>();
+  const unsubscribe = onEvent(({ eventId, state }) => {
+    if (eventId === event.id && state !== 'received') decided.resolve();
+  });
+  const cancel = runtime.after(DECISION_TIMEOUT_MS, () => decided.resolve());
+  try {
+    await journal.append({ v: WIRE_VERSION, type: 'event', at, event });
+    await decided.promise;
+  } finally {
+    unsubscribe();
+    cancel();
+  }
+  const { distribution } = await loadEventHistory(event.id, { journal, tables });
+  const base = { eventId: event.id, status: 'scheduled', org: request.org, repository: event.repository } as const;
+  return {
+    ...base,
+    ...describeAssignment(distribution),
+    ...(problem !== undefined && { warning: `No coding agent can start, because ${problem}.` }),
+  };
+}
+
+/** Returns the event of a task. @throws MeshError `not-found`, `usage` */
+export function createScheduledEvent(request: ScheduleRequest, context: ScheduleContext): MeshEvent {
+  const { org, partners, gitUrl, now, unique } = context;
+  if (request.org !== org && !partners.includes(request.org)) {
+    throw new MeshError(
+      'not-found',
+      { what: 'org', id: request.org },
+      { fix: `Use one of: ${[org, ...partners].join(', ')}. Partner orgs are listed in orgs.yaml.` },
+    );
+  }
+  const { by = 'operator', task, labels = [] } = request;
+  const repository = request.repository ?? inferRepository(task, context.repositories);
+  const [title = '', ...rest] = task.trim().split('\n');
+  const text = { title: title.slice(0, TEXT_LIMITS.title), body: rest.join('\n').trim() };
+  const number = deriveTaskNumber(unique);
+  if (request.org === org) {
+    const repositoryUrl = `${gitUrl}/${repository}.git`;
+    const run = RunTaskSchema.parse({
+      kind: 'code',
+      spec: {
+        taskId: number,
+        issue: text,
+        service: toServiceName(repository),
+        toolConfig: 'minimal',
+        repositoryUrl,
+        docsRepositoryUrl: repositoryUrl,
+        githubUser: repository.split('/')[0],
+      },
+    });
+    const event = createRunEvent(run, { by, at: now, org, unique });
+    return { ...event, data: { ...event.data, facts: SCHEDULED_FACTS } };
+  }
+  const id = buildEventId('schedule', unique);
+  const issue = { number, ...text, url: '', state: 'open', author: by, labels, comments: 0, isPullRequest: false };
+  return {
+    specversion: '1.0',
+    id,
+    source: `${gitUrl}/${repository}`,
+    type: 'dev.mindmesh.schedule',
+    subject: `${repository}#${number}`,
+    time: new Date(now).toISOString(),
+    datacontenttype: 'application/json',
+    // Orgs share and accept work for coding agents under this kind.
+    kind: 'issue_labeled',
+    org,
+    repository,
+    actor: by,
+    actortype: 'user',
+    authorassociation: 'OWNER',
+    hops: 0,
+    correlationid: id,
+    data: { issue, facts: SCHEDULED_FACTS, asked: { generals: [borrowedName(DEVELOPER, request.org)] } },
+  };
+}
+
+function describeAssignment(decision?: DistributionRecord): Pick<ScheduleResult, 'agent' | 'cluster' | 'waitsFor'> {
+  const slot = decision?.slots[0];
+  const cluster = slot?.cluster ?? slot?.candidates.find(({ rank }) => rank === 0)?.cluster;
+  const missing = decision?.waiting[0];
+  return {
+    ...(slot && { agent: slot.general }),
+    cluster,
+    ...(missing && { waitsFor: missing.reason }),
+  };
+}
+
+/** @throws MeshError `usage` */
+function inferRepository(task: string, known: readonly string[]): string {
+  const named = known.filter((name) => task.toLowerCase().includes(name.toLowerCase()));
+  const [only, ...others] = named.length > 0 ? named : known;
+  if (only !== undefined && others.length === 0) return only;
+  throw new MeshError(
+    'usage',
+    {
+      problem: 'cannot infer the repository of the task: specify it, such as "repository": "acme/api"',
+    },
+    { fix: 'Set `repository` in the request, or name exactly one known repository in the task.' },
+  );
+}
+
+const MIN_TASK_NUMBER = 100_000;
+const TASK_NUMBER_RANGE = 900_000;
+
+/** Takes the place of the issue number in the branch name. */
+function deriveTaskNumber(unique: string): number {
+  return MIN_TASK_NUMBER + (Number.parseInt(computeDigest([unique], 10), 16) % TASK_NUMBER_RANGE);
+}
+
+function toServiceName(repository: string): string {
+  const name = repository.split('/')[1] ?? '';
+  return (
+    name
+      .toLowerCase()
+      .replaceAll(/[^a-z0-9]+/g, '-')
+      .replaceAll(/^-|-$/g, '')
+      .slice(0, 63) || 'service'
+  );
+}

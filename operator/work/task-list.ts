@@ -1,0 +1,78 @@
+import type { Page } from '../../protocols/api/page.ts';
+import type { TaskLine, TasksQuery } from '../../protocols/api/work.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
+import { type EventId, EventIdSchema } from '../../protocols/ids.ts';
+import type { Journal } from '../../roles/ports/store/journal.ts';
+import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../../roles/ports/store/tables.ts';
+import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
+import type { ReviewStateParts } from '../../roles/replica/queries/review-state.ts';
+import type { EventHistory, Task } from '../../roles/replica/tables/event-history.ts';
+import { eachRow, getRow } from '../../roles/replica/tables/rows.ts';
+import { type KeyedItem, paginate, sortAfter } from '../paging.ts';
+import { listReviewLines } from '../reviews/review-lines.ts';
+import { buildTaskLines, isOpenLine } from './task-lines.ts';
+
+export interface TaskListParts {
+  readonly journal: Journal;
+  readonly tables: Tables;
+  /** Says which nodes a task waits for, if all that can do it are down. */
+  readonly describeWait?: (task: Task, event: MeshEvent) => string | undefined;
+  readonly findOfflineHolder?: (task: Task) => TaskLine['offline'];
+}
+
+export type TasksFilter = TasksQuery & { readonly limit: number };
+
+/**
+ * Returns the tasks of every unsettled event of the org, those of the oldest event first. Without a state, only tasks
+ * that have not ended.
+ * @param maxEvents limit of open events that are read. Default: all
+ */
+export function listTasks(filter: TasksFilter, parts: TaskListParts, maxEvents?: number): Promise<Page<TaskLine>> {
+  return paginate('tasks', filter, (after) => iterateTasks(filter, after, parts, maxEvents));
+}
+
+/** The same, followed by the reviews that have no open task. */
+export function listTasksAndReviews(
+  filter: TasksFilter,
+  parts: TaskListParts & ReviewStateParts,
+): Promise<Page<TaskLine>> {
+  return paginate('tasks', filter, async function* (after) {
+    yield* iterateTasks(filter, after, parts);
+    if (filter.state !== undefined && filter.state !== 'pending' && filter.state !== 'given-up') return;
+    yield* sortAfter(await listReviewLines(parts), after).filter(([, line]) => isWanted(line, filter));
+  });
+}
+
+function iterateTasks(filter: TasksFilter, after: string, parts: TaskListParts, maxEvents?: number) {
+  const toLines = (history: EventHistory) =>
+    buildTaskLines(history, parts.describeWait, parts.findOfflineHolder).filter((line) => isWanted(line, filter));
+  return iterateOpenEventLines(toLines, after, parts, maxEvents);
+}
+
+function isWanted(line: TaskLine, { state, general }: TasksFilter): boolean {
+  if (general !== undefined && line.general !== general) return false;
+  return state === undefined ? isOpenLine(line) : line.state === state;
+}
+
+/** Yields the lines of open events that follow a key: those of the oldest event first, then in the order of its routes. */
+export async function* iterateOpenEventLines<Line extends { readonly slot: string }>(
+  toLines: (history: EventHistory) => readonly Line[],
+  after: string,
+  parts: TaskListParts,
+  maxEvents = Number.POSITIVE_INFINITY,
+): AsyncGenerator<KeyedItem<Line>> {
+  const events: KeyedItem<EventId>[] = [];
+  for await (const [id] of eachRow(parts.tables, 'open')) {
+    events.push([tableKey(sortable(getRow(parts.tables, 'ids', id)?.at ?? 0), id, ''), EventIdSchema.parse(id)]);
+    if (events.length >= maxEvents) break;
+  }
+  // The event at which a page ended may have more lines.
+  const beforeEvent = after.slice(0, after.lastIndexOf(KEY_SEPARATOR));
+  for (const [key, eventId] of sortAfter(events, beforeEvent)) {
+    const history = await loadEventHistory(eventId, parts);
+    // Ended tasks count too, so that a sort key stays stable when another task ends.
+    const slots = buildTaskLines(history).map(({ slot }) => slot);
+    const lines = toLines(history).map((line) => [key + sortable(slots.indexOf(line.slot)), line] as const);
+    yield* sortAfter(lines, after);
+  }
+}

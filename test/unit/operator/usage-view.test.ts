@@ -1,0 +1,123 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { loadUsageView } from '../../../operator/usage-view.ts';
+import { effectKey } from '../../../protocols/effects/effects.ts';
+import { buildSlotId } from '../../../protocols/ids.ts';
+import type { UsageRecord } from '../../../protocols/records/agent-records.ts';
+import { PULL_REQUEST_EFFECT } from '../../../roles/replica/tables/developed-pulls.ts';
+import { Draft } from '../../../roles/replica/tables/draft.ts';
+import { cutUsage } from '../../../roles/replica/tables/usage.ts';
+import { codeGenerationRecord, usageRecord } from '../../fakes/agent-records.ts';
+import { UsageLog } from '../../fakes/governed.ts';
+import { eventId, eventRecord } from '../../fakes/records.ts';
+import { startedNode } from '../../fakes/replica-node.ts';
+
+const day = (text: string) => Date.parse(`${text}T12:00:00Z`);
+const NOW = day('2026-11-21');
+const figures = (calls: number, nanoUsd: number) => {
+  return { calls, promptTokens: calls * 1_000, completionTokens: calls * 100, costNanoUsd: nanoUsd };
+};
+
+const RECORDS = [
+  usageRecord(1, { at: day('2026-11-20') }),
+  usageRecord(2, { at: day('2026-11-21'), general: 'developer-general', costNanoUsd: 1_234_567_891, model: 'opus' }),
+  usageRecord(3, { at: day('2026-11-21'), repository: '' }),
+  usageRecord(4, { at: day('2026-09-01'), general: 'triage-general' }),
+];
+
+/** A log of which the first records lie below the floor already. */
+async function tablesWith(records: readonly UsageRecord[], cut: number) {
+  const log = new UsageLog();
+  for (const record of records) await log.append(record);
+  const draft = new Draft(log.disk);
+  draft.apply(cutUsage(records.slice(0, cut), draft));
+  await log.disk.commit({ batches: [], ops: draft.ops() });
+  return log.tables;
+}
+
+const VIEWS = [
+  {
+    by: 'general',
+    lines: [
+      { name: 'developer-general', ...figures(1, 1_234_567_891) },
+      { name: 'security-general', ...figures(2, 420_000) },
+    ],
+  },
+  {
+    by: 'day',
+    lines: [
+      { name: '2026-11-21', ...figures(2, 1_234_777_891) },
+      { name: '2026-11-20', ...figures(1, 210_000) },
+    ],
+  },
+  {
+    by: 'repository',
+    lines: [
+      { name: 'acme/app', ...figures(2, 1_234_777_891) },
+      { name: '', ...figures(1, 210_000) },
+    ],
+  },
+  {
+    by: 'model',
+    lines: [
+      { name: 'openai/opus', ...figures(1, 1_234_567_891) },
+      { name: 'openai/gpt-4o-mini', ...figures(2, 420_000) },
+    ],
+  },
+] as const;
+for (const { by, lines } of VIEWS) {
+  for (const cut of [0, 1, 3]) {
+    test(`operator / usage / by ${by}, with ${cut} records below the floor`, async () => {
+      const view = await loadUsageView({ by, now: NOW }, await tablesWith(RECORDS, cut));
+      assert.deepEqual(view, { by, since: '2026-10-23', lines, total: figures(3, 1_234_987_891) });
+    });
+  }
+}
+
+test('operator / usage / a day on which it begins is counted, what lies before is not', async () => {
+  const tables = await tablesWith(RECORDS, 2);
+  const namesSince = async (since: string) => {
+    const { lines } = await loadUsageView({ by: 'day', since, now: NOW }, tables);
+    return lines.map(({ name }) => name);
+  };
+  assert.deepEqual(await namesSince('2026-11-21'), ['2026-11-21']);
+  assert.deepEqual(await namesSince('2026-11-22'), []);
+  assert.deepEqual(await namesSince('2026-09-01'), ['2026-11-21', '2026-11-20', '2026-09-01']);
+});
+
+test('operator / usage / nothing was asked yet', async () => {
+  const view = await loadUsageView({ by: 'model', now: NOW }, await tablesWith([], 0));
+  assert.deepEqual([view.lines, view.total.calls], [[], 0]);
+});
+
+test('operator / usage / what a change cost is the sum of all that worked on it, also behind a floor', async () => {
+  const developer = buildSlotId('developer-general');
+  const at = day('2026-11-20');
+  const records = [
+    usageRecord(1, { at }),
+    usageRecord(1, { at, slot: buildSlotId('code-review-general') }),
+    usageRecord(2, { at, slot: developer, costNanoUsd: 5_000_000 }),
+    usageRecord(2, { at, slot: buildSlotId('product-owner-general') }),
+    usageRecord(3, { at: day('2026-09-01') }),
+  ];
+  const node = await startedNode('a');
+  const kinds = ['pr_created', 'issue_commented', 'pr_updated'];
+  for (const [i, kind] of kinds.entries()) {
+    const about = { kind, subject: kind === 'issue_commented' ? 'acme/app#5' : 'acme/app#7' };
+    await node.replica.append(eventRecord(i + 1, { at: records[i === 0 ? 0 : i + i]?.at ?? at }, about));
+  }
+  const generationId = effectKey(eventId(2), developer, PULL_REQUEST_EFFECT);
+  await node.replica.append(codeGenerationRecord(2, { generationId, prNumber: 8 }));
+  for (const record of records) await node.replica.append(record);
+  const told = async () => (await loadUsageView({ by: 'pull-request', now: NOW }, node.disk)).lines;
+  const lines = [
+    { name: 'acme/app#8', ...figures(1, 5_000_000) },
+    { name: 'acme/app#7', ...figures(2, 420_000) },
+    { name: '', ...figures(1, 210_000) },
+  ];
+  assert.deepEqual(await told(), lines);
+  const draft = new Draft(node.disk);
+  draft.apply(cutUsage(records.slice(0, 3), draft));
+  await node.disk.commit({ batches: [], ops: draft.ops() });
+  assert.deepEqual(await told(), lines);
+});
