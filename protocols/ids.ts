@@ -106,3 +106,7 @@ export function resolveShortId<Id extends string>(ids: Iterable<Id>, shortId: st
   const matches = [...new Set(ids)].filter((id) => abbreviatesId(id, shortId));
   return matches.length === 1 ? matches[0] : matches.find((id) => id.endsWith(`:${shortId}`));
 }
+
+export function isSamePosition(row: Position | undefined, position: Position): boolean {
+  return row !== undefined && comparePositions(row, position) === 0;
+}

@@ -63,9 +63,7 @@ function describeItem(item: WaitingItem): readonly [name: string, resolution: st
       ];
     case 'conversation':
       return [`the conversation on ${item.subject}`, 'close the issue'];
-    case 'override':
-      return [`an override on ${item.subject}`, 'start an orchestrator of this version, which copies it'];
-    case 'lesson':
-      return [`the lesson ${item.id} of ${item.repository}`, 'start an orchestrator of this version, which copies it'];
+    case 'row':
+      return [item.name, 'start an orchestrator of this version, which copies it'];
   }
 }

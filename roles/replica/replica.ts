@@ -92,6 +92,7 @@ export class Replica implements Journal {
   readonly #renounced: AbandonedLogs;
   readonly #quarantine: Quarantine;
   readonly floors: Floors;
+  readonly projections: readonly Projection[];
   /** Tracks the permissions of the logs' writers. */
   readonly writers: Writers;
   readonly #review: Reauthoriser;
@@ -100,6 +101,7 @@ export class Replica implements Journal {
   constructor(options: ReplicaOptions, parts: ReplicaParts) {
     const { identity, runtime, disk, projections, epochAfter, redact } = parts;
     this.#parts = parts;
+    this.projections = projections;
     this.#rows = new BufferedRows(parts.tables);
     this.#queue = new CommitQueue({ soon: runtime.soon }, (items) => this.#commit(items));
     const { credentials, tables } = parts;
@@ -137,7 +139,10 @@ export class Replica implements Journal {
       intake: this.#intake,
       backlog: this.#backlog,
       queue: this.#queue,
-      oldEvents: new OldEvents({ self: identity.peer, keepMs }, { journal: this, tables: this.#rows, runtime, note }),
+      oldEvents: new OldEvents(
+        { self: identity.peer, keepMs },
+        { journal: this, tables: this.#rows, projections, runtime, note },
+      ),
       assertRunning: () => this.#assertRunning(),
     });
     this.#projector = new Projector({

@@ -354,7 +354,12 @@ describe('sim / what outlives the retention', () => {
     const d = await join(sim, 'd');
     await sim.append('d', outcomesRecord());
     assert.deepEqual(await countAt(d), [2, 1, 1, 1]);
-    await expireOutcomes(Number.POSITIVE_INFINITY, records.AT + 402 * DAY_MS, { tables: d.disk, replica: d.replica });
+    await expireOutcomes({
+      cutoff: Number.POSITIVE_INFINITY,
+      now: records.AT + 402 * DAY_MS,
+      tables: d.disk,
+      replica: d.replica,
+    });
     assert.deepEqual([d.disk.rows('outcomes'), d.disk.rows('remarks'), d.disk.rows('proved_remarks')], [[], [], []]);
   });
 

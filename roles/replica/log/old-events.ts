@@ -5,7 +5,8 @@ import type { RecordType } from '../../../protocols/records/record.ts';
 import { KEPT_DIGEST_LENGTH, MAX_KEPT_DIGESTS } from '../../../protocols/wire/log-sync.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Journal } from '../../ports/store/journal.ts';
-import type { BulkTables, TableOp } from '../../ports/store/tables.ts';
+import type { TableOp } from '../../ports/store/tables.ts';
+import type { DeletionParts } from '../tables/expire-events.ts';
 import { buildEventDeletions, findOpenBelowFloor, isReceivedAfter } from '../tables/expire-events.ts';
 import { getNewestPosition } from '../tables/kept.ts';
 import type { RowChange } from '../tables/projection.ts';
@@ -13,9 +14,8 @@ import { getRow } from '../tables/rows.ts';
 import { expireSummaries } from '../tables/summaries.ts';
 import { reissue } from './reissue.ts';
 
-export interface OldEventsParts {
+export interface OldEventsParts extends DeletionParts {
   readonly journal: Journal;
-  readonly tables: BulkTables;
   readonly runtime: Pick<Runtime, 'wall' | 'log'>;
   /** Writes table rows that no record causes. */
   note(ops: readonly TableOp[], change?: RowChange): Promise<void>;
@@ -106,7 +106,7 @@ export class OldEvents {
     const forgotten = below.filter((eventId) => !this.#forgetting.has(eventId) && !this.#isKept(eventId));
     if (forgotten.length === 0) return;
     for (const eventId of forgotten) this.#forgetting.add(eventId);
-    await note(await buildEventDeletions(forgotten, tables), expireSummaries(forgotten));
+    await note(await buildEventDeletions(forgotten, this.#parts), expireSummaries(forgotten));
     for (const eventId of forgotten) this.#forgetting.delete(eventId);
     for (const listener of this.#listeners) listener(forgotten);
   }

@@ -1,9 +1,9 @@
 import { comparePositions, type EventId, type Position } from '../../../protocols/ids.ts';
 import type { UsageRecord } from '../../../protocols/records/agent-records.ts';
 import type { DecodedRecord, EventRecord, KeptRecord, MeshRecord } from '../../../protocols/records/record.ts';
-import { type TableOp, tableKey } from '../../ports/store/tables.ts';
+import type { TableOp } from '../../ports/store/tables.ts';
 import { COUNTERS } from '../tables/events.ts';
-import { toPendingReview } from '../tables/pending-reviews.ts';
+import type { Projection } from '../tables/projection.ts';
 import { positionKey, put, type RowReader, remove } from '../tables/projection.ts';
 import type { Row } from '../tables/rows.ts';
 import { countUnpricedCalls, getSummarizedEventId, markStale } from '../tables/summaries.ts';
@@ -21,10 +21,12 @@ export class CutRows {
   /** Remaining entries of the rows of `kept`. */
   readonly #copies = new Map<string, Row<'kept'>>();
   readonly #removed: TableOp[] = [];
+  readonly #projections: readonly Projection[];
   readonly #isCut: (position: Position) => boolean;
 
   /** @param isCut whether a position lies below the floor of its log once these records are dropped */
-  constructor(isCut: (position: Position) => boolean) {
+  constructor(projections: readonly Projection[], isCut: (position: Position) => boolean) {
+    this.#projections = projections;
     this.#isCut = isCut;
   }
 
@@ -38,9 +40,8 @@ export class CutRows {
     if (eventId !== undefined) this.#events.add(eventId);
     this.#count(COUNTERS.records(record.type));
     if (record.type === 'usage') this.#usage.push(record);
-    if (record.type === 'done' && toPendingReview({ position, record }) !== undefined) {
-      this.#removed.push(remove('owed_reviews', tableKey(record.eventId, record.slot)));
-    }
+    for (const { expireWithRecord } of this.#projections)
+      if (expireWithRecord) this.#removed.push(...expireWithRecord(record, position));
     if (record.type === 'event' && this.#getCopies(position, rows).length === 0) this.#addEvent(position, record, rows);
     if (record.type === 'kept') this.#addCopy(position, record, rows);
   }

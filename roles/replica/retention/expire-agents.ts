@@ -1,7 +1,7 @@
 import type { Position } from '../../../protocols/ids.ts';
 import { KEY_SEPARATOR, sortable, type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { buildSubjectKeys } from '../tables/agents.ts';
-import type { ExpireParts } from '../tables/expire-events.ts';
+import type { ExpireParts } from '../tables/projection.ts';
 import { remove } from '../tables/projection.ts';
 import { getRow, rangeRows } from '../tables/rows.ts';
 import { getJudgedSubject, markSubjects } from '../tables/summaries.ts';

@@ -3,7 +3,7 @@ import type { TableName } from '../../../protocols/tables/tables.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import { COMPARED, type TableOp } from '../../ports/store/tables.ts';
 import { isEventKnown } from '../tables/closed.ts';
-import type { ExpireParts } from '../tables/expire-events.ts';
+import type { ExpireParts, Sweep } from '../tables/projection.ts';
 import { put, remove } from '../tables/projection.ts';
 import { isAboutReview } from '../tables/review-ends.ts';
 import { getRow, type Row, rangeRows } from '../tables/rows.ts';
@@ -21,7 +21,7 @@ const PAGE_SIZE = 512;
  * Expires old reviews, and those that were dead-lettered before the cutoff. Must run before their events expire,
  * because a review for an expired event counts as done.
  */
-export async function expireReviews(cutoff: number, now: number, { tables, replica }: ExpireParts): Promise<void> {
+export async function expireReviews({ cutoff, now, tables, replica }: Sweep): Promise<void> {
   // Reconciliation looks back to a repository's last comparison, and would take a forgotten review for a missing one.
   const holds = (await rangeRows(tables, 'coverage', { prefix: COMPARED })).map(([, at]) => at - DAY_MS);
   const since = Math.min(now - REVIEW_TTL_MS, ...holds.filter((at) => at > now - MAX_HOLD_MS));

@@ -1,6 +1,6 @@
 import { DAY_MS } from '../../../protocols/time.ts';
 import { KEY_SEPARATOR, tableKey } from '../../ports/store/tables.ts';
-import type { ExpireParts } from '../tables/expire-events.ts';
+import type { ExpireParts } from '../tables/projection.ts';
 import { remove } from '../tables/projection.ts';
 import { toUtcDay, USAGE_BY_CHANGE, USAGE_RECORDED, USAGE_SECTIONS } from '../tables/usage.ts';
 

@@ -4,7 +4,6 @@ import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getConversation } from '../queries/conversation.ts';
 import type { LogSync } from '../sync/log-sync.ts';
 import { isPendingDeadLetter } from '../tables/ends.ts';
-import { lessonKey } from '../tables/lessons.ts';
 import { listRecordRefs } from '../tables/record-positions.ts';
 import { getRow } from '../tables/rows.ts';
 import type { WaitingItem } from './verdicts.ts';
@@ -92,8 +91,7 @@ export class RetentionHolds {
     const { tables } = this.#parts;
     if (item.kind === 'conversation')
       return (getConversation(item.subject, tables)?.status ?? 'completed') !== 'completed';
-    if (item.kind === 'lesson') return getRow(tables, 'lessons', lessonKey(item)) !== undefined;
-    if (item.kind === 'override') return getRow(tables, 'overrides', item.subject) !== undefined;
+    if (item.kind === 'row') return getRow(tables, item.table, item.key) !== undefined;
     if (item.kind === 'open-event') return getRow(tables, 'open', item.eventId) !== undefined;
     return listRecordRefs(item.eventId, tables).some(
       ({ type, slot = '' }) =>

@@ -1,22 +1,16 @@
-import { comparePositions, type Position } from '../../../protocols/ids.ts';
+import type { Position } from '../../../protocols/ids.ts';
+import { isSamePosition } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getConversation } from '../queries/conversation.ts';
-import { lessonKey } from '../tables/lessons.ts';
-import { isSameOverride } from '../tables/overrides.ts';
 import { getRow } from '../tables/rows.ts';
 
 /**
  * True if a record is the current state of something that may stay open longer than its event: a conversation that is
- * not completed, a person's verdict on the text it is about, a lesson or an override. The floor does not pass such a
- * record, so that nodes that join later learn of it (L10).
+ * not completed, or a person's verdict on the text it is about. The floor does not pass such a record, so that
+ * nodes that join later learn of it (L10).
  */
 export function isInForce(record: MeshRecord, position: Position, tables: Pick<Tables, 'get'>): boolean {
-  if (record.type === 'lesson') return isSamePosition(getRow(tables, 'lessons', lessonKey(record)), position);
-  if (record.type === 'override') {
-    const stored = getRow(tables, 'overrides', record.subject)?.find((each) => isSameOverride(each, record));
-    return isSamePosition(stored, position);
-  }
   if (record.type === 'conversation') {
     const metaKey = tableKey('conversations', record.conversationId);
     return record.status !== 'completed' && isSamePosition(getRow(tables, 'agent_rows', metaKey), position);
@@ -33,8 +27,4 @@ export function isInForce(record: MeshRecord, position: Position, tables: Pick<T
 export function hasOpenConversation(subject: string, textHash: string, tables: Pick<Tables, 'get'>): boolean {
   const conversation = getConversation(subject, tables);
   return conversation !== undefined && conversation.status !== 'completed' && conversation.textHash === textHash;
-}
-
-function isSamePosition(row: Position | undefined, position: Position): boolean {
-  return row !== undefined && comparePositions(row, position) === 0;
 }

@@ -1,20 +1,17 @@
 import { MAX_REMARKS_PER_RECORD, type RemarkOutcomes } from '../../../protocols/records/outcome-records.ts';
-import { timestamp } from '../../../protocols/time.ts';
 import type { TableOp } from '../../ports/store/tables.ts';
 import { appendOutcomes } from '../tables/append-outcomes.ts';
-import type { ExpireParts } from '../tables/expire-events.ts';
+import type { Sweep } from '../tables/projection.ts';
 import { remove } from '../tables/projection.ts';
 import { eachRow, getRow } from '../tables/rows.ts';
 import { markSubjects } from '../tables/summaries.ts';
 import { toUtcDay } from '../tables/usage.ts';
 import { computeFirstKeptDay } from './expire-usage.ts';
-import { findCopyBlocker, isOrchestrator } from './holds.ts';
-import type { UsageTotalsOptions, UsageTotalsParts } from './record-usage-totals.ts';
 
 const PAGE_SIZE = 512;
 
-/** Expires outcomes with the usage of their day. @param cutoff wall-clock milliseconds before which events are old */
-export async function expireOutcomes(cutoff: number, now: number, { tables, replica }: ExpireParts): Promise<void> {
+/** Expires outcomes with the usage of their day. */
+export async function expireOutcomes({ cutoff, now, tables, replica }: Sweep): Promise<void> {
   const first = computeFirstKeptDay(cutoff, now);
   const [[oldest = first] = []] = await tables.range('outcomes', { limit: 1 });
   if (oldest >= first) return;
@@ -43,11 +40,10 @@ export async function expireOutcomes(cutoff: number, now: number, { tables, repl
 }
 
 /** Records outcomes again once their records are old, so that new nodes and backups get them from the logs (L10). */
-export async function renewOutcomes({ self, cutoff }: UsageTotalsOptions, parts: UsageTotalsParts): Promise<void> {
-  const { replica, tables, runtime, mesh } = parts;
-  if (!isOrchestrator(self, mesh) || findCopyBlocker(mesh) !== undefined) return;
+export async function renewOutcomes({ cutoff, now, tables, journal }: Sweep): Promise<void> {
+  if (journal === undefined) return;
   const due: RemarkOutcomes[] = [];
-  const write = () => appendOutcomes(due.splice(0), timestamp(runtime), replica);
+  const write = () => appendOutcomes(due.splice(0), now, journal);
   for await (const [, { remark, at }] of eachRow(tables, 'remarks')) {
     if (at <= cutoff && due.push(remark) === MAX_REMARKS_PER_RECORD) await write();
   }

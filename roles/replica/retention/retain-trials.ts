@@ -5,7 +5,7 @@ import { timestamp } from '../../../protocols/time.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 import { loadTrialEnd, TRIAL_AFTERMATH_MS } from '../queries/trial-ends.ts';
 import { iterateSubjectTrials } from '../queries/trials.ts';
-import type { ExpireParts } from '../tables/expire-events.ts';
+import type { ExpireParts } from '../tables/projection.ts';
 import { remove } from '../tables/projection.ts';
 import { toUtcDay } from '../tables/usage.ts';
 import { computeFirstKeptDay } from './expire-usage.ts';

@@ -4,6 +4,7 @@ import { type LogId, logKey, type PeerId, type Position } from '../../../protoco
 import { LIMITS } from '../../../protocols/names.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import type { DecodedRecord } from '../../../protocols/records/record.ts';
+import { timestamp } from '../../../protocols/time.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
 import type { BlobStore } from '../../ports/store/blobs.ts';
 import type { Batch, Disk } from '../../ports/store/disk.ts';
@@ -11,20 +12,18 @@ import { type BulkTables, KEY_SEPARATOR, tableKey } from '../../ports/store/tabl
 import { findExpiredKeys } from '../queries/lent-texts.ts';
 import type { Replica } from '../replica.ts';
 import { type ClosedParts, isBelowFloor, isEventKnown, loadActiveEventIds } from '../tables/closed.ts';
-import { type ExpireParts, expireDecisions, expireEvents, expireStaleSubjects } from '../tables/expire-events.ts';
+import { expireDecisions, expireEvents, expireStaleSubjects } from '../tables/expire-events.ts';
 import { cutCredentials, retireCredentials } from '../tables/floor-credentials.ts';
+import type { ExpireParts, Sweep } from '../tables/projection.ts';
 import { remove } from '../tables/projection.ts';
 import { getRow, rangeRows } from '../tables/rows.ts';
 import { type ClassifiedRecord, copyNeededRecords } from './copy-needed.ts';
 import { CutRows } from './cut-rows.ts';
 import { expireAgents } from './expire-agents.ts';
-import { expireLessons } from './expire-lessons.ts';
 import { expireNodes } from './expire-nodes.ts';
-import { expireReviews } from './expire-reviews.ts';
 import { expireUsage } from './expire-usage.ts';
-import { type MeshState, type RetentionHold, RetentionHolds } from './holds.ts';
+import { findCopyBlocker, isOrchestrator, type MeshState, type RetentionHold, RetentionHolds } from './holds.ts';
 import { recordUsageTotals } from './record-usage-totals.ts';
-import { expireOutcomes, renewOutcomes } from './retain-outcomes.ts';
 import { SetRetention, type SetRetentionParts } from './retain-sets.ts';
 import { retainTrials } from './retain-trials.ts';
 import { findRetainedDeadLetters } from './retained-dead-letters.ts';
@@ -55,6 +54,7 @@ export interface RetentionParts {
     | 'floors'
     | 'pastLengthOf'
     | 'writers'
+    | 'projections'
   >;
   readonly disk: Pick<Disk, 'read' | 'headAt' | 'reclaim'>;
   readonly blobs?: Pick<BlobStore, 'notes' | 'get' | 'remove' | 'erase'>;
@@ -172,10 +172,10 @@ export class Retention {
     const replica: ExpireParts['replica'] = { ...this.#floors, note: (...args) => this.#parts.replica.note(...args) };
     await expireUsage(cutoff, runtime.wall(), { tables, replica });
     await recordUsageTotals({ ...this.#options, cutoff }, this.#parts);
-    await expireOutcomes(cutoff, runtime.wall(), { tables, replica });
-    await renewOutcomes({ ...this.#options, cutoff }, this.#parts);
-    await expireReviews(cutoff, runtime.wall(), { tables, replica });
-    const events = await expireEvents(cutoff, letters.events, { tables, replica });
+    const { projections } = this.#parts.replica;
+    for (const { expire } of projections)
+      await expire?.({ cutoff, now: timestamp(runtime), tables, replica, journal: this.#renewingJournal });
+    const events = await expireEvents(cutoff, letters.events, { tables, replica, projections });
     const expired = letters.expired.filter((eventId) => !isEventKnown(eventId, tables));
     if (expired.length > 0)
       runtime.log.warn(
@@ -185,7 +185,6 @@ export class Retention {
     await expireDecisions(cutoff, { tables, replica });
     await expireAgents(cutoff, { tables, replica });
     await expireStaleSubjects({ tables, replica });
-    await expireLessons(cutoff, { tables, replica });
     await this.#dropBlobs(cutoff);
     await this.#retireLogs();
     await this.#dropPositions();
@@ -196,6 +195,11 @@ export class Retention {
       await disk.reclaim();
     }
     return { records, events };
+  }
+
+  get #renewingJournal(): Sweep['journal'] {
+    const { mesh, replica } = this.#parts;
+    return isOrchestrator(this.#options.self, mesh) && findCopyBlocker(mesh) === undefined ? replica : undefined;
   }
 
   /**
@@ -269,7 +273,8 @@ export class Retention {
     const isShared = (copy: Position) => !replica.isQuarantined(copy) && copy.seq < lowestOf(copy);
     const prepareClassifier = async (stuck?: ReadonlySet<string>) => {
       const facts = { cutoff, keepMs: this.#options.keepMs, letters, atWork: await loadActiveEventIds(tables), stuck };
-      return () => new RetentionClassifier(facts, { tables, replica: this.#floors, isShared });
+      return () =>
+        new RetentionClassifier(facts, { tables, replica: this.#floors, isShared, projections: replica.projections });
     };
     const cut = async (selected: readonly ListedLog[], stuck?: ReadonlySet<string>) => {
       const stops: FloorStop[] = [];
@@ -376,7 +381,7 @@ export class Retention {
     const entries = chunk.flatMap((segment) => segment.entries);
     const isBelow = ({ position }: SegmentEntry) => position.seq < floor.length;
     await this.#parts.replica.floors.cut(floor, (rows) => {
-      const cut = new CutRows((position) =>
+      const cut = new CutRows(this.#parts.replica.projections, (position) =>
         logKey(position) === logKey(log)
           ? position.seq < floor.length
           : isBelowFloor(position, { replica: this.#floors }),

@@ -11,6 +11,7 @@ import {
 } from '../tables/closed.ts';
 import { getRecordEventId } from '../tables/event-history.ts';
 import { getKeptCopies } from '../tables/kept.ts';
+import type { Projection, RowInForce } from '../tables/projection.ts';
 import { listRecordPositions } from '../tables/record-positions.ts';
 import { getRow } from '../tables/rows.ts';
 import { isInForce } from './in-force.ts';
@@ -19,8 +20,7 @@ import { isInForce } from './in-force.ts';
 export type WaitingItem =
   | { readonly kind: 'open-event' | 'dead-letter'; readonly eventId: EventId }
   | { readonly kind: 'conversation'; readonly subject: string }
-  | { readonly kind: 'override'; readonly subject: string }
-  | { readonly kind: 'lesson'; readonly repository: string; readonly id: string };
+  | ({ readonly kind: 'row' } & RowInForce);
 
 /**
  * Whether the floor may pass a record (L10):
@@ -49,6 +49,7 @@ export interface SweepFacts {
 }
 
 export interface RetentionClassifierParts extends ClosedParts {
+  readonly projections: readonly Projection[];
   /** Whether every peer has the record at a position. */
   readonly isShared: (position: Position) => boolean;
 }
@@ -93,7 +94,11 @@ export class RetentionClassifier {
   #classifyOriginal({ of, record }: OriginalRecord, position: Position, isAged: boolean): RetentionVerdict {
     const { cutoff, keepMs, letters } = this.#facts;
     const { tables } = this.#parts;
-    if (isInForce(record, of, tables)) return { is: 'needed', item: toStandingItem(record) };
+    for (const { findRowInForce } of this.#parts.projections) {
+      const row = findRowInForce?.(record, of, tables);
+      if (row !== undefined) return { is: 'needed', item: { kind: 'row', ...row } };
+    }
+    if (isInForce(record, of, tables)) return { is: 'needed', item: toConversationItem(record) };
     const eventId = 'eventId' in record ? record.eventId : getRecordEventId(record);
     if (eventId !== undefined && this.#isClosed(eventId)) return this.#classifyEnded(record, eventId, position);
     if (eventId === undefined || !isEventKnown(eventId, tables) || !this.#isNeeded(record, of))
@@ -140,9 +145,7 @@ export class RetentionClassifier {
   }
 }
 
-function toStandingItem(record: MeshRecord): WaitingItem {
-  if (record.type === 'lesson') return { kind: 'lesson', repository: record.repository, id: record.id };
-  if (record.type === 'override') return { kind: 'override', subject: record.subject };
+function toConversationItem(record: MeshRecord): WaitingItem {
   const subject = record.type === 'conversation' ? record.conversationId : 'subject' in record ? record.subject : '';
   return { kind: 'conversation', subject };
 }

@@ -2,6 +2,7 @@ import { tableKey } from '../../ports/store/tables.ts';
 import { isLowerPosition } from './events.ts';
 import { byType, type Projection, put, remove } from './projection.ts';
 import type { Row } from './rows.ts';
+import { getRow } from './rows.ts';
 
 /** Decisions about alert groups, and an index of them by incident. Of rival decisions, the lowest position counts. */
 export const ALERT_DECISIONS: Projection = {
@@ -9,6 +10,8 @@ export const ALERT_DECISIONS: Projection = {
   version: 1,
   tables: ['alert_decisions', 'incident_events'],
   isRebuiltAfterDowngrade: true,
+  expireWithEvent: (eventId, tables) =>
+    listIncidentKeys(getRow(tables, 'alert_decisions', eventId)).map((key) => remove('incident_events', key)),
   project: byType({
     distribution: ({ record: { alert, eventId, subject, revision, at }, position }, rows) => {
       if (alert === undefined || revision > 0) return [];
@@ -25,6 +28,6 @@ export const ALERT_DECISIONS: Projection = {
 };
 
 /** Returns the key that links a decision to its incident, if it has one. */
-export function listIncidentKeys(row: Row<'alert_decisions'> | undefined): string[] {
+function listIncidentKeys(row: Row<'alert_decisions'> | undefined): string[] {
   return row?.incident === undefined ? [] : [tableKey(row.incident, row.eventId)];
 }

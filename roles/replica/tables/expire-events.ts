@@ -1,24 +1,20 @@
-import { type EventId, EventIdSchema, type LogId } from '../../../protocols/ids.ts';
+import { type EventId, EventIdSchema } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import { EVENT_TABLES, TASK_TABLES } from '../../../protocols/tables/tables.ts';
 import { type BulkTables, newestFirst, type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts';
-import { listIncidentKeys } from './alerts.ts';
 import { isEventClosed, isEventKnown, isWithoutRecords, loadActiveEventIds } from './closed.ts';
 import { macId } from './events.ts';
 import { getKeptCopies, getNewestPosition } from './kept.ts';
-import { positionKey, type RowChange, remove } from './projection.ts';
+import type { ExpireParts, Projection } from './projection.ts';
+import { positionKey, remove } from './projection.ts';
 import { listRecordPositions } from './record-positions.ts';
 import { eachRow, getRow, rangeRows } from './rows.ts';
 import { expireSummaries } from './summaries.ts';
 import { subjectEventKey } from './work.ts';
 
-export interface ExpireParts {
+export interface DeletionParts {
   readonly tables: BulkTables;
-  readonly replica: {
-    floorOf(log: LogId): { readonly length: number } | undefined;
-    /** Writes rows that belong to no record. */
-    note(ops: readonly TableOp[], change?: RowChange): Promise<void>;
-  };
+  readonly projections: readonly Projection[];
 }
 
 /** Events examined and expired at a time. */
@@ -29,7 +25,11 @@ const PAGE_SIZE = 512;
  * is recognised by its id (L10). Returns how many events expired.
  * @param letters events that stay for their dead letters
  */
-export async function expireEvents(cutoff: number, letters: ReadonlySet<string>, parts: ExpireParts): Promise<number> {
+export async function expireEvents(
+  cutoff: number,
+  letters: ReadonlySet<string>,
+  parts: ExpireParts & DeletionParts,
+): Promise<number> {
   let expired = 0;
   for (let after = newestFirst(cutoff); ; ) {
     const rows = await rangeRows(parts.tables, 'events', { after, limit: PAGE_SIZE });
@@ -44,7 +44,7 @@ export async function expireEvents(cutoff: number, letters: ReadonlySet<string>,
       );
     expired += expiring.length;
     if (expiring.length === 0) continue;
-    await parts.replica.note(await buildEventDeletions(expiring, parts.tables), expireSummaries(expiring));
+    await parts.replica.note(await buildEventDeletions(expiring, parts), expireSummaries(expiring));
   }
 }
 
@@ -97,12 +97,19 @@ export async function findOpenBelowFloor(
 }
 
 /** Returns the deletions of everything stored about these events, except their summaries. */
-export async function buildEventDeletions(ids: readonly EventId[], tables: BulkTables): Promise<readonly TableOp[]> {
+export async function buildEventDeletions(
+  ids: readonly EventId[],
+  { tables, projections }: DeletionParts,
+): Promise<readonly TableOp[]> {
   const prefixes = ids.map((id) => tableKey(id, ''));
   const taskDeletions = TASK_TABLES.map(async (table) =>
     (await tables.beginningWith(table, prefixes)).map(([key]) => remove(table, key)),
   );
-  return [...ids.flatMap((id) => buildOwnRowDeletions(id, tables)), ...(await Promise.all(taskDeletions)).flat()];
+  const deleters = [buildOwnRowDeletions, ...projections.flatMap(({ expireWithEvent }) => expireWithEvent ?? [])];
+  return [
+    ...ids.flatMap((id) => deleters.flatMap((build) => build(id, tables))),
+    ...(await Promise.all(taskDeletions)).flat(),
+  ];
 }
 
 /** Rows whose keys are the event's id or are derived from it. */
@@ -119,7 +126,6 @@ function buildOwnRowDeletions(eventId: EventId, tables: Tables): readonly TableO
     // Other events that report the same act are just as old.
     ...(act === undefined ? [] : [remove('acts', act)]),
     ...(isNewest ? [remove('alert_groups', subject)] : []),
-    ...listIncidentKeys(getRow(tables, 'alert_decisions', eventId)).map((key) => remove('incident_events', key)),
     // Left over if this node jumped over the copies.
     ...listRecordPositions(eventId, tables)
       .filter((position) => getKeptCopies(position, tables).length > 0)

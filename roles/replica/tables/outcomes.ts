@@ -8,6 +8,7 @@ import {
   type RemarkOutcomes,
 } from '../../../protocols/records/outcome-records.ts';
 import { type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts';
+import { expireOutcomes, renewOutcomes } from '../retention/retain-outcomes.ts';
 import { byType, type Projection, put, type RowReader, remove } from './projection.ts';
 import { type Row, rangeRows } from './rows.ts';
 import { toUtcDay } from './usage.ts';
@@ -22,6 +23,7 @@ export const OUTCOMES: Projection = {
   tables: ['outcomes', 'remarks'],
   // They outlive their records. `expireOutcomes` removes them.
   keeps: () => true,
+  expire: (sweep) => expireOutcomes(sweep).then(() => renewOutcomes(sweep)),
   project: byType({ outcomes: ({ record }, rows) => projectOutcomes(record, rows) }),
 };
 

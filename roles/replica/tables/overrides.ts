@@ -1,8 +1,8 @@
-import { compareText } from '../../../protocols/ids.ts';
+import { compareText, isSamePosition } from '../../../protocols/ids.ts';
 import { OVERRIDE_LIMITS } from '../../../protocols/records/override-record.ts';
 import { isNewerRecord, isRowCut } from './nodes.ts';
 import { byType, type Projection, put } from './projection.ts';
-import { decodeRow, type Row } from './rows.ts';
+import { decodeRow, getRow, type Row } from './rows.ts';
 
 type StoredOverride = Row<'overrides'>[number];
 
@@ -13,6 +13,12 @@ export const OVERRIDES: Projection = {
   tables: ['overrides'],
   // An override counts longer than any log lasts. `expireReviews` removes it.
   keeps: (_table, _key, row, isCut) => decodeRow('overrides', row)?.some((each) => isRowCut(each, isCut)) ?? false,
+  findRowInForce: (record, position, tables) => {
+    if (record.type !== 'override') return undefined;
+    const key = record.subject;
+    const stored = getRow(tables, 'overrides', key)?.find((each) => isSameOverride(each, record));
+    return isSamePosition(stored, position) ? { table: 'overrides', key, name: `an override on ${key}` } : undefined;
+  },
   project: byType({
     override: ({ record: { v: _v, type: _type, subject, ...fields }, position }, rows) => {
       const all = rows.get('overrides', subject) ?? [];
@@ -29,7 +35,7 @@ export const OVERRIDES: Projection = {
 type OverrideIdentity = Pick<StoredOverride, 'eventId' | 'target'>;
 
 /** Whether one is a repeat of the other. */
-export function isSameOverride(a: OverrideIdentity, b: OverrideIdentity): boolean {
+function isSameOverride(a: OverrideIdentity, b: OverrideIdentity): boolean {
   return identify(a) === identify(b);
 }
 

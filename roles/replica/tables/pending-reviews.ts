@@ -1,6 +1,6 @@
 import { comparePositions } from '../../../protocols/ids.ts';
 import { tableKey } from '../../ports/store/tables.ts';
-import { byType, type EntryOf, type Projection, put } from './projection.ts';
+import { byType, type EntryOf, type Projection, put, remove } from './projection.ts';
 import type { Row } from './rows.ts';
 
 /** Incomplete reviews that are to be retried (W10). A row is deleted with its record. */
@@ -10,6 +10,10 @@ export const PENDING_REVIEWS: Projection = {
   tables: ['owed_reviews'],
   // The event of the retry may have expired by then, and the review would be requested again.
   ignoresCopies: true,
+  expireWithRecord: (record, position) =>
+    record.type === 'done' && toPendingReview({ position, record })
+      ? [remove('owed_reviews', tableKey(record.eventId, record.slot))]
+      : [],
   project: byType({
     done: (entry, rows) => {
       const pending = toPendingReview(entry);

@@ -1,7 +1,9 @@
-import type { Position } from '../../../protocols/ids.ts';
+import type { EventId, LogId, Position } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { DecodedRecord, MeshRecord, RecordType } from '../../../protocols/records/record.ts';
 import type { TableName } from '../../../protocols/tables/tables.ts';
+import type { Journal } from '../../ports/store/journal.ts';
+import type { BulkTables, Tables } from '../../ports/store/tables.ts';
 import { sortable, type TableOp, tableKey } from '../../ports/store/tables.ts';
 import type { Row } from './rows.ts';
 
@@ -47,6 +49,30 @@ export interface Projection {
   readonly isRebuiltAfterDowngrade?: true;
   /** Rows that a rebuild keeps because their records lie below a floor (L5). Default: none. */
   keeps?(table: TableName, key: string, row: unknown, isCut: (position: Position) => boolean): boolean;
+  /** Deletes old rows. Each sweep calls it before events expire. `EVENT_TABLES` and `TASK_TABLES` need none. */
+  expire?(sweep: Sweep): Promise<void>;
+  /** Returns the deletions of further rows that expire with an event, such as those of an index. */
+  expireWithEvent?(eventId: EventId, tables: Pick<Tables, 'get'>): readonly TableOp[];
+  /** Returns the deletions of rows that expire with a record. */
+  expireWithRecord?(record: MeshRecord, position: Position): readonly TableOp[];
+  /** Returns the row whose current state a record is, if nodes that join after the retention must learn of it (L10). */
+  findRowInForce?(record: MeshRecord, position: Position, tables: Pick<Tables, 'get'>): RowInForce | undefined;
+}
+
+export interface RowInForce {
+  readonly table: TableName;
+  readonly key: string;
+  /** What `status` calls it if its record cannot be copied. */
+  readonly name: string;
+}
+
+/** One round of retention. Times are wall-clock milliseconds. */
+export interface Sweep extends ExpireParts {
+  /** Whatever ended before this time is old. */
+  readonly cutoff: number;
+  readonly now: number;
+  /** Present if this node is to repeat the records that must outlive the retention. */
+  readonly journal?: Pick<Journal, 'append'>;
 }
 
 /**
@@ -96,4 +122,13 @@ export function remove(table: TableName, key: string): TableOp {
 
 export function positionKey({ origin, epoch, seq }: Position): string {
   return tableKey(origin, epoch, sortable(seq));
+}
+
+export interface ExpireParts {
+  readonly tables: BulkTables;
+  readonly replica: {
+    floorOf(log: LogId): { readonly length: number } | undefined;
+    /** Writes rows that belong to no record. */
+    note(ops: readonly TableOp[], change?: RowChange): Promise<void>;
+  };
 }

@@ -1,6 +1,7 @@
 import { compareText } from '../../../protocols/ids.ts';
 import { isPullRequestChange } from '../../policy/forges/forges.ts';
 import type { TableOp } from '../../ports/store/tables.ts';
+import { expireReviews } from '../retention/expire-reviews.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader } from './projection.ts';
 import type { Row } from './rows.ts';
 
@@ -15,6 +16,7 @@ export const REVIEWS: Projection = {
   // A reviewed head counts longer than any log lasts. `expireReviews` removes it.
   keeps: () => true,
   ignoresCopies: true,
+  expire: expireReviews,
   project: byType({ distribution: projectRequest, event: projectHead }),
 };
 

@@ -314,7 +314,7 @@ test('summaries / what a release without them wrote and expired is reflected aft
 
   const old = await startedNode('a', { disk, projections: PROJECTIONS.filter((each) => each !== SUMMARIES) });
   await append(old.replica, reviewRecords(3, { subject, peer, fixes: 1 }));
-  const deletions = await buildEventDeletions([eventId(2)], disk);
+  const deletions = await buildEventDeletions([eventId(2)], { tables: disk, projections: PROJECTIONS });
   await old.replica.note(deletions.filter(({ table }) => !SUMMARIES.tables.includes(table)));
   await old.replica.stop();
 

@@ -31,7 +31,7 @@ async function asked(...more: readonly MeshRecord[]) {
     floorOf: () => undefined,
     note: (ops: Parameters<typeof disk.commit>[0]['ops']) => disk.commit({ batches: [], ops }),
   };
-  const expire = (cutoff: number, now: number) => expireReviews(cutoff, now, { tables: disk, replica });
+  const expire = (cutoff: number, now: number) => expireReviews({ cutoff, now, tables: disk, replica });
   const known = () => disk.rows('reviews').flatMap(([, asks]) => Object.keys(asks as object));
   return { expire, known, disk };
 }
