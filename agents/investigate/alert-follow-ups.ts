@@ -1,12 +1,18 @@
+import type { MeshEvent } from '../../protocols/events/event.ts';
 import { GENERALS, hasTrait } from '../../protocols/generals.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
 import type { DistributionRecord } from '../../protocols/records/record.ts';
+import { timestamp } from '../../protocols/time.ts';
+import { hasClusterTools } from '../../protocols/work/capabilities.ts';
 import { isFromStandIn } from '../../protocols/work/incomplete.ts';
 import type { ClusterView } from '../../roles/orchestrator/cluster-view.ts';
 import { Follower } from '../../roles/orchestrator/follower.ts';
 import type { Planner } from '../../roles/orchestrator/planner.ts';
+import { planFollowUp } from '../../roles/orchestrator/routing/alert-placement.ts';
+import type { RouteSource } from '../../roles/orchestrator/routing/definitions/route-source.ts';
+import { restoreDemands } from '../../roles/orchestrator/routing/distribution.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { CommittedRecord, Journal } from '../../roles/ports/store/journal.ts';
 import type { Tables } from '../../roles/ports/store/tables.ts';
@@ -21,7 +27,8 @@ export interface AlertFollowUpsParts {
   /** How long to wait for the records of a former owner. */
   readonly graceMs: number;
   readonly clusterView: Pick<ClusterView, 'openings' | 'owners'>;
-  readonly planner: Pick<Planner, 'followUp' | 'needsOf'>;
+  readonly planner: Pick<Planner, 'buildOutlook' | 'needsOf'>;
+  readonly routes: RouteSource;
   /** Whether this node owns the subject. */
   readonly isOwner: (subject: string) => boolean;
 }
@@ -91,9 +98,29 @@ export class AlertFollowUps extends Follower {
     // Only to stop watching. A node that returns changes the roster.
     this.#schedule(id, distribution.deadline - runtime.wall());
     if (settled === undefined || !isOwner(event.subject)) return true;
-    const [next] = awaited.flatMap(({ general, peers }) => planner.followUp(distribution, event, general, peers) ?? []);
+    const [next] = awaited.flatMap(({ general, peers }) => this.#addTasks(distribution, event, general, peers) ?? []);
     if (next !== undefined) await this.#reopen(distribution, next);
     return true;
+  }
+
+  /** Adds a task for the clusters of those `peers` that can investigate an alert now; undefined if there are none. */
+  #addTasks(
+    previous: DistributionRecord,
+    event: MeshEvent,
+    general: string,
+    peers: readonly PeerId[],
+  ): DistributionRecord | undefined {
+    const { planner, routes, runtime } = this.#parts;
+    const demand = restoreDemands(previous, event, routes.current().routes).find((each) => each.general === general);
+    if (demand === undefined) return undefined;
+    const view = planner.buildOutlook(event, false, [demand]);
+    const able = view
+      .offerings(general)
+      .filter((each) => peers.includes(each.peer) && each.hasModel !== false && hasClusterTools(each));
+    const added = planFollowUp(demand, able, event.subject, view);
+    if (added.length === 0) return undefined;
+    const at = timestamp(runtime);
+    return { ...previous, at, revision: previous.revision + 1, slots: [...previous.slots, ...added] };
   }
 
   async #reopen(previous: DistributionRecord, next: DistributionRecord): Promise<void> {

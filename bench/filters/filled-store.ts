@@ -1,8 +1,8 @@
+import { PROJECTIONS } from '../../daemon/node/agents.ts';
 import { openStore } from '../../daemon/store/level.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
 import { Replica } from '../../roles/replica/replica.ts';
-import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { actionRecord } from '../../test/fakes/agent-records.ts';
 import { cardOf } from '../../test/fakes/cards.ts';
 import { fakeIdentity } from '../../test/fakes/fake-identity.ts';

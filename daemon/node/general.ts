@@ -6,6 +6,7 @@ import { createSetHandlers } from '../../agents/set-handlers.ts';
 import type { RunSource } from '../../protocols/work/run.ts';
 import { type BorrowedGenerals, General } from '../../roles/general/general.ts';
 import { copyCheckpoints } from '../../roles/general/tasks/checkpoint-copies.ts';
+import { skipRedundantReviews } from '../../roles/general/tasks/redundant-review.ts';
 import type { Accounts } from '../../roles/models/accounts.ts';
 import { MaskingModel } from '../../roles/models/masking-model.ts';
 import { canAccept } from '../../roles/policy/pressure.ts';
@@ -104,6 +105,7 @@ export async function composeGeneral(
     {
       ...logs,
       handlerOf: createSetHandlers(handlerParts),
+      redundancy: skipRedundantReviews(card.generals, logs),
       borrowed,
       applied,
       dispatcher,

@@ -9,15 +9,15 @@ import type { Poller } from '../../roles/aggregator/poll/poller.ts';
 import type { General } from '../../roles/general/general.ts';
 import { relayCodeRequests } from '../../roles/orchestrator/code-relay.ts';
 import { Orchestrator } from '../../roles/orchestrator/orchestrator.ts';
-import type { PeopleOptions } from '../../roles/orchestrator/people.ts';
 import type { RouteSource } from '../../roles/orchestrator/routing/definitions/route-source.ts';
 import { Schedules } from '../../roles/orchestrator/schedules/schedules.ts';
+import type { PeopleOptions } from '../../roles/policy/approvers.ts';
 import { canOffer } from '../../roles/policy/pressure.ts';
 import type { Dispatcher } from '../../roles/ports/mesh/dispatcher.ts';
 import type { Model } from '../../roles/ports/models/model.ts';
 import type { Config } from '../config/config.ts';
+import { CAPABILITIES } from './agents.ts';
 import type { Core } from './core.ts';
-import { FOLLOWERS } from './followers.ts';
 import { buildApprovalPolicy, composePermissions } from './forges/approvers.ts';
 import { composeOutageChecks } from './forges/outage-checks.ts';
 import { composeActMatcher, composePoller } from './forges/poller.ts';
@@ -232,7 +232,7 @@ function composeOrchestrator(
       dispatcher: createThrottledDispatcher(core),
       runtime,
       meter: metrics,
-      followers: FOLLOWERS,
+      capabilities: CAPABILITIES,
       isShared: (org, general, event) =>
         core.orgPolicy.rules.has(org) ? core.orgPolicy.share(org, general, event).allowed : undefined,
     },

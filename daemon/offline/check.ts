@@ -5,12 +5,12 @@ import { headBytes, type SignedHead } from '../../protocols/records/log-chain.ts
 import { TABLES } from '../../protocols/tables/tables.ts';
 import type { Disk } from '../../roles/ports/store/disk.ts';
 import { rebuildProjections } from '../../roles/replica/log/rebuild.ts';
-import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { createLog } from '../log.ts';
 import { createVerifier } from '../mesh/ed25519.ts';
 import { loadIdentity } from '../mesh/identity.ts';
+import { PROJECTIONS } from '../node/agents.ts';
 import { STORE_DIR } from '../node/core.ts';
 import { createRuntime } from '../runtime.ts';
 import type { CheckReport } from '../store/check.ts';

@@ -8,9 +8,9 @@ import type { CommittedRecord, Journal } from '../../roles/ports/store/journal.t
 import { compareKeys, type KeyRange, type Rows, type Tables } from '../../roles/ports/store/tables.ts';
 import { maskRecord } from '../../roles/replica/log/mask-record.ts';
 import { Draft } from '../../roles/replica/tables/draft.ts';
-import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
+import { PROJECTIONS } from '../node/agents.ts';
 
 /** An in-memory log with the tables of a node. */
 export class MemoryLog implements Journal, Tables {

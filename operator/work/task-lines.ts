@@ -2,7 +2,7 @@ import type { DeadLetter, TaskLine } from '../../protocols/api/work.ts';
 import { describePostponement } from '../../protocols/display/alert-text.ts';
 import { formatOfflineNote } from '../../protocols/display/offline-text.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
-import { answersAlerts } from '../../roles/policy/incidents/decide.ts';
+import { answersAlerts } from '../../roles/policy/alerts.ts';
 import {
   type EventHistory,
   findLastFailure,

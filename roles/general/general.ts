@@ -1,6 +1,6 @@
 import { MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
-import type { EventId, PeerId } from '../../protocols/ids.ts';
+import type { PeerId } from '../../protocols/ids.ts';
 import { type GeneralLoad, isAppliedGeneral, type NodeCard, type OfferedGeneral } from '../../protocols/presence.ts';
 import { MAX_ATTEMPTS, type Offer, type OfferReply, RUNNING_INTERVAL_MS } from '../../protocols/work/dispatch.ts';
 import { REPOSITORY_PAUSED } from '../../protocols/work/pause.ts';
@@ -20,9 +20,9 @@ import { type CapacityReservation, OfferIntake } from './tasks/offer-intake.ts';
 import { onceReady } from './tasks/once-ready.ts';
 import { ParkedTasks } from './tasks/parked-tasks.ts';
 import { TaskQueue } from './tasks/queue.ts';
-import { findSupersedingReview, isRequestedElsewhere, isReview, OwnReviews } from './tasks/redundant-review.ts';
 import { ReturningTasks } from './tasks/returning-tasks.ts';
 import { TaskStats } from './tasks/stats.ts';
+import type { RedundancyRule } from './tasks/successor.ts';
 import { findSupersedingEvent } from './tasks/successor.ts';
 import { createNoteAnalysis } from './workflow/analysis.ts';
 import { type AgentHandler, WorkflowRunner } from './workflow/runner.ts';
@@ -52,6 +52,7 @@ export interface BorrowedGenerals {
 export interface GeneralParts extends SessionsParts {
   /** Returns what does a general's task that runs with this set. Absent: the node only forwards work. */
   readonly handlerOf?: (general: string, set?: AppliedSet) => AgentHandler;
+  readonly redundancy?: RedundancyRule;
   readonly meter: Meter;
   readonly borrowed?: BorrowedGenerals;
   /** Absent: this node has not opted in to applied definitions. */
@@ -98,7 +99,6 @@ export class General implements Pick<DispatchHandler, 'offer'> {
   readonly #jobs = new Map<string, InboxJob>();
   readonly #parked: ParkedTasks;
   readonly #returning: ReturningTasks;
-  readonly #reviews = new OwnReviews();
   /** Tasks that were released during shutdown. */
   readonly #released = new Set<string>();
   readonly #listeners: (() => void)[] = [];
@@ -183,7 +183,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
    */
   async start(): Promise<void> {
     const { isReady = () => true, runtime } = this.#parts;
-    await this.#reviews.load(this.#options.generals, this.#parts);
+    await this.#parts.redundancy?.start();
     if (isReady()) return this.#open();
     this.#cancelOpening = onceReady(isReady, runtime, () => {
       this.#open().catch((error: unknown) =>
@@ -365,7 +365,8 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     for (const entry of entries) {
       if (!entry.decoded.ok) continue;
       const { record } = entry.decoded;
-      if (record.type === 'done' && entry.own) this.#reviews.add(this.#jobs.get(taskKey(record))?.task, record.result);
+      if (record.type === 'done' && entry.own)
+        this.#parts.redundancy?.onDone(this.#jobs.get(taskKey(record))?.task, record.result);
       this.#parked.note(record);
       this.#returning.note(entry);
     }
@@ -391,19 +392,12 @@ export class General implements Pick<DispatchHandler, 'offer'> {
   }
 
   #createJob(task: InboxTask, beginsAtOnce: boolean): InboxJob {
-    const { dispatcher } = this.#parts;
+    const { dispatcher, redundancy } = this.#parts;
     const own = { inbox: this.#inbox, sessions: this.#sessions };
     const others = () => [...this.#jobs.values()].map((job) => job.task);
     const successor = () =>
-      isReview(task, this.#options.generals)
-        ? (this.#findCoveringReview(task) ?? findSupersedingReview(task, others(), this.#parts))
-        : findSupersedingEvent(task, others());
+      redundancy?.appliesTo(task) ? redundancy.findSuccessor(task, others()) : findSupersedingEvent(task, others());
     return new InboxJob(task, { ...own, dispatcher, beginsAtOnce, successor });
-  }
-
-  /** Undefined for a task that has begun here: it continues. */
-  #findCoveringReview(task: InboxTask): EventId | undefined {
-    return task.lastOwn === undefined ? this.#reviews.for(task) : undefined;
   }
 
   /**
@@ -412,7 +406,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
    */
   #reserve(task: InboxTask): ReservedJob | undefined {
     if (this.#phase !== 'open' || this.#jobs.has(taskKey(task))) return undefined;
-    if (this.#findCoveringReview(task) !== undefined || isRequestedElsewhere(task, this.#parts)) return undefined;
+    if (this.#parts.redundancy?.mayBeRedundant(task)) return undefined;
     const job = this.#createJob(task, true);
     if (!this.#queue.beginAtOnce(job)) return undefined;
     return { job, attempt: job.attempt, giveUp: () => this.#cancelReservation(job) };

@@ -1,12 +1,15 @@
 import { BoundedMap } from '../../lib/bounded-map.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
-import type { AuthorPermission } from '../../protocols/repositories/permission.ts';
-import { OVERRIDE_WAIT_MS } from '../../protocols/work/override.ts';
+import type { MeshRecord } from '../../protocols/records/record.ts';
+import { PERMISSION_ASKED } from '../../protocols/repositories/permission.ts';
+import { OVERRIDE_REFUSED, OVERRIDE_WAIT_MS } from '../../protocols/work/override.ts';
 import { type ApproverOptions, canApprove } from '../policy/approvers.ts';
 import { listOverrideCommands } from '../policy/override.ts';
+import { needsPermissionLookup } from '../replica/queries/needed-lookups.ts';
 import { getOverrideLookup, listOverrideRefusals } from '../replica/queries/override-lookups.ts';
-import { getNewCommentOrReview, getPermissionLookup, needsPermissionLookup } from '../replica/queries/permissions.ts';
+import { decideTrust, getNewCommentOrReview, getPermissionLookup } from '../replica/queries/permissions.ts';
+import type { Advice, Adviser, DecisionDraft, Standing } from './adviser.ts';
 import { AwaitedTrust, type AwaitedTrustParts } from './awaited-trust.ts';
 
 /** A lookup takes about one second, or five through another node. After this time, the event's own data decides. */
@@ -14,6 +17,8 @@ export const APPROVER_WAIT_MS = 20_000;
 /** Without the lookup these people cannot approve, so waiting longer costs nothing and outlasts a short outage. */
 export const OTHERS_WAIT_MS = 600_000;
 const MAX_EVENTS = 10_000;
+/** Actions that end the wait for the forge. */
+const ANSWER_TYPES: readonly string[] = [PERMISSION_ASKED, OVERRIDE_REFUSED.type];
 
 export interface AwaitedPermissionsParts extends AwaitedTrustParts {
   /** True if some node of the org, live or not, looks up the overrides of the repository. */
@@ -21,7 +26,7 @@ export interface AwaitedPermissionsParts extends AwaitedTrustParts {
 }
 
 /** Limits how long the decision about an event waits for the lookup of its author's permissions. */
-export class AwaitedPermissions {
+export class AwaitedPermissions implements Adviser {
   readonly #approvers: ApproverOptions;
   readonly #parts: AwaitedPermissionsParts;
   readonly #trust: AwaitedTrust;
@@ -35,12 +40,22 @@ export class AwaitedPermissions {
   }
 
   /** Monotonic milliseconds; undefined if no answer is needed, it has arrived, nobody can ask, or the time is up. */
-  waitDeadline(event: MeshEvent): number | undefined {
+  awaitsUntil(event: MeshEvent): number | undefined {
     return this.#overrideDeadline(event) ?? this.#approvalDeadline(event) ?? this.#trust.waitDeadline(event);
   }
 
-  describeAuthor(event: MeshEvent): AuthorPermission | undefined {
-    return this.#trust.describeAuthor(event);
+  describe(event: MeshEvent): Partial<Standing> {
+    return { trust: decideTrust(event, this.#parts.tables) };
+  }
+
+  /** Records why an apparently untrusted author is trusted or not. */
+  decide({ event }: DecisionDraft): Advice | undefined {
+    const author = this.#trust.describeAuthor(event);
+    return author && { author };
+  }
+
+  onRecord(record: MeshRecord): EventId[] | undefined {
+    return record.type === 'action' && ANSWER_TYPES.includes(record.actionType) ? [record.eventId] : undefined;
   }
 
   /** Nothing replaces this answer, so the wait outlasts an outage of the forge or of the nodes that can ask it. */

@@ -6,7 +6,7 @@ import { WIRE_VERSION } from '../../protocols/names.ts';
 import { isSlotOfGeneral } from '../../protocols/orgs/lent-work.ts';
 import type { DistributionRecord, MeshRecord } from '../../protocols/records/record.ts';
 import { timestamp } from '../../protocols/time.ts';
-import { answersAlerts } from '../policy/incidents/decide.ts';
+import { answersAlerts } from '../policy/alerts.ts';
 import { getPushHeadState } from '../policy/supersede.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';
@@ -19,10 +19,9 @@ import {
   isEnded,
   type Task,
 } from '../replica/tables/event-history.ts';
+import type { Adviser, LoadedFacts } from './adviser.ts';
 import type { OpenEvent, OpenEvents } from './open-events.ts';
-import type { PeopleCommands } from './people.ts';
 import type { Planner } from './planner.ts';
-import type { ReviewSnapshot, Reviews } from './reviews/reviews.ts';
 import { isRanked } from './routing/distribution.ts';
 import type { ActDeduplicator } from './same-act.ts';
 import { findHolder } from './task/holders.ts';
@@ -41,10 +40,7 @@ export interface EventWorkerParts {
   readonly planner: Planner;
   readonly acts: ActDeduplicator;
   readonly scheduler: TaskScheduler;
-  /** Commands in members' comments. Absent: comments are not read for commands. */
-  readonly people?: Pick<PeopleCommands, 'needsRecords' | 'buildRecords' | 'awaitsUntil' | 'describeAuthor'>;
-  /** Absent: nobody reviews. */
-  readonly reviews?: Pick<Reviews, 'needsLoad' | 'load' | 'refresh' | 'findSuperseded'>;
+  readonly advisers: readonly Adviser[];
   readonly runtime: Runtime;
   readonly meter: Meter;
 }
@@ -72,21 +68,25 @@ export class EventWorker {
       if (!canAct()) return false;
       if (isDuplicate && history.event !== undefined)
         return this.#write(this.#parts.planner.decideDuplicate(history.event), event, history);
-      if (this.#permissionDeadline(history) !== undefined) return false;
+      if (this.#decisionDeadline(history) !== undefined) return false;
       await this.#executeCommands(history, canAct);
       return this.#continue(event, history, canAct);
     });
   }
 
   async #continue(event: OpenEvent, initial: EventHistory, canAct: () => boolean): Promise<boolean> {
-    const reviews = initial.event && (await this.#parts.reviews?.load(initial.event));
+    const loaded = new Map<Adviser, unknown>();
+    for (const adviser of this.#parts.advisers) {
+      const facts = initial.event && adviser.load && (await adviser.load(initial.event));
+      if (facts !== undefined) loaded.set(adviser, facts);
+    }
     // Records about this event may have arrived while those of other events were read.
-    const history = reviews?.asks.length ? await this.#parts.events.loadHistory(event) : initial;
+    const history = loaded.size > 0 ? await this.#parts.events.loadHistory(event) : initial;
     // The scheduler has dropped this event's tasks. Handing them back would block their subject forever.
     if (!canAct()) return false;
     const record =
-      this.#nextDecision(event, history, reviews) ??
-      this.#nextSlotEnding(event, history, reviews) ??
+      this.#nextDecision(event, history, loaded) ??
+      this.#nextSlotEnding(event, history, loaded) ??
       this.#buildSettlement(event, history);
     return record !== undefined && this.#write(record, event, history);
   }
@@ -103,12 +103,10 @@ export class EventWorker {
    * same commit group. Returns nothing if the decision cannot be made yet.
    */
   decideAhead(event: MeshEvent, receivedAt: number): MeshRecord[] {
-    const { people, reviews } = this.#parts;
-    // A member's commands, and the answer whether the author is one, must be on disk before the decision.
-    if (people !== undefined && (people.awaitsUntil(event) !== undefined || people.needsRecords(event))) return [];
-    if (reviews?.needsLoad(event)) return [];
+    if (this.#awaitsUntil(event) !== undefined) return [];
+    if (this.#parts.advisers.some((each) => each.needsRecords?.(event) || each.needsLoad?.(event))) return [];
     try {
-      const decision = this.#decideFirst(event, receivedAt);
+      const decision = this.#parts.planner.decideFirst(event, receivedAt);
       const hasWork = decision.slots.length > 0 || decision.waiting.length > 0;
       const records = hasWork ? [decision] : [decision, this.#buildSettled(event.id, combineTaskOutcomes([]))];
       for (const record of records) this.#report(event.id, [], record);
@@ -133,7 +131,7 @@ export class EventWorker {
   }
 
   /**
-   * Monotonic milliseconds at which waiting for a general, for GitHub's answer or for more alerts ends; undefined if the
+   * Monotonic milliseconds at which waiting for a general, for an adviser or for more alerts ends; undefined if the
    * event waits for none of them.
    */
   waitDeadline(open: OpenEvent, history: EventHistory): number | undefined {
@@ -142,39 +140,37 @@ export class EventWorker {
     if (startsAt !== undefined) return this.#toMonotonic(startsAt);
     if (distribution !== undefined) return distribution.waiting.length > 0 ? this.#abandonDeadline(history) : undefined;
     // The wait may have ended since the step, and nothing else would wake the event.
-    return event && (this.#permissionDeadline(history) ?? this.#parts.runtime.monotonic());
+    return event && (this.#decisionDeadline(history) ?? this.#parts.runtime.monotonic());
   }
 
-  #decideFirst(event: MeshEvent, receivedAt: number, known?: ReviewSnapshot): DistributionRecord {
-    const author = this.#parts.people?.describeAuthor(event);
-    return { ...this.#parts.planner.decideFirst(event, receivedAt, known), ...(author && { author }) };
+  #awaitsUntil(event: MeshEvent): number | undefined {
+    return this.#parts.advisers.flatMap((adviser) => adviser.awaitsUntil?.(event) ?? [])[0];
   }
 
   /** Applies only before the first decision. */
-  #permissionDeadline({ event, distribution }: EventHistory): number | undefined {
-    return event === undefined || distribution !== undefined ? undefined : this.#parts.people?.awaitsUntil(event);
+  #decisionDeadline({ event, distribution }: EventHistory): number | undefined {
+    return event === undefined || distribution !== undefined ? undefined : this.#awaitsUntil(event);
   }
 
   /** Executes commands before the first decision. Idempotent: a repeat after a crash writes the same records. */
   async #executeCommands({ event, distribution, receivedAt }: EventHistory, canAct: () => boolean): Promise<void> {
-    const { people, journal, runtime } = this.#parts;
-    if (people === undefined || event === undefined || distribution !== undefined) return;
-    if (!people.needsRecords(event)) return;
-    const records = await people.buildRecords(event, receivedAt ?? timestamp(this.#parts.runtime));
+    const { advisers, journal, runtime } = this.#parts;
+    if (event === undefined || distribution !== undefined) return;
+    const writers = advisers.filter((adviser) => adviser.needsRecords?.(event));
+    if (writers.length === 0) return;
+    const at = receivedAt ?? timestamp(runtime);
+    const records = (await Promise.all(writers.map((adviser) => adviser.buildRecords?.(event, at) ?? []))).flat();
     if (!canAct()) return;
     await Promise.all(records.map((record) => journal.append(record)));
     runtime.log.info({ eventId: event.id, by: event.actor, records: records.length }, 'commands executed');
   }
 
-  #nextDecision(event: OpenEvent, history: EventHistory, reviews?: ReviewSnapshot): DistributionRecord | undefined {
+  #nextDecision(event: OpenEvent, history: EventHistory, loaded: LoadedFacts): DistributionRecord | undefined {
     const { planner, runtime } = this.#parts;
     const { distribution } = history;
     if (history.event === undefined) return undefined;
-    if (distribution === undefined) {
-      // Events of a subject that arrive together are loaded together but decided one after the other.
-      const known = reviews && this.#parts.reviews?.refresh(history.event, reviews);
-      return this.#decideFirst(history.event, history.receivedAt ?? runtime.wall(), known);
-    }
+    if (distribution === undefined)
+      return planner.decideFirst(history.event, history.receivedAt ?? runtime.wall(), loaded);
     const isWaiting = distribution.waiting.length > 0;
     if (!isWaiting && !event.replan) return undefined;
     const cancelled = this.#findCancelledWaiting(event, distribution);
@@ -204,8 +200,8 @@ export class EventWorker {
     return new Set(history.tasks.map(({ slot }) => slot).filter((slot) => scheduler.isTaken(history.eventId, slot)));
   }
 
-  #nextSlotEnding(event: OpenEvent, history: EventHistory, reviews?: ReviewSnapshot): MeshRecord | undefined {
-    if (reviews !== undefined && reviews.asks.length > 0) this.#supersedeReviews(event, history, reviews);
+  #nextSlotEnding(event: OpenEvent, history: EventHistory, loaded: LoadedFacts): MeshRecord | undefined {
+    if (loaded.size > 0) this.#supersedeTasks(event, history, loaded);
     this.#drive(event, history);
     for (const [slot, ending] of event.endings) {
       event.endings.delete(slot);
@@ -217,12 +213,13 @@ export class EventWorker {
     return undefined;
   }
 
-  /** Ends untaken reviews that another event already has, or that a newer head replaces. */
-  #supersedeReviews(event: OpenEvent, { event: body, eventId, tasks }: EventHistory, reviews: ReviewSnapshot): void {
+  #supersedeTasks(event: OpenEvent, { event: body, eventId, tasks }: EventHistory, loaded: LoadedFacts): void {
     const { scheduler } = this.#parts;
     const isIdle = (task: Task) =>
       !isEnded(task) && !scheduler.isTaken(eventId, task.slot) && findHolder(task) === undefined;
-    const needless = body && this.#parts.reviews?.findSuperseded(body, tasks.filter(isIdle), reviews);
+    const needless =
+      body &&
+      [...loaded].flatMap(([adviser, facts]) => adviser.findSuperseded?.(body, tasks.filter(isIdle), facts) ?? []);
     for (const [slot, by] of needless ?? []) {
       scheduler.withdraw(eventId, slot);
       event.endings.set(slot, { type: 'superseded', by });

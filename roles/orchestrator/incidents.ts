@@ -1,18 +1,22 @@
 import type { MeshEvent, Severity } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
-import type { AlertDecision } from '../../protocols/records/alert-decision.ts';
-import type { DistributionRecord } from '../../protocols/records/record.ts';
+import type { MeshRecord } from '../../protocols/records/record.ts';
 import { DAY_MS, HOUR_MS, timestamp } from '../../protocols/time.ts';
-import { isFiringAlert } from '../policy/alerts.ts';
-import { type AlertRules, answersAlerts, decideAlert, decideResolution } from '../policy/incidents/decide.ts';
+import { type AlertRules, answersAlerts, isFiringAlert } from '../policy/alerts.ts';
+import { decideAlert, decideResolution } from '../policy/incidents/decide.ts';
 import { listAlertKeys } from '../policy/incidents/keys.ts';
 import type { DecidedAlert } from '../policy/incidents/membership.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/store/tables.ts';
 import { getAlertDecision } from '../replica/queries/incidents.ts';
 import { eachRow } from '../replica/tables/rows.ts';
-import type { RoutingResult } from './routing/routes.ts';
+import type { Advice, Adviser, DecisionDraft } from './adviser.ts';
+import { narrowAlertBroadcast, planAlertPlacement, rankBySeverity } from './routing/alert-placement.ts';
+import type { RouteSource } from './routing/definitions/route-source.ts';
+import type { Placement } from './routing/distribution.ts';
+import type { MeshView } from './routing/mesh-view.ts';
+import type { Demand, RoutingResult } from './routing/routes.ts';
 
 export interface IncidentsOptions extends AlertRules {
   readonly clusterLabel?: string;
@@ -21,6 +25,7 @@ export interface IncidentsOptions extends AlertRules {
 export interface IncidentsParts {
   readonly tables: Tables;
   readonly runtime: Runtime;
+  readonly routes: RouteSource;
 }
 
 /** After this time without a notification, the next one of a group counts as its first. */
@@ -32,7 +37,7 @@ export const MAX_REMEMBERED_ALERTS = 5_000;
 const DEFAULT_SEVERITY: Severity = 'high';
 
 /** Groups alerts into incidents. It remembers the recent decisions of all orchestrators, so any can take over. */
-export class Incidents {
+export class Incidents implements Adviser {
   readonly #options: IncidentsOptions;
   readonly #parts: IncidentsParts;
   readonly #recent = new Map<EventId, DecidedAlert>();
@@ -49,8 +54,23 @@ export class Incidents {
     for (const row of rows.sort((a, b) => a.at - b.at)) this.#remember(row);
   }
 
-  onDecision({ eventId, alert }: DistributionRecord): void {
-    const row = alert && getAlertDecision(eventId, this.#parts.tables);
+  adjustRouting(routing: RoutingResult, event: MeshEvent, view: MeshView): RoutingResult {
+    if (!isMonitoringAlert(event)) return routing;
+    const demands = routing.demands.map((demand) => narrowAlertBroadcast(demand, event, view, this.#alertRouting));
+    return rankBySeverity({ ...routing, demands }, event, this.#alertRouting);
+  }
+
+  place(demands: readonly Demand[], event: MeshEvent, view: MeshView): Placement | undefined {
+    return isMonitoringAlert(event) ? planAlertPlacement(demands, event, view, this.#alertRouting) : undefined;
+  }
+
+  get #alertRouting() {
+    return { rules: this.#parts.routes.current().routes, clusterLabel: this.#options.clusterLabel };
+  }
+
+  onRecord(record: MeshRecord): undefined {
+    if (record.type !== 'distribution') return;
+    const row = record.alert && getAlertDecision(record.eventId, this.#parts.tables);
     if (row !== undefined) this.#remember(row);
   }
 
@@ -58,15 +78,11 @@ export class Incidents {
    * Decides about an alert, and removes the generals that answer alerts if it is not investigated. The decision counts
    * at once, because the next group may be decided before this one is on disk.
    */
-  admit(
-    event: MeshEvent,
-    receivedAt: number,
-    routing: RoutingResult,
-  ): { routing: RoutingResult; alert?: AlertDecision } {
+  decide({ event, receivedAt, routing }: DecisionDraft): Advice | undefined {
     // A replay is always investigated.
-    if (!isMonitoringAlert(event) || event.causationid !== undefined) return { routing };
+    if (!isMonitoringAlert(event) || event.causationid !== undefined) return undefined;
     const isFiring = isFiringAlert(event);
-    if (isFiring && (event.kind !== 'needs_attention' || !routing.demands.some(answersAlerts))) return { routing };
+    if (isFiring && (event.kind !== 'needs_attention' || !routing.demands.some(answersAlerts))) return undefined;
     const { id: eventId, subject, severity = DEFAULT_SEVERITY } = event;
     const keys = this.#options.incidents ? listAlertKeys(event, this.#options.clusterLabel) : [];
     const notification = { eventId, subject, severity, keys, receivedAt, at: timestamp(this.#parts.runtime) };
@@ -74,9 +90,9 @@ export class Incidents {
     const alert = isFiring
       ? decideAlert({ ...notification, isAlone: event.data.facts?.firing === 1 }, earlier, this.#options)
       : decideResolution(notification, earlier);
-    if (alert === undefined) return { routing };
+    if (alert === undefined) return undefined;
     this.#remember({ ...notification, ...alert });
-    if (!isFiring || alert.isInvestigated) return { routing, alert };
+    if (!isFiring || alert.isInvestigated) return { alert };
     return { routing: { ...routing, demands: routing.demands.filter((each) => !answersAlerts(each)) }, alert };
   }
 

@@ -6,12 +6,8 @@ import type { EventId, PeerId, SlotId } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import type { DistributionRecord, GeneralStatusRecord, KeptRecord } from '../../protocols/records/record.ts';
-import { PERMISSION_ASKED } from '../../protocols/repositories/permission.ts';
 import { DAY_MS, timestamp } from '../../protocols/time.ts';
 import type { Note } from '../../protocols/work/dispatch.ts';
-import { OVERRIDE_REFUSED } from '../../protocols/work/override.ts';
-import { type AlertRules, DEFAULT_ALERT_RULES } from '../policy/incidents/decide.ts';
-import { readsOverrides } from '../policy/override.ts';
 import type { Dispatcher } from '../ports/mesh/dispatcher.ts';
 import type { Roster } from '../ports/mesh/roster.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
@@ -21,20 +17,18 @@ import { loadEventHistory } from '../replica/queries/event-histories.ts';
 import { getPermissionLookup } from '../replica/queries/permissions.ts';
 import { getRecordEventId } from '../replica/tables/event-history.ts';
 import { getRow } from '../replica/tables/rows.ts';
+import type { Adviser } from './adviser.ts';
 import { ChildKeeper } from './asking/child-keeper.ts';
-import { AwaitedPermissions } from './awaited-permissions.ts';
+import type { Capability, CapabilityOptions } from './capability.ts';
 import { ClusterView } from './cluster-view.ts';
 import { DecisionWaits } from './decision-waits.ts';
 import { EventFlow } from './event-flow.ts';
 import { EventReopener } from './event-reopener.ts';
 import { EventWorker } from './event-worker.ts';
 import type { Follower } from './follower.ts';
-import { Incidents } from './incidents.ts';
 import { OpenEvents } from './open-events.ts';
 import { areSameOwners, findOwner } from './ownership.ts';
-import { PeopleCommands, type PeopleOptions } from './people.ts';
 import { Planner, type SharingPredicate } from './planner.ts';
-import { Reviews } from './reviews/reviews.ts';
 import { fixRoutes, type RouteSource } from './routing/definitions/route-source.ts';
 import { RouteLearner } from './routing/learning/route-learner.ts';
 import { mergeRoutes, type Route } from './routing/routes.ts';
@@ -44,7 +38,7 @@ import type { OfferNote } from './task/offers-log.ts';
 import { TaskScheduler } from './task/scheduler.ts';
 import type { TaskPhase } from './task/state.ts';
 
-export interface OrchestratorOptions {
+export interface OrchestratorOptions extends CapabilityOptions {
   readonly self: NodeCard;
   /** Default: the built-in routes. */
   readonly routes?: readonly Route[] | RouteSource;
@@ -52,10 +46,6 @@ export interface OrchestratorOptions {
   readonly unrouted?: string;
   /** Asks nodes of this region before others. */
   readonly nearFirst?: boolean;
-  /** The label of an alert that names its cluster. Default: `cluster`. */
-  readonly clusterLabel?: string;
-  /** Default: incidents, and the default limit of investigations. */
-  readonly alerts?: AlertRules;
   /** How long to keep trying a slot. Default 24 h (W4). */
   readonly deadlineMs?: number;
   /** How long to wait for a general that nobody offers. Default 7 d (W4). */
@@ -65,8 +55,6 @@ export interface OrchestratorOptions {
    * nodes and to receive the former owner's last records. A longer grace period delays failover.
    */
   readonly graceMs?: number;
-  /** Who may approve, and where approval is required. */
-  readonly people?: PeopleOptions;
 }
 
 export interface OrchestratorParts {
@@ -78,19 +66,8 @@ export interface OrchestratorParts {
   readonly meter: Meter;
   /** Whether the policy shares an event with a general of another org. Absent: it shares nothing. */
   readonly isShared?: SharingPredicate;
-  /** Started in this order. */
-  readonly followers?: readonly FollowerClass[];
+  readonly capabilities?: readonly Capability[];
 }
-
-interface FollowerParts extends Pick<OrchestratorParts, 'journal' | 'tables' | 'runtime'> {
-  readonly routes: RouteSource;
-  readonly graceMs: number;
-  readonly clusterView: ClusterView;
-  readonly planner: Planner;
-  readonly isOwner: (subject: string) => boolean;
-}
-
-export type FollowerClass = new (parts: FollowerParts) => Follower;
 
 export interface OrchestratorStats {
   /** Unsettled events, and how many of them this node owns. */
@@ -103,8 +80,6 @@ export interface OrchestratorStats {
 }
 
 const GRACE_MS = 2_000;
-/** Actions that end the wait for the forge. */
-const ANSWER_TYPES: readonly string[] = [PERMISSION_ASKED, OVERRIDE_REFUSED.type];
 
 /**
  * Decides who does the work: follows the log, owns its share of the subjects, and drives their events to the end
@@ -117,18 +92,17 @@ export class Orchestrator {
   readonly #numbers: SubjectNumbers;
   readonly #planner: Planner;
   readonly #learner: RouteLearner;
-  readonly #reviews: Reviews;
   readonly #events: OpenEvents;
   readonly #scheduler: TaskScheduler;
   readonly #flow: EventFlow;
   readonly #waits: DecisionWaits;
   readonly #reopener: EventReopener;
-  readonly #incidents: Incidents;
+  readonly #advisers: readonly Adviser[];
   readonly #followers: readonly Follower[];
 
   /** Subscribes to journal and roster at once, but acts only after `start`. */
   constructor(options: OrchestratorOptions, parts: OrchestratorParts) {
-    const { journal, tables, runtime, meter, roster, dispatcher } = parts;
+    const { journal, tables, runtime, meter, roster, dispatcher, capabilities = [] } = parts;
     const times = {
       deadlineMs: options.deadlineMs ?? DAY_MS,
       waitingDeadlineMs: options.waitingDeadlineMs ?? 7 * DAY_MS,
@@ -139,7 +113,6 @@ export class Orchestrator {
       routes: given = mergeRoutes([]),
       nearFirst,
       clusterLabel,
-      alerts = DEFAULT_ALERT_RULES,
       graceMs = GRACE_MS,
     } = options;
     const routes = 'current' in given ? given : fixRoutes(given);
@@ -147,45 +120,27 @@ export class Orchestrator {
     this.#parts = parts;
     const clusterView = new ClusterView(self, { tables, roster, runtime });
     const numbers = new SubjectNumbers(tables);
-    const awaited = new AwaitedPermissions(options.people ?? {}, {
-      tables,
-      runtime,
-      canAsk: (repository) => clusterView.canAskForge(repository),
-      hasOverrideReader: (repository) =>
-        roster.members().some(({ presence: { card } }) => card.org === self.org && readsOverrides(card, repository)),
-    });
-    const people = new PeopleCommands(options.people ?? {}, { journal, tables, awaited });
-    const reviews = new Reviews(options.people ?? {}, { journal, tables });
+    const shared = { options, journal, tables, runtime, roster, routes, clusterView };
+    const advisers = capabilities.flatMap((each) => each.advisers?.(shared) ?? []);
     const learner = new RouteLearner(
       { routes },
       {
         journal,
         tables,
         runtime,
-        listReviewers: (subject) => reviews.listReviewers(subject),
+        listReviewers: (subject) => advisers.flatMap((each) => each.listEarlierGenerals?.(subject) ?? []),
         isAvailable: (general, model) =>
           clusterView.offerings(general).some((each) => clusterView.canTake(each, model)),
       },
     );
-    const incidents = new Incidents({ ...alerts, clusterLabel }, { tables, runtime });
     const planner = new Planner(
       { routes, unrouted, nearFirst, clusterLabel, ...times },
-      { clusterView, numbers, learner, incidents, runtime, people, reviews, isShared: parts.isShared },
+      { clusterView, numbers, learner, runtime, advisers, isShared: parts.isShared },
     );
     const events = new OpenEvents({ journal, tables });
     const scheduler = new TaskScheduler({ clusterView, dispatcher, runtime, meter, ...this.#createSchedulerHooks() });
     const acts = new ActDeduplicator({ journal, tables });
-    const worker = new EventWorker(times, {
-      journal,
-      events,
-      planner,
-      acts,
-      scheduler,
-      people,
-      reviews,
-      runtime,
-      meter,
-    });
+    const worker = new EventWorker(times, { journal, events, planner, acts, scheduler, advisers, runtime, meter });
     this.#flow = new EventFlow(
       { self: self.peer, graceMs },
       { tables, runtime, clusterView, events, scheduler, worker },
@@ -194,15 +149,14 @@ export class Orchestrator {
     this.#numbers = numbers;
     this.#planner = planner;
     this.#learner = learner;
-    this.#incidents = incidents;
-    this.#reviews = reviews;
+    this.#advisers = advisers;
     this.#events = events;
     this.#scheduler = scheduler;
     this.#waits = new DecisionWaits(runtime);
     const isOwner = (subject: string) => this.ownerOf(subject) === self.peer;
     this.#reopener = new EventReopener({ graceMs }, { journal, tables, runtime, isOwner });
-    const following = { journal, tables, runtime, routes, graceMs, clusterView, planner, isOwner };
-    this.#followers = [...(parts.followers ?? []), ChildKeeper].map((Kind) => new Kind(following));
+    const followers = [...capabilities.flatMap((each) => each.followers ?? []), ChildKeeper];
+    this.#followers = followers.map((Kind) => new Kind({ ...shared, graceMs, planner, isOwner }));
     journal.beforeCommit?.((entries) => this.#flow.recordsAhead(entries));
     journal.onCommit((entries) => this.#onCommit(entries));
     roster.onChange(() => this.#refresh());
@@ -212,7 +166,7 @@ export class Orchestrator {
   async start(): Promise<void> {
     await this.#clusterView.start();
     await this.#learner.start();
-    await this.#incidents.start();
+    for (const adviser of this.#advisers) await adviser.start?.();
     this.#flow.start();
     this.#reopener.start();
     for (const follower of this.#followers) await follower.start();
@@ -324,15 +278,12 @@ export class Orchestrator {
       if (eventId !== undefined && !ended.has(eventId)) this.#flow.applyRecord(eventId, position, record);
       if (record.type === 'card' && !record.isGoodbye) this.#clusterView.addCard(record.card, record.at);
       if (record.type === 'general-status' || record.type === 'node-forgotten') hasNodeChanged = true;
-      // The decision about the event may have waited for this answer.
-      if (record.type === 'action' && ANSWER_TYPES.includes(record.actionType))
-        this.#flow.change(record.eventId, () => undefined);
       if (record.type === 'distribution') {
         this.#numbers.markCommitted(record.subject, record.number);
         this.#waits.onDecision(record);
-        this.#incidents.onDecision(record);
-        if (record.review !== undefined) this.#reconsider(record);
       }
+      for (const adviser of this.#advisers)
+        for (const id of adviser.onRecord?.(record) ?? []) this.#flow.change(id, () => undefined);
     }
     if (hasNodeChanged) this.#flow.reconsiderAwaited();
   }
@@ -356,13 +307,6 @@ export class Orchestrator {
         (record.type === 'settled' && this.#events.get(record.eventId)?.owner === this.#self);
       if (isOurs) this.#reopener.scheduleCheck(record.eventId);
     }
-  }
-
-  /**
-   * Owners on both sides of a partition may have requested the same review, and a newer head supersedes older reviews.
-   */
-  #reconsider({ eventId, subject }: DistributionRecord): void {
-    for (const other of this.#reviews.listOtherEvents(eventId, subject)) this.#flow.change(other, () => undefined);
   }
 }
 

@@ -1,32 +1,16 @@
 import type { RouteTestView } from '../../protocols/api/operator.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
-import type { PeerId, SlotId } from '../../protocols/ids.ts';
-import { isMonitoringAlert } from '../../protocols/node-tools.ts';
+import type { SlotId } from '../../protocols/ids.ts';
 import type { DistributionRecord } from '../../protocols/records/record.ts';
 import { timestamp } from '../../protocols/time.ts';
-import { hasClusterTools } from '../../protocols/work/capabilities.ts';
 import { REPOSITORY_PAUSED } from '../../protocols/work/pause.ts';
 import type { RouteRule } from '../../protocols/work/route.ts';
 import { isEventPaused } from '../policy/definitions/pause.ts';
-import {
-  getHeadToReview,
-  hasReviewableChange,
-  isResumedReview,
-  listNamedSpecialists,
-  parseReviewCommand,
-  parseReviewRetry,
-  type ReviewedHead,
-} from '../policy/review.ts';
-import { digestLabels } from '../policy/review-scope.ts';
+import { parseReviewRetry } from '../policy/review.ts';
 import { getTrustLevel } from '../policy/trust.ts';
 import type { Runtime } from '../ports/runtime.ts';
+import type { Advice, Adviser, DecisionDraft, LoadedFacts, Standing } from './adviser.ts';
 import type { ClusterView } from './cluster-view.ts';
-import type { Incidents } from './incidents.ts';
-import type { PeopleCommands } from './people.ts';
-import { findCoveringEvent } from './reviews/review-once.ts';
-import type { ReviewSnapshot, Reviews } from './reviews/reviews.ts';
-import { narrowAlertBroadcast, planAlertPlacement, planFollowUp, rankBySeverity } from './routing/alert-placement.ts';
-import { describeDefinedReview } from './routing/definitions/defined-review.ts';
 import type { RouteSource } from './routing/definitions/route-source.ts';
 import { isReviewing, type RouteTable } from './routing/definitions/route-table.ts';
 import {
@@ -62,20 +46,14 @@ export interface PlannerParts {
   readonly clusterView: ClusterView;
   readonly numbers: SubjectNumbers;
   readonly learner: Pick<RouteLearner, 'route'>;
-  readonly incidents: Pick<Incidents, 'admit'>;
   readonly runtime: Runtime;
-  /** Knows the standing of an event's author and which developments begin. Absent: only the event itself counts. */
-  readonly people?: Pick<PeopleCommands, 'findDevelopment' | 'markBegun' | 'resolveStanding'>;
-  /** Absent: nobody reviews. */
-  readonly reviews?: Pick<Reviews, 'classify' | 'recordDecision' | 'hasDefinedReviewers'>;
+  readonly advisers: readonly Adviser[];
   /** Whether the policy shares an event with a general of another org. Absent: it shares nothing. */
   readonly isShared?: SharingPredicate;
 }
 
 /** Returns undefined if the policy does not name the org. */
 export type SharingPredicate = (org: string, general: string, event: MeshEvent) => boolean | undefined;
-
-const NO_REVIEWS: ReviewSnapshot = { asks: [] };
 
 /** Creates distribution records, but does not write them. */
 export class Planner {
@@ -92,46 +70,60 @@ export class Planner {
     return this.#options.routes.current();
   }
 
-  get #alertRouting() {
-    return { rules: this.#table.routes, clusterLabel: this.#options.clusterLabel };
-  }
-
   /**
    * Makes the first decision about an event.
    * @param receivedAt wall clock; waiting for a general that nobody offers counts from here
-   * @param known result of `Reviews.load`, if the event needs it
    */
-  decideFirst(event: MeshEvent, receivedAt: number, known = NO_REVIEWS): DistributionRecord {
-    const textHash = this.#isPaused(event) ? undefined : this.#parts.people?.findDevelopment(event);
-    const development = textHash === undefined ? undefined : this.#parts.people?.markBegun(event, textHash);
-    const { routing: admitted, alert } = this.#parts.incidents.admit(
-      event,
-      receivedAt,
-      this.#route(event, textHash, known),
-    );
-    const { routing, ...reviews } = this.#dedupeReviews(event, admitted, known);
+  decideFirst(event: MeshEvent, receivedAt: number, loaded?: LoadedFacts): DistributionRecord {
+    const { routing, ...advice } = this.#collectAdvice(event, receivedAt, loaded);
     const isQuestion = this.#hasQuestion(routing);
     const placement = this.#place(routing.demands, event, isQuestion);
     this.#advanceCursors(placement);
     const at = timestamp(this.#parts.runtime);
     const waitsUntil = placement.waiting.length > 0 ? receivedAt + this.#options.waitingDeadlineMs : 0;
-    const deadline = Math.max((alert?.startsAt ?? at) + this.#options.deadlineMs, waitsUntil);
+    const deadline = Math.max((advice.alert?.startsAt ?? at) + this.#options.deadlineMs, waitsUntil);
     const number = this.#parts.numbers.allocate(event.subject);
     const decision = {
       ...buildFirstDistribution({ event, routing, placement, number, at, deadline }),
-      development,
-      ...reviews,
-      ...(alert && { alert }),
+      ...advice,
       ...(isQuestion && { isQuestion }),
       ...this.describeSet(),
     };
-    this.#parts.reviews?.recordDecision(decision);
+    for (const adviser of this.#parts.advisers) adviser.onDecided?.(decision);
     return decision;
+  }
+
+  #collectAdvice(event: MeshEvent, receivedAt: number, loaded?: LoadedFacts): Advice & Pick<DecisionDraft, 'routing'> {
+    const standing = this.#describe(event, loaded);
+    const draft = {
+      event,
+      receivedAt,
+      standing,
+      routing: this.#route(event, standing),
+      table: this.#table,
+      isPaused: this.#isPaused(event),
+      isReviewer: (general: string) => this.#isReviewer(general),
+      routeBy: (rules: readonly RouteRule[]) => this.#route(event, standing, rules),
+    };
+    const fields: Advice = {};
+    for (const adviser of this.#parts.advisers) {
+      const advice = adviser.decide?.(draft, loaded?.get(adviser));
+      Object.assign(fields, advice);
+      draft.routing = advice?.routing ?? draft.routing;
+    }
+    return { ...fields, routing: draft.routing };
+  }
+
+  #describe(event: MeshEvent, loaded?: LoadedFacts): Standing {
+    const standing = { trust: getTrustLevel(event) };
+    for (const adviser of this.#parts.advisers)
+      Object.assign(standing, adviser.describe?.(event, loaded?.get(adviser)));
+    return standing;
   }
 
   /** Decides about an event whose act another event already reported: nobody gets it. */
   decideDuplicate(event: MeshEvent): DistributionRecord {
-    const routing = createSameActRouting(this.#parts.people?.resolveStanding(event).trust ?? getTrustLevel(event));
+    const routing = createSameActRouting(this.#describe(event).trust);
     const [at, number] = [timestamp(this.#parts.runtime), this.#parts.numbers.allocate(event.subject)];
     return buildFirstDistribution({ event, routing, placement: { slots: [], waiting: [] }, number, at, deadline: at });
   }
@@ -146,25 +138,6 @@ export class Planner {
     return next;
   }
 
-  /** Adds a task for the clusters of those `peers` that can investigate an alert now; undefined if there are none. */
-  followUp(
-    previous: DistributionRecord,
-    event: MeshEvent,
-    general: string,
-    peers: readonly PeerId[],
-  ): DistributionRecord | undefined {
-    const demand = restoreDemands(previous, event, this.#table.routes).find((each) => each.general === general);
-    if (demand === undefined) return undefined;
-    const view = this.#buildOutlook(event, false, [demand]);
-    const able = view
-      .offerings(general)
-      .filter((each) => peers.includes(each.peer) && each.hasModel !== false && hasClusterTools(each));
-    const added = planFollowUp(demand, able, event.subject, view);
-    if (added.length === 0) return undefined;
-    const at = timestamp(this.#parts.runtime);
-    return { ...previous, at, revision: previous.revision + 1, slots: [...previous.slots, ...added] };
-  }
-
   giveUpWaiting(previous: DistributionRecord, ended = previous.waiting): DistributionRecord {
     return endWaiting(previous, timestamp(this.#parts.runtime), ended);
   }
@@ -176,7 +149,7 @@ export class Planner {
 
   /** Dry run: returns what `decideFirst` would decide now, without changing any state. */
   test(event: MeshEvent): RouteTestView {
-    const routing = this.#route(event, this.#parts.people?.findDevelopment(event));
+    const routing = this.#route(event, this.#describe(event));
     const placement = this.#place(routing.demands, event, this.#hasQuestion(routing));
     return {
       kind: event.kind,
@@ -205,26 +178,17 @@ export class Planner {
     return defined === undefined ? this.#parts.clusterView.isReviewer(general) : isReviewing(defined);
   }
 
-  #route(
-    event: MeshEvent,
-    textHash?: string,
-    { pull }: ReviewSnapshot = NO_REVIEWS,
-    routes: readonly RouteRule[] = this.#table.routes,
-  ): RoutingResult {
+  #route(event: MeshEvent, standing: Standing, routes: readonly RouteRule[] = this.#table.routes): RoutingResult {
     const { unrouted } = this.#options;
-    const { people, reviews, clusterView, learner } = this.#parts;
-    const standing = {
-      ...(people?.resolveStanding(event) ?? { trust: getTrustLevel(event) }),
-      ...(textHash !== undefined && { development: 'begins' as const }),
-      review: reviews?.classify(event),
-    };
+    const { advisers, clusterView, learner } = this.#parts;
     if (this.#isPaused(event))
       return { trust: standing.trust, rules: [REPOSITORY_PAUSED], demands: [], repeated: [], priority: 'low' };
     const isReviewer = (general: string) => this.#isReviewer(general);
     const canReadFirst = (general: string) => clusterView.canReadFirst(event, general);
-    const isShared = createSharingCheck(this.#buildOutlook(event));
+    const view = this.buildOutlook(event);
+    const isShared = createSharingCheck(view);
     const routing = learner.route(event, routes, (rules) =>
-      routeEvent(event, rules, unrouted, standing, { isReviewer, pull, isShared, canReadFirst }),
+      routeEvent(event, rules, unrouted, standing, { isReviewer, pull: standing.pull, isShared, canReadFirst }),
     );
     // Most replies are not for the mesh, so none waits for a general that no node offers.
     const demands = routing.demands.filter(
@@ -232,14 +196,8 @@ export class Planner {
         !this.#isQuestion(demand) ||
         clusterView.eligibleOfferings(event, demand.general, { isQuestion: true }).length > 0,
     );
-    if (!isMonitoringAlert(event)) return { ...routing, demands: this.#resolveOneOf(demands, event) };
-    const narrow = (demand: Demand) =>
-      narrowAlertBroadcast(demand, event, this.#buildOutlook(event), this.#alertRouting);
-    return rankBySeverity(
-      { ...routing, demands: this.#resolveOneOf(demands.map(narrow), event) },
-      event,
-      this.#alertRouting,
-    );
+    const resolved = { ...routing, demands: this.#resolveOneOf(demands, event) };
+    return advisers.reduce((result, adviser) => adviser.adjustRouting?.(result, event, view) ?? result, resolved);
   }
 
   /** The general skips the retry of a review, because only a task that has ended can be retried after the pause. */
@@ -248,10 +206,9 @@ export class Planner {
   }
 
   #place(demands: readonly Demand[], event: MeshEvent, isQuestion?: boolean): Placement {
-    const view = this.#buildOutlook(event, isQuestion, demands);
-    if (isMonitoringAlert(event)) return planAlertPlacement(demands, event, view, this.#alertRouting);
-    const isRetry = parseReviewRetry(event) !== undefined;
-    return planPlacement(isRetry ? demands.map((each) => unpinIfUnfit(each, view)) : demands, event.subject, view);
+    const view = this.buildOutlook(event, isQuestion, demands);
+    const [advised] = this.#parts.advisers.flatMap((adviser) => adviser.place?.(demands, event, view) ?? []);
+    return advised ?? planPlacement(demands, event.subject, view);
   }
 
   #hasQuestion({ demands }: RoutingResult): boolean {
@@ -274,7 +231,7 @@ export class Planner {
     if (first === undefined) return demands;
     const { clusterView } = this.#parts;
     const offerings = alternatives.flatMap((demand) =>
-      this.#buildOutlook(event, this.#isQuestion(demand))
+      this.buildOutlook(event, this.#isQuestion(demand))
         .offerings(demand.general)
         .map((each) => ({ ...each, demand })),
     );
@@ -286,58 +243,8 @@ export class Planner {
     return demands.filter((demand) => demand === (best?.demand ?? first) || !demand.oneOf);
   }
 
-  /** Skips reviewers that are reviewing the same head for another event, or already have. */
-  #dedupeReviews(event: MeshEvent, routing: RoutingResult, known: ReviewSnapshot) {
-    const { asks, pull } = known;
-    const wanted = getHeadToReview(event) ?? toReviewedHead(pull);
-    if (this.#parts.reviews === undefined || wanted === undefined) return { routing };
-    const command = parseReviewCommand(event);
-    const isFull = command?.name === 'review' && command.isFull;
-    const named = listNamedSpecialists(event);
-    const isAgain = (command !== undefined && named.length === 0) || isResumedReview(event);
-    const reviewing = routing.demands.filter(({ general, team }) => team !== undefined || this.#isReviewer(general));
-    const covered = reviewing.flatMap(({ general, rule }) => {
-      // The other task of a named specialist may skip the change.
-      if (isFull || named.includes(general)) return [];
-      const eventId = findCoveringEvent(general, wanted, asks, { isAgain });
-      return eventId === undefined ? [] : [{ general, rule, eventId }];
-    });
-    const isCovered = (name: string) => covered.some(({ general }) => general === name);
-    const generals = reviewing.map(({ general }) => general).filter((general) => !isCovered(general));
-    const isNewChange = event.kind === 'pr_created' || hasReviewableChange(event);
-    const isPaused = this.#isPaused(event);
-    const isUnrouted = isPaused || (reviewing.length === 0 && isNewChange);
-    // A submitted review goes only to some reviewers.
-    const choosesReviewers = !isPaused && (isNewChange || command !== undefined);
-    const { labels = [] } = event.data.pullRequest ?? {};
-    return {
-      routing: { ...routing, demands: routing.demands.filter(({ general }) => !isCovered(general)) },
-      review: { base: wanted.base, head: wanted.head, generals, ...(isFull && { isFull }) },
-      ...(covered.length > 0 && { reviewedFor: covered }),
-      ...(isUnrouted && { unrouted: { routes: this.#table.reviewDigest, labels: digestLabels(labels) } }),
-      ...(choosesReviewers && this.#describeDefinedReview(event, routing, known, wanted)),
-    };
-  }
-
-  /** Routes the event a second time, without the applied set, so that the check can name what the set has changed. */
-  #describeDefinedReview(
-    event: MeshEvent,
-    routing: RoutingResult,
-    known: ReviewSnapshot,
-    head: ReviewedHead,
-  ): Pick<DistributionRecord, 'definedReview'> {
-    const { applied } = this.#table;
-    const listReviewers = ({ demands }: RoutingResult) => demands.filter(({ general }) => this.#isReviewer(general));
-    const local = applied === undefined ? routing : this.#route(event, undefined, known, applied.localRoutes);
-    const definedReview = describeDefinedReview(this.#table, listReviewers(routing), listReviewers(local));
-    const isNeeded =
-      applied !== undefined ||
-      definedReview.reviewers.length > 0 ||
-      this.#parts.reviews?.hasDefinedReviewers(event.subject, head);
-    return isNeeded ? { definedReview } : {};
-  }
-
-  #buildOutlook(event: MeshEvent, isQuestion = false, demands: readonly Demand[] = []): MeshView {
+  /** Returns the nodes that could take the tasks of an event. */
+  buildOutlook(event: MeshEvent, isQuestion = false, demands: readonly Demand[] = []): MeshView {
     const { clusterView, isShared } = this.#parts;
     const listOfferings = (general: string) => {
       const needs = this.needsOf(event, general, demands.find((each) => each.general === general)?.model);
@@ -358,15 +265,4 @@ export class Planner {
       if (strategy === 'round_robin') this.#cursors.set(general, (this.#cursors.get(general) ?? 0) + 1);
     }
   }
-}
-
-/** A review is retried in its cluster, unless only other clusters can do it (W13). */
-function unpinIfUnfit(demand: Demand, view: MeshView): Demand {
-  const fit = view.offerings(demand.general).filter(({ missing }) => missing === undefined);
-  const isStuck = fit.length > 0 && !fit.some(({ cluster }) => demand.clusters?.includes(cluster));
-  return isStuck ? { ...demand, clusters: undefined } : demand;
-}
-
-function toReviewedHead(pull: ReviewSnapshot['pull']): ReviewedHead | undefined {
-  return pull && { base: pull.base.ref, head: pull.head.sha };
 }

@@ -19,13 +19,9 @@ import type { Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';
 import type { Tables } from '../ports/store/tables.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
+import { needsPermissionLookup } from '../replica/queries/needed-lookups.ts';
 import { buildRefusalRecord } from '../replica/queries/override-lookups.ts';
-import {
-  buildPermissionRecord,
-  getLookupPayload,
-  type LookupPurpose,
-  needsPermissionLookup,
-} from '../replica/queries/permissions.ts';
+import { buildPermissionRecord, getLookupPayload, type LookupPurpose } from '../replica/queries/permissions.ts';
 import { listRecordPositions } from '../replica/tables/record-positions.ts';
 
 export interface PermissionsOptions {

@@ -1,6 +1,7 @@
 import { asList, parseJson } from '../../lib/json.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { DEFAULT_CLUSTER_LABEL } from '../../protocols/events/event-constants.ts';
+import { hasTrait } from '../../protocols/generals.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
 import { isSingleRepository, readRepositoryName } from '../../protocols/repositories/repository-pattern.ts';
 import { MINUTE_MS } from '../../protocols/time.ts';
@@ -42,4 +43,16 @@ export function readAlertRepository(event: AlertEvent): string | undefined {
 
 function parseValues(json: string): readonly string[] {
   return asList(parseJson(json)).map(String);
+}
+
+export interface AlertRules {
+  /** False: each notification is investigated on its own. */
+  readonly incidents: boolean;
+  /** Infinity for no limit. */
+  readonly investigationsPerHour: number;
+}
+
+/** True for the generals whose model calls incidents and the hourly limit bound. */
+export function answersAlerts({ general }: { readonly general: string }): boolean {
+  return hasTrait(general, 'answers-alerts');
 }

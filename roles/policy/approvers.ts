@@ -89,3 +89,11 @@ function isApprover(login: string, { trust, permission }: Account, options: Appr
   // If only owners may approve, repository administrators count as owners.
   return (permission === 'admin' && by.length > 0) || (permission === 'write' && by.some((each) => each !== 'owner'));
 }
+
+/** Who may approve, and where approval is required. */
+export interface PeopleOptions extends ApproverOptions {
+  /** Whether development in this repository needs an approval. Default: everywhere. */
+  readonly isWanted?: (repository: string) => boolean;
+  /** Whether a developer's pull request is merged once it is approved. Default: nowhere. */
+  readonly isMergeWanted?: (repository: string) => boolean;
+}

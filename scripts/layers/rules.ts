@@ -1,3 +1,4 @@
+import { CAPABILITIES } from '../../daemon/node/agents.ts';
 import { ERRORS } from '../../protocols/errors.ts';
 
 /** Which files may import which. A file belongs to the first room that matches, so more specific rooms come first. */
@@ -38,7 +39,7 @@ export const OWN = '.';
 const RULES_AND_PORTS = ['protocols/', 'roles/ports/', 'roles/policy/', 'roles/text/'];
 const MESH = [...RULES_AND_PORTS, 'roles/replica/', 'roles/aggregator/', 'roles/orchestrator/', 'roles/general/'];
 /** Each may import only those before it. */
-const AGENT_ORDER = ['context', 'repository', 'runtime', 'review', 'develop', 'proof', 'runs', 'investigate'].map(
+const AGENT_ORDER = ['context', 'repository', 'runtime', ...CAPABILITIES.map(({ name }) => name)].map(
   (name) => `agents/${name}/`,
 );
 const ADAPTER = [OWN, 'protocols/', 'roles/ports/', 'daemon/config/', 'daemon/network/', 'package.json'];
@@ -87,7 +88,7 @@ export const LAYER_RULES: LayerRules = {
       imports: [...MESH, ...AGENT_ORDER.slice(0, index + 1)],
       pure: true,
     })),
-    // These join the capabilities. Any other directory needs a place in the order.
+    // These join the capabilities. Any other directory needs a place in `CAPABILITIES`.
     ...['agents/handlers.ts', 'agents/set-handlers.ts', 'agents/try/'].map((path) => ({
       path,
       imports: [...MESH, 'agents/'],

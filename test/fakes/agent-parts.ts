@@ -1,6 +1,7 @@
 import { createDefaultParts, type HandlerParts } from '../../agents/handlers.ts';
 import { createSetHandlers } from '../../agents/set-handlers.ts';
 import type { GeneralParts } from '../../roles/general/general.ts';
+import { skipRedundantReviews } from '../../roles/general/tasks/redundant-review.ts';
 import type { AgentHandler } from '../../roles/general/workflow/runner.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { cardOf } from './cards.ts';
@@ -12,5 +13,6 @@ export function defaultParts(self = cardOf('node')) {
 
 /** Gives the general role one `handler` for all tasks, or else those of a node. */
 export function withHandlers({ handler, ...parts }: GeneralParts & HandlerParts & { handler?: AgentHandler }) {
-  return { ...parts, handlerOf: handler ? () => handler : createSetHandlers(parts) };
+  const redundancy = skipRedundantReviews(parts.self.generals, parts);
+  return { ...parts, redundancy, handlerOf: handler ? () => handler : createSetHandlers(parts) };
 }

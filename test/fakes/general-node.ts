@@ -1,6 +1,7 @@
 import type { Manifests } from '../../agents/context/prompts/manifests.ts';
 import type { AgentParts } from '../../agents/context/task/agent-parts.ts';
 import type { HandlerParts } from '../../agents/handlers.ts';
+import { PROJECTIONS } from '../../daemon/node/agents.ts';
 import { buildSlotId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import { decodeRecord, type MeshRecord } from '../../protocols/records/record.ts';
@@ -17,7 +18,6 @@ import type { Blobs } from '../../roles/ports/store/blobs.ts';
 import type { Journal } from '../../roles/ports/store/journal.ts';
 import type { Templates } from '../../roles/ports/templates.ts';
 import { Replica } from '../../roles/replica/replica.ts';
-import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 import { defaultParts, withHandlers } from './agent-parts.ts';
 import { cardOf, peerNamed } from './cards.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
+import { PROJECTIONS } from '../../daemon/node/agents.ts';
 import type { Epoch, Position } from '../../protocols/ids.ts';
 import { encodeRecord } from '../../protocols/records/encode-record.ts';
 import { type DecodedRecord, decodeRecord, type MeshRecord } from '../../protocols/records/record.ts';
 import { PROJECTION_TABLES } from '../../protocols/tables/tables.ts';
 import { Draft } from '../../roles/replica/tables/draft.ts';
-import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';
 import { peerNamed } from './cards.ts';
 import { MemoryDisk } from './memory-disk.ts';

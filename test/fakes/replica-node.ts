@@ -1,10 +1,10 @@
+import { PROJECTIONS } from '../../daemon/node/agents.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import type { WriterCredentials } from '../../roles/ports/orgs/writer-credentials.ts';
 import type { Identity } from '../../roles/ports/runtime.ts';
 import { Replica } from '../../roles/replica/replica.ts';
 import type { Projection } from '../../roles/replica/tables/projection.ts';
-import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { cardOf } from './cards.ts';
 import { fakeIdentity } from './fake-identity.ts';
 import { type CountingMeter, countingMeter, type ManualRuntime, manualRuntime } from './manual-runtime.ts';

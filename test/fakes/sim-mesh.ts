@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { FOLLOWERS } from '../../daemon/node/followers.ts';
+import { CAPABILITIES, PROJECTIONS } from '../../daemon/node/agents.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
@@ -14,7 +14,6 @@ import type { Dispatcher } from '../../roles/ports/mesh/dispatcher.ts';
 import { loadEventHistory, loadFacts } from '../../roles/replica/queries/event-histories.ts';
 import type { Replica } from '../../roles/replica/replica.ts';
 import type { EventHistory } from '../../roles/replica/tables/event-history.ts';
-import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { cardOf } from './cards.ts';
 import { fakeIdentity } from './fake-identity.ts';
 import { GossipBus } from './gossip-bus.ts';
@@ -205,7 +204,7 @@ export class SimMesh {
     });
     const status = () => ({ ready: true, load: general.load() });
     const announcer = new Announcer({ self: card }, { mesh, roster, runtime, status });
-    const parts = { journal: replica, tables: disk, roster, dispatcher, runtime, meter, followers: FOLLOWERS };
+    const parts = { journal: replica, tables: disk, roster, dispatcher, runtime, meter, capabilities: CAPABILITIES };
     const isOrchestrator = card.roles.includes('orchestrator');
     const orchestrator = isOrchestrator ? new Orchestrator({ self: card, ...this.#options }, parts) : undefined;
     replica.onGrowth(() => this.#spread(card.peer));

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
+import { PROJECTIONS } from '../../daemon/node/agents.ts';
 import { Replica } from '../../roles/replica/replica.ts';
 import { LogSync } from '../../roles/replica/sync/log-sync.ts';
-import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { cardOf } from '../fakes/cards.ts';
 import { MemoryDisk } from '../fakes/memory-disk.ts';
 import { eventRecord } from '../fakes/records.ts';

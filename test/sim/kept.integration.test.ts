@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { PROJECTIONS } from '../../daemon/node/agents.ts';
 import { loadOutcomesView } from '../../operator/outcomes-view.ts';
 import { loadUsageView } from '../../operator/usage-view.ts';
 import { DeadLetters } from '../../operator/work/dead-letters.ts';
@@ -14,7 +15,6 @@ import { listOverrides } from '../../roles/replica/queries/overrides.ts';
 import { expireOutcomes } from '../../roles/replica/retention/retain-outcomes.ts';
 import { DEAD_LETTER_RETENTION } from '../../roles/replica/retention/retained-dead-letters.ts';
 import { readCount } from '../../roles/replica/tables/events.ts';
-import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';
 import { getRow, rangeRows } from '../../roles/replica/tables/rows.ts';
 import { createSpendReader, toUtcDay } from '../../roles/replica/tables/usage.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { PROJECTIONS } from '../../daemon/node/agents.ts';
 import type { LogLengths, MeshRecord } from '../../protocols/records/record.ts';
 import { Retention } from '../../roles/replica/retention/retention.ts';
 import { remove } from '../../roles/replica/tables/projection.ts';
-import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { getRow } from '../../roles/replica/tables/rows.ts';
 import { approvalRecord } from '../fakes/agent-records.ts';
 import { peerNamed } from '../fakes/cards.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { PROJECTIONS } from '../../daemon/node/agents.ts';
 import { rebuildProjections } from '../../roles/replica/log/rebuild.ts';
 import { Retention, type SweepResult } from '../../roles/replica/retention/retention.ts';
 import { MAX_PEER_HOLD_MS, PeerProgress } from '../../roles/replica/sync/peer-progress.ts';
 import { readCount } from '../../roles/replica/tables/events.ts';
-import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';
 import { getRow } from '../../roles/replica/tables/rows.ts';
 import { epochNumber, peerNamed } from '../fakes/cards.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FOLLOWERS } from '../../daemon/node/followers.ts';
+import { CAPABILITIES } from '../../daemon/node/agents.ts';
 import { loadTemplates } from '../../daemon/templates/templates.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { EventId } from '../../protocols/ids.ts';
@@ -64,7 +64,7 @@ async function oneNode(behave: (call: ModelCall, now: number) => Behaviour, gene
       roster,
       runtime,
       meter,
-      followers: FOLLOWERS,
+      capabilities: CAPABILITIES,
       dispatcher: { offer: (to, offer) => node.general.offer(to, offer), note() {} },
     },
   );

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
+import { PROJECTIONS } from '../../daemon/node/agents.ts';
 import { openStore, type Store } from '../../daemon/store/level.ts';
 import { headBytes, type SignedHead } from '../../protocols/records/log-chain.ts';
 import { Replica } from '../../roles/replica/replica.ts';
-import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { getRow } from '../../roles/replica/tables/rows.ts';
 import { cardOf, peerNamed } from '../fakes/cards.ts';
 import { fakeIdentity } from '../fakes/fake-identity.ts';

@@ -1,7 +1,7 @@
+import { PROJECTIONS } from '../../daemon/node/agents.ts';
 import { openStore } from '../../daemon/store/level.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import { Replica } from '../../roles/replica/replica.ts';
-import { PROJECTIONS } from '../../roles/replica/tables/projections.ts';
 import { cardOf, peerNamed } from '../fakes/cards.ts';
 import { fakeIdentity } from '../fakes/fake-identity.ts';
 import { countingMeter, manualRuntime } from '../fakes/manual-runtime.ts';

@@ -1,8 +1,7 @@
 import { asMeshError } from '../../../protocols/errors.ts';
 import { hasFeature } from '../../../protocols/presence.ts';
-import type { PeopleOptions } from '../../../roles/orchestrator/people.ts';
 import { Permissions, type PermissionsParts } from '../../../roles/people/permissions.ts';
-import type { ApproverOptions } from '../../../roles/policy/approvers.ts';
+import type { ApproverOptions, PeopleOptions } from '../../../roles/policy/approvers.ts';
 import { toMentionedLogin } from '../../../roles/policy/mentions.ts';
 import { mayVouch } from '../../../roles/policy/record-rights.ts';
 import type { Platform } from '../../../roles/ports/forge/platform.ts';

@@ -19,6 +19,7 @@ import { grantSharedCode, type SharedCodeParts } from '../../../roles/border/sha
 import { withdrawCancelled } from '../../../roles/border/withdrawing.ts';
 import { type BorrowedGenerals, General } from '../../../roles/general/general.ts';
 import { replaceOffers } from '../../../roles/general/offers/card-offers.ts';
+import { skipRedundantReviews } from '../../../roles/general/tasks/redundant-review.ts';
 import { requireApproval } from '../../../roles/general/workflow/ask-approval.ts';
 import { type AgentHandler, toAgentHandler } from '../../../roles/general/workflow/runner.ts';
 import type { Orchestrator } from '../../../roles/orchestrator/orchestrator.ts';
@@ -238,10 +239,11 @@ function createEventStorer(orchestrator: Pick<Orchestrator, 'distribute'>) {
 function createForwardingGeneral(core: OrgWorkCore, borrowed: BorrowedGenerals): General {
   const { card, replica: journal, store, dispatcher, runtime, metrics: meter, announcer, late, redact } = core;
   const isReady = () => core.isReady?.() ?? true;
+  const redundancy = skipRedundantReviews(card.generals, { journal, tables: store.tables });
   const general = new General(
     // No drain time: another node requests the same task from the partner.
     { self: card, generals: card.generals, drainMs: 0 },
-    { journal, tables: store.tables, dispatcher, runtime, meter, redact, isReady, borrowed },
+    { journal, tables: store.tables, dispatcher, runtime, meter, redact, isReady, borrowed, redundancy },
   );
   late.offer = (from, offer) => general.offer(from, offer);
   late.load = () => general.load();

@@ -12,9 +12,24 @@ import { listRecordPositions } from '../../replica/tables/record-positions.ts';
 import { pickNewestHead } from '../../replica/tables/reviews.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';
 import type { InboxTask } from './inbox.ts';
+import type { RedundancyRule } from './successor.ts';
 
 /** The part of a task that matters here. */
 export type ReviewTask = Pick<InboxTask, 'eventId' | 'general' | 'subject' | 'number' | 'event'>;
+
+/** Lets a general skip a review that it has accepted, if the head is reviewed or outdated by then. */
+export function skipRedundantReviews(generals: readonly OfferedGeneral[], parts: EventHistoryParts): RedundancyRule {
+  const own = new OwnReviews();
+  // A task that has started here continues.
+  const findOwn = (task: InboxTask) => (task.lastOwn === undefined ? own.for(task) : undefined);
+  return {
+    start: () => own.load(generals, parts),
+    appliesTo: (task) => isReview(task, generals),
+    mayBeRedundant: (task) => findOwn(task) !== undefined || findDuplicateRequests(task, parts.tables).length > 0,
+    findSuccessor: (task, inbox) => findOwn(task) ?? findSupersedingReview(task, inbox, parts),
+    onDone: (task, result) => own.add(task, result),
+  };
+}
 
 /** Whether a task reviews a head of a pull request, and no person or replay asked for it. */
 export function isReview({ general, event }: ReviewTask, generals: readonly OfferedGeneral[]): boolean {
@@ -35,11 +50,6 @@ export async function findSupersedingReview(
   parts: EventHistoryParts,
 ): Promise<EventId | undefined> {
   return findNewerReview(task, inbox, parts) ?? (await findCompletedReview(task, parts));
-}
-
-/** Whether another event asks for the same review. Does not read that event's records. */
-export function isRequestedElsewhere(task: ReviewTask, { tables }: Pick<EventHistoryParts, 'tables'>): boolean {
-  return findDuplicateRequests(task, tables).length > 0;
 }
 
 /** Exceeds the number of concurrent reviews. */

@@ -2,7 +2,7 @@ import { BoundedMap } from '../../../lib/bounded-map.ts';
 import type { MeshEvent, PullRequest } from '../../../protocols/events/event.ts';
 import type { EventId, SlotId } from '../../../protocols/ids.ts';
 import { isSlotOfReviewer } from '../../../protocols/orgs/lent-work.ts';
-import type { DistributionRecord } from '../../../protocols/records/record.ts';
+import type { DistributionRecord, MeshRecord } from '../../../protocols/records/record.ts';
 import type { ReviewStep } from '../../../protocols/work/dispatch.ts';
 import type { ApproverOptions } from '../../policy/approvers.ts';
 import { parseQuestion } from '../../policy/question.ts';
@@ -14,16 +14,20 @@ import {
   isResumedReview,
   isReviewOfClosedPull,
   parseReviewCommand,
-  type ReviewedHead,
+  parseReviewRetry,
 } from '../../policy/review.ts';
 import { getReviewHeadState } from '../../policy/supersede.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { getPermissionLookup } from '../../replica/queries/permissions.ts';
 import { lookupEventPull } from '../../replica/tables/developed-pulls.ts';
 import type { EventHistory, Task } from '../../replica/tables/event-history.ts';
-import { pullCommitKey } from '../../replica/tables/pulls.ts';
 import { pickNewestHead } from '../../replica/tables/reviews.ts';
 import { getRow, type Row } from '../../replica/tables/rows.ts';
+import type { Advice, Adviser, DecisionDraft, Standing, SupersededSlot } from '../adviser.ts';
+import { type Placement, planPlacement } from '../routing/distribution.ts';
+import type { MeshView } from '../routing/mesh-view.ts';
+import type { Demand } from '../routing/routes.ts';
+import { decideReview, unpinIfUnfit } from './decide-review.ts';
 import {
   deriveExpiredProgress,
   deriveProgress,
@@ -36,7 +40,7 @@ import {
 type ReviewRequestRows = Row<'reviews'>;
 
 /** What is known about a pull request's reviews when an event of it is decided. */
-export interface ReviewSnapshot {
+interface ReviewSnapshot {
   /** Events that asked for a review before. */
   readonly asks: readonly ReviewRequest[];
   /** The pull request as the newest event described it, where this event does not. */
@@ -52,7 +56,7 @@ const MAX_SUPERSEDED_TASKS = 10_000;
 /**
  * Tracks which general reviews which head of a pull request, and for which event, so that each general does so once.
  */
-export class Reviews {
+export class Reviews implements Adviser<ReviewSnapshot> {
   readonly #approvers: ApproverOptions;
   readonly #parts: EventHistoryParts;
   /** Decisions of this process. Their records may not be in the tables yet. */
@@ -63,6 +67,10 @@ export class Reviews {
   constructor(approvers: ApproverOptions, parts: EventHistoryParts) {
     this.#approvers = approvers;
     this.#parts = parts;
+  }
+
+  describe(event: MeshEvent, known?: ReviewSnapshot): Partial<Standing> {
+    return { review: this.classify(event), pull: known?.pull };
   }
 
   classify(event: MeshEvent): ReviewStep | undefined {
@@ -92,13 +100,13 @@ export class Reviews {
   }
 
   /** Returns the progress of reviews that may cover what this event asks for. */
-  async load(event: MeshEvent): Promise<ReviewSnapshot> {
+  async load(event: MeshEvent): Promise<ReviewSnapshot | undefined> {
     const own = getHeadToReview(event);
     const isAsked = own === undefined && this.classify(event) === 'asked';
-    if (own === undefined && !isAsked) return { asks: [] };
+    if (own === undefined && !isAsked) return undefined;
     const newest = pickNewestHead(getRow(this.#parts.tables, 'pull_heads', event.subject));
     const wanted = own ?? newest;
-    if (wanted === undefined) return { asks: [] };
+    if (wanted === undefined) return undefined;
     const pull = isAsked && newest !== undefined ? await this.#loadPullRequest(newest.eventId) : undefined;
     const ids = Object.entries(this.#readRequests(event.subject)).flatMap(([id, request]) => {
       const isRelevant = isSameHead(request, wanted) || newest === undefined || isSameHead(request, newest);
@@ -107,54 +115,53 @@ export class Reviews {
     const histories = new Map(
       await Promise.all(ids.map(async (id) => [id, await loadEventHistory(id, this.#parts)] as const)),
     );
-    return { asks: this.#buildRequests(event, histories), pull };
+    const asks = this.#buildRequests(event, histories);
+    return asks.length > 0 || pull !== undefined ? { asks, pull } : undefined;
+  }
+
+  decide(draft: DecisionDraft, known?: ReviewSnapshot): Advice | undefined {
+    return decideReview(draft, () => this.#refresh(draft.event, known?.asks ?? []), this.#parts.tables);
+  }
+
+  place(demands: readonly Demand[], event: MeshEvent, view: MeshView): Placement | undefined {
+    if (parseReviewRetry(event) === undefined) return undefined;
+    const unpinned = demands.map((each) => unpinIfUnfit(each, view));
+    return planPlacement(unpinned, event.subject, view);
   }
 
   /**
    * Adds the decisions about other events of the pull request that were made after `load`. Nobody has taken their tasks
    * yet.
    */
-  refresh({ id, subject }: MeshEvent, known: ReviewSnapshot): ReviewSnapshot {
-    const seen = new Set<string>([id, ...known.asks.map(({ eventId }) => eventId)]);
+  #refresh({ id, subject }: MeshEvent, asks: readonly ReviewRequest[]): ReviewRequest[] {
+    const seen = new Set<string>([id, ...asks.map(({ eventId }) => eventId)]);
     const added = Object.entries(this.#readRequests(subject)).flatMap(([other, request]) => {
       if (seen.has(other)) return [];
       const progress = new Map(request.generals.map((general) => [general, 'idle' as const]));
       return [{ ...request, eventId: other as EventId, progress, state: undefined }];
     });
-    return added.length === 0 ? known : { ...known, asks: [...known.asks, ...added] };
+    return [...asks, ...added];
   }
 
-  /** Remembers a decision that is about to be recorded. */
-  recordDecision({ subject, eventId, at, number, review }: DistributionRecord): void {
+  onDecided({ subject, eventId, at, number, review }: DistributionRecord): void {
     if (review === undefined || review.generals.length === 0) return;
     const { base, head, generals } = review;
     const asks = { ...this.#decided.get(subject), [eventId]: { at, number, base, head, generals } };
     this.#decided.set(subject, asks);
   }
 
-  /**
-   * Returns the other events that requested reviews of this pull request. A decision about one may supersede another.
-   */
-  listOtherEvents(eventId: EventId, subject: string): EventId[] {
-    return (Object.keys(this.#readRequests(subject)) as EventId[]).filter((id) => id !== eventId);
-  }
-
-  /** Whether a decision has asked a Markdown general to review this head. */
-  hasDefinedReviewers(subject: string, head: ReviewedHead): boolean {
-    return getRow(this.#parts.tables, 'pull_commits', pullCommitKey(subject, head))?.defined !== undefined;
+  /** Owners on both sides of a partition may request the same review, and a newer head supersedes older reviews. */
+  onRecord(record: MeshRecord): EventId[] | undefined {
+    if (record.type !== 'distribution' || record.review === undefined) return undefined;
+    return (Object.keys(this.#readRequests(record.subject)) as EventId[]).filter((id) => id !== record.eventId);
   }
 
   /** Returns the generals that any event has asked to review this pull request. */
-  listReviewers(subject: string): string[] {
+  listEarlierGenerals(subject: string): string[] {
     return Object.values(this.#readRequests(subject)).flatMap(({ generals }) => generals);
   }
 
-  /** Returns the untaken tasks of an event that another event supersedes, each with that event. */
-  findSuperseded(
-    event: MeshEvent,
-    tasks: readonly Task[],
-    { asks }: ReviewSnapshot,
-  ): readonly (readonly [slot: SlotId, by: EventId])[] {
+  findSuperseded(event: MeshEvent, tasks: readonly Task[], { asks }: ReviewSnapshot): readonly SupersededSlot[] {
     const own = this.#readRequests(event.subject)[event.id];
     const state = getReviewHeadState(event);
     // A review that a person requested, a replay, or one that resumes a failed review is never replaced.

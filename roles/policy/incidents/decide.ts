@@ -1,7 +1,7 @@
 import { DEFAULT_INVESTIGATIONS_PER_HOUR, isAtLeast } from '../../../protocols/events/event-constants.ts';
-import { hasTrait } from '../../../protocols/generals.ts';
 import type { AlertDecision, AlertOutcome, AlertReason } from '../../../protocols/records/alert-decision.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../protocols/time.ts';
+import type { AlertRules } from '../alerts.ts';
 import { FLAP_WINDOW_MS } from '../alerts.ts';
 import { isKind, isSameCluster } from './keys.ts';
 import {
@@ -12,13 +12,6 @@ import {
   INCIDENT_AGE_MS,
   type Membership,
 } from './membership.ts';
-
-export interface AlertRules {
-  /** False: each notification is investigated on its own. */
-  readonly incidents: boolean;
-  /** Infinity for no limit. */
-  readonly investigationsPerHour: number;
-}
 
 export const DEFAULT_ALERT_RULES: AlertRules = {
   incidents: true,
@@ -43,11 +36,6 @@ const REPLICATION_MARGIN_MS = 2_000;
 export interface FiringAlert extends AlertNotification {
   /** Only one alert is firing, so the earlier alerts of its group have ended, even if the sender did not report that. */
   readonly isAlone: boolean;
-}
-
-/** True for the generals whose model calls incidents and the hourly limit bound. */
-export function answersAlerts({ general }: { readonly general: string }): boolean {
-  return hasTrait(general, 'answers-alerts');
 }
 
 /**

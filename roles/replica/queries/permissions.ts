@@ -7,16 +7,12 @@ import {
   type PermissionLookup,
   PermissionLookupSchema,
 } from '../../../protocols/repositories/permission.ts';
-import { type ApproverOptions, canApprove, isWrittenByPerson, scopeApprovers } from '../../policy/approvers.ts';
+import { type ApproverOptions, canApprove } from '../../policy/approvers.ts';
 import type { CommandName } from '../../policy/command-table.ts';
-import { canUseCommand, isAddressed, isOnlyCommands } from '../../policy/commands.ts';
-import { computeEventTextHash } from '../../policy/development.ts';
-import { isFromForge } from '../../policy/forges/forges.ts';
-import { mentionsMesh } from '../../policy/question.ts';
+import { canUseCommand } from '../../policy/commands.ts';
 import { canWrite, findUnconfirmedAuthor } from '../../policy/trust.ts';
-import { type Tables, tableKey } from '../../ports/store/tables.ts';
-import { lookupEventPull, resolveTrust } from '../tables/developed-pulls.ts';
-import { developmentKey } from '../tables/developments.ts';
+import type { Tables } from '../../ports/store/tables.ts';
+import { resolveTrust } from '../tables/developed-pulls.ts';
 import { getRow } from '../tables/rows.ts';
 
 /**
@@ -36,58 +32,6 @@ const NEW_COMMENT_KINDS: readonly string[] = ['issue_commented', 'pr_commented',
 /** Returns the new comment or the review of an event. Edits do not count. */
 export function getNewCommentOrReview({ kind, data }: Pick<MeshEvent, 'kind' | 'data'>) {
   return kind === 'review_submitted' ? data.review : NEW_COMMENT_KINDS.includes(kind) ? data.comment : undefined;
-}
-
-/** Returns a comment that a person wrote or edited on an issue. Such text may become part of what is built. */
-function getIssueAddition({ kind, data }: MeshEvent) {
-  const { issue, comment, action } = data;
-  const isOnIssue = kind.startsWith('issue_') && issue !== undefined && !issue.isPullRequest;
-  const hasContent = comment !== undefined && action !== 'deleted' && !isOnlyCommands(comment.body);
-  return isOnIssue && hasContent ? comment : undefined;
-}
-
-/** True if someone who may not approve added something to an issue. */
-export function isAddedByNonApprover(
-  event: MeshEvent,
-  tables: Pick<Tables, 'get'>,
-  approvers: ApproverOptions = {},
-): boolean {
-  const added = getIssueAddition(event);
-  if (added === undefined) return false;
-  // A poll cannot tell who edited a comment.
-  if (event.actortype === 'unknown' && event.hops === 0 && isFromForge(event)) return true;
-  return isWrittenByPerson(event, added) && !canActorApprove(event, added, tables, approvers);
-}
-
-/** Returns the hash of an issue's text that was approved before it was ready and whose development has not begun. */
-export function findEarlyApproval(event: MeshEvent, tables: Pick<Tables, 'get'>): string | undefined {
-  const textHash = getIssueAddition(event) && computeEventTextHash(event);
-  if (textHash === undefined) return undefined;
-  const approval = getRow(tables, 'approvals', tableKey(event.subject, textHash));
-  const key = developmentKey(event.subject, textHash, approval?.round);
-  const isEarly = approval?.verdict === 'approved' && approval.early === true;
-  return isEarly && getRow(tables, 'developments', key) === undefined ? textHash : undefined;
-}
-
-/** True if the decision depends on whether the person behind the event may approve. For most events it does not. */
-export function needsPermissionLookup(
-  event: MeshEvent,
-  tables: Pick<Tables, 'get'>,
-  approvers: ApproverOptions = {},
-): boolean {
-  const comment = getNewCommentOrReview(event) ?? getIssueAddition(event);
-  if (comment === undefined || event.repository === '' || !isWrittenByPerson(event, comment)) return false;
-  const { isOwn, isAlways } = scopeApprovers(approvers, event.repository);
-  if (isOwn?.(event.actor) === true || isAlways?.(event.actor) === true) return false;
-  if (event.kind === 'pr_commented' && lookupEventPull(event, tables) !== undefined) return true;
-  if (event.kind !== 'review_submitted') {
-    return (
-      (getNewCommentOrReview(event) !== undefined && isAddressed(comment.body)) ||
-      mentionsMesh(event, approvers) ||
-      findEarlyApproval(event, tables) !== undefined
-    );
-  }
-  return lookupEventPull(event, tables) !== undefined;
 }
 
 export function getPermissionLookup(

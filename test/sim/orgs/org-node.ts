@@ -1,7 +1,7 @@
 import { processLentEvent } from '../../../agents/handlers.ts';
 import { OrgBorder } from '../../../daemon/mesh/border/border.ts';
 import { createDispatcher } from '../../../daemon/mesh/dispatch/dispatcher.ts';
-import { FOLLOWERS } from '../../../daemon/node/followers.ts';
+import { CAPABILITIES, PROJECTIONS } from '../../../daemon/node/agents.ts';
 import { composeOrgWork, type OrgWork, type OrgWorkCore } from '../../../daemon/node/orgs/org-work.ts';
 import { FilePolicy } from '../../../daemon/orgs/file-policy.ts';
 import { sleep } from '../../../lib/sleep.ts';
@@ -33,7 +33,6 @@ import type { Replica } from '../../../roles/replica/replica.ts';
 import { BlobSync } from '../../../roles/replica/sync/blob-sync.ts';
 import { LogSync } from '../../../roles/replica/sync/log-sync.ts';
 import { Readiness } from '../../../roles/replica/sync/readiness.ts';
-import { PROJECTIONS } from '../../../roles/replica/tables/projections.ts';
 import { listRecordPositions } from '../../../roles/replica/tables/record-positions.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { defaultParts, withHandlers } from '../../fakes/agent-parts.ts';
@@ -135,7 +134,7 @@ export async function orgNode(parts: OrgNodeParts): Promise<OrgNode> {
           ...common,
           roster,
           dispatcher,
-          followers: FOLLOWERS,
+          capabilities: CAPABILITIES,
           isShared: (to, general, event) => policy.share(to, general, event).allowed,
         },
       )

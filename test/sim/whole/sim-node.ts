@@ -11,7 +11,7 @@ import { RunController } from '../../../agents/runs/controller/controller.ts';
 import { RosterLeadership } from '../../../agents/runs/controller/roster-leadership.ts';
 import { RunLeadership } from '../../../agents/runs/controller/run-leadership.ts';
 import { createDispatcher, type MeshDispatcher } from '../../../daemon/mesh/dispatch/dispatcher.ts';
-import { FOLLOWERS } from '../../../daemon/node/followers.ts';
+import { CAPABILITIES, PROJECTIONS } from '../../../daemon/node/agents.ts';
 import { isGeneralPermitted } from '../../../daemon/node/orgs/org-nodes.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import { compareText, type Epoch, type LogId, type PeerId } from '../../../protocols/ids.ts';
@@ -49,7 +49,6 @@ import type { Replica } from '../../../roles/replica/replica.ts';
 import { Retention } from '../../../roles/replica/retention/retention.ts';
 import { LogSync, type LogSyncOptions } from '../../../roles/replica/sync/log-sync.ts';
 import { Readiness } from '../../../roles/replica/sync/readiness.ts';
-import { PROJECTIONS } from '../../../roles/replica/tables/projections.ts';
 import { listRecordPositions } from '../../../roles/replica/tables/record-positions.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { defaultParts, withHandlers } from '../../fakes/agent-parts.ts';
@@ -256,7 +255,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const orchestrator = has('orchestrator')
     ? new Orchestrator(
         { self: card, routes, people: office?.approvers },
-        { ...common, roster: view, followers: FOLLOWERS, dispatcher: observed(dispatcher, options, probe) },
+        { ...common, roster: view, capabilities: CAPABILITIES, dispatcher: observed(dispatcher, options, probe) },
       )
     : undefined;
   if (orchestrator) late.note = (from, note) => orchestrator.note(from, keepsPlaces ? withoutParking(note) : note);

@@ -1,3 +1,4 @@
+import { PROJECTIONS } from '../../../daemon/node/agents.ts';
 import { createRuntime } from '../../../daemon/runtime.ts';
 import { openStore } from '../../../daemon/store/level.ts';
 import { buildEventId, buildSlotId, type EventId } from '../../../protocols/ids.ts';
@@ -5,7 +6,6 @@ import { assembleEffects } from '../../../roles/effects/assemble.ts';
 import { General } from '../../../roles/general/general.ts';
 import { toAgentHandler } from '../../../roles/general/workflow/runner.ts';
 import { Replica } from '../../../roles/replica/replica.ts';
-import { PROJECTIONS } from '../../../roles/replica/tables/projections.ts';
 import { defaultParts, withHandlers } from '../../fakes/agent-parts.ts';
 import { cardOf, peerNamed } from '../../fakes/cards.ts';
 import { meshEvent } from '../../fakes/events.ts';

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { Level } from 'level';
+import { PROJECTIONS } from '../../../../daemon/node/agents.ts';
 import type { CheckReport } from '../../../../daemon/store/check.ts';
 import { openStore, type Store } from '../../../../daemon/store/level.ts';
 import { encodeSegment, readSegment, readSegmentHead, readSegmentRecords } from '../../../../daemon/store/segment.ts';
@@ -14,7 +15,6 @@ import { headBytes, type SignedHead } from '../../../../protocols/records/log-ch
 import type { Batch } from '../../../../roles/ports/store/disk.ts';
 import { signHead } from '../../../../roles/replica/log/chain.ts';
 import { Replica } from '../../../../roles/replica/replica.ts';
-import { PROJECTIONS } from '../../../../roles/replica/tables/projections.ts';
 import { cardOf, epochNumber, peerNamed } from '../../../fakes/cards.ts';
 import { fakeIdentity } from '../../../fakes/fake-identity.ts';
 import { countingMeter, manualRuntime } from '../../../fakes/manual-runtime.ts';

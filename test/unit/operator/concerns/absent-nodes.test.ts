@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { PROJECTIONS } from '../../../../daemon/node/agents.ts';
 import { checkAbsentNodes, MAX_ABSENT_NODES } from '../../../../operator/concerns/absent-nodes.ts';
 import type { ConcernFacts } from '../../../../operator/concerns/concern.ts';
 import { forgetNode } from '../../../../operator/forget-node.ts';
@@ -12,7 +13,6 @@ import type { Member } from '../../../../roles/ports/mesh/roster.ts';
 import type { TableOp } from '../../../../roles/ports/store/tables.ts';
 import { loadKnownNodes } from '../../../../roles/replica/queries/nodes/known-nodes.ts';
 import { Draft } from '../../../../roles/replica/tables/draft.ts';
-import { PROJECTIONS } from '../../../../roles/replica/tables/projections.ts';
 import { Projector } from '../../../../roles/replica/tables/projector.ts';
 import { cardOf, peerNamed } from '../../../fakes/cards.ts';
 import { memberOf } from '../../../fakes/members.ts';

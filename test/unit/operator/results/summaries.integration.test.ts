@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { PROJECTIONS } from '../../../../daemon/node/agents.ts';
 import { listEvents } from '../../../../operator/events/list.ts';
 import { searchEvents, searchSubjects } from '../../../../operator/results/search.ts';
 import { isCounted, omitTexts } from '../../../../operator/results/summary.ts';
@@ -12,7 +13,6 @@ import type { Replica } from '../../../../roles/replica/replica.ts';
 import { Retention } from '../../../../roles/replica/retention/retention.ts';
 import type { BufferedRows } from '../../../../roles/replica/tables/buffered-rows.ts';
 import { buildEventDeletions } from '../../../../roles/replica/tables/expire-events.ts';
-import { PROJECTIONS } from '../../../../roles/replica/tables/projections.ts';
 import { SUMMARIES } from '../../../../roles/replica/tables/summaries.ts';
 import { actionRecord, outcomesRecord, usageRecord } from '../../../fakes/agent-records.ts';
 import { peerNamed } from '../../../fakes/cards.ts';

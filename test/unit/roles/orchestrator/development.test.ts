@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { buildEventId } from '../../../../protocols/ids.ts';
-import { PeopleCommands } from '../../../../roles/orchestrator/people.ts';
 import type { Journal } from '../../../../roles/ports/store/journal.ts';
 import { issueEvent } from '../../../fakes/events.ts';
+import { PeopleAdvisers } from '../../../fakes/people-advisers.ts';
 import { AT, distributionRecord } from '../../../fakes/records.ts';
 import { type ReplicaNode, startedNode } from '../../../fakes/replica-node.ts';
 
@@ -27,7 +27,7 @@ const BODY = FIRST.body;
 /** The owner of the issue, deciding about one event after another. */
 class Owner {
   readonly #node: ReplicaNode;
-  #people: PeopleCommands;
+  #people: PeopleAdvisers;
   #issue = FIRST;
   #count = 0;
   /** Indexes of the events with which a development began. */
@@ -38,8 +38,8 @@ class Owner {
     this.#people = this.#boot();
   }
 
-  #boot(): PeopleCommands {
-    return new PeopleCommands({}, { journal: this.#node.replica as Journal, tables: this.#node.disk });
+  #boot(): PeopleAdvisers {
+    return new PeopleAdvisers({}, { journal: this.#node.replica as Journal, tables: this.#node.disk });
   }
 
   /** Continues with the state of a new process. */
@@ -109,7 +109,7 @@ for (const { acts, began } of STORIES) {
 
 test('orchestrator / development / of two events decided at once only one begins the development', async () => {
   const node = await startedNode('owner');
-  const people = new PeopleCommands({ isWanted: () => false }, { journal: node.replica, tables: node.disk });
+  const people = new PeopleAdvisers({ isWanted: () => false }, { journal: node.replica, tables: node.disk });
   const events = [1, 2].map((place) => eventFor('label', { ...FIRST, labels: ['ready-for-dev'] }, place));
   const begun = events.map((event) => {
     const hash = people.findDevelopment(event);

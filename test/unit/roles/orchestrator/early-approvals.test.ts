@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
-import { PeopleCommands } from '../../../../roles/orchestrator/people.ts';
 import { computeEventTextHash } from '../../../../roles/policy/development.ts';
 import { approvalRecord } from '../../../fakes/agent-records.ts';
 import { issueEvent } from '../../../fakes/events.ts';
 import { seeded } from '../../../fakes/manual-runtime.ts';
+import { PeopleAdvisers } from '../../../fakes/people-advisers.ts';
 import { AT, eventId } from '../../../fakes/records.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';
 
@@ -50,7 +50,7 @@ test('orchestrator / people / an early approval holds until a stranger adds some
   const names: readonly Act[] = ['approval', 'denial', 'answer', 'addition', 'command', 'old approval'];
   for (let i = 0; i < 60; i++) {
     const { replica: journal, disk: tables } = await startedNode('owner');
-    const people = new PeopleCommands({}, { journal, tables });
+    const people = new PeopleAdvisers({}, { journal, tables });
     const acts = Array.from({ length: 6 }, () => names[Math.floor(random() * names.length)] ?? 'answer');
     for (const [n, act] of acts.entries()) {
       const at = AT + n;

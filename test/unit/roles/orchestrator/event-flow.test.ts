@@ -29,18 +29,18 @@ async function reading() {
   });
   const view = { owners: { all: [peer], ofQuestions: [] }, refresh: () => {}, openings: () => new Map() };
   const clusterView: ClusterView = Object(view);
-  const read = Promise.withResolvers<{ asks: [] }>();
-  const reviews = Object({ load: () => read.promise });
+  const read = Promise.withResolvers<undefined>();
+  const advisers = [{ load: () => read.promise }];
   const planner: Planner = Object({ needsOf: () => undefined });
   const events = new OpenEvents(stored);
-  const parts = { ...stored, runtime, meter, events, scheduler, clusterView, planner, reviews };
+  const parts = { ...stored, runtime, meter, events, scheduler, clusterView, planner, advisers };
   const deadlines = { deadlineMs: 60_000, waitingDeadlineMs: 60_000 };
   const worker = new EventWorker(deadlines, { ...parts, acts: new ActDeduplicator(stored) });
   const flow = new EventFlow({ self: peer, graceMs: 0 }, { ...parts, worker });
   flow.start();
   await settled();
   const finish = async () => {
-    read.resolve({ asks: [] });
+    read.resolve(undefined);
     await settled();
     return [...scheduled];
   };

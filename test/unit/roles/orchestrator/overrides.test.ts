@@ -90,11 +90,11 @@ test('orchestrator / override / waits for the forge up to its limit, if any node
   const { disk: tables } = await startedNode('me');
   let now = 0;
   const parts = { tables, runtime: { monotonic: () => now }, canAsk: () => false };
-  assert.equal(new AwaitedPermissions({}, { ...parts, hasOverrideReader: () => false }).waitDeadline(EVENT), undefined);
+  assert.equal(new AwaitedPermissions({}, { ...parts, hasOverrideReader: () => false }).awaitsUntil(EVENT), undefined);
   const awaited = new AwaitedPermissions({}, { ...parts, hasOverrideReader: () => true });
-  assert.equal(awaited.waitDeadline(EVENT), OVERRIDE_WAIT_MS);
+  assert.equal(awaited.awaitsUntil(EVENT), OVERRIDE_WAIT_MS);
   now = OVERRIDE_WAIT_MS;
-  assert.deepEqual([awaited.waitDeadline(EVENT), awaited.waitDeadline(EVENT)], [undefined, undefined]);
+  assert.deepEqual([awaited.awaitsUntil(EVENT), awaited.awaitsUntil(EVENT)], [undefined, undefined]);
 });
 
 test('orchestrator / override / does not wait for a node whose credential cannot record the answer', async () => {
@@ -108,5 +108,5 @@ test('orchestrator / override / does not wait for a node whose credential cannot
   await runtime.advance(1);
   const awaited = new AwaitedPermissions({}, { tables, runtime, canAsk: () => false, hasOverrideReader: () => true });
   assert.deepEqual(listOverrideRefusals(EVENT.id, tables), [{ code: 'unconfirmed' }]);
-  assert.equal(awaited.waitDeadline(EVENT), undefined);
+  assert.equal(awaited.awaitsUntil(EVENT), undefined);
 });

@@ -3,10 +3,11 @@ import { test } from 'node:test';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
 import { derivePolledId } from '../../../../roles/aggregator/poll/act-matcher.ts';
-import { PeopleCommands, type PeopleOptions } from '../../../../roles/orchestrator/people.ts';
+import type { PeopleOptions } from '../../../../roles/policy/approvers.ts';
 import { computeEventTextHash } from '../../../../roles/policy/development.ts';
 import { approvalAskedRecord, conversationRecord } from '../../../fakes/agent-records.ts';
 import { issueEvent, pullRequestEvent } from '../../../fakes/events.ts';
+import { PeopleAdvisers } from '../../../fakes/people-advisers.ts';
 import { AT, distributionRecord, doneRecord, eventId, eventRecord, SLOT } from '../../../fakes/records.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';
 
@@ -30,7 +31,7 @@ async function people(options: PeopleOptions = {}, records: readonly MeshRecord[
   const node = await startedNode('owner');
   for (const record of records) await node.replica.append(record);
   const parts = { journal: node.replica, tables: node.disk };
-  return { node, people: new PeopleCommands(options, parts) };
+  return { node, people: new PeopleAdvisers(options, parts) };
 }
 
 test('orchestrator / people / a member’s ok approves exactly the text that the issue had then', async () => {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { parseCommands } from '../../../../roles/policy/commands.ts';
 import { parseQuestion } from '../../../../roles/policy/question.ts';
-import { needsPermissionLookup } from '../../../../roles/replica/queries/permissions.ts';
+import { needsPermissionLookup } from '../../../../roles/replica/queries/needed-lookups.ts';
 import { replyEvent } from '../../../fakes/replies.ts';
 
 const first = (body: string) => replyEvent(body, {}, {});

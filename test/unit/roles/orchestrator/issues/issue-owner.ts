@@ -5,11 +5,12 @@ import { DEVELOPER } from '../../../../../protocols/generals.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
 import type { ConversationRecord } from '../../../../../protocols/records/agent-records.ts';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
-import { PeopleCommands, type PeopleOptions } from '../../../../../roles/orchestrator/people.ts';
+import type { PeopleOptions } from '../../../../../roles/policy/approvers.ts';
 import { computeEventTextHash, READY_LABEL } from '../../../../../roles/policy/development.ts';
 import { PULL_REQUEST_EFFECT } from '../../../../../roles/replica/tables/developed-pulls.ts';
 import { codeGenerationRecord, conversationRecord } from '../../../../fakes/agent-records.ts';
 import { issueEvent, pullRequestEvent } from '../../../../fakes/events.ts';
+import { PeopleAdvisers } from '../../../../fakes/people-advisers.ts';
 import { AT, distributionRecord, doneRecord, eventId, eventRecord } from '../../../../fakes/records.ts';
 import type { ReplicaNode } from '../../../../fakes/replica-node.ts';
 
@@ -81,7 +82,7 @@ export class IssueOwner {
     const number = ++this.#count;
     const event = { ...given, id: id ?? eventId(number) };
     await replica.append({ ...eventRecord(number), event });
-    const people = new PeopleCommands(this.#options, { journal: replica, tables });
+    const people = new PeopleAdvisers(this.#options, { journal: replica, tables });
     const records = people.needsRecords(event) ? await people.buildRecords(event, AT + number) : [];
     for (const record of records) await replica.append(record);
     const textHash = people.findDevelopment(event);

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { findGrant } from '../../../../../agents/develop/shared/grant.ts';
 import { Approvals } from '../../../../../operator/people/approvals.ts';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
-import type { PeopleOptions } from '../../../../../roles/orchestrator/people.ts';
+import type { PeopleOptions } from '../../../../../roles/policy/approvers.ts';
 import { issueEvent } from '../../../../fakes/events.ts';
 import { recordsOn } from '../../../../fakes/general-node.ts';
 import { ADDRESSES } from '../../../../fakes/platform.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { PROJECTIONS } from '../../../../../daemon/node/agents.ts';
 import { tableKey } from '../../../../../roles/ports/store/tables.ts';
 import { rebuildProjections } from '../../../../../roles/replica/log/rebuild.ts';
 import { EVENTS } from '../../../../../roles/replica/tables/events.ts';
 import type { Projection } from '../../../../../roles/replica/tables/projection.ts';
-import { PROJECTIONS } from '../../../../../roles/replica/tables/projections.ts';
 import { Projector } from '../../../../../roles/replica/tables/projector.ts';
 import type { MemoryDisk } from '../../../../fakes/memory-disk.ts';
 import { doneRecord, eventId, eventRecord } from '../../../../fakes/records.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { PROJECTIONS } from '../../../../../daemon/node/agents.ts';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
 import { tableKey } from '../../../../../roles/ports/store/tables.ts';
 import { rebuildProjections } from '../../../../../roles/replica/log/rebuild.ts';
 import { Retention } from '../../../../../roles/replica/retention/retention.ts';
-import { PROJECTIONS } from '../../../../../roles/replica/tables/projections.ts';
 import { Projector } from '../../../../../roles/replica/tables/projector.ts';
 import {
   actionRecord,

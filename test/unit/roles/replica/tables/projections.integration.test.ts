@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { PROJECTIONS } from '../../../../../daemon/node/agents.ts';
 import type { Epoch } from '../../../../../protocols/ids.ts';
 import { buildEventId, buildSlotId, logKey } from '../../../../../protocols/ids.ts';
 import { encodeRecord } from '../../../../../protocols/records/encode-record.ts';
@@ -9,7 +10,6 @@ import { newestFirst, tableKey } from '../../../../../roles/ports/store/tables.t
 import { loadDecidedEvents } from '../../../../../roles/replica/queries/subject-events.ts';
 import { isPendingDeadLetter } from '../../../../../roles/replica/tables/ends.ts';
 import { COUNTERS, macId } from '../../../../../roles/replica/tables/events.ts';
-import { PROJECTIONS } from '../../../../../roles/replica/tables/projections.ts';
 import { listRecordPositions } from '../../../../../roles/replica/tables/record-positions.ts';
 import { getRow, rangeRows } from '../../../../../roles/replica/tables/rows.ts';
 import {

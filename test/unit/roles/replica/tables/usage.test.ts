@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { PROJECTIONS } from '../../../../../daemon/node/agents.ts';
 import { tableKey } from '../../../../../roles/ports/store/tables.ts';
 import { rebuildProjections } from '../../../../../roles/replica/log/rebuild.ts';
 import { Retention } from '../../../../../roles/replica/retention/retention.ts';
-import { PROJECTIONS } from '../../../../../roles/replica/tables/projections.ts';
 import { Projector } from '../../../../../roles/replica/tables/projector.ts';
 import { createSpendReader, getTaskUsage, toUtcDay } from '../../../../../roles/replica/tables/usage.ts';
 import { usageRecord } from '../../../../fakes/agent-records.ts';

@@ -1,0 +1,13 @@
+import type { Capability } from '../../roles/orchestrator/capability.ts';
+import { Developments } from '../../roles/orchestrator/issues/developments.ts';
+import { DEVELOPMENTS } from '../../roles/replica/tables/developments.ts';
+import { PartStarter } from './followers/part-starter.ts';
+import { PullWatch } from './followers/pull-watch.ts';
+
+/** Takes an issue to a merged pull request: `product-owner/`, `developer/` and `deployment/` each start at `handler.ts`. */
+export const DEVELOP_CAPABILITY: Capability = {
+  name: 'develop',
+  projections: [DEVELOPMENTS],
+  advisers: (parts) => [new Developments(parts.options.people ?? {}, parts)],
+  followers: [PullWatch, PartStarter],
+};

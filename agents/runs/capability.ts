@@ -1,0 +1,8 @@
+import type { Capability } from '../../roles/orchestrator/capability.ts';
+import { RUNS } from '../../roles/replica/tables/runs.ts';
+
+/** Runs coding agents. A general requests a run in `handlers/handler.ts`, and `controller/controller.ts` starts its Job. */
+export const RUNS_CAPABILITY: Capability = {
+  name: 'runs',
+  projections: [RUNS],
+};
