@@ -1,3 +1,4 @@
+import { loadEventJudgements } from '../agents/review/queries/judgements.ts';
 import type { Distributions, MindosStatus } from '../protocols/api/mindos.ts';
 import type { OfflineHolder } from '../protocols/api/offline-holder.ts';
 import type { EventLine, ExplainView, GeneralView, PeerView, TaskView } from '../protocols/api/operator.ts';
@@ -15,7 +16,6 @@ import type { Runtime } from '../roles/ports/runtime.ts';
 import type { Journal } from '../roles/ports/store/journal.ts';
 import { type Tables, tableKey } from '../roles/ports/store/tables.ts';
 import { loadEventHistory } from '../roles/replica/queries/event-histories.ts';
-import { loadEventJudgements } from '../roles/replica/queries/judgements.ts';
 import { isForgotten, readCapabilities } from '../roles/replica/queries/nodes/capable-nodes.ts';
 import { selectCurrentMembers } from '../roles/replica/queries/nodes/current-members.ts';
 import { withOfflineNodes } from '../roles/replica/queries/nodes/offline-nodes.ts';

@@ -1,3 +1,5 @@
+import { listReviewStates, type ReviewStateParts } from '../agents/review/queries/review-state.ts';
+import { getSubjectRepository } from '../agents/review/tables/pulls.ts';
 import { omitUndefined } from '../lib/omit-undefined.ts';
 import { sumBy } from '../lib/sum.ts';
 import { MAX_PAGE_ITEMS, type Page } from '../protocols/api/page.ts';
@@ -12,9 +14,7 @@ import { REVIEW_CAUSES } from '../protocols/work/review-state.ts';
 import { digestRepositoryName } from '../roles/policy/repository-digest.ts';
 import type { Member } from '../roles/ports/mesh/roster.ts';
 import type { Tables } from '../roles/ports/store/tables.ts';
-import { listReviewStates, type ReviewStateParts } from '../roles/replica/queries/review-state.ts';
 import { listConnections } from '../roles/replica/tables/connections.ts';
-import { getSubjectRepository } from '../roles/replica/tables/pulls.ts';
 import { resolveKeyName, resolveKnownName } from '../roles/replica/tables/repository-names.ts';
 import { loadMergedOverrides } from './results/head-overrides.ts';
 import { type SearchParts, searchSubjects } from './results/search.ts';

@@ -1,8 +1,8 @@
 import type { Capability } from '../../roles/orchestrator/capability.ts';
-import { Developments } from '../../roles/orchestrator/issues/developments.ts';
-import { DEVELOPMENTS } from '../../roles/replica/tables/developments.ts';
 import { PartStarter } from './followers/part-starter.ts';
 import { PullWatch } from './followers/pull-watch.ts';
+import { Developments } from './routing/developments.ts';
+import { DEVELOPMENTS } from './tables/developments.ts';
 
 /** Takes an issue to a merged pull request: `product-owner/`, `developer/` and `deployment/` each start at `handler.ts`. */
 export const DEVELOP_CAPABILITY: Capability = {

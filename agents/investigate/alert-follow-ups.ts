@@ -7,10 +7,9 @@ import type { DistributionRecord } from '../../protocols/records/record.ts';
 import { timestamp } from '../../protocols/time.ts';
 import { hasClusterTools } from '../../protocols/work/capabilities.ts';
 import { isFromStandIn } from '../../protocols/work/incomplete.ts';
+import { Follower } from '../../roles/background/follower.ts';
 import type { ClusterView } from '../../roles/orchestrator/cluster-view.ts';
-import { Follower } from '../../roles/orchestrator/follower.ts';
 import type { Planner } from '../../roles/orchestrator/planner.ts';
-import { planFollowUp } from '../../roles/orchestrator/routing/alert-placement.ts';
 import type { RouteSource } from '../../roles/orchestrator/routing/definitions/route-source.ts';
 import { restoreDemands } from '../../roles/orchestrator/routing/distribution.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
@@ -19,6 +18,7 @@ import type { Tables } from '../../roles/ports/store/tables.ts';
 import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
 import type { Task } from '../../roles/replica/tables/event-history.ts';
 import { rangeRows } from '../../roles/replica/tables/rows.ts';
+import { planFollowUp } from './incidents/alert-placement.ts';
 
 export interface AlertFollowUpsParts {
   readonly journal: Journal;

@@ -1,8 +1,8 @@
 import type { Capability } from '../../roles/orchestrator/capability.ts';
-import { Incidents } from '../../roles/orchestrator/incidents.ts';
-import { DEFAULT_ALERT_RULES } from '../../roles/policy/incidents/decide.ts';
-import { ALERT_DECISIONS } from '../../roles/replica/tables/alerts.ts';
 import { AlertFollowUps } from './alert-follow-ups.ts';
+import { DEFAULT_ALERT_RULES } from './incidents/decide.ts';
+import { Incidents } from './incidents/incidents.ts';
+import { ALERT_DECISIONS } from './incidents/table.ts';
 
 /** Groups alerts into incidents, and finds their cause. A general starts at `handler.ts`. */
 export const INVESTIGATE_CAPABILITY: Capability = {

@@ -5,10 +5,10 @@ import type { PromptDocument } from '../../roles/general/workflow/workflow.ts';
 import { readAlertLabels } from '../../roles/policy/alerts.ts';
 import { type EventHistoryParts, loadFacts } from '../../roles/replica/queries/event-histories.ts';
 import { foldEventHistory } from '../../roles/replica/queries/fold-history.ts';
-import { getAlertDecision, loadIncident } from '../../roles/replica/queries/incidents.ts';
 import { cleanPlain } from '../../roles/text/markdown/untrusted.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 import { truncateAtLine } from '../repository/briefing/document.ts';
+import { getAlertDecision, loadIncident } from './incidents/queries.ts';
 
 /** Every turn repeats the summary. */
 export const MAX_INCIDENT_CHARS = 12_000;

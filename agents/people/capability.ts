@@ -1,7 +1,7 @@
-import { AwaitedPermissions } from '../../roles/orchestrator/awaited-permissions.ts';
 import type { Capability } from '../../roles/orchestrator/capability.ts';
-import { PeopleCommands } from '../../roles/orchestrator/people.ts';
-import { readsOverrides } from '../../roles/policy/override.ts';
+import { readsOverrides } from '../review/overrides/override.ts';
+import { AwaitedPermissions } from './awaited-permissions.ts';
+import { PeopleCommands } from './commands.ts';
 
 /** Executes comment commands. `permissions.ts` asks the forge about their authors, and `command-replies.ts` replies. */
 export const PEOPLE_CAPABILITY: Capability = {

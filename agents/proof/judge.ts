@@ -11,11 +11,11 @@ import { isTestFile } from './file-roles.ts';
 import type { ProofAnswer, ProposedTest } from './form.ts';
 import type { NarrowCommand } from './narrow/narrowing.ts';
 import { addModuleFiles } from './narrow/rust-features.ts';
+import { runTrial } from './reproduction.ts';
 import { createTestRunner } from './run-tests.ts';
 import { notRun } from './runs.ts';
 import type { Claim, ProofState } from './state.ts';
 import { findTestProblem, isPlainPath, placeTest } from './test-file.ts';
-import { runTrial } from './trial.ts';
 import {
   applySuggestion,
   findChangedTests,

@@ -1,6 +1,6 @@
 import type { Message } from '../../roles/ports/models/model.ts';
+import { formatHunks, listSide, parseHunks } from '../../roles/text/diff/hunks.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
-import { formatHunks, listSide, parseHunks } from '../repository/code/hunks.ts';
 import { formatCommand, type TestSuite } from '../repository/testing/suite.ts';
 import { formatLinesResult, formatTextResult } from '../runtime/tools/tool-result.ts';
 import type { Checkout, ProofStep } from './checkout.ts';

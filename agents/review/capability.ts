@@ -1,16 +1,16 @@
 import type { Capability } from '../../roles/orchestrator/capability.ts';
-import { Reviews } from '../../roles/orchestrator/reviews/reviews.ts';
-import { LESSONS } from '../../roles/replica/tables/lessons.ts';
-import { OUTCOMES, PROVED_REMARKS } from '../../roles/replica/tables/outcomes.ts';
-import { OVERRIDES } from '../../roles/replica/tables/overrides.ts';
-import { PENDING_REVIEWS } from '../../roles/replica/tables/pending-reviews.ts';
-import { PULLS } from '../../roles/replica/tables/pulls.ts';
-import { REVIEW_ENDS } from '../../roles/replica/tables/review-ends.ts';
-import { REVIEWS } from '../../roles/replica/tables/reviews.ts';
+import { LESSONS } from '../repository/lessons/table.ts';
 import { PendingReviews } from './followers/pending-reviews.ts';
 import { SpecialistStarter } from './followers/specialist-starter.ts';
+import { Reviews } from './routing/reviews.ts';
+import { OUTCOMES, PROVED_REMARKS } from './tables/outcomes.ts';
+import { OVERRIDES } from './tables/overrides.ts';
+import { PENDING_REVIEWS } from './tables/pending-reviews.ts';
+import { PULLS } from './tables/pulls.ts';
+import { REVIEW_ENDS } from './tables/review-ends.ts';
+import { REVIEWS } from './tables/reviews.ts';
 
-/** Reviews pull requests. A general starts at `default-workflow/workflow.ts`, and `publisher.ts` posts the results. */
+/** Reviews pull requests. A general starts at `default-workflow/workflow.ts`, and `publishing/publisher.ts` posts the results. */
 export const REVIEW_CAPABILITY: Capability = {
   name: 'review',
   projections: [OUTCOMES, PROVED_REMARKS, REVIEWS, PULLS, REVIEW_ENDS, PENDING_REVIEWS, OVERRIDES, LESSONS],

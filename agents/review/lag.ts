@@ -2,8 +2,8 @@ import type { MeshEvent } from '../../protocols/events/event.ts';
 import { hasReviewableChange } from '../../roles/policy/review.ts';
 import type { ForgePullRequest } from '../../roles/ports/forge/forge.ts';
 import type { Tables } from '../../roles/ports/store/tables.ts';
-import { pickNewestHead } from '../../roles/replica/tables/reviews.ts';
 import { getRow } from '../../roles/replica/tables/rows.ts';
+import { pickNewestHead } from './tables/reviews.ts';
 
 /**
  * Whether the forge's API still returns the pull request as it was before this event. GitHub sends webhooks before a

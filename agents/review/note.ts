@@ -14,11 +14,11 @@ import { unlessRefused } from '../context/task/unless-refused.ts';
 import { countOtherFiles } from '../repository/diff/changed-files.ts';
 import type { CumulativeAnalysis } from '../runtime/outputs/check.ts';
 import { hasBlockingFinding, hasFindingAtLeast } from '../runtime/outputs/output.ts';
-import { listAwaited } from './awaited-specialists.ts';
-import { type EarlierRemark, isOwnOpen, toEarlierRemarks, toFinding } from './earlier-remarks.ts';
+import { listAwaited } from './publishing/awaited-specialists.ts';
 import { loadPullRecords } from './pull-records.ts';
-import { collectRemarks, isSeriousRemark } from './remarks.ts';
-import { assignRemarkIds, findRepeats, type ReadFile } from './repeats.ts';
+import { type EarlierRemark, isOwnOpen, toEarlierRemarks, toFinding } from './remarks/earlier-remarks.ts';
+import { collectRemarks, isSeriousRemark } from './remarks/remarks.ts';
+import { assignRemarkIds, findRepeats, type ReadFile } from './remarks/repeats.ts';
 import type { ReviewSession } from './reviewing.ts';
 
 /** Minimum severity of a finding that is shown on a pull request, by output kind. Metrics are shown at any severity. */

@@ -2,24 +2,24 @@ import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import type { ThreadChange } from '../../protocols/work/dismissal.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import { loadJudgements, type RecordedJudgement } from '../../roles/replica/queries/judgements.ts';
-import { listFindingOverrides, listOverrides } from '../../roles/replica/queries/overrides.ts';
 import { loadDecidedEventIds } from '../../roles/replica/queries/subject-events.ts';
 import type { EventHistory } from '../../roles/replica/tables/event-history.ts';
-import { loadDetachedChecks } from './detached-checks.ts';
 import { type DecisionTime, listRecordedDismissals, listWithdrawals } from './dismissals/recorded-dismissals.ts';
+import { listFindingOverrides, listOverrides } from './overrides/overrides.ts';
+import { loadDetachedChecks } from './publishing/detached-checks.ts';
+import { isOpening } from './publishing/published.ts';
 import {
   extractReviews,
   loadRecordedEffects,
   loadReviewHistory,
   type RecordedEffect,
   type RecordedReview,
-} from './history.ts';
-import { isOpening } from './published.ts';
+} from './queries/history.ts';
+import { loadJudgements, type RecordedJudgement } from './queries/judgements.ts';
 import { loadProofs, type RecordedProof } from './queries/proofs.ts';
 import { loadThreadChanges } from './queries/thread-changes.ts';
-import type { Decision, Review } from './remarks.ts';
-import { selectVerdicts } from './verdicts.ts';
+import type { Decision, Review } from './remarks/remarks.ts';
+import { selectVerdicts } from './remarks/verdicts.ts';
 
 /** What the records say about a pull request. */
 export interface PullRecords {

@@ -11,7 +11,6 @@ import {
   parseReviewCommand,
   parseReviewRetry,
 } from '../../roles/policy/review.ts';
-import { digestPaths } from '../../roles/policy/review-scope.ts';
 import type { ForgePullRequest, IssueRef } from '../../roles/ports/forge/forge.ts';
 import { cleanJson } from '../../roles/text/markdown/untrusted.ts';
 import { fenceUntrusted } from '../context/prompts/fence.ts';
@@ -20,18 +19,19 @@ import { pinToHead, readSharedPull, type StepContext } from '../context/task/ste
 import { toIssueRef } from '../context/task/tool-context.ts';
 import { unlessRefused } from '../context/task/unless-refused.ts';
 import { listUnreadFiles } from '../repository/diff/pages.ts';
+import { digestPaths } from '../repository/diff/review-scope.ts';
 import { loadReviewScope } from '../repository/diff/scope.ts';
-import { listCurrentAdvice } from './advice.ts';
-import { listUnmetRequests } from './awaited-specialists.ts';
 import { attributeOwnResolutions } from './dismissals/shared-account.ts';
-import { type EarlierRemark, EarlierRemarkSchema, isOwnOpen, toEarlierRemarks } from './earlier-remarks.ts';
-import { trackFileChanges } from './follow-file.ts';
-import { isFullyRead } from './gaps.ts';
 import { isLagging } from './lag.ts';
-import { readPublished } from './published.ts';
+import { listUnmetRequests } from './publishing/awaited-specialists.ts';
+import { isFullyRead } from './publishing/gaps.ts';
+import { readPublished } from './publishing/published.ts';
 import { loadPullRecords, type PullRecords } from './pull-records.ts';
-import { hasId, isOpenRemark, type Review } from './remarks.ts';
-import { collectAllRemarks } from './restore-remarks.ts';
+import { listCurrentAdvice } from './remarks/advice.ts';
+import { type EarlierRemark, EarlierRemarkSchema, isOwnOpen, toEarlierRemarks } from './remarks/earlier-remarks.ts';
+import { trackFileChanges } from './remarks/follow-file.ts';
+import { hasId, isOpenRemark, type Review } from './remarks/remarks.ts';
+import { collectAllRemarks } from './remarks/restore-remarks.ts';
 
 /** What a general reviews in a pull request, with the earlier remarks there. */
 export const ReviewSessionSchema = z.object({

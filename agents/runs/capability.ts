@@ -1,5 +1,5 @@
 import type { Capability } from '../../roles/orchestrator/capability.ts';
-import { RUNS } from '../../roles/replica/tables/runs.ts';
+import { RUNS } from './table.ts';
 
 /** Runs coding agents. A general requests a run in `handlers/handler.ts`, and `controller/controller.ts` starts its Job. */
 export const RUNS_CAPABILITY: Capability = {

@@ -13,13 +13,13 @@ import { createRedactor, redactTexts } from '../../roles/text/secrets/redact.ts'
 import { listModelIds } from '../node/models/model-plan.ts';
 import { collectSecrets } from '../node/secrets.ts';
 import type { ReviewOptions } from '../review/review.ts';
+import { Trial } from './commit-review.ts';
 import { findMainModel } from './models.ts';
-import { runTrials } from './run-trials.ts';
+import { runTrials } from './run-reviews.ts';
 import { selectCommits } from './select-commits.ts';
 import { deriveLimit, sumSpending } from './spending.ts';
 import { LIMITED_PREFIX, Steps } from './steps.ts';
 import { computeTotals } from './totals.ts';
-import { Trial } from './trial.ts';
 
 export interface Backtest {
   /** The commits, what earlier runs have found, and the cost of the rest. */

@@ -1,4 +1,4 @@
-import { isSeriousRemark } from '../../agents/review/remarks.ts';
+import { isSeriousRemark } from '../../agents/review/remarks/remarks.ts';
 import type { BacktestCommit, BacktestTotals, BugOutcome } from '../../protocols/api/backtest.ts';
 import type { ReviewFinding } from '../../protocols/api/review.ts';
 import { combineUsage } from './spending.ts';

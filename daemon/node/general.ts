@@ -1,12 +1,12 @@
 import { type RunTerms, resolveRunTerms } from '../../agents/context/task/run-terms.ts';
 import { SharedReads } from '../../agents/context/task/shared-reads.ts';
 import type { HandlerParts } from '../../agents/handlers.ts';
+import { skipRedundantReviews } from '../../agents/review/routing/redundant-review.ts';
 import { chooseHomeCluster } from '../../agents/runs/controller/home-cluster.ts';
 import { createSetHandlers } from '../../agents/set-handlers.ts';
 import type { RunSource } from '../../protocols/work/run.ts';
 import { type BorrowedGenerals, General } from '../../roles/general/general.ts';
 import { copyCheckpoints } from '../../roles/general/tasks/checkpoint-copies.ts';
-import { skipRedundantReviews } from '../../roles/general/tasks/redundant-review.ts';
 import type { Accounts } from '../../roles/models/accounts.ts';
 import { MaskingModel } from '../../roles/models/masking-model.ts';
 import { canAccept } from '../../roles/policy/pressure.ts';

@@ -1,6 +1,6 @@
 import type { HandlerParts } from '../../agents/handlers.ts';
-import { deriveReviewKey } from '../../agents/review/posted-comments.ts';
-import { publishReview } from '../../agents/review/publish-review.ts';
+import { deriveReviewKey } from '../../agents/review/publishing/posted-comments.ts';
+import { publishReview } from '../../agents/review/publishing/publish-review.ts';
 import type { PullRecords } from '../../agents/review/pull-records.ts';
 import { asMeshError, hasCategory, hasCode, type MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';

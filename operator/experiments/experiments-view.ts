@@ -1,6 +1,6 @@
 import type { Experiment, ExperimentsView, VariantLine } from '../../protocols/api/experiments.ts';
 import type { Presence } from '../../protocols/presence.ts';
-import type { Variant } from '../../protocols/records/trial-records.ts';
+import type { Variant } from '../../protocols/records/experiment-records.ts';
 import type { Roster } from '../../roles/ports/mesh/roster.ts';
 import type { EventHistoryParts } from '../../roles/replica/queries/event-histories.ts';
 import { toUtcDay } from '../../roles/replica/tables/usage.ts';

@@ -1,7 +1,7 @@
 import { plural } from '../../lib/plural.ts';
 import type { ExperimentNote } from '../../protocols/api/experiments.ts';
 import type { Presence } from '../../protocols/presence.ts';
-import type { TrialFlaw, Variant } from '../../protocols/records/trial-records.ts';
+import type { TrialFlaw, Variant } from '../../protocols/records/experiment-records.ts';
 import { isUnpriced } from './figures.ts';
 import type { TestedSubject } from './subjects.ts';
 

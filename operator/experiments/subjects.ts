@@ -1,9 +1,9 @@
+import { loadRemarkOutcomes } from '../../agents/review/tables/outcomes.ts';
+import type { Trial, TrialEnd, Variant } from '../../protocols/records/experiment-records.ts';
 import type { RemarkOutcomes } from '../../protocols/records/outcome-records.ts';
-import type { Trial, TrialEnd, Variant } from '../../protocols/records/trial-records.ts';
 import type { EventHistoryParts } from '../../roles/replica/queries/event-histories.ts';
-import { loadTrialEnd, TRIAL_AFTERMATH_MS } from '../../roles/replica/queries/trial-ends.ts';
-import { iterateSubjectTrials } from '../../roles/replica/queries/trials.ts';
-import { loadRemarkOutcomes } from '../../roles/replica/tables/outcomes.ts';
+import { loadTrialEnd, TRIAL_AFTERMATH_MS } from '../../roles/replica/queries/exposure-ends.ts';
+import { iterateSubjectTrials } from '../../roles/replica/queries/exposures.ts';
 
 /** One subject in one experiment: the unit of randomisation, and so the unit of all statistics. */
 export interface TestedSubject {

@@ -1,10 +1,10 @@
+import { listAlertKeys } from '../../agents/investigate/incidents/keys.ts';
 import { BoundedMap } from '../../lib/bounded-map.ts';
 import { escapeControls } from '../../lib/control-characters.ts';
 import type { MeshEvent, Severity } from '../../protocols/events/event.ts';
 import { SEVERITIES } from '../../protocols/events/event-constants.ts';
 import { compareText, type EventId } from '../../protocols/ids.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
-import { listAlertKeys } from '../../roles/policy/incidents/keys.ts';
 import { getEventTitle } from '../../roles/policy/title.ts';
 import { type EventHistoryParts, loadFacts } from '../../roles/replica/queries/event-histories.ts';
 import { getEventRow } from '../../roles/replica/queries/subject-events.ts';

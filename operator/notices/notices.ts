@@ -1,3 +1,4 @@
+import { getAlertDecision } from '../../agents/investigate/incidents/queries.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
@@ -7,7 +8,6 @@ import type { Roster } from '../../roles/ports/mesh/roster.ts';
 import type { NoticeProblem } from '../../roles/ports/notice-channel.ts';
 import type { CommittedRecord, Journal } from '../../roles/ports/store/journal.ts';
 import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import { getAlertDecision } from '../../roles/replica/queries/incidents.ts';
 import { getEventRow } from '../../roles/replica/queries/subject-events.ts';
 import { AlertSummaries, rankSeverity } from './alert-summaries.ts';
 import { ChannelWriter, type ChannelWriterOptions, type ChannelWriterParts } from './channel-writer.ts';

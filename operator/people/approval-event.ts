@@ -1,7 +1,7 @@
+import { APPROVAL_SOURCE, READY_LABEL } from '../../agents/develop/tables/development-rule.ts';
+import { parseSplit } from '../../agents/develop/tables/issue-plan.ts';
 import type { Issue, MeshEvent } from '../../protocols/events/event.ts';
 import { buildEventId } from '../../protocols/ids.ts';
-import { APPROVAL_SOURCE, READY_LABEL } from '../../roles/policy/development.ts';
-import { parseSplit } from '../../roles/policy/issue-plan.ts';
 import type { Row } from '../../roles/replica/tables/rows.ts';
 
 export interface ApprovalEventOptions {

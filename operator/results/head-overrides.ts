@@ -1,6 +1,6 @@
+import { listOverrides } from '../../agents/review/overrides/overrides.ts';
 import type { HeadOverrideLine } from '../../protocols/api/results.ts';
 import type { Tables } from '../../roles/ports/store/tables.ts';
-import { listOverrides } from '../../roles/replica/queries/overrides.ts';
 import { getRow } from '../../roles/replica/tables/rows.ts';
 
 /** Returns the overrides of whole commits of a pull request, oldest first. */

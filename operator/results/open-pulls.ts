@@ -1,8 +1,8 @@
+import { loadReviewState, type ReviewStateParts } from '../../agents/review/queries/review-state.ts';
 import type { Page } from '../../protocols/api/page.ts';
 import type { SubjectLine, SubjectsQuery } from '../../protocols/api/results.ts';
 import { parseSubjectSuffix } from '../../protocols/repositories/subject-name.ts';
 import { newestFirst, tableKey } from '../../roles/ports/store/tables.ts';
-import { loadReviewState, type ReviewStateParts } from '../../roles/replica/queries/review-state.ts';
 import { loadSubjectEventIds } from '../../roles/replica/queries/subject-events.ts';
 import { resolveKnownName } from '../../roles/replica/tables/repository-names.ts';
 import { getRow } from '../../roles/replica/tables/rows.ts';

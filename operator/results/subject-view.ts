@@ -1,3 +1,4 @@
+import type { ReviewStateParts } from '../../agents/review/queries/review-state.ts';
 import { truncate } from '../../lib/truncate.ts';
 import type { OfflineHolder } from '../../protocols/api/offline-holder.ts';
 import type { SubjectFinding, SubjectView, TimelineEntry, TimelineTask } from '../../protocols/api/results.ts';
@@ -15,7 +16,6 @@ import type { Result } from '../../protocols/work/result.ts';
 import { parseProofEvent } from '../../roles/policy/proof.ts';
 import { isReply, parseReviewRetry } from '../../roles/policy/review.ts';
 import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import type { ReviewStateParts } from '../../roles/replica/queries/review-state.ts';
 import { loadSubjectEventIds } from '../../roles/replica/queries/subject-events.ts';
 import {
   type EventHistory,

@@ -1,3 +1,4 @@
+import { listReviewStates, type ReviewStateParts } from '../../agents/review/queries/review-state.ts';
 import type { TaskLine } from '../../protocols/api/work.ts';
 import {
   formatReviewReason,
@@ -6,7 +7,6 @@ import {
   type ReviewState,
 } from '../../protocols/work/review-state.ts';
 import { type Tables, tableKey } from '../../roles/ports/store/tables.ts';
-import { listReviewStates, type ReviewStateParts } from '../../roles/replica/queries/review-state.ts';
 import { getEventRow } from '../../roles/replica/queries/subject-events.ts';
 import { getRow } from '../../roles/replica/tables/rows.ts';
 import type { KeyedItem } from '../paging.ts';

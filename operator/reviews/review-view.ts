@@ -1,3 +1,4 @@
+import { listReviewStates, loadReviewState, type ReviewStateParts } from '../../agents/review/queries/review-state.ts';
 import type { ReviewView } from '../../protocols/api/review-view.ts';
 import {
   awaitsRepair,
@@ -7,7 +8,6 @@ import {
   type ReviewProgress,
   type ReviewState,
 } from '../../protocols/work/review-state.ts';
-import { listReviewStates, loadReviewState, type ReviewStateParts } from '../../roles/replica/queries/review-state.ts';
 
 export interface StalledReviews {
   readonly items: readonly ReviewView[];

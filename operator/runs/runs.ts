@@ -1,3 +1,4 @@
+import { deriveRunBranch } from '../../agents/runs/run-branch.ts';
 import type { Page } from '../../protocols/api/page.ts';
 import type { RunLine, RunOutputQuery, RunRequestResult, RunsQuery } from '../../protocols/api/run.ts';
 import { MeshError } from '../../protocols/errors.ts';
@@ -5,7 +6,6 @@ import { abbreviatesId } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import { timestamp } from '../../protocols/time.ts';
 import { deriveRunId, type RunPhase, type RunTask } from '../../protocols/work/run.ts';
-import { deriveRunBranch } from '../../roles/policy/run-branch.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Blobs } from '../../roles/ports/store/blobs.ts';
 import type { Journal } from '../../roles/ports/store/journal.ts';

@@ -1,3 +1,4 @@
+import type { ReviewStateParts } from '../../agents/review/queries/review-state.ts';
 import type { Page } from '../../protocols/api/page.ts';
 import type { TaskLine, TasksQuery } from '../../protocols/api/work.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
@@ -5,7 +6,6 @@ import { type EventId, EventIdSchema } from '../../protocols/ids.ts';
 import type { Journal } from '../../roles/ports/store/journal.ts';
 import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../../roles/ports/store/tables.ts';
 import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import type { ReviewStateParts } from '../../roles/replica/queries/review-state.ts';
 import type { EventHistory, Task } from '../../roles/replica/tables/event-history.ts';
 import { eachRow, getRow } from '../../roles/replica/tables/rows.ts';
 import { type KeyedItem, paginate, sortAfter } from '../paging.ts';

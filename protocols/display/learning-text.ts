@@ -1,5 +1,5 @@
 import { plural } from '../../lib/plural.ts';
-import type { Variant, Weighing } from '../records/trial-records.ts';
+import type { Variant, Weighing } from '../records/experiment-records.ts';
 import { formatPercent } from './percent.ts';
 
 interface LearningFacts {

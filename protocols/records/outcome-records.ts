@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { PROOF_RESULTS, type ProofResult } from '../display/proof-text.ts';
 import { WIRE_VERSION } from '../names.ts';
-import { TrialSchema } from './trial-records.ts';
+import { TrialSchema } from './experiment-records.ts';
 
 /**
  * Possible outcomes of a remark. Each occurs at most once, and they are not exclusive. `rejected`: dropped by the

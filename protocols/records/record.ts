@@ -16,6 +16,7 @@ import { ReviewTeamSchema } from '../work/review-team.ts';
 import { AGENT_RECORD_SCHEMAS, ApprovalAskedRecordSchema, SessionOrderRecordSchema } from './agent-records.ts';
 import { AlertDecisionSchema } from './alert-decision.ts';
 import { AskedRecordSchema } from './asked-record.ts';
+import { VariantSchema, WeighingSchema } from './experiment-records.ts';
 import { LessonRecordSchema } from './lesson-record.ts';
 import { OutcomesRecordSchema } from './outcome-records.ts';
 import { OverrideRecordSchema } from './override-record.ts';
@@ -25,7 +26,6 @@ import {
   RunEndedRecordSchema,
   RunRequestedRecordSchema,
 } from './run-records.ts';
-import { VariantSchema, WeighingSchema } from './trial-records.ts';
 
 /**
  * Records that nodes write into their logs. Replication treats them as opaque bytes. Projections and roles decode them,
@@ -63,7 +63,7 @@ const CardRecordSchema = z.object({
   /** Only together with `required`. */
   revoked: RevokedLogsSchema.optional(),
   /**
-   * The node's secret for approval codes (`roles/policy/approval-code.ts`). Unlike the card, logs stay within the org.
+   * The node's secret for approval codes (`agents/develop/routing/approval-code.ts`). Unlike the card, logs stay within the org.
    */
   codeKey: z.string().optional(),
   /**

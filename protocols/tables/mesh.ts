@@ -6,8 +6,8 @@ import { KindSchema } from '../events/event.ts';
 import { EpochSchema, EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
 import { NodeCardSchema } from '../presence.ts';
 import { SESSION_ORDERS } from '../records/agent-records.ts';
+import { TrialSchema } from '../records/experiment-records.ts';
 import { AlertsStateSchema, LogLengthsSchema, RevokedLogsSchema } from '../records/record.ts';
-import { TrialSchema } from '../records/trial-records.ts';
 import { at, count, positionFields } from './fields.ts';
 
 export const MESH_ROWS = {

@@ -1,3 +1,4 @@
+import type { Follower } from '../background/follower.ts';
 import type { AlertRules } from '../policy/alerts.ts';
 import type { PeopleOptions } from '../policy/approvers.ts';
 import type { Roster } from '../ports/mesh/roster.ts';
@@ -7,7 +8,6 @@ import type { Tables } from '../ports/store/tables.ts';
 import type { Projection } from '../replica/tables/projection.ts';
 import type { Adviser } from './adviser.ts';
 import type { ClusterView } from './cluster-view.ts';
-import type { Follower } from './follower.ts';
 import type { Planner } from './planner.ts';
 import type { RouteSource } from './routing/definitions/route-source.ts';
 

@@ -2,6 +2,7 @@ import { errorMessage } from '../../protocols/errors.ts';
 import { compareText, type EventId, EventIdSchema } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import { timestamp } from '../../protocols/time.ts';
+import { DelayQueue } from '../background/delay-queue.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';
 import type { Tables } from '../ports/store/tables.ts';
@@ -10,7 +11,6 @@ import { foldEventHistory } from '../replica/queries/fold-history.ts';
 import { type EventHistory, type Fact, filterByType, isEnded, type Task } from '../replica/tables/event-history.ts';
 import { listRecordPositions } from '../replica/tables/record-positions.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
-import { DelayQueue } from './delay-queue.ts';
 
 export interface EventReopenerParts {
   readonly journal: Journal;

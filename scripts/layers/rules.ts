@@ -36,7 +36,7 @@ export interface LayerRules {
 
 export const OWN = '.';
 
-const RULES_AND_PORTS = ['protocols/', 'roles/ports/', 'roles/policy/', 'roles/text/'];
+const RULES_AND_PORTS = ['protocols/', 'roles/ports/', 'roles/policy/', 'roles/text/', 'roles/background/'];
 const MESH = [...RULES_AND_PORTS, 'roles/replica/', 'roles/aggregator/', 'roles/orchestrator/', 'roles/general/'];
 /** Each may import only those before it. */
 const AGENT_ORDER = ['context', 'repository', 'runtime', ...CAPABILITIES.map(({ name }) => name)].map(
@@ -79,6 +79,7 @@ export const LAYER_RULES: LayerRules = {
     { path: 'roles/role.ts', imports: ['protocols/', 'roles/ports/'], pure: true },
     { path: 'roles/ports/', imports: [OWN, 'protocols/'], pure: true },
     { path: 'roles/policy/orgs/', imports: RULES_AND_PORTS, pure: true },
+    { path: 'roles/background/', imports: RULES_AND_PORTS, pure: true },
     { path: 'roles/text/', imports: [OWN, 'protocols/'], pure: true },
     { path: 'roles/policy/', imports: [OWN, 'protocols/', 'roles/text/'], pure: true },
     { path: 'roles/replica/', imports: [OWN, ...RULES_AND_PORTS], pure: true },

@@ -1,6 +1,6 @@
 import { GIT_TIMEOUT_MS, MAX_CHANGE, MAX_COMMITS, MAX_FIX, MAX_FIXES } from '../../daemon/backtest/history/limits.ts';
 import { MAX_JUDGE_TOKENS } from '../../daemon/backtest/judge.ts';
-import { CONCURRENT_COMMITS, MAX_FAILURES_IN_A_ROW } from '../../daemon/backtest/run-trials.ts';
+import { CONCURRENT_COMMITS, MAX_FAILURES_IN_A_ROW } from '../../daemon/backtest/run-reviews.ts';
 import { MAX_BUGS_PER_COMMIT } from '../../daemon/backtest/select-commits.ts';
 import { LIMIT_FACTOR } from '../../daemon/backtest/spending.ts';
 import { BACKTEST_COMMITS } from '../../protocols/api/backtest.ts';

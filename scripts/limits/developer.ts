@@ -1,3 +1,8 @@
+import {
+  MAX_ANNOTATIONS,
+  MAX_CHARS as MAX_CHECK_CHARS,
+  MAX_CHECKS,
+} from '../../agents/develop/checks/failed-checks.ts';
 import { TOKEN_SHARES } from '../../agents/develop/developer/ask.ts';
 import { MAX_TEMPLATE_CHARS } from '../../agents/develop/developer/conventions/brief.ts';
 import { HISTORY_LIMIT } from '../../agents/develop/developer/conventions/commit-conventions.ts';
@@ -22,11 +27,8 @@ import { MAX_CHANGED_FILES, MAX_DRAFT_CHARS } from '../../agents/develop/develop
 import { MAX_COMMENTS_CHARS } from '../../agents/develop/product-owner/ask.ts';
 import { MAX_QUESTIONS } from '../../agents/develop/product-owner/form.ts';
 import { MAX_PARTS, MAX_PLAN_BYTES } from '../../agents/develop/product-owner/split/proposal.ts';
-import {
-  MAX_ANNOTATIONS,
-  MAX_CHARS as MAX_CHECK_CHARS,
-  MAX_CHECKS,
-} from '../../agents/develop/shared/failed-checks.ts';
+import { MAX_REPAIRS } from '../../agents/develop/routing/repair.ts';
+import { APPROVER_WAIT_MS, OTHERS_WAIT_MS } from '../../agents/people/awaited-permissions.ts';
 import { MAX_SUITES } from '../../agents/repository/testing/suites.ts';
 import { MAX_OUTPUT_CHARS as MAX_TRANSCRIPT_CHARS } from '../../agents/runs/controller/end-run.ts';
 import { MAX_LOST_JOBS } from '../../agents/runs/controller/reconcile.ts';
@@ -49,8 +51,6 @@ import { MAX_XML_CHARS } from '../../lib/xml.ts';
 import { TEXT_LIMITS } from '../../protocols/events/event-constants.ts';
 import { MAX_SETUP_COMMANDS } from '../../protocols/repositories/repository-settings.ts';
 import { MAX_SERVICES } from '../../protocols/repositories/test-environment.ts';
-import { APPROVER_WAIT_MS, OTHERS_WAIT_MS } from '../../roles/orchestrator/awaited-permissions.ts';
-import { MAX_REPAIRS } from '../../roles/policy/repair.ts';
 import { count, duration, type LimitTopic, size } from './limit.ts';
 
 const CHARS = 'characters';

@@ -1,5 +1,5 @@
+import { MAX_CHARS as MAX_CHECK_CHARS, MAX_CHECKS } from '../../agents/develop/checks/failed-checks.ts';
 import { MAX_EXPLANATIONS_PER_COMMIT } from '../../agents/develop/ci/handler.ts';
-import { MAX_CHARS as MAX_CHECK_CHARS, MAX_CHECKS } from '../../agents/develop/shared/failed-checks.ts';
 import { MAX_TEXT_CHARS as MAX_MATCH_CHARS } from '../../agents/repository/code/mask-matches.ts';
 import { SMALL_DIFF_BYTES } from '../../agents/review/default-workflow/prompt.ts';
 import { INDEX_TTL_MS, SEARCH_TIMEOUT_MS } from '../../agents/runtime/tools/code-search.ts';

@@ -1,12 +1,17 @@
 import { MAX_INCIDENT_CHARS } from '../../agents/investigate/incident-summary.ts';
-import { MAX_CRITICAL_BROADCASTS } from '../../operator/notices/due/incident-turns.ts';
-import { ALERT_MEMORY_MS, MAX_REMEMBERED_ALERTS } from '../../roles/orchestrator/incidents.ts';
 import {
   CRITICAL_DELAY_MS,
   INVESTIGATION_DELAYS_MS,
   MAX_INCIDENT_INVESTIGATIONS,
-} from '../../roles/policy/incidents/decide.ts';
-import { INCIDENT_AGE_MS, INCIDENT_GAP_MS, MAX_DISTANCE, MAX_SPREAD } from '../../roles/policy/incidents/membership.ts';
+} from '../../agents/investigate/incidents/decide.ts';
+import { ALERT_MEMORY_MS, MAX_REMEMBERED_ALERTS } from '../../agents/investigate/incidents/incidents.ts';
+import {
+  INCIDENT_AGE_MS,
+  INCIDENT_GAP_MS,
+  MAX_DISTANCE,
+  MAX_SPREAD,
+} from '../../agents/investigate/incidents/membership.ts';
+import { MAX_CRITICAL_BROADCASTS } from '../../operator/notices/due/incident-turns.ts';
 import { count, duration, type LimitTopic } from './limit.ts';
 
 export const INCIDENT_LIMITS: readonly LimitTopic[] = [

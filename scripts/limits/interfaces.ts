@@ -1,3 +1,4 @@
+import { ANSWER_WAIT_MS } from '../../agents/people/awaited-trust.ts';
 import { REQUEST_TIMEOUT_MS } from '../../daemon/cli/client/connection.ts';
 import { MAX_CHARACTERS } from '../../daemon/dashboard/page/parts/parse-markdown.ts';
 import { LINK_TTL_MS } from '../../daemon/http/auth/sign-ins.ts';
@@ -11,7 +12,6 @@ import { MAX_QUOTED_FINDINGS } from '../../operator/results/code-quotes.ts';
 import { MAX_STEPS } from '../../operator/results/subject-view.ts';
 import { MATCH_PERIOD_MS, MAX_COUNTED_DISTRIBUTIONS } from '../../operator/routes/matches.ts';
 import { MAX_HOPS } from '../../protocols/effects/marker.ts';
-import { ANSWER_WAIT_MS } from '../../roles/orchestrator/awaited-trust.ts';
 import { count, duration, type LimitTopic, size } from './limit.ts';
 
 export const INTERFACE_LIMITS: readonly LimitTopic[] = [

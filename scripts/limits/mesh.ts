@@ -1,3 +1,4 @@
+import { REVIEW_TTL_MS } from '../../agents/review/tables/expire-reviews.ts';
 import { PING_TIMEOUT_MS, SILENCE_THRESHOLD_MS } from '../../daemon/mesh/keepalive.ts';
 import { FINAL_REPLICATION_TIMEOUT_MS } from '../../daemon/node/core.ts';
 import { STOP_TIMEOUT_MS } from '../../daemon/node/lifecycle.ts';
@@ -13,7 +14,6 @@ import { CARD_TTL_MS } from '../../roles/orchestrator/cluster-view.ts';
 import { BACKOFF_CAP_MS } from '../../roles/policy/backoff.ts';
 import { AGEING_MS } from '../../roles/policy/priority.ts';
 import { FORMER_TTL_MS, REPLACED_TTL_MS } from '../../roles/replica/retention/expire-nodes.ts';
-import { REVIEW_TTL_MS } from '../../roles/replica/retention/expire-reviews.ts';
 import { MAX_LINKS } from '../../roles/replica/sync/choose-links.ts';
 import { ANSWER_TIMEOUT_MS, UNREACHABLE_TIMEOUT_MS } from '../../roles/replica/sync/floor-wait.ts';
 import { MAX_PEER_HOLD_MS } from '../../roles/replica/sync/peer-progress.ts';

@@ -1,3 +1,4 @@
+import { MAX_LISTED_PULLS } from '../../agents/review/queries/review-state.ts';
 import { MAX_REFUSED_JOINS, REFUSAL_INTERVAL_MS } from '../../daemon/credentials/refused-joins.ts';
 import { MAX_HOOKS } from '../../daemon/http/webhooks/refused-deliveries.ts';
 import { PROBE_DEADLINE_S } from '../../daemon/kube/probe-manifest.ts';
@@ -13,7 +14,6 @@ import { CHECK_INTERVAL_MS, MAX_BYTES } from '../../operator/health/report.ts';
 import { MAX_PROBLEMS } from '../../operator/notices/health/problem-watch.ts';
 import { MAX_PAGE_ITEMS } from '../../protocols/api/page.ts';
 import { SILENCE_TIMEOUT_MS } from '../../roles/membership/duplicate-detector.ts';
-import { MAX_LISTED_PULLS } from '../../roles/replica/queries/review-state.ts';
 import { DEAD_LETTER_RETENTION } from '../../roles/replica/retention/retained-dead-letters.ts';
 import { MAX_MESSAGES, MAX_TEXT_CHARS } from '../../roles/tracing/operation-spans.ts';
 import { MAX_OBJECT_KIB } from '../bootstrap/preflight.ts';

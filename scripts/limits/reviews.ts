@@ -15,7 +15,6 @@ import { MAX_CHARS as MAX_CALLEE_CHARS, MAX_LINES as MAX_CALLEE_LINES } from '..
 import { MAX_LIST_CHARS, MAX_LISTED_NAMES, MAX_USES } from '../../agents/repository/code/callers.ts';
 import { MAX_READ_FILES, MAX_TOTAL } from '../../agents/repository/code/select-uses.ts';
 import { MINIMAL, NARROW, WIDE } from '../../agents/repository/code/widen.ts';
-import { MAX_RECOMMENDATIONS } from '../../agents/review/advice.ts';
 import { MAX_FINDINGS, MAX_PROMPT_TOKENS, MIN_CHECK_TIMEOUT_MS } from '../../agents/review/check/check-findings.ts';
 import { MAX_CITED_LINES } from '../../agents/review/check/cited-code.ts';
 import { EVIDENCE_SIZES, MAX_CITATIONS } from '../../agents/review/check/evidence.ts';
@@ -34,7 +33,15 @@ import {
 import { MAX_CONTEXT_BYTES } from '../../agents/review/handlers/conversation/prompt.ts';
 import { MAX_REPLY_CHARS } from '../../agents/review/handlers/conversation/reply-text.ts';
 import { BUDGET as ANSWER_BUDGET } from '../../agents/review/handlers/conversation/think.ts';
-import { MAX_LINE_COMMENTS } from '../../agents/review/plan.ts';
+import { MAX_LINE_COMMENTS } from '../../agents/review/publishing/plan.ts';
+import { MAX_RANGE_LINES } from '../../agents/review/publishing/suggestion.ts';
+import {
+  MAX_ADVICE_CHARS,
+  MAX_LISTED_REMARKS,
+  MAX_SENTENCE_CHARS,
+  MAX_BYTES as MAX_SUMMARY_BYTES,
+  MAX_UNFOLDED,
+} from '../../agents/review/publishing/summary.ts';
 import {
   FOLLOW_UP_MS,
   RECONCILE_INTERVAL_MS,
@@ -42,15 +49,9 @@ import {
   START_DELAY_MS,
 } from '../../agents/review/reconcile/reconciler.ts';
 import { GRACE_MS } from '../../agents/review/reconcile/repository-reconciler.ts';
+import { MAX_RECOMMENDATIONS } from '../../agents/review/remarks/advice.ts';
 import { RETRY_DELAYS_MS } from '../../agents/review/retry.ts';
-import { MAX_RANGE_LINES } from '../../agents/review/suggestion.ts';
-import {
-  MAX_ADVICE_CHARS,
-  MAX_LISTED_REMARKS,
-  MAX_SENTENCE_CHARS,
-  MAX_BYTES as MAX_SUMMARY_BYTES,
-  MAX_UNFOLDED,
-} from '../../agents/review/summary.ts';
+import { REVIEW_TTL_MS } from '../../agents/review/tables/expire-reviews.ts';
 import { POLL_LIMITS } from '../../daemon/forge/polled-thread.ts';
 import { MAX_BODY_CHARS, MAX_MESSAGES } from '../../daemon/review/checkout/checkout-target.ts';
 import { MAX_UNTRACKED_BYTES } from '../../daemon/review/checkout/skipped-paths.ts';
@@ -65,7 +66,6 @@ import { MAX_WHOLE_SUITE_CRATES, MAX_WHOLE_SUITE_GO_FILES } from '../../protocol
 import { MAX_COMMANDS } from '../../roles/policy/commands.ts';
 import { ANSWER_LIMITS } from '../../roles/policy/fit-answer.ts';
 import { MAX_AUTOMATIC_PROOFS, MAX_PROOFS } from '../../roles/policy/proof.ts';
-import { REVIEW_TTL_MS } from '../../roles/replica/retention/expire-reviews.ts';
 import { count, duration, type LimitTopic, size } from './limit.ts';
 
 const characters = (value: number) => count(value, 'characters');

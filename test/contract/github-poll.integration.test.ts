@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { isAddedByNonApprover } from '../../agents/develop/routing/additions.ts';
 import { findQueuedCommit } from '../../agents/review/merge-check/merge-queue.ts';
 import type { GitHub } from '../../daemon/github/client.ts';
 import { createGitHubFeed } from '../../daemon/github/poll/feed.ts';
 import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
 import { getTrustLevel } from '../../roles/policy/trust.ts';
-import { isAddedByNonApprover } from '../../roles/replica/queries/additions.ts';
 import { getNewCommentOrReview } from '../../roles/replica/queries/permissions.ts';
 import { SECRET } from '../support/deliveries.ts';
 import { APP } from '../support/github-lab/accounts.ts';

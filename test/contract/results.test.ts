@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { createRetryEvent } from '../../agents/review/queries/review-retry.ts';
 import type { EventLine } from '../../protocols/api/operator.ts';
 import type { SubjectsQuery } from '../../protocols/api/results.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
-import { createRetryEvent } from '../../roles/policy/review-retry.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import { pullRequestEvent } from '../fakes/events.ts';
 import { AT, distributionRecord, doneRecord, eventId, eventRecord, resultOf } from '../fakes/records.ts';

@@ -1,7 +1,7 @@
 import { createDefaultParts, type HandlerParts } from '../../agents/handlers.ts';
+import { skipRedundantReviews } from '../../agents/review/routing/redundant-review.ts';
 import { createSetHandlers } from '../../agents/set-handlers.ts';
 import type { GeneralParts } from '../../roles/general/general.ts';
-import { skipRedundantReviews } from '../../roles/general/tasks/redundant-review.ts';
 import type { AgentHandler } from '../../roles/general/workflow/runner.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { cardOf } from './cards.ts';

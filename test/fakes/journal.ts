@@ -1,3 +1,4 @@
+import { PULLS } from '../../agents/review/tables/pulls.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { Epoch, Position } from '../../protocols/ids.ts';
 import type { DecodedRecord, MeshRecord } from '../../protocols/records/record.ts';
@@ -7,7 +8,6 @@ import type { KeyRange, TableOp, Tables } from '../../roles/ports/store/tables.t
 import { CONNECTIONS } from '../../roles/replica/tables/connections.ts';
 import { EVENTS } from '../../roles/replica/tables/events.ts';
 import { CARDS } from '../../roles/replica/tables/nodes.ts';
-import { PULLS } from '../../roles/replica/tables/pulls.ts';
 import { REPOSITORIES } from '../../roles/replica/tables/repositories.ts';
 import { getRow } from '../../roles/replica/tables/rows.ts';
 import { epochNumber, peerNamed } from './cards.ts';

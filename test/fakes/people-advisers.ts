@@ -1,6 +1,6 @@
+import { Developments } from '../../agents/develop/routing/developments.ts';
+import { PeopleCommands } from '../../agents/people/commands.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
-import { Developments } from '../../roles/orchestrator/issues/developments.ts';
-import { PeopleCommands } from '../../roles/orchestrator/people.ts';
 
 /** The two advisers that write records before an event is decided, in the order of a node. */
 export class PeopleAdvisers extends Developments {

@@ -1,4 +1,4 @@
-import { ReviewPublisher, type ReviewPublisherParts } from '../../agents/review/publisher.ts';
+import { ReviewPublisher, type ReviewPublisherParts } from '../../agents/review/publishing/publisher.ts';
 import { RemarkNoteBodySchema } from '../../protocols/effects/effect-bodies.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Finding } from '../../protocols/work/result.ts';

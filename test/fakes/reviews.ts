@@ -1,5 +1,5 @@
-import type { RemarkAtForge } from '../../agents/review/plan.ts';
-import type { Review } from '../../agents/review/remarks.ts';
+import type { RemarkAtForge } from '../../agents/review/publishing/plan.ts';
+import type { Review } from '../../agents/review/remarks/remarks.ts';
 import { buildSlotId } from '../../protocols/ids.ts';
 import type { Proof } from '../../protocols/work/proof.ts';
 import type { Answer, Finding, Result, ReviewNote } from '../../protocols/work/result.ts';

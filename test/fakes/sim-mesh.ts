@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
+import { findSupersedingReview, isReview } from '../../agents/review/routing/redundant-review.ts';
 import { CAPABILITIES, PROJECTIONS } from '../../daemon/node/agents.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
-import { findSupersedingReview, isReview } from '../../roles/general/tasks/redundant-review.ts';
 import { Announcer } from '../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../roles/membership/roster.ts';
 import { Orchestrator, type OrchestratorOptions } from '../../roles/orchestrator/orchestrator.ts';

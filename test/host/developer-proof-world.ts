@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { listRemarkIds } from '../../agents/review/remarks.ts';
+import { listRemarkIds } from '../../agents/review/remarks/remarks.ts';
 import { Grammars } from '../../daemon/retrieval/grammars.ts';
 import { GrammarSyntax } from '../../daemon/retrieval/syntax.ts';
 import { loadTemplates } from '../../daemon/templates/templates.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { formatOverrideCommand } from '../../agents/review/overrides/overrides.ts';
 import { RECONCILE_INTERVAL_MS } from '../../agents/review/reconcile/reconciler.ts';
 import { HOUR_MS, MINUTE_MS } from '../../protocols/time.ts';
-import { formatOverrideCommand } from '../../roles/replica/queries/overrides.ts';
 import { filler, flaw } from '../fakes/flaw-finder.ts';
 import { BOT } from './month/payloads.ts';
 import { LOST, MODEL_FAILURES, openReviewDesk, REVIEWERS, type ReviewDesk } from './reconciliation/desk.ts';

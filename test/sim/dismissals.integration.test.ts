@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { formatOverrideCommand } from '../../agents/review/overrides/overrides.ts';
 import { listAuditLines } from '../../operator/audit/audit.ts';
 import { loadRepositoriesView, searchDismissedPulls } from '../../operator/repositories-view.ts';
 import { formatDismissed } from '../../protocols/display/dismissal-text.ts';
 import { listMergedDecisions } from '../../protocols/display/repository-text.ts';
 import { REVIEW_CHECK } from '../../protocols/work/review-state.ts';
 import type { Model } from '../../roles/ports/models/model.ts';
-import { formatOverrideCommand } from '../../roles/replica/queries/overrides.ts';
 import { Replica } from '../../roles/replica/replica.ts';
 import { cardOf } from '../fakes/cards.ts';
 import { filler, flaw, flawReview } from '../fakes/flaw-finder.ts';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MAX_INCIDENT_CHARS, summarizeIncident } from '../../agents/investigate/incident-summary.ts';
+import { listLimitedAlerts } from '../../agents/investigate/incidents/queries.ts';
 import { checkLimitedAlerts } from '../../operator/concerns/work.ts';
 import { eventLineFromHistory } from '../../operator/events/line.ts';
 import { createReplayEvent } from '../../operator/events/replay.ts';
@@ -9,7 +10,6 @@ import type { MeshEvent } from '../../protocols/events/event.ts';
 import { NODE_LEVEL } from '../../protocols/presence.ts';
 import type { OrchestratorOptions } from '../../roles/orchestrator/orchestrator.ts';
 import { mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
-import { listLimitedAlerts } from '../../roles/replica/queries/incidents.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { SimMesh } from '../fakes/sim-mesh.ts';
 import { alertEvent } from '../support/alerting/alert-event.ts';

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { buildForgetRecord, loadLessons } from '../../agents/repository/lessons/queries.ts';
+import { listOverrides } from '../../agents/review/overrides/overrides.ts';
+import { expireOutcomes } from '../../agents/review/tables/retain-outcomes.ts';
 import { PROJECTIONS } from '../../daemon/node/agents.ts';
 import { loadOutcomesView } from '../../operator/outcomes-view.ts';
 import { loadUsageView } from '../../operator/usage-view.ts';
@@ -10,9 +13,6 @@ import { DAY_MS } from '../../protocols/time.ts';
 import { tableKey } from '../../roles/ports/store/tables.ts';
 import { rebuildProjections } from '../../roles/replica/log/rebuild.ts';
 import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import { buildForgetRecord, loadLessons } from '../../roles/replica/queries/lessons.ts';
-import { listOverrides } from '../../roles/replica/queries/overrides.ts';
-import { expireOutcomes } from '../../roles/replica/retention/retain-outcomes.ts';
 import { DEAD_LETTER_RETENTION } from '../../roles/replica/retention/retained-dead-letters.ts';
 import { readCount } from '../../roles/replica/tables/events.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';

@@ -7,9 +7,9 @@ import { chooseVariant } from '../../roles/orchestrator/routing/learning/variant
 import { mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
 import { outcomesRecord } from '../fakes/agent-records.ts';
 import { pullRequestEvent } from '../fakes/events.ts';
+import { remarksOf } from '../fakes/exposures.ts';
 import { SimMesh } from '../fakes/sim-mesh.ts';
 import { eventAbout } from '../fakes/sim-orchestration.ts';
-import { remarksOf } from '../fakes/trials.ts';
 
 const [SECURITY, REVIEW] = ['security-general', 'code-review-general'];
 const LARGE = 'openai/large';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { computeEventTextHash } from '../../agents/develop/tables/development-rule.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import type { FileRule } from '../../protocols/work/route.ts';
 import { mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
-import { computeEventTextHash } from '../../roles/policy/development.ts';
 import { loadFacts } from '../../roles/replica/queries/event-histories.ts';
 import { approvalRecord } from '../fakes/agent-records.ts';
 import { epochNumber, peerNamed } from '../fakes/cards.ts';

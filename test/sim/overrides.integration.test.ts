@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { formatOverrideCommand, listOverrides } from '../../agents/review/overrides/overrides.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { HOUR_MS, MINUTE_MS } from '../../protocols/time.ts';
 import { formatFindingId } from '../../protocols/work/finding-id.ts';
 import type { Forge } from '../../roles/ports/forge/forge.ts';
-import { formatOverrideCommand, listOverrides } from '../../roles/replica/queries/overrides.ts';
 import { filler, flaw } from '../fakes/flaw-finder.ts';
 import { APP, OUTSIDER, PRIVATE_MEMBER, READER } from './month/accounts.ts';
 import { NODES, type OfficeOptions, WITHOUT_FORGE } from './month/office.ts';

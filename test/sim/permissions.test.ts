@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { computeEventTextHash } from '../../agents/develop/tables/development-rule.ts';
+import { Permissions } from '../../agents/people/permissions.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { Permission } from '../../protocols/repositories/permission.ts';
-import { Permissions } from '../../roles/people/permissions.ts';
-import { computeEventTextHash } from '../../roles/policy/development.ts';
 import { mayVouch } from '../../roles/policy/record-rights.ts';
 import { rendezvousOrder } from '../../roles/policy/rendezvous.ts';
 import { conversationRecord } from '../fakes/agent-records.ts';

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { createRetryEvent } from '../../agents/review/queries/review-retry.ts';
 import { forgetNode } from '../../operator/forget-node.ts';
 import { Queries } from '../../operator/queries.ts';
 import { buildTaskLines } from '../../operator/work/task-lines.ts';
@@ -8,7 +9,6 @@ import { buildSlotId, type EventId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import { type Strategy, StrategySchema } from '../../protocols/work/dispatch.ts';
-import { createRetryEvent } from '../../roles/policy/review-retry.ts';
 import { hasRecordedModel } from '../../roles/replica/queries/nodes/capable-nodes.ts';
 import { cardOf, peerNamed } from '../fakes/cards.ts';
 import { issueEvent, pullRequestEvent } from '../fakes/events.ts';

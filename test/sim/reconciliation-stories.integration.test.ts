@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { requestReviewNow } from '../../agents/review/queries/retry-review.ts';
 import { RECONCILE_INTERVAL_MS } from '../../agents/review/reconcile/reconciler.ts';
 import { HOUR_MS, MINUTE_MS } from '../../protocols/time.ts';
-import { requestReviewNow } from '../../roles/replica/queries/retry-review.ts';
 import { filler, flaw } from '../fakes/flaw-finder.ts';
 import { OUTSIDER } from './month/accounts.ts';
 import { NODES } from './month/office.ts';

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { getAlertDecision } from '../../agents/investigate/incidents/queries.ts';
 import { buildMessage } from '../../daemon/discord/message.ts';
 import { MAX_CRITICAL_BROADCASTS } from '../../operator/notices/due/incident-turns.ts';
 import { INCIDENT_WAIT_MS } from '../../operator/notices/due/incident-wait.ts';
@@ -9,7 +10,6 @@ import { NODE_LEVEL } from '../../protocols/presence.ts';
 import { HOUR_MS, MINUTE_MS } from '../../protocols/time.ts';
 import type { OrchestratorOptions } from '../../roles/orchestrator/orchestrator.ts';
 import type { NoticeChannel } from '../../roles/ports/notice-channel.ts';
-import { getAlertDecision } from '../../roles/replica/queries/incidents.ts';
 import { keyNumber } from '../contract/converging.suite.ts';
 import { type ChatMessage, OPS, SimChat } from '../fakes/sim-chat.ts';
 import { SimMesh } from '../fakes/sim-mesh.ts';

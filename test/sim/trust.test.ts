@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Permissions } from '../../agents/people/permissions.ts';
 import { buildExplainView } from '../../operator/events/explain-view.ts';
 import { createReplayEvent } from '../../operator/events/replay.ts';
 import { formatTrust } from '../../protocols/display/explain-text.ts';
@@ -7,7 +8,6 @@ import { MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import type { Permission } from '../../protocols/repositories/permission.ts';
-import { Permissions } from '../../roles/people/permissions.ts';
 import { mayVouch } from '../../roles/policy/record-rights.ts';
 import { pullRequestEvent } from '../fakes/events.ts';
 import { SimMesh } from '../fakes/sim-mesh.ts';

@@ -8,7 +8,7 @@ import type { Forge, ForgeCheck } from '../../../roles/ports/forge/forge.ts';
 import { isMarkdownGeneral } from '../../context/prompts/definitions.ts';
 import { readEarlierAnswers } from '../../context/prompts/memory.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
-import { listFailedChecks, readFailedChecks } from '../shared/failed-checks.ts';
+import { listFailedChecks, readFailedChecks } from '../checks/failed-checks.ts';
 import { type FailedCommit, locateFailure } from './failed-commit.ts';
 
 /** Some CI systems report each job of a matrix as a run of its own. */

@@ -12,7 +12,7 @@ import {
 } from '../../../roles/replica/tables/developed-pulls.ts';
 import { joinBlocks } from '../../context/markdown/result-comment.ts';
 import { formatReleaseNotes } from '../../runtime/outputs/release/notes.ts';
-import { recordGeneration, withGenerationStatus } from '../shared/generations.ts';
+import { recordGeneration, withGenerationStatus } from '../tables/generations.ts';
 import type { DeploymentParts } from './parts.ts';
 import { createPullMonitor } from './pull-monitor.ts';
 

@@ -3,14 +3,13 @@ import { type Analysis, createNoteAnalysis } from '../../../roles/general/workfl
 import { isWait } from '../../../roles/general/workflow/waits.ts';
 import type { StepResult, Workflow } from '../../../roles/general/workflow/workflow.ts';
 import { canCommentApprove, scopeApprovers } from '../../../roles/policy/approvers.ts';
-import { CHECKS_ENDED, type ChecksEnd, isFixableFailure } from '../../../roles/policy/repair.ts';
-import { findReviewExclusion } from '../../../roles/policy/review-scope.ts';
 import type { ForgeCheck, ForgePullRequest, ForgeReview, Listing } from '../../../roles/ports/forge/forge.ts';
 import { type DevelopedPull, lookupDevelopedPull } from '../../../roles/replica/tables/developed-pulls.ts';
 import { resolveKnownName } from '../../../roles/replica/tables/repository-names.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import { createStepContext, type StepContext } from '../../context/task/step-context.ts';
 import { toIssueRef } from '../../context/task/tool-context.ts';
+import { findReviewExclusion } from '../../repository/diff/review-scope.ts';
 import { fetchPermissions } from '../../repository/issues/permissions.ts';
 import {
   filterServedOutputs,
@@ -20,10 +19,11 @@ import {
 } from '../../review/default-workflow/publish.ts';
 import { minSeverityOf } from '../../review/note.ts';
 import type { Output } from '../../runtime/outputs/output.ts';
-import { loadBlockingRemarks } from '../shared/blocking-remarks.ts';
-import { type CheckVerdict, combineChecks, isMeshCheck, toCheckFindings } from '../shared/check-report.ts';
-import { recordGeneration, withGenerationStatus } from '../shared/generations.ts';
-import { recordAction } from '../shared/record-action.ts';
+import { loadBlockingRemarks } from '../checks/blocking-remarks.ts';
+import { type CheckVerdict, combineChecks, isMeshCheck, toCheckFindings } from '../checks/check-report.ts';
+import { CHECKS_ENDED, type ChecksEnd, isFixableFailure } from '../routing/repair.ts';
+import { recordGeneration, withGenerationStatus } from '../tables/generations.ts';
+import { recordAction } from '../tables/record-action.ts';
 import type { DeploymentParts } from './parts.ts';
 
 /**

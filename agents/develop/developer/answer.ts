@@ -12,7 +12,7 @@ import { locateEvent } from '../../context/task/tool-context.ts';
 import { markQuestion } from '../../repository/issues/own-questions.ts';
 import { formatTestResults } from '../../repository/testing/summary.ts';
 import { performPlan } from '../../review/default-workflow/publish.ts';
-import { recordGeneration } from '../shared/generations.ts';
+import { recordGeneration } from '../tables/generations.ts';
 import { describeChanges, findNewDescription, formatCommitMessage } from './names.ts';
 import { type AssignedTask, buildCommit, type ChangeSet, collectPaths, type PublishParts } from './publish.ts';
 import { updateDescription } from './pull/description.ts';

@@ -5,7 +5,6 @@ import { parseIssueSubject } from '../../../protocols/repositories/subject-name.
 import { createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
 import { isWait } from '../../../roles/general/workflow/waits.ts';
 import type { StepResult } from '../../../roles/general/workflow/workflow.ts';
-import { isRepairEvent } from '../../../roles/policy/repair.ts';
 import { issueTextHash } from '../../../roles/policy/text-hash.ts';
 import type { Forge, ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
 import { tableKey } from '../../../roles/ports/store/tables.ts';
@@ -13,8 +12,9 @@ import { getNewCommentOrReview } from '../../../roles/replica/queries/permission
 import { type DevelopedPull, lookupDevelopedPull } from '../../../roles/replica/tables/developed-pulls.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import { isByApprover } from '../../context/task/actor-permission.ts';
-import { describeFailedChecks, listFailedChecks } from '../shared/failed-checks.ts';
-import { recordAction } from '../shared/record-action.ts';
+import { describeFailedChecks, listFailedChecks } from '../checks/failed-checks.ts';
+import { isRepairEvent } from '../routing/repair.ts';
+import { recordAction } from '../tables/record-action.ts';
 import { postAnswer, postReply, RULES_ATTRIBUTION } from './answer.ts';
 import { HOP_LIMIT } from './hop-limit.ts';
 import { loadApprovedComments } from './issue-comments.ts';

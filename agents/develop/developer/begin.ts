@@ -1,9 +1,9 @@
 import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import { createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
 import type { StepResult, TaskContext } from '../../../roles/general/workflow/workflow.ts';
-import { isRepairEvent } from '../../../roles/policy/repair.ts';
 import { issueTextHash } from '../../../roles/policy/text-hash.ts';
-import { findGrant } from '../shared/grant.ts';
+import { isRepairEvent } from '../routing/repair.ts';
+import { findGrant } from '../tables/grant.ts';
 import { beginReview, createStateFromPull } from './begin-review.ts';
 import { HOP_LIMIT } from './hop-limit.ts';
 import { loadApprovedComments } from './issue-comments.ts';

@@ -3,7 +3,7 @@ import type { DeveloperCause, IncompleteCause } from '../../../protocols/work/in
 import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
 import type { StepResult } from '../../../roles/general/workflow/workflow.ts';
 import type { StopReason } from '../../runtime/loop/think.ts';
-import { recordGeneration } from '../shared/generations.ts';
+import { recordGeneration } from '../tables/generations.ts';
 import { postReply } from './answer.ts';
 import type { Decline } from './form.ts';
 import { sanitizeDescription } from './names.ts';

@@ -9,13 +9,13 @@ import type { Journal } from '../../../roles/ports/store/journal.ts';
 import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
 import { getConversation } from '../../../roles/replica/queries/conversation.ts';
 import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import { developmentKey } from '../../../roles/replica/tables/developments.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import { fitComments, formatOmissionNote, type RankedComment } from '../../context/prompts/fit-comments.ts';
 import { formatOwnAuthor, isOwnComment, parseOwnQuestion } from '../../repository/issues/own-questions.ts';
 import { fetchPermissions } from '../../repository/issues/permissions.ts';
 import { parseRefinedDescription } from '../../repository/issues/ready-comment.ts';
+import { developmentKey } from '../tables/developments.ts';
 import type { DeveloperState } from './state.ts';
 
 export type ApprovedComments = NonNullable<DeveloperState['issue']['said']>;

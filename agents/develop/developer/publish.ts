@@ -13,7 +13,7 @@ import { joinBlocks } from '../../context/markdown/result-comment.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import { locateEvent } from '../../context/task/tool-context.ts';
 import { formatTestResults } from '../../repository/testing/summary.ts';
-import { type Generation, recordGeneration } from '../shared/generations.ts';
+import { type Generation, recordGeneration } from '../tables/generations.ts';
 import { listReviewers } from './conventions/approver.ts';
 import { applyCommitConventions, loadCommitConventions } from './conventions/commit-conventions.ts';
 import type { Change } from './form.ts';

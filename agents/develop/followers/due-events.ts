@@ -6,19 +6,19 @@ import { parseIssueSubject } from '../../../protocols/repositories/subject-name.
 import { DAY_MS } from '../../../protocols/time.ts';
 import { isPush, isThreadChange } from '../../../roles/policy/forges/forges.ts';
 import { PROOF_TYPE, PROOFS_WANTED } from '../../../roles/policy/proof.ts';
-import { CHECKS_ENDED, type ChecksEnd, REPAIR_TYPE } from '../../../roles/policy/repair.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import { loadJudgements } from '../../../roles/replica/queries/judgements.ts';
-import { listFindingOverrides } from '../../../roles/replica/queries/overrides.ts';
-import type { ReviewStateParts } from '../../../roles/replica/queries/review-state.ts';
 import { loadSubjectActions } from '../../../roles/replica/queries/subject-actions.ts';
 import { getEventRow, loadDecidedEvents } from '../../../roles/replica/queries/subject-events.ts';
 import { lookupEventPull } from '../../../roles/replica/tables/developed-pulls.ts';
 import { listRecordPositions } from '../../../roles/replica/tables/record-positions.ts';
-import { pickNewestHead } from '../../../roles/replica/tables/reviews.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { listFindingOverrides } from '../../review/overrides/overrides.ts';
+import { loadJudgements } from '../../review/queries/judgements.ts';
 import { isReviewPending } from '../../review/queries/pending-reviews.ts';
+import type { ReviewStateParts } from '../../review/queries/review-state.ts';
 import { loadThreadChanges } from '../../review/queries/thread-changes.ts';
+import { pickNewestHead } from '../../review/tables/reviews.ts';
+import { CHECKS_ENDED, type ChecksEnd, REPAIR_TYPE } from '../routing/repair.ts';
 
 /** Older causes are ignored, for example after an upgrade. */
 export const MAX_CAUSE_AGE_MS = DAY_MS;

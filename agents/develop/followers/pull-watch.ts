@@ -3,15 +3,15 @@ import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import { FINDING_REOPENED, FINDING_RESOLVED } from '../../../protocols/work/dismissal.ts';
 import { REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
-import { Follower } from '../../../roles/orchestrator/follower.ts';
+import { Follower } from '../../../roles/background/follower.ts';
 import type { RouteSource } from '../../../roles/orchestrator/routing/definitions/route-source.ts';
 import { PROOFS_WANTED } from '../../../roles/policy/proof.ts';
-import { CHECKS_ENDED, isRepairEvent } from '../../../roles/policy/repair.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { CommittedRecord, Journal } from '../../../roles/ports/store/journal.ts';
 import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
 import { getEventRow } from '../../../roles/replica/queries/subject-events.ts';
 import { getRow, rangeRows } from '../../../roles/replica/tables/rows.ts';
+import { CHECKS_ENDED, isRepairEvent } from '../routing/repair.ts';
 import { findDueEvents, findProofEvents, MAX_CAUSE_AGE_MS } from './due-events.ts';
 
 const AFFECTING_ACTIONS = [CHECKS_ENDED.type, REMARKS_JUDGED, FINDING_RESOLVED, FINDING_REOPENED];

@@ -1,6 +1,6 @@
 import type { IssuePlan } from '../../../protocols/work/issue-plan.ts';
-import { deriveApprovalCode } from '../../../roles/policy/approval-code.ts';
-import { computePlanHash } from '../../../roles/policy/issue-plan.ts';
+import { deriveApprovalCode } from '../routing/approval-code.ts';
+import { computePlanHash } from '../tables/issue-plan.ts';
 import type { IssueScope } from './machine.ts';
 import type { ProductOwnerParts } from './parts.ts';
 

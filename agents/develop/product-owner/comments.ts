@@ -1,9 +1,9 @@
 import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
-import { CODE_DIGITS } from '../../../roles/policy/approval-code.ts';
 import { renderBlocks, renderInline } from '../../context/markdown/outgoing.ts';
 import { formatFooter, formatHeading, joinBlocks, type Signature } from '../../context/markdown/result-comment.ts';
 import { markQuestion } from '../../repository/issues/own-questions.ts';
 import { formatCodeMarker, markDescription } from '../../repository/issues/ready-comment.ts';
+import { CODE_DIGITS } from '../routing/approval-code.ts';
 import { formatProposal, type Proposal } from './split/proposal.ts';
 
 interface Attribution extends Omit<Analysis, 'answer' | 'usage'> {

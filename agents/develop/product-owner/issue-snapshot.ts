@@ -3,13 +3,13 @@ import { TEXT_LIMITS } from '../../../protocols/events/event-constants.ts';
 import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
 import { type ApproverOptions, canApprove, canCommentApprove } from '../../../roles/policy/approvers.ts';
 import { isOnlyCommands } from '../../../roles/policy/commands.ts';
-import { computeEventTextHash } from '../../../roles/policy/development.ts';
 import { issueTextHash } from '../../../roles/policy/text-hash.ts';
 import type { Forge, ForgeComment } from '../../../roles/ports/forge/forge.ts';
 import type { RemovalCounts } from '../../../roles/text/markdown/removals.ts';
 import { cleanJson } from '../../../roles/text/markdown/untrusted.ts';
 import { formatOwnAuthor, isOwnComment, parseOwnQuestion } from '../../repository/issues/own-questions.ts';
 import { parseRefinedDescription } from '../../repository/issues/ready-comment.ts';
+import { computeEventTextHash } from '../tables/development-rule.ts';
 
 /** The current state of an issue, with the comments of people. */
 export interface IssueSnapshot {

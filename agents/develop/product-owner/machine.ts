@@ -1,8 +1,8 @@
 import type { ConversationState } from '../../../protocols/records/agent-records.ts';
 import type { IssuePlan } from '../../../protocols/work/issue-plan.ts';
 import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
-import { READY_LABEL, UNCLEAR_LABEL } from '../../../roles/policy/development.ts';
-import type { DevelopmentState } from '../../../roles/replica/queries/developments.ts';
+import { READY_LABEL, UNCLEAR_LABEL } from '../tables/development-rule.ts';
+import type { DevelopmentState } from '../tables/rounds.ts';
 import type { IssueAnalysis } from './form.ts';
 import type { IssueSnapshot } from './issue-snapshot.ts';
 

@@ -8,14 +8,8 @@ import { type Analysis, createNoteAnalysis } from '../../../roles/general/workfl
 import { isWait } from '../../../roles/general/workflow/waits.ts';
 import type { AuditedAction, StepResult, TaskContext, Workflow } from '../../../roles/general/workflow/workflow.ts';
 import { scopeApprovers } from '../../../roles/policy/approvers.ts';
-import { parseRelayFacts } from '../../../roles/policy/development.ts';
 import { getTrustLevel } from '../../../roles/policy/trust.ts';
 import { tableKey } from '../../../roles/ports/store/tables.ts';
-import {
-  countDevelopments,
-  type DevelopmentState,
-  loadDevelopmentState,
-} from '../../../roles/replica/queries/developments.ts';
 import { rangeRows } from '../../../roles/replica/tables/rows.ts';
 import { resolveManifest } from '../../context/prompts/manifests.ts';
 import { createStepContext } from '../../context/task/step-context.ts';
@@ -23,6 +17,8 @@ import { performPlan } from '../../review/default-workflow/publish.ts';
 import { act } from '../../runtime/loop/act.ts';
 import { grantTools } from '../../runtime/loop/toolbox.ts';
 import { type Transcript, TranscriptSchema } from '../../runtime/loop/transcript.ts';
+import { parseRelayFacts } from '../tables/development-rule.ts';
+import { countDevelopments, type DevelopmentState, loadDevelopmentState } from '../tables/rounds.ts';
 import { computeApprovalCode } from './approval-code.ts';
 import { type AnalysisResult, analyseIssue } from './ask.ts';
 import { listCodeTools } from './code-tools.ts';

@@ -6,10 +6,10 @@ import { loadSettingsWithProblems } from '../../context/settings/repository-sett
 import { createStepContext } from '../../context/task/step-context.ts';
 import { loadOpenRemarks, loadThreadRemarkId } from '../../develop/developer/fix/remarks.ts';
 import type { AssignedTask, ReviewParts } from '../../develop/developer/publish.ts';
-import { selectProvable } from '../../review/proof-requests.ts';
-import { selectProof } from '../../review/proofs.ts';
 import { loadPullRecords } from '../../review/pull-records.ts';
-import { hasId, type Remark } from '../../review/remarks.ts';
+import { selectProvable } from '../../review/remarks/proof-requests.ts';
+import { selectProof } from '../../review/remarks/proofs.ts';
+import { hasId, type Remark } from '../../review/remarks/remarks.ts';
 
 /** Returns the remarks that an event asks to prove, or why there are none, as a clause that follows "because". */
 export async function selectRemarks(

@@ -2,7 +2,6 @@ import { BoundedMap } from '../../../lib/bounded-map.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { CodePlace } from '../../../protocols/work/code-place.ts';
 import type { ChangedFile, Forge } from '../../../roles/ports/forge/forge.ts';
-import { loadEventLessons } from '../../../roles/replica/queries/lessons.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { toIssueRef } from '../../context/task/tool-context.ts';
@@ -16,6 +15,7 @@ import { formatShortList } from '../diff/page-text.ts';
 import type { PagedFile } from '../diff/pages.ts';
 import { digestPatch } from '../diff/prepared-patch.ts';
 import type { ReviewScope } from '../diff/scope.ts';
+import { loadEventLessons } from '../lessons/queries.ts';
 import { describeCallees } from './called-functions.ts';
 import {
   type BriefingDocument,

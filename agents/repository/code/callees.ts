@@ -3,6 +3,7 @@ import { MeshError } from '../../../protocols/errors.ts';
 import type { CodePlace } from '../../../protocols/work/code-place.ts';
 import type { GitReader, LineMatch } from '../../../roles/ports/code/git-reader.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
+import { revertPatch, splitLines } from '../../../roles/text/diff/hunks.ts';
 import { classifyGenerated, rankFiles } from '../../../roles/text/diff/rank.ts';
 import { cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
 import { createReadableFilter } from '../../context/task/reviewed-paths.ts';
@@ -18,7 +19,6 @@ import {
   parseDefinition,
   parseDefinitionAt,
 } from './definitions.ts';
-import { revertPatch, splitLines } from './hunks.ts';
 import { mayHoldPrivateKey } from './mask-matches.ts';
 import { isNamedAfter, listManifests, toDirectory } from './modules.ts';
 import { isCompound, isSelf, Resolver } from './resolver.ts';

@@ -1,6 +1,6 @@
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
+import { parseHunks } from '../../../roles/text/diff/hunks.ts';
 import { detectLanguage, isCode, type Language, parseDefinition } from './definitions.ts';
-import { parseHunks } from './hunks.ts';
 import { stripText } from './rank-uses.ts';
 import { parseQualifier, type Reference } from './resolver.ts';
 

@@ -1,4 +1,5 @@
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
+import { type Edit, listEdits, listSide, revertPatch } from '../../../roles/text/diff/hunks.ts';
 import type { ChangedSource } from './changed-sources.ts';
 import {
   detectLanguage,
@@ -9,7 +10,6 @@ import {
   type Owner,
   parseDefinition,
 } from './definitions.ts';
-import { type Edit, listEdits, listSide, revertPatch } from './hunks.ts';
 
 /** The most important first. A renamed definition is `removed` under its old name. */
 const CHANGES = ['removed', 'signature', 'moved', 'body'] as const;

@@ -1,10 +1,10 @@
 import type { GitReader } from '../../../roles/ports/code/git-reader.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
+import { type Hunk, matchesNewSide, parseHunks, splitLines } from '../../../roles/text/diff/hunks.ts';
 import { classifyGenerated, rankFiles } from '../../../roles/text/diff/rank.ts';
 import { createReadableFilter } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { detectLanguage, type Language } from './definitions.ts';
-import { type Hunk, matchesNewSide, parseHunks, splitLines } from './hunks.ts';
 
 /** A changed file of source code that existed before the change. */
 export interface ChangedSource {

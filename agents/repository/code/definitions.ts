@@ -1,3 +1,5 @@
+import type { LineSpan } from '../../../roles/text/diff/hunks.ts';
+
 /** Recognises definitions by their first line and their extent by indentation, which needs no grammar to be loaded. */
 
 export interface Definition {
@@ -202,12 +204,6 @@ export function findOwner(lines: readonly string[], start: number, language: Lan
   if (measureIndent(readLine(blocks.at(-1) ?? start)) > 0) return { name: '', isType: true };
   const isNested = language.family === 'javascript' && measureIndent(readLine(start)) > 0;
   return isNested && !readLine(start).includes('exports.') ? { name: '', isType: false } : undefined;
-}
-
-/** Indexes of lines; `end` is the first that is outside. */
-export interface LineSpan {
-  readonly start: number;
-  readonly end: number;
 }
 
 export interface FunctionSpan extends LineSpan {

@@ -1,7 +1,7 @@
 import { getOrCreate } from '../../../lib/get-or-create.ts';
+import { type Edit, listEdits } from '../../../roles/text/diff/hunks.ts';
 import type { ChangedSource } from './changed-sources.ts';
 import { isCode, type Language } from './definitions.ts';
-import { type Edit, listEdits } from './hunks.ts';
 
 /** The tokens in which a changed line differs from the line that it replaces. */
 interface Replacement {

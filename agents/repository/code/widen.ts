@@ -1,11 +1,12 @@
 import { MeshError } from '../../../protocols/errors.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
+import type { LineSpan } from '../../../roles/text/diff/hunks.ts';
+import { addContext, type Edit, formatHunks, listEdits } from '../../../roles/text/diff/hunks.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import type { PagedFile } from '../diff/pages.ts';
 import { isTestPath } from './changed-names.ts';
 import { type ChangedSource, loadChangedSources } from './changed-sources.ts';
-import { type FunctionSpan, findFunctions, isCode, type LineSpan } from './definitions.ts';
-import { addContext, type Edit, formatHunks, listEdits } from './hunks.ts';
+import { type FunctionSpan, findFunctions, isCode } from './definitions.ts';
 import { mayHoldPrivateKey } from './mask-matches.ts';
 import { createMechanicalTest } from './mechanical.ts';
 

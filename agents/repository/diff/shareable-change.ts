@@ -1,13 +1,13 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { isNewHead } from '../../../roles/policy/forges/forges.ts';
 import { parseReviewCommand } from '../../../roles/policy/review.ts';
-import { findReviewExclusion } from '../../../roles/policy/review-scope.ts';
 import type { Forge } from '../../../roles/ports/forge/forge.ts';
 import type { ShareableChange } from '../../../roles/ports/forge/shareable-change.ts';
 import { isPathReadable, isPathSelected } from '../../../roles/text/patterns/selection.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import { replaceExcludedOrigins } from '../../context/task/moved-files.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
+import { findReviewExclusion } from './review-scope.ts';
 
 const NO_FORGE = { cause: 'diff', problem: 'the orchestrator has no credentials for the forge' } as const;
 const REFUSED = { cause: 'diff', problem: 'the forge denied access to the diff' } as const;

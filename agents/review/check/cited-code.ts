@@ -1,6 +1,6 @@
+import { splitLines } from '../../../roles/text/diff/hunks.ts';
 import { detectLanguage, findEnd, parseDefinition } from '../../repository/code/definitions.ts';
-import { splitLines } from '../../repository/code/hunks.ts';
-import type { Remark } from '../remarks.ts';
+import type { Remark } from '../remarks/remarks.ts';
 import { listCitations, listCodeNames, listFileNames } from './mentions.ts';
 import { type EvidenceSource, type Place, readVersion } from './source.ts';
 

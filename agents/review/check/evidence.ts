@@ -1,9 +1,9 @@
 import { truncateWithCount } from '../../../lib/truncate.ts';
+import { parseDiffLines } from '../../../roles/text/diff/lines.ts';
 import { cleanJson, cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
 import { type Redact, redactTexts } from '../../../roles/text/secrets/redact.ts';
 import { fenceUntrusted } from '../../context/prompts/fence.ts';
-import { parseDiffLines } from '../../repository/diff/lines.ts';
-import type { Remark } from '../remarks.ts';
+import type { Remark } from '../remarks/remarks.ts';
 import { locateCitedCode, MAX_FINDING_CHARS } from './cited-code.ts';
 import { type EvidenceSource, findChange, type Place, readVersion, toVersionKey } from './source.ts';
 import { type Support, selectSupport } from './supporting-code.ts';

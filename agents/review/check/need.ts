@@ -1,7 +1,7 @@
 import type { Severity } from '../../../protocols/events/event.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
-import type { RemarkAtForge } from '../plan.ts';
-import { isFact, isFoundIn, isSeriousRemark, type Review } from '../remarks.ts';
+import type { RemarkAtForge } from '../publishing/plan.ts';
+import { isFact, isFoundIn, isSeriousRemark, type Review } from '../remarks/remarks.ts';
 
 export interface CheckCandidates {
   /** Neither published nor checked yet. */

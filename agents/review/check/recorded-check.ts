@@ -3,11 +3,11 @@ import { generalOfSlot } from '../../../protocols/ids.ts';
 import type { Judgement } from '../../../protocols/work/verdicts.ts';
 import type { Model } from '../../../roles/ports/models/model.ts';
 import type { Templates } from '../../../roles/ports/templates.ts';
-import { SUMMARY_SLOT } from '../history.ts';
-import type { RemarkAtForge } from '../plan.ts';
+import type { RemarkAtForge } from '../publishing/plan.ts';
 import type { PullRecords } from '../pull-records.ts';
-import { collectRemarks, type Decision, hasId, isFact, isOpenRemark, listIds } from '../remarks.ts';
-import { recordJudgement, type VerdictParts } from '../verdicts.ts';
+import { SUMMARY_SLOT } from '../queries/history.ts';
+import { collectRemarks, type Decision, hasId, isFact, isOpenRemark, listIds } from '../remarks/remarks.ts';
+import { recordJudgement, type VerdictParts } from '../remarks/verdicts.ts';
 import {
   type CheckInput,
   type CheckParts,

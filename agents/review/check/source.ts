@@ -1,9 +1,9 @@
 import type { CodePlace } from '../../../protocols/work/code-place.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
+import { parseDiffLines } from '../../../roles/text/diff/lines.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
-import { parseDiffLines } from '../../repository/diff/lines.ts';
 import { revertChange } from '../../runtime/tools/files/base-file.ts';
-import type { ReadFile } from '../repeats.ts';
+import type { ReadFile } from '../remarks/repeats.ts';
 
 /** What the check of findings may read. Excluded files are not part of it. */
 export interface EvidenceSource {

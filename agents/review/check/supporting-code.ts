@@ -1,11 +1,11 @@
 import { sumBy } from '../../../lib/sum.ts';
 import type { CodePlace } from '../../../protocols/work/code-place.ts';
+import { splitLines } from '../../../roles/text/diff/hunks.ts';
+import { parseDiffLines } from '../../../roles/text/diff/lines.ts';
 import { isTestPath } from '../../repository/code/changed-names.ts';
 import { detectLanguage, findEnclosing, findFunctions, parseDefinition } from '../../repository/code/definitions.ts';
-import { splitLines } from '../../repository/code/hunks.ts';
 import { findSkipReason } from '../../repository/diff/changed-files.ts';
-import { parseDiffLines } from '../../repository/diff/lines.ts';
-import { isFoundIn, type Remark, type Review } from '../remarks.ts';
+import { isFoundIn, type Remark, type Review } from '../remarks/remarks.ts';
 import { getFindingText, locateDefinitions, resolvePaths } from './cited-code.ts';
 import { listCodeNames, listFileNames, listWords } from './mentions.ts';
 import { type EvidenceSource, findChange, type Place, readVersion, toVersionKey } from './source.ts';

@@ -7,7 +7,7 @@ import { findSkipReason, lacksPatch } from '../../repository/diff/changed-files.
 import { locateFinding } from '../../repository/diff/locate.ts';
 import { CursorSchema, type DiffPage, listUnreadFiles } from '../../repository/diff/pages.ts';
 import type { ReviewScope } from '../../repository/diff/scope.ts';
-import type { EarlierRemark } from '../earlier-remarks.ts';
+import type { EarlierRemark } from '../remarks/earlier-remarks.ts';
 
 /** Limits of one review: about 40 000 changed lines, and enough batches for a model with a small context window. */
 export const MAX_REVIEW_BYTES = 2_000_000;

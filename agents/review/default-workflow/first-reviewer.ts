@@ -6,7 +6,7 @@ import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
 import { fitAnswer } from '../../../roles/policy/fit-answer.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { findRuleFindings } from '../../runtime/rules/offline-answer.ts';
-import { type EarlierRemark, isOwnOpen } from '../earlier-remarks.ts';
+import { type EarlierRemark, isOwnOpen } from '../remarks/earlier-remarks.ts';
 import type { ReviewSession } from '../reviewing.ts';
 
 const MAX_REASON_CHARS = 200;

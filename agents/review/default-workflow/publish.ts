@@ -24,7 +24,7 @@ export const PUBLISHED_ELSEWHERE = 'told';
 
 /**
  * Plans the effects of an answer, as far as the manifest, the trust level and the node allow. On an open pull request
- * that is only a label or a check, because one node posts for all generals (`agents/review/publisher.ts`).
+ * that is only a label or a check, because one node posts for all generals (`agents/review/publishing/publisher.ts`).
  */
 export async function planEffects(
   analysis: Analysis,

@@ -1,11 +1,11 @@
 import type { EventId } from '../../../protocols/ids.ts';
 import type { Dismissal, ThreadChange } from '../../../protocols/work/dismissal.ts';
-import type { RecordedJudgement } from '../../../roles/replica/queries/judgements.ts';
-import type { FindingOverride } from '../../../roles/replica/queries/overrides.ts';
 import type { Recorded } from '../../../roles/replica/queries/subject-actions.ts';
-import type { RecordedReview } from '../history.ts';
-import { collectRemarks, hasId } from '../remarks.ts';
-import { selectVerdicts } from '../verdicts.ts';
+import type { FindingOverride } from '../overrides/overrides.ts';
+import type { RecordedReview } from '../queries/history.ts';
+import type { RecordedJudgement } from '../queries/judgements.ts';
+import { collectRemarks, hasId } from '../remarks/remarks.ts';
+import { selectVerdicts } from '../remarks/verdicts.ts';
 import type { Dismissed } from './dismissed.ts';
 
 /** The records of one pull request from which its dismissals follow. */

@@ -1,9 +1,9 @@
 import type { ReviewThread, ReviewThreads } from '../../../roles/ports/forge/review-threads.ts';
 import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
-import type { PublishedState } from '../published.ts';
+import type { PublishedState } from '../publishing/published.ts';
+import { parseDismissedMarker } from '../publishing/summary-marker.ts';
 import { hasAllRecords, type PullRecords } from '../pull-records.ts';
-import { collectRemarks, hasId } from '../remarks.ts';
-import { parseDismissedMarker } from '../summary-marker.ts';
+import { collectRemarks, hasId } from '../remarks/remarks.ts';
 
 export interface ReadPull {
   readonly subject: string;

@@ -1,11 +1,11 @@
 import { truncate } from '../../../lib/truncate.ts';
 import { describeDismissal, formatDismissed } from '../../../protocols/display/dismissal-text.ts';
 import { formatFindingId } from '../../../protocols/work/finding-id.ts';
-import type { Override } from '../../../roles/replica/queries/overrides.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import { renderCode, renderInline } from '../../context/markdown/outgoing.ts';
-import type { RemarkAtForge } from '../plan.ts';
-import { type DismissedRemark, isDismissedRemark, isSeriousRemark, type Remark } from '../remarks.ts';
+import type { Override } from '../overrides/overrides.ts';
+import type { RemarkAtForge } from '../publishing/plan.ts';
+import { type DismissedRemark, isDismissedRemark, isSeriousRemark, type Remark } from '../remarks/remarks.ts';
 
 /** What a pull request shows of people's decisions. */
 

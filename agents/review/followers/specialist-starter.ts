@@ -1,13 +1,13 @@
 import type { EventId } from '../../../protocols/ids.ts';
-import { Follower } from '../../../roles/orchestrator/follower.ts';
+import { Follower } from '../../../roles/background/follower.ts';
 import type { ReviewedHead } from '../../../roles/policy/review.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { CommittedRecord } from '../../../roles/ports/store/journal.ts';
-import { appendRetry } from '../../../roles/replica/queries/retry-review.ts';
-import { loadHeadReview, type ReviewStateParts } from '../../../roles/replica/queries/review-state.ts';
 import { getEventRow } from '../../../roles/replica/queries/subject-events.ts';
-import type { ReviewEnd } from '../../../roles/replica/tables/review-ends.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { appendRetry } from '../queries/retry-review.ts';
+import { loadHeadReview, type ReviewStateParts } from '../queries/review-state.ts';
+import type { ReviewEnd } from '../tables/review-ends.ts';
 
 export interface SpecialistStarterParts extends ReviewStateParts {
   readonly runtime: Runtime;

@@ -4,14 +4,6 @@ import type { AgentHandler } from '../../../roles/general/workflow/runner.ts';
 import { isWait } from '../../../roles/general/workflow/waits.ts';
 import { isNewHead } from '../../../roles/policy/forges/forges.ts';
 import { getHeadToReview, parseReviewCommand } from '../../../roles/policy/review.ts';
-import {
-  digestPaths,
-  findReviewExclusion,
-  type ReviewExclusion,
-  type ReviewedPull,
-  type ReviewSettings,
-} from '../../../roles/policy/review-scope.ts';
-import { pullCommitKey } from '../../../roles/replica/tables/pulls.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
@@ -19,6 +11,14 @@ import { createStepContext, pinToHead, readSharedPull, type StepContext } from '
 import { toIssueRef } from '../../context/task/tool-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { fetchChangedFiles } from '../../repository/diff/changed-files.ts';
+import {
+  digestPaths,
+  findReviewExclusion,
+  type ReviewExclusion,
+  type ReviewedPull,
+  type ReviewSettings,
+} from '../../repository/diff/review-scope.ts';
+import { pullCommitKey } from '../tables/pulls.ts';
 
 /** Applies the repository's settings first, so that an excluded change costs no model call. */
 export function withRepositorySettings(next: AgentHandler, parts: AgentParts): AgentHandler {

@@ -1,8 +1,8 @@
 import { formatSetStamp, type SetStamp } from '../../../protocols/definitions/set-stamp.ts';
 import { formatSet } from '../../../protocols/display/set-text.ts';
 import { findGeneralKind } from '../../../protocols/generals.ts';
-import type { GeneralProgress } from '../../../roles/replica/queries/general-review.ts';
-import type { HeadReview } from '../../../roles/replica/queries/review-state.ts';
+import type { GeneralProgress } from '../queries/general-review.ts';
+import type { HeadReview } from '../queries/review-state.ts';
 import { renderTitle, toTitle } from './verdict-text.ts';
 
 export type InfluenceEvidence = Pick<HeadReview, 'generals' | 'withdrawn'> & Partial<Pick<HeadReview, 'commit'>>;

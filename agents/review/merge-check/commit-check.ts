@@ -7,17 +7,17 @@ import { isEventPaused } from '../../../roles/policy/definitions/pause.ts';
 import { isThreadChange } from '../../../roles/policy/forges/forges.ts';
 import type { AppliedSet } from '../../../roles/ports/applied-definitions.ts';
 import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import type { CurrentPull } from '../../../roles/replica/queries/general-review.ts';
-import { loadJudgements } from '../../../roles/replica/queries/judgements.ts';
-import { formatOverrideCommand, listFindingOverrides } from '../../../roles/replica/queries/overrides.ts';
-import { isPartlyKnown, type ReviewStateParts } from '../../../roles/replica/queries/review-state.ts';
 import { loadDecidedEvents } from '../../../roles/replica/queries/subject-events.ts';
 import { withCurrentName } from '../../../roles/replica/tables/connections.ts';
-import { getSubjectNumber, getSubjectRepository } from '../../../roles/replica/tables/pulls.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
-import type { PublishReviewParts } from '../publish-review.ts';
+import { formatOverrideCommand, listFindingOverrides } from '../overrides/overrides.ts';
+import type { PublishReviewParts } from '../publishing/publish-review.ts';
 import { reliesOnExclusions } from '../queries/exclusions.ts';
+import type { CurrentPull } from '../queries/general-review.ts';
+import { loadJudgements } from '../queries/judgements.ts';
+import { isPartlyKnown, type ReviewStateParts } from '../queries/review-state.ts';
 import { loadThreadChanges } from '../queries/thread-changes.ts';
+import { getSubjectNumber, getSubjectRepository } from '../tables/pulls.ts';
 import { describeInfluence } from './applied-influence.ts';
 import {
   type CommitVerdict,

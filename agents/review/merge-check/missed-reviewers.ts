@@ -7,7 +7,7 @@ import { matchesRule, toOpening } from '../../../roles/policy/definitions/rule.t
 import { getTrustLevel } from '../../../roles/policy/trust.ts';
 import type { SetHistory } from '../../../roles/ports/applied-definitions.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import type { HeadReview } from '../../../roles/replica/queries/review-state.ts';
+import type { HeadReview } from '../queries/review-state.ts';
 import { renderTitle, toTitle } from './verdict-text.ts';
 
 /** Reviewers that the set routes a head to, and that its owner did not ask because it did not follow the set. */

@@ -1,24 +1,24 @@
 import type { MeshEvent, Severity } from '../../../protocols/events/event.ts';
 import { MINUTE_MS } from '../../../protocols/time.ts';
 import type { Dismissal } from '../../../protocols/work/dismissal.ts';
-import { getHeadOverride } from '../../../roles/replica/queries/overrides.ts';
-import type { HeadReview } from '../../../roles/replica/queries/review-state.ts';
-import { getSubjectNumber } from '../../../roles/replica/tables/pulls.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
-import { selectAdvice } from '../advice.ts';
 import { MIN_CHECK_TIMEOUT_MS } from '../check/check-findings.ts';
 import { computeCheckDeadline } from '../check/recorded-check.ts';
-import { type CurrentRemarks, loadRemarks } from '../current-remarks.ts';
 import { attributeOwnResolutions } from '../dismissals/shared-account.ts';
-import { selectReviewsForHead } from '../gaps.ts';
-import { planReview, type RemarkAtForge } from '../plan.ts';
-import { withForgeState } from '../posted-comments.ts';
-import { buildSummaryFacts, type PublishReviewParts } from '../publish-review.ts';
-import { isOpening, type PublishedState, readPublished } from '../published.ts';
+import { getHeadOverride } from '../overrides/overrides.ts';
+import { selectReviewsForHead } from '../publishing/gaps.ts';
+import { planReview, type RemarkAtForge } from '../publishing/plan.ts';
+import { withForgeState } from '../publishing/posted-comments.ts';
+import { buildSummaryFacts, type PublishReviewParts } from '../publishing/publish-review.ts';
+import { isOpening, type PublishedState, readPublished } from '../publishing/published.ts';
+import { formatCaveats, formatReviewSummary } from '../publishing/summary.ts';
+import { computeWaitDeadline } from '../publishing/wait-deadline.ts';
 import { hasAllRecords, loadPullRecords, type PullRecords } from '../pull-records.ts';
-import { collectRemarks, hasId, isFact, isOpenRemark, isSeriousRemark, type Remark } from '../remarks.ts';
-import { formatCaveats, formatReviewSummary } from '../summary.ts';
-import { computeWaitDeadline } from '../wait-deadline.ts';
+import type { HeadReview } from '../queries/review-state.ts';
+import { selectAdvice } from '../remarks/advice.ts';
+import { type CurrentRemarks, loadRemarks } from '../remarks/current-remarks.ts';
+import { collectRemarks, hasId, isFact, isOpenRemark, isSeriousRemark, type Remark } from '../remarks/remarks.ts';
+import { getSubjectNumber } from '../tables/pulls.ts';
 import type { OpenFindings } from './verdict.ts';
 
 /** A defect that does not count because of a person's decision. */

@@ -1,9 +1,9 @@
 import type { EffectRecord, MeshRecord } from '../../../protocols/records/record.ts';
 import type { EffectService } from '../../../roles/ports/effects.ts';
 import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
-import { SUMMARY_SLOT } from '../history.ts';
+import { summaryKey } from '../publishing/summary-coverage.ts';
 import { loadPullRecords } from '../pull-records.ts';
-import { summaryKey } from '../summary-coverage.ts';
+import { SUMMARY_SLOT } from '../queries/history.ts';
 
 /** Whether a record may change the result of `loadSummaryAnchor`. */
 export function isSummaryRecord(record: MeshRecord): record is EffectRecord {

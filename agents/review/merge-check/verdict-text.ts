@@ -4,10 +4,10 @@ import { findGeneralKind } from '../../../protocols/generals.ts';
 import { REPOSITORY_SETTINGS_FILE } from '../../../protocols/repositories/repository-settings.ts';
 import { formatFindingId } from '../../../protocols/work/finding-id.ts';
 import { formatReviewReason } from '../../../protocols/work/review-state.ts';
-import type { GeneralProgress } from '../../../roles/replica/queries/general-review.ts';
-import { formatOverrideCommand, type Override } from '../../../roles/replica/queries/overrides.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { renderInline } from '../../context/markdown/outgoing.ts';
+import { formatOverrideCommand, type Override } from '../overrides/overrides.ts';
+import type { GeneralProgress } from '../queries/general-review.ts';
 import type { DismissedFinding } from './open-findings.ts';
 
 /** Anybody can read a check, so it says who can use a command. */

@@ -1,22 +1,22 @@
 import { sleep } from '../../../lib/sleep.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import { DAY_MS, timestamp } from '../../../protocols/time.ts';
-import { StandbyRunner } from '../../../roles/policy/standby-runner.ts';
+import { StandbyRunner } from '../../../roles/background/standby-runner.ts';
 import type { ReviewThreads } from '../../../roles/ports/forge/review-threads.ts';
 import type { Roster } from '../../../roles/ports/mesh/roster.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { CommittedRecord } from '../../../roles/ports/store/journal.ts';
 import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
 import { iterateNewestEvents } from '../../../roles/replica/queries/subject-events.ts';
-import { appendOutcomes } from '../../../roles/replica/tables/append-outcomes.ts';
-import { loadRemarkOutcomes } from '../../../roles/replica/tables/outcomes.ts';
-import { getSubjectNumber } from '../../../roles/replica/tables/pulls.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { recordThreadChanges } from '../dismissals/resolved-threads.ts';
+import { rankReviewWriters } from '../publishing/writers.ts';
 import { loadPullRecords } from '../pull-records.ts';
-import { collectAllRemarks } from '../restore-remarks.ts';
-import { rankReviewWriters } from '../writers.ts';
+import { collectAllRemarks } from '../remarks/restore-remarks.ts';
+import { appendOutcomes } from '../tables/append-outcomes.ts';
+import { loadRemarkOutcomes } from '../tables/outcomes.ts';
+import { getSubjectNumber } from '../tables/pulls.ts';
 import { addOutcomes, listFeedback } from './count-outcomes.ts';
 
 export interface ClosedPullParts extends EventHistoryParts {

@@ -4,11 +4,11 @@ import { timestamp } from '../../../protocols/time.ts';
 import type { ReviewThread } from '../../../roles/ports/forge/review-threads.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
-import { appendOutcomes } from '../../../roles/replica/tables/append-outcomes.ts';
-import { loadRemarkOutcomes } from '../../../roles/replica/tables/outcomes.ts';
 import { detectLanguage } from '../../../roles/text/diff/language.ts';
-import type { RemarkAtForge } from '../plan.ts';
-import { hasId, type Remark, type Review } from '../remarks.ts';
+import type { RemarkAtForge } from '../publishing/plan.ts';
+import { hasId, type Remark, type Review } from '../remarks/remarks.ts';
+import { appendOutcomes } from '../tables/append-outcomes.ts';
+import { loadRemarkOutcomes } from '../tables/outcomes.ts';
 
 export interface OutcomeParts extends EventHistoryParts {
   readonly runtime: Pick<Runtime, 'wall'>;

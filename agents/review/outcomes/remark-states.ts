@@ -3,10 +3,10 @@ import type { EventId } from '../../../protocols/ids.ts';
 import { formatFindingId } from '../../../protocols/work/finding-id.ts';
 import type { Proof } from '../../../protocols/work/proof.ts';
 import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
-import { loadRemarkOutcomes } from '../../../roles/replica/tables/outcomes.ts';
-import { isSuggestionTested, selectProof } from '../proofs.ts';
 import { loadPullRecords } from '../pull-records.ts';
-import { collectRemarks, hasId, isFoundIn, type Remark } from '../remarks.ts';
+import { isSuggestionTested, selectProof } from '../remarks/proofs.ts';
+import { collectRemarks, hasId, isFoundIn, type Remark } from '../remarks/remarks.ts';
+import { loadRemarkOutcomes } from '../tables/outcomes.ts';
 
 /** Returns the defects of a pull request with their states, grouped by the event whose review first found them. */
 export async function loadRemarkStates(

@@ -2,16 +2,16 @@ import { parseRemarkId } from '../../../protocols/effects/marker.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { OverrideFacts } from '../../../protocols/work/override.ts';
-import { listOverrideCommands } from '../../../roles/policy/override.ts';
 import type { Forge, IssueRef } from '../../../roles/ports/forge/forge.ts';
 import type { ReviewThreads } from '../../../roles/ports/forge/review-threads.ts';
 import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
-import { getSubjectNumber } from '../../../roles/replica/tables/pulls.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
-import { readPublished } from '../published.ts';
+import { readPublished } from '../publishing/published.ts';
 import { loadPullRecords } from '../pull-records.ts';
-import { hasId } from '../remarks.ts';
-import { collectAllRemarks } from '../restore-remarks.ts';
+import { hasId } from '../remarks/remarks.ts';
+import { collectAllRemarks } from '../remarks/restore-remarks.ts';
+import { getSubjectNumber } from '../tables/pulls.ts';
+import { listOverrideCommands } from './override.ts';
 
 export interface OverrideReaderParts extends EventHistoryParts {
   readonly forge: Pick<Forge, 'pullRequest' | 'commits' | 'reviewComments' | 'rewrites'>;

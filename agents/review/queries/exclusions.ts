@@ -1,5 +1,6 @@
 import type { ParsedRepositorySettings } from '../../../protocols/repositories/read-repository-settings.ts';
 import { REPOSITORY_PAUSED } from '../../../protocols/work/pause.ts';
+import type { Roster } from '../../../roles/ports/mesh/roster.ts';
 import {
   digestLabels,
   digestPaths,
@@ -8,11 +9,10 @@ import {
   isReviewSetting,
   type ReviewedPull,
   type ReviewSettings,
-} from '../../../roles/policy/review-scope.ts';
-import type { Roster } from '../../../roles/ports/mesh/roster.ts';
-import { isStalled } from '../../../roles/replica/queries/defined-reviewers.ts';
-import type { GeneralProgress } from '../../../roles/replica/queries/general-review.ts';
-import type { HeadReview } from '../../../roles/replica/queries/review-state.ts';
+} from '../../repository/diff/review-scope.ts';
+import { isStalled } from './defined-reviewers.ts';
+import type { GeneralProgress } from './general-review.ts';
+import type { HeadReview } from './review-state.ts';
 
 /** What decides at present whether a pull request, or some of its files, are excluded from reviews. */
 export interface ExclusionFacts {

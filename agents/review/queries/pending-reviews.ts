@@ -1,9 +1,9 @@
 import { EventIdSchema } from '../../../protocols/ids.ts';
 import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import { loadHeadReview, type ReviewStateParts } from '../../../roles/replica/queries/review-state.ts';
 import { isEnded } from '../../../roles/replica/tables/event-history.ts';
-import { pickNewestHead } from '../../../roles/replica/tables/reviews.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { pickNewestHead } from '../tables/reviews.ts';
+import { loadHeadReview, type ReviewStateParts } from './review-state.ts';
 
 /** Whether a review of a head is in progress. Ignores generals that no node offers. */
 export async function isReviewPending(subject: string, head: string, parts: ReviewStateParts): Promise<boolean> {

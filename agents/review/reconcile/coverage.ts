@@ -1,9 +1,9 @@
 import { DAY_MS, MINUTE_MS } from '../../../protocols/time.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { COMPARED, COMPLETE_SINCE, type TableOp, type Tables } from '../../../roles/ports/store/tables.ts';
-import { REVIEW_TTL_MS } from '../../../roles/replica/retention/expire-reviews.ts';
 import { put, remove } from '../../../roles/replica/tables/projection.ts';
 import { getRow, rangeRows } from '../../../roles/replica/tables/rows.ts';
+import { REVIEW_TTL_MS } from '../tables/expire-reviews.ts';
 
 export interface CoverageParts {
   readonly tables: Tables;

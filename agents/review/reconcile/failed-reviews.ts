@@ -6,9 +6,9 @@ import { hasForgeAccess } from '../../../roles/policy/forge-access.ts';
 import type { Roster } from '../../../roles/ports/mesh/roster.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
-import type { HeadReview } from '../../../roles/replica/queries/review-state.ts';
 import { isPendingDeadLetter } from '../../../roles/replica/tables/ends.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
+import type { HeadReview } from '../queries/review-state.ts';
 import type { Coverage } from './coverage.ts';
 import type { Repeat } from './outdated-reviews.ts';
 

@@ -1,19 +1,19 @@
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { ParsedRepositorySettings } from '../../../protocols/repositories/read-repository-settings.ts';
 import { SETTLE_MS } from '../../../roles/aggregator/poll/thread-poll.ts';
-import type { RetriedTask } from '../../../roles/policy/review-retry.ts';
-import type { ReviewedPull } from '../../../roles/policy/review-scope.ts';
 import type { ThreadState } from '../../../roles/ports/forge/feed.ts';
 import type { Forge } from '../../../roles/ports/forge/forge.ts';
 import type { Roster } from '../../../roles/ports/mesh/roster.ts';
-import type { GeneralProgress } from '../../../roles/replica/queries/general-review.ts';
-import type { HeadReview } from '../../../roles/replica/queries/review-state.ts';
+import type { ReviewedPull } from '../../repository/diff/review-scope.ts';
 import {
   awaitsOutdatedReviewer,
   checkExclusions,
   listRouteDigests,
   reliesOnExclusions,
 } from '../queries/exclusions.ts';
+import type { GeneralProgress } from '../queries/general-review.ts';
+import type { RetriedTask } from '../queries/review-retry.ts';
+import type { HeadReview } from '../queries/review-state.ts';
 
 export interface OutdatedReviewParts {
   readonly forge: Pick<Forge, 'pullRequest'>;

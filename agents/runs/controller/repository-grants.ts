@@ -1,7 +1,7 @@
 import { MeshError } from '../../../protocols/errors.ts';
 import type { RunTask } from '../../../protocols/work/run.ts';
-import { parseRepositoryUrl } from '../../../roles/policy/run-branch.ts';
 import type { GitAccess } from '../../../roles/ports/forge/platform.ts';
+import { parseRepositoryUrl } from '../run-branch.ts';
 
 /** A repository that a run may access with its token. */
 export interface RepositoryGrant {

@@ -6,7 +6,6 @@ import { RunTaskSchema } from '../../../protocols/work/run.ts';
 import type { Wait } from '../../../roles/general/workflow/waits.ts';
 import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
 import { canAgentWrite } from '../../../roles/policy/allowed-tools.ts';
-import { isRunBranchName } from '../../../roles/policy/run-branch.ts';
 import { getTrustLevel } from '../../../roles/policy/trust.ts';
 import type { Tables } from '../../../roles/ports/store/tables.ts';
 import { resolveTrust } from '../../../roles/replica/tables/developed-pulls.ts';
@@ -17,6 +16,7 @@ import { isDevelopment } from '../../develop/developer/handler.ts';
 import { HOP_LIMIT } from '../../develop/developer/hop-limit.ts';
 import type { DevelopmentParts } from '../../develop/developer/parts.ts';
 import type { ReviewParts } from '../../develop/developer/publish.ts';
+import { isRunBranchName } from '../run-branch.ts';
 import { buildDevelopmentTask } from './development-task.ts';
 
 /** Returns the task of a coding agent for an event, or the reason that there is none. */

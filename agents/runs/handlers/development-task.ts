@@ -4,7 +4,6 @@ import { describeZodError } from '../../../protocols/zod-error.ts';
 import type { Wait } from '../../../roles/general/workflow/waits.ts';
 import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
 import { canAgentWrite } from '../../../roles/policy/allowed-tools.ts';
-import { isRunBranchName } from '../../../roles/policy/run-branch.ts';
 import { cleanPlain, presentMarkdown } from '../../../roles/text/markdown/untrusted.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import type { RunTerms } from '../../context/task/run-terms.ts';
@@ -12,6 +11,7 @@ import { beginDevelopment } from '../../develop/developer/begin.ts';
 import type { ReviewParts } from '../../develop/developer/publish.ts';
 import { formatEarlierRequests, formatPullFeedback, formatRemark } from '../../develop/developer/pull/prompt.ts';
 import { type DeveloperState, isIssueRevision, type ReviewFeedback } from '../../develop/developer/state.ts';
+import { isRunBranchName } from '../run-branch.ts';
 import { resolveRunTrust } from './run-trust.ts';
 
 const REVIEW_INSTRUCTIONS =

@@ -3,8 +3,8 @@ import { lookupDevelopedPull, type PullCandidate } from '../../../roles/replica/
 import type { DevelopmentParts } from '../../develop/developer/parts.ts';
 import { buildGeneration } from '../../develop/developer/publish.ts';
 import { createDeveloperState } from '../../develop/developer/state.ts';
-import { type Generation, recordGeneration, withGenerationStatus } from '../../develop/shared/generations.ts';
-import { findGrant } from '../../develop/shared/grant.ts';
+import { type Generation, recordGeneration, withGenerationStatus } from '../../develop/tables/generations.ts';
+import { findGrant } from '../../develop/tables/grant.ts';
 import { classifyPath } from '../../runtime/rules/paths.ts';
 import type { PushedRun, RunTaskContext } from './outcome.ts';
 

@@ -10,7 +10,7 @@ import {
 } from '../../develop/developer/conventions/commit-conventions.ts';
 import { stripDirectives } from '../../develop/developer/names.ts';
 import type { DevelopmentParts } from '../../develop/developer/parts.ts';
-import { findGrant } from '../../develop/shared/grant.ts';
+import { findGrant } from '../../develop/tables/grant.ts';
 import { getTargetBranch, type PushedRun, type RunTaskContext } from './outcome.ts';
 import { verifyRun } from './verify-run.ts';
 

@@ -1,5 +1,5 @@
-import { type Hunk, listSide, parseHunks } from '../../../agents/repository/code/hunks.ts';
 import { sumBy } from '../../../lib/sum.ts';
+import { type Hunk, listSide, parseHunks } from '../../../roles/text/diff/hunks.ts';
 import { classifyGenerated } from '../../../roles/text/diff/rank.ts';
 import type { Commit } from './commit-graph.ts';
 import type { Repository } from './repository.ts';

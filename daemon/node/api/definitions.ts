@@ -1,3 +1,4 @@
+import { listNarrowedReviews, listReplacedRoutes } from '../../../agents/review/routing/narrowed-reviews.ts';
 import { checkDefinitions } from '../../../operator/definitions/concerns.ts';
 import { createDefinitionsApi } from '../../../operator/definitions/definitions.ts';
 import { selectUnmatched } from '../../../operator/definitions/repository-checks.ts';
@@ -5,10 +6,6 @@ import type { NodeFacts } from '../../../operator/definitions/rollout.ts';
 import type { RoutesInForce } from '../../../operator/routes/routes-in-force.ts';
 import type { StatusView } from '../../../protocols/api/operator.ts';
 import type { SubjectView } from '../../../protocols/api/results.ts';
-import {
-  listNarrowedReviews,
-  listReplacedRoutes,
-} from '../../../roles/orchestrator/routing/definitions/narrowed-reviews.ts';
 import { isRepositoryPaused } from '../../../roles/policy/definitions/pause.ts';
 import { hasLeft } from '../../../roles/replica/queries/nodes/current-members.ts';
 import { loadKnownNodes } from '../../../roles/replica/queries/nodes/known-nodes.ts';

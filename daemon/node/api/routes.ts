@@ -3,7 +3,7 @@ import { type OwnRoutes, RoutesInForce } from '../../../operator/routes/routes-i
 import { buildRouteViews, type RouteFacts } from '../../../operator/views.ts';
 import { asMeshError } from '../../../protocols/errors.ts';
 import { UNROUTED_GENERAL } from '../../../protocols/generals.ts';
-import type { Variant } from '../../../protocols/records/trial-records.ts';
+import type { Variant } from '../../../protocols/records/experiment-records.ts';
 import { findNextTime } from '../../../protocols/settings/cron.ts';
 import { listVariants } from '../../../roles/orchestrator/routing/learning/variants.ts';
 import type { Route } from '../../../roles/orchestrator/routing/routes.ts';

@@ -1,11 +1,11 @@
+import { loadCodeKey } from '../../../agents/develop/tables/code-key.ts';
+import { Permissions, type PermissionsParts } from '../../../agents/people/permissions.ts';
 import { asMeshError } from '../../../protocols/errors.ts';
 import { hasFeature } from '../../../protocols/presence.ts';
-import { Permissions, type PermissionsParts } from '../../../roles/people/permissions.ts';
 import type { ApproverOptions, PeopleOptions } from '../../../roles/policy/approvers.ts';
 import { toMentionedLogin } from '../../../roles/policy/mentions.ts';
 import { mayVouch } from '../../../roles/policy/record-rights.ts';
 import type { Platform } from '../../../roles/ports/forge/platform.ts';
-import { loadCodeKey } from '../../../roles/replica/queries/code-key.ts';
 import { matchesRepository, restrictsRepository } from '../../../roles/text/patterns/glob.ts';
 import type { Config } from '../../config/config.ts';
 import type { Core } from '../core.ts';

@@ -1,10 +1,10 @@
 import { SettingsChecks } from '../../../agents/context/settings/settings-checks.ts';
 import { DevelopmentFailureNotifier } from '../../../agents/develop/developer/failure-notifier.ts';
+import { CommandReplies } from '../../../agents/people/command-replies.ts';
 import { MergeChecks } from '../../../agents/review/merge-check/merge-checks.ts';
-import { ReviewPublisher, type ReviewPublisherParts } from '../../../agents/review/publisher.ts';
+import { ReviewPublisher, type ReviewPublisherParts } from '../../../agents/review/publishing/publisher.ts';
 import { type AssembledEffects, assembleEffects } from '../../../roles/effects/assemble.ts';
 import { withMasking } from '../../../roles/effects/masking-adapters.ts';
-import { CommandReplies } from '../../../roles/people/command-replies.ts';
 import type { ApproverOptions } from '../../../roles/policy/approvers.ts';
 import type { Config } from '../../config/config.ts';
 import type { Core } from '../core.ts';

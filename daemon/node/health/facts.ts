@@ -1,3 +1,4 @@
+import { getAlertDecision, listLimitedAlerts } from '../../../agents/investigate/incidents/queries.ts';
 import type { ConcernFacts } from '../../../operator/concerns/concern.ts';
 import { listLocallyRouted, STRANDED_RUN_MS } from '../../../operator/concerns/work.ts';
 import { listStalledReviews } from '../../../operator/reviews/review-view.ts';
@@ -7,7 +8,6 @@ import { countWaitingTasks } from '../../../operator/work/waiting-work.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
 import { SOURCES } from '../../../protocols/names.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
-import { getAlertDecision, listLimitedAlerts } from '../../../roles/replica/queries/incidents.ts';
 import { listStrandedRuns, loadOpenRuns } from '../../../roles/replica/queries/open-runs.ts';
 import { findSettingsConcerns } from '../../config/concerns.ts';
 import type { Config } from '../../config/config.ts';

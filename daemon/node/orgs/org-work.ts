@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { skipRedundantReviews } from '../../../agents/review/routing/redundant-review.ts';
 import { loadLentRunEnd } from '../../../agents/runs/queries/lent-run-end.ts';
 import type { PartnerQuotas } from '../../../operator/concerns/concern.ts';
 import { hasCode } from '../../../protocols/errors.ts';
@@ -19,7 +20,6 @@ import { grantSharedCode, type SharedCodeParts } from '../../../roles/border/sha
 import { withdrawCancelled } from '../../../roles/border/withdrawing.ts';
 import { type BorrowedGenerals, General } from '../../../roles/general/general.ts';
 import { replaceOffers } from '../../../roles/general/offers/card-offers.ts';
-import { skipRedundantReviews } from '../../../roles/general/tasks/redundant-review.ts';
 import { requireApproval } from '../../../roles/general/workflow/ask-approval.ts';
 import { type AgentHandler, toAgentHandler } from '../../../roles/general/workflow/runner.ts';
 import type { Orchestrator } from '../../../roles/orchestrator/orchestrator.ts';

@@ -1,10 +1,10 @@
 import { RunLogs } from '../../../agents/runs/controller/run-logs.ts';
 import { deriveLiveStatus, loadRunsSnapshot } from '../../../agents/runs/controller/runs-snapshot.ts';
+import { deriveRunBranch } from '../../../agents/runs/run-branch.ts';
 import type { RunInspector } from '../../../operator/runs/run-lines.ts';
 import type { RunPreview } from '../../../protocols/api/run.ts';
 import { buildEventId, buildSlotId } from '../../../protocols/ids.ts';
 import { deriveRunId, type RunTask } from '../../../protocols/work/run.ts';
-import { deriveRunBranch } from '../../../roles/policy/run-branch.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import type { Core } from '../core.ts';
 import { composeOwnEditors, type OpenOwnEditor } from './editors.ts';

@@ -3,6 +3,7 @@ import { chooseAgent } from '../../../agents/runs/controller/choose-agent.ts';
 import type { RunSettings } from '../../../agents/runs/controller/render.ts';
 import type { PreparedJob } from '../../../agents/runs/controller/start-job.ts';
 import type { ToolSettings } from '../../../agents/runs/controller/tools.ts';
+import { parseRepositoryUrl } from '../../../agents/runs/run-branch.ts';
 import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { generalOfSlot } from '../../../protocols/ids.ts';
@@ -10,7 +11,6 @@ import { orgUsageAccount, parseRequestingOrg } from '../../../protocols/orgs/len
 import type { RunRequestedRecord } from '../../../protocols/records/run-records.ts';
 import { deriveRunId } from '../../../protocols/work/run.ts';
 import { resolveRunModel } from '../../../roles/models/model-for-run.ts';
-import { parseRepositoryUrl } from '../../../roles/policy/run-branch.ts';
 import type { Platforms } from '../../../roles/ports/forge/platform.ts';
 import type { Spender } from '../../../roles/ports/models/model.ts';
 import { matchesRepository } from '../../../roles/text/patterns/glob.ts';

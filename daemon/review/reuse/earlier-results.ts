@@ -1,9 +1,9 @@
-import { SUMMARY_SLOT } from '../../../agents/review/history.ts';
 import { createFileReader } from '../../../agents/review/note.ts';
-import { recordProof } from '../../../agents/review/proofs.ts';
-import { readPublished } from '../../../agents/review/published.ts';
-import { collectAllRemarks } from '../../../agents/review/restore-remarks.ts';
-import { recordJudgement } from '../../../agents/review/verdicts.ts';
+import { readPublished } from '../../../agents/review/publishing/published.ts';
+import { SUMMARY_SLOT } from '../../../agents/review/queries/history.ts';
+import { recordProof } from '../../../agents/review/remarks/proofs.ts';
+import { collectAllRemarks } from '../../../agents/review/remarks/restore-remarks.ts';
+import { recordJudgement } from '../../../agents/review/remarks/verdicts.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { generalOfSlot } from '../../../protocols/ids.ts';

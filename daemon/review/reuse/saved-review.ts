@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { deriveRemarkId, isFact, isOpenRemark, listIds } from '../../../agents/review/remarks.ts';
+import { deriveRemarkId, isFact, isOpenRemark, listIds } from '../../../agents/review/remarks/remarks.ts';
 import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
 import { type Proof, ProofSchema } from '../../../protocols/work/proof.ts';
 import { type Finding, type Result, ResultSchema } from '../../../protocols/work/result.ts';

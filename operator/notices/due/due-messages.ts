@@ -1,9 +1,9 @@
+import { getAlertDecision } from '../../../agents/investigate/incidents/queries.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
 import { takesChatOf } from '../../../roles/policy/definitions/chat.ts';
 import { SAME_ACT_RULE } from '../../../roles/policy/same-act.ts';
 import { tableKey } from '../../../roles/ports/store/tables.ts';
-import { getAlertDecision } from '../../../roles/replica/queries/incidents.ts';
 import type { EventHistory, Task } from '../../../roles/replica/tables/event-history.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import { type DueMessages, getMessageRow, type Message, type MessageScope } from '../message.ts';

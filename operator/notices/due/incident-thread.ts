@@ -1,7 +1,7 @@
+import { getAlertDecision, loadIncident } from '../../../agents/investigate/incidents/queries.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { computeDigest, type EventId } from '../../../protocols/ids.ts';
 import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import { getAlertDecision, loadIncident } from '../../../roles/replica/queries/incidents.ts';
 import { getEventRow } from '../../../roles/replica/queries/subject-events.ts';
 import { rankSeverity } from '../alert-summaries.ts';
 import { getMessageRow, type Message, type MessageScope } from '../message.ts';

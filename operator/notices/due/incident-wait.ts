@@ -1,5 +1,5 @@
+import { areRelated, INCIDENT_GAP_MS } from '../../../agents/investigate/incidents/membership.ts';
 import { MINUTE_MS } from '../../../protocols/time.ts';
-import { areRelated, INCIDENT_GAP_MS } from '../../../roles/policy/incidents/membership.ts';
 import { iterateNewestEvents } from '../../../roles/replica/queries/subject-events.ts';
 import { listRecordPositions } from '../../../roles/replica/tables/record-positions.ts';
 import type { MessageScope } from '../message.ts';

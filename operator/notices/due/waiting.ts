@@ -1,10 +1,10 @@
 import * as z from 'zod';
+import { describeWantedApproval, findDecision } from '../../../agents/develop/tables/approval-decision.ts';
 import { sharedKey } from '../../../protocols/effects/effects.ts';
 import type { Notice } from '../../../protocols/effects/notice.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import { tableKey } from '../../../roles/ports/store/tables.ts';
-import { describeWantedApproval, findDecision } from '../../../roles/replica/queries/approval-decision.ts';
 import { getConversation } from '../../../roles/replica/queries/conversation.ts';
 import { getRow, rangeRows } from '../../../roles/replica/tables/rows.ts';
 import type { Message, MessageScope } from '../message.ts';

@@ -5,6 +5,7 @@ import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import { isQuestionSubject } from '../../../protocols/work/question.ts';
+import { Follower } from '../../background/follower.ts';
 import { isFromOtherOrg } from '../../policy/orgs/questions.ts';
 import { buildOrderRecords } from '../../policy/session-order.ts';
 import type { Runtime } from '../../ports/runtime.ts';
@@ -14,7 +15,6 @@ import { foldEventHistory } from '../../replica/queries/fold-history.ts';
 import { selectTasksForOrder } from '../../replica/queries/session-orders.ts';
 import { type Fact, filterByType, isEnded } from '../../replica/tables/event-history.ts';
 import { getRow } from '../../replica/tables/rows.ts';
-import { Follower } from '../follower.ts';
 import { buildChildEvent } from './child-event.ts';
 
 export interface ChildKeeperParts extends EventHistoryParts {

@@ -1,10 +1,10 @@
 import { type EventId, generalOfSlot, type PeerId, type SlotId } from '../../../protocols/ids.ts';
+import { DelayQueue } from '../../background/delay-queue.ts';
 import { parsePriority } from '../../policy/priority.ts';
 import { supersedes } from '../../policy/supersede.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Task } from '../../replica/tables/event-history.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import { DelayQueue } from '../delay-queue.ts';
 import { BlockedTasks } from './blocked-tasks.ts';
 import { type TaskEntry, type TaskTerms, taskKey } from './entry.ts';
 import type { Assignment } from './offer-sender.ts';

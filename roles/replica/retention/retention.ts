@@ -24,8 +24,8 @@ import { expireNodes } from './expire-nodes.ts';
 import { expireUsage } from './expire-usage.ts';
 import { findCopyBlocker, isOrchestrator, type MeshState, type RetentionHold, RetentionHolds } from './holds.ts';
 import { recordUsageTotals } from './record-usage-totals.ts';
+import { retainTrials } from './retain-exposures.ts';
 import { SetRetention, type SetRetentionParts } from './retain-sets.ts';
-import { retainTrials } from './retain-trials.ts';
 import { findRetainedDeadLetters } from './retained-dead-letters.ts';
 import { RetentionClassifier, type RetentionVerdict } from './verdicts.ts';
 

@@ -4,6 +4,7 @@ import { DEFINITIONS } from './definitions.ts';
 import { EFFECTS } from './effects.ts';
 import { DEAD_LETTERS, PROGRESS } from './ends.ts';
 import { EVENTS, UNREADABLE } from './events.ts';
+import { TRIALS } from './exposures.ts';
 import { KEPT } from './kept.ts';
 import { CARDS, GENERALS, NODES } from './nodes.ts';
 import { APPROVALS, SESSION_ORDERS } from './people.ts';
@@ -11,7 +12,6 @@ import type { Projection } from './projection.ts';
 import { REPOSITORIES } from './repositories.ts';
 import { SESSIONS } from './sessions.ts';
 import { SUMMARIES } from './summaries.ts';
-import { TRIALS } from './trials.ts';
 import { USAGE } from './usage.ts';
 import { DISTRIBUTIONS, FACTS, INBOX, SUBJECTS } from './work.ts';
 

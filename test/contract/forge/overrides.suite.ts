@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { listOverrideCommands } from '../../../agents/review/overrides/override.ts';
 import { createOverrideReader } from '../../../agents/review/overrides/read-facts.ts';
 import { withRemarkMarker } from '../../../protocols/effects/marker.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { parseRepositoryName } from '../../../protocols/repositories/repository-name.ts';
 import { NORMALIZERS } from '../../../roles/aggregator/normalize.ts';
 import { derivePolledId } from '../../../roles/aggregator/poll/act-matcher.ts';
-import { listOverrideCommands } from '../../../roles/policy/override.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { startedNode } from '../../fakes/replica-node.ts';
 import { type ForgeLab, openChange } from '../../support/forge-lab.ts';

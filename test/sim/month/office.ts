@@ -1,3 +1,4 @@
+import type { ReviewStateParts } from '../../../agents/review/queries/review-state.ts';
 import { loadGenerals } from '../../../daemon/templates/generals.ts';
 import { GENERALS } from '../../../protocols/generals.ts';
 import { NODE_LEVEL, type NodeCard } from '../../../protocols/presence.ts';
@@ -10,7 +11,6 @@ import type { Forge } from '../../../roles/ports/forge/forge.ts';
 import type { Delivery } from '../../../roles/ports/ingest.ts';
 import type { Model } from '../../../roles/ports/models/model.ts';
 import type { Journal } from '../../../roles/ports/store/journal.ts';
-import type { ReviewStateParts } from '../../../roles/replica/queries/review-state.ts';
 import { rangeRows } from '../../../roles/replica/tables/rows.ts';
 import { signatureOf } from '../../support/github.ts';
 import { SimClock } from '../whole/clock.ts';

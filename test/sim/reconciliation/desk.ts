@@ -1,8 +1,8 @@
+import { loadReviewState } from '../../../agents/review/queries/review-state.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { Result } from '../../../protocols/work/result.ts';
 import { REVIEW_CHECK } from '../../../protocols/work/review-state.ts';
 import type { Model } from '../../../roles/ports/models/model.ts';
-import { loadReviewState } from '../../../roles/replica/queries/review-state.ts';
 import { flawReview } from '../../fakes/flaw-finder.ts';
 import { replyWith } from '../../fakes/scripted-model.ts';
 import { OfficeMesh, type OfficeOptions } from '../month/office.ts';

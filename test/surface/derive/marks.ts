@@ -1,4 +1,6 @@
 import { buildBranchName } from '../../../agents/develop/developer/names.ts';
+import { READY_LABEL, UNCLEAR_LABEL } from '../../../agents/develop/tables/development-rule.ts';
+import { deriveRunBranch, isRunBranchName } from '../../../agents/runs/run-branch.ts';
 import { RESULT_EFFECT } from '../../../agents/runtime/outputs/repeated-findings.ts';
 import { effectKey, targetKey } from '../../../protocols/effects/effects.ts';
 import { parseEffectKey, parseHops, withMarker } from '../../../protocols/effects/marker.ts';
@@ -6,8 +8,6 @@ import { buildEventId, buildSlotId } from '../../../protocols/ids.ts';
 import { RESERVED_LABELS } from '../../../protocols/manifest.ts';
 import { deriveRunId, type RunTask } from '../../../protocols/work/run.ts';
 import { parseCommands } from '../../../roles/policy/commands.ts';
-import { READY_LABEL, UNCLEAR_LABEL } from '../../../roles/policy/development.ts';
-import { deriveRunBranch, isRunBranchName } from '../../../roles/policy/run-branch.ts';
 import { issueTextHash } from '../../../roles/policy/text-hash.ts';
 import { PULL_REQUEST_EFFECT } from '../../../roles/replica/tables/developed-pulls.ts';
 import type { Area } from '../area.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { READY_LABEL, UNCLEAR_LABEL } from '../../../agents/develop/tables/development-rule.ts';
 import { loadTemplates } from '../../../daemon/templates/templates.ts';
 import type { EffectTarget } from '../../../protocols/effects/effects.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildSlotId } from '../../../protocols/ids.ts';
 import { TOOL_NAMES } from '../../../protocols/manifest.ts';
-import { READY_LABEL, UNCLEAR_LABEL } from '../../../roles/policy/development.ts';
 import { EFFECT_CLASSES, type EffectAdapters, type EffectKind } from '../../../roles/ports/effects.ts';
 import { cardOf } from '../../fakes/cards.ts';
 import { issueEvent, pullRequestEvent } from '../../fakes/events.ts';

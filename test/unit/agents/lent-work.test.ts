@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { decideDevelopment } from '../../../agents/develop/tables/development-rule.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { lentEventId } from '../../../protocols/orgs/lent-work.ts';
-import { decideDevelopment } from '../../../roles/policy/development.ts';
 import { cardOf } from '../../fakes/cards.ts';
 import { OutsideWorld } from '../../fakes/effect-world.ts';
 import { issueEvent, pullRequestEvent } from '../../fakes/events.ts';

@@ -1,8 +1,8 @@
 import { hasTrait } from '../../../../protocols/generals.ts';
 import type { HandlerSelector } from '../../../../roles/general/workflow/runner.ts';
 import { toAgentHandler } from '../../../../roles/general/workflow/runner.ts';
-import { hasFixCommand, isFeedbackOnOwnPull } from '../../../../roles/replica/queries/fix-request.ts';
 import { isByApprover } from '../../../context/task/actor-permission.ts';
+import { hasFixCommand, isFeedbackOnOwnPull } from '../../routing/fix-request.ts';
 import type { DevelopmentParts } from '../parts.ts';
 import { unequippedError } from '../prerequisites.ts';
 import type { FixAgents } from './agents.ts';

@@ -8,7 +8,7 @@ import type { StepContext } from '../../../context/task/step-context.ts';
 import { unlessRefused } from '../../../context/task/unless-refused.ts';
 import { fetchChangedFiles } from '../../../repository/diff/changed-files.ts';
 import { performPlan } from '../../../review/default-workflow/publish.ts';
-import { type Suggestion, validateSuggestion } from '../../../review/suggestion.ts';
+import { type Suggestion, validateSuggestion } from '../../../review/publishing/suggestion.ts';
 import { findProtectionReason } from '../protected-paths.ts';
 import type { PullAnswer } from '../pull/places.ts';
 import type { Proposal, SuggestionState } from './proposal.ts';

@@ -1,12 +1,12 @@
 import type { Proof } from '../../../../protocols/work/proof.ts';
 import type { ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
+import { listSide, parseHunks } from '../../../../roles/text/diff/hunks.ts';
 import type { Redact } from '../../../../roles/text/secrets/redact.ts';
 import { renderCode, renderCodeBlock } from '../../../context/markdown/outgoing.ts';
-import { listSide, parseHunks } from '../../../repository/code/hunks.ts';
 import { createFileReader } from '../../../review/note.ts';
 import { loadPullRecords } from '../../../review/pull-records.ts';
 import { loadProofs } from '../../../review/queries/proofs.ts';
-import { hasId } from '../../../review/remarks.ts';
+import { hasId } from '../../../review/remarks/remarks.ts';
 import type { Change } from '../form.ts';
 import type { AssignedTask, ReviewParts } from '../publish.ts';
 import type { Remark } from '../pull/feedback.ts';

@@ -5,7 +5,7 @@ import type { ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
 import { unlessRefused } from '../../../context/task/unless-refused.ts';
 import { withResolvedThreads } from '../../../review/dismissals/resolved-threads.ts';
 import type { PullRecords } from '../../../review/pull-records.ts';
-import { collectRemarks, isOpenRemark, type Remark } from '../../../review/remarks.ts';
+import { collectRemarks, isOpenRemark, type Remark } from '../../../review/remarks/remarks.ts';
 import type { AssignedTask, ReviewParts } from '../publish.ts';
 import type { AskedPlaces } from '../pull/places.ts';
 

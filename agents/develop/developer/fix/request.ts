@@ -1,7 +1,7 @@
 import { parseCommands } from '../../../../roles/policy/commands.ts';
 import type { ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
 import { loadPullRecords } from '../../../review/pull-records.ts';
-import { describeFailedChecks, FIX_CHECKS_PROMPT, listFailedChecks } from '../../shared/failed-checks.ts';
+import { describeFailedChecks, FIX_CHECKS_PROMPT, listFailedChecks } from '../../checks/failed-checks.ts';
 import type { AssignedTask, ReviewParts } from '../publish.ts';
 import { loadConversation } from '../pull/conversation.ts';
 import type { Remark, ReviewFeedback } from '../pull/feedback.ts';

@@ -8,7 +8,7 @@ import type { StepResult, TaskContext, Workflow } from '../../../../roles/genera
 import { issueTextHash } from '../../../../roles/policy/text-hash.ts';
 import type { ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
 import { createStepContext, pinToHead } from '../../../context/task/step-context.ts';
-import { recordAction } from '../../shared/record-action.ts';
+import { recordAction } from '../../tables/record-action.ts';
 import { postAnswer } from '../answer.ts';
 import { createStateFromPull } from '../begin-review.ts';
 import { createDeveloperWorkflow } from '../developer.ts';

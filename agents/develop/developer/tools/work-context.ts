@@ -1,7 +1,7 @@
 import type { ChangedFile, Listing } from '../../../../roles/ports/forge/forge.ts';
+import { splitLines } from '../../../../roles/text/diff/hunks.ts';
 import type { FileView } from '../../../context/task/file-view.ts';
 import type { ToolContext } from '../../../context/task/tool-context.ts';
-import { splitLines } from '../../../repository/code/hunks.ts';
 import { mapLineIndexes } from '../../../repository/diff/line-indexes.ts';
 import { revertChange } from '../../../runtime/tools/files/base-file.ts';
 import { viewCommit } from '../../../runtime/tools/files/view-files.ts';

@@ -1,10 +1,10 @@
 import { createNoteAnalysis } from '../../../../roles/general/workflow/analysis.ts';
 import { isWait } from '../../../../roles/general/workflow/waits.ts';
 import type { StepResult } from '../../../../roles/general/workflow/workflow.ts';
-import { CODE_DIGITS } from '../../../../roles/policy/approval-code.ts';
-import { parseRelayFacts } from '../../../../roles/policy/development.ts';
-import { listPartIssues } from '../../../../roles/policy/issue-plan.ts';
-import { countDevelopments } from '../../../../roles/replica/queries/developments.ts';
+import { CODE_DIGITS } from '../../routing/approval-code.ts';
+import { parseRelayFacts } from '../../tables/development-rule.ts';
+import { listPartIssues } from '../../tables/issue-plan.ts';
+import { countDevelopments } from '../../tables/rounds.ts';
 import { computeApprovalCode } from '../approval-code.ts';
 import { loadStoredConversation, recordConversation } from '../conversation-store.ts';
 import type { IssueScope } from '../machine.ts';

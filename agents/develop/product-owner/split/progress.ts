@@ -1,7 +1,7 @@
-import { CODE_DIGITS } from '../../../../roles/policy/approval-code.ts';
 import { issueTextHash } from '../../../../roles/policy/text-hash.ts';
 import type { ForgeIssue } from '../../../../roles/ports/forge/forge.ts';
 import { joinBlocks } from '../../../context/markdown/result-comment.ts';
+import { CODE_DIGITS } from '../../routing/approval-code.ts';
 
 /**
  * planned: open, with the text of the plan · edited: open, with another text · done: closed as completed, which a merge

@@ -1,6 +1,5 @@
 import type { IssuePlan, PlanPart } from '../../../../protocols/work/issue-plan.ts';
 import { tableKey } from '../../../../roles/ports/store/tables.ts';
-import { countDevelopments } from '../../../../roles/replica/queries/developments.ts';
 import { getRow } from '../../../../roles/replica/tables/rows.ts';
 import { cleanSource } from '../../../../roles/text/markdown/source.ts';
 import { cleanPlain } from '../../../../roles/text/markdown/untrusted.ts';
@@ -8,6 +7,7 @@ import type { Redact } from '../../../../roles/text/secrets/redact.ts';
 import { renderBlocks, renderInline } from '../../../context/markdown/outgoing.ts';
 import { joinBlocks } from '../../../context/markdown/result-comment.ts';
 import type { AgentParts } from '../../../context/task/agent-parts.ts';
+import { countDevelopments } from '../../tables/rounds.ts';
 import type { ProposedPart } from '../form.ts';
 import type { IssueScope } from '../machine.ts';
 import type { ProductOwnerParts } from '../parts.ts';

@@ -6,11 +6,11 @@ import {
   canCommentApprove,
   scopeApprovers,
 } from '../../../../roles/policy/approvers.ts';
-import { isRequest } from '../../../../roles/policy/pull-feedback.ts';
 import type { Forge, ForgeComment, ForgeReview, IssueRef } from '../../../../roles/ports/forge/forge.ts';
 import type { Redact } from '../../../../roles/text/secrets/redact.ts';
 import { unlessRefused } from '../../../context/task/unless-refused.ts';
 import { fetchPermissions } from '../../issues/permissions.ts';
+import { isRequest } from '../../issues/pull-feedback.ts';
 import type { RecordedStatement, RecordedStatements } from './recorded.ts';
 import { formatRequests, NO_REQUESTS, type Request, type Requests } from './text.ts';
 

@@ -1,11 +1,11 @@
 import { parseFindingId } from '../../../../protocols/work/finding-id.ts';
 import type { IssueRef } from '../../../../roles/ports/forge/forge.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';
-import { bySeverityDesc } from '../../plan.ts';
-import { readPublished } from '../../published.ts';
+import { bySeverityDesc } from '../../publishing/plan.ts';
+import { readPublished } from '../../publishing/published.ts';
 import { loadPullRecords } from '../../pull-records.ts';
-import { hasId, isOpenRemark, type Remark } from '../../remarks.ts';
-import { collectAllRemarks } from '../../restore-remarks.ts';
+import { hasId, isOpenRemark, type Remark } from '../../remarks/remarks.ts';
+import { collectAllRemarks } from '../../remarks/restore-remarks.ts';
 
 /** The open findings that a comment outside their threads may be about. */
 export interface DisputableFindings {

@@ -11,7 +11,7 @@ import { toIssueRef } from '../../../context/task/tool-context.ts';
 import { EMPTY_TRANSCRIPT } from '../../../runtime/loop/transcript.ts';
 import { performPlan } from '../../default-workflow/publish.ts';
 import { countObjection } from '../../outcomes/count-outcomes.ts';
-import { withdrawRemark } from '../../verdicts.ts';
+import { withdrawRemark } from '../../remarks/verdicts.ts';
 import { learn } from './lesson.ts';
 import { findReachedLimit, LIMIT_NOTICES, toQuestionTakenAction } from './limits.ts';
 import { deriveAnswerKey, openConversation } from './open.ts';

@@ -2,9 +2,9 @@ import { computeDigest } from '../../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../../protocols/names.ts';
 import { LESSON_ID_DIGITS, LESSON_LIMITS, type Lesson } from '../../../../protocols/records/lesson-record.ts';
 import { timestamp } from '../../../../protocols/time.ts';
-import { getLessonRepository, getLessonRow, loadEventLessons } from '../../../../roles/replica/queries/lessons.ts';
 import { listOwnParagraphs } from '../../../../roles/text/markdown/own-paragraphs.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';
+import { getLessonRepository, getLessonRow, loadEventLessons } from '../../../repository/lessons/queries.ts';
 import type { Conversation, Verdict } from './state.ts';
 
 /** `unquoted`: not whole sentences of the commenter, or too long. `full`: the repository has reached its limit. */

@@ -1,6 +1,6 @@
 import type { ChangedFile } from '../../../../roles/ports/forge/forge.ts';
+import { revertPatch, splitLines } from '../../../../roles/text/diff/hunks.ts';
 import type { FileView } from '../../../context/task/file-view.ts';
-import { revertPatch, splitLines } from '../../../repository/code/hunks.ts';
 import { lacksPatch } from '../../../repository/diff/changed-files.ts';
 import type { FileContext } from './file-tool.ts';
 

@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { HOUR_MS } from '../../../../protocols/time.ts';
-import { listRecentChanges, type RecentChange } from '../../../../roles/replica/queries/recent-changes.ts';
 import type { ToolContext } from '../../../context/task/tool-context.ts';
+import { listRecentChanges, type RecentChange } from '../../../repository/recent-changes.ts';
 import { defineNodeTool, formatTime, joinParts } from './node-tool.ts';
 
 /** How many of the latest deployments get their pull request looked up on the forge. */

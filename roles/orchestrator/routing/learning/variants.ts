@@ -1,5 +1,5 @@
 import { computeDigest } from '../../../../protocols/ids.ts';
-import type { Variant } from '../../../../protocols/records/trial-records.ts';
+import type { Variant } from '../../../../protocols/records/experiment-records.ts';
 import type { RouteStrategy } from '../../../../protocols/work/dispatch.ts';
 import type { RouteRule } from '../../../../protocols/work/route.ts';
 import { orderByWeight } from './weighted-order.ts';

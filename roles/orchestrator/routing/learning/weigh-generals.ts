@@ -1,6 +1,6 @@
 import { sumBy } from '../../../../lib/sum.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
-import type { Weighing } from '../../../../protocols/records/trial-records.ts';
+import type { Weighing } from '../../../../protocols/records/experiment-records.ts';
 import type { RouteRule } from '../../../../protocols/work/route.ts';
 import type { TrackRecords } from './track-records.ts';
 import { orderByWeight } from './weighted-order.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Dismissed } from '../../../../agents/review/dismissals/dismissed.ts';
-import { toEarlierRemarks } from '../../../../agents/review/earlier-remarks.ts';
-import { parseLegacySummary } from '../../../../agents/review/legacy.ts';
-import { collectRemarks, listRemarkIds, type Remark } from '../../../../agents/review/remarks.ts';
-import { findRepeats } from '../../../../agents/review/repeats.ts';
-import { withdrawRemark } from '../../../../agents/review/verdicts.ts';
+import { toEarlierRemarks } from '../../../../agents/review/remarks/earlier-remarks.ts';
+import { parseLegacySummary } from '../../../../agents/review/remarks/legacy.ts';
+import { collectRemarks, listRemarkIds, type Remark } from '../../../../agents/review/remarks/remarks.ts';
+import { findRepeats } from '../../../../agents/review/remarks/repeats.ts';
+import { withdrawRemark } from '../../../../agents/review/remarks/verdicts.ts';
 import { listAuditLines } from '../../../../operator/audit/audit.ts';
 import type { OverrideTarget } from '../../../../protocols/records/override-record.ts';
 import type { Finding } from '../../../../protocols/work/result.ts';

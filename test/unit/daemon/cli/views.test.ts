@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parse, parseAllDocuments } from 'yaml';
-import { SUMMARY_SLOT } from '../../../../agents/review/history.ts';
+import { SUMMARY_SLOT } from '../../../../agents/review/queries/history.ts';
 import { configRendering, keyRendering } from '../../../../daemon/cli/commands/config/config-view.ts';
 import { configValidationRendering } from '../../../../daemon/cli/commands/config/validate-view.ts';
 import { verifiedRendering } from '../../../../daemon/cli/commands/generals/audit-verify-view.ts';

@@ -1,14 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { listNarrowedReviews, listReplacedRoutes } from '../../../../agents/review/routing/narrowed-reviews.ts';
 import { createDefinitionsApi } from '../../../../operator/definitions/definitions.ts';
 import type { NodeFacts } from '../../../../operator/definitions/rollout.ts';
 import type { DefinitionFile } from '../../../../protocols/definitions/definitions.ts';
 import { hasCode, type MeshError } from '../../../../protocols/errors.ts';
 import { NODE_LEVEL, type NodeCard, type OfferedGeneral } from '../../../../protocols/presence.ts';
-import {
-  listNarrowedReviews,
-  listReplacedRoutes,
-} from '../../../../roles/orchestrator/routing/definitions/narrowed-reviews.ts';
 import { AppliedSets } from '../../../../roles/replica/definitions/applied-sets.ts';
 import { cardOf, peerNamed } from '../../../fakes/cards.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';

@@ -4,15 +4,15 @@ import { experimentsRendering } from '../../../../daemon/cli/commands/generals/e
 import { PLAIN } from '../../../../daemon/cli/output/paint.ts';
 import { loadExperimentsView } from '../../../../operator/experiments/experiments-view.ts';
 import type { ExperimentsView } from '../../../../protocols/api/experiments.ts';
+import type { TrialEnd, Variant } from '../../../../protocols/records/experiment-records.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
-import type { TrialEnd, Variant } from '../../../../protocols/records/trial-records.ts';
 import { DAY_MS } from '../../../../protocols/time.ts';
 import type { Member } from '../../../../roles/ports/mesh/roster.ts';
 import { outcomesRecord } from '../../../fakes/agent-records.ts';
+import { remarksOf, variantOf } from '../../../fakes/exposures.ts';
 import { memberOf } from '../../../fakes/members.ts';
 import { AT, eventId } from '../../../fakes/records.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';
-import { remarksOf, variantOf } from '../../../fakes/trials.ts';
 
 interface Subjects {
   readonly count: number;

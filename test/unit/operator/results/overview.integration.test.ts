@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { SUMMARY_SLOT } from '../../../../agents/review/history.ts';
+import { SUMMARY_SLOT } from '../../../../agents/review/queries/history.ts';
 import { loadOverview } from '../../../../operator/results/overview.ts';
 import { Summaries } from '../../../../operator/results/summaries.ts';
 import type { OverviewQuery, SubjectFinding } from '../../../../protocols/api/results.ts';

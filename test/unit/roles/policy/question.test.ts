@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { needsPermissionLookup } from '../../../../agents/people/needed-lookups.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { parseCommands } from '../../../../roles/policy/commands.ts';
 import { parseQuestion } from '../../../../roles/policy/question.ts';
-import { needsPermissionLookup } from '../../../../roles/replica/queries/needed-lookups.ts';
 import { replyEvent } from '../../../fakes/replies.ts';
 
 const first = (body: string) => replyEvent(body, {}, {});

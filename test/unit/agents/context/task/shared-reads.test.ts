@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { loadRepositorySettings } from '../../../../../agents/context/settings/repository-settings.ts';
 import { SharedReads } from '../../../../../agents/context/task/shared-reads.ts';
 import { createStepContext, type StepContext } from '../../../../../agents/context/task/step-context.ts';
-import { readPublished } from '../../../../../agents/review/published.ts';
+import { readPublished } from '../../../../../agents/review/publishing/published.ts';
 import { isHeadCurrent, startReview } from '../../../../../agents/review/reviewing.ts';
 import { MeshError } from '../../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';

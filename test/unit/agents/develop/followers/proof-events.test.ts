@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PullWatch } from '../../../../../agents/develop/followers/pull-watch.ts';
-import { requestProofs } from '../../../../../agents/review/proof-requests.ts';
+import { requestProofs } from '../../../../../agents/review/remarks/proof-requests.ts';
 import type { Severity } from '../../../../../protocols/events/event.ts';
 import { MINUTE_MS } from '../../../../../protocols/time.ts';
 import type { FileRule } from '../../../../../protocols/work/route.ts';

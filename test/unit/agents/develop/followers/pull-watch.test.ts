@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { PullWatch } from '../../../../../agents/develop/followers/pull-watch.ts';
+import { CHECKS_ENDED, isRepairEvent } from '../../../../../agents/develop/routing/repair.ts';
 import { effectKey } from '../../../../../protocols/effects/effects.ts';
 import { withMarker } from '../../../../../protocols/effects/marker.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
@@ -8,7 +9,6 @@ import { DAY_MS, MINUTE_MS } from '../../../../../protocols/time.ts';
 import type { FileRule } from '../../../../../protocols/work/route.ts';
 import { fixRoutes } from '../../../../../roles/orchestrator/routing/definitions/route-source.ts';
 import { mergeRoutes } from '../../../../../roles/orchestrator/routing/routes.ts';
-import { CHECKS_ENDED, isRepairEvent } from '../../../../../roles/policy/repair.ts';
 import { actionRecord, codeGenerationRecord } from '../../../../fakes/agent-records.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { recordsOn } from '../../../../fakes/general-node.ts';

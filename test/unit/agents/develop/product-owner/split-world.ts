@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
+import type { RelayFacts } from '../../../../../agents/develop/tables/development-rule.ts';
+import { computePlanHash, parseSplit } from '../../../../../agents/develop/tables/issue-plan.ts';
 import { loadTemplates } from '../../../../../daemon/templates/templates.ts';
 import { IssueBodySchema, SubIssueBodySchema } from '../../../../../protocols/effects/effect-bodies.ts';
 import { parseEffectKey, withMarker } from '../../../../../protocols/effects/marker.ts';
 import { MeshError } from '../../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { buildEventId, buildSlotId } from '../../../../../protocols/ids.ts';
-import type { RelayFacts } from '../../../../../roles/policy/development.ts';
-import { computePlanHash, parseSplit } from '../../../../../roles/policy/issue-plan.ts';
 import type { EffectAdapters } from '../../../../../roles/ports/effects.ts';
 import type { Forge, ForgeIssue } from '../../../../../roles/ports/forge/forge.ts';
 import { getConversation } from '../../../../../roles/replica/queries/conversation.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { computeEventTextHash } from '../../../../../roles/policy/development.ts';
+import { computeEventTextHash } from '../../../../../agents/develop/tables/development-rule.ts';
 import { getConversation } from '../../../../../roles/replica/queries/conversation.ts';
 import { approvalRecord } from '../../../../fakes/agent-records.ts';
 import { recordsOn, until } from '../../../../fakes/general-node.ts';

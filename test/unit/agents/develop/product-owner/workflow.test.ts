@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import { readIssue } from '../../../../../agents/develop/product-owner/issue-snapshot.ts';
+import { computeEventTextHash } from '../../../../../agents/develop/tables/development-rule.ts';
 import { loadLinkedIssues } from '../../../../../agents/repository/briefing/linked-issues.ts';
 import { loadTemplates } from '../../../../../daemon/templates/templates.ts';
 import { parseEffectKey } from '../../../../../protocols/effects/marker.ts';
@@ -8,7 +9,6 @@ import { MeshError } from '../../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
 import { ManifestSchema } from '../../../../../protocols/manifest.ts';
-import { computeEventTextHash } from '../../../../../roles/policy/development.ts';
 import { tableKey } from '../../../../../roles/ports/store/tables.ts';
 import { getRow } from '../../../../../roles/replica/tables/rows.ts';
 import { approvalRecord } from '../../../../fakes/agent-records.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { describeHiddenContent } from '../../../../../agents/repository/briefing/document.ts';
-import { formatReviewSummary } from '../../../../../agents/review/summary.ts';
+import { formatReviewSummary } from '../../../../../agents/review/publishing/summary.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { HEADS, reviewOf } from '../../../../fakes/reviews.ts';
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { listSide, parseHunks, revertPatch, splitLines } from '../../../../../agents/repository/code/hunks.ts';
 import { widenPatches } from '../../../../../agents/repository/code/widen.ts';
 import { measureFile, type PagedFile } from '../../../../../agents/repository/diff/pages.ts';
 import { fitWiderFiles } from '../../../../../agents/repository/diff/wider-files.ts';
 import { sumBy } from '../../../../../lib/sum.ts';
+import { listSide, parseHunks, revertPatch, splitLines } from '../../../../../roles/text/diff/hunks.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { chanceOf } from '../../../../sim/whole/chance.ts';
 import { Checkout } from '../../../../support/checkout.ts';

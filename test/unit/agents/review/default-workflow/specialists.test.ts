@@ -9,7 +9,7 @@ import {
   withRuleFindings,
 } from '../../../../../agents/review/default-workflow/first-reviewer.ts';
 import { judgeRelevance } from '../../../../../agents/review/default-workflow/relevance.ts';
-import type { EarlierRemark } from '../../../../../agents/review/earlier-remarks.ts';
+import type { EarlierRemark } from '../../../../../agents/review/remarks/earlier-remarks.ts';
 import { EMPTY_TRANSCRIPT } from '../../../../../agents/runtime/loop/transcript.ts';
 import { loadGenerals } from '../../../../../daemon/templates/generals.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { judgeCommit, loadCommitReviews } from '../../../../../agents/review/merge-check/commit-verdict.ts';
-import { listRemarkIds } from '../../../../../agents/review/remarks.ts';
+import { listRemarkIds } from '../../../../../agents/review/remarks/remarks.ts';
 import { MeshError } from '../../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { readRepositorySettings } from '../../../../../protocols/repositories/read-repository-settings.ts';

@@ -8,7 +8,7 @@ import {
   type Verdict,
 } from '../../../../../agents/review/merge-check/verdict.ts';
 import { listReviewers } from '../../../../../agents/review/merge-check/verdict-text.ts';
-import type { GeneralProgress } from '../../../../../roles/replica/queries/general-review.ts';
+import type { GeneralProgress } from '../../../../../agents/review/queries/general-review.ts';
 
 const HEAD = '0123456789ab'.padEnd(40, 'c');
 const LINE = '/mindmesh override 0123456789ab REASON';

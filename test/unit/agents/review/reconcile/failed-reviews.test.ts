@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { HeadReview } from '../../../../../agents/review/queries/review-state.ts';
 import { FailedReviews } from '../../../../../agents/review/reconcile/failed-reviews.ts';
 import { NODE_LEVEL } from '../../../../../protocols/presence.ts';
 import { HOUR_MS } from '../../../../../protocols/time.ts';
 import { tableKey } from '../../../../../roles/ports/store/tables.ts';
-import type { HeadReview } from '../../../../../roles/replica/queries/review-state.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
 import { MemoryTables } from '../../../../fakes/journal.ts';
 import { memberOf } from '../../../../fakes/members.ts';

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
+import { REPAIR_TYPE } from '../../../../../agents/develop/routing/repair.ts';
+import { computeEventTextHash } from '../../../../../agents/develop/tables/development-rule.ts';
 import { effectKey } from '../../../../../protocols/effects/effects.ts';
 import { parseHops, withMarker } from '../../../../../protocols/effects/marker.ts';
 import { MeshError } from '../../../../../protocols/errors.ts';
@@ -9,8 +11,6 @@ import type { RunRequestedRecord } from '../../../../../protocols/records/run-re
 import type { Permission } from '../../../../../protocols/repositories/permission.ts';
 import type { RunSource } from '../../../../../protocols/work/run.ts';
 import { Inbox } from '../../../../../roles/general/tasks/inbox.ts';
-import { computeEventTextHash } from '../../../../../roles/policy/development.ts';
-import { REPAIR_TYPE } from '../../../../../roles/policy/repair.ts';
 import type { EffectAdapters } from '../../../../../roles/ports/effects.ts';
 import type { Forge, ForgePullRequest } from '../../../../../roles/ports/forge/forge.ts';
 import { PULL_REQUEST_EFFECT } from '../../../../../roles/replica/tables/developed-pulls.ts';

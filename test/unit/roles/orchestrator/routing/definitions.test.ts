@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { listNarrowedReviews } from '../../../../../agents/review/routing/narrowed-reviews.ts';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
-import { listNarrowedReviews } from '../../../../../roles/orchestrator/routing/definitions/narrowed-reviews.ts';
 import { followRoutes } from '../../../../../roles/orchestrator/routing/definitions/route-source.ts';
 import {
   buildRouteTable,

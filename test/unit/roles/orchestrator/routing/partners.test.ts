@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { filterReviewTasks } from '../../../../../agents/review/history.ts';
+import { filterReviewTasks } from '../../../../../agents/review/queries/history.ts';
 import { isSlotOfReviewer } from '../../../../../protocols/orgs/lent-work.ts';
 import type { FileRule } from '../../../../../protocols/work/route.ts';
 import {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Reviews } from '../../../../../agents/review/routing/reviews.ts';
 import type { Kind, MeshEvent } from '../../../../../protocols/events/event.ts';
 import { KINDS } from '../../../../../protocols/events/event-constants.ts';
 import { GENERALS, UNROUTED_GENERAL } from '../../../../../protocols/generals.ts';
 import type { FileRule } from '../../../../../protocols/work/route.ts';
 import { GITHUB_EVENTS } from '../../../../../roles/aggregator/github/events.ts';
-import { Reviews } from '../../../../../roles/orchestrator/reviews/reviews.ts';
 import { DEFAULT_ROUTES } from '../../../../../roles/orchestrator/routing/default-routes.ts';
 import { mergeRoutes, routeEvent, UNROUTED_RULE } from '../../../../../roles/orchestrator/routing/routes.ts';
 import { MemoryJournal } from '../../../../fakes/journal.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { listNarrowedReviews } from '../../../../../agents/review/routing/narrowed-reviews.ts';
 import { lentEventId } from '../../../../../protocols/orgs/lent-work.ts';
-import { listNarrowedReviews } from '../../../../../roles/orchestrator/routing/definitions/narrowed-reviews.ts';
 import { isEventPaused } from '../../../../../roles/policy/definitions/pause.ts';
 import { meshEvent } from '../../../../fakes/events.ts';
 import { parseValid } from '../../../../fakes/memory-sets.ts';

@@ -27,6 +27,7 @@ import {
 } from '../../../../fakes/agent-records.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
+import { variantOf } from '../../../../fakes/exposures.ts';
 import { seeded, shuffled } from '../../../../fakes/manual-runtime.ts';
 import { bothWays, dump, type Placed, place, projected, SELF } from '../../../../fakes/projected.ts';
 import {
@@ -57,7 +58,6 @@ import {
   supersededRecord,
 } from '../../../../fakes/records.ts';
 import { signSet } from '../../../../fakes/set-nodes.ts';
-import { variantOf } from '../../../../fakes/trials.ts';
 
 const [A, B] = [peerNamed('a'), peerNamed('b')];
 

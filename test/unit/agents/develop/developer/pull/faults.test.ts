@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
+import { describeFailedChecks } from '../../../../../../agents/develop/checks/failed-checks.ts';
 import { mergeFiles } from '../../../../../../agents/develop/developer/pull/merge-files.ts';
-import { describeFailedChecks } from '../../../../../../agents/develop/shared/failed-checks.ts';
 import type { TaskContext } from '../../../../../../roles/general/workflow/workflow.ts';
 import type { BaseFile } from '../../../../../../roles/ports/code/workspace.ts';
 import type { Forge } from '../../../../../../roles/ports/forge/forge.ts';

@@ -7,7 +7,7 @@ import {
   type WeighingFacts,
   weighGenerals,
 } from '../../../../../../roles/orchestrator/routing/learning/weigh-generals.ts';
-import { remarksOf } from '../../../../../fakes/trials.ts';
+import { remarksOf } from '../../../../../fakes/exposures.ts';
 
 const RULE = { name: 'review', generals: ['a', 'b'] };
 const GO = [...remarksOf('a', 40, 30), ...remarksOf('b', 40, 10)];

@@ -1,0 +1,115 @@
+import type { MeshEvent, Severity } from '../../../protocols/events/event.ts';
+import type { EventId } from '../../../protocols/ids.ts';
+import { isMonitoringAlert } from '../../../protocols/node-tools.ts';
+import type { MeshRecord } from '../../../protocols/records/record.ts';
+import { DAY_MS, HOUR_MS, timestamp } from '../../../protocols/time.ts';
+import type { Advice, Adviser, DecisionDraft } from '../../../roles/orchestrator/adviser.ts';
+import type { RouteSource } from '../../../roles/orchestrator/routing/definitions/route-source.ts';
+import type { Placement } from '../../../roles/orchestrator/routing/distribution.ts';
+import type { MeshView } from '../../../roles/orchestrator/routing/mesh-view.ts';
+import type { Demand, RoutingResult } from '../../../roles/orchestrator/routing/routes.ts';
+import { type AlertRules, answersAlerts, isFiringAlert } from '../../../roles/policy/alerts.ts';
+import type { Runtime } from '../../../roles/ports/runtime.ts';
+import type { Tables } from '../../../roles/ports/store/tables.ts';
+import { eachRow } from '../../../roles/replica/tables/rows.ts';
+import { narrowAlertBroadcast, planAlertPlacement, rankBySeverity } from './alert-placement.ts';
+import { decideAlert, decideResolution } from './decide.ts';
+import { listAlertKeys } from './keys.ts';
+import type { DecidedAlert } from './membership.ts';
+import { getAlertDecision } from './queries.ts';
+
+export interface IncidentsOptions extends AlertRules {
+  readonly clusterLabel?: string;
+}
+
+export interface IncidentsParts {
+  readonly tables: Tables;
+  readonly runtime: Runtime;
+  readonly routes: RouteSource;
+}
+
+/** After this time without a notification, the next one of a group counts as its first. */
+export const ALERT_MEMORY_MS = DAY_MS;
+/** Bounds the cost of a decision. The investigations of the last hour are kept, because the limit counts them. */
+export const MAX_REMEMBERED_ALERTS = 5_000;
+
+/** An alert without a known severity counts as high. */
+const DEFAULT_SEVERITY: Severity = 'high';
+
+/** Groups alerts into incidents. It remembers the recent decisions of all orchestrators, so any can take over. */
+export class Incidents implements Adviser {
+  readonly #options: IncidentsOptions;
+  readonly #parts: IncidentsParts;
+  readonly #recent = new Map<EventId, DecidedAlert>();
+
+  constructor(options: IncidentsOptions, parts: IncidentsParts) {
+    this.#options = options;
+    this.#parts = parts;
+  }
+
+  async start(): Promise<void> {
+    const since = this.#parts.runtime.wall() - ALERT_MEMORY_MS;
+    const rows: DecidedAlert[] = [];
+    for await (const [, row] of eachRow(this.#parts.tables, 'alert_decisions')) if (row.at > since) rows.push(row);
+    for (const row of rows.sort((a, b) => a.at - b.at)) this.#remember(row);
+  }
+
+  adjustRouting(routing: RoutingResult, event: MeshEvent, view: MeshView): RoutingResult {
+    if (!isMonitoringAlert(event)) return routing;
+    const demands = routing.demands.map((demand) => narrowAlertBroadcast(demand, event, view, this.#alertRouting));
+    return rankBySeverity({ ...routing, demands }, event, this.#alertRouting);
+  }
+
+  place(demands: readonly Demand[], event: MeshEvent, view: MeshView): Placement | undefined {
+    return isMonitoringAlert(event) ? planAlertPlacement(demands, event, view, this.#alertRouting) : undefined;
+  }
+
+  get #alertRouting() {
+    return { rules: this.#parts.routes.current().routes, clusterLabel: this.#options.clusterLabel };
+  }
+
+  onRecord(record: MeshRecord): undefined {
+    if (record.type !== 'distribution') return;
+    const row = record.alert && getAlertDecision(record.eventId, this.#parts.tables);
+    if (row !== undefined) this.#remember(row);
+  }
+
+  /**
+   * Decides about an alert, and removes the generals that answer alerts if it is not investigated. The decision counts
+   * at once, because the next group may be decided before this one is on disk.
+   */
+  decide({ event, receivedAt, routing }: DecisionDraft): Advice | undefined {
+    // A replay is always investigated.
+    if (!isMonitoringAlert(event) || event.causationid !== undefined) return undefined;
+    const isFiring = isFiringAlert(event);
+    if (isFiring && (event.kind !== 'needs_attention' || !routing.demands.some(answersAlerts))) return undefined;
+    const { id: eventId, subject, severity = DEFAULT_SEVERITY } = event;
+    const keys = this.#options.incidents ? listAlertKeys(event, this.#options.clusterLabel) : [];
+    const notification = { eventId, subject, severity, keys, receivedAt, at: timestamp(this.#parts.runtime) };
+    const earlier = this.#listOthers(eventId);
+    const alert = isFiring
+      ? decideAlert({ ...notification, isAlone: event.data.facts?.firing === 1 }, earlier, this.#options)
+      : decideResolution(notification, earlier);
+    if (alert === undefined) return undefined;
+    this.#remember({ ...notification, ...alert });
+    if (!isFiring || alert.isInvestigated) return { alert };
+    return { routing: { ...routing, demands: routing.demands.filter((each) => !answersAlerts(each)) }, alert };
+  }
+
+  /** Omits the event itself, which is decided again if its record could not be written. */
+  #listOthers(eventId: EventId): DecidedAlert[] {
+    const since = this.#parts.runtime.wall() - ALERT_MEMORY_MS;
+    for (const [id, { at }] of this.#recent) if (at <= since) this.#recent.delete(id);
+    return [...this.#recent.values()]
+      .filter((each) => each.eventId !== eventId)
+      .sort((a, b) => a.receivedAt - b.receivedAt);
+  }
+
+  #remember(alert: DecidedAlert): void {
+    this.#recent.set(alert.eventId, alert);
+    if (this.#recent.size <= MAX_REMEMBERED_ALERTS) return;
+    const since = this.#parts.runtime.wall() - HOUR_MS;
+    const oldest = this.#recent.values().find(({ isInvestigated, at }) => !isInvestigated || at < since);
+    if (oldest !== undefined) this.#recent.delete(oldest.eventId);
+  }
+}

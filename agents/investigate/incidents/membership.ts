@@ -1,0 +1,76 @@
+import type { EventId } from '../../../protocols/ids.ts';
+import type { AlertDecision } from '../../../protocols/records/alert-decision.ts';
+import { MINUTE_MS } from '../../../protocols/time.ts';
+import { FLAP_WINDOW_MS } from '../../../roles/policy/alerts.ts';
+import { isKind, isSameCluster, LINKS } from './keys.ts';
+
+/** An incident accepts a new group this long after its latest notification. */
+export const INCIDENT_GAP_MS = 10 * MINUTE_MS;
+/** An incident accepts no new group after this age, so that steady alerts cannot keep it open forever. */
+export const INCIDENT_AGE_MS = 30 * MINUTE_MS;
+/** Links between a group and the first of its incident. Longer chains would swallow unrelated alerts. */
+export const MAX_DISTANCE = 2;
+/** If an incident spans more namespaces or nodes, sharing one of them says too little about a critical alert. */
+export const MAX_SPREAD = 3;
+
+/** A notification about an alert group. */
+export interface AlertNotification extends Pick<AlertDecision, 'receivedAt' | 'severity' | 'keys'> {
+  readonly eventId: EventId;
+  readonly subject: string;
+  /** Wall-clock time of its decision. */
+  readonly at: number;
+}
+
+export type DecidedAlert = AlertNotification & AlertDecision;
+
+export type Membership = Pick<AlertDecision, 'incident' | 'distance'>;
+
+/**
+ * Returns the incident of a notification: that of its group, else that of related groups, else a new one.
+ * @param earlier in order of arrival
+ */
+export function findIncident(alert: AlertNotification, earlier: readonly DecidedAlert[]): Membership {
+  const { incident, distance } = findPrevious(alert, earlier) ??
+    findRelated(alert, earlier) ?? { incident: alert.eventId, distance: 0 };
+  return { incident, distance };
+}
+
+/** Returns the previous notification of the same group, unless that ended the group before the flapping window. */
+export function findPrevious(alert: AlertNotification, earlier: readonly DecidedAlert[]): DecidedAlert | undefined {
+  const last = earlier.findLast(({ subject }) => subject === alert.subject);
+  if (last?.incident === undefined) return undefined;
+  return last.reason === 'resolved' && alert.receivedAt - last.receivedAt > FLAP_WINDOW_MS ? undefined : last;
+}
+
+/** True if the keys of two groups allow them to be in one incident. */
+export function areRelated(ours: readonly string[], theirs: readonly string[]): boolean {
+  const isShared = (key: string) => LINKS.some((kind) => isKind(key, kind)) && theirs.includes(key);
+  return isSameCluster(ours, theirs) && ours.some(isShared);
+}
+
+/** The strongest link wins, then the oldest incident. Incidents never merge, because their threads cannot. */
+function findRelated(alert: AlertNotification, earlier: readonly DecidedAlert[]): Membership | undefined {
+  const open = listOpenIncidents(alert, earlier);
+  for (const kind of LINKS) {
+    const keys = alert.keys.filter((key) => isKind(key, kind));
+    const isWeak = alert.severity === 'critical' && (kind === 'node' || kind === 'namespace');
+    for (const [incident, members] of open) {
+      const distances = members
+        .filter((each) => isSameCluster(each.keys, alert.keys) && keys.some((key) => each.keys.includes(key)))
+        .map(({ distance }) => distance + 1);
+      const distance = Math.min(...distances);
+      if (distance > MAX_DISTANCE) continue;
+      const spread = new Set(members.flatMap((each) => each.keys.filter((key) => isKind(key, kind))));
+      if (!isWeak || spread.size <= MAX_SPREAD) return { incident, distance };
+    }
+  }
+  return undefined;
+}
+
+function listOpenIncidents({ receivedAt }: AlertNotification, earlier: readonly DecidedAlert[]) {
+  const firing = earlier.filter(({ incident, reason }) => incident !== undefined && reason !== 'resolved');
+  const isWithin = (ms: number) => (each: DecidedAlert) => Math.abs(receivedAt - each.receivedAt) <= ms;
+  return [...Map.groupBy(firing, ({ incident }) => incident)].filter(
+    ([, members]) => members.every(isWithin(INCIDENT_AGE_MS)) && members.some(isWithin(INCIDENT_GAP_MS)),
+  );
+}

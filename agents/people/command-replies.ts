@@ -1,0 +1,205 @@
+import { MAX_HOPS } from '../../protocols/effects/marker.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
+import { buildSlotId, type EventId, type PeerId } from '../../protocols/ids.ts';
+import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
+import { OVERRIDE_WAIT_MS } from '../../protocols/work/override.ts';
+import { REPOSITORY_PAUSED } from '../../protocols/work/pause.ts';
+import { StandbyRunner } from '../../roles/background/standby-runner.ts';
+import { rankWriters } from '../../roles/background/writing-order.ts';
+import { type ApproverOptions, isWrittenByPerson, scopeApprovers } from '../../roles/policy/approvers.ts';
+import { COMMAND_NAMES } from '../../roles/policy/command-table.ts';
+import {
+  asksForHelp,
+  findMisspeltCommand,
+  getCommentPlace,
+  isAddressed,
+  parseCommands,
+} from '../../roles/policy/commands.ts';
+import { mentionsMesh } from '../../roles/policy/question.ts';
+import { SAME_ACT_RULE } from '../../roles/policy/same-act.ts';
+import type { Effect, EffectService } from '../../roles/ports/effects.ts';
+import type { Roster } from '../../roles/ports/mesh/roster.ts';
+import type { Runtime } from '../../roles/ports/runtime.ts';
+import type { Journal } from '../../roles/ports/store/journal.ts';
+import { type Tables, tableKey } from '../../roles/ports/store/tables.ts';
+import { getConversation } from '../../roles/replica/queries/conversation.ts';
+import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
+import { canActorUse } from '../../roles/replica/queries/permissions.ts';
+import { getEventRow } from '../../roles/replica/queries/subject-events.ts';
+import { rangeRows } from '../../roles/replica/tables/rows.ts';
+import { CODE_DIGITS } from '../develop/routing/approval-code.ts';
+import { getLessonRow } from '../repository/lessons/queries.ts';
+import { listOverrideCommands } from '../review/overrides/override.ts';
+import { type CommandReply, chooseReply, OWN_ACCOUNT_REPLY } from './command-reply.ts';
+import { type DecidedComment, explainIneffectiveCommands } from './ineffective-commands.ts';
+import { describeOverrides } from './override-reply.ts';
+
+export interface CommandRepliesOptions {
+  readonly self: PeerId;
+  readonly approvers?: ApproverOptions;
+}
+
+export interface CommandRepliesParts {
+  readonly journal: Journal;
+  readonly tables: Tables;
+  readonly roster: Roster;
+  readonly service: EffectService;
+  readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'log'>;
+}
+
+const SLOT = buildSlotId('commands');
+/** Long enough for the previous node to have recorded its reply. */
+const TURN_MS = 60_000;
+/** A later reply would be useless. An override may wait for the forge first. */
+const MAX_REPLY_AGE_MS = HOUR_MS;
+/** A reply is never older than its comment; clocks may differ by this much. */
+const MAX_CLOCK_SKEW_MS = DAY_MS;
+/** Number of recent events that a node scans at startup. */
+const STARTUP_SCAN_LIMIT = 1_000;
+const COMMENT_KINDS: readonly string[] = ['issue_commented', 'pr_commented', 'review_commented'];
+
+/**
+ * Replies once to each comment with commands from a person who may use some: with a reaction if they were accepted,
+ * otherwise with the reason. Others get no reply. Commands run when their event is decided, so the reply waits for that.
+ */
+export class CommandReplies {
+  readonly #options: CommandRepliesOptions;
+  readonly #parts: CommandRepliesParts;
+  readonly #runner: StandbyRunner;
+  readonly #undecided = new Set<EventId>();
+
+  constructor(options: CommandRepliesOptions, parts: CommandRepliesParts) {
+    this.#options = options;
+    this.#parts = parts;
+    this.#runner = new StandbyRunner(
+      { self: options.self, turnMs: TURN_MS, failure: 'cannot reply to a command' },
+      parts,
+    );
+    parts.journal.onCommit((entries) => {
+      for (const { decoded } of entries) {
+        if (!decoded.ok) continue;
+        const { record } = decoded;
+        if (
+          record.type === 'event' &&
+          (isCommandComment(record.event) || mentionsMesh(record.event, options.approvers))
+        )
+          this.#scheduleReply(record.event.id, record.at);
+        if (record.type === 'distribution' && this.#undecided.delete(record.eventId)) {
+          this.#scheduleReply(record.eventId, record.at);
+        }
+      }
+    });
+  }
+
+  /** Schedules the replies that an earlier boot did not post. */
+  async start(): Promise<void> {
+    for (const [, line] of await rangeRows(this.#parts.tables, 'events', { limit: STARTUP_SCAN_LIMIT })) {
+      if (COMMENT_KINDS.includes(line.kind)) this.#scheduleReply(line.eventId, line.at);
+    }
+  }
+
+  stop(): Promise<void> {
+    return this.#runner.stop();
+  }
+
+  #scheduleReply(eventId: EventId, at: number): void {
+    const { roster, runtime, service, tables } = this.#parts;
+    if (at < runtime.wall() - MAX_REPLY_AGE_MS - OVERRIDE_WAIT_MS || !service.serves('reaction')) return;
+    const subject = getEventRow(eventId, tables)?.subject ?? '';
+    this.#runner.add({
+      key: eventId,
+      order: rankWriters(eventId, { kind: 'comment', subject }, roster.members()),
+      facts: { eventId },
+      run: async ({ signal }) => {
+        await this.#write(eventId, signal);
+        return undefined;
+      },
+    });
+  }
+
+  async #write(eventId: EventId, signal: AbortSignal): Promise<void> {
+    const { service, runtime } = this.#parts;
+    // Added first: the decision may be recorded while the history is read.
+    this.#undecided.add(eventId);
+    const { event, distribution, receivedAt = 0 } = await loadEventHistory(eventId, this.#parts);
+    if (event === undefined || distribution === undefined) return;
+    this.#undecided.delete(eventId);
+    // The other event of the same comment gets the reply.
+    if (distribution.rule === SAME_ACT_RULE) return;
+    if (distribution.rule === REPOSITORY_PAUSED) return;
+    const since = listOverrideCommands(event).length > 0 ? distribution.at : receivedAt;
+    if (since < runtime.wall() - MAX_REPLY_AGE_MS) return;
+    const reply = await this.#buildReply({ event, distribution, receivedAt });
+    const effect = reply && toEffect(event, reply);
+    if (effect !== undefined && service.serves(effect.kind)) await service.perform(effect, signal);
+  }
+
+  async #buildReply(comment: DecidedComment): Promise<CommandReply | undefined> {
+    const { event, receivedAt } = comment;
+    const { tables } = this.#parts;
+    if (mentionsMesh(event, this.#options.approvers)) return this.#acknowledgeMention(comment);
+    const statement = isCommandComment(event) ? event.data.comment : undefined;
+    const place = getCommentPlace(event);
+    if (statement === undefined || place === undefined) return undefined;
+    const { approvers } = this.#options;
+    if (
+      isWrittenByPerson(event, statement) &&
+      scopeApprovers(approvers, event.repository).isOwn?.(event.actor) === true
+    )
+      return OWN_ACCOUNT_REPLY;
+    const names = COMMAND_NAMES.filter((name) => canActorUse(name, event, tables, approvers));
+    if (names.length === 0) return undefined;
+    const approvals = await rangeRows(tables, 'approvals', { prefix: tableKey(event.subject, '') });
+    // A newer one may have replaced it.
+    const isDecisionRecorded = approvals.some(([, { eventId, at }]) => eventId === event.id || at > receivedAt);
+    const conversation = getConversation(event.subject, tables);
+    const code =
+      conversation?.status === 'ready_for_dev'
+        ? (conversation.code ?? conversation.textHash).slice(0, CODE_DIGITS)
+        : undefined;
+    const commands = parseCommands(statement.body);
+    const unforgotten = commands
+      .flatMap((command) => (command.name === 'forget' ? [command.id] : []))
+      .filter((id) => getLessonRow(event, id, tables)?.forgotten === undefined);
+    return chooseReply({
+      commands,
+      unforgotten,
+      misspelt: findMisspeltCommand(statement.body),
+      usable: { place, names },
+      asksForHelp: asksForHelp(statement.body),
+      overridden: names.includes('override') ? describeOverrides(event, tables) : undefined,
+      isDecisionRecorded,
+      code,
+      unmet: await explainIneffectiveCommands(commands, comment, this.#parts),
+    });
+  }
+
+  /**
+   * A mention that reaches no general gets no explanation: answers may be disabled, and the account may be a person's.
+   */
+  #acknowledgeMention({ event, distribution }: DecidedComment): CommandReply | undefined {
+    const isAllowed = canActorUse('ask', event, this.#parts.tables, this.#options.approvers);
+    return isAllowed && distribution.isQuestion === true ? { react: 'eyes' } : undefined;
+  }
+}
+
+/** Whether a new comment addresses the mesh. */
+function isCommandComment(event: MeshEvent): boolean {
+  return getCommentPlace(event) !== undefined && isAddressed(event.data.comment?.body ?? '');
+}
+
+/** Undefined if nobody could read the reply. */
+function toEffect(event: MeshEvent, reply: CommandReply): Effect | undefined {
+  const { id: eventId, kind, repository, hops, time } = event;
+  const { comment, issue, pullRequest, readers } = event.data;
+  const number = issue?.number ?? pullRequest?.number;
+  if (comment === undefined || number === undefined || readers === 'nobody' || hops + 1 > MAX_HOPS) return undefined;
+  // Another node may have written it before this one took its turn.
+  const base = { eventId, slot: SLOT, name: 'reply', hops: hops + 1, isRepeat: true };
+  if ('say' in reply) {
+    const since = new Date(Date.parse(time) - MAX_CLOCK_SKEW_MS).toISOString();
+    return { ...base, kind: 'comment', target: { repository, number, since }, body: reply.say };
+  }
+  const target = { repository, comment: comment.id, on: kind === 'review_commented' ? 'line' : 'thread' };
+  return { ...base, kind: 'reaction', target, body: { content: reply.react } };
+}

@@ -1,0 +1,83 @@
+import { SPECIALIST_NAMES } from '../../roles/policy/command-arguments.ts';
+import { COMMAND_NAMES, type CommandName, getCommandRow, worksIn } from '../../roles/policy/command-table.ts';
+import { type CommentCommand, isRouted } from '../../roles/policy/commands.ts';
+import { formatCommandList, formatHelp, type UsableCommands } from './command-help.ts';
+
+/** Reply to a comment with commands: a reaction if they were understood and executed, else a text. */
+export type CommandReply = { readonly react: '+1' | 'eyes' } | { readonly say: string };
+
+export interface CommentCommands {
+  readonly commands: readonly CommentCommand[];
+  /** First line that looks like a command and is not one. */
+  readonly misspelt?: string;
+  /** The reply recommends no other commands. */
+  readonly usable: UsableCommands;
+  readonly asksForHelp?: boolean;
+  /** What `/mindmesh override` did, or why it did nothing. */
+  readonly overridden?: string;
+  /** Whether the comment approved or denied a text. */
+  readonly isDecisionRecorded: boolean;
+  /** Ids that the comment asks to forget, and that match no forgotten lesson. */
+  readonly unforgotten?: readonly string[];
+  /** Code that approves the issue in its current form; absent if nothing can be approved. */
+  readonly code?: string;
+  /** Why one of the commands has no effect. */
+  readonly unmet?: string;
+}
+
+/** For someone who runs the mesh with a token of their personal account. */
+export const OWN_ACCOUNT_REPLY: CommandReply = {
+  say: 'Commands from this account are ignored, because mindmesh posts as this account or `approvals.never` lists it. Comment from another account, or give mindmesh its own GitHub App or account.',
+};
+
+export function chooseReply(comment: CommentCommands): CommandReply | undefined {
+  const { commands, overridden, asksForHelp, usable } = comment;
+  const texts = [overridden, findProblem(comment), asksForHelp ? formatHelp(usable) : undefined];
+  const say = texts.filter((text) => text !== undefined).join('\n\n');
+  if (say !== '') return { say };
+  return commands.length === 0 ? undefined : { react: commands.every(isRouted) ? 'eyes' : '+1' };
+}
+
+function findProblem(comment: CommentCommands): string | undefined {
+  const { commands, usable, misspelt, isDecisionRecorded, unforgotten = [], code, unmet } = comment;
+  if (misspelt !== undefined) return explainMisspelt(misspelt, usable);
+  const obstacle = commands.map(({ name }) => findObstacle(name, usable)).find((text) => text !== undefined);
+  if (obstacle !== undefined) return obstacle;
+  const isApproval = commands.some(({ name }) => name === 'ok');
+  if (isApproval && !isDecisionRecorded) return `Nothing was approved. ${describeNextStep(code)}`;
+  if (commands.some(({ name }) => name === 'deny') && !isDecisionRecorded)
+    return 'Nothing was denied: no pending approval here matches.';
+  if (unmet !== undefined || unforgotten.length === 0) return unmet;
+  const ids = unforgotten.map((id) => `\`${id}\``).join(', ');
+  return `Lesson not found: ${ids}. Run \`mindmesh lessons\` to list this repository’s lessons.`;
+}
+
+function explainMisspelt(line: string, usable: UsableCommands): string {
+  const [, word] = /^\/mindmesh[ \t]+(\S+)[ \t]+\S/.exec(line) ?? [];
+  const name = COMMAND_NAMES.find((each) => each === word);
+  const commands = `Commands: ${formatCommandList(usable)}.`;
+  if (name === undefined) return `${quoteCommand(line)} is not a command. ${commands}`;
+  const problem = `The text after \`/mindmesh ${name}\` was not understood.`;
+  if (name !== 'review' || findObstacle(name, usable) !== undefined) return `${problem} ${commands}`;
+  const names = SPECIALIST_NAMES.map((name) => `\`${name}\``).join(', ');
+  return `${problem} After \`review\`, write a specialist (${names}), \`full\` or nothing. \`/mindmesh help\` lists all commands.`;
+}
+
+/** Explains why this person cannot use a command here. */
+function findObstacle(name: CommandName, { place, names }: UsableCommands): string | undefined {
+  const row = getCommandRow(name);
+  if (!names.includes(name)) return `Only people who may approve can use \`/mindmesh ${name}\`.`;
+  if (worksIn(place, row)) return undefined;
+  return `\`/mindmesh ${name}\` works on ${row.only}s, not on ${place}s. ${row.elsewhere ?? ''}`.trimEnd();
+}
+
+function describeNextStep(code: string | undefined): string {
+  if (code === undefined) return 'Wait for the comment that asks for approval; it contains the code.';
+  return `To approve the current text of this issue, comment \`/mindmesh ok ${code}\`.`;
+}
+
+/** Echoes at most one plain word of what a person wrote. */
+function quoteCommand(line: string): string {
+  const [, name = '', more = ''] = /^\/mindmesh[ \t]+([a-z-]{1,20})(?![^\s])(.*)$/i.exec(line) ?? [];
+  return `\`/mindmesh${name === '' ? '' : ` ${name}`}${more.trim() === '' ? '' : ' …'}\``;
+}

@@ -1,0 +1,82 @@
+import type { MeshEvent } from '../../protocols/events/event.ts';
+import type { MeshRecord } from '../../protocols/records/record.ts';
+import type { Adviser } from '../../roles/orchestrator/adviser.ts';
+import type { ApproverOptions } from '../../roles/policy/approvers.ts';
+import { type CommandOf, type CommentCommand, isRouted, listEventCommands } from '../../roles/policy/commands.ts';
+import { buildOrderRecords } from '../../roles/policy/session-order.ts';
+import type { EventHistoryParts } from '../../roles/replica/queries/event-histories.ts';
+import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
+import { canActorUse } from '../../roles/replica/queries/permissions.ts';
+import { selectTasksForOrder } from '../../roles/replica/queries/session-orders.ts';
+import { loadOpenSubjectEventIds } from '../../roles/replica/queries/subject-events.ts';
+import { Approvals } from '../develop/routing/approvals.ts';
+import { buildForgetRecord, getLessonRow } from '../repository/lessons/queries.ts';
+import { listOverrideCommands } from '../review/overrides/override.ts';
+import { buildOverrideRecords } from './overrides.ts';
+
+/**
+ * Executes the commands that members write in comments. The owner of the subject does this before it decides about the
+ * comment's event, so commands run in the order of the subject, and a repeat after a crash is idempotent.
+ */
+export class PeopleCommands implements Adviser {
+  readonly #options: ApproverOptions;
+  readonly #parts: EventHistoryParts;
+
+  constructor(options: ApproverOptions, parts: EventHistoryParts) {
+    this.#options = options;
+    this.#parts = parts;
+  }
+
+  /** Returns the commands in an event; only those that its author may use. */
+  #parseCommands(event: MeshEvent): readonly CommentCommand[] {
+    return listEventCommands(event).filter(({ name }) => canActorUse(name, event, this.#parts.tables, this.#options));
+  }
+
+  needsRecords(event: MeshEvent): boolean {
+    return listOverrideCommands(event).length > 0 || this.#parseCommands(event).length > 0;
+  }
+
+  async buildRecords(event: MeshEvent, at: number): Promise<readonly MeshRecord[]> {
+    const records: MeshRecord[] = [];
+    for (const command of this.#parseCommands(event)) records.push(...(await this.#execute(event, command, at)));
+    return [...records, ...(await buildOverrideRecords(event, { at, approvers: this.#options }, this.#parts))];
+  }
+
+  async #execute(event: MeshEvent, command: CommentCommand, at: number): Promise<readonly MeshRecord[]> {
+    // Overrides have their own, stricter check of the permission.
+    if (isRouted(command) || command.name === 'override') return [];
+    switch (command.name) {
+      case 'forget':
+        return this.#buildForgetRecords(event, command.id, at);
+      case 'ok':
+      case 'deny':
+        return new Approvals(this.#options, this.#parts).buildRecords(event, command, at);
+      case 'pause':
+      case 'resume':
+      case 'cancel':
+      case 'steer':
+        return this.#buildSessionOrders(event, command, at);
+    }
+  }
+
+  #buildForgetRecords(event: MeshEvent, id: string, at: number): MeshRecord[] {
+    const row = getLessonRow(event, id, this.#parts.tables);
+    return row === undefined || row.forgotten ? [] : [buildForgetRecord(row.lesson, { by: event.actor, at })];
+  }
+
+  /** Applies a command to all open events of the subject except the comment's own. */
+  async #buildSessionOrders(
+    { id, subject, actor: by }: MeshEvent,
+    command: CommandOf<'pause' | 'resume' | 'cancel' | 'steer'>,
+    at: number,
+  ): Promise<MeshRecord[]> {
+    const order = { order: command.name, by, at, ...(command.name === 'steer' && { text: command.text }) };
+    const records: MeshRecord[] = [];
+    for (const eventId of await loadOpenSubjectEventIds(subject, this.#parts.tables)) {
+      if (eventId === id) continue;
+      const history = await loadEventHistory(eventId, this.#parts);
+      for (const task of selectTasksForOrder(history, order.order)) records.push(...buildOrderRecords(task, order));
+    }
+    return records;
+  }
+}

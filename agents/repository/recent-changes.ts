@@ -1,0 +1,98 @@
+import { getOrCreate } from '../../lib/get-or-create.ts';
+import type { MeshEvent } from '../../protocols/events/event.ts';
+import { isMonitoringAlert } from '../../protocols/node-tools.ts';
+import { isDeploymentStatus } from '../../roles/policy/forges/forges.ts';
+import { type EventHistoryParts, loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
+import { iterateNewestEvents } from '../../roles/replica/queries/subject-events.ts';
+import { isInRepository } from '../../roles/replica/tables/repository-names.ts';
+import type { Row } from '../../roles/replica/tables/rows.ts';
+
+export interface RecentChange {
+  readonly kind: 'deployment' | 'merge' | 'alert';
+  readonly event: MeshEvent;
+}
+
+export interface ChangeQuery {
+  /** `owner/name`. An alert belongs to the repository that one of its labels names. */
+  readonly repository?: string;
+  /** Part of the name of a repository, of an environment, of a title, or of a label of an alert. */
+  readonly service?: string;
+  /** Wall-clock milliseconds. */
+  readonly since: number;
+  /** Default: no limit. */
+  readonly until?: number;
+}
+
+export interface RecentChanges {
+  /** Newest first. Each deployment and each group of alerts appears once, with its latest state. */
+  readonly changes: readonly RecentChange[];
+  /** Older events in the period were not read. */
+  readonly isCut: boolean;
+  /** Whether any deployment was received in the period, whichever repository or service it was of. */
+  readonly hasDeployments: boolean;
+}
+
+const MAX_SCANNED_ROWS = 50_000;
+/** For each kind, so that a storm of alerts does not hide the deployment before it. */
+const MAX_LOADED_EVENTS = 300;
+
+/** Returns the deployments, merges and alerts of this org that the node has events of. */
+export async function listRecentChanges(query: ChangeQuery, parts: EventHistoryParts): Promise<RecentChanges> {
+  const { rows, ...scan } = await findRows(query, parts);
+  const changes: RecentChange[] = [];
+  for (const { kind, row } of rows) {
+    const { event } = await loadEventHistory(row.eventId, parts);
+    if (event !== undefined && isOriginal(event) && matches(event, query)) changes.push({ kind, event });
+  }
+  changes.sort((a, b) => Date.parse(b.event.time) - Date.parse(a.event.time));
+  const latest = new Map<string, RecentChange>();
+  for (const change of changes) getOrCreate(latest, identify(change.event), () => change);
+  return { changes: [...latest.values()], ...scan };
+}
+
+async function findRows({ repository, since }: ChangeQuery, { tables }: EventHistoryParts) {
+  const rows: { readonly kind: RecentChange['kind']; readonly row: Row<'events'> }[] = [];
+  const counts = { deployment: 0, merge: 0, alert: 0 };
+  let scanned = 0;
+  let hasDeployments = false;
+  for await (const row of iterateNewestEvents(tables)) {
+    if (row.at < since || ++scanned > MAX_SCANNED_ROWS) break;
+    const kind = classify(row);
+    if (kind === undefined) continue;
+    hasDeployments ||= kind === 'deployment';
+    const isWanted =
+      kind === 'alert' ||
+      repository === undefined ||
+      isInRepository({ repository: row.repository }, repository, tables);
+    if (isWanted && ++counts[kind] <= MAX_LOADED_EVENTS) rows.push({ kind, row });
+  }
+  const isCut = scanned > MAX_SCANNED_ROWS || Math.max(...Object.values(counts)) > MAX_LOADED_EVENTS;
+  return { rows, isCut, hasDeployments };
+}
+
+function classify(row: Row<'events'>): RecentChange['kind'] | undefined {
+  if (row.kind === 'pr_merged') return 'merge';
+  if (isDeploymentStatus(row)) return 'deployment';
+  return isMonitoringAlert(row) ? 'alert' : undefined;
+}
+
+/** Whether the event is neither a replay nor from a partner. */
+function isOriginal({ causationid, data }: MeshEvent): boolean {
+  const hasFacts = (data.deployment ?? data.pullRequest ?? data.alert) !== undefined;
+  return hasFacts && causationid === undefined && data.lentTo === undefined;
+}
+
+function matches(event: MeshEvent, { repository, service = '', since, until = Infinity }: ChangeQuery): boolean {
+  const { alert, deployment, pullRequest } = event.data;
+  const time = Date.parse(event.time);
+  // The time of an alert is when it began, which may be long ago.
+  if (time > until || (time < since && alert === undefined)) return false;
+  const labels = Object.values(alert?.labels ?? {}).map((value) => value.toLowerCase());
+  if (alert !== undefined && repository !== undefined && !labels.includes(repository.toLowerCase())) return false;
+  const texts = [event.repository, deployment?.environment, pullRequest?.title, ...labels];
+  return texts.some((text) => text?.toLowerCase().includes(service.toLowerCase()));
+}
+
+function identify({ repository, subject, data: { deployment } }: MeshEvent): string {
+  return deployment === undefined ? subject : JSON.stringify([repository, deployment.environment, deployment.sha]);
+}

@@ -1,0 +1,115 @@
+import { sharedKey } from '../../../protocols/effects/effects.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { isResumedReview, listNamedSpecialists, parseReviewRetry } from '../../../roles/policy/review.ts';
+import type { Syntax } from '../../../roles/ports/code/syntax.ts';
+import type { ChangedFile, Forge, ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
+import type { ReviewThread } from '../../../roles/ports/forge/review-threads.ts';
+import { findCommentableLines } from '../../../roles/text/diff/lines.ts';
+import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { unlessRefused } from '../../context/task/unless-refused.ts';
+import { createFileReader } from '../note.ts';
+import type { PullRecords } from '../pull-records.ts';
+import type { RecordedEffect } from '../queries/history.ts';
+import { selectProof } from '../remarks/proofs.ts';
+import { hasId, isOpenRemark, type Remark } from '../remarks/remarks.ts';
+import { mapRemarkLine, type ReadFile } from '../remarks/repeats.ts';
+import type { RemarkAtForge } from './plan.ts';
+import { type SuggestionSource, validateSuggestion } from './suggestion.ts';
+
+export interface ForgeState {
+  readonly pull: ForgePullRequest;
+  readonly threads: readonly ReviewThread[];
+  readonly forge: Forge;
+  readonly syntax?: Syntax;
+  readonly redact: Redact;
+  readonly signal: AbortSignal;
+  /** Also validates the fixes that an inline comment already shows, for a caller that shows them again. */
+  readonly validatesPosted?: boolean;
+}
+
+/**
+ * Returns the key of the review of one head, the same for every node. A retry, a changed base and a named specialist
+ * read lines for the first time, so they get a review of their own.
+ */
+export function deriveReviewKey(subject: string, head: string, event: MeshEvent) {
+  const isFollowUp =
+    parseReviewRetry(event) !== undefined ||
+    isResumedReview(event) ||
+    event.data.facts?.oldBase !== undefined ||
+    listNamedSpecialists(event).length > 0;
+  return sharedKey(subject, isFollowUp ? `review ${head} ${event.id}` : `review ${head}`);
+}
+
+/**
+ * Adds the current state to remarks: whether a review contains them, where their lines are now,
+ * whether their fixes apply there, and their proofs.
+ */
+export async function withForgeState(
+  remarks: readonly Remark[],
+  { written, proofs }: Pick<PullRecords, 'written' | 'proofs'>,
+  { pull, threads, forge, syntax, redact, signal, validatesPosted }: ForgeState,
+): Promise<readonly RemarkAtForge[]> {
+  if (remarks.length === 0) return [];
+  const commits = { base: pull.base.sha, head: pull.head.sha };
+  // Without the diff, remarks appear in the summary alone.
+  const changed = await unlessRefused(forge.changedFiles({ ...pull, commits }, signal), signal);
+  const files = new Map(changed?.items.map((file) => [file.path, file]));
+  const read = createFileReader({ forge, repository: pull.repository, signal });
+  const source = { head: pull.head.sha, files: changed?.items ?? [], read, syntax, redact };
+  const result: RemarkAtForge[] = [];
+  for (const remark of remarks) {
+    const thread = threads.find((each) => hasId(remark, each.remark));
+    const current: RemarkAtForge = {
+      ...remark,
+      posted:
+        findPosting(written, remark) ?? (thread && 'on its line') ?? (remark.isRestored ? 'in its text' : undefined),
+      isInChange: remark.path !== undefined && files.has(remark.path),
+      ...(isOpenRemark(remark) && thread?.isResolved && { isResolvedByNobody: true }),
+      thread: thread?.isResolved === false ? thread.id : undefined,
+      lineNow: isOpenRemark(remark) ? await findCommentLine(remark, files, pull.head.sha, read) : undefined,
+      proof: selectProof(remark, proofs),
+    };
+    const needsFix = validatesPosted || current.posted !== 'on its line';
+    result.push(needsFix ? await withSuggestion(current, source) : current);
+  }
+  return result;
+}
+
+async function withSuggestion(remark: RemarkAtForge, source: SuggestionSource): Promise<RemarkAtForge> {
+  if (remark.fix === undefined || !isOpenRemark(remark)) return remark;
+  const suggestion = await validateSuggestion(remark, source);
+  if (suggestion === 'useless') return { ...remark, fix: undefined };
+  return suggestion === 'unverified' ? remark : { ...remark, suggestion };
+}
+
+/** Returns the line for a comment on a remark. GitHub rejects comments on lines outside the diff. */
+async function findCommentLine(
+  { path, line, head }: Remark,
+  files: ReadonlyMap<string, ChangedFile>,
+  currentHead: string,
+  read: ReadFile,
+): Promise<number | undefined> {
+  const file = path === undefined ? undefined : files.get(path);
+  if (path === undefined || line === undefined || file === undefined) return undefined;
+  const mapping = await mapRemarkLine(currentHead, { path, line, head }, read);
+  return mapping?.isSame === true && findCommentableLines(file.patch ?? '').has(mapping.from)
+    ? mapping.from
+    : undefined;
+}
+
+/** Encodes the remarks that a review contains: their ids, with a `+` before those in its text. */
+export function encodeRemarks({
+  lines,
+  blocking,
+}: {
+  readonly lines: readonly Remark[];
+  readonly blocking: readonly Remark[];
+}): string {
+  return [...lines.map(({ id }) => id), ...blocking.map(({ id }) => `+${id}`)].join(' ');
+}
+
+function findPosting(written: readonly RecordedEffect[], remark: Remark): RemarkAtForge['posted'] {
+  const tokens = written.flatMap(({ kind, says }) => (kind === 'review' ? says.split(' ') : []));
+  if (tokens.some((token) => hasId(remark, token))) return 'on its line';
+  return tokens.some((token) => token.startsWith('+') && hasId(remark, token.slice(1))) ? 'in its text' : undefined;
+}

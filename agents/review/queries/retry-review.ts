@@ -1,0 +1,47 @@
+import type { EventId, SlotId } from '../../../protocols/ids.ts';
+import { WIRE_VERSION } from '../../../protocols/names.ts';
+import { timestamp } from '../../../protocols/time.ts';
+import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
+import { withCurrentName } from '../../../roles/replica/tables/connections.ts';
+import { getRow } from '../../../roles/replica/tables/rows.ts';
+import type { GeneralProgress } from './general-review.ts';
+import { createRetryEvent, type RetriedTask } from './review-retry.ts';
+import { loadHeadReview, type ReviewStateParts } from './review-state.ts';
+
+export interface RequestedRetry {
+  /** The event of the retry. */
+  readonly eventId: EventId;
+  readonly general: string;
+  /** The task that it repeats. */
+  readonly of: { readonly eventId: EventId; readonly slot: SlotId };
+}
+
+/**
+ * Retries the reviews of an open pull request that await a retry or failed permanently. Only orchestrators and
+ * aggregators may write the events.
+ */
+export async function requestReviewNow(
+  subject: string,
+  parts: ReviewStateParts,
+  isWanted: (review: GeneralProgress) => boolean = () => true,
+): Promise<RequestedRetry[]> {
+  const row = getRow(parts.tables, 'pulls', subject);
+  const generals = row?.isOpen ? (await loadHeadReview(subject, row, parts)).generals : [];
+  const requested: RequestedRetry[] = [];
+  for (const task of generals.filter(isWanted).flatMap(({ retry }) => retry ?? [])) {
+    const eventId = await appendRetry(task, parts);
+    const of = { eventId: task.eventId, slot: task.slot };
+    if (eventId !== undefined) requested.push({ eventId, general: task.general, of });
+  }
+  return requested;
+}
+
+/** Returns the id of the retry; undefined if the event of the task has expired. */
+export async function appendRetry(task: RetriedTask, parts: ReviewStateParts): Promise<EventId | undefined> {
+  const { event, tasks } = await loadEventHistory(task.eventId, parts);
+  if (event === undefined) return undefined;
+  const team = task.team ?? tasks.find(({ slot }) => slot === task.slot)?.plan.team;
+  const retry = createRetryEvent(withCurrentName(event, parts.tables), { ...task, team });
+  await parts.journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(parts.runtime), event: retry });
+  return retry.id;
+}

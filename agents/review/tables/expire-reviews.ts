@@ -1,0 +1,72 @@
+import type { EventId } from '../../../protocols/ids.ts';
+import type { TableName } from '../../../protocols/tables/tables.ts';
+import { DAY_MS } from '../../../protocols/time.ts';
+import { COMPARED, type TableOp } from '../../../roles/ports/store/tables.ts';
+import { isEventKnown } from '../../../roles/replica/tables/closed.ts';
+import type { ExpireParts, Sweep } from '../../../roles/replica/tables/projection.ts';
+import { put, remove } from '../../../roles/replica/tables/projection.ts';
+import { getRow, type Row, rangeRows } from '../../../roles/replica/tables/rows.ts';
+import { isAboutReview } from './review-ends.ts';
+
+/** How long reviewed heads are remembered: longer than most pull requests stay open. */
+export const REVIEW_TTL_MS = 90 * DAY_MS;
+
+/** So that a repository that is never compared again does not keep all reviews for ever. */
+const MAX_HOLD_MS = 730 * DAY_MS;
+
+/** Rows read at a time. */
+const PAGE_SIZE = 512;
+
+/**
+ * Expires old reviews, and those that were dead-lettered before the cutoff. Must run before their events expire,
+ * because a review for an expired event counts as done.
+ */
+export async function expireReviews({ cutoff, now, tables, replica }: Sweep): Promise<void> {
+  // Reconciliation looks back to a repository's last comparison, and would take a forgotten review for a missing one.
+  const holds = (await rangeRows(tables, 'coverage', { prefix: COMPARED })).map(([, at]) => at - DAY_MS);
+  const since = Math.min(now - REVIEW_TTL_MS, ...holds.filter((at) => at > now - MAX_HOLD_MS));
+  const isDeadBeforeCutoff = (eventId: string) => {
+    const settled = getRow(tables, 'settled', eventId);
+    // With recorded ends, the review still shows as failed after its event expires.
+    const hasEnds = Object.keys(getRow(tables, 'review_ends', eventId)?.ends ?? {}).length > 0;
+    return settled?.outcome === 'dead' && settled.at <= cutoff && !hasEnds;
+  };
+  const isKept = ([eventId, { at }]: [string, Row<'reviews'>[keyof Row<'reviews'>]]) =>
+    at > since && !isDeadBeforeCutoff(eventId);
+  const parts = { tables, replica };
+  await rewriteRows('reviews', parts, (subject, requests) => {
+    const all = Object.entries(requests);
+    const kept = all.filter(isKept);
+    if (kept.length === all.length) return [];
+    return [kept.length === 0 ? remove('reviews', subject) : put('reviews', subject, Object.fromEntries(kept))];
+  });
+  for (const table of ['pull_heads', 'pull_commits'] as const) {
+    await rewriteRows(table, parts, (key, { at }) => (at <= since ? [remove(table, key)] : []));
+  }
+  await rewriteRows('pulls', parts, (subject, { at }) =>
+    at <= since ? [remove('pulls', subject), remove('open_pulls', subject)] : [],
+  );
+  await rewriteRows('overrides', parts, (subject, overrides) => {
+    const isOpen = getRow(tables, 'open_pulls', subject) !== undefined;
+    return isOpen || overrides.some(({ decidedAt }) => decidedAt > since) ? [] : [remove('overrides', subject)];
+  });
+  await rewriteRows('review_ends', parts, (id, row) => {
+    const isExpired = isAboutReview(row) ? row.at <= since : row.at <= cutoff && !isEventKnown(id as EventId, tables);
+    return isExpired ? [remove('review_ends', id)] : [];
+  });
+}
+
+async function rewriteRows<T extends TableName>(
+  table: T,
+  { tables, replica }: ExpireParts,
+  rewrite: (key: string, row: Row<T>) => readonly TableOp[],
+): Promise<void> {
+  for (let after = ''; ; ) {
+    const rows = await rangeRows(tables, table, { after, limit: PAGE_SIZE });
+    const ops = rows.flatMap(([key, row]) => rewrite(key, row));
+    if (ops.length > 0) await replica.note(ops);
+    const last = rows.at(-1);
+    if (last === undefined) return;
+    [after] = last;
+  }
+}

@@ -1,0 +1,154 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { collectRemarks, deriveRemarkId, type Review } from '../../../../../agents/review/remarks/remarks.ts';
+import type { Finding } from '../../../../../protocols/work/result.ts';
+import { seeded, shuffled } from '../../../../fakes/manual-runtime.ts';
+import { FAULT, HEADS, reviewOf } from '../../../../fakes/reviews.ts';
+
+const [, SECOND] = HEADS;
+const ID = deriveRemarkId(FAULT, reviewOf('security', []));
+const OTHER_WORDS: Finding = { ...FAULT, title: 'Timing', detail: 'Others can measure it.' };
+
+const ONE: readonly { id: string; reviews: readonly Review[]; are: readonly string[] }[] = [
+  {
+    id: 'one fault that two generals find on one line, in whatever words',
+    reviews: [reviewOf('code-review', [FAULT]), reviewOf('security', [OTHER_WORDS])],
+    are: ['Compares with == by code-review-general security-general'],
+  },
+  {
+    id: 'the gravest words count',
+    reviews: [reviewOf('code-review', [{ ...FAULT, severity: 'low' }]), reviewOf('security', [OTHER_WORDS])],
+    are: ['Timing by code-review-general security-general'],
+  },
+  {
+    id: 'one title on neighbouring lines is one fault',
+    reviews: [reviewOf('security', [FAULT]), reviewOf('code-review', [{ ...FAULT, line: 3 }])],
+    are: ['Compares with == by security-general code-review-general'],
+  },
+  {
+    id: 'rules report each line',
+    reviews: [reviewOf('security', [FAULT, { ...FAULT, line: 3 }], { engine: 'offline-rules' })],
+    are: ['Compares with == by security-general', 'Compares with == by security-general'],
+  },
+  {
+    id: 'lines far apart are two faults',
+    reviews: [reviewOf('security', [FAULT, { ...FAULT, line: 5 }])],
+    are: ['Compares with == by security-general', 'Compares with == by security-general'],
+  },
+  {
+    id: 'what is about the whole is told apart by words',
+    reviews: [
+      reviewOf('a', [
+        { ...FAULT, where: undefined, line: undefined },
+        { ...OTHER_WORDS, line: undefined },
+      ]),
+    ],
+    are: ['Compares with == by a-general', 'Timing by a-general'],
+  },
+  {
+    id: 'what is not worth a word',
+    reviews: [reviewOf('security', [FAULT], { note: { least: 'critical' } })],
+    are: [],
+  },
+  {
+    id: 'said again of a later commit',
+    reviews: [
+      reviewOf('security', [FAULT]),
+      reviewOf('code-review', [{ ...OTHER_WORDS, line: 9 }], { head: SECOND, note: { repeats: { 0: ID } } }),
+    ],
+    are: ['Compares with == by security-general code-review-general'],
+  },
+];
+for (const { id, reviews, are } of ONE) {
+  test(`review / remarks / ${id}`, () =>
+    assert.deepEqual(
+      collectRemarks(reviews).map(({ title, by }) => `${title} by ${by.join(' ')}`),
+      are,
+    ));
+}
+
+const SETTLING: readonly { id: string; later: readonly Review[]; is: boolean }[] = [
+  { id: 'nobody has looked again', later: [], is: false },
+  { id: 'both say so', later: [says('code-review', true), says('security', true)], is: true },
+  { id: 'one says so, and the other has not looked again', later: [says('security', true)], is: true },
+  {
+    id: 'one says so, and the other leaves it open',
+    later: [says('security', true), says('code-review', false)],
+    is: false,
+  },
+  { id: 'somebody who never found it', later: [says('architecture', false), says('security', true)], is: true },
+];
+for (const { id, later, is } of SETTLING) {
+  test(`review / remarks / a remark of two generals is ${is ? 'settled' : 'open'}: ${id}`, () => {
+    const found = [reviewOf('code-review', [FAULT]), reviewOf('security', [OTHER_WORDS])];
+    assert.deepEqual(
+      collectRemarks([...found, ...later]).map(({ isSettled }) => isSettled),
+      [is],
+    );
+  });
+}
+
+function says(name: string, isSettled: boolean): Review {
+  return reviewOf(name, [], { head: SECOND, ...(isSettled && { settled: [ID] }) });
+}
+
+const FAILED: Finding = { severity: 'medium', title: '`unit` failed', detail: '', where: 'unit' };
+const STOPPED: Finding = { severity: 'low', title: '`unit` was cancelled', detail: '', where: 'unit' };
+
+/** What came of the checks of a commit. */
+function checked(findings: readonly Finding[], head = HEADS[0]): Review {
+  const note = { ofChecks: true, least: 'medium', onLines: false } as const;
+  return reviewOf('deployment', findings, { head, engine: 'offline-rules', note });
+}
+
+const CHECKS: readonly { id: string; reviews: readonly Review[]; are: readonly string[] }[] = [
+  { id: 'failed', reviews: [checked([FAILED])], are: ['open'] },
+  { id: 'fails again with new commits', reviews: [checked([FAILED]), checked([FAILED], SECOND)], are: ['open'] },
+  { id: 'passed later', reviews: [checked([FAILED]), checked([], SECOND)], are: ['settled'] },
+  { id: 'failed, passed and failed', reviews: [checked([FAILED]), checked([]), checked([FAILED])], are: ['open'] },
+  { id: 'was only stopped', reviews: [checked([STOPPED])], are: [] },
+  { id: 'failed, and was stopped then', reviews: [checked([FAILED]), checked([STOPPED], SECOND)], are: ['open'] },
+  {
+    id: 'failed, and its general looked at the change again',
+    reviews: [checked([FAILED]), reviewOf('deployment', [], { head: SECOND })],
+    are: ['open'],
+  },
+];
+for (const { id, reviews, are } of CHECKS) {
+  test(`review / remarks / a check that ${id}`, () =>
+    assert.deepEqual(
+      collectRemarks(reviews).map(({ isSettled }) => (isSettled ? 'settled' : 'open')),
+      are,
+    ));
+}
+
+test('review / remarks / a look at the checks is not another review of the change', () => {
+  const found = [reviewOf('deployment', [FAULT]), reviewOf('security', [OTHER_WORDS])];
+  const later = [says('security', true), checked([], SECOND)];
+  assert.deepEqual(
+    collectRemarks([...found, ...later]).map(({ isSettled }) => isSettled),
+    [true],
+  );
+});
+
+test('review / remarks / are the same in any order in which generals finish, without duplicates', () => {
+  const random = seeded(11);
+  for (let round = 0; round < 200; round++) {
+    const finding = () => ({ ...FAULT, line: 1 + Math.floor(random() * 4), title: `Words ${random()}` });
+    const reviews = ['a', 'b', 'c'].map((name) => reviewOf(name, Array.from({ length: 3 }, finding)));
+    const places = (each: readonly Review[]) => collectRemarks(each).map(({ id, line }) => `${id} ${line}`);
+    const found = places(reviews);
+    assert.equal(new Set(found.map((place) => place.split(' ')[1])).size, found.length);
+    assert.deepEqual(places(shuffled(reviews, random)).sort(), found.sort());
+  }
+});
+
+test('review / remarks / text, line and fix of findings that match come from the most severe one', () => {
+  const minor = reviewOf('code-review', [{ ...FAULT, severity: 'low', detail: 'Minor.', replacement: 'minor();' }]);
+  const describe = (other: Review) =>
+    collectRemarks([minor, other]).map(({ detail, line, fix }) => [detail, line, fix?.replacement]);
+  const severe = { ...FAULT, line: 3, replacement: 'severe();' };
+  assert.deepEqual(describe(reviewOf('security', [severe])), [[FAULT.detail, 3, 'severe();']]);
+  const later = reviewOf('security', [severe], { head: SECOND, note: { repeats: { 0: ID } } });
+  assert.deepEqual(describe(later), [[FAULT.detail, 2, undefined]]);
+});
