@@ -78,29 +78,31 @@ export class AlertFollowUps extends Follower {
 
   #schedule(id: EventId, waitMs: number): void {
     const check = async () => {
-      if (!(await this.#followUp(id))) this.#watched.delete(id);
+      const remainingMs = await this.#followUp(id);
+      if (remainingMs === undefined) this.#watched.delete(id);
+      // It runs again only to stop watching. A node that returns changes the roster.
+      return remainingMs;
     };
     this.schedule(id, check, waitMs);
   }
 
-  /** @returns whether a node may still follow up */
-  async #followUp(id: EventId): Promise<boolean> {
+  /** @returns for how many milliseconds a node may still follow up */
+  async #followUp(id: EventId): Promise<number | undefined> {
     const { planner, runtime, isOwner } = this.#parts;
     const { event, distribution, tasks, settled } = await loadEventHistory(id, this.#parts);
-    if (event === undefined || distribution === undefined || distribution.deadline <= runtime.wall()) return false;
+    if (event === undefined || distribution === undefined || distribution.deadline <= runtime.wall()) return undefined;
     const awaited = tasks
       .map((task) => {
         const { namedClusters } = planner.needsOf(event, task.general);
         return { general: task.general, peers: listAwaitedPeers(task, tasks, namedClusters) };
       })
       .filter(({ peers }) => peers.length > 0);
-    if (awaited.length === 0) return false;
-    // Only to stop watching. A node that returns changes the roster.
-    this.#schedule(id, distribution.deadline - runtime.wall());
-    if (settled === undefined || !isOwner(event.subject)) return true;
+    if (awaited.length === 0) return undefined;
+    const remainingMs = distribution.deadline - runtime.wall();
+    if (settled === undefined || !isOwner(event.subject)) return remainingMs;
     const [next] = awaited.flatMap(({ general, peers }) => this.#addTasks(distribution, event, general, peers) ?? []);
     if (next !== undefined) await this.#reopen(distribution, next);
-    return true;
+    return remainingMs;
   }
 
   /** Adds a task for the clusters of those `peers` that can investigate an alert now; undefined if there are none. */

@@ -5,6 +5,7 @@ import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
 import { OVERRIDE_WAIT_MS } from '../../protocols/work/override.ts';
 import { REPOSITORY_PAUSED } from '../../protocols/work/pause.ts';
 import { StandbyRunner } from '../../roles/background/standby-runner.ts';
+import type { QueueRuntime } from '../../roles/background/work-queue.ts';
 import { rankWriters } from '../../roles/background/writing-order.ts';
 import { type ApproverOptions, isWrittenByPerson, scopeApprovers } from '../../roles/policy/approvers.ts';
 import { COMMAND_NAMES } from '../../roles/policy/command-table.ts';
@@ -19,7 +20,6 @@ import { mentionsMesh } from '../../roles/policy/question.ts';
 import { SAME_ACT_RULE } from '../../roles/policy/same-act.ts';
 import type { Effect, EffectService } from '../../roles/ports/effects.ts';
 import type { Roster } from '../../roles/ports/mesh/roster.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Journal } from '../../roles/ports/store/journal.ts';
 import { type Tables, tableKey } from '../../roles/ports/store/tables.ts';
 import { getConversation } from '../../roles/replica/queries/conversation.ts';
@@ -44,7 +44,7 @@ export interface CommandRepliesParts {
   readonly tables: Tables;
   readonly roster: Roster;
   readonly service: EffectService;
-  readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'log'>;
+  readonly runtime: QueueRuntime;
 }
 
 const SLOT = buildSlotId('commands');

@@ -16,7 +16,7 @@ const MAX_WAIT_MS = HOUR_MS;
  * they are popped or compacted.
  */
 export class DelayQueue {
-  readonly #runtime: Runtime;
+  readonly #runtime: Pick<Runtime, 'after' | 'monotonic'>;
   readonly #run: (key: string) => void;
   readonly #deadlines = new Map<string, number>();
   #heap: HeapEntry[] = [];
@@ -25,7 +25,7 @@ export class DelayQueue {
   #armedFor = Number.POSITIVE_INFINITY;
 
   /** @param run called once for each key that is due; may set the key again */
-  constructor(runtime: Runtime, run: (key: string) => void) {
+  constructor(runtime: Pick<Runtime, 'after' | 'monotonic'>, run: (key: string) => void) {
     this.#runtime = runtime;
     this.#run = run;
   }

@@ -4,6 +4,7 @@ import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildSlotId, type PeerId } from '../../../protocols/ids.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import { StandbyRunner } from '../../../roles/background/standby-runner.ts';
+import type { QueueRuntime } from '../../../roles/background/work-queue.ts';
 import { rankWriters } from '../../../roles/background/writing-order.ts';
 import { isEventPaused } from '../../../roles/policy/definitions/pause.ts';
 import { isPullRequestChange, isPush } from '../../../roles/policy/forges/forges.ts';
@@ -11,7 +12,6 @@ import type { AppliedDefinitions } from '../../../roles/ports/applied-definition
 import type { EffectService } from '../../../roles/ports/effects.ts';
 import type { Forge } from '../../../roles/ports/forge/forge.ts';
 import type { Roster } from '../../../roles/ports/mesh/roster.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { Journal } from '../../../roles/ports/store/journal.ts';
 import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
 import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
@@ -28,7 +28,7 @@ export interface SettingsChecksParts {
   readonly forge: Forge;
   readonly redact: Redact;
   readonly sets?: Pick<AppliedDefinitions, 'current'>;
-  readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'log'>;
+  readonly runtime: QueueRuntime;
 }
 
 const SLOT = buildSlotId('settings');

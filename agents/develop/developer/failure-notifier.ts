@@ -6,11 +6,11 @@ import { buildSlotId, type EventId, generalOfSlot, type PeerId, type SlotId } fr
 import { HOUR_MS } from '../../../protocols/time.ts';
 import { formatCause, type IncompleteCause } from '../../../protocols/work/incomplete.ts';
 import { StandbyRunner } from '../../../roles/background/standby-runner.ts';
+import type { QueueRuntime } from '../../../roles/background/work-queue.ts';
 import { asksForProofs, parseProofEvent } from '../../../roles/policy/proof.ts';
 import { rendezvousOrder } from '../../../roles/policy/rendezvous.ts';
 import type { EffectService } from '../../../roles/ports/effects.ts';
 import type { Roster } from '../../../roles/ports/mesh/roster.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { Journal } from '../../../roles/ports/store/journal.ts';
 import { KEY_SEPARATOR, type Tables } from '../../../roles/ports/store/tables.ts';
 import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
@@ -34,7 +34,7 @@ export interface FailureNotifierParts {
   readonly tables: Tables;
   readonly roster: Roster;
   readonly service: EffectService;
-  readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'log'>;
+  readonly runtime: QueueRuntime;
   readonly redact: Redact;
   /** Whether this node's credential allows it to act for a general (T2). */
   readonly isPermitted: (general: string) => boolean;

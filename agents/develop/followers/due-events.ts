@@ -5,7 +5,6 @@ import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
 import { parseIssueSubject } from '../../../protocols/repositories/subject-name.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import { isPush, isThreadChange } from '../../../roles/policy/forges/forges.ts';
-import { PROOF_TYPE, PROOFS_WANTED } from '../../../roles/policy/proof.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
 import { loadSubjectActions } from '../../../roles/replica/queries/subject-actions.ts';
 import { getEventRow, loadDecidedEvents } from '../../../roles/replica/queries/subject-events.ts';
@@ -64,24 +63,6 @@ export async function findDueEvents(
   return [...due, ...(await createLookEvents(checks, [subject, head, reviews.state, `${looks}`], parts))];
 }
 
-/** Returns an event for each request of `reviews.prove`. The developer checks whether it is still wanted. */
-export async function findProofEvents(
-  subject: string,
-  now: number,
-  parts: EventHistoryParts,
-): Promise<readonly MeshEvent[]> {
-  const due: MeshEvent[] = [];
-  for (const { eventId, head, remarks } of await loadSubjectActions(subject, PROOFS_WANTED, parts.tables)) {
-    const { event } = await loadEventHistory(eventId, parts);
-    if (event === undefined) continue;
-    const { pullRequest, issue, defaultBranch, knownAs } = event.data;
-    const data = { pullRequest, issue, defaultBranch, knownAs, facts: { head, remarks: remarks.join(' ') } };
-    const name = `proof-${computeDigest([subject, head, ...remarks], 24)}`;
-    due.push(deriveEvent(event, { name, type: PROOF_TYPE, data }, now));
-  }
-  return due;
-}
-
 /** `state` differs whenever the open remarks may differ. */
 async function summarizeReviews(subject: string, parts: EventHistoryParts) {
   const { tables } = parts;
@@ -111,7 +92,7 @@ function createRepairEvent(newest: MeshEvent, causes: readonly string[], now: nu
 }
 
 /** compat: 17d5b54b. Older owners route this kind to nobody, and older developers ignore events from bots. */
-function deriveEvent(
+export function deriveEvent(
   { dataref: _dataref, severity: _severity, ...cause }: MeshEvent,
   { name, type, data }: Pick<MeshEvent, 'type' | 'data'> & { readonly name: string },
   now: number,

@@ -1,3 +1,4 @@
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { timestamp } from '../../../protocols/time.ts';
@@ -5,14 +6,13 @@ import { FINDING_REOPENED, FINDING_RESOLVED } from '../../../protocols/work/dism
 import { REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
 import { Follower } from '../../../roles/background/follower.ts';
 import type { RouteSource } from '../../../roles/orchestrator/routing/definitions/route-source.ts';
-import { PROOFS_WANTED } from '../../../roles/policy/proof.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { CommittedRecord, Journal } from '../../../roles/ports/store/journal.ts';
 import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
 import { getEventRow } from '../../../roles/replica/queries/subject-events.ts';
 import { getRow, rangeRows } from '../../../roles/replica/tables/rows.ts';
 import { CHECKS_ENDED, isRepairEvent } from '../routing/repair.ts';
-import { findDueEvents, findProofEvents, MAX_CAUSE_AGE_MS } from './due-events.ts';
+import { findDueEvents } from './due-events.ts';
 
 const AFFECTING_ACTIONS = [CHECKS_ENDED.type, REMARKS_JUDGED, FINDING_RESOLVED, FINDING_REOPENED];
 
@@ -25,14 +25,14 @@ export interface PullWatchParts extends EventHistoryParts {
 }
 
 /** Records come in bursts, and rows of received ones appear a little later than their commit. */
-const DEBOUNCE_MS = 500;
+export const DEBOUNCE_MS = 500;
 /** A node that has just started must discover the others. */
-const START_WAIT_MS = 15_000;
+export const START_WAIT_MS = 15_000;
 /** Interval at which a node that does not own the subject checks whether the owner has acted, or is down. */
 const STANDBY_POLL_MS = 60_000;
 
 /**
- * Watches the open pull requests of developers and those that want proofs, and writes the events that are due for them.
+ * Watches the open pull requests of developers, and writes the events that are due for them.
  * Stateless: another owner, or this one after a restart, finds the same events.
  */
 export class PullWatch extends Follower {
@@ -40,7 +40,7 @@ export class PullWatch extends Follower {
   readonly #open = new Set<string>();
 
   constructor(parts: PullWatchParts) {
-    super('cannot check whether a pull request needs a repair or proofs', parts.runtime);
+    super('cannot check whether a pull request needs a repair', parts.runtime);
     this.#parts = parts;
     parts.routes.onChange(() => {
       for (const subject of this.#open) this.#schedule(subject, DEBOUNCE_MS);
@@ -51,18 +51,12 @@ export class PullWatch extends Follower {
     for (const [, row] of await rangeRows(this.#parts.tables, 'code_generations')) {
       this.#track({ conversationId: row.conversation_id, prNumber: row.pr_number, status: row.status }, START_WAIT_MS);
     }
-    const since = this.#parts.runtime.wall() - MAX_CAUSE_AGE_MS;
-    for (const [, row] of await rangeRows(this.#parts.tables, 'agent_actions', { prefix: PROOFS_WANTED.idPrefix })) {
-      if (row.conversation_id !== null && row.created_at > since) this.#schedule(row.conversation_id, START_WAIT_MS);
-    }
   }
 
   onCommit({ decoded }: CommittedRecord): void {
     if (!decoded.ok) return;
     const { record } = decoded;
     if (record.type === 'code-generation') this.#track(record, DEBOUNCE_MS);
-    if (record.type === 'action' && record.actionType === PROOFS_WANTED.type && record.conversationId !== undefined)
-      this.#schedule(record.conversationId, DEBOUNCE_MS);
     if (this.#open.size === 0) return;
     for (const subject of this.#listAffected(record)) {
       if (subject !== undefined && this.#open.has(subject)) this.#schedule(subject, DEBOUNCE_MS);
@@ -102,17 +96,25 @@ export class PullWatch extends Follower {
     this.schedule(subject, () => this.#inspect(subject), delayMs);
   }
 
-  async #inspect(subject: string): Promise<void> {
-    const { journal, tables, runtime, routes, isOwner } = this.#parts;
-    const due = await findDueEvents(subject, timestamp(runtime), this.#parts);
+  async #inspect(subject: string): Promise<number | undefined> {
+    const due = await findDueEvents(subject, timestamp(this.#parts.runtime), this.#parts);
     if (due === undefined) this.#open.delete(subject);
-    const steps = routes.current().routes.flatMap(({ match }) => match.development ?? []);
-    const proofs = steps.includes('prove') ? await findProofEvents(subject, timestamp(runtime), this.#parts) : [];
-    for (const event of [...(due ?? []), ...proofs]) {
-      if (getRow(tables, 'ids', event.id) !== undefined || (isRepairEvent(event) && !steps.includes('repair')))
-        continue;
-      if (isOwner(subject)) await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
-      else this.#schedule(subject, STANDBY_POLL_MS);
-    }
+    const steps = this.#parts.routes.current().routes.flatMap(({ match }) => match.development ?? []);
+    const routed = (due ?? []).filter((event) => !isRepairEvent(event) || steps.includes('repair'));
+    return writeDueEvents(subject, routed, this.#parts);
   }
+}
+
+/** Only the owner writes. Returns the milliseconds after which another node looks again. */
+export async function writeDueEvents(
+  subject: string,
+  events: readonly MeshEvent[],
+  { journal, tables, runtime, isOwner }: PullWatchParts,
+): Promise<number | undefined> {
+  for (const event of events) {
+    if (getRow(tables, 'ids', event.id) !== undefined) continue;
+    if (!isOwner(subject)) return STANDBY_POLL_MS;
+    await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
+  }
+  return undefined;
 }

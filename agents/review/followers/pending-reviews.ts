@@ -121,10 +121,11 @@ export class PendingReviews extends Follower {
     this.schedule(id, () => this.#requestOrStandBy(id), dueAt - runtime.monotonic());
   }
 
-  async #requestOrStandBy(id: string): Promise<void> {
+  async #requestOrStandBy(id: string): Promise<number | undefined> {
     const { review } = this.#pending.get(id) ?? {};
-    if (review === undefined || (await this.#requestRetry(review))) this.#pending.delete(id);
-    else this.schedule(id, () => this.#requestOrStandBy(id), STANDBY_POLL_MS);
+    if (review !== undefined && !(await this.#requestRetry(review))) return STANDBY_POLL_MS;
+    this.#pending.delete(id);
+    return undefined;
   }
 
   /** @returns whether nothing is left to do */

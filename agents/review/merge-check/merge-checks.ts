@@ -89,7 +89,6 @@ export class MergeChecks {
   readonly #settings = new BoundedMap<string, { readonly read: ParsedRepositorySettings; readonly at: number }>(
     MAX_REMEMBERED_PULLS,
   );
-  #sweeping: Promise<void> = Promise.resolve();
   #cancelSweep: (() => void) | undefined;
   #cancelWatch: (() => void) | undefined;
 
@@ -127,7 +126,7 @@ export class MergeChecks {
     this.#debouncer.stop();
     this.#cancelSweep?.();
     this.#cancelWatch?.();
-    await Promise.all([this.#turns.stop(), this.#sweeping]);
+    await this.#turns.stop();
   }
 
   #sweep(): void {
@@ -135,8 +134,8 @@ export class MergeChecks {
     if (this.#turns.isStopped) return;
     this.#cancelSweep = runtime.after(SWEEP_INTERVAL_MS, () => this.#sweep());
     for (const [subject, { until }] of this.#problems) if (until < runtime.wall()) this.#problems.delete(subject);
-    this.#updateAll(this.#listOpen(''), 'sweep');
-    this.#updateAll(this.#listOverriddenAhead(), 'sweep');
+    this.#updateAll('open pull requests', 'sweep', () => this.#listOpen(''));
+    this.#updateAll('overrides', 'sweep', () => this.#listOverriddenAhead());
   }
 
   /** Compares the checks with the tables after a long absence begins or ends, or the routes change. Only those that depend on it are written. */
@@ -146,7 +145,8 @@ export class MergeChecks {
     const peers = roster.members().flatMap(({ peer, live }) => (live || !isLongOffline(peer, this.#parts) ? peer : []));
     const present = [...peers.sort(), ...listRouteDigests(roster, this.#self.org), sets?.current()?.stamp.id].join();
     this.#cancelWatch = runtime.after(NODES_INTERVAL_MS, () => this.#watchNodes(present));
-    if (before !== undefined && before !== present) this.#updateAll(this.#listOpen(''), 'nodes');
+    if (before !== undefined && before !== present)
+      this.#updateAll('open pull requests', 'nodes', () => this.#listOpen(''));
   }
 
   async #listOpen(prefix: string): Promise<string[]> {
@@ -170,29 +170,21 @@ export class MergeChecks {
     return isDescribed || isOutdated ? undefined : newest;
   }
 
-  #updateAll(subjects: Promise<readonly string[]>, cause: Cause): void {
-    const listed = subjects.then(
-      (all) => {
-        for (const subject of all) this.#update(subject, cause);
-      },
-      (error: unknown) =>
-        this.#parts.runtime.log.warn(
-          { problem: asMeshError(error).message, retryMs: SWEEP_INTERVAL_MS },
-          'cannot list open pull requests to update their checks; will retry',
-        ),
-    );
-    this.#sweeping = this.#sweeping.then(() => listed);
+  #updateAll(scope: string, cause: Cause, list: () => Promise<readonly string[]>): void {
+    this.#turns.schedule(`${cause} of ${scope}`, async () => {
+      for (const subject of await list()) this.#update(subject, cause);
+    });
   }
 
   /** Handles the events that concern pull requests without being about one. */
   #onRepositoryEvent(event: MeshEvent): void {
     const { tables } = this.#parts;
     const sha = findRerunCommit(event);
-    if (sha !== undefined) this.#updateAll(listOpenPullsAt(event, sha, tables), 'rerun');
+    if (sha !== undefined) this.#updateAll(event.id, 'rerun', () => listOpenPullsAt(event, sha, tables));
     if (!mayChangeSettings(event)) return;
     const repository = resolveSubjectName(event, tables);
     this.#settings.delete(repository);
-    this.#updateAll(this.#listOpen(`${repository}#`), 'settings');
+    this.#updateAll(repository, 'settings', () => this.#listOpen(`${repository}#`));
   }
 
   #onRecords(records: readonly MeshRecord[]): void {

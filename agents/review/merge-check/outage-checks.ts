@@ -1,10 +1,10 @@
-import { Repeater } from '../../../lib/repeater.ts';
 import { sharedKey } from '../../../protocols/effects/effects.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
 import { MINUTE_MS } from '../../../protocols/time.ts';
+import { type Repeater, repeatWork } from '../../../roles/background/work-queue.ts';
 import { rankWriters } from '../../../roles/background/writing-order.ts';
 import { isEventPaused } from '../../../roles/policy/definitions/pause.ts';
 import { hasForgeAccess, writesToForge } from '../../../roles/policy/forge-access.ts';
@@ -56,7 +56,7 @@ export function watchOutageChecks(self: PeerId, parts: OutageCheckParts): Repeat
       if ((await writeCheck(subject, parts, signal).catch(warn)) !== false) writes++;
     }
   };
-  return new Repeater(runtime, INTERVAL_MS, round, warn);
+  return repeatWork('cannot list the heads that need a pending check', INTERVAL_MS, runtime, round);
 }
 
 async function listUnattended(self: PeerId, { tables, roster }: OutageCheckParts): Promise<string[]> {

@@ -2,9 +2,9 @@ import { sleep } from '../../../lib/sleep.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import { DAY_MS, timestamp } from '../../../protocols/time.ts';
 import { StandbyRunner } from '../../../roles/background/standby-runner.ts';
+import type { QueueRuntime } from '../../../roles/background/work-queue.ts';
 import type { ReviewThreads } from '../../../roles/ports/forge/review-threads.ts';
 import type { Roster } from '../../../roles/ports/mesh/roster.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { CommittedRecord } from '../../../roles/ports/store/journal.ts';
 import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
 import { iterateNewestEvents } from '../../../roles/replica/queries/subject-events.ts';
@@ -23,7 +23,7 @@ export interface ClosedPullParts extends EventHistoryParts {
   readonly threads?: ReviewThreads;
   readonly redact: Redact;
   readonly roster: Pick<Roster, 'members'>;
-  readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'log'>;
+  readonly runtime: QueueRuntime;
 }
 
 /** An event, which may have closed a pull request. */

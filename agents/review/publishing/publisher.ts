@@ -7,9 +7,9 @@ import { HOUR_MS } from '../../../protocols/time.ts';
 import { REMARK_PROVED } from '../../../protocols/work/proof.ts';
 import { JudgementSchema, REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
 import { StandbyRunner, type Turn } from '../../../roles/background/standby-runner.ts';
+import type { QueueRuntime } from '../../../roles/background/work-queue.ts';
 import { mayFinishChecks } from '../../../roles/policy/forges/forges.ts';
 import type { Roster } from '../../../roles/ports/mesh/roster.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
 import { getEventRow } from '../../../roles/replica/queries/subject-events.ts';
 import { computeCheckDeadline } from '../check/recorded-check.ts';
@@ -30,7 +30,7 @@ export interface ReviewPublisherOptions extends PublishReviewOptions {
 
 export interface ReviewPublisherParts extends PublishReviewParts {
   readonly roster: Pick<Roster, 'members'>;
-  readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'log'>;
+  readonly runtime: QueueRuntime;
 }
 
 /** A human-readable problem. */

@@ -5,6 +5,7 @@ import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { MINUTE_MS } from '../../../protocols/time.ts';
 import { REVIEW_CAUSES } from '../../../protocols/work/review-state.ts';
 import type { PollProblem } from '../../../roles/aggregator/poll/poller.ts';
+import { WorkQueue } from '../../../roles/background/work-queue.ts';
 import type { Feed } from '../../../roles/ports/forge/feed.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { Tables } from '../../../roles/ports/store/tables.ts';
@@ -68,9 +69,7 @@ export class Reconciler {
   readonly #watches = new Map<string, Watch>();
   /** Repositories, by their name in subjects, in which a review may have just been missed. */
   readonly #suspects = new Set<string>();
-  readonly #shutdown = new AbortController();
-  #round: Promise<void> = Promise.resolve();
-  #timer: { readonly at: number; readonly cancel: () => void } | undefined;
+  readonly #queue: WorkQueue;
   #isStarted = false;
   /** A node with a model has started, and may be the one that reviews wait for. */
   #hasNewModel = false;
@@ -80,6 +79,7 @@ export class Reconciler {
   constructor(options: ReconcilerOptions, parts: ReconcilerParts) {
     this.#options = options;
     this.#parts = parts;
+    this.#queue = new WorkQueue('cannot list the connected repositories', parts.runtime);
     this.#coverage = new Coverage(options.horizonMs, parts);
     this.#failed = new FailedReviews({ ...parts, coverage: this.#coverage });
     parts.journal.onCommit((entries) => {
@@ -92,15 +92,13 @@ export class Reconciler {
     this.#schedule(START_DELAY_MS);
   }
 
-  async stop(): Promise<void> {
-    this.#shutdown.abort();
-    this.#timer?.cancel();
-    await this.#round;
+  stop(): Promise<void> {
+    return this.#queue.stop();
   }
 
   /** Resolves when the current round has ended. */
   drained(): Promise<void> {
-    return this.#round;
+    return this.#queue.drained();
   }
 
   problems(): PollProblem[] {
@@ -148,29 +146,14 @@ export class Reconciler {
     return isPartial || (reviewedFor !== undefined && kind !== 'review_submitted') ? subject : undefined;
   }
 
-  #schedule(ms: number): void {
-    const { runtime } = this.#parts;
-    const at = runtime.monotonic() + ms;
-    if (this.#shutdown.signal.aborted || (this.#timer !== undefined && this.#timer.at <= at)) return;
-    this.#timer?.cancel();
-    const cancel = runtime.after(ms, () => {
-      this.#timer = undefined;
-      this.#round = this.#round.then(() => this.#runRound());
-    });
-    this.#timer = { at, cancel };
+  #schedule(delayMs: number): void {
+    this.#queue.schedule('round', () => this.#runRound(), { delayMs, keepsSooner: true, facts: {} });
   }
 
   async #runRound(): Promise<void> {
     const { runtime, isReady } = this.#parts;
     if (!isReady()) return this.#schedule(START_DELAY_MS);
-    try {
-      await this.#compareDue();
-    } catch (error) {
-      runtime.log.warn(
-        { problem: asMeshError(error).message, retryMs: RECONCILE_INTERVAL_MS },
-        'cannot list the connected repositories; will retry',
-      );
-    }
+    await this.#compareDue();
     const waits = [...this.#watches.values()].map(({ dueAt }) => dueAt - runtime.monotonic());
     this.#schedule(Math.max(FOLLOW_UP_MS, Math.min(RECONCILE_INTERVAL_MS, ...waits)));
   }
@@ -197,7 +180,7 @@ export class Reconciler {
     // The longest overdue first, so that one repository cannot use up the budget of every round.
     for (const repository of connected.toSorted((a, b) => dueAt(a) - dueAt(b))) {
       const isDue = dueAt(repository) <= runtime.monotonic() || suspects.has(resolveKnownName(repository.name, tables));
-      if (isDue && !this.#shutdown.signal.aborted && (await this.#compare(repository, start, budget)))
+      if (isDue && !this.#queue.isStopped && (await this.#compare(repository, start, budget)))
         compared.push(repository);
     }
     const toIds = (some: typeof connected) =>
@@ -234,7 +217,7 @@ export class Reconciler {
         ...this.#parts,
         coverage: this.#coverage,
         failed: this.#failed,
-        signal: this.#shutdown.signal,
+        signal: this.#queue.signal,
       }),
       isPolled: repository.key === undefined,
       dueAt: 0,
@@ -247,7 +230,7 @@ export class Reconciler {
       watch.dueAt = runtime.monotonic() + (isUnfinished ? FOLLOW_UP_MS : RECONCILE_INTERVAL_MS);
       return !isUnfinished;
     } catch (error) {
-      if (this.#shutdown.signal.aborted) return false;
+      if (this.#queue.isStopped) return false;
       const { message, fix, retryAt = 0 } = asMeshError(error);
       const problem = `cannot check open pull requests for missing reviews: ${message}`;
       if (problem !== watch.problem?.problem)

@@ -1,17 +1,18 @@
 import { errorMessage } from '../../../protocols/errors.ts';
 import type { RunEndedRecord, RunRequestedRecord } from '../../../protocols/records/run-records.ts';
 import { deriveRunId } from '../../../protocols/work/run.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { type QueueRuntime, WorkQueue } from '../../../roles/background/work-queue.ts';
 import type { Blobs } from '../../../roles/ports/store/blobs.ts';
 import type { Journal } from '../../../roles/ports/store/journal.ts';
 import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
+import { positionKey } from '../../../roles/replica/tables/projection.ts';
 import { getRow, type Row } from '../../../roles/replica/tables/rows.ts';
 
 export interface ReplicateArtifactsParts {
   readonly journal: Pick<Journal, 'onCommit' | 'read'>;
   readonly tables: Pick<Tables, 'get'>;
   readonly blobs: Pick<Blobs, 'get'>;
-  readonly runtime: Pick<Runtime, 'log'>;
+  readonly runtime: QueueRuntime;
 }
 
 /**
@@ -20,14 +21,14 @@ export interface ReplicateArtifactsParts {
  */
 export function replicateArtifacts(cluster: string, parts: ReplicateArtifactsParts): void {
   // Sequential, because a node that was offline receives many end records at once.
-  let queue = Promise.resolve();
+  const queue = new WorkQueue('cannot copy the artifacts of a run', parts.runtime);
   parts.journal.onCommit((entries) => {
-    for (const { decoded, own } of entries) {
+    for (const { position, decoded, own } of entries) {
       if (!decoded.ok) continue;
       const { record } = decoded;
       // The logs of two nodes arrive in any order: the end may come before the request that names the cluster.
       if (record.type !== 'run-requested' && (record.type !== 'run-ended' || own)) continue;
-      queue = queue.then(() => fetchArtifacts(record, cluster, parts));
+      queue.schedule(positionKey(position), () => fetchArtifacts(record, cluster, parts));
     }
   });
 }

@@ -1,13 +1,11 @@
-import { Repeater } from '../../../lib/repeater.ts';
 import type { Concern } from '../../../protocols/api/operator.ts';
-import { errorMessage } from '../../../protocols/errors.ts';
 import { MINUTE_MS } from '../../../protocols/time.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { type QueueRuntime, type Repeater, repeatWork } from '../../../roles/background/work-queue.ts';
 import type { HealthChannel } from './health-channel.ts';
 import { ProblemWatch } from './problem-watch.ts';
 
 export interface HealthNoticesParts {
-  readonly runtime: Pick<Runtime, 'wall' | 'after' | 'log'>;
+  readonly runtime: QueueRuntime;
   /** Returns what `status` shows on this node, each with its `nodes`. */
   concerns(): Promise<readonly Concern[]>;
 }
@@ -21,10 +19,5 @@ export function watchHealth(channels: readonly HealthChannel[], { runtime, conce
     watch.observe(await concerns(), runtime.wall());
     await Promise.all(channels.map((channel) => channel.update(watch, signal)));
   };
-  return new Repeater(runtime, LOOK_INTERVAL_MS, look, (error) =>
-    runtime.log.warn(
-      { problem: errorMessage(error), retryMs: LOOK_INTERVAL_MS },
-      'cannot post problems to the chat; will retry',
-    ),
-  );
+  return repeatWork('cannot post problems to the chat', LOOK_INTERVAL_MS, runtime, look);
 }

@@ -1,8 +1,7 @@
-import { errorMessage } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
+import { type QueueRuntime, WorkQueue } from '../../background/work-queue.ts';
 import type { Member } from '../../ports/mesh/roster.ts';
 import type { OrgPolicy } from '../../ports/orgs/org-policy.ts';
-import type { Runtime } from '../../ports/runtime.ts';
 import { cancelRevokedTasks, type RevokedTasksParts } from './revoked-tasks.ts';
 
 export interface RevocationWatchOptions {
@@ -16,7 +15,7 @@ export interface RevocationWatchOptions {
 
 export interface RevocationWatchParts extends RevokedTasksParts {
   readonly policy: Pick<OrgPolicy, 'orgs' | 'accept' | 'onChange'>;
-  readonly runtime: Pick<Runtime, 'wall' | 'after' | 'log'>;
+  readonly runtime: QueueRuntime;
   readonly members: () => readonly Member[];
   /** Returns the digest of the policy, as a presence has it. */
   readonly digest: () => string | undefined;
@@ -36,19 +35,17 @@ export class RevocationWatch {
   readonly #parts: RevocationWatchParts;
   readonly #formerOrgs: Set<string>;
   #hasSeenChange = false;
-  #isRunning = false;
-  #cancelTimer: (() => void) | undefined;
-  #sweeping: Promise<void> = Promise.resolve();
+  readonly #queue: WorkQueue;
 
   constructor(options: RevocationWatchOptions, parts: RevocationWatchParts) {
     this.#options = options;
     this.#parts = parts;
+    this.#queue = new WorkQueue('cannot cancel the tasks of a removed partner', parts.runtime);
     this.#formerOrgs = new Set(options.routes.flatMap(({ orgs = [], alsoAsk = [] }) => [...orgs, ...alsoAsk]));
     this.#formerOrgs.delete('self');
   }
 
   start(): void {
-    this.#isRunning = true;
     this.#schedule(START_DELAY_MS);
     this.#parts.policy.onChange(() => {
       this.#hasSeenChange = true;
@@ -56,21 +53,13 @@ export class RevocationWatch {
     });
   }
 
-  async stop(): Promise<void> {
-    this.#isRunning = false;
-    this.#cancelTimer?.();
-    await this.#sweeping;
+  stop(): Promise<void> {
+    return this.#queue.stop();
   }
 
-  #schedule(ms: number): void {
-    const { policy, runtime } = this.#parts;
-    for (const { name } of policy.orgs()) this.#formerOrgs.add(name);
-    this.#cancelTimer?.();
-    if (!this.#isRunning) return;
-    const sweep = () => {
-      this.#sweeping = this.#sweeping.then(() => this.#sweep());
-    };
-    this.#cancelTimer = runtime.after(ms, sweep);
+  #schedule(delayMs: number): void {
+    for (const { name } of this.#parts.policy.orgs()) this.#formerOrgs.add(name);
+    this.#queue.schedule('sweep', () => this.#sweep(), { delayMs, facts: {} });
   }
 
   async #sweep(): Promise<void> {
@@ -82,15 +71,7 @@ export class RevocationWatch {
       // A node that has just joined knows nothing about who was a partner.
       writtenBy: this.#hasSeenChange ? undefined : self,
     };
-    try {
-      await cancelRevokedTasks(options, this.#parts);
-    } catch (error) {
-      this.#parts.runtime.log.warn(
-        { problem: errorMessage(error), retryMs: START_DELAY_MS },
-        'cannot cancel the tasks of a removed partner; will retry',
-      );
-      this.#schedule(START_DELAY_MS);
-    }
+    await cancelRevokedTasks(options, this.#parts);
   }
 
   /** compat: b05bbc6. Older nodes report no digest. While one is present, only a change that this node saw counts. */

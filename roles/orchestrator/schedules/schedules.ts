@@ -1,4 +1,3 @@
-import { errorMessage } from '../../../protocols/errors.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { timestamp } from '../../../protocols/time.ts';
@@ -8,8 +7,8 @@ import {
   MAX_COUNTED_MISSES,
   parseCronRoute,
 } from '../../../protocols/work/cron.ts';
+import { type QueueRuntime, WorkQueue } from '../../background/work-queue.ts';
 import type { FindNextTime } from '../../ports/calendar.ts';
-import type { Runtime } from '../../ports/runtime.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { selectTasksForOrder } from '../../replica/queries/session-orders.ts';
 import { loadDecidedEventIds, loadOpenSubjectEventIds } from '../../replica/queries/subject-events.ts';
@@ -23,7 +22,7 @@ export interface SchedulesOptions {
 }
 
 export interface SchedulesParts extends EventHistoryParts {
-  readonly runtime: Pick<Runtime, 'wall' | 'monotonic' | 'after' | 'log'>;
+  readonly runtime: QueueRuntime;
   readonly findNextTime: FindNextTime;
   readonly isOwner: (subject: string) => boolean;
   /** Whether this node has caught up, and so knows which times were fired (W8). */
@@ -57,28 +56,24 @@ export class Schedules {
   readonly #parts: SchedulesParts;
   readonly #routes: RouteSource;
   #cursors: readonly Cursor[] = [];
-  #isRunning = false;
+  readonly #queue: WorkQueue;
   #unsubscribe = () => {};
-  #cancelTimer = () => {};
-  #checking: Promise<void> = Promise.resolve();
 
   constructor({ org, routes }: SchedulesOptions, parts: SchedulesParts) {
     this.#org = org;
     this.#parts = parts;
+    this.#queue = new WorkQueue('cannot fire a schedule', parts.runtime);
     this.#routes = routes;
   }
 
   start(): void {
-    this.#isRunning = true;
     this.#unsubscribe = this.#routes.onChange(() => this.#follow());
     this.#follow();
   }
 
   stop(): Promise<void> {
-    this.#isRunning = false;
     this.#unsubscribe();
-    this.#cancelTimer();
-    return this.#checking;
+    return this.#queue.stop();
   }
 
   /** A schedule whose times are unchanged keeps its state, so that an apply does not drop a time that is due. */
@@ -91,29 +86,18 @@ export class Schedules {
       const since = route.definitions?.at ?? Number.NEGATIVE_INFINITY;
       return [cursor === undefined ? { route, since, checkedAt: 0, next: 0 } : Object.assign(cursor, { route })];
     });
-    this.#sleep(0);
-  }
-
-  #sleep(ms: number): void {
-    this.#cancelTimer();
-    if (!this.#isRunning || this.#cursors.length === 0) return;
-    this.#cancelTimer = this.#parts.runtime.after(ms, () => {
-      this.#checking = this.#checking.then(() => this.#checkAll());
-    });
-  }
-
-  async #checkAll(): Promise<void> {
-    const { runtime } = this.#parts;
     for (const cursor of this.#cursors) {
-      await this.#check(cursor).catch((error: unknown) =>
-        runtime.log.error(
-          { route: cursor.route.name, problem: errorMessage(error), retryMs: MAX_SLEEP_MS },
-          'cannot fire a schedule; will retry',
-        ),
-      );
+      const route = cursor.route.name;
+      this.#queue.schedule(route, () => this.#watch(cursor), { delayMs: 0, facts: { route } });
     }
-    const waits = this.#cursors.map(({ due, next }) => (due === undefined ? next - runtime.wall() : DUE_POLL_MS));
-    this.#sleep(Math.max(1, Math.min(MAX_SLEEP_MS, ...waits)));
+  }
+
+  /** Returns the milliseconds until the next check, or undefined if the schedule was removed. */
+  async #watch(cursor: Cursor): Promise<number | undefined> {
+    if (!this.#cursors.includes(cursor)) return undefined;
+    await this.#check(cursor);
+    const waitMs = cursor.due === undefined ? cursor.next - this.#parts.runtime.wall() : DUE_POLL_MS;
+    return Math.max(1, Math.min(MAX_SLEEP_MS, waitMs));
   }
 
   async #check(cursor: Cursor): Promise<void> {

@@ -1,10 +1,10 @@
 import { sumBy } from '../../../lib/sum.ts';
-import { errorMessage } from '../../../protocols/errors.ts';
 import { type LogId, logKey, type PeerId, type Position } from '../../../protocols/ids.ts';
 import { LIMITS } from '../../../protocols/names.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
 import type { DecodedRecord } from '../../../protocols/records/record.ts';
 import { timestamp } from '../../../protocols/time.ts';
+import { type Repeater, repeatWork } from '../../background/work-queue.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
 import type { BlobStore } from '../../ports/store/blobs.ts';
 import type { Batch, Disk } from '../../ports/store/disk.ts';
@@ -118,10 +118,9 @@ const NEXT_SEGMENT = { records: 1, bytes: 1 };
  * ids and rows of events that have no records left.
  */
 export class Retention {
-  readonly #options: RetentionOptions & Required<Pick<RetentionOptions, 'everyMs'>>;
+  readonly #options: RetentionOptions;
   readonly #parts: RetentionParts;
-  #cancel: () => void = () => {};
-  #sweeping: Promise<unknown> | undefined;
+  readonly #sweeps: Repeater;
   #stopped = false;
   /** Logs that had no records left at the last sweep. */
   #empty: ReadonlySet<string> = new Set();
@@ -131,8 +130,10 @@ export class Retention {
   readonly #sets: SetRetention | undefined;
 
   constructor(options: RetentionOptions, parts: RetentionParts) {
-    this.#options = { everyMs: Math.min(SWEEP_INTERVAL_MS, options.keepMs / 4), ...options };
+    this.#options = options;
     this.#parts = parts;
+    const { everyMs = Math.min(SWEEP_INTERVAL_MS, options.keepMs / 4) } = options;
+    this.#sweeps = repeatWork('cannot drop old records', everyMs, parts.runtime, () => this.sweep());
     this.#holds = new RetentionHolds(parts);
     const { replica, definitions } = parts;
     const pastLength = (log: LogId) =>
@@ -147,17 +148,12 @@ export class Retention {
   }
 
   start(): void {
-    this.#cancel = this.#parts.runtime.after(this.#options.everyMs, () => {
-      this.#sweeping = this.#sweepQuietly().finally(() => {
-        if (!this.#stopped) this.start();
-      });
-    });
+    this.#sweeps.start();
   }
 
-  async stop(): Promise<void> {
+  stop(): Promise<void> {
     this.#stopped = true;
-    this.#cancel();
-    await this.#sweeping;
+    return this.#sweeps.stop();
   }
 
   /** Sweeps all logs now. */
@@ -250,18 +246,6 @@ export class Retention {
     if (expired.length > 0) await blobs?.remove(expired.map(([name]) => name));
     const keys = blobs === undefined ? [] : await findExpiredKeys(blobs, runtime.wall(), tables);
     if (keys.length > 0) await blobs?.erase(keys);
-  }
-
-  /** Errors are retried at the next sweep. A failed write ends the process anyway. */
-  async #sweepQuietly(): Promise<void> {
-    try {
-      await this.sweep();
-    } catch (error) {
-      this.#parts.runtime.log.warn(
-        { problem: errorMessage(error), retryMs: this.#options.everyMs },
-        'cannot drop old records; will retry',
-      );
-    }
   }
 
   /** Returns how many records were dropped. */

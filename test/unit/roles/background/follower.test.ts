@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FailingWork } from '../../../../operator/health/failing-work.ts';
-import { Follower, RETRY_MS } from '../../../../roles/background/follower.ts';
+import { Follower } from '../../../../roles/background/follower.ts';
+import { BACKOFF_CAP_MS } from '../../../../roles/policy/backoff.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
 
 class Recorder extends Follower {
@@ -50,9 +51,9 @@ test('follower / work that fails holds up no other, shows in status, and is repe
   const { runtime, follower, listProblems } = await startRecorder();
   follower.broken = 'a';
   for (const key of ['a', 'b']) follower.add(key);
-  await runtime.advance(4 * RETRY_MS);
+  await runtime.advance(BACKOFF_CAP_MS);
   assert.match(listProblems().join(), /cannot record; will retry \(a\): broken/);
   follower.broken = '';
-  await runtime.advance(10 * RETRY_MS);
+  await runtime.advance(3 * BACKOFF_CAP_MS);
   assert.deepEqual([follower.done, listProblems()], [['b', 'a'], []]);
 });

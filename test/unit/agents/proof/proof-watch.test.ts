@@ -1,21 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { PullWatch } from '../../../../../agents/develop/followers/pull-watch.ts';
-import { requestProofs } from '../../../../../agents/review/remarks/proof-requests.ts';
-import type { Severity } from '../../../../../protocols/events/event.ts';
-import { MINUTE_MS } from '../../../../../protocols/time.ts';
-import type { FileRule } from '../../../../../protocols/work/route.ts';
-import { fixRoutes } from '../../../../../roles/orchestrator/routing/definitions/route-source.ts';
-import { mergeRoutes, routeEvent } from '../../../../../roles/orchestrator/routing/routes.ts';
-import { parseProofEvent } from '../../../../../roles/policy/proof.ts';
-import type { ForgePullRequest } from '../../../../../roles/ports/forge/forge.ts';
-import { pullRequestEvent } from '../../../../fakes/events.ts';
-import { recordsOn } from '../../../../fakes/general-node.ts';
-import { manualRuntime } from '../../../../fakes/manual-runtime.ts';
-import { MemoryForge } from '../../../../fakes/memory-forge.ts';
-import { eventId, eventRecord } from '../../../../fakes/records.ts';
-import { startedNode } from '../../../../fakes/replica-node.ts';
-import { knownRemark } from '../../../../fakes/reviews.ts';
+import { ProofWatch } from '../../../../agents/proof/mesh/proof-watch.ts';
+import { requestProofs } from '../../../../agents/review/remarks/proof-requests.ts';
+import type { Severity } from '../../../../protocols/events/event.ts';
+import { MINUTE_MS } from '../../../../protocols/time.ts';
+import type { FileRule } from '../../../../protocols/work/route.ts';
+import { fixRoutes } from '../../../../roles/orchestrator/routing/definitions/route-source.ts';
+import { mergeRoutes, routeEvent } from '../../../../roles/orchestrator/routing/routes.ts';
+import { parseProofEvent } from '../../../../roles/policy/proof.ts';
+import type { ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
+import { pullRequestEvent } from '../../../fakes/events.ts';
+import { recordsOn } from '../../../fakes/general-node.ts';
+import { manualRuntime } from '../../../fakes/manual-runtime.ts';
+import { MemoryForge } from '../../../fakes/memory-forge.ts';
+import { eventId, eventRecord } from '../../../fakes/records.ts';
+import { startedNode } from '../../../fakes/replica-node.ts';
+import { knownRemark } from '../../../fakes/reviews.ts';
 
 const REMARKS = [
   knownRemark({ id: 'high' }),
@@ -41,7 +41,7 @@ async function reviewed() {
   };
   /** Starts an orchestrator's watch, and returns the derived events after two minutes. */
   const watch = async ({ isOwner = true, rules = [] as FileRule[] } = {}) => {
-    const pulls = new PullWatch({ routes: fixRoutes(mergeRoutes(rules)), ...parts, isOwner: () => isOwner });
+    const pulls = new ProofWatch({ routes: fixRoutes(mergeRoutes(rules)), ...parts, isOwner: () => isOwner });
     await pulls.start();
     await runtime.advance(2 * MINUTE_MS);
     await pulls.stop();
