@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { BaseLag, ChangedFile, IssueRef } from '../../roles/ports/forge/forge.ts';
+import { parseHunkHeader } from '../../roles/text/diff/lines.ts';
 import { type RestApi, splitRepository } from '../forge/rest.ts';
 import type { GiteaDiffs } from './diffs.ts';
 import { ifVisible } from './gitea-error.ts';
@@ -55,6 +56,6 @@ function overlaps(ours: ChangedFile, theirs: ChangedFile | undefined): boolean {
 }
 
 function listOldRanges(patch: string): readonly { readonly from: number; readonly to: number }[] {
-  const hunks = [...patch.matchAll(/^@@ -(\d+)(?:,(\d+))?/gm)];
-  return hunks.map(([, from, count = 1]) => ({ from: Number(from), to: Number(from) + Number(count) }));
+  const headers = patch.split('\n').flatMap((text) => parseHunkHeader(text) ?? []);
+  return headers.map(({ oldStart, oldCount }) => ({ from: oldStart, to: oldStart + oldCount }));
 }

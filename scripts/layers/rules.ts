@@ -44,8 +44,7 @@ const AGENT_ORDER = ['context', 'repository', 'runtime', ...CAPABILITIES.map(({ 
 );
 const ADAPTER = [OWN, 'protocols/', 'roles/ports/', 'daemon/config/', 'daemon/network/', 'package.json'];
 const FILTER = 'roles/text/secrets/redact.ts';
-/** Which files of a diff matter most, and which need no reading. */
-const RANK = 'roles/text/diff/rank.ts';
+const DIFFS = 'roles/text/diff/';
 /** Where Markdown may be truncated so that its code stays code. */
 const CUT = 'roles/text/markdown/clip-markdown.ts';
 const COMPOSITION = {
@@ -190,15 +189,15 @@ export const LAYER_RULES: LayerRules = {
     { path: 'daemon/launcher/', imports: [...ADAPTER, 'daemon/sandbox/'], pure: false },
     {
       path: 'daemon/workspace/',
-      imports: [...ADAPTER, 'daemon/sandbox/', 'daemon/search-lines.ts', RANK, 'roles/policy/failure.ts'],
+      imports: [...ADAPTER, 'daemon/sandbox/', 'daemon/search-lines.ts', DIFFS, 'roles/policy/failure.ts'],
       pure: false,
     },
     // Like the workspace, it runs a model's patterns with a time limit.
     { path: 'daemon/kube/', imports: [...ADAPTER, 'daemon/search-lines.ts', 'daemon/sandbox/pods.ts'], pure: false },
     // Shared by the forge adapters.
     { path: 'daemon/forge/', imports: [...ADAPTER, CUT], pure: false },
-    { path: 'daemon/github/', imports: [...ADAPTER, 'daemon/forge/', RANK, 'roles/policy/failure.ts'], pure: false },
-    { path: 'daemon/gitea/', imports: [...ADAPTER, 'daemon/forge/', RANK, 'roles/policy/failure.ts'], pure: false },
+    { path: 'daemon/github/', imports: [...ADAPTER, 'daemon/forge/', DIFFS, 'roles/policy/failure.ts'], pure: false },
+    { path: 'daemon/gitea/', imports: [...ADAPTER, 'daemon/forge/', DIFFS, 'roles/policy/failure.ts'], pure: false },
     // These send texts out of the node that no role sees, so they share the roles' filter for secrets.
     {
       path: 'daemon/log.ts',

@@ -1,4 +1,5 @@
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
+import { splitHunks } from '../../../roles/text/diff/lines.ts';
 import { lacksPatch } from './changed-files.ts';
 import type { PagedFile } from './pages.ts';
 
@@ -59,18 +60,18 @@ function isOwnStep(step: ChangedFile, old: ChangedFile | undefined, now: Changed
 
 /** Keeps the hunks that the old patch lacks. If hunks were only removed, the model needs the remaining ones. */
 function withNewHunks(file: ChangedFile, old: ChangedFile | undefined): ChangedFile {
-  const known = new Set(splitHunks(old).map(withoutHeader));
-  const hunks = splitHunks(file).filter((hunk) => !known.has(withoutHeader(hunk)));
+  const known = new Set(listHunks(old).map(withoutHeader));
+  const hunks = listHunks(file).filter((hunk) => !known.has(withoutHeader(hunk)));
   return hunks.length === 0 ? file : { ...file, patch: hunks.join('\n') };
 }
 
 /** The patch without line numbers, which move when the base changes. */
 export function patchBody(file: ChangedFile): string {
-  return splitHunks(file).map(withoutHeader).join('\n');
+  return listHunks(file).map(withoutHeader).join('\n');
 }
 
-function splitHunks(file: ChangedFile | undefined): readonly string[] {
-  return file?.patch?.split(/\n(?=@@ )/) ?? [];
+function listHunks(file: ChangedFile | undefined): readonly string[] {
+  return file?.patch === undefined ? [] : splitHunks(file.patch);
 }
 
 function withoutHeader(hunk: string): string {

@@ -1,5 +1,5 @@
 import { truncateWithCount } from '../../../lib/truncate.ts';
-import { parseDiffLines } from '../../../roles/text/diff/lines.ts';
+import { parseDiffLines, splitHunks } from '../../../roles/text/diff/lines.ts';
 import { cleanJson, cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
 import { type Redact, redactTexts } from '../../../roles/text/secrets/redact.ts';
 import { fenceUntrusted } from '../../context/prompts/fence.ts';
@@ -107,7 +107,7 @@ async function formatFile(places: readonly Place[], source: EvidenceSource): Pro
 /** Returns by line number each line and the removed lines after it. Without `lines`, only those of the patch. */
 function markChanges(lines: readonly string[], patch: string): (string[] | undefined)[] {
   const rows: (string[] | undefined)[] = [[], ...lines.map((text, i) => [`${i + 1}\t ${text}`])];
-  for (const hunk of patch.split(/^(?=@@ )/m).map((each) => parseDiffLines(each.replace(/\n$/, '')))) {
+  for (const hunk of splitHunks(patch).map(parseDiffLines)) {
     let at = (hunk.find(({ line }) => line !== undefined)?.line ?? 1) - 1;
     for (const { text, line } of hunk) {
       at = line ?? at;

@@ -1,7 +1,7 @@
 import { sumBy } from '../../../lib/sum.ts';
 import type { CodePlace } from '../../../protocols/work/code-place.ts';
 import { splitLines } from '../../../roles/text/diff/hunks.ts';
-import { parseDiffLines } from '../../../roles/text/diff/lines.ts';
+import { parseDiffLines, splitHunks } from '../../../roles/text/diff/lines.ts';
 import { isTestPath } from '../../repository/code/changed-names.ts';
 import { detectLanguage, findEnclosing, findFunctions, parseDefinition } from '../../repository/code/definitions.ts';
 import { findSkipReason } from '../../repository/diff/changed-files.ts';
@@ -192,8 +192,8 @@ function toPassage(place: Place, lines: readonly string[]): Passage {
 function splitDiff({ head, files }: EvidenceSource): Passage[] {
   const reviewed = files.filter((file) => findSkipReason(file) === undefined);
   return reviewed.flatMap(({ path, patch = '' }) =>
-    patch.split(/^(?=@@ )/m).flatMap((hunk) => {
-      const parsed = parseDiffLines(hunk.replace(/\n$/, '')).slice(1);
+    splitHunks(patch).flatMap((hunk) => {
+      const parsed = parseDiffLines(hunk).slice(1);
       const first = parsed.find(({ line }) => line !== undefined)?.line ?? 1;
       let at = first - 1;
       const rows = parsed.map(({ text, line }) => {

@@ -1,7 +1,7 @@
 import { isYaml } from '../../../protocols/settings/is-yaml.ts';
 import type { Syntax } from '../../../roles/ports/code/syntax.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { parseDiffLines } from '../../../roles/text/diff/lines.ts';
+import { parseDiffLines, splitHunks } from '../../../roles/text/diff/lines.ts';
 import { cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
 import { findMasks, type Redact } from '../../../roles/text/secrets/redact.ts';
 import { renderSuggestion } from '../../context/markdown/outgoing.ts';
@@ -78,10 +78,10 @@ function sliceLines(text: string, { from, to }: Pick<Suggestion, 'from' | 'to'>)
 function isInOneHunk({ from, to }: Suggestion, old: string, { patch = '', isFromGit }: ChangedFile): boolean {
   const isInRange = ({ line = 0 }: { readonly line?: number }) => line >= from && line <= to;
   const isWhole = (hunk: string) => {
-    const rows = parseDiffLines(hunk.replace(/\n$/, '')).filter(isInRange);
+    const rows = parseDiffLines(hunk).filter(isInRange);
     return rows.length === to - from + 1 && rows.map(({ text }) => text.slice(1)).join('\n') === old;
   };
-  return isFromGit !== true && patch.split(/^(?=@@ )/m).some(isWhole);
+  return isFromGit !== true && splitHunks(patch).some(isWhole);
 }
 
 /** Whether the model saw the lines as they are, and the forge will commit what it wrote. */

@@ -1,4 +1,5 @@
 import type { LineChange } from '../../../roles/ports/code/git-reader.ts';
+import { type DiffLine, parseDiffLines } from '../../../roles/text/diff/lines.ts';
 import { readTextFiles } from './blobs.ts';
 import type { LocalCommit } from './git-directories.ts';
 
@@ -24,15 +25,9 @@ export async function readLineChange(
   const before = oldPath === undefined ? undefined : await read(parent, oldPath);
   const after = await read(commit.sha, newPath);
   if (after === undefined || (oldPath !== undefined && before === undefined)) return undefined;
-  return { before, after, rows: patch.split('\n@@ ').slice(1).flatMap(parseRows) };
+  return { before, after, rows: parseDiffLines(patch).flatMap(toRow) };
 }
 
-function parseRows(hunk: string): LineChange['rows'] {
-  const [header = '', ...lines] = hunk.split('\n');
-  let [oldLine = 0, newLine = 0] = /^-(\d+)\S* \+(\d+)/.exec(header)?.slice(1).map(Number) ?? [];
-  return lines.flatMap(([sign = '']) => {
-    if (sign === '-') return [{ sign, line: oldLine++ }];
-    if (sign === ' ') oldLine++;
-    return sign === ' ' || sign === '+' ? [{ sign, line: newLine++ }] : [];
-  });
+function toRow({ text: [sign], oldLine, line = oldLine }: DiffLine): LineChange['rows'] {
+  return line !== undefined && (sign === '-' || sign === ' ' || sign === '+') ? [{ sign, line }] : [];
 }

@@ -1,3 +1,5 @@
+import { parseHunkHeader, splitHunks } from './lines.ts';
+
 /** A hunk of a unified diff. A side without lines starts at the line that follows it, unlike in its header. */
 export interface Hunk {
   readonly oldStart: number;
@@ -8,19 +10,17 @@ export interface Hunk {
   readonly lines: readonly string[];
 }
 
-const HEADER = /^@@ -(\d+)(?:,(\d+))? \+(\d+)(?:,(\d+))? @@(.*)$/s;
-
 /** Returns undefined unless every hunk has the lines that its header counts. */
 export function parseHunks(patch: string): readonly Hunk[] | undefined {
   const hunks: Hunk[] = [];
-  for (const section of patch.replace(/\n$/, '').split(/\n(?=@@ )/)) {
-    const [header = '', ...lines] = section.split('\n');
-    const [, oldStart, oldCount = '1', newStart, newCount = '1', heading = ''] = HEADER.exec(header) ?? [];
-    const toStart = (start: string | undefined, count: string) => Number(start) + (count === '0' ? 1 : 0);
+  for (const section of splitHunks(patch)) {
+    const [first = '', ...lines] = section.split('\n');
+    const header = parseHunkHeader(first);
+    if (header === undefined) return undefined;
+    const { oldStart, oldCount, newStart, newCount, heading } = header;
+    const toStart = (start: number, count: number) => start + (count === 0 ? 1 : 0);
     const hunk = { oldStart: toStart(oldStart, oldCount), newStart: toStart(newStart, newCount), heading, lines };
-    const isComplete =
-      listSide(hunk, '-').length === Number(oldCount) && listSide(hunk, '+').length === Number(newCount);
-    if (oldStart === undefined || !isComplete) return undefined;
+    if (listSide(hunk, '-').length !== oldCount || listSide(hunk, '+').length !== newCount) return undefined;
     hunks.push(hunk);
   }
   return hunks;
@@ -66,6 +66,12 @@ export function revertPatch(patch: string, lines: readonly string[]): string[] |
     end = hunk.newStart - 1 + listSide(hunk, '+').length;
   }
   return [...parts, lines.slice(end)].flat();
+}
+
+/** Indexes of lines; `end` is the first that is outside. */
+export interface LineSpan {
+  readonly start: number;
+  readonly end: number;
 }
 
 /** A shorter gap between two hunks is filled, because a header would take as much space. */
@@ -130,10 +136,4 @@ export function listEdits({ newStart, lines }: Hunk): Edit[] {
     if (line.startsWith('+') || line.startsWith(' ')) at += 1;
   }
   return edits;
-}
-
-/** Indexes of lines; `end` is the first that is outside. */
-export interface LineSpan {
-  readonly start: number;
-  readonly end: number;
 }
