@@ -6,20 +6,19 @@ import { listAlertClusters } from '../../roles/policy/alerts.ts';
 import { clipMarkdown } from '../../roles/text/markdown/clip-markdown.ts';
 import type { AnalysisState } from '../review/default-workflow/state.ts';
 import { summarizeIncident, toIncidentDocument } from './incident-summary.ts';
-import { describeLastDeployment } from './last-deployment.ts';
+import { describeLastDeployment, LastDeploymentSchema } from './last-deployment.ts';
 import type { InvestigatorParts } from './parts.ts';
 import { loadRunbook, toRunbookDocument } from './runbook.ts';
 
 /** What code finds out about an alert before the model is asked. */
-const BriefSchema = z.object({
-  cameBefore: z.string().optional(),
+const BriefSchema = LastDeploymentSchema.extend({
   incident: z.string().optional(),
   runbook: z.union([z.object({ text: z.string() }), z.object({ problem: z.string() })]).optional(),
 });
 type Brief = z.infer<typeof BriefSchema>;
 
 const BriefedSchema = z.object({ brief: BriefSchema });
-type BriefedState = AnalysisState & { readonly brief?: Brief };
+export type BriefedState = AnalysisState & { readonly brief?: Brief };
 
 /** Limits the model's summary, so that the verdict on changes still fits into a notice. */
 const MAX_SUMMARY_CHARS = 800;
@@ -28,12 +27,12 @@ const MAX_SUMMARY_CHARS = 800;
  * Adds the brief to the prompt and to the result. It is loaded once and kept in the checkpoints, so that the prompt is
  * the same on every turn, also after a wait or on another node.
  */
-export function withBrief(loop: Workflow<AnalysisState>, parts: InvestigatorParts): Workflow<BriefedState> {
+export function withBrief(loop: Workflow<BriefedState>, parts: InvestigatorParts): Workflow<BriefedState> {
   const steps = Object.entries(loop.steps).map(([name, step]) => {
     const briefed = async (state: BriefedState, context: TaskContext): Promise<StepResult<BriefedState>> => {
       const clusters = listAlertClusters(context.event, parts.alerts.clusterLabel);
       const brief = state.brief ?? (await loadBrief(context, clusters, parts));
-      const result = await step(state, addToContext(context, clusters, brief));
+      const result = await step({ ...state, brief }, addToContext(context, clusters, brief));
       if ('end' in result) return { ...result, end: addToAnalysis(result.end, brief) };
       return 'to' in result ? { ...result, state: { ...result.state, brief } } : result;
     };
@@ -47,13 +46,13 @@ export function withBrief(loop: Workflow<AnalysisState>, parts: InvestigatorPart
 }
 
 async function loadBrief(context: TaskContext, clusters: readonly string[], parts: InvestigatorParts): Promise<Brief> {
-  const [cameBefore, runbook, incident] = await Promise.all([
+  const [deployment, runbook, incident] = await Promise.all([
     describeLastDeployment(context.event, clusters, parts),
     // Fixed rules have no use for these.
     parts.model && loadRunbook(context, parts),
     parts.model && summarizeIncident(context.event, parts),
   ]);
-  return { cameBefore, runbook, incident };
+  return { ...deployment, runbook, incident };
 }
 
 function addToContext(context: TaskContext, clusters: readonly string[], brief: Brief): TaskContext {

@@ -6,6 +6,7 @@ import { resolveManifest } from '../context/prompts/manifests.ts';
 import { readEarlierAnswers } from '../context/prompts/memory.ts';
 import { findAlertRepository } from './alert-repository.ts';
 import { amendAnalysis } from './amend-analysis.ts';
+import type { BriefedState } from './brief.ts';
 import type { CodeState } from './code/access.ts';
 import { findListedRepository, listCodeRepositories, suggestEntry } from './code/listed.ts';
 import { judgeClaim } from './judge-claim.ts';
@@ -20,8 +21,8 @@ const WatchedSchema = z.object({ seenChanges: SeenChangesSchema });
 export function withChangeVerdict(loop: Workflow<CodeState>, parts: InvestigatorParts): Workflow<CodeState> {
   const { think } = loop.steps;
   if (think === undefined) return loop;
-  const thinkAndJudge: typeof think = async (before, context) => {
-    const seenChanges = updateSeenChanges(before, String(context.event.data.facts?.cameBefore ?? ''));
+  const thinkAndJudge: typeof think = async (before: CodeState & BriefedState, context) => {
+    const seenChanges = updateSeenChanges(before, before.brief ?? {});
     const state = { ...before, seenChanges };
     return amendAnalysis(await think(state, context), async ({ claim, ...analysis }) => {
       if (analysis.engine !== 'model') return analysis;

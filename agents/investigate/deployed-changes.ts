@@ -1,6 +1,6 @@
 import type { CodeChange, CodeRead } from '../../protocols/work/code-read.ts';
+import type { Rollout } from '../runtime/tools/node/kube/rollouts/rollout.ts';
 import { isNameOf, listCommits, type SeenChanges } from './seen-changes.ts';
-import type { Rollout } from './seen-rollouts.ts';
 
 type Seen = SeenChanges & { readonly codeRead: readonly CodeRead[] };
 

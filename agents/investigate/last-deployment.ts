@@ -1,9 +1,11 @@
+import * as z from 'zod';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../protocols/time.ts';
 import { readAlertLabels } from '../../roles/policy/alerts.ts';
 import type { EventHistoryParts } from '../../roles/replica/queries/event-histories.ts';
 import { quote } from '../context/prompts/subject.ts';
 import { listRecentChanges } from '../repository/recent-changes.ts';
+import { RolloutSchema } from '../runtime/tools/node/kube/rollouts/rollout.ts';
 import { findAlertRepository, type MeshView } from './alert-repository.ts';
 
 export const LOOK_BACK_DAYS = 7;
@@ -20,6 +22,13 @@ const HAS_RUN_STATES: ReadonlySet<string | undefined> = new Set(['success', 'ina
 
 type Deployment = MeshEvent & { readonly data: { readonly deployment: NonNullable<MeshEvent['data']['deployment']> } };
 
+export const LastDeploymentSchema = z.object({
+  /** For the model and for people. */
+  cameBefore: z.string().optional(),
+  deployments: z.array(RolloutSchema).optional(),
+});
+export type LastDeployment = z.infer<typeof LastDeploymentSchema>;
+
 /**
  * Describes the forge's last deployment before an alert, with the commit that it replaced. It names no pull request,
  * because the newest of a deployment is no likelier a cause than the others.
@@ -29,21 +38,28 @@ export async function describeLastDeployment(
   event: MeshEvent,
   clusters: readonly string[],
   parts: EventHistoryParts & MeshView,
-): Promise<string> {
+): Promise<LastDeployment> {
   const labels = readAlertLabels(event);
   const repository = findAlertRepository(event, parts);
   const services = listServices(labels);
   const until = Date.parse(event.time);
   const recent = await listRecentChanges({ repository, since: until - LOOK_BACK_DAYS * DAY_MS, until }, parts);
-  if (!recent.hasDeployments) return '';
+  if (!recent.hasDeployments) return { cameBefore: '' };
   if (repository === undefined && services.length === 0)
-    return 'The last deployment is unknown: the alert names no repository or service.';
+    return { cameBefore: 'The last deployment is unknown: the alert names no repository or service.' };
   const changes = recent.changes.filter((change) => repository !== undefined || isOfService(change.event, services));
   const places = [...ENVIRONMENT_LABELS.flatMap((name) => labels.get(name) ?? []), ...clusters];
   const deployment = chooseDeployment(changes.map((change) => change.event).filter(isDeployment), places);
-  if (deployment !== undefined) return formatDeployment(deployment, await findReplaced(deployment, parts), until);
+  if (deployment !== undefined) {
+    const was = await findReplaced(deployment, parts);
+    const steps = was === undefined ? [] : [{ was: shorten(was), is: shorten(deployment.data.deployment.sha) }];
+    return {
+      cameBefore: formatDeployment(deployment, was, until),
+      deployments: was ? [{ steps, isNewest: true }] : [],
+    };
+  }
   const span = recent.isCut ? 'in the most recent events' : `in the ${LOOK_BACK_DAYS} days before the alert`;
-  return `Found no deployment of ${repository ?? quote(services.join(', '))} ${span}.`;
+  return { cameBefore: `Found no deployment of ${repository ?? quote(services.join(', '))} ${span}.` };
 }
 
 /** `job` names a scrape job, which is often not a service, so it is the last resort. */
@@ -91,11 +107,15 @@ function formatDeployment({ repository, time, data }: Deployment, replaced: stri
   const { sha, environment, state } = data.deployment;
   const outcome = state === 'success' ? '' : ` (${state})`;
   const age = formatAge(until - Date.parse(time));
-  const before = replaced === undefined ? '' : `, replacing ${replaced.slice(0, SHOWN_SHA_DIGITS)}`;
-  return `Last deployment: ${repository} at ${sha.slice(0, SHOWN_SHA_DIGITS)} to ${quote(environment)}${outcome}, ${age} earlier${before}.`;
+  const before = replaced === undefined ? '' : `, replacing ${shorten(replaced)}`;
+  return `Last deployment: ${repository} at ${shorten(sha)} to ${quote(environment)}${outcome}, ${age} earlier${before}.`;
 }
 
 function formatAge(ms: number): string {
   if (ms < 2 * HOUR_MS) return `${Math.max(0, Math.round(ms / MINUTE_MS))} min`;
   return ms < 2 * DAY_MS ? `${Math.round(ms / HOUR_MS)} h` : `${Math.round(ms / DAY_MS)} days`;
+}
+
+function shorten(sha: string): string {
+  return sha.slice(0, SHOWN_SHA_DIGITS);
 }

@@ -2,8 +2,10 @@ import * as z from 'zod';
 import type { CodeRead } from '../../protocols/work/code-read.ts';
 import { isFailedResult } from '../runtime/loop/act.ts';
 import { listCallResults } from '../runtime/loop/transcript.ts';
+import { RolloutFieldsSchema, RolloutSchema } from '../runtime/tools/node/kube/rollouts/rollout.ts';
 import type { CodeState } from './code/access.ts';
-import { isOfOneWorkload, parseDeployment, parseRollouts, RolloutSchema } from './seen-rollouts.ts';
+import type { LastDeployment } from './last-deployment.ts';
+import { parseDeployment, parseRollouts } from './legacy.ts';
 
 /** What a task has seen of rollouts. Kept in checkpoints, because old tool results are removed from the transcript. */
 export const SeenChangesSchema = z.object({
@@ -22,23 +24,24 @@ export const MIN_SHA_DIGITS = 7;
 /** Tools that report what runs in a cluster. A commit in a log or in the alert is no proof of a deployment. */
 const DEPLOYMENT_TOOLS: ReadonlySet<string> = new Set(['kube_rollouts', 'kube_describe', 'kube_list', 'ask_general']);
 
-/** @param lastDeployment what the brief says about the forge's deployments */
 export function updateSeenChanges(
   { messages, codeRead = [], seenChanges: before }: CodeState & { readonly seenChanges?: SeenChanges },
-  lastDeployment: string,
+  { cameBefore = '', deployments = parseDeployment(cameBefore) }: LastDeployment,
 ): SeenChanges {
   const results = listCallResults(messages);
   const done = results.filter(({ result }) => !isFailedResult(result));
   const reports = done.filter(({ call }) => DEPLOYMENT_TOOLS.has(call.name)).map(({ result }) => result.text);
-  const isDeployed = createCommitMatcher([lastDeployment, ...reports].join('\n'));
+  const isDeployed = createCommitMatcher([cameBefore, ...reports].join('\n'));
   const deployed = codeRead.flatMap(listCommits).flatMap((commit) => (isDeployed(commit) ? [commit.sha] : []));
-  const workloads = done
-    .filter(({ call, result }) => call.name === 'kube_rollouts' && isOfOneWorkload(result.text))
-    .map(({ call, result }) => [call.arguments, parseRollouts(result.text)] as const);
+  const workloads = done.flatMap(({ call, result: { text, fields } }) => {
+    if (call.name !== 'kube_rollouts') return [];
+    const rollouts = fields === undefined ? parseRollouts(text) : RolloutFieldsSchema.safeParse(fields).data?.rollouts;
+    return rollouts === undefined ? [] : [[call.arguments, rollouts] as const];
+  });
   return {
     deployedCommits: [...new Set([...(before?.deployedCommits ?? []), ...deployed])],
     workloads: { ...before?.workloads, ...Object.fromEntries(workloads) },
-    deployments: parseDeployment(lastDeployment),
+    deployments,
     hasFailedComparison:
       before?.hasFailedComparison === true ||
       results.some(({ call, result }) => call.name === 'code_changes' && isFailedResult(result)),

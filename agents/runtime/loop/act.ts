@@ -88,7 +88,8 @@ class TurnResults {
     this.#bytesLeft -= Buffer.byteLength(report.text);
     this.#chars += report.text.length;
     this.actions.push(toAuditedAction(call, this.nextName, report));
-    this.messages.push({ role: 'tool', callId: call.id, text: report.text, isError: report.outcome !== 'done' });
+    const { text, outcome, fields } = report;
+    this.messages.push({ role: 'tool', callId: call.id, text, isError: outcome !== 'done', fields });
   }
 }
 

@@ -205,7 +205,7 @@ function toFailure(error: MeshError): { readonly next: 'stop' } & StopReason {
   return { next: 'stop', ...describeModelFailure(error), error };
 }
 
-/** Drops `isError`, which is no part of the prompt and so must not affect the key of the answer cache. */
+/** Drops what is no part of the prompt and so must not affect the key of the answer cache. */
 function toModelMessage(message: Message): Message {
   return message.role === 'tool' ? { role: 'tool', callId: message.callId, text: message.text } : message;
 }

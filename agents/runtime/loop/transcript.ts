@@ -14,7 +14,13 @@ const MessageSchema: z.ZodType<Message> = z.discriminatedUnion('role', [
     calls: z.array(CallSchema).optional(),
     reasoning: z.object({ by: z.string(), items: z.array(z.unknown()) }).optional(),
   }),
-  z.object({ role: z.literal('tool'), callId: z.string(), text: z.string(), isError: z.boolean().optional() }),
+  z.object({
+    role: z.literal('tool'),
+    callId: z.string(),
+    text: z.string(),
+    isError: z.boolean().optional(),
+    fields: z.unknown().optional(),
+  }),
 ]);
 
 export const TranscriptSchema = z.object({

@@ -19,6 +19,8 @@ export interface TextResult {
   readonly wrote?: boolean;
   /** The lines of the repository that the text shows. */
   readonly places?: readonly CodePlace[];
+  /** What the text says, for workflows. It stays with the result in the transcript. */
+  readonly fields?: unknown;
   /** Called if the model gets the text. */
   readonly onShown?: () => void;
 }

@@ -30,8 +30,14 @@ export type Message =
       readonly calls?: readonly ToolCall[];
       readonly reasoning?: Reasoning;
     }
-  /** The result of a call. `isError` is for workflows, and is not sent to providers. */
-  | { readonly role: 'tool'; readonly callId: string; readonly text: string; readonly isError?: boolean };
+  /** The result of a call. `isError` and `fields` are for workflows, and are not sent to providers. */
+  | {
+      readonly role: 'tool';
+      readonly callId: string;
+      readonly text: string;
+      readonly isError?: boolean;
+      readonly fields?: unknown;
+    };
 
 /**
  * What a model thought before it called tools, in a form that only that model can read. Sending it back improves the

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { locateEvent, type NodeAccess, type ToolContext } from '../../../agents/context/task/tool-context.ts';
+import type { TextResult } from '../../../agents/runtime/tools/tool.ts';
 import { type BuiltInToolName, TOOLS } from '../../../agents/runtime/tools/tools.ts';
 import type { Journal } from '../../../roles/ports/store/journal.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
@@ -9,14 +10,14 @@ import { MemoryDisk } from '../../fakes/memory-disk.ts';
 const NO_JOURNAL = {} as Journal;
 
 /** Calls a tool of the node as a model does, and returns what the model reads. */
-export async function callTool(
+export async function runTool(
   tool: BuiltInToolName,
   given: object,
   node: Partial<NodeAccess>,
   more: Partial<ToolContext> = {},
-): Promise<string> {
+): Promise<TextResult> {
   const checked = TOOLS[tool].check(JSON.stringify(given));
-  if (!checked.ok) return `Refused: ${checked.problem}`;
+  if (!checked.ok) return { text: `Refused: ${checked.problem}` };
   const outcome = await checked.run({
     ...locateEvent(meshEvent()),
     labels: [],
@@ -26,6 +27,12 @@ export async function callTool(
     node: { history: { tables: new MemoryDisk(), journal: NO_JOURNAL }, now: Date.now, ...node },
     ...more,
   });
-  if ('text' in outcome) return outcome.text;
-  return 'refusal' in outcome ? `Refused: ${outcome.refusal}` : assert.fail('a tool of the node writes nothing');
+  if ('text' in outcome) return outcome;
+  return 'refusal' in outcome
+    ? { text: `Refused: ${outcome.refusal}` }
+    : assert.fail('a tool of the node writes nothing');
+}
+
+export async function callTool(...args: Parameters<typeof runTool>): Promise<string> {
+  return (await runTool(...args)).text;
 }

@@ -2,6 +2,7 @@ import { truncateWithCount } from '../../../../lib/truncate.ts';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
 import { cleanPlain } from '../../../../roles/text/markdown/untrusted.ts';
 import type { Redact } from '../../../../roles/text/secrets/redact.ts';
+import { redactJson } from '../../../../roles/text/secrets/redact.ts';
 import type { NodeAccess, ToolContext } from '../../../context/task/tool-context.ts';
 import { defineTool, type TextResult, type Tool, type ToolOptions } from '../tool.ts';
 import { formatTextResult } from '../tool-result.ts';
@@ -11,7 +12,7 @@ export const MAX_NODE_RESULT_CHARS = 8_000;
 const MAX_LINE_CHARS = 600;
 
 /** What a tool found. */
-interface Report {
+interface Report extends Pick<TextResult, 'fields'> {
   /** Untrusted, the most important first. Those at the end are omitted. */
   readonly lines: readonly string[];
   /** Trusted text. */
@@ -42,7 +43,8 @@ export function defineNodeTool<A>({ label, run, ...spec }: NodeToolOptions<A>): 
       const report = await run(args, { ...toolContext, ...node }).catch((error: unknown) => {
         throw maskFailure(error, redact);
       });
-      return 'refusal' in report ? report : formatReport(label, report, redact);
+      if ('refusal' in report) return report;
+      return { ...formatReport(label, report, redact), fields: redactJson(report.fields, redact) };
     },
   });
 }

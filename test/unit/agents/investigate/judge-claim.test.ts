@@ -3,10 +3,12 @@ import { test } from 'node:test';
 import { judgeClaim } from '../../../../agents/investigate/judge-claim.ts';
 import { updateSeenChanges } from '../../../../agents/investigate/seen-changes.ts';
 import { EMPTY_TRANSCRIPT } from '../../../../agents/runtime/loop/transcript.ts';
+import type { TextResult } from '../../../../agents/runtime/tools/tool.ts';
 import { formatChangeVerdict } from '../../../../protocols/display/change-text.ts';
 import type { CodeChange, CodeRead } from '../../../../protocols/work/code-read.ts';
 import { ChangeClaimSchema } from '../../../../roles/general/workflow/change-claim.ts';
 import type { Message } from '../../../../roles/ports/models/model.ts';
+import { runTool } from '../../../support/node-tools/call-tool.ts';
 import { buildObject, createCluster } from '../../../support/node-tools/cluster.ts';
 
 const [OLD = '', GUILTY = '', NEW = '', LATER = ''] = ['a1', 'b2', 'c3', 'd4'].map((digits) => digits.repeat(20));
@@ -43,8 +45,8 @@ const toTime = (hour: number) => new Date(Date.UTC(2026, 0, 31, hour)).toISOStri
 
 type Revision = readonly [tag: string, createdHour: number];
 
-/** Calls the real tool, whose text the verdict reads. @param revisions the oldest first */
-function roll(...revisions: Revision[]): Promise<string> {
+/** Calls the real tool. @param revisions the oldest first */
+function roll(...revisions: Revision[]) {
   const sets = revisions.map(([tag, hour], at) => {
     const annotations = { 'deployment.kubernetes.io/revision': `${at + 1}` };
     return buildObject(`shop-${at}`, {
@@ -53,8 +55,8 @@ function roll(...revisions: Revision[]): Promise<string> {
     });
   });
   const deployments = [buildObject('shop', { kind: 'Deployment', metadata: { uid: 'u' } })];
-  const { call } = createCluster({ 'deployments.apps': deployments, 'replicasets.apps': sets });
-  return call('kube_rollouts', { namespace: 'shop', name: 'shop' });
+  const { cluster } = createCluster({ 'deployments.apps': deployments, 'replicasets.apps': sets });
+  return runTool('kube_rollouts', { namespace: 'shop', name: 'shop' }, { cluster });
 }
 const rolled = async (...revisions: Revision[]) => called('kube_rollouts', await roll(...revisions));
 
@@ -71,10 +73,10 @@ const SHARED: CodeRead = { ...RANGE, changes: [CACHE, { ...README, paths: [PATH]
 const NONE = { cause: 'none' };
 const readFile = (to: string): CodeRead => ({ ...DIFF, kind: 'file', from: undefined, to });
 
-function called(name: string, text: string, isError = false): Message[] {
+function called(name: string, result: string | TextResult, isError = false): Message[] {
   return [
     { role: 'assistant', text: '', calls: [{ id: '1', name, arguments: '{}' }] },
-    { role: 'tool', callId: '1', text, isError },
+    { role: 'tool', callId: '1', isError, ...(typeof result === 'string' ? { text: result } : result) },
   ];
 }
 
@@ -88,7 +90,7 @@ interface Case {
 
 function judge(given: Case) {
   const { messages = called('kube_rollouts', ROLLOUT), codeRead = [RANGE, DIFF], codeProblem } = given;
-  const seen = updateSeenChanges({ ...EMPTY_TRANSCRIPT, messages, codeRead }, given.lastDeployment ?? '');
+  const seen = updateSeenChanges({ ...EMPTY_TRANSCRIPT, messages, codeRead }, { cameBefore: given.lastDeployment });
   return judgeClaim(ChangeClaimSchema.parse({ ...BLAME, ...given.claim }), {
     ...seen,
     codeRead,
@@ -304,12 +306,19 @@ for (const [id, given, verdict, says] of VERDICTS) {
     const change = judge(given);
     assert.deepEqual([change.verdict, change.suspect !== undefined], [verdict, verdict === 'suspect']);
     assert.match(formatChangeVerdict(change), says);
+    const { messages = called('kube_rollouts', ROLLOUT) } = given;
+    const reworded = messages.map((each) =>
+      'fields' in each ? { ...each, text: each.text.replaceAll(/revision|was/g, 'x') } : each,
+    );
+    assert.deepEqual(judge({ ...given, messages: reworded }), change, 'the wording does not matter');
+    const released = messages.map((each) => ({ ...each, fields: undefined }));
+    assert.deepEqual(judge({ ...given, messages: released }), change, 'a checkpoint of 59284aba has no fields');
   });
 }
 
 test('investigator / verdict / a range stays deployed when the rollouts are removed from the transcript', () => {
   const state = { ...EMPTY_TRANSCRIPT, codeRead: [RANGE] };
-  const seenChanges = updateSeenChanges({ ...state, messages: called('kube_rollouts', ROLLOUT) }, '');
+  const seenChanges = updateSeenChanges({ ...state, messages: called('kube_rollouts', ROLLOUT) }, {});
   assert.equal(seenChanges.deployedCommits.length, 2);
-  assert.deepEqual(updateSeenChanges({ ...state, seenChanges }, ''), seenChanges);
+  assert.deepEqual(updateSeenChanges({ ...state, seenChanges }, {}), seenChanges);
 });

@@ -6,12 +6,13 @@ import { formatTime, joinParts } from '../node-tool.ts';
 import { defineKindSchema, NameSchema, NamespaceSchema } from './arguments.ts';
 import { defineKubeTool } from './kube-tool.ts';
 import { describeArgo } from './rollouts/argo.ts';
-import { compareObjects } from './rollouts/changes.ts';
+import { compareObjects, findChanges } from './rollouts/changes.ts';
 import { describeConfigMaps } from './rollouts/config-maps.ts';
 import { describeFlux } from './rollouts/flux.ts';
 import { listLatestRollouts } from './rollouts/latest.ts';
-import { completeOrigins, findOrigins, formatOrigins, hasCommit, type Origins } from './rollouts/origins.ts';
+import { completeOrigins, findOrigins, formatOrigins, hasCommit, listSteps, type Origins } from './rollouts/origins.ts';
 import { getRevisionKind, type Revision, toRevisions, WORKLOAD_KINDS } from './rollouts/revisions.ts';
+import type { Rollout } from './rollouts/rollout.ts';
 import { formatSelector } from './selectors.ts';
 import { formatImages } from './summaries/workloads.ts';
 import { loadSummarizer } from './summaries.ts';
@@ -33,7 +34,7 @@ export const KUBE_ROLLOUTS = defineKubeTool({
     const currentTime = `The current time is ${formatTime(now())}.`;
     if (name === undefined) {
       const { lines, notes } = await listLatestRollouts(given ? [given] : WORKLOAD_KINDS, namespace, reading);
-      return { lines, notes: [currentTime, ...notes] };
+      return { lines, fields: {}, notes: [currentTime, ...notes] };
     }
     if (namespace === undefined) return { refusal: 'A name requires a namespace.' };
     const kind = given ?? 'deployments';
@@ -67,6 +68,7 @@ export const KUBE_ROLLOUTS = defineKubeTool({
     const changes = [...newest, ...configMaps, ...argo, ...flux, ...older.flat()];
     return {
       lines: [summarize(workload).text, ...changes],
+      fields: revisions.length === 0 ? {} : { rollouts: listRollouts(revisions, policy) },
       notes: [
         `${currentTime} After a rollback, a revision keeps its original creation time.`,
         ...describeCommits(revisions, argo.length + flux.length > 1),
@@ -76,6 +78,22 @@ export const KUBE_ROLLOUTS = defineKubeTool({
     };
   },
 });
+
+function listRollouts(revisions: readonly TracedRevision[], policy: ValuePolicy): Rollout[] {
+  const rollouts = revisions.flatMap(({ origins, template, created }, index) => {
+    const before = revisions[index + 1];
+    if (before === undefined) return [];
+    const steps = listSteps(origins, before.origins);
+    const hasNewImage = findChanges(before.template, template, policy).some(({ path }) =>
+      /^spec\..+\.image$/.test(path),
+    );
+    if (!hasNewImage && !steps.some(({ isCommit }) => isCommit)) return [];
+    const at = Date.parse(created);
+    // A revision that is used again keeps its creation time.
+    return [{ steps, ...(at >= Date.parse(before.created) && { at }) }];
+  });
+  return rollouts.map((rollout, index) => ({ ...rollout, isNewest: index === 0 }));
+}
 
 function formatRevision(revision: TracedRevision, before: TracedRevision | undefined, policy: ValuePolicy): string[] {
   const { number, created, template, readiness, origins } = revision;

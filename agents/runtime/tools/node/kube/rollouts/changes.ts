@@ -5,6 +5,15 @@ import { type ValuePolicy, withholdValues } from '../withhold.ts';
 
 /** Returns one indented line for each field that differs. */
 export function compareObjects(before: JsonObject, after: JsonObject, policy: ValuePolicy): string[] {
+  return findChanges(before, after, policy).map(({ path, text }) => ` ${path} ${text}`);
+}
+
+interface Change {
+  readonly path: string;
+  readonly text: string;
+}
+
+export function findChanges(before: JsonObject, after: JsonObject, policy: ValuePolicy): Change[] {
   const [from, to] = [before, after].map((raw) => ({ raw, shown: withholdValues(raw, policy) }));
   return listChanges('', from, to);
 }
@@ -15,7 +24,7 @@ interface Side {
   readonly shown: unknown;
 }
 
-function listChanges(path: string, from: Side | undefined, to: Side | undefined): string[] {
+function listChanges(path: string, from: Side | undefined, to: Side | undefined): Change[] {
   if (path.endsWith('.pod-template-hash') || JSON.stringify(from?.raw) === JSON.stringify(to?.raw)) return [];
   if (hasFields(from?.shown) && hasFields(to?.shown)) {
     const [before, after] = [splitSide(from), splitSide(to)];
@@ -28,9 +37,8 @@ function listChanges(path: string, from: Side | undefined, to: Side | undefined)
     );
   }
   const [before = '', after] = [from, to].map((side) => renderInline(side?.shown) || 'none');
-  return [
-    ` ${path} ${before === after ? `changed${before.includes(WITHHELD) ? ` ${WITHHELD}` : ''}` : `was ${before}, is ${after}`}`,
-  ];
+  const unseen = before.includes(WITHHELD) ? `changed ${WITHHELD}` : 'changed';
+  return [{ path, text: before === after ? unseen : `was ${before}, is ${after}` }];
 }
 
 /** A list of words, such as a command, is compared as a whole. */

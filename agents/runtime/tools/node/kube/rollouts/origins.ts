@@ -82,13 +82,27 @@ export function hasCommit({ clues }: Origins): boolean {
   return clues.some(({ commit, isOfManifests }) => commit !== undefined && !isOfManifests);
 }
 
+function findEarlier({ source }: Clue, before: Origins | undefined): Clue | undefined {
+  return before?.clues.find((clue) => clue.source === source);
+}
+
+function pairClues(origins: Origins, before: Origins | undefined) {
+  const pairs = origins.clues.map((clue) => ({ clue, is: readRef(clue), was: readRef(findEarlier(clue, before)) }));
+  // Beside a commit, a version that stays is usually that of a sidecar or a chart.
+  return pairs.filter(({ clue, is, was }) => is && (clue.commit || (was && was !== is) || !hasCommit(origins)));
+}
+
+/** Returns how the commits and versions of the application changed. */
+export function listSteps(origins: Origins, before: Origins): { was: string; is: string; isCommit: boolean }[] {
+  const steps = pairClues(origins, before).flatMap(({ clue, was, is }) =>
+    was && is && was !== is && !clue.isOfManifests ? [{ was, is, isCommit: !clue.version }] : [],
+  );
+  return steps.filter((step) => step === steps.find(({ was, is }) => was === step.was && is === step.is));
+}
+
 /** Returns one indented line for each commit or version, with its predecessor and its sources. */
 export function formatOrigins(origins: Origins, before: Origins | undefined): string[] {
-  const findEarlier = ({ source }: Clue) => before?.clues.find((clue) => clue.source === source);
-  const pairs = origins.clues
-    .map((clue) => ({ clue, is: readRef(clue), was: readRef(findEarlier(clue)) }))
-    // Beside a commit, a version that stays is usually that of a sidecar or a chart.
-    .filter(({ clue, is, was }) => is && (clue.commit || (was && was !== is) || !hasCommit(origins)));
+  const pairs = pairClues(origins, before);
   const named = origins.clues.find(({ repository }) => repository !== undefined);
   const groups = Map.groupBy(pairs, ({ clue, is, was }) => JSON.stringify([clue.isOfManifests === true, is, was]));
   const rows = [...groups.values()].map((group) => {
@@ -107,7 +121,9 @@ export function formatOrigins(origins: Origins, before: Origins | undefined): st
     return { repository, text: ` ${subject} ${formatStep(was, is ?? '', repository)} (${joinParts(remarks, '; ')})` };
   });
   // Kubernetes copies a change cause to later revisions until somebody replaces it.
-  const cause = origins.clues.find((clue) => clue.pullRequest && clue.pullRequest !== findEarlier(clue)?.pullRequest);
+  const cause = origins.clues.find(
+    (clue) => clue.pullRequest && clue.pullRequest !== findEarlier(clue, before)?.pullRequest,
+  );
   return [
     ...rows.map(({ text }) => text),
     named && !rows.some(({ repository }) => repository) && ` repository ${named.repository} (${named.source})`,

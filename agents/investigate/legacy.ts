@@ -1,28 +1,16 @@
-import * as z from 'zod';
+import type { Rollout } from '../runtime/tools/node/kube/rollouts/rollout.ts';
 
-/** A rollout that replaced code. `steps`: the commits or versions of its containers, as far as they are known. */
-export const RolloutSchema = z.object({
-  steps: z.array(z.object({ was: z.string(), is: z.string() })),
-  /** No later rollout replaced code. A restart does not count. */
-  isNewest: z.boolean(),
-  /** Absent if it is unknown. */
-  at: z.number().optional(),
-});
-export type Rollout = z.infer<typeof RolloutSchema>;
+// compat: 59284aba. Its checkpoints have only the sentences of `kube_rollouts` and of the brief.
 
 /** A revision with its indented lines. */
 const REVISION = /^revision \d+ \(created ([^)]*)\).*(?:\n .*)*/gm;
 const STEP = /^ application (?:commit|version) was (\S+), is (\S+)/gm;
 const NEW_CODE = /^ (?:application commit|spec\.\S+\.image) was /m;
 
-/** Without a name, `kube_rollouts` only surveys workloads, which examines none of them. */
-export function isOfOneWorkload(text: string): boolean {
-  return text.search(REVISION) >= 0;
-}
-
 /** Reads the result of `kube_rollouts`, newest first. */
-export function parseRollouts(text: string): Rollout[] {
+export function parseRollouts(text: string): Rollout[] | undefined {
   const revisions = [...text.matchAll(REVISION)].map(([lines, created = '']) => ({ lines, at: Date.parse(created) }));
+  if (revisions.length === 0) return undefined;
   const newest = revisions.findIndex(({ lines }) => NEW_CODE.test(lines));
   return revisions.flatMap(({ lines, at }, index) => {
     if (!NEW_CODE.test(lines)) return [];
