@@ -112,7 +112,7 @@ export function hasNodePackage(wanted, host) {
  * Restores node_modules/.bin/node, if the packaged Node runs here. npm 10 deletes that link when it skips the packages
  * of the other platforms, whose command has the same name.
  * @param {string} root
- * @param {NodeJS.ProcessEnv} env for the trial run
+ * @param {NodeJS.ProcessEnv} env for the test run
  */
 export function linkPackagedNode(root, env = process.env) {
   const bin = join(root, 'node_modules', '.bin');

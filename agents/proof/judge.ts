@@ -11,7 +11,7 @@ import { isTestFile } from './file-roles.ts';
 import type { ProofAnswer, ProposedTest } from './form.ts';
 import type { NarrowCommand } from './narrow/narrowing.ts';
 import { addModuleFiles } from './narrow/rust-features.ts';
-import { runTrial } from './reproduction.ts';
+import { reproduce } from './reproduction.ts';
 import { createTestRunner } from './run-tests.ts';
 import { notRun } from './runs.ts';
 import type { Claim, ProofState } from './state.ts';
@@ -67,11 +67,11 @@ export async function judgeTest(
   const startedAt = parts.runtime.monotonic();
   const elapsedMs = () => parts.runtime.monotonic() - startedAt;
   const run = createTestRunner(checkout, deadline, step);
-  const trial = await runTrial(
+  const reproduction = await reproduce(
     { test, versions, suite, narrow, existing },
     { read: checkout.read, hidden: checkout.hidden, run, elapsedMs, onProgress: parts.onProgress },
   );
-  const { command, failing } = trial;
+  const { command, failing } = reproduction;
   const masked = parts.redact(patch.text);
   const shown = {
     patch: masked,
@@ -80,28 +80,29 @@ export async function judgeTest(
     directory: command.folder,
     output: failing.output.trim(),
   };
-  if (trial.result === 'reproduced') {
+  if (reproduction.result === 'reproduced') {
     const reason = [
-      trial.hasSuggestionFailed && 'The suggestion does not make it pass.',
-      trial.failsAtBase &&
+      reproduction.hasSuggestionFailed && 'The suggestion does not make it pass.',
+      reproduction.failsAtBase &&
         'The base does not confirm the finding: the test does not pass there either. It shows only that the code behaves as described, not that this is unwanted.',
-      trial.isSuiteUnfinished && 'The existing tests did not finish, so they may still require this behaviour.',
+      reproduction.isSuiteUnfinished && 'The existing tests did not finish, so they may still require this behaviour.',
       (nearby ?? narrow?.related) &&
         command !== suite &&
         'Only the nearest existing tests were run, because the suite is large.',
-      trial.breaksOwnTests &&
+      reproduction.breaksOwnTests &&
         'This shows only that the behaviour changed. The change has tests of its own that do not pass without it: if they require this behaviour, it is intended.',
-      trial.version.passedWith.kind === 'base' &&
-        !trial.breaksOwnTests &&
+      reproduction.version.passedWith.kind === 'base' &&
+        !reproduction.breaksOwnTests &&
         editsAssertions(checkout) &&
         'The change also edits existing assertions, so the new behaviour may be intended.',
     ]
       .filter(Boolean)
       .join(' ');
-    return { result: 'reproduced', reason, test: shown, passedWith: trial.version.passedWith };
+    return { result: 'reproduced', reason, test: shown, passedWith: reproduction.version.passedWith };
   }
-  const { result, about = failing, tried, isFinal, isEnvironment } = trial;
-  const reason = tried !== undefined && rejection !== undefined ? `${rejection} ${trial.reason}` : trial.reason;
+  const { result, about = failing, tried, isFinal, isEnvironment } = reproduction;
+  const reason =
+    tried !== undefined && rejection !== undefined ? `${rejection} ${reproduction.reason}` : reproduction.reason;
   return { result, reason, test: shown, output: `$ ${about.suite.shown}\n${about.output}`, isFinal, isEnvironment };
 }
 

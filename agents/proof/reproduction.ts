@@ -24,7 +24,7 @@ import {
 import { placeTest } from './test-file.ts';
 import { addDecoys, applyOverlay, type Overlay, type Version } from './versions.ts';
 
-export interface TrialPlan {
+export interface ReproductionPlan {
   readonly test: ProposedTest;
   /** The most useful first. */
   readonly versions: readonly Version[];
@@ -34,9 +34,9 @@ export interface TrialPlan {
   readonly existing: readonly TestSuite[];
 }
 
-export interface TrialParts extends Pick<Checkout, 'read' | 'hidden'> {
+export interface ReproductionParts extends Pick<Checkout, 'read' | 'hidden'> {
   readonly run: RunTests;
-  /** Milliseconds since the trial started. */
+  /** Milliseconds since the reproduction started. */
   elapsedMs(): number;
   onProgress?(text: string): void;
 }
@@ -52,7 +52,7 @@ interface Confirmation {
   readonly breaksOwnTests: boolean;
 }
 
-export type Trial = { readonly command: TestSuite; readonly failing: SuiteRun } & (
+export type Reproduction = { readonly command: TestSuite; readonly failing: SuiteRun } & (
   | (Confirmation & { readonly hasSuggestionFailed?: boolean })
   | (Objection & {
       /** The run that the objection is about, if that is not the failing one. */
@@ -70,8 +70,8 @@ interface Context {
   readonly command: TestSuite;
   readonly head: HeadRuns;
   readonly runTest: RunTest;
-  readonly plan: TrialPlan;
-  readonly parts: TrialParts;
+  readonly plan: ReproductionPlan;
+  readonly parts: ReproductionParts;
 }
 
 /** Why a version does not confirm the test. */
@@ -106,7 +106,7 @@ const PLACES: Readonly<Record<Version['passedWith']['kind'], string>> = {
 };
 
 /** Decides whether a test reproduces a finding: by the narrow command, or by the whole suite if that cannot tell. */
-export async function runTrial(plan: TrialPlan, parts: TrialParts): Promise<Trial> {
+export async function reproduce(plan: ReproductionPlan, parts: ReproductionParts): Promise<Reproduction> {
   const { narrow, suite } = plan;
   if (narrow === undefined) return tryCommand(suite, plan, parts);
   const first = await tryCommand(narrow, plan, parts);
@@ -119,9 +119,9 @@ export async function runTrial(plan: TrialPlan, parts: TrialParts): Promise<Tria
   return isBlocked && second.result !== 'reproduced' && second.isFinal !== true ? first : second;
 }
 
-function needsWholeSuite(trial: Trial, { skipsScript = false }: NarrowCommand): boolean {
-  if (trial.result === 'reproduced') return false;
-  const { failing, tried = [] } = trial;
+function needsWholeSuite(reproduction: Reproduction, { skipsScript = false }: NarrowCommand): boolean {
+  if (reproduction.result === 'reproduced') return false;
+  const { failing, tried = [] } = reproduction;
   // The test may fail for lack of the script's settings, and one test does not reach a coverage threshold.
   if (tried.some((run) => run.report.end === 'failed' && (skipsScript || countOf(run).failed === 0))) return true;
   const { end } = failing.report;
@@ -129,7 +129,7 @@ function needsWholeSuite(trial: Trial, { skipsScript = false }: NarrowCommand): 
   return end === 'uncounted' || (end === 'none' && countOf(failing).skipped === 0);
 }
 
-async function tryCommand(command: TestSuite, plan: TrialPlan, parts: TrialParts): Promise<Trial> {
+async function tryCommand(command: TestSuite, plan: ReproductionPlan, parts: ReproductionParts): Promise<Reproduction> {
   const { test, versions } = plan;
   const runTest: RunTest = async (files) => {
     const current = await applyOverlay(files, parts.read)(test.path);
@@ -219,9 +219,9 @@ async function tryVersion(
 async function tryWithOldTests({ tests = HEAD, ...base }: Version, { command, plan, parts }: Context) {
   const run: RunTests = (each, files, maxMs) => parts.run(each, new Map([...tests, ...files]), maxMs);
   const read = applyOverlay(tests, parts.read);
-  const trial = await tryCommand(command, { ...plan, versions: [base] }, { ...parts, read, run });
-  if (trial.result !== 'reproduced') return undefined;
-  const { result, version, failsAtBase, isSuiteUnfinished } = trial;
+  const reproduction = await tryCommand(command, { ...plan, versions: [base] }, { ...parts, read, run });
+  if (reproduction.result !== 'reproduced') return undefined;
+  const { result, version, failsAtBase, isSuiteUnfinished } = reproduction;
   return { result, version, failsAtBase, isSuiteUnfinished, breaksOwnTests: true };
 }
 

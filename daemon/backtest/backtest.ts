@@ -13,9 +13,9 @@ import { createRedactor, redactTexts } from '../../roles/text/secrets/redact.ts'
 import { listModelIds } from '../node/models/model-plan.ts';
 import { collectSecrets } from '../node/secrets.ts';
 import type { ReviewOptions } from '../review/review.ts';
-import { Trial } from './commit-review.ts';
+import { CommitReview } from './commit-review.ts';
 import { findMainModel } from './models.ts';
-import { runTrials } from './run-reviews.ts';
+import { runReviews } from './run-reviews.ts';
 import { selectCommits } from './select-commits.ts';
 import { deriveLimit, sumSpending } from './spending.ts';
 import { LIMITED_PREFIX, Steps } from './steps.ts';
@@ -41,8 +41,8 @@ export async function planBacktest(request: BacktestRequest, options: ReviewOpti
   const redact = createRedactor(collectSecrets(options.config));
   const { repository, head, commits: selected, notes } = await selectCommits(request, options);
   const steps = new Steps(repository, request, options);
-  const trials = selected.map((commit) => new Trial(commit, steps));
-  const estimate = sumSpending(trials.map((trial) => trial.estimate));
+  const reviews = selected.map((commit) => new CommitReview(commit, steps));
+  const estimate = sumSpending(reviews.map((review) => review.estimate));
   const { limit = deriveLimit(estimate) } = request;
   const { reviewers, model, judgeModel, resultsDir } = steps;
   if (model !== undefined && judgeModel === undefined) {
@@ -55,7 +55,7 @@ export async function planBacktest(request: BacktestRequest, options: ReviewOpti
     throw new MeshError('usage', { problem }, { fix: 'Use --max-tokens, or set the price in model.catalog.' });
   }
   const toView = (result?: { readonly stop?: BacktestProblem }): BacktestView => {
-    const commits = trials.map((trial) => trial.toRow());
+    const commits = reviews.map((review) => review.toRow());
     const totals = computeTotals(commits);
     const failure = result && (result.stop ?? findFailure(commits) ?? explainNoResult(totals, request));
     return {
@@ -80,7 +80,7 @@ export async function planBacktest(request: BacktestRequest, options: ReviewOpti
       ],
     };
   };
-  return { plan: toView(), run: async () => toView({ stop: await runTrials(trials, limit, steps, options) }) };
+  return { plan: toView(), run: async () => toView({ stop: await runReviews(reviews, limit, steps, options) }) };
 }
 
 export function hasModel({ model }: ReviewOptions['config']): boolean {

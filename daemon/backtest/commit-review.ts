@@ -8,7 +8,7 @@ import type { FailedReview, Steps } from './steps.ts';
 import { isSeriousFinding } from './totals.ts';
 
 /** The review of one commit, and the judgements of its bugs. It starts with what earlier runs have kept. */
-export class Trial {
+export class CommitReview {
   readonly name: string;
   readonly #commit: SelectedCommit;
   readonly #steps: Steps;

@@ -1,13 +1,13 @@
 import { plural } from '../../lib/plural.ts';
 import type { ExperimentNote } from '../../protocols/api/experiments.ts';
 import type { Presence } from '../../protocols/presence.ts';
-import type { TrialFlaw, Variant } from '../../protocols/records/experiment-records.ts';
+import type { ExposureFlaw, Variant } from '../../protocols/records/experiment-records.ts';
 import { isUnpriced } from './figures.ts';
 import type { TestedSubject } from './subjects.ts';
 
 const SAME_ROUTES = 'Run this version with the same routes on every orchestrator.';
 
-const FLAW_NOTES: Readonly<Record<TrialFlaw, ExperimentNote>> = {
+const FLAW_NOTES: Readonly<Record<ExposureFlaw, ExperimentNote>> = {
   'older-build': { problem: 'a node of an older version routed, ran or published the work', fix: 'Upgrade all nodes.' },
   'other-routes': { problem: 'an orchestrator routed an event without the variants', fix: SAME_ROUTES },
   'other-model': {

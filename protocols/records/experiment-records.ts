@@ -42,11 +42,11 @@ export const WeighingSchema = z.object({
 });
 export type Weighing = z.infer<typeof WeighingSchema>;
 
-/** Why a trial is excluded from the results of its variant. */
-export type TrialFlaw = 'older-build' | 'other-routes' | 'other-model' | 'overridden' | 'expired';
+/** Why an exposure is excluded from the results of its variant. */
+export type ExposureFlaw = 'older-build' | 'other-routes' | 'other-model' | 'overridden' | 'expired';
 
-/** Outcome of the tasks of a trial. Superseded tasks contribute only their cost. */
-const TrialEndSchema = z.object({
+/** Outcome of the tasks of an exposure. Superseded tasks contribute only their cost. */
+const ExposureEndSchema = z.object({
   at,
   /** Tasks with a complete result. */
   done: count,
@@ -56,21 +56,21 @@ const TrialEndSchema = z.object({
   costNanoUsd: count,
   /** A task used a model without a price. */
   isUnpriced: z.literal(true).optional(),
-  /** A `TrialFlaw`, or one of a later version. */
+  /** An `ExposureFlaw`, or one of a later version. */
   flaw: z.string().optional(),
 });
-export type TrialEnd = z.infer<typeof TrialEndSchema>;
+export type ExposureEnd = z.infer<typeof ExposureEndSchema>;
 
-/** The work of one variant on one event. */
-export const TrialSchema = z.object({
+/** The work of one variant on one event. Records and rows store it under the released name `trial`. */
+export const ExposureSchema = z.object({
   subject: z.string(),
   eventId: EventIdSchema,
   /** Time of the first decision. */
   since: at,
   variant: VariantSchema,
-  end: TrialEndSchema.optional(),
+  end: ExposureEndSchema.optional(),
 });
-export type Trial = z.infer<typeof TrialSchema>;
+export type Exposure = z.infer<typeof ExposureSchema>;
 
-/** Leaves five kilobytes for each trial. */
-export const MAX_TRIALS_PER_RECORD = 50;
+/** Leaves five kilobytes for each exposure. */
+export const MAX_EXPOSURES_PER_RECORD = 50;

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { PROOF_RESULTS, type ProofResult } from '../display/proof-text.ts';
 import { WIRE_VERSION } from '../names.ts';
-import { TrialSchema } from './experiment-records.ts';
+import { ExposureSchema } from './experiment-records.ts';
 
 /**
  * Possible outcomes of a remark. Each occurs at most once, and they are not exclusive. `rejected`: dropped by the
@@ -55,7 +55,7 @@ export const OutcomesRecordSchema = z.object({
   type: z.literal('outcomes'),
   remarks: z.array(RemarkOutcomesSchema),
   /** Outcomes of the tasks of variants. */
-  trials: z.array(TrialSchema).optional(),
+  trials: z.array(ExposureSchema).optional(),
 });
 export type OutcomesRecord = z.infer<typeof OutcomesRecordSchema>;
 

@@ -6,7 +6,7 @@ import { KindSchema } from '../events/event.ts';
 import { EpochSchema, EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
 import { NodeCardSchema } from '../presence.ts';
 import { SESSION_ORDERS } from '../records/agent-records.ts';
-import { TrialSchema } from '../records/experiment-records.ts';
+import { ExposureSchema } from '../records/experiment-records.ts';
 import { AlertsStateSchema, LogLengthsSchema, RevokedLogsSchema } from '../records/record.ts';
 import { at, count, positionFields } from './fields.ts';
 
@@ -237,7 +237,7 @@ export const MESH_ROWS = {
    * (route, subject, event id) → the variant that got the event, and the outcome of its tasks. `at`: time of the newest
    * record about it.
    */
-  trials: z.object({ trial: TrialSchema, at }),
+  trials: z.object({ trial: ExposureSchema, at }),
   /** Id of an applied set → the set without its files, and its newest record (T12). */
   definition_sets: z.object({ ...positionFields, at, set: SetHeaderSchema }),
   /** Id of an applied set → its files. */

@@ -226,7 +226,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     const waiting = this.#queue.clear((job) => job instanceof InboxJob && job.general === general);
     for (const job of waiting) void this.#release(job);
     this.#halfOpenTimers.get(general)?.();
-    const openMs = this.#breaker.msUntilTrial(general) ?? 0;
+    const openMs = this.#breaker.msUntilProbe(general) ?? 0;
     const timers = [openMs, openMs + MODEL_PROBE_MS].map((ms) => this.#parts.runtime.after(ms, () => this.#onChange()));
     this.#halfOpenTimers.set(general, () => {
       for (const cancel of timers) cancel();
@@ -349,7 +349,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
 
   #circuitState(general: string): AdmissionState['circuit'] {
     if (this.#parts.borrowed?.pauseOf?.(general) !== undefined) return { ms: QUOTA_RETRY_MS, away: 'quota' };
-    const ms = this.#breaker.msUntilTrial(general);
+    const ms = this.#breaker.msUntilProbe(general);
     return ms === undefined ? undefined : { ms, away: this.#breaker.statusOf(general)?.service };
   }
 

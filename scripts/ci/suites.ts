@@ -125,7 +125,7 @@ const TABLE = {
   },
   year: { about: 'a mesh that nobody attends for a year; real processes at later dates', tests: ['year/'] },
   bench: {
-    about: 'trial runs of the benchmarks',
+    about: 'short runs of the benchmarks',
     tests: inHost('bench', 'retrieval-bench'),
     tools: ['nats-server', 'redis-server'],
   },

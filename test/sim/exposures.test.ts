@@ -4,7 +4,7 @@ import { loadExperimentsView } from '../../operator/experiments/experiments-view
 import { SlotIdSchema } from '../../protocols/ids.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
 import { DAY_MS } from '../../protocols/time.ts';
-import { retainTrials } from '../../roles/replica/retention/retain-exposures.ts';
+import { retainExposures } from '../../roles/replica/retention/retain-exposures.ts';
 import { usageRecord } from '../fakes/agent-records.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import { variantOf } from '../fakes/exposures.ts';
@@ -36,7 +36,7 @@ async function loadLine({ replica }: SimReplica) {
   return { subjects, leftOut, values: figures.map(({ value }) => value), note: notes?.[0]?.problem };
 }
 
-test('sim / trials / outlive their events, reach new nodes, and go with the usage', async () => {
+test('sim / exposures / outlive their events, reach new nodes, and go with the usage', async () => {
   const { sim, sweeps } = await begin();
   await sim.append('b', ACCEPTED, usageRecord(0), records.failedRecord(0), usageRecord(0), DONE);
   await sim.append('a', records.settledRecord(0));
@@ -50,11 +50,11 @@ test('sim / trials / outlive their events, reach new nodes, and go with the usag
   await sim.clock.advance(10_000);
   for (const node of sim.nodes) assert.deepEqual(await loadLine(node), expected);
   const runtime = { wall: () => AT + 402 * DAY_MS };
-  await retainTrials({ cutoff: runtime.wall() }, { replica: late.replica, tables: late.replica.tables, runtime });
+  await retainExposures({ cutoff: runtime.wall() }, { replica: late.replica, tables: late.replica.tables, runtime });
   assert.deepEqual(await late.replica.tables.range('trials'), []);
 });
 
-test('sim / trials / a dead letter counts as failed, until its retry is done', async () => {
+test('sim / exposures / a dead letter counts as failed, until its retry is done', async () => {
   const { sim, sweeps } = await begin();
   await sim.append('b', ACCEPTED, records.failedRecord(0));
   await sim.append('a', records.deadRecord(0), records.settledRecord(0, { outcome: 'dead' }));
@@ -66,7 +66,7 @@ test('sim / trials / a dead letter counts as failed, until its retry is done', a
   assert.equal((await loadLine(sim.node('a'))).values[0], 1);
 });
 
-test('sim / trials / one that expired unrecorded is left out, and not counted as free', async () => {
+test('sim / exposures / one that expired unrecorded is left out, and not counted as free', async () => {
   const { sim, sweeps } = await begin();
   for (const name of ['a', 'b']) sweeps.cards.set(name, { roles: ['general'] });
   await sim.append('b', ACCEPTED, DONE);
@@ -104,7 +104,7 @@ const CASES: Readonly<Record<string, readonly [MeshRecord[], MeshRecord[], RegEx
 };
 
 for (const [name, [ofNew, ofOld, note]] of Object.entries(CASES)) {
-  test(`sim / trials / ${name}: the subject ${note ? 'is left out' : 'counts'}`, async () => {
+  test(`sim / exposures / ${name}: the subject ${note ? 'is left out' : 'counts'}`, async () => {
     const { sim } = await begin();
     // Its card is written with its first record.
     Object.assign((await sim.boot('old')).card, { models: undefined });

@@ -236,14 +236,14 @@ async function testChanges(
   const first = unseen.length > 0 ? refuseUnseen(unseen) : await tryChanges(state.changes, plan, bench);
   if (isPartial && first.outcome !== 'refused')
     return { to: 'write', state: { ...state, feedback: '' }, skipCheckpoint: true };
-  const trial = await evaluateTestAttempt(first, state.baseline ?? [], plan, { workspace, redact: parts.redact });
+  const attempt = await evaluateTestAttempt(first, state.baseline ?? [], plan, { workspace, redact: parts.redact });
   if (context.signal.aborted) throw shutdownError();
   const trials = state.trials + 1;
-  const { outcome, baseline, tests, lacking } = trial;
+  const { outcome, baseline, tests, lacking } = attempt;
   const isPassed = outcome !== 'failed' && outcome !== 'refused';
   // The skipped tests of a merge are those of the pull request.
   const mayAsk = state.passedChanges === undefined && trials < MAX_TEST_ATTEMPTS && state.review?.merge === undefined;
-  const problems = outcome === 'refused' ? `${formatFeedback(trial)}\n${NOT_APPLIED}` : formatFeedback(trial);
+  const problems = outcome === 'refused' ? `${formatFeedback(attempt)}\n${NOT_APPLIED}` : formatFeedback(attempt);
   const feedback = isPassed && mayAsk ? formatSkipFeedback(tests) : problems;
   const payload = { outcome, feedback, ...(tests.length > 0 && { tests }) };
   const actions = [{ type: 'tried', name: `trial-${trials}`, payload }];
@@ -259,7 +259,7 @@ async function testChanges(
   const changes = outcome === 'refused' ? state.changes.slice(0, -1) : state.changes;
   const wanted = [...new Set([...(state.wanted ?? []), ...unseen])];
   const next = { ...state, baseline: [...baseline], changes, wanted, feedback };
-  return { ...(await retryOrGiveUp(next, describeObstacle(trial, parts), context, parts)), actions };
+  return { ...(await retryOrGiveUp(next, describeObstacle(attempt, parts), context, parts)), actions };
 }
 
 /** Counts a failed test run, whose result is `state.feedback`. */

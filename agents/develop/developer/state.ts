@@ -65,6 +65,7 @@ const StateSchema = z.object({
   gaveUp: z.string().optional(),
   /** The reason as a key of the table in protocols/work/incomplete.ts. */
   gaveUpCause: z.string().optional(),
+  /** Test attempts so far. */
   trials: z.int().nonnegative(),
   /** Results of the suites that have run so far. */
   baseline: z.array(BaselineSchema).optional(),

@@ -34,7 +34,7 @@ const MIN_OUTPUT_CHARS = 500;
 
 /** Compares a test run with the base. Also runs the suites on the base, unless their results are known. */
 export async function evaluateTestAttempt(
-  trial: TestAttempt,
+  attempt: TestAttempt,
   earlier: readonly Baseline[],
   plan: Omit<TestPlan, 'suites'>,
   parts: Pick<WorkbenchParts, 'workspace' | 'redact'>,
@@ -42,18 +42,18 @@ export async function evaluateTestAttempt(
   // The sandbox may have recovered.
   const known = earlier.filter(({ report }) => report.unavailable === undefined);
   const empty = { problems: [], worse: [], tests: [], baseline: known, lacking: [] };
-  if (trial.outcome === 'refused') return { ...empty, outcome: 'refused', problems: trial.problems };
-  const { runs } = trial;
+  if (attempt.outcome === 'refused') return { ...empty, outcome: 'refused', problems: attempt.problems };
+  const { runs } = attempt;
   const isKnown = ({ suite: { folder, shown } }: SuiteRun) =>
     known.some((each) => each.folder === folder && each.command === shown);
   const fresh = runs.filter((run) => run.report.end !== 'left' && !isKnown(run)).map(({ suite }) => suite);
   const baseline = [...known, ...(await runBaseline(fresh, plan, parts))];
   const { worse, tests } = compareWithBaseline(runs, baseline);
   const lacking = [...new Set(runs.flatMap((run) => run.lacking))];
-  return { ...empty, outcome: classifyTrial(runs, worse.length > 0), worse, tests, baseline, lacking };
+  return { ...empty, outcome: classifyAttempt(runs, worse.length > 0), worse, tests, baseline, lacking };
 }
 
-function classifyTrial(runs: readonly SuiteRun[], isWorse: boolean): TestVerdict['outcome'] {
+function classifyAttempt(runs: readonly SuiteRun[], isWorse: boolean): TestVerdict['outcome'] {
   if (isWorse) return 'failed';
   const ends = runs.map(({ report }) => report.end);
   if (ends.length > 0 && ends.every((end) => end === 'passed')) return 'passed';

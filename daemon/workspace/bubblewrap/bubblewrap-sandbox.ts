@@ -80,7 +80,7 @@ export class BubblewrapSandbox implements Sandbox, Sandboxes {
   async close(): Promise<void> {}
 
   async check(): Promise<void> {
-    const tree = await mkdtemp(join(tmpdir(), 'mindmesh-trial-'));
+    const tree = await mkdtemp(join(tmpdir(), 'mindmesh-probe-'));
     try {
       const selfTest = await this.run(
         tree,

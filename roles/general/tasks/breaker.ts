@@ -26,7 +26,7 @@ interface OpenCircuit extends CircuitStatus {
 /**
  * Circuit breaker for each general. Opens while a service that the general needs is unavailable, and after several
  * tasks failed in a row. No work is accepted until the pause has passed, then one task at a time until one succeeds
- * or, after an outage of the model, until `MODEL_TRIAL_MS` have passed without a failure.
+ * or, after an outage of the model, until `MODEL_PROBE_MS` have passed without a failure.
  */
 export class CircuitBreaker {
   readonly #runtime: Pick<Runtime, 'monotonic' | 'wall' | 'random'>;
@@ -63,7 +63,7 @@ export class CircuitBreaker {
   }
 
   /** Milliseconds until the next probe: 0 when it is due, undefined while the breaker is closed. */
-  msUntilTrial(general: string): number | undefined {
+  msUntilProbe(general: string): number | undefined {
     const open = this.#open.get(general);
     if (open === undefined) return undefined;
     const remainingMs = open.until - this.#runtime.monotonic();
@@ -74,9 +74,9 @@ export class CircuitBreaker {
   /** The circuit's state as advertised to other nodes. */
   statusOf(general: string): CircuitStatus | undefined {
     const open = this.#open.get(general);
-    if (open === undefined || this.msUntilTrial(general) === undefined) return undefined;
+    if (open === undefined || this.msUntilProbe(general) === undefined) return undefined;
     const { since, retryAt, service } = open;
-    const isDue = this.msUntilTrial(general) === 0;
+    const isDue = this.msUntilProbe(general) === 0;
     return { since, retryAt, service, ...(isDue && { trial: true }) };
   }
 
@@ -84,14 +84,14 @@ export class CircuitBreaker {
   #computePause(general: string, until: number | undefined): number {
     const { wall, random } = this.#runtime;
     if (until !== undefined) return Math.max(MIN_PAUSE_MS, until - wall());
-    const isOpen = (this.msUntilTrial(general) ?? 0) > 0;
+    const isOpen = (this.msUntilProbe(general) ?? 0) > 0;
     return isOpen ? 0 : serviceBackoffMs(this.#open.get(general)?.tries ?? 0, random());
   }
 
   #openCircuit(general: string, ms: number, service?: string): number {
     const { monotonic, wall } = this.#runtime;
     const before = this.#open.get(general);
-    const isOpen = (this.msUntilTrial(general) ?? 0) > 0;
+    const isOpen = (this.msUntilProbe(general) ?? 0) > 0;
     const until = Math.max(before?.until ?? 0, monotonic() + ms);
     const since = before?.service === service ? (before?.since ?? wall()) : wall();
     const retryAt = Math.round(wall() + until - monotonic());

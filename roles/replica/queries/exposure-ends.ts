@@ -1,29 +1,29 @@
 import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { sumBy } from '../../../lib/sum.ts';
 import type { Position } from '../../../protocols/ids.ts';
-import type { Trial, TrialEnd, TrialFlaw } from '../../../protocols/records/experiment-records.ts';
+import type { Exposure, ExposureEnd, ExposureFlaw } from '../../../protocols/records/experiment-records.ts';
 import { type Fact, filterByType, isEnded, type Task } from '../tables/event-history.ts';
-import { getTrial } from '../tables/exposures.ts';
+import { getExposure } from '../tables/exposures.ts';
 import { getRow } from '../tables/rows.ts';
 import { getTaskUsage } from '../tables/usage.ts';
 import { type EventHistoryParts, loadFacts } from './event-histories.ts';
 import { foldEventHistory } from './fold-history.ts';
 import { loadDecidedEventIds } from './subject-events.ts';
 
-/** How long after the end of a trial its remarks may still be posted. Until then its end is not recorded. */
-export const TRIAL_AFTERMATH_MS = 60 * 60_000;
+/** How long after the end of an exposure its remarks may still be posted. Until then its end is not recorded. */
+export const EXPOSURE_AFTERMATH_MS = 60 * 60_000;
 
 /**
- * Returns the outcome of a trial, or undefined while its tasks are open. Unless a final outcome is recorded, it is
+ * Returns the outcome of an exposure, or undefined while its tasks are open. Unless a final outcome is recorded, it is
  * derived from the records of the event.
- * @param firstSince when the first trial of this route on the subject started
+ * @param firstSince when the first exposure of this route on the subject started
  */
-export async function loadTrialEnd(
-  trial: Trial,
+export async function loadExposureEnd(
+  exposure: Exposure,
   firstSince: number,
   parts: EventHistoryParts,
-): Promise<TrialEnd | undefined> {
-  const { eventId, since, variant, end: recorded } = trial;
+): Promise<ExposureEnd | undefined> {
+  const { eventId, since, variant, end: recorded } = exposure;
   // Only a failure can still change: by the retry of a dead letter.
   if (recorded?.failed === 0) return recorded;
   const facts = await loadFacts(eventId, parts);
@@ -37,8 +37,8 @@ export async function loadTrialEnd(
   const isUnpriced = usages.some((each) => each.costNanoUsd === 0 && each.promptTokens + each.completionTokens > 0);
   const done = tasks.filter((task) => task.done !== undefined && task.done.result.incomplete === undefined).length;
   const flaw =
-    (await findFlaw(trial, { tasks, all, facts }, parts)) ??
-    (await findStrayDecision(trial, { from: firstSince, until: at + TRIAL_AFTERMATH_MS }, parts));
+    (await findFlaw(exposure, { tasks, all, facts }, parts)) ??
+    (await findStrayDecision(exposure, { from: firstSince, until: at + EXPOSURE_AFTERMATH_MS }, parts));
   return {
     at,
     done,
@@ -49,7 +49,7 @@ export async function loadTrialEnd(
   };
 }
 
-interface TrialRecords {
+interface ExposureRecords {
   /** The variant's tasks. */
   readonly tasks: readonly Task[];
   /** The tasks of all routes. */
@@ -58,15 +58,15 @@ interface TrialRecords {
 }
 
 async function findFlaw(
-  { subject, variant }: Trial,
-  { tasks, all, facts }: TrialRecords,
+  { subject, variant }: Exposure,
+  { tasks, all, facts }: ExposureRecords,
   parts: EventHistoryParts,
-): Promise<TrialFlaw | undefined> {
+): Promise<ExposureFlaw | undefined> {
   const decisions = filterByType(facts, 'distribution');
   const isReviewedOutside = decisions
     .flatMap(({ record }) => record.reviewedFor ?? [])
     .some(
-      ({ rule, eventId }) => rule === variant.route && getTrial(rule, subject, eventId, parts.tables) === undefined,
+      ({ rule, eventId }) => rule === variant.route && getExposure(rule, subject, eventId, parts.tables) === undefined,
     );
   if (variant.isOverridden || isReviewedOutside) return 'overridden';
   const accepted = filterByType(facts, 'accepted').filter(({ record }) => hasSlot(tasks, record));
@@ -93,12 +93,12 @@ function hasSlot(tasks: readonly Task[], { slot }: Pick<Task, 'slot'>): boolean 
 
 /** Looks for another event of the subject that was routed by an owner that does not know the experiment. */
 async function findStrayDecision(
-  { subject, variant: { route } }: Trial,
+  { subject, variant: { route } }: Exposure,
   { from, until }: { readonly from: number; readonly until: number },
   parts: EventHistoryParts,
-): Promise<TrialFlaw | undefined> {
+): Promise<ExposureFlaw | undefined> {
   for (const eventId of await loadDecidedEventIds(subject, parts.tables)) {
-    if (getTrial(route, subject, eventId, parts.tables) !== undefined) continue;
+    if (getExposure(route, subject, eventId, parts.tables) !== undefined) continue;
     const facts = await loadFacts(eventId, parts, { types: ['distribution'] });
     for (const { position, record } of filterByType(facts, 'distribution')) {
       if (record.at < from || record.at > until || record.revision > 0 || record.slots.length === 0) continue;

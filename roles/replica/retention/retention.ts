@@ -24,7 +24,7 @@ import { expireNodes } from './expire-nodes.ts';
 import { expireUsage } from './expire-usage.ts';
 import { findCopyBlocker, isOrchestrator, type MeshState, type RetentionHold, RetentionHolds } from './holds.ts';
 import { recordUsageTotals } from './record-usage-totals.ts';
-import { retainTrials } from './retain-exposures.ts';
+import { retainExposures } from './retain-exposures.ts';
 import { SetRetention, type SetRetentionParts } from './retain-sets.ts';
 import { findRetainedDeadLetters } from './retained-dead-letters.ts';
 import { RetentionClassifier, type RetentionVerdict } from './verdicts.ts';
@@ -160,7 +160,7 @@ export class Retention {
   async sweep(): Promise<SweepResult> {
     const { disk, tables, runtime, meter } = this.#parts;
     const cutoff = runtime.wall() - this.#options.keepMs;
-    await retainTrials({ ...this.#options, cutoff }, this.#parts);
+    await retainExposures({ ...this.#options, cutoff }, this.#parts);
     const letters = await findRetainedDeadLetters(tables, runtime.wall());
     // Before the cut, so that the logs, and thus a backup, always hold the sets that are needed.
     await this.#sets?.sweep(letters.events);

@@ -4,7 +4,7 @@ import { DEFINITIONS } from './definitions.ts';
 import { EFFECTS } from './effects.ts';
 import { DEAD_LETTERS, PROGRESS } from './ends.ts';
 import { EVENTS, UNREADABLE } from './events.ts';
-import { TRIALS } from './exposures.ts';
+import { EXPOSURES } from './exposures.ts';
 import { KEPT } from './kept.ts';
 import { CARDS, GENERALS, NODES } from './nodes.ts';
 import { APPROVALS, SESSION_ORDERS } from './people.ts';
@@ -33,7 +33,7 @@ export const MESH_PROJECTIONS: readonly Projection[] = [
   APPROVALS,
   SESSION_ORDERS,
   USAGE,
-  TRIALS,
+  EXPOSURES,
   DEFINITIONS,
   GENERALS,
   CARDS,

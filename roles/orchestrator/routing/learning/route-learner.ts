@@ -5,7 +5,7 @@ import { EventIdSchema } from '../../../../protocols/ids.ts';
 import type { Variant, Weighing } from '../../../../protocols/records/experiment-records.ts';
 import type { RouteRule } from '../../../../protocols/work/route.ts';
 import { parseReviewRetry } from '../../../policy/review.ts';
-import { getTrial } from '../../../replica/tables/exposures.ts';
+import { getExposure } from '../../../replica/tables/exposures.ts';
 import type { RouteSource } from '../definitions/route-source.ts';
 import type { RoutingResult } from '../routes.ts';
 import { TrackRecordCache, type TrackRecordCacheParts } from './track-record-cache.ts';
@@ -104,7 +104,7 @@ export class RouteLearner {
     if (parseReviewRetry(event) === undefined || demand === undefined || others.length > 0) return undefined;
     const { data: cause } = EventIdSchema.safeParse(event.causationid);
     const variant = rules
-      .map(({ name }) => cause && getTrial(name, event.subject, cause, this.#parts.tables)?.variant)
+      .map(({ name }) => cause && getExposure(name, event.subject, cause, this.#parts.tables)?.variant)
       .find((each) => each?.generals.includes(demand.general));
     if (variant === undefined) return undefined;
     const { route: rule, model } = variant;

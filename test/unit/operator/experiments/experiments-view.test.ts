@@ -4,7 +4,7 @@ import { experimentsRendering } from '../../../../daemon/cli/commands/generals/e
 import { PLAIN } from '../../../../daemon/cli/output/paint.ts';
 import { loadExperimentsView } from '../../../../operator/experiments/experiments-view.ts';
 import type { ExperimentsView } from '../../../../protocols/api/experiments.ts';
-import type { TrialEnd, Variant } from '../../../../protocols/records/experiment-records.ts';
+import type { ExposureEnd, Variant } from '../../../../protocols/records/experiment-records.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
 import { DAY_MS } from '../../../../protocols/time.ts';
 import type { Member } from '../../../../roles/ports/mesh/roster.ts';
@@ -18,7 +18,7 @@ interface Subjects {
   readonly count: number;
   /** Of four remarks at each. Absent: it has none. */
   readonly fixed?: number;
-  readonly end?: Partial<TrialEnd>;
+  readonly end?: Partial<ExposureEnd>;
   readonly variant?: Partial<Variant>;
 }
 

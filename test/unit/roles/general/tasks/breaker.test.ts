@@ -25,11 +25,11 @@ suite('general / breaker', () => {
     assert.equal(breaker.failed(GENERAL, 'a', limitedUntil(WALL + 50 * MINUTE_MS)), WALL + 50 * MINUTE_MS);
     assert.deepEqual(breaker.statusOf(GENERAL), { since: WALL, retryAt: WALL + 50 * MINUTE_MS, service: 'github' });
     clock.now = 50 * MINUTE_MS - 1;
-    assert.equal(breaker.msUntilTrial(GENERAL), 1);
+    assert.equal(breaker.msUntilProbe(GENERAL), 1);
     clock.now += 1;
-    assert.equal(breaker.msUntilTrial(GENERAL), 0);
+    assert.equal(breaker.msUntilProbe(GENERAL), 0);
     assert.equal(breaker.statusOf(GENERAL)?.trial, true);
-    assert.equal(breaker.msUntilTrial('other-general'), undefined);
+    assert.equal(breaker.msUntilProbe('other-general'), undefined);
   });
 
   test('without such a time the pauses grow with each trial, up to minutes, and the start of the outage is kept', () => {
@@ -37,7 +37,7 @@ suite('general / breaker', () => {
     const breaker = breakerAt(clock);
     const pauses = Array.from({ length: 12 }, () => {
       breaker.failed(GENERAL, 'a', DOWN);
-      const pause = breaker.msUntilTrial(GENERAL) ?? 0;
+      const pause = breaker.msUntilProbe(GENERAL) ?? 0;
       clock.now += pause;
       return pause;
     });
@@ -49,7 +49,7 @@ suite('general / breaker', () => {
   test('work that was under way when the service failed does not extend the pause', () => {
     const breaker = breakerAt({ now: 0 });
     for (const task of ['a', 'b', 'c', 'd', 'e', 'f']) breaker.failed(GENERAL, task, DOWN);
-    assert.equal(breaker.msUntilTrial(GENERAL), 2_500);
+    assert.equal(breaker.msUntilProbe(GENERAL), 2_500);
   });
 
   test('after three failed tasks in a row there is one trial a minute, until one succeeds', () => {
@@ -58,10 +58,10 @@ suite('general / breaker', () => {
     for (const task of ['a', 'b', 'a', 'b']) assert.equal(breaker.failed(GENERAL, task, BROKEN), undefined);
     assert.equal(breaker.failed(GENERAL, 'c', BROKEN), WALL + MINUTE_MS);
     clock.now = MINUTE_MS;
-    assert.equal(breaker.msUntilTrial(GENERAL), 0);
+    assert.equal(breaker.msUntilProbe(GENERAL), 0);
     assert.equal(breaker.failed(GENERAL, 'c', BROKEN), WALL + 2 * MINUTE_MS);
     breaker.succeeded(GENERAL);
-    assert.equal(breaker.msUntilTrial(GENERAL), undefined);
+    assert.equal(breaker.msUntilProbe(GENERAL), undefined);
     assert.equal(breaker.failed(GENERAL, 'd', BROKEN), undefined);
   });
 
@@ -76,7 +76,7 @@ suite('general / breaker', () => {
     ]) {
       for (const name of ['a', 'b', 'c', 'd']) breaker.failed(GENERAL, name, error, `acme/${name}`);
     }
-    assert.equal(breaker.msUntilTrial(GENERAL), undefined);
+    assert.equal(breaker.msUntilProbe(GENERAL), undefined);
   });
 
   test('a repository that refuses access counts once, and three of them pause the general', () => {
@@ -96,6 +96,6 @@ suite('general / breaker', () => {
       new MeshError('model-cut', { model: 'm', limit: 100 }),
     ];
     for (const task of ['a', 'b', 'c', 'd']) for (const error of own) breaker.failed(GENERAL, task, error);
-    assert.equal(breaker.msUntilTrial(GENERAL), undefined);
+    assert.equal(breaker.msUntilProbe(GENERAL), undefined);
   });
 });
