@@ -7,7 +7,6 @@ import type { EventHistory } from '../../roles/replica/tables/event-history.ts';
 import { type DecisionTime, listRecordedDismissals, listWithdrawals } from './dismissals/recorded-dismissals.ts';
 import { listFindingOverrides, listOverrides } from './overrides/overrides.ts';
 import { loadDetachedChecks } from './publishing/detached-checks.ts';
-import { isOpening } from './publishing/published.ts';
 import {
   extractReviews,
   loadRecordedEffects,
@@ -116,4 +115,9 @@ function dropRedundantPasses(entries: readonly RecordedReview[]): readonly Recor
   const hasFailed = (each: RecordedReview | undefined) => each !== undefined && each.review.answer.findings.length > 0;
   const relevant = checks.filter((each, i) => hasFailed(each) || hasFailed(checks[i - 1]));
   return [...entries.filter((each) => !isCheckReview(each)), ...relevant];
+}
+
+/** Nothing can have been posted on a pull request before the event that opened it. */
+export function isOpening({ kind, causationid }: MeshEvent): boolean {
+  return kind === 'pr_created' && causationid === undefined;
 }

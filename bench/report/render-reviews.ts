@@ -4,7 +4,7 @@ import type { FirstRequests } from '../reviews/first-request.ts';
 import { BYTES_PER_TOKEN } from '../reviews/prompt-cache.ts';
 import type { PullPage } from '../reviews/pull-page.ts';
 import type { ModelCall } from '../reviews/recorder.ts';
-import type { PullReport, ReviewsReport } from '../reviews/reviews.ts';
+import type { PullReport, ReviewsReport } from '../reviews/report.ts';
 import type { Spending } from '../reviews/spending.ts';
 import { number, table } from './markdown.ts';
 

@@ -7,45 +7,19 @@ import { waitFor } from '../../test/support/wait-for.ts';
 import type { BenchOptions } from '../options.ts';
 import { describeCalls, describePage, describePull, pullsTable } from '../report/render-reviews.ts';
 import { changedLines } from './changed-lines.ts';
-import { CODE_REVIEWER, type Coverage, coverageOf, findGeneral } from './coverage.ts';
-import { type FirstRequests, timeFirstRequests } from './first-request.ts';
+import { CODE_REVIEWER, coverageOf, findGeneral } from './coverage.ts';
+import { timeFirstRequests } from './first-request.ts';
 import { InputError } from './input-error.ts';
 import { findPrAgent, measurePrAgent } from './pr-agent.ts';
 import { parsePullList } from './pull-list.ts';
 import { readPullPage } from './pull-page.ts';
 import { isAnswered, type Recorder, startRecorder } from './recorder.ts';
+import type { PullReport, ReviewsReport } from './report.ts';
 import { NODE, prepareReviewNode } from './review-node.ts';
 import { answerGeneral } from './scripted-answers.ts';
 import { startScriptedModel } from './scripted-model.ts';
-import { type Spending, sumSpending } from './spending.ts';
+import { sumSpending } from './spending.ts';
 import { HEAD_BRANCH, type LocatedPull, locatePull, type StagedPull, stagePull } from './staging.ts';
-
-export interface PullReport extends Coverage, Spending {
-  readonly name: string;
-  /** How many of `lines` are in the first prompt of the code reviewer. */
-  readonly firstPromptLines: number;
-  /** Changed files that do not count as source, each with the reason. */
-  readonly excluded: readonly string[];
-  /** How its event ended, or `open` if the time was over. */
-  readonly outcome: string;
-  readonly unansweredCalls: number;
-  /** Name of each check → its conclusion. */
-  readonly checks: Readonly<Record<string, string>>;
-}
-
-export interface ReviewsReport {
-  readonly case: 'reviews';
-  readonly origins: readonly string[];
-  readonly contextTokens: number | undefined;
-  /** Whether the scripted model reports a defect, which reviewers then check. */
-  readonly findsDefect: boolean;
-  readonly pulls: readonly PullReport[];
-  /** Its `review` and `improve` together, in the order of `pulls`. */
-  readonly prAgent?: { readonly version: string; readonly pulls: readonly Spending[] };
-  readonly firstRequests?: FirstRequests;
-  /** Any of them fails the run. */
-  readonly failures: readonly string[];
-}
 
 type Options = Pick<BenchOptions, 'repos' | 'reviews' | 'minutes' | 'tell'>;
 

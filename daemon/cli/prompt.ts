@@ -1,6 +1,11 @@
 import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
-import type { PromptOptions } from './terminal.ts';
+
+export interface PromptOptions {
+  /** The answer is not echoed. */
+  readonly isSecret: boolean;
+  readonly signal: AbortSignal;
+}
 
 /** Reads a line from the terminal of this process. Undefined after Ctrl-C, Ctrl-D or an abort. */
 export function promptLine(question: string, { isSecret, signal }: PromptOptions): Promise<string | undefined> {

@@ -1,3 +1,5 @@
+import type { PromptOptions } from './prompt.ts';
+
 /** The parts of the process that a command uses. */
 export interface Terminal {
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -35,12 +37,6 @@ interface Input {
   read(): Promise<Buffer>;
   /** Prompts in a terminal. Undefined if the user closes the input instead of answering. */
   prompt(question: string, options: PromptOptions): Promise<string | undefined>;
-}
-
-export interface PromptOptions {
-  /** The answer is not echoed. */
-  readonly isSecret: boolean;
-  readonly signal: AbortSignal;
 }
 
 export interface OutputStream {

@@ -3,7 +3,6 @@ import * as z from 'zod';
 import type { ClusterKind, ClusterLocation } from '../../roles/ports/node-tools.ts';
 import type { PodProcess } from '../sandbox/pods.ts';
 import { clusterUnavailableError, toClusterError } from './cluster-errors.ts';
-import { formatApiPath } from './discovery.ts';
 import {
   type Connections,
   createConfiguration,
@@ -226,4 +225,14 @@ function encodeSegment(name: string): string {
 function describeRequest(method: Method, { resource, name, part }: KubeRequest): string {
   const plural = typeof resource === 'object' ? resource.plural : resource;
   return `${method} ${[plural, name, part].filter(Boolean).join('/')}`;
+}
+
+export function formatApiPath({
+  group,
+  version,
+}: {
+  readonly group: string;
+  readonly version: string;
+}): `/api${string}` {
+  return group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
 }

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { type ClusterKind, type Discovery, formatKind, namesSecrets } from '../../roles/ports/node-tools.ts';
 import type { KubeClient } from './client.ts';
+import { formatApiPath } from './client.ts';
 
 /** https://kubernetes.io/docs/concepts/overview/kubernetes-api/#discovery-api */
 const GroupsSchema = z.object({
@@ -45,10 +46,6 @@ export function isReadable(kind: ClusterKind): boolean {
 
 function isValidVersion({ group, version }: GroupVersion): boolean {
   return GROUP.test(group) && SEGMENT.test(version);
-}
-
-export function formatApiPath({ group, version }: GroupVersion): `/api${string}` {
-  return group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
 }
 
 /** Returns each kind in the most preferred version that has it. The API server lists versions by preference. */

@@ -7,7 +7,7 @@ import type { GitAuth, PlatformClient } from '../../roles/ports/forge/platform.t
 import type { Config } from '../config/config.ts';
 import { toSiteUrl } from '../github/addresses.ts';
 import { GitDiffs } from '../workspace/diffs/git-diffs.ts';
-import type { GitCredentialProvider } from '../workspace/git-workspaces.ts';
+import type { GitCredentialProvider } from '../workspace/origin/forge-origin.ts';
 import type { TargetParts } from './target.ts';
 
 /** GitHub writes `pull`, Gitea `pulls`. */

@@ -5,9 +5,8 @@ import type { ReviewThreads } from '../../roles/ports/forge/review-threads.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 import type { Config } from '../config/config.ts';
-import type { GitCredentialProvider } from '../workspace/git-workspaces.ts';
 import type { LocalCheckout } from '../workspace/origin/checkout-origin.ts';
-import type { PrivateAccess } from '../workspace/origin/forge-origin.ts';
+import type { GitCredentialProvider, PrivateAccess } from '../workspace/origin/forge-origin.ts';
 import type { GitDirectories } from '../workspace/reader/git-directories.ts';
 
 /** A change to review, in the form that generals expect: a pull request on a forge. */

@@ -9,6 +9,7 @@ import { removeAbandoned } from './abandoned.ts';
 import { Git, type GitCredential } from './git.ts';
 import { GitWorkspace } from './git-workspace.ts';
 import { CheckoutOrigin, type LocalCheckout } from './origin/checkout-origin.ts';
+import type { GitCredentialProvider } from './origin/forge-origin.ts';
 import { ForgeOrigin, type PrivateAccess } from './origin/forge-origin.ts';
 import type { Origin } from './origin/origin.ts';
 import { Supplements } from './origin/supplements.ts';
@@ -37,15 +38,6 @@ export interface WorkspacesOptions {
   /** URLs from which installations and `setup` may also download. */
   readonly registries?: readonly string[];
 }
-
-/**
- * Called before each command that contacts the server, so that credentials can be short-lived. Undefined: no
- * credentials.
- */
-export type GitCredentialProvider = (
-  repository: string,
-  signal: AbortSignal,
-) => Promise<Pick<GitCredential, 'username' | 'password'> | undefined>;
 
 export interface WorkspacesParts {
   readonly sandbox: Sandboxes;

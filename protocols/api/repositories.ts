@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { SERIOUS_PLACES } from '../display/repository-text.ts';
+import { SERIOUS_PLACES } from '../display/statuses.ts';
 import { ReviewStateSchema } from '../work/review-state.ts';
 import type { Endpoints } from './endpoint.ts';
 import { DismissedFindingSchema, HeadOverrideSchema } from './results.ts';

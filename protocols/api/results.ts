@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { PROOF_RESULTS } from '../display/proof-text.ts';
-import { SUBJECT_STATUSES } from '../display/results-text.ts';
+import { SUBJECT_STATUSES } from '../display/statuses.ts';
 import { KindSchema, SeveritySchema } from '../events/event.ts';
 import { EventIdSchema } from '../ids.ts';
 import { DismissalSchema } from '../work/dismissal.ts';

@@ -7,13 +7,6 @@ import { describeDismissal, describeHeadOverride } from './dismissal-text.ts';
 /** States of a review, those that need attention first. */
 export const REVIEW_STATES: readonly ReviewState['state'][] = ['given-up', 'pending', 'reviewed', 'skipped'];
 
-/** Statuses of the pull requests whose serious findings need attention, with the words that follow their count. */
-export const SERIOUS_PLACES = [
-  ['open', 'in open pull requests'],
-  ['merged', 'merged unfixed'],
-  ['draft', 'in drafts'],
-] as const;
-
 const POLL_PROBLEMS: Readonly<Partial<Record<RepositoryPoll['state'], string>>> = {
   failed: 'poll failed',
   offline: 'aggregator offline',

@@ -6,8 +6,6 @@ import { PROOF_LABELS } from './proof-text.ts';
 
 /** Shared by the node, the CLI and the dashboard. Loads no schema. */
 
-export const SUBJECT_STATUSES = ['open', 'draft', 'merged', 'closed', 'firing', 'resolved'] as const;
-
 export const REVIEW_STATE_LABELS = {
   done: 'complete',
   partial: 'partial',

@@ -5,9 +5,10 @@ import type { RouteRule } from '../../protocols/work/route.ts';
 import type { EventStanding } from '../policy/definitions/rule.ts';
 import type { Task } from '../replica/tables/event-history.ts';
 import type { RouteTable } from './routing/definitions/route-table.ts';
+import type { Demand, ReviewContext } from './routing/demand.ts';
 import type { Placement } from './routing/distribution.ts';
 import type { MeshView } from './routing/mesh-view.ts';
-import type { Demand, ReviewContext, RoutingResult } from './routing/routes.ts';
+import type { RoutingResult } from './routing/routes.ts';
 
 /** What routes can match besides the event itself. */
 export type Standing = EventStanding & Pick<ReviewContext, 'pull'>;

@@ -13,6 +13,7 @@ import type { Advice, Adviser, DecisionDraft, LoadedFacts, Standing } from './ad
 import type { ClusterView } from './cluster-view.ts';
 import type { RouteSource } from './routing/definitions/route-source.ts';
 import { isReviewing, type RouteTable } from './routing/definitions/route-table.ts';
+import type { Demand } from './routing/demand.ts';
 import {
   buildFirstDistribution,
   endWaiting,
@@ -25,7 +26,7 @@ import type { RouteLearner } from './routing/learning/route-learner.ts';
 import type { MeshView } from './routing/mesh-view.ts';
 import { markUnfit, type TaskNeeds } from './routing/needs.ts';
 import { createSharingCheck } from './routing/partners.ts';
-import { type Demand, type RoutingResult, routeEvent } from './routing/routes.ts';
+import { type RoutingResult, routeEvent } from './routing/routes.ts';
 import { createSameActRouting } from './same-act.ts';
 import type { SubjectNumbers } from './subject-numbers.ts';
 

@@ -1,6 +1,6 @@
 import { isBuiltin } from 'node:module';
 import { posix } from 'node:path';
-import { findFolderCycles } from './find-cycles.ts';
+import { findFileCycles, findFolderCycles } from './find-cycles.ts';
 import type { SourceFile } from './read-source.ts';
 import { type LayerRules, OWN, type Room } from './rules.ts';
 
@@ -12,7 +12,7 @@ export const BreachKind = {
   builtin: 'may not import this part of Node: it comes through roles/ports/',
   homeless: 'imports a package that has no home in scripts/layers/rules.ts',
   home: 'imports a package that has its home elsewhere',
-  cycle: 'is part of an import cycle between folders: move what both need below them',
+  cycle: 'is part of an import cycle between files or directories: move what both need below them',
   forge: 'names GitHub outside its table: ask roles/policy/forges/, or test the category of the error',
   ambient: 'takes time, chance or the outside without a port of roles/ports/',
 } as const;
@@ -38,7 +38,7 @@ export function findBreaches(files: readonly SourceFile[], rules: LayerRules): B
       ...checkForgeWords(source, rules),
     ];
   });
-  const cycles = rules.acyclic.flatMap((parent) => findFolderCycles(files, parent));
+  const cycles = [...findFileCycles(files), ...rules.acyclic.flatMap((parent) => findFolderCycles(files, parent))];
   return [
     ...breaches,
     ...cycles.map(({ file, line, specifier }): Breach => ({ kind: 'cycle', file, line, what: specifier })),

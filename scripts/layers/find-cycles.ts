@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type { SourceFile } from './read-source.ts';
 
-/** An import from one sub-folder into another. */
+/** An import from one file or subdirectory into another. */
 export interface Edge {
   readonly from: string;
   readonly to: string;
@@ -23,6 +23,20 @@ export function findFolderCycles(files: readonly SourceFile[], parent: string): 
     return seen.has(goal);
   };
   return edges.filter(({ from, to }) => reaches(to, from));
+}
+
+/** Returns an import that closes each cycle between files, type imports included. */
+export function findFileCycles(files: readonly SourceFile[]): Edge[] {
+  const unvisited = new Map(files.map(({ file, imports }) => [file, imports]));
+  const visit = (file: string, importers: readonly string[]): Edge[] => {
+    const imports = unvisited.get(file) ?? [];
+    unvisited.delete(file);
+    return imports.flatMap(({ specifier = '', line }) => {
+      const to = posix.join(file, '..', specifier);
+      return importers.includes(to) ? [{ from: file, to, file, line, specifier }] : visit(to, [...importers, file]);
+    });
+  };
+  return files.flatMap(({ file }) => visit(file, []));
 }
 
 function listEdges({ file, imports }: SourceFile, parent: string): Edge[] {

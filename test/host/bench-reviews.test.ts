@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import { LLMock } from '@copilotkit/aimock';
-import type { ReviewsReport } from '../../bench/reviews/reviews.ts';
+import type { ReviewsReport } from '../../bench/reviews/report.ts';
 
 const BENCH = join(import.meta.dirname, '../../bench/main.ts');
 const LARGE_LINES = 2_000;

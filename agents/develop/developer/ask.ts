@@ -1,21 +1,18 @@
 import { MeshError } from '../../../protocols/errors.ts';
 import type { AuditedAction } from '../../../roles/general/workflow/workflow.ts';
-import type { Message, Model, OutputFormat } from '../../../roles/ports/models/model.ts';
-import type { StepContext } from '../../context/task/step-context.ts';
+import type { Message, OutputFormat } from '../../../roles/ports/models/model.ts';
 import type { PromptSpace } from '../../runtime/loop/agent.ts';
 import { estimateTokens } from '../../runtime/loop/budget.ts';
 import { type StopReason, think } from '../../runtime/loop/think.ts';
 import { appendMessages, countUsedTokens, restartConversation } from '../../runtime/loop/transcript.ts';
-import type { DevelopmentParts } from './parts.ts';
+import type { DeveloperStep } from './prompts/developer-step.ts';
 import { buildFirstPrompt } from './prompts/first-prompt.ts';
 import { buildFollowUp } from './prompts/follow-up.ts';
 import type { Stage } from './prompts/tasks.ts';
 import type { DeveloperState } from './state.ts';
 import { adoptTranscript, type Conversation, EMPTY_CONVERSATION, toChanges } from './tools/conversation.ts';
 import { listWorkTools, toWorkToolSpecs } from './tools/tools.ts';
-import type { WorkbenchParts } from './workbench.ts';
 
-export type DeveloperStep = StepContext<DevelopmentParts & WorkbenchParts & { readonly model: Model }>;
 type ConversingState = DeveloperState & { readonly dialogue: Conversation };
 
 type Reply<T> = { readonly state: ConversingState; readonly actions: readonly AuditedAction[] } & (

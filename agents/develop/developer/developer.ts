@@ -12,7 +12,7 @@ import { loadRepositorySettings } from '../../context/settings/repository-settin
 import { createStepContext } from '../../context/task/step-context.ts';
 import { locateEvent } from '../../context/task/tool-context.ts';
 import { publishAnswer } from './answer.ts';
-import { askModel, type DeveloperStep } from './ask.ts';
+import { askModel } from './ask.ts';
 import { beginDevelopment } from './begin.ts';
 import { loadRepositoryContext } from './context.ts';
 import { CHANGE_FORM, type Change, type Decline, PLAN_FORM, UPDATE_FORM } from './form.ts';
@@ -24,6 +24,7 @@ import {
   type Obstacle,
   toDeveloperAnalysis,
 } from './give-up.ts';
+import { DeveloperStateSchema } from './legacy.ts';
 import { describeChanges } from './names.ts';
 import type { DevelopmentParts } from './parts.ts';
 import {
@@ -35,10 +36,11 @@ import {
   WRITING,
   withAttempt,
 } from './progress.ts';
+import type { DeveloperStep } from './prompts/developer-step.ts';
 import type { Stage } from './prompts/tasks.ts';
 import { findProtectionReason } from './protected-paths.ts';
 import { type AssignedTask, publishPullRequest } from './publish.ts';
-import { type DeveloperState, DeveloperStateSchema, remainingPaths } from './state.ts';
+import { type DeveloperState, remainingPaths } from './state.ts';
 import { evaluateTestAttempt, formatFeedback, formatSkipFeedback, type TestVerdict } from './test-run.ts';
 import { callWorkTools } from './tools/call-tools.ts';
 import { dropRepeatedEdits, EMPTY_DRAFT, toChanges } from './tools/conversation.ts';

@@ -1,17 +1,18 @@
 import * as z from 'zod';
 import type { DeveloperState } from './state.ts';
+import { StateSchema } from './state.ts';
 import { ConversationSchema } from './tools/conversation.ts';
 
 /**
  * compat: 17d5b54b stores the turns before each answer as `conversation`, without their prompt. It ignores `dialogue`,
  * and repeats the current attempt.
  */
-export const LegacyConversationSchema = ConversationSchema.omit({ prompt: true, attempt: true, isFull: true }).extend({
+const LegacyConversationSchema = ConversationSchema.omit({ prompt: true, attempt: true, isFull: true }).extend({
   tokensBefore: z.number(),
 });
 
 /** The turns continue after a new first prompt, which shows the files that the old one did. */
-export function adoptLegacyConversation(
+function adoptLegacyConversation(
   state: DeveloperState,
   { tokensBefore: tokens, ...conversation }: z.infer<typeof LegacyConversationSchema>,
 ): DeveloperState {
@@ -20,3 +21,7 @@ export function adoptLegacyConversation(
   const wanted = [...(state.wanted ?? []), ...conversation.seen];
   return { ...state, wanted, dialogue: { ...conversation, prompt: [], attempt, isFull: false } };
 }
+
+export const DeveloperStateSchema = StateSchema.extend({ conversation: LegacyConversationSchema.optional() }).transform(
+  ({ conversation, ...state }): DeveloperState => (conversation ? adoptLegacyConversation(state, conversation) : state),
+);

@@ -3,7 +3,6 @@ import { UsageSchema } from '../../../protocols/work/result.ts';
 import { NO_USAGE } from '../../../roles/general/workflow/analysis.ts';
 import { TestReportSchema } from '../../repository/testing/report.ts';
 import { DeclineSchema, PlanSchema, StoredChangeSchema } from './form.ts';
-import { adoptLegacyConversation, LegacyConversationSchema } from './legacy.ts';
 import { type ReviewFeedback, ReviewSchema } from './pull/feedback.ts';
 import { ConversationSchema } from './tools/conversation.ts';
 
@@ -32,7 +31,7 @@ export type Baseline = z.infer<typeof BaselineSchema>;
  * State of the development of one issue: everything that a later step needs, so that another process or node can
  * continue.
  */
-const StateSchema = z.object({
+export const StateSchema = z.object({
   issue: z.object({
     number: z.int(),
     title: z.string(),
@@ -87,10 +86,6 @@ const StateSchema = z.object({
   workedMs: z.number().nonnegative().optional(),
 });
 export type DeveloperState = z.infer<typeof StateSchema>;
-
-export const DeveloperStateSchema = StateSchema.extend({ conversation: LegacyConversationSchema.optional() }).transform(
-  ({ conversation, ...state }): DeveloperState => (conversation ? adoptLegacyConversation(state, conversation) : state),
-);
 
 /** Stops a model that never finishes. */
 const MAX_CHANGES = 30;

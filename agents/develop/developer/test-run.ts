@@ -1,6 +1,6 @@
 import { plural } from '../../../lib/plural.ts';
+import type { TestRun } from '../../repository/testing/report.ts';
 import { countNewSkips } from '../../repository/testing/skipped.ts';
-import type { TestRun } from '../../repository/testing/summary.ts';
 import type { ChangeProblem } from './rework.ts';
 import type { Baseline, DeveloperState } from './state.ts';
 import {

@@ -1,10 +1,10 @@
 import type { Syntax } from '../../../roles/ports/code/syntax.ts';
 import type { BaseFile, SandboxResult, Workspace } from '../../../roles/ports/code/workspace.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import type { TestRun } from '../../repository/testing/report.ts';
 import { evaluateTestRun, type SuiteOutcome, type TestReport } from '../../repository/testing/report.ts';
 import { getOutputLimit, type TestSuite } from '../../repository/testing/suite.ts';
 import { findEditedDefinition, MAX_SUITES, selectAffectedSuites } from '../../repository/testing/suites.ts';
-import type { TestRun } from '../../repository/testing/summary.ts';
 import { extractFailures, findNewFailures } from './failures.ts';
 import type { Change } from './form.ts';
 import { type AppliedChanges, applyChanges, type ChangeProblem } from './rework.ts';

@@ -70,6 +70,14 @@ export const TestReportSchema = z.object({
 });
 export type TestReport = z.infer<typeof TestReportSchema>;
 
+/** Results of one command, without the change and with it. */
+export interface TestRun {
+  readonly folder: string;
+  readonly command: string;
+  readonly before: TestReport;
+  readonly after: TestReport;
+}
+
 export interface SuiteOutcome {
   readonly report: TestReport;
   /** Human-readable output. */

@@ -1,6 +1,5 @@
 import { sumBy } from '../../../lib/sum.ts';
-import type { TestReport } from './report.ts';
-import type { TestRun } from './summary.ts';
+import type { TestReport, TestRun } from './report.ts';
 
 /** Counts the tests that are skipped only with the change: new ones, or ones that it disables. */
 export function countNewSkips(runs: readonly TestRun[]): number {

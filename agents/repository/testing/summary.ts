@@ -1,17 +1,9 @@
 import { plural } from '../../../lib/plural.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import { escapeCell, renderCode, renderInline } from '../../context/markdown/outgoing.ts';
-import type { TestReport } from './report.ts';
+import type { TestReport, TestRun } from './report.ts';
 import { countNewSkips, hasRunMoreTests } from './skipped.ts';
 import { describeUnavailable } from './unavailable.ts';
-
-/** Results of one command, without the change and with it. */
-export interface TestRun {
-  readonly folder: string;
-  readonly command: string;
-  readonly before: TestReport;
-  readonly after: TestReport;
-}
 
 const NO_TEST_COMMAND = 'no test command was detected. Set `tests` in the repository’s `.mindmesh.yaml`.';
 /** The only text that claims a pass, and only for what the table shows. */

@@ -10,16 +10,35 @@ import { selectReviewsForHead } from '../publishing/gaps.ts';
 import { planReview, type RemarkAtForge } from '../publishing/plan.ts';
 import { withForgeState } from '../publishing/posted-comments.ts';
 import { buildSummaryFacts, type PublishReviewParts } from '../publishing/publish-review.ts';
-import { isOpening, type PublishedState, readPublished } from '../publishing/published.ts';
+import { type PublishedState, readPublished } from '../publishing/published.ts';
 import { formatCaveats, formatReviewSummary } from '../publishing/summary.ts';
 import { computeWaitDeadline } from '../publishing/wait-deadline.ts';
-import { hasAllRecords, loadPullRecords, type PullRecords } from '../pull-records.ts';
+import { hasAllRecords, isOpening, loadPullRecords, type PullRecords } from '../pull-records.ts';
 import type { HeadReview } from '../queries/review-state.ts';
 import { selectAdvice } from '../remarks/advice.ts';
 import { type CurrentRemarks, loadRemarks } from '../remarks/current-remarks.ts';
 import { collectRemarks, hasId, isFact, isOpenRemark, isSeriousRemark, type Remark } from '../remarks/remarks.ts';
 import { getSubjectNumber } from '../tables/pulls.ts';
-import type { OpenFindings } from './verdict.ts';
+
+/** The open findings of a pull request. */
+export interface OpenFindings {
+  readonly remarks: readonly Pick<Remark, 'severity' | 'isWish'>[];
+  readonly dismissed?: readonly DismissedFinding[];
+  /** Whether verification may still reject every serious finding. */
+  readonly areUnchecked?: boolean;
+  /** Whether a general is still working on the pull request. */
+  readonly mayGrow?: boolean;
+  /** Whether a review found a serious defect that is not among the remarks. */
+  readonly hasUnlisted?: boolean;
+  /** Whether findings may be missing, because the forge rejected a read of what has expired here. */
+  readonly isUnreadable?: boolean;
+  /** Number of open serious findings that `reviews.severity` hides. */
+  readonly hiddenSerious?: number;
+  /** Markdown notes on what the models were not shown. A pull request without findings has no summary for them. */
+  readonly caveats?: readonly string[];
+  /** Markdown in place of the list of reviewers, where no comment shows the remarks. */
+  readonly summary?: string;
+}
 
 /** A defect that does not count because of a person's decision. */
 export interface DismissedFinding extends Dismissal {

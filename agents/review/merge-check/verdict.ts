@@ -10,10 +10,9 @@ import type { Override } from '../overrides/overrides.ts';
 import type { ExclusionStatus } from '../queries/exclusions.ts';
 import type { GeneralProgress } from '../queries/general-review.ts';
 import type { HeadReview } from '../queries/review-state.ts';
-import type { Remark } from '../remarks/remarks.ts';
 import { describeInfluence, describeParticipation, type InfluenceEvidence } from './applied-influence.ts';
 import { describeMissedReviewers, type MissedReviewers } from './missed-reviewers.ts';
-import type { DismissedFinding } from './open-findings.ts';
+import type { OpenFindings } from './open-findings.ts';
 import {
   ADVICE,
   describeCoverage,
@@ -23,26 +22,6 @@ import {
   listReviewers,
   renderTitle,
 } from './verdict-text.ts';
-
-/** The open findings of a pull request. */
-export interface OpenFindings {
-  readonly remarks: readonly Pick<Remark, 'severity' | 'isWish'>[];
-  readonly dismissed?: readonly DismissedFinding[];
-  /** Whether verification may still reject every serious finding. */
-  readonly areUnchecked?: boolean;
-  /** Whether a general is still working on the pull request. */
-  readonly mayGrow?: boolean;
-  /** Whether a review found a serious defect that is not among the remarks. */
-  readonly hasUnlisted?: boolean;
-  /** Whether findings may be missing, because the forge rejected a read of what has expired here. */
-  readonly isUnreadable?: boolean;
-  /** Number of open serious findings that `reviews.severity` hides. */
-  readonly hiddenSerious?: number;
-  /** Markdown notes on what the models were not shown. A pull request without findings has no summary for them. */
-  readonly caveats?: readonly string[];
-  /** Markdown in place of the list of reviewers, where no comment shows the remarks. */
-  readonly summary?: string;
-}
 
 /** Everything that decides about one head of a pull request on its base. */
 export interface ReviewEvidence extends Pick<HeadReview, 'state' | 'queued'>, InfluenceEvidence {

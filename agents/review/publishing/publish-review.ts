@@ -22,7 +22,7 @@ import { formatLiftedRequest } from '../dismissals/summary-text.ts';
 import { isLagging } from '../lag.ts';
 import { countOutcomes, type OutcomeParts } from '../outcomes/count-outcomes.ts';
 import { getHeadOverride } from '../overrides/overrides.ts';
-import { type PullRecords, reloadDecisions } from '../pull-records.ts';
+import { isOpening, type PullRecords, reloadDecisions } from '../pull-records.ts';
 import { SUMMARY_SLOT } from '../queries/history.ts';
 import { selectAdvice } from '../remarks/advice.ts';
 import { loadRemarks } from '../remarks/current-remarks.ts';
@@ -34,7 +34,7 @@ import { findReviewGaps, isFullyRead, selectReviewsForHead } from './gaps.ts';
 import { planReview, type RemarkAtForge, type ReviewPlan } from './plan.ts';
 import { deriveReviewKey, encodeRemarks, withForgeState } from './posted-comments.ts';
 import { formatProofNote } from './proof-text.ts';
-import { isOpening, readPublished } from './published.ts';
+import { readPublished } from './published.ts';
 import { formatLineComment, formatReviewSummary, formatReviewText, type SummaryFacts } from './summary.ts';
 import { encodeCoverage, summaryKey } from './summary-coverage.ts';
 

@@ -3,6 +3,7 @@ import type { IssueRef } from '../../../roles/ports/forge/forge.ts';
 import type { ReviewThread, ReviewThreads } from '../../../roles/ports/forge/review-threads.ts';
 import { UNSHARED } from '../../../roles/ports/forge/share-read.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
+import { isOpening } from '../pull-records.ts';
 import { summaryKey } from './summary-coverage.ts';
 
 /** What the mesh's own account has posted on a pull request. It outlives the records. */
@@ -38,9 +39,4 @@ export async function readPublished(
     return { threads, isIncomplete: ours === undefined };
   const summary = await read('summary', (signal) => source.summary(issueRef, summaryKey(event.subject), signal));
   return { threads, summary: summary?.value, isIncomplete: ours === undefined || summary === undefined };
-}
-
-/** Nothing can have been posted on a pull request before the event that opened it. */
-export function isOpening({ kind, causationid }: MeshEvent): boolean {
-  return kind === 'pr_created' && causationid === undefined;
 }

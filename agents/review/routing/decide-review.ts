@@ -1,7 +1,8 @@
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
 import type { Advice, DecisionDraft, Standing } from '../../../roles/orchestrator/adviser.ts';
+import type { Demand } from '../../../roles/orchestrator/routing/demand.ts';
 import type { MeshView } from '../../../roles/orchestrator/routing/mesh-view.ts';
-import type { Demand, RoutingResult } from '../../../roles/orchestrator/routing/routes.ts';
+import type { RoutingResult } from '../../../roles/orchestrator/routing/routes.ts';
 import {
   getHeadToReview,
   hasReviewableChange,

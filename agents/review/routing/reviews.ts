@@ -5,9 +5,9 @@ import { isSlotOfReviewer } from '../../../protocols/orgs/lent-work.ts';
 import type { DistributionRecord, MeshRecord } from '../../../protocols/records/record.ts';
 import type { ReviewStep } from '../../../protocols/work/dispatch.ts';
 import type { Advice, Adviser, DecisionDraft, Standing, SupersededSlot } from '../../../roles/orchestrator/adviser.ts';
+import type { Demand } from '../../../roles/orchestrator/routing/demand.ts';
 import { type Placement, planPlacement } from '../../../roles/orchestrator/routing/distribution.ts';
 import type { MeshView } from '../../../roles/orchestrator/routing/mesh-view.ts';
-import type { Demand } from '../../../roles/orchestrator/routing/routes.ts';
 import type { ApproverOptions } from '../../../roles/policy/approvers.ts';
 import { parseQuestion } from '../../../roles/policy/question.ts';
 import {

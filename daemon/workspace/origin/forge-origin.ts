@@ -5,13 +5,21 @@ import { isUnavailable } from '../../../roles/policy/failure.ts';
 import type { Forge } from '../../../roles/ports/forge/forge.ts';
 import { type ScratchClone, withScratchClone } from '../diffs/scratch-clone.ts';
 import type { GitCredential } from '../git.ts';
-import type { GitCredentialProvider } from '../git-workspaces.ts';
 import { toCloneUrl } from '../refs.ts';
 import { checkOut } from '../shallow-clone.ts';
 import type { WorkspaceBounds } from '../workspace-bounds.ts';
 import { requestLfsObjects } from './lfs-api.ts';
 import type { LfsObject, OpenLfsObject, Origin, Skipped, Submodule, SubmoduleTarget } from './origin.ts';
 import { parseSubmoduleUrls, readGitmodulesArgs } from './submodules.ts';
+
+/**
+ * Called before each command that contacts the server, so that credentials can be short-lived. Undefined: no
+ * credentials.
+ */
+export type GitCredentialProvider = (
+  repository: string,
+  signal: AbortSignal,
+) => Promise<Pick<GitCredential, 'username' | 'password'> | undefined>;
 
 /** Gives a private repository its private submodules. */
 export interface PrivateAccess {

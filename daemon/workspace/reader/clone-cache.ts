@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { BoundedMap } from '../../../lib/bounded-map.ts';
 import { hasCode, MeshError } from '../../../protocols/errors.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { GitCredentialProvider } from '../git-workspaces.ts';
+import type { GitCredentialProvider } from '../origin/forge-origin.ts';
 import { isSha, toBranchRef, toCloneUrl, validateRepository } from '../refs.ts';
 import { listWithinBounds, type TreeFile } from '../shallow-clone.ts';
 import { DEFAULT_WORKSPACE_BOUNDS, type WorkspaceBounds } from '../workspace-bounds.ts';

@@ -1,5 +1,4 @@
 import { unescape as decode } from 'node:querystring';
-import { removeLogin } from './registry.ts';
 
 /** Stands in for a token where a package manager requires one. The gate forwards no login of the sandbox. */
 export const TOKEN_PLACEHOLDER = 'added-by-the-node';
@@ -72,4 +71,8 @@ export class Login {
 /** Returns the most specific login for a URL; of equal ones, the first. */
 export function findLogin(logins: readonly Login[], url: URL): Login | undefined {
   return logins.filter((each) => each.covers(url)).sort((a, b) => b.prefix.length - a.prefix.length)[0];
+}
+
+export function removeLogin({ protocol, host, pathname }: URL): string {
+  return `${protocol}//${host}${pathname}`;
 }

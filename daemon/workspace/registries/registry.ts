@@ -1,4 +1,5 @@
 import type { Login } from './login.ts';
+import { removeLogin } from './login.ts';
 
 /** URLs that a sandbox may read, and where the node fetches them from. */
 export interface Registry {
@@ -45,8 +46,4 @@ export function splitList(text = ''): string[] {
 
 export function toFolderUrl(url: URL): URL {
   return url.pathname.endsWith('/') ? url : new URL(`${url.href}/`);
-}
-
-export function removeLogin({ protocol, host, pathname }: URL): string {
-  return `${protocol}//${host}${pathname}`;
 }

@@ -9,11 +9,12 @@ import { describeAwaitedNodes } from '../../policy/awaited-nodes.ts';
 import { resolveCapabilities } from '../../policy/definitions/rule.ts';
 import { parsePriority } from '../../policy/priority.ts';
 import { NOBODY_OFFERS } from '../../policy/review.ts';
+import type { Demand } from './demand.ts';
 import type { MeshView } from './mesh-view.ts';
 import { findUnavailableReason, hasCapacity, type Offering, requireModel } from './offering.ts';
 import { omitAsked, SELF, selectOrgs } from './partners.ts';
 import type { SelectionContext } from './rank.ts';
-import type { Demand, RoutingResult } from './routes.ts';
+import type { RoutingResult } from './routes.ts';
 import { SELECTORS, scoreByLoad } from './strategies.ts';
 
 export interface Placement {

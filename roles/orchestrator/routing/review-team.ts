@@ -3,7 +3,7 @@ import { hasTrait } from '../../../protocols/generals.ts';
 import { formReviewTeam } from '../../../protocols/work/review-team.ts';
 import type { RouteRule } from '../../../protocols/work/route.ts';
 import { listNamedSpecialists } from '../../policy/review.ts';
-import type { Demand, ReviewContext } from './routes.ts';
+import type { Demand, ReviewContext } from './demand.ts';
 
 /**
  * Gives the reviewers of an event their team, if a route lets the code reviewer read first. Without a code reviewer

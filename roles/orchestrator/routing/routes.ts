@@ -3,14 +3,15 @@ import type { SetStamp } from '../../../protocols/definitions/set-stamp.ts';
 import type { Kind, MeshEvent, PullRequest, Trust } from '../../../protocols/events/event.ts';
 import { hasTrait, resolveGeneralName } from '../../../protocols/generals.ts';
 import type { DistributionRecord } from '../../../protocols/records/record.ts';
-import { type Priority, PrioritySchema, type Strategy, StrategySchema } from '../../../protocols/work/dispatch.ts';
-import type { ReviewerMode, ReviewTeam } from '../../../protocols/work/review-team.ts';
+import { type Priority, PrioritySchema, StrategySchema } from '../../../protocols/work/dispatch.ts';
+import type { ReviewerMode } from '../../../protocols/work/review-team.ts';
 import type { FileRule, RouteRule } from '../../../protocols/work/route.ts';
 import { type EventStanding, matchesRule, resolveCapabilities, toOpening } from '../../policy/definitions/rule.ts';
 import { highestPriority } from '../../policy/priority.ts';
 import { getTrustLevel } from '../../policy/trust.ts';
 import { DEFAULT_ROUTES, ONE_REVIEWER_ROUTES } from './default-routes.ts';
-import { type IsShared, type KeptHome, resolvePartners, selectOrgs } from './partners.ts';
+import type { Demand, ReviewContext } from './demand.ts';
+import { type KeptHome, resolvePartners, selectOrgs } from './partners.ts';
 import { assignTeam } from './review-team.ts';
 
 /** A rule and its origin, for `mindmesh routes`. */
@@ -60,40 +61,6 @@ export function toRoute(rule: FileRule & { readonly name: string }): Route {
     ...omitUndefined({ except: rule.except, clusters: rule.clusters, everyHead: rule.everyHead }),
     origin: 'file',
   };
-}
-
-/** A general that gets the event, and how its instance is chosen. */
-export interface Demand {
-  readonly general: string;
-  readonly rule: string;
-  readonly strategy: Strategy;
-  readonly priority: Priority;
-  readonly capabilities: readonly string[];
-  /** Only nodes that have this model can do the work. */
-  readonly model?: string;
-  /** Restricts the choice to these clusters. Absent: any cluster. */
-  readonly clusters?: readonly string[];
-  /** The clusters are those of the rule, which may change while the task waits. */
-  readonly hasRuleClusters?: true;
-  /** Only one general of the rule gets the event: one that is available. */
-  readonly oneOf?: true;
-  /** Orgs whose generals may do the work. Absent: only this one. */
-  readonly orgs?: readonly string[];
-  /** Set for a second opinion: `general` is then that of this partner. */
-  readonly partner?: string;
-  /** Set if the general takes part in a review in which the code reviewer reads first. */
-  readonly team?: ReviewTeam;
-}
-
-/** What is known about the pull request of an event, and about reviewers. */
-export interface ReviewContext {
-  readonly isReviewer: (general: string) => boolean;
-  /** The pull request as an earlier event described it, where this event does not. */
-  readonly pull?: PullRequest;
-  /** Absent: the policy is not asked before the offer. */
-  readonly isShared?: IsShared;
-  /** Whether specialists can rely on this general to read first. Default: they can. */
-  readonly canReadFirst?: (general: string) => boolean;
 }
 
 const DEFAULT_REVIEW_CONTEXT: ReviewContext = { isReviewer: (general) => hasTrait(general, 'reviews-commits') };

@@ -1,8 +1,8 @@
 import { joinBlocks } from '../../../context/markdown/result-comment.ts';
-import type { DeveloperStep } from '../ask.ts';
 import { loadNestedGuidelines } from '../conventions/brief.ts';
 import type { DeveloperState } from '../state.ts';
 import type { Conversation } from '../tools/conversation.ts';
+import type { DeveloperStep } from './developer-step.ts';
 import { fenceText } from './fence-text.ts';
 import { type ShownFiles, showFiles } from './shown-files.ts';
 import { explainStage, selectTask } from './tasks.ts';

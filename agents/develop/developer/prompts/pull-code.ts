@@ -4,8 +4,8 @@ import { unlessRefused } from '../../../context/task/unless-refused.ts';
 import { formatChange } from '../../../repository/diff/page-text.ts';
 import { viewCommit } from '../../../runtime/tools/files/view-files.ts';
 import { formatTextResult } from '../../../runtime/tools/tool-result.ts';
-import type { DeveloperStep } from '../ask.ts';
 import { isNamedIn, type ReviewFeedback } from '../pull/feedback.ts';
+import type { DeveloperStep } from './developer-step.ts';
 
 /** About 20 000 tokens. */
 export const MAX_DIFF_BYTES = 60_000;

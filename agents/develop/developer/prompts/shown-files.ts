@@ -1,9 +1,9 @@
 import { createReadableFilter } from '../../../context/task/reviewed-paths.ts';
 import { classifyPath } from '../../../runtime/rules/paths.ts';
-import type { DeveloperStep } from '../ask.ts';
 import { type DeveloperState, listOwnChanges } from '../state.ts';
 import { EMPTY_DRAFT, listOpenedFiles, toChanges } from '../tools/conversation.ts';
 import { applyToWorkspaceBase } from '../workbench.ts';
+import type { DeveloperStep } from './developer-step.ts';
 import { fenceText } from './fence-text.ts';
 
 export interface ShownFiles {

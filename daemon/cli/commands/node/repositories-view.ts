@@ -6,8 +6,8 @@ import {
   formatReviewState,
   listMergedDecisions,
   REVIEW_STATES,
-  SERIOUS_PLACES,
 } from '../../../../protocols/display/repository-text.ts';
+import { SERIOUS_PLACES } from '../../../../protocols/display/statuses.ts';
 import { formatAge } from '../../output/humanize.ts';
 import type { Paint } from '../../output/paint.ts';
 import type { Rendering } from '../../output/rendering.ts';

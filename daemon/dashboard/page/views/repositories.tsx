@@ -6,8 +6,8 @@ import {
   formatReviewState,
   listMergedDecisions,
   REVIEW_STATES,
-  SERIOUS_PLACES,
 } from '../../../../protocols/display/repository-text.ts';
+import { SERIOUS_PLACES } from '../../../../protocols/display/statuses.ts';
 import { ConcernCard } from '../parts/concern-card.tsx';
 import { Search } from '../parts/filters.tsx';
 import { count } from '../parts/format.ts';

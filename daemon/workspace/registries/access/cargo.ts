@@ -4,8 +4,8 @@ import { asObject } from '../../../../lib/json.ts';
 import { parseToml } from '../../../../lib/toml.ts';
 import type { Environment } from '../../../network/settings.ts';
 import { PACKAGES_DIR } from '../../sandbox-args.ts';
-import { Login, TOKEN_PLACEHOLDER } from '../login.ts';
-import { allow, parseUrls, type RegistryAccess, removeLogin } from '../registry.ts';
+import { Login, removeLogin, TOKEN_PLACEHOLDER } from '../login.ts';
+import { allow, parseUrls, type RegistryAccess } from '../registry.ts';
 import { readUserFile } from './user-files.ts';
 
 const PUBLIC_URLS = ['https://index.crates.io/', 'https://static.crates.io/'];

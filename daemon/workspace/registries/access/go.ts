@@ -1,6 +1,7 @@
 import { parseEnv } from 'node:util';
 import type { Environment } from '../../../network/settings.ts';
-import { parseUrls, type RegistryAccess, redirect, removeLogin, splitList } from '../registry.ts';
+import { removeLogin } from '../login.ts';
+import { parseUrls, type RegistryAccess, redirect, splitList } from '../registry.ts';
 import { findConfigDir, readLogin, readUserFile } from './user-files.ts';
 
 const PUBLIC_GO = 'https://proxy.golang.org/';

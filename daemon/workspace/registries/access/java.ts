@@ -3,8 +3,8 @@ import { findElements, parseXml, selectElements, selectTexts, type Xml } from '.
 import type { Environment } from '../../../network/settings.ts';
 import { SANDBOX_HOME } from '../../../sandbox/bubblewrap-args.ts';
 import { PROXY_PORT } from '../../sandbox.ts';
-import { Login } from '../login.ts';
-import { allow, parseUrls, type RegistryAccess, redirect, removeLogin } from '../registry.ts';
+import { Login, removeLogin } from '../login.ts';
+import { allow, parseUrls, type RegistryAccess, redirect } from '../registry.ts';
 import { denyUntilFixed, readUserFile } from './user-files.ts';
 
 const MAVEN_CENTRAL = 'https://repo.maven.apache.org/maven2/';

@@ -1,7 +1,7 @@
 import { parse } from 'ini';
 import type { Environment } from '../../../network/settings.ts';
-import { Login, type LoginScope } from '../login.ts';
-import { allow, parseUrls, type RegistryAccess, redirect, removeLogin } from '../registry.ts';
+import { Login, type LoginScope, removeLogin } from '../login.ts';
+import { allow, parseUrls, type RegistryAccess, redirect } from '../registry.ts';
 import { denyUntilFixed, expandHome, readUserFile } from './user-files.ts';
 
 export const PUBLIC_NPM = 'https://registry.npmjs.org/';

@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Environment } from '../../../network/settings.ts';
-import { Login } from '../login.ts';
-import { allow, parseUrls, type RegistryAccess, redirect, removeLogin, splitList, toFolderUrl } from '../registry.ts';
+import { Login, removeLogin } from '../login.ts';
+import { allow, parseUrls, type RegistryAccess, redirect, splitList, toFolderUrl } from '../registry.ts';
 import { parsePipConf } from './pip-conf.ts';
 import { denyUntilFixed, expandHome, findConfigDir, readLogin, readUserFile } from './user-files.ts';
 

@@ -194,6 +194,15 @@ for (const parent of ['roles/general', 'roles/replica']) {
   });
 }
 
+test('layers / cycles / files import one way only', () => {
+  const importing = (from: string, ...to: string[]) => ({
+    file: `lib/${from}.ts`,
+    imports: to.map((name) => `./${name}.ts`),
+  });
+  assert.deepEqual(kindsOf(importing('a', 'b', 'c'), importing('b', 'c'), importing('c')), []);
+  assert.deepEqual(kindsOf(importing('a', 'b'), importing('b', 'c'), importing('c', 'a')), ['cycle']);
+});
+
 test('layers / agents / a capability imports the mesh and earlier ones, and the mesh imports none', () => {
   const file = 'agents/develop/begin.ts';
   assert.deepEqual(kindsOf({ file, imports: ['../review/remarks.ts', '../../roles/general/workflow/runner.ts'] }), []);
