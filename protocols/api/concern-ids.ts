@@ -20,7 +20,9 @@ export function isExplained(id: string | undefined, concerns: readonly Pick<Conc
 
 /** Nodes check these by themselves. Any other may need a task to show it, so that a restart clears it, or may expire. */
 const PROBED = [
-  ...[CONCERN_IDS.refusedKey, 'expiring-keys', 'issuing-key', 'credential', 'settings', 'policy'],
+  // Not a model's key: many servers list their models for any key.
+  ...['github', 'gitea'].map((forge) => `${CONCERN_IDS.refusedKey}/${forge}`),
+  ...['expiring-keys', 'issuing-key', 'credential', 'settings', 'policy'],
   ...['absent-nodes', 'absent-partners', 'isolation', 'clock-drift', 'missing-orchestrator', 'unoffered-generals'],
   ...['disk-space', 'polls'],
 ];

@@ -117,7 +117,7 @@ describe('year / a mesh that nobody attends', () => {
 
     stage(`a new key of ${service} brings the review back`, async () => {
       await followChat();
-      assert.equal(listTitles(problem).at(-1), 'Resolved');
+      assert.equal(listTitles(problem).at(-1), service === 'model' ? 'No longer reported' : 'Resolved');
     });
   }
 

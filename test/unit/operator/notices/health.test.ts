@@ -23,7 +23,7 @@ const concern = (id: string, more: Partial<Concern> = {}): Concern => ({
   fix: 'Fix it.',
   ...more,
 });
-const TOKEN = concern('refused-keys', { problem: 'token' });
+const TOKEN = concern('refused-keys/github', { problem: 'token' });
 
 function openChat(...names: string[]) {
   const chat = { messages: [] as (Notice & { key: string })[], fault: '', down: '', isSplit: false, minute: 0 };
@@ -133,9 +133,9 @@ test('health notices / an outage of the chat, a lost response and a partition le
 
 test('health notices / a problem that a restart hides is closed, but not called resolved', async () => {
   const chat = openChat('a');
-  await chat.pass(20, [concern('model/model/call'), concern('unknown')]);
+  await chat.pass(20, [concern('refused-keys/model'), concern('unknown')]);
   await chat.pass(20);
-  assert.deepEqual(chat.titles().slice(2), ['No longer reported: model/model/call', 'No longer reported: unknown']);
+  assert.deepEqual(chat.titles().slice(2), ['No longer reported: refused-keys/model', 'No longer reported: unknown']);
 });
 
 test('health notices / the chat is told if there are too many problems to post', async () => {
