@@ -75,14 +75,13 @@ export const LAYER_RULES: LayerRules = {
   rooms: [
     { path: 'lib/', imports: [OWN], pure: true },
     { path: 'protocols/', imports: [OWN], pure: true },
-    { path: 'roles/role.ts', imports: ['protocols/', 'roles/ports/'], pure: true },
     { path: 'roles/ports/', imports: [OWN, 'protocols/'], pure: true },
     { path: 'roles/policy/orgs/', imports: RULES_AND_PORTS, pure: true },
     { path: 'roles/background/', imports: RULES_AND_PORTS, pure: true },
     { path: 'roles/text/', imports: [OWN, 'protocols/'], pure: true },
     { path: 'roles/policy/', imports: [OWN, 'protocols/', 'roles/text/'], pure: true },
     { path: 'roles/replica/', imports: [OWN, ...RULES_AND_PORTS], pure: true },
-    { path: 'roles/*/', imports: [OWN, ...RULES_AND_PORTS, 'roles/replica/', 'roles/role.ts'], pure: true },
+    { path: 'roles/*/', imports: [OWN, ...RULES_AND_PORTS, 'roles/replica/'], pure: true },
     ...AGENT_ORDER.map((path, index) => ({
       path,
       imports: [...MESH, ...AGENT_ORDER.slice(0, index + 1)],

@@ -22,13 +22,12 @@ function source({ file, imports = [], ambient = [], literals = [] }: Case): Sour
 
 const allowed: readonly Case[] = [
   { file: 'protocols/event.ts', imports: ['zod', 'zod/v4', 'node:crypto', 'node:buffer', './ids.ts'] },
-  { file: 'roles/role.ts', imports: ['../protocols/event.ts', './ports/runtime.ts'] },
   { file: 'roles/ports/disk.ts', imports: ['../../protocols/record.ts', './runtime.ts'] },
   { file: 'roles/policy/backoff.ts', imports: ['../../protocols/ids.ts'] },
   { file: 'roles/replica/log.ts', imports: ['./chain.ts', '../ports/disk.ts', '../policy/backoff.ts', 'zod'] },
   {
     file: 'roles/general/general.ts',
-    imports: ['./session.ts', '../role.ts', '../ports/model.ts', '../policy/lease.ts', '../replica/log.ts'],
+    imports: ['./session.ts', '../ports/model.ts', '../policy/lease.ts', '../replica/log.ts'],
   },
   { file: 'daemon/config/load.ts', imports: ['./mesh.ts', '../../protocols/errors.ts', 'zod', 'node:fs'] },
   { file: 'daemon/mesh/node.ts', imports: ['libp2p', '@libp2p/tcp', '@multiformats/multiaddr', '@libp2p/crypto/keys'] },
