@@ -8,30 +8,13 @@ import { timestamp } from '../../protocols/time.ts';
 import { hasClusterTools } from '../../protocols/work/capabilities.ts';
 import { isFromStandIn } from '../../protocols/work/incomplete.ts';
 import { Follower } from '../../roles/background/follower.ts';
-import type { ClusterView } from '../../roles/orchestrator/cluster-view.ts';
-import type { Planner } from '../../roles/orchestrator/planner.ts';
-import type { RouteSource } from '../../roles/orchestrator/routing/definitions/route-source.ts';
+import type { FollowerParts } from '../../roles/orchestrator/capability.ts';
 import { restoreDemands } from '../../roles/orchestrator/routing/distribution.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import type { CommittedRecord, Journal } from '../../roles/ports/store/journal.ts';
-import type { Tables } from '../../roles/ports/store/tables.ts';
+import type { CommittedRecord } from '../../roles/ports/store/journal.ts';
 import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
 import type { Task } from '../../roles/replica/tables/event-history.ts';
 import { rangeRows } from '../../roles/replica/tables/rows.ts';
 import { planFollowUp } from './incidents/alert-placement.ts';
-
-export interface AlertFollowUpsParts {
-  readonly journal: Journal;
-  readonly tables: Tables;
-  readonly runtime: Runtime;
-  /** How long to wait for the records of a former owner. */
-  readonly graceMs: number;
-  readonly clusterView: Pick<ClusterView, 'openings' | 'owners'>;
-  readonly planner: Pick<Planner, 'buildOutlook' | 'needsOf'>;
-  readonly routes: RouteSource;
-  /** Whether this node owns the subject. */
-  readonly isOwner: (subject: string) => boolean;
-}
 
 /** Recent events that a starting node searches for alerts which a stand-in has answered. */
 const CATCH_UP_EVENTS = 500;
@@ -42,12 +25,12 @@ const INVESTIGATORS = GENERALS.map(({ name }) => name).filter((name) => hasTrait
  * the stand-in's answer and is reopened, so a cluster that never returns leaves no open task and no dead letter.
  */
 export class AlertFollowUps extends Follower {
-  readonly #parts: AlertFollowUpsParts;
+  readonly #parts: FollowerParts;
   readonly #watched = new Set<EventId>();
   /** The owners and the available investigators at the last change of the roster. */
   #situation = '';
 
-  constructor(parts: AlertFollowUpsParts) {
+  constructor(parts: FollowerParts) {
     super('cannot follow up on an alert', parts.runtime);
     this.#parts = parts;
   }

@@ -276,7 +276,6 @@ export const LAYER_RULES: LayerRules = {
   acyclic: [
     'roles/general/',
     'roles/replica/',
-    'agents/',
     'agents/context/',
     'agents/repository/',
     'agents/runtime/',

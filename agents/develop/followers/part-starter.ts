@@ -2,19 +2,17 @@ import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import { Follower } from '../../../roles/background/follower.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import type { FollowerParts } from '../../../roles/orchestrator/capability.ts';
 import type { CommittedRecord } from '../../../roles/ports/store/journal.ts';
 import { KEY_SEPARATOR, tableKey } from '../../../roles/ports/store/tables.ts';
 import { getConversation } from '../../../roles/replica/queries/conversation.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
+import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import { createBlankIssue, createIssueEvent } from '../routing/issue-event.ts';
 import { APPROVAL_SOURCE, READY_LABEL } from '../tables/development-rule.ts';
 import { isPlanApproved, listPartIssues, parseSplit, withNumber } from '../tables/issue-plan.ts';
 
-export interface PartStarterParts extends EventHistoryParts {
-  readonly runtime: Runtime;
-}
+export type PartStarterParts = Pick<FollowerParts, 'journal' | 'tables' | 'runtime'>;
 
 /**
  * Starts the next part of a split issue. The product owner only says which part is next: its text comes from the plan

@@ -5,10 +5,8 @@ import { timestamp } from '../../../protocols/time.ts';
 import { FINDING_REOPENED, FINDING_RESOLVED } from '../../../protocols/work/dismissal.ts';
 import { REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
 import { Follower } from '../../../roles/background/follower.ts';
-import type { RouteSource } from '../../../roles/orchestrator/routing/definitions/route-source.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { CommittedRecord, Journal } from '../../../roles/ports/store/journal.ts';
-import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
+import type { FollowerParts } from '../../../roles/orchestrator/capability.ts';
+import type { CommittedRecord } from '../../../roles/ports/store/journal.ts';
 import { getEventRow } from '../../../roles/replica/queries/subject-events.ts';
 import { getRow, rangeRows } from '../../../roles/replica/tables/rows.ts';
 import { CHECKS_ENDED, isRepairEvent } from '../routing/repair.ts';
@@ -16,13 +14,7 @@ import { findDueEvents } from './due-events.ts';
 
 const AFFECTING_ACTIONS = [CHECKS_ENDED.type, REMARKS_JUDGED, FINDING_RESOLVED, FINDING_REOPENED];
 
-export interface PullWatchParts extends EventHistoryParts {
-  readonly journal: EventHistoryParts['journal'] & Pick<Journal, 'append'>;
-  readonly runtime: Runtime;
-  readonly routes: RouteSource;
-  /** Whether this node owns the subject. */
-  readonly isOwner: (subject: string) => boolean;
-}
+export type PullWatchParts = Pick<FollowerParts, 'journal' | 'tables' | 'runtime' | 'routes' | 'isOwner'>;
 
 /** Records come in bursts, and rows of received ones appear a little later than their commit. */
 export const DEBOUNCE_MS = 500;

@@ -1,9 +1,9 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import { Follower } from '../../../roles/background/follower.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { CommittedRecord, Journal } from '../../../roles/ports/store/journal.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
+import type { FollowerParts } from '../../../roles/orchestrator/capability.ts';
+import type { CommittedRecord } from '../../../roles/ports/store/journal.ts';
+import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
 import { getEventRow } from '../../../roles/replica/queries/subject-events.ts';
 import { getRow, type Row, rangeRows } from '../../../roles/replica/tables/rows.ts';
 import { listOpenPullsAt } from '../queries/commit-pulls.ts';
@@ -14,12 +14,7 @@ import { dropReplacedDeadLetters } from './replaced-dead-letters.ts';
 import { findReturnedHead } from './returned-head.ts';
 import { findRerunCommit } from './review-rerun.ts';
 
-export interface PendingReviewsParts extends EventHistoryParts {
-  readonly journal: EventHistoryParts['journal'] & Pick<Journal, 'append'>;
-  readonly runtime: Runtime;
-  /** Whether this node owns the subject. */
-  readonly isOwner: (subject: string) => boolean;
-}
+export type PendingReviewsParts = Pick<FollowerParts, 'journal' | 'tables' | 'runtime' | 'isOwner'>;
 
 type PendingReview = Omit<Row<'owed_reviews'>, 'epoch' | 'seq'> & Pick<RetriedTask, 'team'>;
 

@@ -32,7 +32,7 @@ const schema = z
       .enum(['off', 'findings', 'all'])
       .default('findings')
       .describe(
-        'What the fixed rules publish when no model is available. The product owner asks its questions regardless of this setting. off: nothing. findings: only problems in changed lines, such as a leaked secret or a workflow that runs untrusted code. all: also everything that the rules observe about the event.',
+        'What the fixed rules publish, without a model or beside its review. The product owner asks its questions regardless of this setting. off: nothing. findings: only problems in changed lines, such as a leaked secret or a workflow that runs untrusted code. all: also everything that the rules observe about the event.',
       ),
   })
   .prefault({});

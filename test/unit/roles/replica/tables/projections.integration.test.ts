@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { globSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { PROJECTIONS } from '../../../../../daemon/node/agents.ts';
 import type { Epoch } from '../../../../../protocols/ids.ts';
@@ -16,11 +17,7 @@ import {
   actionRecord,
   approvalAskedRecord,
   approvalRecord,
-  codeGenerationRecord,
-  conversationRecord,
-  lessonRecord,
   outcomesRecord,
-  overrideRecord,
   sessionOrderRecord,
   usageRecord,
   usageTotalsRecord,
@@ -30,6 +27,7 @@ import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { variantOf } from '../../../../fakes/exposures.ts';
 import { seeded, shuffled } from '../../../../fakes/manual-runtime.ts';
 import { bothWays, dump, type Placed, place, projected, SELF } from '../../../../fakes/projected.ts';
+import type { ListMakers } from '../../../../fakes/record-makers.ts';
 import {
   AT,
   acceptedRecord,
@@ -59,6 +57,11 @@ import {
 } from '../../../../fakes/records.ts';
 import { signSet } from '../../../../fakes/set-nodes.ts';
 
+const OF_CAPABILITIES: { listMakers: ListMakers }[] = await Promise.all(
+  globSync('../../../agents/*/random-records.ts', { cwd: import.meta.dirname })
+    .sort()
+    .map((path) => import(path)),
+);
 const [A, B] = [peerNamed('a'), peerNamed('b')];
 
 describe('replica / projections', () => {
@@ -386,14 +389,9 @@ describe('replica / projections / order', () => {
         }
       }
     }
-    assert.deepEqual([...empty], []);
+    assert.deepEqual([...empty], [], `Fill ${[...empty]} in test/unit/agents/CAPABILITY/random-records.ts.`);
   });
 });
-
-function owedRecord(done: ReturnType<typeof doneRecord>): typeof done {
-  const review = { title: 'Security', head: 'a', least: 'low', onLines: true } as const;
-  return { ...done, result: { ...done.result, review, incomplete: { state: 'not-done', cause: 'model', retryAt: 9 } } };
-}
 
 function isRow(table: TableName, value: unknown): boolean {
   return ROWS[table].safeParse(value).success;
@@ -443,13 +441,6 @@ function randomRecord(random: () => number): MeshRecord {
   });
   const makers: (() => MeshRecord)[] = [
     () => usageTotalsRecord(number, fields),
-    () => overrideRecord({ ...fields, decidedAt: AT, ...(random() < 0.5 && { target: { remark: `${below(3)}` } }) }),
-    () => lessonRecord({ ...fields, id: `${below(3)}`, ...(random() < 0.3 && { forgotten: { by: 'ada', at: AT } }) }),
-    () => {
-      const outcomes = [['posted', 'fixed', 'reproduced'][below(3)] ?? ''];
-      const whose = { since: AT + below(2), model: `m${below(2)}` };
-      return outcomesRecord({ id: `${below(2)}`, ...whose, outcomes, closedAt: below(3) }, fields);
-    },
     () =>
       eventRecord(
         number,
@@ -468,18 +459,7 @@ function randomRecord(random: () => number): MeshRecord {
       return eventRecord(number, { ...fields, alerts }, { id, subject: `alertmanager/${below(2)}` });
     },
     () => distributionRecord(number, [A], { ...fields, number: below(9), subject: `s${below(2)}` }),
-    () => distributionRecord(number, [A], { ...fields, development: { textHash: `text ${below(2)}` } }),
     () => eventRecord(number, fields, pulled(`h${below(3)}`, below(2))),
-    () => {
-      const review = { base: 'main', head: `h${below(2)}`, generals: [`g${below(2)}-general`] };
-      return distributionRecord(number, [A], { ...fields, number: below(9), subject: `s${below(2)}`, review });
-    },
-    () => {
-      const { eventId: incident } = distributionRecord(below(2), []);
-      const outcome = { incident, isInvestigated: true, reason: 'first' };
-      const alert = { ...outcome, receivedAt: AT, severity: 'high' as const, keys: [], distance: 0 };
-      return distributionRecord(number, [A], { ...fields, alert });
-    },
     () => distributionRecord(number, [A], { ...fields, variants: [variantOf(random() < 0.5 ? 'a' : 'b')] }),
     () => {
       const end = {
@@ -498,16 +478,11 @@ function randomRecord(random: () => number): MeshRecord {
     () => forgottenRecord({ origin: A, epoch: epochNumber(1), seq: below(9) }),
     () => acceptedRecord(number, fields),
     () => doneRecord(number, fields),
-    () => owedRecord(doneRecord(number, fields)),
     () => failedRecord(number, fields),
     () => intendedRecord(number, { ...fields, ...since() }),
     () => sessionRecord(number, { ...fields, attempt: 1 + below(2), turn: below(3), resumed: below(2) }),
     () => sessionRecord(number, { ...fields, attempt: 1, endedAt: AT }),
     () => effectRecord(number, { ...fields, ...since(), ref: { id: String(below(3)) } }),
-    () => runRequestedRecord(number, { ...fields, attempt: 1 + below(3), branches: [`b${below(3)}`] }),
-    () => runAdmittedRecord(number, { ...fields, attempt: 1 + below(3) }),
-    () => runBegunRecord(number, { ...fields, attempt: 1 + below(3), job: `j${below(2)}` }),
-    () => runEndedRecord(number, { ...fields, attempt: 1 + below(3), outcome: random() < 0.5 ? 'done' : 'failed' }),
     // One event is never settled.
     () => settledRecord(below(4), { ...fields, outcome: random() < 0.5 ? 'done' : 'dead', retries: below(4) }),
     () => handedBackRecord(number, fields),
@@ -521,20 +496,7 @@ function randomRecord(random: () => number): MeshRecord {
         ...fields,
         status: (['active', 'inactive', 'busy'] as const)[below(3)] ?? 'busy',
       }),
-    () =>
-      conversationRecord(number, {
-        ...fields,
-        conversationId: `acme/app#${below(2)}`,
-        status: (['analyzing', 'ready_for_dev', 'completed'] as const)[below(3)] ?? 'analyzing',
-        createdAt: AT + below(2),
-      }),
     () => actionRecord(number, { ...fields, actionId: `act-${below(3)}`, payload: { was: below(3) } }),
-    () =>
-      codeGenerationRecord(number, {
-        ...fields,
-        generationId: `gen-${below(2)}`,
-        status: random() < 0.5 ? 'generated' : 'merged',
-      }),
     () =>
       usageRecord(number, {
         ...fields,
@@ -553,6 +515,7 @@ function randomRecord(random: () => number): MeshRecord {
     () => cardRecord('a', fields),
     () => cardRecord('a', { ...fields, definitions: signSet('a', { version: 1 + below(2) }) }),
     () => cardRecord('b', { ...fields, credential: `${below(3)}`, issuer: 'issuer' }),
+    ...OF_CAPABILITIES.flatMap(({ listMakers }) => listMakers({ random, below, number, fields })),
   ];
   return (makers[below(makers.length)] as () => MeshRecord)();
 }

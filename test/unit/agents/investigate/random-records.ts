@@ -1,0 +1,12 @@
+import { peerNamed } from '../../../fakes/cards.ts';
+import type { ListMakers } from '../../../fakes/record-makers.ts';
+import { AT, distributionRecord } from '../../../fakes/records.ts';
+
+export const listMakers: ListMakers = ({ below, number, fields }) => [
+  () => {
+    const { eventId: incident } = distributionRecord(below(2), []);
+    const outcome = { incident, isInvestigated: true, reason: 'first' };
+    const alert = { ...outcome, receivedAt: AT, severity: 'high' as const, keys: [], distance: 0 };
+    return distributionRecord(number, [peerNamed('a')], { ...fields, alert });
+  },
+];
