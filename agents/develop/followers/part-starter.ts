@@ -10,6 +10,7 @@ import { loadEventHistory } from '../../../roles/replica/queries/event-histories
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import { createBlankIssue, createIssueEvent } from '../routing/issue-event.ts';
 import { APPROVAL_SOURCE, READY_LABEL } from '../tables/development-rule.ts';
+import { developmentKey } from '../tables/developments.ts';
 import { isPlanApproved, listPartIssues, parseSplit, withNumber } from '../tables/issue-plan.ts';
 
 export type PartStarterParts = Pick<FollowerParts, 'journal' | 'tables' | 'runtime'>;
@@ -57,7 +58,9 @@ export class PartStarter extends Follower {
     const subject = withNumber(parent, number);
     const id = buildEventId(APPROVAL_SOURCE, `part-${computeDigest([subject, textHash], 24)}`);
     const isDenied = getRow(tables, 'approvals', tableKey(subject, textHash))?.verdict === 'denied';
-    if (isDenied || getRow(tables, 'ids', id) !== undefined) return;
+    // The id expires with its event, while the pull request may stay open.
+    const hasBegun = getRow(tables, 'developments', developmentKey(subject, textHash)) !== undefined;
+    if (isDenied || hasBegun || getRow(tables, 'ids', id) !== undefined) return;
     const { event: cause } = await loadEventHistory(conversation.eventId, this.#parts);
     if (cause === undefined) return;
     // Dated like the plan's approval, so that it covers no comment on the sub-issue.

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { PartStarter } from '../../../../../agents/develop/followers/part-starter.ts';
 import { computePlanHash, listPartIssues } from '../../../../../agents/develop/tables/issue-plan.ts';
 import type { IssuePlan } from '../../../../../protocols/work/issue-plan.ts';
+import { remove } from '../../../../../roles/replica/tables/projection.ts';
 import { recordsOn } from '../../../../fakes/general-node.ts';
 import { eventId } from '../../../../fakes/records.ts';
 import { startedNode } from '../../../../fakes/replica-node.ts';
@@ -61,6 +62,16 @@ test('orchestrator / plans / the due part begins once with the approved text, an
     each.type === 'session-order' ? each.eventId : [],
   );
   assert.deepEqual(cancelled, [event.id]);
+});
+
+test('orchestrator / plans / a part that outlasts the retention does not begin again', async () => {
+  const owner = await proposed();
+  await owner.says(OK);
+  const [event = assert.fail('no part began')] = await startParts(owner);
+  await owner.hears(event, event.id);
+  const before = await startParts(owner);
+  await owner.node.replica.note([remove('ids', event.id)]);
+  assert.equal((await startParts(owner)).length, before.length);
 });
 
 const OTHERS: Readonly<Record<string, IssuePlan>> = {
