@@ -19,7 +19,7 @@ export interface Column<Row> {
   readonly wraps?: true;
   /** Omitted if the window is too narrow, the lowest number first, except with `-o wide`. */
   readonly optional?: number;
-  paint?(row: Row, paint: Paint): (text: string) => string;
+  paint?(row: Row, paint: Paint, now: number): (text: string) => string;
 }
 
 const GAP = '  ';
@@ -42,7 +42,8 @@ export function renderTable<Row>(rows: readonly Row[], columns: readonly Column<
     splitRow(cells[r] ?? [], wrapLast).map((texts) =>
       renderLine(
         visible.map(
-          (column, i) => [column, texts[i] ?? '', widths[i] ?? 0, column.paint?.(row, display.paint)] as const,
+          (column, i) =>
+            [column, texts[i] ?? '', widths[i] ?? 0, column.paint?.(row, display.paint, display.now)] as const,
         ),
       ),
     ),

@@ -39,8 +39,9 @@ function formatCredentialState({ credential, state }: PeerView, { now }: Display
   return `${endsAt > now ? 'valid until' : 'expired at'} ${new Date(endsAt).toISOString()}`;
 }
 
-function paintState({ credential }: PeerView, paint: Paint): (text: string) => string {
-  return credential !== undefined && credential.problem === undefined ? paint.green : paint.red;
+function paintState({ credential, state }: PeerView, paint: Paint, now: number): (text: string) => string {
+  const isValid = credential?.problem === undefined && state !== 'banned' && (credential?.endsAt ?? 0) > now;
+  return isValid ? paint.green : paint.red;
 }
 
 function renderInviteHint({ name, roles, cluster }: PeerView): string {

@@ -399,3 +399,11 @@ test('cli / views / usage explains the verification of findings where it is list
   assert.match(render(generalOfSlot(SUMMARY_SLOT)), /is not a general: it verifies findings/);
   assert.doesNotMatch(render('review-general'), /is not a general/);
 });
+
+test('cli / views / an expired credential is not green', () => {
+  const paint = { ...PLAIN, green: (text: string) => `green ${text}` };
+  const render = (now: number) =>
+    orgNodesRendering.table(PEERS.map(withCredential), { ...LOOK, wide: false, paint, now });
+  assert.match(render(NOW), /green valid until/);
+  assert.match(render(NOW + 3_600_000), /(?<!green )expired at/);
+});
