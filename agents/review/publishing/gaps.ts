@@ -49,7 +49,6 @@ export function findReviewGaps(
   redact: Redact,
   isStandalone = false,
 ): ReviewGap[] {
-  const format = isStandalone ? formatIncompleteReason : formatIncompleteNotice;
   const counted = selectReviewsForHead(head, reviews);
   const hasComplete = counted.some(isFullyRead);
   const ended = counted.flatMap(({ general, note, incomplete, joined, cancelledBy }): ReviewGap[] => {
@@ -63,6 +62,7 @@ export function findReviewGaps(
       isPending: retryAt !== undefined,
       needsNotice: cause !== 'no-model',
     };
+    const format = isStandalone && incomplete.cause !== 'size' ? formatIncompleteReason : formatIncompleteNotice;
     const text = cancelledBy ? formatCancelledNotice(cancelledBy, redact) : format(incomplete, redact);
     return [{ title: note.title, text, ...facts }];
   });

@@ -55,4 +55,5 @@ test('review / gaps / only a node says that a review resumes, and only after an 
   assert.match(describe('model', false), /resumes when that is fixed/);
   assert.doesNotMatch(describe('answer', false), /resumes/);
   assert.doesNotMatch(describe('model', true), /resumes|mindmesh review/);
+  assert.match(describe('size', true), /Split the pull request/);
 });
