@@ -57,7 +57,8 @@ export async function runUntil(what: string, isDone: () => unknown, limitMs = 20
 /** Skips time. Each timer that was due meanwhile fires once. */
 export async function jump(ms: number, isConnected: () => boolean): Promise<void> {
   await untilIdle();
-  heldFromMs = MINUTE_MS;
+  // A work queue sets its timer for the time that remains, which is a little less than the period.
+  heldFromMs = MINUTE_MS - 1_000;
   await step(ms);
   await runUntil('the nodes to connect', isConnected);
   // Until each has announced its health again.
