@@ -4,7 +4,7 @@ import { PullWatch } from './followers/pull-watch.ts';
 import { Developments } from './routing/developments.ts';
 import { DEVELOPMENTS } from './tables/developments.ts';
 
-/** Takes an issue to a merged pull request: `product-owner/`, `developer/` and `deployment/` each start at `handler.ts`. */
+/** Takes an issue to a merge: `product-owner/`, `developer/` and `deployment/` each start at `handler.ts`. */
 export const DEVELOP_CAPABILITY: Capability = {
   name: 'develop',
   projections: [DEVELOPMENTS],

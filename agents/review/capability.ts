@@ -10,7 +10,7 @@ import { PULLS } from './tables/pulls.ts';
 import { REVIEW_ENDS } from './tables/review-ends.ts';
 import { REVIEWS } from './tables/reviews.ts';
 
-/** Reviews pull requests. A general starts at `default-workflow/workflow.ts`, and `publishing/publisher.ts` posts the results. */
+/** Reviews pull requests. A general starts at `default-workflow/workflow.ts`, and `publishing/publisher.ts` posts. */
 export const REVIEW_CAPABILITY: Capability = {
   name: 'review',
   projections: [OUTCOMES, PROVED_REMARKS, REVIEWS, PULLS, REVIEW_ENDS, PENDING_REVIEWS, OVERRIDES, LESSONS],
