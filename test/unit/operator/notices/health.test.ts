@@ -133,9 +133,16 @@ test('health notices / an outage of the chat, a lost response and a partition le
 
 test('health notices / a problem that a restart hides is closed, but not called resolved', async () => {
   const chat = openChat('a');
-  await chat.pass(20, [concern('refused-keys/model'), concern('unknown')]);
+  const ids = ['model/model/call', 'refused-keys/model', 'unknown'];
+  await chat.pass(
+    20,
+    ids.map((id) => concern(id)),
+  );
   await chat.pass(20);
-  assert.deepEqual(chat.titles().slice(2), ['No longer reported: refused-keys/model', 'No longer reported: unknown']);
+  assert.deepEqual(
+    chat.titles().slice(ids.length),
+    ids.map((id) => `No longer reported: ${id}`),
+  );
 });
 
 test('health notices / the chat is told if there are too many problems to post', async () => {
