@@ -72,6 +72,18 @@ const CommitSchema = z.object({
 });
 export type Commit = z.infer<typeof CommitSchema>;
 
+/** One alert, which is its labels and its start. */
+const AlertSchema = z.object({
+  /** As in the state of its group. */
+  id: text,
+  /** Those that `alert.labels` of its event lacks. A resolved alert has all of its labels. */
+  labels: z.record(text, text),
+  /** The start of its annotations. */
+  text: text.optional(),
+  startsAt: text.optional(),
+});
+export type ListedAlert = z.infer<typeof AlertSchema>;
+
 /** Facts of all kinds of events. Each event has those that its payload contains. */
 export const EventDataSchema = z.object({
   action: text.optional(),
@@ -131,6 +143,15 @@ export const EventDataSchema = z.object({
     .optional(),
   alert: z
     .object({ name: text, status: text, summary: text, fingerprint: text.optional(), labels: z.record(text, text) })
+    .optional(),
+  /** What has changed since the previous notification of the group. compat: 59284aba omits this. */
+  alertChanges: z
+    .object({
+      started: z.array(AlertSchema),
+      resolved: z.array(AlertSchema),
+      /** Number of further alerts that have started. */
+      unlisted: count.optional(),
+    })
     .optional(),
   label: text.optional(),
   /**

@@ -54,6 +54,7 @@ export const SharedEventSchema = z.object({
     question: true,
     repositoryId: true,
     knownAs: true,
+    alertChanges: true,
   }).extend({
     comment: EventDataSchema.shape.comment.unwrap().omit({ inReplyTo: true }).optional(),
   }),

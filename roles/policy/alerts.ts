@@ -1,10 +1,11 @@
 import { asList, parseJson } from '../../lib/json.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
+import type { ListedAlert, MeshEvent, Severity } from '../../protocols/events/event.ts';
 import { DEFAULT_CLUSTER_LABEL } from '../../protocols/events/event-constants.ts';
 import { hasTrait } from '../../protocols/generals.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
 import { isSingleRepository, readRepositoryName } from '../../protocols/repositories/repository-pattern.ts';
 import { MINUTE_MS } from '../../protocols/time.ts';
+import { parseSeverity } from './severity-aliases.ts';
 
 /** A group of alerts that fires again within this time is flapping: it is still the same incident. */
 export const FLAP_WINDOW_MS = 30 * MINUTE_MS;
@@ -27,6 +28,52 @@ export function readAlertLabels(event: AlertEvent): ReadonlyMap<string, readonly
     .filter(([name]) => name.startsWith(LABEL_FACT_PREFIX))
     .map(([name, list]) => [name.slice(LABEL_FACT_PREFIX.length), parseValues(String(list))] as const);
   return new Map<string, readonly string[]>([...differing, ...shared]);
+}
+
+export type AlertLabels = Readonly<Record<string, string>>;
+
+export interface Alert extends Omit<ListedAlert, 'id'> {
+  /** Absent if this stands for several alerts that the event does not list. It then has only their shared labels. */
+  readonly id?: string;
+  readonly severity: Severity;
+}
+
+/** `alert.labels` also holds these links. */
+const LINK_LABELS = ['url', 'runbook'];
+
+/** Returns the alerts that a notification reports for the first time, each with all of its labels. */
+export function listStartedAlerts(event: AlertEvent & Pick<MeshEvent, 'kind' | 'severity'>): readonly Alert[] {
+  const { alert, alertChanges } = event.data;
+  if (alert === undefined || !isFiringAlert(event)) return [];
+  const { severity = UNKNOWN_SEVERITY } = event;
+  const shared = Object.entries(alert.labels).filter(([name]) => !LINK_LABELS.includes(name));
+  const rest = { labels: { alertname: alert.name, ...Object.fromEntries(shared) }, severity };
+  // compat: 59284aba says only whether anything has started.
+  if (alertChanges === undefined) return event.kind === 'needs_attention' || isQuiet(severity) ? [rest] : [];
+  const listed = alertChanges.started.map((each) =>
+    withSeverity({ ...each, labels: { ...rest.labels, ...each.labels } }),
+  );
+  return alertChanges.unlisted ? [...listed, rest] : listed;
+}
+
+export function listResolvedAlerts({ data }: AlertEvent): readonly Alert[] {
+  return (data.alertChanges?.resolved ?? []).map(withSeverity);
+}
+
+function withSeverity(alert: ListedAlert): Alert {
+  return { ...alert, severity: readSeverity(alert.labels.severity) };
+}
+
+/** Someone wanted to be alerted. */
+export const UNKNOWN_SEVERITY: Severity = 'high';
+
+export function readSeverity(label = ''): Severity {
+  return parseSeverity(label) ?? UNKNOWN_SEVERITY;
+}
+
+/** Recorded without alerting anyone: Prometheus keeps one alert firing all the time, so that its absence is noticed. */
+export function isQuiet(severity: Severity): boolean {
+  return severity === 'info' || severity === 'low';
 }
 
 /** Returns the clusters that a group's alerts name; several if the sender does not group by that label. */

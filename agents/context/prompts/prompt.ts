@@ -209,8 +209,9 @@ const TRUNCATION_LEVELS = [
 
 function selectFacts(event: MeshEvent): object {
   const { type, subject, repository, actor, time, source } = event;
-  // `lentTo` holds the encrypted copy of the text and its proof. A diff follows the event, page by page.
-  const { lentTo: _lentTo, diff: _diff, ...data } = event.data;
+  // `lentTo` holds the encrypted copy of the text and its proof. A diff follows the event, page by page. The summary
+  // of an alert describes its changes.
+  const { lentTo: _lentTo, diff: _diff, alertChanges: _changes, ...data } = event.data;
   const question = getQuestionText(event);
   return question === undefined
     ? { type, subject, repository, actor, time, source, data }
