@@ -51,6 +51,8 @@ export interface RouteRule {
   readonly clusters?: readonly string[];
   /** A rule that matches a pull request when it is opened also matches each of its new heads. */
   readonly everyHead?: true;
+  /** Whether incidents and the hourly limit bound the runs of its generals for alerts. */
+  readonly incidents?: 'on' | 'off';
   /** A general's own rule. An event that no other rule matches still goes to the general for unrouted events. */
   readonly isAdditional?: true;
   /** Also sends the event to the reviewers that the pull request would get if it were opened now. */

@@ -19,6 +19,8 @@ export interface NoticeChannel {
   readonly events: readonly Kind[];
   /** Kinds of event whose results are posted. */
   readonly results: readonly Kind[];
+  /** Matchers that an alert must satisfy. Absent: the channel gets all alerts. */
+  readonly labels?: readonly string[];
   /** Globs over the names of the scheduled routes whose results are posted. */
   readonly schedules: readonly string[];
   /** Whether it gets approvals, questions, dead letters and lasting problems. */

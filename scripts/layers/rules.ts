@@ -253,6 +253,7 @@ export const LAYER_RULES: LayerRules = {
     'node-diff3': ['daemon/cli/'],
     openai: ['daemon/model/'],
     pino: ['daemon/log.ts'],
+    re2js: ['protocols/settings/matchers.ts'],
     marked: ['daemon/dashboard/'],
     preact: ['daemon/dashboard/'],
     '@preact/*': ['daemon/dashboard/'],

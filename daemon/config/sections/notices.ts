@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { KindSchema } from '../../../protocols/events/event.ts';
+import { MatchersSchema } from '../../../protocols/settings/matchers.ts';
 import { RESTRICTIONS } from '../../../protocols/settings/off.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
 import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
@@ -24,6 +25,11 @@ const ChannelSchema = z
     results: listOf(KindSchema)
       .default(['needs_attention'])
       .describe('Kinds of event for which the answers of generals are posted.'),
+    labels: MatchersSchema.optional()
+      .describe(
+        'Alertmanager matchers, such as `team="db"`. The channel gets only alerts that satisfy all of them. Default: all alerts.',
+      )
+      .register(RESTRICTIONS),
     schedules: listOf(z.string().min(1))
       .default(['*'])
       .describe(

@@ -18,6 +18,8 @@ export interface Demand {
   readonly hasRuleClusters?: true;
   /** Only one general of the rule gets the event: one that is available. */
   readonly oneOf?: true;
+  /** Incidents and the hourly limit bound the general's runs for alerts. Every rule that names it must say so. */
+  readonly followsIncidents?: true;
   /** Orgs whose generals may do the work. Absent: only this one. */
   readonly orgs?: readonly string[];
   /** Set for a second opinion: `general` is then that of this partner. */

@@ -58,7 +58,12 @@ export function toRoute(rule: FileRule & { readonly name: string }): Route {
     orgs: rule.orgs,
     alsoAsk: rule.alsoAsk,
     variants: rule.variants,
-    ...omitUndefined({ except: rule.except, clusters: rule.clusters, everyHead: rule.everyHead }),
+    ...omitUndefined({
+      except: rule.except,
+      clusters: rule.clusters,
+      everyHead: rule.everyHead,
+      incidents: rule.incidents,
+    }),
     origin: 'file',
   };
 }
@@ -111,7 +116,7 @@ export function routeEvent(
   for (const rule of resolved) {
     for (const general of rule.generals) {
       if (demands.has(general)) repeated.push({ general, rule: rule.name });
-      else demands.set(general, toDemand(general, rule, event));
+      else demands.set(general, { ...toDemand(general, rule, event), ...resolveIncidents(general, resolved) });
     }
   }
   const priority = highestPriority(chosen.map((rule) => rule.priority));
@@ -123,6 +128,12 @@ export function routeEvent(
     priority,
     ...(keptHome.length > 0 && { keptHome }),
   };
+}
+
+/** A rule that wants every notification must not lose any because of another rule. */
+function resolveIncidents(general: string, rules: readonly RouteRule[]): Pick<Demand, 'followsIncidents'> {
+  const follows = rules.every(({ generals, incidents }) => incidents === 'on' || !generals.includes(general));
+  return follows ? { followsIncidents: true } : {};
 }
 
 function toDemand(general: string, rule: RouteRule, event: MeshEvent): Demand {
