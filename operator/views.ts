@@ -82,6 +82,7 @@ export interface RouteFacts {
   readonly origin: 'default' | 'file';
   readonly clusters?: readonly string[];
   readonly everyHead?: true;
+  readonly incidents?: RouteView['incidents'];
   readonly file?: string;
   readonly definitions?: RouteView['definitions'];
 }
@@ -114,6 +115,7 @@ export function buildRouteViews(routes: readonly RouteFacts[], unrouted: string)
       origin,
       clusters,
       everyHead,
+      incidents,
       file,
       definitions,
     }) => ({
@@ -132,7 +134,7 @@ export function buildRouteViews(routes: readonly RouteFacts[], unrouted: string)
       priority,
       origin,
       source: origin === 'default' ? 'built-in' : definitions === undefined ? 'local' : 'applied',
-      ...omitUndefined({ clusters: clusters && [...clusters], everyHead, file, definitions }),
+      ...omitUndefined({ clusters: clusters && [...clusters], everyHead, incidents, file, definitions }),
     }),
   );
 }

@@ -55,6 +55,8 @@ const FEATURE_LEVELS = {
   healthNotices: 10,
   /** Resumes a failed review. compat: 59284aba would answer that the commit is already reviewed. */
   resumedReviews: 11,
+  /** Parses matchers for alerts, and the key `incidents`. compat: 59284aba keeps its previous set instead. */
+  alertSelection: 12,
 } as const;
 
 /** The `level` on the card of this version. */

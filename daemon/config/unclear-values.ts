@@ -25,7 +25,10 @@ type Finding = Pick<Concern, 'problem' | 'fix'>;
  */
 export function findUnclearValues({ settings, sources, blanks = [] }: LoadedSettings): Concern[] {
   const sourceOf = createSourceLookup(sources);
-  const unset = blanks.filter((path) => !isRestriction(SettingsSchema, path)).map(formatPath);
+  // YAML also reads the matcher in `{team="db"}` as a key without a value.
+  const unset = blanks
+    .filter((path) => !/[=~]/.test(String(path.at(-1))) && !isRestriction(SettingsSchema, path))
+    .map(formatPath);
   const given = listLeaves(settings).filter(({ path }) => sourceOf(path).from !== 'default');
   const findings = [
     ...unset.map((key) => ({

@@ -1,9 +1,15 @@
 import type { Change, Issue, NodeRollout } from '../../protocols/api/definitions.ts';
 import type { RouteView } from '../../protocols/api/operator.ts';
-import type { DefinitionFile, Definitions, GeneralDefinition } from '../../protocols/definitions/definitions.ts';
+import {
+  type DefinitionFile,
+  type Definitions,
+  type GeneralDefinition,
+  listDefinedRoutes,
+} from '../../protocols/definitions/definitions.ts';
 import { hasTrait } from '../../protocols/generals.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { isAppliedGeneral, type NodeCard } from '../../protocols/presence.ts';
+import { parseMatchers } from '../../protocols/settings/matchers.ts';
 import { deriveCapabilities } from '../../protocols/work/capabilities.ts';
 import { reachesChat } from '../../roles/policy/definitions/chat.ts';
 import {
@@ -156,6 +162,18 @@ export function checkRoutes(
         }),
       ),
   ];
+}
+
+/** Only a warning, because `team=db` can also be the name of a label on a forge. */
+export function checkMisplacedMatchers(definitions: Definitions): PlanIssue[] {
+  const files = listDefinedRoutes(definitions)
+    .filter(({ match }) => [match?.label ?? []].flat().some((label) => parseMatchers(label).matchers !== undefined))
+    .map(({ file }) => file);
+  return [...new Set(files)].map((file) => ({
+    level: 'warning',
+    problem: `a label in ${file} looks like a matcher for alerts, but selects pull requests and issues`,
+    fix: 'To select alerts, set when.events of a general to alert, or use match.alertLabels in a route.',
+  }));
 }
 
 export function checkChat(cards: readonly NodeCard[], { generals }: Definitions): PlanIssue[] {

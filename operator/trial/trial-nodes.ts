@@ -13,6 +13,8 @@ export interface TrialPlacement {
   readonly event?: MeshEvent;
   /** Absent: any cluster. */
   readonly clusters?: readonly string[];
+  /** The file has keys that older nodes reject. */
+  readonly needsAlertSelection?: boolean;
   readonly clusterLabel?: string;
   /** The demo repository, which needs no credential. */
   readonly sampleRepository?: string;
@@ -46,7 +48,8 @@ function findProblem({ live, presence: { card, draining } }: Member, placement: 
   const { event, clusters, sampleRepository } = placement;
   if (clusters?.includes(card.cluster) === false) return `is in the cluster ${card.cluster}`;
   if (!live || draining) return 'is down';
-  if (!hasFeature(card, 'definitions')) return 'runs an older version';
+  if (!hasFeature(card, placement.needsAlertSelection ? 'alertSelection' : 'definitions'))
+    return 'runs an older version';
   const readsForge =
     event !== undefined && !isMonitoringAlert(event) && !['', sampleRepository].includes(event.repository);
   const needs: readonly Need[] = readsForge ? ['model', 'forge'] : ['model'];

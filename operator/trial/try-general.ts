@@ -1,6 +1,7 @@
 import type { TrialMessage, TrialRequest, TrialView } from '../../protocols/api/trial.ts';
 import { createParser } from '../../protocols/compiled-parser.ts';
 import type { DefinitionFile, GeneralDefinition } from '../../protocols/definitions/definitions.ts';
+import { usesAlertSelection } from '../../protocols/definitions/definitions.ts';
 import { invalidDefinitionsError } from '../../protocols/definitions/file-problems.ts';
 import { parseDefinitions } from '../../protocols/definitions/parse-definitions.ts';
 import { MeshError } from '../../protocols/errors.ts';
@@ -52,8 +53,10 @@ export async function tryGeneral(request: TrialRequest, control: TrialControl, p
   const clusters = cluster === undefined ? (route?.schedule?.clusters ?? route?.clusters) : [cluster];
   const [event] = events;
   const failed = !matches && general.definition && event ? parts.listFailedConditions(general.definition, event) : [];
+  const needsAlertSelection = general.definition?.routes.some(usesAlertSelection);
+  const placement = { ...parts, event, clusters, needsAlertSelection };
   const refusals: string[] = [];
-  for (const { card, problem } of rankTrialNodes(parts.roster.members(), { ...parts, event, clusters })) {
+  for (const { card, problem } of rankTrialNodes(parts.roster.members(), placement)) {
     control.signal.throwIfAborted();
     const end =
       problem === undefined ? await send(order, card.peer, control, parts) : { type: 'refused' as const, problem };

@@ -329,6 +329,8 @@ export const RouteViewSchema = z.object({
   clusters: z.array(z.string()).optional(),
   /** It also matches each new head of a pull request that it matches when opened. */
   everyHead: z.literal(true).optional(),
+  /** `on`: incidents and the hourly limit bound the runs of its generals for alerts. */
+  incidents: z.enum(['on', 'off']).optional(),
   /** Number of events that it matched since `matchedSince` (RFC 3339). compat: 78c75dc7 omits both. */
   matched: z.int().optional(),
   matchedSince: z.string().optional(),

@@ -41,7 +41,15 @@ export function isAboutCluster(event: EventName): boolean {
 
 /** Returns what a `manifest.json` of the general would contain. */
 export function buildManifest(name: string, settings: FrontMatter): Partial<Record<keyof Manifest, unknown>> {
-  const { when, where: _where, description: _description, title = deriveTitle(name), budget = {}, ...same } = settings;
+  const {
+    when,
+    where: _where,
+    incidents: _incidents,
+    description: _description,
+    title = deriveTitle(name),
+    budget = {},
+    ...same
+  } = settings;
   const events = listEvents(when);
   const perBatch = events.some((event) => eventHas(event, 'paths'));
   return omitUndefined({
@@ -83,7 +91,7 @@ export function listClusters({ where = [ANY_CLUSTER] }: FrontMatter): string[] |
 
 /** Returns the routes that `when` and `where` stand for. A question names its general, so it needs none. */
 export function buildRoutes(name: string, settings: FrontMatter): FileRule[] {
-  const { when, where = [ANY_CLUSTER] } = settings;
+  const { when, where = [ANY_CLUSTER], incidents } = settings;
   const clusters = listClusters(settings);
   // Clusters give different answers only about themselves, so one of a list is enough for a repository.
   const place = (isEachNeeded: boolean): FileRule => ({
@@ -96,11 +104,13 @@ export function buildRoutes(name: string, settings: FrontMatter): FileRule[] {
       { ...place(true), schedule: omitUndefined({ cron, timeZone, ask: SCHEDULE_PROMPT, catchUp: HOUR_MS, clusters }) },
     ];
   }
-  const conditions = omitUndefined({ repository: when.repositories, label: when.labels, branch: when.branches });
+  const labels = when.events?.includes('alert') ? { alertLabels: when.labels } : { label: when.labels };
+  const conditions = omitUndefined({ repository: when.repositories, ...labels, branch: when.branches });
   const toRoute = (match: RouteMatch, event?: EventName): FileRule => ({
     ...place(event === 'alert'),
     match: { ...match, ...conditions },
     ...(clusters && { clusters }),
+    ...(incidents && match.kind?.includes('needs_attention') && { incidents }),
     ...(event === 'pull_request' && { everyHead: true, priority: 'high' }),
   });
   const events = listEvents(when).filter((event) => event !== 'question');

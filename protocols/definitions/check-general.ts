@@ -1,6 +1,7 @@
 import { isObject } from '../../lib/json.ts';
 import { isNodeTool } from '../manifest.ts';
 import { exceedsTimesPerHour } from '../settings/cron.ts';
+import { parseMatchers } from '../settings/matchers.ts';
 import { findNearest } from '../settings/nearest.ts';
 import { isSwitchWord } from '../settings/off.ts';
 import { ANY_CLUSTER, chooseOutput, EACH_CLUSTER, isAboutCluster, listEvents } from './build-general.ts';
@@ -8,7 +9,7 @@ import { MAX_SCHEDULED_TIMES_PER_HOUR, MIN_DEFINED_TOKENS } from './definitions.
 import { eventHas } from './events.ts';
 import { type Mistake, mistakeIf } from './file-problems.ts';
 import { KEY_HINTS, WHEN_HINTS } from './foreign-names.ts';
-import { type FrontMatter, WHERE_MESSAGE } from './general-schema.ts';
+import { type FrontMatter, MAX_PATTERN_CHARS, WHERE_MESSAGE } from './general-schema.ts';
 
 const WHEN_EXAMPLES = '`when: pull_request`, `when: { paths: [billing/] }` or `when: { schedule: "0 8 * * MON" }`';
 
@@ -24,6 +25,11 @@ export function checkKeys(values: Readonly<Record<string, unknown>>): Mistake[] 
       ['when'],
       `is missing: say when the general runs, such as ${WHEN_EXAMPLES}`,
     ),
+    ...mistakeIf(
+      isObject(values.when) && values.when.events === undefined && isObject(values.when.labels),
+      ['when', 'labels', 0],
+      'is a map, which selects only alerts: add `events: alert`, or list the names of labels',
+    ),
     ...explain(values, KEY_HINTS, []),
     ...explain(values.when, WHEN_HINTS, ['when']),
   ];
@@ -38,6 +44,8 @@ export function checkCombinations(name: string, settings: FrontMatter): Mistake[
     ...mistakeIf(isRenamed, ['name'], `must be ${name}, like the file: remove it, and use title for a display name`),
     ...mistakeIf(isUnbounded, ['data'], 'must not contain pattern or $ref: use enum, or repeat the definition'),
     ...(settings.when.schedule === undefined ? checkEvents(settings) : checkSchedule(settings, settings.when.schedule)),
+    ...checkLabels(settings),
+    ...checkIncidents(settings),
     ...checkWhere(settings),
     ...checkTools(settings),
     ...checkDiff(settings),
@@ -90,6 +98,25 @@ function checkEvents({ when }: FrontMatter): Mistake[] {
     ...unmatchable,
     ...negated,
   ];
+}
+
+function checkLabels({ when: { events = [], labels = [] } }: FrontMatter): Mistake[] {
+  const path = ['when', 'labels'];
+  if (!events.includes('alert')) {
+    const isLong = labels.some(({ length }) => length > MAX_PATTERN_CHARS);
+    return mistakeIf(isLong, path, `has an item of more than ${MAX_PATTERN_CHARS} characters`);
+  }
+  if (events.some((event) => event !== 'alert' && eventHas(event, 'labels')))
+    return mistakeIf(labels.length > 0, path, 'cannot select both alerts and other events: use two files');
+  return labels.flatMap((label, at) => {
+    const { problem } = parseMatchers(label);
+    return problem === undefined ? [] : [{ path: [...path, at], text: problem }];
+  });
+}
+
+function checkIncidents({ when, incidents }: FrontMatter): Mistake[] {
+  const isUnused = incidents !== undefined && !listEvents(when).some((event) => eventHas(event, 'incidents'));
+  return mistakeIf(isUnused, ['incidents'], 'has no effect without alerts: add alert to when.events, or remove it');
 }
 
 const EACH_CLUSTER_WORDS = /^(?:all|each|every|everywhere|broadcast|(?:all|every|per)-clusters?)$/;

@@ -55,3 +55,14 @@ export interface Definitions {
 export function listDefinedNames({ generals, extensions }: Pick<Definitions, 'generals' | 'extensions'>): string[] {
   return [...generals.map(({ manifest }) => manifest.name), ...extensions.map(({ general }) => general)];
 }
+
+/** Returns the routes of `routes.yaml` and of the generals, each with its file. */
+export function listDefinedRoutes({ generals, routes }: Definitions): (FileRule & { readonly file: string })[] {
+  const files = [{ file: ROUTES_FILE, routes }, ...generals];
+  return files.flatMap((each) => each.routes.map((route) => ({ ...route, file: each.file })));
+}
+
+/** Whether only nodes with the feature `alertSelection` can parse the file of this route. */
+export function usesAlertSelection({ match, incidents }: FileRule): boolean {
+  return match?.alertLabels !== undefined || incidents !== undefined;
+}

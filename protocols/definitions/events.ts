@@ -40,7 +40,7 @@ const ISSUE_KINDS = EVENT_NAMES.filter((kind) => kind.startsWith('issue_'));
 const EVENTS_WITH = {
   /** Others name no changed files. */
   paths: ['pull_request', ...PULL_REQUEST_KINDS, 'commit_graph'],
-  labels: ['pull_request', 'issue', ...PULL_REQUEST_KINDS, ...ISSUE_KINDS],
+  labels: ['pull_request', 'issue', 'alert', ...PULL_REQUEST_KINDS, ...ISSUE_KINDS],
   branches: [
     'pull_request',
     'ci_failed',
@@ -57,6 +57,7 @@ const EVENTS_WITH = {
   ],
   /** Alerts have the last two kinds (T10). */
   clusterTools: ['alert', 'question', 'needs_attention', 'status_changed'],
+  incidents: ['alert', 'needs_attention'],
   /** Anybody can cause these as often as they like, by writing or editing a text. */
   freeRepeats: [
     'pr_updated',

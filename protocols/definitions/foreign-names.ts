@@ -37,6 +37,8 @@ export const WHEN_HINTS = byName([
   ],
   ['cron', 'use when.schedule'],
   ['repo repos repository', 'use when.repositories'],
+  ['matchers alertLabels severity', 'use when.labels, such as `{ events: alert, labels: severity="critical" }`'],
+  ['incidents', 'move it out of when'],
   ['files', 'use when.paths'],
   ['paths-ignore', 'use when.paths, and start a pattern with ! to exclude files'],
   ['cluster clusters where', 'use where, outside of when'],

@@ -3,9 +3,10 @@ import { isObject } from '../../lib/json.ts';
 import { isCodeTool, ManifestSchema, OUTPUT_KINDS, TOOL_NAMES } from '../manifest.ts';
 import { boundedPaths } from '../repositories/repository-settings.ts';
 import { AMBIGUOUS_ZONE_MESSAGE, isAmbiguousZone } from '../settings/cron.ts';
+import { toMatcherList } from '../settings/matchers.ts';
 import { findNearest } from '../settings/nearest.ts';
 import { RESTRICTIONS } from '../settings/off.ts';
-import { MatchSchema, ScheduleSchema } from '../settings/route-schema.ts';
+import { MatchSchema, RouteSchema, ScheduleSchema } from '../settings/route-schema.ts';
 import { listOf } from '../settings/type-hints.ts';
 import { slug, tokenCount } from '../settings/values.ts';
 import { MAX_DEFINED_BUDGET, MAX_DEFINED_LIST_ITEMS } from './definitions.ts';
@@ -18,7 +19,7 @@ const match = MatchSchema.unwrap().shape;
 const clusterName = slug('cluster');
 
 const MAX_TITLE_CHARS = 80;
-const MAX_PATTERN_CHARS = 200;
+export const MAX_PATTERN_CHARS = 200;
 
 export const WHERE_MESSAGE = 'must be any, each-cluster, or a list of cluster names';
 
@@ -58,12 +59,21 @@ function wordsOf<T extends z.ZodType>(item: T) {
   return z.preprocess((value) => [value].flat().flatMap(split), z.array(item));
 }
 
+const EventsSchema = wordsOf(oneOf('an event', EVENT_NAMES, EVENT_HINTS));
+
+function expandWhen(when: unknown): unknown {
+  if (!isObject(when)) return when === undefined ? when : { events: when };
+  const hasMatchers = when.labels !== undefined && EventsSchema.safeParse(when.events).data?.includes('alert');
+  return hasMatchers ? { ...when, labels: toMatcherList(when.labels) } : when;
+}
+
 const WhenSchema = z.preprocess(
-  (value) => (value === undefined || isObject(value) ? value : { events: value }),
+  expandWhen,
   z.strictObject({
-    events: restriction(wordsOf(oneOf('an event', EVENT_NAMES, EVENT_HINTS))),
+    events: restriction(EventsSchema),
     paths: restriction(boundedPaths.unwrap()),
-    labels: patterns(match.label.unwrap()),
+    /** Matchers for alerts, and otherwise patterns, so `checkLabels` has the rest of the checks. */
+    labels: restriction(match.label.unwrap()),
     repositories: patterns(match.repository.unwrap()),
     branches: patterns(match.branch.unwrap()),
     schedule: ScheduleSchema.shape.cron.optional().register(RESTRICTIONS),
@@ -107,6 +117,7 @@ const specialisationsSchema = listOf(
 export const FrontMatterSchema = z.strictObject({
   when: WhenSchema,
   where: restriction(wordsOf(z.string().refine((name) => clusterName.safeParse(name).success, WHERE_MESSAGE))),
+  incidents: RouteSchema.shape.incidents,
   title: z
     .string()
     .trim()

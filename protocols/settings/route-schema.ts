@@ -6,6 +6,7 @@ import { DAY_MS } from '../time.ts';
 import { DevelopmentStepSchema, PrioritySchema, ReviewStepSchema, RouteStrategySchema } from '../work/dispatch.ts';
 import { MAX_QUESTION_CHARS } from '../work/question.ts';
 import { findCronProblem, isTimeZone } from './cron.ts';
+import { MatchersSchema } from './matchers.ts';
 import { RESTRICTIONS } from './off.ts';
 import { normalizePattern } from './pattern.ts';
 import { listOf } from './type-hints.ts';
@@ -44,6 +45,9 @@ export const MatchSchema = z
       .optional()
       .describe('Matches events whose actor has one of these roles in the repository.'),
     severity: listOf(SeveritySchema).optional().describe('Matches alerts with one of these severities.'),
+    alertLabels: MatchersSchema.optional().describe(
+      'Alertmanager matchers, such as `team="db"`. Matches a notification in which one new alert satisfies all of them (docs/notices.md).',
+    ),
     ci: listOf(z.enum(['failed']))
       .optional()
       .describe('`failed` matches the event that reports a failed or timed-out CI run.'),
@@ -105,7 +109,9 @@ export const RouteSchema = z.strictObject({
     .describe(
       'Shown by `mindmesh explain`. A route with the name of a built-in one replaces it. Default: route-1, route-2, …',
     ),
-  match: MatchSchema.describe('Every condition must match; for a list, any item. Empty matches every event.'),
+  match: MatchSchema.describe(
+    'Every condition must match; for a list other than `alertLabels`, any item. Empty matches every event.',
+  ),
   schedule: ScheduleSchema.optional()
     .describe(
       'Fires the route on a schedule instead of on `match`, once per scheduled time across the whole mesh (docs/scheduling.md).',
@@ -134,6 +140,12 @@ export const RouteSchema = z.strictObject({
   priority: PrioritySchema.default('normal').describe(
     'Priority of this route’s tasks: queued tasks with a higher priority run first.',
   ),
+  incidents: z
+    .enum(['on', 'off'])
+    .optional()
+    .describe(
+      'With `on`, incidents and `alerts.investigationsPerHour` limit how often your own generals run for alerts. Every matching route that names a general must have it on. Default: on with `match.alertLabels`, otherwise off.',
+    ),
   variants: createVariantsSchema(),
 });
 export type WrittenRoute = z.infer<typeof RouteSchema>;

@@ -17,6 +17,8 @@ export interface RouteMatch {
   readonly branch?: Patterns;
   readonly trust?: Patterns;
   readonly severity?: Patterns;
+  /** Matchers, all of which one of the alerts that have started must satisfy. */
+  readonly alertLabels?: readonly string[];
   /** The event's step in a development by the mesh (protocols/work/dispatch.ts). */
   readonly development?: Patterns;
   /** Who reads replies to the event: `people`, `bot` or `nobody` (protocols/events/event.ts). */

@@ -37,6 +37,7 @@ import { TEXT_LIMITS } from '../../protocols/events/event-constants.ts';
 import { BORDER_LIMITS } from '../../protocols/orgs/border.ts';
 import { CREDENTIAL_TIMES } from '../../protocols/orgs/credential.ts';
 import { SHARED_DIFF_LIMITS } from '../../protocols/orgs/shared-diff.ts';
+import { MATCHER_LIMITS } from '../../protocols/settings/matchers.ts';
 import { MAX_TRIAL_EVENTS } from '../../protocols/wire/trial-frames.ts';
 import { DEADLINE_MS as GITEA_DEADLINE_MS } from '../../roles/aggregator/gitea/completer.ts';
 import { MAX_ALTERNATIVES } from '../../roles/text/patterns/search-glob.ts';
@@ -58,6 +59,11 @@ export const GENERAL_LIMITS: readonly LimitTopic[] = [
       ['Times that a schedule fires per hour', count(MAX_SCHEDULED_TIMES_PER_HOUR), REJECTED],
       ['Routes in `routes.yaml`', count(MAX_DEFINED_ROUTES), REJECTED],
       ['Items in `where`, `paused` or a list of `when`', count(MAX_DEFINED_LIST_ITEMS), REJECTED],
+      [
+        'Matchers for alerts, also of a route or channel',
+        `${count(MATCHER_LIMITS.items, 'items')} of ${count(MATCHER_LIMITS.chars, 'characters')}; ${count(MATCHER_LIMITS.steps, 'steps')} in a compiled regular expression`,
+        'The directory or configuration is rejected.',
+      ],
       [
         'YAML',
         `${count(DEFINITION_YAML_BOUNDS.aliases, 'aliases')} and ${count(DEFINITION_YAML_BOUNDS.depth, 'levels')}`,

@@ -157,8 +157,10 @@ function keepsPlacement(old: Route, next: Route): boolean {
   );
 }
 
-function isWiderMatch(wide: RouteMatch, narrow: RouteMatch): boolean {
-  return (Object.keys(wide) as (keyof RouteMatch)[]).every((key) => isWider(wide[key], narrow[key]));
+function isWiderMatch({ alertLabels = [], ...wide }: RouteMatch, narrow: RouteMatch): boolean {
+  // Each further matcher narrows a route, whereas each further pattern widens it.
+  if (!includesAll(narrow.alertLabels ?? [], alertLabels)) return false;
+  return (Object.keys(wide) as (keyof typeof wide)[]).every((key) => isWider(wide[key], narrow[key]));
 }
 
 /** An absent condition matches everything. */

@@ -33,12 +33,14 @@ export function resolvePartners(matching: readonly RouteRule[], isShared: IsShar
     return shared;
   };
   const opinions = matching.flatMap((rule): RouteRule[] => {
-    const { name, match, priority, alsoAsk = [] } = rule;
+    const { name, match, priority, incidents, alsoAsk = [] } = rule;
     const generals = rule.generals.flatMap((general) =>
       selectShared(rule, general, alsoAsk).map((org) => borrowedName(general, org)),
     );
     // Never a broadcast: each cluster here would ask the partner again.
-    return generals.length === 0 ? [] : [{ name, match, generals, alsoAsk, priority, strategy: 'round_robin' }];
+    return generals.length === 0
+      ? []
+      : [{ name, match, generals, alsoAsk, priority, strategy: 'round_robin', ...(incidents && { incidents }) }];
   });
   const asked = opinions.flatMap(({ generals }) => generals);
   const rules = matching.map((rule) => {

@@ -47,6 +47,8 @@ export function nameRules(rules: readonly FileRule[], prefix = 'route'): (FileRu
 }
 
 export function toRoute(rule: FileRule & { readonly name: string }): Route {
+  // compat: 59284aba. Only a route that it would reject follows incidents by default.
+  const incidents = rule.incidents ?? (rule.match?.alertLabels && 'on');
   return {
     name: rule.name,
     match: rule.match ?? {},
@@ -62,7 +64,7 @@ export function toRoute(rule: FileRule & { readonly name: string }): Route {
       except: rule.except,
       clusters: rule.clusters,
       everyHead: rule.everyHead,
-      incidents: rule.incidents,
+      incidents,
     }),
     origin: 'file',
   };

@@ -2,6 +2,8 @@ import type { MeshEvent, PullRequest, Trust } from '../../../protocols/events/ev
 import type { DevelopmentStep, ReviewStep } from '../../../protocols/work/dispatch.ts';
 import type { Patterns, RouteMatch, RouteRule } from '../../../protocols/work/route.ts';
 import { matchesGlob, matchesName, matchesRepository } from '../../text/patterns/glob.ts';
+import { selectsAlert } from '../alert-selection.ts';
+import { listStartedAlerts } from '../alerts.ts';
 import { isFailedRun } from '../forges/failed-run.ts';
 import { openedTypeOf } from '../forges/forges.ts';
 import { listRepositoryNames } from './pause.ts';
@@ -27,6 +29,8 @@ export function matchesEvent(
   event: MeshEvent,
   { trust, development, review }: EventStanding,
 ): boolean {
+  const { alertLabels } = match;
+  if (alertLabels && !listStartedAlerts(event).some((alert) => selectsAlert(alertLabels, alert))) return false;
   const facts: readonly (readonly [Patterns | undefined, readonly string[], typeof matchesGlob?])[] = [
     [match.kind, [event.kind]],
     [match.type, [event.type]],

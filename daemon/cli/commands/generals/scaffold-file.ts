@@ -15,9 +15,10 @@ function renderGeneral(name: string): string {
 when:
   events: [pull_request]      # or issue, ci_failed, alert
   # paths: [src/billing/]     # only changes to these files
-  # labels: [billing]
+  # labels: [billing]         # with alert, matchers such as [team="db"]
   # repositories: [acme/*]
   # Or replace all of the above with a schedule, such as schedule: "0 8 * * MON"
+# With alert, add the line "incidents: on" here, which limits the runs during a storm.
 # title: ${title}
 # where: any                  # or each-cluster, or a list of clusters
 # output: review              # or comment, check-run, report, chat

@@ -189,6 +189,7 @@ export const WORK_COMMANDS: CommandTable = [
       { name: 'kind', type: 'text', choices: KINDS, value: 'KIND', help: 'event kind' },
       { name: 'repository', type: 'text', value: 'OWNER/NAME', help: 'repository of the event' },
       { name: 'label', type: 'list', value: 'LABEL', help: 'pull request or issue label' },
+      { name: 'alert-label', type: 'list', value: 'NAME=VALUE', help: 'label of a new alert' },
       { name: 'branch', type: 'text', value: 'BRANCH', help: 'branch of the event', fallback: 'main' },
       { name: 'trust', type: 'text', choices: TRUST_LEVELS, help: 'trust level of the actor', fallback: 'member' },
       { name: 'severity', type: 'text', choices: SEVERITIES, help: 'alert severity' },

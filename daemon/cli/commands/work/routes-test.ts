@@ -10,7 +10,7 @@ import { createViewHandler } from '../view-handler.ts';
 import { routeTestRendering } from './routes-test-view.ts';
 import { buildSyntheticEvent } from './synthetic-event.ts';
 
-const EVENT_OPTIONS = ['kind', 'repository', 'label', 'branch', 'trust', 'severity'];
+const EVENT_OPTIONS = ['kind', 'repository', 'label', 'alert-label', 'branch', 'trust', 'severity'];
 
 /** Shows where an existing event, an event described by options, or a payload would go. Nothing is sent. */
 export const run: CommandHandler = (args, terminal) =>

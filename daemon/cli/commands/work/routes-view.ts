@@ -111,6 +111,7 @@ function listDetails(route: RouteView): Detail[] {
     ...(next ? [['next', next] as const] : []),
     ...listReceivers(route).map((text): Detail => ['to', text]),
     ...(clusters ? [['in', clusters.join(', ')] as const] : []),
+    ...(route.incidents === 'on' ? [['limit', 'per incident and per hour'] as const] : []),
     ...(file
       ? [['from', `${file}, ${definitions ? formatSetStamp(definitions) : 'in node.generalsDir'}`] as const]
       : []),
@@ -130,7 +131,9 @@ function formatTrigger({ name, origin, match, schedule, everyHead }: RouteView):
 }
 
 function formatMatch(match: RouteView['match']): string {
-  const parts = Object.entries(match).map(([key, value]) => `${key}=${[value].flat().join('|')}`);
+  const parts = Object.entries(match).map(([key, value]) =>
+    key === 'alertLabels' ? `${key}: ${[value].flat().join(', ')}` : `${key}=${[value].flat().join('|')}`,
+  );
   return parts.join(' ') || 'always';
 }
 

@@ -47,7 +47,34 @@ export function buildSyntheticEvent(args: Args, now = Date.now()): MeshEvent {
     correlationid: id,
     ...(severity !== undefined && { severity: parseChoice(SeveritySchema, 'severity', severity) }),
     data: buildEventData(kind, getList(args, 'label'), getString(args, 'branch') ?? 'main'),
+    ...buildAlertFields(args),
   };
+}
+
+function buildAlertFields(args: Args): Partial<MeshEvent> {
+  const pairs = getList(args, 'alert-label').map(parseAlertLabel);
+  if (pairs.length === 0) return {};
+  const labels = Object.fromEntries([
+    ...getList(args, 'severity').map((each) => ['severity', each] as const),
+    ...pairs,
+  ]);
+  const name = labels.alertname ?? 'Example';
+  return {
+    type: 'io.prometheus.alertmanager.firing',
+    subject: name,
+    repository: '',
+    ...(args.kind === undefined && { kind: 'needs_attention' }),
+    data: {
+      alert: { name, status: 'firing', summary: '', labels },
+      alertChanges: { started: [{ id: 'test', labels }], resolved: [] },
+    },
+  };
+}
+
+function parseAlertLabel(text: string): readonly [string, string] {
+  const [, name, , value = ''] = /^([^\s=!{]+)=(?!~)("?)(.*)\2$/s.exec(text) ?? [];
+  if (name === undefined) throw usageError(`--alert-label takes NAME=VALUE, such as team=db, not ${text}`);
+  return [name, value];
 }
 
 function buildEventData(kind: string, labels: string[], branch: string): EventData {

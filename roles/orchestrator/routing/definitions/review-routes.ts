@@ -14,6 +14,6 @@ const REVIEW_KINDS: readonly Kind[] = [
 
 /** False only if no event that asks for a review can match the route. */
 export function mayMatchReview({ match, schedule }: RouteRule): boolean {
-  if (schedule !== undefined || match.development !== undefined || match.severity !== undefined) return false;
+  if ((schedule ?? match.development ?? match.severity ?? match.alertLabels) !== undefined) return false;
   return [match.kind ?? '*'].flat().some((pattern) => REVIEW_KINDS.some((kind) => matchesGlob(pattern, kind)));
 }

@@ -55,3 +55,11 @@ for (const [channels, problem] of [
     await assert.rejects(load(`notices: { channels: [${channels}] }`), problem);
   });
 }
+
+test('node / notices / a channel has its matchers, also from a map', async () => {
+  const withLabels = (labels: string) => load(`notices: { channels: [{ slack: "#db", labels: ${labels} }] }`);
+  assert.deepEqual(listChannels(await withLabels(`'team=~"a,b"'`))[0]?.labels, ['team=~"a,b"']);
+  assert.deepEqual(listChannels(await withLabels('{ team: db, env!="dev" }'))[0]?.labels, ['team="db"', 'env!="dev"']);
+  await assert.rejects(withLabels('[]'), /is empty/);
+  await assert.rejects(withLabels('db'), /is not a matcher/);
+});

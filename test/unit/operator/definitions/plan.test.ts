@@ -74,6 +74,24 @@ interface Case {
 
 const CASES: readonly Case[] = [
   {
+    id: 'an orchestrator that cannot parse matchers prevents applying them',
+    nodes: [worker('a'), node('x', { level: 11 })],
+    files: [routes('routes: [{ match: { alertLabels: team=db }, generals: [security] }]')],
+    error: /orchestrator x .*older version.*routes\.yaml has alert labels.*Upgrade/,
+  },
+  {
+    id: 'a general that cannot parse the key incidents is named',
+    nodes: [worker('a'), worker('x', { level: 11 })],
+    files: [{ name: 'dba.md', text: '---\nwhen: alert\nincidents: off\noutput: report\n---\nLook.' }],
+    x: /^older .*dba\.md/,
+  },
+  {
+    id: 'a matcher without the event alert is probably a mistake',
+    nodes: [worker('a'), node('x', { level: 11 })],
+    files: [{ name: 'dba.md', text: '---\nwhen: { labels: team="db" }\n---\nLook.' }],
+    warning: /dba\.md looks like a matcher/,
+  },
+  {
     id: 'an older general is only named',
     nodes: [worker('a'), worker('x', OLDER, { report: undefined })],
     x: /^older .*Upgrade/,

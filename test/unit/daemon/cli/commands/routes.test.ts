@@ -66,3 +66,15 @@ test('cli / routes / the list of an older daemon is shown with a warning', async
   assert.match(terminal.out(), /^unrouted +- /m);
   assert.match(terminal.err(), /older version/);
 });
+
+test('cli / routes / matchers are not shown as alternatives, and their limit is named', () => {
+  const match = { alertLabels: ['team="db"', 'env!=dev'] };
+  const routes = ROUTES.slice(0, 1).map((route) => ({ ...route, match, incidents: 'on' as const }));
+  const text = routesRendering.table(buildRouteViews(routes, 'other'), {
+    paint: PLAIN,
+    width: 80,
+    wide: false,
+    now: 0,
+  });
+  assert.match(text, /when +alertLabels: team="db", env!=dev\n.*limit +per incident/s);
+});
