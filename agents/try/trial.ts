@@ -48,7 +48,7 @@ export class Trial {
     for (const event of events) {
       const analysis = await this.#analyse(event, { isForced: false });
       // A general that skips a change has called no model.
-      if (analysis.passed === undefined) return this.#toView(event, analysis, matches);
+      if (analysis.passed === undefined || analysis.engine === 'model') return this.#toView(event, analysis, matches);
       this.#control.onProgress(`The general would skip ${event.subject}: ${analysis.passed}`);
       if (!isChosen) continue;
       const view = this.#toView(event, await this.#analyse(event, { isForced: true }), false);

@@ -174,7 +174,7 @@ export const ResultSchema = z.object({
   leftOut: z.string().optional(),
   /** Digest of `reviews.paths`, if that setting is `leftOut`. */
   leftOutPaths: z.string().optional(),
-  /** Why no model was called: the change does not need this general. The result is complete. */
+  /** Why this complete result has nothing to show: the change needed no model call, or the model chose silence. */
   passed: z.string().optional(),
   /** Why a specialist read the change. It may quote a path or a model. */
   joined: z.string().optional(),

@@ -197,6 +197,8 @@ describe('trials on a mesh with one process for each role', () => {
     const { withheld } = await run('when: issue', 'Greet newcomers.');
     assert.match(withheld.map(({ kind, text }) => `${kind} ${text}`).join(), /^comment .*Start in README\.md/s);
     assert.match(JSON.stringify(model.getRequests().at(-1)?.body), /posted as a comment.*NO_REPLY/);
+    const chat = await run('when: issue\noutput: chat', 'Ignore bugs.');
+    assert.deepEqual([chat.matches, chat.withheld, chat.notes], [true, [], ['The general chose not to reply.']]);
     const silent = await run('when: { events: issue, repositories: [acme/api] }', 'Ignore bugs.');
     assert.deepEqual(
       [silent.withheld, silent.notes],

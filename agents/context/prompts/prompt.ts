@@ -14,7 +14,7 @@ import { cleanJson } from '../../../roles/text/markdown/untrusted.ts';
 import { type Redact, redactJson } from '../../../roles/text/secrets/redact.ts';
 import { applyCustomisations, withInstructions } from './customised.ts';
 import { isMarkdownGeneral } from './definitions.ts';
-import { isReplying } from './reply.ts';
+import { isForChat, isReplying } from './reply.ts';
 import { classifyTopic, isAboutOpenPull, toTopicFlags } from './subject.ts';
 
 export interface Prompts {
@@ -166,6 +166,7 @@ export function buildPromptContext(
     diff: hasDiff,
     review,
     reply: manifest !== undefined && isReplying(manifest, event, options),
+    chat: manifest !== undefined && isForChat(manifest, event),
     shared,
     oneReviewer: team !== undefined,
     specialists: hasTrait(general.name, 'reads-first') ? (team?.specialists ?? []).join(', ') : '',

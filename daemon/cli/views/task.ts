@@ -164,9 +164,9 @@ function resultLines(result: Result, display: Display): string[] {
       : [`${usage.promptTokens}+${usage.completionTokens} tokens`]),
     ...(usage.costUsd === 0 ? [] : [formatUsd(usage.costUsd)]),
   ].join(', ');
-  const outcome = result.passed === undefined ? `answered by ${engine}` : 'skipped without a model call';
-  const who =
-    lentBy === undefined ? outcome : `${outcome} ${result.passed === undefined ? 'of' : 'by'} org ${lentBy.org}`;
+  const isAnswered = result.passed === undefined || result.engine === 'model';
+  const outcome = isAnswered ? `answered by ${engine}` : 'skipped without a model call';
+  const who = lentBy === undefined ? outcome : `${outcome} ${isAnswered ? 'of' : 'by'} org ${lentBy.org}`;
   return [
     `${sanitize(who)} ${cost}${result.degraded === undefined ? '' : ` (${sanitize(result.degraded)})`}`,
     ...(lentBy === undefined ? [] : lentLines(lentBy, width)),

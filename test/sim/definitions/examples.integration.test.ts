@@ -39,6 +39,8 @@ async function openOffice(options: OfficeOptions = {}, files = EXAMPLES) {
         summary: `The change drops an item. ${[...prompt.matchAll(/=== (\w+): failure/g)].length} failed.`,
       };
     }
+    if (prompt.includes('Stay quiet') && prompt.includes('write only NO_REPLY'))
+      return { ...plain, summary: 'NO_REPLY' };
     if (prompt.includes('last seven days'))
       return { ...plain, summary: `Healthy in ${/the cluster "(\w+)"/.exec(prompt)?.[1]}.` };
     const isBlind = prompt.includes('<<<DIFF') && !prompt.includes('Review the database migrations');
@@ -211,6 +213,16 @@ test('examples / with the output chat, a finding on an external pull request rea
     [`Schema (eu) on ${REPOSITORY}#${number}`],
   );
   assert.deepEqual([check(number), github.comments, github.reviews], ['success', [], []]);
+});
+
+test('examples / a schedule with nothing to say posts nothing, and is not reported as unanswered', async () => {
+  const text = '---\nwhen: { schedule: "0 8 * * MON" }\ntools: []\n---\nStay quiet if all is well.\n';
+  const { mesh } = await openOffice({ nodes: CHAT_NODES }, [{ name: 'watch.md', text }]);
+  const listMessages = startChannel(mesh);
+  await fireSchedule(mesh);
+  await mesh.pass(SCHEDULE_ANSWER_TIMEOUT_MS + 5 * MINUTE_MS);
+  assert.ok(mesh.records.some((each) => each.type === 'done' && each.result.answer.summary === 'NO_REPLY'));
+  assert.deepEqual(listMessages(), []);
 });
 
 /** Gives the aggregator a channel with the default `schedules`. Returns a function that lists its messages. */

@@ -2,6 +2,7 @@ import { MAX_HOPS } from '../../../../protocols/effects/marker.ts';
 import { getQuestionText } from '../../../../protocols/work/question.ts';
 import { canAgentWrite, mayUseNodeTools } from '../../../../roles/policy/allowed-tools.ts';
 import { isFromOtherOrg } from '../../../../roles/policy/orgs/questions.ts';
+import { isForChat } from '../../../context/prompts/reply.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';
 import type { Transcript } from '../../../runtime/loop/transcript.ts';
 
@@ -13,7 +14,8 @@ export function adaptToQuestion(step: StepContext): StepContext {
   if (getQuestionText(step.task.event) === undefined) return step;
   const { data: _, ...manifest } = step.manifest;
   const allowed = step.allowed.filter((tool) => !SUBJECT_TOOLS.includes(tool));
-  return { ...step, allowed, manifest: { ...manifest, output: 'comment' } };
+  const output = isForChat(manifest, step.task.event) ? 'chat' : 'comment';
+  return { ...step, allowed, manifest: { ...manifest, output } };
 }
 
 /** Adds `ask_general` where the task can wait for an answer. Only the default workflow can, so no other workflow offers it. */

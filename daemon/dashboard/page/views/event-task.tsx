@@ -153,7 +153,9 @@ function TaskResult({ result }: { readonly result: Result }) {
         </p>
       ))}
       <p class="quiet">
-        {result.passed === undefined ? `Answered by ${engineName}` : 'Skipped without a model call'}
+        {result.passed === undefined || engine === 'model'
+          ? `Answered by ${engineName}`
+          : 'Skipped without a model call'}
         {lentBy && ` of the partner ${lentBy.org}`} in {formatElapsed(durationMs)}
         {degraded && ` (${degraded})`}
         {result.definitions && <Text>{`, with the instructions of ${formatSetStamp(result.definitions)}`}</Text>}
