@@ -1,11 +1,15 @@
 import * as z from 'zod';
 import { formatChangeVerdict } from '../../protocols/display/change-text.ts';
+import { EventIdSchema } from '../../protocols/ids.ts';
 import type { Analysis } from '../../roles/general/workflow/analysis.ts';
 import type { StepResult, TaskContext, Workflow } from '../../roles/general/workflow/workflow.ts';
 import { listAlertClusters } from '../../roles/policy/alerts.ts';
 import { clipMarkdown } from '../../roles/text/markdown/clip-markdown.ts';
+import { createStepContext } from '../context/task/step-context.ts';
+import { getDocumentChars } from '../review/default-workflow/prompt.ts';
 import type { AnalysisState } from '../review/default-workflow/state.ts';
-import { summarizeIncident, toIncidentDocument } from './incident-summary.ts';
+import { measureContext } from '../runtime/loop/think.ts';
+import { MAX_INCIDENT_CHARS, summarizeIncident, toIncidentDocument } from './incident-summary.ts';
 import { describeLastDeployment, LastDeploymentSchema } from './last-deployment.ts';
 import type { InvestigatorParts } from './parts.ts';
 import { loadRunbook, toRunbookDocument } from './runbook.ts';
@@ -13,12 +17,16 @@ import { loadRunbook, toRunbookDocument } from './runbook.ts';
 /** What code finds out about an alert before the model is asked. */
 const BriefSchema = LastDeploymentSchema.extend({
   incident: z.string().optional(),
+  examined: z.array(EventIdSchema).optional(),
   runbook: z.union([z.object({ text: z.string() }), z.object({ problem: z.string() })]).optional(),
 });
 type Brief = z.infer<typeof BriefSchema>;
 
 const BriefedSchema = z.object({ brief: BriefSchema });
 export type BriefedState = AnalysisState & { readonly brief?: Brief };
+
+const INCIDENT_REQUEST =
+  'The first sentence of your summary is shown beside all alerts of your task. If their causes differ, or you could not check some, say so in that sentence, and name the workloads.';
 
 /** Limits the model's summary, so that the verdict on changes still fits into a notice. */
 const MAX_SUMMARY_CHARS = 800;
@@ -33,7 +41,9 @@ export function withBrief(loop: Workflow<BriefedState>, parts: InvestigatorParts
       const clusters = listAlertClusters(context.event, parts.alerts.clusterLabel);
       const brief = state.brief ?? (await loadBrief(context, clusters, parts));
       const result = await step({ ...state, brief }, addToContext(context, clusters, brief));
-      if ('end' in result) return { ...result, end: addToAnalysis(result.end, brief) };
+      // If the server had a smaller context window than expected, the list of alerts may have been truncated.
+      const examined = (state.promptLimit === undefined && brief.examined) || [];
+      if ('end' in result) return { ...result, end: { ...addToAnalysis(result.end, brief), examined } };
       return 'to' in result ? { ...result, state: { ...result.state, brief } } : result;
     };
     return [name, briefed] as const;
@@ -46,13 +56,17 @@ export function withBrief(loop: Workflow<BriefedState>, parts: InvestigatorParts
 }
 
 async function loadBrief(context: TaskContext, clusters: readonly string[], parts: InvestigatorParts): Promise<Brief> {
-  const [deployment, runbook, incident] = await Promise.all([
+  const [deployment, runbook] = await Promise.all([
     describeLastDeployment(context.event, clusters, parts),
-    // Fixed rules have no use for these.
+    // Fixed rules have no use for it.
     parts.model && loadRunbook(context, parts),
-    parts.model && summarizeIncident(context.event, parts),
   ]);
-  return { ...deployment, runbook, incident };
+  if (parts.model === undefined) return deployment;
+  // The prompt must not truncate the list, which shares its space with the runbook.
+  const { tokens } = await measureContext(createStepContext(context, parts), parts.model);
+  const maxChars = Math.floor(getDocumentChars(tokens) * (runbook && 'text' in runbook ? 0.35 : 0.75));
+  const summary = await summarizeIncident(context, parts, Math.min(maxChars, MAX_INCIDENT_CHARS));
+  return { ...deployment, runbook, incident: summary?.text, examined: summary?.examined };
 }
 
 function addToContext(context: TaskContext, clusters: readonly string[], brief: Brief): TaskContext {
@@ -64,7 +78,7 @@ function addToContext(context: TaskContext, clusters: readonly string[], brief: 
     ...(cameBefore && { cameBefore }),
   };
   const documents = [
-    ...(incident ? [toIncidentDocument(incident)] : []),
+    ...(incident ? [toIncidentDocument(incident, INCIDENT_REQUEST)] : []),
     ...(runbook ? [toRunbookDocument(runbook)] : []),
   ];
   return { ...context, event: { ...event, data: { ...event.data, facts } }, documents };

@@ -58,13 +58,14 @@ function hasNewLabelValue(event: MeshEvent, earlier: MeshEvent): boolean {
   );
 }
 
-/** Returns the number of the newest issue that the records show for this group in a repository. */
+/** Returns the number of the newest issue that the records show for this alert name and group in a repository. */
 export async function findEarlierIssue(
   event: MeshEvent,
   repository: string,
   parts: EventHistoryParts,
 ): Promise<number | undefined> {
-  for await (const { tasks } of readEarlierFirings(event, parts)) {
+  for await (const { tasks, event: earlier } of readEarlierFirings(event, parts)) {
+    if (earlier?.data.alert?.name !== event.data.alert?.name) continue;
     const numbers = tasks
       .flatMap(({ effects }) => effects)
       .flatMap(({ kind, target, done }) =>

@@ -1,9 +1,10 @@
 import { hasTrait } from '../../protocols/generals.ts';
 import { createNoteAnalysis } from '../../roles/general/workflow/analysis.ts';
 import type { AgentHandler, HandlerSelector } from '../../roles/general/workflow/runner.ts';
-import { isFiringAlert } from '../../roles/policy/alerts.ts';
+import { getPlan, isFiringAlert } from '../../roles/policy/alerts.ts';
 import { explainFlap } from './earlier-alerts.ts';
 import { summarizeIncident, toIncidentDocument } from './incident-summary.ts';
+import { getAlertDecision } from './incidents/queries.ts';
 import { createInvestigator } from './investigation.ts';
 import type { InvestigatorParts } from './parts.ts';
 
@@ -12,19 +13,22 @@ export function selectAlerts(answer: AgentHandler, parts: InvestigatorParts): Ha
   const investigator = createInvestigator(parts);
   return async (context) => {
     const { general, event, assignment } = context;
-    if (assignment === undefined || !isFiringAlert(event) || !hasTrait(general.name, 'answers-alerts'))
-      return undefined;
+    if (assignment === undefined || !isFiringAlert(event)) return undefined;
+    if (!hasTrait(general.name, 'answers-alerts')) {
+      const plan = getPlan(getAlertDecision(event.id, parts.tables), { general: general.name });
+      return plan && withIncident(answer, parts);
+    }
     const passed = await explainFlap(context, parts.self.cluster, parts);
     if (passed !== undefined) return async () => ({ ...createNoteAnalysis(`Skipped: ${passed}.`), passed });
     return hasTrait(general.name, 'investigates-alerts') ? investigator : withIncident(answer, parts);
   };
 }
 
-/** The answer is posted in the thread of the incident, so it must be about all of its groups. */
+/** A delayed task also stands for the alerts that have joined its incident since. */
 function withIncident(answer: AgentHandler, parts: InvestigatorParts): AgentHandler {
   return async (runner, context, session) => {
-    const summary = parts.model && (await summarizeIncident(context.event, parts));
-    const documents = summary ? [toIncidentDocument(summary, 'Judge the incident as a whole.')] : [];
+    const summary = parts.model && (await summarizeIncident(context, parts));
+    const documents = summary ? [toIncidentDocument(summary.text, 'Answer for all alerts of your task.')] : [];
     return answer(runner, { ...context, documents }, session);
   };
 }

@@ -1,109 +1,150 @@
 import { plural } from '../../lib/plural.ts';
+import { sumBy } from '../../lib/sum.ts';
+import { truncate } from '../../lib/truncate.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
+import { LIST_LIMITS } from '../../protocols/events/event-constants.ts';
 import { type EventId, EventIdSchema } from '../../protocols/ids.ts';
 import type { PromptDocument } from '../../roles/general/workflow/workflow.ts';
-import { readAlertLabels } from '../../roles/policy/alerts.ts';
+import { getPlan, listFiringIds, listStartedAlerts, rankSeverity } from '../../roles/policy/alerts.ts';
 import { type EventHistoryParts, loadFacts } from '../../roles/replica/queries/event-histories.ts';
 import { foldEventHistory } from '../../roles/replica/queries/fold-history.ts';
+import type { Row } from '../../roles/replica/tables/rows.ts';
+import { getRow } from '../../roles/replica/tables/rows.ts';
 import { cleanPlain } from '../../roles/text/markdown/untrusted.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 import { truncateAtLine } from '../repository/briefing/document.ts';
+import { listTellingLabels } from './incidents/labels.ts';
 import { getAlertDecision, loadIncident } from './incidents/queries.ts';
 
 /** Every turn repeats the summary. */
-export const MAX_INCIDENT_CHARS = 12_000;
-const MIN_LINE_CHARS = 100;
-const MAX_TEXT_CHARS = 200;
+export const MAX_INCIDENT_CHARS = 16_000;
 
-const HEADING = 'This alert belongs to an incident: these alert groups fired at about the same time and share labels.';
+/** What the line of an alert has. */
+interface Detail {
+  readonly labels: number;
+  readonly hasText: boolean;
+}
+const FULL: Detail = { labels: 20, hasText: true };
+const SHORT: Detail = { labels: 2, hasText: false };
 
-interface Group {
-  readonly event: MeshEvent;
-  readonly since: number;
-  readonly isResolved: boolean;
+/** Tried in this order until all alerts fit. */
+const DETAILS = [
+  { task: FULL, context: FULL },
+  { task: FULL, context: SHORT },
+  { task: { ...SHORT, labels: 4 }, context: SHORT },
+  { task: SHORT, context: SHORT },
+] as const;
+const MAX_LABEL_CHARS = 100;
+const MAX_TEXT_CHARS = 250;
+
+const HEADING =
+  'This alert belongs to an incident: these alerts fired at about the same time and share a name or a label. That does not prove a common cause.';
+
+export interface IncidentSummary {
+  readonly text: string;
+  /** The notifications whose alerts the text lists as part of the task. */
+  readonly examined: EventId[];
 }
 
-/** A line of the summary, whose values are omitted from the end if it is too long. */
-interface Line {
-  readonly head: string;
-  readonly values: readonly string[];
+interface Entry {
+  readonly eventId: EventId;
+  /** Whether no other task examines its alerts. */
+  readonly isAssigned: boolean;
+  readonly alerts: readonly { readonly title: string; readonly labels: readonly string[]; readonly text: string }[];
 }
 
-/** Summarises all groups that the event's incident has by now; undefined if it has only one. */
+type SummaryParts = EventHistoryParts & { readonly redact: Redact };
+type Task = { readonly event: MeshEvent; readonly general: { readonly name: string } };
+
+/** Lists the alerts that the event's incident has by now; undefined if the event itself shows them all. */
 export async function summarizeIncident(
-  event: MeshEvent,
-  parts: EventHistoryParts & { readonly redact: Redact },
-): Promise<string | undefined> {
-  const groups = await loadGroups(event, parts);
-  if (groups.length < 2) return undefined;
-  const byAlert = Map.groupBy(groups, ({ event: { data, severity }, isResolved }) =>
-    [data.alert?.name, severity, isResolved ? 'resolved' : 'firing'].join(', '),
-  );
-  const clean = (text: string) => parts.redact(cleanPlain(text).value).replaceAll(/\s+/g, ' ');
-  const lines = [...byAlert].flatMap(([title, alike]) => describeAlike(title, alike, clean));
-  return fitLines([{ head: plural(groups.length, 'alert group'), values: [] }, ...lines]);
+  task: Task,
+  parts: SummaryParts,
+  maxChars = MAX_INCIDENT_CHARS,
+): Promise<IncidentSummary | undefined> {
+  const all = await loadEntries(task, parts);
+  if (all.length < 2 && sumBy(all, ({ alerts }) => alerts.length) <= LIST_LIMITS.paths) return undefined;
+  for (let count = all.length; ; count = Math.floor(count * 0.9)) {
+    const shown = all.slice(0, count);
+    const texts = DETAILS.map((detail) => formatEntries(shown, all.slice(count), detail));
+    const text = texts.find(({ length }) => length <= maxChars);
+    if (text !== undefined)
+      return { text, examined: shown.filter((each) => each.isAssigned).map((each) => each.eventId) };
+    if (count === 1) return { text: truncateAtLine(texts.at(-1) ?? '', maxChars), examined: [] };
+  }
 }
 
-export function toIncidentDocument(
-  text: string,
-  request = 'Look for their common cause, and name any group that it does not explain.',
-): PromptDocument {
+export function toIncidentDocument(text: string, request: string): PromptDocument {
   return { heading: `${HEADING} ${request}`, label: 'INCIDENT', text };
 }
 
-/** Returns the latest firing of each group, in the order in which the groups joined. */
-async function loadGroups(event: MeshEvent, parts: EventHistoryParts): Promise<Group[]> {
-  const incident = await findIncidentId(event, parts);
+/** Returns the event's own notification, then those that rely on its task, then the others; severe ones first. */
+async function loadEntries({ event, general }: Task, parts: SummaryParts): Promise<Entry[]> {
+  const id = await findOriginalId(event, parts);
+  const incident = getAlertDecision(id, parts.tables)?.incident;
   const rows = incident === undefined ? [] : await loadIncident(incident, parts.tables);
-  const groups: Group[] = [];
-  for (const own of Map.groupBy(rows, ({ subject }) => subject).values()) {
-    const last = own.findLast(({ reason }) => reason !== 'resolved');
-    const firing = last && (await loadEvent(last.eventId, parts));
-    if (firing) groups.push({ event: firing, since: own[0]?.receivedAt ?? 0, isResolved: own.at(-1) !== last });
+  const rank = (row: Row<'alert_decisions'>) =>
+    row.eventId === id ? 2 : Number(getPlan(row, { general: general.name })?.coveredBy === id);
+  const ordered = rows
+    .filter((row) => rank(row) > 0 || !['resolved', 'repeated'].includes(row.reason))
+    .sort((a, b) => rank(b) - rank(a) || rankSeverity(b.severity) - rankSeverity(a.severity));
+  const entries: Entry[] = [];
+  for (const row of ordered) {
+    const notification = await loadEvent(row.eventId, parts);
+    if (notification)
+      entries.push({ eventId: row.eventId, isAssigned: rank(row) > 0, alerts: describeAlerts(notification, parts) });
   }
-  return groups;
+  return entries;
 }
 
 /** A replay belongs to the incident of its original. */
-async function findIncidentId({ id, causationid }: MeshEvent, parts: EventHistoryParts): Promise<EventId | undefined> {
+async function findOriginalId({ id, causationid }: MeshEvent, parts: EventHistoryParts): Promise<EventId> {
   const causeId = EventIdSchema.safeParse(causationid).data;
   const cause = causeId && (await loadEvent(causeId, parts));
-  return cause ? findIncidentId(cause, parts) : getAlertDecision(id, parts.tables)?.incident;
+  return cause ? findOriginalId(cause, parts) : id;
 }
 
 async function loadEvent(id: EventId, parts: EventHistoryParts): Promise<MeshEvent | undefined> {
   return foldEventHistory(id, await loadFacts(id, parts, { types: ['event'] })).event;
 }
 
-function describeAlike(title: string, groups: readonly Group[], clean: (text: string) => string): Line[] {
-  const times = new Set([groups[0], groups.at(-1)].map((each) => new Date(each?.since ?? 0).toISOString()));
-  const text = clean(groups[0]?.event.data.alert?.summary ?? '').slice(0, MAX_TEXT_CHARS);
-  // Masked as pairs, because the name of a label may mark its value as a secret.
-  const pairs = groups
-    .flatMap(({ event }) => [...readAlertLabels(event)])
-    .filter(([name]) => !['alertname', 'severity', 'url'].includes(name))
-    .flatMap(([name, values]) => values.map((value) => `${name}=${value}`));
-  const labels = Map.groupBy([...new Set(pairs)].map(clean), (pair) => pair.slice(0, pair.indexOf('=') + 1));
-  return [
-    { head: `- ${clean(title)}: ${plural(groups.length, 'group')}, received ${[...times].join(' to ')}`, values: [] },
-    ...(text === '' ? [] : [{ head: `  text of the first: ${text}`, values: [] }]),
-    ...[...labels].map(([name, all]) => ({ head: `  ${name}`, values: all.map((pair) => pair.slice(name.length)) })),
-  ];
-}
-
-/** Shortens the longest lines first, so that a list of Pods does not displace an alert. */
-function fitLines(lines: readonly Line[], lineChars = MAX_INCIDENT_CHARS): string {
-  const text = lines.map((line) => formatLine(line, lineChars)).join('\n');
-  if (text.length <= MAX_INCIDENT_CHARS) return text;
-  return lineChars > MIN_LINE_CHARS ? fitLines(lines, lineChars * 0.75) : truncateAtLine(text, MAX_INCIDENT_CHARS);
-}
-
-function formatLine({ head, values }: Line, maxChars: number): string {
-  let chars = 0;
-  const shown = values.filter((value) => {
-    chars += value.length + ', '.length;
-    return chars <= maxChars;
+function describeAlerts(event: MeshEvent, { tables, redact }: SummaryParts): Entry['alerts'] {
+  const clean = (text: string) => redact(cleanPlain(text).value).replaceAll(/\s+/g, ' ');
+  const firing = listFiringIds(getRow(tables, 'alert_groups', event.subject)?.alerts);
+  return listStartedAlerts(event).map(({ id, labels, severity, startsAt, text = '' }) => {
+    const isFiring = firing?.some((each) => id === undefined || each === id) ?? true;
+    return {
+      title: clean(`${labels.alertname}, ${severity}, ${isFiring ? 'firing' : 'ended'}`),
+      // Masked as pairs, because the name of a label may mark its value as a secret.
+      labels: listTellingLabels(labels).map((label) => truncate(clean(label), MAX_LABEL_CHARS)),
+      text: truncate(
+        clean(`since ${startsAt || event.time} ${id === undefined ? event.data.alert?.summary : text}`),
+        MAX_TEXT_CHARS,
+      ),
+    };
   });
-  const omitted = values.length - shown.length;
-  return head + [...shown, ...(omitted > 0 ? [`[${omitted} more omitted]`] : [])].join(', ');
+}
+
+function formatEntries(shown: readonly Entry[], omitted: readonly Entry[], detail: (typeof DETAILS)[number]): string {
+  const lines = [...Map.groupBy(shown, ({ isAssigned }) => isAssigned)].flatMap(([isAssigned, entries]) => {
+    const alerts = entries.flatMap((each) => each.alerts);
+    return [
+      `${isAssigned ? 'Your task' : 'Only for context'}: ${plural(alerts.length, 'alert')}`,
+      ...[...Map.groupBy(alerts, ({ title }) => title)].flatMap(([title, alike]) =>
+        formatAlike(title, alike, isAssigned ? detail.task : detail.context),
+      ),
+    ];
+  });
+  const count = sumBy(omitted, ({ alerts }) => alerts.length);
+  return [...lines, ...(count > 0 ? [`[${count} more omitted]`] : [])].join('\n');
+}
+
+/** Without texts, the first of several alerts keeps its own as an example. */
+function formatAlike(title: string, alike: Entry['alerts'], detail: Detail): string[] {
+  const shared = (alike[0]?.labels ?? []).filter((label) => alike.every(({ labels }) => labels.includes(label)));
+  const lines = alike.map(({ labels, text }, i) => {
+    const own = labels.filter((label) => !shared.includes(label)).slice(0, detail.labels);
+    return `  ${[...own, ...(detail.hasText || (i === 0 && alike.length > 1) ? [text] : [])].join(' ')}`;
+  });
+  return [`- ${title}: ${shared.slice(0, detail.labels + 1).join(' ')}`, ...lines.filter((line) => line.trim() !== '')];
 }

@@ -35,7 +35,7 @@ interface IssueScope {
 }
 
 /**
- * Opens an issue about an investigation, unless its group of alerts has an open one.
+ * Opens an issue about an investigation, unless its group has an open one for that alert name.
  * @returns a message about the outcome; undefined if neither the settings nor the answer require an issue
  */
 export async function openAlertIssue(
@@ -106,7 +106,9 @@ async function readEarlierIssue(
 async function createIssue(analysis: Analysis, previous: number | undefined, scope: IssueScope): Promise<number> {
   const { repository, step, assignment, effects, signal } = scope;
   const { event } = step.task;
-  const name = `issue ${repository} after ${previous ?? 0}`;
+  // The subject has the alert's name only if the sender groups by it.
+  const alertName = event.data.alert?.name;
+  const name = `issue ${repository} after ${previous ?? 0}${event.subject.includes(`/${alertName}/`) ? '' : ` for ${alertName}`}`;
   const target = { repository, since: new Date(Date.parse(event.time) - SEARCH_WINDOW_MS).toISOString() };
   const effect = { name, key: sharedKey(event.subject, name), target, body: formatIssue(analysis, repository, step) };
   const { ref } = await effects.perform({ ...assignment, ...effect, kind: 'issue', hops: event.hops + 1 }, signal);

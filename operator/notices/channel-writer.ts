@@ -24,7 +24,7 @@ export interface ChannelWriterParts {
   readonly runtime: Pick<Runtime, 'after' | 'random' | 'wall' | 'monotonic' | 'log'>;
 }
 
-/** Average time between edits of live messages. Slack allows about 50 edits a minute, and other threads need some. */
+/** Average time between edits of live messages. Slack allows about 50 edits a minute. */
 export const EDIT_INTERVAL_MS = 2_000;
 const MAX_EDITS_AT_ONCE = 10;
 const MAX_REMEMBERED_TEXTS = 2_000;
@@ -70,16 +70,26 @@ export class ChannelWriter {
 
   /** @returns the id that replies to the message refer to */
   async post(message: Message, posting: Posting): Promise<string> {
-    const { eventId, name, key, notice, root } = message;
+    const { eventId, name, key, notice, root, says } = message;
     const known = getMessageRow(message, this.#parts.tables);
     if (known?.done !== undefined) return String(known.target.thread ?? known.done.ref.id);
     const rootId = root && (await this.post(root, posting));
-    if (rootId !== undefined) await this.#updateRoot(message, rootId, posting);
     // An earlier attempt can be found only in the thread where it was posted.
     const thread = known === undefined ? rootId : known.target.thread;
     const { effect: kind, target: channel } = this.#channel;
     const target = { ...channel, ...omitUndefined({ thread }) };
-    const effect = { eventId, slot: NOTICE_SLOT, name, kind, target, body: notice, key, isUrgent: true, ...posting };
+    const effect = {
+      eventId,
+      slot: NOTICE_SLOT,
+      name,
+      kind,
+      target,
+      body: notice,
+      key,
+      says,
+      isUrgent: true,
+      ...posting,
+    };
     await this.awaitTurn();
     const { ref } = await this.#parts.service.perform(effect, this.#signal).finally(() => {
       this.#nextPostAt = this.#parts.runtime.monotonic() + this.#postIntervalMs;
@@ -89,19 +99,6 @@ export class ChannelWriter {
     if (message.isLive === true && known === undefined && !posting.isRepeat)
       this.#texts.set(ref.id, digestText(message));
     return String(thread ?? ref.id);
-  }
-
-  /** Runs before the reply is posted, whose record then covers both. */
-  async #updateRoot({ root, updatesRoot, eventId }: Message, id: string, { hops }: Posting): Promise<void> {
-    if (root?.latest === undefined || updatesRoot !== true) return;
-    const marker = { hops, key: deriveMessageKey(root) };
-    try {
-      await this.#parts.adapter.rewrite?.(this.#channel.target, id, marker, root.latest, this.#signal);
-    } catch (error) {
-      if (asMeshError(error).retryable) throw error;
-      // A workspace may forbid edits. The reply still shows the change.
-      this.report(error, eventId);
-    }
   }
 
   /**
@@ -114,16 +111,18 @@ export class ChannelWriter {
       const id = message.isLive === true ? getMessageRow(message, tables)?.done?.ref.id : undefined;
       return id === undefined || this.#texts.get(id) === digestText(message) ? [] : [{ id, message }];
     });
-    const edits = runtime.monotonic() < this.#nextEditAt ? [] : outdated.slice(0, MAX_EDITS_AT_ONCE);
-    for (const { id, message } of edits) if (!(await this.#edit(id, message, hops))) return this.#nextEditAt;
-    return edits.length === outdated.length ? undefined : this.#nextEditAt;
+    for (const { id, message } of outdated) {
+      if (runtime.monotonic() < this.#nextEditAt || !(await this.#edit(id, message, hops))) return this.#nextEditAt;
+    }
+    return undefined;
   }
 
   /** @returns false if the edit must be retried */
   async #edit(id: string, message: Message, hops: number): Promise<boolean> {
     const { adapter, runtime } = this.#parts;
     const marker = { hops, key: deriveMessageKey(message) };
-    this.#nextEditAt = Math.max(this.#nextEditAt, runtime.monotonic()) + EDIT_INTERVAL_MS;
+    this.#nextEditAt =
+      Math.max(this.#nextEditAt, runtime.monotonic() - MAX_EDITS_AT_ONCE * EDIT_INTERVAL_MS) + EDIT_INTERVAL_MS;
     // A failed request may have arrived.
     this.#texts.delete(id);
     try {
@@ -135,7 +134,8 @@ export class ChannelWriter {
       this.report(error, message.eventId);
       const { retryable, retryAt } = asMeshError(error);
       if (retryable) {
-        this.#nextEditAt += retryAt ? retryAt - runtime.wall() : backoffMs(++this.#failedEdits, runtime.random());
+        const waitMs = retryAt ? retryAt - runtime.wall() : backoffMs(++this.#failedEdits, runtime.random());
+        this.#nextEditAt = runtime.monotonic() + EDIT_INTERVAL_MS + waitMs;
         return false;
       }
     }

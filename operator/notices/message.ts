@@ -6,7 +6,7 @@ import type { NoticeChannel } from '../../roles/ports/notice-channel.ts';
 import { type Tables, tableKey } from '../../roles/ports/store/tables.ts';
 import type { EventHistoryParts } from '../../roles/replica/queries/event-histories.ts';
 import { getRow, type Row } from '../../roles/replica/tables/rows.ts';
-import type { AlertSummaries } from './alert-summaries.ts';
+import type { AlertSummaries } from './alerts/summaries.ts';
 
 /** Older notices are dropped, for example after failed sends or a long downtime. */
 export const MAX_NOTICE_AGE_MS = HOUR_MS;
@@ -23,10 +23,8 @@ export interface Message {
   readonly notice: Notice;
   /** The message that it replies to. */
   readonly root?: Message;
-  /** Whether it reports something that the root message shows too. */
-  readonly updatesRoot?: boolean;
-  /** What a root message shows by now, if replies change it. */
-  readonly latest?: Notice;
+  /** Recorded when it is posted. */
+  readonly says?: string;
   /** Whether it is edited whenever its notice changes. */
   readonly isLive?: boolean;
 }
@@ -35,8 +33,8 @@ export interface Message {
 export interface DueMessages {
   /** In order. Some may already have been posted. */
   readonly messages: readonly Message[];
-  /** The incident whose overview shows the event. */
-  readonly incident?: EventId;
+  /** The threads of alerts that the event changes. */
+  readonly threads?: readonly EventId[];
   /** Set while the event waits for the decision about its incident, which may end the wait earlier. */
   readonly waitMs?: number;
   /** Time after which another message is due, unless new records prevent that. */
@@ -49,11 +47,13 @@ export interface MessageScope extends EventHistoryParts {
   /** Wall-clock time of the oldest change that is still posted. */
   readonly since: number;
   readonly now: number;
+  /** Wall-clock time at which this process started. */
+  readonly startedAt: number;
   /** Whether development in a repository requires approval. */
   readonly needsApproval: (repository: string) => boolean;
   readonly dashboardUrl?: string;
   readonly alerts: AlertSummaries;
-  /** Whether the groups of an incident share a thread. */
+  /** Whether the alerts of an incident share a thread. */
   readonly sharesThreads: boolean;
   /** Whether a live orchestrator decides about incidents. */
   readonly expectsDecisions: boolean;

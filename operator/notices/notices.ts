@@ -1,7 +1,8 @@
-import { getAlertDecision } from '../../agents/investigate/incidents/queries.ts';
+import { loadIncident } from '../../agents/investigate/incidents/queries.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
+import { rankSeverity } from '../../roles/policy/alerts.ts';
 import { backoffMs } from '../../roles/policy/backoff.ts';
 import { rendezvousOwner } from '../../roles/policy/rendezvous.ts';
 import type { Roster } from '../../roles/ports/mesh/roster.ts';
@@ -9,12 +10,13 @@ import type { NoticeProblem } from '../../roles/ports/notice-channel.ts';
 import type { CommittedRecord, Journal } from '../../roles/ports/store/journal.ts';
 import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
 import { getEventRow } from '../../roles/replica/queries/subject-events.ts';
-import { AlertSummaries, rankSeverity } from './alert-summaries.ts';
+import { AlertSummaries } from './alerts/summaries.ts';
+import { loadThreadMessages } from './alerts/thread-messages.ts';
 import { ChannelWriter, type ChannelWriterOptions, type ChannelWriterParts } from './channel-writer.ts';
 import { listDueMessages } from './due/due-messages.ts';
-import { loadIncidentMessages } from './due/incident-thread.ts';
 import { findAffectedEventId, loadRecentEventIds } from './due/recent-events.ts';
 import { getMessageRow, MAX_NOTICE_AGE_MS, type Message, type MessageScope } from './message.ts';
+import { MAX_NAMED_ALERTS } from './messages/alert-notice.ts';
 import { type Job, PostQueue, type Wait } from './post-queue.ts';
 import { type ChannelStaff, findStaff } from './staff.ts';
 
@@ -38,8 +40,10 @@ export interface NoticesParts extends ChannelWriterParts {
 const DECISION_TIMEOUT_MS = 3_000;
 const DECISION_POLL_MS = 100;
 
-/** Changes of an incident are collected for this long before its overview is built. */
-const OVERVIEW_DELAY_MS = 1_000;
+/** Changes of a large incident are collected for this long before its messages are built. */
+const STORM_DELAY_MS = 1_000;
+/** New alerts go before the results of their severity. */
+const ANNOUNCEMENT_RANK = 0.5;
 /** Whatever is no alert takes its turn with warnings. */
 const DEFAULT_RANK = rankSeverity('medium');
 /** One more than an alert has (T6). */
@@ -55,6 +59,7 @@ export class Notices {
   readonly #shutdown = new AbortController();
   readonly #writer: ChannelWriter;
   readonly #alerts: AlertSummaries;
+  readonly #startedAt: number;
   /** Events that may have due messages and are not ranked yet, oldest first → whether a scan found them. */
   readonly #affected = new Map<EventId, boolean>();
   readonly #queue = new PostQueue();
@@ -71,6 +76,7 @@ export class Notices {
     this.#parts = parts;
     this.#writer = new ChannelWriter(options, parts, this.#shutdown.signal);
     this.#alerts = new AlertSummaries(options, parts);
+    this.#startedAt = parts.runtime.wall();
     parts.journal.onCommit((entries) => {
       for (const entry of entries) this.#onCommit(entry);
     });
@@ -102,7 +108,7 @@ export class Notices {
 
   get #scope(): MessageScope {
     const { journal, tables, runtime } = this.#parts;
-    const times = { since: this.#since, now: runtime.wall() };
+    const times = { since: this.#since, now: runtime.wall(), startedAt: this.#startedAt };
     return { ...this.#options, ...this.#staff, ...times, journal, tables, alerts: this.#alerts };
   }
 
@@ -135,7 +141,7 @@ export class Notices {
     const { posters, sharesThreads } = this.#staff;
     // One node posts all alerts, because their threads and their order span subjects.
     const postsAlerts = sharesThreads && rendezvousOwner(channel.id, posters) === self;
-    if (type === 'incident') return postsAlerts;
+    if (type !== 'event' && sharesThreads) return postsAlerts;
     if (line === undefined) return false;
     return sharesThreads && isMonitoringAlert(line) ? postsAlerts : rendezvousOwner(line.subject, posters) === self;
   }
@@ -170,7 +176,7 @@ export class Notices {
     const job = this.#queue.take(runtime.monotonic());
     if (job === undefined) return;
     const isDone =
-      !this.#isPoster(job) || (job.type === 'event' ? await this.#postEvent(job) : await this.#postOverview(job));
+      !this.#isPoster(job) || (job.type === 'event' ? await this.#postEvent(job) : await this.#postThread(job));
     if (isDone) this.#received.delete(job.eventId);
   }
 
@@ -188,37 +194,51 @@ export class Notices {
     const { eventId, rank, isRepeat, attempts = 0 } = job;
     const history = await loadEventHistory(eventId, this.#parts);
     const { event, receivedAt = 0, act, distribution } = history;
-    const { messages, incident, waitMs, nextDueMs } = await listDueMessages(history, this.#scope);
+    const { messages, threads = [], waitMs, nextDueMs } = await listDueMessages(history, this.#scope);
     if (waitMs !== undefined) {
       this.#queue.add({ ...job, wait: this.#waitFor('records', waitMs) });
       return false;
     }
     if (nextDueMs !== undefined) this.#queue.add({ ...job, attempts: 0, wait: this.#waitFor('records', nextDueMs) });
-    if (incident !== undefined) {
-      // A more severe group is investigated, and must not wait.
-      const isUrgent = getAlertDecision(eventId, tables)?.isInvestigated === true;
-      const wait = this.#waitFor('records', isUrgent ? 0 : OVERVIEW_DELAY_MS);
-      this.#queue.add({ type: 'incident', eventId: incident, rank, isRepeat, wait });
+    // A job that has yielded to its threads must not queue them again.
+    for (const id of job.hasQueuedThreads ? [] : threads) {
+      const isStorm = (await loadIncident(id, tables)).length > MAX_NAMED_ALERTS;
+      const wait = this.#waitFor('records', isStorm ? STORM_DELAY_MS : 0);
+      this.#queue.add({ type: 'thread', eventId: id, rank: rank + ANNOUNCEMENT_RANK, isRepeat, wait });
     }
     if (event === undefined || messages.length === 0) return true;
     // The clock of the node that received the event may be ahead.
     const mayWait =
       runtime.wall() < receivedAt + DECISION_TIMEOUT_MS && attempts * DECISION_POLL_MS < DECISION_TIMEOUT_MS;
     if (act === undefined || distribution !== undefined || !mayWait)
-      return this.#postAll(job, messages, event.hops + 1);
+      return this.#postAll({ ...job, hasQueuedThreads: true }, messages, event.hops + 1);
     this.#queue.putBack({ ...job, attempts: attempts + 1, wait: this.#waitFor('channel', DECISION_POLL_MS) });
     return false;
   }
 
-  /** Posts what is missing from the thread of an incident, then edits what is outdated. */
-  async #postOverview(job: Job): Promise<boolean> {
-    const { news, lists } = await loadIncidentMessages(job.eventId, this.#scope);
-    // Long lists must not delay other severe alerts.
-    const routine = { ...job, rank: Math.min(job.rank, DEFAULT_RANK) };
-    if (!(await this.#postAll(job, news, ALERT_HOPS)) || !(await this.#postAll(routine, lists, ALERT_HOPS)))
+  /** Posts what is missing from a thread of alerts, and edits what is outdated. */
+  async #postThread(job: Job): Promise<boolean> {
+    const { announcements, end, lists, waitMs } = await loadThreadMessages(job.eventId, this.#scope);
+    if (job.type === 'lists') return (await this.#postAll(job, lists, ALERT_HOPS)) && this.#edit(job, lists);
+    const again = { ...job, attempts: 0, wait: undefined };
+    const isPosted = (message: Message) => getMessageRow(message, this.#parts.tables)?.done !== undefined;
+    if (!announcements.every(isPosted)) {
+      // What comes next depends on the record of this message. One that the service rejects is not tried again at once.
+      if ((await this.#postAll(job, announcements, ALERT_HOPS)) && announcements.every(isPosted))
+        this.#queue.add(again);
       return false;
-    const until = await this.#writer.refresh([...news, ...lists], ALERT_HOPS);
-    if (until !== undefined) this.#queue.add({ ...routine, attempts: 0, wait: { cause: 'records', until } });
+    }
+    if (waitMs !== undefined) this.#queue.add({ ...again, wait: this.#waitFor('records', waitMs) });
+    // Long lists must not delay other severe alerts.
+    if (lists.length > 0) this.#queue.add({ ...again, type: 'lists', rank: Math.min(job.rank, DEFAULT_RANK) });
+    await this.#edit(job, announcements);
+    return this.#postAll(job, end ? [end] : [], ALERT_HOPS);
+  }
+
+  /** @returns false if the job is queued again */
+  async #edit(job: Job, messages: readonly Message[]): Promise<boolean> {
+    const until = await this.#writer.refresh(messages, ALERT_HOPS);
+    if (until !== undefined) this.#queue.add({ ...job, attempts: 0, wait: { cause: 'records', until } });
     return until === undefined;
   }
 

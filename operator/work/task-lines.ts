@@ -2,7 +2,7 @@ import type { DeadLetter, TaskLine } from '../../protocols/api/work.ts';
 import { describePostponement } from '../../protocols/display/alert-text.ts';
 import { formatOfflineNote } from '../../protocols/display/offline-text.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
-import { answersAlerts } from '../../roles/policy/alerts.ts';
+import { getPlan } from '../../roles/policy/alerts.ts';
 import {
   type EventHistory,
   findLastFailure,
@@ -21,7 +21,7 @@ export function buildTaskLines(
   if (event === undefined || distribution === undefined) return [];
   const eventFields = { eventId: history.eventId, kind: event.kind, subject: event.subject };
   const tasks = history.tasks.map((task) => {
-    const startsAt = task.state === 'offered' && answersAlerts(task) ? distribution.alert?.startsAt : undefined;
+    const startsAt = task.state === 'offered' ? getPlan(distribution.alert, task)?.startsAt : undefined;
     const wait = describeWait?.(task, event) ?? (startsAt === undefined ? undefined : describePostponement(startsAt));
     const line = toTaskLine(task, eventFields, distribution.at, wait);
     const offline = findOfflineHolder?.(task);

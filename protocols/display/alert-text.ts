@@ -1,6 +1,6 @@
 import { plural } from '../../lib/plural.ts';
 import type { EventLine } from '../api/operator.ts';
-import type { AlertOutcome } from '../records/alert-decision.ts';
+import type { AlertOutcome, AlertPlan } from '../records/alert-decision.ts';
 import { toDisplayState } from '../work/incomplete.ts';
 
 /** Returns the display state of an event. An alert that another investigation covers is `grouped`, not `done`. */
@@ -10,36 +10,46 @@ export function toEventDisplayState({
   alert,
 }: Pick<EventLine, 'state' | 'incomplete' | 'alert'>): string {
   if (state !== 'done' || alert === undefined || !isSkippedAlert(alert)) return toDisplayState(state, incomplete);
-  return alert.reason === 'limit' ? 'not done' : 'grouped';
+  return [alert, ...(alert.generals ?? [])].some(({ reason }) => reason === 'limit') ? 'not done' : 'grouped';
 }
 
-/** True for a firing group that has no investigation of its own. */
-export function isSkippedAlert({ isInvestigated, reason }: AlertOutcome): boolean {
-  return !isInvestigated && reason !== 'resolved';
+/** True for new alerts that have no investigation of their own. */
+export function isSkippedAlert({ isInvestigated, reason, generals = [] }: AlertOutcome): boolean {
+  return reason === 'unrouted' ? generals.every(isSkippedAlert) : !isInvestigated && reason !== 'resolved';
 }
 
-/** Says in a few words what became of a group that has no investigation of its own. */
+/** Says in a few words what became of alerts that have no investigation of their own. */
 export function describeSkippedAlert({ reason }: AlertOutcome): string {
-  if (reason === 'covered') return 'included in the investigation of another group';
+  if (reason === 'covered') return 'included in the investigation of another alert';
   return reason === 'repeated' ? 'not investigated again' : 'not investigated';
 }
 
-/** Says why a firing group is investigated or not; undefined if that needs no explanation. */
+/** Says why new alerts are investigated or not; undefined if that needs no explanation. */
 export function explainInvestigation(alert: AlertOutcome, eventId: string): string | undefined {
-  const { isInvestigated, reason, startsAt, coveredBy, limit } = alert;
-  if (reason === 'first' || reason === 'resolved') return undefined;
-  if (reason === 'more-severe') return 'yes: the group is more severe than all that were investigated in its incident';
-  if (reason === 'new-critical' && startsAt === undefined) return 'yes: this critical alert is new in its incident';
-  if (isInvestigated)
-    return `yes: ${startsAt ? describePostponement(startsAt) : 'the group has changed or fires again'}`;
+  const own = (alert.generals ?? []).map((each) => `${each.general}: ${explainPlan(each, eventId) ?? 'yes'}`);
+  return [explainPlan(alert, eventId), ...own].filter(Boolean).join(' · ') || undefined;
+}
+
+function explainPlan(
+  { isInvestigated, reason, startsAt, coveredBy, limit }: AlertPlan,
+  eventId: string,
+): string | undefined {
+  if (['first', 'resolved', 'unrouted'].includes(reason)) return undefined;
+  if (reason === 'more-severe') return 'yes: the alert is more severe than all that were investigated in its incident';
+  if (isInvestigated) return `yes: ${startsAt ? describePostponement(startsAt) : 'the alert is new or fires again'}`;
   const replay = `To investigate it anyway, run \`mindmesh replay ${eventId}\`.`;
-  if (limit !== undefined)
-    return `no: the limit of ${plural(limit, 'investigation')} per hour was reached (alerts.investigationsPerHour). ${replay}`;
+  if (limit !== undefined) return `no: ${describeLimit(limit)}. ${replay}`;
   if (coveredBy !== undefined)
-    return `as part of ${coveredBy}. To investigate this group on its own, run \`mindmesh replay ${eventId}\`.`;
-  return `no: nothing is new since an earlier notification of this group. ${replay}`;
+    return `as part of ${coveredBy}. To investigate this alert on its own, run \`mindmesh replay ${eventId}\`.`;
+  return `no: ${REPETITION}. ${replay}`;
+}
+
+export const REPETITION = 'the same alert fired for this workload shortly before';
+
+export function describeLimit(limit: number): string {
+  return `the limit of ${plural(limit, 'investigation')} per hour was reached (alerts.investigationsPerHour)`;
 }
 
 export function describePostponement(startsAt: number): string {
-  return `scheduled for ${new Date(startsAt).toISOString()}, to include further groups of the incident`;
+  return `scheduled for ${new Date(startsAt).toISOString()}, to include further alerts of the incident`;
 }

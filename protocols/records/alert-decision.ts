@@ -2,38 +2,48 @@ import * as z from 'zod';
 import { SeveritySchema } from '../events/event.ts';
 import { EventIdSchema } from '../ids.ts';
 
-/** Why a notification about an alert group is investigated, or is not. */
+/** Why the new alerts of a notification are investigated, or are not. */
 export type AlertReason =
-  /** Investigated: its incident has no investigation yet, or incidents are disabled. */
+  /** Investigated: their incident has no investigation yet, or incidents are disabled. */
   | 'first'
-  /** Investigated: more severe than every investigated group of its incident. */
+  /** Investigated: more severe than every investigated alert of their incident. */
   | 'more-severe'
-  /** Investigated: no critical group of its incident has its alert name. */
+  /** Investigated: further critical alerts of an incident. */
   | 'new-critical'
-  /** Investigated: a new group in its incident, or something new in a group. */
+  /** Investigated: further alerts of an incident. */
   | 'new'
-  /** Not investigated: the pending investigation `coveredBy` will see the group. */
+  /** Not investigated: the pending investigation `coveredBy` will see them. */
   | 'covered'
-  /** Not investigated: nothing is new since an earlier notification of the group. */
+  /** Not investigated: the same alerts, or those of other Pods of their workloads, were investigated just before. */
   | 'repeated'
   /** Not investigated: `alerts.investigationsPerHour` is reached. */
   | 'limit'
-  /** Not investigated: all alerts of the group have ended. */
+  /** Not investigated: only an org's own generals get them. */
+  | 'unrouted'
+  /** Not investigated: alerts have ended, and none is new. */
   | 'resolved';
 
-/** What the owner decided about a notification of an alert group. */
-export const AlertOutcomeSchema = z.object({
-  /** The first event of its incident. Absent with `alerts.incidents: off`. */
-  incident: EventIdSchema.optional(),
+/** Whether and when a general works on a notification. */
+const AlertPlanSchema = z.object({
   isInvestigated: z.boolean(),
   /** An `AlertReason`, or one of a newer version. */
   reason: z.string(),
-  /** Wall-clock time before which the investigation is not offered, so that it sees the groups that follow. */
+  /** Wall-clock time before which the investigation is not offered, so that it sees the alerts that follow. */
   startsAt: z.int().nonnegative().optional(),
-  /** The event whose investigation sees this group. */
+  /** The event whose investigation sees these alerts. */
   coveredBy: EventIdSchema.optional(),
   /** The limit for each hour that was reached. */
   limit: z.int().positive().optional(),
+});
+export type AlertPlan = z.infer<typeof AlertPlanSchema>;
+
+/** What the owner decided about a notification. Its own plan is that of the built-in generals. */
+export const AlertOutcomeSchema = z.object({
+  /** The first event of its incident. Absent with `alerts.incidents: off`. */
+  incident: EventIdSchema.optional(),
+  ...AlertPlanSchema.shape,
+  /** The plans of the org's own generals that follow incidents. */
+  generals: z.array(AlertPlanSchema.extend({ general: z.string() })).optional(),
 });
 export type AlertOutcome = z.infer<typeof AlertOutcomeSchema>;
 
@@ -41,9 +51,9 @@ export type AlertOutcome = z.infer<typeof AlertOutcomeSchema>;
 export const AlertDecisionSchema = AlertOutcomeSchema.extend({
   receivedAt: z.int().nonnegative(),
   severity: SeveritySchema,
-  /** `KIND:HASH` of the group's cluster, alert names, workloads, nodes, namespaces and other labels. */
+  /** `KIND:HASH` of the new and the resolved alerts, and of what links the new ones to others. */
   keys: z.array(z.string()),
-  /** Number of links between the group and the first group of its incident. */
+  /** Number of links between the notification and the first of its incident. */
   distance: z.int().nonnegative(),
 });
 export type AlertDecision = z.infer<typeof AlertDecisionSchema>;

@@ -188,6 +188,8 @@ export const ResultSchema = z.object({
   change: ChangeVerdictSchema.optional(),
   /** Of an investigation: the repositories whose code the model read, and so may quote. */
   codeFrom: z.array(z.string()).optional(),
+  /** Of an investigation: the notifications of its incident that the model was to explain. compat: 59284aba omits this. */
+  examined: z.array(z.string()).optional(),
   /** Set if the general's output is `chat`, with its display name. */
   chat: z.object({ title: z.string() }).optional(),
   /** Of the explanation of a CI failure: the commit, and digests of its runs that had failed. */

@@ -60,7 +60,7 @@ function normalize(request: DeliveryRequest, options: DeliveryOptions, verified:
       status: 'event',
       mac: dedupKey,
       ...act,
-      ...(alerts && { alerts }),
+      ...(alerts && { alerts, notification: new Uint8Array(request.body) }),
       ...(partial && { partial }),
     };
   } catch (error) {

@@ -3,6 +3,7 @@ import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import type { AlertsState } from '../../protocols/records/record.ts';
 import type { Webhook } from '../ports/ingest.ts';
+import type { Row } from '../replica/tables/rows.ts';
 
 export interface NormalizeOptions {
   /** Org of the node that received the event. */
@@ -18,7 +19,11 @@ export interface NormalizeOptions {
    * such an event is rejected.
    */
   readonly isDelivery?: boolean;
+  readonly previous?: PreviousNotification;
 }
+
+/** The last event of an alert's group. */
+export type PreviousNotification = Pick<Row<'alert_groups'>, 'at' | 'alerts'>;
 
 export type NormalizeResult =
   /** `repeats`: the same body under another delivery id is another event. */

@@ -6,7 +6,7 @@ import { WIRE_VERSION } from '../../protocols/names.ts';
 import { isSlotOfGeneral } from '../../protocols/orgs/lent-work.ts';
 import type { DistributionRecord, MeshRecord } from '../../protocols/records/record.ts';
 import { timestamp } from '../../protocols/time.ts';
-import { answersAlerts } from '../policy/alerts.ts';
+import { getPlan } from '../policy/alerts.ts';
 import { getPushHeadState } from '../policy/supersede.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';
@@ -232,10 +232,13 @@ export class EventWorker {
     if (distribution === undefined) return;
     const { subject, number, isQuestion } = distribution;
     const head = history.event && getPushHeadState(history.event);
-    const startsAt = distribution.alert?.startsAt ?? 0;
-    event.postponedUntil = startsAt > this.#parts.runtime.wall() ? startsAt : undefined;
+    event.postponedUntil = undefined;
     for (const task of history.tasks) {
-      if (event.postponedUntil !== undefined && answersAlerts(task)) continue;
+      const startsAt = getPlan(distribution.alert, task)?.startsAt ?? 0;
+      if (startsAt > this.#parts.runtime.wall()) {
+        event.postponedUntil = Math.min(startsAt, event.postponedUntil ?? startsAt);
+        continue;
+      }
       if (event.endings.get(task.slot)?.type === 'superseded') continue;
       const deadline = Math.max(distribution.deadline, (task.retried?.at ?? 0) + this.#options.deadlineMs);
       const isReview = distribution.review?.generals.some((general) => isSlotOfGeneral(task.plan, general)) === true;

@@ -5,6 +5,7 @@ import type { DistributionRecord } from '../../protocols/records/record.ts';
 import { timestamp } from '../../protocols/time.ts';
 import { REPOSITORY_PAUSED } from '../../protocols/work/pause.ts';
 import type { RouteRule } from '../../protocols/work/route.ts';
+import { getPlan } from '../policy/alerts.ts';
 import { isEventPaused } from '../policy/definitions/pause.ts';
 import { parseReviewRetry } from '../policy/review.ts';
 import { getTrustLevel } from '../policy/trust.ts';
@@ -82,7 +83,8 @@ export class Planner {
     this.#advanceCursors(placement);
     const at = timestamp(this.#parts.runtime);
     const waitsUntil = placement.waiting.length > 0 ? receivedAt + this.#options.waitingDeadlineMs : 0;
-    const deadline = Math.max((advice.alert?.startsAt ?? at) + this.#options.deadlineMs, waitsUntil);
+    const startsAt = Math.max(at, ...routing.demands.map((each) => getPlan(advice.alert, each)?.startsAt ?? at));
+    const deadline = Math.max(startsAt + this.#options.deadlineMs, waitsUntil);
     const number = this.#parts.numbers.allocate(event.subject);
     const decision = {
       ...buildFirstDistribution({ event, routing, placement, number, at, deadline }),

@@ -1,14 +1,19 @@
 import { asList, parseJson } from '../../lib/json.ts';
 import type { ListedAlert, MeshEvent, Severity } from '../../protocols/events/event.ts';
-import { DEFAULT_CLUSTER_LABEL } from '../../protocols/events/event-constants.ts';
+import { DEFAULT_CLUSTER_LABEL, SEVERITIES } from '../../protocols/events/event-constants.ts';
 import { hasTrait } from '../../protocols/generals.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
+import type { AlertOutcome, AlertPlan } from '../../protocols/records/alert-decision.ts';
+import type { AlertsState } from '../../protocols/records/record.ts';
 import { isSingleRepository, readRepositoryName } from '../../protocols/repositories/repository-pattern.ts';
 import { MINUTE_MS } from '../../protocols/time.ts';
 import { parseSeverity } from './severity-aliases.ts';
 
-/** A group of alerts that fires again within this time is flapping: it is still the same incident. */
+/** An alert that fires again within this time is flapping: it is still the same incident. */
 export const FLAP_WINDOW_MS = 30 * MINUTE_MS;
+
+/** Maximum number of alerts of a group that are tracked individually; any others count as one. */
+export const MAX_TRACKED_ALERTS = 400;
 
 /** Prefix of a fact that lists, as JSON, the values of a label that differs between the alerts of a group. */
 export const LABEL_FACT_PREFIX = 'label.';
@@ -19,7 +24,7 @@ export function isFiringAlert(event: AlertEvent): boolean {
   return isMonitoringAlert(event) && event.data.alert?.status === 'firing';
 }
 
-/** Returns each label of a group's firing alerts with its values; nothing for other events. */
+/** Returns each label of the alerts that an event describes, with its values; nothing for other events. */
 export function readAlertLabels(event: AlertEvent): ReadonlyMap<string, readonly string[]> {
   if (!isMonitoringAlert(event)) return new Map();
   const { alert, facts = {} } = event.data;
@@ -39,7 +44,7 @@ export interface Alert extends Omit<ListedAlert, 'id'> {
 }
 
 /** `alert.labels` also holds these links. */
-const LINK_LABELS = ['url', 'runbook'];
+export const LINK_LABELS = ['url', 'runbook'];
 
 /** Returns the alerts that a notification reports for the first time, each with all of its labels. */
 export function listStartedAlerts(event: AlertEvent & Pick<MeshEvent, 'kind' | 'severity'>): readonly Alert[] {
@@ -76,6 +81,28 @@ export function isQuiet(severity: Severity): boolean {
   return severity === 'info' || severity === 'low';
 }
 
+/** Higher for a worse severity. */
+export function rankSeverity(severity: Severity): number {
+  return SEVERITIES.indexOf(severity);
+}
+
+/** Orders alerts for a list that may be cut: the most severe first, and each name before a second alert of any. */
+export function orderAlerts<T extends Pick<Alert, 'labels' | 'severity'>>(alerts: readonly T[]): T[] {
+  const interleave = (list: readonly T[], label: string) =>
+    [...Map.groupBy(list, ({ labels, severity }) => `${severity} ${labels[label]}`).values()]
+      .flatMap((alike) => [...alike.entries()])
+      .sort(([a], [b]) => a - b)
+      .map(([, alert]) => alert);
+  return ['namespace', 'alertname']
+    .reduce(interleave, [...alerts])
+    .sort((a, b) => rankSeverity(b.severity) - rankSeverity(a.severity));
+}
+
+/** Returns the ids of all firing alerts of a group; undefined if its state does not have them all. */
+export function listFiringIds(state: AlertsState | undefined): readonly string[] | undefined {
+  return state?.leftOut === 0 && state.on.length <= MAX_TRACKED_ALERTS ? state.on : undefined;
+}
+
 /** Returns the clusters that a group's alerts name; several if the sender does not group by that label. */
 export function listAlertClusters(event: AlertEvent, label = DEFAULT_CLUSTER_LABEL): readonly string[] {
   return readAlertLabels(event).get(label) ?? [];
@@ -99,7 +126,12 @@ export interface AlertRules {
   readonly investigationsPerHour: number;
 }
 
-/** True for the generals whose model calls incidents and the hourly limit bound. */
+/** True for the built-in generals that share the investigations of an incident. */
 export function answersAlerts({ general }: { readonly general: string }): boolean {
   return hasTrait(general, 'answers-alerts');
+}
+
+/** Returns what a decision means for a general; undefined if that does not follow incidents. */
+export function getPlan(decision: AlertOutcome | undefined, task: { readonly general: string }): AlertPlan | undefined {
+  return answersAlerts(task) ? decision : decision?.generals?.find(({ general }) => general === task.general);
 }

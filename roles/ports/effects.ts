@@ -107,7 +107,7 @@ export interface Effect {
    */
   readonly key?: EffectKey;
   /**
-   * Digest of its text. A standing effect that was recorded with a different digest is rewritten; without this field
+   * Digest of its content. A standing effect that was recorded with a different digest is rewritten; without this field
    * it never is.
    */
   readonly says?: string;

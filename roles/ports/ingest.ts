@@ -71,6 +71,8 @@ export type Delivery =
        */
       readonly act?: string;
       readonly alerts?: AlertsState;
+      /** The body of a notification about alerts, which is read again if its group is known. */
+      readonly notification?: Uint8Array;
       /** Wall-clock milliseconds for the record. Absent: as in `written`, otherwise the time of storing. */
       readonly at?: number;
       readonly written?: EncodedEvent;

@@ -49,7 +49,7 @@ export const ALERT_LIMITS: readonly LimitTopic[] = [
       ['Age of the deployment before an alert', count(LOOK_BACK_DAYS, 'days'), 'The deployment is not mentioned.'],
       ['Review findings named with a suspect', count(MAX_REVIEW_FINDINGS), 'The others are counted.'],
       [
-        'Flapping window, after a group is resolved',
+        'Flapping window, after an alert starts or is resolved',
         duration(FLAP_WINDOW_MS),
         'The group gets a new thread and a new investigation.',
       ],

@@ -17,11 +17,11 @@ import { MAX_OUTPUT_BYTES } from '../../daemon/workspace/reader/grep.ts';
 import { MAX_WAIT_MS as FETCH_WAIT_MS } from '../../daemon/workspace/reader/shared-fetch.ts';
 import { DEFAULT_WORKSPACE_BOUNDS as TREE } from '../../daemon/workspace/workspace-bounds.ts';
 import { MAX_FACTS } from '../../operator/events/api-event.ts';
+import { INCIDENT_WAIT_MS } from '../../operator/notices/alerts/incident-wait.ts';
 import { EDIT_INTERVAL_MS } from '../../operator/notices/channel-writer.ts';
-import { INCIDENT_WAIT_MS } from '../../operator/notices/due/incident-wait.ts';
 import { SCHEDULE_ANSWER_TIMEOUT_MS } from '../../operator/notices/due/unanswered.ts';
 import { MAX_NOTICE_AGE_MS } from '../../operator/notices/message.ts';
-import { GROUPS_PER_LIST, MAX_GROUP_CHARACTERS } from '../../operator/notices/messages/incident-notice.ts';
+import { ALERTS_PER_LIST, MAX_LISTED_CHARACTERS } from '../../operator/notices/messages/alert-notice.ts';
 import { MAX_TEXT_CHARACTERS } from '../../operator/notices/messages/result-notice.ts';
 import { MAX_EVENTS } from '../../operator/partners-view.ts';
 import { MAX_SEARCHED_EVENTS } from '../../operator/trial/trial-events.ts';
@@ -163,14 +163,14 @@ export const GENERAL_LIMITS: readonly LimitTopic[] = [
       ],
       ['Age of a notice', duration(MAX_NOTICE_AGE_MS), 'The notice is dropped.'],
       [
-        'Wait of an alert group for its incident, if a related group preceded it',
+        'Wait of an alert for its incident, if a related one preceded it',
         duration(INCIDENT_WAIT_MS),
-        'The group gets its own thread.',
+        'The alert gets its own thread.',
       ],
-      ['Alert groups in one reply', count(GROUPS_PER_LIST), 'Another reply lists the next groups.'],
-      ['Name and labels of a listed group', count(MAX_GROUP_CHARACTERS, 'characters'), 'The text is truncated.'],
+      ['Alerts in one list', count(ALERTS_PER_LIST), 'Another reply lists the next alerts.'],
+      ['Name and labels of a listed alert', count(MAX_LISTED_CHARACTERS, 'characters'), 'The text is truncated.'],
       [
-        'Edits of incident threads in one channel',
+        'Edits of alert threads in one channel',
         `one in ${duration(EDIT_INTERVAL_MS)} on average`,
         'Changes are combined into a later edit.',
       ],

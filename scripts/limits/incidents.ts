@@ -11,7 +11,11 @@ import {
   MAX_DISTANCE,
   MAX_SPREAD,
 } from '../../agents/investigate/incidents/membership.ts';
-import { MAX_CRITICAL_BROADCASTS } from '../../operator/notices/due/incident-turns.ts';
+import { ANNOUNCEMENT_INTERVAL_MS } from '../../operator/notices/alerts/announcements.ts';
+import { MAX_EDITED_REPLIES } from '../../operator/notices/alerts/thread-messages.ts';
+import { MAX_NAMED_ALERTS } from '../../operator/notices/messages/alert-notice.ts';
+import { MAX_TRACKED_ALERTS } from '../../roles/policy/alerts.ts';
+import { STANDING_ALERT_MS } from '../../roles/replica/tables/events.ts';
 import { count, duration, type LimitTopic } from './limit.ts';
 
 export const INCIDENT_LIMITS: readonly LimitTopic[] = [
@@ -21,10 +25,10 @@ export const INCIDENT_LIMITS: readonly LimitTopic[] = [
       [
         'Time since the last notification of an incident',
         duration(INCIDENT_GAP_MS),
-        'A new group opens a new incident.',
+        'A new alert opens a new incident.',
       ],
-      ['Age of an incident', duration(INCIDENT_AGE_MS), 'A new group opens a new incident. Its own groups stay.'],
-      ['Links from the first group of an incident', count(MAX_DISTANCE), 'The group opens a new incident.'],
+      ['Age of an incident', duration(INCIDENT_AGE_MS), 'A new alert opens a new incident. A flapping one stays.'],
+      ['Links from the first alert of an incident', count(MAX_DISTANCE), 'The alert opens a new incident.'],
       [
         'Namespaces or nodes of an incident',
         count(MAX_SPREAD),
@@ -35,12 +39,12 @@ export const INCIDENT_LIMITS: readonly LimitTopic[] = [
         INVESTIGATION_DELAYS_MS.slice(1)
           .map((ms) => duration(ms))
           .join(', '),
-        'The investigation starts. A group on its own waits only from the fourth time.',
+        'The investigation starts.',
       ],
       [
         'Investigations of an incident within an hour',
         count(MAX_INCIDENT_INVESTIGATIONS),
-        'Further groups are part of the last one, which waits until no group can join.',
+        'Further alerts are part of the last one, which waits until no alert can join.',
       ],
       [
         'Delay of a new critical alert that closely follows the investigation of another',
@@ -48,19 +52,31 @@ export const INCIDENT_LIMITS: readonly LimitTopic[] = [
         'The investigation starts.',
       ],
       [
-        'Further or returning critical alerts that an incident shows in the channel',
-        `${count(MAX_CRITICAL_BROADCASTS)} per hour`,
-        'The alert appears only in the thread.',
+        'Time between two announcements in a thread',
+        duration(ANNOUNCEMENT_INTERVAL_MS),
+        'New alerts wait for the next one, unless they are more severe.',
+      ],
+      ['Alerts that an announcement names', count(MAX_NAMED_ALERTS), 'It counts the rest, and the thread lists all.'],
+      ['Replies of a thread that are kept current', count(MAX_EDITED_REPLIES), 'Older ones are no longer edited.'],
+      [
+        'Alerts of a group that are tracked one by one',
+        count(MAX_TRACKED_ALERTS),
+        'Further new ones are counted. Use more labels in `group_by`.',
+      ],
+      [
+        'Time for which a firing group stays unchanged',
+        `\`node.retention\` and ${duration(STANDING_ALERT_MS)}`,
+        'Its alerts count as new.',
       ],
       [
         'Summary of an incident for the model',
         count(MAX_INCIDENT_CHARS, 'characters'),
-        'The longest lists of label values are truncated first.',
+        'Texts and labels are omitted, then alerts, which the chat calls not investigated. A small context window lowers the limit.',
       ],
       [
         'Notifications that an orchestrator remembers',
         `${count(MAX_REMEMBERED_ALERTS)}, for ${duration(ALERT_MEMORY_MS)}`,
-        'The next notification of a forgotten group counts as its first.',
+        'A flapping alert opens a new incident.',
       ],
     ],
   },

@@ -46,9 +46,10 @@ async function readState(mesh: SimMesh, { id }: MeshEvent): Promise<string> {
   return toEventDisplayState(eventLineFromHistory(await mesh.story(id)) ?? assert.fail());
 }
 
-function summarize(mesh: SimMesh, event: MeshEvent): Promise<string | undefined> {
+async function summarize(mesh: SimMesh, event: MeshEvent): Promise<string | undefined> {
   const { boot, disk } = mesh.node('eu');
-  return summarizeIncident(event, { journal: boot.replica, tables: disk, redact: maskSecrets });
+  const parts = { journal: boot.replica, tables: disk, redact: maskSecrets };
+  return (await summarizeIncident({ event, general: { name: TRIAGE } }, parts))?.text;
 }
 
 test('incidents / the first group is investigated at once, the second waits for the rest, and own routes get all', async () => {
@@ -61,10 +62,20 @@ test('incidents / the first group is investigated at once, the second waits for 
   const states = await Promise.all(storm.slice(0, 3).map((event) => readState(mesh, event)));
   assert.deepEqual(states, ['done', 'waiting', 'grouped']);
   const covered = (await mesh.story(storm[2]?.id ?? assert.fail())).distribution?.alert ?? assert.fail();
-  assert.equal(describeSkippedAlert(covered), 'included in the investigation of another group');
+  assert.equal(describeSkippedAlert(covered), 'included in the investigation of another alert');
   await mesh.advance(15_000);
   for (const general of [TRIAGE, 'priority-general']) assert.deepEqual(listStarted(mesh, general), [first, second]);
   assert.equal(mesh.orchestrator('orc').stats().open, 0);
+});
+
+test('incidents / an own general that follows them gets the first alert at once, and the rest together', async () => {
+  const routes = mergeRoutes([{ match: { kind: 'needs_attention' }, generals: ['pager-general'], incidents: 'on' }]);
+  const mesh = await startMesh({ routes });
+  const [first, second] = (await fireStorm(mesh, 0, 14)).map(({ id }) => id);
+  await mesh.advance(10_000);
+  assert.deepEqual(listStarted(mesh, 'pager-general'), [first]);
+  await mesh.advance(15_000);
+  assert.deepEqual(listStarted(mesh, 'pager-general'), [first, second]);
 });
 
 test('incidents / an incident and its pending investigation survive the loss and the restart of their owner', async () => {
@@ -86,7 +97,7 @@ test('incidents / an incident and its pending investigation survive the loss and
   assert.equal(listStarted(mesh).length, 3);
 });
 
-test('incidents / the summary names every group, masks secrets, and shortens the longest list first', async () => {
+test('incidents / the summary names every alert, masks secrets, and omits details first', async () => {
   const mesh = await startMesh();
   const token = `ghp_${drawn('incident', 36, 'hex')}`;
   const first = alertGroup('DatabaseDown', 'shop', { detail: token });
@@ -98,7 +109,7 @@ test('incidents / the summary names every group, masks secrets, and shortens the
   await Promise.all(storm.map((event) => mesh.emit(event)));
   await mesh.advance(1_000);
   const text = (await summarize(mesh, first)) ?? '';
-  assert.match(text, /^81 alert groups\n.*\n {2}path=[^\n]*\[\d+ more omitted\]/s);
+  assert.match(text, /^Your task: 1 alert\n.*namespace=shop.*\nOnly for context: 80 alerts\n/s);
   assert.equal(new Set(text.match(/team-\d+/g)).size, 80);
   assert.ok(text.length <= MAX_INCIDENT_CHARS && !text.includes(token));
   assert.equal(await summarize(mesh, createReplayEvent(first, { unique: 'again' })), text);

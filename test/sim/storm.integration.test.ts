@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { getAlertDecision } from '../../agents/investigate/incidents/queries.ts';
 import { buildMessage } from '../../daemon/discord/message.ts';
-import { MAX_CRITICAL_BROADCASTS } from '../../operator/notices/due/incident-turns.ts';
-import { INCIDENT_WAIT_MS } from '../../operator/notices/due/incident-wait.ts';
+import { INCIDENT_WAIT_MS } from '../../operator/notices/alerts/incident-wait.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import { NODE_LEVEL } from '../../protocols/presence.ts';
@@ -59,7 +58,8 @@ const storm = (count: number, labels?: Record<string, string>) =>
 const unrelated = (count: number) => Array.from({ length: count }, (_, i) => fire(`Alert${i}`, `app-${i}`));
 const critical = () => fire('DiskFull', 'storage', { severity: 'critical' });
 const titlesOf = (messages: readonly ChatMessage[]) => messages.map(({ title }) => title);
-const isList = ({ title }: ChatMessage) => /^Groups? \d/.test(title);
+const isList = ({ title }: ChatMessage) => /^Alerts? \d/.test(title);
+const listBroadcasts = (chat: SimChat) => chat.messages().filter(({ isBroadcast }) => isBroadcast);
 const isDiagnosis = ({ title }: ChatMessage) => title.startsWith('triage-general');
 
 /** Returns `STATE namespace` for each line of the lists. */
@@ -84,7 +84,7 @@ for (const isKilled of [false, true]) {
     await send(urgent, ...groups.slice(150));
     await mesh.advance(2 * MINUTE_MS);
     assert.equal(chat.messages()[posted]?.title, 'Firing: DiskFull');
-    assert.deepEqual(titlesOf(chat.roots()), ['Firing: DatabaseDown (200 of 200 groups)', 'Firing: DiskFull']);
+    assert.deepEqual(titlesOf(chat.roots()), ['Firing: DatabaseDown', 'Firing: DiskFull']);
     assert.deepEqual(
       readLists(chat),
       expectLines(200, () => 'Firing'),
@@ -92,7 +92,12 @@ for (const isKilled of [false, true]) {
     const investigations = mesh.executions().length;
     assert.ok(investigations <= 6, `${investigations} investigations`);
     assert.equal(mesh.executions(urgent.id).length, 1);
-    assert.equal(chat.messages().length, 2 + 8 + investigations, 'two roots, the lists, and the diagnoses');
+    assert.equal(
+      chat.messages().length,
+      2 + 1 + 8 + investigations,
+      'two roots, a broadcast, the lists, and the diagnoses',
+    );
+    assert.match(listBroadcasts(chat)[0]?.text ?? '', /(?:^warning: .*\n){10}And 189 more/m);
     for (const { id, text } of chat.roots()) {
       assert.match(text, /^Diagnosis: /);
       assert.ok(chat.messages().some((each) => isDiagnosis(each) && each.thread === id));
@@ -114,7 +119,7 @@ test('storm / groups end without replies of their own, also hours later, and the
   }
   await send(...groups.slice(0, -1).map(resolve));
   await mesh.advance(20_000);
-  assert.deepEqual(titlesOf(chat.roots()), ['Firing: DatabaseDown (1 of 30 groups)']);
+  assert.deepEqual(titlesOf(chat.roots()), ['Resolved: DatabaseDown, with 1 related alert still firing']);
   assert.deepEqual(
     readLists(chat),
     expectLines(30, (i) => (i < 29 ? 'Resolved' : 'Firing')),
@@ -122,66 +127,71 @@ test('storm / groups end without replies of their own, also hours later, and the
   await mesh.crash('orc');
   await send(...groups.slice(-1).map(resolve));
   await mesh.advance(20_000);
-  assert.deepEqual(titlesOf(chat.roots()), ['Resolved: DatabaseDown (all 30 groups)']);
-  assert.deepEqual(titlesOf(chat.messages().slice(posted)), ['Resolved: all 30 groups']);
+  assert.deepEqual(titlesOf(chat.roots()), ['Resolved: DatabaseDown']);
+  assert.deepEqual(titlesOf(chat.messages().slice(posted)), ['Resolved: DatabaseDown (30 alerts)']);
 });
 
-test('storm / the channel sees a more severe group once, and a new group after the end', async () => {
+test('storm / a more severe alert is announced at once, and others once a minute', async () => {
   const { mesh, chat, send } = await startMesh();
-  const severe = ['a', 'b'].map((name) => fire('DatabaseDown', name, { severity: 'critical' }));
-  const groups = [...storm(3), ...severe];
-  await send(...groups);
-  await mesh.advance(30_000);
-  assert.match(chat.roots()[0]?.text ?? '', /\nHighest severity: critical\n/);
-  await send(...groups.map(resolve), fire('DatabaseDown', 'late'));
-  await mesh.advance(30_000);
-  assert.deepEqual(titlesOf(chat.messages().filter(({ isBroadcast }) => isBroadcast)), [
-    'Escalated to critical: DatabaseDown',
-    'Firing again: DatabaseDown',
-  ]);
-  assert.deepEqual(titlesOf(chat.roots()), ['Firing: DatabaseDown (1 of 6 groups)']);
-  assert.match(chat.roots()[0]?.text ?? '', /\nHighest severity: warning\n/);
-});
-
-test('storm / the channel sees each critical name, also when it returns, and whose diagnosis it reads', async () => {
-  const { mesh, chat, send } = await startMesh();
-  const listBroadcasts = () => titlesOf(chat.messages().filter(({ isBroadcast }) => isBroadcast));
   const severe = (name: string) => fire(name, 'team-1', { severity: 'critical' });
-  const [warnings, checkout, loss] = [storm(3), severe('CheckoutErrors'), severe('DataLoss')];
-  await send(...warnings, checkout);
-  await mesh.advance(30_000);
-  await send(loss);
+  await send(...storm(3), severe('CheckoutErrors'));
+  await mesh.advance(5_000);
+  await send(severe('DataLoss'), fire('DatabaseDown', 'late'));
+  await mesh.advance(45_000);
+  assert.deepEqual(titlesOf(listBroadcasts(chat)), ['Also firing: CheckoutErrors and others (3 alerts)']);
   await mesh.advance(10_000);
-  assert.deepEqual(listBroadcasts(), ['Escalated to critical: CheckoutErrors', 'Also critical: DataLoss']);
-  assert.deepEqual(titlesOf(chat.roots()), ['Firing: CheckoutErrors and others (5 of 5 groups)']);
-  assert.match(
-    chat.roots()[0]?.text ?? '',
-    /^From the investigation of DataLoss:\nDiagnosis: .*: 1 × CheckoutErrors, 1 × DataLoss, 3 × DatabaseDown\n/s,
+  assert.deepEqual(titlesOf(listBroadcasts(chat)).slice(1), ['Also firing: DataLoss and others (2 alerts)']);
+  for (const { text } of listBroadcasts(chat)) assert.doesNotMatch(text, /Diagnosis/, 'no one investigation had all');
+});
+
+test('storm / each service of one rule has its own diagnosis beside it, and a critical one is shown when it returns', async () => {
+  const { mesh, chat, send } = await startMesh();
+  const services = ['payroll', 'search', 'login'];
+  const alerts = services.map((service) => fire('HighErrorRate', service, { severity: 'critical' }));
+  for (const [i, alert] of alerts.entries()) {
+    const answer = { summary: `It is ${services[i]}.`, findings: [], recommendations: [], confidence: 1 };
+    mesh.general('agg').behaviour.result = { engine: 'model', answer };
+    await send(alert);
+    await mesh.advance(MINUTE_MS);
+  }
+  assert.deepEqual(
+    [...chat.roots(), ...listBroadcasts(chat)].map(
+      ({ text }) => /^Diagnosis: It is (\w+)\..*service=\1/s.exec(text)?.[1],
+    ),
+    services,
   );
-  await send(resolve(checkout), resolve(loss));
-  await mesh.advance(10_000);
-  assert.match(chat.roots()[0]?.text ?? '', /^Diagnosis: .*Highest severity: warning/s);
-  await send(...warnings.map(resolve), { ...loss, id: buildEventId('alertmanager', 'again') });
-  await mesh.advance(10_000);
-  assert.deepEqual(listBroadcasts().slice(2), ['Firing again: DataLoss']);
+  await send(...alerts.map(resolve), fire('HighErrorRate', 'login', { severity: 'critical' }));
+  await mesh.advance(MINUTE_MS);
+  const { title, text } = listBroadcasts(chat)[2] ?? assert.fail();
+  assert.match(`${title}\n${text}`, /^Firing again: HighErrorRate\nNot investigated: the same alert.*mindmesh replay/);
 });
 
-test('storm / many critical names show in the channel only up to a limit', async () => {
+test('storm / a line names the workload, and not its exporter', async () => {
   const { mesh, chat, send } = await startMesh();
-  await send(...Array.from({ length: 14 }, (_, i) => fire(`Alert${i}`, 'shop', { severity: 'critical' })));
-  await mesh.advance(10_000);
-  assert.equal(chat.roots().length, 1);
-  assert.equal(chat.messages().filter(({ isBroadcast }) => isBroadcast).length, MAX_CRITICAL_BROADCASTS);
+  await send(
+    fire('Stuck', 'shop', {
+      service: 'kube-state-metrics',
+      instance: '10.0.0.1:8080',
+      prometheus: 'main',
+      deployment: 'api',
+    }),
+  );
+  await mesh.advance(1_000);
+  assert.match(chat.roots()[0]?.text ?? '', /^warning: `Stuck namespace=shop deployment=api cluster=eu`$/m);
 });
 
-test('storm / a group with other labels does not add the common ones to every line', async () => {
-  const { mesh, chat, send } = await startMesh();
-  const scraped = { service: 'kube-state-metrics', instance: '10.0.0.1:8080', prometheus: 'monitoring/main' };
-  await send(...storm(9, scraped), fire('DatabaseDown', 'shop', { instance: 'db:5432' }));
-  await mesh.advance(10_000);
-  assert.deepEqual(chat.messages().find(isList)?.text.split('\n').slice(-2), [
-    'Firing, warning: `DatabaseDown namespace=team-8`',
-    'Firing, warning: `DatabaseDown namespace=shop service=shop instance=db:5432`',
+test('storm / a channel with labels gets only its alerts, and the investigation that includes them', async () => {
+  const { mesh, chat, send } = await startMesh({ channel: { ...OPS, labels: ['namespace=~"team-[23]"'] } });
+  await send(...storm(5), critical());
+  await mesh.advance(MINUTE_MS);
+  assert.deepEqual(titlesOf(chat.messages()), [
+    'Firing: DatabaseDown',
+    'triage-general (eu) on DatabaseDown',
+    'Also firing: DatabaseDown',
+  ]);
+  assert.deepEqual(JSON.stringify(chat.messages()).match(/namespace=[\w-]+/g), [
+    'namespace=team-2',
+    'namespace=team-3',
   ]);
 });
 
@@ -223,7 +233,7 @@ for (const [reason, { groups, ...setting }] of Object.entries(SEPARATE)) {
   });
 }
 
-test('storm / a group that gets no decision opens a thread after the wait, and is listed once it is decided', async () => {
+test('storm / a group that gets no decision opens a thread after the wait, and is not announced again once it is decided', async () => {
   const { mesh, chat, send } = await startMesh();
   await mesh.orchestrator('orc').stop();
   await send(...storm(2));
@@ -234,8 +244,9 @@ test('storm / a group that gets no decision opens a thread after the wait, and i
   await mesh.crash('orc');
   await mesh.restart('orc');
   await mesh.advance(30_000);
-  assert.deepEqual(titlesOf(chat.roots()), ['Firing: DatabaseDown (2 of 2 groups)', 'Firing: DatabaseDown']);
-  assert.deepEqual(readLists(chat), ['Firing team-0', 'Firing team-1']);
+  assert.deepEqual(titlesOf(chat.roots()), ['Firing: DatabaseDown', 'Firing: DatabaseDown']);
+  await mesh.advance(MINUTE_MS);
+  assert.deepEqual(listBroadcasts(chat), []);
 });
 
 test('storm / a channel that gets only results gets no list', async () => {
@@ -252,18 +263,15 @@ test('storm / each thread says once that the hourly limit is reached, and gets t
   await mesh.advance(10_000);
   const [limit, ...others] = chat.messages().filter(({ title }) => title.startsWith('Not investigated'));
   assert.deepEqual([limit?.thread, others], [chat.roots()[1]?.id, []]);
-  assert.match(
-    limit?.text ?? '',
-    new RegExp(`limit of 1 investigation per hour.*\n.*mindmesh replay ${groups[0]?.id}`),
-  );
-  const replayed = groups[2] ?? assert.fail();
+  assert.match(limit?.text ?? '', new RegExp(`limit of 1 investigation per hour.*mindmesh replay ${groups[0]?.id}`));
+  const replayed = groups[0] ?? assert.fail();
   await send({ ...replayed, id: buildEventId('replay', '1'), causationid: replayed.id });
   await mesh.advance(10_000);
   assert.equal(chat.messages().findLast(isDiagnosis)?.thread, limit?.thread);
   assert.match(chat.roots()[1]?.text ?? '', /^Diagnosis: /);
 });
 
-for (const post of [1, 2, 3]) {
+for (const post of [1, 2, 3, 6]) {
   test(`storm / nothing is posted twice if the posting node is killed in post ${post}, and restarts`, async () => {
     const { mesh, chat, send } = await startMesh({ posters: { a: NODE_LEVEL, b: NODE_LEVEL } });
     let killed = '';
@@ -274,18 +282,19 @@ for (const post of [1, 2, 3]) {
     };
     const groups = storm(28);
     await send(...groups);
-    await mesh.advance(40_000);
+    await mesh.advance(2 * MINUTE_MS);
     await mesh.restart(killed);
     await chat.attach(killed);
     await send(...groups.map(resolve));
     await mesh.advance(30_000);
     assert.deepEqual(titlesOf(chat.messages().filter((each) => !isDiagnosis(each))), [
-      'Resolved: DatabaseDown (all 28 groups)',
-      'Groups 1 to 25: resolved',
-      'Groups 26 to 28: resolved',
-      'Resolved: all 28 groups',
+      'Resolved: DatabaseDown',
+      'Alerts 1 to 25: 0 firing',
+      'Alerts 26 to 28: 0 firing',
+      'Resolved: DatabaseDown (27 alerts)',
+      'Resolved: DatabaseDown (28 alerts)',
     ]);
-    assert.equal(chat.world.writes, 4 + mesh.executions().length);
+    assert.equal(chat.world.writes, 5 + mesh.executions().length);
   });
 }
 

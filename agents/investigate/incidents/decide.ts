@@ -1,14 +1,14 @@
 import { DEFAULT_INVESTIGATIONS_PER_HOUR, isAtLeast } from '../../../protocols/events/event-constants.ts';
-import type { AlertDecision, AlertOutcome, AlertReason } from '../../../protocols/records/alert-decision.ts';
+import type { AlertDecision, AlertPlan, AlertReason } from '../../../protocols/records/alert-decision.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../protocols/time.ts';
 import type { AlertRules } from '../../../roles/policy/alerts.ts';
-import { FLAP_WINDOW_MS } from '../../../roles/policy/alerts.ts';
-import { isKind, isSameCluster } from './keys.ts';
+import { FLAP_WINDOW_MS, getPlan } from '../../../roles/policy/alerts.ts';
+import { isKind, isSameCluster, listHashes } from './keys.ts';
 import {
   type AlertNotification,
   type DecidedAlert,
   findIncident,
-  findPrevious,
+  findStart,
   INCIDENT_AGE_MS,
   type Membership,
 } from './membership.ts';
@@ -19,8 +19,8 @@ export const DEFAULT_ALERT_RULES: AlertRules = {
 };
 
 /**
- * How long the investigations of an incident wait for further groups. Their sum exceeds `INCIDENT_AGE_MS`, so the last
- * one sees every group.
+ * How long the investigations of an incident wait for further alerts. Their sum exceeds `INCIDENT_AGE_MS`, so the last
+ * one sees every alert.
  */
 export const INVESTIGATION_DELAYS_MS = [0, 20_000, 5 * MINUTE_MS, 25 * MINUTE_MS] as const;
 
@@ -33,51 +33,65 @@ export const CRITICAL_DELAY_MS = 20_000;
 /** Time for a decision to reach the node that is about to investigate. */
 const REPLICATION_MARGIN_MS = 2_000;
 
-export interface FiringAlert extends AlertNotification {
-  /** Only one alert is firing, so the earlier alerts of its group have ended, even if the sender did not report that. */
-  readonly isAlone: boolean;
+/** The generals that get a notification, and follow incidents. */
+export interface Followers {
+  readonly hasBuiltIn: boolean;
+  readonly own: readonly string[];
 }
 
 /**
- * Decides which incident a firing group belongs to, and whether and when it is investigated.
+ * Decides which incident new alerts belong to, and whether and when they are investigated. Each of an org's own generals
+ * has a plan of its own, because it may get only some alerts of an incident.
  * @param earlier recent decisions about other notifications, in order of arrival
  */
-export function decideAlert(alert: FiringAlert, earlier: readonly DecidedAlert[], rules: AlertRules): AlertDecision {
+export function decideAlert(
+  alert: AlertNotification,
+  earlier: readonly DecidedAlert[],
+  rules: AlertRules,
+  { hasBuiltIn, own }: Followers,
+): AlertDecision {
   const { receivedAt, severity, keys } = alert;
   const membership: Membership = rules.incidents ? findIncident(alert, earlier) : { distance: 0 };
-  const members = earlier.filter(({ incident }) => incident !== undefined && incident === membership.incident);
-  const wanted = planInvestigation(alert, members);
-  const limit = rules.investigationsPerHour;
-  const isLimited = wanted.isInvestigated && countInvestigations(alert, earlier) >= limit;
-  return { ...membership, ...(isLimited ? { ...skip('limit'), limit } : wanted), receivedAt, severity, keys };
+  const plan = (known: readonly DecidedAlert[]): AlertPlan => {
+    if (isRepetition(alert, known)) return skip('repeated');
+    const members = known.filter(({ incident }) => incident !== undefined && incident === membership.incident);
+    const wanted = planInvestigation(alert, members);
+    const limit = rules.investigationsPerHour;
+    return wanted.isInvestigated && countInvestigations(alert, known) >= limit ? { ...skip('limit'), limit } : wanted;
+  };
+  const generals = own.map((general) => ({ general, ...plan(viewAs(general, earlier)) }));
+  const builtIn = hasBuiltIn ? plan(earlier) : skip('unrouted');
+  return { ...membership, ...builtIn, ...(own.length > 0 && { generals }), receivedAt, severity, keys };
 }
 
-/** Returns the record of a group's end; undefined if the group is in no incident. */
+/** Returns the notifications that one of an org's own generals got, with its plans. */
+function viewAs(general: string, earlier: readonly DecidedAlert[]): DecidedAlert[] {
+  return earlier.flatMap((each) => {
+    const plan = getPlan(each, { general });
+    return plan === undefined ? [] : [{ ...each, startsAt: undefined, ...plan }];
+  });
+}
+
+/** Returns the record of the end of alerts; undefined if they are in no incident. */
 export function decideResolution(
   alert: AlertNotification,
   earlier: readonly DecidedAlert[],
 ): AlertDecision | undefined {
-  const previous = findPrevious(alert, earlier);
-  if (previous === undefined) return undefined;
+  const start = findStart(listHashes(alert, 'resolved'), earlier);
   const { receivedAt, severity } = alert;
-  return {
-    incident: previous.incident,
-    distance: previous.distance,
-    ...skip('resolved'),
-    receivedAt,
-    severity,
-    keys: [],
-  };
+  const keys = alert.keys.filter((key) => isKind(key, 'resolved'));
+  return (
+    start && { incident: start.incident, distance: start.distance, ...skip('resolved'), receivedAt, severity, keys }
+  );
 }
 
-function planInvestigation(alert: FiringAlert, members: readonly DecidedAlert[]): AlertOutcome {
+function planInvestigation(alert: AlertNotification, members: readonly DecidedAlert[]): AlertPlan {
   const investigated = members.filter(({ isInvestigated }) => isInvestigated);
   if (investigated.length === 0) return investigate('first');
   const hasSpare = countSpare(alert, members) > 0;
   const isMoreSevere = !investigated.some(({ severity }) => isAtLeast(severity, alert.severity));
   if (isMoreSevere && (hasSpare || isCritical(alert))) return investigate('more-severe');
-  if (isRepetition(alert, members)) return skip('repeated');
-  if (hasSpare && isNewCritical(alert, members)) return planCritical(alert, investigated.filter(isCritical));
+  if (hasSpare && isCritical(alert)) return planCritical(alert, investigated.filter(isCritical));
   const pending = investigated.find((each) => willSee(each, alert));
   if (pending !== undefined) return cover(pending);
   const delayMs = hasSpare || !investigated.some(isFollowUp) ? chooseDelay(alert, members) : delayLast(alert, members);
@@ -86,9 +100,9 @@ function planInvestigation(alert: FiringAlert, members: readonly DecidedAlert[])
 
 /**
  * Returns how many investigations an incident has left that are not reserved. One each is reserved for its first
- * critical group, for the groups that follow the first, and for those that join last.
+ * critical alert, for the alerts that follow the first, and for those that join last.
  */
-function countSpare(alert: FiringAlert, members: readonly DecidedAlert[]): number {
+function countSpare(alert: AlertNotification, members: readonly DecidedAlert[]): number {
   const investigated = members.filter(({ isInvestigated }) => isInvestigated);
   const end = Math.max(alert.at, getClosingTime(members));
   const isLast = ({ startsAt = 0 }: DecidedAlert) => startsAt >= end;
@@ -97,12 +111,12 @@ function countSpare(alert: FiringAlert, members: readonly DecidedAlert[]): numbe
   return MAX_INCIDENT_INVESTIGATIONS - spent.length - reserved.length;
 }
 
-/** An investigation that starts at this time or later sees every group of the incident. */
+/** An investigation that starts at this time or later sees every alert of the incident. */
 function getClosingTime([first]: readonly DecidedAlert[]): number {
   return (first?.at ?? 0) + INCIDENT_AGE_MS + REPLICATION_MARGIN_MS;
 }
 
-function delayLast({ at }: FiringAlert, members: readonly DecidedAlert[]): number {
+function delayLast({ at }: AlertNotification, members: readonly DecidedAlert[]): number {
   return Math.max(getClosingTime(members) - at, ...INVESTIGATION_DELAYS_MS);
 }
 
@@ -114,64 +128,51 @@ function isFollowUp({ reason }: DecidedAlert): boolean {
   return reason === 'new';
 }
 
-function isNewCritical(alert: FiringAlert, members: readonly DecidedAlert[]): boolean {
-  if (!isCritical(alert)) return false;
-  const known = new Set(members.filter((each) => isCritical(each) && isSeen(each)).flatMap(({ keys }) => keys));
-  return alert.keys.some((key) => isKind(key, 'name') && !known.has(key));
-}
-
-/** A burst of critical alerts must not use up the investigations before most of its groups have arrived. */
-function planCritical(alert: FiringAlert, investigated: readonly DecidedAlert[]): AlertOutcome {
+/** A burst of critical alerts must not use up the investigations before most of them have arrived. */
+function planCritical(alert: AlertNotification, investigated: readonly DecidedAlert[]): AlertPlan {
   const near = investigated.filter(({ at, startsAt = at }) => Math.abs(startsAt - alert.at) <= CRITICAL_DELAY_MS);
   const pending = near.find((each) => willSee(each, alert));
   if (pending !== undefined) return cover(pending);
   return { ...investigate('new-critical'), ...(near.length > 0 && { startsAt: alert.at + CRITICAL_DELAY_MS }) };
 }
 
-function willSee({ startsAt = 0, keys }: DecidedAlert, alert: FiringAlert): boolean {
+function willSee({ startsAt = 0, keys }: DecidedAlert, alert: AlertNotification): boolean {
   return startsAt >= alert.at + REPLICATION_MARGIN_MS && isSameCluster(keys, alert.keys);
 }
 
-/** Whether some investigation includes the notification. */
-function isSeen({ reason }: DecidedAlert): boolean {
-  return reason !== 'limit' && reason !== 'resolved';
+/** Whether recent investigations include all alerts of a notification: they flap, or have spread to further Pods. */
+function isRepetition(alert: AlertNotification, earlier: readonly DecidedAlert[]): boolean {
+  const seen = earlier.filter(
+    ({ isInvestigated, reason, at, startsAt = at }) =>
+      (isInvestigated || reason === 'covered') && alert.at - startsAt <= FLAP_WINDOW_MS,
+  );
+  const known = new Set(seen.flatMap((each) => listHashes(each, 'alert')));
+  const hashes = listHashes(alert, 'alert');
+  return hashes.length > 0 && hashes.every((hash) => known.has(hash));
 }
 
-/** A node is no news by itself: another Pod of a workload often runs on another one. */
-function isRepetition(alert: FiringAlert, members: readonly DecidedAlert[]): boolean {
-  const own = members.filter(({ subject }) => subject === alert.subject);
-  const seen = own.filter(isSeen);
-  if (!seen.some(({ severity }) => isAtLeast(severity, alert.severity))) return false;
-  const known = new Set(seen.flatMap(({ keys }) => keys));
-  if (alert.keys.some((key) => !known.has(key) && !isKind(key, 'node'))) return false;
-  const isFiringAgain = alert.isAlone || own.at(-1)?.reason === 'resolved';
-  const isRecent = ({ isInvestigated, at, startsAt = at }: DecidedAlert) =>
-    isInvestigated && alert.at - startsAt <= FLAP_WINDOW_MS;
-  return !isFiringAgain || members.some(isRecent);
-}
-
-/** A group on its own has no others to wait for, until it has changed too often. */
-function chooseDelay({ subject, at }: FiringAlert, members: readonly DecidedAlert[]): number {
-  const rounds = members.filter((each) => (each.reason === 'first' || isFollowUp(each)) && at - each.at < HOUR_MS);
-  const last = INVESTIGATION_DELAYS_MS.length - 1;
-  if (rounds.length < last && members.every((each) => each.subject === subject)) return 0;
-  return INVESTIGATION_DELAYS_MS[Math.min(rounds.length, last)] ?? 0;
+/** Further critical alerts together count as one round. */
+function chooseDelay({ at }: AlertNotification, members: readonly DecidedAlert[]): number {
+  const reasons = members.filter((each) => at - each.at < HOUR_MS).map(({ reason }) => reason);
+  const rounds =
+    reasons.filter((each) => each === 'first' || each === 'new').length + Number(reasons.includes('new-critical'));
+  return INVESTIGATION_DELAYS_MS[Math.min(rounds, INVESTIGATION_DELAYS_MS.length - 1)] ?? 0;
 }
 
 /** Less severe alerts do not count, so that warnings never use up the limit for a critical alert. */
-function countInvestigations({ at, severity }: FiringAlert, earlier: readonly DecidedAlert[]): number {
+function countInvestigations({ at, severity }: AlertNotification, earlier: readonly DecidedAlert[]): number {
   return earlier.filter((each) => each.isInvestigated && at - each.at < HOUR_MS && isAtLeast(each.severity, severity))
     .length;
 }
 
-function investigate(reason: AlertReason): AlertOutcome {
+function investigate(reason: AlertReason): AlertPlan {
   return { isInvestigated: true, reason };
 }
 
-function cover({ eventId }: DecidedAlert): AlertOutcome {
+function cover({ eventId }: DecidedAlert): AlertPlan {
   return { ...skip('covered'), coveredBy: eventId };
 }
 
-function skip(reason: AlertReason): AlertOutcome {
+function skip(reason: AlertReason): AlertPlan {
   return { isInvestigated: false, reason };
 }

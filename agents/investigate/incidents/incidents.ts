@@ -1,4 +1,4 @@
-import type { MeshEvent, Severity } from '../../../protocols/events/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import { isMonitoringAlert } from '../../../protocols/node-tools.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
@@ -9,7 +9,13 @@ import type { Demand } from '../../../roles/orchestrator/routing/demand.ts';
 import type { Placement } from '../../../roles/orchestrator/routing/distribution.ts';
 import type { MeshView } from '../../../roles/orchestrator/routing/mesh-view.ts';
 import type { RoutingResult } from '../../../roles/orchestrator/routing/routes.ts';
-import { type AlertRules, answersAlerts, isFiringAlert } from '../../../roles/policy/alerts.ts';
+import {
+  type AlertRules,
+  answersAlerts,
+  getPlan,
+  isFiringAlert,
+  UNKNOWN_SEVERITY,
+} from '../../../roles/policy/alerts.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { Tables } from '../../../roles/ports/store/tables.ts';
 import { eachRow } from '../../../roles/replica/tables/rows.ts';
@@ -29,13 +35,10 @@ export interface IncidentsParts {
   readonly routes: RouteSource;
 }
 
-/** After this time without a notification, the next one of a group counts as its first. */
+/** After this time, a flapping alert opens a new incident. */
 export const ALERT_MEMORY_MS = DAY_MS;
 /** Bounds the cost of a decision. The investigations of the last hour are kept, because the limit counts them. */
 export const MAX_REMEMBERED_ALERTS = 5_000;
-
-/** An alert without a known severity counts as high. */
-const DEFAULT_SEVERITY: Severity = 'high';
 
 /** Groups alerts into incidents. It remembers the recent decisions of all orchestrators, so any can take over. */
 export class Incidents implements Adviser {
@@ -76,25 +79,29 @@ export class Incidents implements Adviser {
   }
 
   /**
-   * Decides about an alert, and removes the generals that answer alerts if it is not investigated. The decision counts
-   * at once, because the next group may be decided before this one is on disk.
+   * Decides about an alert, and removes the generals that do not investigate it. The decision counts
+   * at once, because the next alert may be decided before this one is on disk.
    */
   decide({ event, receivedAt, routing }: DecisionDraft): Advice | undefined {
     // A replay is always investigated.
     if (!isMonitoringAlert(event) || event.causationid !== undefined) return undefined;
-    const isFiring = isFiringAlert(event);
-    if (isFiring && (event.kind !== 'needs_attention' || !routing.demands.some(answersAlerts))) return undefined;
-    const { id: eventId, subject, severity = DEFAULT_SEVERITY } = event;
+    const isNew = isFiringAlert(event) && event.kind === 'needs_attention';
+    const own = routing.demands
+      .filter((each) => each.followsIncidents && !answersAlerts(each))
+      .map(({ general }) => general);
+    const followers = { hasBuiltIn: routing.demands.some(answersAlerts), own: [...new Set(own)] };
+    if (isNew && !followers.hasBuiltIn && own.length === 0) return undefined;
+    const { id: eventId, severity = UNKNOWN_SEVERITY } = event;
     const keys = this.#options.incidents ? listAlertKeys(event, this.#options.clusterLabel) : [];
-    const notification = { eventId, subject, severity, keys, receivedAt, at: timestamp(this.#parts.runtime) };
+    const notification = { eventId, severity, keys, receivedAt, at: timestamp(this.#parts.runtime) };
     const earlier = this.#listOthers(eventId);
-    const alert = isFiring
-      ? decideAlert({ ...notification, isAlone: event.data.facts?.firing === 1 }, earlier, this.#options)
+    const alert = isNew
+      ? decideAlert(notification, earlier, this.#options, followers)
       : decideResolution(notification, earlier);
     if (alert === undefined) return undefined;
     this.#remember({ ...notification, ...alert });
-    if (!isFiring || alert.isInvestigated) return { alert };
-    return { routing: { ...routing, demands: routing.demands.filter((each) => !answersAlerts(each)) }, alert };
+    const demands = routing.demands.filter((each) => !isNew || getPlan(alert, each)?.isInvestigated !== false);
+    return { routing: { ...routing, demands }, alert };
   }
 
   /** Omits the event itself, which is decided again if its record could not be written. */

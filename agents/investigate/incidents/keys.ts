@@ -1,60 +1,82 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { DEFAULT_CLUSTER_LABEL } from '../../../protocols/events/event-constants.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import { readAlertLabels } from '../../../roles/policy/alerts.ts';
+import { compareText, computeDigest } from '../../../protocols/ids.ts';
+import type { Alert } from '../../../roles/policy/alerts.ts';
+import {
+  LINK_LABELS,
+  listAlertClusters,
+  listResolvedAlerts,
+  listStartedAlerts,
+  readAlertLabels,
+} from '../../../roles/policy/alerts.ts';
+import { isExporter, OBJECT_LABELS, WORKLOAD_LABELS } from './labels.ts';
 
-/** What related groups may share, the strongest link first. */
+/** What related alerts may share, the strongest link first. */
 export const LINKS = ['name', 'workload', 'node', 'namespace'] as const;
 
-/** A `label` links no groups, but a new one is news in its group. */
-export type KeyKind = 'cluster' | (typeof LINKS)[number] | 'label';
+/** `alert` and `resolved` stand for all labels of an alert, except those that differ between the Pods of a workload. */
+export type KeyKind = 'cluster' | (typeof LINKS)[number] | 'alert' | 'resolved';
 
-type AlertEvent = Pick<MeshEvent, 'type' | 'data'>;
 type Labels = ReadonlyMap<string, readonly string[]>;
 
 /** Keeps the record small. */
-const MAX_KEYS = 120;
+const MAX_LINKS = 120;
 
-/** Prometheus adds the `pod`, `service` and `namespace` of these to metrics that are about something else. */
-const EXPORTER = /kube-state-metrics|exporter|kubelet|cadvisor|pushgateway/;
+/**
+ * The alerts of a dead node and of its workloads, which have no label in common and arrive in any order. They link like
+ * one name: https://github.com/kubernetes-monitoring/kubernetes-mixin/tree/master/alerts
+ */
+const UNAVAILABLE =
+  /^(?:Kube\w*(?:NotReady|Unreachable|Down|ReplicasMismatch|RolloutStuck|Scheduled|HealthyPods|Overcommit)|(?:Target|Node|Instance|etcdMembers)Down)$/;
 
-const WORKLOAD_LABELS = ['deployment', 'statefulset', 'daemonset', 'cronjob', 'workload'];
-/** Objects whose namespace an alert has, even if its `pod` is that of an exporter. */
-const OBJECT_LABELS = [
-  ...WORKLOAD_LABELS,
-  'job_name',
-  'persistentvolumeclaim',
-  'horizontalpodautoscaler',
-  'poddisruptionbudget',
-  'resourcequota',
-];
 /** These differ between the Pods of one workload. */
 const REPLICA_LABEL = /^(?:exported_)?(?:pod|pod_ip|uid|id|container_id|instance|node|host|hostname|job_name)$/;
-/** A URL may contain a timestamp, and severities are compared by rank. */
-const IGNORED_LABELS = ['url', 'severity'];
 
 /** The end of a Pod's name: the hash of a ReplicaSet or the time of a Job, then a random suffix or an ordinal. */
-const POD_SUFFIX = /(?:-(?:[b-df-hj-np-tv-xz]{6,10}|(?=[a-z]*\d)[a-z\d]{4,10}))?-[a-z\d]+$/;
+const POD_SUFFIX = /(?:-(?:[b-df-hj-np-tv-xz]{6,10}|(?=[a-z]*\d)[a-z\d]{4,10}))?-(?:\d+|[a-z\d]{5})$/;
 
-/** Returns `KIND:HASH` for everything that an alert group is about. The first key is its cluster. */
-export function listAlertKeys(event: AlertEvent, clusterLabel = DEFAULT_CLUSTER_LABEL): string[] {
-  const labels = readAlertLabels(event);
+/** Returns `KIND:HASH` for everything that the changes of a notification are about. The first key is its cluster. */
+export function listAlertKeys(event: MeshEvent, clusterLabel = DEFAULT_CLUSTER_LABEL): string[] {
+  const started = listStartedAlerts(event).map((alert) => toLabels(alert, event));
+  const keys = [
+    toKey('cluster', listAlertClusters(event, clusterLabel).join()),
+    ...[...new Set(started.flatMap(listLinks))].slice(0, MAX_LINKS),
+    ...toKeys('alert', started.map(formatIdentity)),
+    ...listResolvedAlerts(event).map((alert) => toKey('resolved', formatIdentity(toLabels(alert, event)))),
+  ];
+  return [...new Set(keys)];
+}
+
+/** Returns the hashes of one kind. Those of `alert` and `resolved` are equal for one alert. */
+export function listHashes({ keys }: { readonly keys: readonly string[] }, kind: KeyKind): string[] {
+  return keys.filter((key) => isKind(key, kind)).map((key) => key.slice(kind.length + 1));
+}
+
+function toLabels({ id, labels }: Alert, event: MeshEvent): Labels {
+  const differing = id === undefined ? [...readAlertLabels(event)].filter(([name]) => !LINK_LABELS.includes(name)) : [];
+  return new Map([...Object.entries(labels).map(([name, value]) => [name, [value]] as const), ...differing]);
+}
+
+function listLinks(labels: Labels): string[] {
+  const names = (labels.get('alertname') ?? []).filter(Boolean);
   const namespaces = listNamespaces(labels);
-  const workloads = listWorkloads(labels);
-  const others = [...labels]
-    .filter(([name]) => !IGNORED_LABELS.includes(name) && !(workloads.length > 0 && REPLICA_LABEL.test(name)))
-    .flatMap(([name, values]) => values.map((value) => `${name}=${value}`));
   // Equal names in different namespaces are different workloads.
   const scopes = namespaces.length > 0 ? namespaces : [''];
-  const keys = [
-    ...toKeys('cluster', [(labels.get(clusterLabel) ?? []).join()]),
-    ...toKeys('name', labels.get('alertname') ?? [event.data.alert?.name ?? ''].filter(Boolean)),
+  return [
+    ...toKeys(
+      'name',
+      names.map((name) => (UNAVAILABLE.test(name) ? 'unavailable' : name)),
+    ),
     ...toKeys('namespace', namespaces),
     ...toKeys('node', listNodes(labels)),
-    ...scopes.flatMap((scope) => workloads.map((name) => toKey('workload', `${scope}/${name}`))),
-    ...toKeys('label', others),
+    ...scopes.flatMap((scope) => listWorkloads(labels).map((name) => toKey('workload', `${scope}/${name}`))),
   ];
-  return [...new Set(keys)].slice(0, MAX_KEYS);
+}
+
+function formatIdentity(labels: Labels): string {
+  const workloads = listWorkloads(labels);
+  const kept = [...labels].filter(([name]) => workloads.length === 0 || !REPLICA_LABEL.test(name));
+  return JSON.stringify([[...new Set(workloads)], kept.sort(([a], [b]) => compareText(a, b))]);
 }
 
 export function isKind(key: string, kind: KeyKind): boolean {
@@ -76,10 +98,6 @@ function toKey(kind: KeyKind, value: string): string {
 /** Without `honor_labels`, Prometheus renames a metric's own label to `exported_NAME`. */
 function readOwn(labels: Labels, name: string): readonly string[] {
   return labels.get(`exported_${name}`) ?? labels.get(name) ?? [];
-}
-
-function isExporter(name: string): boolean {
-  return EXPORTER.test(name);
 }
 
 function listNamespaces(labels: Labels): readonly string[] {

@@ -2,13 +2,13 @@ import type { EventId } from '../../../protocols/ids.ts';
 import type { AlertDecision } from '../../../protocols/records/alert-decision.ts';
 import { MINUTE_MS } from '../../../protocols/time.ts';
 import { FLAP_WINDOW_MS } from '../../../roles/policy/alerts.ts';
-import { isKind, isSameCluster, LINKS } from './keys.ts';
+import { isKind, isSameCluster, LINKS, listHashes } from './keys.ts';
 
-/** An incident accepts a new group this long after its latest notification. */
+/** An incident accepts a new alert this long after its latest notification. */
 export const INCIDENT_GAP_MS = 10 * MINUTE_MS;
-/** An incident accepts no new group after this age, so that steady alerts cannot keep it open forever. */
+/** An incident accepts no new alert after this age, so that steady alerts cannot keep it open forever. */
 export const INCIDENT_AGE_MS = 30 * MINUTE_MS;
-/** Links between a group and the first of its incident. Longer chains would swallow unrelated alerts. */
+/** Links between an alert and the first of its incident. Longer chains would swallow unrelated alerts. */
 export const MAX_DISTANCE = 2;
 /** If an incident spans more namespaces or nodes, sharing one of them says too little about a critical alert. */
 export const MAX_SPREAD = 3;
@@ -16,7 +16,6 @@ export const MAX_SPREAD = 3;
 /** A notification about an alert group. */
 export interface AlertNotification extends Pick<AlertDecision, 'receivedAt' | 'severity' | 'keys'> {
   readonly eventId: EventId;
-  readonly subject: string;
   /** Wall-clock time of its decision. */
   readonly at: number;
 }
@@ -26,23 +25,31 @@ export type DecidedAlert = AlertNotification & AlertDecision;
 export type Membership = Pick<AlertDecision, 'incident' | 'distance'>;
 
 /**
- * Returns the incident of a notification: that of its group, else that of related groups, else a new one.
+ * Returns the incident of a notification: that in which its alerts flap, else that of related alerts, else a new one.
  * @param earlier in order of arrival
  */
 export function findIncident(alert: AlertNotification, earlier: readonly DecidedAlert[]): Membership {
-  const { incident, distance } = findPrevious(alert, earlier) ??
+  const { incident, distance } = findFlapping(alert, earlier) ??
     findRelated(alert, earlier) ?? { incident: alert.eventId, distance: 0 };
   return { incident, distance };
 }
 
-/** Returns the previous notification of the same group, unless that ended the group before the flapping window. */
-export function findPrevious(alert: AlertNotification, earlier: readonly DecidedAlert[]): DecidedAlert | undefined {
-  const last = earlier.findLast(({ subject }) => subject === alert.subject);
-  if (last?.incident === undefined) return undefined;
-  return last.reason === 'resolved' && alert.receivedAt - last.receivedAt > FLAP_WINDOW_MS ? undefined : last;
+/** Returns the latest notification that started one of these alerts. */
+export function findStart(hashes: readonly string[], earlier: readonly DecidedAlert[]): DecidedAlert | undefined {
+  const wanted = new Set(hashes);
+  return earlier.findLast((each) => listHashes(each, 'alert').some((hash) => wanted.has(hash)));
 }
 
-/** True if the keys of two groups allow them to be in one incident. */
+/** An incident whose first notification is forgotten is over, so that even endless flapping gets a new thread. */
+function findFlapping(alert: AlertNotification, earlier: readonly DecidedAlert[]): DecidedAlert | undefined {
+  const recent = earlier.filter(({ receivedAt }) => alert.receivedAt - receivedAt <= FLAP_WINDOW_MS);
+  const changed = new Set(recent.flatMap((each) => [...listHashes(each, 'alert'), ...listHashes(each, 'resolved')]));
+  const hashes = listHashes(alert, 'alert');
+  const start = hashes.every((hash) => changed.has(hash)) ? findStart(hashes, earlier) : undefined;
+  return earlier.some(({ eventId }) => eventId === start?.incident) ? start : undefined;
+}
+
+/** True if the keys of two notifications allow them to be in one incident. */
 export function areRelated(ours: readonly string[], theirs: readonly string[]): boolean {
   const isShared = (key: string) => LINKS.some((kind) => isKind(key, kind)) && theirs.includes(key);
   return isSameCluster(ours, theirs) && ours.some(isShared);

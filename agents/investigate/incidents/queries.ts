@@ -1,7 +1,9 @@
 import { compareText, type EventId } from '../../../protocols/ids.ts';
+import { listFiringIds } from '../../../roles/policy/alerts.ts';
 import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
 import { loadDecidedEventIds } from '../../../roles/replica/queries/subject-events.ts';
 import { eachRow, getRow, type Row } from '../../../roles/replica/tables/rows.ts';
+import { listHashes } from './keys.ts';
 
 /** Undefined until the event is decided, and always for a replay or a decision of an older orchestrator. */
 export function getAlertDecision(eventId: EventId, tables: Tables): Row<'alert_decisions'> | undefined {
@@ -16,18 +18,24 @@ export async function loadIncident(incident: EventId, tables: Tables): Promise<R
     .sort((a, b) => a.receivedAt - b.receivedAt || compareText(a.eventId, b.eventId));
 }
 
-/** Enough to look past the partial resolutions of a group. */
+/** Bounds the cost for a group that changes all the time. */
 const MAX_SEARCHED_NOTIFICATIONS = 20;
 
-/** Returns the firing groups that the hourly limit has left uninvestigated since a time, the most recent first. */
+/** Returns the notifications that the hourly limit has left uninvestigated since a time, the most recent first. */
 export async function listLimitedAlerts(since: number, tables: Tables): Promise<Row<'alert_decisions'>[]> {
   const limited: Row<'alert_decisions'>[] = [];
-  for await (const [subject, { at }] of eachRow(tables, 'alert_groups')) {
-    if (at < since) continue;
-    const ids = await loadDecidedEventIds(subject, tables, MAX_SEARCHED_NOTIFICATIONS);
-    const latest = ids.find((id) => id.startsWith('replay:') || getAlertDecision(id, tables) !== undefined);
-    const decision = latest && getAlertDecision(latest, tables);
-    if (decision?.reason === 'limit' && decision.at >= since) limited.push(decision);
+  for await (const [subject, { at, alerts }] of eachRow(tables, 'alert_groups')) {
+    if (at < since || listFiringIds(alerts)?.length === 0) continue;
+    const superseded = new Set<string>();
+    for (const id of await loadDecidedEventIds(subject, tables, MAX_SEARCHED_NOTIFICATIONS)) {
+      if (id.startsWith('replay:')) break;
+      const decision = getAlertDecision(id, tables);
+      if (decision === undefined || decision.at < since) continue;
+      const started = listHashes(decision, 'alert');
+      const isCurrent = started.length === 0 || started.some((hash) => !superseded.has(hash));
+      if (decision.reason === 'limit' && isCurrent) limited.push(decision);
+      for (const hash of [...started, ...listHashes(decision, 'resolved')]) superseded.add(hash);
+    }
   }
   return limited.sort((a, b) => b.at - a.at);
 }

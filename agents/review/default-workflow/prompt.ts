@@ -38,6 +38,10 @@ const SMALL_DIFF_SHARE = 0.2;
 /** Sentences before a page, and the lists of files below it. */
 const PAGE_FRAME_TOKENS = 150 + (2 * MAX_FILE_LIST_CHARS) / BYTES_PER_TOKEN;
 
+export function getDocumentChars(contextTokens: number): number {
+  return contextTokens * DOCUMENT_SHARE * BYTES_PER_TOKEN;
+}
+
 export async function listToolSpecs(transcript: AnalysisState, step: StepContext): Promise<readonly ToolSpec[]> {
   const names = listCallableTools(step, transcript);
   const mcpSpecs = names.includes('mcp') ? await loadMcpSpecs(listMcpServers(step), step.toolContext.redact) : [];
@@ -62,7 +66,7 @@ export async function buildPrompt(
   const isReview = scope !== undefined;
   const prompts = await renderPrompts(step, { names, maxTokens, isReview, hasDiff: isReview || small !== '' });
   const directory = names.includes('ask_general') ? transcript.directory : undefined;
-  const documents = formatDocuments(step.task.documents ?? [], maxTokens * DOCUMENT_SHARE * BYTES_PER_TOKEN);
+  const documents = formatDocuments(step.task.documents ?? [], getDocumentChars(maxTokens));
   const place = formatPlace(transcript, step.parts.self.cluster, directory !== undefined);
   const earlier = [documents, formatRequest(step), formatEarlier(transcript), place, directory]
     .filter(Boolean)

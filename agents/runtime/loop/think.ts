@@ -101,7 +101,10 @@ export async function think<T, S extends Transcript, P extends Prompt>(
   return { ...common, ...(await askModel(transcript, request, step, model)) };
 }
 
-async function measureContext({ task, manifest }: StepContext, model: Model) {
+export async function measureContext(
+  { task, manifest }: StepContext,
+  model: Model,
+): Promise<{ readonly tokens: number; readonly assumed?: ReturnType<NonNullable<Model['assumedContext']>> }> {
   const [modelClass, name] = [selectModelClass(manifest, task.event), task.assignment?.model];
   await model.prepare?.({ modelClass, model: name, signal: task.signal });
   return {

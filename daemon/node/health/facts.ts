@@ -113,7 +113,8 @@ export async function collectWorkFacts({ core, queries }: HealthParts): Promise<
   const { tables } = core.store;
   const oldest = await queries.oldestOpen();
   // An investigation that waits for further alerts is not late.
-  const startsAt = oldest && getAlertDecision(oldest.eventId, tables)?.startsAt;
+  const decision = oldest && getAlertDecision(oldest.eventId, tables);
+  const starts = [decision, ...(decision?.generals ?? [])].flatMap((plan) => plan?.startsAt ?? []);
   return {
     contested: findContestedBranches(buildLockLines(await loadOpenRuns(tables))),
     strandedRuns: await listStrandedRuns(runtime.wall() - STRANDED_RUN_MS, tables),
@@ -122,7 +123,7 @@ export async function collectWorkFacts({ core, queries }: HealthParts): Promise<
     deadLetters: await countDeadLetters(tables),
     limitedAlerts: await listLimitedAlerts(runtime.wall() - HOUR_MS, tables),
     stalledReviews: await listStalledReviews({ journal, tables, runtime, knownSince: core.knownSince }),
-    ...(oldest && { oldestOpen: { eventId: oldest.eventId, ageMs: runtime.wall() - (startsAt ?? oldest.at) } }),
+    ...(oldest && { oldestOpen: { eventId: oldest.eventId, ageMs: runtime.wall() - Math.max(oldest.at, ...starts) } }),
   };
 }
 

@@ -1,20 +1,25 @@
 import { getAlertDecision } from '../../../agents/investigate/incidents/queries.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
+import type { AlertPlan } from '../../../protocols/records/alert-decision.ts';
+import { listStartedAlerts } from '../../../roles/policy/alerts.ts';
 import { takesChatOf } from '../../../roles/policy/definitions/chat.ts';
 import { SAME_ACT_RULE } from '../../../roles/policy/same-act.ts';
 import { tableKey } from '../../../roles/ports/store/tables.ts';
 import type { EventHistory, Task } from '../../../roles/replica/tables/event-history.ts';
+import { isEnded } from '../../../roles/replica/tables/event-history.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
+import type { AffectedThreads } from '../alerts/affected-threads.ts';
+import { findAffectedThreads } from '../alerts/affected-threads.ts';
+import { isInvestigation, listRankings, pickRanking } from '../alerts/investigations.ts';
+import { findNotification } from '../alerts/notifications.ts';
+import type { ShownAlert } from '../alerts/summaries.ts';
 import { type DueMessages, getMessageRow, type Message, type MessageScope } from '../message.ts';
+import { buildLimitNotice, formatAlert } from '../messages/alert-notice.ts';
 import { withDetails } from '../messages/details.ts';
 import { buildNotice } from '../messages/event-notice.ts';
-import { buildLimitNotice } from '../messages/incident-notice.ts';
 import { buildResultNotice } from '../messages/result-notice.ts';
 import { buildDeadLetterNotice } from '../messages/waiting-notice.ts';
-import { loadAlertThread } from './alert-thread.ts';
-import { isInvestigation, listRankings, pickRanking } from './investigations.ts';
-import { findNotification } from './notifications.ts';
 import { hasResults } from './recent-events.ts';
 import { findUnanswered } from './unanswered.ts';
 import { listOpenRequests } from './waiting.ts';
@@ -23,50 +28,78 @@ import { listOpenRequests } from './waiting.ts';
 export async function listDueMessages(history: EventHistory, scope: MessageScope): Promise<DueMessages> {
   const { event, tasks, distribution } = history;
   if (event === undefined || distribution?.rule === SAME_ACT_RULE) return { messages: [] };
-  const announcements = await listAnnouncements(event, history.receivedAt ?? 0, scope);
+  const announcements = await listAnnouncements(event, history, scope);
   if (announcements.waitMs !== undefined) return announcements;
-  const context = { event, root: announcements.messages[0], rankings: listRankings(history) };
+  const { root, isExcluded } = announcements;
+  const context = {
+    event,
+    root,
+    rankings: listRankings(history),
+    alert: (await scope.alerts.load(event.id))?.started[0],
+  };
+  const resultScope = isExcluded ? { ...scope, channel: { ...scope.channel, results: [], schedules: [] } } : scope;
   const unanswered = findUnanswered(history, scope);
   const messages = [
     ...announcements.messages,
-    ...listLimitMessages(context, scope),
-    ...tasks.flatMap((task) => listTaskMessages(task, context, scope)),
+    ...listLimitMessages(context, resultScope),
+    ...tasks.flatMap((task) => listTaskMessages(task, context, resultScope)),
     ...unanswered.messages,
     ...(scope.channel.waiting ? await listOpenRequests(event, scope) : []),
   ];
   return { ...announcements, ...unanswered, messages };
 }
 
-/** The first message is the root of the event's thread. */
-async function listAnnouncements(event: MeshEvent, at: number, scope: MessageScope): Promise<DueMessages> {
+async function listAnnouncements(
+  event: MeshEvent,
+  { receivedAt = 0, tasks }: EventHistory,
+  scope: MessageScope,
+): Promise<AffectedThreads> {
   const { channel, since, tables } = scope;
   const hasThreads = channel.id !== undefined;
   const notification = hasThreads ? await findNotification(event, scope) : undefined;
-  if (notification !== undefined) return loadAlertThread(notification, scope);
+  if (notification !== undefined)
+    return findAffectedThreads(
+      notification.id,
+      tasks.some(isEnded) || listLimitedPlans(event, scope).length > 0,
+      scope,
+    );
   // Replays and retries are not announced.
   const isDerived = hasThreads && event.causationid !== undefined;
   if (!channel.events.includes(event.kind) || isDerived || isFromOtherOrg(event)) return { messages: [] };
   const message = { eventId: event.id, name: channel.name, notice: buildNotice(event) };
-  return { messages: at >= since || getMessageRow(message, tables)?.done !== undefined ? [message] : [] };
+  const isShown = receivedAt >= since || getMessageRow(message, tables)?.done !== undefined;
+  return isShown ? { messages: [message], root: message } : { messages: [] };
 }
 
-/** The message is named after the thread, or else the incident, so that each gets only one. */
-function listLimitMessages({ event, root }: TaskContext, { channel, since, tables }: MessageScope): readonly Message[] {
-  const decision = getAlertDecision(event.id, tables);
-  if (decision?.limit === undefined || decision.at < since || !channel.results.includes(event.kind)) return [];
-  const eventId = root?.eventId ?? decision.incident ?? event.id;
-  return [{ eventId, name: `${channel.name} limit`, notice: buildLimitNotice(event, decision.limit), root }];
+/** A message is named after the thread, or else the incident, so that each gets only one for a general. */
+function listLimitMessages({ event, root }: TaskContext, scope: MessageScope): readonly Message[] {
+  const eventId = root?.eventId ?? getAlertDecision(event.id, scope.tables)?.incident ?? event.id;
+  return listLimitedPlans(event, scope).map(({ limit = 0, general }) => {
+    const name = `${scope.channel.name} limit${general ? ` ${general}` : ''}`;
+    return { eventId, name, notice: buildLimitNotice(event, limit, general), root };
+  });
+}
+
+function listLimitedPlans(
+  { id, kind }: MeshEvent,
+  { channel, since, tables }: MessageScope,
+): readonly (AlertPlan & { general?: string })[] {
+  const decision = getAlertDecision(id, tables);
+  if (decision === undefined || decision.at < since || !channel.results.includes(kind)) return [];
+  return [decision, ...(decision.generals ?? [])].filter(({ limit }) => limit !== undefined);
 }
 
 interface TaskContext {
   readonly event: MeshEvent;
   readonly root: Message | undefined;
   readonly rankings: readonly Task[];
+  /** The first new alert of the event. */
+  readonly alert: ShownAlert | undefined;
 }
 
 function listTaskMessages(
   task: Task,
-  { event, root, rankings }: TaskContext,
+  { event, root, rankings, alert }: TaskContext,
   { channel, since, tables, dashboardUrl }: MessageScope,
 ): readonly Message[] {
   const { slot, state, done, dead, round } = task;
@@ -79,10 +112,18 @@ function listTaskMessages(
     const { passed, leftOut, cluster } = done.result;
     if (!wantsResult || done.at < since || passed !== undefined || leftOut !== undefined) return [];
     if (rankings.includes(task)) return [];
-    const updatesRoot = isInvestigation(task);
-    const ranking = updatesRoot ? pickRanking(rankings, cluster) : undefined;
-    const notice = withDetails(buildResultNotice(event, done.result, ranking), event.id, dashboardUrl);
-    return [{ ...place, name: `${channel.name} result ${slot}`, notice, updatesRoot }];
+    const ranking = isInvestigation(task) ? pickRanking(rankings, cluster) : undefined;
+    const notice = buildResultNotice(event, done.result, ranking);
+    // Otherwise a reply would seem to be about the first alert of its thread.
+    const hasOthers = listStartedAlerts(event).length > 1 || (done.result.examined?.length ?? 0) > 1;
+    const about = alert && root?.eventId !== event.id ? `${formatAlert(alert)}${hasOthers ? ' and others' : ''}\n` : '';
+    return [
+      {
+        ...place,
+        name: `${channel.name} result ${slot}`,
+        notice: withDetails({ ...notice, text: about + notice.text }, event.id, dashboardUrl),
+      },
+    ];
   }
   if (state !== 'dead' || dead === undefined || dead.dropped || dead.at < since) return [];
   // Cancelled work is dead for a moment before it is dropped.

@@ -11,7 +11,7 @@ import { getEventRow, iterateNewestEvents } from '../../../roles/replica/queries
 import { listRecordRefs } from '../../../roles/replica/tables/record-positions.ts';
 import { eachRow, getRow, type Row } from '../../../roles/replica/tables/rows.ts';
 import { matchesGlob } from '../../../roles/text/patterns/glob.ts';
-import { isAlertNotification } from './notifications.ts';
+import { isAlertNotification } from '../alerts/notifications.ts';
 
 /** How much further back events are searched for late results: the default deadline of a task. */
 const LOOKBACK_MS = DAY_MS;

@@ -1,55 +1,187 @@
+import { plural } from '../../../lib/plural.ts';
+import { truncate } from '../../../lib/truncate.ts';
+import { describeLimit } from '../../../protocols/display/alert-text.ts';
 import { formatChangeHeadline } from '../../../protocols/display/change-text.ts';
 import type { Notice } from '../../../protocols/effects/notice.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
+import type { EventId } from '../../../protocols/ids.ts';
 import type { Result } from '../../../protocols/work/result.ts';
-import { parseSeverity } from '../../../roles/policy/severity-aliases.ts';
+import { listStartedAlerts } from '../../../roles/policy/alerts.ts';
 import { getEventTitle } from '../../../roles/policy/title.ts';
 import { takeFirstSentence } from '../../../roles/text/markdown/first-sentence.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { TRUNCATION_MARK } from '../../../roles/text/truncate.ts';
+import type { ShownAlert } from '../alerts/summaries.ts';
+import { toInline } from '../alerts/summaries.ts';
 import { linkTo } from './event-notice.ts';
 import { COLOURS, shorten } from './style.ts';
 
-export const ALERT_STYLES = {
+const STYLES = {
   firing: { title: 'Firing', colour: COLOURS.red },
-  changed: { title: 'Still firing', colour: COLOURS.yellow },
+  also: { title: 'Also firing', colour: COLOURS.red },
   again: { title: 'Firing again', colour: COLOURS.red },
   resolved: { title: 'Resolved', colour: COLOURS.green },
+  gone: { title: 'No longer reported', colour: COLOURS.grey },
 } as const;
-export type AlertState = keyof typeof ALERT_STYLES;
 
-const MAX_NAME_CHARACTERS = 200;
+export const MAX_NAMED_ALERTS = 10;
+/** Together they fit into the 4,000 characters of a chat message, and each alert stays formatted as code. */
+export const ALERTS_PER_LIST = 25;
+export const MAX_LISTED_CHARACTERS = 120;
+const MAX_CAPTION_CHARACTERS = 160;
 const MAX_SUMMARY_CHARACTERS = 1_200;
 const MAX_DIAGNOSIS_CHARACTERS = 300;
-/** The labels that say where an alert fires. */
-const PLACE_LABELS = ['cluster', 'namespace', 'service'];
 
-/** Builds a message of an alert's thread from one notification about it. */
-export function buildAlertNotice(event: MeshEvent, state: AlertState): Notice {
-  const { title, colour } = ALERT_STYLES[state];
-  const { labels = {}, summary = '' } = event.data.alert ?? {};
-  const place = PLACE_LABELS.flatMap((name) => (labels[name] === undefined ? [] : [`${name}=${labels[name]}`]));
-  const severity = formatSeverity(event);
-  const facts = [...(severity === undefined ? [] : [`severity=${severity}`]), ...place].join(', ');
+/** What became of an alert: it has a diagnosis, gets none, or waits for its investigation. */
+export interface InvestigationState {
+  readonly result?: Result;
+  /** With the event to replay. */
+  readonly skipped?: { readonly reason: string; readonly eventId?: EventId };
+  readonly startsAt?: number;
+}
+
+interface AlertState extends ShownAlert {
+  readonly end?: { readonly state: 'resolved' | 'gone' };
+  readonly investigation?: InvestigationState;
+}
+
+export interface AlertContent {
+  /** The most severe first. */
+  readonly alerts: readonly AlertState[];
+  /** The notification of the first alert. */
+  readonly event?: MeshEvent;
+}
+
+/**
+ * Builds a message that announces alerts, in their current state.
+ * @param related the other alerts of the thread that this message opens
+ */
+export function buildAlertNotice(
+  news: 'firing' | 'also' | 'again',
+  content: AlertContent,
+  related: readonly AlertState[] = [],
+): Notice {
+  const { alerts, event } = content;
+  const end = findEnd(alerts);
+  const firing = related.filter((each) => each.end === undefined).length;
+  const lines = [
+    ...describeInvestigations(alerts),
+    ...describeAlerts(content),
+    ...(related.length > 0 ? [`The thread has ${plural(related.length, 'other alert')}: ${firing} firing.`] : []),
+  ];
+  const isPartlyOver = end !== undefined && firing > 0;
+  const { title, colour } = STYLES[end ?? news];
+  // The links of a notification are those of its first alert, which the channel may not show.
+  const hasLinks = event !== undefined && event.data.alert?.name === alerts[0]?.labels.alertname;
   return {
-    title: `${title}: ${shorten(getEventTitle(event), MAX_NAME_CHARACTERS)}`,
-    text: `${shorten(summary, MAX_SUMMARY_CHARACTERS)}\n${shorten(facts, MAX_NAME_CHARACTERS)}`.trim(),
-    colour,
-    ...linkTo(event),
+    title: `${title}: ${formatNames(alerts)}${isPartlyOver ? `, with ${plural(firing, 'related alert')} still firing` : ''}`,
+    text: lines.filter(Boolean).join('\n'),
+    colour: isPartlyOver ? COLOURS.yellow : colour,
+    ...(hasLinks && { ...linkTo(event), links: linkToRunbook(event) }),
   };
 }
 
-/** People know the alert's own word, such as `warning`, but another alert of the group may be worse. */
-export function formatSeverity({ data, severity }: MeshEvent): string | undefined {
-  const word = data.alert?.labels.severity;
-  return parseSeverity(word ?? '') === severity ? word : severity;
+/** Undefined while one of the alerts fires. They are resolved only if the sender has said so of each. */
+function findEnd(alerts: readonly AlertState[]): 'resolved' | 'gone' | undefined {
+  if (alerts.some(({ end }) => end === undefined)) return undefined;
+  return alerts.every(({ end }) => end?.state === 'resolved') ? 'resolved' : 'gone';
 }
 
-/** Builds the first message of an alert's thread, the only one that the channel shows. */
-export function buildRootNotice(event: MeshEvent, state: AlertState, diagnosis?: Result): Notice {
-  const notice = buildAlertNotice(event, state);
-  const text = diagnosis === undefined ? notice.text : `${formatDiagnosis(diagnosis)}\n${notice.text}`.trim();
-  return { ...notice, text, links: linkToRunbook(event) };
+function formatNames(alerts: readonly AlertState[]): string {
+  const [name, other] = new Set(alerts.map((each) => each.name));
+  return `${name}${other ? ' and others' : ''}${alerts.length > 1 ? ` (${alerts.length} alerts)` : ''}`;
+}
+
+function describeAlerts({ alerts, event }: AlertContent): readonly string[] {
+  const [first, second] = alerts;
+  if (first !== undefined && second === undefined) {
+    const isWhole = event !== undefined && listStartedAlerts(event).length === 1;
+    return [
+      shorten((isWhole ? event.data.alert?.summary : first.text) ?? '', MAX_SUMMARY_CHARACTERS),
+      formatAlert(first),
+    ];
+  }
+  const isMixed = alerts.some(({ investigation }) => investigation?.skipped === undefined);
+  const lines = alerts.slice(0, MAX_NAMED_ALERTS).map((alert, i) => {
+    const { end, investigation, text = '' } = alert;
+    const notes = [
+      end && STYLES[end.state].title.toLowerCase(),
+      isMixed && investigation?.skipped && 'not investigated',
+    ].filter(Boolean);
+    const detail = notes.length > 0 ? `(${notes.join(', ')})` : text === alerts[i - 1]?.text ? '' : toInline(text);
+    return `${formatAlert(alert)} ${detail}`.trim();
+  });
+  const more = alerts.length - lines.length;
+  return more > 0 ? [...lines, `And ${more} more${event === undefined ? '' : '. The thread lists them all'}.`] : lines;
+}
+
+export function formatAlert({ severityWord, caption }: ShownAlert, maxCharacters = MAX_CAPTION_CHARACTERS): string {
+  return `${severityWord}: \`${truncate(caption, maxCharacters)}\``;
+}
+
+/** A diagnosis is shown only if it is that of every alert in the message. */
+function describeInvestigations(alerts: readonly AlertState[]): readonly string[] {
+  const states = alerts.map(({ investigation = {} }) => investigation);
+  const results = new Set(states.map(({ result }) => result));
+  const [result] = results;
+  if (result !== undefined && results.size === 1) return [formatDiagnosis(result)];
+  const formatShare = ({ length }: readonly unknown[]) =>
+    length < alerts.length ? ` (${length} of ${alerts.length})` : '';
+  const diagnosed = states.filter((each) => each.result !== undefined);
+  const skipped = Map.groupBy(
+    states.flatMap((each) => each.skipped ?? []),
+    ({ reason }) => reason,
+  );
+  const starts = states.flatMap(({ startsAt }) => startsAt ?? []);
+  const time = starts.length > 0 && new Date(Math.max(...starts)).toISOString().slice(11, 16);
+  return [
+    ...(diagnosed.length > 0 ? [`Investigated${formatShare(diagnosed)}: see the answers in the thread.`] : []),
+    ...[...skipped].map(
+      ([reason, all]) => `Not investigated${formatShare(all)}: ${reason}.${formatReplay(all[0]?.eventId)}`,
+    ),
+    ...(time
+      ? [`Not investigated yet${formatShare(starts)}: scheduled for ${time} UTC, to include further alerts.`]
+      : []),
+  ];
+}
+
+function formatReplay(eventId: EventId | undefined): string {
+  return eventId === undefined ? '' : ` Investigate anyway: \`mindmesh replay ${eventId}\``;
+}
+
+/** Builds the replies that list every alert of a thread with its state. */
+export function buildAlertLists(alerts: readonly AlertState[]): readonly Notice[] {
+  return Array.from({ length: Math.ceil(alerts.length / ALERTS_PER_LIST) }, (_, i) => {
+    const start = i * ALERTS_PER_LIST;
+    const listed = alerts.slice(start, start + ALERTS_PER_LIST);
+    const firing = listed.filter(({ end }) => end === undefined).length;
+    const numbers = listed.length === 1 ? `Alert ${start + 1}` : `Alerts ${start + 1} to ${start + listed.length}`;
+    const lines = listed.map(
+      (each) => `${STYLES[each.end?.state ?? 'firing'].title}, ${formatAlert(each, MAX_LISTED_CHARACTERS)}`,
+    );
+    return {
+      title: `${numbers}: ${firing} firing`,
+      text: lines.join('\n'),
+      colour: STYLES[findEnd(listed) ?? 'firing'].colour,
+    };
+  });
+}
+
+/** Builds the reply that no alert of a thread fires any more. */
+export function buildEndNotice(alerts: readonly AlertState[]): Notice {
+  const { title, colour } = STYLES[findEnd(alerts) ?? 'firing'];
+  const gone = alerts.filter(({ end }) => end?.state === 'gone').length;
+  const text = `The sender reported no end for ${plural(gone, 'alert')}, as after a silence, an inhibition or with \`send_resolved: false\`.`;
+  return { title: `${title}: ${formatNames(alerts)}`, text: gone > 0 ? text : '', colour };
+}
+
+/** @param general one of the org's own */
+export function buildLimitNotice(event: MeshEvent, limit: number, general?: string): Notice {
+  return {
+    title: `Not investigated${general ? ` by ${general}` : ''}: ${toInline(getEventTitle(event))}`,
+    text: `Skipped, because ${describeLimit(limit)}.${formatReplay(event.id)}`,
+    colour: COLOURS.grey,
+  };
 }
 
 /** The first sentence of an investigation, and its verdict on the changes before the alert. */

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import type { JsonObject } from '../../../lib/json.ts';
 import type { Severity } from '../../../protocols/events/event.ts';
 import type { AlertsState } from '../../../protocols/records/record.ts';
-import { parseSeverity } from '../../policy/severity-aliases.ts';
+import { MAX_TRACKED_ALERTS, readSeverity, UNKNOWN_SEVERITY } from '../../policy/alerts.ts';
 import { getCount, getObject, getObjects, getString } from '../json.ts';
 import { toRfc3339 } from '../rfc3339.ts';
 
@@ -40,13 +40,10 @@ export function hashContent(payload: JsonObject): string {
   return hashJson([getString(payload, 'groupKey'), alerts.sort(), ...(leftOut > 0 ? [leftOut] : [])]);
 }
 
-/** Maximum number of alerts that are tracked individually; any others count as one. They take 5 KB of a record. */
-const MAX_TRACKED_ALERTS = 400;
-
 /** Returns the current state of a group, for comparison with the next notification. Resolved alerts are omitted. */
 export function computeAlertsState(payload: JsonObject): AlertsState {
   const { firing } = readGroup(payload);
-  const on = [...new Set(firing.map((alert) => shortHash([identifyAlert(alert), normalizeStartTime(alert)])))].sort();
+  const on = [...new Set(firing.map(computeAlertId))].sort();
   const others = on.splice(MAX_TRACKED_ALERTS);
   if (others.length > 0) on.push(shortHash(others));
   return { on, leftOut: countTruncated(payload) };
@@ -58,6 +55,10 @@ export function computeAlertsState(payload: JsonObject): AlertsState {
  */
 function countTruncated(payload: JsonObject): number {
   return getCount(payload, 'truncatedAlerts') ?? 0;
+}
+
+export function computeAlertId(alert: JsonObject): string {
+  return shortHash([identifyAlert(alert), normalizeStartTime(alert)]);
 }
 
 function identifyAlert(alert: JsonObject): string {
@@ -86,7 +87,7 @@ function hashJson(value: unknown): string {
   return hash('sha256', JSON.stringify(value)).slice(0, 32);
 }
 
-function isResolved(alert: JsonObject): boolean {
+export function isResolved(alert: JsonObject): boolean {
   return getString(alert, 'status') === 'resolved';
 }
 
@@ -104,13 +105,27 @@ export function findLastChange({ alerts }: AlertGroup): string | undefined {
 
 const WORST_FIRST: readonly Severity[] = ['critical', 'high', 'medium', 'low', 'info'];
 
-/**
- * Returns the worst severity of the firing alerts, from their label `severity`. An unknown or missing value counts as
- * high, because someone wanted to be alerted.
- */
+/** Returns the worst severity of the firing alerts, or else of all. */
 export function findWorstSeverity({ alerts, firing }: AlertGroup): Severity {
-  const severities = (firing.length > 0 ? firing : alerts).map((alert) => {
-    return parseSeverity(getString(getObject(alert, 'labels'), 'severity')) ?? 'high';
-  });
-  return WORST_FIRST.find((severity) => severities.includes(severity)) ?? 'high';
+  const severities = (firing.length > 0 ? firing : alerts).map((alert) =>
+    readSeverity(getString(getObject(alert, 'labels'), 'severity')),
+  );
+  return WORST_FIRST.find((severity) => severities.includes(severity)) ?? UNKNOWN_SEVERITY;
+}
+
+/**
+ * Names that begin with two underscores are internal to Prometheus:
+ * https://prometheus.io/docs/concepts/data_model/#metric-names-and-labels
+ */
+export function listLabels(labels: JsonObject): readonly (readonly [name: string, value: string])[] {
+  return Object.entries(labels).flatMap(([name, value]) =>
+    typeof value === 'string' && value !== '' && !name.startsWith('__') ? [[name, value] as const] : [],
+  );
+}
+
+/** Annotations that describe an alert, the shortest first. */
+const TEXT_ANNOTATIONS = ['summary', 'description', 'message'];
+
+export function listTexts(annotations: JsonObject): readonly string[] {
+  return [...new Set(TEXT_ANNOTATIONS.map((key) => getString(annotations, key)))].filter((text) => text !== '');
 }

@@ -1,7 +1,10 @@
+import type { JsonObject } from '../../../lib/json.ts';
 import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
 import type { AlertsState } from '../../../protocols/records/record.ts';
 import type { Row } from '../../replica/tables/rows.ts';
+import { attachFullBody } from '../delivery.ts';
 import type { EventDelivery } from '../prepare-delivery.ts';
+import { normalizeAlertmanager, normalizeGrafana } from './normalize.ts';
 
 /** A notification about a group of alerts. */
 export type AlertsDelivery = EventDelivery & { readonly alerts: AlertsState };
@@ -21,17 +24,18 @@ export interface KnownAlerts {
  * last event, so that two aggregators with the same state produce one event.
  */
 export function dedupeAlerts(delivery: AlertsDelivery, { last, isKnown, now }: KnownAlerts): EventDelivery | undefined {
-  const { written, ...rest } = delivery;
-  const { alerts, mac, event } = delivery;
-  if (last === undefined) return delivery;
+  const { written, whole: _, notification, ...rest } = delivery;
+  const { mac, event } = delivery;
+  if (last === undefined || notification === undefined) return delivery;
   if (isSameState(delivery, last)) return undefined;
   const [source = ''] = event.id.split(':', 1);
   const id = isKnown ? buildEventId(source, computeDigest([event.id, last.eventId], 32)) : event.id;
-  const isOnlyResolving = last.alerts !== undefined && hasNoNewAlerts(alerts, last.alerts);
-  const kind = isOnlyResolving ? 'status_changed' : event.kind;
   // The newest event counts, and the clock of the node that stored the last one may be ahead.
   const at = Math.max(written?.at ?? now, last.at + 1);
-  return { ...rest, at, mac: mac.replace(event.id, id), event: { ...event, id, correlationid: id, kind } };
+  const normalize = source === 'grafana' ? normalizeGrafana : normalizeAlertmanager;
+  const payload: JsonObject = JSON.parse(new TextDecoder().decode(notification));
+  const compared = normalize('', id, payload, { org: event.org, receivedAt: at, previous: last });
+  return { ...rest, at, mac: mac.replace(event.id, id), ...attachFullBody(compared.event, notification) };
 }
 
 function isSameState({ event, alerts }: AlertsDelivery, last: Row<'alert_groups'>): boolean {
@@ -39,11 +43,4 @@ function isSameState({ event, alerts }: AlertsDelivery, last: Row<'alert_groups'
   if (last.alerts === undefined) return last.eventId === event.id;
   const { on, leftOut } = last.alerts;
   return leftOut === alerts.leftOut && on.length === alerts.on.length && on.every((each, i) => each === alerts.on[i]);
-}
-
-/** True if some alerts ended and the remaining ones were known before, so that nobody must be alerted again. */
-function hasNoNewAlerts(current: AlertsState, previous: AlertsState): boolean {
-  // With all listed alerts resolved, the omitted ones are all that remains, and nobody has seen them.
-  if (current.on.length === 0 && previous.on.length > 0) return false;
-  return current.leftOut <= previous.leftOut && current.on.every((each) => previous.on.includes(each));
 }

@@ -2,13 +2,24 @@ import type { JsonObject } from '../../../lib/json.ts';
 import { plural } from '../../../lib/plural.ts';
 import { sumBy } from '../../../lib/sum.ts';
 import { MeshError } from '../../../protocols/errors.ts';
-import type { EventData, Severity } from '../../../protocols/events/event.ts';
+import type { EventData } from '../../../protocols/events/event.ts';
 import { LIST_LIMITS, TEXT_LIMITS } from '../../../protocols/events/event-constants.ts';
-import { LABEL_FACT_PREFIX } from '../../policy/alerts.ts';
-import { EventTruncator } from '../../text/truncate.ts';
+import type { AlertLabels } from '../../policy/alerts.ts';
+import { isQuiet, LABEL_FACT_PREFIX } from '../../policy/alerts.ts';
+import { EventTruncator, truncateText } from '../../text/truncate.ts';
 import { getObject, getString } from '../json.ts';
-import type { Normalizer } from '../normalizer.ts';
-import { type AlertGroup, computeAlertsState, findLastChange, findWorstSeverity, readGroup } from './group.ts';
+import type { NormalizeResult, Normalizer } from '../normalizer.ts';
+import type { GroupChanges } from './changes.ts';
+import { findChanges, listChanges, narrowToStarted } from './changes.ts';
+import {
+  type AlertGroup,
+  computeAlertsState,
+  findLastChange,
+  findWorstSeverity,
+  listLabels,
+  listTexts,
+  readGroup,
+} from './group.ts';
 
 /** For version 4 of Alertmanager's webhook: https://prometheus.io/docs/alerting/latest/configuration/#webhook_config */
 export const normalizeAlertmanager = createNormalizer('alertmanager', 'io.prometheus.alertmanager');
@@ -19,17 +30,20 @@ export const normalizeAlertmanager = createNormalizer('alertmanager', 'io.promet
  */
 export const normalizeGrafana = createNormalizer('grafana', 'com.grafana.alerting');
 
-/** Recorded without alerting anyone: Prometheus keeps one alert firing all the time, so that its absence is noticed. */
-const QUIET_SEVERITIES: ReadonlySet<Severity> = new Set(['info', 'low']);
+type AlertNormalizer = (...input: Parameters<Normalizer>) => Extract<NormalizeResult, { status: 'event' }>;
 
-function createNormalizer(sender: string, type: string): Normalizer {
-  return (_name, id, payload, { org, receivedAt }) => {
+function createNormalizer(sender: string, type: string): AlertNormalizer {
+  return (_name, id, payload, { org, receivedAt, previous }) => {
     const group = readGroup(payload);
     if (group.alerts.length === 0)
       throw new MeshError('payload-invalid', { event: sender, problem: 'the payload has no alerts' });
     const clip = new EventTruncator();
     const { isFiring } = group;
-    const severity = findWorstSeverity(group);
+    const changes = findChanges(group, previous);
+    const narrowed = narrowToStarted(payload, group, changes);
+    const described = readGroup(narrowed);
+    const severity = findWorstSeverity(described);
+    const hasNews = changes.started.length + changes.leftOut > 0;
     const name = getString(getObject(payload, 'groupLabels'), 'alertname');
     return {
       status: 'event',
@@ -43,9 +57,9 @@ function createNormalizer(sender: string, type: string): Normalizer {
         type: `${type}.${isFiring ? 'firing' : 'resolved'}`,
         // Built only from parts that never change within a group, or the order of its events would be lost.
         subject: clip.text(`${sender}/${name === '' ? '' : `${name}/`}${group.fingerprint}`, 'title', 'subject'),
-        time: findLastChange(group) ?? new Date(receivedAt).toISOString(),
+        time: findLastChange(described) ?? new Date(receivedAt).toISOString(),
         datacontenttype: 'application/json',
-        kind: isFiring && !QUIET_SEVERITIES.has(severity) ? 'needs_attention' : 'status_changed',
+        kind: hasNews && !isQuiet(severity) ? 'needs_attention' : 'status_changed',
         org,
         repository: '',
         actor: sender,
@@ -54,25 +68,37 @@ function createNormalizer(sender: string, type: string): Normalizer {
         hops: 0,
         correlationid: id,
         severity,
-        data: readData(payload, group, clip),
+        data: readData(narrowed, group, changes, clip),
       },
     };
   };
 }
 
-function readData(payload: JsonObject, group: AlertGroup, clip: EventTruncator): EventData {
-  const { alerts, firing, leftOut, isFiring, fingerprint } = group;
+/** Describes the new alerts, so that a standing one does not lend them its name, runbook or cluster. */
+function readData(payload: JsonObject, whole: AlertGroup, changes: GroupChanges, clip: EventTruncator): EventData {
+  const { alerts, firing, leftOut, isFiring, fingerprint } = whole;
+  const group = readGroup(payload);
   const receiver = clip.text(getString(payload, 'receiver'), 'name', 'facts.receiver');
   const name = clip.text(readAlertName(payload, group), 'title', 'alert.name');
   const labels = readLabels(payload, group, clip);
   const differing = readDifferingLabels(payload, group, clip);
   const summary = clip.text(formatTruncationNote(group) + formatSummary(payload, group, clip), 'body', 'alert.summary');
   const status = isFiring ? 'firing' : 'resolved';
+  const otherAlerts = clip.text(formatOthers(whole, group, labels), 'message', 'facts.otherAlerts');
+  const alertChanges = listChanges(changes, labels, clip);
   const { truncated } = clip;
   return {
     action: status,
     alert: { name, status, fingerprint, labels, summary },
-    facts: { receiver, alerts: alerts.length, firing: firing.length, ...(leftOut > 0 && { leftOut }), ...differing },
+    alertChanges,
+    facts: {
+      receiver,
+      alerts: alerts.length,
+      firing: firing.length,
+      ...(leftOut > 0 && { leftOut }),
+      ...differing,
+      ...(otherAlerts && { otherAlerts }),
+    },
     ...(truncated.length > 0 && { truncated }),
   };
 }
@@ -130,16 +156,6 @@ function readDifferingLabels(
   );
 }
 
-/**
- * Names that begin with two underscores are internal to Prometheus:
- * https://prometheus.io/docs/concepts/data_model/#metric-names-and-labels
- */
-function listLabels(labels: JsonObject): readonly (readonly [name: string, value: string])[] {
-  return Object.entries(labels).flatMap(([name, value]) =>
-    typeof value === 'string' && value !== '' && !name.startsWith('__') ? [[name, value] as const] : [],
-  );
-}
-
 /** Comes first, so that it survives truncation. */
 function formatTruncationNote({ firing, leftOut }: AlertGroup): string {
   if (leftOut === 0) return '';
@@ -147,8 +163,6 @@ function formatTruncationNote({ firing, leftOut }: AlertGroup): string {
   return `${resolved}The sender left out ${leftOut} more (max_alerts), which may be firing.\n\n`;
 }
 
-/** Annotations that describe an alert, the shortest first. */
-const TEXT_ANNOTATIONS = ['summary', 'description', 'message'];
 /** Limit for the lines of a group with their descriptions. Every turn of an investigation pays for them. */
 export const MAX_DESCRIBED_CHARS = 12_000;
 
@@ -175,8 +189,15 @@ function formatSummary(payload: JsonObject, { alerts, firing }: AlertGroup, clip
   return [...shared, fitLines(lines).join('\n')].join('\n\n');
 }
 
-function listTexts(annotations: JsonObject): readonly string[] {
-  return [...new Set(TEXT_ANNOTATIONS.map((key) => getString(annotations, key)))].filter((text) => text !== '');
+/** Lists the rest of the group, which may help to explain the new alerts. */
+function formatOthers({ alerts }: AlertGroup, described: AlertGroup, labels: AlertLabels): string {
+  const others = [...new Set(alerts).difference(new Set(described.alerts))].slice(0, LIST_LIMITS.paths);
+  const lines = others.map((alert) => {
+    const same = listLabels(getObject(alert, 'labels')).filter(([name, value]) => labels[name] === value);
+    return formatAlertLine(alert, Object.fromEntries(same), [`since ${getString(alert, 'startsAt')}`]);
+  });
+  const text = lines.join('\n');
+  return text.length > TEXT_LIMITS.message ? truncateText(text, TEXT_LIMITS.message) : text;
 }
 
 /** Every alert gets its short line, and the full one while that fits. */

@@ -23,6 +23,7 @@ export type Analysis = Pick<
   | 'caveats'
   | 'change'
   | 'codeFrom'
+  | 'examined'
   | 'chat'
   | 'explained'
   | 'definitions'
@@ -53,6 +54,7 @@ export const StoredAnalysisSchema: z.ZodType<Analysis> = ResultSchema.pick({
   caveats: true,
   change: true,
   codeFrom: true,
+  examined: true,
   usage: true,
   childTokens: true,
 }).extend({ degradedCause: z.literal('no-model').optional() });

@@ -1,8 +1,10 @@
 import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { comparePositions, type Position } from '../../../protocols/ids.ts';
 import type { RecordType } from '../../../protocols/records/record.ts';
+import { DAY_MS } from '../../../protocols/time.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { newestFirst, type TableOp, tableKey } from '../../ports/store/tables.ts';
+import type { Sweep } from './projection.ts';
 import {
   type EntryOf,
   type Projection,
@@ -12,7 +14,7 @@ import {
   type RowReader,
   remove,
 } from './projection.ts';
-import { getRow, type Row } from './rows.ts';
+import { eachRow, getRow, type Row } from './rows.ts';
 
 /** Keys of the table `counters`. */
 export const COUNTERS = {
@@ -42,7 +44,8 @@ export const EVENTS: Projection = {
   name: 'events',
   version: 4,
   tables: ['ids', 'acts', 'alert_groups', 'events', 'counters'],
-  keeps: (_table, key) => key.startsWith(COUNTERS.cut('')),
+  keeps: (table, key) => table === 'alert_groups' || key.startsWith(COUNTERS.cut('')),
+  expire: expireAlertGroups,
   project: (entry, rows) => {
     const { decoded, position } = entry;
     if (!decoded.ok) return addToCounter(rows, decoded.isRefused ? COUNTERS.refused : COUNTERS.unreadable, 1);
@@ -93,6 +96,17 @@ function projectAlerts(
   const isOlder = known && (at - known.at || comparePositions(position, known)) <= 0;
   const row = { ...position, at, eventId: event.id, ...(alerts && { alerts }) };
   return isOlder ? [] : [put('alert_groups', event.subject, row)];
+}
+
+/** The state of a firing group outlives its event by this long, so that reminders of a standing alert stay duplicates. */
+export const STANDING_ALERT_MS = 90 * DAY_MS;
+
+async function expireAlertGroups({ cutoff, tables, replica }: Sweep): Promise<void> {
+  const isOld = (row: Row<'alert_groups'> | undefined) => row !== undefined && row.at < cutoff - STANDING_ALERT_MS;
+  for await (const [key, row] of eachRow(tables, 'alert_groups')) {
+    if (isOld(row))
+      await replica.note([], (rows) => (isOld(rows.get('alert_groups', key)) ? [remove('alert_groups', key)] : []));
+  }
 }
 
 /** Returns the second id of an event: the verified signature of its body (I2). */

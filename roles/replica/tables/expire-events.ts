@@ -118,14 +118,15 @@ function buildOwnRowDeletions(eventId: EventId, tables: Tables): readonly TableO
   const rowKey = known && tableKey(newestFirst(known.at), eventId);
   const row = rowKey === undefined ? undefined : getRow(tables, 'events', rowKey);
   const { mac, act, subject } = row ?? {};
-  const isNewest = subject !== undefined && getRow(tables, 'alert_groups', subject)?.eventId === eventId;
+  const group = subject === undefined ? undefined : getRow(tables, 'alert_groups', subject);
+  const endsGroup = subject !== undefined && group?.eventId === eventId && !group.alerts?.on.length;
   return [
     remove('ids', eventId),
     ...(rowKey === undefined ? [] : [remove('events', rowKey)]),
     ...(mac === undefined ? [] : [remove('ids', macId(mac))]),
     // Other events that report the same act are just as old.
     ...(act === undefined ? [] : [remove('acts', act)]),
-    ...(isNewest ? [remove('alert_groups', subject)] : []),
+    ...(endsGroup ? [remove('alert_groups', subject)] : []),
     // Left over if this node jumped over the copies.
     ...listRecordPositions(eventId, tables)
       .filter((position) => getKeptCopies(position, tables).length > 0)

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildEventId } from '../../../protocols/ids.ts';
+import type { EventRecord } from '../../../protocols/records/record.ts';
 import { normalizeAlertmanager } from '../../../roles/aggregator/alerts/normalize.ts';
+import type { PreviousNotification } from '../../../roles/aggregator/normalizer.ts';
 import { notification } from '../alerts.ts';
 
 type Labels = Readonly<Record<string, string>>;
@@ -22,3 +24,52 @@ export function alertEvent(
   assert.ok(normalized.status === 'event');
   return normalized.event;
 }
+
+/** A group that goes through the aggregator's comparison with its previous notification. */
+export class AlertGroup {
+  readonly #key: string;
+  readonly #firing = new Map<string, object>();
+  #previous: PreviousNotification | undefined;
+
+  constructor(key: string) {
+    this.#key = key;
+  }
+
+  /** Starts alerts, or starts them again. */
+  fire(...alerts: readonly Labels[]): GroupChange {
+    const startsAt = new Date(++notifications).toISOString();
+    for (const { runbook_url, ...labels } of alerts) {
+      const annotations = { summary: 'It restarts.', runbook_url };
+      this.#firing.set(JSON.stringify(labels), { status: 'firing', labels, annotations, startsAt });
+    }
+    return this.#notify([]);
+  }
+
+  /** Without arguments, resolves all. */
+  resolve(...alerts: readonly Labels[]): GroupChange {
+    return this.#notify(this.silence(...alerts).map((alert) => ({ ...alert, status: 'resolved' })));
+  }
+
+  /** Removes alerts without a notification. */
+  silence(...alerts: readonly Labels[]): object[] {
+    const keys = alerts.length > 0 ? alerts.map((labels) => JSON.stringify(labels)) : [...this.#firing.keys()];
+    const removed = keys.map((key) => this.#firing.get(key) ?? assert.fail(key));
+    for (const key of keys) this.#firing.delete(key);
+    return removed;
+  }
+
+  #notify(resolved: readonly object[]): GroupChange {
+    const alerts = JSON.parse(JSON.stringify([...this.#firing.values(), ...resolved]));
+    const payload = { groupKey: this.#key, alerts, commonLabels: alerts.length === 1 ? alerts[0].labels : {} };
+    const id = buildEventId('alertmanager', `notification-${++notifications}`);
+    const { event, alerts: state } = normalizeAlertmanager('', id, payload, {
+      org: 'acme',
+      receivedAt: 0,
+      previous: this.#previous,
+    });
+    this.#previous = { at: 0, alerts: state };
+    return { event, alerts: state };
+  }
+}
+
+export type GroupChange = Pick<EventRecord, 'event' | 'alerts'>;

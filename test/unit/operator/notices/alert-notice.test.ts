@@ -1,19 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { buildAlertNotice, buildRootNotice } from '../../../../operator/notices/messages/alert-notice.ts';
+import { formatDiagnosis } from '../../../../operator/notices/messages/alert-notice.ts';
 import { resultOf } from '../../../fakes/records.ts';
-import { alertEvent } from '../../../support/alerting/alert-event.ts';
-
-test('notices / alert / the severity is in the words of the alert, unless its group is worse', () => {
-  const event = alertEvent([{ severity: 'warning' }]);
-  assert.match(buildAlertNotice(event, 'firing').text, /severity=warning/);
-  assert.match(buildAlertNotice({ ...event, severity: 'critical' }, 'firing').text, /severity=critical/);
-});
 
 test('notices / alert / the first message names the suspect below the diagnosis', () => {
   const suspect = { repository: 'acme/shop', number: 1, sha: 'a', title: 'Cache prices', author: 'ada', path: 'a.ts' };
   const result = { ...resultOf('Prices are missing. See the logs.'), change: { verdict: 'suspect', suspect } } as const;
-  assert.deepEqual(buildRootNotice(alertEvent([{}]), 'firing', result).text.split('\n', 2), [
+  assert.deepEqual(formatDiagnosis(result).split('\n', 2), [
     'Diagnosis: Prices are missing.',
     'Suspect: pull request acme/shop#1 “Cache prices” by ada',
   ]);
@@ -22,7 +15,7 @@ test('notices / alert / the first message names the suspect below the diagnosis'
 test('notices / alert / the first message warns of an unconfirmed suspect before the model’s text', () => {
   const summary = 'No confirmed suspect. The model blamed pull request 99.\n\nIt is #99 by mallory. See the logs.';
   const result = { ...resultOf(summary), change: { verdict: 'unconfirmed' } } as const;
-  assert.deepEqual(buildRootNotice(alertEvent([{}]), 'firing', result).text.split('\n', 2), [
+  assert.deepEqual(formatDiagnosis(result).split('\n', 2), [
     'No confirmed suspect',
     'Diagnosis (unconfirmed): It is #99 by mallory.',
   ]);

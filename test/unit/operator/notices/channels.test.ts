@@ -25,6 +25,7 @@ import { settled } from '../../../fakes/manual-runtime.ts';
 import { memberOf } from '../../../fakes/members.ts';
 import * as records from '../../../fakes/records.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';
+import { AlertGroup, type GroupChange } from '../../../support/alerting/alert-event.ts';
 
 const ALERT = 'alertmanager/CrashLoop/0123456789ab';
 const RUNBOOK = 'https://wiki.test/crash-loop';
@@ -80,8 +81,9 @@ async function startScene(wanted: Partial<NoticeChannel> = {}, dashboardUrl?: st
   async function receive(
     fields: Partial<MeshEvent> & { readonly id: EventId },
     generals: readonly Worker[] = [['security-general']],
+    alerts?: GroupChange['alerts'],
   ): Promise<{ eventId: EventId }> {
-    const record = records.eventRecord(1, {}, fields);
+    const record = records.eventRecord(1, { alerts }, fields);
     const decision = records.distributionRecord(1, [peer], { eventId: fields.id, subject: record.event.subject });
     const candidates = decision.slots[0]?.candidates ?? [];
     const slots = generals.map(([general, cluster]) => ({ slot: buildSlotId(general, cluster), general, candidates }));
@@ -89,17 +91,14 @@ async function startScene(wanted: Partial<NoticeChannel> = {}, dashboardUrl?: st
     return { eventId: fields.id };
   }
 
-  const alert = (number: number, status: 'firing' | 'resolved', generals?: readonly Worker[], runbook = RUNBOOK) =>
-    receive(
-      {
-        id: buildEventId('alertmanager', String(number)),
-        type: `io.prometheus.alertmanager.${status}`,
-        kind: status === 'firing' ? 'needs_attention' : 'status_changed',
-        subject: ALERT,
-        data: { alert: { name: 'CrashLoop', status, summary: 'It restarts.', labels: { runbook } } },
-      },
-      generals,
-    );
+  const group = new AlertGroup('all');
+  const notify = ({ event, alerts }: GroupChange, generals?: readonly Worker[]) =>
+    receive({ ...event, subject: ALERT }, generals, alerts);
+  function alert(number: number, status: 'firing' | 'resolved', generals?: readonly Worker[], runbook_url = RUNBOOK) {
+    const { event, alerts } =
+      status === 'firing' ? group.fire({ alertname: 'CrashLoop', runbook_url }) : group.resolve();
+    return notify({ event: { ...event, id: buildEventId('alertmanager', String(number)) }, alerts }, generals);
+  }
 
   /** Writes a model's answer. */
   function answer(
@@ -121,7 +120,7 @@ async function startScene(wanted: Partial<NoticeChannel> = {}, dashboardUrl?: st
     for (const listener of listeners) listener();
     await settled();
   };
-  return { ...node, world, boot, write, receive, alert, answer, notices, titles, setMembers };
+  return { ...node, world, boot, write, receive, group, notify, alert, answer, notices, titles, setMembers };
 }
 
 const ANSWERED = '1 security-general (prod-us) on CrashLoop';
@@ -130,16 +129,56 @@ test('notices / an alert is one thread with its answer, and its first message sa
   const scene = await startScene();
   await scene.boot();
   await scene.write(records.doneRecord(1, await scene.alert(1, 'firing')));
-  await scene.alert(2, 'firing');
-  assert.deepEqual(scene.titles(), ['- Firing: CrashLoop', ANSWERED, '1 Still firing: CrashLoop']);
+  assert.deepEqual(scene.titles(), ['- Firing: CrashLoop', ANSWERED]);
   await scene.runtime.advance(5 * HOUR_MS);
-  await scene.alert(3, 'resolved');
-  assert.deepEqual(scene.titles(), [
-    '- Resolved: CrashLoop',
-    ANSWERED,
-    '1 Still firing: CrashLoop',
-    '1 Resolved: CrashLoop',
+  await scene.alert(2, 'resolved');
+  assert.deepEqual(scene.titles(), ['- Resolved: CrashLoop', ANSWERED, '1 Resolved: CrashLoop']);
+});
+
+test('notices / without incidents, a new alert of a standing group is shown in the channel under its own name', async () => {
+  const scene = await startScene();
+  await scene.boot();
+  await scene.notify(
+    scene.group.fire({ alertname: 'JobFailed', severity: 'warning', runbook_url: `${RUNBOOK}-of-jobs` }),
+  );
+  const outage = await scene.notify(
+    scene.group.fire({ alertname: 'NoPayments', severity: 'page', runbook_url: RUNBOOK }),
+    [TRIAGE],
+  );
+  await scene.answer(outage, TRIAGE, 'The key is rejected.');
+  assert.partialDeepStrictEqual(scene.notices(), [
+    { title: 'Firing: JobFailed', text: 'It restarts.\nwarning: `JobFailed`\nThe thread has 1 other alert: 1 firing.' },
+    {
+      title: 'Also firing: NoPayments',
+      text: 'Diagnosis: The key is rejected.\nIt restarts.\npage: `NoPayments`',
+      links: [{ url: RUNBOOK }],
+      isBroadcast: true,
+    },
   ]);
+});
+
+test('notices / a silenced alert is never called resolved', async () => {
+  const scene = await startScene();
+  await scene.boot();
+  await scene.notify(scene.group.fire({ alertname: 'Full', claim: 'a' }));
+  scene.group.silence();
+  await scene.runtime.advance(25 * HOUR_MS);
+  await scene.notify(scene.group.fire({ alertname: 'Full', claim: 'b' }));
+  await scene.notify(scene.group.resolve());
+  assert.deepEqual(scene.titles(), [
+    '- No longer reported: Full',
+    '- Resolved: Full',
+    '1 No longer reported: Full',
+    '2 Resolved: Full',
+  ]);
+});
+
+test('notices / the end of an alert whose start has expired is a message of its own', async () => {
+  const scene = await startScene();
+  await scene.boot();
+  scene.group.fire({ alertname: 'JobFailed' });
+  await scene.notify(scene.group.resolve());
+  assert.deepEqual(scene.titles(), ['- Resolved: JobFailed']);
 });
 
 test('notices / an alert that flaps keeps its thread, and one that returns later gets a new one', async () => {
@@ -147,6 +186,7 @@ test('notices / an alert that flaps keeps its thread, and one that returns later
   await scene.boot();
   await scene.alert(1, 'firing');
   await scene.alert(2, 'resolved');
+  await scene.runtime.advance(MINUTE_MS);
   const flap = await scene.alert(3, 'firing');
   await scene.write(records.doneRecord(1, { ...flap, result: { ...records.resultOf('known'), passed: 'it flaps' } }));
   assert.deepEqual(scene.titles(), ['- Firing: CrashLoop', '1 Resolved: CrashLoop', '1 Firing again: CrashLoop']);
@@ -160,10 +200,15 @@ test('notices / the end of an alert says nothing by itself, and counts if its be
   const scene = await startScene();
   await scene.boot();
   const at = scene.runtime.wall();
-  await scene.alert(2, 'resolved');
+  const data = { alert: { name: 'CrashLoop', status: 'firing', summary: '', labels: {} } };
+  const end = { type: 'io.prometheus.alertmanager.resolved', kind: 'status_changed', subject: ALERT } as const;
+  await scene.receive({
+    ...end,
+    id: buildEventId('alertmanager', '2'),
+    data: { alert: { ...data.alert, status: 'resolved' } },
+  });
   assert.deepEqual(scene.titles(), []);
   const firing = { id: 'alertmanager:1', type: 'io.prometheus.alertmanager.firing', kind: 'needs_attention' };
-  const data = { alert: { name: 'CrashLoop', status: 'firing', summary: '', labels: {} } };
   await scene.replica.append(records.eventRecord(1, { at }, { ...firing, subject: ALERT, data }));
   await settled();
   assert.deepEqual(scene.titles(), ['- Resolved: CrashLoop', '1 Resolved: CrashLoop']);

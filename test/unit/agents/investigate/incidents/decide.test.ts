@@ -8,25 +8,28 @@ import {
 import { listAlertKeys } from '../../../../../agents/investigate/incidents/keys.ts';
 import type { DecidedAlert } from '../../../../../agents/investigate/incidents/membership.ts';
 import { MINUTE_MS } from '../../../../../protocols/time.ts';
-import { alertEvent } from '../../../../support/alerting/alert-event.ts';
+import { AlertGroup, type GroupChange } from '../../../../support/alerting/alert-event.ts';
 
 type Labels = Readonly<Record<string, string>>;
 
-/** Decides about notifications in turn. A group is named after the labels of its first alert. */
+/** Decides about notifications in turn. All alerts are in one group, which must not matter. */
 class Story {
   readonly decided: DecidedAlert[] = [];
+  readonly group = new AlertGroup('all');
   now = 0;
   rules = DEFAULT_ALERT_RULES;
 
-  fire(...alerts: readonly Labels[]): DecidedAlert {
-    const alert = this.#notify(alerts);
-    const decided = { ...alert, ...decideAlert({ ...alert, isAlone: alerts.length === 1 }, this.decided, this.rules) };
+  fire(labels: Labels, own: readonly string[] = []): DecidedAlert {
+    const alert = this.#read(this.group.fire({ ...DEFAULTS, ...labels }));
+    const decided = { ...alert, ...decideAlert(alert, this.decided, this.rules, { hasBuiltIn: true, own }) };
     this.decided.push(decided);
+    // Keeps storms fast.
+    if (this.decided.length % 10 === 0) this.group.silence();
     return decided;
   }
 
   resolve(labels: Labels): void {
-    const alert = this.#notify([labels]);
+    const alert = this.#read(this.group.resolve({ ...DEFAULTS, ...labels }));
     this.decided.push({ ...alert, ...(decideResolution(alert, this.decided) ?? assert.fail()) });
   }
 
@@ -34,14 +37,13 @@ class Story {
     return new Set(this.decided.map(({ incident }) => incident)).size;
   }
 
-  #notify(alerts: readonly Labels[]) {
-    const labels = alerts.map((each) => ({ cluster: 'eu', severity: 'warning', service: '', ...each }));
-    const event = alertEvent(labels, { group: JSON.stringify(alerts[0]) });
-    const { id: eventId, subject, severity = 'high' } = event;
-    return { eventId, subject, severity, keys: listAlertKeys(event), at: this.now, receivedAt: this.now };
+  #read({ event }: GroupChange) {
+    const { id: eventId, severity = 'high' } = event;
+    return { eventId, severity, keys: listAlertKeys(event), at: this.now, receivedAt: this.now };
   }
 }
 
+const DEFAULTS = { alertname: 'HighErrorRate', cluster: 'eu', severity: 'warning' };
 const STATE_METRICS = {
   job: 'kube-state-metrics',
   service: 'stack-kube-state-metrics',
@@ -52,6 +54,13 @@ const NODE_EXPORTER = { job: 'node-exporter', namespace: 'monitoring', pod: 'nod
 
 const PAIRS: readonly (readonly [title: string, incidents: number, a: Labels, b: Labels])[] = [
   ['an alert name links', 1, { namespace: 'a' }, { alertname: 'A', namespace: 'b' }],
+  [
+    'a dead node and an unavailable workload link',
+    1,
+    { alertname: 'TargetDown', namespace: 'a' },
+    { alertname: 'KubeNodeNotReady', node: 'n1' },
+  ],
+  ['a dead node does not link other alerts', 2, { namespace: 'a' }, { alertname: 'KubeNodeNotReady', node: 'n1' }],
   ['a namespace links', 1, { namespace: 'a' }, { namespace: 'a' }],
   ['a node links', 1, { node: 'n1', namespace: 'a' }, { node: 'n1', namespace: 'b' }],
   ['a workload links', 1, { deployment: 'web-api' }, { pod: 'web-api-7d9f8b6c5-x2k4p' }],
@@ -160,25 +169,44 @@ test('incidents / a new critical alert name does not wait while the incident has
   assert.deepEqual(outcomes, ['more-severe', 'new-critical', 'covered', 'covered']);
 });
 
-test('incidents / a growing group is investigated again only for something new', () => {
+test('incidents / one critical rule is investigated for each of three services', () => {
   const story = new Story();
-  const alerts: Labels[] = [{ pod: 'api-7d9f8b6c5-x2k4p', node: 'n1', instance: '10.0.0.1:80' }];
-  story.fire(...alerts);
-  const grow = (labels: Labels) => {
-    story.now += 40 * MINUTE_MS;
-    alerts.push(labels);
-    const { reason, startsAt } = story.fire(...alerts);
-    return startsAt === undefined ? reason : 'postponed';
-  };
-  assert.equal(grow({ pod: 'api-5c8d7f9b4-qq7zv', node: 'n2', instance: '10.0.0.2:80' }), 'repeated');
-  assert.equal(grow({ pod: 'db-0' }), 'new');
-  assert.equal(grow({ pod: 'db-1' }), 'repeated');
-  assert.equal(grow({ pod: 'db-2', reason: 'OOMKilled' }), 'new');
-  assert.equal(grow({ pod: 'db-3', severity: 'critical' }), 'more-severe');
-  assert.equal(story.incidents, 1);
+  for (const service of ['payroll', 'search', 'login']) {
+    story.now += MINUTE_MS;
+    const { isInvestigated, startsAt } = story.fire({ service, severity: 'critical' });
+    assert.deepEqual([isInvestigated, startsAt], [true, undefined]);
+  }
 });
 
-test('incidents / a flapping group is investigated every half hour, and opens a new incident after a longer pause', () => {
+test('incidents / a further Pod of a workload is news only after the flapping window', () => {
+  const story = new Story();
+  const fireAfter = (minutes: number, labels: Labels) => {
+    story.now += minutes * MINUTE_MS;
+    return story.fire(labels).reason;
+  };
+  story.fire({ pod: 'api-7d9f8b6c5-x2k4p', node: 'n1', instance: '10.0.0.1:80' });
+  assert.equal(fireAfter(1, { pod: 'api-5c8d7f9b4-qq7zv', node: 'n2', instance: '10.0.0.2:80' }), 'repeated');
+  assert.equal(fireAfter(1, { pod: 'db-0' }), 'new');
+  assert.equal(fireAfter(1, { pod: 'db-1' }), 'repeated');
+  assert.equal(fireAfter(1, { pod: 'db-2', reason: 'OOMKilled' }), 'new');
+  assert.equal(fireAfter(1, { pod: 'db-3', severity: 'critical' }), 'more-severe');
+  assert.equal(story.incidents, 1);
+  assert.equal(fireAfter(40, { pod: 'db-4' }), 'first');
+  assert.equal(fireAfter(40, { pod: 'db-4' }), 'first', 'a new start without an end before it');
+});
+
+test('incidents / an own general gets its alerts although other alerts have used up the investigations', () => {
+  const story = new Story();
+  story.rules = { incidents: true, investigationsPerHour: 2 };
+  const plans = [0, 0, 0, 0, 0, 0, MINUTE_MS].map((ms, i) => {
+    story.now += ms;
+    const { reason, generals } = story.fire({ namespace: `team-${i}` }, i < 3 ? [] : ['dba']);
+    return `${reason} ${generals?.[0]?.reason}`;
+  });
+  assert.deepEqual(plans.slice(3), ['covered first', 'covered new', 'covered covered', 'limit limit']);
+});
+
+test('incidents / a flapping alert is investigated every half hour, and opens a new incident after a longer pause', () => {
   const story = new Story();
   story.fire({});
   const reasons = [20, 20, 20, 31].map((minutes) => {

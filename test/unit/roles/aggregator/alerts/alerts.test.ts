@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { decodeRecord } from '../../../../../protocols/records/record.ts';
 import { readDelivery } from '../../../../../roles/aggregator/delivery.ts';
 import { encodeDelivery } from '../../../../../roles/aggregator/prepare-delivery.ts';
+import { AlertGroup } from '../../../../support/alerting/alert-event.ts';
 import { bearerRequest, type GivenAlert, notification } from '../../../../support/alerts.ts';
 import { OPTIONS, RECEIVED_AT } from '../../../../support/deliveries.ts';
 
@@ -36,7 +37,12 @@ test('aggregator / alerts / a firing group needs attention, and lists what is sp
     correlationid: id,
     severity: 'critical',
   });
-  assert.deepEqual(data, {
+  const { alertChanges, ...described } = data;
+  assert.deepEqual(
+    alertChanges?.started.map(({ labels, text }) => ({ labels, summary: text })),
+    given.toReversed(),
+  );
+  assert.deepEqual(described, {
     action: 'firing',
     alert: {
       name: 'HighErrorRate',
@@ -49,7 +55,7 @@ test('aggregator / alerts / a firing group needs attention, and lists what is sp
         runbook: 'http://wiki.test/errors',
       },
       summary:
-        '- firing (severity=warning, instance=a): 5 % of requests fail\n- firing (severity=critical, instance=b): 7 % of requests fail',
+        '- firing (severity=critical, instance=b): 7 % of requests fail\n- firing (severity=warning, instance=a): 5 % of requests fail',
     },
     facts: {
       receiver: 'mesh',
@@ -61,11 +67,11 @@ test('aggregator / alerts / a firing group needs attention, and lists what is sp
   });
 });
 
-/** A group of volumes with one summary, of which the first is resolved. */
+/** A group of volumes with one summary. */
 function describedGroup(count: number, padding = '') {
   const summary = 'A volume fills up.';
   const alerts = Array.from({ length: count }, (_, i) => ({
-    status: i === 0 ? 'resolved' : 'firing',
+    status: 'firing',
     labels: { claim: `data-${i}` },
     annotations: { summary, description: `${i} % is free.${padding}`, runbook_url: `http://wiki.test/${i}` },
   }));
@@ -76,7 +82,7 @@ test('aggregator / alerts / a group has what its alerts share once, their descri
   const { summary, labels } = describedGroup(2);
   assert.equal(
     summary,
-    'A volume fills up.\n\n- firing (claim=data-1): 1 % is free.\n- resolved (claim=data-0): 0 % is free.',
+    'A volume fills up.\n\n- firing (claim=data-0): 0 % is free.\n- firing (claim=data-1): 1 % is free.',
   );
   assert.equal(labels.runbook, 'http://wiki.test/0');
 });
@@ -165,7 +171,8 @@ test('aggregator / alerts / ten thousand alerts are cut, and the whole body is k
     RECEIVED_AT,
   );
   assert.ok(delivery.status === 'event' && delivery.whole !== undefined);
-  assert.deepEqual(delivery.event.data.truncated, ['alert.summary']);
+  assert.deepEqual(delivery.event.data.truncated, ['alert.summary', 'alertChanges']);
+  assert.equal(delivery.event.data.alertChanges?.unlisted, 9_600);
   assert.equal(delivery.event.data.facts?.alerts, 10_000);
 });
 
@@ -191,4 +198,20 @@ test('aggregator / alerts / labels that differ are listed for firing alerts, unl
   const alerts = Array.from({ length: 30 }, (_, i) => ({ labels: { pod: `pod-${i}`, cluster: i % 2 ? 'eu' : 'us' } }));
   const { facts } = eventOf(notification([...alerts, { status: 'resolved', labels: { cluster: 'lab' } }])).data;
   assert.deepEqual([facts?.['label.cluster'], facts?.['label.pod']], ['["eu","us"]', undefined]);
+});
+
+test('aggregator / alerts / an event describes the new alerts of its group, and mentions the others', () => {
+  const group = new AlertGroup('all');
+  group.fire({ alertname: 'Old', severity: 'critical', cluster: 'us', runbook_url: 'http://wiki.test/old' });
+  const labels = { alertname: 'New', severity: 'warning', cluster: 'eu' };
+  const { severity, data } = group.fire(labels).event;
+  assert.deepEqual([severity, data.alert?.name, data.alert?.labels, data.facts?.firing], ['medium', 'New', labels, 2]);
+  assert.match(String(data.facts?.otherAlerts), /^- firing \(alertname=Old, severity=critical, cluster=us\): since/);
+  assert.equal(group.fire({ alertname: 'Watchdog', severity: 'none' }).event.kind, 'status_changed');
+});
+
+test('aggregator / alerts / a thousand alerts of one rule do not push another out of the list', () => {
+  const pods = Array.from({ length: 1_000 }, (_, i) => ({ alertname: 'Crash', pod: `api-${i}` }));
+  const { data } = new AlertGroup('all').fire(...pods, { alertname: 'DataLoss' }).event;
+  assert.equal(data.alertChanges?.started[1]?.labels.alertname, 'DataLoss');
 });

@@ -1,17 +1,12 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { compareText, type EventId, EventIdSchema } from '../../../protocols/ids.ts';
-import type { Result } from '../../../protocols/work/result.ts';
-import { FLAP_WINDOW_MS } from '../../../roles/policy/alerts.ts';
 import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
 import { getEventRow, loadDecidedEventIds } from '../../../roles/replica/queries/subject-events.ts';
 import type { Row } from '../../../roles/replica/tables/rows.ts';
 import { getMessageRow, type MessageScope } from '../message.ts';
-import { pickDiagnosis } from './investigations.ts';
+import type { AlertSummary } from './summaries.ts';
 
 export type EventRow = Row<'events'>;
-
-/** How many firings are searched for a diagnosis. A flapping alert is investigated again long before that. */
-const MAX_SEARCHED_FIRINGS = 60;
 
 /** Whether an event comes directly from a monitoring system. A replay says nothing about the state of the alert. */
 export function isAlertNotification(eventId: string): boolean {
@@ -26,7 +21,7 @@ export function isResolved({ type }: EventRow): boolean {
   return type.endsWith('.resolved');
 }
 
-/** Whether a notification would open a thread in the channel. */
+/** Whether a notification is of a kind whose new alerts the channel shows. */
 export function isAnnounced(row: EventRow, { channel }: MessageScope): boolean {
   return !isResolved(row) && channel.events.includes(row.kind);
 }
@@ -54,53 +49,36 @@ export async function findNotification(event: MeshEvent, scope: MessageScope): P
 export async function loadSubjectRows(
   subjects: readonly string[],
   { tables }: MessageScope,
-): Promise<readonly (readonly EventRow[])[]> {
+): Promise<ReadonlyMap<string, readonly EventRow[]>> {
   const toRows = (ids: readonly EventId[]) => ids.flatMap((id) => getEventRow(id, tables) ?? []);
   // Open ones first: an event that is decided and settled in between is then in the second list.
   const openRows = toRows((await tables.range('open')).map(([key]) => EventIdSchema.parse(key)));
   const open = Map.groupBy(openRows, ({ subject }) => subject);
-  return Array.fromAsync(subjects, async (subject) => {
+  const entries = await Array.fromAsync(new Set(subjects), async (subject) => {
     const rows = [...(open.get(subject) ?? []), ...toRows(await loadDecidedEventIds(subject, tables))];
-    return [...new Map(rows.map((row) => [row.eventId, row])).values()].sort(compareByArrival);
+    return [subject, [...new Map(rows.map((row) => [row.eventId, row])).values()].sort(compareByArrival)] as const;
   });
+  return new Map(entries);
 }
 
-/** Splits the notifications of a group into its threads. An alert that fires again soon after its end keeps its thread. */
-export function splitThreads(rows: readonly EventRow[]): readonly (readonly EventRow[])[] {
-  const threads: EventRow[][] = [];
-  for (const row of rows.filter(({ eventId }) => isAlertNotification(eventId))) {
-    const last = threads.at(-1)?.at(-1);
-    if (last === undefined || (isResolved(last) && row.at - last.at > FLAP_WINDOW_MS)) threads.push([]);
-    threads.at(-1)?.push(row);
+/** Returns the notifications of a group before and after one, each list with the nearest first. */
+export function splitAround(
+  row: EventRow,
+  group: readonly EventRow[],
+): { readonly earlier: EventRow[]; readonly later: EventRow[] } {
+  const others = group.filter(({ eventId }) => isAlertNotification(eventId));
+  return {
+    earlier: others.filter((each) => compareByArrival(each, row) < 0).reverse(),
+    later: others.filter((each) => compareByArrival(each, row) > 0),
+  };
+}
+
+export async function* readSummaries(
+  rows: readonly EventRow[],
+  { alerts }: MessageScope,
+): AsyncGenerator<AlertSummary> {
+  for (const { eventId } of rows) {
+    const summary = await alerts.load(eventId);
+    if (summary !== undefined) yield summary;
   }
-  return threads;
-}
-
-export interface Diagnosis {
-  /** The notification or replay that was investigated. */
-  readonly eventId: EventId;
-  readonly result: Result;
-}
-
-/**
- * Returns an investigation of a thread or of a replay of it, if the channel gets results.
- * @param all the events to search, the preferred one last
- */
-export async function findDiagnosis(
-  thread: readonly EventRow[],
-  all: readonly EventRow[],
-  scope: MessageScope,
-): Promise<Diagnosis | undefined> {
-  const ids = new Set(thread.map(({ eventId }) => eventId));
-  const firings = all
-    .filter(({ eventId }) => ids.has(eventId) || isReplay(eventId))
-    .filter((row) => !isResolved(row) && scope.channel.results.includes(row.kind));
-  for (const { eventId } of firings.slice(-MAX_SEARCHED_FIRINGS).reverse()) {
-    const history = await loadEventHistory(eventId, scope);
-    const result = pickDiagnosis(history);
-    if (result === undefined) continue;
-    const notification = history.event && (await findNotification(history.event, scope));
-    if (ids.has(notification?.id ?? eventId)) return { eventId, result };
-  }
-  return undefined;
 }

@@ -1,0 +1,37 @@
+import { areRelated } from '../../../agents/investigate/incidents/membership.ts';
+import { FLAP_WINDOW_MS } from '../../../roles/policy/alerts.ts';
+import { iterateNewestEvents } from '../../../roles/replica/queries/subject-events.ts';
+import { listRecordPositions } from '../../../roles/replica/tables/record-positions.ts';
+import type { MessageScope } from '../message.ts';
+import { compareByArrival, hasOwnThread, isAlertNotification } from './notifications.ts';
+import type { AlertSummary } from './summaries.ts';
+
+/** Long enough for another orchestrator to take over, and short enough to announce an alert within a minute. */
+export const INCIDENT_WAIT_MS = 55_000;
+const MAX_SCANNED_EVENTS = 2_000;
+
+/**
+ * Returns how long new alerts wait for the decision about their incident before they open a thread; undefined if they do
+ * not wait. Only those that could join the thread of earlier ones wait.
+ */
+export async function getDecisionWaitMs(opening: AlertSummary, scope: MessageScope): Promise<number | undefined> {
+  const { sharesThreads, expectsDecisions, tables, now } = scope;
+  const { eventId, at } = opening.row;
+  if (!sharesThreads || !expectsDecisions || hasOwnThread(eventId, scope)) return undefined;
+  // The clock of the node that received the event may be ahead.
+  if (Math.abs(now - at) >= INCIDENT_WAIT_MS) return undefined;
+  if (listRecordPositions(eventId, tables, { types: ['distribution'] }).length > 0) return undefined;
+  return (await hasRelated(opening, scope)) ? at + INCIDENT_WAIT_MS - now : undefined;
+}
+
+async function hasRelated({ row: opening, keys }: AlertSummary, scope: MessageScope): Promise<boolean> {
+  let scanned = 0;
+  for await (const row of iterateNewestEvents(scope.tables)) {
+    if (row.at < opening.at - FLAP_WINDOW_MS || ++scanned > MAX_SCANNED_EVENTS) break;
+    if (!isAlertNotification(row.eventId)) continue;
+    if (compareByArrival(row, opening) >= 0 && !hasOwnThread(row.eventId, scope)) continue;
+    if (row.subject === opening.subject || areRelated(keys, (await scope.alerts.load(row.eventId))?.keys ?? []))
+      return true;
+  }
+  return false;
+}

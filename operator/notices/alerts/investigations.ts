@@ -1,0 +1,93 @@
+import { describeLimit, REPETITION } from '../../../protocols/display/alert-text.ts';
+import { hasTrait } from '../../../protocols/generals.ts';
+import type { EventId } from '../../../protocols/ids.ts';
+import { MINUTE_MS } from '../../../protocols/time.ts';
+import type { Result } from '../../../protocols/work/result.ts';
+import { isFiringAlert } from '../../../roles/policy/alerts.ts';
+import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
+import type { EventHistory, Task } from '../../../roles/replica/tables/event-history.ts';
+import { isEnded } from '../../../roles/replica/tables/event-history.ts';
+import type { MessageScope } from '../message.ts';
+import type { InvestigationState } from '../messages/alert-notice.ts';
+import { findNotification } from './notifications.ts';
+import type { ThreadMember } from './thread.ts';
+
+export function isInvestigation({ general }: Pick<Task, 'general'>): boolean {
+  return hasTrait(general, 'investigates-alerts');
+}
+
+/** Returns the tasks that only rank an alert which another general investigates. They get no message of their own. */
+export function listRankings({ event, tasks }: EventHistory): readonly Task[] {
+  const isInvestigated = tasks.some((task) => isInvestigation(task) && task.state !== 'dead');
+  if (event === undefined || !isFiringAlert(event) || !isInvestigated) return [];
+  return tasks.filter((task) => hasTrait(task.general, 'answers-alerts') && !isInvestigation(task));
+}
+
+/** Prefers the ranking from a cluster. It needs only the alert's text, so one from elsewhere is as valid. */
+export function pickRanking(rankings: readonly Task[], cluster: Result['cluster']): Result | undefined {
+  const results = rankings.flatMap((task) => getModelResult(task) ?? []);
+  return results.find((result) => result.cluster === cluster) ?? results[0];
+}
+
+/** Returns the result of a task if a model wrote its answer. */
+function getModelResult({ done }: Task): Result | undefined {
+  const result = done?.result;
+  const isAnswered =
+    result?.engine === 'model' && result.passed === undefined && result.incomplete?.state !== 'not-done';
+  return isAnswered ? result : undefined;
+}
+
+/** Of the investigations in several clusters, prefers a complete one, then the most confident. */
+function pickDiagnosis({ tasks }: EventHistory): Result | undefined {
+  const rank = ({ incomplete, answer }: Result) => (incomplete === undefined ? 2 : 0) + answer.confidence;
+  const results = tasks.filter(isInvestigation).flatMap((task) => getModelResult(task) ?? []);
+  return results.sort((a, b) => rank(b) - rank(a))[0];
+}
+
+/** Finds out what became of the alerts of a thread. Many of them share an investigation, which is read once. */
+export class Investigations {
+  readonly #scope: MessageScope;
+  readonly #histories = new Map<EventId, Promise<EventHistory>>();
+
+  constructor(scope: MessageScope) {
+    this.#scope = scope;
+  }
+
+  /** Undefined if the channel gets no results, or if there is nothing to say yet. */
+  async find({ row, decision, replays }: ThreadMember): Promise<InvestigationState | undefined> {
+    const { eventId } = row;
+    if (!this.#scope.channel.results.includes(row.kind)) return undefined;
+    for (const replay of replays.toReversed()) {
+      const history = await this.load(replay.eventId);
+      const result = pickDiagnosis(history);
+      const original = result && history.event && (await findNotification(history.event, this.#scope));
+      if (original?.id === eventId) return { result };
+    }
+    const skip = (reason: string) => ({ skipped: { reason, eventId } });
+    if (decision?.limit !== undefined) return skip(describeLimit(decision.limit));
+    if (decision?.reason === 'repeated') return skip(REPETITION);
+    const history = await this.load(decision?.coveredBy ?? eventId);
+    const result = pickDiagnosis(history);
+    if (result !== undefined) {
+      if (history.eventId === eventId || result.examined?.includes(eventId)) return { result };
+      return result.examined && skip('the investigation of the incident could not include every alert');
+    }
+    return explainMissing(history, eventId);
+  }
+
+  load(eventId: EventId): Promise<EventHistory> {
+    const history = this.#histories.get(eventId) ?? loadEventHistory(eventId, this.#scope);
+    this.#histories.set(eventId, history);
+    return history;
+  }
+}
+
+function explainMissing({ tasks, distribution }: EventHistory, eventId: EventId): InvestigationState | undefined {
+  const own = tasks.filter(isInvestigation);
+  if (own.some((task) => !isEnded(task))) {
+    const { startsAt = 0, receivedAt = 0 } = distribution?.alert ?? {};
+    return startsAt - receivedAt > MINUTE_MS ? { startsAt } : undefined;
+  }
+  if (distribution?.waiting.some(isInvestigation)) return { skipped: { reason: 'no node is available for it yet' } };
+  return own[0] && { skipped: { reason: own[0].done?.result.passed ? REPETITION : 'no model answered', eventId } };
+}
