@@ -158,11 +158,11 @@ export function checkDeadLetters({ deadLetters: count = 0 }: ConcernFacts): Conc
 export function checkLimitedAlerts({ limitedAlerts = [] }: Pick<ConcernFacts, 'limitedAlerts'>): Concern[] {
   const [latest] = limitedAlerts;
   if (latest === undefined) return [];
-  const groups = plural(limitedAlerts.length, 'alert group was', 'alert groups were');
+  const limited = plural(limitedAlerts.length, 'alert notification was', 'alert notifications were');
   return [
     warning(
       'alerts',
-      `${groups} not investigated in the last hour, because the limit of ${latest.limit} per hour was reached`,
+      `${limited} not investigated in the last hour, because the limit of ${latest.limit} per hour was reached`,
       `Run \`mindmesh replay ${latest.eventId}\` to investigate the latest; \`mindmesh events\` lists all as "not done". To allow more, raise alerts.investigationsPerHour on the orchestrators.`,
     ),
   ];

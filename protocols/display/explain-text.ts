@@ -6,7 +6,7 @@ import { describeSkippedAlert, isSkippedAlert } from './alert-text.ts';
 /** Explains why an event goes to no general. */
 export function explainNoGeneral({ reviewedFor = [], keptHome, isCommandIgnored, alert, rule }: ExplainView): string {
   if (rule === REPOSITORY_PAUSED) return 'the applied routes.yaml paused this repository when the event arrived';
-  if (alert !== undefined && isSkippedAlert(alert)) return `this alert group is ${describeSkippedAlert(alert)}`;
+  if (alert !== undefined && isSkippedAlert(alert)) return `this alert is ${describeSkippedAlert(alert)}`;
   if (reviewedFor.length > 0) return 'the same commit is already reviewed for another event';
   if (keptHome !== undefined) return 'the rule lists only partners, and orgs.yaml does not share this event with them';
   return isCommandIgnored

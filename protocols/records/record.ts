@@ -203,7 +203,7 @@ const DistributionRecordSchema = z.object({
   weighings: z.array(WeighingSchema).optional(),
   /** Reviewers without a slot, because they review this head for another event or have done so. */
   reviewedFor: z.array(z.object({ general: z.string(), rule: z.string(), eventId: EventIdSchema })).optional(),
-  /** The incident of an alert group, and whether the group is investigated. compat: 78c75dc7 investigates each. */
+  /** The incident of new alerts, and whether they are investigated. compat: 78c75dc7 investigates each. */
   alert: AlertDecisionSchema.optional(),
   /** The applied set that the owner followed. The tasks finish with it, also after another apply. */
   definitions: SetStampSchema.optional(),
