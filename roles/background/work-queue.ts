@@ -15,6 +15,8 @@ interface WorkOptions {
   readonly keepsSooner?: boolean;
   /** Groups run concurrently. By default all work is in one, so each run sees the records of the previous one. */
   readonly group?: string;
+  /** Limits the backoff, for work that is useless if it is late. */
+  readonly maxBackoffMs?: number;
   /** Names the work in the log and in `status`. Default: its key. */
   readonly facts?: object;
 }
@@ -119,7 +121,8 @@ export class WorkQueue {
   #retry(key: string, item: Item, error: unknown): void {
     const runtime = this.#runtime;
     const { fix, retryAt = 0 } = error instanceof MeshError ? error : {};
-    const retryMs = Math.max(backoffMs(item.failures, runtime.random()), retryAt - runtime.wall());
+    const backoff = backoffMs(item.failures, runtime.random());
+    const retryMs = Math.max(Math.min(backoff, item.maxBackoffMs ?? backoff), retryAt - runtime.wall());
     const facts = { ...(item.facts ?? { work: key }), problem: errorMessage(error), fix, retryMs };
     runtime.log.warn(facts, `${this.#failure}; will retry`);
     this.#repeat(key, item, retryMs);

@@ -33,6 +33,8 @@ export interface SchedulesParts extends EventHistoryParts {
 const OWNER_HEAD_START_MS = 20_000;
 /** Poll interval while a scheduled time is due. */
 const DUE_POLL_MS = 1_000;
+/** Well below the shortest `catchUp`, so that a time is not missed after a failure. */
+const RETRY_MS = 10_000;
 /** Timers follow the monotonic clock, so a jump of the wall clock is noticed only by polling. */
 const MAX_SLEEP_MS = 30_000;
 
@@ -88,7 +90,7 @@ export class Schedules {
     });
     for (const cursor of this.#cursors) {
       const route = cursor.route.name;
-      this.#queue.schedule(route, () => this.#watch(cursor), { delayMs: 0, facts: { route } });
+      this.#queue.schedule(route, () => this.#watch(cursor), { delayMs: 0, maxBackoffMs: RETRY_MS, facts: { route } });
     }
   }
 

@@ -28,3 +28,17 @@ test('work queue / periodic work survives a permanent error, and ends with the s
   await runtime.advance(130_000);
   assert.equal(runs, 3);
 });
+
+test('work queue / work with a limited backoff runs soon after a long failure', async () => {
+  const runtime = manualRuntime();
+  let [isDown, isDone] = [true, false];
+  const work = async () => {
+    assert.ok(!isDown);
+    isDone = true;
+  };
+  new WorkQueue('not done', runtime).schedule('key', work, { maxBackoffMs: 10_000 });
+  await runtime.advance(600_000);
+  isDown = false;
+  await runtime.advance(10_000);
+  assert.ok(isDone);
+});
