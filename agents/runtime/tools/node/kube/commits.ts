@@ -21,7 +21,7 @@ const MARKED_HASH = /(?:(?:^|[-_.+@])(?:sha1?|git|commit)[-_.:]?|[-_.+]g)([0-9a-
 const DIGEST_OR_UUID = /sha(?:256|384|512)[-_.:][0-9a-f]+|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 /** `1700000000`, `b1234567`, `20260131a`, `defaced` */
 const NUMBER_OR_WORD = /^(?:b?\d{1,39}|[a-f]?20\d\d[01]\d[0-3]\d{1,7}[a-f]?|[a-f]{1,39})$/;
-const VERSION = /^(?!v?20\d\d\.)v?\d{1,4}\.\d{1,4}(?:\.\d{1,6})?(?:[-+][\w.+-]{1,40})?$/;
+const VERSION = /^v?\d{1,4}\.\d{1,4}(?:\.\d{1,6})?(?:[-+][\w.+-]{1,40})?$/;
 
 /** Returns the commit in an image tag or a revision, but no digest, date or build number. */
 export function findCommit(tag: string): string | undefined {

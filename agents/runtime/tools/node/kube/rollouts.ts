@@ -1,7 +1,7 @@
 import * as z from 'zod';
+import type { JsonObject } from '../../../../../lib/json.ts';
 import { WITHHELD } from '../../../../../protocols/secrets/secret-patterns.ts';
-import { COMMON_KINDS } from '../../../../../roles/ports/node-tools.ts';
-import { readObject, readObjects, readText } from '../fields.ts';
+import { readNumber, readText } from '../fields.ts';
 import { formatTime, joinParts } from '../node-tool.ts';
 import { defineKindSchema, NameSchema, NamespaceSchema } from './arguments.ts';
 import { defineKubeTool } from './kube-tool.ts';
@@ -9,11 +9,12 @@ import { describeArgo } from './rollouts/argo.ts';
 import { compareObjects, findChanges } from './rollouts/changes.ts';
 import { describeConfigMaps } from './rollouts/config-maps.ts';
 import { describeFlux } from './rollouts/flux.ts';
+import { joinReports } from './rollouts/gitops.ts';
 import { listLatestRollouts } from './rollouts/latest.ts';
 import { completeOrigins, findOrigins, formatOrigins, hasCommit, listSteps, type Origins } from './rollouts/origins.ts';
-import { getRevisionKind, type Revision, toRevisions, WORKLOAD_KINDS } from './rollouts/revisions.ts';
+import { type Revision, WORKLOAD_KINDS } from './rollouts/revisions.ts';
 import type { Rollout } from './rollouts/rollout.ts';
-import { formatSelector } from './selectors.ts';
+import { ARGO_ROLLOUTS, loadWorkload } from './rollouts/workload.ts';
 import { formatImages } from './summaries/workloads.ts';
 import { loadSummarizer } from './summaries.ts';
 import { createValuePolicy, type ValuePolicy, WITHHELD_NOTE, withholdValues } from './withhold.ts';
@@ -27,7 +28,7 @@ export const KUBE_ROLLOUTS = defineKubeTool({
   arguments: z.strictObject({
     namespace: NamespaceSchema.optional(),
     name: NameSchema.optional(),
-    kind: defineKindSchema(WORKLOAD_KINDS).optional().describe('Default: deployments.'),
+    kind: defineKindSchema(WORKLOAD_KINDS).optional().describe('Default: deployments, then rollouts (Argo).'),
   }),
   run: async ({ namespace, name, kind: given }, { cluster, signal, now }) => {
     const reading = { cluster, signal };
@@ -37,24 +38,16 @@ export const KUBE_ROLLOUTS = defineKubeTool({
       return { lines, fields: {}, notes: [currentTime, ...notes] };
     }
     if (namespace === undefined) return { refusal: 'A name requires a namespace.' };
-    const kind = given ?? 'deployments';
-    const workload = await cluster.get({ resource: kind, namespace, name }, signal);
-    const resource = getRevisionKind(kind);
-    const labelSelector = formatSelector(readObject(workload, 'spec.selector'));
-    const { items, cut } = await cluster.list({ resource, namespace, labelSelector }, signal);
-    const uid = readText(workload, 'metadata.uid');
-    const policy = createValuePolicy(cluster.showValues, COMMON_KINDS[kind], namespace);
-    const owned = items.filter((item) =>
-      readObjects(item, 'metadata.ownerReferences').some((owner) => owner.uid === uid),
-    );
-    const traced = toRevisions(kind, owned).map((revision, at) => {
+    const { kind, workload, history, cut, unread } = await loadWorkload(given, { namespace, name }, reading);
+    const policy = createValuePolicy(cluster.showValues, kind, namespace);
+    const traced = history.map((revision, at) => {
       const described = [revision.template, revision.object, ...(at === 0 ? [workload] : [])];
       return { ...revision, origins: findOrigins(withholdValues(revision.template, policy), described) };
     });
     const allOrigins = traced.map(({ origins }) => origins);
     const revisions = traced.map((each) => ({ ...each, origins: completeOrigins(each.origins, allOrigins) }));
     const [{ summarize }, argo, flux, configMaps] = await Promise.all([
-      loadSummarizer(COMMON_KINDS[kind], namespace, cluster, signal),
+      loadSummarizer(kind, namespace, cluster, signal),
       describeArgo(workload, reading),
       describeFlux(workload, reading),
       describeConfigMaps(
@@ -64,20 +57,30 @@ export const KUBE_ROLLOUTS = defineKubeTool({
       ),
     ]);
     const [newest = [], ...older] = revisions.map((each, at) => formatRevision(each, revisions[at + 1], policy));
+    const { lines: synced, ...syncs } = joinReports([argo, flux]);
+    const restored = kind === ARGO_ROLLOUTS ? listRestored(workload, revisions) : [];
     // Older revisions come last, because the end of a long result is omitted.
-    const changes = [...newest, ...configMaps, ...argo, ...flux, ...older.flat()];
+    const changes = [...newest, ...configMaps, ...synced, ...older.flat()];
     return {
-      lines: [summarize(workload).text, ...changes],
-      fields: revisions.length === 0 ? {} : { rollouts: listRollouts(revisions, policy) },
+      lines: [...(unread ?? [summarize(workload).text]), ...changes],
+      fields: revisions.length === 0 ? {} : { rollouts: listRollouts([...restored, ...revisions], policy), syncs },
       notes: [
         `${currentTime} After a rollback, a revision keeps its original creation time.`,
-        ...describeCommits(revisions, argo.length + flux.length > 1),
+        ...restored.map(({ number }) => `The newest revision was aborted or has no Pods. Revision ${number} runs.`),
+        ...describeCommits(revisions, synced.length > 1),
         ...(changes.some((line) => line.includes(WITHHELD)) ? [WITHHELD_NOTE] : []),
         ...(cut ? ['Not all revisions were read.'] : []),
       ],
     };
   },
 });
+
+/** An aborted Argo Rollout returns to its stable revision without giving it a new number. */
+function listRestored(rollout: JsonObject, [newest, ...older]: readonly TracedRevision[]): TracedRevision[] {
+  const hasPods = (revision?: Revision) => readNumber(revision?.object, 'spec.replicas') > 0;
+  const [stable, abortedAt] = [older.find(hasPods), readText(rollout, 'status.abortedAt')];
+  return stable && (abortedAt !== '' || !hasPods(newest)) ? [{ ...stable, created: abortedAt }] : [];
+}
 
 function listRollouts(revisions: readonly TracedRevision[], policy: ValuePolicy): Rollout[] {
   const rollouts = revisions.flatMap(({ origins, template, created }, index) => {

@@ -25,7 +25,7 @@ interface Side {
 }
 
 function listChanges(path: string, from: Side | undefined, to: Side | undefined): Change[] {
-  if (path.endsWith('.pod-template-hash') || JSON.stringify(from?.raw) === JSON.stringify(to?.raw)) return [];
+  if (path.endsWith('pod-template-hash') || JSON.stringify(from?.raw) === JSON.stringify(to?.raw)) return [];
   if (hasFields(from?.shown) && hasFields(to?.shown)) {
     const [before, after] = [splitSide(from), splitSide(to)];
     return [...new Set([...before.keys(), ...after.keys()])].flatMap((name) =>

@@ -3,7 +3,17 @@ import { readObject, readObjects, readText } from '../../fields.ts';
 import { joinParts } from '../../node-tool.ts';
 import { NameSchema, NamespaceSchema } from '../arguments.ts';
 import { findCommit, isVersion, parseRepository } from '../commits.ts';
-import { explainFailure, findKind, formatHeading, MAX_SYNCS, NO_COMMIT, type Reading } from './gitops.ts';
+import {
+  explainFailure,
+  findKind,
+  formatHeading,
+  joinReports,
+  MAX_SYNCS,
+  NO_COMMIT,
+  type Reading,
+  type SyncReport,
+  toApplied,
+} from './gitops.ts';
 import { formatStep } from './origins.ts';
 
 const KINDS = {
@@ -12,6 +22,21 @@ const KINDS = {
   GitRepository: 'gitrepositories.source.toolkit.fluxcd.io',
   OCIRepository: 'ocirepositories.source.toolkit.fluxcd.io',
 };
+
+/** Flux applies first, then prunes, and then checks health. */
+const APPLIED_REASONS: ReadonlyMap<unknown, string> = new Map([
+  ['ReconciliationSucceeded', ''],
+  ['PruneFailed', 'pruning failed'],
+  ['HealthCheckFailed', 'the health check failed'],
+]);
+
+interface Step {
+  readonly commit: string;
+  readonly remark: string;
+  readonly time?: string;
+  readonly reverted?: string[];
+  readonly isPending?: boolean;
+}
 
 interface Reference {
   readonly kind: keyof typeof KINDS;
@@ -23,14 +48,14 @@ interface Reference {
 type Loaded = { readonly object?: JsonObject; readonly lines: readonly string[] };
 
 /** Describes what the Kustomization or HelmRelease that manages a workload has applied. Returns nothing if none does. */
-export async function describeFlux(workload: JsonObject, reading: Reading): Promise<string[]> {
+export async function describeFlux(workload: JsonObject, reading: Reading): Promise<SyncReport> {
   const release = await load(findOwner(workload, 'HelmRelease'), reading);
   // The values of a release are in its own manifest, which a Kustomization applies.
   const kustomization = await load(findOwner(release.object ?? workload, 'Kustomization'), reading);
-  return [
-    ...(release.object ? await describeRelease(release.object, reading) : release.lines),
-    ...(kustomization.object ? await describeKustomization(kustomization.object, reading) : kustomization.lines),
-  ];
+  return joinReports([
+    release.object ? await describeRelease(release.object, reading) : release,
+    kustomization.object ? await describeKustomization(kustomization.object, reading) : kustomization,
+  ]);
 }
 
 function findOwner(object: JsonObject, kind: 'Kustomization' | 'HelmRelease'): Reference {
@@ -68,6 +93,7 @@ async function describeSource(owner: JsonObject, path: string, reading: Reading)
   const commit = parseRevision(revision);
   const fetched = commit && `fetched commit ${commit} at ${readText(artifact, 'lastUpdateTime')}`;
   return {
+    fetched: commit,
     repository: parseRepository(String(url)),
     lines: [joinParts([formatHeading(`Flux ${kind}`, object), fetched])],
   };
@@ -78,37 +104,64 @@ function parseRevision(revision: unknown): string | undefined {
   return /(?:^|\/|sha1:)([0-9a-f]{40})$/.exec(String(revision))?.[1];
 }
 
-async function describeKustomization(kustomization: JsonObject, reading: Reading): Promise<string[]> {
-  const { repository, lines: source } = await describeSource(kustomization, 'spec.sourceRef', reading);
-  const status = readObject(kustomization, 'status');
-  // The revision of an OCI artifact is a digest, and its origin is the commit.
-  const applied = parseRevision(status.lastAppliedOriginRevision) ?? parseRevision(status.lastAppliedRevision);
-  // Since Flux 2.7. An entry, the newest first, has the last commit that produced its manifests.
-  const history = readObjects(status, 'history')
-    .filter((entry) => entry.lastReconciledStatus === 'ReconciliationSucceeded')
-    .flatMap((entry) => {
-      const { originRevision, revision } = readObject(entry, 'metadata');
-      const commit = parseRevision(originRevision) ?? parseRevision(revision);
-      return commit ? [{ commit, remark: `these manifests were first applied ${entry.firstReconciled}` }] : [];
-    });
-  const attempted = parseRevision(status.lastAttemptedRevision);
-  const steps = [
-    ...(attempted && attempted !== applied ? [{ commit: attempted, remark: 'attempted, and has not succeeded' }] : []),
-    ...(applied && applied !== history[0]?.commit ? [{ commit: applied, remark: 'last applied' }] : []),
-    ...history,
-  ];
-  const lines = steps
-    .slice(0, MAX_SYNCS)
-    .map(
-      ({ commit, remark }, at) =>
-        ` manifests commit ${formatStep(steps[at + 1]?.commit, commit, repository)} (${remark})`,
-    );
-  return [formatHeading('Flux Kustomization', kustomization), ...(lines.length > 0 ? lines : [NO_COMMIT]), ...source];
+async function describeKustomization(kustomization: JsonObject, reading: Reading): Promise<SyncReport> {
+  const { repository, fetched, lines: source } = await describeSource(kustomization, 'spec.sourceRef', reading);
+  const steps = listSteps(readObject(kustomization, 'status'));
+  const shown = steps.slice(0, MAX_SYNCS).map((step, at) => ({ ...step, was: steps[at + 1]?.commit }));
+  const lines = shown.map(
+    ({ was, commit, remark }) => ` manifests commit ${formatStep(was, commit, repository)} (${remark})`,
+  );
+  const isApplied = (commit: string) => steps.some((step) => step.commit === commit && !step.isPending);
+  return {
+    lines: [formatHeading('Flux Kustomization', kustomization), ...(lines.length > 0 ? lines : [NO_COMMIT]), ...source],
+    applied: shown.flatMap(({ was, commit, time, reverted, isPending }) =>
+      isPending ? [] : toApplied(was, commit, time, reverted),
+    ),
+    pending: [fetched, steps[0]?.commit].flatMap((commit) => (commit && !isApplied(commit) ? [commit] : [])),
+  };
 }
 
-async function describeRelease(release: JsonObject, reading: Reading): Promise<string[]> {
+/** Returns the commits of a Kustomization, newest first. */
+function listSteps(status: JsonObject): Step[] {
+  const history = listHistory(status);
+  // Set only after the health check. The revision of an OCI artifact is a digest, and its origin is the commit.
+  const healthy = parseRevision(status.lastAppliedOriginRevision) ?? parseRevision(status.lastAppliedRevision);
+  const isListed = healthy === undefined || history.some(({ commit }) => commit === healthy);
+  const steps = isListed ? history : [...history, { commit: healthy, remark: 'last applied' }];
+  const commit = parseRevision(status.lastAttemptedRevision);
+  if (commit === undefined || commit === steps[0]?.commit) return steps;
+  const isApplied = readObjects(status, 'conditions').some(({ type, reason }) =>
+    type === 'Healthy' ? reason === 'Progressing' : type === 'Ready' && APPLIED_REASONS.get(reason),
+  );
+  const remark = `${isApplied ? 'applied' : 'attempted'}, and has not succeeded`;
+  return [{ commit, remark, isPending: !isApplied }, ...steps];
+}
+
+/** Since Flux 2.7. An entry has the last commit that produced its manifests, so a revert moves an old one to the front. */
+function listHistory(status: JsonObject): Step[] {
+  const entries = readObjects(status, 'history').filter((entry) => APPLIED_REASONS.has(entry.lastReconciledStatus));
+  const readCommit = (entry: JsonObject) =>
+    parseRevision(readText(entry, 'metadata.originRevision')) ?? parseRevision(readText(entry, 'metadata.revision'));
+  return entries.flatMap((entry, at) => {
+    const [commit, first] = [readCommit(entry), readText(entry, 'firstReconciled')];
+    const between = entries
+      .slice(at)
+      .filter((each) => each.digest !== entry.digest && readText(each, 'lastReconciled') > first);
+    const replaced = readText(between[0], 'lastReconciled');
+    // With substituted variables, manifests change without a commit.
+    const reverted = between.flatMap((each) => readCommit(each) ?? []).filter((each) => each !== commit);
+    const when = replaced
+      ? `a return, after ${replaced}, to the manifests of ${first}`
+      : `these manifests were first applied ${first}`;
+    const remark = joinParts([when, APPLIED_REASONS.get(entry.lastReconciledStatus)], '; ');
+    // The lower bound is enough to tell that an alert began before the return.
+    return commit ? [{ commit, remark, reverted, time: replaced || first }] : [];
+  });
+}
+
+async function describeRelease(release: JsonObject, reading: Reading): Promise<SyncReport> {
   const path = readText(release, 'spec.chartRef.name') ? 'spec.chartRef' : 'spec.chart.spec.sourceRef';
-  const { repository, lines: source } = await describeSource(release, path, reading);
+  const { repository, fetched, lines: source } = await describeSource(release, path, reading);
   // The version of a chart from git may end with its commit, but that of an OCI chart with its digest.
   const isFromGit = readText(release, `${path}.kind`) === 'GitRepository';
   const readVersion = (entry: JsonObject | undefined) => [readText(entry, 'chartVersion')].find(isVersion);
@@ -128,5 +181,12 @@ async function describeRelease(release: JsonObject, reading: Reading): Promise<s
     ];
     return ` ${step} (${joinParts(remarks)})`;
   });
-  return [formatHeading('Flux HelmRelease', release), ...(lines.length > 0 ? lines : [NO_COMMIT]), ...source];
+  const commits = history.map(readCommit);
+  return {
+    lines: [formatHeading('Flux HelmRelease', release), ...(lines.length > 0 ? lines : [NO_COMMIT]), ...source],
+    applied: history
+      .slice(0, MAX_SYNCS)
+      .flatMap((entry, at) => toApplied(commits[at + 1], commits[at], readText(entry, 'lastDeployed'))),
+    pending: fetched && !commits.some((commit) => commit && fetched.startsWith(commit)) ? [fetched] : [],
+  };
 }

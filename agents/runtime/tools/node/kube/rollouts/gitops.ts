@@ -4,6 +4,7 @@ import { type ClusterKind, type ClusterReader, formatKind } from '../../../../..
 import { readText } from '../../fields.ts';
 import { CACHE_MS } from '../kinds.ts';
 import { summarizeUnknownKind } from '../summaries/unknown-kind.ts';
+import type { Syncs } from './rollout.ts';
 
 /**
  * What the readers of Argo CD and Flux share. Their specifications may hold secrets, so the readers show only commits,
@@ -13,6 +14,28 @@ import { summarizeUnknownKind } from '../summaries/unknown-kind.ts';
 export interface Reading {
   readonly cluster: ClusterReader;
   readonly signal: AbortSignal;
+}
+
+export interface SyncReport extends Partial<Syncs> {
+  readonly lines: readonly string[];
+}
+
+export function joinReports(reports: readonly SyncReport[]): Required<SyncReport> {
+  return {
+    lines: reports.flatMap(({ lines }) => lines),
+    applied: reports.flatMap(({ applied = [] }) => applied),
+    pending: reports.flatMap(({ pending = [] }) => pending),
+  };
+}
+
+/** Returns the sync from one commit to another, if both are known. */
+export function toApplied(
+  was: string | undefined,
+  is: string | undefined,
+  time = '',
+  reverted?: string[],
+): Syncs['applied'] {
+  return was && is && was !== is ? [{ steps: [{ was, is }], at: Date.parse(time) || undefined, reverted }] : [];
 }
 
 /** How many entries of a controller's history are shown. */

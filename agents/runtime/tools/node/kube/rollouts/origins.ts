@@ -12,6 +12,7 @@ import {
 } from '../commits.ts';
 import { formatSome } from '../render.ts';
 import { formatImages } from '../summaries/workloads.ts';
+import type { Rollout } from './rollout.ts';
 
 /** Where one revision of a workload came from. */
 export interface Origins {
@@ -26,7 +27,8 @@ interface Clue extends Provenance {
   /** An image tag, or a label that is read like one. */
   readonly tag?: string;
   readonly version?: string;
-  readonly isImage?: boolean;
+  /** The name of the image that has the tag. */
+  readonly image?: string;
   readonly isOfManifests?: boolean;
 }
 
@@ -47,7 +49,11 @@ export function findOrigins(template: JsonObject, described: readonly JsonObject
     ...(place === 'label' && VERSION_LABELS.includes(key) ? parseTag(String(value)) : readProvenance(key, value)),
   });
   const clues = [
-    ...all.map((each) => ({ source: `image tag of ${each.name}`, isImage: true, ...parseTag(readTag(each)) })),
+    ...all.map((each) => ({
+      source: `image tag of ${each.name}`,
+      image: readImageName(each),
+      ...parseTag(readTag(each)),
+    })),
     ...listEntries('annotations').map(([key, value]) => toClue('annotation', key, value)),
     ...listEntries('labels').map(([key, value]) => toClue('label', key, value)),
     ...containers
@@ -55,6 +61,10 @@ export function findOrigins(template: JsonObject, described: readonly JsonObject
       .map(({ name, value }) => toClue('variable', String(name), value)),
   ];
   return { clues, images: formatImages(template), hasSidecars: containers.length > 1 };
+}
+
+function readImageName(container: JsonObject): string {
+  return readText(container, 'image').replace(/(?::[\w.-]{1,128})?(?:@.*)?$/s, '');
 }
 
 function readTag(container: JsonObject): string {
@@ -93,9 +103,16 @@ function pairClues(origins: Origins, before: Origins | undefined) {
 }
 
 /** Returns how the commits and versions of the application changed. */
-export function listSteps(origins: Origins, before: Origins): { was: string; is: string; isCommit: boolean }[] {
-  const steps = pairClues(origins, before).flatMap(({ clue, was, is }) =>
-    was && is && was !== is && !clue.isOfManifests ? [{ was, is, isCommit: !clue.version }] : [],
+export function listSteps(origins: Origins, before: Origins): (Rollout['steps'][number] & { isCommit: boolean })[] {
+  const pairs = pairClues(origins, before);
+  const listImages = (was: string, is: string) =>
+    pairs.flatMap(({ clue, ...pair }) =>
+      pair.was === was && pair.is === is && clue.image === findEarlier(clue, before)?.image ? (clue.image ?? []) : [],
+    );
+  const steps = pairs.flatMap(({ clue, was, is }) =>
+    was && is && was !== is && !clue.isOfManifests
+      ? [{ was, is, images: listImages(was, is), isCommit: !clue.version }]
+      : [],
   );
   return steps.filter((step) => step === steps.find(({ was, is }) => was === step.was && is === step.is));
 }
@@ -108,9 +125,9 @@ export function formatOrigins(origins: Origins, before: Origins | undefined): st
   const rows = [...groups.values()].map((group) => {
     const [{ clue, is, was } = {}] = group;
     const clues = group.map((each) => each.clue);
-    const isOnlyMetadata = !clues.some(({ isImage }) => isImage);
+    const isOnlyMetadata = !clues.some(({ image }) => image);
     // The named repository need not be that of a sidecar.
-    const isOwn = !clue?.isOfManifests && (!origins.hasSidecars || clues.some(({ isImage }) => !isImage));
+    const isOwn = !clue?.isOfManifests && (!origins.hasSidecars || clues.some(({ image }) => !image));
     const repository = isOwn ? (clue?.repository ?? named?.repository) : undefined;
     const remarks = [
       formatSome(clues.map(({ source }) => source)),

@@ -11,23 +11,26 @@ export interface Revision {
   readonly object: JsonObject;
 }
 
-export const WORKLOAD_KINDS = ['deployments', 'statefulsets', 'daemonsets'] as const;
+/** `rollouts` are those of Argo Rollouts. */
+export const WORKLOAD_KINDS = ['deployments', 'statefulsets', 'daemonsets', 'rollouts'] as const;
 export type WorkloadKind = (typeof WORKLOAD_KINDS)[number];
 
 export function getRevisionKind(kind: WorkloadKind): 'replicasets' | 'controllerrevisions' {
-  return kind === 'deployments' ? 'replicasets' : 'controllerrevisions';
+  return kind === 'deployments' || kind === 'rollouts' ? 'replicasets' : 'controllerrevisions';
 }
 
 /** Returns the revisions of one workload, newest first. */
 export function toRevisions(kind: WorkloadKind, objects: readonly JsonObject[]): Revision[] {
   return objects
-    .map(kind === 'deployments' ? fromReplicaSet : fromControllerRevision)
+    .map(getRevisionKind(kind) === 'replicasets' ? fromReplicaSet : fromControllerRevision)
     .sort((a, b) => b.number - a.number);
 }
 
 function fromReplicaSet(set: JsonObject): Revision {
+  const annotations = readObject(set, 'metadata.annotations');
   return {
-    number: Number(readObject(set, 'metadata.annotations')['deployment.kubernetes.io/revision']) || 0,
+    number:
+      Number(annotations['rollout.argoproj.io/revision'] ?? annotations['deployment.kubernetes.io/revision']) || 0,
     created: readText(set, 'metadata.creationTimestamp'),
     template: readObject(set, 'spec.template'),
     readiness: `${readNumber(set, 'status.readyReplicas')}/${readNumber(set, 'spec.replicas')} ready`,

@@ -327,3 +327,81 @@ test('kube_rollouts / follows a HelmRelease of Flux to its Kustomization and sou
   assert.match(fromRegistry, / chart version was 1\.0\.0\+abc123def451, is /);
   assert.match(fromRegistry, new RegExp(`commit ${A} \\(last applied\\)\nFlux GitRepository shop/a cannot be read`));
 });
+
+test('kube_rollouts / compares each source of an Application with itself', async () => {
+  const sources = [
+    ...['redis', 'orders'].map((chart) => ({ repoURL: 'https://charts.example.org', chart })),
+    ...['base', 'values'].map((path) => ({ repoURL: URL_WITH_LOGIN, path })),
+    { repoURL: `oci://bot:${MARKER}@registry.example.org/acme/deploy` },
+  ];
+  const history = [
+    { deployedAt: 'T1', sources, revisions: ['20.1.0', '2026.9.0', A, B, `sha256:${'0'.repeat(64)}`] },
+    { deployedAt: 'T2', sources, revisions: ['20.1.0', '2026.10.0', A, A, DIGEST] },
+  ];
+  const metadata = { labels: { 'argocd.argoproj.io/instance': 'shop' } };
+  assertLines(
+    await callRollouts(TEMPLATES, { metadata, objects: buildApplication({ history }) }),
+    ' chart version was 2026.9.0, is 2026.10.0 in orders (synced T2)',
+    ` manifests commit was ${B}, is ${A} in acme/deploy (synced T2)`,
+    ` artifact digest was sha256:000000000000, is ${DIGEST.slice(0, 19)} (synced T2)`,
+    ' chart version 20.1.0 in redis (synced T1)',
+  );
+});
+
+test('kube_rollouts / shows a commit that failed the health check of Flux, also after its revert', async () => {
+  const call = (lastAppliedRevision: string, ...entries: readonly string[][]) => {
+    const history = entries.map(([revision, lastReconciledStatus, firstReconciled, lastReconciled]) => ({
+      digest: firstReconciled,
+      firstReconciled,
+      lastReconciled,
+      lastReconciledStatus,
+      metadata: { revision },
+    }));
+    const status = { history, lastAppliedRevision, lastAttemptedRevision: entries[0]?.[0] };
+    return callRollouts(TEMPLATES, {
+      metadata: {
+        labels: { 'kustomize.toolkit.fluxcd.io/name': 'a', 'kustomize.toolkit.fluxcd.io/namespace': 'shop' },
+      },
+      objects: { 'kustomizations.kustomize.toolkit.fluxcd.io': [buildObject('a', { status })] },
+    });
+  };
+  const unhealthy = [B, 'HealthCheckFailed', 'T3', 'T4'];
+  const remark = '(these manifests were first applied T3; the health check failed)';
+  assertLines(
+    await call(A, unhealthy, [A, 'ReconciliationSucceeded', 'T1', 'T2']),
+    'Flux Kustomization shop/a',
+    ` manifests commit was ${A}, is ${B} ${remark}`,
+  );
+  assertLines(
+    await call(C, [C, 'ReconciliationSucceeded', 'T1', 'T5'], unhealthy),
+    ` manifests commit was ${B}, is ${C} (a return, after T4, to the manifests of T1)`,
+    ` manifests commit ${B} ${remark}`,
+  );
+});
+
+test('kube_rollouts / reads an Argo Rollout from its ReplicaSets, with the default role', async () => {
+  const sets = [A, B, C].map((commit, at) =>
+    buildObject(`set-${at}`, {
+      metadata: {
+        annotations: { 'rollout.argoproj.io/revision': `${at + 1}` },
+        ownerReferences: [{ kind: 'Rollout', name: commit === C ? 'search' : 'orders' }],
+      },
+      spec: {
+        template: buildTemplate(
+          `app:${commit}`,
+          { labels: { 'rollouts-pod-template-hash': `h${at}` } },
+          { env: [{ name: 'DSN', value: MARKER + at }] },
+        ),
+      },
+    }),
+  );
+  const { call } = createCluster({ 'replicasets.apps': sets }, { forbidden: ['rollouts.argoproj.io'] });
+  assert.match(await call('kube_rollouts', {}), /Rollout shop\/orders revision 2 /);
+  for (const kind of ['Rollout', undefined]) {
+    const text = await call('kube_rollouts', { namespace: 'shop', name: 'orders', kind });
+    assertLines(text, ` application commit was ${A}, is ${B} (image tag of app)`);
+    assert.match(text, /Argo Rollout shop\/orders cannot be read: .*argoproj\.io/);
+    assert.doesNotMatch(text, new RegExp(`${C}|template-hash`));
+  }
+  await assert.rejects(call('kube_rollouts', { namespace: 'shop', name: 'gone' }), /not found/);
+});
