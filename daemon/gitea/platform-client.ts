@@ -3,6 +3,7 @@ import type { GitAuth, PlatformClient } from '../../roles/ports/forge/platform.t
 import type { Config } from '../config/config.ts';
 import type { Secret } from '../config/secret.ts';
 import type { PlatformParts } from '../forge/platform-parts.ts';
+import { REPOSITORY_LIST } from '../forge/repository-list.ts';
 import { createGiteaAddresses } from './addresses.ts';
 import { GiteaClient, type GiteaOptions } from './client.ts';
 import { GiteaForge } from './forge.ts';
@@ -42,6 +43,11 @@ export function createPlatformClient(
     webhooks: [],
     lookups: createWebhookLookups(api, new GiteaPermissions({ api, runtime: parts.runtime })),
     ownLogin: self,
+    listRepositories: async (owner, signal) => {
+      // An organisation counts as a user here.
+      const route = owner === undefined ? 'GET /user/repos' : 'GET /users/{owner}/repos';
+      return (await api.fetchAll({ ...REPOSITORY_LIST, route, parameters: { owner } }, signal)).items;
+    },
     probe: async () => {
       await api.fetchOne('GET /user', {}, UserSchema);
     },

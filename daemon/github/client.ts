@@ -41,6 +41,8 @@ export interface GitHub {
   request(route: string, parameters?: GitHubParameters, signal?: AbortSignal): Promise<GitHubResponse>;
 }
 
+/** Names no owner, so the parameter `installation_id` selects the installation. */
+export const INSTALLATION_REPOSITORIES = 'GET /installation/repositories';
 const GRAPHQL = 'POST /graphql';
 const ACCESS_TOKENS = 'POST /app/installations/{installation_id}/access_tokens';
 const PERMISSIONS: Readonly<Record<GitAccess, Readonly<Record<string, string>>>> = {
@@ -171,6 +173,7 @@ export class GitHubClient implements GitHub {
     parameters: GitHubParameters,
     send: (octokit: Octokit) => Promise<T>,
   ): Promise<T> {
+    if (route === INSTALLATION_REPOSITORIES) return send(this.#getOctokit(Number(parameters.installation_id)));
     const owner = findOwner(parameters);
     const { app } = this.#options;
     if (app === undefined || route.includes(' /app') || (owner === '' && app.installation === undefined)) {

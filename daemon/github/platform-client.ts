@@ -8,6 +8,7 @@ import { GitHubClient } from './client.ts';
 import { createDeliveries } from './deliveries.ts';
 import { GitHubForge } from './forge.ts';
 import { createOwnLogin } from './own-login.ts';
+import { listAppRepositories, listTokenRepositories } from './repositories.ts';
 import { createSubscriptions } from './subscriptions.ts';
 
 export interface PlatformOptions extends Pick<Config, 'github' | 'effects'> {
@@ -40,6 +41,7 @@ export function createPlatformClient(
     webhooks: options.sweptHooks.map((hook) => createDeliveries(hook, github)),
     subscriptions: createSubscriptions(github, { isApp }),
     ownLogin: self,
+    listRepositories: (owner, signal) => (isApp ? listAppRepositories : listTokenRepositories)(github, owner, signal),
     probe: async () => {
       // https://docs.github.com/rest/apps/apps#get-the-authenticated-app
       await github.request(isApp ? 'GET /app' : 'GET /rate_limit');

@@ -36,6 +36,10 @@ export const RelayedRequestSchema = SourceRequestSchema.extend({ proof: CallerPr
 /** `text` is masked and fenced. */
 export const SourceReplySchema = z.union([
   z.object({ text: z.string(), read: CodeReadSchema }),
-  z.object({ refusal: z.string() }),
+  z.object({
+    refusal: z.string(),
+    /** If the request has a pattern of `alerts.repositories` instead of a repository: the names that match it. */
+    repositories: z.array(z.string()).optional(),
+  }),
 ]);
 export type SourceReply = z.infer<typeof SourceReplySchema>;

@@ -1,7 +1,9 @@
+import { MAX_EXPANDED_PATTERNS, MAX_SHOWN_REPOSITORIES, NAMES_WAIT_MS } from '../../agents/investigate/code/access.ts';
 import { ASSIGNMENT_WAIT_MS } from '../../agents/investigate/code/assignment.ts';
+import { NAMES_TTL_MS } from '../../agents/investigate/code/pattern-matches.ts';
 import { MAX_PROOF_AGE_MS } from '../../agents/investigate/code/proof.ts';
 import { DIFF_PART_BYTES, MAX_LISTED_CHANGES } from '../../agents/investigate/code/read-range.ts';
-import { CODE_READ_TIMEOUT_MS, DEFAULT_FILE_LINES } from '../../agents/investigate/code/reader.ts';
+import { CODE_READ_TIMEOUT_MS, DEFAULT_FILE_LINES, MAX_SIMILAR_TAGS } from '../../agents/investigate/code/reader.ts';
 import { MAX_SERVED_CALLS } from '../../agents/investigate/code/server.ts';
 import { ISSUE_TIMEOUT_MS, SEARCH_WINDOW_MS } from '../../agents/investigate/issue.ts';
 import { LOOK_BACK_DAYS } from '../../agents/investigate/last-deployment.ts';
@@ -37,6 +39,7 @@ import { MAX_QUESTION_CHARS } from '../../protocols/work/question.ts';
 import { MAX_DESCRIBED_CHARS, MAX_DIFFERING } from '../../roles/aggregator/alerts/normalize.ts';
 import { MAX_RELAYED_BYTES, MAX_RELAYED_CALLS } from '../../roles/orchestrator/code-relay.ts';
 import { FLAP_WINDOW_MS } from '../../roles/policy/alerts.ts';
+import { MAX_LISTED_REPOSITORIES } from '../../roles/ports/forge/platform.ts';
 import { MAX_LOG_BYTES } from '../../roles/ports/pod-logs.ts';
 import { count, duration, type LimitTopic, size } from './limit.ts';
 
@@ -86,6 +89,16 @@ export const ALERT_LIMITS: readonly LimitTopic[] = [
         count(MAX_CODE_REPOSITORIES),
         'The configuration is invalid. Use `OWNER/*`.',
       ],
+      ['Patterns whose repositories are listed', count(MAX_EXPANDED_PATTERNS), 'The model gets only the pattern.'],
+      ['Wait for that list', duration(NAMES_WAIT_MS), 'The model gets only the pattern.'],
+      ['Age of that list', duration(NAMES_TTL_MS), 'It is read again.'],
+      ['Repositories listed for a pattern', count(MAX_LISTED_REPOSITORIES), 'The others can still be read by name.'],
+      [
+        'Matching names in the prompt',
+        count(MAX_SHOWN_REPOSITORIES),
+        'Those with words of the alert’s labels are kept.',
+      ],
+      ['Similar tags named for an unknown version', count(MAX_SIMILAR_TAGS), 'The rest is counted.'],
       ['Name of a tag or branch', characters(MAX_REVISION_CHARS), 'The call is rejected.'],
       ['Distance of a commit from a branch or tag', count(MAX_OWN_DEPTH, 'commits'), 'The commit is not found.'],
       ['Fetched commits of all branches and tags, without files', size(DEFAULT_BOUNDS.diskBytes), 'The call fails.'],

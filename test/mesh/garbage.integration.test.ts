@@ -102,7 +102,13 @@ before(async () => {
       return [];
     };
     const logs = { journal, tables: new MemoryDisk() };
-    const codeParts = { ...createReaderParts(), mesh, runtime, roster: { members: listNobody } };
+    const codeParts = {
+      ...createReaderParts(),
+      listRepositories: async () => [],
+      mesh,
+      runtime,
+      roster: { members: listNobody },
+    };
     new CodeServer({ ...codeParts, ...logs, identity: fakeIdentity(codeParts.self.peer) });
     relayCodeRequests(codeParts);
     const findWriterRefusal = () => {

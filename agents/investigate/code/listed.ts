@@ -9,7 +9,7 @@ import { listForgeHosts, listOrgCards, type MeshView, toMeshName } from '../aler
 /** Returns the names and patterns of the repositories whose code some node of the org serves to investigations. */
 export function listCodeRepositories(parts: MeshView): readonly string[] {
   const served = listOrgCards(parts).flatMap((card) =>
-    (card.servesCode ?? []).filter((pattern) => pattern.startsWith('**') || hasCredential(card, pattern)),
+    (card.servesCode ?? []).filter((pattern) => servesRepository(card, pattern) || servesPattern(card, pattern)),
   );
   return [...new Set(served)].sort();
 }
@@ -21,6 +21,12 @@ export function servesRepository(card: NodeCard, repository: string): boolean {
     hasCredential(card, repository) &&
     card.servesCode?.some((pattern) => matchesRepository(pattern, repository)) === true
   );
+}
+
+/** Whether a node has exactly this entry with a wildcard, and a credential for its forge. */
+export function servesPattern(card: NodeCard, pattern: string): boolean {
+  const isListed = !isSingleRepository(pattern) && card.servesCode?.includes(pattern) === true;
+  return isListed && (pattern.startsWith('**') || hasCredential(card, pattern));
 }
 
 function hasCredential(card: NodeCard, repository: string): boolean {

@@ -8,13 +8,14 @@ import type { Forge } from '../../../roles/ports/forge/forge.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import { loadSettingsWithProblems, requireReviewedPaths } from '../../context/settings/repository-settings.ts';
-import type { CodeQuery } from '../../runtime/tools/code-tools.ts';
+import { type CodeQuery, RevisionSchema } from '../../runtime/tools/code-tools.ts';
 import { createFileContext } from '../../runtime/tools/files/file-tool.ts';
 import { searchLines } from '../../runtime/tools/files/grep.ts';
 import { readLines } from '../../runtime/tools/files/read-file.ts';
 import { maskText } from '../../runtime/tools/node/node-tool.ts';
 import { refuseUnlisted, servesRepository } from './listed.ts';
 import { listChanges, maskPaths, type RangeContext, readDiff, shorten } from './read-range.ts';
+import { readVersion } from './tags.ts';
 
 export interface CodeReaderParts {
   readonly self: NodeCard;
@@ -28,6 +29,7 @@ export interface CodeReaderParts {
 export const CODE_READ_TIMEOUT_MS = 60_000;
 /** Lines of a file if the call names no last line. */
 export const DEFAULT_FILE_LINES = 200;
+export const MAX_SIMILAR_TAGS = 20;
 const MAX_PROBLEM_CHARS = 600;
 
 /**
@@ -65,9 +67,12 @@ async function execute(
   const shas = await parts.ownCommits.resolve(repository, names, signal);
   const [from, to] = [shas[0], shas.at(-1)];
   if (from === undefined || to === undefined) {
-    const unknown = names.filter((_, index) => shas[index] === undefined).join(' or ');
+    const unknown = names.filter((_, index) => shas[index] === undefined);
+    const advice =
+      (await suggestTags(repository, unknown, signal, parts)) ??
+      'It may belong to another repository, a fork or a deleted branch. A hash needs at least 7 digits, and must be unique.';
     return {
-      refusal: `No branch or tag of ${repository} has a commit ${unknown}. It may belong to another repository, a fork or a deleted branch. A hash needs at least 7 digits, and must be unique.`,
+      refusal: `No branch or tag of ${repository} has a commit ${unknown.join(' or ')}. ${advice}`,
     };
   }
   const context = await createContext(repository, to, signal, parts);
@@ -88,6 +93,24 @@ async function execute(
     text: `${repository} at ${shorten(to)}.\n${outcome.text}`,
     read: { kind: query.kind, repository, to, paths, lines },
   };
+}
+
+/** Names the tags that have the same versions. None is chosen here, because it may be that of another component. */
+async function suggestTags(
+  repository: string,
+  names: readonly string[],
+  signal: AbortSignal,
+  { ownCommits, redact }: CodeReaderParts,
+): Promise<string | undefined> {
+  const versions = names.flatMap((name) => readVersion(name) ?? []);
+  if (versions.length === 0) return undefined;
+  const tags = (await ownCommits.listTags(repository, signal)).filter(
+    (tag) => versions.includes(readVersion(tag) ?? '') && RevisionSchema.safeParse(tag).success,
+  );
+  if (tags.length === 0) return undefined;
+  const shown = JSON.stringify(tags.slice(0, MAX_SIMILAR_TAGS).map((tag) => maskText(tag, redact)));
+  const more = tags.length > MAX_SIMILAR_TAGS ? ` and ${tags.length - MAX_SIMILAR_TAGS} more` : '';
+  return `Similar tags: ${shown}${more}. Use only tags that have the name of the image.`;
 }
 
 function chooseLastLine({

@@ -15,10 +15,12 @@ import { redactJson } from '../../../roles/text/secrets/redact.ts';
 import { CodeQuerySchema } from '../../runtime/tools/code-tools.ts';
 import { listOrgCards } from '../alert-repository.ts';
 import { findInvestigation, type Investigation } from './assignment.ts';
+import { servesPattern } from './listed.ts';
+import { PatternMatches, type PatternParts } from './pattern-matches.ts';
 import { isSignedByCaller, MAX_PROOF_AGE_MS } from './proof.ts';
 import { type CodeReaderParts, readCode } from './reader.ts';
 
-export interface CodeServerParts extends CodeReaderParts, EventHistoryParts {
+export interface CodeServerParts extends CodeReaderParts, PatternParts, EventHistoryParts {
   readonly mesh: Pick<Mesh, 'serve'>;
   readonly roster: Pick<Roster, 'members'>;
   readonly runtime: Runtime;
@@ -36,12 +38,14 @@ const parseRequest = createParser(SourceRequestSchema);
 /** Reads code for investigations: for those of this node, and for those that other nodes of the org run (T11). */
 export class CodeServer {
   readonly #parts: CodeServerParts;
+  readonly #patterns: PatternMatches;
   /** By event and slot. */
   readonly #calls = new BoundedMap<string, number>(MAX_COUNTED_TASKS);
 
   /** Registers the protocol handler immediately. */
   constructor(parts: CodeServerParts) {
     this.#parts = parts;
+    this.#patterns = new PatternMatches(parts);
     parts.mesh.serve(PROTOCOLS.source, (link) => {
       const closed = new AbortController();
       const handler = respondOnce(link, async (bytes) =>
@@ -53,6 +57,7 @@ export class CodeServer {
 
   /** Executes a call without asking whose it is. */
   async read({ repository, query }: SourceRequest, signal: AbortSignal): Promise<SourceReply> {
+    if (servesPattern(this.#parts.self, repository)) return this.#patterns.list(repository);
     const parsed = CodeQuerySchema.safeParse(query);
     if (parsed.success) return readCode(repository, parsed.data, signal, this.#parts);
     return { refusal: `${this.#parts.self.name} does not support this call. An operator must upgrade that node.` };
@@ -109,7 +114,7 @@ export class CodeServer {
       actionId: `act-${computeDigest([self.peer, runtime.ulid()], 20)}`,
       conversationId: event.subject,
       agentType: general,
-      actionType: 'refusal' in reply ? 'code-refused' : 'code-served',
+      actionType: 'refusal' in reply && reply.repositories === undefined ? 'code-refused' : 'code-served',
       payload: redactJson({ by: self.name, node: caller.name, repository, query, ...outcome }, redact),
       actor: event.actor,
     });

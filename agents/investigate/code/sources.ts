@@ -12,7 +12,7 @@ import {
 import { type RequestParts, requestOnce } from '../../../roles/ports/mesh/request-reply.ts';
 import type { Member, Roster } from '../../../roles/ports/mesh/roster.ts';
 import type { Identity, Runtime } from '../../../roles/ports/runtime.ts';
-import { servesRepository } from './listed.ts';
+import { servesPattern, servesRepository } from './listed.ts';
 import { signRequest } from './proof.ts';
 import type { CodeServer } from './server.ts';
 
@@ -46,10 +46,9 @@ export class CodeSources {
   async read(request: SourceRequest, signal: AbortSignal): Promise<SourceReply> {
     const { self, roster, own } = this.#parts;
     const { repository } = request;
-    if (own !== undefined && servesRepository(self, repository)) return own.read(request, signal);
-    const servers = roster
-      .members()
-      .filter(({ presence: { card } }) => card.org === self.org && servesRepository(card, repository));
+    const serves = (card: NodeCard) => servesRepository(card, repository) || servesPattern(card, repository);
+    if (own !== undefined && serves(self)) return own.read(request, signal);
+    const servers = roster.members().filter(({ presence: { card } }) => card.org === self.org && serves(card));
     const asked = servers
       .filter(({ live, presence }) => live && !presence.draining)
       .sort((a, b) => Number(a.quiet) - Number(b.quiet) || Number(b.connected) - Number(a.connected))

@@ -11,9 +11,11 @@ import { defineTool, type Tool } from './tool.ts';
 export const MAX_REVISION_CHARS = 200;
 
 /** Quoted in trusted sentences, so it has no spaces. */
-const RevisionSchema = z.string().refine((name) => name.length <= MAX_REVISION_CHARS && /^\w[\w.+@/-]*$/.test(name), {
-  message: 'must be a commit hash, a tag, a branch or HEAD',
-});
+export const RevisionSchema = z
+  .string()
+  .refine((name) => name.length <= MAX_REVISION_CHARS && /^@?\w[\w.+@/-]*$/.test(name), {
+    message: 'must be a commit hash, a tag, a branch or HEAD',
+  });
 const range = { from: RevisionSchema, to: RevisionSchema };
 const skip = z.int().min(0).max(1_000_000).optional();
 

@@ -65,6 +65,15 @@ export class GitOwnCommits implements OwnCommits {
     });
   }
 
+  listTags(repository: string, signal: AbortSignal): Promise<readonly string[]> {
+    return this.#withClone(repository, signal, async (clone) => {
+      await clone.fetch(REFSPECS, '--depth=1', '--filter=tree:0');
+      return (await clone.run(['for-each-ref', '--format=%(refname:lstrip=3)', 'refs/own/tags']))
+        .split('\n')
+        .filter(Boolean);
+    });
+  }
+
   between(repository: string, range: { from: string; to: string }, signal: AbortSignal): Promise<CommitDifference> {
     const [from, to] = [validateSha(range.from, 'log'), validateSha(range.to, 'log')];
     return this.#withClone(repository, signal, async (clone) => {

@@ -10,6 +10,7 @@ export interface OwnCommits {
    * @param names hashes of at least 7 digits, tags with or without their leading `v`, branches, or `HEAD`
    */
   resolve(repository: string, names: readonly string[], signal: AbortSignal): Promise<readonly (string | undefined)[]>;
+  listTags(repository: string, signal: AbortSignal): Promise<readonly string[]>;
   /** @param range full hashes that `resolve` returned */
   between(repository: string, range: { from: string; to: string }, signal: AbortSignal): Promise<CommitDifference>;
 }

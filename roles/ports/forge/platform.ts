@@ -48,6 +48,8 @@ export interface FileLink {
   readonly anchor: string;
 }
 
+export const MAX_LISTED_REPOSITORIES = 1_000;
+
 /** Methods throw a `MeshError` with a category. */
 export interface PlatformClient {
   readonly forge: Forge;
@@ -60,6 +62,11 @@ export interface PlatformClient {
   readonly subscriptions?: Subscriptions;
   /** Returns the account that this node writes as. */
   ownLogin(): Promise<string>;
+  /**
+   * Returns repositories that the credential can read, as `owner/name`. A list ends near `MAX_LISTED_REPOSITORIES`.
+   * @param owner in lower case. Those of other owners may be returned too.
+   */
+  listRepositories(owner: string | undefined, signal: AbortSignal): Promise<readonly string[]>;
   /** Tests the credentials with a request that costs nothing. */
   probe(): Promise<void>;
   /** Loaded on demand: only aggregators that poll need it. */

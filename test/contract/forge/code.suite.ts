@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { before, test } from 'node:test';
 import { readCode } from '../../../agents/investigate/code/reader.ts';
 import type { CodeQuery } from '../../../agents/runtime/tools/code-tools.ts';
+import { listCandidates } from '../../../daemon/node/forges/code-sources.ts';
 import { GitOwnCommits } from '../../../daemon/workspace/diffs/git-own-commits.ts';
 import { CloneCache } from '../../../daemon/workspace/reader/clone-cache.ts';
 import { CommitReader } from '../../../daemon/workspace/reader/commit-reader.ts';
@@ -89,6 +90,11 @@ export function codeSuite(lab: ForgeLab): void {
       await refuse({ kind: 'file', commit: to, path: 'src' }),
       'src is a directory. Search it with code_grep.',
     );
+  });
+
+  test('the repository is found by a pattern', async () => {
+    for (const pattern of [lab.repository.replace(/[^/]+$/, '*'), '**'])
+      assert.ok((await listCandidates(lab.platforms, pattern, SIGNAL)).includes(lab.repository), pattern);
   });
 
   test('a rollback lists and shows what it undid', async () => {

@@ -137,7 +137,14 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
   const reactions = new LabReactions();
   const mergeability = new Mergeability(lab, pulls);
   const jobLogs = new JobLogs();
+  // `emulate` lists no repositories of organisations.
+  const listRepositories = async (prefix: string) => ({
+    status: 200,
+    json: names.filter((name) => name.startsWith(prefix)).map((name) => ({ full_name: name })),
+  });
   const routes = readRoutes({
+    'GET /orgs/{org}/repos': ({ params }) => listRepositories(`${params.org}/`),
+    'GET /user/repos': () => listRepositories(''),
     ...permissions.routes(),
     ...reactions.routes(),
     ...new CheckRuns(lab, pulls).routes(),

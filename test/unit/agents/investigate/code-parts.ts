@@ -14,7 +14,11 @@ export function createReaderParts(difference?: CommitDifference): CodeReaderPart
     self: HOME,
     forge: new MemoryForge({ files: { 'a.ts': 'charge();\n' } }),
     git: { grep: unused, readFiles: unused, lineHistory: unused },
-    ownCommits: { resolve: async (_repository, names) => names, between: async () => difference ?? unused() },
+    ownCommits: {
+      resolve: async (_repository, names) => names,
+      listTags: unused,
+      between: async () => difference ?? unused(),
+    },
     redact: (text) => text,
     runtime: liteRuntime(),
   };

@@ -49,7 +49,7 @@ async function setUp(event: MeshEvent = alertEvent([{}]), general = TRIAGE) {
   const mesh = { mesh: network.mesh(HOME.peer), roster: { members: () => members } };
   const identity = fakeIdentity(HOME.peer);
   const parts = { ...createReaderParts(), ...mesh, identity, journal, tables: await projected([]), runtime };
-  new CodeServer(parts);
+  new CodeServer(Object.assign(parts, { listRepositories: async () => ['Acme/App', 'globex/app', 'acme/..'] }));
   const known = [...members, memberOf('home', HOME)];
   relayCodeRequests({ self: HUB, mesh: network.mesh(HUB.peer), runtime, roster: { members: () => known } });
   network.connect(HUB.peer, HOME.peer);
@@ -73,7 +73,7 @@ async function setUp(event: MeshEvent = alertEvent([{}]), general = TRIAGE) {
     connected = true,
   } = {}) => {
     network.connect(self.peer, connected ? HOME.peer : HUB.peer);
-    const home = memberOf('home', { ...HOME, org: self.org, servesCode: ['**'] }, { live, connected });
+    const home = memberOf('home', { ...HOME, org: self.org, servesCode: ['**', 'acme/*'] }, { live, connected });
     const sources = new CodeSources({
       self,
       identity: fakeIdentity(self.peer),
@@ -82,7 +82,7 @@ async function setUp(event: MeshEvent = alertEvent([{}]), general = TRIAGE) {
       roster: { members: () => [home, memberOf('hub', { ...HUB, org: self.org })] },
     });
     const reply = await sources.read({ ...task, repository, query }, SIGNAL);
-    return 'text' in reply ? reply.text : reply.refusal;
+    return 'text' in reply ? reply.text : (reply.repositories?.join() ?? reply.refusal);
   };
   const ask = async (options?: Parameters<typeof send>[0]) => {
     const reply = send(options);
@@ -209,4 +209,14 @@ test('investigator / code relay / size and concurrency are limited, and each fai
 
 test('investigator / code relay / callers and relays outwait the server, whose refusal says more', () => {
   assert.ok(SOURCE_TIMEOUT_MS > ASSIGNMENT_WAIT_MS + CODE_READ_TIMEOUT_MS);
+});
+
+test('investigator / code server / names the repositories of its own patterns, only to an investigation', async () => {
+  const { start, ask, audited } = await setUp();
+  const request = { repository: 'acme/*', query: {} };
+  assert.match(await ask(request), NOT_ASSIGNED);
+  await start();
+  for (const connected of [true, false]) assert.equal(await ask({ ...request, connected }), 'acme/app');
+  assert.partialDeepStrictEqual(audited, [{ actionType: 'code-served', payload: { repository: 'acme/*' } }]);
+  assert.doesNotMatch(await ask({ ...request, repository: '**' }), /\/app/);
 });

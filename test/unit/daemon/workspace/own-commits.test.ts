@@ -48,6 +48,13 @@ test('own commits / hashes, tags and branches are resolved, but no commit of a p
   ]);
 });
 
+test('own commits / the tags of a monorepo are listed and resolved, but not by their version alone', async () => {
+  const tags = ['@acme/billing@1.5.0', 'billing/v1.5.0'];
+  for (const tag of tags) git(['update-ref', `refs/tags/${tag}`, first]);
+  assert.deepEqual(await commits.listTags(NAME, SIGNAL), [...tags, 'v2.0']);
+  assert.deepEqual(await commits.resolve(NAME, [...tags, '1.5.0'], SIGNAL), [first, first, undefined]);
+});
+
 test('own commits / a long range is truncated, and its hashes are known for a while', async () => {
   const { added, removed } = await commits.between(NAME, { from: first, to: shaOf('main') }, SIGNAL);
   assert.deepEqual([added.items.length, added.cut, removed], [MAX_RANGE_COMMITS, true, { items: [], cut: false }]);
