@@ -1,8 +1,10 @@
 import type { CodeChange, CodeRead } from '../../protocols/work/code-read.ts';
-import type { Rollout } from '../runtime/tools/node/kube/rollouts/rollout.ts';
+import type { Syncs } from '../runtime/tools/node/kube/rollouts/rollout.ts';
 import { isNameOf, listCommits, type SeenChanges } from './seen-changes.ts';
 
 type Seen = SeenChanges & { readonly codeRead: readonly CodeRead[] };
+/** A rollout or a sync. */
+type Transition = Syncs['applied'][number];
 
 /** The listed changes between two commits. `isUndone` marks those that only `from` has. */
 export interface Span {
@@ -27,18 +29,19 @@ export function listDeployedSpans({ codeRead, deployedCommits }: Seen): Span[] {
 }
 
 /** Returns what a rollout added and removed, in whichever direction the task compared its commits. */
-export function listSpansOf({ steps }: Rollout, { codeRead }: Seen): Span[] {
+export function listSpansOf({ steps }: Transition, { codeRead }: Seen): Span[] {
   const lists = codeRead.filter(({ kind }) => kind === 'changes');
   return [...Map.groupBy(lists, ({ repository }) => repository)].flatMap(([repository, reads]) => {
-    const resolve = (name: string) => reads.flatMap(listCommits).find((commit) => isNameOf(name, commit))?.sha;
+    const resolve = (name: string, images?: readonly string[]) =>
+      reads.flatMap(listCommits).find((commit) => isNameOf(name, commit, images))?.sha;
     const find = (from: string, to: string): Span | undefined => {
       const pages = reads.filter((read) => read.from === from && read.to === to);
       if (pages.length === 0) return findChain(repository, from, to, reads);
       const isPartial = pages.every((page) => page.isPartial);
       return { repository, from, to, changes: pages.flatMap(({ changes = [] }) => changes), isPartial };
     };
-    return steps.flatMap(({ was, is }) => {
-      const [from, to] = [resolve(was), resolve(is)];
+    return steps.flatMap(({ was, is, images }) => {
+      const [from, to] = [resolve(was, images), resolve(is, images)];
       if (from === undefined || to === undefined) return [];
       return find(from, to) ?? reverse(find(to, from)) ?? [];
     });
@@ -49,16 +52,22 @@ export function listSpansOf({ steps }: Rollout, { codeRead }: Seen): Span[] {
  * Follows the order of the rollouts.
  * @returns the rollout that removed a change, `runs` if a workload last got it, or nothing if no rollout is known to have it
  */
-export function findFate({ head }: CodeChange, seen: Seen): Rollout | 'runs' | undefined {
-  const findLast = (rollouts: readonly Rollout[]) =>
+export function findFate({ head }: CodeChange, seen: Seen): Transition | 'runs' | undefined {
+  const findLast = (rollouts: readonly Transition[]) =>
     rollouts.flatMap((rollout) => {
+      if (rollout.reverted?.includes(head)) return [rollout];
       const change = listSpansOf(rollout, seen)
         .flatMap(({ changes }) => changes)
         .find((each) => each.head === head);
       return change === undefined ? [] : [change.isUndone ? rollout : ('runs' as const)];
     })[0];
-  const fates = Object.values(seen.workloads).flatMap((rollouts) => findLast(rollouts) ?? []);
-  return fates.includes('runs') ? 'runs' : (fates[0] ?? findLast(seen.deployments));
+  const findIn = (histories: readonly (readonly Transition[])[]) => {
+    const fates = histories.flatMap((rollouts) => findLast(rollouts) ?? []);
+    return fates.includes('runs') ? 'runs' : fates[0];
+  };
+  // Syncs come last: with code and manifests in one repository, a newer commit may restore an older image.
+  const syncs = Object.values(seen.syncs ?? {}).map(({ applied }) => applied);
+  return findIn(Object.values(seen.workloads)) ?? findLast(seen.deployments) ?? findIn(syncs);
 }
 
 /** Follows each change to its base. A position in a list proves nothing, because it also has merged branches. */

@@ -21,7 +21,11 @@ const MAX_PATH_CHARS = 200;
 export function judgeClaim(claim: ChangeClaim, seen: ChangeEvidence): ChangeVerdict {
   const evidence = toSentence(claim.reason);
   if (claim.cause === 'code') return judgeSuspect(claim, seen);
-  if (claim.cause === 'configuration') return { verdict: 'configuration', evidence };
+  if (claim.cause === 'configuration') {
+    // The cluster can show a changed setting without any commit, so a failed check drops only the suspect.
+    const judged = judgeSuspect(claim, seen);
+    return judged.verdict === 'unconfirmed' ? { verdict: 'configuration', evidence } : judged;
+  }
   const problem = findBlindSpot(seen);
   if (claim.cause === 'rollout') return { verdict: 'rollout', evidence, problem };
   if (claim.cause === 'unknown' || problem !== undefined) return { verdict: 'unexamined', evidence, problem };
@@ -69,6 +73,8 @@ function judgeSuspect(claim: ChangeClaim, seen: ChangeEvidence): ChangeVerdict {
   // After a rollback and a second rollout, a change is in both.
   const match = touching.find(({ change }) => !change.isUndone) ?? touching[0];
   if (match === undefined) return reject(`${named}, which was not seen to change ${file}`);
+  if (touching.some(({ repository }) => repository !== match.repository))
+    return reject(`${named}, but did not say in which repository`);
   if (!reads.some(({ repository }) => repository === match.repository))
     return reject(`${named} without reading ${file}`);
   const commits = [match.change.head, ...touching.map(({ newCommit }) => newCommit)];

@@ -17,14 +17,13 @@ const ENVIRONMENT_LABELS = ['environment', 'env', 'namespace'];
 
 /** A deployment in one of these states has not touched its environment. */
 const IDLE_STATES: ReadonlySet<string | undefined> = new Set([undefined, 'queued', 'pending', 'waiting', 'inactive']);
-/** A forge marks a successful deployment as inactive when the next one succeeds. */
-const HAS_RUN_STATES: ReadonlySet<string | undefined> = new Set(['success', 'inactive']);
 
 type Deployment = MeshEvent & { readonly data: { readonly deployment: NonNullable<MeshEvent['data']['deployment']> } };
 
 export const LastDeploymentSchema = z.object({
   /** For the model and for people. */
   cameBefore: z.string().optional(),
+  /** Absent if no deployment was found, and empty if the commit that it replaced is unknown. */
   deployments: z.array(RolloutSchema).optional(),
 });
 export type LastDeployment = z.infer<typeof LastDeploymentSchema>;
@@ -89,7 +88,7 @@ function chooseDeployment(deployments: readonly Deployment[], places: readonly s
   );
 }
 
-/** Returns the commit that ran in the environment before, however long ago it was deployed. */
+/** Returns the commit of the previous stored success, however old. GitHub sends no webhook when one becomes inactive. */
 async function findReplaced(
   { repository, time, data: { deployment } }: Deployment,
   parts: EventHistoryParts,
@@ -99,7 +98,7 @@ async function findReplaced(
     .flatMap(({ event }) => event.data.deployment ?? [])
     .find(
       ({ environment, sha, state }) =>
-        environment === deployment.environment && sha !== deployment.sha && HAS_RUN_STATES.has(state),
+        environment === deployment.environment && sha !== deployment.sha && state === 'success',
     )?.sha;
 }
 

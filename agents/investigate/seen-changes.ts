@@ -2,8 +2,9 @@ import * as z from 'zod';
 import type { CodeRead } from '../../protocols/work/code-read.ts';
 import { isFailedResult } from '../runtime/loop/act.ts';
 import { listCallResults } from '../runtime/loop/transcript.ts';
-import { RolloutFieldsSchema, RolloutSchema } from '../runtime/tools/node/kube/rollouts/rollout.ts';
+import { RolloutFieldsSchema, RolloutSchema, SyncsSchema } from '../runtime/tools/node/kube/rollouts/rollout.ts';
 import type { CodeState } from './code/access.ts';
+import { isTagOf } from './code/tags.ts';
 import type { LastDeployment } from './last-deployment.ts';
 import { parseDeployment, parseRollouts } from './legacy.ts';
 
@@ -15,6 +16,8 @@ export const SeenChangesSchema = z.object({
   workloads: z.record(z.string(), z.array(RolloutSchema)),
   /** The same from the forge. */
   deployments: z.array(RolloutSchema),
+  /** By workload too. */
+  syncs: z.record(z.string(), SyncsSchema).optional(),
   hasFailedComparison: z.boolean(),
 });
 export type SeenChanges = z.infer<typeof SeenChangesSchema>;
@@ -31,16 +34,34 @@ export function updateSeenChanges(
   const results = listCallResults(messages);
   const done = results.filter(({ result }) => !isFailedResult(result));
   const reports = done.filter(({ call }) => DEPLOYMENT_TOOLS.has(call.name)).map(({ result }) => result.text);
-  const isDeployed = createCommitMatcher([cameBefore, ...reports].join('\n'));
-  const deployed = codeRead.flatMap(listCommits).flatMap((commit) => (isDeployed(commit) ? [commit.sha] : []));
-  const workloads = done.flatMap(({ call, result: { text, fields } }) => {
-    if (call.name !== 'kube_rollouts') return [];
-    const rollouts = fields === undefined ? parseRollouts(text) : RolloutFieldsSchema.safeParse(fields).data?.rollouts;
-    return rollouts === undefined ? [] : [[call.arguments, rollouts] as const];
-  });
+  const [workloads, syncs] = [{ ...before?.workloads }, { ...before?.syncs }];
+  for (const {
+    call,
+    result: { text, fields },
+  } of done.filter(({ call }) => call.name === 'kube_rollouts')) {
+    const read = RolloutFieldsSchema.safeParse(fields ?? { rollouts: parseRollouts(text) }).data;
+    if (read) workloads[call.arguments] = read.rollouts;
+    if (read?.syncs) syncs[call.arguments] = read.syncs;
+  }
+  const applied = Object.values(syncs).flatMap((each) => each.applied);
+  const pending = Object.values(syncs).flatMap((each) => each.pending);
+  const steps = [...Object.values(workloads).flat(), ...deployments, ...applied].flatMap((each) => each.steps);
+  const isReported = createCommitMatcher([cameBefore, ...reports].join('\n'));
+  const isDeployed = (commit: Commit) =>
+    steps.some(({ was, is, images }) => isNameOf(was, commit, images) || isNameOf(is, commit, images)) ||
+    (!pending.some((hash) => isNameOf(hash, commit)) &&
+      (before?.deployedCommits.includes(commit.sha) || isReported(commit)));
   return {
-    deployedCommits: [...new Set([...(before?.deployedCommits ?? []), ...deployed])],
-    workloads: { ...before?.workloads, ...Object.fromEntries(workloads) },
+    deployedCommits: [
+      ...new Set(
+        codeRead
+          .flatMap(listCommits)
+          .filter(isDeployed)
+          .map(({ sha }) => sha),
+      ),
+    ],
+    workloads,
+    syncs,
     deployments,
     hasFailedComparison:
       before?.hasFailedComparison === true ||
@@ -61,11 +82,16 @@ export function listCommits({ kind, from, to, asked, changes = [] }: CodeRead): 
   return [{ sha: from, name: asked?.from }, { sha: to, name: asked?.to }, ...inner];
 }
 
-/** A commit is named by the start of its hash, or by a version. A branch may have moved since the rollout. */
-export function isNameOf(word: string, { sha, name = '' }: Commit): boolean {
+/**
+ * A commit is named by the start of its hash, or by a version. A branch may have moved since the rollout.
+ * @param images those that have `word` as their tag
+ */
+export function isNameOf(word: string, { sha, name = '' }: Commit, images: readonly string[] = []): boolean {
   const toVersion = (text: string) => text.replace(/^v|\.$/g, '');
   return (
-    (word.length >= MIN_SHA_DIGITS && sha.startsWith(word)) || (/\d/.test(name) && toVersion(name) === toVersion(word))
+    (word.length >= MIN_SHA_DIGITS && sha.startsWith(word)) ||
+    (/\d/.test(name) && toVersion(name) === toVersion(word)) ||
+    images.some((image) => isTagOf(name, image, word))
   );
 }
 

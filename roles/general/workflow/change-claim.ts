@@ -15,7 +15,7 @@ export const ChangeClaimSchema = z.object({
   cause: z
     .enum(['code', 'configuration', 'rollout', 'none', 'unknown'])
     .describe(
-      'code: a deployed pull request or commit whose diff you read explains the alert. configuration: changed configuration does. rollout: a rollout does, commit not identified. none: you examined the changes, and none does. unknown: you could not examine them.',
+      'code: a deployed pull request or commit whose diff you read explains the alert. configuration: changed configuration does; name its pull request and path too if you read its diff. rollout: a rollout does, commit not identified. none: you examined the changes, and none does. unknown: you could not examine them.',
     ),
   reason: z.string().catch('').describe('One sentence: the evidence, or why you could not examine the changes.'),
   repository: NameSchema,

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { judgeClaim } from '../../../../agents/investigate/judge-claim.ts';
+import type { LastDeployment } from '../../../../agents/investigate/last-deployment.ts';
 import { updateSeenChanges } from '../../../../agents/investigate/seen-changes.ts';
 import { EMPTY_TRANSCRIPT } from '../../../../agents/runtime/loop/transcript.ts';
 import type { TextResult } from '../../../../agents/runtime/tools/tool.ts';
+import type { JsonObject } from '../../../../lib/json.ts';
 import { formatChangeVerdict } from '../../../../protocols/display/change-text.ts';
 import type { CodeChange, CodeRead } from '../../../../protocols/work/code-read.ts';
 import { ChangeClaimSchema } from '../../../../roles/general/workflow/change-claim.ts';
@@ -80,17 +82,25 @@ function called(name: string, result: string | TextResult, isError = false): Mes
   ];
 }
 
+function deploy(...commits: [was: string, is: string]): LastDeployment {
+  const [was = '', is = ''] = commits.map((sha) => sha.slice(0, 10));
+  return {
+    cameBefore: `shop at ${is} to prod, replacing ${was}.`,
+    deployments: [{ steps: [{ was, is }], isNewest: true }],
+  };
+}
+
 interface Case {
   readonly claim?: object;
   readonly messages?: Message[];
   readonly codeRead?: CodeRead[];
-  readonly lastDeployment?: string;
+  readonly lastDeployment?: LastDeployment;
   readonly codeProblem?: string;
 }
 
 function judge(given: Case) {
   const { messages = called('kube_rollouts', ROLLOUT), codeRead = [RANGE, DIFF], codeProblem } = given;
-  const seen = updateSeenChanges({ ...EMPTY_TRANSCRIPT, messages, codeRead }, { cameBefore: given.lastDeployment });
+  const seen = updateSeenChanges({ ...EMPTY_TRANSCRIPT, messages, codeRead }, given.lastDeployment ?? {});
   return judgeClaim(ChangeClaimSchema.parse({ ...BLAME, ...given.claim }), {
     ...seen,
     codeRead,
@@ -122,12 +132,7 @@ const VERDICTS: readonly (readonly [id: string, given: Case, verdict: string, sa
     'suspect',
     /commit acme\/shop@b2b2b2b /,
   ],
-  [
-    'a range from the forge’s deployments',
-    { messages: [], lastDeployment: 'at c3c3c3c3c3, replacing a1a1a1a1a1.' },
-    'suspect',
-    /#1/,
-  ],
+  ['a range from the forge’s deployments', { messages: [], lastDeployment: deploy(OLD, NEW) }, 'suspect', /#1/],
   [
     'a range between versions',
     { messages: called('kube_rollouts', 'was 1.2.2, is shop:1.2.3'), codeRead: askedAs('v1.2.2', 'v1.2.3') },
@@ -165,7 +170,25 @@ const VERDICTS: readonly (readonly [id: string, given: Case, verdict: string, sa
     'rollout',
     /It undid pull request acme\/shop#1/,
   ],
-  ['configuration', { claim: { cause: 'configuration' } }, 'configuration', /^A change of configuration explains/],
+  [
+    'a pull request that changed configuration',
+    { claim: { cause: 'configuration' } },
+    'suspect',
+    /#1 .* by alice.* https:/,
+  ],
+  [
+    'no pull request',
+    { claim: { cause: 'configuration', pullRequest: null } },
+    'configuration',
+    /^A change of configuration explains/,
+  ],
+  ['a wrong pull request', { claim: { cause: 'configuration', pullRequest: 3 } }, 'configuration', /^\D+$/],
+  [
+    'a number and a file that two repositories have',
+    { codeRead: [RANGE, { ...RANGE, repository: 'acme/deploy' }, DIFF] },
+    'unconfirmed',
+    /in which repository/,
+  ],
   [
     'a rollout without commits',
     { claim: { cause: 'rollout' }, codeRead: [], codeProblem: UNLISTED },
@@ -242,7 +265,7 @@ const VERDICTS: readonly (readonly [id: string, given: Case, verdict: string, sa
   ],
   [
     'a change that the forge rolled back',
-    { messages: [], lastDeployment: 'shop at a1a1a1a1a1 to prod, replacing c3c3c3c3c3.' },
+    { messages: [], lastDeployment: deploy(NEW, OLD) },
     'unconfirmed',
     /which was rolled back/,
   ],
@@ -306,13 +329,21 @@ for (const [id, given, verdict, says] of VERDICTS) {
     const change = judge(given);
     assert.deepEqual([change.verdict, change.suspect !== undefined], [verdict, verdict === 'suspect']);
     assert.match(formatChangeVerdict(change), says);
-    const { messages = called('kube_rollouts', ROLLOUT) } = given;
+    const { messages = called('kube_rollouts', ROLLOUT), lastDeployment: { cameBefore, deployments } = {} } = given;
     const reworded = messages.map((each) =>
       'fields' in each ? { ...each, text: each.text.replaceAll(/revision|was/g, 'x') } : each,
     );
-    assert.deepEqual(judge({ ...given, messages: reworded }), change, 'the wording does not matter');
+    assert.deepEqual(
+      judge({ ...given, messages: reworded, lastDeployment: { deployments } }),
+      change,
+      'the wording does not matter',
+    );
     const released = messages.map((each) => ({ ...each, fields: undefined }));
-    assert.deepEqual(judge({ ...given, messages: released }), change, 'a checkpoint of 59284aba has no fields');
+    assert.deepEqual(
+      judge({ ...given, messages: released, lastDeployment: { cameBefore } }),
+      change,
+      'a checkpoint of 59284aba has no fields',
+    );
   });
 }
 
@@ -322,3 +353,153 @@ test('investigator / verdict / a range stays deployed when the rollouts are remo
   assert.equal(seenChanges.deployedCommits.length, 2);
   assert.deepEqual(updateSeenChanges({ ...state, seenChanges }, {}), seenChanges);
 });
+
+interface Workload {
+  /** Of each revision, the oldest first. */
+  readonly images?: readonly string[];
+  readonly replicas?: readonly number[];
+  readonly kind?: 'Deployment' | 'Rollout';
+  readonly labels?: object;
+  readonly status?: object;
+  readonly objects?: Readonly<Record<string, JsonObject[]>>;
+}
+
+async function inspect({ images = ['shop:stable'], replicas, kind = 'Deployment', labels, status, objects }: Workload) {
+  const [resource, group] =
+    kind === 'Rollout'
+      ? ['rollouts.argoproj.io', 'rollout.argoproj.io']
+      : ['deployments.apps', 'deployment.kubernetes.io'];
+  const ownerReferences = [{ uid: 'u', kind, name: 'shop' }];
+  const sets = images.map((image, at) =>
+    buildObject(`shop-${at}`, {
+      metadata: { annotations: { [`${group}/revision`]: `${at + 1}` }, creationTimestamp: toTime(at), ownerReferences },
+      spec: { replicas: replicas?.[at] ?? 1, template: { spec: { containers: [{ name: 'app', image }] } } },
+    }),
+  );
+  const workload = buildObject('shop', { kind, metadata: { uid: 'u', labels }, status });
+  const { cluster } = createCluster({ [resource]: [workload], 'replicasets.apps': sets, ...objects });
+  return called('kube_rollouts', await runTool('kube_rollouts', { namespace: 'shop', name: 'shop' }, { cluster }));
+}
+
+test('investigator / verdict / only the tags of the image’s own component confirm a suspect', async () => {
+  for (const [was, is] of [
+    ['1.4.0', '1.5.0'],
+    ['2026.9.0', '2026.10.0'],
+  ]) {
+    const messages = [
+      ...(await inspect({ images: [was, is].map((tag) => `registry:5000/acme/billing:${tag}@sha256:00`) })),
+      ...called('kube_list', `acme/search:${was} acme/search:${is}`),
+    ];
+    const compare = (from: string, to = from, claim = {}) =>
+      judge({ claim, messages, codeRead: askedAs(from + was, to + is) }).verdict;
+    for (const prefix of ['v', 'billing-v', 'billing-', 'billing/v', '@acme/billing@', 'services/billing/v'])
+      assert.deepEqual([compare(prefix), compare(prefix, prefix, NONE)], ['suspect', 'none'], prefix);
+    const others = [
+      'search-v',
+      '@billing/search@',
+      'billing-worker-v',
+      'old-billing-v',
+      'charts/billing/v',
+      'ling-v',
+      'acme-v',
+      'shop-v',
+      'billing-v1',
+    ];
+    for (const prefix of others)
+      assert.deepEqual(
+        [compare(prefix), compare('billing-v', prefix), compare(prefix, prefix, NONE)],
+        ['unconfirmed', 'unconfirmed', 'unexamined'],
+        prefix,
+      );
+  }
+});
+
+test('investigator / verdict / a rollback between the tags of a component confirms no suspect', async () => {
+  const messages = await inspect({ images: ['billing:1.5.0', 'billing:1.4.0'] });
+  assert.match(judge({ messages, codeRead: askedAs('billing-v1.4.0', 'billing-v1.5.0') }).problem ?? '', /rolled back/);
+});
+
+const source = { repoURL: 'https://github.com/acme/shop' };
+
+function withArgo(revisions: readonly string[], rest: object = {}): Workload {
+  const history = revisions.map((revision, at) => ({ revision, source, deployedAt: toTime(at) }));
+  const status = { history, resources: [{ kind: 'Deployment', namespace: 'shop', name: 'shop' }], ...rest };
+  return {
+    labels: { 'argocd.argoproj.io/instance': 'a' },
+    objects: { 'applications.argoproj.io': [buildObject('a', { status })] },
+  };
+}
+
+function withFlux(status: object): Workload {
+  const spec = { sourceRef: { kind: 'GitRepository', name: 'a' } };
+  return {
+    labels: { 'kustomize.toolkit.fluxcd.io/name': 'a', 'kustomize.toolkit.fluxcd.io/namespace': 'shop' },
+    objects: {
+      'kustomizations.kustomize.toolkit.fluxcd.io': [
+        buildObject('a', { spec, status: { lastAppliedRevision: OLD, ...status } }),
+      ],
+      'gitrepositories.source.toolkit.fluxcd.io': [buildObject('a', { status: { artifact: { revision: NEW } } })],
+    },
+  };
+}
+
+const failSync = (status: string) =>
+  withArgo([OLD], {
+    operationState: { phase: 'Failed', syncResult: { revision: NEW, source, resources: [{ status }] } },
+  });
+const attempt = (type: string, reason: string) =>
+  withFlux({ lastAttemptedRevision: NEW, conditions: [{ type, reason }] });
+const reconcile = (lastReconciledStatus: string) =>
+  withFlux({ history: [{ lastReconciledStatus, metadata: { revision: NEW } }] });
+function revertAfter(hour: number): Workload {
+  const entries = [
+    [NEW, 2, 20],
+    [GUILTY, 3, hour],
+    [OLD, 0, 1],
+  ] as const;
+  const history = entries.map(([revision, first, last]) => ({
+    digest: first,
+    firstReconciled: toTime(first),
+    lastReconciled: toTime(last),
+    lastReconciledStatus: 'ReconciliationSucceeded',
+    metadata: { revision },
+  }));
+  return withFlux({ history, lastAppliedRevision: NEW });
+}
+const CANARY: Workload = { kind: 'Rollout', images: [`shop:${OLD}`, `shop:${NEW}`] };
+
+const DEPLOYED: readonly (readonly [id: string, workload: Workload, isSuspect: boolean])[] = [
+  ['Argo CD synced', withArgo([OLD, NEW]), true],
+  ['Argo CD rolled back', withArgo([OLD, NEW, OLD]), false],
+  ['Argo CD only targets', withArgo([OLD], { sync: { revision: NEW, comparedTo: { source } } }), false],
+  ['Argo CD applied before its sync failed', failSync('Synced'), true],
+  ['Argo CD could not apply', failSync('SyncFailed'), false],
+  [
+    'Argo CD synced, but whose image was rolled back',
+    { ...withArgo([OLD, NEW]), images: CANARY.images?.toReversed() },
+    false,
+  ],
+  ['Flux only fetched', withFlux({}), false],
+  ['Flux could not build', attempt('Ready', 'BuildFailed'), false],
+  ['Flux could not apply', reconcile('ReconciliationFailed'), false],
+  ['Flux is checking', attempt('Healthy', 'Progressing'), true],
+  ['Flux found unhealthy', reconcile('HealthCheckFailed'), true],
+  ['Flux found unhealthy, without a history', attempt('Ready', 'HealthCheckFailed'), true],
+  ['Flux reverted before the alert', revertAfter(4), false],
+  ['Flux reverted during the alert', revertAfter(13), true],
+  ['an Argo Rollout runs', CANARY, true],
+  [
+    'an Argo Rollout aborted during the alert',
+    { ...CANARY, replicas: [1, 0], status: { abortedAt: toTime(13) } },
+    true,
+  ],
+  ['an Argo Rollout aborted before the alert', { ...CANARY, status: { abortedAt: toTime(3) } }, false],
+  ['has no Pods in an Argo Rollout', { ...CANARY, replicas: [1, 0] }, false],
+];
+for (const [id, workload, isSuspect] of DEPLOYED) {
+  test(`investigator / verdict / ${isSuspect ? 'names a' : 'names no'} pull request that ${id}`, async () => {
+    const messages = await inspect(workload);
+    for (const cause of ['code', 'configuration'])
+      assert.equal(judge({ claim: { cause }, messages }).suspect?.number, isSuspect ? 1 : undefined, cause);
+  });
+}
