@@ -85,12 +85,14 @@ function addToContext(context: TaskContext, clusters: readonly string[], brief: 
 }
 
 /** Changes are added to the summary, which every view shows and a notice truncates last. */
-function addToAnalysis(analysis: Analysis, { cameBefore, runbook }: Brief): Analysis {
+function addToAnalysis(analysis: Analysis, { cameBefore, deployments, runbook }: Brief): Analysis {
   const { answer, change } = analysis;
   const [text, verdict] = [clipMarkdown(answer.summary, MAX_SUMMARY_CHARS), change && formatChangeVerdict(change)];
   // The model's text probably names its suspect, so the warning comes first.
   const paragraphs = change?.verdict === 'unconfirmed' ? [verdict, text] : [text, verdict];
-  const summary = [...paragraphs, change?.suspect === undefined && cameBefore].filter(Boolean).join('\n\n');
+  // That the forge knows no deployment says little: the service may be deployed in another way.
+  const deployment = change?.suspect === undefined && deployments !== undefined && cameBefore;
+  const summary = [...paragraphs, deployment].filter(Boolean).join('\n\n');
   const unread = runbook && 'problem' in runbook && { notes: [`The runbook was not read: ${runbook.problem}`] };
   return { ...analysis, ...unread, answer: { ...answer, summary } };
 }

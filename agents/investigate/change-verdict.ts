@@ -32,7 +32,8 @@ export function withChangeVerdict(loop: Workflow<CodeState>, parts: Investigator
         alertBeganAt: Date.parse(context.event.time),
         codeProblem: findCodeProblem(context, parts),
       };
-      const change = claim && (await withReview(judgeClaim(claim, seen), parts));
+      const hasNoRepositories = listCodeRepositories(parts).length === 0 || undefined;
+      const change = claim && { ...(await withReview(judgeClaim(claim, seen), parts)), hasNoRepositories };
       const codeFrom = await listQuotableRepositories(state, context, parts);
       return { ...analysis, change, codeFrom: codeFrom.length > 0 ? codeFrom : undefined };
     });

@@ -8,9 +8,9 @@ const HEADLINES: Readonly<Record<ChangeVerdict['verdict'], string>> = {
   suspect: 'Suspect',
   unconfirmed: 'No confirmed suspect',
   configuration: 'A change of configuration explains the alert',
-  rollout: 'A rollout explains the alert, but no commit is suspected',
+  rollout: 'A rollout explains the alert',
   none: 'No change explains the alert',
-  unexamined: 'The model blames no change, but changes were not examined',
+  unexamined: 'Changes were not examined',
 };
 
 /** One short line without any text of a model: `Suspect: pull request acme/shop#1 “Cache prices” by alice`. */
@@ -19,16 +19,19 @@ export function formatChangeHeadline({ verdict, suspect }: ChangeVerdict): strin
   return suspect ? `${headline}: ${nameChange(suspect)} “${suspect.title}” by ${suspect.author}` : headline;
 }
 
-/** Returns the whole verdict, one statement to a line. */
+/** Returns the whole verdict, one statement to a line. Empty if it would say only that no code is set up. */
 export function formatChangeVerdict(change: ChangeVerdict): string {
-  const { suspect, evidence, problem } = change;
+  const { verdict, suspect, evidence, hasNoRepositories } = change;
+  if (hasNoRepositories && verdict === 'unexamined') return '';
+  const problem = hasNoRepositories && verdict === 'rollout' ? undefined : change.problem;
   const headline = formatChangeHeadline(change);
   if (suspect === undefined) return [`${headline}.`, evidence, problem].filter(Boolean).join(' ');
-  const { url = '', review } = suspect;
+  const { url = '' } = suspect;
+  const review = suspect.review && formatReview(suspect.review);
   return [
     `${headline}, in \`${formatLines(suspect)}\` ${url}`.trimEnd(),
     evidence && `Evidence: ${evidence}`,
-    review && `Review: ${formatReview(review)}`,
+    review && `Review: ${review}`,
   ]
     .filter(Boolean)
     .join('\n');
@@ -45,7 +48,7 @@ function formatLines({ path, line, endLine }: Suspect): string {
 
 function formatReview({ state, findings, omitted, overriddenBy }: SuspectReview): string {
   const sentences = {
-    unknown: ['unknown, because mindmesh did not review it or those records have expired.'],
+    unknown: [],
     clear: ['mindmesh had no open or dismissed finding in this file.'],
     found: findings.map(formatFinding),
   }[state];

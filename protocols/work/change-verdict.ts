@@ -51,7 +51,7 @@ export const ChangeVerdictSchema = z.object({
   /**
    * - suspect: a pull request or commit, see `suspect`
    * - unconfirmed: the model named one that failed the check, see `problem`
-   * - configuration: a change of configuration
+   * - configuration: a change of configuration, without a confirmed pull request or commit
    * - rollout: a rollout, but no commit that it brought
    * - none: changes were examined, and none does
    * - unexamined: the model blames no change, but changes were not examined
@@ -62,5 +62,7 @@ export const ChangeVerdictSchema = z.object({
   evidence: z.string().optional(),
   /** Why the suspect failed the check, or what was not examined. Written by the node. */
   problem: z.string().optional(),
+  /** No node serves any repository to investigations, so nobody expects code to be read. */
+  hasNoRepositories: z.literal(true).optional(),
 });
 export type ChangeVerdict = z.infer<typeof ChangeVerdictSchema>;

@@ -192,7 +192,10 @@ export function formatDiagnosis({ answer, incomplete, change }: Result): string 
   const sentence = takeFirstSentence(maskSecrets(text)).replaceAll(/\s+/g, ' ');
   const label = incomplete === undefined ? 'Diagnosis' : 'Partial diagnosis';
   const diagnosis = shorten(sentence, MAX_DIAGNOSIS_CHARACTERS);
-  const verdict = change === undefined ? [] : [shorten(formatChangeHeadline(change), MAX_DIAGNOSIS_CHARACTERS)];
+  const verdict =
+    change === undefined || change.verdict === 'unexamined'
+      ? []
+      : [shorten(formatChangeHeadline(change), MAX_DIAGNOSIS_CHARACTERS)];
   const lines = isUnconfirmed
     ? [...verdict, `${label} (unconfirmed): ${diagnosis}`]
     : [`${label}: ${diagnosis}`, ...verdict];

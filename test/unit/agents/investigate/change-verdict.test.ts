@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CodeQuerySchema } from '../../../../agents/runtime/tools/code-tools.ts';
 import { loadGenerals } from '../../../../daemon/templates/generals.ts';
+import { formatDiagnosis } from '../../../../operator/notices/messages/alert-notice.ts';
 import { buildResultNotice } from '../../../../operator/notices/messages/result-notice.ts';
 import { HOUR_MS } from '../../../../protocols/time.ts';
 import type { CodeRead } from '../../../../protocols/work/code-read.ts';
@@ -69,7 +70,7 @@ test('investigator / verdict / the result and its notice name the suspect, also 
   assert.deepEqual([result.change?.suspect?.url, result.codeFrom], [pull.url, [repository]]);
   assert.match(
     buildResultNotice(event, result).text,
-    /throws\.\n\nSuspect: pull request acme\/api#1 .* in `src\/prices.ts:12` https:\S+\nEvidence: .*\nReview: unknown[^\n]*\n• high/,
+    /throws\.\n\nSuspect: pull request acme\/api#1 .* in `src\/prices.ts:12` https:\S+\nEvidence: .*\n• high/,
   );
 });
 
@@ -83,15 +84,29 @@ test('investigator / verdict / a pull request that was not deployed is not prese
 
 const RELEASED = new Map([...manifests].map(([name, manifest]) => [name, { ...manifest, tools: [] }]));
 for (const { id, listed, options, says } of [
-  { id: 'no repository is listed', listed: [], says: /Add acme\/api to alerts\.repositories/ },
   { id: 'only another repository is listed', listed: ['acme/web'], says: /Add acme\/api to alerts\.repositories/ },
   { id: 'the manifest has no code tools', options: { manifests: RELEASED }, says: /Add code_changes and code_diff/ },
 ]) {
   test(`investigator / verdict / is never "no change" if ${id}`, async () => {
     const node = await boot({ model: new ScriptedModel(conclude({ cause: 'none', reason: '' })), ...options }, listed);
     const { summary } = (await answerAlert(node, alertEvent([{ repository }]))).answer;
-    assert.match(summary, /\n\nThe model blames no change, but changes were not examined\. No code was read\./);
+    assert.match(summary, /\n\nChanges were not examined\. No code was read\./);
     assert.match(summary, says);
+  });
+}
+
+for (const [cause, verdict, headline, paragraph] of [
+  ['none', 'unexamined', '', ''],
+  ['unknown', 'unexamined', '', ''],
+  ['rollout', 'rollout', '\nA rollout explains the alert', '\n\nA rollout explains the alert. I looked.'],
+]) {
+  test(`investigator / verdict / without any repository, only the fields say that no code was read: ${cause}`, async () => {
+    const node = await boot({ model: new ScriptedModel(conclude({ cause, reason: 'I looked' })) }, []);
+    const result = await answerAlert(node, alertEvent([{ repository }]));
+    assert.equal(result.change?.verdict, verdict);
+    assert.match(result.change?.problem ?? '', /Add acme\/api to alerts\.repositories/);
+    assert.equal(result.answer.summary, `${QUOTE} throws.${paragraph}`);
+    assert.equal(formatDiagnosis(result), `Partial diagnosis: ${QUOTE} throws.${headline}`);
   });
 }
 

@@ -156,7 +156,7 @@ const CHANGES = [
   {
     id: 'that no deployment is known, and no merge in its place',
     events: [deployed(8 * 24 * 60, 'production'), ELSEWHERE, merged(30)],
-    says: /no deployment of acme\/api in the 7 days before the alert\.$/,
+    onlyToModel: /no deployment of acme\/api in the 7 days before the alert\./,
   },
   {
     id: 'the deployment of a service',
@@ -168,13 +168,13 @@ const CHANGES = [
     id: 'no deployment whose name only contains that of the service',
     labels: { repository: '', service: 'pi' },
     events: [deployed(20, 'production')],
-    says: /no deployment of “pi”/,
+    onlyToModel: /no deployment of “pi”/,
   },
   {
     id: 'no deployment of a scrape job, if another label names the service',
     labels: { repository: '', job: 'billing' },
     events: [ELSEWHERE],
-    says: /no deployment of “api” in/,
+    onlyToModel: /no deployment of “api” in/,
   },
   {
     id: 'the deployment of a scrape job, if no other label names a service',
@@ -186,7 +186,7 @@ const CHANGES = [
     id: 'that the alert names nothing',
     labels: { repository: '', service: '' },
     events: [ELSEWHERE],
-    says: /is unknown/,
+    onlyToModel: /deployment is unknown/,
   },
   { id: 'no change, in a mesh without deployments', events: [merged(30)], says: /^[It is so.]+…\s*$/ },
   {
@@ -196,7 +196,7 @@ const CHANGES = [
     says: /^[It is so.]+…\s*$/,
   },
 ];
-for (const { id, labels, events, says } of CHANGES) {
+for (const { id, labels, events, onlyToModel, says = /^[It is so.]+…\s*$/ } of CHANGES) {
   test(`investigator / names ${id}`, async () => {
     const wordy = new ScriptedModel({ value: { ...SAID.value, summary: 'It is so. '.repeat(2_000) } });
     const node = await bootInvestigator({ model: wordy, templates, manifests });
@@ -204,6 +204,7 @@ for (const { id, labels, events, says } of CHANGES) {
     const alert = alertEvent([{ repository: 'https://github.com/Acme/API', ...(labels as object) }]);
     const { summary } = (await answerAlert(node, alert, FIRES_AT + 5 * MINUTE_MS)).answer;
     assert.match(summary, says);
+    if (onlyToModel) assert.match(wordy.requests[0]?.messages[1]?.text ?? '', onlyToModel);
     assert.ok(summary.length < 2_000);
     const [, change = ''] = summary.split('\n\n');
     assert.ok(wordy.requests[0]?.messages[1]?.text.includes(change), 'the model gets the same text');

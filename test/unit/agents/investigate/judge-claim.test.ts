@@ -321,7 +321,7 @@ const VERDICTS: readonly (readonly [id: string, given: Case, verdict: string, sa
     'an image without a commit',
     { claim: { cause: 'unknown', reason: 'The tag is latest.' }, codeRead: [] },
     'unexamined',
-    /^The model blames no change, but changes were not examined\. The tag is latest\. The newest rollout/,
+    /^Changes were not examined\. The tag is latest\. The newest rollout/,
   ],
 ];
 for (const [id, given, verdict, says] of VERDICTS) {

@@ -38,16 +38,17 @@ const CASES = [
     says: /^Review: “[^”]+” \(high, line 3\) was still open\.$/,
   },
   { id: 'no finding of another file', records: OPENED, path: 'a.ts', says: /no open or dismissed finding/ },
-  { id: 'that expired records are unknown', records: PUSHED, path: 'a.ts', says: /^Review: unknown/ },
-  { id: 'that a pull request without a review is unknown', records: OPENED.slice(0, 2), says: /^Review: unknown/ },
+  { id: 'nothing if records have expired', records: PUSHED, path: 'a.ts', isUnknown: true },
+  { id: 'nothing for a pull request without a review', records: OPENED.slice(0, 2), isUnknown: true },
 ];
-for (const { id, records, path = PATH, says } of CASES) {
+for (const { id, records, path = PATH, isUnknown = false, says = /^$/ } of CASES) {
   test(`investigator / the review of a suspect shows ${id}`, async () => {
     const { replica, disk } = await bootInvestigator();
     for (const record of records) await replica.append(record);
     const suspect = { repository: 'acme/app', number: 7, sha: '', title: '', author: '', path };
     const review = await loadSuspectReview(suspect, { journal: replica, tables: disk });
     const text = formatChangeVerdict({ verdict: 'suspect', suspect: { ...suspect, review } });
+    assert.equal(review.state === 'unknown', isUnknown);
     assert.match(text.split('\n')[1] ?? '', says);
   });
 }
