@@ -178,7 +178,9 @@ export class Aggregator implements Ingest {
     const isKnown = getRow(tables, 'ids', id) !== undefined;
     const changed = dedupeAlerts({ ...delivery, alerts }, { last, isKnown, now: timestamp(runtime) });
     if (changed !== undefined || last === undefined) return this.#admitOnce(changed ?? delivery);
-    return this.#acknowledge(last, { status: 'duplicate', eventId: last.eventId });
+    const duplicate = { status: 'duplicate', eventId: last.eventId } as const;
+    // The event of a standing alert expires, and then no peer can confirm a copy of it.
+    return getRow(tables, 'ids', last.eventId) === undefined ? duplicate : this.#acknowledge(last, duplicate);
   }
 
   #admitAct(delivery: EventDelivery): IngestOutcome | Promise<IngestOutcome> {
