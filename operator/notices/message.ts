@@ -52,6 +52,7 @@ export interface MessageScope extends EventHistoryParts {
   /** Whether development in a repository requires approval. */
   readonly needsApproval: (repository: string) => boolean;
   readonly dashboardUrl?: string;
+  readonly clusterLabel?: string;
   readonly alerts: AlertSummaries;
   /** Whether the alerts of an incident share a thread. */
   readonly sharesThreads: boolean;

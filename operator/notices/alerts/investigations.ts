@@ -37,10 +37,13 @@ function getModelResult({ done }: Task): Result | undefined {
   return isAnswered ? result : undefined;
 }
 
-/** Of the investigations in several clusters, prefers a complete one, then the most confident. */
-function pickDiagnosis({ tasks }: EventHistory): Result | undefined {
+/** Prefers a complete investigation, then the most confident. One for another cluster than the alert's does not count. */
+function pickDiagnosis({ tasks }: EventHistory, cluster: string | undefined): Result | undefined {
   const rank = ({ incomplete, answer }: Result) => (incomplete === undefined ? 2 : 0) + answer.confidence;
-  const results = tasks.filter(isInvestigation).flatMap((task) => getModelResult(task) ?? []);
+  const isElsewhere = (task: Task) => cluster !== undefined && (task.cluster ?? cluster) !== cluster;
+  const results = tasks
+    .filter((task) => isInvestigation(task) && !isElsewhere(task))
+    .flatMap((task) => getModelResult(task) ?? []);
   return results.sort((a, b) => rank(b) - rank(a))[0];
 }
 
@@ -54,12 +57,12 @@ export class Investigations {
   }
 
   /** Undefined if the channel gets no results, or if there is nothing to say yet. */
-  async find({ row, decision, replays }: ThreadMember): Promise<InvestigationState | undefined> {
+  async find({ row, decision, replays }: ThreadMember, cluster?: string): Promise<InvestigationState | undefined> {
     const { eventId } = row;
     if (!this.#scope.channel.results.includes(row.kind)) return undefined;
     for (const replay of replays.toReversed()) {
       const history = await this.load(replay.eventId);
-      const result = pickDiagnosis(history);
+      const result = pickDiagnosis(history, cluster);
       const original = result && history.event && (await findNotification(history.event, this.#scope));
       if (original?.id === eventId) return { result };
     }
@@ -67,7 +70,7 @@ export class Investigations {
     if (decision?.limit !== undefined) return skip(describeLimit(decision.limit));
     if (decision?.reason === 'repeated') return skip(REPETITION);
     const history = await this.load(decision?.coveredBy ?? eventId);
-    const result = pickDiagnosis(history);
+    const result = pickDiagnosis(history, cluster);
     if (result !== undefined) {
       if (history.eventId === eventId || result.examined?.includes(eventId)) return { result };
       return result.examined && skip('the investigation of the incident could not include every alert');

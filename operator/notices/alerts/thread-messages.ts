@@ -1,4 +1,5 @@
 import type { Notice } from '../../../protocols/effects/notice.ts';
+import { DEFAULT_CLUSTER_LABEL } from '../../../protocols/events/event-constants.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import { orderAlerts } from '../../../roles/policy/alerts.ts';
 import type { Message, MessageScope } from '../message.ts';
@@ -91,12 +92,18 @@ async function buildReply({ members, isReply }: Announcement, view: ThreadView):
   return { ...buildAlertNotice(isAgain ? 'again' : 'also', content), isBroadcast };
 }
 
-async function describe(members: readonly ThreadMember[], { investigations }: ThreadView): Promise<AlertContent> {
-  const lists = await Array.fromAsync(members, async (member) => {
-    const investigation = await investigations.find(member);
-    return member.alerts.map((alert) => [alert.identity, { ...alert, investigation }] as const);
-  });
-  const alerts = orderAlerts([...new Map(lists.flat()).values()]);
+async function describe(
+  members: readonly ThreadMember[],
+  { investigations, scope }: ThreadView,
+): Promise<AlertContent> {
+  const latest = new Map(
+    members.flatMap((member) => member.alerts.map((alert) => [alert.identity, { member, alert }])),
+  );
+  const states = await Array.fromAsync(latest.values(), async ({ member, alert }) => ({
+    ...alert,
+    investigation: await investigations.find(member, alert.labels[scope.clusterLabel ?? DEFAULT_CLUSTER_LABEL]),
+  }));
+  const alerts = orderAlerts(states);
   return { alerts, event: alerts[0] && (await investigations.load(alerts[0].eventId)).event };
 }
 

@@ -78,6 +78,17 @@ test('investigator / issue / an outage of the forge costs the issue, not the ans
   assert.match(answer.recommendations[1] ?? '', /Cannot confirm .* Run `mindmesh replay .*the forge is down/);
 });
 
+test('investigator / issue / another alert name in a group gets its own', async () => {
+  const world = new IssueForge();
+  const node = await bootInvestigator(optionsFor(world));
+  for (const [hours, alertname] of ['JobFailed', 'NoPayments', 'JobFailed'].entries())
+    await answerAlert(node, alertEvent([{ ...SHOP, alertname }]), hours * HOUR_MS);
+  assert.deepEqual(
+    [...world.issues.values()].map(({ title }) => title),
+    ['Alert JobFailed: api', 'Alert NoPayments: api'],
+  );
+});
+
 test('investigator / issue / a group has one open issue, also for a node that has no record of it', async () => {
   const world = new IssueForge();
   const node = await bootInvestigator(optionsFor(world));

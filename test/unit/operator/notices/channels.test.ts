@@ -86,7 +86,12 @@ async function startScene(wanted: Partial<NoticeChannel> = {}, dashboardUrl?: st
     const record = records.eventRecord(1, { alerts }, fields);
     const decision = records.distributionRecord(1, [peer], { eventId: fields.id, subject: record.event.subject });
     const candidates = decision.slots[0]?.candidates ?? [];
-    const slots = generals.map(([general, cluster]) => ({ slot: buildSlotId(general, cluster), general, candidates }));
+    const slots = generals.map(([general, cluster]) => ({
+      slot: buildSlotId(general, cluster),
+      general,
+      cluster,
+      candidates,
+    }));
     await write(record, { ...decision, slots });
     return { eventId: fields.id };
   }
@@ -438,6 +443,15 @@ test('notices / each cluster has its reply, and the complete investigation is th
   await scene.answer(task, eu, 'A guess.', PARTIAL);
   assert.equal(scene.notices().length, 3);
   assert.match(scene.notices()[0]?.text ?? '', /^Diagnosis: The disk is full\./);
+});
+
+test('notices / the diagnosis of one cluster is not shown beside the alert of another', async () => {
+  const scene = await startScene();
+  await scene.boot();
+  const eu: Worker = ['triage-general', 'eu'];
+  const change = scene.group.fire({ alertname: 'Full', cluster: 'eu' }, { alertname: 'Full', cluster: 'us' });
+  await scene.answer(await scene.notify(change, [eu, ['triage-general', 'us']]), eu, 'The disk is full.');
+  assert.match(scene.notices()[0]?.text ?? '', /^Investigated \(1 of 2\): see the answers in the thread\.\nhigh: /);
 });
 
 test('notices / a channel without results learns no diagnosis', async () => {
