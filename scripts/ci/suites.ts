@@ -66,6 +66,7 @@ const TABLE = {
       'e2e/review-command/failures.',
       ...['e2e/exposed.', 'contract/github-poll-quota.', 'contract/forge-diffs.', 'mesh/gossip.', 'mesh/rejoin.'],
       'e2e/stalled-peers.',
+      'sim/alerts/slow-storms.',
     ],
   },
   host: {
@@ -158,6 +159,7 @@ const TABLE = {
       'sim -- --growth --teeth',
       'sim -- --definitions --seeds 60',
       'sim -- --definitions --teeth',
+      'sim -- --alerts --seeds 60',
     ],
   },
   fuzz: {

@@ -28,6 +28,8 @@ export function assertCounts(record: MeshRecord, rights: WriterRights): void {
 
 interface HonestOptions extends ReplicaOptions {
   readonly rights?: WriterRights;
+  /** The clock by which its credential is renewed. Default: monotonic. */
+  readonly renewalClock?: 'monotonic' | 'wall';
 }
 
 /**
@@ -40,7 +42,7 @@ export class HonestReplica extends Replica {
     const { runtime, tables } = parts;
     // A floor can only lie at a credential, so a shortened retention needs renewals that are as much closer.
     const credentials = renewing(card, rights, () =>
-      Math.floor(runtime.monotonic() / Math.min(RENEWAL_MS, keepMs / 14)),
+      Math.floor(runtime[options.renewalClock ?? 'monotonic']() / Math.min(RENEWAL_MS, keepMs / 14)),
     );
     const log = Object.assign(Object.create(runtime.log), {
       warn: (facts: { code?: string; problem?: string }, phrase: string) =>

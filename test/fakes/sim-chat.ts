@@ -5,9 +5,11 @@ import { MeshError } from '../../protocols/errors.ts';
 import { MINUTE_MS } from '../../protocols/time.ts';
 import { assembleEffects } from '../../roles/effects/assemble.ts';
 import type { NoticeChannel } from '../../roles/ports/notice-channel.ts';
+import type { Runtime } from '../../roles/ports/runtime.ts';
+import type { Tables } from '../../roles/ports/store/tables.ts';
 import { type Door, OutsideWorld } from './effect-world.ts';
 import { countingMeter } from './manual-runtime.ts';
-import type { SimMesh } from './sim-mesh.ts';
+import type { SimNode } from './sim-mesh.ts';
 
 export const OPS: NoticeChannel = {
   effect: 'slack-notice',
@@ -30,6 +32,14 @@ export interface ChatMessage extends Notice {
   readonly thread?: string;
 }
 
+interface Posters {
+  node(name: string): Pick<SimNode, 'card' | 'isCut'> & {
+    readonly runtime: Runtime;
+    readonly disk: Tables;
+    readonly boot: Pick<SimNode['boot'], 'replica' | 'roster'>;
+  };
+}
+
 /** A chat channel with Slack's limits, to which the aggregators of a simulated mesh post. */
 export class SimChat {
   readonly world = new OutsideWorld();
@@ -40,12 +50,13 @@ export class SimChat {
   rejected = 0;
   /** Called when a post has arrived, before its sender learns of that. */
   onPost: (by: string) => void = () => {};
-  readonly #mesh: SimMesh;
+  onEdit: () => void = () => {};
+  readonly #mesh: Posters;
   readonly #channel: NoticeChannel;
   #nextPostAt = 0;
   readonly #editedAt: number[] = [];
 
-  constructor(mesh: SimMesh, channel = OPS) {
+  constructor(mesh: Posters, channel = OPS) {
     this.#mesh = mesh;
     this.#channel = channel;
   }
@@ -89,6 +100,7 @@ export class SimChat {
         this.#admit(what, node.runtime.wall());
         const result = act();
         if (what === 'write') this.onPost(name);
+        if (what === 'rewrite') this.onEdit();
         await hangIfDead();
         return result;
       },

@@ -1,6 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { parseArgs } from 'node:util';
 import { withUsage } from '../../../scripts/with-usage.ts';
+import { ALERTS } from '../alerts/command.ts';
 import { biteAsking, runAskingSeries, tellAsking } from '../asking/asking-command.ts';
 import { biteSets, runSetSeries, tellSets } from '../definitions/command.ts';
 import { biteGrowth, runGrowthSeries, tellGrowth } from '../growth/command.ts';
@@ -24,6 +25,7 @@ npm run sim -- --asking …                             generals that ask each o
 npm run sim -- --reviews …                            people who work on pull requests, and their checks; without --events
 npm run sim -- --growth …                             a mesh, and the same mesh with one more node; without --events
 npm run sim -- --definitions …                        sets of generals that are applied while events arrive; without --events
+npm run sim -- --alerts …                             weeks of alerts, and their channel; without --events and --teeth
 
 --new adds so many seeds in a row, from a place chosen at random and printed.
 `;
@@ -56,12 +58,14 @@ async function main(): Promise<number> {
       asking: { type: 'boolean', default: false },
       reviews: { type: 'boolean', default: false },
       growth: { type: 'boolean', default: false },
+      alerts: { type: 'boolean', default: false },
       definitions: { type: 'boolean', default: false },
     },
   });
   const [from, events] = [Number(values.from), Number(values.events)];
   const { json, whole, seed } = values;
   const other =
+    (values.alerts && ALERTS) ||
     (values.definitions && DEFINITIONS) ||
     (values.growth && GROWTH) ||
     (values.reviews && REVIEWS) ||

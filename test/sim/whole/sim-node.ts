@@ -101,6 +101,8 @@ export interface Office {
   readonly adapters: EffectAdapters;
   readonly forge: Forge;
   readonly feed?: Feed;
+  /** Whether days pass on the wall clocks alone. */
+  readonly skipsTime?: boolean;
   readonly approvers?: ApproverOptions;
   /** Plants a bug in what the nodes record. */
   readonly journal?: ((journal: Journal) => Journal) | undefined;
@@ -139,6 +141,7 @@ export interface SimNode {
   readonly orchestrator: Orchestrator | undefined;
   readonly general: General | undefined;
   readonly sets: AppliedSets | undefined;
+  readonly retention: Retention | undefined;
   isAlive(): boolean;
   start(): Promise<void>;
   /** Stops in an orderly way, as on SIGTERM. */
@@ -171,6 +174,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
     {
       card,
       keepMs,
+      renewalClock: office?.skipsTime ? 'wall' : 'monotonic',
       rights: { roles: card.roles, generals: optIn ? ['*'] : [...options.offers, ...rightsOf(card).generals] },
     },
     { redact: (text: string) => text, ...storage, identity, runtime, meter },
@@ -362,6 +366,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
     orchestrator,
     general,
     sets,
+    retention,
     isAlive: () => isAlive,
     start: async () => {
       await replica.start();
