@@ -122,7 +122,7 @@ const TABLE = {
   releases: {
     about: 'each release in a mesh with this version, and upgrades from it',
     tests: inHost('upgrade', 'checkpoints/downgrade.', 'two-builds', 'asking', 'load-balancer'),
-    tools: ['bwrap', 'chromium'],
+    tools: ['bwrap', 'chromium', 'prometheus-alertmanager'],
   },
   year: { about: 'a mesh that nobody attends for a year; real processes at later dates', tests: ['year/'] },
   bench: {

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import type { TestContext } from 'node:test';
 import { OperatorClient } from '../../daemon/cli/client/client.ts';
 import type { Concern, StatusView } from '../../protocols/api/operator.ts';
 import type { Kind } from '../../protocols/events/event.ts';
@@ -13,7 +12,11 @@ import type { Running, Terminal } from './terminal.ts';
 export const MODEL_KEY = 'key-of-the-journey-0123456789';
 
 /** Starts a scripted OpenAI, and exports its address and key in the terminal. Returns the prompts that it gets. */
-export async function startModel(t: TestContext, terminal: Terminal, mind: Mind): Promise<readonly string[]> {
+export async function startModel(
+  t: { after(end: () => Promise<void>): void },
+  terminal: Terminal,
+  mind: Mind,
+): Promise<readonly string[]> {
   const prompts: string[] = [];
   // The dialect knows one key, which is too short to be masked.
   const withKey: Dialect = ({ headers, ...request }, answer) =>

@@ -47,6 +47,7 @@ export interface SlackLab {
   readonly calls: string[];
   /** Called with each accepted post. Its sender gets the answer after that. */
   onMessage: (message: SlackMessage) => unknown;
+  onEdit: (message: SlackMessage) => void;
   /** The bot's messages in all channels, oldest first. */
   messages(): SlackMessage[];
   /** Calls a method as a member of the workspace. */
@@ -110,7 +111,10 @@ export async function startSlackLab({ postIntervalMs = 1_000 } = {}): Promise<Sl
     const known = reply.ok ? messages.get(args.ts ?? '') : undefined;
     if (known === undefined) return reply;
     if (method === 'chat.delete') messages.delete(known.ts);
-    if (method === 'chat.update') messages.set(known.ts, { ...known, ...readMessage(args), unfurls: known.unfurls });
+    if (method !== 'chat.update') return reply;
+    const edited = { ...known, ...readMessage(args), unfurls: known.unfurls };
+    messages.set(known.ts, edited);
+    lab.onEdit(edited);
     return reply;
   }
 
@@ -150,6 +154,7 @@ export async function startSlackLab({ postIntervalMs = 1_000 } = {}): Promise<Sl
     faults: [],
     calls: [],
     onMessage: () => {},
+    onEdit: () => {},
     messages: () => [...messages.values()],
     // An admin may delete any message, which the emulator allows only its author.
     actAsPerson: (method, args) => change(method, args, method === 'chat.delete' ? SLACK_TOKEN : PERSON_TOKEN),
