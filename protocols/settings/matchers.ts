@@ -38,6 +38,8 @@ export function parseMatchers(text: string): ParsedMatchers {
   if (list === '' || found.map(([part]) => part).join('') !== list) return { problem: SYNTAX_MESSAGE };
   const matchers: Matcher[] = [];
   for (const [, name = '', operator = '', written = ''] of found) {
+    if (/^[^"]*\s\w+\s*(?:!?=|!~)/.test(written))
+      return { problem: 'looks like two matchers: separate them with a comma, or put the value in double quotes' };
     const wanted = unquote(written);
     const test = operator.endsWith('~') ? compile(wanted) : (value: string) => value === wanted;
     if (typeof test === 'string') return { problem: test };

@@ -41,6 +41,7 @@ test('a mistake is rejected with its fix', () => {
   for (const written of ['db', '', '{}', 'a==b', "a='b'", 'a=“b”', 'a="b', 'a="b" c="d"', 'a=b,c', '{a=b', { a: [] }])
     assert.match(problemOf(written), /is not a matcher: write team="db"/, JSON.stringify(written));
   for (const written of ['a=~*b', 'a=~(?!b)', 'a=~b)|(c']) assert.match(problemOf(written), /use RE2 syntax/);
+  assert.match(problemOf('team=db severity=critical'), /separate them with a comma/);
   assert.match(problemOf([]), /is empty/);
   assert.match(problemOf(`a=${'b'.repeat(999)}`), /more than 1000 characters/);
   assert.match(problemOf('a=~b{999}c{999}d{999}'), /more than 2000 steps/);
