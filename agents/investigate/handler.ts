@@ -28,7 +28,14 @@ export function selectAlerts(answer: AgentHandler, parts: InvestigatorParts): Ha
 function withIncident(answer: AgentHandler, parts: InvestigatorParts): AgentHandler {
   return async (runner, context, session) => {
     const summary = parts.model && (await summarizeIncident(context, parts));
-    const documents = summary ? [toIncidentDocument(summary.text, 'Answer for all alerts of your task.')] : [];
+    const documents = summary
+      ? [
+          toIncidentDocument(
+            summary.text,
+            'Answer for all alerts of your task, and for no others, whichever the event names.',
+          ),
+        ]
+      : [];
     return answer(runner, { ...context, documents }, session);
   };
 }

@@ -2,13 +2,12 @@ import { plural } from '../../lib/plural.ts';
 import { sumBy } from '../../lib/sum.ts';
 import { truncate } from '../../lib/truncate.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
-import { LIST_LIMITS } from '../../protocols/events/event-constants.ts';
 import { type EventId, EventIdSchema } from '../../protocols/ids.ts';
 import type { PromptDocument } from '../../roles/general/workflow/workflow.ts';
-import { getPlan, listFiringIds, listStartedAlerts, rankSeverity } from '../../roles/policy/alerts.ts';
+import type { Alert } from '../../roles/policy/alerts.ts';
+import { getPlan, isInTask, listFiringIds, listStartedAlerts, rankSeverity } from '../../roles/policy/alerts.ts';
 import { type EventHistoryParts, loadFacts } from '../../roles/replica/queries/event-histories.ts';
 import { foldEventHistory } from '../../roles/replica/queries/fold-history.ts';
-import type { Row } from '../../roles/replica/tables/rows.ts';
 import { getRow } from '../../roles/replica/tables/rows.ts';
 import { cleanPlain } from '../../roles/text/markdown/untrusted.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
@@ -38,7 +37,7 @@ const MAX_LABEL_CHARS = 100;
 const MAX_TEXT_CHARS = 250;
 
 const HEADING =
-  'This alert belongs to an incident: these alerts fired at about the same time and share a name or a label. That does not prove a common cause.';
+  'These alerts fired at about the same time, and share a name, a label or a notification. That does not prove a common cause.';
 
 export interface IncidentSummary {
   readonly text: string;
@@ -56,14 +55,14 @@ interface Entry {
 type SummaryParts = EventHistoryParts & { readonly redact: Redact };
 type Task = { readonly event: MeshEvent; readonly general: { readonly name: string } };
 
-/** Lists the alerts that the event's incident has by now; undefined if the event itself shows them all. */
+/** Lists the alerts that the event's incident has by now; undefined if it has only one. */
 export async function summarizeIncident(
   task: Task,
   parts: SummaryParts,
   maxChars = MAX_INCIDENT_CHARS,
 ): Promise<IncidentSummary | undefined> {
   const all = await loadEntries(task, parts);
-  if (all.length < 2 && sumBy(all, ({ alerts }) => alerts.length) <= LIST_LIMITS.paths) return undefined;
+  if (sumBy(all, ({ alerts }) => alerts.length) < 2) return undefined;
   for (let count = all.length; ; count = Math.floor(count * 0.9)) {
     const shown = all.slice(0, count);
     const texts = DETAILS.map((detail) => formatEntries(shown, all.slice(count), detail));
@@ -83,18 +82,22 @@ async function loadEntries({ event, general }: Task, parts: SummaryParts): Promi
   const id = await findOriginalId(event, parts);
   const incident = getAlertDecision(id, parts.tables)?.incident;
   const rows = incident === undefined ? [] : await loadIncident(incident, parts.tables);
-  const rank = (row: Row<'alert_decisions'>) =>
-    row.eventId === id ? 2 : Number(getPlan(row, { general: general.name })?.coveredBy === id);
-  const ordered = rows
-    .filter((row) => rank(row) > 0 || !['resolved', 'repeated'].includes(row.reason))
-    .sort((a, b) => rank(b) - rank(a) || rankSeverity(b.severity) - rankSeverity(a.severity));
+  const others = rows
+    .filter((row) => row.eventId !== id)
+    .sort((a, b) => rankSeverity(b.severity) - rankSeverity(a.severity));
   const entries: Entry[] = [];
-  for (const row of ordered) {
-    const notification = await loadEvent(row.eventId, parts);
-    if (notification)
-      entries.push({ eventId: row.eventId, isAssigned: rank(row) > 0, alerts: describeAlerts(notification, parts) });
+  for (const eventId of [id, ...others.map((row) => row.eventId)]) {
+    const decision = getAlertDecision(eventId, parts.tables);
+    const plan = getPlan(decision, { general: general.name });
+    if (eventId !== id && ['resolved', 'repeated'].includes((plan ?? decision)?.reason ?? '')) continue;
+    const notification = eventId === id ? event : await loadEvent(eventId, parts);
+    if (notification === undefined) continue;
+    for (const [isAssigned, alerts] of Map.groupBy(listStartedAlerts(notification), (each) =>
+      isInTask(each, eventId, plan, id),
+    ))
+      entries.push({ eventId, isAssigned, alerts: describeAlerts(alerts, notification, parts) });
   }
-  return entries;
+  return entries.sort((a, b) => Number(b.isAssigned) - Number(a.isAssigned));
 }
 
 /** A replay belongs to the incident of its original. */
@@ -108,10 +111,10 @@ async function loadEvent(id: EventId, parts: EventHistoryParts): Promise<MeshEve
   return foldEventHistory(id, await loadFacts(id, parts, { types: ['event'] })).event;
 }
 
-function describeAlerts(event: MeshEvent, { tables, redact }: SummaryParts): Entry['alerts'] {
+function describeAlerts(alerts: readonly Alert[], event: MeshEvent, { tables, redact }: SummaryParts): Entry['alerts'] {
   const clean = (text: string) => redact(cleanPlain(text).value).replaceAll(/\s+/g, ' ');
   const firing = listFiringIds(getRow(tables, 'alert_groups', event.subject)?.alerts);
-  return listStartedAlerts(event).map(({ id, labels, severity, startsAt, text = '' }) => {
+  return alerts.map(({ id, labels, severity, startsAt, text = '' }) => {
     const isFiring = firing?.some((each) => id === undefined || each === id) ?? true;
     return {
       title: clean(`${labels.alertname}, ${severity}, ${isFiring ? 'firing' : 'ended'}`),

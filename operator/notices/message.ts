@@ -1,7 +1,7 @@
 import { type EffectKey, effectKey } from '../../protocols/effects/effects.ts';
 import type { Notice } from '../../protocols/effects/notice.ts';
 import { buildSlotId, type EventId } from '../../protocols/ids.ts';
-import { HOUR_MS } from '../../protocols/time.ts';
+import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
 import type { NoticeChannel } from '../../roles/ports/notice-channel.ts';
 import { type Tables, tableKey } from '../../roles/ports/store/tables.ts';
 import type { EventHistoryParts } from '../../roles/replica/queries/event-histories.ts';
@@ -10,6 +10,9 @@ import type { AlertSummaries } from './alerts/summaries.ts';
 
 /** Older notices are dropped, for example after failed sends or a long downtime. */
 export const MAX_NOTICE_AGE_MS = HOUR_MS;
+
+/** How much further back events are searched for late results and critical alerts: the default deadline of a task. */
+export const LOOKBACK_MS = DAY_MS;
 
 export const NOTICE_SLOT = buildSlotId('notice');
 

@@ -10,6 +10,7 @@ import type { NoticeProblem } from '../../roles/ports/notice-channel.ts';
 import type { CommittedRecord, Journal } from '../../roles/ports/store/journal.ts';
 import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
 import { getEventRow } from '../../roles/replica/queries/subject-events.ts';
+import { SHORT_WAIT_MS } from './alerts/incident-wait.ts';
 import { AlertSummaries } from './alerts/summaries.ts';
 import { loadThreadMessages } from './alerts/thread-messages.ts';
 import { ChannelWriter, type ChannelWriterOptions, type ChannelWriterParts } from './channel-writer.ts';
@@ -196,22 +197,27 @@ export class Notices {
     const { event, receivedAt = 0, act, distribution } = history;
     const { messages, threads = [], waitMs, nextDueMs } = await listDueMessages(history, this.#scope);
     if (waitMs !== undefined) {
-      this.#queue.add({ ...job, wait: this.#waitFor('records', waitMs) });
+      this.#queue.add({ ...job, wait: this.#waitFor(waitMs > SHORT_WAIT_MS ? 'records' : 'moment', waitMs) });
       return false;
     }
-    if (nextDueMs !== undefined) this.#queue.add({ ...job, attempts: 0, wait: this.#waitFor('records', nextDueMs) });
     // A job that has yielded to its threads must not queue them again.
     for (const id of job.hasQueuedThreads ? [] : threads) {
       const isStorm = (await loadIncident(id, tables)).length > MAX_NAMED_ALERTS;
       const wait = this.#waitFor('records', isStorm ? STORM_DELAY_MS : 0);
       this.#queue.add({ type: 'thread', eventId: id, rank: rank + ANNOUNCEMENT_RANK, isRepeat, wait });
     }
-    if (event === undefined || messages.length === 0) return true;
+    // Added last, because a job that yields would merge with it, and queue its threads again.
+    const finish = () => {
+      const later = { ...job, attempts: 0, hasQueuedThreads: false };
+      if (nextDueMs !== undefined) this.#queue.add({ ...later, wait: this.#waitFor('records', nextDueMs) });
+      return true;
+    };
+    if (event === undefined || messages.length === 0) return finish();
     // The clock of the node that received the event may be ahead.
     const mayWait =
       runtime.wall() < receivedAt + DECISION_TIMEOUT_MS && attempts * DECISION_POLL_MS < DECISION_TIMEOUT_MS;
     if (act === undefined || distribution !== undefined || !mayWait)
-      return this.#postAll({ ...job, hasQueuedThreads: true }, messages, event.hops + 1);
+      return (await this.#postAll({ ...job, hasQueuedThreads: true }, messages, event.hops + 1)) && finish();
     this.#queue.putBack({ ...job, attempts: attempts + 1, wait: this.#waitFor('channel', DECISION_POLL_MS) });
     return false;
   }

@@ -22,8 +22,9 @@ export interface Wait {
    * - `channel`: the channel accepts no posts, so the jobs behind this one wait too
    * - `lookup`: the channel cannot be read, which other jobs may not need
    * - `records`: for a decision, or to collect changes; ends when the job is added again with a shorter wait
+   * - `moment`: the same, but so short that the jobs behind this one wait too
    */
-  readonly cause: 'channel' | 'lookup' | 'records';
+  readonly cause: 'channel' | 'lookup' | 'records' | 'moment';
 }
 
 /** Waits that end this close together stem from one rate limit, and end in the order of their jobs. */
@@ -64,13 +65,13 @@ export class PostQueue {
 
   /** Whether a job above a rank is waiting only for its turn. */
   hasReadyAbove(rank: number, now: number): boolean {
-    return this.#jobs.values().some((job) => job.rank > rank && getStart(job) <= now);
+    return this.#jobs.values().some((job) => job.rank > rank && (getStart(job) <= now || job.wait?.cause === 'moment'));
   }
 
-  /** Returns the jobs in order, up to the first that waits for the channel. */
+  /** Returns the jobs in order, up to the first that holds up the others. */
   #listCandidates(): readonly Job[] {
     const jobs = [...this.#jobs.values()].sort((a, b) => b.rank - a.rank);
-    const blocking = jobs.findIndex(({ wait }) => wait?.cause === 'channel');
+    const blocking = jobs.findIndex(({ wait }) => wait?.cause === 'channel' || wait?.cause === 'moment');
     return blocking === -1 ? jobs : jobs.slice(0, blocking + 1);
   }
 }
@@ -85,7 +86,7 @@ function getStart({ wait }: Job): number {
 
 /** A wait for the service is kept, because a new record does not end it. */
 function merge(a: Job, b: Job): Job {
-  const failed = [a, b].find(({ wait }) => wait !== undefined && wait.cause !== 'records');
+  const failed = [a, b].find(({ wait }) => wait?.cause === 'channel' || wait?.cause === 'lookup');
   const first = failed ?? (getStart(a) <= getStart(b) ? a : b);
   return {
     ...first,

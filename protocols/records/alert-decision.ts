@@ -32,6 +32,8 @@ const AlertPlanSchema = z.object({
   startsAt: z.int().nonnegative().optional(),
   /** The event whose investigation sees these alerts. */
   coveredBy: EventIdSchema.optional(),
+  /** The new alerts that the general's labels select. Absent: all. */
+  alertIds: z.array(z.string()).optional(),
   /** The limit for each hour that was reached. */
   limit: z.int().positive().optional(),
 });

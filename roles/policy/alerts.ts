@@ -2,6 +2,7 @@ import { asList, parseJson } from '../../lib/json.ts';
 import type { ListedAlert, MeshEvent, Severity } from '../../protocols/events/event.ts';
 import { DEFAULT_CLUSTER_LABEL, SEVERITIES } from '../../protocols/events/event-constants.ts';
 import { hasTrait } from '../../protocols/generals.ts';
+import type { EventId } from '../../protocols/ids.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
 import type { AlertOutcome, AlertPlan } from '../../protocols/records/alert-decision.ts';
 import type { AlertsState } from '../../protocols/records/record.ts';
@@ -134,4 +135,10 @@ export function answersAlerts({ general }: { readonly general: string }): boolea
 /** Returns what a decision means for a general; undefined if that does not follow incidents. */
 export function getPlan(decision: AlertOutcome | undefined, task: { readonly general: string }): AlertPlan | undefined {
   return answersAlerts(task) ? decision : decision?.generals?.find(({ general }) => general === task.general);
+}
+
+/** Whether an alert of a notification with this plan is part of the task for the event `taskEventId`. */
+export function isInTask({ id }: Alert, eventId: EventId, plan: AlertPlan | undefined, taskEventId: EventId): boolean {
+  const isSelected = id === undefined || plan?.alertIds?.includes(id) !== false;
+  return isSelected && (eventId === taskEventId || plan?.coveredBy === taskEventId);
 }

@@ -20,7 +20,7 @@ import { MAX_FACTS } from '../../operator/events/api-event.ts';
 import { INCIDENT_WAIT_MS } from '../../operator/notices/alerts/incident-wait.ts';
 import { EDIT_INTERVAL_MS } from '../../operator/notices/channel-writer.ts';
 import { SCHEDULE_ANSWER_TIMEOUT_MS } from '../../operator/notices/due/unanswered.ts';
-import { MAX_NOTICE_AGE_MS } from '../../operator/notices/message.ts';
+import { LOOKBACK_MS, MAX_NOTICE_AGE_MS } from '../../operator/notices/message.ts';
 import { ALERTS_PER_LIST, MAX_LISTED_CHARACTERS } from '../../operator/notices/messages/alert-notice.ts';
 import { MAX_TEXT_CHARACTERS } from '../../operator/notices/messages/result-notice.ts';
 import { MAX_EVENTS } from '../../operator/partners-view.ts';
@@ -161,7 +161,11 @@ export const GENERAL_LIMITS: readonly LimitTopic[] = [
         `about ${count(MAX_TEXT_CHARACTERS, 'characters')}`,
         'The notice counts the omitted items.',
       ],
-      ['Age of a notice', duration(MAX_NOTICE_AGE_MS), 'The notice is dropped.'],
+      [
+        'Age of a notice',
+        duration(MAX_NOTICE_AGE_MS),
+        `The notice is dropped. A critical alert that still fires has ${duration(LOOKBACK_MS)} more.`,
+      ],
       [
         'Wait of an alert for its incident, if a related one preceded it',
         duration(INCIDENT_WAIT_MS),

@@ -12,6 +12,7 @@ import {
   MAX_SPREAD,
 } from '../../agents/investigate/incidents/membership.ts';
 import { ANNOUNCEMENT_INTERVAL_MS } from '../../operator/notices/alerts/announcements.ts';
+import { LATE_ANSWER_MS } from '../../operator/notices/alerts/investigations.ts';
 import { MAX_EDITED_REPLIES } from '../../operator/notices/alerts/thread-messages.ts';
 import { MAX_NAMED_ALERTS } from '../../operator/notices/messages/alert-notice.ts';
 import { MAX_TRACKED_ALERTS } from '../../roles/policy/alerts.ts';
@@ -56,6 +57,7 @@ export const INCIDENT_LIMITS: readonly LimitTopic[] = [
         duration(ANNOUNCEMENT_INTERVAL_MS),
         'New alerts wait for the next one, unless they are more severe.',
       ],
+      ['Time for an investigation to answer', duration(LATE_ANSWER_MS), 'The chat says `Not investigated yet`.'],
       ['Alerts that an announcement names', count(MAX_NAMED_ALERTS), 'It counts the rest, and the thread lists all.'],
       ['Replies of a thread that are kept current', count(MAX_EDITED_REPLIES), 'Older ones are no longer edited.'],
       [

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { loadMemory } from '../../agents/context/prompts/memory.ts';
 import { MAX_INCIDENT_CHARS, summarizeIncident } from '../../agents/investigate/incident-summary.ts';
 import { listLimitedAlerts } from '../../agents/investigate/incidents/queries.ts';
 import { checkLimitedAlerts } from '../../operator/concerns/work.ts';
@@ -7,6 +8,7 @@ import { eventLineFromHistory } from '../../operator/events/line.ts';
 import { createReplayEvent } from '../../operator/events/replay.ts';
 import { describeSkippedAlert, explainInvestigation, toEventDisplayState } from '../../protocols/display/alert-text.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
+import { buildSlotId } from '../../protocols/ids.ts';
 import { NODE_LEVEL } from '../../protocols/presence.ts';
 import type { OrchestratorOptions } from '../../roles/orchestrator/orchestrator.ts';
 import { mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
@@ -46,10 +48,10 @@ async function readState(mesh: SimMesh, { id }: MeshEvent): Promise<string> {
   return toEventDisplayState(eventLineFromHistory(await mesh.story(id)) ?? assert.fail());
 }
 
-async function summarize(mesh: SimMesh, event: MeshEvent): Promise<string | undefined> {
+async function summarize(mesh: SimMesh, event: MeshEvent, name = TRIAGE): Promise<string | undefined> {
   const { boot, disk } = mesh.node('eu');
   const parts = { journal: boot.replica, tables: disk, redact: maskSecrets };
-  return (await summarizeIncident({ event, general: { name: TRIAGE } }, parts))?.text;
+  return (await summarizeIncident({ event, general: { name } }, parts))?.text;
 }
 
 test('incidents / the first group is investigated at once, the second waits for the rest, and own routes get all', async () => {
@@ -147,4 +149,34 @@ test('incidents / when disabled, each group is investigated, and a critical one 
   // The general orders its own queue by this priority.
   assert.equal((await mesh.records(critical, 'accepted'))[0]?.priority, 'critical');
   assert.equal((await mesh.records(storm[0]?.id ?? critical, 'accepted'))[0]?.priority, 'normal');
+});
+
+test('incidents / of one notification, an own general has the alerts that it selects as its task', async () => {
+  const mesh = await startMesh({
+    routes: mergeRoutes([{ match: { alertLabels: ['team=db'] }, generals: ['pager-general'] }]),
+  });
+  const event = alertEvent([{ service: 'login' }, { service: 'postgres', team: 'db' }]);
+  await mesh.settle(await mesh.emit(event));
+  assert.match(
+    (await summarize(mesh, event, 'pager-general')) ?? '',
+    /^Your task: 1 alert\n.*postgres.*Only for context: 1 alert\n.*login/s,
+  );
+  assert.match((await summarize(mesh, event)) ?? '', /^Your task: 2 alerts\n/);
+});
+
+test('incidents / an investigation remembers the answers to its own alert, not those to its group', async () => {
+  const mesh = await startMesh();
+  mesh.general('eu').behaviour.result = { engine: 'model' };
+  const events = ['login', 'search', 'login'].map((service) => alertEvent([{ service, cluster: 'eu' }]));
+  for (const event of events) await mesh.settle(await mesh.emit(event));
+  const { id: eventId, subject } = events[2] ?? assert.fail();
+  const { boot, disk } = mesh.node('eu');
+  const memory = await loadMemory(
+    { eventId, subject, slot: buildSlotId(TRIAGE) },
+    { journal: boot.replica, tables: disk },
+  );
+  assert.deepEqual(
+    memory.map((each) => each.eventId),
+    [events[0]?.id],
+  );
 });

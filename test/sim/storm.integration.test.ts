@@ -191,6 +191,7 @@ test('storm / a channel with labels gets only its alerts, and the investigation 
   ]);
   assert.deepEqual(JSON.stringify(chat.messages()).match(/namespace=[\w-]+/g), [
     'namespace=team-2',
+    'namespace=team-2',
     'namespace=team-3',
   ]);
 });

@@ -6,6 +6,7 @@ import type { Tables } from '../../../roles/ports/store/tables.ts';
 import { loadFacts } from '../../../roles/replica/queries/event-histories.ts';
 import { getEventRow, loadDecidedEventIds } from '../../../roles/replica/queries/subject-events.ts';
 import type { Row } from '../../../roles/replica/tables/rows.ts';
+import { getRow } from '../../../roles/replica/tables/rows.ts';
 
 /** An earlier answer of the same general about the same subject. */
 export interface MemoryEntry {
@@ -49,6 +50,7 @@ const MAX_SUMMARY_CHARS = 1_000;
 export async function loadMemory(task: CurrentTask, parts: MemoryParts): Promise<readonly MemoryEntry[]> {
   const entries: MemoryEntry[] = [];
   for await (const { line, answer, engine } of readEarlierAnswers(task, parts)) {
+    if (isAboutOtherAlerts(line.eventId, task.eventId, parts)) continue;
     // A note that the task was skipped is no answer.
     if (engine === 'offline-rules' && answer.findings.length === 0) continue;
     const { eventId, kind, at } = line;
@@ -63,6 +65,14 @@ export async function loadMemory(task: CurrentTask, parts: MemoryParts): Promise
     if (entries.length === MAX_MEMORY_ENTRIES) break;
   }
   return entries;
+}
+
+/** The subject of an alert is its group, which unrelated alerts may share. */
+function isAboutOtherAlerts(earlier: EventId, current: EventId, { tables }: MemoryParts): boolean {
+  const [theirs, ours] = [earlier, current].map(
+    (id) => getRow(tables, 'alert_decisions', id)?.keys.filter((key) => key.startsWith('alert:')) ?? [],
+  );
+  return Boolean(theirs?.length && ours?.length && !ours.some((key) => theirs.includes(key)));
 }
 
 /**

@@ -36,7 +36,7 @@ const REPLICATION_MARGIN_MS = 2_000;
 /** The generals that get a notification, and follow incidents. */
 export interface Followers {
   readonly hasBuiltIn: boolean;
-  readonly own: readonly string[];
+  readonly own: readonly { readonly general: string; readonly alertIds?: string[] }[];
 }
 
 /**
@@ -59,7 +59,7 @@ export function decideAlert(
     const limit = rules.investigationsPerHour;
     return wanted.isInvestigated && countInvestigations(alert, known) >= limit ? { ...skip('limit'), limit } : wanted;
   };
-  const generals = own.map((general) => ({ general, ...plan(viewAs(general, earlier)) }));
+  const generals = own.map((each) => ({ ...each, ...plan(viewAs(each.general, earlier)) }));
   const builtIn = hasBuiltIn ? plan(earlier) : skip('unrouted');
   return { ...membership, ...builtIn, ...(own.length > 0 && { generals }), receivedAt, severity, keys };
 }

@@ -1,19 +1,23 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import { isMonitoringAlert } from '../../../protocols/node-tools.ts';
+import type { AlertPlan } from '../../../protocols/records/alert-decision.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { DAY_MS, HOUR_MS, timestamp } from '../../../protocols/time.ts';
+import type { RouteRule } from '../../../protocols/work/route.ts';
 import type { Advice, Adviser, DecisionDraft } from '../../../roles/orchestrator/adviser.ts';
 import type { RouteSource } from '../../../roles/orchestrator/routing/definitions/route-source.ts';
 import type { Demand } from '../../../roles/orchestrator/routing/demand.ts';
 import type { Placement } from '../../../roles/orchestrator/routing/distribution.ts';
 import type { MeshView } from '../../../roles/orchestrator/routing/mesh-view.ts';
 import type { RoutingResult } from '../../../roles/orchestrator/routing/routes.ts';
+import { selectsAlert } from '../../../roles/policy/alert-selection.ts';
 import {
   type AlertRules,
   answersAlerts,
   getPlan,
   isFiringAlert,
+  listStartedAlerts,
   UNKNOWN_SEVERITY,
 } from '../../../roles/policy/alerts.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
@@ -82,14 +86,14 @@ export class Incidents implements Adviser {
    * Decides about an alert, and removes the generals that do not investigate it. The decision counts
    * at once, because the next alert may be decided before this one is on disk.
    */
-  decide({ event, receivedAt, routing }: DecisionDraft): Advice | undefined {
+  decide({ event, receivedAt, routing, table }: DecisionDraft): Advice | undefined {
     // A replay is always investigated.
     if (!isMonitoringAlert(event) || event.causationid !== undefined) return undefined;
     const isNew = isFiringAlert(event) && event.kind === 'needs_attention';
     const own = routing.demands
       .filter((each) => each.followsIncidents && !answersAlerts(each))
-      .map(({ general }) => general);
-    const followers = { hasBuiltIn: routing.demands.some(answersAlerts), own: [...new Set(own)] };
+      .map((each) => ({ general: each.general, ...selectAlertIds(each, event, table.routes) }));
+    const followers = { hasBuiltIn: routing.demands.some(answersAlerts), own };
     if (isNew && !followers.hasBuiltIn && own.length === 0) return undefined;
     const { id: eventId, severity = UNKNOWN_SEVERITY } = event;
     const keys = this.#options.incidents ? listAlertKeys(event, this.#options.clusterLabel) : [];
@@ -120,4 +124,18 @@ export class Incidents implements Adviser {
     const oldest = this.#recent.values().find(({ isInvestigated, at }) => !isInvestigated || at < since);
     if (oldest !== undefined) this.#recent.delete(oldest.eventId);
   }
+}
+
+/** A notification may have the alerts of several teams. */
+function selectAlertIds(
+  { general, rule }: Demand,
+  event: MeshEvent,
+  routes: readonly RouteRule[],
+): Pick<AlertPlan, 'alertIds'> {
+  const own = routes.filter(
+    ({ name, generals, match }) => name === rule || (generals.includes(general) && match.alertLabels),
+  );
+  const started = listStartedAlerts(event);
+  const selected = started.filter((alert) => own.some(({ match }) => selectsAlert(match.alertLabels, alert)));
+  return own.length > 0 && selected.length < started.length ? { alertIds: selected.flatMap(({ id }) => id ?? []) } : {};
 }

@@ -8,6 +8,7 @@ import {
   listResolvedAlerts,
   listStartedAlerts,
   readAlertLabels,
+  readSeverity,
 } from '../../../roles/policy/alerts.ts';
 import { isExporter, OBJECT_LABELS, WORKLOAD_LABELS } from './labels.ts';
 
@@ -75,7 +76,11 @@ function listLinks(labels: Labels): string[] {
 
 function formatIdentity(labels: Labels): string {
   const workloads = listWorkloads(labels);
-  const kept = [...labels].filter(([name]) => workloads.length === 0 || !REPLICA_LABEL.test(name));
+  // The loss of a second member of a StatefulSet, such as a database, is a worse outage.
+  const isMember =
+    readSeverity(labels.get('severity')?.[0]) === 'critical' &&
+    readOwn(labels, 'pod').some((pod) => /-\d{1,3}$/.test(pod));
+  const kept = [...labels].filter(([name]) => workloads.length === 0 || isMember || !REPLICA_LABEL.test(name));
   return JSON.stringify([[...new Set(workloads)], kept.sort(([a], [b]) => compareText(a, b))]);
 }
 

@@ -1,13 +1,13 @@
-import { loadIncident } from '../../../agents/investigate/incidents/queries.ts';
+import { getAlertDecision, loadIncident } from '../../../agents/investigate/incidents/queries.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
-import { isQuiet } from '../../../roles/policy/alerts.ts';
+import { getPlan, isInTask, isQuiet } from '../../../roles/policy/alerts.ts';
 import type { DueMessages, Message, MessageScope } from '../message.ts';
 import { buildAlertNotice } from '../messages/alert-notice.ts';
 import { listEndedStarts } from './ends.ts';
 import { getDecisionWaitMs } from './incident-wait.ts';
 import { isAnnounced, loadSubjectRows } from './notifications.ts';
-import type { AlertSummary } from './summaries.ts';
+import type { AlertSummary, ShownAlert } from './summaries.ts';
 import { findThreadId } from './thread.ts';
 import { loadThreadMessages } from './thread-messages.ts';
 
@@ -15,8 +15,7 @@ import { loadThreadMessages } from './thread-messages.ts';
 export interface AffectedThreads extends DueMessages {
   /** The message that results reply to. */
   readonly root?: Message;
-  /** Whether the channel's labels exclude all alerts that the event's tasks are about. */
-  readonly isExcluded?: boolean;
+  readonly notificationId?: EventId;
 }
 
 /** @param needsRoot whether there may be results to post */
@@ -39,7 +38,7 @@ export async function findAffectedThreads(
   if (!needsRoot) return { messages, threads };
   const { announcements } = await loadThreadMessages(own, scope);
   const root = announcements.find((each) => each.eventId === eventId && each.root === undefined) ?? announcements[0];
-  return { messages, threads, root, isExcluded: !(await isSelected(summary, own, scope)) };
+  return { messages, threads, root, notificationId: eventId };
 }
 
 /** An alert that has outlasted the retention has no thread any more, so its end is a message of its own. */
@@ -57,19 +56,19 @@ function listLateEnds(
   return [{ eventId: row.eventId, name: `${channel.name} end`, notice: buildAlertNotice('firing', { alerts }) }];
 }
 
-async function isSelected(
-  { row, started, resolved }: AlertSummary,
-  incident: EventId,
-  scope: MessageScope,
-): Promise<boolean> {
-  if (
-    scope.channel.labels === undefined ||
-    (row.kind === 'needs_attention' ? started : [...started, ...resolved]).length > 0
-  )
-    return true;
-  for (const decision of await loadIncident(incident, scope.tables)) {
-    const isCovered = [decision, ...(decision.generals ?? [])].some(({ coveredBy }) => coveredBy === row.eventId);
-    if (isCovered && (await scope.alerts.load(decision.eventId))?.started.length) return true;
-  }
-  return false;
+/** Returns the alerts of a general's task that the channel shows. */
+export async function listTaskAlerts(
+  eventId: EventId,
+  general: string,
+  { tables, alerts }: MessageScope,
+): Promise<ShownAlert[]> {
+  const incident = getAlertDecision(eventId, tables)?.incident;
+  const others = incident === undefined ? [] : await loadIncident(incident, tables);
+  const lists = await Array.fromAsync(new Set([eventId, ...others.map((each) => each.eventId)]), async (id) => {
+    const { started = [], resolved = [], row } = (await alerts.load(id)) ?? {};
+    const plan = getPlan(getAlertDecision(id, tables), { general });
+    const changed = row?.kind === 'needs_attention' ? started : [...started, ...resolved];
+    return changed.filter((alert) => isInTask(alert, id, plan, eventId));
+  });
+  return lists.flat();
 }

@@ -2,7 +2,7 @@ import type { EventId } from '../../../protocols/ids.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import { rankSeverity } from '../../../roles/policy/alerts.ts';
 import type { MessageScope } from '../message.ts';
-import { getMessageRow } from '../message.ts';
+import { getMessageRow, LOOKBACK_MS } from '../message.ts';
 import type { ThreadMember } from './thread.ts';
 
 /** A thread announces further alerts this often, unless they are more severe. The rest of a minute is for posting. */
@@ -46,9 +46,7 @@ export function planAnnouncements(members: readonly ThreadMember[], scope: Messa
   const wasListed = posted.some(({ lead, says }) => says === undefined && hasLists(lead.row.eventId, scope));
   const pending = members.filter(
     (each) =>
-      !announced.has(each) &&
-      each.row.at >= scope.since &&
-      !(wasListed && each.isLegacy && each.row.at < scope.startedAt),
+      !announced.has(each) && isCurrent(each, scope) && !(wasListed && each.isLegacy && each.row.at < scope.startedAt),
   );
   // An interrupted post may have arrived, and is found only by its name.
   const lead = pending.find(getRecord) ?? pending[0];
@@ -66,6 +64,12 @@ export function planAnnouncements(members: readonly ThreadMember[], scope: Messa
     MAX_ANNOUNCED,
   );
   return { all: [...posted, { lead, members: next, isReply, says: next.map(toMark).join(' ') }] };
+}
+
+/** Reminders are duplicates, so a critical alert that missed its time would otherwise never be announced. */
+function isCurrent({ row, alerts, isLegacy }: ThreadMember, { since }: MessageScope): boolean {
+  const isOutage = !isLegacy && alerts.some(({ severity, end }) => severity === 'critical' && end === undefined);
+  return row.at >= since - (isOutage ? LOOKBACK_MS : 0);
 }
 
 /** Returns the earliest wall-clock time at which the thread may announce a notification. */

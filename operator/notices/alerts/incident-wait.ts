@@ -8,11 +8,13 @@ import type { AlertSummary } from './summaries.ts';
 
 /** Long enough for another orchestrator to take over, and short enough to announce an alert within a minute. */
 export const INCIDENT_WAIT_MS = 55_000;
+/** Time for a decision, in case another aggregator has just received a related alert. */
+export const SHORT_WAIT_MS = 1_000;
 const MAX_SCANNED_EVENTS = 2_000;
 
 /**
  * Returns how long new alerts wait for the decision about their incident before they open a thread; undefined if they do
- * not wait. Only those that could join the thread of earlier ones wait.
+ * not wait. Only those that could join the thread of earlier ones wait long.
  */
 export async function getDecisionWaitMs(opening: AlertSummary, scope: MessageScope): Promise<number | undefined> {
   const { sharesThreads, expectsDecisions, tables, now } = scope;
@@ -21,7 +23,8 @@ export async function getDecisionWaitMs(opening: AlertSummary, scope: MessageSco
   // The clock of the node that received the event may be ahead.
   if (Math.abs(now - at) >= INCIDENT_WAIT_MS) return undefined;
   if (listRecordPositions(eventId, tables, { types: ['distribution'] }).length > 0) return undefined;
-  return (await hasRelated(opening, scope)) ? at + INCIDENT_WAIT_MS - now : undefined;
+  if (await hasRelated(opening, scope)) return at + INCIDENT_WAIT_MS - now;
+  return Math.abs(now - at) < SHORT_WAIT_MS ? at + SHORT_WAIT_MS - now : undefined;
 }
 
 async function hasRelated({ row: opening, keys }: AlertSummary, scope: MessageScope): Promise<boolean> {

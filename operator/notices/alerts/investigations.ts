@@ -75,7 +75,7 @@ export class Investigations {
       if (history.eventId === eventId || result.examined?.includes(eventId)) return { result };
       return result.examined && skip('the investigation of the incident could not include every alert');
     }
-    return explainMissing(history, eventId);
+    return explainMissing(history, eventId, this.#scope.now);
   }
 
   load(eventId: EventId): Promise<EventHistory> {
@@ -85,12 +85,28 @@ export class Investigations {
   }
 }
 
-function explainMissing({ tasks, distribution }: EventHistory, eventId: EventId): InvestigationState | undefined {
-  const own = tasks.filter(isInvestigation);
-  if (own.some((task) => !isEnded(task))) {
-    const { startsAt = 0, receivedAt = 0 } = distribution?.alert ?? {};
-    return startsAt - receivedAt > MINUTE_MS ? { startsAt } : undefined;
+/** After this time the channel says that an investigation has no answer, for example while the model is down. */
+export const LATE_ANSWER_MS = 5 * MINUTE_MS;
+
+/** Returns the wall-clock time at which the investigation of an alert is late; undefined if none is open. */
+export function findLateTime({ event, tasks, distribution, receivedAt = 0 }: EventHistory): number | undefined {
+  const isOpen = [...tasks.filter((task) => !isEnded(task)), ...(distribution?.waiting ?? [])].some(isInvestigation);
+  return isOpen && event && isFiringAlert(event)
+    ? (distribution?.alert?.startsAt ?? receivedAt) + LATE_ANSWER_MS
+    : undefined;
+}
+
+function explainMissing(history: EventHistory, eventId: EventId, now: number): InvestigationState | undefined {
+  const lateAt = findLateTime(history);
+  if (lateAt === undefined) {
+    const task = history.tasks.find(isInvestigation);
+    return task && { skipped: { reason: task.done?.result.passed ? REPETITION : 'no model answered', eventId } };
   }
-  if (distribution?.waiting.some(isInvestigation)) return { skipped: { reason: 'no node is available for it yet' } };
-  return own[0] && { skipped: { reason: own[0].done?.result.passed ? REPETITION : 'no model answered', eventId } };
+  if (now >= lateAt)
+    return { pending: `there is no answer so far. For the cause, run \`mindmesh explain ${history.eventId}\`` };
+  const { startsAt = 0, receivedAt = 0 } = history.distribution?.alert ?? {};
+  const time = new Date(startsAt).toISOString().slice(11, 16);
+  return startsAt - receivedAt > MINUTE_MS
+    ? { pending: `scheduled for ${time} UTC, to include further alerts` }
+    : undefined;
 }

@@ -42,6 +42,8 @@ export interface AlertSummary {
   readonly severity: Severity;
   readonly started: readonly ShownAlert[];
   readonly resolved: readonly ShownAlert[];
+  /** Whether the channel's labels exclude some of its new alerts. */
+  readonly isFiltered: boolean;
   /** Ids of all firing alerts of its group; undefined if they are not all known. */
   readonly firing: ReadonlySet<string> | undefined;
   /** compat: 59284aba lists no alerts, so a notification stands for its whole group. */
@@ -90,9 +92,12 @@ function summarize(
   const show = (all: readonly Alert[]) =>
     all.filter((alert) => selectsAlert(channel.labels, alert)).map((alert) => toShownAlert(alert, event));
   const firing = isFiringAlert(event) ? listFiringIds(alerts) : [];
+  const all = listStartedAlerts(event);
+  const started = show(all);
   return {
     severity: event.severity ?? UNKNOWN_SEVERITY,
-    started: show(listStartedAlerts(event)),
+    started,
+    isFiltered: started.length < all.length,
     resolved: show(listResolvedAlerts(event)),
     firing: firing && new Set(firing),
     isLegacy: event.data.alertChanges === undefined,

@@ -89,7 +89,9 @@ async function buildReply({ members, isReply }: Announcement, view: ThreadView):
   );
   const isAgain = content.alerts.every(({ identity }) => ended.has(identity));
   const isBroadcast = !isAgain || content.alerts.some(({ severity }) => severity === 'critical');
-  return { ...buildAlertNotice(isAgain ? 'again' : 'also', content), isBroadcast };
+  // Within the thread, the reply for the end follows.
+  const alerts = isBroadcast ? content.alerts : content.alerts.map((alert) => ({ ...alert, end: undefined }));
+  return { ...buildAlertNotice(isAgain ? 'again' : 'also', { ...content, alerts }), isBroadcast };
 }
 
 async function describe(
@@ -99,10 +101,12 @@ async function describe(
   const latest = new Map(
     members.flatMap((member) => member.alerts.map((alert) => [alert.identity, { member, alert }])),
   );
-  const states = await Array.fromAsync(latest.values(), async ({ member, alert }) => ({
-    ...alert,
-    investigation: await investigations.find(member, alert.labels[scope.clusterLabel ?? DEFAULT_CLUSTER_LABEL]),
-  }));
+  const whole = new Set<string>(members.flatMap(({ row, isFiltered }) => (isFiltered ? [] : [row.eventId])));
+  const states = await Array.fromAsync(latest.values(), async ({ member, alert }) => {
+    const state = await investigations.find(member, alert.labels[scope.clusterLabel ?? DEFAULT_CLUSTER_LABEL]);
+    const isShared = [alert.eventId, ...(state?.result?.examined ?? [])].some((id) => !whole.has(id));
+    return { ...alert, investigation: { ...state, isShared } };
+  });
   const alerts = orderAlerts(states);
   return { alerts, event: alerts[0] && (await investigations.load(alerts[0].eventId)).event };
 }

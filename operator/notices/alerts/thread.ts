@@ -18,13 +18,12 @@ import {
   readSummaries,
   splitAround,
 } from './notifications.ts';
+import type { AlertSummary } from './summaries.ts';
 
 /** A notification with new alerts that the channel shows. */
-export interface ThreadMember {
-  readonly row: EventRow;
+export interface ThreadMember extends Pick<AlertSummary, 'row' | 'isLegacy' | 'isFiltered'> {
   readonly alerts: readonly TrackedAlert[];
   readonly decision: Row<'alert_decisions'> | undefined;
-  readonly isLegacy: boolean;
   /** Of any notification of its group, oldest first. */
   readonly replays: readonly EventRow[];
 }
@@ -65,13 +64,13 @@ export async function loadThread(id: EventId, scope: MessageScope): Promise<read
   const members: ThreadMember[] = [];
   const known = new Map<string, TrackedAlert>();
   for await (const summary of readSummaries(rows.sort(compareByArrival), scope)) {
-    const { row, isLegacy } = summary;
+    const { row } = summary;
     const tracked = await trackAlerts(summary, getGroup(row), scope);
     const alerts = tracked.filter((alert) => !isCopy(alert, known.get(alert.identity), row));
     for (const alert of alerts) known.set(alert.identity, alert);
     const replays = getGroup(row).filter(({ eventId }) => isReplay(eventId));
     if (alerts.length > 0)
-      members.push({ row, alerts, isLegacy, replays, decision: getAlertDecision(row.eventId, tables) });
+      members.push({ ...summary, alerts, replays, decision: getAlertDecision(row.eventId, tables) });
   }
   return members;
 }

@@ -1,8 +1,9 @@
 import { getAlertDecision } from '../../../agents/investigate/incidents/queries.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
+import type { EventId } from '../../../protocols/ids.ts';
 import { parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
 import type { AlertPlan } from '../../../protocols/records/alert-decision.ts';
-import { listStartedAlerts } from '../../../roles/policy/alerts.ts';
+import { isInTask, listStartedAlerts } from '../../../roles/policy/alerts.ts';
 import { takesChatOf } from '../../../roles/policy/definitions/chat.ts';
 import { SAME_ACT_RULE } from '../../../roles/policy/same-act.ts';
 import { tableKey } from '../../../roles/ports/store/tables.ts';
@@ -10,12 +11,11 @@ import type { EventHistory, Task } from '../../../roles/replica/tables/event-his
 import { isEnded } from '../../../roles/replica/tables/event-history.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import type { AffectedThreads } from '../alerts/affected-threads.ts';
-import { findAffectedThreads } from '../alerts/affected-threads.ts';
-import { isInvestigation, listRankings, pickRanking } from '../alerts/investigations.ts';
+import { findAffectedThreads, listTaskAlerts } from '../alerts/affected-threads.ts';
+import { findLateTime, isInvestigation, listRankings, pickRanking } from '../alerts/investigations.ts';
 import { findNotification } from '../alerts/notifications.ts';
-import type { ShownAlert } from '../alerts/summaries.ts';
 import { type DueMessages, getMessageRow, type Message, type MessageScope } from '../message.ts';
-import { buildLimitNotice, formatAlert } from '../messages/alert-notice.ts';
+import { buildLimitNotice } from '../messages/alert-notice.ts';
 import { withDetails } from '../messages/details.ts';
 import { buildNotice } from '../messages/event-notice.ts';
 import { buildResultNotice } from '../messages/result-notice.ts';
@@ -30,23 +30,18 @@ export async function listDueMessages(history: EventHistory, scope: MessageScope
   if (event === undefined || distribution?.rule === SAME_ACT_RULE) return { messages: [] };
   const announcements = await listAnnouncements(event, history, scope);
   if (announcements.waitMs !== undefined) return announcements;
-  const { root, isExcluded } = announcements;
-  const context = {
-    event,
-    root,
-    rankings: listRankings(history),
-    alert: (await scope.alerts.load(event.id))?.started[0],
-  };
-  const resultScope = isExcluded ? { ...scope, channel: { ...scope.channel, results: [], schedules: [] } } : scope;
+  const { root, notificationId } = announcements;
+  const context = { event, root, notificationId, rankings: listRankings(history) };
   const unanswered = findUnanswered(history, scope);
   const messages = [
     ...announcements.messages,
-    ...listLimitMessages(context, resultScope),
-    ...tasks.flatMap((task) => listTaskMessages(task, context, resultScope)),
+    ...(await listLimitMessages(context, scope)),
+    ...(await Array.fromAsync(tasks, (task) => listTaskMessages(task, context, scope))).flat(),
     ...unanswered.messages,
     ...(scope.channel.waiting ? await listOpenRequests(event, scope) : []),
   ];
-  return { ...announcements, ...unanswered, messages };
+  const lateMs = (findLateTime(history) ?? 0) - scope.now;
+  return { ...announcements, ...(lateMs > 0 && { nextDueMs: lateMs }), ...unanswered, messages };
 }
 
 async function listAnnouncements(
@@ -72,11 +67,13 @@ async function listAnnouncements(
 }
 
 /** A message is named after the thread, or else the incident, so that each gets only one for a general. */
-function listLimitMessages({ event, root }: TaskContext, scope: MessageScope): readonly Message[] {
+async function listLimitMessages({ event, root }: TaskContext, scope: MessageScope): Promise<readonly Message[]> {
   const eventId = root?.eventId ?? getAlertDecision(event.id, scope.tables)?.incident ?? event.id;
-  return listLimitedPlans(event, scope).map(({ limit = 0, general }) => {
-    const name = `${scope.channel.name} limit${general ? ` ${general}` : ''}`;
-    return { eventId, name, notice: buildLimitNotice(event, limit, general), root };
+  const { started = [] } = (await scope.alerts.load(event.id)) ?? {};
+  return listLimitedPlans(event, scope).flatMap((plan) => {
+    const name = `${scope.channel.name} limit${plan.general ? ` ${plan.general}` : ''}`;
+    const alert = started.find((each) => isInTask(each, event.id, plan, event.id));
+    return alert ? [{ eventId, name, notice: buildLimitNotice(alert, event.id, plan), root }] : [];
   });
 }
 
@@ -93,15 +90,15 @@ interface TaskContext {
   readonly event: MeshEvent;
   readonly root: Message | undefined;
   readonly rankings: readonly Task[];
-  /** The first new alert of the event. */
-  readonly alert: ShownAlert | undefined;
+  /** Set if the event is a notification about alerts, or replays one. */
+  readonly notificationId: EventId | undefined;
 }
 
-function listTaskMessages(
-  task: Task,
-  { event, root, rankings, alert }: TaskContext,
-  { channel, since, tables, dashboardUrl }: MessageScope,
-): readonly Message[] {
+async function listTaskMessages(task: Task, context: TaskContext, scope: MessageScope): Promise<readonly Message[]> {
+  const { event, root, rankings, notificationId } = context;
+  const { channel, since, tables, dashboardUrl } = scope;
+  const alerts = notificationId && (await listTaskAlerts(notificationId, task.general, scope));
+  if (channel.labels !== undefined && alerts?.length === 0) return [];
   const { slot, state, done, dead, round } = task;
   // The answer to a general's question goes to that general.
   const isForPeople = event.data.question?.parent === undefined && !isFromOtherOrg(event);
@@ -113,17 +110,10 @@ function listTaskMessages(
     if (!wantsResult || done.at < since || passed !== undefined || leftOut !== undefined) return [];
     if (rankings.includes(task)) return [];
     const ranking = isInvestigation(task) ? pickRanking(rankings, cluster) : undefined;
-    const notice = buildResultNotice(event, done.result, ranking);
     // Otherwise a reply would seem to be about the first alert of its thread.
-    const hasOthers = listStartedAlerts(event).length > 1 || (done.result.examined?.length ?? 0) > 1;
-    const about = alert && root?.eventId !== event.id ? `${formatAlert(alert)}${hasOthers ? ' and others' : ''}\n` : '';
-    return [
-      {
-        ...place,
-        name: `${channel.name} result ${slot}`,
-        notice: withDetails({ ...notice, text: about + notice.text }, event.id, dashboardUrl),
-      },
-    ];
+    const isClear = root?.eventId === event.id && listStartedAlerts(event).length === 1;
+    const notice = buildResultNotice(event, done.result, ranking, isClear ? undefined : alerts);
+    return [{ ...place, name: `${channel.name} result ${slot}`, notice: withDetails(notice, event.id, dashboardUrl) }];
   }
   if (state !== 'dead' || dead === undefined || dead.dropped || dead.at < since) return [];
   // Cancelled work is dead for a moment before it is dropped.

@@ -1,7 +1,7 @@
+import { getAlertDecision } from '../../../agents/investigate/incidents/queries.ts';
 import { findGeneralKind } from '../../../protocols/generals.ts';
 import { type EventId, EventIdSchema, generalOfSlot, type SlotId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
-import { DAY_MS } from '../../../protocols/time.ts';
 import { parseCronRoute } from '../../../protocols/work/cron.ts';
 import { takesChatOf } from '../../../roles/policy/definitions/chat.ts';
 import type { NoticeChannel } from '../../../roles/ports/notice-channel.ts';
@@ -12,9 +12,8 @@ import { listRecordRefs } from '../../../roles/replica/tables/record-positions.t
 import { eachRow, getRow, type Row } from '../../../roles/replica/tables/rows.ts';
 import { matchesGlob } from '../../../roles/text/patterns/glob.ts';
 import { isAlertNotification } from '../alerts/notifications.ts';
+import { getMessageRow, LOOKBACK_MS } from '../message.ts';
 
-/** How much further back events are searched for late results: the default deadline of a task. */
-const LOOKBACK_MS = DAY_MS;
 const MAX_SCANNED_EVENTS = 20_000;
 
 /** Returns the event for which a record may make a message due. Must be cheap: it runs for every record. */
@@ -57,9 +56,15 @@ export async function loadRecentEventIds(channel: NoticeChannel, since: number, 
     if (line.at < since - (channel.id === undefined ? 0 : LOOKBACK_MS) || ++scanned > MAX_SCANNED_EVENTS) break;
     if (!isOfInterest(line, channel, tables)) continue;
     const endedAt = getRow(tables, 'settled', line.eventId)?.at ?? Number.POSITIVE_INFINITY;
-    if (line.at >= since || endedAt >= since) ids.push(line.eventId);
+    if (line.at >= since || endedAt >= since || mayBeUnannounced(line, channel, tables)) ids.push(line.eventId);
   }
   return [...ids.reverse(), ...(channel.id === undefined ? [] : await loadWaitingEventIds(since, tables))];
+}
+
+function mayBeUnannounced({ eventId, kind, subject }: Row<'events'>, { name }: NoticeChannel, tables: Tables): boolean {
+  const isFiring = kind === 'needs_attention' && Boolean(getRow(tables, 'alert_groups', subject)?.alerts?.on.length);
+  const { severity = 'critical' } = getAlertDecision(eventId, tables) ?? {};
+  return isFiring && severity === 'critical' && getMessageRow({ eventId, name }, tables)?.done === undefined;
 }
 
 async function loadWaitingEventIds(since: number, tables: Tables): Promise<EventId[]> {

@@ -7,7 +7,6 @@ import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import type { Result } from '../../../protocols/work/result.ts';
 import { listStartedAlerts } from '../../../roles/policy/alerts.ts';
-import { getEventTitle } from '../../../roles/policy/title.ts';
 import { takeFirstSentence } from '../../../roles/text/markdown/first-sentence.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { TRUNCATION_MARK } from '../../../roles/text/truncate.ts';
@@ -35,9 +34,12 @@ const MAX_DIAGNOSIS_CHARACTERS = 300;
 /** What became of an alert: it has a diagnosis, gets none, or waits for its investigation. */
 export interface InvestigationState {
   readonly result?: Result;
+  /** Whether the result is also about alerts that the message does not have. */
+  readonly isShared?: boolean;
   /** With the event to replay. */
   readonly skipped?: { readonly reason: string; readonly eventId?: EventId };
-  readonly startsAt?: number;
+  /** Why it has no diagnosis yet. */
+  readonly pending?: string;
 }
 
 interface AlertState extends ShownAlert {
@@ -119,12 +121,13 @@ export function formatAlert({ severityWord, caption }: ShownAlert, maxCharacters
   return `${severityWord}: \`${truncate(caption, maxCharacters)}\``;
 }
 
-/** A diagnosis is shown only if it is that of every alert in the message. */
+/** A diagnosis is shown only if it is about exactly the alerts of the message. */
 function describeInvestigations(alerts: readonly AlertState[]): readonly string[] {
   const states = alerts.map(({ investigation = {} }) => investigation);
   const results = new Set(states.map(({ result }) => result));
   const [result] = results;
-  if (result !== undefined && results.size === 1) return [formatDiagnosis(result)];
+  if (result !== undefined && results.size === 1 && !states.some(({ isShared }) => isShared))
+    return [formatDiagnosis(result)];
   const formatShare = ({ length }: readonly unknown[]) =>
     length < alerts.length ? ` (${length} of ${alerts.length})` : '';
   const diagnosed = states.filter((each) => each.result !== undefined);
@@ -132,16 +135,13 @@ function describeInvestigations(alerts: readonly AlertState[]): readonly string[
     states.flatMap((each) => each.skipped ?? []),
     ({ reason }) => reason,
   );
-  const starts = states.flatMap(({ startsAt }) => startsAt ?? []);
-  const time = starts.length > 0 && new Date(Math.max(...starts)).toISOString().slice(11, 16);
+  const pending = states.flatMap((each) => each.pending ?? []);
   return [
     ...(diagnosed.length > 0 ? [`Investigated${formatShare(diagnosed)}: see the answers in the thread.`] : []),
     ...[...skipped].map(
       ([reason, all]) => `Not investigated${formatShare(all)}: ${reason}.${formatReplay(all[0]?.eventId)}`,
     ),
-    ...(time
-      ? [`Not investigated yet${formatShare(starts)}: scheduled for ${time} UTC, to include further alerts.`]
-      : []),
+    ...(pending.length > 0 ? [`Not investigated yet${formatShare(pending)}: ${pending.at(-1)}.`] : []),
   ];
 }
 
@@ -175,11 +175,14 @@ export function buildEndNotice(alerts: readonly AlertState[]): Notice {
   return { title: `${title}: ${formatNames(alerts)}`, text: gone > 0 ? text : '', colour };
 }
 
-/** @param general one of the org's own */
-export function buildLimitNotice(event: MeshEvent, limit: number, general?: string): Notice {
+export function buildLimitNotice(
+  alert: ShownAlert,
+  eventId: EventId,
+  { limit = 0, general }: { readonly limit?: number; readonly general?: string },
+): Notice {
   return {
-    title: `Not investigated${general ? ` by ${general}` : ''}: ${toInline(getEventTitle(event))}`,
-    text: `Skipped, because ${describeLimit(limit)}.${formatReplay(event.id)}`,
+    title: `Not investigated${general ? ` by ${general}` : ''}: ${alert.name}`,
+    text: `Skipped, because ${describeLimit(limit)}.${formatReplay(eventId)}`,
     colour: COLOURS.grey,
   };
 }

@@ -5,6 +5,9 @@ import { hasTrait } from '../../../protocols/generals.ts';
 import { MAX_COUNTED_MISSES, parseCronRoute } from '../../../protocols/work/cron.ts';
 import { formatCause } from '../../../protocols/work/incomplete.ts';
 import type { Finding, Result } from '../../../protocols/work/result.ts';
+import { isFiringAlert } from '../../../roles/policy/alerts.ts';
+import type { ShownAlert } from '../alerts/summaries.ts';
+import { formatAlert } from './alert-notice.ts';
 import { formatTopic, linkTo } from './event-notice.ts';
 import { COLOURS, shorten } from './style.ts';
 
@@ -20,12 +23,24 @@ const MAX_RANKING_CHARACTERS = 300;
  * Builds the notice of a result. If it is too long, the summary and the first recommendation take priority, then the
  * findings by severity, then the other recommendations.
  * @param ranking how another general ranks the same alert
+ * @param alerts those that the result is about, if they must be named
  */
-export function buildResultNotice(event: MeshEvent, result: Result, ranking?: Result): Notice {
+export function buildResultNotice(
+  event: MeshEvent,
+  result: Result,
+  ranking?: Result,
+  alerts: readonly ShownAlert[] = [],
+): Notice {
   const { answer, change, chat } = result;
   const summary = shorten(answer.summary, change || chat ? MAX_LONG_SUMMARY_CHARACTERS : MAX_SUMMARY_CHARACTERS);
   const shortfall = describeShortfall(result);
-  const head = [...shortfall, summary, ...describeMissedTimes(event)];
+  const [alert, other] = alerts;
+  const about = alert ? [`${formatAlert(alert)}${other ? ' and others' : ''}`] : [];
+  const title = formatTitle(event, result, alert?.name);
+  // In place of a model that failed, fixed rules only repeat the alert.
+  if (isFiringAlert(event) && result.engine !== 'model' && result.incomplete !== undefined)
+    return { title, text: [...about, ...shortfall].join('\n'), colour: COLOURS.grey, ...linkTo(event) };
+  const head = [...about, ...shortfall, summary, ...describeMissedTimes(event)];
   const findings = answer.findings.toSorted(compareWorstFirst).map((each) => toItem(formatFinding(each)));
   const steps = answer.recommendations.map((each) => toItem(formatStep(each, event, result)));
   const ranks = ranking ? [{ text: formatRanking(ranking) }] : [];
@@ -36,18 +51,22 @@ export function buildResultNotice(event: MeshEvent, result: Result, ranking?: Re
   const foot = missing > 0 ? [`${missing} more not shown.`] : [];
   const isSerious = answer.findings.some(({ severity }) => isAtLeast(severity, 'high'));
   return {
-    title: formatTitle(event, result),
+    title,
     text: [...head, ...shown, ...foot].join('\n'),
     colour: isSerious ? COLOURS.red : shortfall.length > 0 ? COLOURS.grey : COLOURS.blue,
     ...linkTo(event),
   };
 }
 
-function formatTitle(event: MeshEvent, { general, cluster, lentBy, chat }: Result): string {
+function formatTitle(
+  event: MeshEvent,
+  { general, cluster, lentBy, chat }: Result,
+  alertName = event.data.alert?.name,
+): string {
   const author = `${chat?.title ?? general} (${lentBy?.org ?? cluster})`;
   // The title of a scheduled general says more than the name of its schedule.
   if (chat !== undefined && parseCronRoute(event.id) !== undefined) return author;
-  return `${author} on ${event.data.alert?.name || formatTopic(event)}`;
+  return `${author} on ${alertName || formatTopic(event)}`;
 }
 
 /** As in "In cluster us, …", "In us, …", "… in the us cluster" and `--context us`. */

@@ -32,7 +32,7 @@ const DEAD_NODE = [
   alert('KubeStatefulSetReplicasMismatch', { ...EXPORTER, namespace: 'data', statefulset: 'postgres' }),
 ];
 
-for (const gapMs of [10, 3_000]) {
+for (const gapMs of [0, 3_000]) {
   test(`alerts / a dead node is one thread that names it, whichever alert is first, ${gapMs} ms apart`, async () => {
     const random = seeded(SEED + gapMs);
     const orders = DEAD_NODE.map((first) => [first, ...shuffled(DEAD_NODE, random).filter((each) => each !== first)]);

@@ -215,7 +215,7 @@ test('notices / the end of an alert says nothing by itself, and counts if its be
   assert.deepEqual(scene.titles(), []);
   const firing = { id: 'alertmanager:1', type: 'io.prometheus.alertmanager.firing', kind: 'needs_attention' };
   await scene.replica.append(records.eventRecord(1, { at }, { ...firing, subject: ALERT, data }));
-  await settled();
+  await scene.runtime.advance(1_000);
   assert.deepEqual(scene.titles(), ['- Resolved: CrashLoop', '1 Resolved: CrashLoop']);
 });
 
@@ -452,6 +452,40 @@ test('notices / the diagnosis of one cluster is not shown beside the alert of an
   const change = scene.group.fire({ alertname: 'Full', cluster: 'eu' }, { alertname: 'Full', cluster: 'us' });
   await scene.answer(await scene.notify(change, [eu, ['triage-general', 'us']]), eu, 'The disk is full.');
   assert.match(scene.notices()[0]?.text ?? '', /^Investigated \(1 of 2\): see the answers in the thread\.\nhigh: /);
+});
+
+test('notices / a channel with labels gets no headline that may be about the alert of another team', async () => {
+  const scene = await startScene({ labels: ['team=db'] });
+  await scene.boot();
+  const change = scene.group.fire({ alertname: 'NoLogins' }, { alertname: 'Locks', team: 'db' });
+  await scene.answer(await scene.notify(change, [TRIAGE]), TRIAGE, 'A certificate expired.');
+  assert.deepEqual(scene.titles(), ['- Firing: Locks', '1 triage-general (prod-us) on Locks']);
+  assert.match(scene.notices()[0]?.text ?? '', /^Investigated: see the answers in the thread\.\n/);
+});
+
+test('notices / an alert says when its investigation is late, and when no model answered', async () => {
+  const scene = await startScene();
+  await scene.boot();
+  const task = await scene.alert(1, 'firing', [TRIAGE]);
+  await scene.runtime.advance(6 * MINUTE_MS);
+  assert.match(scene.notices()[0]?.text ?? '', /^Not investigated yet: .*mindmesh explain alertmanager:1/);
+  await scene.answer(task, TRIAGE, 'By rules.', { engine: 'offline-rules', ...PARTIAL });
+  assert.match(scene.notices()[0]?.text ?? '', /^Not investigated: no model answered/);
+  assert.match(scene.notices()[1]?.text ?? '', /^Partly done, because .*\nDetails/);
+});
+
+test('notices / after hours of downtime, a critical alert is announced if it still fires', async () => {
+  const scene = await startScene();
+  const over = { alertname: 'Over', severity: 'critical' };
+  for (const change of [
+    scene.group.fire(over),
+    scene.group.fire({ ...over, alertname: 'LedgerDown' }),
+    scene.group.resolve(over),
+  ])
+    await scene.write(records.settledRecord(1, await scene.notify(change, [])));
+  await scene.runtime.advance(3 * HOUR_MS);
+  await scene.boot();
+  assert.deepEqual(scene.titles(), ['- Firing: LedgerDown']);
 });
 
 test('notices / a channel without results learns no diagnosis', async () => {

@@ -19,7 +19,7 @@ class Story {
   now = 0;
   rules = DEFAULT_ALERT_RULES;
 
-  fire(labels: Labels, own: readonly string[] = []): DecidedAlert {
+  fire(labels: Labels, own: readonly { general: string }[] = []): DecidedAlert {
     const alert = this.#read(this.group.fire({ ...DEFAULTS, ...labels }));
     const decided = { ...alert, ...decideAlert(alert, this.decided, this.rules, { hasBuiltIn: true, own }) };
     this.decided.push(decided);
@@ -190,6 +190,7 @@ test('incidents / a further Pod of a workload is news only after the flapping wi
   assert.equal(fireAfter(1, { pod: 'db-1' }), 'repeated');
   assert.equal(fireAfter(1, { pod: 'db-2', reason: 'OOMKilled' }), 'new');
   assert.equal(fireAfter(1, { pod: 'db-3', severity: 'critical' }), 'more-severe');
+  assert.equal(fireAfter(1, { pod: 'db-0', severity: 'critical' }), 'new-critical');
   assert.equal(story.incidents, 1);
   assert.equal(fireAfter(40, { pod: 'db-4' }), 'first');
   assert.equal(fireAfter(40, { pod: 'db-4' }), 'first', 'a new start without an end before it');
@@ -200,7 +201,7 @@ test('incidents / an own general gets its alerts although other alerts have used
   story.rules = { incidents: true, investigationsPerHour: 2 };
   const plans = [0, 0, 0, 0, 0, 0, MINUTE_MS].map((ms, i) => {
     story.now += ms;
-    const { reason, generals } = story.fire({ namespace: `team-${i}` }, i < 3 ? [] : ['dba']);
+    const { reason, generals } = story.fire({ namespace: `team-${i}` }, i < 3 ? [] : [{ general: 'dba' }]);
     return `${reason} ${generals?.[0]?.reason}`;
   });
   assert.deepEqual(plans.slice(3), ['covered first', 'covered new', 'covered covered', 'limit limit']);
