@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { isCodeTool } from '../../protocols/manifest.ts';
 import type { ChangeVerdict } from '../../protocols/work/change-verdict.ts';
 import type { TaskContext, Workflow } from '../../roles/general/workflow/workflow.ts';
+import { readAlertLabels } from '../../roles/policy/alerts.ts';
 import { resolveManifest } from '../context/prompts/manifests.ts';
 import { readEarlierAnswers } from '../context/prompts/memory.ts';
 import { findAlertRepository } from './alert-repository.ts';
@@ -30,9 +31,12 @@ export function withChangeVerdict(loop: Workflow<CodeState>, parts: Investigator
         ...seenChanges,
         codeRead: state.codeRead ?? [],
         alertBeganAt: Date.parse(context.event.time),
+        alertLabels: readAlertLabels(context.event),
+        alertRepository: findAlertRepository(context.event, parts),
+        listed: listCodeRepositories(parts),
         codeProblem: findCodeProblem(context, parts),
       };
-      const hasNoRepositories = listCodeRepositories(parts).length === 0 || undefined;
+      const hasNoRepositories = seen.listed.length === 0 || undefined;
       const change = claim && { ...(await withReview(judgeClaim(claim, seen), parts)), hasNoRepositories };
       const codeFrom = await listQuotableRepositories(state, context, parts);
       return { ...analysis, change, codeFrom: codeFrom.length > 0 ? codeFrom : undefined };

@@ -1,8 +1,9 @@
+import { asObject, parseJson } from '../../lib/json.ts';
 import type { CodeChange, CodeRead } from '../../protocols/work/code-read.ts';
 import type { Syncs } from '../runtime/tools/node/kube/rollouts/rollout.ts';
 import { isNameOf, listCommits, type SeenChanges } from './seen-changes.ts';
 
-type Seen = SeenChanges & { readonly codeRead: readonly CodeRead[] };
+export type Seen = SeenChanges & { readonly codeRead: readonly CodeRead[] };
 /** A rollout or a sync. */
 type Transition = Syncs['applied'][number];
 
@@ -68,6 +69,53 @@ export function findFate({ head }: CodeChange, seen: Seen): Transition | 'runs' 
   // Syncs come last: with code and manifests in one repository, a newer commit may restore an older image.
   const syncs = Object.values(seen.syncs ?? {}).map(({ applied }) => applied);
   return findIn(Object.values(seen.workloads)) ?? findLast(seen.deployments) ?? findIn(syncs);
+}
+
+export interface Blamed {
+  readonly repository: string;
+  readonly change: CodeChange;
+  /** A deployed commit that has the change. */
+  readonly newCommit: string;
+  readonly path: string;
+}
+
+/** How a change was deployed, as far as that is known. */
+export interface Delivery {
+  readonly source?: 'rollout' | 'sync' | 'forge';
+  readonly workload?: string;
+  readonly transition?: Transition;
+  readonly step?: Transition['steps'][number];
+  readonly isUndone?: boolean;
+}
+
+/** @param key the arguments of `kube_rollouts` */
+export function readWorkload(key: string): string | undefined {
+  const { name } = asObject(parseJson(key));
+  return typeof name === 'string' ? name : undefined;
+}
+
+/** Returns the rollouts and syncs that had a change, or else the best weaker evidence. Never empty. */
+export function listDeliveries({ repository, change, newCommit }: Blamed, seen: Seen): Delivery[] {
+  const codeRead = seen.codeRead.filter((read) => read.repository === repository);
+  const list = (source: Delivery['source'], history: readonly Transition[], key = '{}') =>
+    history.flatMap((transition) =>
+      transition.steps.map((step) => {
+        const changes = listSpansOf({ steps: [step] }, { ...seen, codeRead }).flatMap((span) => span.changes);
+        const found = changes.find(({ head }) => head === change.head);
+        return { source, workload: readWorkload(key), transition, step, found, isUndone: found?.isUndone };
+      }),
+    );
+  const inCluster = [
+    ...Object.entries(seen.workloads).flatMap(([key, rollouts]) => list('rollout', rollouts, key)),
+    ...Object.entries(seen.syncs ?? {}).flatMap(([key, { applied }]) => list('sync', applied, key)),
+  ];
+  // A range over several rollouts shows who has the change, but not since when.
+  const ends = codeRead.flatMap(listCommits).filter(({ sha }) => sha === newCommit);
+  const untimed = inCluster
+    .filter(({ step }) => ends.some((commit) => isNameOf(step.is, commit, step.images)))
+    .map((each) => ({ ...each, transition: { steps: [], path: each.transition.path } }));
+  const exact = [inCluster, list('forge', seen.deployments)].map((all) => all.filter(({ found }) => found));
+  return [...exact, untimed].find((all) => all.length > 0) ?? [{}];
 }
 
 /** Follows each change to its base. A position in a list proves nothing, because it also has merged branches. */

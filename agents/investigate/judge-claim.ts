@@ -2,14 +2,13 @@ import { nameChange } from '../../protocols/display/change-text.ts';
 import type { ChangeVerdict, Suspect } from '../../protocols/work/change-verdict.ts';
 import type { CodeChange, CodeRead, ShownLines } from '../../protocols/work/code-read.ts';
 import type { ChangeClaim } from '../../roles/general/workflow/change-claim.ts';
+import { type AlertEvidence, type Doubt, listDeliveryDoubts } from './delivery-doubts.ts';
 import { findFate, listDeployedSpans, listSpansOf } from './deployed-changes.ts';
 import { toPlainLine } from './plain-line.ts';
-import { MIN_SHA_DIGITS, type SeenChanges } from './seen-changes.ts';
+import { MIN_SHA_DIGITS } from './seen-changes.ts';
 
 /** What a task saw, and what it could have seen. */
-export interface ChangeEvidence extends SeenChanges {
-  readonly codeRead: readonly CodeRead[];
-  readonly alertBeganAt: number;
+export interface ChangeEvidence extends AlertEvidence {
   /** Why the task could not read the alert's code. */
   readonly codeProblem?: string;
 }
@@ -20,12 +19,14 @@ const MAX_PATH_CHARS = 200;
 /** Decides what a diagnosis says about changes: the model's claim, as far as the task's own reads support it. */
 export function judgeClaim(claim: ChangeClaim, seen: ChangeEvidence): ChangeVerdict {
   const evidence = toSentence(claim.reason);
-  if (claim.cause === 'code') return judgeSuspect(claim, seen);
-  if (claim.cause === 'configuration') {
-    // The cluster can show a changed setting without any commit, so a failed check drops only the suspect.
-    const judged = judgeSuspect(claim, seen);
-    return judged.verdict === 'unconfirmed' ? { verdict: 'configuration', evidence } : judged;
+  if (nameClaimed(claim) === undefined) {
+    // The cluster can show a changed setting without any commit.
+    if (claim.cause === 'configuration') return { verdict: 'configuration', evidence };
+    // Without a repository, the model had no pull request to name.
+    if (claim.cause === 'code' && seen.listed?.length === 0)
+      return { verdict: 'unexamined', evidence, problem: seen.codeProblem };
   }
+  if (claim.cause === 'code' || claim.cause === 'configuration') return judgeSuspect(claim, seen);
   const problem = findBlindSpot(seen);
   if (claim.cause === 'rollout') return { verdict: 'rollout', evidence, problem };
   if (claim.cause === 'unknown' || problem !== undefined) return { verdict: 'unexamined', evidence, problem };
@@ -55,7 +56,6 @@ function describeCoverage(seen: ChangeEvidence): string | undefined {
 
 function judgeSuspect(claim: ChangeClaim, seen: ChangeEvidence): ChangeVerdict {
   const named = nameClaimed(claim);
-  const reject = (why: string): ChangeVerdict => ({ verdict: 'unconfirmed', problem: `The model blamed ${why}.` });
   if (named === undefined) return reject('code, but named no pull request or commit');
   const deployed = listDeployedSpans(seen)
     .filter(({ repository }) => isSameRepository(repository, claim.repository))
@@ -83,19 +83,45 @@ function judgeSuspect(claim: ChangeClaim, seen: ChangeEvidence): ChangeVerdict {
     ({ repository, change }) =>
       repository === match.repository && change.head !== match.change.head && touchesFile(change),
   );
-  const shown = (isShared ? reads.filter(isDiffOf(match.change)) : reads)
+  const ownDiffs = reads.filter(isDiffOf(match.change));
+  const shown = (isShared ? ownDiffs : reads)
     .filter(({ repository, to }) => repository === match.repository && commits.includes(to))
     .flatMap(({ lines = [] }) => lines.filter((each) => each.path === path));
   const suspect = { ...toSuspect(match, path), ...selectLines(claim, shown) };
   const evidence = toSentence(claim.reason);
   if (evidence === undefined) return reject(`${named}, but gave no evidence`);
   const fate = findFate(match.change, seen) ?? (match.change.isUndone ? { at: undefined } : 'runs');
-  if (fate === 'runs') return { verdict: 'suspect', suspect, evidence };
-  if (fate.at !== undefined && seen.alertBeganAt < fate.at)
-    return { verdict: 'suspect', suspect: { ...suspect, isRolledBack: true }, evidence };
+  if (fate === 'runs' || (fate.at !== undefined && seen.alertBeganAt < fate.at)) {
+    const doubts = [
+      ...listDeliveryDoubts({ ...match, path }, seen),
+      checkLines({ ...claim, path }, ownDiffs, isShared),
+    ];
+    return weighDoubts({ ...suspect, ...(fate !== 'runs' && { isRolledBack: true }) }, evidence, doubts);
+  }
   // The model knew that the change was removed, for which its author is not to blame.
   if (match.change.isUndone) return { verdict: 'rollout', evidence, problem: `It undid ${nameChange(suspect)}.` };
-  return reject(`${named}, which was rolled back. The alert is not known to have begun before that`);
+  return reject(`${nameChange(suspect)}, which was rolled back. The alert is not known to have begun before that`);
+}
+
+function reject(why: string): ChangeVerdict {
+  return { verdict: 'unconfirmed', problem: `The model blamed ${why}.` };
+}
+
+function weighDoubts(suspect: Suspect, evidence: string, doubts: readonly Doubt[]): ChangeVerdict {
+  const [objection] = doubts.flatMap((each) => each.objection ?? []);
+  if (objection !== undefined) return reject(`${nameChange(suspect)}, ${toPlainLine(objection, MAX_EVIDENCE_CHARS)}`);
+  const caveat = toPlainLine(doubts.flatMap((each) => each.caveat ?? []).join('; '), MAX_EVIDENCE_CHARS);
+  return { verdict: 'suspect', suspect: { ...suspect, ...(caveat && { caveat }) }, evidence };
+}
+
+function checkLines({ path, line, endLine = 0 }: ChangeClaim, ownDiffs: readonly CodeRead[], isShared: boolean): Doubt {
+  if (ownDiffs.length === 0)
+    return isShared ? { objection: 'without reading its own diff of a file that others changed too' } : {};
+  const changed = ownDiffs.flatMap((read) => read.changedLines ?? read.lines ?? []).filter((run) => run.path === path);
+  if (line === undefined || changed.some(({ from, to }) => from <= Math.max(line, endLine) && line <= to)) return {};
+  // The only change of a file can break a line that it does not touch.
+  const doubt = `not seen to change line ${line}`;
+  return isShared ? { objection: `which was ${doubt} of a file that others changed too` } : { caveat: doubt };
 }
 
 /** Neither reason means that the change was not deployed. */

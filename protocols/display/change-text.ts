@@ -15,7 +15,8 @@ const HEADLINES: Readonly<Record<ChangeVerdict['verdict'], string>> = {
 
 /** One short line without any text of a model: `Suspect: pull request acme/shop#1 “Cache prices” by alice`. */
 export function formatChangeHeadline({ verdict, suspect }: ChangeVerdict): string {
-  const headline = `${HEADLINES[verdict]}${suspect?.isRolledBack ? ' (rolled back after the alert began)' : ''}`;
+  const remarks = [suspect?.isRolledBack && 'rolled back after the alert began', suspect?.caveat].filter(Boolean);
+  const headline = `${HEADLINES[verdict]}${remarks.length > 0 ? ` (${remarks.join('; ')})` : ''}`;
   return suspect ? `${headline}: ${nameChange(suspect)} “${suspect.title}” by ${suspect.author}` : headline;
 }
 

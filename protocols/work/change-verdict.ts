@@ -41,6 +41,8 @@ const SuspectSchema = z.object({
   endLine: z.int().positive().optional(),
   /** A rollout removed the change after the alert began. */
   isRolledBack: z.literal(true).optional(),
+  /** What the check could not establish, in a few words. Written by the node. */
+  caveat: z.string().optional(),
   /** Absent for a commit without a pull request. */
   review: SuspectReviewSchema.optional(),
 });

@@ -30,6 +30,8 @@ export const CodeReadSchema = z.object({
   paths: z.array(z.string()),
   /** For a diff and a file: which lines, numbered as in `to`. */
   lines: z.array(ShownLinesSchema).optional(),
+  /** For a diff: those of `lines` that it adds, or that border on a removal. */
+  changedLines: z.array(ShownLinesSchema).optional(),
   /** Other changes or files of the range were not shown. */
   isPartial: z.literal(true).optional(),
   changes: z.array(CodeChangeSchema).optional(),

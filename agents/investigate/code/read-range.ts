@@ -89,7 +89,7 @@ export async function readDiff(
     `${repository} ${formatRange(range)}. Line numbers are those of ${shorten(range.to)}.`,
     ...(isRollback ? ['to is older than from, so this is the change that the rollback undid.'] : []),
     ...(hasDiverged ? ['The commits have diverged: the diff starts at their common ancestor.'] : []),
-    ...(commits > 1 ? [SEVERAL_COMMITS_NOTE] : []),
+    ...(commits > 1 && !(await isOneChange(range, context)) ? [SEVERAL_COMMITS_NOTE] : []),
     ...(excluded > 0 ? [`The settings of the repository exclude ${plural(excluded, 'changed file')}.`] : []),
   ];
   if (selected.size === 0) {
@@ -101,7 +101,30 @@ export async function readDiff(
   if ('refusal' in shown) return shown;
   const isPartial = cut || items.length < files.length || part > 1 || !shown.page.isLast || undefined;
   const read = { repository, ...range, paths: maskPaths(shown.page.paths, context), isPartial };
-  return { text: shown.text, read: { kind: 'diff', ...read, lines: listShownLines(shown.page.text) } };
+  return {
+    text: shown.text,
+    read: {
+      kind: 'diff',
+      ...read,
+      lines: listShownLines(shown.page.text),
+      changedLines: listChangedLines(shown.page.text),
+    },
+  };
+}
+
+/** A pull request that was merged or rebased has several commits. */
+async function isOneChange(range: Range, context: RangeContext): Promise<boolean> {
+  const candidates = listCandidates(await context.ownCommits.between(context.repository, range, context.signal));
+  return candidates.length === 1 || (await groupCommits(candidates, 1, context)).used === candidates.length;
+}
+
+/** Returns the added lines, and those on both sides of lines that were removed without replacement. */
+export function listChangedLines(page: string): ShownLines[] {
+  const rows = page.split('\n');
+  const marks = rows.map((row) => /^(?: {0,5}\d+ (?=\+)| +(?=-))(.)/.exec(row)?.[1] ?? ' ').join('');
+  const changed = marks.replaceAll(/-+\+/g, (run) => '+'.repeat(run.length));
+  const isChanged = (at: number) => changed[at] === '+' || changed[at - 1] === '-' || changed[at + 1] === '-';
+  return listShownLines(rows.filter((row, at) => row.startsWith('=== ') || isChanged(at)).join('\n'));
 }
 
 /** Returns the runs of numbered lines on a page of a diff. */

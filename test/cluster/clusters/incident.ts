@@ -34,7 +34,7 @@ export async function sendAlert(alertname: string, workload: string, summary = '
   const response = await fetch(`${await ingestUrl('mindmesh')}/webhook/alertmanager`, {
     method: 'POST',
     headers: { authorization: `Bearer ${ALERT_SECRET}`, 'content-type': 'application/json' },
-    body: JSON.stringify(notification([{ labels, summary }], group)),
+    body: JSON.stringify(notification([{ labels, summary, startsAt: new Date().toISOString() }], group)),
   });
   const body = await response.text();
   assert.equal(response.status, 202, body);

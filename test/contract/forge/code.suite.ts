@@ -85,6 +85,8 @@ export function codeSuite(lab: ForgeLab): void {
   test('results say what to do next with the tools of an investigation', async () => {
     const several = /combines several commits.*code_changes/;
     assert.match((await read({ kind: 'diff', from, to })).text, several);
+    const own = await read({ kind: 'diff', from, to: merged.sha });
+    assert.doesNotMatch(own.text, several);
     assert.doesNotMatch((await read({ kind: 'diff', from: squashed.sha, to })).text, several);
     assert.equal(
       await refuse({ kind: 'file', commit: to, path: 'src' }),

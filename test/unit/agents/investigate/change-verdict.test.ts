@@ -97,6 +97,7 @@ for (const { id, listed, options, says } of [
 
 for (const [cause, verdict, headline, paragraph] of [
   ['none', 'unexamined', '', ''],
+  ['code', 'unexamined', '', ''],
   ['unknown', 'unexamined', '', ''],
   ['rollout', 'rollout', '\nA rollout explains the alert', '\n\nA rollout explains the alert. I looked.'],
 ]) {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { judgeClaim } from '../../../../agents/investigate/judge-claim.ts';
+import { listChangedLines } from '../../../../agents/investigate/code/read-range.ts';
+import { type ChangeEvidence, judgeClaim } from '../../../../agents/investigate/judge-claim.ts';
 import type { LastDeployment } from '../../../../agents/investigate/last-deployment.ts';
 import { updateSeenChanges } from '../../../../agents/investigate/seen-changes.ts';
 import { EMPTY_TRANSCRIPT } from '../../../../agents/runtime/loop/transcript.ts';
@@ -75,9 +76,9 @@ const SHARED: CodeRead = { ...RANGE, changes: [CACHE, { ...README, paths: [PATH]
 const NONE = { cause: 'none' };
 const readFile = (to: string): CodeRead => ({ ...DIFF, kind: 'file', from: undefined, to });
 
-function called(name: string, result: string | TextResult, isError = false): Message[] {
+function called(name: string, result: string | TextResult, isError = false, args = {}): Message[] {
   return [
-    { role: 'assistant', text: '', calls: [{ id: '1', name, arguments: '{}' }] },
+    { role: 'assistant', text: '', calls: [{ id: '1', name, arguments: JSON.stringify(args) }] },
     { role: 'tool', callId: '1', isError, ...(typeof result === 'string' ? { text: result } : result) },
   ];
 }
@@ -91,6 +92,7 @@ function deploy(...commits: [was: string, is: string]): LastDeployment {
 }
 
 interface Case {
+  readonly alert?: Partial<ChangeEvidence>;
   readonly claim?: object;
   readonly messages?: Message[];
   readonly codeRead?: CodeRead[];
@@ -106,6 +108,7 @@ function judge(given: Case) {
     codeRead,
     codeProblem,
     alertBeganAt: Date.parse(toTime(ALERT_HOUR)),
+    ...given.alert,
   });
 }
 
@@ -182,7 +185,12 @@ const VERDICTS: readonly (readonly [id: string, given: Case, verdict: string, sa
     'configuration',
     /^A change of configuration explains/,
   ],
-  ['a wrong pull request', { claim: { cause: 'configuration', pullRequest: 3 } }, 'configuration', /^\D+$/],
+  [
+    'a wrong pull request',
+    { claim: { cause: 'configuration', pullRequest: 3 } },
+    'unconfirmed',
+    /3, which was not seen/,
+  ],
   [
     'a number and a file that two repositories have',
     { codeRead: [RANGE, { ...RANGE, repository: 'acme/deploy' }, DIFF] },
@@ -255,7 +263,7 @@ const VERDICTS: readonly (readonly [id: string, given: Case, verdict: string, sa
     'a change rolled back before the alert',
     { messages: await rolled([NEW, 1], [OLD, 2]) },
     'unconfirmed',
-    /1, which was rolled back/,
+    /acme\/shop#1, which was rolled back/,
   ],
   [
     'a change rolled back at an unknown time',
@@ -291,7 +299,7 @@ const VERDICTS: readonly (readonly [id: string, given: Case, verdict: string, sa
   ],
   ['a line beyond the file', { claim: { line: 9999 } }, 'suspect', /`src\/prices.ts` /],
   ['a last line that was not shown', { claim: { endLine: 17 } }, 'suspect', /`src\/prices.ts` /],
-  ['a shared file in the combined diff', { codeRead: [SHARED, { ...DIFF, to: NEW }] }, 'suspect', /`src\/prices.ts` /],
+  ['a shared file in the combined diff', { codeRead: [SHARED, { ...DIFF, to: NEW }] }, 'unconfirmed', /its own diff/],
   ['a shared file in its own diff', { codeRead: [SHARED, DIFF] }, 'suspect', /`src\/prices.ts:12-14`/],
   ['lines of the old file', { codeRead: [RANGE, readFile(OLD)] }, 'suspect', /`src\/prices.ts` /],
   ['lines of the deployed file', { codeRead: [RANGE, readFile(NEW)] }, 'suspect', /`src\/prices.ts:12-14`/],
@@ -355,6 +363,7 @@ test('investigator / verdict / a range stays deployed when the rollouts are remo
 });
 
 interface Workload {
+  readonly name?: string;
   /** Of each revision, the oldest first. */
   readonly images?: readonly string[];
   readonly replicas?: readonly number[];
@@ -364,21 +373,31 @@ interface Workload {
   readonly objects?: Readonly<Record<string, JsonObject[]>>;
 }
 
-async function inspect({ images = ['shop:stable'], replicas, kind = 'Deployment', labels, status, objects }: Workload) {
+async function inspect({
+  name = 'shop',
+  images = ['shop:stable'],
+  replicas,
+  kind = 'Deployment',
+  labels,
+  status,
+  objects,
+}: Workload) {
   const [resource, group] =
     kind === 'Rollout'
       ? ['rollouts.argoproj.io', 'rollout.argoproj.io']
       : ['deployments.apps', 'deployment.kubernetes.io'];
-  const ownerReferences = [{ uid: 'u', kind, name: 'shop' }];
+  const ownerReferences = [{ uid: 'u', kind, name }];
   const sets = images.map((image, at) =>
     buildObject(`shop-${at}`, {
       metadata: { annotations: { [`${group}/revision`]: `${at + 1}` }, creationTimestamp: toTime(at), ownerReferences },
       spec: { replicas: replicas?.[at] ?? 1, template: { spec: { containers: [{ name: 'app', image }] } } },
     }),
   );
-  const workload = buildObject('shop', { kind, metadata: { uid: 'u', labels }, status });
+  const workload = buildObject(name, { kind, metadata: { uid: 'u', labels }, status });
   const { cluster } = createCluster({ [resource]: [workload], 'replicasets.apps': sets, ...objects });
-  return called('kube_rollouts', await runTool('kube_rollouts', { namespace: 'shop', name: 'shop' }, { cluster }));
+  return called('kube_rollouts', await runTool('kube_rollouts', { namespace: 'shop', name }, { cluster }), false, {
+    name,
+  });
 }
 
 test('investigator / verdict / only the tags of the image’s own component confirm a suspect', async () => {
@@ -430,8 +449,8 @@ function withArgo(revisions: readonly string[], rest: object = {}): Workload {
   };
 }
 
-function withFlux(status: object): Workload {
-  const spec = { sourceRef: { kind: 'GitRepository', name: 'a' } };
+function withFlux(status: object, path?: string): Workload {
+  const spec = { path, sourceRef: { kind: 'GitRepository', name: 'a' } };
   return {
     labels: { 'kustomize.toolkit.fluxcd.io/name': 'a', 'kustomize.toolkit.fluxcd.io/namespace': 'shop' },
     objects: {
@@ -503,3 +522,86 @@ for (const [id, workload, isSuspect] of DEPLOYED) {
       assert.equal(judge({ claim: { cause }, messages }).suspect?.number, isSuspect ? 1 : undefined, cause);
   });
 }
+
+const say = (given: Case) => formatChangeVerdict(judge(given));
+const about = (value: string, label = 'app') => ({ alertLabels: new Map([[label, [value]]]) });
+const inFile = (path: string, asked?: CodeRead['asked']): Case => ({
+  claim: { path, line: null },
+  codeRead: [
+    { ...RANGE, asked, changes: [{ ...CACHE, paths: [path] }] },
+    { ...DIFF, paths: [path] },
+  ],
+});
+const release = (name: string, labels?: object) =>
+  inspect({ name, labels, images: [`${name}:1.4.0`, `${name}:1.5.0`] });
+
+test('investigator / verdict / a version does not identify a repository', async () => {
+  const given = { messages: await release('checkout'), codeRead: askedAs('v1.4.0', 'v1.5.0') };
+  const other = { alertRepository: 'acme/phoenix' };
+  const refusal = /^No confirmed .* built from acme\/phoenix/;
+  for (const alert of [{}, { listed: ['acme/*'] }, { ...other, ...about('web') }])
+    assert.match(say({ ...given, alert }), /^Suspect \(repository matched only by version\): /);
+  for (const alert of [{ listed: ['acme/shop'] }, { alertRepository: 'acme/shop' }])
+    assert.match(say({ ...given, alert }), /^Suspect: /);
+  for (const messages of [await release('shop-api'), await release('checkout', { repository: 'acme/shop' })])
+    assert.match(say({ ...given, messages }), /^Suspect: /);
+  for (const labels of [about('checkout'), about('checkout-58bd6b745f-x2x4z', 'pod')])
+    assert.match(say({ ...given, alert: { ...other, ...labels } }), refusal);
+  assert.match(say({ ...given, messages: await release('checkout', { repository: 'acme/phoenix' }) }), refusal);
+  assert.match(say({ messages: await inspect(CANARY), alert: { ...other, ...about('shop') } }), /^Suspect: /);
+  assert.match(say({ ...given, messages: called('ask_general', '1.4.0 to 1.5.0'), alert: other }), /^Suspect \(/);
+});
+
+test('investigator / verdict / the release of a component does not deploy the files of another', async () => {
+  const messages = [...(await release('billing')), ...(await release('search'))];
+  const blame = (path: string, from: string, to = from) =>
+    say({ ...inFile(path, { from: `${from}-v1.4.0`, to: `${to}-v1.5.0` }), messages, alert: about('billing') });
+  for (const from of ['search', 'billing'])
+    assert.match(blame('services/billing/tax.js', from, 'search'), /^No confirmed .* belongs to billing/);
+  assert.match(blame('services/billing/tax.js', 'billing'), /^Suspect: /);
+  for (const path of ['services/search/billing/client.js', 'lib/http.js'])
+    assert.match(blame(path, 'search'), /^Suspect: /);
+});
+
+function syncAt(hour: number, startHour?: number): [argo: Workload, flux: Workload] {
+  const [path, time] = ['./prod/shop/', toTime(hour)];
+  const entry = { source: { ...source, path }, deployedAt: time, deployStartedAt: startHour && toTime(startHour) };
+  const failed = { lastReconciledStatus: 'HealthCheckFailed', firstReconciled: time, metadata: { revision: NEW } };
+  return [
+    withArgo([], { history: [OLD, NEW].map((revision) => ({ ...entry, revision })) }),
+    withFlux({ history: [failed] }, path),
+  ];
+}
+
+test('investigator / verdict / a file is compared with the path that Argo CD or Flux applies', async () => {
+  for (const workload of syncAt(2)) {
+    const messages = await inspect(workload);
+    const blame = (directory: string) => say({ ...inFile(`${directory}/deploy.yaml`), messages });
+    assert.match(JSON.stringify(messages), /; path prod\/shop\)/);
+    assert.match(blame('prod/shop'), /^Suspect: /);
+    assert.match(blame('staging/shop'), /^No confirmed .* another environment than `prod\/shop`/);
+    for (const directory of ['base/shop', 'prod', 'prod-common'])
+      assert.match(blame(directory), /^Suspect \(file outside the synced path\): /);
+  }
+});
+
+test('investigator / verdict / a change that was deployed after the alert began is no suspect', async () => {
+  const late = /^No confirmed .* deployed after the alert began/;
+  const messages = await rolled([OLD, 1], [NEW, 14]);
+  assert.match(say({ messages }), late);
+  assert.match(say({ messages, alert: { alertBeganAt: Date.parse(toTime(14)) - 60_000 } }), /^Suspect: /);
+  assert.match(say({ messages: await rolled([OLD, 15], [NEW, 3]) }), /^Suspect \(time of deployment unknown/);
+  const blame = async (workload: Workload) => say({ ...inFile('prod/shop/a.yaml'), messages: await inspect(workload) });
+  for (const workload of [...syncAt(14), syncAt(13, 13)[0]]) assert.match(await blame(workload), late);
+  for (const workload of syncAt(13)) assert.match(await blame(workload), /^Suspect \(sync ended after/);
+  assert.match(await blame(syncAt(15, 11)[0]), /^Suspect: /);
+});
+
+test('investigator / verdict / the context in a diff is not what it changed', () => {
+  const rows = ['10  -a', '   -b', '11 +c', '12  +d', '13  e', '   -f', '14  g', '15  h'];
+  const diff = { ...DIFF, changedLines: listChangedLines([`=== ${PATH}`, ...rows].join('\n')) };
+  const blame = (line: number, range: CodeRead) => say({ claim: { line, endLine: line }, codeRead: [range, diff] });
+  for (const line of [11, 13, 14]) assert.match(blame(line, SHARED), /^Suspect: /);
+  for (const line of [10, 12, 15, 99]) assert.match(blame(line, SHARED), /^No confirmed .* not seen to change line/);
+  assert.match(blame(12, RANGE), /^Suspect \(not seen to change line 12\): /);
+});

@@ -8,6 +8,7 @@ import {
   formatHeading,
   MAX_SYNCS,
   NO_COMMIT,
+  parsePath,
   type Reading,
   type SyncReport,
   toApplied,
@@ -21,6 +22,7 @@ interface Source {
   readonly subject: 'manifests commit' | 'chart version' | 'artifact digest';
   readonly revision: string;
   readonly repository?: string;
+  readonly path?: string;
   readonly chart?: string;
   /** The repository or chart. Never shown, because a URL may hold a password. */
   readonly origin: string;
@@ -61,7 +63,11 @@ function formatApplication(application: JsonObject): SyncReport {
   // The history has only successful syncs, the oldest first.
   const syncs = readObjects(application, 'status.history')
     .toReversed()
-    .map((entry) => ({ time: readText(entry, 'deployedAt'), sources: listSources(entry, entry) }));
+    .map((entry) => ({
+      time: readText(entry, 'deployedAt'),
+      start: readText(entry, 'deployStartedAt'),
+      sources: listSources(entry, entry),
+    }));
   const operation = readObject(application, 'status.operationState');
   const result = readObject(operation, 'syncResult');
   const attempted = operation.phase === 'Succeeded' ? [] : listSources(result, result);
@@ -84,19 +90,20 @@ function formatApplication(application: JsonObject): SyncReport {
   ];
   // A sync may wait or fail after it has applied resources.
   const hasApplied = readObjects(result, 'resources').some(({ status, hookType }) => status === 'Synced' && !hookType);
-  const unfinished =
-    hasApplied && attempted.length > 0 ? [{ time: readText(operation, 'startedAt'), sources: attempted }] : [];
+  const started = readText(operation, 'startedAt');
+  const unfinished = hasApplied && attempted.length > 0 ? [{ time: started, start: started, sources: attempted }] : [];
   const done = [...unfinished, ...syncs];
   const isCommit = ({ subject }: Source) => subject === 'manifests commit';
   return {
     lines: [formatHeading(TITLE, application), ...(lines.length > 0 ? lines : [NO_COMMIT])],
-    applied: done
-      .slice(0, MAX_SYNCS + 1)
-      .flatMap(({ time, sources }, at) =>
-        sources
-          .filter(isCommit)
-          .flatMap((each) => toApplied(findRevision(each, done[at + 1]?.sources), each.revision, time)),
+    applied: done.slice(0, MAX_SYNCS + 1).flatMap(({ time, start, sources }, at) =>
+      sources.filter(isCommit).flatMap((each) =>
+        toApplied(findRevision(each, done[at + 1]?.sources), each.revision, time, {
+          path: each.path,
+          startedAt: Date.parse(start) || undefined,
+        }),
       ),
+    ),
     pending: [...targets, ...attempted]
       .filter((source) => isCommit(source) && done.every(({ sources }) => isNew(source, sources)))
       .map(({ revision }) => revision),
@@ -122,8 +129,9 @@ function listSources(withRevisions: JsonObject, withSources: JsonObject): Source
       return isVersion(revision) ? [{ ...place, subject: 'chart version', revision, chart }] : [];
     }
     const commit = findCommit(revision);
+    const path = parsePath(readText(source, 'path'));
     return commit
-      ? [{ ...place, subject: 'manifests commit', revision: commit, repository: readRepository(source) }]
+      ? [{ ...place, subject: 'manifests commit', revision: commit, repository: readRepository(source), path }]
       : [];
   });
 }
@@ -134,6 +142,6 @@ function findRevision({ origin, position }: Source, sync: readonly Source[] = []
 }
 
 function formatSource(source: Source, earlier: readonly Source[], remark: string): string {
-  const { subject, revision, repository, chart } = source;
-  return ` ${subject} ${formatStep(findRevision(source, earlier), revision, repository ?? chart)} (${remark})`;
+  const { subject, revision, repository, chart, path } = source;
+  return ` ${subject} ${formatStep(findRevision(source, earlier), revision, repository ?? chart)} (${remark}${path ? `; path ${path}` : ''})`;
 }

@@ -10,6 +10,7 @@ import {
   joinReports,
   MAX_SYNCS,
   NO_COMMIT,
+  parsePath,
   type Reading,
   type SyncReport,
   toApplied,
@@ -107,15 +108,17 @@ function parseRevision(revision: unknown): string | undefined {
 async function describeKustomization(kustomization: JsonObject, reading: Reading): Promise<SyncReport> {
   const { repository, fetched, lines: source } = await describeSource(kustomization, 'spec.sourceRef', reading);
   const steps = listSteps(readObject(kustomization, 'status'));
+  const path = parsePath(readText(kustomization, 'spec.path'));
   const shown = steps.slice(0, MAX_SYNCS).map((step, at) => ({ ...step, was: steps[at + 1]?.commit }));
   const lines = shown.map(
-    ({ was, commit, remark }) => ` manifests commit ${formatStep(was, commit, repository)} (${remark})`,
+    ({ was, commit, remark }) =>
+      ` manifests commit ${formatStep(was, commit, repository)} (${remark}${path ? `; path ${path}` : ''})`,
   );
   const isApplied = (commit: string) => steps.some((step) => step.commit === commit && !step.isPending);
   return {
     lines: [formatHeading('Flux Kustomization', kustomization), ...(lines.length > 0 ? lines : [NO_COMMIT]), ...source],
     applied: shown.flatMap(({ was, commit, time, reverted, isPending }) =>
-      isPending ? [] : toApplied(was, commit, time, reverted),
+      isPending ? [] : toApplied(was, commit, time, { reverted, path }),
     ),
     pending: [fetched, steps[0]?.commit].flatMap((commit) => (commit && !isApplied(commit) ? [commit] : [])),
   };

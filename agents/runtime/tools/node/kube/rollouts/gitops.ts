@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import type { JsonObject } from '../../../../../../lib/json.ts';
 import { hasCode, MeshError } from '../../../../../../protocols/errors.ts';
 import { type ClusterKind, type ClusterReader, formatKind } from '../../../../../../roles/ports/node-tools.ts';
@@ -8,7 +9,7 @@ import type { Syncs } from './rollout.ts';
 
 /**
  * What the readers of Argo CD and Flux share. Their specifications may hold secrets, so the readers show only commits,
- * versions, repositories, times and what `kube_list` shows.
+ * versions, repositories, paths, times and what `kube_list` shows.
  */
 
 export interface Reading {
@@ -33,9 +34,14 @@ export function toApplied(
   was: string | undefined,
   is: string | undefined,
   time = '',
-  reverted?: string[],
+  details: Omit<Syncs['applied'][number], 'steps' | 'at'> = {},
 ): Syncs['applied'] {
-  return was && is && was !== is ? [{ steps: [{ was, is }], at: Date.parse(time) || undefined, reverted }] : [];
+  return was && is && was !== is ? [{ steps: [{ was, is }], at: Date.parse(time) || undefined, ...details }] : [];
+}
+
+/** `./prod/orders/` → `prod/orders`. The root is `.`. */
+export function parsePath(text: string): string | undefined {
+  return /^[\w./@+-]{1,200}$/.test(text) ? posix.join('.', text, '.') : undefined;
 }
 
 /** How many entries of a controller's history are shown. */

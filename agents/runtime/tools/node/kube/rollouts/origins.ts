@@ -109,9 +109,20 @@ export function listSteps(origins: Origins, before: Origins): (Rollout['steps'][
     pairs.flatMap(({ clue, ...pair }) =>
       pair.was === was && pair.is === is && clue.image === findEarlier(clue, before)?.image ? (clue.image ?? []) : [],
     );
+  const named = origins.clues.find(({ repository }) => repository !== undefined)?.repository;
+  // The named repository need not be that of a sidecar.
+  const isOwn = (is: string) => !origins.hasSidecars || pairs.some((pair) => pair.is === is && !pair.clue.image);
   const steps = pairs.flatMap(({ clue, was, is }) =>
     was && is && was !== is && !clue.isOfManifests
-      ? [{ was, is, images: listImages(was, is), isCommit: !clue.version }]
+      ? [
+          {
+            was,
+            is,
+            images: listImages(was, is),
+            isCommit: !clue.version,
+            ...(named && isOwn(is) && { repository: named }),
+          },
+        ]
       : [],
   );
   return steps.filter((step) => step === steps.find(({ was, is }) => was === step.was && is === step.is));

@@ -342,7 +342,7 @@ test('kube_rollouts / compares each source of an Application with itself', async
   assertLines(
     await callRollouts(TEMPLATES, { metadata, objects: buildApplication({ history }) }),
     ' chart version was 2026.9.0, is 2026.10.0 in orders (synced T2)',
-    ` manifests commit was ${B}, is ${A} in acme/deploy (synced T2)`,
+    ` manifests commit was ${B}, is ${A} in acme/deploy (synced T2; path values)`,
     ` artifact digest was sha256:000000000000, is ${DIGEST.slice(0, 19)} (synced T2)`,
     ' chart version 20.1.0 in redis (synced T1)',
   );
