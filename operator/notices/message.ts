@@ -11,7 +11,7 @@ import type { AlertSummaries } from './alerts/summaries.ts';
 /** Older notices are dropped, for example after failed sends or a long downtime. */
 export const MAX_NOTICE_AGE_MS = HOUR_MS;
 
-/** How much further back events are searched for late results and critical alerts: the default deadline of a task. */
+/** How much further back events are searched for late results and alerts: the default deadline of a task. */
 export const LOOKBACK_MS = DAY_MS;
 
 export const NOTICE_SLOT = buildSlotId('notice');

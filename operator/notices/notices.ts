@@ -135,14 +135,15 @@ export class Notices {
     this.#wake();
   }
 
-  #isPoster({ type, eventId }: Job): boolean {
+  #isPoster(job: Job): boolean {
+    const { eventId } = job;
     const { self, channel } = this.#options;
     const line = getEventRow(eventId, this.#parts.tables);
     if (channel.id === undefined) return this.#received.has(eventId) || line?.by === self;
     const { posters, sharesThreads } = this.#staff;
     // One node posts all alerts, because their threads and their order span subjects.
     const postsAlerts = sharesThreads && rendezvousOwner(channel.id, posters) === self;
-    if (type !== 'event' && sharesThreads) return postsAlerts;
+    if (isOfThread(job) && sharesThreads) return postsAlerts;
     if (line === undefined) return false;
     return sharesThreads && isMonitoringAlert(line) ? postsAlerts : rendezvousOwner(line.subject, posters) === self;
   }
@@ -176,8 +177,7 @@ export class Notices {
     await this.#queueAffected();
     const job = this.#queue.take(runtime.monotonic());
     if (job === undefined) return;
-    const isDone =
-      !this.#isPoster(job) || (job.type === 'event' ? await this.#postEvent(job) : await this.#postThread(job));
+    const isDone = !this.#isPoster(job) || (isOfThread(job) ? await this.#postThread(job) : await this.#postEvent(job));
     if (isDone) this.#received.delete(job.eventId);
   }
 
@@ -185,14 +185,19 @@ export class Notices {
     for (const [eventId, isRepeat] of this.#affected) {
       this.#affected.delete(eventId);
       const alert = await this.#alerts.load(eventId);
-      this.#queue.add({ type: 'event', eventId, rank: alert ? rankSeverity(alert.severity) : DEFAULT_RANK, isRepeat });
+      this.#queue.add({
+        type: 'event',
+        eventId,
+        rank: alert ? rankSeverity(alert.severity) + ANNOUNCEMENT_RANK : DEFAULT_RANK,
+        isRepeat,
+      });
     }
   }
 
   /** @returns false if the job is queued again */
   async #postEvent(job: Job): Promise<boolean> {
-    const { tables, runtime } = this.#parts;
-    const { eventId, rank, isRepeat, attempts = 0 } = job;
+    const { runtime } = this.#parts;
+    const { eventId, rank, attempts = 0 } = job;
     const history = await loadEventHistory(eventId, this.#parts);
     const { event, receivedAt = 0, act, distribution } = history;
     const { messages, threads = [], waitMs, nextDueMs } = await listDueMessages(history, this.#scope);
@@ -200,26 +205,33 @@ export class Notices {
       this.#queue.add({ ...job, wait: this.#waitFor(waitMs > SHORT_WAIT_MS ? 'records' : 'moment', waitMs) });
       return false;
     }
-    // A job that has yielded to its threads must not queue them again.
-    for (const id of job.hasQueuedThreads ? [] : threads) {
-      const isStorm = (await loadIncident(id, tables)).length > MAX_NAMED_ALERTS;
-      const wait = this.#waitFor('records', isStorm ? STORM_DELAY_MS : 0);
-      this.#queue.add({ type: 'thread', eventId: id, rank: rank + ANNOUNCEMENT_RANK, isRepeat, wait });
+    if (job.type === 'event') {
+      if (nextDueMs !== undefined) this.#queue.add({ ...job, attempts: 0, wait: this.#waitFor('records', nextDueMs) });
+      for (const id of threads) await this.#queueThread(id, job);
     }
-    // Added last, because a job that yields would merge with it, and queue its threads again.
-    const finish = () => {
-      const later = { ...job, attempts: 0, hasQueuedThreads: false };
-      if (nextDueMs !== undefined) this.#queue.add({ ...later, wait: this.#waitFor('records', nextDueMs) });
+    if (event === undefined || messages.length === 0) return true;
+    if (job.type === 'event' && threads.length > 0) {
+      this.#queue.add({ ...job, type: 'results', rank: rank - ANNOUNCEMENT_RANK });
       return true;
-    };
-    if (event === undefined || messages.length === 0) return finish();
+    }
     // The clock of the node that received the event may be ahead.
     const mayWait =
       runtime.wall() < receivedAt + DECISION_TIMEOUT_MS && attempts * DECISION_POLL_MS < DECISION_TIMEOUT_MS;
     if (act === undefined || distribution !== undefined || !mayWait)
-      return (await this.#postAll({ ...job, hasQueuedThreads: true }, messages, event.hops + 1)) && finish();
+      return this.#postAll(job, messages, event.hops + 1);
     this.#queue.putBack({ ...job, attempts: attempts + 1, wait: this.#waitFor('channel', DECISION_POLL_MS) });
     return false;
+  }
+
+  async #queueThread(id: EventId, { rank, isRepeat }: Job): Promise<void> {
+    const isStorm = (await loadIncident(id, this.#parts.tables)).length > MAX_NAMED_ALERTS;
+    this.#queue.add({
+      type: 'thread',
+      eventId: id,
+      rank,
+      isRepeat,
+      wait: this.#waitFor('records', isStorm ? STORM_DELAY_MS : 0),
+    });
   }
 
   /** Posts what is missing from a thread of alerts, and edits what is outdated. */
@@ -289,4 +301,8 @@ export class Notices {
   #waitFor(cause: Wait['cause'], ms: number): Wait {
     return { cause, until: this.#parts.runtime.monotonic() + ms };
   }
+}
+
+function isOfThread({ type }: Job): boolean {
+  return type === 'thread' || type === 'lists';
 }

@@ -1,15 +1,18 @@
 import type { EventId } from '../../protocols/ids.ts';
 
-/** Messages that may be due: those of one event, or the announcements or the lists of the thread with that id. */
+/** Messages that may be due. */
 export interface Job {
-  readonly type: 'event' | 'thread' | 'lists';
+  /**
+   * - `event`: those of one event. For an alert, it only queues the other jobs.
+   * - `thread`, `lists`: the announcements, or the lists, of the thread with that id
+   * - `results`: the other messages of an alert
+   */
+  readonly type: 'event' | 'thread' | 'lists' | 'results';
   readonly eventId: EventId;
   /** Jobs of a higher rank go first. */
   readonly rank: number;
   /** Another node or boot may have posted the messages, although no record here says so. */
   readonly isRepeat: boolean;
-  /** Whether the threads that its event changes were queued after the event's latest record. */
-  readonly hasQueuedThreads?: boolean;
   /** Number of failed or premature attempts in a row. */
   readonly attempts?: number;
   readonly wait?: Wait;
@@ -88,10 +91,5 @@ function getStart({ wait }: Job): number {
 function merge(a: Job, b: Job): Job {
   const failed = [a, b].find(({ wait }) => wait?.cause === 'channel' || wait?.cause === 'lookup');
   const first = failed ?? (getStart(a) <= getStart(b) ? a : b);
-  return {
-    ...first,
-    rank: Math.max(a.rank, b.rank),
-    isRepeat: a.isRepeat || b.isRepeat,
-    hasQueuedThreads: a.hasQueuedThreads && b.hasQueuedThreads,
-  };
+  return { ...first, rank: Math.max(a.rank, b.rank), isRepeat: a.isRepeat || b.isRepeat };
 }

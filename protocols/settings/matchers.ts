@@ -24,7 +24,7 @@ const MATCHER = new RegExp(
 );
 
 const SYNTAX_MESSAGE =
-  'is not a matcher: write team="db", or use !=, =~ or !~. Put single quotes around a matcher that contains a comma';
+  'is not a matcher: write team="db", or use !=, =~ or !~. Separate matchers with commas, and put single quotes around one that contains a comma';
 
 /** Parses Alertmanager's syntax: `team="db"`, or several matchers as in `{team=db, severity=~"critical|error"}`. */
 export function parseMatchers(text: string): ParsedMatchers {

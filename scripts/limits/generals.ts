@@ -164,7 +164,7 @@ export const GENERAL_LIMITS: readonly LimitTopic[] = [
       [
         'Age of a notice',
         duration(MAX_NOTICE_AGE_MS),
-        `The notice is dropped. A critical alert that still fires has ${duration(LOOKBACK_MS)} more.`,
+        `The notice is dropped. An alert that still fires has ${duration(LOOKBACK_MS)} more, and so has a critical one during an outage of the chat.`,
       ],
       [
         'Wait of an alert for its incident, if a related one preceded it',

@@ -62,6 +62,14 @@ const isList = ({ title }: ChatMessage) => /^Alerts? \d/.test(title);
 const listBroadcasts = (chat: SimChat) => chat.messages().filter(({ isBroadcast }) => isBroadcast);
 const isDiagnosis = ({ title }: ChatMessage) => title.startsWith('triage-general');
 
+/** Does not simulate their heartbeats. */
+function skipHours(mesh: SimMesh, hours: number): void {
+  for (const { runtime } of mesh.nodes.values()) {
+    const { wall } = runtime;
+    Object.assign(runtime, { wall: () => wall() + hours * HOUR_MS });
+  }
+}
+
 /** Returns `STATE namespace` for each line of the lists. */
 function readLists(chat: SimChat): string[] {
   const lines = chat.messages().flatMap((message) => (isList(message) ? message.text.split('\n') : []));
@@ -112,11 +120,7 @@ test('storm / groups end without replies of their own, also hours later, and the
   await send(...groups);
   await mesh.advance(MINUTE_MS);
   const posted = chat.messages().length;
-  // Skips the hours without simulating their heartbeats.
-  for (const { runtime } of mesh.nodes.values()) {
-    const { wall } = runtime;
-    Object.assign(runtime, { wall: () => wall() + 3 * HOUR_MS });
-  }
+  skipHours(mesh, 3);
   await send(...groups.slice(0, -1).map(resolve));
   await mesh.advance(20_000);
   assert.deepEqual(titlesOf(chat.roots()), ['Resolved: DatabaseDown, with 1 related alert still firing']);
@@ -215,6 +219,25 @@ for (const wasDown of [false, true]) {
     assert.match(titles[Math.max(known, posted + 1)] ?? '', /^triage-general .* on DiskFull$/);
   });
 }
+
+test('storm / after hours without the chat, firing and critical alerts are posted, and then their answers', async () => {
+  const { mesh, chat, send } = await startMesh();
+  chat.isDown = true;
+  const brief = [critical(), fire('Blip', 'edge')];
+  await send(...unrelated(2), ...brief, ...brief.map(resolve));
+  await mesh.advance(20_000);
+  skipHours(mesh, 3);
+  chat.isDown = false;
+  await mesh.advance(2 * MINUTE_MS);
+  assert.deepEqual(titlesOf(chat.messages()), [
+    'Resolved: DiskFull',
+    'triage-general (eu) on DiskFull',
+    'Firing: Alert0',
+    'Firing: Alert1',
+    'triage-general (eu) on Alert0',
+    'triage-general (eu) on Alert1',
+  ]);
+});
 
 const SEPARATE: Readonly<Record<string, Setting & { readonly groups: () => MeshEvent[] }>> = {
   'they are unrelated': { groups: () => unrelated(3) },

@@ -66,10 +66,15 @@ export function planAnnouncements(members: readonly ThreadMember[], scope: Messa
   return { all: [...posted, { lead, members: next, isReply, says: next.map(toMark).join(' ') }] };
 }
 
-/** Reminders are duplicates, so a critical alert that missed its time would otherwise never be announced. */
-function isCurrent({ row, alerts, isLegacy }: ThreadMember, { since }: MessageScope): boolean {
-  const isOutage = !isLegacy && alerts.some(({ severity, end }) => severity === 'critical' && end === undefined);
-  return row.at >= since - (isOutage ? LOOKBACK_MS : 0);
+/**
+ * Reminders are duplicates, so an alert that missed its time would otherwise never be announced. An ended one counts only
+ * if it was critical, and if this process was to post it: a new channel needs no history.
+ */
+function isCurrent({ row, alerts, isLegacy }: ThreadMember, { since, startedAt }: MessageScope): boolean {
+  const matters = alerts.some(
+    ({ severity, end }) => end === undefined || (severity === 'critical' && row.at >= startedAt),
+  );
+  return row.at >= since - (matters && !isLegacy ? LOOKBACK_MS : 0);
 }
 
 /** Returns the earliest wall-clock time at which the thread may announce a notification. */

@@ -14,7 +14,7 @@ import type { AffectedThreads } from '../alerts/affected-threads.ts';
 import { findAffectedThreads, listTaskAlerts } from '../alerts/affected-threads.ts';
 import { findLateTime, isInvestigation, listRankings, pickRanking } from '../alerts/investigations.ts';
 import { findNotification } from '../alerts/notifications.ts';
-import { type DueMessages, getMessageRow, type Message, type MessageScope } from '../message.ts';
+import { type DueMessages, getMessageRow, LOOKBACK_MS, type Message, type MessageScope } from '../message.ts';
 import { buildLimitNotice } from '../messages/alert-notice.ts';
 import { withDetails } from '../messages/details.ts';
 import { buildNotice } from '../messages/event-notice.ts';
@@ -96,7 +96,9 @@ interface TaskContext {
 
 async function listTaskMessages(task: Task, context: TaskContext, scope: MessageScope): Promise<readonly Message[]> {
   const { event, root, rankings, notificationId } = context;
-  const { channel, since, tables, dashboardUrl } = scope;
+  const { channel, tables, dashboardUrl } = scope;
+  // An alert that is announced late brings its answers along.
+  const since = scope.since - (notificationId && root ? LOOKBACK_MS : 0);
   const alerts = notificationId && (await listTaskAlerts(notificationId, task.general, scope));
   if (channel.labels !== undefined && alerts?.length === 0) return [];
   const { slot, state, done, dead, round } = task;

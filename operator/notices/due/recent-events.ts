@@ -1,4 +1,3 @@
-import { getAlertDecision } from '../../../agents/investigate/incidents/queries.ts';
 import { findGeneralKind } from '../../../protocols/generals.ts';
 import { type EventId, EventIdSchema, generalOfSlot, type SlotId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
@@ -63,8 +62,7 @@ export async function loadRecentEventIds(channel: NoticeChannel, since: number, 
 
 function mayBeUnannounced({ eventId, kind, subject }: Row<'events'>, { name }: NoticeChannel, tables: Tables): boolean {
   const isFiring = kind === 'needs_attention' && Boolean(getRow(tables, 'alert_groups', subject)?.alerts?.on.length);
-  const { severity = 'critical' } = getAlertDecision(eventId, tables) ?? {};
-  return isFiring && severity === 'critical' && getMessageRow({ eventId, name }, tables)?.done === undefined;
+  return isFiring && getMessageRow({ eventId, name }, tables)?.done === undefined;
 }
 
 async function loadWaitingEventIds(since: number, tables: Tables): Promise<EventId[]> {

@@ -5,7 +5,7 @@ import { hasTrait } from '../../../protocols/generals.ts';
 import { MAX_COUNTED_MISSES, parseCronRoute } from '../../../protocols/work/cron.ts';
 import { formatCause } from '../../../protocols/work/incomplete.ts';
 import type { Finding, Result } from '../../../protocols/work/result.ts';
-import { isFiringAlert } from '../../../roles/policy/alerts.ts';
+import { isFiringAlert, listStartedAlerts } from '../../../roles/policy/alerts.ts';
 import type { ShownAlert } from '../alerts/summaries.ts';
 import { formatAlert } from './alert-notice.ts';
 import { formatTopic, linkTo } from './event-notice.ts';
@@ -35,7 +35,10 @@ export function buildResultNotice(
   const summary = shorten(answer.summary, change || chat ? MAX_LONG_SUMMARY_CHARACTERS : MAX_SUMMARY_CHARACTERS);
   const shortfall = describeShortfall(result);
   const [alert, other] = alerts;
-  const about = alert ? [`${formatAlert(alert)}${other ? ' and others' : ''}`] : [];
+  // The channel's labels may exclude the others.
+  const isShared =
+    result.examined !== undefined && Math.max(result.examined.length, listStartedAlerts(event).length) > 1;
+  const about = alert ? [`${formatAlert(alert)}${other || isShared ? ' and others' : ''}`] : [];
   const title = formatTitle(event, result, alert?.name);
   // In place of a model that failed, fixed rules only repeat the alert.
   if (isFiringAlert(event) && result.engine !== 'model' && result.incomplete !== undefined)

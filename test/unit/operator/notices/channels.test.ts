@@ -474,12 +474,12 @@ test('notices / an alert says when its investigation is late, and when no model 
   assert.match(scene.notices()[1]?.text ?? '', /^Partly done, because .*\nDetails/);
 });
 
-test('notices / after hours of downtime, a critical alert is announced if it still fires', async () => {
+test('notices / after hours of downtime, an alert is announced if it still fires', async () => {
   const scene = await startScene();
   const over = { alertname: 'Over', severity: 'critical' };
   for (const change of [
     scene.group.fire(over),
-    scene.group.fire({ ...over, alertname: 'LedgerDown' }),
+    scene.group.fire({ alertname: 'LedgerDown' }),
     scene.group.resolve(over),
   ])
     await scene.write(records.settledRecord(1, await scene.notify(change, [])));
