@@ -31,6 +31,8 @@ const CLOCK_SKEW_MS = 5 * MINUTE_MS;
 const MAX_SYNC_MS = 60 * MINUTE_MS;
 const ENVIRONMENT =
   /(?:^|[-_.])(?:(?:pre|non)?prod(?:uction)?|prd|stag(?:e|ing)|stg|dev(?:elopment)?|test(?:ing)?|qa|uat|sandbox)(?:$|[-_.\d])/i;
+/** A directory with a program of its own. One in `packages` or `libs` may be part of any. */
+const PROGRAM = /^(?:apps|cmd|services)\/(?!common\/|shared\/)([\w.-]+)\//;
 const SHARED = /\b(?:bases?|common|shared)\b/i;
 
 /** Checks where and when a change was deployed. One sound delivery is enough: the cause may be in any workload. */
@@ -69,12 +71,20 @@ function checkRepository(delivery: Delivery, blamed: Blamed, seen: AlertEvidence
 function checkComponent(delivery: Delivery, blamed: Blamed, seen: AlertEvidence): Doubt | undefined {
   const { source, workload } = delivery;
   const directories = blamed.path.split('/').slice(0, -1);
-  if (source !== 'rollout' || workload === undefined || isAlertAbout(workload, seen)) return undefined;
+  if (source !== 'rollout' || workload === undefined) return undefined;
   if ([...directories, blamed.repository].some((name) => isNamedLike(delivery, name))) return undefined;
   const read = Object.entries(seen.workloads).map(([key, rollouts]) => ({ name: readWorkload(key), rollouts }));
-  const known = [...listAlertWorkloads(seen), ...read.map(({ name }) => name)];
-  const owner = directories.find((directory) => known.includes(directory));
-  if (owner === undefined) return undefined;
+  const toProgram = (path: string) => PROGRAM.exec(path)?.[1];
+  const program = toProgram(blamed.path);
+  const changed = seen.codeRead.flatMap(({ changes = [] }) => changes.flatMap(({ paths }) => paths));
+  // If the workload has such a directory too, the other one is not just another name for it.
+  const hasSibling = changed.flatMap((path) => toProgram(path) ?? []).some((name) => isNamedLike(delivery, name));
+  const known = [...listAlertWorkloads(seen), ...read.map(({ name }) => name), hasSibling && program];
+  const owner = directories.find((each) => known.includes(each) && (each === program || !isAlertAbout(workload, seen)));
+  if (owner === undefined)
+    return program && hasOwnTags(delivery, blamed, seen)
+      ? { caveat: `file in the directory of ${program}` }
+      : undefined;
   const spans = read
     .flatMap(({ name, rollouts }) => (name === owner ? rollouts : []))
     .flatMap((each) => listSpansOf(each, seen));

@@ -559,6 +559,10 @@ test('investigator / verdict / the release of a component does not deploy the fi
   for (const from of ['search', 'billing'])
     assert.match(blame('services/billing/tax.js', from, 'search'), /^No confirmed .* belongs to billing/);
   assert.match(blame('services/billing/tax.js', 'billing'), /^Suspect: /);
+  assert.match(blame('services/search/rank.js', 'billing'), /^No confirmed .* belongs to search/);
+  assert.match(blame('services/invoices/tax.js', 'billing'), /^Suspect \(file in the directory of invoices\)/);
+  for (const path of ['services/shared/http.js', 'lib/search/client.js'])
+    assert.match(blame(path, 'billing'), /^Suspect: /);
   for (const path of ['services/search/billing/client.js', 'lib/http.js'])
     assert.match(blame(path, 'search'), /^Suspect: /);
 });

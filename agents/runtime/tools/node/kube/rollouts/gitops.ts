@@ -1,5 +1,5 @@
-import { posix } from 'node:path';
 import type { JsonObject } from '../../../../../../lib/json.ts';
+import { resolvePath } from '../../../../../../lib/resolve-path.ts';
 import { hasCode, MeshError } from '../../../../../../protocols/errors.ts';
 import { type ClusterKind, type ClusterReader, formatKind } from '../../../../../../roles/ports/node-tools.ts';
 import { readText } from '../../fields.ts';
@@ -41,7 +41,7 @@ export function toApplied(
 
 /** `./prod/orders/` → `prod/orders`. The root is `.`. */
 export function parsePath(text: string): string | undefined {
-  return /^[\w./@+-]{1,200}$/.test(text) ? posix.join('.', text, '.') : undefined;
+  return /^[\w./@+-]{1,200}$/.test(text) ? resolvePath('', `./${text}`) || '.' : undefined;
 }
 
 /** How many entries of a controller's history are shown. */
