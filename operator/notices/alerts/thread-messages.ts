@@ -1,6 +1,7 @@
 import type { Notice } from '../../../protocols/effects/notice.ts';
 import { DEFAULT_CLUSTER_LABEL } from '../../../protocols/events/event-constants.ts';
 import type { EventId } from '../../../protocols/ids.ts';
+import { MINUTE_MS } from '../../../protocols/time.ts';
 import { orderAlerts } from '../../../roles/policy/alerts.ts';
 import type { Message, MessageScope } from '../message.ts';
 import { getMessageRow } from '../message.ts';
@@ -16,6 +17,8 @@ import { loadThread } from './thread.ts';
 
 /** Older replies are no longer edited, because an alert may flap hundreds of times in one thread. */
 export const MAX_EDITED_REPLIES = 40;
+/** A message that comes later would pass for a new outage. */
+const LATE_POST_MS = 10 * MINUTE_MS;
 
 export interface ThreadMessages {
   /** The first message, then the replies that announce alerts. At most one is not posted yet. */
@@ -57,7 +60,14 @@ export async function loadThreadMessages(id: EventId, scope: MessageScope): Prom
   return { announcements: [root, ...replies], end, lists, waitMs };
 }
 
-function toMessage({ lead, says, isReply }: Announcement, notice: Notice, { channel }: MessageScope): Message {
+function toMessage(
+  { lead, says, isReply, postedAt }: Announcement,
+  content: Notice,
+  { channel, now }: MessageScope,
+): Message {
+  const received = `Posted late: received ${new Date(lead.row.at).toISOString().slice(0, 16).replace('T', ' ')} UTC.`;
+  const notice =
+    (postedAt ?? now) - lead.row.at > LATE_POST_MS ? { ...content, text: `${content.text}\n${received}` } : content;
   // compat: 59284aba describes a change of the group in a reply, which stays as it is.
   return { eventId: lead.row.eventId, name: channel.name, notice, says, isLive: !isReply || says !== undefined };
 }

@@ -84,7 +84,9 @@ function formatStep(step: string, { data }: MeshEvent, result: Result): string {
   const isInvestigation = data.alert !== undefined && hasTrait(general, 'investigates-alerts');
   const isLocal = isInvestigation && incomplete === undefined && lentBy === undefined && childTokens === undefined;
   const needsCluster = step.includes('kubectl ') && !NAMES_CLUSTER.test(step);
-  return isLocal && needsCluster ? `Next, in cluster ${cluster}: ${step}` : `Next: ${step}`;
+  // The step may be to revert what the model blamed.
+  const next = result.change?.verdict === 'unconfirmed' ? 'Next (unconfirmed)' : 'Next';
+  return isLocal && needsCluster ? `${next}, in cluster ${cluster}: ${step}` : `${next}: ${step}`;
 }
 
 /** The priority general's template asks for the same prefix. */

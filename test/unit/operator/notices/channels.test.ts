@@ -486,6 +486,7 @@ test('notices / after hours of downtime, an alert is announced if it still fires
   await scene.runtime.advance(3 * HOUR_MS);
   await scene.boot();
   assert.deepEqual(scene.titles(), ['- Firing: LedgerDown']);
+  assert.match(scene.notices()[0]?.text ?? '', /\nPosted late: received [\d :-]+ UTC\.$/);
 });
 
 test('notices / a channel without results learns no diagnosis', async () => {

@@ -56,6 +56,7 @@ test('notices / a kubectl command names the cluster in which the alert was inves
   const result: Result = { ...plain, general: 'triage-general', cluster: 'eu', engine: 'model', answer };
   const listSteps = (each: Result) => buildResultNotice(event, each).text.split('\n').slice(-2);
   assert.deepEqual(listSteps(result), ['Next, in cluster eu: Run `kubectl get pods`.', 'Next: Wait.']);
+  assert.equal(listSteps({ ...result, change: { verdict: 'unconfirmed' } })[1], 'Next (unconfirmed): Wait.');
   const partial: Result = { ...result, incomplete: { state: 'partial', cause: 'text-only' } };
   assert.equal(listSteps(partial)[0], 'Next: Run `kubectl get pods`.');
   assert.equal(listSteps({ ...result, childTokens: 900 })[0], 'Next: Run `kubectl get pods`.');
