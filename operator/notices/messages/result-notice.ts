@@ -80,12 +80,12 @@ const NAMES_CLUSTER = /(?<![\w/-])clusters?(?![\w/-])|^(?:in|on) \S+[,:]|--(?:co
  * answer may come from another cluster than the alert's, and the trail may have led to a general that was asked.
  */
 function formatStep(step: string, { data }: MeshEvent, result: Result): string {
-  const { general, cluster, incomplete, lentBy, childTokens } = result;
+  const { general, cluster, incomplete, lentBy, childTokens, change } = result;
   const isInvestigation = data.alert !== undefined && hasTrait(general, 'investigates-alerts');
   const isLocal = isInvestigation && incomplete === undefined && lentBy === undefined && childTokens === undefined;
   const needsCluster = step.includes('kubectl ') && !NAMES_CLUSTER.test(step);
   // The step may be to revert what the model blamed.
-  const next = result.change?.verdict === 'unconfirmed' ? 'Next (unconfirmed)' : 'Next';
+  const next = change?.verdict === 'unconfirmed' || change?.suspect?.caveat ? 'Next (unconfirmed)' : 'Next';
   return isLocal && needsCluster ? `${next}, in cluster ${cluster}: ${step}` : `${next}: ${step}`;
 }
 
