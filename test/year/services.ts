@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer, request as forward, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { LLMock } from '@copilotkit/aimock';
+import { scriptCheck } from '../fakes/findings-check.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
 
@@ -21,6 +22,7 @@ export async function startServices(repositories: readonly string[]) {
     repositories: repositories.map((name) => ({ name, files: { 'README.md': name } })),
   });
   const model = new LLMock({ port: 0 });
+  scriptCheck(model);
   model.on({ predicate: () => true }, { content: JSON.stringify(ANSWER) });
   await model.start();
   const keys = { github: 'the-first-token-of-the-mesh', model: 'the-first-key-of-the-model' };
