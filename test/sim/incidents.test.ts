@@ -180,3 +180,15 @@ test('incidents / an investigation remembers the answers to its own alert, not t
     [events[0]?.id],
   );
 });
+
+test('incidents / a replay does not hide the other limited alerts of its group', async () => {
+  const mesh = await startMesh({ alerts: { incidents: true, investigationsPerHour: 1 } });
+  const events = ['a', 'b', 'c'].map((service) => alertEvent([{ service, cluster: 'eu' }]));
+  const replay = createReplayEvent(events[2] ?? assert.fail(), { unique: 'again' });
+  for (const event of [...events, replay]) {
+    await mesh.emit(event);
+    await mesh.advance(1_000);
+  }
+  const [limited, ...others] = await listLimitedAlerts(0, mesh.node('agg').disk);
+  assert.deepEqual([limited?.eventId, others], [events[1]?.id, []]);
+});

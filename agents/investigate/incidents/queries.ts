@@ -19,7 +19,7 @@ export async function loadIncident(incident: EventId, tables: Tables): Promise<R
 }
 
 /** Bounds the cost for a group that changes all the time. */
-const MAX_SEARCHED_NOTIFICATIONS = 20;
+const MAX_SEARCHED_NOTIFICATIONS = 500;
 
 /** Returns the notifications that the hourly limit has left uninvestigated since a time, the most recent first. */
 export async function listLimitedAlerts(since: number, tables: Tables): Promise<Row<'alert_decisions'>[]> {
@@ -27,13 +27,17 @@ export async function listLimitedAlerts(since: number, tables: Tables): Promise<
   for await (const [subject, { at, alerts }] of eachRow(tables, 'alert_groups')) {
     if (at < since || listFiringIds(alerts)?.length === 0) continue;
     const superseded = new Set<string>();
+    // A replay counts for the latest limited notification before it, which is the one that `status` names.
+    let replays = 0;
     for (const id of await loadDecidedEventIds(subject, tables, MAX_SEARCHED_NOTIFICATIONS)) {
-      if (id.startsWith('replay:')) break;
+      if (id.startsWith('replay:')) replays += 1;
       const decision = getAlertDecision(id, tables);
       if (decision === undefined || decision.at < since) continue;
       const started = listHashes(decision, 'alert');
       const isCurrent = started.length === 0 || started.some((hash) => !superseded.has(hash));
-      if (decision.reason === 'limit' && isCurrent) limited.push(decision);
+      const plan = isCurrent && [decision, ...(decision.generals ?? [])].find(({ reason }) => reason === 'limit');
+      if (plan && replays > 0) replays -= 1;
+      else if (plan) limited.push({ ...decision, limit: plan.limit });
       for (const hash of [...started, ...listHashes(decision, 'resolved')]) superseded.add(hash);
     }
   }

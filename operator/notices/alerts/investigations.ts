@@ -57,7 +57,10 @@ export class Investigations {
   }
 
   /** Undefined if the channel gets no results, or if there is nothing to say yet. */
-  async find({ row, decision, replays }: ThreadMember, cluster?: string): Promise<InvestigationState | undefined> {
+  async find(
+    { row, decision, replays, alerts }: ThreadMember,
+    cluster?: string,
+  ): Promise<InvestigationState | undefined> {
     const { eventId } = row;
     if (!this.#scope.channel.results.includes(row.kind)) return undefined;
     for (const replay of replays.toReversed()) {
@@ -72,7 +75,9 @@ export class Investigations {
     const history = await this.load(decision?.coveredBy ?? eventId);
     const result = pickDiagnosis(history, cluster);
     if (result !== undefined) {
-      if (history.eventId === eventId || result.examined?.includes(eventId)) return { result };
+      // Several alerts of one notification may not all fit into the prompt either.
+      const isWhole = history.eventId === eventId && (alerts.length === 1 || result.examined === undefined);
+      if (isWhole || result.examined?.includes(eventId)) return { result };
       return result.examined && skip('the investigation of the incident could not include every alert');
     }
     return explainMissing(history, eventId, this.#scope.now);

@@ -489,6 +489,14 @@ test('notices / after hours of downtime, an alert is announced if it still fires
   assert.match(scene.notices()[0]?.text ?? '', /\nPosted late: received [\d :-]+ UTC\.$/);
 });
 
+test('notices / a notification whose alerts did not all fit into the prompt gets no diagnosis', async () => {
+  const scene = await startScene();
+  await scene.boot();
+  const task = await scene.notify(scene.group.fire({ alertname: 'A' }, { alertname: 'B' }), [TRIAGE]);
+  await scene.answer(task, TRIAGE, 'The disk is full.', { examined: [] });
+  assert.match(scene.notices()[0]?.text ?? '', /^Not investigated: .* could not include every alert/);
+});
+
 test('notices / a channel without results learns no diagnosis', async () => {
   const scene = await startScene({ results: [] });
   await scene.boot();
