@@ -63,7 +63,7 @@ export async function loadRepositoriesView(facts: RepositoryFacts, parts: Review
   const reviewsOf = groupByRepository(items);
   const unfixedOf = groupByRepository(facts.unfixed?.items ?? []);
   const dismissedOf = groupByRepository((facts.dismissed?.items ?? []).flatMap(listSeriousDismissals));
-  const overriddenOf = groupByRepository(await loadMergedOverrides(parts.tables));
+  const overriddenOf = groupByRepository(await loadMergedOverrides(parts));
   const repositories = [...new Set(byDigest.values())].map((repository): RepositoryLine => {
     const { name, knownAs, webhookAt, eventAt } = repository;
     const pulls: RepositoryLine['pulls'] = {};

@@ -57,6 +57,8 @@ const FEATURE_LEVELS = {
   resumedReviews: 11,
   /** Parses matchers for alerts, and the key `incidents`. compat: 59284aba keeps its previous set instead. */
   alertSelection: 12,
+  /** Reviews what was merged by override, and waits for applied reviewers. compat: 59284aba does neither. */
+  lateReviews: 13,
 } as const;
 
 /** The `level` on the card of this version. */

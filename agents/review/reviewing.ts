@@ -23,6 +23,7 @@ import { digestPaths } from '../repository/diff/review-scope.ts';
 import { loadReviewScope } from '../repository/diff/scope.ts';
 import { attributeOwnResolutions } from './dismissals/shared-account.ts';
 import { isLagging } from './lag.ts';
+import { isReviewable } from './overrides/merged.ts';
 import { listUnmetRequests } from './publishing/awaited-specialists.ts';
 import { isFullyRead } from './publishing/gaps.ts';
 import { readPublished } from './publishing/published.ts';
@@ -80,7 +81,8 @@ export async function startReview(step: StepContext): Promise<ReviewStart | unde
   const { forge, signal } = toolContext;
   const pull = await unlessRefused(forge && readSharedPull(issueRef, forge, toolContext), signal);
   const current = resolveCurrentPull(pull, step);
-  if (current?.state === 'closed') return { skip: 'The pull request is closed.', leftOut: 'closed' };
+  if (current !== undefined && !isReviewable(event.subject, current, parts.tables))
+    return { skip: 'The pull request is closed.', leftOut: 'closed' };
   if (current === undefined || current.head.sha === '') return undefined;
   const paths = (await unlessRefused(toolContext.reviewedPaths?.(), signal)) ?? [];
   const target: ReviewTarget = {

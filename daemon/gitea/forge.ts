@@ -34,6 +34,7 @@ import {
   REPOSITORY_PATH,
   readPull,
 } from './pulls.ts';
+import { listPushers } from './pushers.ts';
 import { listReviews, listThreads } from './reviews.ts';
 import { readRewrites } from './rewrites.ts';
 import {
@@ -215,6 +216,10 @@ export class GiteaForge implements Forge {
 
   baseLag(ref: IssueRef, signal: AbortSignal) {
     return readBaseLag({ api: this.#api, diffs: this.#diffs }, ref, signal);
+  }
+
+  pushers(ref: IssueRef, signal: AbortSignal): Promise<Listing<string>> {
+    return listPushers(this.#api, ref, signal);
   }
 
   rewrites(ref: IssueRef, signal: AbortSignal) {

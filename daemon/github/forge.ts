@@ -37,6 +37,7 @@ import {
   toReview,
 } from './forge-shapes.ts';
 import { fetchAllPages } from './pages.ts';
+import { listPushers } from './pushers.ts';
 import { readRewrites } from './rewrites.ts';
 
 /**
@@ -189,6 +190,10 @@ export class GitHubForge implements Forge {
 
   baseLag(target: IssueRef, signal: AbortSignal) {
     return readBaseLag(this.#github, target, signal);
+  }
+
+  pushers(ref: IssueRef, signal: AbortSignal): Promise<Listing<string>> {
+    return listPushers(this.#github, ref, signal);
   }
 
   rewrites(target: IssueRef, signal: AbortSignal) {

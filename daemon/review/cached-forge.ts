@@ -26,6 +26,7 @@ export function withCache(forge: Forge): Forge {
     reviewComments: cache(forge.reviewComments),
     reviews: cache(forge.reviews),
     checks: cache(forge.checks),
+    pushers: forge.pushers && cache(forge.pushers),
     permission: cache(forge.permission),
     tip: cache(forge.tip),
   };

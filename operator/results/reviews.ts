@@ -57,11 +57,12 @@ function isReviewing({ isReview, state }: TaskSummary): boolean {
 /** @param events oldest first */
 function describeReview(events: readonly EventSummary[]): Omit<Review, 'cost'> {
   const requests = events.flatMap(({ line, tasks, postedAt }) =>
-    tasks.filter(isReviewing).map((task) => ({ at: line.at, task, postedAt })),
+    tasks.filter((task) => isReviewing(task) || task.isAbandoned).map((task) => ({ at: line.at, task, postedAt })),
   );
   const byGeneral = [...Map.groupBy(requests, ({ task }) => task.general).values()];
   // While a retry runs, the state before it holds.
-  const state = rateWork(byGeneral.flatMap((own) => (own.findLast(({ task }) => isRated(task)) ?? own[0])?.task ?? []));
+  const decisive = byGeneral.flatMap((own) => (own.findLast(({ task }) => isRated(task)) ?? own[0])?.task ?? []);
+  const state = decisive.some(({ isAbandoned }) => isAbandoned) ? undefined : rateWork(decisive);
   const durations = byGeneral.map((own) => {
     const start = own[0]?.at ?? 0;
     const { task, postedAt = start } = own.find((each) => each.task.state === 'done') ?? {};

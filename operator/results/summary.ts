@@ -46,6 +46,8 @@ export interface TaskSummary {
   readonly isReview: boolean;
   /** A model wrote its answer. */
   readonly byModel?: boolean;
+  /** It found its pull request closed, and read nothing. */
+  readonly isAbandoned?: true;
   readonly doneAt?: number;
   /** URL or id of the pull request that the task opened. */
   readonly pullRequest?: string;
@@ -187,13 +189,14 @@ function summarizeTasks(history: EventHistory): TaskSummary[] {
       const { general, done, effects } = task;
       const opened = effects.find(({ kind }) => kind === 'pull-request')?.done?.ref;
       const state = describeTaskState(task);
-      const { review, engine } = done?.result ?? {};
+      const { review, engine, leftOut } = done?.result ?? {};
       const isReplayed = event?.id.startsWith('replay:') === true && review !== undefined && !review.ofChecks;
       return {
         general,
         state,
         isReview: isReview(general) || isReplayed,
         byModel: engine === 'model',
+        ...(leftOut === 'closed' && { isAbandoned: true as const }),
         doneAt: done?.at,
         pullRequest: opened?.url ?? opened?.id,
       };

@@ -31,7 +31,7 @@ export function isUnfinished({ state }: ReviewProgress): boolean {
   return state === 'pending' || state === 'given-up';
 }
 
-/** Returns undefined unless the subject is an open pull request. */
+/** Returns undefined unless the subject is a pull request that gets reviews. */
 export async function loadReviewView(subject: string, parts: ReviewStateParts): Promise<ReviewView | undefined> {
   const state = await loadReviewState(subject, parts);
   return state && toReviewView(state);

@@ -35,8 +35,10 @@ const RepositoryLineSchema = z.object({
   serious: z.partialRecord(z.enum(SERIOUS_PLACES.map(([status]) => status)), z.int()).optional(),
   /** High and critical findings that were dismissed and merged. Absent: none, or not requested. */
   dismissed: z.array(DismissedFindingSchema.extend({ subject: z.string() })).optional(),
-  /** Pull requests that were merged at an overridden commit, newest first. Absent: none. */
-  overridden: z.array(HeadOverrideSchema.extend({ subject: z.string() })).optional(),
+  /** Pull requests that were merged at an overridden commit, newest first. `isUnread`: it has no complete review. */
+  overridden: z
+    .array(HeadOverrideSchema.extend({ subject: z.string(), isUnread: z.literal(true).optional() }))
+    .optional(),
 });
 export type RepositoryLine = z.infer<typeof RepositoryLineSchema>;
 

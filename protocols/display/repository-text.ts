@@ -19,7 +19,10 @@ export function formatReviewState(state: string): string {
 /** Returns what people let through in the merged pull requests of a repository. The texts are not escaped. */
 export function listMergedDecisions({ overridden = [], dismissed = [] }: RepositoryLine) {
   return [
-    ...overridden.map((each) => ({ subject: each.subject, text: `commit ${describeHeadOverride(each)}` })),
+    ...overridden.map((each) => ({
+      subject: each.subject,
+      text: `${each.isUnread ? 'unreviewed ' : ''}commit ${describeHeadOverride(each)}`,
+    })),
     ...dismissed.map((each) => ({
       subject: each.subject,
       text: `${each.severity} finding ${describeDismissal(each)}`,

@@ -35,6 +35,7 @@ async function openOffice({ routesWithoutSet = false } = {}) {
   };
   return {
     ...desk,
+    optIn,
     apply: (texts: Record<string, string>) => {
       const sets = mesh.nodeOf('desk').sets ?? assert.fail('not opted in');
       const files = Object.entries(texts).map(([name, text]) => ({ name, text }));
@@ -123,7 +124,7 @@ test('applied reviews / the serious finding of a removed reviewer stays open', a
   assert.equal(title(number), '1 serious finding open');
 });
 
-test('applied reviews / the check names a reviewer that an orchestrator without the set did not ask', async () => {
+test('applied reviews / the check waits for a reviewer that an orchestrator without the set did not ask', async () => {
   const { mesh, apply, open, check, title, why } = await openOffice({ routesWithoutSet: true });
   const earlier = await open();
   await apply({
@@ -132,12 +133,26 @@ test('applied reviews / the check names a reviewer that an orchestrator without 
   });
   const number = await open();
   await mesh.pass(RECONCILED_MS);
-  assert.deepEqual([check(number), title(number)], ['success', 'Reviewed: no open findings; not sent to billing']);
-  assert.match(await why(number), /did not follow definitions version 1, applied by alice, so it did not ask billing/);
+  assert.deepEqual([check(number), title(number)], ['pending', 'Review pending: not sent to billing']);
+  assert.match(await why(number), /did not follow definitions version 1, applied by alice/);
+  assert.equal(check(await open({ 'src/cart.ts': filler('cart', 1) })), 'success');
   await apply(billing('title: Money\n'));
   await mesh.pass(RECONCILED_MS);
   assert.match(title(number), /not sent to billing/);
   assert.equal(title(earlier), 'Reviewed: no open findings');
+  await apply({});
+  assert.equal(check(number), 'success');
+});
+
+test('applied reviews / a missed reviewer starts by itself when the orchestrator follows the set', async () => {
+  const { mesh, optIn, apply, open, title } = await openOffice({ routesWithoutSet: true });
+  await apply(billing());
+  const number = await open({ 'billing/tax.ts': flaw('tax') });
+  await mesh.pass(RECONCILED_MS);
+  Object.assign(optIn, { routesWithoutSet: false });
+  mesh.killIn(0, 'desk', 3_000);
+  await mesh.pass(RECONCILED_MS);
+  assert.equal(title(number), '1 serious finding open');
 });
 
 test('applied reviews / the smallest budget is enough for a small change', async () => {

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatOverrideCommand } from '../../agents/review/overrides/overrides.ts';
+import { requestReviewNow } from '../../agents/review/queries/retry-review.ts';
 import { RECONCILE_INTERVAL_MS } from '../../agents/review/reconcile/reconciler.ts';
+import { loadMergedOverrides } from '../../operator/results/head-overrides.ts';
 import { HOUR_MS, MINUTE_MS } from '../../protocols/time.ts';
 import { filler, flaw } from '../fakes/flaw-finder.ts';
 import { BOT } from './month/payloads.ts';
@@ -191,3 +193,79 @@ test('evidence / with a person’s token, a thread that they resolve is dismisse
   assert.deepEqual([resolved, fixed].map(check), ['success', 'failure']);
   assert.match(titleOf(desk, resolved), new RegExp(`1 serious finding dismissed by ${BOT}$`));
 });
+
+test('evidence / the exclusion of an author ends when somebody else pushes, also without a webhook', async () => {
+  const desk = await openReviewDesk();
+  const { mesh, github, check } = desk;
+  github.settings = 'reviews:\n  authors: ["!ada", "!renovate"]\n';
+  const number = github.openPull('ada', { branch: 'upgrade', files: CLEAN });
+  github.push(number, { 'src/lock.ts': filler('lock', 1) }, 'renovate[bot]');
+  await mesh.pass(SOON_MS);
+  assert.match(titleOf(desk, number), /^Skipped: reviews.authors/);
+  mesh.weather = LOST;
+  github.push(number, FLAWED, 'bob');
+  mesh.weather = undefined;
+  github.push(number, { 'src/lock.ts': filler('lock', 2) });
+  await mesh.pass(SOON_MS);
+  assert.equal(check(number), 'failure');
+});
+
+test('evidence / a change that breaks the settings fails the check, even if it is excluded', async () => {
+  const desk = await openReviewDesk();
+  const { mesh, github, check } = desk;
+  github.settings = 'reviews:\n  authors: "!bob"\n';
+  for (const author of ['ada', 'bob']) {
+    const number = github.openPull(author, {
+      branch: author,
+      files: { '.mindmesh.yaml': 'reviews: { paths: ["!a" }\n' },
+    });
+    await mesh.pass(SOON_MS);
+    assert.deepEqual([check(number), titleOf(desk, number)], ['failure', 'This change breaks .mindmesh.yaml']);
+    github.push(number, { '.mindmesh.yaml': 'reviews: { paths: ["!a"] }\n' });
+    await mesh.pass(SOON_MS);
+    assert.equal(check(number), 'success');
+  }
+});
+
+const OUTAGES = [
+  { name: 'the model is unavailable', failure: MODEL_FAILURES.unavailable, backMs: ROUND_MS },
+  { name: 'all retries have failed', failure: MODEL_FAILURES.refused, retries: 3, backMs: 4 * ROUND_MS },
+  { name: 'its webhook was lost', weather: LOST, backMs: ROUND_MS },
+];
+for (const { name, failure, weather, retries = 0, backMs } of OUTAGES) {
+  test(`evidence / a head that was merged by override is reviewed once, although ${name}`, async () => {
+    const desk = await openReviewDesk({ reviewers: 'one' });
+    const { mesh, github, habit } = desk;
+    await mesh.pass(MINUTE_MS);
+    [habit.failure, mesh.weather] = [failure, weather];
+    const [number, bypassed] = [
+      github.openPull('ada', { branch: 'hotfix', files: FLAWED }),
+      github.openPull('ada', { branch: 'other', files: FLAWED }),
+    ];
+    mesh.weather = undefined;
+    await mesh.pass(SOON_MS);
+    github.comment(number, 'bob', `/mindmesh override ${github.stateOf(number).head} hotfix`);
+    await mesh.pass(SOON_MS);
+    for (const each of [number, bypassed]) github.close(each, 'bob', true);
+    await mesh.pass(SOON_MS);
+    for (let retry = 0; retry < retries; retry++) {
+      assert.equal((await mesh.during(requestReviewNow(desk.subjectOf(number), mesh.partsOf('desk')))).length, 1);
+      await mesh.pass(SOON_MS);
+    }
+    const listUnread = async () =>
+      (await mesh.during(loadMergedOverrides(mesh.partsOf('desk')))).map(({ isUnread }) => isUnread);
+    assert.deepEqual(await listUnread(), [true]);
+    habit.failure = undefined;
+    await mesh.pass(backMs);
+    assert.deepEqual(
+      [number, bypassed].map((each) => github.threadsOf(each).length),
+      [1, 0],
+    );
+    assert.deepEqual(
+      desk.readers(number).filter((each) => each.startsWith('code')),
+      ['code-review-general'],
+    );
+    assert.deepEqual([await listUnread(), desk.check(number)], [[undefined], 'success']);
+    assert.match(await askWhy(desk, number), /merged by override.*complete/);
+  });
+}

@@ -29,7 +29,7 @@ export function startReconcilingNode({ repositories, since, openFeed }: Reconcil
       polling: { cursors, repositories: () => repositories },
       openFeed,
       // No task runs here, so no pull request is skipped.
-      forge: { pullRequest: () => assert.fail('read a pull request') },
+      forge: { pullRequest: () => assert.fail('read a pull request'), commits: () => assert.fail('read its commits') },
       loadSettings: () => assert.fail('read the settings'),
       note: journal.tables.note,
       isReady: () => true,

@@ -10,7 +10,7 @@ import {
   type RepositorySettings,
 } from '../../../protocols/repositories/repository-settings.ts';
 import { isUnavailable } from '../../../roles/policy/failure.ts';
-import type { Forge } from '../../../roles/ports/forge/forge.ts';
+import type { ChangedFile, Forge } from '../../../roles/ports/forge/forge.ts';
 import { type ShareRead, UNSHARED } from '../../../roles/ports/forge/share-read.ts';
 import { followLinks } from './follow-links.ts';
 
@@ -61,6 +61,8 @@ export function requireReviewedPaths(read: ParsedRepositorySettings, repository:
 
 export interface SettingsFile {
   readonly path: string;
+  /** The file that has the text, which differs from `path` if that is a symbolic link. */
+  readonly target?: string;
   readonly read: ParsedRepositorySettings;
 }
 
@@ -78,7 +80,15 @@ export async function fetchSettingsFile(
     }
     const { file } = found;
     const problem = 'is not UTF-8 text, or is larger than a megabyte';
-    return { path, read: file.cut ? unreadableSettings(problem, path) : readRepositorySettings(file.text, path) };
+    return {
+      path,
+      target: found.path,
+      read: file.cut ? unreadableSettings(problem, path) : readRepositorySettings(file.text, path),
+    };
   }
   return undefined;
+}
+
+export function changesSettings({ path, target }: SettingsFile, files: readonly ChangedFile[]): boolean {
+  return files.some((file) => file.path === path || file.path === target);
 }

@@ -17,7 +17,7 @@ import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
 import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
 import { getRow, rangeRows } from '../../../roles/replica/tables/rows.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
-import { fetchSettingsFile } from './repository-settings.ts';
+import { changesSettings, fetchSettingsFile } from './repository-settings.ts';
 import { buildSettingsCheck, findSettingsCommit, SETTINGS_CHECK, type SettingsCommit } from './settings-check.ts';
 
 export interface SettingsChecksParts {
@@ -113,7 +113,7 @@ export class SettingsChecks {
     if (file === undefined) return;
     if (pull !== undefined) {
       const { items } = await forge.changedFiles({ repository, ...pull }, signal);
-      if (!items.some(({ path }) => path === file.path)) return;
+      if (!changesSettings(file, items)) return;
     }
     const effect = { eventId, slot: SLOT, name, kind: 'check-run', target, isStanding: true } as const;
     const body = buildSettingsCheck(file, event, sha, this.#parts.redact);

@@ -9,6 +9,7 @@ import { resolveKnownName } from '../../../roles/replica/tables/repository-names
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import { createStepContext, type StepContext } from '../../context/task/step-context.ts';
 import { toIssueRef } from '../../context/task/tool-context.ts';
+import { loadPushers } from '../../repository/diff/pushers.ts';
 import { findReviewExclusion } from '../../repository/diff/review-scope.ts';
 import { fetchPermissions } from '../../repository/issues/permissions.ts';
 import {
@@ -100,7 +101,8 @@ function isUnknown({ items, cut }: Listing<ForgeCheck>): boolean {
 
 async function isExcludedFromReview(pull: ForgePullRequest, { toolContext }: StepContext): Promise<boolean> {
   const { settings } = await loadSettingsWithProblems(toolContext);
-  return findReviewExclusion(settings.reviews, { ...pull, base: pull.base.ref }) !== undefined;
+  const pushers = await loadPushers(settings.reviews, pull, toolContext);
+  return findReviewExclusion(settings.reviews, { ...pull, base: pull.base.ref, pushers }) !== undefined;
 }
 
 function endWith(summary: string): StepResult<null> {

@@ -14,6 +14,8 @@ export interface ReviewedPull {
   /** Target branch. */
   readonly base: string;
   readonly author: string;
+  /** See `loadPushers`. */
+  readonly pushers?: readonly string[];
   readonly labels: readonly string[];
   /** Number of commits; set if the event brought new ones to an existing pull request. */
   readonly commits?: number;
@@ -61,14 +63,15 @@ export function mayChangeSettings({ data: { push, defaultBranch } }: MeshEvent):
 
 /** Returns the first setting that excludes a pull request from reviews. */
 export function findReviewExclusion(reviews: ReviewSettings, pull: ReviewedPull): ReviewExclusion | undefined {
-  const { base, author, labels, commits = 0 } = pull;
+  const { base, author, pushers = [], labels, commits = 0 } = pull;
   const exclude = (setting: keyof ReviewSettings, because: string): ReviewExclusion => ({
     setting: `reviews.${setting}`,
     because,
   });
   if (!reviews.enabled) return exclude('enabled', 'reviews are disabled');
   if (!isSelected(reviews.branches, [base], matchesGlob)) return exclude('branches', `it targets ${base}`);
-  if (!isSelected(reviews.authors, [author], matchesLogin)) return exclude('authors', `its author is ${author}`);
+  if ([author, ...pushers].every((login) => isAuthorExcluded(reviews, login)))
+    return exclude('authors', `its author is ${author}`);
   if (!isSelected(reviews.labels, labels, matchesLabel)) {
     return exclude('labels', labels.length === 0 ? 'it has no label' : `its labels are ${labels.join(', ')}`);
   }
@@ -77,6 +80,10 @@ export function findReviewExclusion(reviews: ReviewSettings, pull: ReviewedPull)
     return exclude('pauseAfterCommits', `it has ${commits} commits`);
   }
   return undefined;
+}
+
+export function isAuthorExcluded({ authors }: ReviewSettings, login: string): boolean {
+  return !isSelected(authors, [login], matchesLogin);
 }
 
 /** A slash in a label is not a path separator. */

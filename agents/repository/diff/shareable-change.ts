@@ -7,6 +7,7 @@ import { isPathReadable, isPathSelected } from '../../../roles/text/patterns/sel
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import { replaceExcludedOrigins } from '../../context/task/moved-files.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
+import { loadPushers } from './pushers.ts';
 import { findReviewExclusion } from './review-scope.ts';
 
 const NO_FORGE = { cause: 'diff', problem: 'the orchestrator has no credentials for the forge' } as const;
@@ -33,7 +34,8 @@ export async function loadShareableChange(
   const { reviews } = read.settings;
   const isRequested = data.asked !== undefined || parseReviewCommand(event)?.name === 'review';
   const facts = { ...pull, base: pull.base.ref, commits: isNewHead(event) ? data.pullRequest?.commits : undefined };
-  const exclusion = isRequested ? undefined : findReviewExclusion(reviews, facts);
+  const pushers = await loadPushers(reviews, { ...pull, repository }, { forge, signal, event });
+  const exclusion = isRequested ? undefined : findReviewExclusion(reviews, { ...facts, pushers });
   if (exclusion !== undefined) return { leftOut: exclusion.setting, because: exclusion.because };
   const commits = { base: pull.base.sha, head: pull.head.sha };
   const changed = await unlessRefused(forge.changedFiles({ repository, number, commits }, signal), signal);

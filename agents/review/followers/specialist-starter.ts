@@ -5,6 +5,7 @@ import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { CommittedRecord } from '../../../roles/ports/store/journal.ts';
 import { getEventRow } from '../../../roles/replica/queries/subject-events.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { getReviewablePull } from '../overrides/merged.ts';
 import { appendRetry } from '../queries/retry-review.ts';
 import { loadHeadReview, type ReviewStateParts } from '../queries/review-state.ts';
 import type { ReviewEnd } from '../tables/review-ends.ts';
@@ -60,7 +61,7 @@ export class SpecialistStarter extends Follower {
     const { tables, runtime } = this.#parts;
     const row = getRow(tables, 'pulls', subject);
     const head = reviewed ?? row;
-    if (head === undefined || row?.isOpen === false) return;
+    if (head === undefined || (row !== undefined && !getReviewablePull(subject, tables))) return;
     const pull = { base: head.base, head: head.head, isDraft: row?.isDraft === true, at: row?.at ?? 0 };
     for (const { retry, nextAttemptAt } of (await loadHeadReview(subject, pull, this.#parts)).generals) {
       if (retry?.request === undefined || nextAttemptAt === undefined) continue;

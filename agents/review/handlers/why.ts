@@ -1,3 +1,4 @@
+import { formatReviewReason } from '../../../protocols/work/review-state.ts';
 import { createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
 import type { HandlerSelector } from '../../../roles/general/workflow/runner.ts';
 import { toAgentHandler } from '../../../roles/general/workflow/runner.ts';
@@ -18,6 +19,7 @@ import { judgeCommit, loadCommitReviews } from '../merge-check/commit-verdict.ts
 import { toCheckBody } from '../merge-check/verdict.ts';
 import { ADVICE, renderTitle } from '../merge-check/verdict-text.ts';
 import { listRouteDigests } from '../queries/exclusions.ts';
+import { loadReviewState } from '../queries/review-state.ts';
 
 /** Answers `/mindmesh why` with the verdict of the check `mindmesh`. Any general can handle it. */
 export function selectWhyCommand(parts: AgentParts): HandlerSelector {
@@ -54,8 +56,11 @@ async function explainReview({ task: { event }, toolContext, parts }: StepContex
   const { effects: service } = parts;
   if (forge === undefined || service === undefined || issueRef === undefined)
     return 'Cannot explain the review: this node cannot read or write pull requests. Run `mindmesh explain` instead.';
-  const { base, head, draft: isDraft, state } = await forge.pullRequest(issueRef, signal);
+  const { base, head, draft: isDraft, state, merged } = await forge.pullRequest(issueRef, signal);
   const commit = renderCode(head.sha.slice(0, 7), redact);
+  const afterMerge = merged ? await loadReviewState(event.subject, parts) : undefined;
+  if (afterMerge !== undefined)
+    return `${commit} was merged by override. Its review: ${renderTitle(formatReviewReason(afterMerge))}.`;
   if (state === 'closed') return `No review of ${commit} is pending: the pull request is closed.`;
   const at = getRow(parts.tables, 'pulls', event.subject)?.at ?? parts.runtime.wall();
   const pull = { base: base.ref, head: head.sha, isDraft, isOpen: true, at };

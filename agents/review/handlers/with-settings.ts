@@ -11,6 +11,7 @@ import { createStepContext, pinToHead, readSharedPull, type StepContext } from '
 import { toIssueRef } from '../../context/task/tool-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { fetchChangedFiles } from '../../repository/diff/changed-files.ts';
+import { loadPushers } from '../../repository/diff/pushers.ts';
 import {
   digestPaths,
   findReviewExclusion,
@@ -54,10 +55,15 @@ async function findExclusion(reviews: ReviewSettings, step: StepContext): Promis
 
 /** A draft may have been marked as ready, or a label removed, while the task was queued. */
 async function findCurrentExclusion(reviews: ReviewSettings, step: StepContext): Promise<ReviewExclusion | undefined> {
-  const pull = await loadReviewedPull(reviews, step);
-  const exclusion = findReviewExclusion(reviews, pull);
   const { forge, signal } = step.toolContext;
   const issueRef = toIssueRef(step.toolContext);
+  const described = await loadReviewedPull(reviews, step);
+  const source = { forge, signal, event: step.task.event };
+  const pull = {
+    ...described,
+    pushers: issueRef && (await loadPushers(reviews, { ...issueRef, ...described }, source)),
+  };
+  const exclusion = findReviewExclusion(reviews, pull);
   const mayHaveEnded = exclusion?.setting === 'reviews.drafts' || exclusion?.setting === 'reviews.labels';
   if (!mayHaveEnded || issueRef === undefined) return exclusion;
   const current = await unlessRefused(forge?.pullRequest(issueRef, signal), signal);

@@ -15,6 +15,7 @@ import type { PublishReviewParts } from '../publishing/publish-review.ts';
 import { reliesOnExclusions } from '../queries/exclusions.ts';
 import type { CurrentPull } from '../queries/general-review.ts';
 import { loadJudgements } from '../queries/judgements.ts';
+import { loadMissedReviewers } from '../queries/missed-reviewers.ts';
 import { isPartlyKnown, type ReviewStateParts } from '../queries/review-state.ts';
 import { loadThreadChanges } from '../queries/thread-changes.ts';
 import { getSubjectNumber, getSubjectRepository } from '../tables/pulls.ts';
@@ -27,7 +28,6 @@ import {
   type PullReview,
 } from './commit-verdict.ts';
 import type { QueuedCommit } from './merge-queue.ts';
-import { loadMissedReviewers } from './missed-reviewers.ts';
 import { UNCHECKED_MS } from './open-findings.ts';
 import { loadSummaryAnchor } from './summary-anchor.ts';
 import { isInProgress, isPassing, MERGED_EARLY, toCheckBody } from './verdict.ts';

@@ -6,13 +6,16 @@ import type { SetHistory } from '../../../roles/ports/applied-definitions.ts';
 import { KEY_SEPARATOR, tableKey } from '../../../roles/ports/store/tables.ts';
 import { loadDecidedEventIds } from '../../../roles/replica/queries/subject-events.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { unlessRefused } from '../../context/task/unless-refused.ts';
+import { loadPushers } from '../../repository/diff/pushers.ts';
 import { getHeadOverride, type Override } from '../overrides/overrides.ts';
 import type { PublishReviewParts } from '../publishing/publish-review.ts';
-import { checkExclusions, type ExclusionStatus, reliesOnExclusions } from '../queries/exclusions.ts';
+import { checkExclusions, reliesOnExclusions } from '../queries/exclusions.ts';
 import type { CurrentPull } from '../queries/general-review.ts';
+import { loadMissedReviewers, selectApplicable } from '../queries/missed-reviewers.ts';
 import { type HeadReview, loadHeadReview, type ReviewStateParts } from '../queries/review-state.ts';
 import { getSubjectNumber, getSubjectRepository, pullCommitKey } from '../tables/pulls.ts';
-import { loadMissedReviewers } from './missed-reviewers.ts';
+import { findBrokenSettings } from './broken-settings.ts';
 import { loadOpenFindings } from './open-findings.ts';
 import { describePause, isInProgress, judgeReview, pickWorst, type ReviewEvidence, type Verdict } from './verdict.ts';
 
@@ -120,16 +123,26 @@ async function gatherEvidence(
 ): Promise<ReviewEvidence> {
   if (review.override !== undefined || isInProgress(review)) return review;
   const findings = await loadOpenFindings(review, context.event, parts, context.signal);
-  const exclusions = reliesOnExclusions(review) ? await loadExclusions(review, context, parts) : undefined;
-  return { ...review, findings, exclusions, missed: await loadMissedReviewers(review, context.sets, parts) };
-}
-
-async function loadExclusions(
-  review: HeadReview,
-  { event, routes, signal, loadSettings }: JudgeContext,
-  { forge }: PublishReviewParts,
-): Promise<ExclusionStatus> {
-  const at = { repository: event.repository, number: getSubjectNumber(review.state.subject) };
-  const pull = { ...(await forge.pullRequest(at, signal)), base: review.state.base };
-  return checkExclusions(review, { settings: await loadSettings(), pull, routes });
+  const { forge } = parts;
+  const { event, routes, signal, loadSettings } = context;
+  const { subject, base, head } = review.state;
+  const at = { repository: event.repository, number: getSubjectNumber(subject) };
+  const loadFiles = async () => {
+    const commits = { base: (await forge.pullRequest(at, signal)).base.sha, head };
+    const files = await unlessRefused(forge.changedFiles({ ...at, commits }, signal), signal);
+    return files?.cut === false ? files.items : undefined;
+  };
+  const loadExclusions = async () => {
+    const [pull, settings] = [await forge.pullRequest(at, signal), await loadSettings()];
+    const pushers = await loadPushers(settings.settings.reviews, pull, { forge, signal });
+    return checkExclusions(review, { settings, pull: { ...pull, base, pushers }, routes });
+  };
+  const missed = await loadMissedReviewers(review, context.sets, parts);
+  return {
+    ...review,
+    findings,
+    exclusions: reliesOnExclusions(review) ? await loadExclusions() : undefined,
+    missed: missed && selectApplicable(missed, await loadFiles()),
+    brokenSettings: await findBrokenSettings({ ...at, head, forge, signal, loadSettings, loadFiles }),
+  };
 }

@@ -1,4 +1,6 @@
 import { plural } from '../../../lib/plural.ts';
+import type { SetStamp } from '../../../protocols/definitions/set-stamp.ts';
+import { formatSetStamp } from '../../../protocols/definitions/set-stamp.ts';
 import { describeDismissal, formatDismissed } from '../../../protocols/display/dismissal-text.ts';
 import { findGeneralKind } from '../../../protocols/generals.ts';
 import { REPOSITORY_SETTINGS_FILE } from '../../../protocols/repositories/repository-settings.ts';
@@ -6,6 +8,7 @@ import { formatFindingId } from '../../../protocols/work/finding-id.ts';
 import { formatReviewReason } from '../../../protocols/work/review-state.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { renderInline } from '../../context/markdown/outgoing.ts';
+import { SETTINGS_CHECK } from '../../context/settings/settings-check.ts';
 import { formatOverrideCommand, type Override } from '../overrides/overrides.ts';
 import type { GeneralProgress } from '../queries/general-review.ts';
 import type { DismissedFinding } from './open-findings.ts';
@@ -17,6 +20,9 @@ export const ADVICE = {
   starts: 'The review starts within minutes. If it does not, a maintainer can comment `/mindmesh review`.',
   resume: 'A maintainer can comment `/mindmesh resume` to continue.',
   settings: `Fix \`${REPOSITORY_SETTINGS_FILE}\` on the default branch, or let mindmesh read it.`,
+  brokenSettings: `Push a fix. The check \`${SETTINGS_CHECK}\` names the mistakes.`,
+  missed: (stamp: SetStamp) =>
+    `The orchestrator that routed this commit did not follow definitions ${renderTitle(formatSetStamp(stamp))}. An operator must upgrade or opt in the orchestrator that \`mindmesh routes\` names, if any. If the review does not start within minutes after that, a maintainer can comment \`/mindmesh review\`.`,
   access: 'An operator must let mindmesh read the comments and reviews of this pull request.',
   model:
     'An operator must run the reviewers on a node with a model, or run `mindmesh peers forget` for each node that had one. A maintainer can then comment `/mindmesh review`.',

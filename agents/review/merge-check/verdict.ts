@@ -9,9 +9,9 @@ import { isExcludingSetting } from '../../repository/diff/review-scope.ts';
 import type { Override } from '../overrides/overrides.ts';
 import type { ExclusionStatus } from '../queries/exclusions.ts';
 import type { GeneralProgress } from '../queries/general-review.ts';
+import type { MissedReviewers } from '../queries/missed-reviewers.ts';
 import type { HeadReview } from '../queries/review-state.ts';
 import { describeInfluence, describeParticipation, type InfluenceEvidence } from './applied-influence.ts';
-import { describeMissedReviewers, type MissedReviewers } from './missed-reviewers.ts';
 import type { OpenFindings } from './open-findings.ts';
 import {
   ADVICE,
@@ -21,6 +21,7 @@ import {
   describeUnavailable,
   listReviewers,
   renderTitle,
+  toTitle,
 } from './verdict-text.ts';
 
 /** Everything that decides about one head of a pull request on its base. */
@@ -32,6 +33,8 @@ export interface ReviewEvidence extends Pick<HeadReview, 'state' | 'queued'>, In
   /** Absent if the state relies on no setting, label or route. */
   readonly exclusions?: ExclusionStatus;
   readonly missed?: MissedReviewers;
+  /** The settings file, if the change adds a mistake to it. */
+  readonly brokenSettings?: string;
 }
 
 /** Worst first. */
@@ -107,28 +110,29 @@ export function judgeReview(evidence: ReviewEvidence): Verdict {
   const dismissals = describeDismissals(findings?.dismissed?.filter(isSerious) ?? [], findings?.hiddenSerious);
   const influence = ruling.because === undefined ? { title: '', text: '' } : describeInfluence(evidence);
   const participation = findings === undefined ? undefined : describeParticipation(evidence);
-  const missed = describeMissedReviewers(evidence.missed);
   const advice = isPassing(ruling) ? influence.text : ADVICE.override(state.head);
   const setTitle = isPassing(ruling) && influence.title === '' ? participation?.title : '';
   return {
     ...ruling,
-    title: [ruling.title, missed.title, influence.title, describeUnavailable(unavailable), dismissals.title, setTitle]
+    title: [ruling.title, influence.title, describeUnavailable(unavailable), dismissals.title, setTitle]
       .filter(Boolean)
       .join('; '),
-    advice: joinParagraphs([ruling.advice, missed.text, advice, dismissals.text, participation?.text ?? '']),
+    advice: joinParagraphs([ruling.advice, advice, dismissals.text, participation?.text ?? '']),
     details,
   };
 }
 
 /** Returns what holds the check whatever was read or excluded. */
 function findObstacle(evidence: ReviewEvidence, findings: OpenFindings): Ruling | undefined {
-  const { state, exclusions } = evidence;
+  const { state, exclusions, brokenSettings } = evidence;
   const serious = findings.remarks.filter(isSerious).length;
   if (isInProgress(evidence)) return describeProgress(state);
   if (serious > 0 && findings.areUnchecked) return PROVISIONAL;
   if (serious > 0) return { is: 'serious', title: `${plural(serious, 'serious finding')} open`, advice: ADVICE.fix };
   if (findings.hasUnlisted)
     return { is: 'serious', title: 'The review of this commit found a serious defect', advice: ADVICE.request };
+  if (brokenSettings !== undefined)
+    return { is: 'serious', title: `This change breaks ${brokenSettings}`, advice: ADVICE.brokenSettings };
   const unoffered = evidence.generals.flatMap(({ general, defined, isAbsent }) => (defined && isAbsent ? general : []));
   if (state.reason === 'no-node' && unoffered.length > 0)
     return pend(`no node runs the reviewer ${unoffered.join(', ')}`, ADVICE.unoffered(unoffered));
@@ -152,9 +156,14 @@ function advisePending({ by, cause }: ReviewEvidence['state']): string {
 }
 
 /** Returns the reason to pass, or what is missing for one. */
-function findReason({ state, generals, exclusions }: ReviewEvidence, findings: OpenFindings): Ruling {
+function findReason({ state, generals, exclusions, missed }: ReviewEvidence, findings: OpenFindings): Ruling {
   const setting = exclusions?.is === 'holds' ? exclusions.setting : undefined;
   if (isExcludingSetting(setting)) return exclude(formatReviewReason({ reason: 'excluded', cause: setting }));
+  if (missed !== undefined)
+    return pend(
+      `not sent to ${missed.generals.map(({ name }) => toTitle(name)).join(', ')}`,
+      ADVICE.missed(missed.stamp),
+    );
   if (state.reason === 'no-route') return exclude(formatReviewReason(state));
   // A passed check would allow a merge before the mesh learns that the draft is ready.
   if (setting === 'reviews.drafts') return pend('starts when the draft is marked as ready');

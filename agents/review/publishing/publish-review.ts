@@ -21,6 +21,7 @@ import { attributeOwnResolutions } from '../dismissals/shared-account.ts';
 import { formatLiftedRequest } from '../dismissals/summary-text.ts';
 import { isLagging } from '../lag.ts';
 import { countOutcomes, type OutcomeParts } from '../outcomes/count-outcomes.ts';
+import { isReviewable } from '../overrides/merged.ts';
 import { getHeadOverride } from '../overrides/overrides.ts';
 import { isOpening, type PullRecords, reloadDecisions } from '../pull-records.ts';
 import { SUMMARY_SLOT } from '../queries/history.ts';
@@ -62,8 +63,8 @@ const SHIPPED_TITLES = GENERALS.map(({ name, title }) => [name, title] as const)
 /**
  * Checks new findings, and updates a pull request from the records: one review of its newest commit with remarks on
  * lines, their proofs, resolved threads for settled remarks, and the summary last. Each is an effect, so a node that is
- * interrupted can start again without duplicates. A closed or locked pull request gets nothing, and one whose
- * newest commit has no review yet gets only the decisions of people.
+ * interrupted can start again without duplicates. A pull request that is locked or not reviewable gets nothing, and one
+ * whose newest commit has no review yet gets only the decisions of people.
  * @returns `lagging` if the forge does not show the reviewed commit yet
  */
 export async function publishReview(
@@ -91,8 +92,8 @@ export async function publishReview(
   const isLocked = pull.locked ?? event.data.readers === 'nobody';
   const isUnreviewed = !reviews.some(({ note }) => note.head === head);
   const writtenAt = Math.max(-1, ...written.flatMap(({ key, at }) => (key === summaryKey(subject) ? at : [])));
-  if (pull.state !== 'open' || isLocked || (isUnreviewed && decided.every(({ at }) => at < writtenAt)))
-    return undefined;
+  const isClosed = !isReviewable(subject, pull, parts.tables);
+  if (isClosed || isLocked || (isUnreviewed && decided.every(({ at }) => at < writtenAt))) return undefined;
   const branch = event.data.defaultBranch;
   const settingsSource = { repository: at.repository, branch, forge, share: parts.reads?.forEvent(event), signal };
   const {
@@ -121,7 +122,8 @@ export async function publishReview(
   const isChecked = !isUnreviewed && (await checkNewFindings(scope, { ...unchecked, all }, parts, signal));
   const recorded = isChecked || read.hasRecorded ? await reloadDecisions(subject, unchecked, parts) : unchecked;
   // The pull request may have been closed or updated during the model call.
-  if (isChecked && parts.model !== undefined && !(await isStillAt(head, at, forge, signal))) return undefined;
+  if (isChecked && parts.model !== undefined && !(await isStillAt({ subject, at, head }, parts, signal)))
+    return undefined;
   const isSame = recorded.verdicts.length === unchecked.verdicts.length && !read.hasRecorded;
   const remarks = isSame ? all : await locate(read.collect(reviews, recorded.verdicts));
   const override = getHeadOverride(subject, { base: pull.base.ref, head }, parts.tables);
@@ -170,7 +172,8 @@ export async function publishReview(
   const pullFacts = { subject, repository: at.repository, remarks, reviews, threads };
   await countOutcomes(pullFacts, plan.summary === 'review' ? [] : [...lines], parts);
   const shown = open.filter(({ posted }) => plan.summary !== undefined || posted !== undefined);
-  if (!isUnreviewed) await requestProofs({ event, subject, pull, least: settings.prove, remarks: shown }, parts);
+  if (!isUnreviewed && !pull.merged)
+    await requestProofs({ event, subject, pull, least: settings.prove, remarks: shown }, parts);
   // The first summary, and a review of this commit, come with its result.
   if (isUnreviewed && (!hasSummary || plan.summary !== 'comment')) return undefined;
   await writeSummary({ ...publication, facts: { ...facts, open } });
@@ -202,9 +205,13 @@ export function buildSummaryFacts(
   };
 }
 
-async function isStillAt(head: string, at: Publication['at'], forge: Forge, signal: AbortSignal): Promise<boolean> {
+async function isStillAt(
+  { subject, at, head }: Pick<Publication, 'subject' | 'at' | 'head'>,
+  { forge, tables }: PublishReviewParts,
+  signal: AbortSignal,
+): Promise<boolean> {
   const pull = await forge.pullRequest(at, signal);
-  return pull.state === 'open' && pull.head.sha === head;
+  return isReviewable(subject, pull, tables) && pull.head.sha === head;
 }
 
 interface Publication {

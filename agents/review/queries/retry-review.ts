@@ -3,7 +3,7 @@ import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
 import { withCurrentName } from '../../../roles/replica/tables/connections.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { getReviewablePull } from '../overrides/merged.ts';
 import type { GeneralProgress } from './general-review.ts';
 import { createRetryEvent, type RetriedTask } from './review-retry.ts';
 import { loadHeadReview, type ReviewStateParts } from './review-state.ts';
@@ -17,7 +17,7 @@ export interface RequestedRetry {
 }
 
 /**
- * Retries the reviews of an open pull request that await a retry or failed permanently. Only orchestrators and
+ * Retries the reviews of a pull request that await a retry or failed permanently. Only orchestrators and
  * aggregators may write the events.
  */
 export async function requestReviewNow(
@@ -25,8 +25,8 @@ export async function requestReviewNow(
   parts: ReviewStateParts,
   isWanted: (review: GeneralProgress) => boolean = () => true,
 ): Promise<RequestedRetry[]> {
-  const row = getRow(parts.tables, 'pulls', subject);
-  const generals = row?.isOpen ? (await loadHeadReview(subject, row, parts)).generals : [];
+  const row = getReviewablePull(subject, parts.tables);
+  const generals = row ? (await loadHeadReview(subject, row, parts)).generals : [];
   const requested: RequestedRetry[] = [];
   for (const task of generals.filter(isWanted).flatMap(({ retry }) => retry ?? [])) {
     const eventId = await appendRetry(task, parts);

@@ -9,7 +9,7 @@ import {
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
 import { hasRecordedModel, listEquippedNodes } from '../../../roles/replica/queries/nodes/capable-nodes.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { getReviewablePull } from '../overrides/merged.ts';
 import { findDefinedReviewer, isWithdrawn, omitAbsent } from './defined-reviewers.ts';
 import {
   type CurrentPull,
@@ -53,10 +53,10 @@ const REASON_ORDER: readonly ReviewProgress['reason'][] = [
   'running',
 ];
 
-/** Returns the state of an open pull request (W12); undefined if it is closed, or this node does not know it. */
+/** Returns the state of a pull request (W12); undefined if it gets no reviews, or this node does not know it. */
 export async function loadReviewState(subject: string, parts: ReviewStateParts): Promise<ReviewState | undefined> {
-  const row = getRow(parts.tables, 'pulls', subject);
-  const review = row?.isOpen ? await loadHeadReview(subject, row, parts) : undefined;
+  const row = getReviewablePull(subject, parts.tables);
+  const review = row && (await loadHeadReview(subject, row, parts));
   return review && !isPartlyKnown(review, parts) ? review.state : undefined;
 }
 

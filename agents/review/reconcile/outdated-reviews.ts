@@ -1,10 +1,13 @@
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { ParsedRepositorySettings } from '../../../protocols/repositories/read-repository-settings.ts';
 import { SETTLE_MS } from '../../../roles/aggregator/poll/thread-poll.ts';
+import type { AppliedDefinitions, SetHistory } from '../../../roles/ports/applied-definitions.ts';
 import type { ThreadState } from '../../../roles/ports/forge/feed.ts';
 import type { Forge } from '../../../roles/ports/forge/forge.ts';
 import type { Roster } from '../../../roles/ports/mesh/roster.ts';
-import type { ReviewedPull } from '../../repository/diff/review-scope.ts';
+import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
+import { loadPushers } from '../../repository/diff/pushers.ts';
+import type { ReviewedPull, ReviewSettings } from '../../repository/diff/review-scope.ts';
 import {
   awaitsOutdatedReviewer,
   checkExclusions,
@@ -12,11 +15,13 @@ import {
   reliesOnExclusions,
 } from '../queries/exclusions.ts';
 import type { GeneralProgress } from '../queries/general-review.ts';
+import { loadMissedReviewers } from '../queries/missed-reviewers.ts';
 import type { RetriedTask } from '../queries/review-retry.ts';
 import type { HeadReview } from '../queries/review-state.ts';
 
-export interface OutdatedReviewParts {
-  readonly forge: Pick<Forge, 'pullRequest'>;
+export interface OutdatedReviewParts extends EventHistoryParts {
+  readonly forge: Pick<Forge, 'pullRequest' | 'pushers' | 'commits'>;
+  readonly sets?: Pick<AppliedDefinitions, 'current'> & SetHistory;
   readonly roster: Pick<Roster, 'members'>;
   readonly signal: AbortSignal;
   /** Reads them from the default branch. */
@@ -33,6 +38,8 @@ export interface Repeat {
   readonly isResumed?: true;
 }
 
+type Update = Pick<ThreadState, 'number' | 'updatedAt'>;
+
 /** Ends the requests for one head if its generals keep skipping it, as when they see other settings than this node. */
 const MAX_REQUESTS = 10;
 
@@ -41,7 +48,7 @@ export class OutdatedReviews {
   readonly #org: string;
   readonly #parts: OutdatedReviewParts;
   /** By number, so that a pull request is read once for each update. */
-  readonly #pulls = new Map<number, { readonly updatedAt: number; readonly pull: ReviewedPull }>();
+  readonly #pulls = new Map<number, { readonly version: string; readonly pull: ReviewedPull }>();
   #round: { readonly repository: string; readonly now: number; settings?: Promise<ParsedRepositorySettings> } = {
     repository: '',
     now: 0,
@@ -59,8 +66,8 @@ export class OutdatedReviews {
   }
 
   /** @param mayRead whether the budget allows reading the pull request */
-  async find(thread: ThreadState, review: HeadReview, mayRead: () => boolean): Promise<Repeat | undefined> {
-    const { roster, signal, loadSettings } = this.#parts;
+  async find(thread: Update, review: HeadReview, mayRead: () => boolean): Promise<Repeat | undefined> {
+    const { roster, sets, signal, loadSettings } = this.#parts;
     const routes = listRouteDigests(roster, this.#org);
     const { head } = review.state;
     const toTasks = (generals: readonly GeneralProgress[]) =>
@@ -69,29 +76,40 @@ export class OutdatedReviews {
     const insufficient = toTasks(review.generals.filter(({ reason }) => reason === 'lost'));
     if (awaitsOutdatedReviewer(review, routes)) return { cause: computeDigest(routes, 12), tasks: insufficient };
     if (insufficient.length > 0) return { tasks: insufficient };
-    const pull = reliesOnExclusions(review) ? await this.#readPull(thread, mayRead) : undefined;
-    if (pull === undefined) return undefined;
+    const isMissed = (await loadMissedReviewers(review, sets, this.#parts)) !== undefined;
+    // An orchestrator that starts to follow the set has other routes.
+    const rerouting = isMissed ? { cause: computeDigest(routes, 12), tasks: [] } : undefined;
+    if (!reliesOnExclusions(review)) return rerouting;
     this.#round.settings ??= loadSettings(this.#round.repository, signal);
-    const facts = { settings: await this.#round.settings, pull, routes };
+    const settings = await this.#round.settings;
+    const pull = await this.#readPull(thread, settings.settings.reviews, mayRead);
+    if (pull === undefined) return undefined;
+    const facts = { settings, pull, routes };
     const status = checkExclusions(review, facts);
-    if (status.is !== 'ended') return undefined;
+    if (status.is !== 'ended') return rerouting;
     const requests = Math.min(Object.keys(review.commit?.requests ?? {}).length, MAX_REQUESTS);
     const cause = computeDigest([JSON.stringify([facts.settings.settings.reviews, pull, facts.routes, requests])], 12);
     return { tasks: toTasks(status.partial), ...(review.state.state === 'skipped' && { cause }) };
   }
 
-  async #readPull({ number, updatedAt }: ThreadState, mayRead: () => boolean): Promise<ReviewedPull | undefined> {
+  async #readPull(
+    { number, updatedAt }: Update,
+    reviews: ReviewSettings,
+    mayRead: () => boolean,
+  ): Promise<ReviewedPull | undefined> {
     const known = this.#pulls.get(number);
-    if (known?.updatedAt === updatedAt) return known.pull;
+    const version = [updatedAt, ...reviews.authors].join();
+    if (known?.version === version) return known.pull;
     if (!mayRead()) return undefined;
     const { repository, now } = this.#round;
     const { draft, base, author, labels } = await this.#parts.forge.pullRequest(
       { repository, number },
       this.#parts.signal,
     );
-    const pull = { draft, base: base.ref, author, labels };
+    const pushers = await loadPushers(reviews, { repository, number, author }, this.#parts);
+    const pull = { draft, base: base.ref, author, pushers, labels };
     // Forges count whole seconds, so a second change may follow under the same time.
-    if (updatedAt < now - SETTLE_MS) this.#pulls.set(number, { updatedAt, pull });
+    if (updatedAt < now - SETTLE_MS) this.#pulls.set(number, { version, pull });
     return pull;
   }
 }

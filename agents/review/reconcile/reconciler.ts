@@ -13,8 +13,9 @@ import { getEventRow } from '../../../roles/replica/queries/subject-events.ts';
 import { resolveKnownName, resolveSubjectName } from '../../../roles/replica/tables/repository-names.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import { mayChangeSettings } from '../../repository/diff/review-scope.ts';
+import { listMergedByOverride } from '../overrides/merged.ts';
 import { loadReconciliationStart } from '../queries/reconciliation-start.ts';
-import { listReviewStates, type ReviewStateParts } from '../queries/review-state.ts';
+import { listReviewStates, loadReviewState, type ReviewStateParts } from '../queries/review-state.ts';
 import { getSubjectRepository, pullCommitKey } from '../tables/pulls.ts';
 import type { ReviewEnd } from '../tables/review-ends.ts';
 import { type ConnectedParts, type ConnectedRepository, listConnected } from './connected.ts';
@@ -192,7 +193,13 @@ export class Reconciler {
     const now = this.#parts.runtime.monotonic();
     if (now < this.#failing.until) return this.#failing.names;
     const { items } = await listReviewStates(this.#parts);
-    const failed = items.filter(({ generals }) => generals.some((each) => this.#failed.isRepairable(each)));
+    const merged = await listMergedByOverride(this.#parts.tables);
+    const late = await Promise.all(
+      merged.map(async ({ subject }) => (await loadReviewState(subject, this.#parts)) ?? []),
+    );
+    const failed = [...items, ...late.flat()].filter(({ generals }) =>
+      generals.some((each) => this.#failed.isRepairable(each)),
+    );
     this.#failing = {
       names: new Set(failed.map(({ subject }) => getSubjectRepository(subject))),
       until: now + REPAIR_WAIT_MS.min,

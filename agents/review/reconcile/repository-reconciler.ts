@@ -1,7 +1,9 @@
 import { hasCategory } from '../../../protocols/errors.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
+import { hasFeature } from '../../../protocols/presence.ts';
 import { parseRepositoryName } from '../../../protocols/repositories/repository-name.ts';
 import { MINUTE_MS, timestamp } from '../../../protocols/time.ts';
 import { NORMALIZERS } from '../../../roles/aggregator/normalize.ts';
@@ -9,13 +11,14 @@ import { derivePolledId } from '../../../roles/aggregator/poll/act-matcher.ts';
 import type { PollProblem } from '../../../roles/aggregator/poll/poller.ts';
 import { isRepositoryPaused } from '../../../roles/policy/definitions/pause.ts';
 import { isUnavailable } from '../../../roles/policy/failure.ts';
-import type { AppliedDefinitions } from '../../../roles/ports/applied-definitions.ts';
+import { isNewHead } from '../../../roles/policy/forges/forges.ts';
 import type { Feed, FeedRepository, FeedThread, PullState, ThreadState } from '../../../roles/ports/forge/feed.ts';
 import type { Webhook } from '../../../roles/ports/ingest.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { repositoryIdKey } from '../../../roles/replica/tables/repository-keys.ts';
 import { resolveSubjectName, withKnownName } from '../../../roles/replica/tables/repository-names.ts';
 import { getRow, type Row } from '../../../roles/replica/tables/rows.ts';
+import { listMergedByOverride } from '../overrides/merged.ts';
 import { listOverrides } from '../overrides/overrides.ts';
 import { appendRetry } from '../queries/retry-review.ts';
 import { createRetryEvent, deriveRetryId, type RetriedTask } from '../queries/review-retry.ts';
@@ -39,8 +42,7 @@ export interface RoundBudget {
 export interface RepositoryReconcilerParts extends ReviewStateParts, OutdatedReviewParts {
   readonly runtime: Runtime;
   readonly signal: AbortSignal;
-  readonly sets?: Pick<AppliedDefinitions, 'current'>;
-  readonly coverage: Pick<Coverage, 'getHorizonMs'>;
+  readonly coverage: Pick<Coverage, 'getHorizonMs' | 'startedAt'>;
   readonly failed: Pick<FailedReviews, 'find'>;
 }
 
@@ -75,12 +77,12 @@ interface Occasion extends Pick<Repeat, 'isResumed'> {
   readonly task?: RetriedTask;
 }
 
-interface OpenPull extends ThreadState {
+interface ComparedPull extends Omit<ThreadState, 'text'> {
   readonly subject: string;
   readonly pull: PullState;
 }
 
-/** Compares the open pull requests of one repository with their states. */
+/** Compares the pull requests of one repository that get reviews with their states. */
 export class RepositoryReconciler {
   readonly #options: { readonly self: NodeCard };
   readonly #parts: RepositoryReconcilerParts;
@@ -128,6 +130,7 @@ export class RepositoryReconciler {
     const gone = known.filter((subject) => !listed.has(getSubjectNumber(subject)));
     const failures = [
       ...(await tryEach(open, (pull) => this.#compare(pull, round))),
+      ...(await tryEach(await this.#listMerged(prefix), (pull) => this.#compare(pull, round))),
       ...(await tryEach(gone, (subject) => this.#confirmClosed(subject, round))),
     ];
     this.#forgetOthers(listed.union(new Set(gone.map(getSubjectNumber))));
@@ -135,16 +138,33 @@ export class RepositoryReconciler {
     return { isUnfinished: round.isUnfinished, problem: findProblem(connected, repository, cut ? items.length : 0) };
   }
 
-  async #compare(open: OpenPull, round: Round): Promise<void> {
+  /** Returns those that were merged by override. An upgrade starts no backlog, and an older node would skip them. */
+  async #listMerged(prefix: string): Promise<ComparedPull[]> {
+    const { tables, roster, coverage } = this.#parts;
+    const cards = roster.members().flatMap(({ live, presence: { card } }) => (live ? card : []));
+    if (cards.some((card) => card.generals.length > 0 && !hasFeature(card, 'lateReviews'))) return [];
+    const merged = (await listMergedByOverride(tables, prefix)).filter(({ row }) => row.at >= coverage.startedAt);
+    return merged.map(({ subject, row: { time, base, head } }) => ({
+      subject,
+      number: getSubjectNumber(subject),
+      updatedAt: time,
+      isOpen: false,
+      pull: { base, head },
+    }));
+  }
+
+  async #compare(compared: ComparedPull, round: Round): Promise<void> {
     const { tables, runtime } = this.#parts;
-    const { subject, number, updatedAt, pull } = open;
+    const { subject, number, updatedAt, isOpen, pull } = compared;
     const row = getRow(tables, 'pulls', subject);
-    const isReported = row !== undefined && isDescribedBy(row, pull);
+    const isReported = !isOpen || (row !== undefined && isDescribedBy(row, pull));
     if (isReported) this.#unreportedSince.delete(number);
     if (row === undefined && updatedAt < round.since) return;
     if (!isReported && this.#awaitsEvent(number, updatedAt, round)) return;
     const now = runtime.wall();
     const review = await loadHeadReview(subject, { ...pull, isDraft: pull.isDraft === true, at: now }, this.#parts);
+    // Later settings and routes do not apply to what is merged.
+    if (!isOpen && review.state.state === 'reviewed') return;
     // A missing head is still requested during a pause, so that it gets its check.
     const names = [round.repository.name, getSubjectRepository(subject)];
     const isPaused = isRepositoryPaused(this.#parts.sets?.current()?.definitions, names);
@@ -153,13 +173,16 @@ export class RepositoryReconciler {
       await appendRetry(retry, this.#parts);
     }
     const mayRequest = updatedAt >= round.since && this.#dismissed.get(number) !== updatedAt;
-    if (mayRequest && isMissing(review) && (await this.#request(open, review, row, round))) return;
+    if (mayRequest && isMissing(review) && (await this.#request(compared, review, row, round))) return;
     const isRecent = review.events.some(({ at }) => at >= round.start);
     const repeat =
-      isRecent && !isPaused && (await this.#outdated.find(open, review, () => spendOrWait(round, 'reads')));
-    if (repeat && (await this.#repeat(open, repeat, row, round))) return;
+      isRecent &&
+      (isOpen || review.state.state !== 'skipped') &&
+      !isPaused &&
+      (await this.#outdated.find(compared, review, () => spendOrWait(round, 'reads')));
+    if (repeat && (await this.#repeat(compared, repeat, row, round))) return;
     const repair = !isPaused && this.#parts.failed.find(review);
-    if (repair && (await this.#repeat(open, repair, row, round))) return;
+    if (repair && (await this.#repeat(compared, repair, row, round))) return;
     // Without this, `status` and the check would show an outdated state.
     const isWorthKnowing = row !== undefined || review.generals.length > 0 || listOverrides(subject, tables).length > 0;
     if (!isReported && isWorthKnowing) await this.#report(subject, row, round);
@@ -174,47 +197,53 @@ export class RepositoryReconciler {
   }
 
   /** @returns false if the head is too old for a request, or this request was already made */
-  async #request(open: OpenPull, review: HeadReview, row: Row<'pulls'> | undefined, round: Round): Promise<boolean> {
+  async #request(
+    compared: ComparedPull,
+    review: HeadReview,
+    row: Row<'pulls'> | undefined,
+    round: Round,
+  ): Promise<boolean> {
     const { signal, runtime, tables } = this.#parts;
-    const { number, pull, updatedAt } = open;
+    const { number, pull, updatedAt } = compared;
     // Tasks that ended without a review make a new request possible.
     const ends = review.events.flatMap((event) => event.ends.map(({ eventId }) => eventId));
     const id = deriveId(round, ['request', number, pull.base, pull.head, ...[...new Set(ends)].sort()]);
     if (tables.get('ids', id) !== undefined) return false;
-    const thread = await this.#readForRequest(open, round);
+    const thread = await this.#readForRequest(compared, round);
     if (thread === undefined) return true;
     const head = await (await thread.readTimeline(round.since)).describeHead();
     const hasChangedSince = row !== undefined && row.time >= round.since && row.head !== pull.head;
     const isRetargeted = row !== undefined && row.base !== pull.base;
-    const isRecent = hasChangedSince || isRetargeted || Math.max(thread.createdAt, head.resumedAt) >= round.since;
+    const isRecent =
+      !compared.isOpen || hasChangedSince || isRetargeted || Math.max(thread.createdAt, head.resumedAt) >= round.since;
     const pushedAt = isRecent ? round.now : (head.pushedAt ?? (await round.feed.readCommitTime?.(pull.head, signal)));
     if ((pushedAt ?? 0) < round.since) {
       this.#dismissed.set(number, updatedAt);
       return false;
     }
     spend(round, 'requests');
-    const isFirst = getRow(tables, 'reviews', open.subject) === undefined;
+    const isFirst = getRow(tables, 'reviews', compared.subject) === undefined;
     // This node may have just forgotten a failed review that the others still count as done.
     const isResumed = (isFirst && round.now - Math.max(round.since, thread.createdAt) >= REVIEW_TTL_MS) || undefined;
     await this.#append(id, head, { row, isFirst, isResumed }, round);
-    runtime.log.info({ subject: open.subject, head: pull.head, eventId: id }, 'requested a missing review');
+    runtime.log.info({ subject: compared.subject, head: pull.head, eventId: id }, 'requested a missing review');
     return true;
   }
 
   /** Requests a review again, however old its head is. @returns false if these requests were already made */
   async #repeat(
-    open: OpenPull,
+    compared: ComparedPull,
     { cause, tasks, isResumed }: Repeat,
     row: Row<'pulls'> | undefined,
     round: Round,
   ): Promise<boolean> {
     const { runtime, tables } = this.#parts;
-    const { subject, number, pull } = open;
+    const { subject, number, pull } = compared;
     const id = deriveId(round, ['exclusion', number, pull.base, pull.head, cause ?? '']);
     const isDue = cause !== undefined && tables.get('ids', id) === undefined;
     const due = tasks.filter((task) => tables.get('ids', deriveRetryId(task)) === undefined);
     if (!isDue && due.length === 0) return false;
-    const thread = await this.#readForRequest(open, round);
+    const thread = await this.#readForRequest(compared, round);
     if (thread === undefined) return true;
     const head = await (await thread.readTimeline(round.since)).describeHead();
     spend(round, 'requests');
@@ -228,12 +257,15 @@ export class RepositoryReconciler {
   }
 
   /** Returns undefined if the budget is spent, or the pull request has changed since it was listed. */
-  async #readForRequest({ number, pull, updatedAt }: OpenPull, round: Round): Promise<FeedThread | undefined> {
+  async #readForRequest(
+    { number, pull, updatedAt, isOpen }: ComparedPull,
+    round: Round,
+  ): Promise<FeedThread | undefined> {
     round.isUnfinished ||= round.budget.requests === 0;
     if (round.budget.requests === 0 || !spend(round, 'reads')) return undefined;
     const thread = await round.feed.readThread({ number, isPull: true, updatedAt }, this.#parts.signal);
-    const { isOpen, pull: current } = thread.state;
-    if (isOpen && current?.head === pull.head && current.base === pull.base) return thread;
+    const { pull: current } = thread.state;
+    if (thread.state.isOpen === isOpen && current?.head === pull.head && current.base === pull.base) return thread;
     round.isUnfinished = true;
     return undefined;
   }
@@ -277,7 +309,7 @@ export class RepositoryReconciler {
     const pullRequest = data.pullRequest && { ...data.pullRequest, ...(isFirst && { commits: undefined }) };
     // The forge has just been read, so this is newer than any event before it.
     const time = new Date(Math.max(Date.parse(envelope.time), row?.time ?? 0)).toISOString();
-    const described = {
+    const current = {
       ...envelope,
       time,
       data: {
@@ -291,9 +323,23 @@ export class RepositoryReconciler {
         },
       },
     };
+    const described = row?.isMerged ? await this.#toLatePush(current, row) : current;
     // The event of the task may have expired.
     const event = task === undefined ? described : createRetryEvent({ ...described, id: task.eventId }, task);
     await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
+  }
+
+  /** Describes a merged head as the late webhook of its push would, so that every node routes it and none reopens it. */
+  async #toLatePush(event: MeshEvent, merge: Row<'pulls'>): Promise<MeshEvent> {
+    const { repository, data } = event;
+    if (data.pullRequest === undefined || !isNewHead(event)) return event;
+    // Gitea's payload has the tip of the base branch, which now contains the change.
+    const { base } = await this.#parts.forge.pullRequest(
+      { repository, number: data.pullRequest.number },
+      this.#parts.signal,
+    );
+    const pullRequest = { ...data.pullRequest, base, state: 'open', merged: false } as const;
+    return { ...event, time: new Date(merge.time - 1).toISOString(), data: { ...data, pullRequest } };
   }
 
   #forgetOthers(numbers: ReadonlySet<number>): void {

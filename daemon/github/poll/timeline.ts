@@ -13,6 +13,7 @@ import {
   TimeSchema,
 } from '../../forge/polled-thread.ts';
 import { IdSchema, splitRepository } from '../../forge/rest.ts';
+import { ActivitySchema } from '../pushers.ts';
 import { formatSince, type RepositoryReader } from './reader.ts';
 
 /** https://docs.github.com/rest/using-the-rest-api/issue-event-types */
@@ -25,7 +26,6 @@ const ReviewSchema = z.looseObject({
   submitted_at: TimeSchema.nullish(),
 });
 const ReviewCommentSchema = CommentSchema.extend({ pull_request_review_id: IdSchema.nullable() });
-const ActivitySchema = z.array(z.object({ after: z.string(), timestamp: TimeSchema, actor: AccountSchema }));
 
 /** Submitting a review updates its comments, which may fall into the next second. */
 const SUBMISSION_MS = 1_000;

@@ -77,6 +77,7 @@ function joinForges(of: Select<Forge>): Required<Forge> {
     checkOutput: async (at, signal) => of(at.repository).checkOutput?.(at, signal) ?? { text: '', annotations: [] },
     baseLag: async (at, signal) => of(at.repository).baseLag?.(at, signal),
     rewrites: async (at, signal) => of(at.repository).rewrites?.(at, signal),
+    pushers: async (at, signal) => of(at.repository).pushers?.(at, signal) ?? { items: [], cut: true },
     permission: async (at, signal) => of(at.repository).permission(at, signal),
     isPrivate: async (at, signal) => of(at.repository).isPrivate?.(at, signal) ?? false,
     tip: async (at, signal) => of(at.repository).tip(at, signal),

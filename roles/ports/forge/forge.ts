@@ -58,6 +58,11 @@ export interface Forge {
    */
   rewrites?(ref: IssueRef, signal: AbortSignal): Promise<PullRewrites | undefined>;
   /**
+   * Returns the accounts that have pushed to a pull request since it was opened. `cut`: the forge does not show every
+   * push. Absent if it records none.
+   */
+  pushers?(ref: IssueRef, signal: AbortSignal): Promise<Listing<string>>;
+  /**
    * Returns an account's permission in a repository, which an association such as `MEMBER` does not imply. Returns
    * undefined if the forge does not know the account or hides the repository from us.
    */

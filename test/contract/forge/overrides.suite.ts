@@ -60,6 +60,16 @@ export function overridesSuite(lab: ForgeLab): void {
     });
   });
 
+  test('a pull request names who has pushed to it, also before a later push of its author', async () => {
+    const { at, head } = await openChange(lab);
+    for (const login of ['bob', 'alice'] as const) {
+      const sha = await lab.as(login).push({ branch: head, files: { [`${login}.txt`]: 'more\n' } });
+      await waitFor('the head', async () => (await forge.pullRequest(at, SIGNAL)).head.sha === sha, 30_000);
+      await waitFor('its record', async () => (await forge.pushers?.(at, SIGNAL))?.cut === false, 30_000);
+    }
+    assert.deepEqual(new Set((await forge.pushers?.(at, SIGNAL))?.items), new Set(['alice', 'bob']));
+  });
+
   test('a pull request has the times of its last force push and change of base, not of an added commit', async () => {
     const { at, head, number } = await openChange(lab);
     const alice = lab.as('alice');

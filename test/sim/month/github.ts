@@ -50,6 +50,7 @@ interface Thing {
   /** When it was last reopened or marked as ready. */
   resumedAt?: string;
   rewrites?: PullRewrites;
+  pushers?: readonly string[];
 }
 
 interface Review extends Written {
@@ -89,6 +90,8 @@ export interface PullView {
   readonly head: string;
   readonly base: Thing['base'];
   readonly author: string;
+  readonly pushers: readonly string[];
+  readonly isMerged: boolean;
   readonly labels: readonly string[];
 }
 
@@ -176,16 +179,17 @@ export class TeamGitHub {
   }
 
   /** @param files or an earlier commit, for a forced push */
-  push(number: number, files: Snapshot | string): void {
+  push(number: number, files: Snapshot | string, by = this.#thing(number).author): void {
     const thing = this.#thing(number);
+    thing.pushers = [...(thing.pushers ?? []), by];
     const before = thing.heads.at(-1);
     const after = typeof files === 'string' ? files : this.#commit(thing, files);
     thing.heads.push(after);
     if (this.history.findMergeBase(before ?? ROOT, after) !== before) this.#rewrite(thing, 'forcePushedAt');
     thing.base = this.#toBase(thing.base.ref);
     thing.pushedAt = this.#now();
-    if (thing.fork === undefined) this.#tellOfPush(thing.author, { ref: `refs/heads/${thing.branch}`, before, after });
-    this.tellOf('pull_request synchronize', number, thing.author, { before, after });
+    if (thing.fork === undefined) this.#tellOfPush(by, { ref: `refs/heads/${thing.branch}`, before, after });
+    this.tellOf('pull_request synchronize', number, by, { before, after });
   }
 
   /** @param base a branch of `history.branches` */
@@ -278,8 +282,17 @@ export class TeamGitHub {
   }
 
   stateOf(number: number): PullView {
-    const { state, isDraft = false, heads, base, author, labels } = this.#thing(number);
-    return { isOpen: state === 'open', isDraft, head: heads.at(-1) ?? '', base, author, labels: [...labels] };
+    const { state, isDraft = false, heads, base, author, labels, pushers = [], isMerged } = this.#thing(number);
+    return {
+      isOpen: state === 'open',
+      isDraft,
+      head: heads.at(-1) ?? '',
+      base,
+      author,
+      pushers,
+      isMerged,
+      labels: [...labels],
+    };
   }
 
   /** What a reconciler reads. Like GitHub, it answers under every name that the repository has had. */
@@ -370,6 +383,7 @@ export class TeamGitHub {
         return all([...latest.values()].map(toForgeCheck));
       },
       rewrites: async ({ number }) => this.#thing(number).rewrites ?? {},
+      pushers: async ({ number }) => all(this.stateOf(number).pushers),
       permission: async ({ login }) => getAccount(login).permission,
       tip: async ({ branch }) =>
         history.branches.get(branch) ??

@@ -1,0 +1,29 @@
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { isNewHead } from '../../../roles/policy/forges/forges.ts';
+import type { Forge, IssueRef } from '../../../roles/ports/forge/forge.ts';
+import { unlessRefused } from '../../context/task/unless-refused.ts';
+import type { ReviewSettings } from './review-scope.ts';
+import { isAuthorExcluded } from './review-scope.ts';
+
+interface PushersQuery {
+  readonly forge?: Pick<Forge, 'pushers' | 'commits'>;
+  readonly signal: AbortSignal;
+  /** A webhook may arrive before the forge lists its push. */
+  readonly event?: MeshEvent;
+}
+
+/** Returns who has pushed to a pull request, if `reviews.authors` excludes its author: another's push ends that. */
+export async function loadPushers(
+  reviews: ReviewSettings,
+  { repository, number, author }: IssueRef & { readonly author: string },
+  { forge, signal, event }: PushersQuery,
+): Promise<string[]> {
+  if (!isAuthorExcluded(reviews, author)) return [];
+  const ref = { repository, number };
+  const recorded = await unlessRefused(forge?.pushers?.(ref, signal), signal);
+  const commits = recorded?.cut === false ? undefined : await unlessRefused(forge?.commits(ref, signal), signal);
+  // Only a fallback: a commit can name anybody, and a bot's commits often do not name its account.
+  const [first, ...later] = commits?.items.map((commit) => commit.author) ?? [];
+  const sender = event !== undefined && isNewHead(event) ? event.actor : '';
+  return [...new Set([...(recorded?.items ?? []), ...later.filter((name) => name !== first), sender])].filter(Boolean);
+}

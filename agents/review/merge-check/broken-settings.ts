@@ -1,0 +1,32 @@
+import type { ParsedRepositorySettings } from '../../../protocols/repositories/read-repository-settings.ts';
+import type { ChangedFile, Forge } from '../../../roles/ports/forge/forge.ts';
+import { changesSettings, fetchSettingsFile } from '../../context/settings/repository-settings.ts';
+import { unlessRefused } from '../../context/task/unless-refused.ts';
+
+interface HeadSource {
+  readonly repository: string;
+  readonly head: string;
+  readonly forge: Pick<Forge, 'file'>;
+  readonly signal: AbortSignal;
+  /** Of the default branch. */
+  loadSettings(): Promise<ParsedRepositorySettings>;
+  /** Undefined if the forge does not list them all. */
+  loadFiles(): Promise<readonly ChangedFile[] | undefined>;
+}
+
+/** Returns the name of the settings file if a pull request adds a mistake to it. One that only leaves a mistake passes. */
+export async function findBrokenSettings(source: HeadSource): Promise<string | undefined> {
+  const file = await unlessRefused(fetchSettingsFile(source, source.head), source.signal);
+  if (file === undefined || file.read.problems.length === 0) return undefined;
+  const before = await source.loadSettings();
+  const known = new Set(before.problems.map(omitPosition));
+  const stopsReviews = file.read.lacksExclusions && !before.lacksExclusions;
+  if (!stopsReviews && file.read.problems.every((problem) => known.has(omitPosition(problem)))) return undefined;
+  // An old branch may have a mistake that was fixed since.
+  const files = await source.loadFiles();
+  return files === undefined || changesSettings(file, files) ? file.path : undefined;
+}
+
+function omitPosition(problem: string): string {
+  return problem.replaceAll(/\d+/g, '');
+}

@@ -1,0 +1,17 @@
+import * as z from 'zod';
+import type { IssueRef, Listing } from '../../roles/ports/forge/forge.ts';
+import { AccountSchema } from '../forge/polled-thread.ts';
+import type { RestApi } from '../forge/rest.ts';
+import { readPull } from './pulls.ts';
+import { listTimelineEntries } from './timeline-entries.ts';
+
+/** The body of a push lists its commits. */
+const EntrySchema = z.object({ type: z.string(), body: z.string(), user: AccountSchema });
+
+/** Gitea records the first commits as a push by the author, and shows a new head a moment before it records the push. */
+export async function listPushers(api: RestApi, ref: IssueRef, signal: AbortSignal): Promise<Listing<string>> {
+  const { head } = await readPull(api, ref, signal);
+  const entries = await listTimelineEntries(api, { ref, schema: EntrySchema }, signal);
+  const pushes = entries.filter(({ type }) => type === 'pull_push');
+  return { items: pushes.flatMap(({ user }) => user?.login ?? []), cut: !pushes.at(-1)?.body.includes(head.sha) };
+}
