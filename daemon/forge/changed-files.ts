@@ -1,4 +1,5 @@
 import { sumBy } from '../../lib/sum.ts';
+import { isPointer } from '../../protocols/repositories/file-mode.ts';
 import type { ChangedFile, Comparison } from '../../roles/ports/forge/forge.ts';
 
 const BINARY_NAME =
@@ -7,8 +8,8 @@ const BINARY_NAME =
 /** Added to the size of each cached comparison, so that the number of small ones is bounded too. */
 const ENTRY_OVERHEAD_BYTES = 1_024;
 
-export function hasBinaryName({ path }: Pick<ChangedFile, 'path'>): boolean {
-  return BINARY_NAME.test(path);
+export function hasBinaryName({ path, mode }: Pick<ChangedFile, 'path' | 'mode'>): boolean {
+  return BINARY_NAME.test(path) && !isPointer(mode);
 }
 
 /** Estimates the size of a cached comparison in bytes. */

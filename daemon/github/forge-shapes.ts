@@ -94,7 +94,9 @@ function toThreadFields(repository: string, thread: z.infer<z.ZodObject<typeof T
 
 /** https://docs.github.com/rest/git/trees */
 export const TreeSchema = z.object({
-  tree: z.array(z.object({ path: z.string(), type: z.string(), sha: z.string().optional() })),
+  tree: z.array(
+    z.object({ path: z.string(), type: z.string(), mode: z.string().optional(), sha: z.string().optional() }),
+  ),
   truncated: z.boolean(),
 });
 

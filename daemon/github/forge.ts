@@ -3,6 +3,7 @@ import { PERMISSIONS } from '../../protocols/repositories/permission.ts';
 import type {
   ChangedFile,
   CommitRange,
+  CompareQuery,
   Comparison,
   Forge,
   ForgeCheck,
@@ -31,7 +32,6 @@ import {
   PullRequestSchema,
   ReviewSchema,
   StatusSchema,
-  TreeSchema,
   toIssue,
   toPullRequest,
   toReview,
@@ -98,7 +98,7 @@ export class GitHubForge implements Forge {
     return this.#fetchOne('GET /repos/{owner}/{repo}/commits', query, z.array(CommitSchema), signal);
   }
 
-  compare(target: { repository: string; base: string; head: string }, signal: AbortSignal): Promise<Comparison> {
+  compare(target: CompareQuery, signal: AbortSignal): Promise<Comparison> {
     return this.#diffs.compare(target, signal);
   }
 
@@ -127,14 +127,8 @@ export class GitHubForge implements Forge {
   }
 
   async paths(target: { repository: string; ref: string }, signal: AbortSignal): Promise<Listing<string>> {
-    const query = { ...splitRepository(target.repository), tree_sha: target.ref, recursive: '1' };
-    const { tree, truncated } = await this.#fetchOne(
-      'GET /repos/{owner}/{repo}/git/trees/{tree_sha}',
-      query,
-      TreeSchema,
-      signal,
-    );
-    return { items: tree.filter(({ type }) => type === 'blob').map(({ path }) => path), cut: truncated };
+    const { entries, cut } = await this.#diffs.trees.read(target.repository, target.ref, signal);
+    return { items: [...entries].flatMap(([path, { mode }]) => (mode === 'submodule' ? [] : [path])), cut };
   }
 
   async issue(target: IssueRef, signal: AbortSignal): Promise<ForgeIssue> {

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { FileModeSchema } from '../repositories/file-mode.ts';
 
 export const SHARED_DIFF_LIMITS = {
   /** The diff as JSON. */
@@ -19,6 +20,8 @@ export const SharedDiffSchema = z.object({
         path: z.string(),
         previousPath: z.string().optional(),
         status: z.enum(['added', 'removed', 'modified', 'renamed', 'other']),
+        mode: FileModeSchema.optional(),
+        previousMode: FileModeSchema.optional(),
         additions: count,
         deletions: count,
         /** Unified diff without file headers. */

@@ -15,6 +15,7 @@ import { MAX_CHARS as MAX_CALLEE_CHARS, MAX_LINES as MAX_CALLEE_LINES } from '..
 import { MAX_LIST_CHARS, MAX_LISTED_NAMES, MAX_USES } from '../../agents/repository/code/callers.ts';
 import { MAX_READ_FILES, MAX_TOTAL } from '../../agents/repository/code/select-uses.ts';
 import { MINIMAL, NARROW, WIDE } from '../../agents/repository/code/widen.ts';
+import { PLACEMENT_LIMITS } from '../../agents/repository/diff/hunk-places.ts';
 import { MAX_FINDINGS, MAX_PROMPT_TOKENS, MIN_CHECK_TIMEOUT_MS } from '../../agents/review/check/check-findings.ts';
 import { MAX_CITED_LINES } from '../../agents/review/check/cited-code.ts';
 import { EVIDENCE_SIZES, MAX_CITATIONS } from '../../agents/review/check/evidence.ts';
@@ -88,6 +89,16 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
         'Files moved out of excluded paths',
         count(MAX_MOVED_FILES),
         'The others count as not read, so the review is partial.',
+      ],
+      [
+        'Files in which the positions of hunks are compared after a rebase',
+        `${count(PLACEMENT_LIMITS.files)}, with ${count(PLACEMENT_LIMITS.lines)} lines in total`,
+        'The hunks of the others are reviewed again.',
+      ],
+      [
+        'Lines above a hunk that are searched for a unique line to identify its position',
+        count(PLACEMENT_LIMITS.landmarkLines),
+        'The hunk is reviewed again.',
       ],
       [
         'Retries of an incomplete review',

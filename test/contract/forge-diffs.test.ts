@@ -123,6 +123,16 @@ describe('forge / diffs', () => {
     for (const path of Object.keys(gaps)) assert.equal(shown[path], 'omitted', `${path} without commits`);
   });
 
+  test('forge / diffs / git gives the modes that a truncated tree omits; without git they are unknown', async () => {
+    const at = await opened({ tool: { executable: 'y\n' } });
+    lab.diffs.areTreesTruncated = true;
+    const readModes = async () =>
+      (await forgeWith().forge.changedFiles(at, SIGNAL)).items.flatMap((file) => [file.previousMode, file.mode]);
+    assert.deepEqual(await readModes(), [undefined, 'executable']);
+    lab.gitServer.status = 403;
+    assert.deepEqual(await readModes(), ['unknown', 'unknown']);
+  });
+
   test('forge / diffs / files in UTF-16 are compared as text', async () => {
     const encode = (text: string) => Buffer.from(`\uFEFF${text}`, 'utf16le');
     const at = await opened({
@@ -160,7 +170,12 @@ describe('forge / diffs', () => {
     const link = `M 120000 inline tool\ndata 8\nsrc/a.ts\nM 160000 ${at.commits.base} theme\n`;
     const input = `commit refs/heads/${at.branch}\ncommitter a <a@x> 1 +0000\ndata 9\nTwo\n\nmore\nfrom ${at.commits.head}\n${link}`;
     await bare.git(['fast-import', '--quiet'], { input });
-    const range = { repository, base: at.commits.base, head: (await bare.tip(at.branch)) ?? '' };
+    const range = {
+      repository,
+      base: at.commits.base,
+      head: (await bare.tip(at.branch)) ?? '',
+      needsModes: true as const,
+    };
     const fromApi = await forgeWith().forge.compare(range, SIGNAL);
     assert.deepEqual([fromApi.files.items.length, lab.gitServer.requests], [9, 0]);
     lab.diffs.isTooSlow = true;

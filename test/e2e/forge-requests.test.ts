@@ -60,6 +60,8 @@ test('e2e / requests to the forge / the default generals and the publisher of a 
     'GET /compare/SHA...SHA',
     'GET /contents/.mindmesh.yaml',
     'GET /contents/.mindmesh.yml',
+    // The base for guidelines, and the head for file modes.
+    'GET /git/trees/SHA',
     'GET /git/trees/SHA',
     'GET /pulls/1',
     'POST /graphql',

@@ -17,8 +17,8 @@ export async function replaceExcludedOrigins(
   const replaced: ChangedFile[] = [];
   let reads = 0;
   for (const file of files) {
-    const { path, previousPath, isBinary } = file;
-    const added = { path, status: 'added', additions: file.additions, deletions: 0 } as const;
+    const { path, previousPath, isBinary, mode } = file;
+    const added = { path, status: 'added', additions: file.additions, deletions: 0, ...(mode && { mode }) } as const;
     if (previousPath === undefined || isReadable(previousPath)) replaced.push(file);
     else if (isBinary) replaced.push({ ...added, isBinary });
     else {

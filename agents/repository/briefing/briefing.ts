@@ -11,7 +11,7 @@ import { findCallers } from '../code/callers.ts';
 import type { NameChange } from '../code/changed-names.ts';
 import { widenPatches } from '../code/widen.ts';
 import { findSkipReason } from '../diff/changed-files.ts';
-import { formatShortList } from '../diff/page-text.ts';
+import { formatShortList, listModeCaveats } from '../diff/page-text.ts';
 import type { PagedFile } from '../diff/pages.ts';
 import { digestPatch } from '../diff/prepared-patch.ts';
 import type { ReviewScope } from '../diff/scope.ts';
@@ -92,7 +92,7 @@ export async function loadBriefing(scope: ReviewScope, step: StepContext): Promi
   const lessons = selectLessons(await loadEventLessons(step.task.event, parts.tables), changed, redact);
   return {
     documents: [...selectInstructions(instructions, changed, redact), ...lessons, ...(fetched?.documents ?? [])],
-    caveats: fetched?.caveats ?? [],
+    caveats: [...(fetched?.caveats ?? []), ...listModeCaveats(files).map((each) => redact(each))],
     requests: fetched?.requests ?? NO_REQUESTS,
     hints: renderLanguageHints(files, parts.templates),
     language,

@@ -26,7 +26,8 @@ async function listFiles(toolContext: ToolContext, forge: Forge): Promise<Listin
   const { repository, sha, commits, signal } = toolContext;
   if (issueRef !== undefined && toolContext.isPullRequest) return forge.changedFiles({ ...issueRef, commits }, signal);
   if (sha === undefined) return { items: [], cut: false };
-  const { files } = await forge.compare({ repository, base: toolContext.base ?? `${sha}~1`, head: sha }, signal);
+  const base = toolContext.base ?? `${sha}~1`;
+  const { files } = await forge.compare({ repository, base, head: sha, needsModes: true }, signal);
   return files;
 }
 

@@ -1,6 +1,8 @@
+import { isPointer } from '../../../protocols/repositories/file-mode.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { splitHunks } from '../../../roles/text/diff/lines.ts';
-import { lacksPatch } from './changed-files.ts';
+import { formatMode, hasUnknownMode } from '../../../roles/text/diff/modes.ts';
+import { findSkipReason, lacksPatch } from './changed-files.ts';
+import { isIdentical, listHunks, toPlacement } from './hunk-places.ts';
 import type { PagedFile } from './pages.ts';
 
 export interface DiffVersions {
@@ -11,20 +13,41 @@ export interface DiffVersions {
   readonly pushed: readonly ChangedFile[];
 }
 
+/** Returns for each hunk of `now[i]` whether `before[i]` has it in the same place. */
+export type ComparePlaces = (versions: Omit<DiffVersions, 'pushed'>) => Promise<readonly (readonly boolean[])[]>;
+
 /**
  * Returns what differs between two versions of a pull request, like `git range-diff`: never what a merge or a rebase
  * brought in from the base branch.
  */
-export function interdiff({ before, now, pushed }: DiffVersions): readonly PagedFile[] {
+export async function interdiff(
+  { before, now, pushed }: DiffVersions,
+  comparePlaces: ComparePlaces,
+): Promise<readonly PagedFile[]> {
   const [earlier, current, steps] = [indexByPath(before), indexByPath(now), indexByPath(pushed)];
-  const changed = now.flatMap((file): PagedFile[] => {
+  const candidates = now.flatMap((file) => {
     const step = steps.get(file.path);
     const old = earlier.get(file.path) ?? earlier.get(step?.previousPath ?? '');
-    if (lacksPatch(file)) return [file];
-    if (old?.path === file.path && patchBody(old) === patchBody(file)) return [];
-    return [step !== undefined && isOwnStep(step, old, file) ? step : withNewHunks(file, old)];
+    const isAlike =
+      old !== undefined && !lacksPatch(file) && !hasUnknownMode(file) && describeEdit(old) === describeEdit(file);
+    if (isAlike && (!hasPlaces(file) || isIdentical(toPlacement(old), toPlacement(file)))) return [];
+    return [{ file, old, isAlike, own: step && !lacksPatch(file) && isOwnStep(step, old, file) ? step : undefined }];
   });
-  const renamed = new Set([...now, ...pushed].map(({ previousPath }) => previousPath));
+  // Comparing places costs requests, so it is done only where it decides what is read.
+  const pairs = candidates.flatMap(({ file, old, isAlike, own }) =>
+    old && hasPlaces(file) && (isAlike || (own === undefined && sharesHunk(old, file))) ? [{ file, old }] : [],
+  );
+  const versions = { before: pairs.map(({ old }) => old), now: pairs.map(({ file }) => file) };
+  const matches = pairs.length === 0 ? [] : await comparePlaces(versions);
+  const changed = candidates.flatMap(({ file, old, isAlike, own }): PagedFile[] => {
+    const isKnown = matches[versions.now.indexOf(file)];
+    return isAlike && isKnown?.every(Boolean) ? [] : [own ?? withNewParts(file, old, isKnown)];
+  });
+  const renamed = new Set(
+    [...now, ...pushed].flatMap(({ path, status, previousPath }) =>
+      status === 'renamed' && current.has(path) ? [previousPath] : [],
+    ),
+  );
   const reverted = before
     .filter(({ path }) => !current.has(path) && !renamed.has(path))
     .map((old): PagedFile => {
@@ -44,7 +67,8 @@ function indexByPath(files: readonly ChangedFile[]): ReadonlyMap<string, Changed
 
 /** Whether the pushed patch is exactly what turns the old patch into the new one, so that the base has no part in it. */
 function isOwnStep(step: ChangedFile, old: ChangedFile | undefined, now: ChangedFile | undefined): boolean {
-  if (lacksPatch(step)) return false;
+  const [oldBaseMode, newBaseMode] = [(old ?? step).previousMode, now ? now.previousMode : step.mode];
+  if (lacksPatch(step) || oldBaseMode !== newBaseMode) return false;
   const balance = new Map<string, number>();
   const count = (file: ChangedFile | undefined, factor: number) => {
     for (const line of file?.patch?.split('\n') ?? []) {
@@ -58,22 +82,36 @@ function isOwnStep(step: ChangedFile, old: ChangedFile | undefined, now: Changed
   return balance.values().every((sum) => sum === 0);
 }
 
-/** Keeps the hunks that the old patch lacks. If hunks were only removed, the model needs the remaining ones. */
-function withNewHunks(file: ChangedFile, old: ChangedFile | undefined): ChangedFile {
-  const known = new Set(listHunks(old).map(withoutHeader));
-  const hunks = listHunks(file).filter((hunk) => !known.has(withoutHeader(hunk)));
-  return hunks.length === 0 ? file : { ...file, patch: hunks.join('\n') };
+/** Keeps the hunks that are new or have moved. If there are none, the model needs the remaining ones. */
+function withNewParts(file: ChangedFile, old: ChangedFile | undefined, isKnown: readonly boolean[] = []): PagedFile {
+  const hunks = listHunks(file).filter((_, i) => !isKnown[i]);
+  const isComparable = (each: ChangedFile) => each.status !== 'removed' && !hasUnknownMode(each);
+  const hasNewMode = old !== undefined && old.mode !== file.mode && [old, file].every(isComparable);
+  return {
+    ...file,
+    ...(hunks.length > 0 && isKnown.includes(true) && { patch: hunks.join('\n') }),
+    ...(hasNewMode && { reviewedMode: formatMode(old.mode) }),
+  };
 }
 
-/** The patch without line numbers, which move when the base changes. */
-export function patchBody(file: ChangedFile): string {
-  return listHunks(file).map(withoutHeader).join('\n');
+/** What a change does to a file, without what the base may change: line numbers, and an untouched executable bit. */
+export function describeEdit(file: ChangedFile): string {
+  const { path, previousPath, status, mode, previousMode, isBinary } = file;
+  const modes = mode === previousMode && mode !== 'unknown' && !isPointer(mode) ? [] : [previousMode, mode];
+  return JSON.stringify([path, previousPath, status, modes, isBinary, lacksPatch(file), digestHunks(file)]);
 }
 
-function listHunks(file: ChangedFile | undefined): readonly string[] {
-  return file?.patch === undefined ? [] : splitHunks(file.patch);
+/** Whether a reviewer reads hunks of this file that could also be elsewhere in it. */
+export function hasPlaces(file: ChangedFile): boolean {
+  const { status, patch, mode, previousMode } = file;
+  const isWhole = status === 'added' || status === 'removed' || isPointer(mode) || isPointer(previousMode);
+  return patch !== undefined && !isWhole && findSkipReason(file) === undefined;
 }
 
-function withoutHeader(hunk: string): string {
-  return hunk.slice(hunk.indexOf('\n') + 1);
+function sharesHunk(old: ChangedFile, now: ChangedFile): boolean {
+  return !new Set(digestHunks(old)).isDisjointFrom(new Set(digestHunks(now)));
+}
+
+function digestHunks(file: ChangedFile): string[] {
+  return toPlacement(file).hunks.map(({ digest }) => digest);
 }

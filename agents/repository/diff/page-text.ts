@@ -1,3 +1,4 @@
+import { hasUnknownMode } from '../../../roles/text/diff/modes.ts';
 import { cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import { fenceUntrusted } from '../../context/prompts/fence.ts';
@@ -51,6 +52,13 @@ export function formatDiffPage(fenceName: string, page: DiffPage, { notes, lists
     ...(hidden === '' ? [] : [`Hidden content was removed: ${hidden}.`]),
     fenceUntrusted(fenceName, [text, ...fileLists].filter((part) => part !== '').join('\n\n')),
   ].join('\n');
+}
+
+/** For people: the files of which the model could not be told whether they are executable, or links. */
+export function listModeCaveats(files: readonly PagedFile[]): string[] {
+  const paths = files.filter(hasUnknownMode).map(({ path }) => path);
+  if (paths.length === 0) return [];
+  return [`File modes were not reviewed, because the forge did not report them: ${formatShortList(paths)}.`];
 }
 
 export function formatShortList(names: readonly string[]): string {

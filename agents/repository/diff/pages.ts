@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
+import { describeModes } from '../../../roles/text/diff/modes.ts';
 import { rankFiles } from '../../../roles/text/diff/rank.ts';
 import { cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
@@ -9,6 +10,8 @@ import { digestPatch, preparePatch } from './prepared-patch.ts';
 export interface PagedFile extends ChangedFile {
   /** An earlier commit of the pull request changed the file, and the newest does not. */
   readonly isReverted?: true;
+  /** Names the mode at the last review, if it has changed since and the patch is against the base. */
+  readonly reviewedMode?: string;
   /** Whether the patch was widened so that it has every changed function from its first line to its last. */
   readonly hasWholeFunctions?: boolean;
 }
@@ -115,6 +118,8 @@ function formatFileHeader(file: PagedFile, isContinued: boolean, redact: Redact)
     isContinued && 'continued',
     previousPath !== undefined && `${status === 'renamed' ? 'renamed' : 'copied'} from ${previousPath}`,
     status === 'removed' && 'deleted',
+    describeModes(file),
+    file.reviewedMode && `mode changed since the last review, from ${file.reviewedMode}`,
     isReverted && 'the pull request no longer changes this file',
     patch === undefined && !isReverted && 'no line has changed',
     hasWholeFunctions && 'whole functions',

@@ -1,9 +1,12 @@
+import { computeDigest } from '../../../protocols/ids.ts';
 import type { ChangedFile, CommitRange, Forge } from '../../../roles/ports/forge/forge.ts';
+import { UNSHARED } from '../../../roles/ports/forge/share-read.ts';
 import { filterReviewedFiles } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { fetchChangedFiles } from './changed-files.ts';
-import { interdiff } from './interdiff.ts';
+import { loadPlacements, matchHunks } from './hunk-places.ts';
+import { type ComparePlaces, interdiff } from './interdiff.ts';
 import type { PagedFile } from './pages.ts';
 
 /** What a review has to read. */
@@ -32,7 +35,22 @@ export async function loadReviewScope(toolContext: ToolContext, since?: CommitRa
   const before = await unlessRefused(fetchChangedFiles({ ...toolContext, commits: since }, forge), signal);
   if (before === undefined || before.cut) return fullScope;
   const pushed = await fetchPushedFiles(since.head, toolContext, forge);
-  return { ...fullScope, files: interdiff({ before: before.items, now: current.items, pushed }), since: since.head };
+  const versions = { before: before.items, now: current.items, pushed };
+  const files = await interdiff(versions, createPlaceComparer(since.head, toolContext));
+  return { ...fullScope, files, since: since.head };
+}
+
+function createPlaceComparer(reviewedHead: string, toolContext: ToolContext): ComparePlaces {
+  const { ref, share = UNSHARED } = toolContext;
+  return ({ before, now }) => {
+    const run = async (signal: AbortSignal) => {
+      const old = await loadPlacements(before, reviewedHead, { ...toolContext, signal });
+      const current = await loadPlacements(now, ref, { ...toolContext, signal });
+      return current.map((each, i) => (old[i] ? matchHunks(old[i], each) : [false]));
+    };
+    const key = `places ${reviewedHead} ${ref} ${computeDigest([JSON.stringify([before, now])])}`;
+    return share({ key, of: 'subject', run }, toolContext.signal);
+  };
 }
 
 /** Returns the files that new commits changed; empty if the history was rewritten. */
@@ -43,7 +61,7 @@ export async function fetchPushedFiles(
 ): Promise<readonly ChangedFile[]> {
   const { repository, sha: head, signal } = toolContext;
   if (head === undefined || head === base) return [];
-  const comparison = await unlessRefused(forge.compare({ repository, base, head }, signal), signal);
+  const comparison = await unlessRefused(forge.compare({ repository, base, head, needsModes: true }, signal), signal);
   return comparison === undefined || comparison.hasDiverged === true
     ? []
     : filterReviewedFiles(comparison.files.items, toolContext);

@@ -5,7 +5,6 @@ import { CommitSchema } from '../../forge/commit-shape.ts';
 import { splitRepository, toPullParameters } from '../../forge/rest.ts';
 import type { GitHub } from '../client.ts';
 import { decodeResponse } from '../decode-response.ts';
-import { TreeSchema } from '../forge-shapes.ts';
 import { hasResponse } from '../github-error.ts';
 import { fetchAllPages, PER_PAGE } from '../pages.ts';
 import { type FileEntry, FileSchema, toChangedFile } from './file-shape.ts';
@@ -24,7 +23,6 @@ const MAX_COMPARED_FILES = 300;
 
 const COMPARE = 'GET /repos/{owner}/{repo}/compare/{basehead}';
 const PULL = 'GET /repos/{owner}/{repo}/pulls/{pull_number}';
-const TREE = 'GET /repos/{owner}/{repo}/git/trees/{tree_sha}';
 
 const ShaSchema = z.object({ sha: z.string() });
 /** https://docs.github.com/rest/commits/commits#compare-two-commits */
@@ -107,42 +105,13 @@ export async function readPullFilesInRange(
   return { items: items.map(toChangedFile), cut: items.length >= MAX_PULL_FILES };
 }
 
-/** True for a file without counted lines, of which perhaps only the name or mode changed. */
-export function mayBeUnchanged({ isOmitted, status, additions, deletions }: ChangedFile): boolean {
-  return isOmitted === true && additions + deletions === 0 && status !== 'added' && status !== 'removed';
-}
-
-/** Clears `isOmitted` on files whose content is the same in both commits. */
-export async function clearUnchanged(
-  github: GitHub,
-  { repository, base, head }: RepositoryRange,
-  files: Listing<ChangedFile>,
-  signal: AbortSignal,
-): Promise<Listing<ChangedFile>> {
-  if (!files.items.some(mayBeUnchanged)) return files;
-  const readBlobIds = async (sha: string) => {
-    const query = { ...splitRepository(repository), tree_sha: sha, recursive: '1' };
-    const reply = await ifDiffAvailable(github.request(TREE, query, signal));
-    return new Map(reply && decodeResponse(TreeSchema, reply, TREE).tree.map((each) => [each.path, each.sha]));
-  };
-  const [before, after] = [await readBlobIds(base), await readBlobIds(head)];
-  const items = files.items.map((file) => {
-    const { isOmitted: _isOmitted, ...unchanged } = file;
-    const id = after.get(file.path);
-    return mayBeUnchanged(file) && id !== undefined && id === before.get(file.previousPath ?? file.path)
-      ? unchanged
-      : file;
-  });
-  return { items, cut: files.cut };
-}
-
 /** True if GitHub responded without the diff: it does not know a commit yet, or timed out (422 or 5xx). */
 export function isDiffWithheld(error: unknown): error is MeshError {
   if (hasCode(error, 'github-not-found') || hasCode(error, 'github-refused')) return true;
   return hasCode(error, 'github-unavailable') && error.retryAt === undefined && hasResponse(error);
 }
 
-async function ifDiffAvailable<T>(request: Promise<T>): Promise<T | undefined> {
+export async function ifDiffAvailable<T>(request: Promise<T>): Promise<T | undefined> {
   try {
     return await request;
   } catch (error) {

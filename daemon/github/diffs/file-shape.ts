@@ -27,7 +27,9 @@ export function toChangedFile(entry: FileEntry): ChangedFile {
   const { filename: path, additions, deletions, patch, previous_filename: previousPath } = entry;
   const status = toFileStatus(entry.status);
   const file = { path, status, additions, deletions, ...omitUndefined({ previousPath }) };
-  if (patch) return isCompletePatch(patch, entry) ? { ...file, patch } : { ...file, isOmitted: true };
+  const blobId = status === 'added' || status === 'removed' ? undefined : entry.sha;
+  if (patch)
+    return isCompletePatch(patch, entry) ? { ...file, patch, ...(blobId && { blobId }) } : { ...file, isOmitted: true };
   if (additions + deletions > 0) return { ...file, isOmitted: true };
   if (entry.sha === EMPTY_BLOB && (status === 'added' || status === 'removed')) return file;
   return hasBinaryName(file) ? { ...file, isBinary: true } : { ...file, isOmitted: true };

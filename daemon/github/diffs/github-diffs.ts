@@ -4,16 +4,22 @@ import { errorMessage, type MeshError } from '../../../protocols/errors.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import { isUnavailable } from '../../../roles/policy/failure.ts';
 import type { Diffs } from '../../../roles/ports/forge/diffs.ts';
-import type { ChangedFile, CommitRange, Comparison, IssueRef, Listing } from '../../../roles/ports/forge/forge.ts';
+import type {
+  ChangedFile,
+  CommitRange,
+  CompareQuery,
+  Comparison,
+  IssueRef,
+  Listing,
+} from '../../../roles/ports/forge/forge.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { hasUnknownMode } from '../../../roles/text/diff/modes.ts';
 import { classifyGenerated } from '../../../roles/text/diff/rank.ts';
 import { estimateSize, hasBinaryName } from '../../forge/changed-files.ts';
 import type { GitHub } from '../client.ts';
 import {
   type ApiComparison,
-  clearUnchanged,
   isDiffWithheld,
-  mayBeUnchanged,
   type RepositoryRange,
   readComparison,
   readPull,
@@ -21,6 +27,8 @@ import {
   readPullFilesInRange,
 } from './api-diffs.ts';
 import { toChangedFile } from './file-shape.ts';
+import { addModes, mayBeUnchanged, withModes } from './modes.ts';
+import { GitHubTrees } from './trees.ts';
 
 export interface GitHubDiffsParts {
   readonly github: GitHub;
@@ -36,7 +44,7 @@ interface GitParts {
 /** What is known of a comparison so far. */
 type PartialComparison = Partial<ApiComparison>;
 
-type FileName = Pick<ChangedFile, 'path' | 'previousPath'>;
+type FileName = Pick<ChangedFile, 'path' | 'previousPath' | 'mode'>;
 
 interface CacheEntry {
   readonly comparison: Comparison;
@@ -56,6 +64,7 @@ const SHA = /^[0-9a-f]{40}$/;
 
 /** Reads diffs from GitHub's API, and falls back to git for what the API omits, truncates or withholds. */
 export class GitHubDiffs {
+  readonly trees: GitHubTrees;
   readonly #parts: GitHubDiffsParts;
   readonly #cache = new LRUCache<string, CacheEntry>({
     maxSize: CACHE_BYTES,
@@ -67,6 +76,7 @@ export class GitHubDiffs {
 
   constructor(parts: GitHubDiffsParts) {
     this.#parts = parts;
+    this.trees = new GitHubTrees(parts.github);
   }
 
   async changedFiles(
@@ -74,10 +84,11 @@ export class GitHubDiffs {
     signal: AbortSignal,
   ): Promise<Listing<ChangedFile>> {
     if (commits === undefined) return this.#readCurrentFiles({ repository, number }, signal);
-    return (await this.#readCached({ repository, base: commits.base, head: commits.head }, number, signal)).files;
+    const query = { repository, base: commits.base, head: commits.head, needsModes: true } as const;
+    return (await this.#readCached(query, number, signal)).files;
   }
 
-  compare(range: RepositoryRange, signal: AbortSignal): Promise<Comparison> {
+  compare(range: CompareQuery, signal: AbortSignal): Promise<Comparison> {
     return this.#readCached(range, undefined, signal);
   }
 
@@ -87,14 +98,14 @@ export class GitHubDiffs {
     const files = { items: items.map(toChangedFile), cut };
     if (!files.items.some(mayBeUnchanged)) return files;
     const { base, head } = await readPull(github, ref, signal);
-    return clearUnchanged(github, { repository: ref.repository, base: base.sha, head: head.sha }, files, signal);
+    return addModes(this.trees, { repository: ref.repository, base: base.sha, head: head.sha }, files, signal);
   }
 
   /** @param number the pull request, if only its files are needed; undefined to read the commits too */
-  async #readCached(range: RepositoryRange, number: number | undefined, signal: AbortSignal): Promise<Comparison> {
+  async #readCached(range: CompareQuery, number: number | undefined, signal: AbortSignal): Promise<Comparison> {
     const { repository, base, head } = range;
     if (!SHA.test(base) || !SHA.test(head)) return (await this.#read(range, number, signal)).comparison;
-    const key = `${repository} ${number} ${base} ${head}`;
+    const key = `${repository} ${number} ${base} ${head} ${range.needsModes}`;
     const cached = this.#cache.get(key);
     if (cached !== undefined && cached.expiresAt > this.#now()) return cached.comparison;
     const read = async (shared: AbortSignal) => {
@@ -105,7 +116,7 @@ export class GitHubDiffs {
     return this.#flights.run(key, read, signal);
   }
 
-  async #read(range: RepositoryRange, number: number | undefined, signal: AbortSignal): Promise<CacheEntry> {
+  async #read(range: CompareQuery, number: number | undefined, signal: AbortSignal): Promise<CacheEntry> {
     const { github, git } = this.#parts;
     let draft: PartialComparison = {};
     let refusal: MeshError | undefined;
@@ -120,8 +131,8 @@ export class GitHubDiffs {
       if (files !== undefined) draft = { ...draft, files };
     }
     if (draft.files !== undefined) {
-      const from = { ...range, base: draft.mergeBase ?? range.base };
-      draft = { ...draft, files: await clearUnchanged(github, from, draft.files, signal) };
+      const from = { ...range, base: draft.mergeBase };
+      draft = { ...draft, files: await addModes(this.trees, from, draft.files, signal) };
     }
     const filled = hasGaps(draft.files) ? await this.#tryFillGaps(range, draft, signal) : draft;
     const { files, commits = { items: [], cut: true }, hasDiverged } = filled ?? draft;
@@ -173,9 +184,8 @@ export class GitHubDiffs {
 }
 
 function hasGaps(files: Listing<ChangedFile> | undefined): boolean {
-  return (
-    files === undefined || files.cut || files.items.some((file) => file.isOmitted && !classifyGenerated(file.path))
-  );
+  const isGap = (file: ChangedFile) => hasUnknownMode(file) || (file.isOmitted && !classifyGenerated(file.path));
+  return files === undefined || files.cut || files.items.some(isGap);
 }
 
 /** Lists the files with git, but keeps GitHub's patches, because GitHub accepts comments only on their lines. */
@@ -196,7 +206,7 @@ async function fillGaps(
   const merge = (file: ChangedFile): ChangedFile => {
     const apiFile = apiFiles.get(fileKey(file));
     const { isOmitted, ...rest } = file;
-    if (apiFile !== undefined && (isOmitted || !apiFile.isOmitted)) return apiFile;
+    if (apiFile !== undefined && (isOmitted || !apiFile.isOmitted)) return withModes(apiFile, file);
     if (isOmitted && hasBinaryName(file)) return { ...rest, isBinary: true };
     return file.patch === undefined ? file : { ...file, isFromGit: true };
   };

@@ -10,9 +10,10 @@ import { generalOfSlot } from '../../../protocols/ids.ts';
 import { redactJson } from '../../../roles/text/secrets/redact.ts';
 import { listConfiguredProviders } from '../../node/models/model-plan.ts';
 import { type GeneralOutcome, recordDistribution, recordOutcomes } from '../generals.ts';
-import { computeFingerprint, type ReuseParts, type ReviewInputs } from './fingerprint.ts';
+import { computeFingerprint, createToolContext, type ReuseParts, type ReviewInputs } from './fingerprint.ts';
 import type { ChangeAtHead } from './moved-lines.ts';
 import { ResultDirectory } from './result-directory.ts';
+import { capturePlaces, hasSamePlaces } from './saved-places.ts';
 import { type FinishedReview, moveToHead, type SavedReview, SavedReviewSchema, toSavedReview } from './saved-review.ts';
 
 interface ReuseOptions extends ReviewInputs {
@@ -54,7 +55,8 @@ export async function openEarlierResults(
     saved && (await adapt(saved, change, options, parts).catch(tolerate('Cannot reuse the earlier result')));
   const write = async (review: FinishedReview) => {
     if (review.results.some(({ degraded, leftOut }) => degraded !== undefined && leftOut === undefined)) return;
-    directory.write(fingerprint, redactJson(await toSavedReview(review, change), parts.redact));
+    const places = await capturePlaces(files, createToolContext(options, parts));
+    directory.write(fingerprint, redactJson(await toSavedReview(review, change, places), parts.redact));
   };
   return {
     reused: moved && (await replay(moved, options, parts)),
@@ -69,6 +71,8 @@ async function adapt(saved: SavedReview, change: ChangeAtHead, options: ReuseOpt
   const { failOn } = request;
   if (failOn && saved.remarks.some(({ severity, isUnverified }) => isUnverified && isAtLeast(severity, failOn)))
     return reject('a finding that meets --fail-on was not verified');
+  if (!(await hasSamePlaces(saved.places, change.files, createToolContext(options, parts))))
+    return reject('a hunk has moved, or its position could not be compared');
   if (!(await matchesPullRequest(saved, options, parts))) return reject('the remarks on the pull request have changed');
   return (await moveToHead(saved, pull, change)) ?? reject('the code of a finding has changed');
 }

@@ -3,10 +3,11 @@ import { join } from 'node:path';
 import { loadSettingsWithProblems } from '../../../agents/context/settings/repository-settings.ts';
 import { filterReviewedFiles } from '../../../agents/context/task/reviewed-paths.ts';
 import { createStepContext, pinToHead } from '../../../agents/context/task/step-context.ts';
+import type { ToolContext } from '../../../agents/context/task/tool-context.ts';
 import type { HandlerParts } from '../../../agents/handlers.ts';
 import { loadGuidelines } from '../../../agents/repository/briefing/guidelines.ts';
 import { findSkipReason } from '../../../agents/repository/diff/changed-files.ts';
-import { patchBody } from '../../../agents/repository/diff/interdiff.ts';
+import { describeEdit } from '../../../agents/repository/diff/interdiff.ts';
 import packageJson from '../../../package.json' with { type: 'json' };
 import type { ReviewRequest } from '../../../protocols/api/review.ts';
 import { COMMIT_FILE } from '../../../protocols/build.ts';
@@ -14,6 +15,7 @@ import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import { getTrustLevel } from '../../../roles/policy/trust.ts';
 import type { ChangedFile, Forge, ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
+import { hasUnknownMode } from '../../../roles/text/diff/modes.ts';
 import type { Config } from '../../config/config.ts';
 import { digestTemplates } from '../../templates/templates.ts';
 import type { Selection } from '../generals.ts';
@@ -40,34 +42,41 @@ const SOURCE_FILES = ['{agents,daemon,lib,operator,protocols,roles}/**/*.ts', 'p
 
 /**
  * Returns a digest of the change and of everything that decides how it is reviewed. Commits, their messages and line
- * numbers are not part of it. Every changed path is, so a change cannot add a file that is named after its own digest.
+ * numbers are not part of it: a saved review has the places of its hunks. Every changed path is, so a change cannot add a
+ * file that is named after its own digest.
  */
-export async function computeFingerprint(inputs: ReviewInputs, parts: ReuseParts): Promise<string> {
+export async function computeFingerprint(
+  inputs: ReviewInputs,
+  parts: ReuseParts,
+  build: string = digestBuild(),
+): Promise<string> {
   const { request, config, tried, pull, event, files, manifests, team } = inputs;
   const { model, embeddings, effects, sandbox, node } = config;
   const all = {
-    build: digestBuild(),
+    build,
     settings: { model, embeddings, offline: effects.offline, post: request.post, proofs: request.prove && sandbox },
     reviewers: { manifests, team, asked: event.data.asked, tried: tried.map(({ definitions }) => definitions) },
     templates: digestTemplates(node.generalsDir, () => true),
     subject: [pull.url, event.subject, getTrustLevel(event)],
     guidance: await loadGuidance(inputs, parts),
-    change: files.map(describeFile),
+    change: files.map(describeEdit),
+    // Another commit may have other modes.
+    head: files.some(hasUnknownMode) && pull.head.sha,
   };
   return computeDigest([JSON.stringify(all)]);
 }
 
-/** Compares patches as a node does after a push. */
-function describeFile(file: ChangedFile): object {
-  const { path, previousPath, status, additions, deletions, isBinary } = file;
-  return { path, previousPath, status, additions, deletions, isBinary, patch: patchBody(file) };
+/** Returns what a reviewer of the change may reach. */
+export function createToolContext({ pull, event, manifests, signal }: ReviewInputs, parts: ReuseParts): ToolContext {
+  const general = { name: manifests[0]?.name ?? '', specialisations: [], concurrency: 1, capacity: 1 };
+  const step = createStepContext({ general, event, signal }, parts);
+  return pinToHead(step, { head: pull.head.sha, base: pull.base }).toolContext;
 }
 
 /** Returns the settings and the guidelines that the base branch has for this change. */
-async function loadGuidance({ pull, event, files, manifests, signal }: ReviewInputs, parts: ReuseParts) {
-  const general = { name: manifests[0]?.name ?? '', specialisations: [], concurrency: 1, capacity: 1 };
-  const step = createStepContext({ general, event, signal }, parts);
-  const { toolContext } = pinToHead(step, { head: pull.head.sha, base: pull.base });
+async function loadGuidance(inputs: ReviewInputs, parts: ReuseParts) {
+  const { files } = inputs;
+  const toolContext = createToolContext(inputs, parts);
   const read = (await filterReviewedFiles(files, toolContext)).filter((file) => findSkipReason(file) === undefined);
   const paths = read.flatMap(({ path, previousPath }) => [path, previousPath ?? []].flat());
   return Promise.all([

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { type Placement, PlacementSchema } from '../../../agents/repository/diff/hunk-places.ts';
 import { deriveRemarkId, isFact, isOpenRemark, listIds } from '../../../agents/review/remarks/remarks.ts';
 import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
 import { type Proof, ProofSchema } from '../../../protocols/work/proof.ts';
@@ -24,6 +25,7 @@ export const SavedReviewSchema = z.object({
   proofs: z.array(ProofSchema),
   contextLimits: z.array(z.string()).readonly(),
   anchors: LineAnchorsSchema,
+  places: z.array(PlacementSchema),
   /** Every remark at the time, including those that the pull request already had. */
   remarks: z.array(
     z.object({
@@ -45,7 +47,11 @@ export interface FinishedReview extends Pick<CollectedFindings, 'all' | 'recorde
   readonly contextLimits: readonly string[];
 }
 
-export async function toSavedReview(review: FinishedReview, change: ChangeAtHead): Promise<SavedReview> {
+export async function toSavedReview(
+  review: FinishedReview,
+  change: ChangeAtHead,
+  places: readonly Placement[],
+): Promise<SavedReview> {
   const { head, all, recorded, contextLimits } = review;
   const results = review.results.map(withRemarkIds);
   const judgements = recorded.judgements.filter(({ remarks, unchecked }) => remarks.length > 0 && !unchecked);
@@ -66,6 +72,7 @@ export async function toSavedReview(review: FinishedReview, change: ChangeAtHead
     proofs: proofs.map((proof) => ({ ...proof, usage: undefined })),
     contextLimits,
     anchors: await anchorLines(results.flatMap(listCitedLines), change),
+    places,
     remarks,
   });
 }

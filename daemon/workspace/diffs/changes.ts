@@ -1,4 +1,6 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { sumBy } from '../../../lib/sum.ts';
+import { isPointer, parseGitMode } from '../../../protocols/repositories/file-mode.ts';
 import type { DiffRequest } from '../../../roles/ports/forge/diffs.ts';
 import type { ChangedFile, Listing } from '../../../roles/ports/forge/forge.ts';
 import { rankFiles } from '../../../roles/text/diff/rank.ts';
@@ -72,8 +74,10 @@ export async function computeChanges(
   const items = all
     .filter((change) => listed.has(change))
     .map((change): ChangedFile => {
-      const { before: _before, after: _after, ...file } = change;
-      return hasNewContent(change) ? { ...file, ...(compared.get(change) ?? { isOmitted: true }) } : file;
+      const { before, after, ...file } = change;
+      if (!hasNewContent(change)) return file;
+      const content = compared.get(change) ?? { isOmitted: true };
+      return { ...file, ...content, ...(before && after && content.patch !== undefined && { blobId: after.id }) };
     });
   return { items, cut: items.length < all.length };
 }
@@ -92,6 +96,7 @@ function parseRaw(raw: string): RawChange[] {
       additions: 0,
       deletions: 0,
       ...previous,
+      ...omitUndefined({ mode: parseGitMode(newMode), previousMode: parseGitMode(oldMode) }),
       before: status === 'added' ? undefined : { mode: oldMode, id: oldId },
       after: status === 'removed' ? undefined : { mode: newMode, id: newId },
     });
@@ -99,8 +104,9 @@ function parseRaw(raw: string): RawChange[] {
   return changes;
 }
 
-function hasNewContent({ before, after }: RawChange): boolean {
-  return before?.id !== after?.id;
+/** A text that became the target of a link is new too. */
+function hasNewContent({ before, after, mode, previousMode }: RawChange): boolean {
+  return before?.id !== after?.id || isPointer(mode) !== isPointer(previousMode);
 }
 
 function getBlobIds({ before, after }: RawChange): string[] {

@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { SHARED_DIFF_LIMITS, type SharedDiff } from '../../../protocols/orgs/shared-diff.ts';
 import type { Incomplete } from '../../../protocols/work/result.ts';
 import type { ChangedFile, Listing } from '../../ports/forge/forge.ts';
@@ -65,6 +66,7 @@ function toEntry(file: ChangedFile, redact: Redact): SharedFile {
     path: redact(path),
     ...(previousPath !== undefined && { previousPath: redact(previousPath) }),
     status,
+    ...omitUndefined({ mode: file.mode, previousMode: file.previousMode }),
     additions,
     deletions,
     isBinary,

@@ -19,5 +19,5 @@ export interface CommitHistory {
 export interface DiffRequest extends CommitRange {
   readonly repository: string;
   /** A changed file that is not wanted is listed as omitted, with no lines counted. */
-  readonly isWanted: (file: Pick<ChangedFile, 'path' | 'previousPath'>) => boolean;
+  readonly isWanted: (file: Pick<ChangedFile, 'path' | 'previousPath' | 'mode'>) => boolean;
 }

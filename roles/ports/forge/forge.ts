@@ -1,3 +1,4 @@
+import type { FileMode } from '../../../protocols/repositories/file-mode.ts';
 import type { Permission } from '../../../protocols/repositories/permission.ts';
 
 /**
@@ -8,7 +9,7 @@ export interface Forge {
   pullRequest(ref: IssueRef, signal: AbortSignal): Promise<ForgePullRequest>;
   /**
    * Returns the files that a pull request changes. With `commits` that is the diff `base...head` of exactly those shas,
-   * whatever the pull request shows by now; it throws rather than return another.
+   * whatever the pull request shows by now; it throws rather than return another. Without, modes may be missing.
    */
   changedFiles(ref: IssueRef & { readonly commits?: CommitRange }, signal: AbortSignal): Promise<Listing<ChangedFile>>;
   /** Commits of a pull request, oldest first. */
@@ -21,7 +22,7 @@ export interface Forge {
     signal: AbortSignal,
   ): Promise<readonly ForgeCommit[]>;
   /** Returns the commits in `base..head`, oldest first, and the changed files. */
-  compare(query: { repository: string; base: string; head: string }, signal: AbortSignal): Promise<Comparison>;
+  compare(query: CompareQuery, signal: AbortSignal): Promise<Comparison>;
   /** Returns the pull requests associated with a commit. */
   pullRequestsOf(query: { repository: string; sha: string }, signal: AbortSignal): Promise<Listing<ForgePullRequest>>;
   /** Returns the open pull request from one branch of the repository to another. There is at most one. */
@@ -133,6 +134,12 @@ export interface ForgeFile {
   readonly linksTo?: string;
 }
 
+export interface CompareQuery extends CommitRange {
+  readonly repository: string;
+  /** Modes may be missing without it, because they cost further requests on GitHub. */
+  readonly needsModes?: true;
+}
+
 /** A file without `patch`, `isBinary` and `isOmitted` has no changed line: it is empty, renamed, or has a new mode. */
 export interface ChangedFile {
   readonly path: string;
@@ -142,6 +149,11 @@ export interface ChangedFile {
   /** Unified diff without file headers. */
   readonly patch?: string;
   readonly previousPath?: string;
+  /** After and before the change. Absent for a regular file, and on the side where the file does not exist. */
+  readonly mode?: FileMode;
+  readonly previousMode?: FileMode;
+  /** Git's id of the new content, if `patch` changes an existing file. */
+  readonly blobId?: string;
   readonly isBinary?: true;
   /** It has or may have changed lines, but no complete patch was available. `patch` is absent. */
   readonly isOmitted?: true;

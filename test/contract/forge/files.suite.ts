@@ -17,6 +17,35 @@ export function filesSuite(lab: ForgeLab): void {
     assert.equal(await forge.file({ repository, ref, path: 'code/a.ts' }, SIGNAL), undefined);
   });
 
+  test('changed files have their modes and types, whatever their names suggest', async () => {
+    const [alice, branch] = [lab.as('alice'), nameBranch()];
+    const before = { edited: { executable: '1\n' }, 'start.sh': 'start\n', 'tool.bin': '\0', typed: 'a.txt' };
+    const base = await alice.push({ branch, files: before });
+    const files = {
+      edited: '2\n',
+      'logo.png': { linksTo: 'src/a.ts' },
+      'start.sh': { executable: 'start\n' },
+      theme: { submodule: base },
+      'tool.bin': { executable: '\0' },
+      typed: { linksTo: 'a.txt' },
+    };
+    const commits = { base, head: await alice.push({ branch, files }) };
+    const number = await alice.openPull({ head: branch });
+    const { items } = await forge.changedFiles({ repository, number, commits }, SIGNAL);
+    assert.deepEqual(
+      items.map(({ path, previousMode, mode, patch }) => [path, previousMode, mode, patch?.match(/^\+(.*)/m)?.[1]]),
+      [
+        ['edited', 'executable', undefined, '2'],
+        ['logo.png', undefined, 'link', 'src/a.ts'],
+        ['start.sh', undefined, 'executable', undefined],
+        ['theme', undefined, 'submodule', `Subproject commit ${base}`],
+        ['tool.bin', undefined, 'executable', undefined],
+        ['typed', undefined, 'link', 'a.txt'],
+      ],
+    );
+    assert.ok(items.every(({ isBinary, isOmitted }) => !isBinary && !isOmitted));
+  });
+
   test('HEAD is the default branch', async () => {
     const read = (ref: string) => forge.file({ repository, ref, path: 'src/a.ts' }, SIGNAL);
     assert.deepEqual(await read('HEAD'), (await read('main')) ?? assert.fail('the file is missing'));

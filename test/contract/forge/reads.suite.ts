@@ -33,6 +33,7 @@ export function readsSuite(lab: ForgeLab): void {
         additions: 1,
         deletions: 1,
         patch: '@@ -1,3 +1,3 @@\n one\n-two\n+2\n three',
+        blobId: 'f04eb265ebd74fba2cddf0a6adf2a6a7f81c87aa',
       },
     ]);
     assert.equal(cut, false);

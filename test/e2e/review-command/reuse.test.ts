@@ -91,6 +91,18 @@ test('e2e / reuse / another diff, model, reviewer, guideline, setting or build i
   assert.notEqual(await countCalls(), 0);
 });
 
+test('e2e / reuse / a moved hunk is reviewed again, also if the settings exclude every author', async (t) => {
+  const { rig, run, rebaseOnto } = await startBranch(t, finding());
+  const toText = (view: string, remove: string) => `view:\n${TOP}${view}${TOP}remove:\n${TOP}${remove}${TOP}`;
+  rebaseOnto({ 'src/orders.ts': toText('', ''), '.mindmesh.yaml': 'reviews: {authors: [nobody]}\n' });
+  rig.commit({ 'src/orders.ts': toText('', 'guard();\n') });
+  await run();
+  rig.commit({ 'src/orders.ts': toText('guard();\n', '') });
+  const { err, calls } = await run();
+  assert.match(err, /Not reusing the earlier result, because a hunk has moved/);
+  assert.notEqual(calls, 0);
+});
+
 test('e2e / reuse / saves neither a review by rules, nor a failed one, nor one whose check failed', async (t) => {
   let mind: Mind = () => ({ value: 'No idea.' });
   const { rig, run } = await startBranch(t, (asked) => mind(asked));

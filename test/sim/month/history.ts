@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { changesBetween, type Snapshot } from './patch.ts';
+import { changesBetween, type Modes, type Snapshot } from './patch.ts';
 
 interface Commit {
   readonly files: Snapshot;
+  readonly modes?: Modes;
   readonly parent?: string;
 }
 
@@ -20,11 +21,19 @@ export class History {
   ]);
 
   /** @param changes an undefined text deletes the file @param name distinguishes commits with the same files */
-  commit(parent: string, changes: Readonly<Record<string, string | undefined>>, name: string): string {
+  commit(
+    parent: string,
+    changes: Readonly<Record<string, string | undefined>>,
+    name: string,
+    newModes: Modes = {},
+  ): string {
     const entries = Object.entries({ ...this.filesAt(parent), ...changes });
     const files = Object.fromEntries(entries.flatMap(([path, text]) => (text === undefined ? [] : [[path, text]])));
-    const sha = shaOf(files, name);
-    this.#commits.set(sha, { files, parent });
+    const modes = Object.entries({ ...this.modesAt(parent), ...newModes }).filter(
+      ([path, mode]) => mode && path in files,
+    );
+    const sha = shaOf(files, name + modes.join());
+    this.#commits.set(sha, { files, modes: Object.fromEntries(modes), parent });
     return sha;
   }
 
@@ -35,6 +44,10 @@ export class History {
 
   filesAt(ref: string): Snapshot {
     return this.#commits.get(this.resolve(ref))?.files ?? ROOT_FILES;
+  }
+
+  modesAt(ref: string): Modes {
+    return this.#commits.get(this.resolve(ref))?.modes ?? {};
   }
 
   /** Returns `base..head`, oldest first. */
@@ -52,7 +65,8 @@ export class History {
 
   /** Returns the diff `base...head`. */
   diff(base: string, head: string): ChangedFile[] {
-    return changesBetween(this.filesAt(this.findMergeBase(base, head)), this.filesAt(head));
+    const from = this.findMergeBase(base, head);
+    return changesBetween(this.filesAt(from), this.filesAt(head), this.modesAt(from), this.modesAt(head));
   }
 
   /** Starts with the commit itself. */

@@ -1,19 +1,32 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
+import { computeDigest } from '../../../protocols/ids.ts';
+import type { FileMode } from '../../../protocols/repositories/file-mode.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
 
 /** Path → text. */
 export type Snapshot = Readonly<Record<string, string>>;
+/** Path → mode; undefined for a regular file. The text of a link is its target. */
+export type Modes = Readonly<Record<string, FileMode | undefined>>;
 
 const CONTEXT = 3;
 
 /** Lists the changes between two states of a repository as GitHub does. */
-export function changesBetween(before: Snapshot, after: Snapshot): ChangedFile[] {
+export function changesBetween(
+  before: Snapshot,
+  after: Snapshot,
+  oldModes: Modes = {},
+  modes: Modes = {},
+): ChangedFile[] {
   const paths = [...new Set([...Object.keys(before), ...Object.keys(after)])].filter(
-    (path) => before[path] !== after[path],
+    (path) => before[path] !== after[path] || oldModes[path] !== modes[path],
   );
   return paths.map((path) => {
     const [old, now] = [linesOf(before[path]), linesOf(after[path])];
     const status = before[path] === undefined ? 'added' : after[path] === undefined ? 'removed' : 'modified';
-    return { path, status, additions: now.length, deletions: old.length, patch: patchOf(old, now) };
+    const file = { path, status, ...omitUndefined({ mode: modes[path], previousMode: oldModes[path] }) } as const;
+    if (before[path] === after[path]) return { ...file, additions: 0, deletions: 0 };
+    const blob = status === 'modified' && { blobId: computeDigest(now, 40) };
+    return { ...file, ...blob, additions: now.length, deletions: old.length, patch: patchOf(old, now) };
   });
 }
 

@@ -2,7 +2,8 @@ import { join } from 'node:path';
 import { type GitOptions, git } from './git.ts';
 
 /** Path → text; null deletes the file. */
-export type Files = Readonly<Record<string, string | null | Buffer | { readonly linksTo: string }>>;
+export type Files = Readonly<Record<string, string | null | Buffer | SpecialFile>>;
+type SpecialFile = { readonly linksTo: string } | { readonly executable: string } | { readonly submodule: string };
 
 export interface Person {
   readonly name: string;
@@ -180,6 +181,8 @@ export class BareRepository {
       if (file === null) parts.push(`D ${path}\n`);
       else if (typeof file === 'string') parts.push(`M 100644 inline ${path}\n${data(file)}`);
       else if ('linksTo' in file) parts.push(`M 120000 inline ${path}\n${data(file.linksTo)}`);
+      else if ('executable' in file) parts.push(`M 100755 inline ${path}\n${data(file.executable)}`);
+      else if ('submodule' in file) parts.push(`M 160000 ${file.submodule} ${path}\n`);
       else parts.push(`M 100644 ${await this.text(['hash-object', '-w', '--stdin'], { input: file })} ${path}\n`);
     }
     await this.git(['fast-import', '--quiet', '--force', '--date-format=raw'], { input: parts.join('') });

@@ -31,8 +31,11 @@ export class DiffFaults {
   isTooSlow = false;
   /** Comparisons answer 404, as for a commit that the API does not know yet. */
   isComparisonMissing = false;
+  /** Recursive trees lose their entries, as in a repository with more than 100 000 files. */
+  areTreesTruncated = false;
 
   reset(): void {
+    this.areTreesTruncated = false;
     this.patches.clear();
     this.isTooSlow = false;
     this.isComparisonMissing = false;

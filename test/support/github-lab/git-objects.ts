@@ -12,7 +12,7 @@ import type { BlobShape, CommitShape, TreeShape } from './shapes.ts';
  * https://docs.github.com/rest/git/blobs · https://docs.github.com/rest/git/trees ·
  * https://docs.github.com/rest/git/commits
  */
-export function objectRoutes({ url, repository }: LabParts): Routes {
+export function objectRoutes({ url, repository, diffs }: LabParts): Routes {
   return {
     'GET /repos/{owner}/{repo}/git/blobs/{file_sha}': async (ask) => {
       const of = repository(ask.repository);
@@ -39,7 +39,9 @@ export function objectRoutes({ url, repository }: LabParts): Routes {
       const of = repository(ask.repository);
       const name = ask.params.tree_sha ?? '';
       const sha = (await of.commitOf(name)) ?? name;
-      return ok(await readTree(of, url, sha, ask.url.searchParams.has('recursive')));
+      const isRecursive = ask.url.searchParams.has('recursive');
+      const tree = await readTree(of, url, sha, isRecursive);
+      return ok(isRecursive && diffs.areTreesTruncated ? { ...tree, tree: [], truncated: true } : tree);
     },
     'POST /repos/{owner}/{repo}/git/trees': async (ask) => {
       writerOf(ask);

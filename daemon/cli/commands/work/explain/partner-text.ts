@@ -1,5 +1,6 @@
 import type { LentText } from '../../../../../protocols/api/lent.ts';
 import { type SharedDiff, SharedDiffSchema } from '../../../../../protocols/orgs/shared-diff.ts';
+import { describeModes } from '../../../../../roles/text/diff/modes.ts';
 import type { Display } from '../../../output/rendering.ts';
 import { sanitize } from '../../../output/sanitize.ts';
 
@@ -36,8 +37,14 @@ function listValues(value: unknown, path = ''): Block[] {
 }
 
 function listFiles({ files, isCut }: SharedDiff): Block[] {
-  const blocks = files.map(({ path, previousPath, status, patch }): Block => {
-    const notes = [status, previousPath && `from ${previousPath}`, patch === undefined && 'content omitted'];
+  const blocks = files.map((file): Block => {
+    const { path, previousPath, status, patch } = file;
+    const notes = [
+      status,
+      previousPath && `from ${previousPath}`,
+      describeModes(file),
+      patch === undefined && 'content omitted',
+    ];
     return [`diff of ${path} (${notes.filter(Boolean).join(', ')})`, patch ?? ''];
   });
   return isCut ? [...blocks, ['the change has more files, which were not sent', '']] : blocks;
