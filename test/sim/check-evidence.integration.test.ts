@@ -6,6 +6,7 @@ import { RECONCILE_INTERVAL_MS } from '../../agents/review/reconcile/reconciler.
 import { loadMergedOverrides } from '../../operator/results/head-overrides.ts';
 import { HOUR_MS, MINUTE_MS } from '../../protocols/time.ts';
 import { filler, flaw } from '../fakes/flaw-finder.ts';
+import { HANDLERS, ROOT, writeHandlers } from './month/history.ts';
 import { BOT } from './month/payloads.ts';
 import { LOST, MODEL_FAILURES, openReviewDesk, REVIEWERS, type ReviewDesk } from './reconciliation/desk.ts';
 
@@ -224,6 +225,26 @@ test('evidence / a change that breaks the settings fails the check, even if it i
     github.push(number, { '.mindmesh.yaml': 'reviews: { paths: ["!a"] }\n' });
     await mesh.pass(SOON_MS);
     assert.equal(check(number), 'success');
+  }
+});
+
+test('evidence / a rebase that shifts a hunk passes without a model, and one that moves it does not', async () => {
+  const { mesh, github, habit, check } = await openReviewDesk();
+  const { history } = github;
+  const number = github.openPull('ada', { branch: 'guard', files: { [HANDLERS]: writeHandlers(1) } });
+  await mesh.pass(SOON_MS);
+  habit.failure = MODEL_FAILURES.unavailable;
+  // As long as one function, so that the moved guard has its old line number.
+  const header = filler('header', 8);
+  const tip = history.commit(ROOT, { [HANDLERS]: header + writeHandlers() }, 'header');
+  history.branches.set('main', tip);
+  for (const [guarded, result] of [
+    [1, 'success'],
+    [0, 'pending'],
+  ] as const) {
+    github.push(number, history.commit(tip, { [HANDLERS]: header + writeHandlers(guarded) }, 'rebased'));
+    await mesh.pass(SOON_MS);
+    assert.equal(check(number), result);
   }
 });
 

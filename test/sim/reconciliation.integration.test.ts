@@ -13,10 +13,11 @@ const COMMENTERS = ['bob', 'author', PRIVATE_MEMBER, OUTSIDER, READER, APP];
 const SITUATIONS = [
   ...['open', 'copy', 'push', 'force push', 'draft', 'close', 'label', 'base', 'settings', 'threads'],
   ...['rename', 'restart', 'model', 'expire', 'rescue', 'reconciled', 'command in model text', 'requested specialist'],
+  ...['move', 'executable', 'link', 'merge', 'reviewed after its merge'],
   ...['older node', 'node without a model', 'node without a credential', 'split'],
   ...['push', 'label', 'base', 'settings', 'threads'].map((name) => `${name} without a webhook`),
   ...prefix('opened by', [OUTSIDER, APP]),
-  ...prefix('exclusion ended by', ['label', 'base', 'settings']),
+  ...prefix('exclusion ended by', ['push', 'label', 'base', 'settings']),
   ...prefix('/mindmesh', ['review', 'review full', 'why', 'pause', 'resume', 'cancel']),
   ...prefix('command', ['in an edit', ...prefix('by', COMMENTERS)]),
   ...prefix('override', ['in an edit', ...prefix('by', COMMENTERS)]),
@@ -57,6 +58,31 @@ const PLANTED: Record<ReviewPlant, Omit<Plan, 'seed'>> = {
   'the check does not wait for a specialist': {
     reviewers: 'one',
     steps: [{ ...OPEN, change: 'line', path: RISKY_PATH }],
+  },
+  'the diff has no modes': {
+    steps: [
+      { ...OPEN, change: 'line' },
+      { do: 'link', pull: 0 },
+    ],
+  },
+  'the diff has no positions': {
+    steps: [
+      { ...OPEN, change: 'line' },
+      { do: 'move', pull: 0, thenMs: 20_000 },
+      { do: 'move', pull: 0 },
+    ],
+  },
+  'nobody else has ever pushed': {
+    reviews: { authors: ['!ada'] },
+    steps: [OPEN, { do: 'push', pull: 0, by: 'bob', change: 'line', webhooks: [] }],
+  },
+  'a merge looks like a closing': {
+    steps: [
+      { do: 'model', failure: 'unavailable' },
+      OPEN,
+      { do: 'override', pull: 0, form: 'hash', thenMs: 20_000 },
+      { do: 'merge', pull: 0 },
+    ],
   },
   'the settings are read once': { reviews: { enabled: false }, steps: [OPEN, { do: 'settings', reviews: {} }] },
 };

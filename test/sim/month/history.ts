@@ -8,7 +8,24 @@ interface Commit {
   readonly parent?: string;
 }
 
-const ROOT_FILES: Snapshot = { 'README.md': '# Shop\n' };
+/** A file whose three functions have the same body, so that a patch does not show which one it changes. */
+export const HANDLERS = 'src/orders.ts';
+export const GUARD = '  check(row);';
+
+export function writeHandlers(guarded?: number): string {
+  const toBody = (i: number) => [
+    '  a();',
+    '  b();',
+    '  c();',
+    ...(i === guarded ? [GUARD] : []),
+    '  d();',
+    '  e();',
+    '  f();',
+  ];
+  return ['view', 'edit', 'drop'].map((name, i) => `function ${name}(row) {\n${toBody(i).join('\n')}\n}\n`).join('');
+}
+
+const ROOT_FILES: Snapshot = { 'README.md': '# Shop\n', [HANDLERS]: writeHandlers() };
 /** The first commit. Pull requests start from it. */
 export const ROOT = shaOf(ROOT_FILES, 'main');
 

@@ -2,7 +2,7 @@ import { REVIEW_CHECK } from '../../../protocols/work/review-state.ts';
 import { getAccount, isBot } from '../month/accounts.ts';
 import type { Check, PullView, TeamGitHub } from '../month/github.ts';
 import { BOT } from '../month/payloads.ts';
-import { type ChangedLine, findFlaw, findReportedFlaw, type Reviewer } from './reviewer.ts';
+import { type ChangedLine, findFlaw, findReportedFlaw, type Reviewer, toModeLine, withPosition } from './reviewer.ts';
 import { isExcluded, isPostponed, isSelected, parseSettings } from './settings.ts';
 
 /** A new comment with a command, and what its writer saw. An edit is none. */
@@ -74,7 +74,12 @@ export class Facts {
     const comments = github.comments.filter((each) => each.number === number && each.by === BOT);
     for (const { body } of [...comments, ...threads.map(({ root }) => root)])
       for (const [, flaw] of body.matchAll(/\bFlaw (\w+)/g)) this.#posted.add(`${number} ${flaw}`);
-    const lines = files.flatMap(({ path, patch = '' }) => listChangedLines(path, patch));
+    const lines = files.flatMap(({ path, patch = '', mode, previousMode }) => [
+      ...listChangedLines(path, patch).map((line) =>
+        withPosition(line, github.textAt(head, path).split('\n').indexOf(line.text) + 1),
+      ),
+      ...(mode === undefined || mode === previousMode ? [] : [toModeLine(path, mode)]),
+    ]);
     return {
       number,
       pull,

@@ -49,6 +49,17 @@ export async function checkAtRest(desk: ReviewDesk, facts: Facts, hardship: Hard
   return problems;
 }
 
+/** Returns the pull requests that were merged by override, and whose review must have been posted by now. */
+export async function listDueMerges(desk: ReviewDesk, facts: Facts, hardship: Hardship): Promise<View[]> {
+  const due: View[] = [];
+  for (const view of facts.pulls.map((number) => facts.view(number))) {
+    const isOverridden = facts.listOverrides(view).some((each) => facts.isAccepted(each));
+    if (!view.pull.isMerged || !isOverridden || view.isExcluded || view.isPostponed || hardship.isSplit) continue;
+    if (!hasExcuse(view, await desk.state(view.number), facts, desk, hardship)) due.push(view);
+  }
+  return due;
+}
+
 function hasExcuse(
   { number }: View,
   state: Awaited<ReturnType<ReviewDesk['state']>>,

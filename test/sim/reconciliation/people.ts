@@ -1,8 +1,10 @@
 import { filler, flaw } from '../../fakes/flaw-finder.ts';
 import type { TeamGitHub } from '../month/github.ts';
+import { HANDLERS, ROOT, writeHandlers } from '../month/history.ts';
 import type { OfficeMesh } from '../month/office.ts';
 import { BOT } from '../month/payloads.ts';
 import type { Command, Facts } from './facts.ts';
+import { isGreen } from './facts.ts';
 import { type Action, type Edit, LABEL } from './plan.ts';
 import { findReportedFlaw, nit } from './reviewer.ts';
 import { formatSettings } from './settings.ts';
@@ -21,6 +23,7 @@ export class People {
   readonly #github: TeamGitHub;
   readonly #facts: Facts;
   #edits = 0;
+  #moves = 0;
 
   constructor(mesh: OfficeMesh, facts: Facts) {
     this.#mesh = mesh;
@@ -73,7 +76,13 @@ export class People {
     const { head, isDraft, labels, author } = github.stateOf(number);
     switch (action.do) {
       case 'push':
-        return this.#push(number, this.#edit(head, action));
+        return this.#push(number, this.#edit(head, action), action.by);
+      case 'move':
+      case 'executable':
+      case 'link':
+        return this.#push(number, this.#commitSubtly(head, action.do, action.amends));
+      case 'merge':
+        return isGreen(this.#facts.checkAt(head)) && github.close(number, by, true);
       case 'force push': {
         const earlier = github.headsOf(number).at(-2);
         return earlier !== undefined && this.#push(number, earlier);
@@ -102,9 +111,19 @@ export class People {
     return { [path]: (change === 'fix' ? before.replaceAll(/^.*FLAW.*\n/gm, '') : before) + added };
   }
 
-  #push(number: number, files: Record<string, string> | string): void {
+  /** @param amends whether the commit replaces all earlier ones */
+  #commitSubtly(head: string, change: 'move' | 'executable' | 'link', amends = false): string {
+    const { history } = this.#github;
+    const [files, modes] = [{ ...history.filesAt(head) }, { ...history.modesAt(head) }];
+    const path = Object.keys(files).at(-1) ?? '';
+    if (change === 'move') files[HANDLERS] = writeHandlers(++this.#moves % 3);
+    else modes[path] = modes[path] === change ? undefined : change;
+    return history.commit(amends ? ROOT : head, files, head, modes);
+  }
+
+  #push(number: number, files: Record<string, string> | string, by?: string): void {
     this.#outdateCommands(number);
-    this.#github.push(number, files);
+    this.#github.push(number, files, by);
   }
 
   #retarget(number: number, by: string, name: Of<'base'>['base']): boolean {

@@ -24,6 +24,9 @@ export type Action =
   /** Opens another pull request at the head of this one. */
   | ({ readonly do: 'copy'; readonly base?: string } & OnPull)
   | ({ readonly do: 'push' } & OnPull & Edit)
+  /** Pushes a change that the text of a patch does not show: a line moves between equal places, or a mode toggles. */
+  | ({ readonly do: 'move' | 'executable' | 'link'; readonly amends?: boolean } & OnPull)
+  | ({ readonly do: 'merge' } & OnPull)
   /** These toggle a state, except for the force push, which returns to the previous head. */
   | ({ readonly do: 'force push' | 'draft' | 'close' | 'label' } & OnPull)
   /** `stack` is a branch at the first commit of the pull request. */
@@ -91,7 +94,7 @@ const ODDS = {
   rename: 1,
   expire: 1,
   rescue: 1,
-} as const satisfies Record<Action['do'], number>;
+} as const satisfies Partial<Record<Action['do'], number>>;
 const STAFF = ['one', 'one', 'older node', 'node without a model', 'node without a credential', 'split'] as const;
 
 /** Half of the seeds lose no webhook and restart no node, so that the mesh has little time to notice a change. */
@@ -122,7 +125,45 @@ export function planOf(seed: number): Plan {
     steps.push({ ...action, webhooks, thenMs: isLasting ? 13 * MINUTE_MS : thenMs });
   }
   const [reviews, injects] = [drawSettings(chance), chance.percent(50)];
-  return { seed, staff, reviewers: chance.pick(REVIEWER_MODES), reviews, injects, steps };
+  const reviewers = chance.pick(REVIEWER_MODES);
+  return {
+    seed,
+    staff,
+    reviewers,
+    reviews,
+    injects,
+    steps: withEpisodes(steps, isStormy, chanceOf(seed).fork('episodes')),
+  };
+}
+
+/** Adds sequences that single draws would rarely form. The hotfix is last, because nothing can follow a merge. */
+function withEpisodes(steps: readonly Step[], isStormy: boolean, chance: Chance): Step[] {
+  const pull = chance.whole(0, MAX_PULLS - 1);
+  const toStep = (action: Action): Step => ({
+    ...action,
+    webhooks: isStormy && chance.percent(25) ? [] : undefined,
+    thenMs: chance.pick([2_000, 20_000, 20_000]),
+  });
+  const subtle = (kind: 'move' | 'executable' | 'link'): Action => ({ do: kind, pull, amends: chance.percent(40) });
+  const episodes: Action[][] = [
+    [subtle('move'), subtle('move'), subtle(chance.pick(['executable', 'link'] as const))],
+    [
+      { do: 'settings', reviews: { authors: [...new Set(AUTHORS)].map((login) => `!${login}`) } },
+      { do: 'push', pull, by: 'bob', change: 'flaw' },
+      { do: 'push', pull, change: 'line' },
+    ],
+  ];
+  const hotfix: Action[] = [
+    { do: 'model', failure: chance.pick(['unavailable', 'unavailable', 'refused'] as const) },
+    { do: 'push', pull, change: 'flaw' },
+    { do: 'override', pull, form: 'hash' },
+    { do: 'merge', pull },
+  ];
+  const episode = (episodes[chance.percent(65) ? 0 : 1] ?? []).map(toStep);
+  return [
+    ...steps.toSpliced(chance.whole(1, steps.length), 0, ...episode),
+    ...(chance.percent(50) ? hotfix.map(toStep) : []),
+  ];
 }
 
 function drawAction(kind: Action['do'], pull: number, staff: Staff, chance: Chance): Action {

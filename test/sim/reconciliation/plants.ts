@@ -1,4 +1,4 @@
-import type { Forge } from '../../../roles/ports/forge/forge.ts';
+import type { ChangedFile, Forge } from '../../../roles/ports/forge/forge.ts';
 import type { OfficeOptions } from '../month/office.ts';
 import { rewriteResults } from '../month/rewrite-results.ts';
 
@@ -13,10 +13,32 @@ export const REVIEW_PLANTS = {
       review: result.review && { ...result.review, awaits: undefined },
     })),
   },
+  'the diff has no modes': { forge: rewriteFiles((file) => ({ ...file, mode: undefined })) },
+  'the diff has no positions': {
+    forge: rewriteFiles((file) => ({
+      ...file,
+      blobId: 'same',
+      patch: file.patch?.replace(/^@@.*@@/, '@@ -10,6 +10,7 @@'),
+    })),
+  },
+  'nobody else has ever pushed': { forge: (forge) => ({ ...forge, pushers: async () => ({ items: [], cut: false }) }) },
+  'a merge looks like a closing': {
+    forge: (forge) => ({
+      ...forge,
+      pullRequest: async (...args) => ({ ...(await forge.pullRequest(...args)), merged: false }),
+    }),
+  },
   'the settings are read once': { forge: freezeSettings },
 } as const satisfies Record<string, OfficeOptions>;
 export type ReviewPlant = keyof typeof REVIEW_PLANTS;
 export const REVIEW_PLANT_NAMES = Object.keys(REVIEW_PLANTS) as ReviewPlant[];
+
+function rewriteFiles(rewrite: (file: ChangedFile) => ChangedFile) {
+  return (forge: Forge): Forge => ({
+    ...forge,
+    changedFiles: async (...args) => ({ items: (await forge.changedFiles(...args)).items.map(rewrite), cut: false }),
+  });
+}
 
 function dropFiles(forge: Forge): Forge {
   return {

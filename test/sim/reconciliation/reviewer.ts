@@ -1,4 +1,5 @@
 import type { ReviewerMode } from '../../../protocols/work/review-team.ts';
+import { GUARD } from '../month/history.ts';
 
 /** The generals that review every source file. */
 const READERS = ['code-review', 'security', 'quality-assurance'];
@@ -11,6 +12,16 @@ export interface ChangedLine {
   readonly path: string;
   readonly sign: '+' | '-';
   readonly text: string;
+}
+
+/** The guard means something else in each function. */
+export function withPosition(line: ChangedLine, number: number): ChangedLine {
+  return line.sign === '+' && line.text === GUARD ? { ...line, text: `${GUARD} in line ${number}` } : line;
+}
+
+/** A new mode has to be read like a line. */
+export function toModeLine(path: string, mode: string): ChangedLine {
+  return { path, sign: '+', text: `mode ${mode}` };
 }
 
 export const nit = (name: string): string => `export const ${name} = 1; // NIT ${name}\n`;
@@ -95,8 +106,12 @@ function parseLines(diff: string): (ChangedLine & { readonly line: number })[] {
   let path = '';
   return diff.split('\n').flatMap((row) => {
     path = /^=== (\S+)/.exec(row)?.[1] ?? path;
+    const mode = /^=== .*(?<!old )mode: (?:symbolic )?(executable|link)/.exec(row)?.[1];
+    if (mode !== undefined) return [{ ...toModeLine(path, mode), line: 0 }];
     const [, line, sign, text = ''] = /^ *(\d*) ([+-])(.*)$/.exec(row) ?? [];
-    return sign === '+' || sign === '-' ? [{ path, sign, text, line: Number(line) }] : [];
+    return sign === '+' || sign === '-'
+      ? [{ ...withPosition({ path, sign, text }, Number(line)), line: Number(line) }]
+      : [];
   });
 }
 

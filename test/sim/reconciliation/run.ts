@@ -6,7 +6,7 @@ import { NODES, WITHOUT_FORGE, WITHOUT_MODEL } from '../month/office.ts';
 import type { NodeSpec } from '../whole/schedule.ts';
 import { MODEL_FAILURES, openReviewDesk, type ReviewDesk } from './desk.ts';
 import { Facts, isGreen, mayApprove } from './facts.ts';
-import { checkAtRest } from './liveness.ts';
+import { checkAtRest, listDueMerges } from './liveness.ts';
 import { NOTICE_MS, Oracle } from './oracle.ts';
 import { MAINTAINER, People, type PersonAction, REASON } from './people.ts';
 import { EXTRA_NODE, type Plan, type Staff, type Step } from './plan.ts';
@@ -145,12 +145,18 @@ class Run {
     for (const { number } of facts.commands.filter(({ text, by }) => text === 'pause' && mayApprove(by)))
       this.#people.command(number, MAINTAINER, 'resume');
     await this.#pass(NOTICE_MS + MINUTE_MS);
-    const problems = await checkAtRest(this.#desk, facts, {
+    const hardship = {
       isSplit: staff === 'split',
       hasSpecialists: this.#plan.reviewers === 'one',
       hasModelFailed: steps.some((step) => step.do === 'rescue' || (step.do === 'model' && step.failure)),
       mayRepeat: steps.some((step) => ['settings', 'base', 'force push'].includes(step.do)),
-    });
+    };
+    const problems = await checkAtRest(this.#desk, facts, hardship);
+    for (const view of staff === 'older node' ? [] : await listDueMerges(this.#desk, facts, hardship)) {
+      const isPosted = facts.listFlaws(view).every((flaw) => view.posted.includes(flaw));
+      if (isPosted && facts.listUnread(view).length === 0) this.#seen.add('reviewed after its merge');
+      else problems.push(`#${view.number} lacks a review after its merge by override`);
+    }
     for (const problem of problems) this.#oracle.violations.add(problem);
   }
 

@@ -33,7 +33,9 @@ export function isSelected(patterns: readonly string[] | undefined, names: reado
 
 export function isExcluded({ enabled, branches, labels, authors }: Settings, pull: PullView): boolean {
   const isWanted =
-    isSelected(branches, [pull.base.ref]) && isSelected(labels, pull.labels) && isSelected(authors, [pull.author]);
+    isSelected(branches, [pull.base.ref]) &&
+    isSelected(labels, pull.labels) &&
+    [pull.author, ...pull.pushers].some((login) => isSelected(authors, [login]));
   return enabled === false || !isWanted;
 }
 

@@ -132,6 +132,14 @@ test('overview / the time as a skipped draft is not part of a review', async (t)
   assert.deepEqual([reviews.done, reviewMs], [1, 1_000]);
 });
 
+test('overview / a review is not complete while a reviewer has only found the pull request closed', async (t) => {
+  const { append, load } = await open(t);
+  await append(...work(1, { [SECURITY]: { ...SKIPPED, leftOut: 'closed' }, [DESIGN]: NOT_NEEDED }));
+  assert.equal((await load()).total.reviews.done, 0);
+  await append(...work(2, { [SECURITY]: READ }));
+  assert.equal((await load()).total.reviews.done, 1);
+});
+
 test('overview / neither a review nor its event is partial if no model read a line', async (t) => {
   const { append, load } = await open(t);
   await append(...work(1, { [SECURITY]: NOT_DONE, [DESIGN]: NOT_NEEDED }));
