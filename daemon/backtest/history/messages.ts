@@ -25,12 +25,25 @@ const REVERT_FORMS = [
   /^Revert ".*\(#(?<number>\d{1,9})\)"/g,
 ];
 const REVERT_BOILERPLATE =
-  /^(?:\* )?Revert ".*|^This reverts commit \w+(?:, reversing\s+changes made to \w+)?|^Reverts \S+#\d+|^[\w-]+-by: .*/gim;
+  /^.{0,40}\bRevert:? ".*"|^(?:\* )?Revert ".*|^This reverts commit \w+(?:, reversing\s+changes made to \w+)?|^Reverts \S+#\d+|^(?:[\w-]+-(?:by|id|on)|Refs): .*|^\(cherry picked from .*/gim;
+/** Without these words, the subject of a revert only says what is reverted. */
+const REVERT_CAUSE =
+  /\b(?:because|since|due to|to (?:fix|avoid)|caus(?:e[sd]|ing)|breaks|broken?|crash\w*|regress\w+)\b/i;
 
 const CONVENTIONAL_TYPE =
   /^(?<type>(?:bug|hot)?fix|feat(?:ure)?|docs?|tests?|ci|build|chore|style|refactor|perf|deps|release)(?:\((?<scope>[^)]*)\))?!?:/i;
 const FIX_WORD =
   /(?<![\w-])(?:(?:bug|hot)?fix(?:e[sd]|ing)?|bug|regression)(?![\w-])|^(?:[\w/ -]{1,30}: )?(?:correct|repair|prevent|(?:avoid|resolve)\b.*\b(?:crash|panic|leak|race|deadlock|overflow|error))|🐛|:bug:/iu;
+const TRANSLATED_FIX_WORDS = [
+  // Portuguese, Spanish, French and Italian.
+  /\b(?:corrig[ei\u00e9]|corre[c\u00e7][a\u00e3o\u00f5]|corregg?[ei]|correcci[o\u00f3]n|correctif|correzion|corrett[oa]|consert[aeo]|arregl[aeo]|solucion[ae]|risolt[oa])|^correction\b/i,
+  // German, Dutch, Polish and Turkish.
+  /\b(?:(?:fehler)?beheb|behoben|korrigier|gefixt|opgelost|napraw|d\u00fczelt)/i,
+  // Russian and Ukrainian.
+  /(?:\u0438\u0441|\u0432\u0438)\u043f\u0440\u0430\u0432|\u043f\u043e\u0447\u0438\u043d[\u0438\u0435]/i,
+  // Chinese, Japanese and Korean.
+  /\u4fee[\u590d\u5fa9\u6b63]|\u4e0d\u5177\u5408|(?:\ubc84\uadf8|\uc624\ub958) ?\uc218\uc815/,
+];
 const FIX_BRANCH = /(?:from \S+?\/|branch ')(?:\S+\/)?(?:bug|hot)?fix[/_-]/i;
 const CHORE = String.raw`typos?|spelling|grammar|wording|docs?|documentation|docstrings?|readme|changelog|lint(?:s|er|ing)?|clippy|eslint|ruff|mypy|flake8|fmt|(?:\w+ )?(?:unit |e2e |integration |flaky |failing |broken )tests?|tests?|ci|deps|dependenc(?:y|ies)|builds?|compilation|(?:compiler|type|typing) (?:errors?|warnings?|hints?)|typing|(?:merge|rebase) conflicts?|(?:review|PR) (?:comments?|feedback)`;
 const CHORE_SCOPE = new RegExp(`^(?:${CHORE}|e2e|deps-dev|release|types)$`, 'i');
@@ -72,12 +85,15 @@ export function listReverted(message: string): Reference[] {
 
 /** Returns the subject that the subject of a revert quotes. */
 export function readRevertedSubject(subject: string): string | undefined {
-  return /^Revert "(.+)"(?: \(#\d+\))?$/.exec(subject)?.[1];
+  return /^(?:\S+: )?Revert:? "(.+)"(?: \(#\d+\))?$/i.exec(subject)?.[1];
 }
 
-/** Whether the message of a revert has more than the words that git and forges write. */
+/** Whether the message of a revert gives a reason, besides the words that git and forges write. */
 export function explainsRevert(message: string): boolean {
-  return /\p{L}/u.test(message.replaceAll(REVERT_BOILERPLATE, ''));
+  const [subject = '', ...body] = message.replaceAll(REVERT_BOILERPLATE, '').split('\n');
+  const isReason =
+    REVERT_CAUSE.test(subject) || (hasFixWord(subject) && !/\b(?:revert|undo|roll ?back)/i.test(subject));
+  return isReason || /\p{L}/u.test(body.join(''));
 }
 
 function listReferences(message: string, forms: readonly RegExp[]): Reference[] {
@@ -95,10 +111,14 @@ export function announcesFix(message: string): boolean {
   const { type, scope = '' } = CONVENTIONAL_TYPE.exec(subject)?.groups ?? {};
   if (CHORE_SCOPE.test(scope) || CHORE_SUBJECT.test(subject) || isMechanical(subject)) return false;
   // "Use the helper introduced in #4" blames nothing.
-  const isBlame = ({ quote }: Reference) => !/^introduced/i.test(quote) || FIX_WORD.test(message);
+  const isBlame = ({ quote }: Reference) => !/^introduced/i.test(quote) || hasFixWord(message);
   if (listNamedCulprits(message).some(isBlame)) return true;
   if (type !== undefined) return /fix$/i.test(type);
-  return FIX_WORD.test(subject) || FIX_BRANCH.test(message.split('\n', 1)[0] ?? '');
+  return hasFixWord(subject) || FIX_BRANCH.test(message.split('\n', 1)[0] ?? '');
+}
+
+function hasFixWord(text: string): boolean {
+  return [FIX_WORD, ...TRANSLATED_FIX_WORDS].some((form) => form.test(text));
 }
 
 /** Whether a subject says that its commit only formats or renames. */

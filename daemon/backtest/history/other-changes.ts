@@ -1,15 +1,16 @@
 import type { BlameParts } from './blame.ts';
 import type { Commit } from './commit-graph.ts';
 import { countLines, exceeds } from './diffs.ts';
-import type { Change } from './history.ts';
+import type { Culprit } from './history.ts';
 import { MAX_CHANGE, MAX_OTHER_CANDIDATES, MIN_OTHER_AGE_MS } from './limits.ts';
 import { isImport, isMechanical, isSyncMerge } from './messages.ts';
 import { catchSkip, Skip } from './skip-reasons.ts';
+import { isDataPath } from './source-code.ts';
 
 export interface OtherChangesOptions {
   readonly count: number;
   /** All culprits, in their order. */
-  readonly culprits: readonly Change[];
+  readonly culprits: readonly Culprit[];
   /** Commits that a fix points to, and the fixes of the culprits. */
   readonly excluded: ReadonlySet<Commit>;
   /** An older change may have a fix that was not examined. */
@@ -34,10 +35,12 @@ export async function pickOtherChanges(parts: BlameParts, options: OtherChangesO
   );
   const sizes = sample.map(({ lines }) => lines).sort((a, b) => a - b);
   const minLines = Math.min(MIN_SOURCE_LINES, sizes[Math.floor((sizes.length - 1) / 2)] ?? 1);
+  // Where all bugs are in settings, as in a repository of manifests, those are the code.
+  const countsData = sample.every(({ fixes }) => fixes.every(({ paths }) => paths.every(isDataPath)));
   const picked: Commit[] = [];
   for (const commit of candidates.slice(0, MAX_OTHER_CANDIDATES)) {
     if (picked.length >= options.count) break;
-    const lines = await catchSkip(countSourceLines(parts, commit));
+    const lines = await catchSkip(countCodeLines(parts, commit, countsData));
     if (!(lines instanceof Skip) && lines >= minLines) picked.push(commit);
   }
   return picked;
@@ -58,6 +61,7 @@ function listCandidates({ graph }: BlameParts, { excluded, since }: OtherChanges
 }
 
 /** Returns 0 for a change that is too large. */
-async function countSourceLines({ diffs }: BlameParts, commit: Commit): Promise<number> {
-  return exceeds(await diffs.listFiles(commit), MAX_CHANGE) ? 0 : countLines(await diffs.listSources(commit));
+async function countCodeLines({ diffs }: BlameParts, commit: Commit, countsData: boolean): Promise<number> {
+  if (exceeds(await diffs.listFiles(commit), MAX_CHANGE)) return 0;
+  return countLines((await diffs.listSources(commit)).filter(({ path }) => countsData || !isDataPath(path)));
 }

@@ -3,7 +3,8 @@ import { GIT_TIMEOUT_MS, MAX_CHANGE, MAX_FIX } from './limits.ts';
 
 /** Each completes "Skipped, because …". */
 export const SKIP_REASONS: Readonly<Record<SkipReason, string>> = {
-  'not-a-bug': 'the fix changes only tests, documentation, comments, formatting, CI, build files or dependencies',
+  'not-a-bug':
+    'the fix changes only tests, documentation, translations, comments, formatting, version numbers, CI, build files or dependencies',
   'fix-too-large': `the fix changes more than ${MAX_FIX.lines} lines or ${MAX_FIX.files} files of source code`,
   'no-culprit': 'the changed lines lead to no earlier commit',
   'same-branch': 'the bug was fixed before its branch was merged',

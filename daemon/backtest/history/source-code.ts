@@ -6,6 +6,7 @@ const NOT_SOURCE = [
   /(^|\/)(\w+[_-]tests|__mocks__|mocks?|fixtures?|testing|benches|benchmarks?|cassettes)\/|(^|\/)(conftest\.py|tests?\.rs)$|_tests\.\w+$|\.(stories\.\w+|ambr|golden)$/,
   // Documentation, translations and images.
   /(^|\/)(docs?|documentation|examples?|changelog\.d|\.changeset|locales?)\/|\.(mdx?|rst|adoc|pot?|svg)$|\.txt$|(^|\/)(LICEN[CS]E|NOTICE|AUTHORS|CHANGE(LOG|S)|README|VERSION|CODEOWNERS)$|\.example$/,
+  /(^|\/)(i18n|l10n|langs?|translations?)\/(.*\.(json|ya?ml|toml|xml|properties)$|[a-z]{2}([_-][A-Z]\w+)?(\/.*)?\.(php|[jt]s)$)|[Mm]essages(_\w+)?\.properties$|\/strings\.xml$|\.(xlf|xliff|arb|resx|(xc)?strings)$/,
   // CI and the settings of tools.
   /^\.[^/]+\/|(^|\/)(\.[^/]+|Jenkinsfile|azure-pipelines\.ya?ml|renovate\.json5?|tsconfig[^/]*\.json)$/,
   // Dependencies.
@@ -15,6 +16,11 @@ const NOT_SOURCE = [
   /\.(nix|mk|cmake|bzl|gradle(\.kts)?|gemspec|csproj)$|^(debian|packaging|nix)\//,
   /[._](gen|generated)\.\w+$|(^|\/)zz_generated/,
 ];
+/** A list of programming languages would never be complete. */
+const DATA_FILE = /\.(json[5cl]?|(nd|geo)json|ya?ml|toml|xml|plist|ini|cfg|conf|env|properties|[ct]sv|dat|log|pem)$/i;
+/** The product's own version, which many teams raise with each change. `MIN_VERSION` is behaviour. */
+const VERSION_LINE =
+  /^(\w+ ){0,4}(define\()?["'$@<]?_*((app|assets?|build|cache|plugin)[_.-]?)?version(_?(name|code))?_*["']?(: &?\w+)?(>|\s*(=>|:=|[:=, ]) ?)["']?v?\d+\.\d[\w.+-]*(["');,]*|<\/\w+>)$/i;
 /** `#` and `*` need a space: `#include`, `#field` and `*pointer` are code. */
 const COMMENT = /^(\/\/|\/\*|\*\/|\*( |$)|#( |$)|-- |<!--|"""|''')/;
 const IMPORT =
@@ -26,9 +32,14 @@ export function isSourcePath(path: string): boolean {
   return classifyGenerated(path) === undefined && !isTestPath(path) && !NOT_SOURCE.some((form) => form.test(path));
 }
 
-/** Whether a line is neither blank nor a comment. */
+/** Whether a file holds settings or data, and so no logic. */
+export function isDataPath(path: string): boolean {
+  return DATA_FILE.test(path);
+}
+
+/** Whether a line is not blank, a comment or a version number. */
 export function isCode(line: string): boolean {
-  return line.trim() !== '' && !COMMENT.test(line.trim());
+  return line.trim() !== '' && !COMMENT.test(line.trim()) && !VERSION_LINE.test(line.trim());
 }
 
 /** Whether a line can hold a bug, unlike an import or a closing bracket, whose author says little. */

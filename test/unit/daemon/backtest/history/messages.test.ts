@@ -2,13 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   announcesFix,
+  explainsRevert,
   isMechanical,
   listNamedCulprits,
   listReverted,
   readPullRequest,
   readSubject,
 } from '../../../../../daemon/backtest/history/messages.ts';
-import { isSourcePath } from '../../../../../daemon/backtest/history/source-code.ts';
+import { isCode, isSourcePath } from '../../../../../daemon/backtest/history/source-code.ts';
 
 const listTargets = (references: readonly { target: string }[]) => references.map(({ target }) => target);
 
@@ -42,6 +43,18 @@ test('history messages / fixes of the product count, and chores do not', () => {
     'Fix a crash in the test runner',
     'Fix comment threads that lose replies',
     'Prevent a second payment',
+    'Corrige o cálculo do desconto',
+    'Correção do desconto',
+    'Arregla el descuento',
+    'Correction de la remise',
+    'Corretto lo sconto',
+    'Absturz im Warenkorb behoben',
+    'Naprawa rabatu',
+    'İndirim düzeltildi',
+    'Исправлен расчёт скидки',
+    '修复折扣计算',
+    '割引の計算を修正',
+    '할인 버그 수정',
     'refactor: sort once\n\nThe bug was introduced in #4.',
     'Keep the order\n\nRegression from #4.',
     'Merge pull request #5 from ada/fix/order\n\nKeep the order',
@@ -50,6 +63,9 @@ test('history messages / fixes of the product count, and chores do not', () => {
     'feat: fix prices for a day',
     'Add a prefix and a fixture',
     'Use fixed-width numbers',
+    'Add error correction',
+    'Adiciona o correio',
+    'docs: corrige o exemplo',
     'Use the helper introduced in #4',
     'docs: fix the example',
     'fix(deps): update zod',
@@ -90,4 +106,50 @@ test('history messages / title and number of a pull request on GitHub, Gitea and
 test('backtest / history / build and packaging files are not product code', () => {
   const paths = ['flake.nix', 'Makefile', 'ci/Dockerfile.arm', 'debian/rules', 'app/build.gradle.kts', 'src/build.ts'];
   assert.deepEqual(paths.filter(isSourcePath), ['src/build.ts']);
+});
+
+test('backtest / history / translations are not product code, unlike the code that loads them', () => {
+  const code = ['src/i18n/loader.ts', 'src/lang/Parser.java', 'src/application.properties'];
+  const texts = ['src/messages_fr.properties', 'src/i18n/de.json', 'lang/pt_BR/auth.php', 'res/values-de/strings.xml'];
+  assert.deepEqual([...code, ...texts].filter(isSourcePath), code);
+});
+
+test("backtest / history / the product's version number is not code", () => {
+  const code = [
+    'const MIN_VERSION = "1.2.3";',
+    'if version >= 1.2:',
+    'return version >= 1.2;',
+    'version = read(1.2)',
+    'version = 0',
+  ];
+  const versions = [
+    "  'version' => '0.1.2',",
+    '__version__ = "2.0.0rc1"',
+    'pub const VERSION: &str = "1.2.3";',
+    'appVersion: v1.2',
+    "define('APP_VERSION', '1.2');",
+    '<version>1.2.3</version>',
+  ];
+  assert.deepEqual([...code, ...versions].filter(isCode), code);
+});
+
+test('history messages / a revert is explained by a reason, not by the name of what it reverts', () => {
+  const explained = [
+    'Revert "Sort"\n\nIt sorts prices as text.',
+    'Revert "Sort" because it hangs',
+    'Revert sorting, which breaks carts',
+    'Fix the order of prices',
+  ];
+  const bare = [
+    'Revert "Fix a crash" (#5)',
+    'fix: revert "Sort"',
+    'fix(cart): revert sorting',
+    'revert: sort the items',
+    '[SHOP-1] Revert "Sort"',
+    'Undo sorting\n\nChange-Id: Iabc',
+  ];
+  assert.deepEqual(
+    [...explained, ...bare].filter((text) => explainsRevert(`${text}\n\nThis reverts commit abc1234.`)),
+    explained,
+  );
 });

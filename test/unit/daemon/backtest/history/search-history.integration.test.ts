@@ -252,3 +252,28 @@ test('history / of a branch that is too large, or merged by a pull, the commit i
   );
   assert.deepEqual(listSkips(found), ['fix-too-large', 'culprit-too-large']);
 });
+
+test('history / the last change of a version number is no culprit', async () => {
+  using history = start();
+  history.commit('Add assets', { 'src/assets.js': "load(assets);\nconst version = '0.1.1';\nserve(assets);\n" });
+  history.commit('Refresh the assets', { 'src/assets.js': ['0.1.1', '0.1.2'] });
+  const fix = history.commit('Fix a crash', {
+    'src/total.js': ['  const', '  if (!totalInput) return 0;\n  const'],
+    'src/assets.js': ['0.1.2', '0.1.3'],
+  });
+  assert.deepEqual(listLinks(await search(history)), [{ culprit: history.culprit, fix }]);
+});
+
+test('history / other changes are code, and settings only where all bugs are in settings', async () => {
+  for (const [path, expected] of [
+    ['src/total.js', ['tax.hs']],
+    ['src/total.yaml', ['rates.json', 'tax.hs']],
+  ] as const) {
+    using history = start(path);
+    for (const name of ['messages_fr.properties', 'rates.json', 'tax.hs'])
+      history.commit(name, { [`src/${name}`]: writeLines(30, name) });
+    history.fixTotal();
+    history.commit('Release');
+    assert.deepEqual((await search(history, { others: 5 })).others.map(({ subject }) => subject).sort(), expected);
+  }
+});
