@@ -22,6 +22,7 @@ import {
 import { mayHoldPrivateKey } from './mask-matches.ts';
 import { isNamedAfter, listManifests, toDirectory } from './modules.ts';
 import { isCompound, isSelf, Resolver } from './resolver.ts';
+import { findNamespace } from './ruby-namespaces.ts';
 
 /** A function that changed lines call. */
 export interface Callee {
@@ -175,9 +176,10 @@ function resolveCall(call: Call, sites: readonly Site[], caller: Version, defini
     const isFunction = parseDefinitionAt(lines, site.line - 1, language)?.kind === 'function';
     return isFunction ? [{ ...site, owner: findOwner(lines, site.line - 1, language) }] : [];
   });
-  const byVerdict = Map.groupBy(definitions, ({ path, owner }) => {
+  const byVerdict = Map.groupBy(definitions, ({ path, line, owner }) => {
+    const namespace = findNamespace(defining.readLines(path), line - 1, language);
     const namesakes = definitions.map((each) => each.path).filter((each) => each !== path);
-    return caller.resolver.judge(call, { name, path, language, owner, namesakes });
+    return caller.resolver.judge(call, { name, path, language, owner, namespace, namesakes });
   });
   // A short method name on an unknown object or an unknown base class is more likely that of a library.
   const mayGuess = qualifier === undefined || isCompound(name);

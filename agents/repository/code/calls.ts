@@ -8,9 +8,8 @@ import { parseQualifier, type Reference } from './resolver.ts';
 export interface Call extends Reference {
   readonly name: string;
   readonly language: Language;
-  /** Its line, and the index of that line in the version that has it. */
+  /** Its line, in the version that has it. */
   readonly text: string;
-  readonly index: number;
   /** Whether only removed lines of its file have it. */
   readonly isRemoved: boolean;
   /** Whether both added and removed lines of its file have it. */

@@ -10,6 +10,7 @@ import {
   type Owner,
   parseDefinition,
 } from './definitions.ts';
+import { findNamespace } from './ruby-namespaces.ts';
 
 /** The most important first. A renamed definition is `removed` under its old name. */
 const CHANGES = ['removed', 'signature', 'moved', 'body'] as const;
@@ -25,6 +26,8 @@ export interface ChangedName {
   readonly language: Language;
   /** Absent at the top level. */
   readonly owner?: Owner;
+  /** In Ruby, the modules and classes around it. */
+  readonly namespace?: string;
   /** Whether only its own file can use it. */
   readonly isLocal: boolean;
 }
@@ -85,17 +88,18 @@ function listNamesOf(source: ChangedSource, added: ReturnType<typeof listAddedDe
   const { path } = file;
   const hidesRest = exportsInPlace(lines ?? hunks.flatMap((hunk) => listSide(hunk, '-')));
   const before = (lines && revertPatch(file.patch ?? '', lines)) ?? hunks.flatMap((hunk) => listSide(hunk, '-'));
-  const toName = (name: string, change: NameChange, line: string, start?: number): ChangedName => ({
-    name,
-    change,
-    path,
-    language,
-    owner:
-      lines && start !== undefined
-        ? findOwner(lines, start, language)
-        : findOwner(before, before.indexOf(line), language),
-    isLocal: isLocalDefinition(line, path, language) || (hidesRest && UNEXPORTED.test(line)),
-  });
+  const toName = (name: string, change: NameChange, line: string, start?: number): ChangedName => {
+    const [version, at] = lines && start !== undefined ? [lines, start] : [before, before.indexOf(line)];
+    return {
+      name,
+      change,
+      path,
+      language,
+      owner: findOwner(version, at, language),
+      namespace: findNamespace(version, at, language),
+      isLocal: isLocalDefinition(line, path, language) || (hidesRest && UNEXPORTED.test(line)),
+    };
+  };
   const listRemoved = ({ removed }: Edit) =>
     removed.flatMap((line) => {
       const definition = parseDefinition(line, language);

@@ -43,9 +43,13 @@ export function classifyLine({ path, text }: LineMatch, name: string): UseKind {
 }
 
 /** Returns each place at which the code of a line has a name. */
-export function listReferences({ path, text }: LineMatch, name: string): Reference[] {
+export function listReferences({ path, line, text }: LineMatch, name: string): Reference[] {
   const code = stripText(text, path);
-  return findWord(code, name).map((start) => ({ path, qualifier: parseQualifier(code.slice(0, start)) }));
+  return findWord(code, name).map((start) => ({
+    path,
+    index: line - 1,
+    qualifier: parseQualifier(code.slice(0, start)),
+  }));
 }
 
 /** Removes strings and comments. */

@@ -2,6 +2,7 @@ import { getOrCreate } from '../../../lib/get-or-create.ts';
 import { detectLanguage, type Language, type Owner } from './definitions.ts';
 import { type Imports, parseImports } from './imports.ts';
 import { describeModule, FIT, isNamedAfter, type Module, mayReexport, measureFit, toDirectory } from './modules.ts';
+import { listConstants, listNesting } from './ruby-namespaces.ts';
 
 /** Whether a name in some line means a definition; the most likely first. */
 export const VERDICTS = ['sure', 'possible', 'unlikely', 'other'] as const;
@@ -13,6 +14,8 @@ export interface Target {
   readonly language: Language;
   /** Absent at the top level. */
   readonly owner?: Owner;
+  /** In Ruby, the modules and classes around it. */
+  readonly namespace?: string;
   /** The other files that define the name. */
   readonly namesakes: readonly string[];
 }
@@ -21,14 +24,18 @@ export interface Target {
 export interface Qualifier {
   readonly word: string;
   readonly operator: string;
+  /** The namespaces before the word: `A::` in `A::B.run`. */
+  readonly prefix: string;
 }
 
 export interface Reference {
   readonly path: string;
+  /** Of its line. */
+  readonly index: number;
   readonly qualifier?: Qualifier;
 }
 
-const QUALIFIER = /(\w*)(?:\(\))?[?!&]?((?<!\.)\.|::|->)$/;
+const QUALIFIER = /((?:\w*::)*)(\w*)(?:\(\))?[?!&]?((?<!\.)\.|::|->)$/;
 const MAX_QUALIFIER_CHARS = 80;
 const SELF = /^(?:this|self|Self|cls|super|static|parent|base)$/;
 /** Methods of the collections, strings, streams and promises of standard libraries. */
@@ -37,8 +44,8 @@ const COMMON_METHOD =
 
 /** @param before the line up to the name */
 export function parseQualifier(before: string): Qualifier | undefined {
-  const [, word, operator] = QUALIFIER.exec(before.slice(-MAX_QUALIFIER_CHARS)) ?? [];
-  return word === undefined || operator === undefined ? undefined : { word, operator };
+  const [, prefix = '', word, operator] = QUALIFIER.exec(before.slice(-MAX_QUALIFIER_CHARS)) ?? [];
+  return word === undefined || operator === undefined ? undefined : { word, operator, prefix };
 }
 
 export function isSelf(qualifier: Qualifier | undefined): boolean {
@@ -55,6 +62,8 @@ export class Resolver {
   readonly #texts: ReadonlyMap<string, string>;
   readonly #imports = new Map<string, Imports>();
   readonly #modules = new Map<string, Module>();
+  readonly #lines = new Map<string, readonly string[]>();
+  readonly #constants = new Map<string, readonly string[]>();
   readonly #searches = new Map<string, boolean>();
 
   /** @param texts by path: the files of references and targets, and the manifests of their packages */
@@ -62,13 +71,16 @@ export class Resolver {
     this.#texts = texts;
   }
 
-  judge({ path, qualifier }: Reference, target: Target): Verdict {
+  judge(reference: Reference, target: Target): Verdict {
+    const { path, qualifier } = reference;
     if (detectLanguage(path) !== target.language) return 'other';
     if (target.language.family === 'go') {
       const isHidden = !/^\p{Lu}/u.test(target.name) && toDirectory(path) !== toDirectory(target.path);
       if (isHidden) return 'other';
       if (target.owner === undefined) return this.#judgeInGo(path, qualifier, target);
     }
+    const byNamespace = this.#judgeInRuby(reference, target);
+    if (byNamespace !== undefined) return byNamespace;
     if (qualifier === undefined) return this.#judgeBare(path, target);
     return target.owner === undefined
       ? this.#judgeQualified(path, qualifier, target)
@@ -90,6 +102,36 @@ export class Resolver {
     // The name of a package may differ from that of its directory.
     const isPackage = /^package (\w+)/m.exec(this.#read(target.path))?.[1] === qualifier.word;
     return isPackage && [...sources.values()].some(leadsThere) ? 'sure' : 'other';
+  }
+
+  /** Looks up a constant, or the class before a method. Returns undefined if namespaces do not decide. */
+  #judgeInRuby({ path, index, qualifier }: Reference, target: Target): Verdict | undefined {
+    const { namespace, language, namesakes } = target;
+    const { prefix = '', word = '', operator = '' } = qualifier ?? {};
+    const isConstant = /^[A-Z]/.test(target.name);
+    if (namespace === undefined || !(isConstant || word === target.owner?.name)) return undefined;
+    const [name, written, full] = isConstant
+      ? [target.name, prefix + word + operator + target.name, namespace + target.name]
+      : [word, prefix + word, namespace.slice(0, -2)];
+    if (!/^(?:::)?[A-Z][\w:]*$/.test(written)) return undefined;
+    const readLines = (file: string) => getOrCreate(this.#lines, file, () => this.#read(file).split('\n'));
+    const others = namesakes.flatMap((file) =>
+      getOrCreate(this.#constants, `${name} ${file}`, () => listConstants(readLines(file), name, language)),
+    );
+    const candidates = written.startsWith('::')
+      ? [written.slice(2)]
+      : (listNesting(readLines(path), index, language) ?? ['']).map((each) => each + written);
+    const meant = candidates.find((each) => each === full || others.includes(each));
+    if (meant === full) return 'sure';
+    // An included module or a superclass may supply the rest of the name.
+    const [, parent] = /(\w+)::$/.exec(full.endsWith(written) ? full.slice(0, -written.length) : '') ?? [];
+    const mayInherit =
+      parent !== undefined && this.#contains(path, `(?:<|include|extend|prepend) [\\w:]*\\b${parent}\\b(?!:)`);
+    if (mayInherit) return 'possible';
+    if (meant !== undefined || full === name) return isConstant ? 'other' : 'unlikely';
+    // Values are often read through a subclass.
+    if (!/[a-z]/.test(name)) return undefined;
+    return parent === undefined ? 'unlikely' : judgeByName(target);
   }
 
   #judgeBare(path: string, target: Target): Verdict {

@@ -4,6 +4,7 @@ import { detectLanguage, parseDefinition } from './definitions.ts';
 import { isNamedAfter, listManifests, toDirectory } from './modules.ts';
 import { classifyLine, listReferences, type Use } from './rank-uses.ts';
 import { type Resolver, type Target, VERDICTS, type Verdict } from './resolver.ts';
+import { isRuby } from './ruby-namespaces.ts';
 
 /** Files that are read to see which definition their lines mean. The names share them. */
 export const MAX_READ_FILES = 400;
@@ -62,7 +63,7 @@ export function selectUses(
   const withNamesake = new Set(namesakes.map((match) => match.path));
   // A file with a method of the same name means that one, unless it calls the name on another object.
   const word = RegExp.escape(name);
-  const onOtherObject = new RegExp(`(?<!\\b(?:this|self))(?:\\.|->)${word}\\b`);
+  const onOtherObject = new RegExp(`(?<!\\b(?:this|self))(?:\\.|->${isRuby(language) ? '|::' : ''})${word}\\b`);
   // So does a file with a parameter or a variable of that name, unless it calls the name.
   const parameter = new RegExp(`\\b(?:def|function|fn|fun)\\b.*[(,] *[*&]*${word} *[,):=]`);
   const variable = new RegExp(`^\\s+(?:(?:var|let|const) )?${word} :?= `);

@@ -29,6 +29,48 @@ const CASES: Readonly<Record<string, Files>> = {
     'svc/method.go': 'import "example.com/shop/url"\nvar a = flags.Parse("")\n',
     'svc/other/own.go': 'package other\nvar a = Parse("")\n',
   },
+  ...Object.fromEntries(
+    Object.entries({
+      compact: 'class Billing::SendJob < OLD\nend\n',
+      nested: 'module Billing\n  class SendJob < OLD\n  end\nend\n',
+    }).map(([style, text]) => [
+      `a class of Ruby in a ${style} namespace`,
+      {
+        'jobs/send_job.rb': text,
+        'yes1.rb': 'class Order\n  def close\n    Billing::SendJob.perform_later(id)\n  end\nend\n',
+        'yes2.rb': 'module Billing\n  class Run\n    JOB = SendJob\n  end\nend\n',
+        'yes3.erb': '<p>\n  <%= ::Billing::SendJob.count %>\n</p>\n',
+        'yes4.rb': 'class Run\n  include Billing\n  JOB = SendJob\nend\n',
+        'yes5.rb': 'class SendJob\n  NEXT = Billing::SendJob\nend\n',
+        'library.rb': 'Mail::SendJob.new\nStripe::Billing::SendJob.new\n',
+        'top.rb': 'SendJob.new\nmodule Billing\n  JOB = ::SendJob\nend\n',
+      },
+    ]),
+  ),
+  'a class of Ruby at the top level': {
+    'application.rb': 'class Application < OLD\nend\n',
+    'yes1.rb': 'describe "it" do\n  Application.first\nend\n',
+    'yes2.rb': 'module Shop\n  ALL = ::Application.all\nend\n',
+    'shop.rb': 'module Shop\n  class Application\n  end\nend\n',
+    'nearer.rb': 'module Shop\n  ALL = Application.all\nend\n',
+    'library.rb': 'Doorkeeper::Application.first\n',
+  },
+  'the class of a Rails application': {
+    'config/application.rb':
+      'module Shop\n  class Application < Rails::Application\n    config.zone = OLD\n  end\nend\n',
+    'yes.rb': 'Shop::Application.load_tasks\n',
+    'library.rb': 'Doorkeeper::Application.first\n',
+  },
+  'a class method of Ruby': {
+    'application.rb': 'class Application\n  def self.by_uid(OLD)\n  end\nend\n',
+    'yes.rb': 'Application.by_uid(1)\n',
+    'library.rb': 'Doorkeeper::Application.by_uid(1)\n',
+  },
+  'an inherited constant of Ruby': {
+    'plan.rb': 'class Plan\n  MAX_SEATS = OLD\nend\n',
+    'yes1.rb': 'puts Trial::MAX_SEATS\n',
+    'yes2.rb': 'puts plan.class::MAX_SEATS\n',
+  },
   'a method of Go': {
     'rules/set.go': 'package rules\nfunc (r *RuleSet) Parse(OLD string) {\n}\n',
     'yes.go': 'func f(all *rules.RuleSet) {\n\tall.Parse("")\n}\n',
