@@ -11,7 +11,7 @@ import { isOwnWork } from '../../roles/replica/tables/developed-pulls.ts';
 import { formatIncompleteReason } from '../context/markdown/incomplete.ts';
 import type { StepContext } from '../context/task/step-context.ts';
 import { unlessRefused } from '../context/task/unless-refused.ts';
-import { countOtherFiles } from '../repository/diff/changed-files.ts';
+import { describeOtherFiles } from '../repository/diff/changed-files.ts';
 import type { CumulativeAnalysis } from '../runtime/outputs/check.ts';
 import { hasBlockingFinding, hasFindingAtLeast } from '../runtime/outputs/output.ts';
 import { listAwaited } from './publishing/awaited-specialists.ts';
@@ -60,7 +60,7 @@ export async function buildReviewResult(
     head,
     base,
     paths,
-    otherFiles: hasListedFiles(analysis) ? await countOtherFiles(toolContext) : undefined,
+    ...(hasListedFiles(analysis) && (await describeOtherFiles(toolContext))),
     ...(carried.length > 0 && { carried }),
     awaits: listAwaited(head, analysis.requested, unmet),
     least: minSeverityOf(step),

@@ -18,6 +18,7 @@ import { isAboutOpenPull } from '../context/prompts/subject.ts';
 import { pinToHead, readSharedPull, type StepContext } from '../context/task/step-context.ts';
 import { toIssueRef } from '../context/task/tool-context.ts';
 import { unlessRefused } from '../context/task/unless-refused.ts';
+import { hasNewlyNamedFiles } from '../repository/diff/changed-files.ts';
 import { listUnreadFiles } from '../repository/diff/pages.ts';
 import { digestPaths } from '../repository/diff/review-scope.ts';
 import { loadReviewScope } from '../repository/diff/scope.ts';
@@ -96,7 +97,8 @@ export async function startReview(step: StepContext): Promise<ReviewStart | unde
   const skipped = findSkipCause(own, target, task);
   if (skipped !== undefined) return skipped;
   const last = findLastCompleteReview(own, target, event);
-  const since = last && { base: last.note.base?.sha ?? current.base.sha, head: last.note.head };
+  const read = last && { base: last.note.base?.sha ?? current.base.sha, head: last.note.head };
+  const since = read && (await hasNewlyNamedFiles(last.note, read, toolContext)) ? undefined : read;
   const unmet = last?.note.awaits && { unmet: listUnmetRequests(last, reviews) };
   const session = { ...target, since, ...unmet, ...(pull === undefined && { isUnconfirmed: true as const }) };
   return withEarlierRemarks(session, last?.note.carried ?? [], recorded, issueRef, pinToHead(step, target));

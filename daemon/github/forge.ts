@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { PERMISSIONS } from '../../protocols/repositories/permission.ts';
 import type {
   ChangedFile,
-  CommitRange,
+  ChangeRef,
   CompareQuery,
   Comparison,
   Forge,
@@ -77,10 +77,7 @@ export class GitHubForge implements Forge {
     );
   }
 
-  changedFiles(
-    target: IssueRef & { readonly commits?: CommitRange },
-    signal: AbortSignal,
-  ): Promise<Listing<ChangedFile>> {
+  changedFiles(target: ChangeRef, signal: AbortSignal): Promise<Listing<ChangedFile>> {
     return this.#diffs.changedFiles(target, signal);
   }
 

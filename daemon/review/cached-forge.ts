@@ -14,7 +14,12 @@ export function withCache(forge: Forge): Forge {
   };
   return {
     pullRequest: cache(forge.pullRequest),
-    changedFiles: cache(forge.changedFiles, ({ number, commits }) => [number, commits?.base, commits?.head]),
+    changedFiles: cache(forge.changedFiles, ({ number, commits, named }) => [
+      number,
+      commits?.base,
+      commits?.head,
+      named,
+    ]),
     commits: cache(forge.commits),
     compare: cache(forge.compare),
     pullRequestsOf: cache(forge.pullRequestsOf),

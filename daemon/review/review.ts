@@ -289,7 +289,10 @@ function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T | un
 
 function listNotes(outcomes: readonly GeneralOutcome[]): readonly string[] {
   const results = outcomes.map(({ result }) => result);
-  const skipped = [...new Set(results.flatMap((result) => result.skipped ?? []))];
+  // A general may name a file that the others skip.
+  const naming = results.filter(({ engine, review }) => engine === 'model' && review?.named !== undefined);
+  const [fewest] = naming.map(({ skipped = [] }) => skipped).sort((a, b) => a.length - b.length);
+  const skipped = fewest ?? [...new Set(results.flatMap((result) => result.skipped ?? []))];
   const omitted = sumBy(results, ({ answer }) => answer.omitted ?? 0);
   return [
     ...outcomes.flatMap(({ manifest, result: { joined } }) => (joined ? formatJoined(manifest.title, joined) : [])),

@@ -1,4 +1,3 @@
-import { findSkipReason } from '../../agents/repository/diff/changed-files.ts';
 import { touchesPaths } from '../../agents/review/default-workflow/signals.ts';
 import type { Definitions, GeneralDefinition } from '../../protocols/definitions/definitions.ts';
 import { MeshError } from '../../protocols/errors.ts';
@@ -6,6 +5,7 @@ import type { MeshEvent } from '../../protocols/events/event.ts';
 import { isForPullRequests, matchesWhen } from '../../roles/orchestrator/routing/definitions/when.ts';
 import { getTrustLevel } from '../../roles/policy/trust.ts';
 import type { ChangedFile } from '../../roles/ports/forge/forge.ts';
+import { compileNaming } from '../../roles/text/diff/naming.ts';
 
 /** A Markdown file that the user passed to `--general`. */
 export interface TriedFile {
@@ -43,9 +43,12 @@ export function listMismatches(
 
 function findMismatch(general: GeneralDefinition, event: MeshEvent, changed: readonly ChangedFile[]) {
   const { appliesTo } = general.manifest;
-  const read = changed.filter((file) => findSkipReason(file) === undefined);
-  if (appliesTo !== undefined && !read.some((file) => touchesPaths(appliesTo.paths, file)))
-    return 'no changed file matches when.paths';
+  if (appliesTo !== undefined) {
+    const matching = changed.filter((file) => !file.isBinary && touchesPaths(appliesTo.paths, file));
+    if (matching.length === 0) return 'no changed file matches when.paths';
+    if (!matching.map(({ path }) => path).some(compileNaming([appliesTo.paths])))
+      return 'when.paths matches only generated or vendored files, which count only if the repository names them';
+  }
   if (matchesWhen(general, event, getTrustLevel(event))) return undefined;
   const { base, labels = [] } = event.data.pullRequest ?? {};
   const labelled = labels.length === 0 ? 'without labels' : `with the labels ${labels.join(', ')}`;

@@ -94,6 +94,8 @@ const ReviewNoteSchema = z.object({
   otherFiles: z
     .object({ excluded: z.int().nonnegative(), skipped: z.int().nonnegative(), of: z.int().nonnegative() })
     .optional(),
+  /** Digest of the generated and vendored paths that counted as source, because they are named. */
+  named: z.string().optional(),
   /** Ids of the general's serious remarks from earlier commits that are still open. They outlive those reviews. */
   carried: z.array(z.string()).optional(),
   /** The specialists that must read the change: those in `requested`, and those still missing from earlier commits. */

@@ -1,4 +1,5 @@
 import { MAX_MOVED_FILES } from '../../agents/context/task/moved-files.ts';
+import { MAX_ATTRIBUTE_FILES } from '../../agents/context/task/named-paths.ts';
 import { MAX_CHECKED_TESTS } from '../../agents/proof/check.ts';
 import { MAX_SUITE_FILES, NEARBY_FILES } from '../../agents/proof/judge.ts';
 import { MAX_ATTEMPTS, MAX_OUTPUT_CHARS, PROOF_BUDGET } from '../../agents/proof/prove.ts';
@@ -67,6 +68,7 @@ import { MAX_WHOLE_SUITE_CRATES, MAX_WHOLE_SUITE_GO_FILES } from '../../protocol
 import { MAX_COMMANDS } from '../../roles/policy/commands.ts';
 import { ANSWER_LIMITS } from '../../roles/policy/fit-answer.ts';
 import { MAX_AUTOMATIC_PROOFS, MAX_PROOFS } from '../../roles/policy/proof.ts';
+import { MAX_ATTRIBUTES } from '../../roles/text/diff/attributes.ts';
 import { count, duration, type LimitTopic, size } from './limit.ts';
 
 const characters = (value: number) => count(value, 'characters');
@@ -84,6 +86,11 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
         'Diff in one review',
         `${count(MAX_REVIEW_BYTES, 'bytes')}, ${count(MAX_BATCHES, 'batches')}`,
         'The review is partial, and is not retried.',
+      ],
+      [
+        '`.gitattributes` above skipped files',
+        `${MAX_ATTRIBUTE_FILES} files, ${MAX_ATTRIBUTES} Linguist attributes from the first unset one`,
+        'The others name no file. The review lists the skipped files.',
       ],
       [
         'Files moved out of excluded paths',

@@ -1,5 +1,5 @@
 import type { ChangedFile, ForgeFile } from '../../../roles/ports/forge/forge.ts';
-import { classifyGenerated } from '../../../roles/text/diff/rank.ts';
+import { classifyUnnamed } from '../../../roles/text/diff/rank.ts';
 
 /** Each costs a request to the forge. */
 export const MAX_MOVED_FILES = 100;
@@ -17,12 +17,19 @@ export async function replaceExcludedOrigins(
   const replaced: ChangedFile[] = [];
   let reads = 0;
   for (const file of files) {
-    const { path, previousPath, isBinary, mode } = file;
-    const added = { path, status: 'added', additions: file.additions, deletions: 0, ...(mode && { mode }) } as const;
+    const { path, previousPath, isBinary, isNamed, mode } = file;
+    const added = {
+      path,
+      status: 'added',
+      additions: file.additions,
+      deletions: 0,
+      ...(mode && { mode }),
+      ...(isNamed && { isNamed }),
+    } as const;
     if (previousPath === undefined || isReadable(previousPath)) replaced.push(file);
     else if (isBinary) replaced.push({ ...added, isBinary });
     else {
-      const found = classifyGenerated(path) === undefined && reads++ < MAX_MOVED_FILES ? await read(path) : undefined;
+      const found = classifyUnnamed(file) === undefined && reads++ < MAX_MOVED_FILES ? await read(path) : undefined;
       replaced.push({ ...added, ...(found === undefined || found.cut ? { isOmitted: true } : toPatch(found.text)) });
     }
   }

@@ -1,10 +1,13 @@
+import { getOrCreate } from '../../../lib/get-or-create.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
+import { classifyGenerated } from '../../../roles/text/diff/rank.ts';
 import { isPathReadable, isPathSelected } from '../../../roles/text/patterns/selection.ts';
 import { replaceExcludedOrigins } from './moved-files.ts';
+import { selectNamedPaths } from './named-paths.ts';
 import type { ToolContext } from './tool-context.ts';
 import { unlessRefused } from './unless-refused.ts';
 
-/** Selects the changed files that the repository's settings include in reviews. */
+/** Selects the changed files that the repository's settings include in reviews, and marks the named ones. */
 export async function filterReviewedFiles(
   files: readonly ChangedFile[],
   toolContext: ToolContext,
@@ -12,8 +15,10 @@ export async function filterReviewedFiles(
   const { repository, commits, sha, forge, signal } = toolContext;
   const paths = (await toolContext.reviewedPaths?.()) ?? [];
   const ref = commits?.head ?? sha ?? toolContext.ref;
+  const selected = files.filter(({ path }) => isPathSelected(paths, path));
+  const named = await selectNamedPaths(selected, toolContext);
   return replaceExcludedOrigins(
-    files.filter(({ path }) => isPathSelected(paths, path)),
+    selected.map((file) => (named.has(file.path) ? { ...file, isNamed: true } : file)),
     (path) => isPathReadable(paths, path),
     (path) => unlessRefused(forge?.file({ repository, path, ref }, signal), signal),
   );
@@ -26,6 +31,18 @@ export async function filterReviewedFiles(
 export async function createReadableFilter(toolContext: ToolContext): Promise<(path: string) => boolean> {
   const patterns = (await toolContext.reviewedPaths?.()) ?? [];
   return (path) => isPathReadable(patterns, path);
+}
+
+/** Selects the lines that may be read, and are not in files that reviews skip as generated or vendored. */
+export async function filterSourceLines<T extends { readonly path: string }>(
+  lines: readonly T[],
+  toolContext: ToolContext,
+): Promise<T[]> {
+  const isReadable = await createReadableFilter(toolContext);
+  const named = await selectNamedPaths(lines, toolContext);
+  const isSource = (path: string) => isReadable(path) && (named.has(path) || classifyGenerated(path) === undefined);
+  const verdicts = new Map<string, boolean>();
+  return lines.filter(({ path }) => getOrCreate(verdicts, path, isSource));
 }
 
 /** Selects the changed files that their author may read, whichever paths are reviewed. */

@@ -11,6 +11,7 @@ import { resolveManifest } from '../prompts/manifests.ts';
 import { loadSettingsWithProblems, requireReviewedPaths } from '../settings/repository-settings.ts';
 import type { AgentParts } from './agent-parts.ts';
 import { isTrustedAuthor } from './author-trust.ts';
+import { listNamingPatterns } from './named-paths.ts';
 import { locateEvent, type ToolContext, toIssueRef } from './tool-context.ts';
 
 /** What all steps of one workflow share; rebuilt from the event for each step. */
@@ -35,10 +36,12 @@ export function createStepContext<P extends AgentParts>(context: TaskContext, pa
   const place = { ...locateEvent(event), ...(pull !== undefined && { number: pull, isPullRequest: true }) };
   const location = { ...place, forge, share: reads?.forEvent(event), signal };
   const reviewedPaths = async () => requireReviewedPaths(await loadSettingsWithProblems(location), location.repository);
+  const namingPatterns = async () => listNamingPatterns((await loadSettingsWithProblems(location)).settings, manifest);
+  const paths = { reviewedPaths, namingPatterns };
   const node = mayUseNodeTools(event)
     ? { ...parts.nodeTools, history: parts, now: () => parts.runtime.wall() }
     : undefined;
-  const toolContext = { ...location, labels: manifest.labels, by, redact, search, git, reviewedPaths, node, code };
+  const toolContext = { ...location, ...paths, labels: manifest.labels, by, redact, search, git, node, code };
   // A caller on a connection waits for a single answer, so there are no tools.
   const tools = assignment === undefined ? [] : allowedTools(trust, manifest.tools);
   return {

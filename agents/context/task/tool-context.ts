@@ -6,6 +6,7 @@ import type { CommitRange, Forge, IssueRef } from '../../../roles/ports/forge/fo
 import type { ShareRead } from '../../../roles/ports/forge/share-read.ts';
 import type { NodeTools } from '../../../roles/ports/node-tools.ts';
 import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
+import type { PatternLists } from '../../../roles/text/diff/naming.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import type { CodeSearch } from './code-search.ts';
 import type { FileView } from './file-view.ts';
@@ -49,6 +50,8 @@ export interface ToolContext {
   readonly workingFiles?: FileView;
   /** Patterns of files to review. Default: all files. @throws MeshError `exclusions-unknown` */
   readonly reviewedPaths?: () => Promise<readonly string[]>;
+  /** Absent: no lock, generated or vendored file is read. */
+  readonly namingPatterns?: () => Promise<PatternLists>;
   /** Absent: the task may not use the tools of the node (T10). */
   readonly node?: NodeAccess;
   /** Absent: the task may not use the code tools (T11). */

@@ -4,9 +4,9 @@ import type { CodePlace } from '../../../protocols/work/code-place.ts';
 import type { GitReader, LineMatch } from '../../../roles/ports/code/git-reader.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
 import { revertPatch, splitLines } from '../../../roles/text/diff/hunks.ts';
-import { classifyGenerated, rankFiles } from '../../../roles/text/diff/rank.ts';
+import { classifyUnnamed, rankFiles } from '../../../roles/text/diff/rank.ts';
 import { cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
-import { createReadableFilter } from '../../context/task/reviewed-paths.ts';
+import { createReadableFilter, filterSourceLines } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { type Call, listCalls } from './calls.ts';
 import { isLocalDefinition, isTestPath } from './changed-names.ts';
@@ -73,11 +73,13 @@ async function searchCallees(
 ): Promise<Callee[]> {
   const { repository, ref, redact, signal } = toolContext;
   const isReadable = await createReadableFilter(toolContext);
-  const isSource = (path: string) => isReadable(path) && !isTestPath(path) && classifyGenerated(path) === undefined;
-  const sources = rankFiles(files.filter(({ path, previousPath = path }) => isSource(path) && isSource(previousPath)));
+  const isSource = ({ path, previousPath = path, isNamed }: ChangedFile) =>
+    [path, previousPath].every((path) => isReadable(path) && !isTestPath(path) && !classifyUnnamed({ path, isNamed }));
+  const sources = rankFiles(files.filter(isSource));
   const calls = listCalls(sources).slice(0, MAX_CALLS);
   if (calls.length === 0) return [];
-  const matches = (await grepDefinitions(calls, toolContext, git)).filter(({ path }) => isSource(path));
+  const definitions = (await grepDefinitions(calls, toolContext, git)).filter(({ path }) => !isTestPath(path));
+  const matches = await filterSourceLines(definitions, toolContext);
   const candidates = new Map(calls.map((call) => [call, selectCandidates(call, matches)]));
   const paths = [...candidates].flatMap(([call, sites]) =>
     [call, ...sites].flatMap(({ path }) => [path, ...listManifests(path, call.language)]),

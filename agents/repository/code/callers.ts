@@ -4,8 +4,7 @@ import type { GitReader, LineMatch } from '../../../roles/ports/code/git-reader.
 import type { Syntax } from '../../../roles/ports/code/syntax.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
 import { parseDiffLines } from '../../../roles/text/diff/lines.ts';
-import { classifyGenerated } from '../../../roles/text/diff/rank.ts';
-import { createReadableFilter } from '../../context/task/reviewed-paths.ts';
+import { filterSourceLines } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { type ChangedName, isTestPath, listChangedNames, type NameChange } from './changed-names.ts';
 import { loadChangedSources } from './changed-sources.ts';
@@ -85,7 +84,7 @@ async function searchCallers(
   const paths = [...new Set(names.flatMap(({ language }) => language.extensions))].map((extension) => `*.${extension}`);
   const { sha, items, cut } = await git.grep({ repository, ref, pattern, syntax: 'regex', paths }, signal);
   if (cut) return UNKNOWN;
-  const matchesByName = groupByName(items.filter(await createUseFilter(files, toolContext)), names);
+  const matchesByName = groupByName(await filterSourceLines(items.filter(createUseFilter(files)), toolContext), names);
   const changedPaths = new Set(files.map(({ path }) => path));
   const lines = new Map(names.map((each) => [each, listLines(each, matchesByName.get(each.name) ?? [])]));
   const texts = await git.readFiles({ repository, ref: sha, paths: selectFiles(lines) }, signal);
@@ -153,21 +152,12 @@ function fitUses(names: readonly (UsedName & { readonly sure: number })[]): Used
   return names.map(({ sure: _, uses, ...name }) => ({ ...name, uses: uses.filter((use) => kept.has(use)) }));
 }
 
-/** Returns a predicate for lines of code that may be read and that the change did not write. */
-async function createUseFilter(
-  files: readonly ChangedFile[],
-  toolContext: ToolContext,
-): Promise<(match: LineMatch) => boolean> {
-  const isReadable = await createReadableFilter(toolContext);
+/** Returns a predicate for lines of code that the change did not write. */
+function createUseFilter(files: readonly ChangedFile[]): (match: LineMatch) => boolean {
   const listAdded = (patch: string) =>
     parseDiffLines(patch).flatMap(({ text, line }) => (text.startsWith('+') ? [line] : []));
   const added = new Map(files.map(({ path, patch = '' }) => [path, new Set(listAdded(patch))]));
-  const verdicts = new Map<string, boolean>();
-  return ({ path, line, text }) => {
-    if (!verdicts.has(path)) verdicts.set(path, isReadable(path) && classifyGenerated(path) === undefined);
-    const isSource = verdicts.get(path) === true && text.length <= MAX_LINE_CHARS && isCode(text);
-    return isSource && added.get(path)?.has(line) !== true;
-  };
+  return ({ path, line, text }) => text.length <= MAX_LINE_CHARS && isCode(text) && added.get(path)?.has(line) !== true;
 }
 
 /** Groups by whole words. */

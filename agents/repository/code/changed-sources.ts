@@ -1,7 +1,7 @@
 import type { GitReader } from '../../../roles/ports/code/git-reader.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
 import { type Hunk, matchesNewSide, parseHunks, splitLines } from '../../../roles/text/diff/hunks.ts';
-import { classifyGenerated, rankFiles } from '../../../roles/text/diff/rank.ts';
+import { classifyUnnamed, rankFiles } from '../../../roles/text/diff/rank.ts';
 import { createReadableFilter } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { detectLanguage, type Language } from './definitions.ts';
@@ -26,7 +26,7 @@ export async function loadChangedSources(
   const { repository, ref, signal } = toolContext;
   const isReadable = await createReadableFilter(toolContext);
   const sources = rankFiles(files)
-    .filter(({ path, status }) => status !== 'added' && isReadable(path) && classifyGenerated(path) === undefined)
+    .filter((file) => file.status !== 'added' && isReadable(file.path) && classifyUnnamed(file) === undefined)
     .flatMap((file) => {
       const language = detectLanguage(file.path);
       const hunks = language && file.patch !== undefined ? parseHunks(file.patch) : undefined;

@@ -1,30 +1,56 @@
 import type { ReviewNote } from '../../../protocols/work/result.ts';
-import type { ChangedFile, Forge, Listing } from '../../../roles/ports/forge/forge.ts';
-import { classifyGenerated } from '../../../roles/text/diff/rank.ts';
+import type { ChangedFile, CommitRange, Forge, Listing } from '../../../roles/ports/forge/forge.ts';
+import { classifyUnnamed } from '../../../roles/text/diff/rank.ts';
 import { filterReviewedFiles } from '../../context/task/reviewed-paths.ts';
 import { type ToolContext, toIssueRef } from '../../context/task/tool-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
+import { digestPaths } from './review-scope.ts';
 
 /** Returns the changed files without those that the repository's settings exclude from review. */
 export async function fetchChangedFiles(toolContext: ToolContext, forge: Forge): Promise<Listing<ChangedFile>> {
-  const { items, cut } = await listFiles(toolContext, forge);
-  return { items: await filterReviewedFiles(items, toolContext), cut };
+  const list = async (named?: readonly string[]) => {
+    const { items, cut } = await listFiles(toolContext, forge, named);
+    return { items: await filterReviewedFiles(items, toolContext), cut };
+  };
+  const files = await list();
+  const omitted = files.items.filter(({ isNamed, isOmitted }) => isNamed && isOmitted).map(({ path }) => path);
+  return omitted.length === 0 ? files : list(omitted);
 }
 
-/** Counts the changed files that no review reads; undefined if the change cannot be listed in full. */
-export async function countOtherFiles(toolContext: ToolContext): Promise<ReviewNote['otherFiles']> {
+/** Whether a review skipped files that have been named since, so that it is no baseline for the next one. */
+export async function hasNewlyNamedFiles(
+  note: ReviewNote,
+  commits: CommitRange,
+  toolContext: ToolContext,
+): Promise<boolean> {
+  if (note.otherFiles?.skipped === 0) return false;
+  const { named } = await describeOtherFiles({ ...toolContext, commits });
+  return named !== undefined && named !== note.named;
+}
+
+/** Counts the changed files that a review does not read, and identifies the named ones; empty if the change cannot be listed in full. */
+export async function describeOtherFiles(toolContext: ToolContext): Promise<Pick<ReviewNote, 'otherFiles' | 'named'>> {
   const { forge, signal } = toolContext;
   const all = forge && (await unlessRefused(listFiles(toolContext, forge), signal));
   const reviewed = all?.cut === false && (await unlessRefused(filterReviewedFiles(all.items, toolContext), signal));
-  if (all === undefined || !reviewed) return undefined;
+  if (all === undefined || !reviewed) return {};
   const skipped = reviewed.filter((file) => findSkipReason(file) !== undefined).length;
-  return { excluded: all.items.length - reviewed.length, skipped, of: all.items.length };
+  const named = reviewed.filter(({ isNamed }) => isNamed).map(({ path }) => path);
+  return {
+    otherFiles: { excluded: all.items.length - reviewed.length, skipped, of: all.items.length },
+    named: digestPaths(named.sort()),
+  };
 }
 
-async function listFiles(toolContext: ToolContext, forge: Forge): Promise<Listing<ChangedFile>> {
+async function listFiles(
+  toolContext: ToolContext,
+  forge: Forge,
+  named?: readonly string[],
+): Promise<Listing<ChangedFile>> {
   const issueRef = toIssueRef(toolContext);
   const { repository, sha, commits, signal } = toolContext;
-  if (issueRef !== undefined && toolContext.isPullRequest) return forge.changedFiles({ ...issueRef, commits }, signal);
+  if (issueRef !== undefined && toolContext.isPullRequest)
+    return forge.changedFiles({ ...issueRef, commits, named }, signal);
   if (sha === undefined) return { items: [], cut: false };
   const base = toolContext.base ?? `${sha}~1`;
   const { files } = await forge.compare({ repository, base, head: sha, needsModes: true }, signal);
@@ -32,8 +58,8 @@ async function listFiles(toolContext: ToolContext, forge: Forge): Promise<Listin
 }
 
 /** Returns why a file needs no reading; undefined if a complete review includes it. */
-export function findSkipReason({ path, isBinary }: ChangedFile): string | undefined {
-  return classifyGenerated(path) ?? (isBinary ? 'binary' : undefined);
+export function findSkipReason(file: ChangedFile): string | undefined {
+  return classifyUnnamed(file) ?? (file.isBinary ? 'binary' : undefined);
 }
 
 /** Whether a file has changed lines for which the forge returned no patch. */

@@ -55,6 +55,7 @@ export async function interdiff(
       const isShown = step !== undefined && isOwnStep(step, old, undefined);
       return {
         ...(isShown ? step : { path: old.path, status: 'other', additions: 0, deletions: 0 }),
+        ...(old.isNamed && { isNamed: true }),
         isReverted: true,
       };
     });

@@ -61,9 +61,13 @@ export function describeDismissals(serious: readonly DismissedFinding[], hidden 
   return { title: titles.join('; '), text: lines.join('\n') };
 }
 
-/** @param readers the generals that read the change */
-export function describeCoverage(readers: readonly GeneralProgress[]) {
-  const { excluded = 0, skipped = 0, of = 0 } = readers.find(({ end }) => end?.otherFiles)?.end?.otherFiles ?? {};
+/**
+ * @param readers the generals that read the change
+ * @param all includes those with `paths`, which may name a file that the others skip
+ */
+export function describeCoverage(readers: readonly GeneralProgress[], all: readonly GeneralProgress[]) {
+  const counts = all.flatMap(({ end }) => end?.otherFiles ?? []).sort((a, b) => a.skipped - b.skipped);
+  const { excluded = 0, skipped = 0, of = 0 } = counts[0] ?? {};
   const others = [
     ...(excluded > 0 ? [`${plural(excluded, 'file')} excluded by reviews.paths`] : []),
     ...(skipped > 0 ? [plural(skipped, 'generated, vendored or binary file')] : []),

@@ -173,7 +173,7 @@ function findReason({ state, generals, exclusions, missed }: ReviewEvidence, fin
     return pend(formatReviewReason(unfinished ?? state), ADVICE.request);
   const readers = generals.filter(({ read }) => read === 'model' || read === 'rules');
   const unscoped = readers.filter(({ defined }) => !defined?.hasPaths);
-  if (unscoped.length > 0) return passAsRead(unscoped, findings);
+  if (unscoped.length > 0) return passAsRead(unscoped, findings, readers);
   // The operator's manifests exclude it, as routes do.
   if (generals.every(({ cause }) => cause === UNTRUSTED)) return exclude(formatReviewReason(state));
   if (generals.every((each) => each.cause === UNTRUSTED || each.passed !== undefined || readers.includes(each)))
@@ -181,9 +181,9 @@ function findReason({ state, generals, exclusions, missed }: ReviewEvidence, fin
   return fail('no reviewer was shown the diff', ADVICE.diff);
 }
 
-function passAsRead(readers: readonly GeneralProgress[], { remarks }: OpenFindings): Ruling {
+function passAsRead(readers: readonly GeneralProgress[], { remarks }: OpenFindings, all = readers): Ruling {
   const defects = remarks.filter(({ isWish }) => !isWish);
-  const { label, text, unread, only } = describeCoverage(readers);
+  const { label, text, unread, only } = describeCoverage(readers, all);
   if (only !== undefined && defects.length === 0)
     return exclude(`nothing was read, because the change has only ${only}`);
   const count = defects.length === 0 ? 'no open findings' : `${plural(defects.length, 'finding')} open, none serious`;

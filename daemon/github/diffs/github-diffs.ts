@@ -6,7 +6,7 @@ import { isUnavailable } from '../../../roles/policy/failure.ts';
 import type { Diffs } from '../../../roles/ports/forge/diffs.ts';
 import type {
   ChangedFile,
-  CommitRange,
+  ChangeRef,
   CompareQuery,
   Comparison,
   IssueRef,
@@ -20,7 +20,6 @@ import type { GitHub } from '../client.ts';
 import {
   type ApiComparison,
   isDiffWithheld,
-  type RepositoryRange,
   readComparison,
   readPull,
   readPullFiles,
@@ -43,6 +42,8 @@ interface GitParts {
 
 /** What is known of a comparison so far. */
 type PartialComparison = Partial<ApiComparison>;
+
+type DiffRange = CompareQuery & Pick<ChangeRef, 'named'>;
 
 type FileName = Pick<ChangedFile, 'path' | 'previousPath' | 'mode'>;
 
@@ -80,11 +81,11 @@ export class GitHubDiffs {
   }
 
   async changedFiles(
-    { repository, number, commits }: IssueRef & { readonly commits?: CommitRange },
+    { repository, number, commits, named }: ChangeRef,
     signal: AbortSignal,
   ): Promise<Listing<ChangedFile>> {
     if (commits === undefined) return this.#readCurrentFiles({ repository, number }, signal);
-    const query = { repository, base: commits.base, head: commits.head, needsModes: true } as const;
+    const query = { repository, base: commits.base, head: commits.head, named, needsModes: true } as const;
     return (await this.#readCached(query, number, signal)).files;
   }
 
@@ -102,10 +103,10 @@ export class GitHubDiffs {
   }
 
   /** @param number the pull request, if only its files are needed; undefined to read the commits too */
-  async #readCached(range: CompareQuery, number: number | undefined, signal: AbortSignal): Promise<Comparison> {
+  async #readCached(range: DiffRange, number: number | undefined, signal: AbortSignal): Promise<Comparison> {
     const { repository, base, head } = range;
     if (!SHA.test(base) || !SHA.test(head)) return (await this.#read(range, number, signal)).comparison;
-    const key = `${repository} ${number} ${base} ${head} ${range.needsModes}`;
+    const key = `${repository} ${number} ${base} ${head} ${range.named} ${range.needsModes}`;
     const cached = this.#cache.get(key);
     if (cached !== undefined && cached.expiresAt > this.#now()) return cached.comparison;
     const read = async (shared: AbortSignal) => {
@@ -116,7 +117,7 @@ export class GitHubDiffs {
     return this.#flights.run(key, read, signal);
   }
 
-  async #read(range: CompareQuery, number: number | undefined, signal: AbortSignal): Promise<CacheEntry> {
+  async #read(range: DiffRange, number: number | undefined, signal: AbortSignal): Promise<CacheEntry> {
     const { github, git } = this.#parts;
     let draft: PartialComparison = {};
     let refusal: MeshError | undefined;
@@ -134,7 +135,7 @@ export class GitHubDiffs {
       const from = { ...range, base: draft.mergeBase };
       draft = { ...draft, files: await addModes(this.trees, from, draft.files, signal) };
     }
-    const filled = hasGaps(draft.files) ? await this.#tryFillGaps(range, draft, signal) : draft;
+    const filled = hasGaps(draft.files, range) ? await this.#tryFillGaps(range, draft, signal) : draft;
     const { files, commits = { items: [], cut: true }, hasDiverged } = filled ?? draft;
     if (files === undefined) throw refusal;
     const ttlMs = git === undefined ? 0 : INCOMPLETE_DIFF_TTL_MS;
@@ -146,7 +147,7 @@ export class GitHubDiffs {
 
   /** Returns undefined if git is not configured, rejects the request, hits a limit, or has been down for too long. */
   async #tryFillGaps(
-    range: RepositoryRange,
+    range: DiffRange,
     draft: PartialComparison,
     signal: AbortSignal,
   ): Promise<PartialComparison | undefined> {
@@ -183,15 +184,18 @@ export class GitHubDiffs {
   }
 }
 
-function hasGaps(files: Listing<ChangedFile> | undefined): boolean {
-  const isGap = (file: ChangedFile) => hasUnknownMode(file) || (file.isOmitted && !classifyGenerated(file.path));
-  return files === undefined || files.cut || files.items.some(isGap);
+function isGap({ path, isOmitted }: ChangedFile, { named = [] }: DiffRange): boolean {
+  return isOmitted === true && (!classifyGenerated(path) || named.includes(path));
+}
+
+function hasGaps(files: Listing<ChangedFile> | undefined, range: DiffRange): boolean {
+  return files === undefined || files.cut || files.items.some((file) => hasUnknownMode(file) || isGap(file, range));
 }
 
 /** Lists the files with git, but keeps GitHub's patches, because GitHub accepts comments only on their lines. */
 async function fillGaps(
   git: Diffs,
-  range: RepositoryRange,
+  range: DiffRange,
   draft: PartialComparison,
   signal: AbortSignal,
 ): Promise<PartialComparison> {
@@ -200,7 +204,7 @@ async function fillGaps(
   const apiFiles = new Map(draft.files?.items.map((file) => [fileKey(file), file]));
   const isWanted = (file: FileName) => {
     const apiFile = apiFiles.get(fileKey(file));
-    return apiFile === undefined ? !hasBinaryName(file) : apiFile.isOmitted === true && !classifyGenerated(file.path);
+    return apiFile === undefined ? !hasBinaryName(file) : isGap(apiFile, range);
   };
   const { items, cut } = await git.files({ ...range, base: mergeBase, isWanted }, signal);
   const merge = (file: ChangedFile): ChangedFile => {

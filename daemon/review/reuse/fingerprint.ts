@@ -73,16 +73,22 @@ export function createToolContext({ pull, event, manifests, signal }: ReviewInpu
   return pinToHead(step, { head: pull.head.sha, base: pull.base }).toolContext;
 }
 
-/** Returns the settings and the guidelines that the base branch has for this change. */
+/** Returns the paths that are read, with the settings and the guidelines that the repository has for them. */
 async function loadGuidance(inputs: ReviewInputs, parts: ReuseParts) {
-  const { files } = inputs;
-  const toolContext = createToolContext(inputs, parts);
-  const read = (await filterReviewedFiles(files, toolContext)).filter((file) => findSkipReason(file) === undefined);
-  const paths = read.flatMap(({ path, previousPath }) => [path, previousPath ?? []].flat());
-  return Promise.all([
-    loadSettingsWithProblems(toolContext),
-    loadGuidelines(paths, toolContext, parts.forge, 'reviewer'),
-  ]);
+  const byPaths = new Map<string, unknown>();
+  // A general may name files that the others skip.
+  for (const manifest of inputs.manifests) {
+    const toolContext = createToolContext({ ...inputs, manifests: [manifest] }, parts);
+    const read = (await filterReviewedFiles(inputs.files, toolContext)).filter(
+      (file) => findSkipReason(file) === undefined,
+    );
+    const paths = read.flatMap(({ path, previousPath }) => [path, previousPath ?? []].flat());
+    const key = JSON.stringify(paths);
+    if (byPaths.has(key)) continue;
+    const settings = await loadSettingsWithProblems(toolContext);
+    byPaths.set(key, [settings, await loadGuidelines(paths, toolContext, parts.forge, 'reviewer')]);
+  }
+  return [...byPaths];
 }
 
 function digestBuild(): string {

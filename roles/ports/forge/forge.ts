@@ -11,7 +11,7 @@ export interface Forge {
    * Returns the files that a pull request changes. With `commits` that is the diff `base...head` of exactly those shas,
    * whatever the pull request shows by now; it throws rather than return another. Without, modes may be missing.
    */
-  changedFiles(ref: IssueRef & { readonly commits?: CommitRange }, signal: AbortSignal): Promise<Listing<ChangedFile>>;
+  changedFiles(ref: ChangeRef, signal: AbortSignal): Promise<Listing<ChangedFile>>;
   /** Commits of a pull request, oldest first. */
   commits(ref: IssueRef, signal: AbortSignal): Promise<Listing<ForgeCommit>>;
   /**
@@ -100,6 +100,12 @@ export interface IssueRef {
   readonly number: number;
 }
 
+export interface ChangeRef extends IssueRef {
+  readonly commits?: CommitRange;
+  /** Also fetches the large patches of generated and vendored files at these paths. Requires `commits`. */
+  readonly named?: readonly string[];
+}
+
 export interface ForgePullRequest extends IssueRef {
   readonly title: string;
   readonly body: string;
@@ -159,6 +165,8 @@ export interface ChangedFile {
   readonly isOmitted?: true;
   /** The forge did not show this patch, so it may reject a comment on one of its lines. */
   readonly isFromGit?: true;
+  /** It looks generated or vendored, but the repository or the general names it. Adapters never set this. */
+  readonly isNamed?: true;
 }
 
 export interface ForgeIssue extends IssueRef {

@@ -5,6 +5,7 @@ export interface DiffFile {
   readonly deletions: number;
   /** Unified diff without file headers; absent if the forge omits it. */
   readonly patch?: string;
+  readonly isNamed?: true;
 }
 
 /** Why a file needs no review: a program generated it from others. */
@@ -14,6 +15,7 @@ export type GeneratedKind = 'lock file' | 'generated' | 'vendored';
 const PACKAGE_DIRECTORY =
   /(^|\/)(node_modules|bower_components|jspm_packages|\.pnpm-store|\.yarn\/(cache|releases|unplugged)|(site|dist)-packages|__pypackages__|\.(venv|tox|nox|eggs|terraform|pub-cache|dart_tool)|\.m2\/repository|\.gradle\/caches|\.cargo\/registry|\.nuget\/packages|pkg\/mod(?=\/(cache\/download\/|.*@v\d))|(Carthage\/C|\.build\/c)heckouts|(?<=^|(ios|macos)\/)Pods|renv\/library|vcpkg_installed|elm-stuff)\//;
 
+/** The group `mark`, or else the last name in the match, is the reason for the kind. */
 const GENERATED_PATTERNS: readonly (readonly [GeneratedKind, RegExp])[] = [
   [
     'lock file',
@@ -21,13 +23,13 @@ const GENERATED_PATTERNS: readonly (readonly [GeneratedKind, RegExp])[] = [
   ],
   ['vendored', PACKAGE_DIRECTORY],
   // Under a source folder, `vendor` and `dist` are ordinary names.
-  ['vendored', /^(?!(.*\/)?(src|app|lib|internal|pkg)\/(.*\/)?vendor\/)(.*\/)?(vendor|third_party)\//],
-  ['generated', /^(?!(.*\/)?(src|app|lib)\/(.*\/)?dist\/)(.*\/)?dist\/.*\.([cm]?js|css|html|d\.[cm]?ts)$/],
+  ['vendored', /^(?!(.*\/)?(src|app|lib|internal|pkg)\/(.*\/)?vendor\/)(.*\/)?(?<mark>vendor|third_party)\//d],
+  ['generated', /^(?!(.*\/)?(src|app|lib)\/(.*\/)?dist\/)(.*\/)?(?<mark>dist)\/.*\.([cm]?js|css|html|d\.[cm]?ts)$/d],
   [
     'generated',
     /(^|\/)(generated|__generated__|__snapshots__)\/|\.(min\.(js|css)|map|snap|pb\.go)$|_pb2?\.(js|ts|py)$/,
   ],
-  ['generated', /(^|\/)\.sqlx\/query-[\da-f]+\.json$/],
+  ['generated', /(^|\/)\.(?<mark>sqlx)\/query-[\da-f]+\.json$/d],
 ];
 
 /** Kinds of files, the most relevant first; a file has the first kind that matches. */
@@ -57,6 +59,39 @@ export function classifyGenerated(path: string): GeneratedKind | undefined {
   return GENERATED_PATTERNS.find(([, form]) => form.test(path))?.[0];
 }
 
+/** Like `classifyGenerated`, but a file that the repository or the general names is source. */
+export function classifyUnnamed({ path, isNamed }: Pick<DiffFile, 'path' | 'isNamed'>): GeneratedKind | undefined {
+  return isNamed ? undefined : classifyGenerated(path);
+}
+
+/** A part of a path for which it counts as generated, such as `vendor`, `package-lock` or `.min`. */
+export interface GeneratedMark {
+  readonly kind: GeneratedKind;
+  readonly text: string;
+  /** The path with other letters in place of this part. */
+  readonly unmarked: string;
+}
+
+/** Yields every reason for which a path counts as generated. */
+export function* findGeneratedMarks(path: string): Generator<GeneratedMark> {
+  let rest = path;
+  for (const [kind, form] of GENERATED_PATTERNS) {
+    for (let match = form.exec(rest); match !== null; match = form.exec(rest)) {
+      const [start, end] = match.indices?.groups?.mark ?? locateLastName(match);
+      const text = path.slice(start, end);
+      const unmark = (each: string) => each.slice(0, start) + text.replace(/[a-z]/gi, 'x') + each.slice(end);
+      yield { kind, text, unmarked: unmark(path) };
+      rest = unmark(rest);
+    }
+  }
+}
+
+/** Without an extension that source files have too. */
+function locateLastName({ 0: text, index }: RegExpExecArray): readonly [number, number] {
+  const stem = text.replace(/(\/|\.(json|yaml|js|ts|css|go|py))$/, '');
+  return [index + stem.lastIndexOf('/') + 1, index + stem.length];
+}
+
 /** Returns the directory of installed packages that contains a file, with a final slash. */
 export function findPackageDirectory(path: string): string | undefined {
   const match = PACKAGE_DIRECTORY.exec(path);
@@ -73,9 +108,10 @@ export function rankFiles<T extends DiffFile>(files: readonly T[]): readonly T[]
   return scored.map(({ file }) => file);
 }
 
-function scoreFile({ path, additions, deletions }: DiffFile): number {
+function scoreFile(file: DiffFile): number {
+  const { path, additions, deletions } = file;
   const weight =
-    classifyGenerated(path) === undefined ? (KIND_WEIGHTS.find(({ form }) => form.test(path))?.weight ?? 0) : 0;
+    classifyUnnamed(file) === undefined ? (KIND_WEIGHTS.find(({ form }) => form.test(path))?.weight ?? 0) : 0;
   // New lines are what a review judges; the more there are, the less each counts.
   return weight + Math.log2(1 + additions + deletions / 4) * SIZE_WEIGHT;
 }
