@@ -6,12 +6,18 @@ import { MAX_ATTEMPTS, MAX_OUTPUT_CHARS, PROOF_BUDGET } from '../../agents/proof
 import { MAX_SUITE_MS } from '../../agents/proof/regression.ts';
 import { NEAR_LINES } from '../../agents/proof/versions.ts';
 import { MAX_BRIEFING_CHARS } from '../../agents/repository/briefing/briefing.ts';
-import { MAX_AGENT_CHARS, MAX_GUIDE_CHARS } from '../../agents/repository/briefing/guidelines.ts';
+import {
+  MAX_AGENT_CHARS,
+  MAX_GUIDE_CHARS,
+  MAX_REVIEW_RULE_CHARS,
+} from '../../agents/repository/briefing/guidelines.ts';
 import { MAX_LANGUAGES } from '../../agents/repository/briefing/language-hints.ts';
 import { MAX_LESSONS } from '../../agents/repository/briefing/lessons.ts';
 import { MAX_ISSUE_CHARS, MAX_ISSUES } from '../../agents/repository/briefing/linked-issues.ts';
 import { MAX_REQUESTS_CHARS } from '../../agents/repository/briefing/requests/text.ts';
+import { MAX_EXAMINED_RULES, MAX_REVIEW_RULES } from '../../agents/repository/briefing/review-rules.ts';
 import { MAX_FILES as MAX_GUIDELINE_FILES } from '../../agents/repository/briefing/rule-files.ts';
+import { MAX_FRONT_MATTER_CHARS } from '../../agents/repository/briefing/rule-scope.ts';
 import { MAX_CHARS as MAX_CALLEE_CHARS, MAX_LINES as MAX_CALLEE_LINES } from '../../agents/repository/code/callees.ts';
 import { MAX_LIST_CHARS, MAX_LISTED_NAMES, MAX_USES } from '../../agents/repository/code/callers.ts';
 import { MAX_READ_FILES, MAX_TOTAL } from '../../agents/repository/code/select-uses.ts';
@@ -230,6 +236,12 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
         `${MAX_GUIDELINE_FILES}, of ${characters(MAX_AGENT_CHARS)} each`,
         'The rest is omitted.',
       ],
+      [
+        'Rule files of other reviewers',
+        `${MAX_EXAMINED_RULES} examined; ${MAX_REVIEW_RULES} shown, of ${characters(MAX_AGENT_CHARS)} each and ${characters(MAX_REVIEW_RULE_CHARS)} in total`,
+        'The review names the others.',
+      ],
+      ['Front matter of a rule file', characters(MAX_FRONT_MATTER_CHARS), 'The review names the file as not read.'],
       ['`CONTRIBUTING.md`', characters(MAX_GUIDE_CHARS), 'The rest is omitted.'],
       [
         'Changed function that is shown whole',

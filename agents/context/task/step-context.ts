@@ -69,7 +69,10 @@ export function pinToHead(step: StepContext, reviewing: Pick<ReviewNote, 'head' 
   if (reviewing === undefined) return step;
   const { head, base } = reviewing;
   const commits = base && base.sha !== '' && { base: base.sha, head };
-  return { ...step, toolContext: { ...step.toolContext, sha: head, ref: head, ...(commits && { commits }) } };
+  return {
+    ...step,
+    toolContext: { ...step.toolContext, sha: head, ref: head, ...(commits && { commits, baseBranch: base.ref }) },
+  };
 }
 
 /** Whether the task is to read a whole diff: of an open pull request, or of a push that it reviews. */

@@ -34,6 +34,8 @@ export interface ToolContext {
   readonly base?: string;
   /** The commits of a pull request that are reviewed. Absent: its diff is read as it is at the moment. */
   readonly commits?: CommitRange;
+  /** The branch of `commits.base`. */
+  readonly baseBranch?: string;
   /** RFC 3339. Nothing that this task writes is older. */
   readonly since: string;
   /** The only labels that may be set. */

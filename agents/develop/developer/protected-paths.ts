@@ -10,6 +10,7 @@ const PROTECTED_PATHS: readonly (readonly [RegExp, string])[] = [
   [/^(\.circleci|\.buildkite|\.woodpecker|\.forgejo|\.gitea|\.ci)(\/|$)/i, 'it runs in CI'],
   [/(^|\/)(Jenkinsfile|\.drone\.yml)$/i, 'it runs in CI'],
   [/(^|\/)CODEOWNERS$/i, 'it decides who must review'],
+  [/^(REVIEW\.md$|\.github\/instructions(\/|$))/i, 'it sets the rules for reviews'],
   [/^\.github\/(dependabot|renovate|settings)\.[^/]+$/i, 'it configures automation on the forge'],
   [/(^|\/)(\.gitmodules|\.gitattributes|\.lfsconfig|\.mailmap)$/i, 'it changes how git behaves'],
   [/^(\.husky|\.githooks)\//i, 'it runs on the machine of anyone who commits'],
