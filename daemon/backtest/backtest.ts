@@ -39,7 +39,7 @@ const NOT_KEPT_NOTE =
  */
 export async function planBacktest(request: BacktestRequest, options: ReviewOptions): Promise<Backtest> {
   const redact = createRedactor(collectSecrets(options.config));
-  const { repository, head, commits: selected, notes } = await selectCommits(request, options);
+  const { repository, head, commits: selected, sample, notes } = await selectCommits(request, options);
   const steps = new Steps(repository, request, options);
   const reviews = selected.map((commit) => new CommitReview(commit, steps));
   const estimate = sumSpending(reviews.map((review) => review.estimate));
@@ -67,6 +67,7 @@ export async function planBacktest(request: BacktestRequest, options: ReviewOpti
       model: model && modelIdOf(model),
       judge: judgeModel && modelIdOf(judgeModel),
       commits: redactTexts(commits, redact) as typeof commits,
+      sample,
       totals,
       estimate,
       limit,

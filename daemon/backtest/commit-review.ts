@@ -92,14 +92,15 @@ export class CommitReview {
   }
 
   #toBug(bug: SelectedBug): BacktestBug {
-    const { commit, subject, confidence, reason } = bug.fix;
-    const link = { fix: { commit, subject }, link: { confidence, reason } };
+    const { commit, subject, kind, confidence, reason } = bug.fix;
+    const link = { fix: { commit, subject, kind }, link: { confidence, reason } };
     if (bug.evidence === undefined) return { ...link, outcome: this.#commit.failure ? 'not-reviewed' : 'excluded' };
     if (this.#review === undefined) return { ...link, outcome: this.#unmeasured() };
     const judgement = this.#judgements.get(bug);
     if (judgement === undefined || 'failure' in judgement) return { ...link, outcome: 'not-judged', ...judgement };
     const remark = this.#review.findings.find(({ id }) => id === judgement.finding);
-    return { ...link, outcome: judgement.verdict, reason: judgement.reason, remark, usage: judgement.usage };
+    const { verdict, isDiffTruncated, usage } = judgement;
+    return { ...link, outcome: verdict, reason: judgement.reason, isDiffTruncated, remark, usage };
   }
 
   #unmeasured() {

@@ -38,6 +38,7 @@ interface ShownCommit {
 export interface Judgement {
   readonly verdict: BugVerdict;
   readonly reason: string;
+  readonly isDiffTruncated?: boolean;
   /** The id of the finding that names the bug. */
   readonly finding?: string;
   readonly usage: ReviewUsage;
@@ -119,7 +120,8 @@ export async function judgeFindings(
     const { isBugOfChange, remark, reason } = reply.value;
     const finding = isBugOfChange ? remarks.get(remark)?.id : undefined;
     const verdict = isBugOfChange ? (finding === undefined ? 'missed' : 'caught') : 'unrelated';
-    return { verdict, reason: redact(reason), finding, usage: measure() };
+    const isDiffTruncated = context.change.isTruncated || context.fix.isTruncated;
+    return { verdict, reason: redact(reason), isDiffTruncated, finding, usage: measure() };
   } catch (error) {
     signal.throwIfAborted();
     if (!isModelFailure(error)) throw error;
@@ -140,8 +142,12 @@ function formatEvidence(
   const clean = (text: string, share: number) => truncate(redact(cleanPlain(text).value), Math.ceil(bytes * share));
   const format = ({ message, files }: ShownCommit, other: ShownCommit, title: string) => {
     const isNamed = (path: string) => other.files.some((file) => file.path === path);
-    const diff = formatChange(files, { bytes: Math.floor(bytes * SHARES.diff), redact, isNamed }, title).text;
-    return { message: fenceUntrusted('MESSAGE', clean(message, SHARES.message)), diff };
+    const { text: diff, unread } = formatChange(
+      files,
+      { bytes: Math.floor(bytes * SHARES.diff), redact, isNamed },
+      title,
+    );
+    return { message: fenceUntrusted('MESSAGE', clean(message, SHARES.message)), diff, isTruncated: unread.length > 0 };
   };
   const texts = [...remarks].map(([id, { kind, path = 'no file', line, title, detail }]) => {
     const place = `${kind === 'test' ? 'suggested test, ' : ''}${path}${line === undefined ? '' : `:${line}`}`;

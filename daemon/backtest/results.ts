@@ -22,6 +22,7 @@ export type KeptReview = z.infer<typeof KeptReviewSchema>;
 export const KeptJudgementSchema = z.object({
   verdict: z.enum(BUG_VERDICTS),
   reason: z.string(),
+  isDiffTruncated: z.boolean().optional(),
   finding: z.string().optional(),
   usage: UsageSchema,
 });

@@ -1,6 +1,7 @@
 import { tmpdir } from 'node:os';
 import { plural } from '../../lib/plural.ts';
-import type { BacktestProblem, BacktestRequest } from '../../protocols/api/backtest.ts';
+import { sumBy } from '../../lib/sum.ts';
+import type { BacktestProblem, BacktestRequest, BacktestSample } from '../../protocols/api/backtest.ts';
 import { hasCode, MeshError } from '../../protocols/errors.ts';
 import { isPathReadable } from '../../roles/text/patterns/selection.ts';
 import { Checkout } from '../review/checkout/checkout.ts';
@@ -18,6 +19,7 @@ export interface Selection {
   readonly head: string;
   /** Those with bugs first. */
   readonly commits: readonly SelectedCommit[];
+  readonly sample: BacktestSample;
   readonly notes: readonly string[];
 }
 
@@ -35,13 +37,11 @@ export interface SelectedBug {
   readonly evidence?: BugEvidence;
 }
 
-/** One bad commit must not dominate the totals. */
-export const MAX_BUGS_PER_COMMIT = 3;
-
 const PROGRESS_STEP = 50;
 const UNSHALLOW =
   'Run `git fetch --unshallow`. In CI, set `fetch-depth: 0` (GitHub Actions) or `GIT_DEPTH: 0` (GitLab).';
 const FULL_CLONE = 'Clone the repository without --filter.';
+const SPEED_UP = 'Run `git gc`, or try again when the machine is less busy.';
 const NAME_FIXES = 'Name the commits that fixed bugs: `mindmesh backtest COMMIT...`.';
 
 /**
@@ -66,11 +66,10 @@ export function selectCommits(
     const { repository } = await findOrigin(checkout);
     const exclusions = await Exclusions.load(checkout, history.tip, signal);
     const commits: SelectedCommit[] = [];
-    for (const { fixes: all, ...change } of [
+    for (const { fixes: chosen, ...change } of [
       ...history.culprits,
       ...history.others.map((each) => ({ ...each, fixes: [] })),
     ]) {
-      const chosen = isNamed ? all : all.slice(0, MAX_BUGS_PER_COMMIT);
       try {
         commits.push(await loadCommit(repository, change, chosen, exclusions));
       } catch (error) {
@@ -83,13 +82,33 @@ export function selectCommits(
         });
       }
     }
-    const notes = [
-      ...(history.isShallow ? [`This clone is shallow, so older bugs are missing. ${UNSHALLOW}`] : []),
-      ...(history.isPartial ? [`This clone is partial, so reviewers may miss files. ${FULL_CLONE}`] : []),
-      ...(isNamed ? listSkippedFixes(history).map((text) => `Skipped ${text}.`) : []),
-    ];
-    return { repository, head: history.tip, commits, notes };
+    return { repository, head: history.tip, commits, sample: countFixes(history), notes: listNotes(history, isNamed) };
   });
+}
+
+function countFixes({ examinedFixes, olderFixes, culprits, skipped, groups }: History): BacktestSample {
+  return {
+    examined: examinedFixes,
+    selected: sumBy(culprits, ({ fixes }) => fixes.length),
+    skipped: [...Map.groupBy(skipped, ({ reason }) => reason)]
+      .map(([reason, { length }]) => ({ reason, description: SKIP_REASONS[reason], fixes: length }))
+      .sort((a, b) => b.fixes - a.fixes),
+    notExamined: olderFixes,
+    groups,
+  };
+}
+
+function listNotes(history: History, isNamed: boolean): string[] {
+  const { isShallow, isPartial, isTruncated, scannedCommits, timeouts } = history;
+  return [
+    ...(isShallow ? [`This clone is shallow, so older bugs are missing. ${UNSHALLOW}`] : []),
+    ...(isPartial ? [`This clone is partial, so reviewers may miss files. ${FULL_CLONE}`] : []),
+    ...(isTruncated ? [`Only the last ${plural(scannedCommits, 'commit')} were searched.`] : []),
+    ...(timeouts > 0
+      ? [`${plural(timeouts, 'git command')} timed out, so another run may choose other commits. ${SPEED_UP}`]
+      : []),
+    ...(isNamed ? listSkippedFixes(history).map((text) => `Skipped ${text}.`) : []),
+  ];
 }
 
 async function loadCommit(
@@ -124,7 +143,7 @@ function listSkippedFixes({ skipped }: History): string[] {
 }
 
 function explainNoBugs(history: History, isNamed: boolean): MeshError {
-  const { outcome, scannedCommits, examinedFixes, skipped } = history;
+  const { outcome, scannedCommits, examinedFixes } = history;
   const explain = (problem: string, fix: string) =>
     new MeshError('usage', { problem: `nothing to backtest: ${problem}` }, { fix });
   if (outcome === 'empty')
@@ -139,9 +158,7 @@ function explainNoBugs(history: History, isNamed: boolean): MeshError {
     );
   if (examinedFixes === 0)
     return explain(`no message of the last ${plural(scannedCommits, 'commit')} announces a bug fix`, NAME_FIXES);
-  const reasons = [...Map.groupBy(skipped, ({ reason }) => reason)].map(
-    ([reason, { length }]) => `${SKIP_REASONS[reason]} (${length})`,
-  );
+  const reasons = countFixes(history).skipped.map(({ description, fixes }) => `${description} (${fixes})`);
   return explain(
     `${plural(examinedFixes, 'fix', 'fixes')} led to no commit that can be reviewed: ${reasons.join('; ')}`,
     NAME_FIXES,

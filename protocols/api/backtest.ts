@@ -2,6 +2,8 @@ import type { ReviewerMode } from '../work/review-team.ts';
 import type { ReviewFinding, ReviewUsage } from './review.ts';
 
 export const BACKTEST_COMMITS = { culprits: 10, others: 5, max: 100 } as const;
+/** The most changed lines of code in a small fix, and the most changed lines in a commit that is not large. */
+export const SAMPLE_LINES = { smallFix: 10, smallCommit: 1000 } as const;
 
 /** What `mindmesh backtest` reviews, and with which reviewers. */
 export interface BacktestRequest {
@@ -46,14 +48,31 @@ export interface BacktestProblem {
   readonly fix: string;
 }
 
+/** addition: the fix only adds code, however much. */
+export type FixKind = 'small' | 'large' | 'addition';
+
+/** How the bugs were chosen. `examined` is `selected` plus all that are `skipped`. */
+export interface BacktestSample {
+  readonly examined: number;
+  readonly selected: number;
+  /** The most frequent reason first. */
+  readonly skipped: readonly { readonly reason: string; readonly description: string; readonly fixes: number }[];
+  /** Fixes that are older than the examined ones. */
+  readonly notExamined: number;
+  /** Fixes that led to a commit, and those of them in the sample. `largeCommit` overlaps with the kinds. */
+  readonly groups: Readonly<Record<FixKind | 'largeCommit', { readonly linked: number; readonly selected: number }>>;
+}
+
 export interface BacktestBug {
   /** The commit that fixed the bug. */
-  readonly fix: { readonly commit: string; readonly subject: string };
+  readonly fix: { readonly commit: string; readonly subject: string; readonly kind?: FixKind };
   /** How sure it is that the reviewed commit introduced the bug, and why. */
   readonly link: { readonly confidence: 'named' | 'likely' | 'possible'; readonly reason: string };
   readonly outcome: BugOutcome;
   /** The judge's explanation. */
   readonly reason?: string;
+  /** The judge saw only a part of the commit or of the fix. */
+  readonly isDiffTruncated?: boolean;
   /** The finding that names the bug. */
   readonly remark?: ReviewFinding;
   readonly usage?: ReviewUsage;
@@ -116,6 +135,7 @@ export interface BacktestView {
   readonly model?: string;
   readonly judge?: string;
   readonly commits: readonly BacktestCommit[];
+  readonly sample: BacktestSample;
   readonly totals: BacktestTotals;
   /** Of the work that earlier runs had left. */
   readonly estimate: Spending;

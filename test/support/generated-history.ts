@@ -115,9 +115,13 @@ export function writeFunction(name: string, result: string): string {
   ].join('\n');
 }
 
+export function writeLines(count: number, name: string): string {
+  return Array.from({ length: count }, (_, i) => `${name}(${i});\n`).join('');
+}
+
 /**
- * Writes a history with four bugs, and returns them in the order in which a backtest picks them: one that was reverted,
- * one that its fix names, one of a merged branch, and one in a file that was then renamed. Three changes have no fix.
+ * Writes a history with four bugs, and returns them in the order in which a backtest picks them: one in a file that
+ * was then renamed, one that its fix names, one that was reverted, and one of a merged branch. Three changes have no fix.
  */
 export function plantBugs(history: GeneratedHistory): readonly [PlantedBug, PlantedBug, PlantedBug, PlantedBug] {
   const add = (subject: string, name: string, result: string) =>
@@ -149,9 +153,9 @@ export function plantBugs(history: GeneratedHistory): readonly [PlantedBug, Plan
   const discountFix = fix('Fix discounts of 100 times the price', 'src/discount.js', '.percent', '.percent / 100');
   const lastFix = fix('Fix the undefined last item', 'src/last-item.js', '.length]', '.length - 1]');
   return [
-    { culprit: reverted, fix: revert },
-    { culprit: named, fix: taxFix },
-    { culprit: merged, fix: discountFix },
     { culprit: renamed, fix: lastFix },
+    { culprit: named, fix: taxFix },
+    { culprit: reverted, fix: revert },
+    { culprit: merged, fix: discountFix },
   ];
 }

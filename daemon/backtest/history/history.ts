@@ -1,11 +1,12 @@
-/** How sure it is that a change introduced the bug that a fix corrected, the surest first. */
-export const CONFIDENCES = ['named', 'likely', 'possible'] as const;
+import type { BacktestSample, FixKind } from '../../../protocols/api/backtest.ts';
+
 /**
+ * How sure it is that a change introduced the bug that a fix corrected.
  * - `named`: the fix's message names the change, or reverts it and says why.
  * - `likely`: the change wrote most of the lines that a small fix corrected.
  * - `possible`: it wrote some of them or only lines next to those that the fix added, or was reverted without a reason.
  */
-export type Confidence = (typeof CONFIDENCES)[number];
+export type Confidence = 'named' | 'likely' | 'possible';
 
 /** A commit, or the merge of a branch, as the difference between `base` and `commit`. */
 export interface Change {
@@ -24,6 +25,7 @@ export interface Change {
 }
 
 export interface Fix extends Change {
+  readonly kind: FixKind;
   readonly confidence: Confidence;
   /** The evidence for the link, such as "wrote 3 of the 4 lines that the fix changed (src/cart.ts:12)". */
   readonly reason: string;
@@ -35,8 +37,7 @@ export interface Fix extends Change {
 
 /** A change that introduced at least one bug. */
 export interface Culprit extends Change {
-  /** The surest link first. */
-  readonly fixes: readonly [Fix, ...Fix[]];
+  readonly fixes: readonly Fix[];
 }
 
 /** Why a fix leads to no review. */
@@ -50,7 +51,9 @@ export type SkipReason =
   | 'beyond-history'
   | 'missing-objects'
   | 'reverted'
-  | 'timeout';
+  | 'timeout'
+  | 'same-culprit'
+  | 'not-drawn';
 
 export interface SkippedFix {
   readonly commit: string;
@@ -70,14 +73,20 @@ export interface History {
   /** The contents of older files may be missing. */
   readonly isPartial: boolean;
   readonly scannedCommits: number;
-  /** Whether a limit ended the search before the first commit or the oldest fix. */
+  /** Whether a limit ended the search before the first commit. */
   readonly isTruncated: boolean;
   /** Commits whose messages announce a fix, and which were examined. */
   readonly examinedFixes: number;
-  /** Sure links first, then recent changes first. */
+  /** Further fixes, beyond the limit. */
+  readonly olderFixes: number;
+  /** Git commands that timed out, also in the search for other changes. */
+  readonly timeouts: number;
+  readonly groups: BacktestSample['groups'];
+  /** The sample, in the order in which it was drawn. */
   readonly culprits: readonly Culprit[];
   /** Changes of code from the same period that no known fix points to. */
   readonly others: readonly Change[];
+  /** Every examined fix that is not in the sample. */
   readonly skipped: readonly SkippedFix[];
 }
 

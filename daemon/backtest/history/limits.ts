@@ -5,9 +5,11 @@ export const MAX_MESSAGE_CHARS = 8000;
 /** Independent of the number of culprits that a user asks for, so that a longer list extends a shorter one. */
 export const MAX_FIXES = 200;
 /** Source code that a fix may change. In a larger fix, blame cannot separate the correction from the rest. */
-export const MAX_FIX = { files: 10, lines: 300 } as const;
-/** A larger change is neither a fair nor an affordable review. */
-export const MAX_CHANGE = { files: 50, lines: 1000 } as const;
+export const MAX_FIX = { files: 50, lines: 1000 } as const;
+/** The review of a larger change would cost as much as the rest of the sample. */
+export const MAX_CHANGE = { files: 200, lines: 5000 } as const;
+/** One bad commit must not dominate the totals. */
+export const MAX_BUGS_PER_COMMIT = 3;
 /** Of one diff or blame. */
 export const MAX_OUTPUT_BYTES = 8 * 2 ** 20;
 export const GIT_TIMEOUT_MS = 30_000;

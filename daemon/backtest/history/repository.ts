@@ -21,6 +21,7 @@ export class Repository {
   readonly #checkout: Checkout;
   readonly #git: Git;
   readonly #signal: AbortSignal;
+  #timeouts = 0;
 
   static async open(checkout: Checkout, signal: AbortSignal): Promise<Repository> {
     return new Repository(checkout, await checkout.isPartial(), signal);
@@ -33,6 +34,10 @@ export class Repository {
     this.#checkout = checkout;
     this.#git = new Git(checkout.scratch);
     this.#signal = signal;
+  }
+
+  get timeouts(): number {
+    return this.#timeouts;
   }
 
   /** Returns the sha of the commit that a revision names, if any. */
@@ -67,7 +72,9 @@ export class Repository {
       return await this.#git.read(args, maxBytes, { signal: AbortSignal.any([this.#signal, timeout]) });
     } catch (error) {
       this.#signal.throwIfAborted();
-      throw timeout.aborted ? new Skip('timeout') : error;
+      if (!timeout.aborted) throw error;
+      this.#timeouts += 1;
+      throw new Skip('timeout');
     }
   }
 }

@@ -3,28 +3,20 @@ import type { Checkout } from '../../review/checkout/checkout.ts';
 import { Blame, type BlameParts } from './blame.ts';
 import { type Commit, CommitGraph } from './commit-graph.ts';
 import { countLines, Diffs } from './diffs.ts';
-import {
-  type Change,
-  CONFIDENCES,
-  type Culprit,
-  type Fix,
-  type History,
-  type HistoryOptions,
-  type HistoryOutcome,
-  type SkippedFix,
-} from './history.ts';
-import { MAX_COMMITS, MAX_FIXES } from './limits.ts';
+import type { Change, Culprit, Fix, History, HistoryOptions, HistoryOutcome, SkippedFix } from './history.ts';
+import { MAX_BUGS_PER_COMMIT, MAX_COMMITS, MAX_FIXES } from './limits.ts';
 import { type Link, Linker, listFixes } from './links.ts';
 import { pickOtherChanges } from './other-changes.ts';
 import { Repository } from './repository.ts';
+import { classifyFix, drawSample, orderForSampling } from './sample.ts';
 import { catchSkip, Skip } from './skip-reasons.ts';
 
 const CONCURRENT_FIXES = 4;
-const NOTHING = { scannedCommits: 0, isTruncated: false, examinedFixes: 0, culprits: [], others: [], skipped: [] };
+const NOTHING = { scannedCommits: 0, isTruncated: false, examinedFixes: 0, olderFixes: 0, timeouts: 0, others: [] };
 
 /**
- * Finds past fixes, the changes that introduced their bugs, and other changes to compare them with. The result depends
- * only on the commits: not on the clock, the working tree or git's configuration.
+ * Finds past fixes, the changes that introduced their bugs, and other changes to compare them with. Unless git times
+ * out, the result depends only on the commits: not on the clock, the working tree or git's configuration.
  * @throws MeshError `usage` for an unknown revision, `git-failed`
  */
 export async function searchHistory(checkout: Checkout, options: HistoryOptions): Promise<History> {
@@ -39,7 +31,7 @@ async function search(repository: Repository, options: HistoryOptions): Promise<
   const { isShallow, isPartial } = repository;
   const tip = await repository.findCommit(options.revision ?? 'HEAD');
   if (tip === undefined && options.revision !== undefined) throw toUnknownRevision(options.revision);
-  if (tip === undefined) return { ...NOTHING, outcome: 'empty', isShallow, isPartial };
+  if (tip === undefined) return { ...NOTHING, ...drawSample([], 0, 0), outcome: 'empty', isShallow, isPartial };
 
   const graph = await CommitGraph.read(repository, tip);
   const parts = { repository, graph, diffs: new Diffs(repository) };
@@ -57,13 +49,15 @@ async function search(repository: Repository, options: HistoryOptions): Promise<
     if (result instanceof Skip) skipped.push({ commit: fix.sha, subject: fix.subject, reason: result.reason });
     else if (result !== undefined) links.push(result);
   }
-  const culprits = await rankCulprits(parts.diffs, links);
-  const hasOlderFixes = announced.length > recent.length;
+  const culprits = orderForSampling(await groupByCulprit(parts.diffs, links));
+  const isNamed = fixes !== recent;
+  const sample = drawSample(culprits, options.culprits, isNamed ? fixes.length : MAX_BUGS_PER_COMMIT);
+  const olderFixes = announced.length - recent.length;
   const others = await pickOtherChanges(parts, {
     count: options.others,
     culprits,
     excluded: new Set([...linker.suspected, ...links.flatMap(({ fix }) => [fix, graph.getMerge(fix) ?? fix])]),
-    since: hasOlderFixes ? (recent.at(-1)?.time ?? 0) : 0,
+    since: olderFixes > 0 ? (recent.at(-1)?.time ?? 0) : 0,
   });
   return {
     outcome: culprits.length > 0 ? 'found' : explainNoCulprit(repository, skipped),
@@ -71,11 +65,14 @@ async function search(repository: Repository, options: HistoryOptions): Promise<
     isShallow,
     isPartial,
     scannedCommits: graph.commits.length,
-    isTruncated: graph.isTruncated || (fixes === recent && hasOlderFixes),
+    isTruncated: graph.isTruncated,
     examinedFixes: fixes.length,
-    culprits: culprits.slice(0, options.culprits),
+    olderFixes: isNamed ? 0 : olderFixes,
+    timeouts: repository.timeouts,
+    groups: sample.groups,
+    culprits: sample.culprits,
     others: await Promise.all(others.map((commit) => toChange(parts.diffs, commit))),
-    skipped,
+    skipped: [...skipped, ...sample.skipped],
   };
 }
 
@@ -122,22 +119,18 @@ async function linkAll(linker: Linker, fixes: readonly Commit[], { onProgress }:
   return results;
 }
 
-async function rankCulprits(diffs: Diffs, links: readonly Link[]): Promise<Culprit[]> {
-  const ranked = links.toSorted(
-    (a, b) => CONFIDENCES.indexOf(a.confidence) - CONFIDENCES.indexOf(b.confidence) || b.culprit.time - a.culprit.time,
-  );
+async function groupByCulprit(diffs: Diffs, links: readonly Link[]): Promise<Culprit[]> {
   const toFix = async ({ fix, confidence, reason, paths, origins }: Link): Promise<Fix> => ({
     ...(await toChange(diffs, fix)),
+    kind: classifyFix((await diffs.listSources(fix)).flatMap(({ hunks }) => hunks)),
     confidence,
     reason,
     paths,
     ...(origins && { origins }),
   });
   const culprits: Culprit[] = [];
-  for (const [commit, ofCulprit] of Map.groupBy(ranked, ({ culprit }) => culprit)) {
-    const [surest, ...further] = await Promise.all(ofCulprit.map(toFix));
-    if (surest !== undefined) culprits.push({ ...(await toChange(diffs, commit)), fixes: [surest, ...further] });
-  }
+  for (const [commit, ofCulprit] of Map.groupBy(links, ({ culprit }) => culprit))
+    culprits.push({ ...(await toChange(diffs, commit)), fixes: await Promise.all(ofCulprit.map(toFix)) });
   return culprits;
 }
 

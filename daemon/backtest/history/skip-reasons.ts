@@ -1,5 +1,5 @@
 import type { SkipReason } from './history.ts';
-import { GIT_TIMEOUT_MS, MAX_CHANGE, MAX_FIX } from './limits.ts';
+import { GIT_TIMEOUT_MS, MAX_BUGS_PER_COMMIT, MAX_CHANGE, MAX_FIX } from './limits.ts';
 
 /** Each completes "Skipped, because …". */
 export const SKIP_REASONS: Readonly<Record<SkipReason, string>> = {
@@ -14,6 +14,8 @@ export const SKIP_REASONS: Readonly<Record<SkipReason, string>> = {
   'missing-objects': 'the clone does not contain the files of that time',
   reverted: 'the fix was reverted',
   timeout: `git took longer than ${GIT_TIMEOUT_MS / 1000} s`,
+  'same-culprit': `the sample already has ${MAX_BUGS_PER_COMMIT} bugs of the same commit`,
+  'not-drawn': 'the sample is full (--limit)',
 };
 
 /** Ends the examination of one fix. */

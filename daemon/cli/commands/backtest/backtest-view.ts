@@ -1,10 +1,12 @@
 import { plural } from '../../../../lib/plural.ts';
-import type {
-  BacktestBug,
-  BacktestCommit,
-  BacktestTotals,
-  BacktestView,
-  SpendingLimit,
+import {
+  type BacktestBug,
+  type BacktestCommit,
+  type BacktestSample,
+  type BacktestTotals,
+  type BacktestView,
+  SAMPLE_LINES,
+  type SpendingLimit,
 } from '../../../../protocols/api/backtest.ts';
 import type { ReviewFinding } from '../../../../protocols/api/review.ts';
 import { isAtLeast } from '../../../../protocols/events/event-constants.ts';
@@ -34,6 +36,7 @@ const PLAN_COLUMNS: readonly Column<Row>[] = [
   { head: 'LINK', cell: ({ bug }) => bug?.link.confidence ?? '' },
   { head: 'RESULT', cell: formatOutcome, optional: 3 },
   { head: 'FIX', cell: ({ bug }) => (bug ? formatCommit(bug.fix) : ''), flexible: true },
+  { head: 'KIND', cell: ({ bug }) => bug?.fix.kind ?? '', wide: true },
   { head: 'EVIDENCE', cell: ({ bug }) => bug?.link.reason ?? '', wide: true },
 ];
 
@@ -70,7 +73,7 @@ function formatPlan(view: BacktestView, display: Display): string {
     ...optionalRow('Limit', estimate.tokens === 0 ? undefined : formatLimit(limit)),
   ] as const;
   const table = renderTable(listRows(view), PLAN_COLUMNS, display);
-  return `${table}\n${renderFacts(facts, display, '')}${formatNotes(notes, display)}`;
+  return `${table}\n${formatSample(view.sample, display)}\n${renderFacts(facts, display, '')}${formatNotes(notes, display)}`;
 }
 
 function formatRow(row: Row, display: Display): string {
@@ -93,6 +96,7 @@ function formatRow(row: Row, display: Display): string {
     ...field('link', bug && `${bug.link.confidence}: ${bug.link.reason}`),
     ...remarks.flatMap((remark) => field('remark', formatRemark(remark))),
     ...field('judge', wide || bug?.outcome !== 'caught' ? bug?.reason : undefined),
+    ...field('note', bug?.isDiffTruncated ? 'The judge saw only a part of the diffs.' : undefined),
     ...field('why', (commit.failure ?? bug?.failure)?.problem),
     ...field('unchecked', commit.checkFailure),
     ...others.flatMap((remark) => field('also', formatRemark(remark))),
@@ -141,7 +145,26 @@ function formatSummary(view: BacktestView, display: Display): string {
     `${paint.bold('fix:')} ${sanitize(failure.fix)}`,
   ];
   const heading = [paint.bold(formatVerdict(totals)), ...(problem ?? [])].map((text) => renderParagraph(text, display));
-  return `${heading.join('')}${renderFacts(facts, display)}${formatNotes(notes, display)}`;
+  return `${heading.join('')}${renderFacts(facts, display)}\n${formatSample(view.sample, display)}${formatNotes(notes, display)}`;
+}
+
+function formatSample({ examined, selected, skipped, notExamined, groups }: BacktestSample, display: Display): string {
+  const older = notExamined > 0 ? ` ${plural(notExamined, 'older fix was', 'older fixes were')} not examined.` : '';
+  const formatShare = (group: keyof typeof groups, label: string) =>
+    groups[group].linked > 0 ? [`${groups[group].selected} of ${groups[group].linked} ${label}`] : [];
+  const kinds = [
+    ...formatShare('small', `with up to ${SAMPLE_LINES.smallFix} lines of code`),
+    ...formatShare('large', `with over ${SAMPLE_LINES.smallFix} lines of code`),
+    ...formatShare('addition', 'with only added code'),
+  ];
+  const large = formatShare('largeCommit', `for commits of over ${SAMPLE_LINES.smallCommit} lines`);
+  const formatCount = (count: number, text: string) =>
+    wrapHanging(`  ${String(count).padStart(String(examined).length)} `, text, textWidth(display, 0));
+  const lines = [
+    ...formatCount(selected, `selected: ${[kinds.join(', '), ...large].join('; among them, ')}`),
+    ...skipped.flatMap(({ fixes, description }) => formatCount(fixes, `skipped, because ${description}`)),
+  ];
+  return `${renderParagraph(`Examined ${plural(examined, 'fix', 'fixes')}.${older}`, display)}${lines.join('\n')}\n`;
 }
 
 function formatVerdict({ bugs, caught, missed = 0 }: BacktestTotals): string {

@@ -52,7 +52,7 @@ export const BACKTEST_COMMANDS: CommandTable = [
     ],
     examples: [
       ['mindmesh backtest --dry-run', 'List the commits and the estimated cost'],
-      ['mindmesh backtest', 'Review the commits that introduced recent bugs'],
+      ['mindmesh backtest', 'Review a sample of the commits that introduced bugs'],
       ['mindmesh backtest 3f2a9c1', 'Check whether a review would have caught the bug that this commit fixed'],
       ['mindmesh backtest --model gpt-6-luna --judge gpt-6.2-sol', 'Measure a cheaper model on the same commits'],
     ],

@@ -27,7 +27,7 @@ test('backtest / command / reports each bug and the totals, and pays only for wh
   assert.match(err, /Estimate +about \$[\d.]+ for \d+ tokens\nLimit +\$[\s\S]*\[5\/5\] /);
   assert.match(
     out,
-    /^caught +\w{10} Sort the items by price\n +fixed by +\w{10} Revert .*\n +link +named: .*\n +remark +high: Wrong result · src\/sorted\.js:4\n +cost +\$/,
+    /\ncaught +\w{10} Sort the items by price\n +fixed by +\w{10} Revert .*\n +link +named: .*\n +remark +high: Wrong result · src\/sorted\.js:4\n +cost +\$/,
   );
   assert.match(
     out,
@@ -39,7 +39,7 @@ test('backtest / command / reports each bug and the totals, and pays only for wh
   const paid = asked.reviewers.length + asked.judge.length;
   const { length: requests } = server.requests;
   const again = await json(['--others', '1']);
-  assert.deepEqual(listOutcomes(again), ['caught', 'missed', 'unrelated', 'caught', 'blocked']);
+  assert.deepEqual(listOutcomes(again), ['caught', 'missed', 'caught', 'unrelated', 'blocked']);
   assert.deepEqual([server.requests.length, again.spent.calls, again.estimate.tokens], [requests, 0, 0]);
   const { usage, caughtAsSerious } = again.totals;
   assert.deepEqual([usage.reviews.calls + usage.judge.calls, usage.judge.calls, caughtAsSerious], [paid, 4, 2]);
@@ -53,7 +53,7 @@ test('backtest / command / reports each bug and the totals, and pays only for wh
   ])
     assert.equal((await json([...ONE_BUG, ...other, '--dry-run'])).commits[0]?.outcome, 'pending', other.join(' '));
 
-  const { failure } = await json([again.commits[2]?.bugs[0]?.fix.commit ?? assert.fail()]);
+  const { failure } = await json([again.commits[3]?.bugs[0]?.fix.commit ?? assert.fail()]);
   assert.equal(failure?.problem, 'the judge found 1 fix unrelated to the reviewed commit');
   assert.match(failure.fix, /-o wide.*Name other fixes/);
 
@@ -83,7 +83,7 @@ test('backtest / command / Ctrl-C prints what is finished, and the next run does
   assert.equal(stopped.code, 130);
   assert.match(
     stopped.out,
-    /^not judged +\w+ Sort the items[\s\S]*No result[\s\S]*interrupted\nfix: Run the same command again/,
+    /^not judged +\w+ Add the last item[\s\S]*No result[\s\S]*interrupted\nfix: Run the same command again/,
   );
 
   const reviews = asked.reviewers.length;
@@ -176,7 +176,7 @@ test('backtest / command / spends nothing without consent, and stops at the limi
 
   const piped = await run(ONE_BUG);
   assert.equal(piped.code, 2);
-  assert.match(piped.err, /Sort the items[\s\S]*Estimate[\s\S]*no terminal[\s\S]*--yes/);
+  assert.match(piped.err, /Add the last item[\s\S]*Estimate[\s\S]*no terminal[\s\S]*--yes/);
   const answering = (answer: string) => {
     const { stdin, stderr } = fakeTerminal({ isTTY: true });
     return { stderr, stdin: { ...stdin, prompt: async () => answer } };

@@ -27,8 +27,8 @@ test('backtest / sealing / no tool shows a reviewer anything newer than the comm
   });
   history.git(['switch', '--quiet', '--create', LATER_MARKER]);
   for (const { culprit } of bugs) history.git(['notes', 'add', '--message', LATER_MARKER, culprit]);
-  history.git(['tag', `tag-${LATER_MARKER}`, bugs[3].culprit]);
-  history.git(['replace', `${bugs[3].culprit}:src/last.js`, 'HEAD:AGENTS.md']);
+  history.git(['tag', `tag-${LATER_MARKER}`, bugs[0].culprit]);
+  history.git(['replace', `${bugs[0].culprit}:src/last.js`, 'HEAD:AGENTS.md']);
   writeFileSync(join(history.dir, 'src/shop.js'), `// stashed ${LATER_MARKER}\n`);
   history.git(['stash', '--quiet']);
   for (const path of ['src/shop.js', 'untracked.js']) writeFileSync(join(history.dir, path), `// ${LATER_MARKER}\n`);

@@ -6,7 +6,7 @@ import type { History, HistoryOptions, HistoryProgress } from '../../../../../da
 import { MAX_CHANGE, MAX_FIX } from '../../../../../daemon/backtest/history/limits.ts';
 import { searchHistory } from '../../../../../daemon/backtest/history/search-history.ts';
 import { Checkout } from '../../../../../daemon/review/checkout/checkout.ts';
-import { GeneratedHistory, plantBugs, writeFunction } from '../../../../support/generated-history.ts';
+import { GeneratedHistory, plantBugs, writeFunction, writeLines } from '../../../../support/generated-history.ts';
 
 async function search(
   history: GeneratedHistory,
@@ -26,8 +26,6 @@ const listReasons = ({ culprits }: History) =>
     fixes.map(({ confidence, reason }) => `${confidence}: ${reason.replace(/ at \w+/, '')}`),
   );
 const listSkips = ({ skipped }: History) => skipped.map(({ reason }) => reason);
-const writeLines = (count: number, name: string) =>
-  Array.from({ length: count }, (_, i) => `${name}(${i});\n`).join('');
 
 /** Returns a history whose second commit added a bug to `path`. */
 function start(path = 'src/total.js') {
@@ -49,13 +47,13 @@ test('history / planted fixes are found through reverts, messages, merges and re
   assert.equal(found.outcome, 'found');
   assert.deepEqual(listLinks(found), bugs);
   assert.deepEqual(listReasons(found), [
-    `named: the fix reverts ${bugs[0].culprit.slice(0, 8)}`,
-    'named: the fix\'s message says "Regression from #9"',
-    'likely: wrote the line that the fix changed (src/discount.js:4)',
     'likely: wrote the line that the fix changed (src/last-item.js:4)',
+    'named: the fix\'s message says "Regression from #9"',
+    `named: the fix reverts ${bugs[2].culprit.slice(0, 8)}`,
+    'likely: wrote the line that the fix changed (src/discount.js:4)',
   ]);
-  assert.partialDeepStrictEqual(found.culprits[2], {
-    base: planted.git(['rev-parse', `${bugs[2].culprit}^1`]),
+  assert.partialDeepStrictEqual(found.culprits[3], {
+    base: planted.git(['rev-parse', `${bugs[3].culprit}^1`]),
     subject: 'Add discounts',
     pullRequest: 7,
     lines: 10,
@@ -78,8 +76,8 @@ test('history / other changes have no known fix, and larger limits extend both l
 });
 
 test('history / a user names the fixes, and the culprits of other fixes are still no other changes', async () => {
-  const found = await search(planted, { fixes: ['HEAD', bugs[3].fix.slice(0, 9)], others: 10 });
-  assert.deepEqual(listLinks(found), [bugs[3]]);
+  const found = await search(planted, { fixes: ['HEAD', bugs[0].fix.slice(0, 9)], others: 10 });
+  assert.deepEqual(listLinks(found), [bugs[0]]);
   assert.equal(found.others.length, 3);
   await assert.rejects(search(planted, { fixes: ['--all'] }), { code: 'usage', message: /--all is not a commit/ });
   await assert.rejects(search(planted, { revision: 'nowhere' }), { code: 'usage' });
@@ -114,7 +112,7 @@ test("history / the user's configuration, replacements and grafts change nothing
   const [program, trace] = [join(dir, 'program'), join(dir, 'program-ran')];
   writeFileSync(program, `#!/bin/sh\ntouch ${trace}\n`, { mode: 0o755 });
   writeFileSync(join(dir, '.gitattributes'), '* diff=own\nsrc/tax.js binary\n');
-  writeFileSync(join(dir, 'ignored'), `${bugs[3].culprit}\n`);
+  writeFileSync(join(dir, 'ignored'), `${bugs[0].culprit}\n`);
   const settings = {
     'diff.external': program,
     'diff.own.textconv': program,
@@ -125,7 +123,7 @@ test("history / the user's configuration, replacements and grafts change nothing
     'i18n.logOutputEncoding': 'UTF-16',
   };
   for (const [key, value] of Object.entries(settings)) planted.git(['-C', dir, 'config', key, value]);
-  planted.git(['-C', dir, 'replace', '--graft', bugs[2].fix]);
+  planted.git(['-C', dir, 'replace', '--graft', bugs[3].fix]);
   writeFileSync(join(dir, '.git/info/grafts'), `${bugs[1].fix}\n`);
   assert.deepEqual(await search(planted, { others: 3 }, dir), await search(planted, { others: 3 }));
   assert.equal(existsSync(trace), false);
@@ -173,7 +171,7 @@ test('history / a path may contain spaces, quotes and other scripts', async () =
   const fix = history.fixTotal();
   const found = await search(history);
   assert.deepEqual(listLinks(found), [{ culprit: history.culprit, fix }]);
-  assert.deepEqual(found.culprits[0]?.fixes[0].paths, ['src/größe "a" [b].js']);
+  assert.deepEqual(found.culprits[0]?.fixes[0]?.paths, ['src/größe "a" [b].js']);
 });
 
 test('history / a change with two fixes is listed once, and a fix that only adds lines is less sure', async () => {
@@ -185,7 +183,7 @@ test('history / a change with two fixes is listed once, and a fix that only adds
     found.culprits.map(({ commit }) => commit),
     [history.culprit],
   );
-  assert.deepEqual(listReasons(found), [
+  assert.deepEqual(listReasons(found).sort(), [
     'likely: wrote the line that the fix changed (src/total.js:4)',
     'possible: wrote 2 of the 2 lines next to the code that the fix added (src/total.js:1)',
   ]);
@@ -235,7 +233,7 @@ test('history / of a branch that is too large, or merged by a pull, the commit i
   using history = start();
   const culprits: string[] = [];
   const add = (name: string) =>
-    culprits.unshift(history.commit(`Add ${name}`, { [`src/${name}.js`]: writeFunction(name, '-1') }));
+    culprits.push(history.commit(`Add ${name}`, { [`src/${name}.js`]: writeFunction(name, '-1') }));
   history.merge("Merge branch 'large'", () => {
     add('tax');
     history.commit('Add a table', { 'src/table.js': writeLines(MAX_CHANGE.lines + 1, 'row') });
@@ -248,7 +246,7 @@ test('history / of a branch that is too large, or merged by a pull, the commit i
   const found = await search(history);
   assert.deepEqual(
     found.culprits.map(({ commit }) => commit),
-    culprits,
+    culprits.sort(),
   );
   assert.deepEqual(listSkips(found), ['fix-too-large', 'culprit-too-large']);
 });
