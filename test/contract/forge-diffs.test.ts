@@ -89,6 +89,8 @@ describe('forge / diffs', () => {
     assert.deepEqual(sourcesOf((await forge.changedFiles(at, SIGNAL)).items), expected);
     assert.deepEqual(sourcesOf((await forge.changedFiles({ repository, number: at.number }, SIGNAL)).items), expected);
     assert.equal(lab.gitServer.requests, 0);
+    const named = await forge.changedFiles({ ...at, named: ['package-lock.json'] }, SIGNAL);
+    assert.deepEqual(sourcesOf(named.items), { ...expected, 'package-lock.json': 'git' });
   });
 
   test('forge / diffs / git gives the patches that GitHub omits, cuts or does not count, whatever .gitattributes say', async () => {

@@ -28,7 +28,7 @@ export async function hasNewlyNamedFiles(
   return named !== undefined && named !== note.named;
 }
 
-/** Counts the changed files that a review does not read, and identifies the named ones; empty if the change cannot be listed in full. */
+/** Counts the files that a review does not read, and identifies the named ones; empty if the list is incomplete. */
 export async function describeOtherFiles(toolContext: ToolContext): Promise<Pick<ReviewNote, 'otherFiles' | 'named'>> {
   const { forge, signal } = toolContext;
   const all = forge && (await unlessRefused(listFiles(toolContext, forge), signal));

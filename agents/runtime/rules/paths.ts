@@ -30,9 +30,11 @@ export type PathKind = keyof typeof PATH_PATTERNS | 'code';
 const CODE_EXTENSION =
   /\.(c|cc|cpp|cs|clj|dart|ex|exs|fs|go|h|hpp|java|jl|js|jsx|cjs|mjs|kt|kts|lua|m|ml|php|pl|py|r|rb|rs|scala|sh|swift|ts|tsx|mts|cts|vue|svelte|zig)$/i;
 
-export function classifyPath(path: string): ReadonlySet<PathKind> {
+/** @param isNamed the repository claims the file as source */
+export function classifyPath(path: string, isNamed = false): ReadonlySet<PathKind> {
   const kinds = new Set<PathKind>();
   for (const [kind, pattern] of listPathPatterns()) if (pattern.test(path)) kinds.add(kind);
+  if (isNamed) kinds.delete('generated');
   const canBeCode = !kinds.has('test') && !kinds.has('docs') && !kinds.has('generated') && !kinds.has('manifest');
   if (canBeCode && CODE_EXTENSION.test(path)) kinds.add('code');
   return kinds;

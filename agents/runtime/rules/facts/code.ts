@@ -5,7 +5,7 @@ import type { FactRule, LineFinding, NewLine } from './change.ts';
 /** Finds security problems in new code that reviewers easily overlook. */
 export const findCodeFacts: FactRule = ({ files }, lines) =>
   files.flatMap((file) => {
-    if (!classifyPath(file.path).has('code')) return [];
+    if (!classifyPath(file.path, file.isNamed).has('code')) return [];
     const added = lines.of(file);
     return [...findTlsBypass(file, added), ...findBidiControls(file, added)];
   });

@@ -55,10 +55,10 @@ const LEFTOVER_RULES: readonly LeftoverRule[] = [
 
 function findLeftovers(
   { title, detail, files, pathKind, pattern }: LeftoverRule,
-  { path }: ChangedFile,
+  { path, isNamed }: ChangedFile,
   added: readonly NewLine[],
 ): LineFinding[] {
-  if (!files.test(path) || !classifyPath(path).has(pathKind)) return [];
+  if (!files.test(path) || !classifyPath(path, isNamed).has(pathKind)) return [];
   const found = added.find(({ text }) => pattern.test(text));
   return found === undefined ? [] : [{ severity: 'medium', title, detail, where: path, line: found.line }];
 }

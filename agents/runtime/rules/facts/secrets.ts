@@ -14,7 +14,7 @@ const PLACEHOLDER = /example|sample|dummy|fake|placeholder|changeme|your[-_]|x{6
 /** Finds hardcoded secrets in new lines. */
 export const findSecretFacts: FactRule = ({ files }, lines) =>
   files.flatMap((file): LineFinding[] => {
-    const kinds = classifyPath(file.path);
+    const kinds = classifyPath(file.path, file.isNamed);
     // Examples in these files look like secrets.
     if (kinds.has('test') || kinds.has('docs') || kinds.has('lock') || kinds.has('generated')) return [];
     const added = lines.of(file);

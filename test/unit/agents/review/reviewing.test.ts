@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createStepContext, pinToHead } from '../../../../agents/context/task/step-context.ts';
+import { digestPaths } from '../../../../agents/repository/diff/review-scope.ts';
 import { loadReviewScope } from '../../../../agents/repository/diff/scope.ts';
 import { buildReviewResult } from '../../../../agents/review/note.ts';
 import { ReviewSessionSchema, startReview } from '../../../../agents/review/reviewing.ts';
@@ -72,6 +73,7 @@ async function begin({
     specialisations: ['s'],
     looksAt: ['all'],
     output: 'review',
+    appliesTo: { paths: ['**', 'yarn.lock'] },
   });
   const parts = {
     journal: node.replica,
@@ -109,6 +111,18 @@ test('review / reviewing / after new commits the general that writes the verdict
   const { reviewing } = await begin({ role: 'code-review' });
   assert.match(reviewing?.news ?? '', /describe the whole pull request.*\n<<<SUMMARY \w+\n.*"summary": "[^"]/s);
   assert.doesNotMatch((await begin()).reviewing?.news ?? '', /SUMMARY/);
+});
+
+test('review / reviewing / an unchanged lock file is read once after it has been named', async () => {
+  const files = () => [OLD_FILE, { ...OLD_FILE, path: 'yarn.lock' }];
+  const { skip, scope } = await begin({ files });
+  assert.deepEqual([skip, scope?.files.at(-1)?.isNamed], [undefined, true]);
+  const again = await begin({
+    files,
+    compare: () => compared({ hasDiverged: true }),
+    first: { note: { named: digestPaths(['yarn.lock']) } },
+  });
+  assert.match(again.skip ?? '', /do not change the diff/);
 });
 
 const WHOLE: readonly { id: string; given: Given }[] = [

@@ -145,7 +145,7 @@ const CASES: Readonly<Record<string, Files>> = {
     'Other.java': 'import org.other.Rules;\nint a = Rules.parse(1);\n',
   },
   'a method of Ruby': {
-    'rules.rb': 'module Rules\n  def self.parse(OLD)\n  end\nend\n',
+    'rules.rb': 'module Shop::Rules\n  def self.parse(OLD)\n  end\nend\n',
     'yes.rb': 'Shop::Rules.parse(1)\n',
     'library.rb': 'JSON.parse(1)\n',
   },
@@ -190,4 +190,17 @@ test('general / namesakes / a name is called unused only if its other lines sure
     'use.py': 'import ast\nitems.push(ast.parse(1))\n',
   });
   assert.deepEqual({ unused, omitted }, { unused: ['parse'], omitted: ['push'] });
+});
+
+test('general / namesakes / callers below vendor/ are listed if the repository names their files', async () => {
+  using checkout = new Checkout();
+  const define = (parameter: string) => ({ 'age.js': `function isAdult(${parameter}) {\n}\n` });
+  checkout.commit({ ...define('a'), 'vendor/ours/a.js': 'isAdult(1);\n', 'vendor/theirs/a.js': 'isAdult(1);\n' });
+  checkout.commit(define('b'));
+  const context = checkout.toToolContext({ namingPatterns: async () => [['vendor/ours']] });
+  const { names } = await findCallers(checkout.listChanges(), context, undefined);
+  assert.deepEqual(
+    names[0]?.uses.map(({ path }) => path),
+    ['vendor/ours/a.js'],
+  );
 });

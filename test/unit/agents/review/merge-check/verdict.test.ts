@@ -235,3 +235,12 @@ test('verdict / names the version of an applied general that read the change, an
   assert.match(advice, /The reviewer style used definitions version 2, applied by alice/);
   assert.equal(judge([CODE], decided()).title, 'Reviewed: no open findings');
 });
+
+test('verdict / a lock file that only the general for it has read counts as read', () => {
+  const skipping = (skipped: number) => ({ otherFiles: { excluded: 0, skipped, of: 1 } }) as GeneralProgress['end'];
+  const { title } = judge([
+    { ...READ, end: skipping(1) },
+    { ...SCOPED, end: skipping(0) },
+  ]);
+  assert.equal(title, 'Reviewed: no open findings');
+});
