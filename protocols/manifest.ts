@@ -88,6 +88,8 @@ const ReviewSignalSchema = z.strictObject({
   kind: z.enum(['code', 'test']).optional(),
   /** A new line contains one of these texts. */
   adds: z.array(z.string().min(1).max(200)).min(1).max(200).optional(),
+  /** An added, removed or moved line contains one of these texts. */
+  changes: z.array(z.string().min(1).max(200)).min(1).max(200).optional(),
   deleted: z.boolean().optional(),
   /** The author of the pull request has no write permission. */
   externalAuthor: z.boolean().optional(),

@@ -59,6 +59,8 @@ const FEATURE_LEVELS = {
   alertSelection: 12,
   /** Reviews what was merged by override, and waits for applied reviewers. compat: 59284aba does neither. */
   lateReviews: 13,
+  /** Knows `narrowed` in the note of a review. compat: 59284aba would report that every line was read. */
+  narrowedReviews: 14,
 } as const;
 
 /** The `level` on the card of this version. */

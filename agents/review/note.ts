@@ -39,7 +39,7 @@ export function minSeverityOf({ manifest }: Pick<StepContext, 'manifest'>): Seve
 /** Builds the recorded note of a review, from which the publishing node renders what people see. */
 export async function buildReviewResult(
   analysis: Analysis,
-  { head, base, paths, unmet, shown, earlier }: ReviewSession,
+  { head, base, paths, narrowed, unmet, shown, earlier }: ReviewSession,
   step: StepContext,
 ): Promise<Pick<Analysis, 'answer' | 'review'>> {
   const { task, manifest, trust, toolContext, parts } = step;
@@ -61,6 +61,7 @@ export async function buildReviewResult(
     base,
     paths,
     ...(hasListedFiles(analysis) && (await describeOtherFiles(toolContext))),
+    narrowed,
     ...(carried.length > 0 && { carried }),
     awaits: listAwaited(head, analysis.requested, unmet),
     least: minSeverityOf(step),

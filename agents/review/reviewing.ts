@@ -2,11 +2,12 @@ import * as z from 'zod';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { hasTrait } from '../../protocols/generals.ts';
 import { ShownCodeSchema } from '../../protocols/work/code-place.ts';
-import { OpenRequestSchema } from '../../protocols/work/review-team.ts';
+import { hasSkippedFiles, NarrowedSchema, OpenRequestSchema } from '../../protocols/work/review-team.ts';
 import type { TaskContext } from '../../roles/general/workflow/workflow.ts';
 import {
   getHeadToReview,
   isResumedReview,
+  listNamedSpecialists,
   OUTDATED_REQUEST,
   parseReviewCommand,
   parseReviewRetry,
@@ -46,6 +47,7 @@ export const ReviewSessionSchema = z.object({
   since: z.object({ base: z.string(), head: z.string() }).optional(),
   /** That review's requests for specialists that have not read the change yet. */
   unmet: z.array(OpenRequestSchema).optional(),
+  narrowed: NarrowedSchema.optional(),
   /** Set if this node cannot read the pull request from the forge. */
   isUnconfirmed: z.literal(true).optional(),
   /** The code outside the diff that the model was shown so far. */
@@ -96,11 +98,21 @@ export async function startReview(step: StepContext): Promise<ReviewStart | unde
   const own = reviews.filter((each) => each.general === general.name && !each.note.ofChecks && !each.isDead);
   const skipped = findSkipCause(own, target, task);
   if (skipped !== undefined) return skipped;
-  const last = findLastCompleteReview(own, target, event);
+  const last = findLastCompleteReview(
+    own.filter((each) => isWideEnough(each, task)),
+    target,
+    event,
+  );
   const read = last && { base: last.note.base?.sha ?? current.base.sha, head: last.note.head };
   const since = read && (await hasNewlyNamedFiles(last.note, read, toolContext)) ? undefined : read;
   const unmet = last?.note.awaits && { unmet: listUnmetRequests(last, reviews) };
-  const session = { ...target, since, ...unmet, ...(pull === undefined && { isUnconfirmed: true as const }) };
+  const session = {
+    ...target,
+    since,
+    narrowed: last?.note.narrowed,
+    ...unmet,
+    ...(pull === undefined && { isUnconfirmed: true as const }),
+  };
   return withEarlierRemarks(session, last?.note.carried ?? [], recorded, issueRef, pinToHead(step, target));
 }
 
@@ -141,7 +153,7 @@ function findSkipCause(own: readonly Review[], target: ReviewTarget, task: TaskC
   const isWanted = retry === undefined ? isExplicitlyRequested(event) || isResumedReview(event) : isInsufficient;
   // compat: 78c75dc7 drops the team of a request for a specialist, but keeps its number, 0.
   const isRequested = retry?.number === 0 || team?.requested?.some((each) => each.general === general.name) === true;
-  if (!isKnown || isWanted || (isRequested && last.passed !== undefined)) return undefined;
+  if (!isKnown || isWanted || (isRequested && hasSkippedFiles(last, last.note))) return undefined;
   const { head = target.head, base = target.base?.ref } = getHeadToReview(event) ?? {};
   const isOutdated = head !== target.head || base !== target.base?.ref;
   return { skip: 'This commit is already reviewed.', ...(isOutdated && { leftOut: OUTDATED_REQUEST }) };
@@ -159,6 +171,12 @@ function isExplicitlyRequested(event: MeshEvent): boolean {
 /** Whether a person had this event processed again, or by these generals. */
 function isManualRerun(event: MeshEvent): boolean {
   return parseReviewRetry(event) === undefined && (event.causationid !== undefined || event.data.asked !== undefined);
+}
+
+/** A task that must read all files cannot build on a review that omitted some. */
+function isWideEnough({ note: { narrowed } }: Review, { event, general, team }: TaskContext): boolean {
+  if (listNamedSpecialists(event).includes(general.name)) return narrowed === undefined;
+  return !narrowed?.toField || (event.data.asked === undefined && team?.specialists.includes(general.name) === true);
 }
 
 /**

@@ -10,7 +10,7 @@ import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { ActionRecord } from '../../protocols/records/agent-records.ts';
 import { timestamp } from '../../protocols/time.ts';
 import type { Result } from '../../protocols/work/result.ts';
-import { formReviewTeam, type ReviewTeam } from '../../protocols/work/review-team.ts';
+import { formReviewTeam, hasSkippedFiles, type ReviewTeam } from '../../protocols/work/review-team.ts';
 import { type Analysis, createNoteAnalysis } from '../../roles/general/workflow/analysis.ts';
 import { WorkflowRunner } from '../../roles/general/workflow/runner.ts';
 import { isWait } from '../../roles/general/workflow/waits.ts';
@@ -141,11 +141,11 @@ export async function runGenerals(run: GeneralsRun, parts: HandlerParts): Promis
   const reviewer = started[manifests.findIndex(({ name }) => hasTrait(name, 'reads-first'))];
   const runIfRequested = async (first: GeneralOutcome): Promise<GeneralOutcome> => {
     const { manifest, result } = first;
-    if (result.passed === undefined || team?.specialists.includes(manifest.name) !== true) return first;
+    if (!hasSkippedFiles(result, result.review) || team?.specialists.includes(manifest.name) !== true) return first;
     const requested = (await reviewer)?.result.requested;
     if (requested?.some(({ general }) => general === manifest.name) !== true) return first;
     onRequested(manifest);
-    return runOne(manifest, requested);
+    return withEarlierFindings(await runOne(manifest, requested), first);
   };
   const outcomes = await Promise.all(
     started.map(async (first) => {
@@ -157,6 +157,16 @@ export async function runGenerals(run: GeneralsRun, parts: HandlerParts): Promis
   for (const action of actions) await journal.append(action);
   await recordOutcomes(event, outcomes, parts);
   return outcomes;
+}
+
+/** What a specialist found in its field stays, even if its review of the whole change fails or overlooks it. */
+function withEarlierFindings({ result, ...outcome }: GeneralOutcome, earlier: GeneralOutcome): GeneralOutcome {
+  const { findings } = result.answer;
+  const others = earlier.result.answer.findings.filter(
+    ({ where, line, severity }) =>
+      !findings.some((each) => each.where === where && each.line === line && each.severity === severity),
+  );
+  return { ...outcome, result: { ...result, answer: { ...result.answer, findings: [...findings, ...others] } } };
 }
 
 export async function recordDistribution(

@@ -96,6 +96,7 @@ export function loadTemplates({ dir = SHIPPED_DIR, own, runs }: TemplateSources 
     manifests,
     has: (name) => templates.has(name),
     isCustom: (folder) => customFolders.has(folder),
+    hasOwnFiles: (folder) => ownFolders.has(folder),
     render: (name, context) => {
       const template = templates.get(name);
       if (template === undefined)

@@ -5,7 +5,7 @@ import { EventIdSchema, SlotIdSchema } from '../ids.ts';
 import { LessonRecordSchema, LessonSchema } from '../records/lesson-record.ts';
 import { OutcomeCountsSchema, RemarkOutcomesSchema } from '../records/outcome-records.ts';
 import { OverrideFieldsSchema } from '../records/override-record.ts';
-import { OpenRequestSchema } from '../work/review-team.ts';
+import { NarrowedSchema, OpenRequestSchema } from '../work/review-team.ts';
 import { at, count, positionFields } from './fields.ts';
 
 export const REVIEW_ROWS = {
@@ -80,6 +80,7 @@ export const REVIEW_ROWS = {
         /** Digest of the `reviews.paths` that applied. */
         paths: z.string().optional(),
         otherFiles: z.object({ excluded: count, skipped: count, of: count }).optional(),
+        narrowed: NarrowedSchema.optional(),
         /** The applied set that defined or extended the general. */
         definitions: SetStampSchema.optional(),
         /** The specialists that must read the change. */

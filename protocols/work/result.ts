@@ -6,7 +6,7 @@ import { PeerIdSchema } from '../ids.ts';
 import { ProofSchema } from '../orgs/proof.ts';
 import { ChangeVerdictSchema } from './change-verdict.ts';
 import { ShownCodeSchema } from './code-place.ts';
-import { OpenRequestSchema, SpecialistRequestSchema } from './review-team.ts';
+import { NarrowedSchema, OpenRequestSchema, SpecialistRequestSchema } from './review-team.ts';
 import { RunIdSchema } from './run.ts';
 
 /** One finding of a general. */
@@ -96,6 +96,7 @@ const ReviewNoteSchema = z.object({
     .optional(),
   /** Digest of the generated and vendored paths that counted as source, because they are named. */
   named: z.string().optional(),
+  narrowed: NarrowedSchema.optional(),
   /** Ids of the general's serious remarks from earlier commits that are still open. They outlive those reviews. */
   carried: z.array(z.string()).optional(),
   /** The specialists that must read the change: those in `requested`, and those still missing from earlier commits. */

@@ -17,6 +17,27 @@ export type SpecialistRequest = z.infer<typeof SpecialistRequestSchema>;
 export const OpenRequestSchema = SpecialistRequestSchema.extend({ heads: z.array(z.string()) });
 export type OpenRequest = z.infer<typeof OpenRequestSchema>;
 
+/** How a complete review, or an earlier one that it builds on, was limited to some of the files. */
+export const NarrowedSchema = z.object({
+  /** A specialist read only the files of its field. That neither passes the check alone, nor meets a request. */
+  toField: z.boolean().optional(),
+  /** Translations of the same keys were read in one locale. */
+  toLocale: z.boolean().optional(),
+});
+
+interface Coverage {
+  readonly passed?: string;
+  readonly narrowed?: z.infer<typeof NarrowedSchema>;
+}
+
+/**
+ * Whether a specialist has skipped the change or a part of it, so that a request for it needs another task.
+ * @param note of a result; a row has both fields itself
+ */
+export function hasSkippedFiles({ passed, narrowed }: Coverage, note: Coverage = { narrowed }): boolean {
+  return passed !== undefined || note.narrowed?.toField === true;
+}
+
 /** Given to each task of a review in which the code reviewer reads first. */
 export const ReviewTeamSchema = z.object({
   /** The generals that call a model only on a signal or on request. The code reviewer may request any of them. */

@@ -6,6 +6,8 @@ export interface Templates {
   has?(name: string): boolean;
   /** True if the org has a custom template in that directory. Absent: it has none. */
   isCustom?(folder: string): boolean;
+  /** The same for any file, including the manifest. */
+  hasOwnFiles?(folder: string): boolean;
 }
 
 /** Facts that a prompt may contain without fences, because none of them is untrusted. */

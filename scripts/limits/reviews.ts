@@ -29,7 +29,13 @@ import { EVIDENCE_SIZES, MAX_CITATIONS } from '../../agents/review/check/evidenc
 import { MAX_SHOWN_PLACES } from '../../agents/review/check/shown-code.ts';
 import { MAX_PASSAGES_PER_FINDING, MAX_SUPPORT_FILES } from '../../agents/review/check/supporting-code.ts';
 import { MAX_BATCHES, MAX_REVIEW_BYTES } from '../../agents/review/default-workflow/batches.ts';
-import { BRIEFING_SHARE, MAX_PAGE_TOKENS } from '../../agents/review/default-workflow/change-text.ts';
+import {
+  BRIEFING_SHARE,
+  MAX_OMITTED_LIST_CHARS,
+  MAX_PAGE_TOKENS,
+} from '../../agents/review/default-workflow/change-text.ts';
+import { MIN_OTHER_FIELD_CHARS } from '../../agents/review/default-workflow/narrowing.ts';
+import { MAX_TRANSLATION_CHARS, MIN_LOCALES } from '../../agents/review/default-workflow/translations.ts';
 import { MAX_LISTED_DISMISSALS } from '../../agents/review/dismissals/summary-text.ts';
 import { MAX_SHOWN_FINDINGS } from '../../agents/review/handlers/conversation/findings.ts';
 import { MAX_ANSWERS } from '../../agents/review/handlers/conversation/limits.ts';
@@ -97,6 +103,18 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
         '`.gitattributes` above skipped files',
         `${MAX_ATTRIBUTE_FILES} files, ${MAX_ATTRIBUTES} Linguist attributes from the first unset one`,
         'The others name no file. The review lists the skipped files.',
+      ],
+      [
+        'Diff outside its field that a specialist reads',
+        count(MIN_OTHER_FIELD_CHARS, 'characters'),
+        'It gets only the names of those files.',
+      ],
+      ['Locales with the same changed keys', count(MIN_LOCALES - 1), 'One is read, and the others are named.'],
+      ['Line of a translation that is only named', count(MAX_TRANSLATION_CHARS, 'characters'), 'The file is read.'],
+      [
+        'Names of files in other fields or locales',
+        count(MAX_OMITTED_LIST_CHARS, 'characters'),
+        'The others are counted. A small context window lowers this limit.',
       ],
       [
         'Files moved out of excluded paths',

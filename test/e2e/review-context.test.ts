@@ -98,7 +98,7 @@ describe('what the reviewers of a pull request are told', () => {
   });
 
   it('e2e / review context / the diff begins at the enclosing function, and its callers are listed', () => {
-    assert.match(fenced('DIFF').join(), /^ +1 {2}def compute_total\(order\):$.*^ +11 \+ +return cents \/ len/ms);
+    assert.match(fenced('DIFF').join(), /^ +1 {2}def compute_total\(order\):$.*^11 \+ +return cents \/ len/ms);
     assert.match(fenced('DIFF').join(), /^=== api\/total\.py\n\(whole functions\)$/m);
     assert.match(shared, /marked "whole functions".*do not read these functions again/);
     assert.match(shared, /^jobs\/invoice\.py:2: +mail\(compute_total\(order\)\)$/m);

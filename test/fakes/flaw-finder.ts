@@ -12,7 +12,7 @@ export function flawReview(prompt: string) {
     /<<<OPEN \w+\n(.*?)\nOPEN \w+>>>/s.exec(prompt)?.[1] ?? '[]',
   );
   // Without an earlier review to start from, a new file is shown whole, and has no removed line.
-  const isWhole = (path = '') => prompt.includes(`=== ${path}\n       @@ -0,0 `);
+  const isWhole = (path = '') => new RegExp(`=== ${RegExp.escape(path)}\n +@@ -0,0 `).test(prompt);
   const isRemoved = ({ title, where }: (typeof open)[number]) =>
     !found.has(title) &&
     (isWhole(where?.split(':')[0]) || new RegExp(`^ +-.*FLAW ${title.slice(5)}$`, 'm').test(prompt));

@@ -29,9 +29,14 @@ async function openOffice(options: OfficeOptions = {}) {
   const calls: string[] = [];
   /** `calls` at each time that the check `mindmesh` passed. */
   const passes: string[][] = [];
+  /** The last prompt of each of them. */
+  const prompts: Record<string, string> = {};
   const desk = await openReviewDesk({ reviewers: 'one', ...options }, (prompt) => {
-    if (/<<<(DIFF|NEWS) /.test(prompt) && isOnPull(prompt))
-      calls.push(/You are ([a-z-]+)-general/.exec(prompt)?.[1] ?? '');
+    if (/<<<(DIFF|NEWS) /.test(prompt) && isOnPull(prompt)) {
+      const general = /You are ([a-z-]+)-general/.exec(prompt)?.[1] ?? '';
+      calls.push(general);
+      prompts[general] = prompt;
+    }
     return reviewer.answer(prompt);
   });
   const { mesh, github } = desk;
@@ -40,6 +45,7 @@ async function openOffice(options: OfficeOptions = {}) {
   return {
     ...desk,
     calls,
+    prompts,
     passes,
     lastComment,
     open: (files: Record<string, string>) => github.openPull('ada', { branch: `work-${mesh.now}`, files }),
@@ -289,4 +295,55 @@ test('one reviewer / why names a person’s request that waits for a node', asyn
   await command(number, 'why');
   assert.match(lastComment(), /^- Security: requested by a person, and queued/m);
   assert.equal(check(number), 'success');
+});
+
+const LARGE = { 'src/auth.ts': filler('auth', 2), 'src/cart.ts': filler('cart', 400) };
+
+test('one reviewer / a specialist reads its field, and claims no more until a person requests it', async () => {
+  const { mesh, github, prompts, open, check, command, lastComment } = await openOffice();
+  const number = open(LARGE);
+  await mesh.pass(SOON_MS);
+  assert.match(prompts.security ?? '', /<<<FILES \w+\nsrc\/cart\.ts\n.*\n1 \+export const authLine0/s);
+  assert.doesNotMatch(prompts.security ?? '', /cartLine/);
+  assert.match(prompts['code-review'] ?? '', /\n 99 \+.*\n100 \+export const cartLine99/);
+  assert.equal(check(number), 'success');
+  await command(number, 'why');
+  assert.match(lastComment(), /Security skipped 1 file outside its field/);
+  github.push(number, { 'src/auth.ts': filler('auth', 3) });
+  await mesh.pass(SOON_MS);
+  await command(number, 'why');
+  assert.match(lastComment(), /^- Security: reviewed the files of its field$/m);
+  github.push(number, { 'src/more.ts': filler('more', 1) });
+  await mesh.pass(SOON_MS);
+  await command(number, 'review security');
+  assert.match(prompts.security ?? '', /cartLine399/);
+  await command(number, 'why');
+  assert.match(lastComment(), /^- Security: reviewed this commit$/m);
+});
+
+test('one reviewer / a review of its field does not meet a request for a specialist', async () => {
+  const { mesh, prompts, passes, open, check } = await openOffice();
+  const number = open({ ...LARGE, ...RISKY });
+  await mesh.pass(SOON_MS);
+  assert.match(prompts.security ?? '', /priceLine0/);
+  assert.deepEqual([check(number), passes[0]?.sort()], ['success', [...REQUESTED, 'security']]);
+});
+
+test('one reviewer / translations are read once, and the check says so until a full review', async () => {
+  const { mesh, github, prompts, open, check, command, lastComment } = await openOffice();
+  const number = open({ 'i18n/en.yml': 'a: Yes\n', 'i18n/de.yml': 'a: Jawohl\n', 'i18n/fr.yml': 'a: Oui\n' });
+  await mesh.pass(SOON_MS);
+  assert.match(prompts['code-review'] ?? '', /omits the following translations.*i18n\/de\.yml, i18n\/fr\.yml/s);
+  assert.doesNotMatch(prompts['code-review'] ?? '', /Jawohl/);
+  await command(number, 'why');
+  assert.match(lastComment(), /Not read: i18n\/de\.yml, i18n\/fr\.yml/);
+  github.push(number, CLEAN);
+  await mesh.pass(SOON_MS);
+  await command(number, 'why');
+  assert.match(lastComment(), /some translations not read/);
+  assert.equal(check(number), 'success');
+  await command(number, 'review full');
+  await command(number, 'why');
+  assert.match(prompts['code-review'] ?? '', /Jawohl/);
+  assert.doesNotMatch(lastComment(), /translations/);
 });

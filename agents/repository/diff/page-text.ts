@@ -61,8 +61,8 @@ export function listModeCaveats(files: readonly PagedFile[]): string[] {
   return [`File modes were not reviewed, because the forge did not report them: ${formatShortList(paths)}.`];
 }
 
-export function formatShortList(names: readonly string[]): string {
-  let remaining = MAX_FILE_LIST_CHARS;
+export function formatShortList(names: readonly string[], maxChars = MAX_FILE_LIST_CHARS): string {
+  let remaining = maxChars;
   const shown = names.filter((name) => {
     remaining -= name.length + 2;
     return remaining >= 0;

@@ -26,6 +26,7 @@ import { hasOpenRemarks } from '../reviewing.ts';
 import { getAnswerForm, type ModelAnswer } from './answer-form.ts';
 import { assessCompleteness, buildFinalAnswer, MAX_BATCHES, MAX_REVIEW_BYTES, withBatch } from './batches.ts';
 import { selectRequests } from './first-reviewer.ts';
+import { narrowScope, withNarrowing } from './narrowing.ts';
 import { type AnalysisPrompt, buildPrompt, listToolSpecs } from './prompt.ts';
 import { markCheckPending } from './publish.ts';
 import { judgeRelevance } from './relevance.ts';
@@ -45,11 +46,13 @@ type AnalysisTurn = Turn<ModelAnswer, AnalysisState, AnalysisPrompt>;
  * answer to that prompt.
  */
 export async function analyse(before: AnalysisState, step: StepContext, model: Model): Promise<ThinkResult> {
-  const { scope, unreviewed, judged } = await loadChanges(before, step);
-  if (scope === undefined && before.batches !== undefined) return concludeReview(before, scope, DIFF_GONE, step);
+  const { scope: whole, unreviewed, judged } = await loadChanges(before, step);
+  if (whole === undefined && before.batches !== undefined) return concludeReview(before, whole, DIFF_GONE, step);
   const { skipped, joined } = judged && before.turns === 0 ? await judgeRelevance(judged, before, step) : {};
   if (skipped !== undefined) return { transcript: before, analysis: skipped };
-  const transcript = joined === undefined ? before : { ...before, joined };
+  const started = joined === undefined ? before : { ...before, joined };
+  const scope = whole && (await narrowScope(whole, started, step));
+  const transcript = scope === undefined ? started : withNarrowing(started, scope);
   const agent = {
     form: getAnswerForm(step.manifest, {
       settles: hasOpenRemarks(transcript),

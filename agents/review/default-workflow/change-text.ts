@@ -1,4 +1,7 @@
 import type { CodePlace } from '../../../protocols/work/code-place.ts';
+import { cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
+import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { fenceUntrusted } from '../../context/prompts/fence.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import {
   type Briefing,
@@ -8,7 +11,7 @@ import {
   withCallees,
 } from '../../repository/briefing/briefing.ts';
 import { fitCallees, selectCallees } from '../../repository/briefing/called-functions.ts';
-import { formatDiffPage } from '../../repository/diff/page-text.ts';
+import { formatDiffPage, formatShortList } from '../../repository/diff/page-text.ts';
 import {
   type Cursor,
   type DiffPage,
@@ -22,6 +25,7 @@ import {
 import type { ReviewScope } from '../../repository/diff/scope.ts';
 import { fitWiderFiles } from '../../repository/diff/wider-files.ts';
 import { BYTES_PER_TOKEN } from '../../runtime/loop/budget.ts';
+import { describeNarrowing, type NarrowedScope } from './narrowing.ts';
 import type { AnalysisState } from './state.ts';
 
 /** Models miss more in longer diffs, regardless of their context window. About 3 000 changed lines. */
@@ -33,7 +37,13 @@ export const BRIEFING_SHARE = 0.25;
 /** The functions around the hunks may add this share to a page, and to a small one `MIN_GROWTH_TOKENS`. */
 const MAX_GROWTH = 0.5;
 const MIN_GROWTH_TOKENS = 8_000;
+/** Of each list of files that are only named: about 300 paths. */
+export const MAX_OMITTED_LIST_CHARS = 12_000;
 
+const OTHER_FIELDS =
+  'The diff has only the files of your field. The following files changed too, and are left to the code reviewer. Read one with your tools if a finding or your decision depends on it, and claim nothing about those that you have not read.';
+const OTHER_LOCALES =
+  'The diff omits the following translations. Each changes the same keys as a locale in the diff, with the same placeholders. Do not report them as missing, and claim nothing about their wording.';
 const WHOLE_FUNCTIONS =
   'A file marked "whole functions" has every changed function in full, as it is at the head commit: do not read these functions again. In other files, a gap in the line numbers is omitted code.';
 
@@ -55,7 +65,7 @@ interface PresentedChange {
 
 /** Returns the briefing and the next page of the diff, as the first prompt of a conversation has them. */
 export async function presentChange(
-  scope: ReviewScope,
+  scope: NarrowedScope,
   transcript: AnalysisState,
   { tokens, mostTokens, canWrite }: Room,
   step: StepContext,
@@ -67,7 +77,8 @@ export async function presentChange(
   const maxChars = tokens * BRIEFING_SHARE * BYTES_PER_TOKEN;
   // The page decides which called functions it needs, so their space is reserved first.
   const reserved = formatBriefing(withCallees({ ...loaded, documents }, fitCallees(loaded.callees)), maxChars);
-  const toBytes = (limit: number) => limit * BYTES_PER_TOKEN - Buffer.byteLength(reserved);
+  const omitted = formatOmitted(scope, Math.min(MAX_OMITTED_LIST_CHARS, maxChars / 2), redact);
+  const toBytes = (limit: number) => limit * BYTES_PER_TOKEN - Buffer.byteLength(reserved + omitted);
   const cursor = transcript.batches?.cursor ?? {};
   const readPage = (limit: number) => {
     const bytes = Math.max(
@@ -84,9 +95,9 @@ export async function presentChange(
   const callees = selectCallees(loaded.callees, shown.files);
   const briefing = withCallees({ ...loaded, documents }, callees);
   return {
-    text: [formatBriefing(briefing, maxChars), diff].filter(Boolean).join('\n\n'),
+    text: [formatBriefing(briefing, maxChars), omitted, diff].filter(Boolean).join('\n\n'),
     page,
-    caveats: listCaveats(briefing, maxChars),
+    caveats: [...describeNarrowing(scope, step.manifest.title), ...listCaveats(briefing, maxChars)],
     places: [...callees.map(({ place }) => place), ...loaded.callerPlaces],
   };
 }
@@ -125,6 +136,12 @@ function widenPage(
   };
 }
 
+function formatOmitted({ otherFields, otherLocales }: NarrowedScope, maxChars: number, redact: Redact): string {
+  const format = (heading: string, paths: readonly string[] | undefined) =>
+    paths && `${heading}\n${fenceUntrusted('FILES', redact(cleanPlain(formatShortList(paths, maxChars)).value))}`;
+  return [format(OTHER_FIELDS, otherFields), format(OTHER_LOCALES, otherLocales)].filter(Boolean).join('\n\n');
+}
+
 function formatDiff(
   { files, since }: ReviewScope,
   page: DiffPage,
@@ -146,5 +163,16 @@ function formatDiff(
   ];
   const others = isBatch ? files.map(({ path }) => path).filter((path) => !page.paths.includes(path)) : [];
   const lists = { 'Other changed files': others, 'Not shown': listHiddenFiles(files) };
-  return formatDiffPage(since === undefined ? 'DIFF' : 'NEWS', page, { notes, lists, redact: toolContext.redact });
+  const text = page.text
+    .split(/(?=\n=== )/)
+    .map(trimGutter)
+    .join('');
+  const label = since === undefined ? 'DIFF' : 'NEWS';
+  return formatDiffPage(label, { ...page, text }, { notes, lists, redact: toolContext.redact });
+}
+
+/** Removes the padding that no line number of a file needs. Pages keep it, because stored cursors count it. */
+function trimGutter(section: string): string {
+  const widest = section.match(/\n(?=[ \d]{6} ) *\d+/g)?.reduce((most, each) => Math.max(most, each.trim().length), 0);
+  return section.replaceAll(`\n${' '.repeat(Math.max(0, 6 - (widest ?? 1)))}`, '\n');
 }

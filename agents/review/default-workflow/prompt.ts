@@ -15,6 +15,7 @@ import { listMcpServers } from '../../runtime/tools/node/mcp-calls.ts';
 import { loadMcpSpecs } from '../../runtime/tools/node/mcp-specs.ts';
 import { toToolSpecs } from '../../runtime/tools/tools.ts';
 import { presentChange } from './change-text.ts';
+import type { NarrowedScope } from './narrowing.ts';
 import type { AnalysisState } from './state.ts';
 
 export interface AnalysisPrompt extends Prompt {
@@ -50,7 +51,7 @@ export async function listToolSpecs(transcript: AnalysisState, step: StepContext
 
 interface Changes {
   /** Absent: the task reviews no diff, or none is available. */
-  readonly scope?: ReviewScope;
+  readonly scope?: NarrowedScope;
   /** The change that the event is about, if the task does not review it. */
   readonly unreviewed?: ReviewScope;
 }

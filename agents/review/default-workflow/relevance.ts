@@ -51,7 +51,11 @@ function isStandingBy({ task: { team, general }, trust, parts }: StepContext): b
 }
 
 /** Returns why a general has to read the change, whatever its manifest says. */
-async function findDuty(scope: ReviewScope, transcript: AnalysisState, step: StepContext): Promise<string | undefined> {
+export async function findDuty(
+  scope: ReviewScope,
+  transcript: AnalysisState,
+  step: StepContext,
+): Promise<string | undefined> {
   const { team, general, event } = step.task;
   const request = team?.requested?.find((each) => each.general === general.name);
   if (request !== undefined) return ['requested by the code reviewer', request.reason].filter(Boolean).join(': ');
@@ -65,7 +69,7 @@ async function findDuty(scope: ReviewScope, transcript: AnalysisState, step: Ste
   return scope.isCut ? 'the list of changed files is truncated' : undefined;
 }
 
-function isChosenByPerson({ task: { event, general } }: StepContext): boolean {
+export function isChosenByPerson({ task: { event, general } }: StepContext): boolean {
   const command = parseReviewCommand(event);
   if (listNamedSpecialists(event).includes(general.name)) return true;
   return event.data.asked?.generals !== undefined || (command?.name === 'review' && command.isFull);
@@ -79,7 +83,7 @@ async function isRequiredByRepository({ files }: ReviewScope, { task, toolContex
 }
 
 async function describeSignal(scope: ReviewScope, step: StepContext): Promise<string | undefined> {
-  const signal = await findSignal(step.manifest.signals ?? [], scope, step);
+  const signal = await findSignal(scope, step);
   return signal && `the change has ${signal}`;
 }
 

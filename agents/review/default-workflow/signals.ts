@@ -16,17 +16,32 @@ import { classifyPath } from '../../runtime/rules/paths.ts';
 const MAX_PATH_CHARS = 200;
 
 /** Describes the first of a manifest's signals that the change shows, with its file. */
-export async function findSignal(
-  signals: readonly ReviewSignal[],
-  scope: ReviewScope,
-  step: StepContext,
-): Promise<string | undefined> {
+export async function findSignal(scope: ReviewScope, step: StepContext): Promise<string | undefined> {
+  for await (const { signal, about, found } of matchSignals(scope, step)) {
+    const [file] = found;
+    if (file !== undefined && (!signal.externalAuthor || (await hasExternalAuthor(step))))
+      return `${about} (${truncate(file.path, MAX_PATH_CHARS)})`;
+  }
+  return undefined;
+}
+
+/** Returns the files that show a signal, whoever wrote them, and those whose paths the manifest names. */
+export async function listFieldFiles(scope: ReviewScope, step: StepContext): Promise<ChangedFile[]> {
+  const { signals = [], appliesTo } = step.manifest;
+  const named = scope.files.filter(
+    (file) => (appliesTo && touchesPaths(appliesTo.paths, file)) || signals.some(({ paths }) => namesPath(paths, file)),
+  );
+  return [...named, ...(await Array.fromAsync(matchSignals(scope, step))).flatMap(({ found }) => found)];
+}
+
+async function* matchSignals(scope: ReviewScope, step: StepContext) {
   // The whole patches, but only of files that changed since the general's last review.
   const unread = new Set(scope.files.map(({ path }) => path));
   const files = scope.change.filter(({ path }) => unread.has(path));
   const lines = new NewLines(scope.change);
-  for (const signal of signals) {
-    let found = files.filter((file) => matchesSignal(signal, file, lines));
+  for (const signal of step.manifest.signals ?? []) {
+    // The whole patch does not show a line that one push added and the next removed.
+    let found = (signal.changes ? scope.files : files).filter((file) => matchesSignal(signal, file, lines));
     let { about } = signal;
     if (found.length > 0 && signal.ruleFinding !== undefined) {
       const { findings, hasGap } = await findRuleFindings(step);
@@ -35,11 +50,13 @@ export async function findSignal(
       if (flagged.length === 0 && hasGap) about = 'files that the fixed rules could not check';
       else found = flagged;
     }
-    const [file] = found;
-    if (file !== undefined && (!signal.externalAuthor || (await hasExternalAuthor(step))))
-      return `${about} (${truncate(file.path, MAX_PATH_CHARS)})`;
+    yield { signal, about, found };
   }
-  return undefined;
+}
+
+/** Unlike `touchesPaths`, false for patterns that only exclude. */
+export function namesPath(patterns: readonly string[], file: ChangedFile): boolean {
+  return patterns.some((each) => !each.startsWith('!')) && touchesPaths(patterns, file);
 }
 
 /** A rename counts for both paths, so that it cannot move a file out of sight. */
@@ -48,12 +65,25 @@ export function touchesPaths(patterns: readonly string[], { path, previousPath =
 }
 
 function matchesSignal(signal: ReviewSignal, file: ChangedFile, lines: NewLines): boolean {
-  const { paths, kind, adds, deleted, externalAuthor } = signal;
+  const { paths, kind, adds, changes, deleted, externalAuthor } = signal;
   if (!touchesPaths(paths, file) || (kind !== undefined && !classifyPath(file.path).has(kind))) return false;
   if (deleted && file.status !== 'removed') return false;
   // Nobody reads a lock file, but who changed it matters.
   if (!externalAuthor && (findSkipReason(file) !== undefined || isVersionBump(file))) return false;
+  if (changes !== undefined && !changesText(file, changes)) return false;
   return adds === undefined || lines.of(file).some(({ text }) => adds.some((each) => text.includes(each)));
+}
+
+const IMPORT = /^(?:import|from|use|using) /;
+
+/** A moved line counts, because a check may then guard other code. One that is only indented does not. */
+function changesText({ patch = '' }: ChangedFile, texts: readonly string[]): boolean {
+  const isMatch = (line: string) => texts.some((each) => line.includes(each)) && !IMPORT.test(line.slice(1));
+  return patch.split(/\n[ @].*/).some((block) => {
+    const lines = block.split('\n').filter(isMatch);
+    const select = (sign: string) => lines.flatMap((line) => (line[0] === sign ? line.slice(1).trim() : [])).join('\n');
+    return select('-') !== select('+');
+  });
 }
 
 /** `1.2.3`, `@v4`, `:3.12`, or the hash of a commit or an image. */

@@ -1,4 +1,5 @@
 import type { EventId } from '../../../protocols/ids.ts';
+import { hasSkippedFiles } from '../../../protocols/work/review-team.ts';
 import { Follower } from '../../../roles/background/follower.ts';
 import type { ReviewedHead } from '../../../roles/policy/review.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
@@ -44,7 +45,7 @@ export class SpecialistStarter extends Follower {
   #onEnd(eventId: EventId): void {
     const { tables } = this.#parts;
     const ends = Object.values<ReviewEnd>(getRow(tables, 'review_ends', eventId)?.ends ?? {});
-    const relevant = ends.filter(({ requests, passed }) => requests !== undefined || passed !== undefined);
+    const relevant = ends.filter((end) => end.requests !== undefined || hasSkippedFiles(end));
     const subject = relevant.length === 0 ? undefined : getEventRow(eventId, tables)?.subject;
     if (subject === undefined) return;
     for (const [head, base] of new Map(relevant.map((end) => [end.head, end.base])))

@@ -73,12 +73,16 @@ export function describeCoverage(readers: readonly GeneralProgress[], all: reado
     ...(skipped > 0 ? [plural(skipped, 'generated, vendored or binary file')] : []),
   ].join(' and ');
   const isByModel = readers.some(({ read }) => read === 'model');
-  const who = describeReaders(readers);
+  const isOneLocale = isByModel && readers.every(({ read, end }) => read !== 'model' || end?.narrowed?.toLocale);
+  const who = isOneLocale
+    ? 'A model read every line to review, except translations of the same keys into other locales.'
+    : describeReaders(readers);
+  const unread = others === '' ? '' : `; ${excluded + skipped} of ${plural(of, 'file')} not read`;
   return {
     label: isByModel ? 'Reviewed' : 'Checked by fixed rules only',
     text: others === '' ? who : `${who} Not read: ${others}.`,
     /** For the title, which is all that a commit status shows. */
-    unread: others === '' ? '' : `; ${excluded + skipped} of ${plural(of, 'file')} not read`,
+    unread: isOneLocale ? `${unread}; some translations not read` : unread,
     /** Set if the change has no other files. */
     only: of > 0 && excluded + skipped === of ? others : undefined,
   };
@@ -124,6 +128,7 @@ function describeProgress(progress: GeneralProgress): string {
   if (reason === 'retry') return `${formatReviewReason(progress)}; the review will be retried`;
   if (state !== 'reviewed') return formatReviewReason(progress);
   if (passed !== undefined) return `skipped: ${passed}`;
+  if (progress.end?.narrowed?.toField) return 'reviewed the files of its field';
   if (read === 'nothing') return 'answered without the diff';
   return read === 'rules' ? 'checked this commit with fixed rules, without a model' : 'reviewed this commit';
 }

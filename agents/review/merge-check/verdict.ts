@@ -172,8 +172,9 @@ function findReason({ state, generals, exclusions, missed }: ReviewEvidence, fin
   if (unfinished !== undefined || generals.length === 0)
     return pend(formatReviewReason(unfinished ?? state), ADVICE.request);
   const readers = generals.filter(({ read }) => read === 'model' || read === 'rules');
-  const unscoped = readers.filter(({ defined }) => !defined?.hasPaths);
+  const unscoped = readers.filter(({ defined, end }) => !defined?.hasPaths && !end?.narrowed?.toField);
   if (unscoped.length > 0) return passAsRead(unscoped, findings, readers);
+  if (readers.some(({ end }) => end?.narrowed?.toField)) return fail('no reviewer read all files', ADVICE.request);
   // The operator's manifests exclude it, as routes do.
   if (generals.every(({ cause }) => cause === UNTRUSTED)) return exclude(formatReviewReason(state));
   if (generals.every((each) => each.cause === UNTRUSTED || each.passed !== undefined || readers.includes(each)))

@@ -1,4 +1,5 @@
 import type { OpenRequest, SpecialistRequest } from '../../../protocols/work/review-team.ts';
+import { hasSkippedFiles } from '../../../protocols/work/review-team.ts';
 import type { Review } from '../remarks/remarks.ts';
 
 /** A request stays open for as many pushes as its specialist is unavailable. */
@@ -6,7 +7,9 @@ const MAX_HEADS = 20;
 
 /** Returns the requests of one review that the specialists have not met in `all` reviews of the pull request. */
 export function listUnmetRequests({ note }: Review, all: readonly Review[]): OpenRequest[] {
-  const reads = all.filter((each) => each.incomplete === undefined && each.passed === undefined && !each.note.ofChecks);
+  const reads = all.filter(
+    (each) => each.incomplete === undefined && !hasSkippedFiles(each, each.note) && !each.note.ofChecks,
+  );
   return (note.awaits ?? []).filter(
     ({ general, heads }) => !reads.some((each) => each.general === general && heads.includes(each.note.head)),
   );

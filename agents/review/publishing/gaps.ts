@@ -1,4 +1,5 @@
 import { findGeneralKind, hasTrait } from '../../../protocols/generals.ts';
+import { hasSkippedFiles } from '../../../protocols/work/review-team.ts';
 import { serviceName } from '../../../roles/policy/failure.ts';
 import { findLastFailure, isEnded } from '../../../roles/replica/tables/event-history.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
@@ -80,7 +81,12 @@ export function findReviewGaps(
   const requested = [...new Set(unmet.map(({ general }) => general))].flatMap((general): ReviewGap[] => {
     const own = counted.find((review) => review.general === general);
     // These are among the other gaps.
-    if (own === undefined ? tasks.some((task) => task.general === general) : own.passed === undefined) return [];
+    if (
+      own === undefined
+        ? tasks.some((task) => task.general === general)
+        : own.incomplete !== undefined || !hasSkippedFiles(own, own.note)
+    )
+      return [];
     const isPending = own !== undefined;
     const text = isPending ? 'Not reviewed yet.' : 'Requested by the code reviewer, but no node runs this reviewer.';
     return [{ title: titleOf(general), text, isPartial: false, isPending, needsNotice: false }];

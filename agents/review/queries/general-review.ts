@@ -4,6 +4,7 @@ import type { PeerId } from '../../../protocols/ids.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../protocols/time.ts';
 import { MAX_REVIEW_RETRIES } from '../../../protocols/work/incomplete.ts';
 import { type GeneralReview, REVIEW_CAUSES } from '../../../protocols/work/review-state.ts';
+import { hasSkippedFiles } from '../../../protocols/work/review-team.ts';
 import { serviceName } from '../../../roles/policy/failure.ts';
 import { NOBODY_OFFERS, OUTDATED_REQUEST, type ReviewedHead } from '../../../roles/policy/review.ts';
 import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
@@ -86,7 +87,8 @@ export function deriveGeneralProgress(
   if (working !== undefined) return working;
   const end = pickDecisiveEnd(reviews);
   const request = context.requests.find((each) => each.general === general);
-  if (end?.passed !== undefined && request !== undefined) return describeRequest(request, end, own, facts, context);
+  if (end?.outcome === 'complete' && hasSkippedFiles(end) && request !== undefined)
+    return describeRequest(request, end, own, facts, context);
   if (end !== undefined) return { ...describeEnd(end, ends, facts, context), emptyPaths: listEmptyPaths(ends) };
   const older = asked.find(({ unrecorded }) => unrecorded !== undefined);
   if (older !== undefined) {

@@ -6,6 +6,7 @@ import {
   type ReviewProgress,
   type ReviewState,
 } from '../../../protocols/work/review-state.ts';
+import { hasSkippedFiles } from '../../../protocols/work/review-team.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
 import { hasRecordedModel, listEquippedNodes } from '../../../roles/replica/queries/nodes/capable-nodes.ts';
@@ -78,9 +79,7 @@ export async function loadHeadReview(subject: string, pull: CurrentPull, parts: 
   const known = await loadHeadEvents(subject, pull, parts);
   const { events, commit, requests } = known;
   const asked = events.flatMap((event) => event.generals).filter(mayReview);
-  const skipped = events.flatMap(({ ends }) =>
-    ends.flatMap(({ general, passed }) => (passed === undefined ? [] : [general])),
-  );
+  const skipped = events.flatMap(({ ends }) => ends.flatMap((end) => (hasSkippedFiles(end) ? end.general : [])));
   const requested = [...new Set(requests.map(({ general }) => general))];
   const names = new Set([...(commit?.generals ?? []), ...asked, ...requested.filter((name) => skipped.includes(name))]);
   const context = {

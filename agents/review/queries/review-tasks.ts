@@ -3,6 +3,7 @@ import { findGeneralKind, hasTrait } from '../../../protocols/generals.ts';
 import { type EventId, generalOfSlot, type SlotId } from '../../../protocols/ids.ts';
 import { isBorrowedName } from '../../../protocols/orgs/lent-work.ts';
 import type { OpenRequest } from '../../../protocols/work/review-team.ts';
+import { hasSkippedFiles } from '../../../protocols/work/review-team.ts';
 import {
   listNamedSpecialists,
   parseReviewCommand,
@@ -90,7 +91,7 @@ export async function loadHeadEvents(
 }
 
 function listOpenRequests(ends: readonly TaskEnd[], { base, head }: ReviewedHead): TimedRequest[] {
-  const reads = ends.filter(({ outcome, passed }) => outcome === 'complete' && passed === undefined);
+  const reads = ends.filter((end) => end.outcome === 'complete' && !hasSkippedFiles(end));
   const isMet = ({ general, heads }: OpenRequest) =>
     reads.some((end) => isTaskOf(end.general, general) && heads.includes(end.head ?? ''));
   return ends

@@ -21,7 +21,7 @@ export type ReviewEnd = Row<'review_ends'>['ends'][SlotId];
  */
 export const REVIEW_ENDS: Projection = {
   name: 'review-ends',
-  version: 3,
+  version: 4,
   tables: ['review_ends'],
   keeps: () => true,
   ignoresCopies: true,
@@ -83,6 +83,7 @@ function describeResult(result: Result): Omit<ReviewEnd, 'at'> | undefined {
     ...(isSerious && { isSerious }),
     ...(result.definitions && { definitions: result.definitions }),
     ...(review?.carried && { carried: review.carried }),
+    ...(review?.narrowed && { narrowed: review.narrowed }),
     ...(review?.awaits && { requests: review.awaits }),
     ...(cause === undefined &&
       omitUndefined({ read: deriveReader(result), passed, paths: review?.paths, otherFiles: review?.otherFiles })),

@@ -1,5 +1,6 @@
 import type { ExplainView, TaskView } from '../../../../protocols/api/operator.ts';
 import { formatCause } from '../../../../protocols/work/incomplete.ts';
+import { hasSkippedFiles } from '../../../../protocols/work/review-team.ts';
 import type { Settings } from '../../../config/config.ts';
 import type { StepState } from './checklist.ts';
 
@@ -36,7 +37,9 @@ export function checkAnswered(
   if (texts.length > 0) return { done: `Posted a response on ${subject}: ${texts[0]?.ref?.url ?? explain}` };
   const requested = tasks.flatMap(({ result }) => result?.requested ?? []).map(({ general }) => general);
   // The specialist reads in an event of its own, which has the answer.
-  if (tasks.some(({ general, result }) => result?.passed !== undefined && requested.includes(general)))
+  if (
+    tasks.some(({ general, result }) => result && hasSkippedFiles(result, result.review) && requested.includes(general))
+  )
     return blocked(`The generals are working on ${subject}.`);
   if (!hasFindings && (hasOpenFindings || (view.reviewedFor ?? []).length > 0)) return undefined;
   const leftOut = tasks.find(({ result }) => result?.leftOut)?.result?.leftOut;

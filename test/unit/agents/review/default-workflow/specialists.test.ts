@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AgentParts } from '../../../../../agents/context/task/agent-parts.ts';
+import type { StepContext } from '../../../../../agents/context/task/step-context.ts';
 import { createStepContext } from '../../../../../agents/context/task/step-context.ts';
 import { getAnswerForm } from '../../../../../agents/review/default-workflow/answer-form.ts';
 import {
@@ -8,20 +9,23 @@ import {
   withRequests,
   withRuleFindings,
 } from '../../../../../agents/review/default-workflow/first-reviewer.ts';
+import { narrowScope } from '../../../../../agents/review/default-workflow/narrowing.ts';
 import { judgeRelevance } from '../../../../../agents/review/default-workflow/relevance.ts';
 import type { EarlierRemark } from '../../../../../agents/review/remarks/earlier-remarks.ts';
 import { EMPTY_TRANSCRIPT } from '../../../../../agents/runtime/loop/transcript.ts';
 import { loadGenerals } from '../../../../../daemon/templates/generals.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
+import { NODE_LEVEL } from '../../../../../protocols/presence.ts';
 import { formReviewTeam } from '../../../../../protocols/work/review-team.ts';
 import { createNoteAnalysis } from '../../../../../roles/general/workflow/analysis.ts';
 import type { ChangedFile } from '../../../../../roles/ports/forge/forge.ts';
 import { defaultParts } from '../../../../fakes/agent-parts.ts';
+import { cardOf, epochNumber } from '../../../../fakes/cards.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { MemoryDisk } from '../../../../fakes/memory-disk.ts';
 import { type ForgeContent, MemoryForge } from '../../../../fakes/memory-forge.ts';
 
-const { manifests } = await loadGenerals({});
+const { manifests, templates } = await loadGenerals({});
 const SPECIALISTS = ['architecture', 'deployment', 'quality-assurance', 'security'];
 const GENERALS = ['code-review', ...SPECIALISTS].map((name) => `${name}-general`);
 const WORKFLOW = '.github/workflows/ci.yml';
@@ -55,7 +59,7 @@ function createStep(name: string, content: ForgeContent, more: Partial<AgentPart
     signal: new AbortController().signal,
   };
   const forge = new MemoryForge({ repository: event.repository, ...content });
-  const parts = { ...defaultParts(), manifests, forge, tables: new MemoryDisk(), ...more };
+  const parts = { ...defaultParts(), manifests, templates, forge, tables: new MemoryDisk(), ...more };
   return createStepContext(task, parts as AgentParts);
 }
 
@@ -225,4 +229,93 @@ test('general / specialists / a request counts in any obvious form, and an unrea
   for (const none of [undefined, null, false, '', 'none', [], {}]) assert.equal(read(none), undefined);
   for (const unreadable of [true, 1, [['security']], { security: true }, [{ reason: 'It builds SQL.' }]])
     assert.equal(parse(unreadable).success, false, JSON.stringify(unreadable));
+});
+
+test('general / specialists / an added, removed or moved access check calls for security', async () => {
+  const checks = {
+    'src/Web.java': '.requestMatchers("/admin/**").hasRole("ADMIN")',
+    'src/Orders.kt': '@PreAuthorize("#id == principal.id")',
+    'Api/Orders.cs': '[Authorize(Roles = "Admin")]',
+    'shop/views.py': '@login_required',
+    'shop/api.py': 'permission_classes = [IsAdminUser]',
+    'app/controllers/orders_controller.rb': 'skip_before_action :authenticate_user!',
+    'routes/web.php': "Route::get('/a')->middleware('auth');",
+    'src/orders.controller.ts': '@UseGuards(AdminGuard)',
+    'server/routes.go': 'r.Use(RequireAuth)',
+  };
+  for (const [path, line] of Object.entries(checks)) {
+    const moved = { ...edit(path), patch: `@@ -1,2 +1,2 @@\n-${line}\n other\n+${line}` };
+    for (const file of [edit(path, line), edit(path, '', line), moved])
+      assert.deepEqual(await listReaders(file), ['security'], JSON.stringify(file));
+    const nearby = { ...edit(path), patch: `@@ -1,2 +1,2 @@\n ${line}\n-a\n+b` };
+    for (const file of [edit(path, `  ${line}`, line), edit(`tests/${path}`, line), nearby])
+      assert.deepEqual(await listReaders(file), [], JSON.stringify(file));
+  }
+  assert.deepEqual(await listReaders(edit('app/policies/order_policy.rb')), ['security']);
+  assert.deepEqual(await listReaders(edit('shop/views.py', 'from django import login_required')), []);
+  const pushed = { ...toScope([edit('shop/views.py')]), files: [edit('shop/views.py', '', '@login_required')] };
+  const { joined } = await judgeRelevance(pushed, EMPTY_TRANSCRIPT, createStep('security', {}));
+  assert.match(joined ?? '', /access check/);
+});
+
+const PAGE = edit('templates/page.html', '<p>Text</p>'.repeat(1_000));
+const LOCALES = ['de', 'en', 'fr'].map((locale) => edit(`locales/${locale}.json`, `"save": "${locale}",`));
+
+async function listShown(files: readonly ChangedFile[], step: StepContext, earlier: EarlierRemark[] = []) {
+  const state = { ...EMPTY_TRANSCRIPT, reviewing: { ...REVIEWING, earlier } };
+  const { joined } = await judgeRelevance(toScope(files), state, step);
+  return (await narrowScope(toScope(files), { ...state, joined }, step)).files;
+}
+
+test('general / specialists / one that a signal calls reads all files of its field, and no others', async () => {
+  const fields = {
+    deployment: [edit('Dockerfile'), edit('db/migrate/1.rb')],
+    architecture: [edit('orders.proto'), edit('package.json')],
+    security: [UNSAFE, edit('shop/views.py', '', '@login_required'), edit('Dockerfile')],
+  };
+  for (const [name, field] of Object.entries(fields)) {
+    const changed = [...field, PAGE, edit('src/orders.ts')];
+    const files = Object.fromEntries(changed.map(({ path }) => [path, '']));
+    assert.deepEqual(await listShown(changed, createStep(name, { files, changed })), field, name);
+  }
+});
+
+test('general / specialists / one reads other fields if it was chosen or changed, has a remark, or they are small', async () => {
+  const files = [edit('Dockerfile'), PAGE];
+  const step = createStep('deployment', {});
+  const { task, parts } = step;
+  const general = task.general.name;
+  const event = { ...task.event, data: { ...task.event.data, asked: { generals: [general] } } };
+  const steps: Record<string, StepContext> = {
+    person: { ...step, task: { ...task, event } },
+    reviewer: { ...step, task: { ...task, team: { specialists: [general], requested: [{ general, reason: '' }] } } },
+    repository: createStep('deployment', { files: { '.mindmesh.yaml': 'reviews: { specialists: [deployment] }' } }),
+    all: createStep('deployment', {}, {}, 'all'),
+    extended: createStep('deployment', {}, { customisations: new Map([[general, { instructions: 'Read HTML.' }]]) }),
+    replaced: createStep('deployment', {}, { templates: { ...parts.templates, hasOwnFiles: () => true } }),
+  };
+  for (const [name, each] of Object.entries(steps)) assert.deepEqual(await listShown(files, each), files, name);
+  assert.deepEqual(await listShown(files, step, [REMARK]), files);
+  assert.equal((await listShown([edit('Dockerfile'), edit(PAGE.path)], step)).length, 2);
+});
+
+test('general / specialists / a translation is read if it has a remark, settings name it, or the general is your own', async () => {
+  const [de, en, fr] = LOCALES;
+  const step = createStep('code-review', {});
+  const files = { '.mindmesh.yaml': 'reviews: { instructions: [{ paths: [de.json], text: Be formal. }] }' };
+  assert.deepEqual(await listShown(LOCALES, step), [en]);
+  assert.deepEqual(await listShown(LOCALES, step, [{ ...REMARK, path: fr?.path }]), [en, fr]);
+  assert.deepEqual(await listShown(LOCALES, createStep('code-review', { files })), [de, en]);
+  assert.deepEqual(await listShown(LOCALES, createStep('wording', {})), LOCALES);
+});
+
+test('general / specialists / nothing is omitted while an older node would report that everything was read', async () => {
+  const countShown = async (level: number) => {
+    const tables = new MemoryDisk();
+    const card = cardOf('other', { level });
+    const value = { origin: card.peer, epoch: epochNumber(1), seq: 0, at: 0, card };
+    await tables.commit({ batches: [], ops: [{ table: 'cards', key: card.peer, value }] });
+    return (await listShown(LOCALES, createStep('code-review', {}, { tables }))).length;
+  };
+  assert.deepEqual([await countShown(8), await countShown(NODE_LEVEL)], [3, 1]);
 });

@@ -32,6 +32,7 @@ function unrouted(reason: 'no-route' | 'not-requested'): Pick<ReviewEvidence, 's
   return { state: { ...where, state: 'skipped', reason, since: 0, canRetry: false, generals: [] } };
 }
 
+const FIELD = { ...READ, end: { narrowed: { toField: true } } as GeneralProgress['end'] };
 const OVERRIDE = { override: { by: 'ada', reason: 'hotfix' } };
 const FAILED = { state: 'given-up', reason: 'dead' } as const;
 const ENDED = { exclusions: { is: 'ended', partial: [] } } as const;
@@ -41,6 +42,8 @@ const CASES: readonly (readonly [string, Verdict, `${Verdict['is']}${'' | ` ${Ve
   ['fixed rules read it', judge([{ ...READ, read: 'rules' }]), 'passed read'],
   ['one reviewer read it, and another saw no diff', judge([{ ...READ, read: 'nothing' }, READ]), 'passed read'],
   ['one reviewer read it, and another distrusts the author', judge([skippedBy('trust'), READ]), 'passed read'],
+  ['a specialist read its field, and nobody the rest', judge([FIELD]), 'given-up'],
+  ['a specialist read its field, and another reviewer everything', judge([FIELD, READ]), 'passed read'],
   ['no reviewer saw the diff', judge([{ ...READ, read: 'nothing' }]), 'given-up'],
   [
     'one reviewer saw no diff, and the other does not apply',
