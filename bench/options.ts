@@ -137,7 +137,7 @@ export function parseOptions(args: readonly string[]): { readonly names: readonl
   return { names: positionals, options };
 }
 
-function parseRelease(text: string): Release {
+export function parseRelease(text: string): Release {
   const release = COMPARABLE.find((each) => each === text);
   if (release === undefined) throw new InputError(`--against takes one of: ${COMPARABLE.join(', ')}`);
   return release;

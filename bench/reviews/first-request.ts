@@ -28,7 +28,7 @@ export async function timeFirstRequests(
   const recorder = await startRecorder(model.url);
   stack.defer(() => recorder.stop());
   const surroundings = { dir, modelUrl: recorder.url };
-  const ours = await buildReviewProgram(surroundings);
+  const ours = buildReviewProgram(await releasedDaemon(), surroundings);
   const theirs = prAgent && buildPrAgentProgram(prAgent, 'review', surroundings);
   const timeBoth = async (pull: StagedPull) => {
     const tree = await checkOut(pull, dir);
@@ -43,8 +43,7 @@ export async function timeFirstRequests(
   return { files: largest.files, pulls: timed };
 }
 
-async function buildReviewProgram({ dir, modelUrl }: Surroundings): Promise<Program> {
-  const { command, args } = await releasedDaemon();
+export function buildReviewProgram({ command, args }: Omit<Program, 'env'>, { dir, modelUrl }: Surroundings): Program {
   return {
     command,
     args: [...args, 'review', '--base', BASE_BRANCH, '--head', HEAD_BRANCH],
