@@ -15,3 +15,35 @@ export function parseGitMode(mode: string): FileMode | undefined {
 export function isPointer(mode: FileMode | undefined): boolean {
   return mode === 'link' || mode === 'submodule';
 }
+
+/** The part of a changed file that describes its modes. */
+interface ModeChange {
+  readonly status: string;
+  readonly mode?: FileMode;
+  readonly previousMode?: FileMode;
+}
+
+const NAMES: Readonly<Record<FileMode, string>> = {
+  executable: 'executable file',
+  link: 'symbolic link',
+  submodule: 'submodule',
+  unknown: 'unknown',
+};
+
+export function formatMode(mode: FileMode | undefined): string {
+  return mode === undefined ? 'non-executable file' : NAMES[mode];
+}
+
+/** Returns undefined for a file that is regular on each side where it exists. */
+export function describeModes(file: ModeChange): string | undefined {
+  const { status, mode, previousMode } = file;
+  if (mode === previousMode || status === 'added' || status === 'removed') {
+    const only = mode ?? previousMode;
+    return only && `mode: ${formatMode(only)}`;
+  }
+  return `old mode: ${formatMode(previousMode)}; new mode: ${formatMode(mode)}`;
+}
+
+export function hasUnknownMode({ mode, previousMode }: ModeChange): boolean {
+  return mode === 'unknown' || previousMode === 'unknown';
+}

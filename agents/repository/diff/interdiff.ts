@@ -1,6 +1,5 @@
-import { isPointer } from '../../../protocols/repositories/file-mode.ts';
+import { formatMode, hasUnknownMode, isPointer } from '../../../protocols/repositories/file-mode.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { formatMode, hasUnknownMode } from '../../../roles/text/diff/modes.ts';
 import { findSkipReason, lacksPatch } from './changed-files.ts';
 import { isIdentical, listHunks, toPlacement } from './hunk-places.ts';
 import type { PagedFile } from './pages.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import { describeModes } from '../../../protocols/repositories/file-mode.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { describeModes } from '../../../roles/text/diff/modes.ts';
 import { rankFiles } from '../../../roles/text/diff/rank.ts';
 import { cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';

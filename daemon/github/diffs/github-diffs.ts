@@ -1,6 +1,7 @@
 import { LRUCache } from 'lru-cache';
 import { SingleFlight } from '../../../lib/single-flight.ts';
 import { errorMessage, type MeshError } from '../../../protocols/errors.ts';
+import { hasUnknownMode } from '../../../protocols/repositories/file-mode.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import { isUnavailable } from '../../../roles/policy/failure.ts';
 import type { Diffs } from '../../../roles/ports/forge/diffs.ts';
@@ -13,7 +14,6 @@ import type {
   Listing,
 } from '../../../roles/ports/forge/forge.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
-import { hasUnknownMode } from '../../../roles/text/diff/modes.ts';
 import { classifyGenerated } from '../../../roles/text/diff/rank.ts';
 import { estimateSize, hasBinaryName } from '../../forge/changed-files.ts';
 import type { GitHub } from '../client.ts';
