@@ -56,6 +56,8 @@ export interface Comparison {
 export const GRACE_MS = MINUTE_MS;
 /** The owner of a pull request requests its retries. One that is this late was dropped. */
 const RETRY_GRACE_MS = 3 * MINUTE_MS;
+/** Ends the requests for a merged head if its generals keep skipping it, as when they do not know its override. */
+const MAX_SKIPS_AFTER_MERGE = 3;
 
 /** One comparison. Times are by the forge's clock. */
 interface Round {
@@ -163,8 +165,7 @@ export class RepositoryReconciler {
     if (!isReported && this.#awaitsEvent(number, updatedAt, round)) return;
     const now = runtime.wall();
     const review = await loadHeadReview(subject, { ...pull, isDraft: pull.isDraft === true, at: now }, this.#parts);
-    // Later settings and routes do not apply to what is merged.
-    if (!isOpen && review.state.state === 'reviewed') return;
+    if (!isOpen && isOverAfterMerge(review)) return;
     // A missing head is still requested during a pause, so that it gets its check.
     const names = [round.repository.name, getSubjectRepository(subject)];
     const isPaused = isRepositoryPaused(this.#parts.sets?.current()?.definitions, names);
@@ -351,6 +352,12 @@ export class RepositoryReconciler {
 
 function isDescribedBy(row: Row<'pulls'>, { base, head, isDraft }: PullState): boolean {
   return row.isOpen && row.base === base && row.head === head && row.isDraft === (isDraft === true);
+}
+
+/** Later settings and routes do not apply to what is merged. */
+function isOverAfterMerge({ state, events }: HeadReview): boolean {
+  const skips = events.filter(({ ends }) => ends.some(({ cause }) => cause === 'closed'));
+  return state.state === 'reviewed' || skips.length >= MAX_SKIPS_AFTER_MERGE;
 }
 
 /** A head whose review failed permanently is not missing. */

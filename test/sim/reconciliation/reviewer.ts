@@ -106,7 +106,7 @@ function parseLines(diff: string): (ChangedLine & { readonly line: number })[] {
   let path = '';
   return diff.split('\n').flatMap((row) => {
     path = /^=== (\S+)/.exec(row)?.[1] ?? path;
-    const mode = /^=== .*(?<!old )mode: (?:symbolic )?(executable|link)/.exec(row)?.[1];
+    const mode = /^\(.*(?<!old )mode: (?:symbolic )?(executable|link)/.exec(row)?.[1];
     if (mode !== undefined) return [{ ...toModeLine(path, mode), line: 0 }];
     const [, line, sign, text = ''] = /^ *(\d*) ([+-])(.*)$/.exec(row) ?? [];
     return sign === '+' || sign === '-'
