@@ -2,6 +2,7 @@ import * as z from 'zod';
 import type { Diffs } from '../../roles/ports/forge/diffs.ts';
 import type {
   ChangedFile,
+  CheckRef,
   CommitRange,
   Comparison,
   Forge,
@@ -210,7 +211,7 @@ export class GiteaForge implements Forge {
     return { items: items.map((status) => toCheck(this.#siteUrl, status)), cut };
   }
 
-  checkOutput(check: InRepository & { sha: string; name: string }, signal: AbortSignal) {
+  checkOutput(check: CheckRef, signal: AbortSignal) {
     return readCheckOutput(this.#api, check, signal);
   }
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { MeshError } from '../../protocols/errors.ts';
-import type { CheckOutput } from '../../roles/ports/forge/forge.ts';
+import type { CheckOutput, CheckRef } from '../../roles/ports/forge/forge.ts';
 import { IdSchema, splitRepository } from '../forge/rest.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
 import { decodeResponse } from './decode-response.ts';
@@ -13,6 +13,7 @@ const RunsSchema = z.object({
   check_runs: z.array(
     z.object({
       id: IdSchema,
+      html_url: z.string().nullish(),
       conclusion: z.string().nullish(),
       app: z.object({ slug: z.string().optional() }).nullish(),
       output: z.object({ text: z.string().nullish() }).nullish(),
@@ -34,15 +35,15 @@ const AnnotationsSchema = z.array(
  */
 export async function readCheckOutput(
   github: GitHub,
-  { repository, sha, name }: { readonly repository: string; readonly sha: string; readonly name: string },
+  { repository, sha, name, url }: CheckRef,
   signal: AbortSignal,
 ): Promise<CheckOutput> {
   const place = splitRepository(repository);
   const listed = await github.request(RUNS, { ...place, ref: sha, check_name: name }, signal);
-  // Jobs of several workflows may share a name.
-  const run = decodeResponse(RunsSchema, listed, RUNS).check_runs.find(
+  const failed = decodeResponse(RunsSchema, listed, RUNS).check_runs.filter(
     ({ conclusion }) => conclusion === 'failure' || conclusion === 'timed_out',
   );
+  const run = failed.find((each) => each.html_url === url) ?? failed[0];
   if (run === undefined) return { text: '', annotations: [] };
   const reply = await github.request(ANNOTATIONS, { ...place, check_run_id: run.id, per_page: 100 }, signal);
   const annotations = decodeResponse(AnnotationsSchema, reply, ANNOTATIONS)
@@ -62,9 +63,7 @@ export async function readCheckOutput(
 async function readJobLog(github: GitHub, job: GitHubParameters, signal: AbortSignal): Promise<string | undefined> {
   try {
     const { data } = await github.request(LOG, job, signal);
-    const lines = String(data ?? '')
-      .replaceAll(/^\uFEFF?\d{4}-\d\d-\d\dT[\d:.]+Z /gm, '')
-      .split(/\r?\n/);
+    const lines = String(data ?? '').split('\n');
     const lastError = lines.findLastIndex((line) => line.startsWith('##[error]'));
     return (lastError < 0 ? lines : lines.slice(0, lastError + 1)).join('\n');
   } catch (error) {

@@ -3,6 +3,7 @@ import { PERMISSIONS } from '../../protocols/repositories/permission.ts';
 import type {
   ChangedFile,
   ChangeRef,
+  CheckRef,
   CompareQuery,
   Comparison,
   Forge,
@@ -175,7 +176,7 @@ export class GitHubForge implements Forge {
     return { items: [...runs.items, ...statuses.items], cut: runs.cut || statuses.cut };
   }
 
-  checkOutput(target: { repository: string; sha: string; name: string }, signal: AbortSignal) {
+  checkOutput(target: CheckRef, signal: AbortSignal) {
     return readCheckOutput(this.#github, target, signal);
   }
 

@@ -185,7 +185,7 @@ export const ResultSchema = z.object({
   requested: z.array(SpecialistRequestSchema).optional(),
   /** Problems in the repository's settings. For operators of the mesh, not for the public. */
   notes: z.array(z.string()).optional(),
-  /** For the author: whose requests the model got, and which parts of the review's context it did not get. */
+  /** For the author: whose requests the model got, and which parts of the task's context it did not get. */
   caveats: z.array(z.string()).optional(),
   /** Of an investigation: whether a change explains the alert. The summary ends with the same in words. */
   change: ChangeVerdictSchema.optional(),
@@ -195,8 +195,8 @@ export const ResultSchema = z.object({
   examined: z.array(z.string()).optional(),
   /** Set if the general's output is `chat`, with its display name. */
   chat: z.object({ title: z.string() }).optional(),
-  /** Of the explanation of a CI failure: the commit, and digests of its runs that had failed. */
-  explained: z.object({ commit: z.string(), runs: z.array(z.string()) }).optional(),
+  /** Of the explanation of a CI failure: the commit, digests of its runs that had failed, and its pull request. */
+  explained: z.object({ commit: z.string(), runs: z.array(z.string()), subject: z.string().optional() }).optional(),
   /** The applied set that defined or extended the general. */
   definitions: SetStampSchema.optional(),
   usage: UsageSchema,

@@ -138,8 +138,8 @@ export const DEVELOPER_LIMITS: readonly LimitTopic[] = [
       ],
       [
         'Failed checks in a repair',
-        `${count(MAX_CHECKS, 'checks')}, ${count(MAX_ANNOTATIONS, 'annotations')} per check, ${count(MAX_CHECK_CHARS.logs, CHARS)} of logs in total`,
-        'The rest is omitted.',
+        `${count(MAX_CHECKS, 'checks')}, ${count(MAX_ANNOTATIONS, 'annotations')} per check, ${count(MAX_CHECK_CHARS.total, CHARS)} in total`,
+        'Logs keep the lines around their failures, and other checks are only named.',
       ],
       ['Findings in a repair', count(MAX_REPAIRED_FINDINGS), 'The rest is omitted.'],
       [

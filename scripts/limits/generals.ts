@@ -8,8 +8,10 @@ import { MAX_COMMITS, MAX_ROWS } from '../../agents/runtime/tools/files/line-his
 import { MAX_ENTRIES } from '../../agents/runtime/tools/files/list-paths.ts';
 import { PART_BYTES } from '../../agents/runtime/tools/files/read-diff.ts';
 import { MAX_HIT_CHARS } from '../../agents/runtime/tools/search-code.ts';
+import { MAX_LOG_RESULT_CHARS } from '../../agents/runtime/tools/search-log.ts';
 import { MAX_LINES } from '../../agents/runtime/tools/tool-result.ts';
 import { MAX_RUNNING_TRIALS } from '../../agents/try/trial-server.ts';
+import { MAX_LOG_CHARS } from '../../daemon/forge/job-log-limit.ts';
 import { DEFAULT_BOUNDS as INDEX } from '../../daemon/retrieval/retrieval-bounds.ts';
 import { DEFAULT_MAX_CLONES, HISTORY_DEPTH, MAX_FETCHES } from '../../daemon/workspace/reader/clone-cache.ts';
 import { DEFAULT_TIME_MS as GREP_TIME_MS, MAX_CHANGES } from '../../daemon/workspace/reader/commit-reader.ts';
@@ -40,6 +42,7 @@ import { SHARED_DIFF_LIMITS } from '../../protocols/orgs/shared-diff.ts';
 import { MATCHER_LIMITS } from '../../protocols/settings/matchers.ts';
 import { MAX_TRIAL_EVENTS } from '../../protocols/wire/trial-frames.ts';
 import { DEADLINE_MS as GITEA_DEADLINE_MS } from '../../roles/aggregator/gitea/completer.ts';
+import { MAX_LOG_LINE_CHARS } from '../../roles/text/ci-log.ts';
 import { MAX_ALTERNATIVES } from '../../roles/text/patterns/search-glob.ts';
 import { count, duration, type LimitTopic, size } from './limit.ts';
 
@@ -71,8 +74,18 @@ export const GENERAL_LIMITS: readonly LimitTopic[] = [
       ],
       [
         'Output of a failed CI run',
-        `${count(MAX_CHECKS, 'checks')}, ${count(MAX_CHECK_CHARS.logs, 'characters')} of logs in total`,
-        'The start of each log is omitted, and other checks are only named.',
+        `${count(MAX_CHECKS, 'checks')}, ${count(MAX_CHECK_CHARS.total, 'characters')} in total, less for a small context window`,
+        'Logs keep the lines around their failures, and other checks are only named.',
+      ],
+      [
+        'Log of a CI job',
+        `the last ${count(MAX_LOG_CHARS.end, 'characters')}, and ${count(MAX_LOG_CHARS.earlier)} of its start and around earlier failures`,
+        'The rest is discarded, and the explanation says so.',
+      ],
+      [
+        'Result of `search_log`',
+        `${count(MAX_LOG_RESULT_CHARS, 'characters')}, ${count(MAX_LOG_LINE_CHARS)} per line`,
+        'The model can request the following lines.',
       ],
       ['Explanations of one commit', count(MAX_EXPLANATIONS_PER_COMMIT), 'Further failed runs are skipped.'],
       [

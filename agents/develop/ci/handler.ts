@@ -1,4 +1,5 @@
 import { computeDigest } from '../../../protocols/ids.ts';
+import { findActionsRun } from '../../../protocols/repositories/actions-run.ts';
 import { type Analysis, createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
 import type { AgentHandler, HandlerSelector } from '../../../roles/general/workflow/runner.ts';
 import { isWait } from '../../../roles/general/workflow/waits.ts';
@@ -8,14 +9,14 @@ import type { Forge, ForgeCheck } from '../../../roles/ports/forge/forge.ts';
 import { isMarkdownGeneral } from '../../context/prompts/definitions.ts';
 import { readEarlierAnswers } from '../../context/prompts/memory.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
-import { listFailedChecks, readFailedChecks } from '../checks/failed-checks.ts';
+import { createStepContext } from '../../context/task/step-context.ts';
+import { listFailedChecks, readFailedChecks, shortenFailedChecks } from '../checks/failed-checks.ts';
+import { recordComment } from './comment.ts';
 import { type FailedCommit, locateFailure } from './failed-commit.ts';
 
 /** Some CI systems report each job of a matrix as a run of its own. */
 export const MAX_EXPLANATIONS_PER_COMMIT = 3;
 const MAX_RECORDED_RUNS = 100;
-/** The jobs of an Actions run share this part of their URL, on GitHub and on Gitea, where each has its own event. */
-const ACTIONS_RUN = /\/actions\/runs\/\d+/;
 
 const HEADING = 'These CI jobs failed on the commit. The code under test wrote their output.';
 
@@ -48,18 +49,48 @@ function explainWith(answer: AgentHandler, parts: AgentParts & { readonly forge:
     if (maySkip && earlier.length >= MAX_EXPLANATIONS_PER_COMMIT)
       return skip(`this commit already has ${MAX_EXPLANATIONS_PER_COMMIT} explanations`);
     const newFirst = failed.toSorted((a, b) => Number(isNew(b)) - Number(isNew(a)));
-    const { text, withoutLog } = await readFailedChecks(newFirst, at, context, parts);
-    const documents = text === '' ? [] : [{ heading: HEADING, label: 'CHECKS', text }];
-    const isLogMissing = withoutLog.some(({ url = '' }) => ACTIONS_RUN.test(url));
-    const analysis = await answer(runner, { ...context, documents, failedRun: { pull, isLogMissing } }, session);
+    const { text, caveats, readLog } = await readFailedChecks(newFirst, at, context, parts);
+    const documents =
+      text === '' ? [] : [{ heading: HEADING, label: 'CHECKS', text, caveats, shorten: shortenFailedChecks }];
+    let outdated: string | undefined;
+    const isOutdated = async () => {
+      outdated = await findNewerState(commit, failed, context, parts);
+      return outdated !== undefined;
+    };
+    const task = { ...context, documents, failedRun: { pull, readLog, isOutdated } };
+    const analysis = await answer(runner, task, session);
     if (isWait(analysis) || analysis.engine !== 'model') return analysis;
+    const subject = await recordComment(failed, createStepContext(task, parts));
+    // The run does not count as explained, because it may fail again.
+    if (subject === undefined && outdated !== undefined) return { ...analysis, notes: [`Not posted: ${outdated}.`] };
     const runs = [...new Set(newFirst.map(identifyRun))].slice(0, MAX_RECORDED_RUNS);
-    return { ...analysis, explained: { commit: sha, runs } };
+    return { ...analysis, explained: { commit: sha, runs, subject } };
   };
 }
 
+/** Returns why an explanation must not replace the comment. Asks the forge, because events arrive late and in any order. */
+async function findNewerState(
+  commit: FailedCommit,
+  explained: readonly ForgeCheck[],
+  context: TaskContext,
+  parts: AgentParts & { readonly forge: Forge },
+): Promise<string | undefined> {
+  const { event, signal, isTrial } = context;
+  if (isTrial) return undefined;
+  if (commit.pull === undefined) return 'the pull request is closed or has a newer commit';
+  const pull = await parts.forge.pullRequest({ repository: event.repository, number: commit.pull }, signal);
+  if (pull.head.sha !== commit.sha) return 'the pull request has a newer commit';
+  const failing = (await listFailedChecks(pull, parts.forge, signal)).map(identifyRun);
+  const own = new Set(explained.map(identifyRun));
+  if (!failing.some((run) => own.has(run))) return 'the checks have been run again';
+  const others = (await loadExplainedRuns(commit, context, parts)).flat();
+  return failing.some((run) => !own.has(run) && others.includes(run))
+    ? 'a later failure is already explained'
+    : undefined;
+}
+
 function identifyRun({ name, url }: ForgeCheck): string {
-  return computeDigest([ACTIONS_RUN.exec(url ?? '')?.[0] ?? url ?? name], 12);
+  return computeDigest([findActionsRun(url) ?? url ?? name], 12);
 }
 
 /** Returns the runs that each earlier explanation of the commit covered. */

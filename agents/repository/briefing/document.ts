@@ -29,8 +29,8 @@ const FRAME_CHARS = 120;
  */
 export function formatDocuments(documents: readonly BriefingDocument[], maxChars: number): string {
   const { kept, limit } = fitDocuments(documents, maxChars);
-  const blocks = kept.map(({ heading, label, text }, i) => {
-    const fenced = fenceUntrusted(label, truncateAtLine(text, limit));
+  const blocks = kept.map(({ heading, label, text, shorten = truncateAtLine }, i) => {
+    const fenced = fenceUntrusted(label, shorten(text, limit));
     return heading === kept[i - 1]?.heading ? fenced : `${heading}\n${fenced}`;
   });
   const omitted = [...new Set(documents.slice(kept.length).map(({ label }) => label.toLowerCase()))];
@@ -43,6 +43,16 @@ export function formatDocuments(documents: readonly BriefingDocument[], maxChars
 export function listTruncated(documents: readonly BriefingDocument[], maxChars: number): readonly BriefingDocument[] {
   const { kept, limit } = fitDocuments(documents, maxChars);
   return documents.filter(({ text }, index) => index >= kept.length || text.length > limit);
+}
+
+/** Describes for people what `formatDocuments` does not show the model. */
+export function listDocumentCaveats(documents: readonly PromptDocument[], maxChars: number): string[] {
+  const truncated = listTruncated(documents, maxChars).map(({ label }) => formatTruncationCaveat(label));
+  return [...new Set([...documents.flatMap(({ caveats = [] }) => caveats), ...truncated])];
+}
+
+export function formatTruncationCaveat(label: string): string {
+  return `The text of the ${label.toLowerCase()} was truncated to fit into the prompt.`;
 }
 
 /** Returns how much of a document `formatDocuments` shows. */

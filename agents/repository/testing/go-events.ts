@@ -55,6 +55,19 @@ export function parseGoOutput(output: string): GoOutput | undefined {
   };
 }
 
+/** Replaces the events of `go test -json` in a log with what `go test -v` prints. */
+export function decodeGoEvents(log: string): string {
+  let current: string | undefined;
+  return log.replaceAll(/^\{".*\n?/gm, (line) => {
+    const { Package: name, Test: test, Output: text = '' } = parseEvent(line) ?? {};
+    if (name === undefined) return text || line;
+    if (text === '') return '';
+    const isResumed = test !== undefined && test !== current && !/^ *(?:===|---) /.test(text);
+    current = test;
+    return isResumed ? `=== NAME  ${test}\n${text}` : text;
+  });
+}
+
 function isTerminalAction(action: string): action is keyof typeof KIND_BY_ACTION {
   return Object.hasOwn(KIND_BY_ACTION, action);
 }

@@ -156,7 +156,9 @@ function toAnalysisWithoutDiff(
   turn: AnalysisTurn & { readonly next: 'answer' },
   isReview: boolean,
 ): Analysis {
-  const analysis = { engine: 'model', model: turn.model, usage: turn.transcript.usage } as const;
+  const { caveats = [] } = turn.prompt;
+  const noted = caveats.length > 0 && { caveats: [...caveats] };
+  const analysis = { engine: 'model', model: turn.model, usage: turn.transcript.usage, ...noted } as const;
   if (!isReview) return { ...analysis, answer: fitAnswer(answer) };
   const { settled: _, ...unsettled } = answer;
   return { ...analysis, answer: fitAnswer(unsettled), incomplete: NO_DIFF };

@@ -4,7 +4,7 @@ import type { Message, ToolSpec } from '../../../roles/ports/models/model.ts';
 import { fenceUntrusted } from '../../context/prompts/fence.ts';
 import { type ReviewPrompts, renderCustomPrompts, renderReviewPrompts } from '../../context/prompts/prompt.ts';
 import { listCallableTools, type StepContext } from '../../context/task/step-context.ts';
-import { formatDocuments } from '../../repository/briefing/document.ts';
+import { formatDocuments, listDocumentCaveats } from '../../repository/briefing/document.ts';
 import { formatChange, MAX_FILE_LIST_CHARS } from '../../repository/diff/page-text.ts';
 import { type DiffPage, listHiddenFiles } from '../../repository/diff/pages.ts';
 import type { ReviewScope } from '../../repository/diff/scope.ts';
@@ -13,6 +13,7 @@ import { ANSWER_TOKENS, BYTES_PER_TOKEN } from '../../runtime/loop/budget.ts';
 import { countPromptTokens } from '../../runtime/loop/context-window.ts';
 import { listMcpServers } from '../../runtime/tools/node/mcp-calls.ts';
 import { loadMcpSpecs } from '../../runtime/tools/node/mcp-specs.ts';
+import { listLogTools } from '../../runtime/tools/search-log.ts';
 import { toToolSpecs } from '../../runtime/tools/tools.ts';
 import { presentChange } from './change-text.ts';
 import type { NarrowedScope } from './narrowing.ts';
@@ -21,7 +22,7 @@ import type { AnalysisState } from './state.ts';
 export interface AnalysisPrompt extends Prompt {
   /** The part of the diff in its first user message. */
   readonly page?: DiffPage;
-  /** Notes on missing parts of the briefing. */
+  /** Notes on missing parts of the briefing and of the documents. */
   readonly caveats?: readonly string[];
   /** The code outside the diff that the briefing shows. */
   readonly places?: readonly CodePlace[];
@@ -46,7 +47,8 @@ export function getDocumentChars(contextTokens: number): number {
 export async function listToolSpecs(transcript: AnalysisState, step: StepContext): Promise<readonly ToolSpec[]> {
   const names = listCallableTools(step, transcript);
   const mcpSpecs = names.includes('mcp') ? await loadMcpSpecs(listMcpServers(step), step.toolContext.redact) : [];
-  return [...toToolSpecs(names), ...mcpSpecs];
+  const logSpecs = [...listLogTools(step)].map(([name, { spec }]) => ({ name, ...spec }));
+  return [...toToolSpecs(names), ...logSpecs, ...mcpSpecs];
 }
 
 interface Changes {
@@ -84,7 +86,10 @@ export async function buildPrompt(
   return {
     messages: arrangeMessages(prompts, change?.text ?? small, earlier),
     page: change?.page,
-    caveats: change?.caveats,
+    caveats: [
+      ...(change?.caveats ?? []),
+      ...listDocumentCaveats(step.task.documents ?? [], getDocumentChars(maxTokens)),
+    ],
     places: change?.places,
   };
 }

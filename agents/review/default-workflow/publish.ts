@@ -125,6 +125,8 @@ export async function performPlan(
   step: StepContext,
 ): Promise<readonly AuditedAction[] | Wait> {
   const { task, parts } = step;
+  // Not part of planning, because an approval may take days.
+  if (plan.some(({ kind }) => kind === 'comment') && (await task.failedRun?.isOutdated())) return [];
   const decided = await partitionByApproval(plan, step);
   if (isWait(decided)) return decided;
   const { approved, refused } = decided;

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { EffectTargetSchema } from '../../../protocols/effects/effects.ts';
+import { EffectKeySchema, EffectTargetSchema } from '../../../protocols/effects/effects.ts';
 import { SpecialistRequestSchema } from '../../../protocols/work/review-team.ts';
 import { StoredAnalysisSchema } from '../../../roles/general/workflow/analysis.ts';
 import { EFFECT_CLASSES, type EffectKind } from '../../../roles/ports/effects.ts';
@@ -18,6 +18,7 @@ const PlannedEffectSchema = z.object({
   target: EffectTargetSchema,
   body: z.unknown(),
   isStanding: z.boolean().optional(),
+  key: EffectKeySchema.optional(),
   isTold: z.literal(true).optional(),
 });
 

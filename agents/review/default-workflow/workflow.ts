@@ -18,8 +18,9 @@ import {
   shouldReadDiff,
 } from '../../context/task/step-context.ts';
 import { act } from '../../runtime/loop/act.ts';
-import { grantTools, type WriteGuard } from '../../runtime/loop/toolbox.ts';
+import { bindTools, grantTools, type WriteGuard } from '../../runtime/loop/toolbox.ts';
 import { EMPTY_TRANSCRIPT, listPendingCalls, resumeTranscript } from '../../runtime/loop/transcript.ts';
+import { listLogTools } from '../../runtime/tools/search-log.ts';
 import type { Intent } from '../../runtime/tools/tool.ts';
 import { withShownCode } from '../check/shown-code.ts';
 import { buildReviewResult } from '../note.ts';
@@ -112,7 +113,8 @@ async function callTools(transcript: AnalysisState, initial: StepContext): Promi
       ? 'You have not seen the whole change.'
       : requestWriteApproval(intent, call, step);
   const answered = { ...step, toolContext: { ...step.toolContext, answers: asked?.answers } };
-  const acted = await act(resumed, grantTools(listCallableTools(step, transcript), answered, guard), step);
+  const granted = grantTools(listCallableTools(step, transcript), answered, guard);
+  const acted = await act(resumed, new Map([...granted, ...bindTools(listLogTools(step), step)]), step);
   if (isWait(acted)) return acted;
   const childTokens = asked === undefined ? resumed.childTokens : (resumed.childTokens ?? 0) + asked.tokens;
   const state = withShownCode({ ...acted.transcript, childTokens }, 'fetched', acted.places);

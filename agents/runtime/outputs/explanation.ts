@@ -1,7 +1,9 @@
 import type { CheckBody } from '../../../protocols/effects/effect-bodies.ts';
-import { sharedKey } from '../../../protocols/effects/effects.ts';
+import { type EffectKey, sharedKey } from '../../../protocols/effects/effects.ts';
 import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
+import { resolveSubjectName } from '../../../roles/replica/tables/repository-names.ts';
 import { takeFirstSentence } from '../../../roles/text/markdown/first-sentence.ts';
+import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import { renderInline } from '../../context/markdown/outgoing.ts';
 import { formatAnswerBody, formatFooter, formatHeading, joinBlocks } from '../../context/markdown/result-comment.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
@@ -9,19 +11,15 @@ import type { Intent } from '../tools/tool.ts';
 import { createSignature, type Output } from './output.ts';
 import { RESULT_EFFECT } from './repeated-findings.ts';
 
-const MISSING_LOG = '<sub>The job’s log could not be read. mindmesh needs read permission for Actions.</sub>';
-
 /**
  * Publishes the explanation of a failed CI run, with or without findings. Each one covers all failures of its commit,
  * so it replaces the one before.
  */
 export function buildExplanationOutputs(analysis: Analysis, step: StepContext): Output[] {
-  const { repository, number, sha, since, redact, by } = step.toolContext;
+  const { repository, number, sha, redact, by } = step.toolContext;
   if (analysis.engine !== 'model' || sha === undefined) return [];
-  const hint = step.task.failedRun?.isLogMissing ? MISSING_LOG : '';
-  const signature = createSignature(step);
-  const text = joinBlocks([formatAnswerBody(analysis.answer, redact), hint, formatFooter(analysis, signature)]);
-  const comment = joinBlocks([formatHeading(signature), `CI failed on ${sha.slice(0, 7)}.`, text]);
+  const text = formatExplanation(analysis, redact);
+  const comment = joinBlocks([formatHeading(createSignature(step)), formatFailedCommit(sha), text]);
   // Its own name keeps it from passing a required check of the same general.
   const check: CheckBody = {
     name: `${by.general} (explanation)`,
@@ -32,8 +30,26 @@ export function buildExplanationOutputs(analysis: Analysis, step: StepContext): 
   const intent: Intent =
     number === undefined
       ? { kind: 'check-run', target: { repository, sha }, body: check }
-      : { kind: 'comment', target: { repository, number, since }, body: comment };
-  return [
-    { name: RESULT_EFFECT, intent, isStanding: true, key: sharedKey(repository, `${by.general} explains ${sha}`) },
-  ];
+      : { kind: 'comment', target: { repository, number }, body: comment };
+  return [{ name: RESULT_EFFECT, intent, isStanding: true, key: getExplanationKey(step) }];
+}
+
+/** A general has one explanation for each pull request, and for each other commit. */
+export function getExplanationKey({
+  task,
+  parts,
+  toolContext: { repository, number, sha, by },
+}: StepContext): EffectKey {
+  return number === undefined
+    ? sharedKey(repository, `${by.general} explains ${sha}`)
+    : sharedKey(`${resolveSubjectName(task.event, parts.tables)}#${number}`, `${by.general} explains CI`);
+}
+
+export function formatFailedCommit(sha: string): string {
+  return `CI failed on ${sha.slice(0, 7)}.`;
+}
+
+export function formatExplanation(analysis: Analysis, redact: Redact): string {
+  const caveats = (analysis.caveats ?? []).map((text) => `<sub>${renderInline(text, redact)}</sub>`);
+  return joinBlocks([formatAnswerBody(analysis.answer, redact), ...caveats, formatFooter(analysis, { redact })]);
 }

@@ -80,8 +80,8 @@ export function formatLinesResult(
 }
 
 /** Returns how many of the first lines fit into one result. */
-export function countFitting(lines: readonly string[]): number {
-  let remaining = MAX_RESULT_CHARS + 1;
+export function countFitting(lines: readonly string[], maxChars = MAX_RESULT_CHARS): number {
+  let remaining = maxChars + 1;
   const overflowIndex = lines.findIndex((line) => {
     remaining -= line.length + 1;
     return remaining < 0;

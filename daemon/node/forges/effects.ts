@@ -1,4 +1,5 @@
 import { SettingsChecks } from '../../../agents/context/settings/settings-checks.ts';
+import { CiCommentUpdater } from '../../../agents/develop/ci/comment-updater.ts';
 import { DevelopmentFailureNotifier } from '../../../agents/develop/developer/failure-notifier.ts';
 import { CommandReplies } from '../../../agents/people/command-replies.ts';
 import { MergeChecks } from '../../../agents/review/merge-check/merge-checks.ts';
@@ -42,6 +43,7 @@ export async function composeEffects(
     { self: card.peer, verdicts: config.effects.reviews === 'verdicts' },
     publishing,
   );
+  const ciComments = new CiCommentUpdater({ self: card.peer }, publishing);
   const checks = service.serves('check-run')
     ? new MergeChecks(
         { self: card },
@@ -56,11 +58,14 @@ export async function composeEffects(
       await failureNotifier.start();
       await replies.start();
       await settings.start();
+      await ciComments.start();
       publisher.start();
       await checks?.start();
     },
     stop: async () => {
-      await Promise.all([failureNotifier.stop(), replies.stop(), settings.stop(), publisher.stop(), checks?.stop()]);
+      await Promise.all(
+        [failureNotifier, replies, settings, ciComments, publisher, checks].map((each) => each?.stop()),
+      );
       await stop();
     },
   };

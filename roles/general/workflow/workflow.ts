@@ -29,8 +29,8 @@ export interface TaskContext {
   readonly isTrial?: true;
   /** Set if the code reviewer reads the change first (`routing.reviewers: one`). */
   readonly team?: ReviewTeam;
-  /** Set if the task explains a failed CI run. `pull`: the pull request of its commit. */
-  readonly failedRun?: { readonly pull?: number; readonly isLogMissing?: boolean };
+  /** Set if the task explains a failed CI run. */
+  readonly failedRun?: FailedRun;
   /** Texts that the default workflow shows below the event. */
   readonly documents?: readonly PromptDocument[];
   /** Set for the investigation of an alert, if some repository is listed for it (T11). */
@@ -50,6 +50,15 @@ export type CodeAccess = (
   query: unknown,
 ) => Promise<{ readonly text: string; readonly onShown: () => void } | { readonly refusal: string }>;
 
+interface FailedRun {
+  /** The pull request of its commit. */
+  readonly pull?: number;
+  /** Returns the masked log of a failed job of the commit; by default, of the first. */
+  readonly readLog: (job?: string) => Promise<string | undefined>;
+  /** Whether the explanation would replace newer information on the pull request. */
+  readonly isOutdated: () => Promise<boolean>;
+}
+
 /** An untrusted text in a prompt. */
 export interface PromptDocument {
   /** Trusted sentence that introduces the text. Adjacent documents with the same heading share it. */
@@ -58,6 +67,10 @@ export interface PromptDocument {
   readonly label: string;
   /** Sanitized and masked. Its first line names the source. */
   readonly text: string;
+  /** Fits the text into less space, and marks what it omits. Default: the start is kept. */
+  readonly shorten?: (text: string, maxChars: number) => string;
+  /** For people: what the text already omits. */
+  readonly caveats?: readonly string[];
 }
 
 /** An action or decision of an agent, for the audit. */

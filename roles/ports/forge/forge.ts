@@ -47,7 +47,7 @@ export interface Forge {
    */
   checks(query: { repository: string; sha: string }, signal: AbortSignal): Promise<Listing<ForgeCheck>>;
   /** Returns the details of a failed check. Absent if the forge has only summaries. */
-  checkOutput?(query: { repository: string; sha: string; name: string }, signal: AbortSignal): Promise<CheckOutput>;
+  checkOutput?(query: CheckRef, signal: AbortSignal): Promise<CheckOutput>;
   /**
    * Returns how a pull request lags behind its base, if that blocks its merge. `unknown` means that the forge is still
    * computing it.
@@ -235,11 +235,17 @@ export interface PullRewrites {
   readonly forcePushedAt?: number;
 }
 
+/** `url` distinguishes the jobs of several workflows that share a name. */
+export interface CheckRef extends Pick<ForgeCheck, 'name' | 'url'> {
+  readonly repository: string;
+  readonly sha: string;
+}
+
 export interface CheckOutput {
   readonly text: string;
   /** Failures first. */
   readonly annotations: readonly { readonly path: string; readonly line: number; readonly message: string }[];
-  /** End of the log of its job; absent if it has none, or that cannot be read. */
+  /** The log of its job, with gaps if it is very large; absent if it has none, or that cannot be read. */
   readonly log?: string;
 }
 

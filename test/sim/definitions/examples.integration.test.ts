@@ -68,6 +68,27 @@ async function openOffice(options: OfficeOptions = {}, files = EXAMPLES) {
     ...desk,
     explanations,
     addFailure,
+    /** Replaces the checks of a commit, and sends the end of a suite that names no pull request. */
+    report: async (sha: string, results: Record<string, string>, run = 1) => {
+      checks.set(
+        sha,
+        Object.entries(results).map(([name, conclusion], job) => ({
+          name,
+          status: 'completed',
+          conclusion,
+          url: jobUrl(run, job),
+        })),
+      );
+      const conclusion = Object.values(results).at(-1);
+      const suite = { id: mesh.now, status: 'completed', conclusion, head_sha: sha, pull_requests: [] };
+      github.tellOfRepository('check_suite completed', { check_suite: suite });
+      await mesh.pass(SOON_MS);
+    },
+    push: async (number: number) => {
+      github.push(number, { 'src/next.ts': filler(`next${mesh.now}`, 1) });
+      await mesh.pass(SOON_MS);
+      return github.stateOf(number).head;
+    },
     open: async (files: Record<string, string>, author = 'ada') => {
       const number = github.openPull(author, { branch: `work-${mesh.now}`, files });
       await mesh.pass(SOON_MS);
@@ -141,6 +162,50 @@ for (const author of ['ada', OUTSIDER]) {
     );
     assert.match(posted()[0]?.body ?? '', /needs read permission for Actions/);
     assert.equal(check(number), 'success');
+  });
+}
+
+test('examples / ci-failure.md keeps one comment current, and needs no model for checks that pass', async () => {
+  const { open, push, report, explanations, posted } = await openOffice();
+  const { number, sha: first } = await open(CART);
+  const assertSays = (text: string, calls: number) =>
+    assert.deepEqual([posted().map(({ body }) => body.split('\n')[2]), explanations.length], [[text], calls]);
+  await report(first, { test: 'failure' });
+  await report(first, { test: 'failure', docs: 'success' });
+  assertSays(`CI failed on ${first.slice(0, 7)}.`, 1);
+  await report(first, { test: 'success' });
+  assertSays('**Passed in a re-run:** `test`.', 1);
+  assert.match(posted()[0]?.body ?? '', /<details>.*drops an item.*<\/details>/s);
+  await report(first, { test: 'failure' });
+  assertSays(`CI failed on ${first.slice(0, 7)}.`, 1);
+
+  const second = await push(number);
+  await report(second, { test: 'failure' }, 2);
+  await report(first, { test: 'success' });
+  assertSays(`CI failed on ${second.slice(0, 7)}.`, 2);
+
+  const third = await push(number);
+  await report(third, { docs: 'success' }, 3);
+  assertSays(`CI failed on ${second.slice(0, 7)}.`, 2);
+  await report(third, { docs: 'success', test: 'success' }, 3);
+  await report(second, { test: 'failure' }, 4);
+  await report(await push(number), { docs: 'success' }, 5);
+  assertSays(`**Passed on ${third.slice(0, 7)}:** \`test\`.`, 2);
+});
+
+for (const news of ['a push', 'a re-run']) {
+  test(`examples / ci-failure.md does not post an answer that ${news} has overtaken`, async () => {
+    const { mesh, habit, open, push, report, explanations, posted } = await openOffice();
+    const { number, sha } = await open(CART);
+    habit.delayMs = 2 * SOON_MS;
+    await report(sha, { test: 'failure' });
+    habit.delayMs = 0;
+    const head = news === 'a push' ? await push(number) : sha;
+    await report(head, { test: 'success' });
+    await mesh.pass(SOON_MS);
+    assert.deepEqual([explanations.length, posted().length], [1, 0]);
+    await report(head, { test: 'failure' });
+    assert.deepEqual([explanations.length, posted().length], [2, 1]);
   });
 }
 

@@ -1,5 +1,6 @@
 import { loadSettingsWithProblems } from '../../../agents/context/settings/repository-settings.ts';
 import { SharedReads } from '../../../agents/context/task/shared-reads.ts';
+import { CiCommentUpdater } from '../../../agents/develop/ci/comment-updater.ts';
 import { DevelopmentFailureNotifier } from '../../../agents/develop/developer/failure-notifier.ts';
 import type { HandlerParts } from '../../../agents/handlers.ts';
 import { CommandReplies } from '../../../agents/people/command-replies.ts';
@@ -318,6 +319,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const notifier =
     publishing &&
     new DevelopmentFailureNotifier({ self: card.peer, cluster: card.cluster }, { ...publishing, isPermitted });
+  const ciComments = publishing && new CiCommentUpdater({ self: card.peer }, publishing);
   const publisher = publishing && new ReviewPublisher({ self: card.peer, verdicts: false }, publishing);
   const writesChecks = card.reconcilesSince !== undefined && publishing?.service.serves('check-run');
   const checks =
@@ -386,6 +388,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
       await permissions?.start();
       await effects?.start();
       await notifier?.start();
+      await ciComments?.start();
       await replies?.start();
       if (writer) void writer.start();
       await publisher?.start();
@@ -401,6 +404,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
       await publisher?.stop();
       await replies?.stop();
       await notifier?.stop();
+      await ciComments?.stop();
       await effects?.stop();
       await permissions?.stop();
       await controller?.stop();

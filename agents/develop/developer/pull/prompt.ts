@@ -4,6 +4,7 @@ import { joinBlocks } from '../../../context/markdown/result-comment.ts';
 import { fenceUntrusted } from '../../../context/prompts/fence.ts';
 import { truncateAtLine } from '../../../repository/briefing/document.ts';
 import { REQUEST_LIMIT_RULE } from '../../../repository/briefing/requests/text.ts';
+import { shortenFailedChecks } from '../../checks/failed-checks.ts';
 import { listThreads, type Remark, type ReviewFeedback } from './feedback.ts';
 
 const TALK_HEADING = `The earlier conversation on the pull request. It is context for the remarks below. Keep what people asked for in it, unless a person's remark below revokes that. ${REQUEST_LIMIT_RULE}:`;
@@ -32,7 +33,7 @@ export function formatPullFeedback(
     redact(all.map((each) => `${label(each)}${formatRemark(each, repository)}`).join('\n\n'));
   const notes = [...omissions, ...(threads.length === 0 ? [] : [THREADS_NOTE])].join(' ');
   let room = maxChars - notes.length - FRAME_CHARS;
-  const take = (text: string, keeps: 'start' | 'end') => {
+  const take = (text: string, keeps: Kept) => {
     const kept = shorten(text, Math.max(0, room), keeps);
     room -= kept.length;
     return kept;
@@ -45,7 +46,7 @@ export function formatPullFeedback(
     conflicts.length === 0
       ? ''
       : `${CONFLICTS_HEADING}\n${fenceUntrusted('PATHS', cleanPlain(conflicts.join('\n')).value)}`,
-    checks === '' ? '' : `${CHECKS_HEADING}\n${fenceUntrusted('CHECKS', take(checks, 'end'))}`,
+    checks === '' ? '' : `${CHECKS_HEADING}\n${fenceUntrusted('CHECKS', take(checks, 'failures'))}`,
   ];
   // A question must precede its answer.
   const earlier =
@@ -61,8 +62,11 @@ export function formatEarlierRequests(requests = '', maxChars = requests.length)
 /** Reserved for headings, fences and truncation notes. */
 const FRAME_CHARS = 1_350;
 
-function shorten(text: string, maxChars: number, keeps: 'start' | 'end'): string {
+type Kept = 'start' | 'end' | 'failures';
+
+function shorten(text: string, maxChars: number, keeps: Kept): string {
   if (text.length <= maxChars) return text;
+  if (keeps === 'failures') return shortenFailedChecks(text, maxChars);
   const note = `[${text.length - maxChars} characters omitted]`;
   const kept =
     keeps === 'start' ? `${text.slice(0, maxChars)}\n${note}` : `${note}\n${text.slice(text.length - maxChars)}`;

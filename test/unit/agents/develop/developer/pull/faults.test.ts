@@ -60,7 +60,7 @@ test('general / developer / a failed check is described without secrets, colours
   const context: Pick<TaskContext, 'event' | 'signal'> = { event, signal: t.signal };
   const failed = [{ name: 'lint', status: 'completed', conclusion: 'failure', summary: '2 problems' }] as const;
   const text = await describeFailedChecks(failed, pull, context, { forge, redact: maskSecrets });
-  assert.match(text, /^=== lint: failure\n2 problems\nsum\.js:1: Unused variable\nLog:\n\[earlier lines omitted\]/);
+  assert.match(text, /^=== lint: failure\n2 problems\nsum\.js:1: Unused variable\nLog:\n\[lines omitted: \d+\]/);
   assert.match(text, /\[a line about an excluded file\]\nlast$/);
   for (const absent of ['first', 'hidden', token]) assert.ok(!text.includes(absent), absent);
 });
