@@ -9,7 +9,7 @@ import { createStepContext } from '../context/task/step-context.ts';
 import { getDocumentChars } from '../review/default-workflow/prompt.ts';
 import type { AnalysisState } from '../review/default-workflow/state.ts';
 import { measureContext } from '../runtime/loop/think.ts';
-import { MAX_INCIDENT_CHARS, summarizeIncident, toIncidentDocument } from './incident-summary.ts';
+import { type IncidentSummary, MAX_INCIDENT_CHARS, summarizeIncident, toIncidentDocument } from './incident-summary.ts';
 import { describeLastDeployment, LastDeploymentSchema } from './last-deployment.ts';
 import type { InvestigatorParts } from './parts.ts';
 import { loadRunbook, toRunbookDocument } from './runbook.ts';
@@ -62,11 +62,20 @@ async function loadBrief(context: TaskContext, clusters: readonly string[], part
     parts.model && loadRunbook(context, parts),
   ]);
   if (parts.model === undefined) return deployment;
-  // The prompt must not truncate the list, which shares its space with the runbook.
-  const { tokens } = await measureContext(createStepContext(context, parts), parts.model);
-  const maxChars = Math.floor(getDocumentChars(tokens) * (runbook && 'text' in runbook ? 0.35 : 0.75));
-  const summary = await summarizeIncident(context, parts, Math.min(maxChars, MAX_INCIDENT_CHARS));
+  const summary = await summarizeForPrompt(context, parts, runbook && 'text' in runbook);
   return { ...deployment, runbook, incident: summary?.text, examined: summary?.examined };
+}
+
+/** The prompt must not truncate the list of alerts, which shares its space with the runbook. */
+export async function summarizeForPrompt(
+  context: TaskContext,
+  parts: InvestigatorParts,
+  hasRunbook = false,
+): Promise<IncidentSummary | undefined> {
+  if (parts.model === undefined) return undefined;
+  const { tokens } = await measureContext(createStepContext(context, parts), parts.model);
+  const maxChars = Math.floor(getDocumentChars(tokens) * (hasRunbook ? 0.35 : 0.75));
+  return summarizeIncident(context, parts, Math.min(maxChars, MAX_INCIDENT_CHARS));
 }
 
 function addToContext(context: TaskContext, clusters: readonly string[], brief: Brief): TaskContext {

@@ -2,8 +2,9 @@ import { hasTrait } from '../../protocols/generals.ts';
 import { createNoteAnalysis } from '../../roles/general/workflow/analysis.ts';
 import type { AgentHandler, HandlerSelector } from '../../roles/general/workflow/runner.ts';
 import { getPlan, isFiringAlert } from '../../roles/policy/alerts.ts';
+import { summarizeForPrompt } from './brief.ts';
 import { explainFlap } from './earlier-alerts.ts';
-import { summarizeIncident, toIncidentDocument } from './incident-summary.ts';
+import { toIncidentDocument } from './incident-summary.ts';
 import { getAlertDecision } from './incidents/queries.ts';
 import { createInvestigator } from './investigation.ts';
 import type { InvestigatorParts } from './parts.ts';
@@ -27,15 +28,10 @@ export function selectAlerts(answer: AgentHandler, parts: InvestigatorParts): Ha
 /** A delayed task also stands for the alerts that have joined its incident since. */
 function withIncident(answer: AgentHandler, parts: InvestigatorParts): AgentHandler {
   return async (runner, context, session) => {
-    const summary = parts.model && (await summarizeIncident(context, parts));
-    const documents = summary
-      ? [
-          toIncidentDocument(
-            summary.text,
-            'Answer for all alerts of your task, and for no others, whichever the event names.',
-          ),
-        ]
-      : [];
+    const summary = await summarizeForPrompt(context, parts);
+    const request = 'Answer for all alerts of your task, and for no others, whichever the event names.';
+    const caveats = summary?.isPartial ? ['Some alerts did not fit into the prompt, and were not examined.'] : [];
+    const documents = summary ? [{ ...toIncidentDocument(summary.text, request), caveats }] : [];
     return answer(runner, { ...context, documents }, session);
   };
 }

@@ -43,6 +43,8 @@ export interface IncidentSummary {
   readonly text: string;
   /** The notifications whose alerts the text lists as part of the task. */
   readonly examined: EventId[];
+  /** Whether the text omits alerts of the task. */
+  readonly isPartial: boolean;
 }
 
 interface Entry {
@@ -67,9 +69,10 @@ export async function summarizeIncident(
     const shown = all.slice(0, count);
     const texts = DETAILS.map((detail) => formatEntries(shown, all.slice(count), detail));
     const text = texts.find(({ length }) => length <= maxChars);
+    const isPartial = all.slice(count).some((each) => each.isAssigned);
     if (text !== undefined)
-      return { text, examined: shown.filter((each) => each.isAssigned).map((each) => each.eventId) };
-    if (count === 1) return { text: truncateAtLine(texts.at(-1) ?? '', maxChars), examined: [] };
+      return { text, isPartial, examined: shown.filter((each) => each.isAssigned).map((each) => each.eventId) };
+    if (count === 1) return { text: truncateAtLine(texts.at(-1) ?? '', maxChars), examined: [], isPartial: true };
   }
 }
 

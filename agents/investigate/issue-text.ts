@@ -23,7 +23,7 @@ export function formatIssue(
   repository: string,
   step: StepContext,
 ): { title: string; text: string } {
-  const { incomplete } = analysis;
+  const { incomplete, caveats = [] } = analysis;
   const { task, toolContext, parts } = step;
   const { redact } = toolContext;
   const { id, time, data } = task.event;
@@ -40,6 +40,7 @@ export function formatIssue(
     text: joinBlocks([
       incomplete === undefined ? '' : `**Partly investigated**, because ${formatCause(incomplete)}.`,
       truncateMarkdown(body, MAX_ANSWER_CHARS),
+      ...caveats,
       '### The alert',
       runbook === undefined ? '' : `Runbook: <${runbook}>`,
       renderCodeBlock(shorten(alert, MAX_ALERT_CHARS), redact),

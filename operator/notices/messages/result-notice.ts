@@ -43,7 +43,9 @@ export function buildResultNotice(
   // In place of a model that failed, fixed rules only repeat the alert.
   if (isFiringAlert(event) && result.engine !== 'model' && result.incomplete !== undefined)
     return { title, text: [...about, ...shortfall].join('\n'), colour: COLOURS.grey, ...linkTo(event) };
-  const head = [...about, ...shortfall, summary, ...describeMissedTimes(event)];
+  // Those of a review are on its pull request.
+  const caveats = result.review === undefined ? (result.caveats ?? []) : [];
+  const head = [...about, ...shortfall, summary, ...caveats, ...describeMissedTimes(event)];
   const findings = answer.findings.toSorted(compareWorstFirst).map((each) => toItem(formatFinding(each)));
   const steps = answer.recommendations.map((each) => toItem(formatStep(each, event, result)));
   const ranks = ranking ? [{ text: formatRanking(ranking) }] : [];

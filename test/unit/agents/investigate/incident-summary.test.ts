@@ -24,9 +24,9 @@ async function answerIncident(general: string, namespaces: readonly string[], co
     const alert = { ...plan, incident: first.id, receivedAt, severity: 'high' as const, keys: [], distance: 0 };
     await node.replica.append({ ...distributionRecord(1, []), eventId, subject, slots: [], alert });
   }
-  const { examined = [] } = await answerAlert(node, first, 0, general);
+  const { examined = [], caveats } = await answerAlert(node, first, 0, general);
   const fenced = /<<<INCIDENT (\w+)\n([\s\S]*)\nINCIDENT \1>>>/.exec(model.requests[0]?.messages[1]?.text ?? '')?.[2];
-  return { text: fenced ?? '', examined: namespaces.filter((_, i) => examined.includes(later[i]?.id ?? '')) };
+  return { text: fenced ?? '', caveats, examined: namespaces.filter((_, i) => examined.includes(later[i]?.id ?? '')) };
 }
 
 for (const general of [TRIAGE, 'priority-general']) {
@@ -45,4 +45,11 @@ test('investigator / incident / only the alerts that fit into a small context wi
     namespaces.filter((each) => text.includes(each)),
   );
   assert.ok(examined.length > 10 && text.endsWith(`[${80 - examined.length} more omitted]`), text);
+});
+
+test('investigator / incident / another general gets a list that fits too, and reports omitted alerts', async () => {
+  const namespaces = Array.from({ length: 80 }, (_, i) => `team-${i}-${'long-'.repeat(12)}name`);
+  const { text, caveats } = await answerIncident('priority-general', namespaces, 12_000);
+  assert.match(text, /\[\d+ more omitted\]$/);
+  assert.deepEqual(caveats, ['Some alerts did not fit into the prompt, and were not examined.']);
 });

@@ -70,3 +70,7 @@ test('notices / a kubectl command names the cluster in which the alert was inves
     assert.equal(formatStep(step), `Next: ${step}`);
   assert.match(formatStep('Run `kubectl get clusterrole cluster-admin`.') ?? '', /^Next, in cluster eu: /);
 });
+
+test('notices / a result says what the model did not get', () => {
+  assert.equal(render({}, { engine: 'model', caveats: ['It was truncated.'] })[1], 'It was truncated.');
+});
