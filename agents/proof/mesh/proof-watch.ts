@@ -17,6 +17,8 @@ export class ProofWatch extends Follower {
   constructor(parts: PullWatchParts) {
     super('cannot check whether a pull request needs proofs', parts.runtime);
     this.#parts = parts;
+    // A request that no route took is due when one does.
+    parts.routes.onChange(() => this.schedule('routes', () => this.catchUp()));
   }
 
   protected async catchUp(): Promise<void> {

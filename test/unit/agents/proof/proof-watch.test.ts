@@ -47,7 +47,7 @@ async function reviewed() {
     await pulls.stop();
     return (await recordsOn(tables)).flatMap((each) => (each.type === 'event' ? each.event : [])).slice(1);
   };
-  return { tables, publish, watch };
+  return { parts, tables, publish, watch };
 }
 
 test('proofs / the owner asks once per remark and head, however often the review is published or it starts', async () => {
@@ -76,4 +76,30 @@ test('proofs / an owner that knows no proofs routes the event to nobody, and no 
   const [event = assert.fail('no event')] = await watch();
   assert.deepEqual(routeEvent(event, mergeRoutes([]), 'general-purpose-general').demands, []);
   assert.equal(parseProofEvent({ ...event, id: eventId(2) }), undefined);
+});
+
+test('proofs / a request is taken up when its route is enabled, without a restart', async () => {
+  const { parts, publish, tables } = await reviewed();
+  await publish('high');
+  let source = fixRoutes(mergeRoutes([{ name: 'proof-asked', enabled: false }]));
+  const listeners = new Set<() => void>();
+  const onChange = (listener: () => void) => {
+    listeners.add(listener);
+    return () => void listeners.delete(listener);
+  };
+  const watch = new ProofWatch({
+    ...parts,
+    routes: { current: () => source.current(), onChange },
+    isOwner: () => true,
+  });
+  const countRequests = async () => {
+    await parts.runtime.advance(MINUTE_MS);
+    return (await recordsOn(tables)).filter((each) => each.type === 'event' && parseProofEvent(each.event)).length;
+  };
+  await watch.start();
+  assert.equal(await countRequests(), 0);
+  source = fixRoutes(mergeRoutes([]));
+  for (const listener of listeners) listener();
+  assert.equal(await countRequests(), 1);
+  await watch.stop();
 });
