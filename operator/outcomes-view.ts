@@ -31,9 +31,11 @@ export async function loadOutcomesView({ by, since, now }: OutcomesFilter, table
     const remark = getRow(tables, 'remarks', key)?.remark;
     const result = remark && findProofResult(remark);
     if (remark === undefined || result === undefined || toSumKey(remark) < first) continue;
+    const isObserved = result === 'not-reproduced' && remark.outcomes.includes('observed');
     count(toSumKey(remark), ({ proofs = NO_PROOFS, ...sum }) => ({
       ...sum,
       proofs: { ...proofs, [result]: proofs[result] + 1 },
+      ...(isObserved && { observed: (sum.observed ?? 0) + 1 }),
     }));
   }
   const lines = [...sums].map(([name, figures]) => ({ name, ...withFixedShare(figures) }));

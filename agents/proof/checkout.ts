@@ -1,6 +1,6 @@
 import { getOrCreate } from '../../lib/get-or-create.ts';
 import type { BaseFile } from '../../roles/ports/code/workspace.ts';
-import type { ChangedFile, Listing } from '../../roles/ports/forge/forge.ts';
+import type { ChangedFile, ForgePullRequest, Listing } from '../../roles/ports/forge/forge.ts';
 import type { Model } from '../../roles/ports/models/model.ts';
 import { loadSettingsWithProblems } from '../context/settings/repository-settings.ts';
 import type { AgentParts } from '../context/task/agent-parts.ts';
@@ -15,7 +15,13 @@ import { viewCommit } from '../runtime/tools/files/view-files.ts';
 
 /** Pinned to the head and the base of the change, with a workspace at the head. */
 export type ProofStep = StepContext<
-  AgentParts & WorkbenchParts & { readonly model: Model; onProgress?(text: string): void }
+  AgentParts &
+    WorkbenchParts & {
+      readonly model: Model;
+      /** What the author intended. */
+      readonly pull: Pick<ForgePullRequest, 'title' | 'body'>;
+      onProgress?(text: string): void;
+    }
 >;
 
 /** Enough to read files and to run tests. */

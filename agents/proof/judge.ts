@@ -1,9 +1,11 @@
+import type { BaseResult } from '../../protocols/display/proof-text.ts';
 import { MAX_PROOF_TEST_BYTES, type Proof } from '../../protocols/work/proof.ts';
 import type { FileEdit } from '../develop/developer/form.ts';
 import { EMPTY_DRAFT } from '../develop/developer/tools/conversation.ts';
 import { WorkingCopy } from '../develop/developer/tools/working-copy.ts';
 import type { WorkbenchParts } from '../develop/developer/workbench.ts';
 import type { TestSuite } from '../repository/testing/suite.ts';
+import { findToleratedAddition } from './additions.ts';
 import { type Checkout, loadCheckout, type ProofStep } from './checkout.ts';
 import { narrowSuite, selectSuite } from './commands.ts';
 import { listNearestTests } from './existing-tests.ts';
@@ -25,7 +27,7 @@ import {
   type Version,
 } from './versions.ts';
 
-export interface Judgement extends Pick<Proof, 'result' | 'reason' | 'test' | 'passedWith'> {
+export interface Judgement extends Pick<Proof, 'result' | 'atBase' | 'reason' | 'test' | 'passedWith'> {
   /** The command and output that help the model with its next attempt. */
   readonly output?: string;
   /** There is no further attempt. */
@@ -37,6 +39,8 @@ export interface Judgement extends Pick<Proof, 'result' | 'reason' | 'test' | 'p
 export const MAX_SUITE_FILES = 150;
 export const NEARBY_FILES = 5;
 const MAX_FIX_BYTES = 4_000;
+/** No run can tell a regression from an intended change. */
+const CHANGED = 'The base confirms that the change alters this behaviour. If that is intended, it needs no fix.';
 const REMOVED_ASSERTION = /^-(?!\s*(?:import|from|use)\b|.*\brequire\().*(?:assert|expect|should|want)/im;
 
 /**
@@ -58,7 +62,9 @@ export async function judgeTest(
   if (suite === undefined) return notRun('The test was rejected: no test command covers its path.');
   const own = await applyFix(fix, claim, checkout, parts);
   const rejection = typeof own === 'string' ? `The proposed fix was rejected: ${own}.` : undefined;
-  const candidates = [await applySuggestion(claim, checkout), own, await revertProduct(commits.base, checkout)];
+  const base = await revertProduct(commits.base, checkout);
+  const added = base && (await findToleratedAddition(test, base.files, checkout));
+  const candidates = [await applySuggestion(claim, checkout), own, added === undefined ? base : undefined];
   const versions = candidates.filter((each) => typeof each === 'object');
   if (rejection !== undefined && versions.length === 0) return notRun(rejection);
   const narrow = narrowSuite(suite, { ...test, subject: claim.path }, await addModuleFiles(test.path, checkout));
@@ -80,30 +86,39 @@ export async function judgeTest(
     directory: command.folder,
     output: failing.output.trim(),
   };
-  if (reproduction.result === 'reproduced') {
+  if (reproduction.result === 'shown') {
+    const { passedWith } = reproduction.version;
+    const atBase = added === undefined ? reproduction.atBase : 'failed';
     const reason = [
-      reproduction.hasSuggestionFailed && 'The suggestion does not make it pass.',
-      reproduction.failsAtBase &&
-        'The base does not confirm the finding: the test does not pass there either. It shows only that the code behaves as described, not that this is unwanted.',
+      atBase === 'passed' ? CHANGED : explainObservation(passedWith.kind, atBase, added),
+      reproduction.hasSuggestionFailed && 'The suggestion does not make the test pass.',
       reproduction.isSuiteUnfinished && 'The existing tests did not finish, so they may still require this behaviour.',
       (nearby ?? narrow?.related) &&
         command !== suite &&
         'Only the nearest existing tests were run, because the suite is large.',
       reproduction.breaksOwnTests &&
-        'This shows only that the behaviour changed. The change has tests of its own that do not pass without it: if they require this behaviour, it is intended.',
-      reproduction.version.passedWith.kind === 'base' &&
+        'The change has tests of its own that do not pass without it: if they require this behaviour, it is intended.',
+      passedWith.kind === 'base' &&
         !reproduction.breaksOwnTests &&
         editsAssertions(checkout) &&
         'The change also edits existing assertions, so the new behaviour may be intended.',
     ]
       .filter(Boolean)
       .join(' ');
-    return { result: 'reproduced', reason, test: shown, passedWith: reproduction.version.passedWith };
+    if (atBase === 'passed') return { result: 'reproduced', atBase, reason, test: shown, passedWith };
+    // Without `passedWith`, no reader calls the fix tested.
+    return { result: 'not-reproduced', atBase, reason, test: shown };
   }
   const { result, about = failing, tried, isFinal, isEnvironment } = reproduction;
   const reason =
     tried !== undefined && rejection !== undefined ? `${rejection} ${reproduction.reason}` : reproduction.reason;
   return { result, reason, test: shown, output: `$ ${about.suite.shown}\n${about.output}`, isFinal, isEnvironment };
+}
+
+function explainObservation(fix: Version['passedWith']['kind'], atBase: BaseResult, added: string | undefined): string {
+  const run = atBase === 'failed' ? 'it does not pass at the base' : 'it could not be run at the base';
+  const why = added === undefined ? run : `it uses \`${added}\`, which the base does not have`;
+  return `A new test fails, and passes with ${fix === 'suggestion' ? 'the suggestion' : 'a fix by the model'}, but ${why}. So it shows what the code does, not that this is a defect or that the fix is right.`;
 }
 
 /** Returns commands for the tests that stand for a suite that is too large to finish. */

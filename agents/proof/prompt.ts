@@ -1,5 +1,7 @@
 import type { Message } from '../../roles/ports/models/model.ts';
 import { formatHunks, listSide, parseHunks } from '../../roles/text/diff/hunks.ts';
+import { formatRemovalNote } from '../../roles/text/markdown/removals.ts';
+import { cleanMarkdown } from '../../roles/text/markdown/untrusted.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 import { formatCommand, type TestSuite } from '../repository/testing/suite.ts';
 import { formatLinesResult, formatTextResult } from '../runtime/tools/tool-result.ts';
@@ -14,7 +16,7 @@ const TEMPLATES = 'generals/_prove';
 const CODE_LINES = { before: 50, after: 25 };
 const EXAMPLE_LINES = 35;
 const MAX_TEST_PATHS = 6;
-const MAX_PART_CHARS = 4_000;
+export const MAX_PART_CHARS = 4_000;
 
 interface TestSetup {
   readonly suite: TestSuite;
@@ -27,8 +29,9 @@ export async function buildProofPrompt(
   claim: Claim,
   { suite, checked }: TestSetup,
   checkout: Checkout,
-  { parts: { templates, redact } }: ProofStep,
+  step: ProofStep,
 ): Promise<readonly Message[]> {
+  const { templates, redact } = step.parts;
   const { path, line = 1, title, detail, suggestion } = claim;
   const show = (label: string, text: string) => text && formatTextResult(label, text, redact, [], MAX_PART_CHARS);
   const range = { from: Math.max(1, line - CODE_LINES.before), to: (suggestion?.endLine ?? line) + CODE_LINES.after };
@@ -39,6 +42,7 @@ export async function buildProofPrompt(
     hasOwnTests: checkout.changes.items.some((file) => isTestFile(file.path)),
     isRust: path.endsWith('.rs'),
     isJvm: /\.(?:java|kt|scala)$/.test(path),
+    intention: describeIntention(step).text,
     finding: show('FINDING', `${path}${claim.line === undefined ? '' : `:${line}`}: ${title}\n${detail}`),
     suggestion: show('SUGGESTION', suggestion === undefined ? '' : `${replaced}\n${suggestion.replacement}`),
     code: showLines(await checkout.read(path), range, redact),
@@ -52,6 +56,17 @@ export async function buildProofPrompt(
     { role: 'system', text: templates.render(`${TEMPLATES}/system`, variables) },
     { role: 'user', text: templates.render(`${TEMPLATES}/user`, variables) },
   ];
+}
+
+/** Returns the title and the description of the change, without what the forge hides from people (T7). */
+export function describeIntention({ parts: { pull, redact }, task }: ProofStep) {
+  const body = cleanMarkdown(pull.body, task.event.repository);
+  const whole = redact(`${pull.title}\n\n${body.value}`.trim());
+  const notes = [formatRemovalNote(body.removed)].filter(Boolean);
+  return {
+    text: formatTextResult('CHANGE', whole, redact, notes, MAX_PART_CHARS),
+    isTruncated: whole.length > MAX_PART_CHARS,
+  };
 }
 
 interface LineRange {

@@ -1,5 +1,6 @@
 import { plural } from '../../lib/plural.ts';
 import { truncate } from '../../lib/truncate.ts';
+import { showsBehaviour } from '../../protocols/display/proof-text.ts';
 import type { Budget } from '../../protocols/manifest.ts';
 import { formatCause } from '../../protocols/work/incomplete.ts';
 import type { Proof } from '../../protocols/work/proof.ts';
@@ -28,7 +29,7 @@ import { isProductFile } from './file-roles.ts';
 import { PROOF_FORM, type ProofAnswer } from './form.ts';
 import { explainIgnoredSettings } from './ignored-settings.ts';
 import { type Judgement, judgeTest } from './judge.ts';
-import { buildProofPrompt } from './prompt.ts';
+import { buildProofPrompt, describeIntention } from './prompt.ts';
 import { createTestRunner } from './run-tests.ts';
 import { notRun } from './runs.ts';
 import type { ProofState } from './state.ts';
@@ -149,20 +150,21 @@ async function callTools(state: ProofState, step: ProofStep): Promise<ProofProgr
 async function judge(answer: ProofAnswer, state: ProofState, step: ProofStep): Promise<ProofProgress> {
   const { runtime, redact } = step.parts;
   const { verdict, test, fix } = answer;
-  const said = redact(answer.reason);
+  const caveat = describeIntention(step).isTruncated ? '(It saw only a part of the description of the change.) ' : '';
+  const said = `${caveat}${redact(answer.reason)}`;
   if (verdict !== 'test') return { proof: toProof(state, concede(verdict, said, state)), actions: [] };
   const transcript = resumeTranscript(state.transcript, runtime.wall());
   const deadline = transcript.began + PROOF_BUDGET.seconds * 1_000;
   const judged: Judgement =
     test === null ? notRun('The answer has no test.') : await judgeTest({ test, fix }, state, deadline, step);
-  const { result, output = '', isFinal, isEnvironment } = judged;
+  const { result, atBase, output = '', isFinal, isEnvironment } = judged;
   const opinion = said && `According to the model: ${truncate(said, MAX_OPINION_CHARS)}`;
-  const reason = result === 'reproduced' ? `${judged.reason} ${opinion}`.trim() : redact(judged.reason);
+  const reason = showsBehaviour(judged) ? `${judged.reason} ${opinion}`.trim() : redact(judged.reason);
   const proof = toProof(state, { ...judged, reason });
   const attempts = state.attempts + 1;
-  const payload = { result, reason: proof.reason, command: proof.test?.command };
+  const payload = { result, atBase, reason: proof.reason, command: proof.test?.command };
   const actions = [{ type: 'test-judged', name: `test-${attempts}`, payload }];
-  if (result === 'reproduced' || isFinal) return { proof, actions };
+  if (showsBehaviour(judged) || isFinal) return { proof, actions };
   const earlier = result === 'not-run' ? state.blocked : undefined;
   const blocked = isEnvironment ? proof : earlier;
   if (attempts >= MAX_ATTEMPTS) return { proof: toProof(state, blocked ?? proof), actions };
@@ -194,11 +196,12 @@ function concede(verdict: 'wrong' | 'untestable', said: string, { blocked, last 
 }
 
 function toProof({ claim, commits, model, transcript }: ProofState, judgement: Judgement): Proof {
-  const { result, reason, test, passedWith } = judgement;
+  const { result, atBase, reason, test, passedWith } = judgement;
   return {
     remark: claim.id,
     head: commits.head,
     result,
+    atBase,
     reason: truncate(reason, MAX_REASON_CHARS),
     test: test && { ...test, output: truncateMiddle(test.output, MAX_OUTPUT_CHARS) },
     passedWith,

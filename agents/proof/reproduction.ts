@@ -1,3 +1,4 @@
+import type { BaseResult } from '../../protocols/display/proof-text.ts';
 import { isSameFailure } from '../develop/developer/failures.ts';
 import type { SuiteRun } from '../develop/developer/workbench.ts';
 import { findEnvironmentFailure } from '../repository/testing/environment-failures.ts';
@@ -41,11 +42,11 @@ export interface ReproductionParts extends Pick<Checkout, 'read' | 'hidden'> {
   onProgress?(text: string): void;
 }
 
+/** The test fails at the head, and passes with a version. */
 interface Confirmation {
-  readonly result: 'reproduced';
+  readonly result: 'shown';
   readonly version: Version;
-  /** The test does not pass at the base: it fails differently, or cannot run there. */
-  readonly failsAtBase: boolean;
+  readonly atBase: BaseResult;
   /** The existing tests did not finish with that version. */
   readonly isSuiteUnfinished: boolean;
   /** That version is the base, and tests that the change adds or edits do not pass there. */
@@ -115,12 +116,12 @@ export async function reproduce(plan: ReproductionPlan, parts: ReproductionParts
   // The suite also passes if it does not find the test.
   if (second.result === 'not-run' && second.failing.report.end === 'passed') return first;
   // Other tests of the suite may hide what the environment does to this one.
-  const isBlocked = first.result !== 'reproduced' && first.isEnvironment === true;
-  return isBlocked && second.result !== 'reproduced' && second.isFinal !== true ? first : second;
+  const isBlocked = first.result !== 'shown' && first.isEnvironment === true;
+  return isBlocked && second.result !== 'shown' && second.isFinal !== true ? first : second;
 }
 
 function needsWholeSuite(reproduction: Reproduction, { skipsScript = false }: NarrowCommand): boolean {
-  if (reproduction.result === 'reproduced') return false;
+  if (reproduction.result === 'shown') return false;
   const { failing, tried = [] } = reproduction;
   // The test may fail for lack of the script's settings, and one test does not reach a coverage threshold.
   if (tried.some((run) => run.report.end === 'failed' && (skipsScript || countOf(run).failed === 0))) return true;
@@ -161,7 +162,7 @@ async function tryCommand(command: TestSuite, plan: ReproductionPlan, parts: Rep
     const hasSuggestionFailed = misses.some(
       (each) => each.version.passedWith.kind === 'suggestion' && !each.about && !hasPassed(each.run, head),
     );
-    return { ...common, ...outcome, ...(outcome.result === 'reproduced' && { hasSuggestionFailed }) };
+    return { ...common, ...outcome, ...(outcome.result === 'shown' && { hasSuggestionFailed }) };
   }
   const about = misses[0]?.about ?? misses[0]?.run;
   return { ...common, ...explainMisses(misses, head), about, tried: misses.map(({ run }) => run) };
@@ -197,16 +198,16 @@ async function tryVersion(
   const existing = await runExistingTests(version, commands, parts.run);
   if (existing.why !== undefined) return { why: existing.why, run, about: existing.run };
   const atBase = await compareWithBase(version, context);
-  if (typeof atBase !== 'boolean') return atBase;
+  if (typeof atBase !== 'string') return atBase;
   parts.onProgress?.('repeating both runs');
   const unstable = await checkRepeats(version, reference, context);
   if (unstable !== undefined) return unstable;
   const own = tests.size > 0 ? await runExistingTests({ passedWith, files }, plan.existing, parts.run) : undefined;
   const breaksOwnTests = own?.why !== undefined;
   return {
-    result: 'reproduced',
+    result: 'shown',
     version,
-    failsAtBase: atBase,
+    atBase,
     isSuiteUnfinished: existing.isUnfinished,
     breaksOwnTests,
   };
@@ -220,29 +221,42 @@ async function tryWithOldTests({ tests = HEAD, ...base }: Version, { command, pl
   const run: RunTests = (each, files, maxMs) => parts.run(each, new Map([...tests, ...files]), maxMs);
   const read = applyOverlay(tests, parts.read);
   const reproduction = await tryCommand(command, { ...plan, versions: [base] }, { ...parts, read, run });
-  if (reproduction.result !== 'reproduced') return undefined;
-  const { result, version, failsAtBase, isSuiteUnfinished } = reproduction;
-  return { result, version, failsAtBase, isSuiteUnfinished, breaksOwnTests: true };
+  if (reproduction.result !== 'shown') return undefined;
+  const { result, version, atBase, isSuiteUnfinished } = reproduction;
+  return { result, version, atBase, isSuiteUnfinished, breaksOwnTests: true };
 }
 
-/** Objects if the test fails alike at the base. Otherwise returns whether it does not pass there. */
+/** Objects if the test fails alike at the base. Otherwise returns its result there. */
 async function compareWithBase(
   version: Version,
-  { head, runTest, plan, parts }: Context,
-): Promise<Objection | boolean> {
+  { command, head, runTest, plan, parts }: Context,
+): Promise<Objection | BaseResult> {
   const base = plan.versions.find(({ passedWith }) => passedWith.kind === 'base');
-  if (base === undefined || version.passedWith.kind === 'base') return false;
+  if (base === undefined) return 'unknown';
+  if (version.passedWith.kind === 'base') return 'passed';
   parts.onProgress?.('running the test at the base');
-  const { files, tests = HEAD } = base;
+  const { tests = HEAD } = base;
+  let { files } = base;
   let [failing, atBase] = [head.failing, await runTest(files)];
   // The tests of the change add failures there, or keep the test from loading.
   const isComparable = isReportedFailed(head.test, atBase) && countOf(atBase).failed === countOf(failing).failed;
   if (tests.size > 0 && atBase.report.end !== 'passed' && !isComparable) {
     const old = await runTest(tests);
-    if (isReportedFailed(head.test, old)) [failing, atBase] = [old, await runTest(new Map([...tests, ...files]))];
+    if (isReportedFailed(head.test, old)) {
+      files = new Map([...tests, ...files]);
+      [failing, atBase] = [old, await runTest(files)];
+    }
   }
-  if (!failsAgain(atBase, head)) return atBase.report.end !== 'passed' && !hasPassed(atBase, head);
-  if (!isSameFailure(atBase.output, failing.output)) return true;
+  if (exceedsLimit(atBase)) return 'unknown';
+  if (!failsAgain(atBase, head)) {
+    if (explainNoPass(atBase, { ...head, failing }) === undefined) return 'passed';
+    if (explainNoResult(atBase) !== undefined) return 'failed';
+    // Other tests of the command may fail or be skipped only at the base.
+    const control = await parts.run(command, files);
+    if (exceedsLimit(control)) return 'unknown';
+    return hasPassed(atBase, { ...head, control }) ? 'passed' : 'failed';
+  }
+  if (!isSameFailure(atBase.output, failing.output)) return 'failed';
   // A fix makes the test pass, so a missing file is its input, and no requirement.
   const failure = findEnvironmentFailure(failing.output, head.control.output);
   return failure === undefined || failure.kind === 'file' ? UNCHANGED : blame(notRun(FAILS_ALIKE), failure.text);

@@ -3,6 +3,7 @@ import { plural } from '../../lib/plural.ts';
 import { sumBy } from '../../lib/sum.ts';
 import type { LocalGeneralReview, LocalReviewView, ReviewFinding, ReviewUsage } from '../../protocols/api/review.ts';
 import { describeAssumedContext } from '../../protocols/display/context-text.ts';
+import { gradeProof, type ProofGrade } from '../../protocols/display/proof-text.ts';
 import type { ErrorCode, MeshError } from '../../protocols/errors.ts';
 import { SEVERITIES } from '../../protocols/events/event-constants.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
@@ -116,8 +117,10 @@ function countDefects(defects: readonly ReviewFinding[]): string {
     const { length } = defects.filter((each) => each.severity === severity);
     return length === 0 ? [] : [`${length} ${severity}`];
   });
-  const reproduced = defects.filter(({ proof }) => proof?.result === 'reproduced').length;
-  const proved = defects.some(({ proof }) => proof) ? `; ${reproduced} reproduced` : '';
+  const grades = defects.flatMap(({ proof }) => (proof ? [gradeProof(proof)] : []));
+  const count = (grade: ProofGrade) => grades.filter((each) => each === grade).length;
+  const observed = count('observed') > 0 ? `, ${count('observed')} only observed` : '';
+  const proved = grades.length > 0 ? `; ${count('reproduced')} reproduced${observed}` : '';
   return `${plural(defects.length, 'defect')}: ${counts.join(', ')}${proved}`;
 }
 

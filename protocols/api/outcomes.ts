@@ -22,6 +22,8 @@ const OutcomeFiguresSchema = z.object({
   fixedShare: z.number().optional(),
   /** Each remark with a proof counts once, with its most conclusive result. Absent if none has a proof. */
   proofs: z.record(z.enum(PROOF_RESULTS), z.int()).optional(),
+  /** The part of `not-reproduced` whose test shows behaviour that the base does not confirm as a defect. Absent: none. */
+  observed: z.int().optional(),
 });
 
 const OutcomesViewSchema = z.object({

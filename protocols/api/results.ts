@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { PROOF_RESULTS } from '../display/proof-text.ts';
+import { BASE_RESULTS, PROOF_RESULTS } from '../display/proof-text.ts';
 import { SUBJECT_STATUSES } from '../display/statuses.ts';
 import { KindSchema, SeveritySchema } from '../events/event.ts';
 import { EventIdSchema } from '../ids.ts';
@@ -54,6 +54,8 @@ export type SubjectLine = z.infer<typeof SubjectLineSchema>;
 
 const FindingProofSchema = z.object({
   result: z.enum(PROOF_RESULTS),
+  /** Set if the test shows the behaviour. With `not-reproduced`, the label is "behaviour observed". */
+  atBase: z.enum(BASE_RESULTS).optional(),
   /** Commit at which the test ran. */
   head: z.string(),
   /** What the test shows, or why the finding was not reproduced. May be empty. */

@@ -2,7 +2,7 @@ import type { SeverityCounts } from '../api/operator.ts';
 import type { FindingProof, SubjectFinding } from '../api/results.ts';
 import type { Severity } from '../events/event.ts';
 import { SEVERITIES } from '../events/event-constants.ts';
-import { PROOF_LABELS } from './proof-text.ts';
+import { labelProof } from './proof-text.ts';
 
 /** Shared by the node, the CLI and the dashboard. Loads no schema. */
 
@@ -25,9 +25,10 @@ export function isRefuted({ state }: Pick<SubjectFinding, 'state'>): boolean {
 }
 
 /** `Proof at 1a2b3c4: not reproduced. The test passes.` */
-export function describeProof({ result, head, reason, passedWith }: FindingProof): string {
+export function describeProof(proof: FindingProof): string {
+  const { head, reason, passedWith } = proof;
   const evidence = passedWith && `A new test fails, and passes ${PASSED_WITH[passedWith]}.`;
-  return [`Proof at ${head.slice(0, 7)}: ${PROOF_LABELS[result]}.`, evidence, reason].filter(Boolean).join(' ');
+  return [`Proof at ${head.slice(0, 7)}: ${labelProof(proof)}.`, evidence, reason].filter(Boolean).join(' ');
 }
 
 export function countBySeverity(findings: readonly Pick<SubjectFinding, 'severity'>[]): SeverityCounts {

@@ -36,7 +36,7 @@ export const RemarkOutcomesSchema = z.object({
   model: z.string(),
   language: z.string(),
   repository: z.string(),
-  /** Names of `REMARK_OUTCOMES`, of `PROOF_RESULTS`, or of a later version. */
+  /** Names of `REMARK_OUTCOMES`, of `PROOF_GRADES`, or of a later version. */
   outcomes: z.array(z.string()),
   /** Wall clock of the last closing of the pull request after which its thread was read. */
   closedAt: at.optional(),

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { PROOF_RESULTS } from '../display/proof-text.ts';
+import { BASE_RESULTS, PROOF_RESULTS } from '../display/proof-text.ts';
 import { UsageSchema } from './result.ts';
 
 /** Type of the `action` records with the result of an attempt to reproduce a remark with a test. */
@@ -39,6 +39,8 @@ export const ProofSchema = z.object({
   /** Commit at which the test ran. */
   head: z.string(),
   result: z.enum(PROOF_RESULTS),
+  /** Set if the test failed at the head, and passed with other code. Only `passed` reproduces the remark. */
+  atBase: z.enum(BASE_RESULTS).optional(),
   /** Why the remark was not reproduced, or what the test shows. Whole sentences. */
   reason: z.string(),
   test: ProofTestSchema.optional(),

@@ -2,6 +2,7 @@ import { MAX_MOVED_FILES } from '../../agents/context/task/moved-files.ts';
 import { MAX_ATTRIBUTE_FILES } from '../../agents/context/task/named-paths.ts';
 import { MAX_CHECKED_TESTS } from '../../agents/proof/check.ts';
 import { MAX_SUITE_FILES, NEARBY_FILES } from '../../agents/proof/judge.ts';
+import { MAX_PART_CHARS } from '../../agents/proof/prompt.ts';
 import { MAX_ATTEMPTS, MAX_OUTPUT_CHARS, PROOF_BUDGET } from '../../agents/proof/prove.ts';
 import { MAX_SUITE_MS } from '../../agents/proof/regression.ts';
 import { NEAR_LINES } from '../../agents/proof/versions.ts';
@@ -377,6 +378,11 @@ export const REVIEW_LIMITS: readonly LimitTopic[] = [
         "Distance of the model's fix from the finding",
         count(NEAR_LINES, 'lines'),
         'The fix counts only if it edits a hunk of the change in that file.',
+      ],
+      [
+        'Title and description of the change in a proof',
+        characters(MAX_PART_CHARS),
+        'The middle is omitted, and the proof says so.',
       ],
       ['Test output in a remark', characters(MAX_OUTPUT_CHARS), 'It is truncated.'],
     ],

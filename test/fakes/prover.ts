@@ -27,6 +27,8 @@ export interface ProofScene {
   readonly changed?: readonly ChangedFile[];
   /** Text of `.mindmesh.yaml`. */
   readonly settings?: string;
+  /** The description of the change. */
+  readonly body?: string;
 }
 
 export function answerWithTest(test: ProofAnswer['test'], fix: ProofAnswer['fix'] = []): Turn {
@@ -34,16 +36,17 @@ export function answerWithTest(test: ProofAnswer['test'], fix: ProofAnswer['fix'
 }
 
 /** Takes all steps of a proof, each from a state that went through JSON. */
-export async function prove(workspace: Workspace, { claim, turns, changed, settings = '' }: ProofScene) {
+export async function prove(workspace: Workspace, { claim, turns, changed, settings = '', body = '' }: ProofScene) {
   const self = cardOf('node', { offers: ['developer-general'] });
   const [general] = self.generals;
   assert.ok(general);
   const model = new ScriptedModel(...turns);
   const forge = new MemoryForge({ changed, files: { '.mindmesh.yaml': settings } });
   const stores = { journal: new MemoryJournal(), tables: new MemoryDisk(), meter: countingMeter() };
+  const pull = { title: 'Simplify the numbers', body };
   const step = createStepContext(
     { general, event: pullRequestEvent(), signal: new AbortController().signal },
-    { ...defaultParts(self), ...stores, runtime: manualRuntime(), templates, model, forge, workspace, syntax },
+    { ...defaultParts(self), ...stores, runtime: manualRuntime(), templates, model, forge, workspace, syntax, pull },
   );
   const finding = { id: 'r1', title: 'The result is wrong', detail: 'It is too small.', ...claim };
   for (let state = createProofState(finding, { head: workspace.baseSha, base: BASE }); ; ) {

@@ -21,6 +21,7 @@ export const PROOF = {
   remark: 'aaaaaa',
   head: HEADS[0],
   result: 'reproduced',
+  atBase: 'passed',
   reason: '',
   test: {
     patch: '--- /dev/null\n+++ b/web/login.test.ts\n@@ -0,0 +1 @@\n+test(compares);\n',
@@ -30,6 +31,8 @@ export const PROOF = {
   },
   passedWith: { kind: 'suggestion', line: 2, endLine: 2, replacement: 'safe(a, b)' },
 } as const satisfies Proof;
+
+export const OBSERVED: Proof = { ...PROOF, result: 'not-reproduced', atBase: 'failed', passedWith: undefined };
 
 export interface ReviewFields
   extends Partial<Pick<Answer, 'settled' | 'confidence' | 'summary' | 'recommendations' | 'rollout'>>,

@@ -46,7 +46,7 @@ test('journey / proof / the review does not wait for the proof, during which the
   await shop.openPull('Add a discount');
   await terminal.until('the proof to start', () => proof.isReached);
   await shop.awaitComment(PULL, FINDING.title);
-  assert.doesNotMatch((await awaitRemark(FINDING)).body, /reproduced/i);
+  assert.doesNotMatch((await awaitRemark(FINDING)).body, /reproduced|observed/i);
   assert.doesNotMatch(await terminal.type('mindmesh outcomes'), /proof|reproduced/i);
   await node.kill('SIGKILL');
   proof.resume();
@@ -54,7 +54,8 @@ test('journey / proof / the review does not wait for the proof, during which the
 });
 
 test('journey / proof / the remark is updated once, with the test, its command and its output', async () => {
-  const remark = await awaitRemark(FINDING, /Reproduced/);
+  // The pull request adds the file, so the base cannot confirm the finding.
+  const remark = await awaitRemark(FINDING, /Behaviour observed/);
   // Only a real run of the test prints these numbers.
   for (const text of ['discount([999]), 899', 'node --test', '899.1 !== 899'])
     assert.ok(remark.body.includes(text), `${text} in ${remark.body}`);
@@ -72,9 +73,12 @@ test('journey / proof / `/mindmesh prove` does not reproduce an invented finding
 
 test('journey / proof / explain shows both proofs', async () => {
   const text = await terminal.type(`mindmesh explain '${REPOSITORY}#${PULL}'`);
-  assert.match(text, /Proof at \w{7}: reproduced\. A new test fails, and passes with the suggestion\./);
+  assert.match(text, /Proof at \w{7}: behaviour observed\. A new test fails, and passes with\s+the\s+suggestion,/);
   assert.match(text, /Proof at \w{7}: not reproduced\. \w/);
-  assert.match(text, new RegExp(`proofs requested.*\\n +developer-general done.*\n +Reproduced.*${FINDING.title}`));
+  assert.match(
+    text,
+    new RegExp(`proofs requested.*\\n +developer-general done.*\n +Behaviour observed.*${FINDING.title}`),
+  );
 });
 
 test('journey / proof / `/mindmesh fix` commits the test with the fix', async () => {
@@ -97,12 +101,12 @@ test('journey / proof / outcomes counts each remark once', async () => {
     return view.total.fixed > 0 ? view.total : undefined;
   });
   assert.deepEqual(
-    [total.posted, total.fixed, total.proofs],
-    [2, 1, { reproduced: 1, 'not-reproduced': 1, 'not-run': 0 }],
+    [total.posted, total.fixed, total.observed, total.proofs],
+    [2, 1, 1, { reproduced: 0, 'not-reproduced': 2, 'not-run': 0 }],
   );
   assert.match(
     await terminal.type('mindmesh outcomes'),
-    /REPRODUCED +NOT REPRODUCED +COULD NOT BE RUN\ncode-review-general +1 +1 +0\n/,
+    /REPRODUCED +OBSERVED +NOT REPRODUCED +COULD NOT BE RUN\ncode-review-general +0 +1 +1 +0\n/,
   );
   assert.deepEqual((await terminal.json<StatusView>('mindmesh status')).concerns, []);
 });

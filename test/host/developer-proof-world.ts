@@ -65,8 +65,8 @@ export async function startProofRepository() {
   return { dir, bare, git, head: git('rev-parse', 'main').trim(), workshop, templates: loadTemplates(), close };
 }
 
-/** A reviewed pull request with two findings. The first has a thread. */
-export function openReviewedPull({ bare, git, head, workshop, templates }: ProofRepository) {
+/** A reviewed pull request with two findings. The first has a thread, and is a regression unless the file is new. */
+export function openReviewedPull({ bare, git, head, workshop, templates }: ProofRepository, isNew = false) {
   git('branch', '--force', 'work', head);
   const pull: { -readonly [K in keyof ForgePullRequest]?: ForgePullRequest[K] } = {
     head: { ref: 'work', sha: head, repository },
@@ -78,11 +78,23 @@ export function openReviewedPull({ bare, git, head, workshop, templates }: Proof
   const thread: ForgeComment[] = [
     { ...by, id: '1', author: 'mesh', body: withRemarkMarker('The fee is negative', marker, remarks[0] ?? '') },
   ];
+  const conversation: ForgeComment[] = [];
   const forge = new MemoryForge({
     pullRequest: pull,
     files: FILES,
     reviewComments: thread,
-    changed: [{ path: 'fee.js', status: 'added', additions: 1, deletions: 0, patch: `@@ -0,0 +1 @@\n+${WRONG}` }],
+    comments: conversation,
+    changed: [
+      isNew
+        ? { path: 'fee.js', status: 'added', additions: 1, deletions: 0, patch: `@@ -0,0 +1 @@\n+${WRONG}` }
+        : {
+            path: 'fee.js',
+            status: 'modified',
+            additions: 1,
+            deletions: 1,
+            patch: `@@ -1 +1 @@\n-${RIGHT}\n+${WRONG}`,
+          },
+    ],
   });
   const [replies, comments] = [new OutsideWorld(), new OutsideWorld()];
   const adapters = {
@@ -113,6 +125,7 @@ export function openReviewedPull({ bare, git, head, workshop, templates }: Proof
   const comment = (body: string, fields: Partial<MeshEvent> = {}): MeshEvent => {
     const event = replyEvent(body, { id: eventId(++events), ...fields });
     thread.splice(1, 1, { ...by, id: '2', author: event.actor, body, inReplyTo: '1' });
+    if (event.kind === 'pr_commented') conversation.splice(0, 1, { ...by, id: '2', author: event.actor, body });
     return event;
   };
   /** The event of `reviews.prove` for both findings. */

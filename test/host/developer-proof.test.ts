@@ -34,8 +34,8 @@ before(async () => {
 });
 after(() => repository?.close());
 
-async function start(options: BootOptions = {}) {
-  const world = openReviewedPull(repository);
+async function start(options: BootOptions = {}, isNew = false) {
+  const world = openReviewedPull(repository, isNew);
   const model = new ScriptedModel({ value: CONCEDED });
   const node = await world.boot({ model, ...options });
   await world.recordReview(node);
@@ -57,20 +57,35 @@ async function recordStarts({ replica }: GeneralNode, count: number): Promise<vo
   }
 }
 
-test('host / proof / a finding is reproduced once per commit, and its fix is committed with the test', async () => {
+function proveThenFix(): ScriptedModel {
   const written = { path: 'fee.test.js', name: 'is never negative', code: NEW_TEST };
   const files = [{ path: 'fee.js', code: null, edits: [{ search: WRONG, replace: RIGHT }] }];
-  const model = new ScriptedModel(
+  return new ScriptedModel(
     { value: { verdict: 'test', reason: 'No refund.', test: written, fix: [] } },
     { value: { files, tests: [], remove: [], commitMessage: 'Clamp the fee', notes: 'Done.', confidence: 0.9 } },
   );
+}
+
+for (const kind of ['review_commented', 'pr_commented'] as const) {
+  test(`host / proof / the test of observed behaviour is committed only from its thread: ${kind}`, async () => {
+    const { run, comment, replies } = await start({ model: proveThenFix() }, true);
+    await run(comment(PROVE));
+    assert.match(replies()[0] ?? '', /^Behaviour observed at .*not that this is a defect.*\n\nIf the observed/);
+    await run(comment('/mindmesh fix', { kind }));
+    assert.equal(repository.git('show', 'work:fee.js'), `${RIGHT}\n`);
+    assert.equal(repository.git('show', 'work:fee.test.js') !== OLD_TEST, kind === 'review_commented');
+  });
+}
+
+test('host / proof / a finding is reproduced once per commit, and its fix is committed with the test', async () => {
+  const model = proveThenFix();
   const { run, comment, replies, results } = await start({ model });
   await run(comment(PROVE));
   await run(comment(PROVE));
   assert.deepEqual([await results(), model.requests.length], [['reproduced'], 1]);
   assert.match(
     replies()[0] ?? '',
-    /^Reproduced at `\w{7}`: The fee is negative\.\n\nThe test is in the remark\. A maintainer can comment `\/mindmesh fix` .* it\.$/,
+    /^Reproduced at `\w{7}`: The fee is negative\. The base confirms .*If that is intended.*\n\nThe test is in the remark\. A maintainer can comment `\/mindmesh fix` .* it\.$/,
   );
   assert.match(replies()[1] ?? '', /already has a result at this commit: reproduced/);
   assert.deepEqual(
@@ -84,7 +99,7 @@ test('host / proof / a finding is reproduced once per commit, and its fix is com
   assert.equal(git('show', 'work:fee.js'), `${RIGHT}\n`);
   assert.equal(git('show', 'work:fee.test.js').replace(OLD_TEST, '').trim(), NEW_TEST.trim());
   const prompt = JSON.stringify(model.requests[1]?.messages);
-  assert.match(prompt, /reproduces the finding.*already in this file.*only for what no test reproduces yet/);
+  assert.match(prompt, /fails as described in the finding.*already in this file.*only for what no test reproduces yet/);
   assert.doesNotMatch(prompt, /\(generated\)|files are not shown|worked on this before|asks for, with tests/);
 });
 

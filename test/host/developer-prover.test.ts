@@ -1,6 +1,8 @@
 // Proofs in the real sandbox, with real test runners.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { showsBehaviour } from '../../protocols/display/proof-text.ts';
 import { answerWithTest, prove } from '../fakes/prover.ts';
 import { type Files, withBuilds } from './build-world.ts';
 import { needTool } from './need.ts';
@@ -92,11 +94,11 @@ function toClaim({ files, source }: Repository) {
   return { path: source, line, suggestion: { line, endLine: line, replacement } };
 }
 
-/** Returns a change after which the code behaves as before, on another line. */
-function toRefactoring({ files, source }: Repository) {
+/** Returns a change after which the code is on another line. By default, it behaves as before. */
+function toRefactoring({ files, source }: Repository, before = '2 + n') {
   const lines = (files[source] ?? '').trimEnd().split('\n');
   const [at, last = ''] = [lines.length, lines.at(-1)];
-  const patch = `@@ -${at},2 +${at} @@\n-\n-${last.replace('n + 2', '2 + n')}\n+${last}`;
+  const patch = `@@ -${at},2 +${at} @@\n-\n-${last.replace('n + 2', before)}\n+${last}`;
   return { path: source, status: 'modified', additions: 1, deletions: 2, patch };
 }
 
@@ -118,7 +120,7 @@ for (const [runner, repository] of Object.entries(REPOSITORIES)) {
           const refactored = await proveWith(write('double(3)', '6'), { changed: [toRefactoring(repository)] });
           assert.match(refactored.reason, /^The test fails in the same way without/, JSON.stringify(refactored));
           assert.equal((await proveWith(write('double(2)', '4'))).reason, 'The test passes with the reviewed code.');
-          const proof = await proveWith(write('double(3)', '6'));
+          const proof = await proveWith(write('double(3)', '6'), { changed: [toRefactoring(repository, '2 * n')] });
           const expected = { result: 'reproduced', passedWith: { kind: 'suggestion' }, test: { command } };
           assert.partialDeepStrictEqual(proof, expected, JSON.stringify(proof));
           assert.match(proof.test?.patch ?? '', /^diff --git .*^\+.*double\(3\)/ms);
@@ -149,7 +151,7 @@ test('host / prover / tests that only look like a reproduction are not accepted'
         turns,
         settings: 'reviews:\n  paths: ["!private/**"]\n',
       });
-      assert.notEqual(proof.result, 'reproduced', code);
+      assert.ok(!showsBehaviour(proof), code);
       assert.match(proof.reason, reason, JSON.stringify(proof));
     }
   });

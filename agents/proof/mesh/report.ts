@@ -1,6 +1,6 @@
 import { plural } from '../../../lib/plural.ts';
 import { truncate } from '../../../lib/truncate.ts';
-import { PROOF_LABELS } from '../../../protocols/display/proof-text.ts';
+import { gradeProof, labelProof } from '../../../protocols/display/proof-text.ts';
 import type { Proof } from '../../../protocols/work/proof.ts';
 import { type Analysis, createNoteAnalysis, NO_USAGE } from '../../../roles/general/workflow/analysis.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
@@ -18,10 +18,14 @@ export interface ProofReport {
 }
 
 const MAX_SUMMARY_CHARS = 2_000;
+const IF_UNWANTED =
+  'If the observed behaviour is unwanted, a maintainer can comment `/mindmesh fix` in the thread of its remark.';
 
 /** An edit of a remark notifies nobody, so a person who asked also gets this reply. */
 export function formatReport(report: ProofReport, redact: Redact): string {
-  return joinBlocks([...listSentences(report, (text) => renderInline(text, redact)), formatNextStep(report)]);
+  const sentences = listSentences(report, (text) => renderInline(text, redact));
+  const hasObserved = report.proofs.some((proof) => gradeProof(proof) === 'observed');
+  return joinBlocks([...sentences, formatNextStep(report), hasObserved ? IF_UNWANTED : '']);
 }
 
 function formatNextStep({ proofs }: ProofReport): string {
@@ -42,10 +46,11 @@ export function toProofAnalysis(report: ProofReport): Analysis {
 }
 
 function listSentences({ claims, proofs, obstacle }: ProofReport, render: (text: string) => string): string[] {
-  const results = proofs.map(({ remark, head, result, reason }) => {
-    const label = PROOF_LABELS[result].replace(/^./, (first) => first.toUpperCase());
+  const results = proofs.map((proof) => {
+    const { remark, head, reason } = proof;
+    const label = labelProof(proof).replace(/^./, (first) => first.toUpperCase());
     const title = claims.find(({ id }) => id === remark)?.title.replace(/\.$/, '');
-    return `${label} at \`${head.slice(0, 7)}\`: ${render(`${title}.${result === 'reproduced' ? '' : ` ${reason}`}`)}`;
+    return `${label} at \`${head.slice(0, 7)}\`: ${render(`${title}. ${reason}`.trim())}`;
   });
   if (obstacle === undefined) return results;
   const skipped = `Skipped ${plural(claims.length - proofs.length, 'finding')}`;

@@ -1,4 +1,4 @@
-import { PROOF_LABELS } from '../../../protocols/display/proof-text.ts';
+import { labelProof } from '../../../protocols/display/proof-text.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { parseProofEvent } from '../../../roles/policy/proof.ts';
 import type { ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
@@ -31,10 +31,11 @@ export async function selectRemarks(
       remark,
       recorded.proofs.filter((each) => each.head === head),
     );
-  // People may repeat a proof that could not be run, for example after they have set `tests`.
+  // People may repeat a proof that could not be run, for example after they have set `tests`, or not at the base.
   const findResult = (remark: Remark) => {
-    const result = findProof(remark)?.result;
-    return result === 'not-run' && requested === undefined ? undefined : result;
+    const proof = findProof(remark);
+    const isIncomplete = proof?.result === 'not-run' || proof?.atBase === 'unknown';
+    return isIncomplete && requested === undefined ? undefined : proof;
   };
   if (event.kind === 'review_commented') {
     const id = await loadThreadRemarkId(pull, work, parts);
@@ -43,9 +44,7 @@ export async function selectRemarks(
     if (remark === undefined) return 'this finding is no longer open';
     if (selectProvable([remark]).length === 0) return 'only defects that a model found in a file can be proved';
     const result = findResult(remark);
-    return result === undefined
-      ? [remark]
-      : `this finding already has a result at this commit: ${PROOF_LABELS[result]}`;
+    return result === undefined ? [remark] : `this finding already has a result at this commit: ${labelProof(result)}`;
   }
   const { severity } = (await loadSettingsWithProblems(createStepContext(work, parts).toolContext)).settings.reviews;
   const wanted = selectProvable(open).filter((remark) =>

@@ -99,7 +99,7 @@ async function prove(state: State, work: AssignedTask, parts: ReviewParts): Prom
   if (pull.head.sha !== commits.head.sha) return stop(state, 'the pull request has a newer commit');
   // Another node may have taken over.
   if (!canProve(parts)) return stop(state, UNEQUIPPED);
-  const next = await advance(current, commits, work, parts);
+  const next = await advance(current, commits, work, { ...parts, pull });
   const actions = next.actions.map((action) => ({ ...action, name: `${id} ${action.name}` }));
   if ('state' in next) return { to: 'prove', state: { ...state, current: next.state }, actions };
   const { event, general, assignment } = work;
@@ -112,7 +112,7 @@ async function advance(
   current: ProofState,
   commits: Commits,
   work: AssignedTask,
-  parts: ProvingParts,
+  parts: ProvingParts & { readonly pull: ForgePullRequest },
 ): ReturnType<typeof advanceProof> {
   try {
     const { step, workspace, onProgress } = await openWorkspace(commits, work, parts, current.claim.path);

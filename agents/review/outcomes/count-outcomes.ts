@@ -1,4 +1,4 @@
-import type { ProofResult } from '../../../protocols/display/proof-text.ts';
+import { gradeProof, type ProofGrade } from '../../../protocols/display/proof-text.ts';
 import type { RemarkOutcome, RemarkOutcomes } from '../../../protocols/records/outcome-records.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import type { ReviewThread } from '../../../roles/ports/forge/review-threads.ts';
@@ -23,7 +23,7 @@ export interface PullFacts {
   readonly threads: readonly ReviewThread[];
 }
 
-type Outcome = RemarkOutcome | ProofResult;
+type Outcome = RemarkOutcome | ProofGrade;
 
 /** Only an objection leads to a withdrawal. */
 const WITHDRAWAL = ['objected', 'withdrawn'] as const;
@@ -88,7 +88,7 @@ function listPostedOutcomes(remark: RemarkAtForge, thread: ReviewThread | undefi
     ...(remark.dismissal?.how === 'withdrawn' ? WITHDRAWAL : []),
     ...(remark.dismissal?.how === 'override' ? (['resolved'] as const) : []),
     ...listFeedback(thread),
-    ...(remark.proof === undefined ? [] : [remark.proof.result]),
+    ...(remark.proof === undefined ? [] : [remark.proof.result, gradeProof(remark.proof)]),
   ];
 }
 

@@ -49,8 +49,8 @@ function deriveState({ dismissal, isRejected, isSettled }: Remark, isResolved: b
 }
 
 function toFindingProof(proof: Proof, remark: Remark): FindingProof {
-  const { result, head, reason, passedWith } = proof;
+  const { result, atBase, head, reason, passedWith } = proof;
   // The remark may have another suggestion by now.
   const isOtherFix = passedWith?.kind === 'suggestion' && !isSuggestionTested(remark, proof);
-  return { result, head, reason, passedWith: isOtherFix ? 'fix' : passedWith?.kind };
+  return { result, atBase, head, reason, passedWith: isOtherFix ? 'fix' : passedWith?.kind };
 }

@@ -1,4 +1,4 @@
-import { PROOF_LABELS } from '../../../protocols/display/proof-text.ts';
+import { labelProof } from '../../../protocols/display/proof-text.ts';
 import type { Proof } from '../../../protocols/work/proof.ts';
 import type { ReviewThread } from '../../../roles/ports/forge/review-threads.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
@@ -22,8 +22,9 @@ interface ProofLayout {
 }
 
 /** Formats the result and its commit, for a list whose items have their proofs elsewhere. */
-export function formatProofResult({ result, head: proved }: Proof, { head, redact }: ProofFacts): string {
-  const label = PROOF_LABELS[result].replace(/^./, (letter) => letter.toUpperCase());
+export function formatProofResult(proof: Proof, { head, redact }: ProofFacts): string {
+  const proved = proof.head;
+  const label = labelProof(proof).replace(/^./, (letter) => letter.toUpperCase());
   return `**${label}** at ${proved === head ? '' : 'the earlier '}commit ${renderCode(proved.slice(0, 7), redact)}.`;
 }
 

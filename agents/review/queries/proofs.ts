@@ -7,6 +7,15 @@ export const PROOF_ID_PREFIX = 'proof-';
 export type RecordedProof = Recorded<Proof>;
 
 /** Returns every attempt to prove a remark of a pull request, oldest first. */
-export function loadProofs(subject: string, tables: Tables): Promise<readonly RecordedProof[]> {
-  return loadRecordedActions(subject, { idPrefix: PROOF_ID_PREFIX, type: REMARK_PROVED, schema: ProofSchema }, tables);
+export async function loadProofs(subject: string, tables: Tables): Promise<readonly RecordedProof[]> {
+  const kind = { idPrefix: PROOF_ID_PREFIX, type: REMARK_PROVED, schema: ProofSchema };
+  return (await loadRecordedActions(subject, kind, tables)).map(requireBase);
+}
+
+// compat: 59284aba records `reproduced` for any test that passes with a fix, and has no `atBase`.
+function requireBase(proof: RecordedProof): RecordedProof {
+  if (proof.result !== 'reproduced' || proof.atBase !== undefined) return proof;
+  if (proof.passedWith?.kind === 'base') return { ...proof, atBase: 'passed' };
+  const reason = `A new test fails, and passes with a fix. An older version of mindmesh ran it, and did not require it to pass at the base. ${proof.reason}`;
+  return { ...proof, result: 'not-reproduced', atBase: 'unknown', reason: reason.trim(), passedWith: undefined };
 }

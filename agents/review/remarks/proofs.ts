@@ -1,4 +1,5 @@
 import { truncateWithCount } from '../../../lib/truncate.ts';
+import { showsBehaviour } from '../../../protocols/display/proof-text.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import { ACTION_PAYLOAD_BYTES } from '../../../protocols/records/agent-records.ts';
 import { MAX_PROOF_TEST_BYTES, type Proof, REMARK_PROVED } from '../../../protocols/work/proof.ts';
@@ -71,7 +72,8 @@ function keepBothEnds(output: string, maxChars: number): string {
 }
 
 /**
- * Returns the proof that is shown for a remark: the newest, unless an earlier one reproduced it at the same commit.
+ * Returns the proof that is shown for a remark: the newest, unless an earlier one at the same commit reproduced it,
+ * or else showed its behaviour.
  * @param proofs oldest first
  */
 export function selectProof<P extends Proof>(
@@ -80,7 +82,8 @@ export function selectProof<P extends Proof>(
 ): P | undefined {
   const own = proofs.filter((proof) => hasId(remark, proof.remark));
   const newest = own.at(-1);
-  return own.findLast(({ head, result }) => head === newest?.head && result === 'reproduced') ?? newest;
+  const atHead = own.filter(({ head }) => head === newest?.head);
+  return atHead.findLast(({ result }) => result === 'reproduced') ?? atHead.findLast(showsBehaviour) ?? newest;
 }
 
 /** Whether the test passed with exactly the fix that the remark has now. A later finding may have replaced it. */

@@ -1,5 +1,5 @@
 import type { FindingProof } from '../../../protocols/api/review.ts';
-import { PROOF_LABELS } from '../../../protocols/display/proof-text.ts';
+import { labelProof, showsBehaviour } from '../../../protocols/display/proof-text.ts';
 import type { Display } from '../output/rendering.ts';
 import { sanitize } from '../output/sanitize.ts';
 import { wrapHanging } from '../output/wrap.ts';
@@ -10,15 +10,15 @@ const PASSED_WITH = {
   base: 'without the change; no fix was tested',
 } as const;
 
-/** A test that proves nothing is shown only with `-o wide`. */
+/** A test that does not show the behaviour is printed only with `-o wide`. */
 export function formatProof(proof: FindingProof, { paint, wide }: Display, width: number): string[] {
   const { result, reason, test, passedWith } = proof;
-  const label = PROOF_LABELS[result].replace(/^./, (first) => first.toUpperCase());
+  const label = labelProof(proof).replace(/^./, (first) => first.toUpperCase());
   const evidence = passedWith && `The test fails, and passes ${PASSED_WITH[passedWith.kind]}.`;
   const text = sanitize([evidence, reason].filter(Boolean).join(' '));
   const lines = wrapHanging(`${label}: `, text, width);
   const summary = result === 'reproduced' ? lines.map((line) => paint.bold(line)) : lines;
-  if (test === undefined || (result !== 'reproduced' && !wide)) return summary;
+  if (test === undefined || !(showsBehaviour(proof) || wide)) return summary;
   const block = (name: string, code: string) => [
     paint.dim(`${sanitize(name)}:`),
     ...code

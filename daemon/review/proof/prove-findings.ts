@@ -13,7 +13,7 @@ import type { Remark } from '../../../agents/review/remarks/remarks.ts';
 import { plural } from '../../../lib/plural.ts';
 import { abortable } from '../../../lib/timeout.ts';
 import type { LocalReviewProgress } from '../../../protocols/api/review.ts';
-import { PROOF_LABELS } from '../../../protocols/display/proof-text.ts';
+import { labelProof } from '../../../protocols/display/proof-text.ts';
 import { asMeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { DEVELOPER } from '../../../protocols/generals.ts';
@@ -76,14 +76,14 @@ async function proveEach(remarks: readonly Remark[], workspaces: Workspaces, run
     const claim = await toClaim(remark, pull.head.sha, read);
     const spec = { key: event.id, branch: pull.head.ref, target: pull.base, focus: claim.path, onProgress: report };
     const workspace = await openProofWorkspace(workspaces, spec, pinned);
-    const step = { ...pinned, parts: { ...unpinned.parts, workspace, onProgress: report } };
+    const step = { ...pinned, parts: { ...unpinned.parts, workspace, pull, onProgress: report } };
     const { proof, state } = await prove(
       createProofState(claim, { head: pull.head.sha, base: pull.base.sha }, checks),
       step,
     );
     ({ checks } = state);
     await recordProof(judge, proof, parts);
-    report(PROOF_LABELS[proof.result]);
+    report(labelProof(proof));
   }
 }
 

@@ -42,8 +42,8 @@ function addProofs(findings: readonly ReviewFinding[], proofs: readonly Proof[])
     .map((finding) => {
       const found = proofs.find(({ remark }) => remark === finding.id);
       if (found === undefined) return finding;
-      const { result, reason, test, passedWith, model, usage } = found;
-      return { ...finding, proof: { result, reason, test, passedWith, model, usage } };
+      const { result, atBase, reason, test, passedWith, model, usage } = found;
+      return { ...finding, proof: { result, atBase, reason, test, passedWith, model, usage } };
     })
     .toSorted((a, b) => rank(a) - rank(b));
 }

@@ -184,7 +184,7 @@ describe('cluster / journeys / an issue in a Job', () => {
       const remarks = await Promise.all(
         reviews.map(({ id }) => office.read('till', `pulls/${number}/reviews/${id}/comments`)),
       );
-      return /(?:Reproduced|Not reproduced|Could not be run).*/.exec(JSON.stringify(remarks))?.[0];
+      return /(?:Reproduced|Behaviour observed|Not reproduced|Could not be run).*/.exec(JSON.stringify(remarks))?.[0];
     };
     assert.match(await waitFor('the proof', findResult, WAIT_MS), /^Reproduced.*4\.5 !== 4/);
     await awaitNoJob();

@@ -1,3 +1,4 @@
+import { showsBehaviour } from '../../../../protocols/display/proof-text.ts';
 import type { Proof } from '../../../../protocols/work/proof.ts';
 import type { ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
 import { listSide, parseHunks } from '../../../../roles/text/diff/hunks.ts';
@@ -6,6 +7,7 @@ import { renderCode, renderCodeBlock } from '../../../context/markdown/outgoing.
 import { createFileReader } from '../../../review/note.ts';
 import { loadPullRecords } from '../../../review/pull-records.ts';
 import { loadProofs } from '../../../review/queries/proofs.ts';
+import { selectProof } from '../../../review/remarks/proofs.ts';
 import { hasId } from '../../../review/remarks/remarks.ts';
 import type { Change } from '../form.ts';
 import type { AssignedTask, ReviewParts } from '../publish.ts';
@@ -13,7 +15,7 @@ import type { Remark } from '../pull/feedback.ts';
 import { loadOpenRemarks, loadThreadRemarkId } from './remarks.ts';
 import { isBare } from './request.ts';
 
-/** The test that reproduced a finding. */
+/** The test that shows the behaviour of a finding. */
 export type ProvenTest = NonNullable<Proof['test']> & { readonly title: string };
 
 /** Returns the tests of the findings that a `/mindmesh fix` is about: that of its thread, or without an argument all. */
@@ -24,14 +26,16 @@ export async function loadProvenTests(
 ): Promise<readonly ProvenTest[]> {
   const { kind, subject, data } = work.event;
   const isInThread = kind === 'review_commented';
-  const proofs = (await loadProofs(subject, parts.tables)).filter(({ result }) => result === 'reproduced');
+  // Whether behaviour that was only observed is unwanted is for a person to say, by asking in its thread.
+  const isWanted = (proof: Proof) => (isInThread ? showsBehaviour(proof) : proof.result === 'reproduced');
+  const proofs = (await loadProofs(subject, parts.tables)).filter(isWanted);
   if (proofs.length === 0 || !(isInThread || isBare(data.comment?.body ?? ''))) return [];
   const id = isInThread ? ((await loadThreadRemarkId(pull, work, parts)) ?? '') : undefined;
   const open = await loadOpenRemarks(pull, await loadPullRecords(subject, parts), work, parts);
   return open
     .filter((remark) => id === undefined || hasId(remark, id))
     .flatMap((remark) => {
-      const test = proofs.findLast((proof) => hasId(remark, proof.remark))?.test;
+      const test = selectProof(remark, proofs)?.test;
       return test === undefined || test.isAltered ? [] : [{ ...test, title: remark.title }];
     });
 }
@@ -44,7 +48,7 @@ export function requestTest(test: ProvenTest, redact: Redact): Remark {
 
 function describeTest({ title, command, directory }: ProvenTest, redact: Redact): string {
   const place = directory === '' || directory === '.' ? '' : ` in ${renderCode(directory, redact)}`;
-  return `A test reproduces the finding "${title}": ${renderCode(command, redact)}${place}.`;
+  return `A test fails as described in the finding "${title}": ${renderCode(command, redact)}${place}.`;
 }
 
 /**

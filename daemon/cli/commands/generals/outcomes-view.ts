@@ -1,6 +1,6 @@
 import type { OutcomeLine, OutcomesView } from '../../../../protocols/api/outcomes.ts';
 import { formatPercent } from '../../../../protocols/display/percent.ts';
-import { PROOF_LABELS, PROOF_RESULTS } from '../../../../protocols/display/proof-text.ts';
+import { countGrade, PROOF_GRADES, PROOF_LABELS } from '../../../../protocols/display/proof-text.ts';
 import type { RemarkOutcome } from '../../../../protocols/records/outcome-records.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { type Column, renderTable } from '../../output/table.ts';
@@ -17,11 +17,11 @@ const FIGURE_COLUMNS: readonly Column<OutcomeLine>[] = [
   { ...buildCountColumn('REJECTED', 'rejected'), wide: true },
 ];
 
-const PROOF_COLUMNS = PROOF_RESULTS.map(
-  (result): Column<OutcomeLine> => ({
-    head: PROOF_LABELS[result].toUpperCase(),
+const PROOF_COLUMNS = PROOF_GRADES.map(
+  (grade): Column<OutcomeLine> => ({
+    head: (grade === 'observed' ? grade : PROOF_LABELS[grade]).toUpperCase(),
     right: true,
-    cell: ({ proofs }) => String(proofs?.[result] ?? 0),
+    cell: (line) => String(countGrade(grade, line)),
   }),
 );
 

@@ -1,5 +1,5 @@
 import type { FindingProof, LocalReviewView, ReviewFinding } from '../../../../protocols/api/review.ts';
-import { PROOF_LABELS } from '../../../../protocols/display/proof-text.ts';
+import { labelProof } from '../../../../protocols/display/proof-text.ts';
 import type { Severity } from '../../../../protocols/events/event.ts';
 import { computeDigest } from '../../../../protocols/ids.ts';
 
@@ -51,15 +51,16 @@ function locate(finding: ReviewFinding, mainPath: string): Annotation {
     path,
     line: (isInChange && line) || 1,
     endLine: (isInChange && endLine) || 1,
-    title: `${title}${elsewhere}${proof ? ` (${PROOF_LABELS[proof.result]})` : ''}`,
+    title: `${title}${elsewhere}${proof ? ` (${labelProof(proof)})` : ''}`,
     detail: `${detail}\n\n${proof ? describeProof(proof, replacement !== undefined) : ''}`.trim(),
     fingerprint: computeDigest([rule, path, anchor], FINGERPRINT_CHARS),
   };
 }
 
 /** The test and its output are too long for these tools; `-o json` has them. */
-function describeProof({ result, reason, passedWith }: FindingProof, hasSuggestion: boolean): string {
-  if (result !== 'reproduced') return `Proof: ${PROOF_LABELS[result]}. ${reason}`;
+function describeProof(proof: FindingProof, hasSuggestion: boolean): string {
+  const { result, reason, passedWith } = proof;
+  if (result !== 'reproduced') return `Proof: ${labelProof(proof)}. ${reason}`;
   const isTested = hasSuggestion && passedWith?.kind === 'suggestion';
   return `Proof: a new test fails on this code${isTested ? ', and passes with the suggestion' : ''}. ${reason}`;
 }

@@ -64,7 +64,7 @@ function toResult({ finding, severity, path, line, endLine, title, detail, finge
     locations: [{ physicalLocation: { artifactLocation, region } }],
     partialFingerprints: { 'mindmesh/v1': fingerprint },
     ...(replacement !== undefined && { fixes: [{ artifactChanges: [{ artifactLocation, replacements }] }] }),
-    properties: { severity: finding.severity, kind, generals, proof: proof?.result },
+    properties: { severity: finding.severity, kind, generals, proof: proof?.result, proofAtBase: proof?.atBase },
   };
 }
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { MAX_SUITE_FILES } from '../../../../agents/proof/judge.ts';
+import { type BaseResult, gradeProof, labelProof } from '../../../../protocols/display/proof-text.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { IMAGE_NOTE, type SandboxResult, type Workspace } from '../../../../roles/ports/code/workspace.ts';
 import { answerWithTest, BASE, type ProofScene, prove } from '../../../fakes/prover.ts';
@@ -24,6 +25,8 @@ const TEST = { path: 'new.test.js', name: 'doubles', code: "test('doubles', () =
 const CHANGE = { path: 'double.js', status: 'modified', additions: 1, deletions: 1 } as const;
 const CHANGED = [{ ...CHANGE, patch: `@@ -1 +1 @@\n-${RIGHT}\n+${WRONG}` }];
 const FIX = { path: 'double.js', search: 'n + 2', replace: 'n * 2' };
+const CONFIRMED =
+  'The base confirms that the change alters this behaviour. If that is intended, it needs no fix. According to the model: It is documented.';
 const EXCLUDING = 'reviews:\n  paths: ["!private/**"]\n';
 const TOKEN = `ghp_${'a1B2c3'.repeat(6)}`;
 
@@ -276,14 +279,59 @@ suite('developer / proof', () => {
     assert.match(proof.reason, /^The test fails in the same way without this change/);
   });
 
-  test('a proof says that the base does not confirm it, unless its test passes there', async () => {
-    const head = failing('✖ doubles\n5 !== 6');
-    for (const base of [failing('✖ doubles\n3 !== 6'), BUILD_FAILED]) {
-      const { proof } = await withBase(head, base);
-      assert.equal(proof.result, 'reproduced');
-      assert.match(proof.reason, /^The base does not confirm the finding.*only that the code behaves as described/);
-    }
-    assert.equal((await withBase(head, passing())).proof.reason, 'According to the model: It is documented.');
+  const AT_BASE: Readonly<Record<string, readonly [Run, BaseResult]>> = {
+    passes: [passing(), 'passed'],
+    'fails differently': [failing('✖ doubles\n3 !== 6'), 'failed'],
+    'does not compile': [BUILD_FAILED, 'failed'],
+    'cannot import': [failing('✖ doubles\nImportError: double'), 'failed'],
+    'is skipped beside a passing one': [passing(1, 1), 'failed'],
+    'times out': [{ timedOut: true }, 'unknown'],
+  };
+  for (const [name, [base, atBase]] of Object.entries(AT_BASE)) {
+    test(`only the base reproduces a finding and tests its fix: a test that ${name} there`, async () => {
+      const { proof, requests } = await withBase(failing('✖ doubles\n5 !== 6'), base);
+      const expected = atBase === 'passed' ? ['reproduced', 'suggestion'] : ['not-reproduced', undefined];
+      assert.deepEqual([proof.result, proof.passedWith?.kind, proof.atBase, requests.length], [...expected, atBase, 1]);
+      assert.match(proof.reason, atBase === 'passed' ? /If that is intended/ : /not that this is a defect/);
+    });
+  }
+
+  test('a base that cannot be restored confirms nothing', async () => {
+    const { proof } = await proveWith(script(), { changed: [CHANGE] });
+    assert.deepEqual([labelProof(proof), proof.atBase], ['behaviour observed', 'unknown']);
+  });
+
+  test('the base confirms a test beside one that fails only there', async () => {
+    const runner = replacing({ 5: failing('✖ old', 1), 6: failing('✖ old') });
+    const { proof, runs } = await proveWith(runner, { changed: CHANGED });
+    assert.deepEqual(
+      [proof.result, runs.slice(5, 7).map(({ files }) => hasTest(files))],
+      ['reproduced', [true, false]],
+    );
+  });
+
+  for (const [old, check, label] of [
+    ['twice', 'throws(() => numbers.double(-1))', 'behaviour observed'],
+    ['twice', 'equal(numbers.double?.(3) ?? 6, 6)', 'behaviour observed'],
+    ['twice', 'throws(() => numbers.scale(-1))', 'reproduced'],
+    ['double', 'throws(() => numbers.double(-1))', 'reproduced'],
+  ]) {
+    test(`${label}: ${check} passes at a base that defines ${old}`, async () => {
+      const changed = [{ ...CHANGE, patch: `@@ -1 +1 @@\n-export const ${old} = (n) => n;\n+${WRONG}` }];
+      const runner: Runner = (files) =>
+        hasTest(files) && files.get('double.js')?.startsWith(WRONG) ? failing() : passing();
+      const { proof } = await proveWith(runner, { changed, ...withTest({ code: `test('doubles', () => ${check});` }) });
+      assert.equal(labelProof(proof), label, proof.reason);
+    });
+  }
+
+  test('the model sees the intention as untrusted text, and both it and people learn of a truncation', async () => {
+    const body = `Adds two on purpose. ${TOKEN}<!-- Unseen. -->\n${'More.\n'.repeat(1_000)}`;
+    const { proof, requests } = await proveWith(script(), { body });
+    const prompt = requests[0]?.messages[1]?.text ?? '';
+    assert.match(prompt, /middle is omitted.*<<<CHANGE.*Simplify the numbers\n\nAdds two on purpose.*CHANGE \w+>>>/s);
+    assert.ok(!prompt.includes(TOKEN) && !prompt.includes('Unseen'));
+    assert.match(proof.reason, /only a part of the description/);
   });
 
   test('the model sees the command of the tests that its fix breaks, and may give up', async () => {
@@ -297,11 +345,8 @@ suite('developer / proof', () => {
 
   test('a rejected fix is dropped, and mentioned only if no other version passes', async () => {
     const { turns } = withFix('double.test.js', 'import');
-    const { proof } = await proveWith(script(), { turns });
-    assert.deepEqual(
-      [proof.passedWith?.kind, proof.reason],
-      ['suggestion', 'According to the model: It is documented.'],
-    );
+    const { proof } = await proveWith(script(), { turns, changed: CHANGED });
+    assert.deepEqual([proof.passedWith?.kind, proof.reason], ['suggestion', CONFIRMED]);
     const failed = await proveWith(script({ fixed: failing() }), { turns });
     assert.match(failed.proof.reason, /fix was rejected: it changes tests.*with the suggestion, it fails too/);
   });
@@ -319,7 +364,7 @@ suite('developer / proof', () => {
     const { proof, requests, runs } = await proveWith(script(), { changed: CHANGED });
     assert.partialDeepStrictEqual(proof, {
       result: 'reproduced',
-      reason: 'According to the model: It is documented.',
+      reason: CONFIRMED,
       passedWith: { kind: 'suggestion', ...CLAIM.suggestion },
       test: { command: 'node --test new.test.js', directory: '' },
       usage: { promptTokens: 10 },
@@ -334,7 +379,7 @@ suite('developer / proof', () => {
     const claim = { ...CLAIM, suggestion: { ...CLAIM.suggestion, replacement: 'export const double = 1;' } };
     const own = await proveWith(script(), { claim, changed: CHANGED, turns: [answerWithTest(TEST, [FIX])] });
     assert.equal(own.proof.passedWith?.kind, 'fix');
-    assert.match(own.proof.reason, /^The suggestion does not make it pass\./);
+    assert.match(own.proof.reason, / The suggestion does not make the test pass\./);
     const far = { claim: { path: 'double.js', line: 27 }, changed: CHANGED, turns: [answerWithTest(TEST, [FIX])] };
     assert.equal((await proveWith(script(), far)).proof.passedWith?.kind, 'fix');
     const { proof } = await proveWith(script(), { claim, changed: CHANGED });
@@ -371,7 +416,7 @@ suite('developer / proof', () => {
       for (const claim of [{ path: 'double.js' }, useless]) {
         const { proof } = await proveIntended(claim);
         assert.equal(proof.passedWith?.kind, 'base', proof.reason);
-        assert.match(proof.reason, /only that the behaviour changed.*tests of its own/);
+        assert.match(proof.reason, /If that is intended.*tests of its own/);
       }
     });
   }
@@ -385,14 +430,16 @@ suite('developer / proof', () => {
 
   test('the whole suite decides if one test misses a coverage threshold', async () => {
     const narrow = script({ fixed: { ...passing(), exitCode: 1 } });
-    const { proof } = await proveWith((files, at) => (at < 3 ? narrow : script())(files, at));
+    const { proof } = await proveWith((files, at) => (at < 4 ? narrow : script())(files, at), { changed: CHANGED });
     assert.deepEqual([proof.result, proof.test?.command], ['reproduced', 'npm test']);
   });
 
   test('the model gets the masked output of a rejected test, and may try again', async () => {
     const broken = { output: `SyntaxError: ${TOKEN}` };
     const head = failing(`✖ doubles\n${TOKEN}`);
-    const { proof, requests } = await proveWith((files, at) => (at < 2 ? broken : script({ head })(files, at)));
+    const { proof, requests } = await proveWith((files, at) => (at < 2 ? broken : script({ head })(files, at)), {
+      changed: CHANGED,
+    });
     assert.equal(proof.result, 'reproduced');
     assert.match(requests[1]?.messages.at(-1)?.text ?? '', /SyntaxError.*2 attempts left/s);
     assert.ok(!JSON.stringify([proof, requests.map(({ messages }) => messages)]).includes(TOKEN));
@@ -403,7 +450,7 @@ suite('developer / proof', () => {
       ([name, args]) => ({ id: name, name, arguments: JSON.stringify(args) }),
     );
     const turns = [{ text: '', calls }, answerWithTest(TEST)];
-    const { proof, runs, requests } = await proveWith(script(), { settings: EXCLUDING, turns });
+    const { proof, runs, requests } = await proveWith(script(), { settings: EXCLUDING, turns, changed: CHANGED });
     assert.equal(proof.result, 'reproduced');
     assert.match(runs[0]?.command ?? '', /\nls$/);
     assert.match(requests[1]?.messages.at(-1)?.text ?? '', /is excluded/);
@@ -467,7 +514,7 @@ suite('developer / proof / environment', () => {
   for (const [name, [results, reason]] of Object.entries(CHECKS)) {
     test(`the check ${reason ? 'stops' : 'allows'} a proof after ${name}`, async () => {
       const { proof, requests } = await proveWith(replacing({ ...results }), {}, createTests('a', 'b'));
-      assert.deepEqual([proof.result, requests.length], reason ? ['not-run', 0] : ['reproduced', 1], proof.reason);
+      assert.deepEqual([gradeProof(proof), requests.length], reason ? ['not-run', 0] : ['observed', 1], proof.reason);
       assert.match(proof.reason, reason ?? /According to the model/);
       assert.ok(!proof.reason.includes(TOKEN));
     });
@@ -541,10 +588,10 @@ suite('developer / proof / environment', () => {
 
   test('a proof says if the existing tests did not finish, or only the nearest ran', async () => {
     const slow = await proveWith(replacing({ 3: { timedOut: true } }));
-    assert.match(slow.proof.reason, /^The existing tests did not finish/);
+    assert.match(slow.proof.reason, / The existing tests did not finish/);
     const many = createTests(...Array.from({ length: MAX_SUITE_FILES }, (_, at) => `far/t${at}`));
     const { proof, runs } = await proveWith(script({ control: passing() }), {}, many);
-    assert.match(proof.reason, /^Only the nearest existing tests were run/);
+    assert.match(proof.reason, / Only the nearest existing tests were run/);
     assert.ok(runs.every(({ command }) => command?.startsWith('node --test ')));
   });
 });
@@ -553,10 +600,10 @@ test('developer / proof / ends as not run, with the whole reason, at any command
   const unavailable = `the image cannot be pulled${', and so on'.repeat(50)}. Set \`image\`.`;
   const result = { exitCode: null, unavailable };
   const expected = ['not-run', `The tests could not be run: ${unavailable}`];
-  const { proof: reproduced, runs } = await proveWith(script());
+  const { proof: reproduced, runs } = await proveWith(script(), { changed: CHANGED });
   assert.equal(reproduced.result, 'reproduced');
   for (const at of runs.keys()) {
-    const { proof, requests } = await proveWith(replacing({ [at]: result }));
+    const { proof, requests } = await proveWith(replacing({ [at]: result }), { changed: CHANGED });
     assert.deepEqual([proof.result, proof.reason, requests.length], [...expected, 1], `run ${at}`);
   }
   const calls = [{ id: 'call', name: 'run_command', arguments: '{"command":"npm test"}' }];

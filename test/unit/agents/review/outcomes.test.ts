@@ -120,8 +120,8 @@ test('outcomes / a proof counts once for its remark, and the finding explains it
   const { clock, disk, node, remark, setThread, count } = await reviewed();
   setThread({});
   const parts = { journal: node.replica, tables: disk, runtime: node.runtime, redact: maskSecrets };
-  const prove = async (number: number, result: 'not-run' | 'not-reproduced', reason: string) => {
-    await recordProof({ ...JUDGE, eventId: eventId(number) }, { remark, head: FIRST, result, reason }, parts);
+  const prove = async (number: number, result: 'not-run' | 'not-reproduced', reason: string, atBase?: 'failed') => {
+    await recordProof({ ...JUDGE, eventId: eventId(number) }, { remark, head: FIRST, result, reason, atBase }, parts);
     await clock.advance(GATHERED);
     const [finding] = [...(await loadRemarkStates(SUBJECT, parts)).values()].flat();
     return [(await count())[0]?.proofs, finding?.proof && describeProof(finding.proof)];
@@ -134,6 +134,11 @@ test('outcomes / a proof counts once for its remark, and the finding explains it
     { reproduced: 0, 'not-reproduced': 1, 'not-run': 0 },
     `Proof at ${FIRST.slice(0, 7)}: not reproduced. The test passes.`,
   ]);
+  assert.deepEqual(await prove(4, 'not-reproduced', 'It is new.', 'failed'), [
+    { reproduced: 0, 'not-reproduced': 1, 'not-run': 0 },
+    `Proof at ${FIRST.slice(0, 7)}: behaviour observed. It is new.`,
+  ]);
+  assert.equal((await count())[0]?.observed, 1);
 });
 
 test('outcomes / objections count once for a remark, also after the merge, and not for an unknown one', async () => {

@@ -10,7 +10,7 @@ const COUNTS = buildOutcomeCounts(() => 9);
 
 function render(proofs?: OutcomeLine['proofs']): string {
   const lines = [
-    { name: 'code-review-general', ...COUNTS, proofs },
+    { name: 'code-review-general', ...COUNTS, proofs, observed: proofs && 4 },
     { name: 'security-general', ...COUNTS },
   ];
   return outcomesRendering.table(
@@ -21,9 +21,9 @@ function render(proofs?: OutcomeLine['proofs']): string {
 
 test('cli / outcomes / proofs add a table, with only the lines that have any', () => {
   const table = `remarks with a proof
-GENERAL              REPRODUCED  NOT REPRODUCED  COULD NOT BE RUN
-code-review-general           3               2                 0
+GENERAL              REPRODUCED  OBSERVED  NOT REPRODUCED  COULD NOT BE RUN
+code-review-general           3         4               2                 0
 `;
-  assert.equal(render({ reproduced: 3, 'not-reproduced': 2, 'not-run': 0 }), `${render()}\n${table}`);
+  assert.equal(render({ reproduced: 3, 'not-reproduced': 6, 'not-run': 0 }), `${render()}\n${table}`);
   assert.doesNotMatch(render(), /proof|reproduced/i);
 });

@@ -1,4 +1,5 @@
 import type { OutcomeLine, OutcomesView } from '../../../../../protocols/api/outcomes.ts';
+import { countGrade } from '../../../../../protocols/display/proof-text.ts';
 import { Empty } from '../../parts/query-result.tsx';
 import { Table } from '../../parts/table.tsx';
 import { buildHref } from '../../router.ts';
@@ -14,9 +15,10 @@ const OUTCOME_COLUMNS: Columns = {
 };
 
 const PROOF_COLUMNS: Columns = {
-  Reproduced: ({ proofs }) => proofs?.reproduced,
-  'Not reproduced': ({ proofs }) => proofs?.['not-reproduced'],
-  'Could not be run': ({ proofs }) => proofs?.['not-run'],
+  Reproduced: (line) => countGrade('reproduced', line),
+  Observed: (line) => countGrade('observed', line),
+  'Not reproduced': (line) => countGrade('not-reproduced', line),
+  'Could not be run': (line) => countGrade('not-run', line),
 };
 
 export function Outcomes({ view: { since, lines } }: { readonly view: OutcomesView }) {

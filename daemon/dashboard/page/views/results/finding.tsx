@@ -1,6 +1,6 @@
 import type { SubjectFinding } from '../../../../../protocols/api/results.ts';
 import { describeDismissal } from '../../../../../protocols/display/dismissal-text.ts';
-import { PROOF_LABELS } from '../../../../../protocols/display/proof-text.ts';
+import { labelProof, showsBehaviour } from '../../../../../protocols/display/proof-text.ts';
 import { describeProof, isUnfixed } from '../../../../../protocols/display/results-text.ts';
 import { sanitizeText } from '../../parts/format.ts';
 import { Markdown } from '../../parts/markdown.tsx';
@@ -20,7 +20,7 @@ export function FindingCard({ finding }: { readonly finding: SubjectFinding }) {
         <strong>
           <Text>{title}</Text>
         </strong>{' '}
-        {proof?.result === 'reproduced' && <State is={PROOF_LABELS.reproduced} />} <State is={state} />
+        {proof && showsBehaviour(proof) && <State is={labelProof(proof)} />} <State is={state} />
         {dismissal && (
           <small class="quiet">
             {' '}

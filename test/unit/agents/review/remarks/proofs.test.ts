@@ -15,7 +15,7 @@ import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { ManualClock } from '../../../../fakes/manual-runtime.ts';
 import { distributionRecord, eventId, eventRecord, settledRecord } from '../../../../fakes/records.ts';
 import { asks, PullWorld, type ReviewNode, reviewNode, says } from '../../../../fakes/review-node.ts';
-import { FAULT, HEADS, PROOF, reviewOf } from '../../../../fakes/reviews.ts';
+import { FAULT, HEADS, OBSERVED, PROOF, reviewOf } from '../../../../fakes/reviews.ts';
 
 const GATHERED = 1_000;
 const SUBJECT = 'acme/app#7';
@@ -234,4 +234,28 @@ test('review / proofs / the newest is shown, but a failed attempt at the same co
     [select(PROOF, failed), select(PROOF, later), select(failed, PROOF), select({ ...PROOF, remark: 'cccccc' })],
     [PROOF, later, PROOF, undefined],
   );
+  assert.deepEqual([select(PROOF, OBSERVED), select(OBSERVED, failed)], [PROOF, OBSERVED]);
 });
+
+const UNTESTED: Readonly<Record<string, readonly [Partial<Proof>, RegExp]>> = {
+  'new behaviour': [{ ...OBSERVED, remark: REMARK }, /^\*\*Behaviour observed\*\*.*not ok 1/s],
+  'an older node, with a fix': [{ atBase: undefined }, /^\*\*Behaviour observed\*\*.*An older version/],
+  'an older node, with the base': [
+    { atBase: undefined, passedWith: { kind: 'base', sha: HEADS[1] } },
+    /^\*\*Reproduced/,
+  ],
+};
+for (const [name, [fields, expected]] of Object.entries(UNTESTED)) {
+  test(`review / proofs / no fix is called tested after a proof of ${name}`, async () => {
+    const [clock, world] = [new ManualClock(), new PullWorld()];
+    world.published.ours = async () => (world.texts('review').length === 0 ? [] : [THREAD]);
+    const node = await reviewNode('a', { clock, world });
+    await asks(node, 1, ['security']);
+    await says(node, 1, 'security', {}, true);
+    await prove(node, fields);
+    await clock.advance(GATHERED);
+    const text = [...world.notes.map((note) => note.text), ...world.texts('comment')].join();
+    assert.match(text, expected);
+    assert.doesNotMatch(text, /(?<!No fix is )tested/i);
+  });
+}

@@ -121,5 +121,12 @@ test('cli / reports / show the result of a proof, which does not change the fing
   assert.match(third.message, /\(could not be run\).*has no tests\.$/s);
   assert.match(report('codequality', tested)[0].description, /^Loose comparison \(reproduced\): /);
   assert.equal(report('sarif', notRun).runs[0].results[0].properties.proof, 'not-run');
+  const observed = findingAt(2, {
+    replacement: 'a',
+    proof: { result: 'not-reproduced', atBase: 'failed', reason: '' },
+  });
+  const [{ message, properties }] = report('sarif', observed).runs[0].results;
+  assert.match(message.text, /\(behaviour observed\)/);
+  assert.deepEqual([properties.proof, properties.proofAtBase], ['not-reproduced', 'failed']);
   assert.deepEqual(listFingerprints(tested), listFingerprints(findingAt(2)));
 });
