@@ -109,9 +109,13 @@ export class Facts {
     return this.commands.filter((each) => each.number === number);
   }
 
-  /** Whether the mesh has reacted to it. */
-  isAccepted({ comment }: Command): boolean {
-    return this.#github.reactions.some((each) => each.comment === comment);
+  /** Whether the mesh has reacted to it, or confirmed its override before the next one was written. */
+  isAccepted({ comment, number, overrides }: Command): boolean {
+    const { reactions, comments } = this.#github;
+    if (overrides === undefined) return reactions.some((each) => each.comment === comment);
+    const later = comments.filter((each) => each.number === number && Number(each.id) > Number(comment));
+    const next = later.find(({ body }) => /^(Overrode the check|\/mindmesh override)/.test(body));
+    return next?.by === BOT && next.body.includes(overrides.head.slice(0, 7));
   }
 
   listUnread({ number, lines }: View): ChangedLine[] {
