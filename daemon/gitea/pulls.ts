@@ -17,8 +17,28 @@ export interface BranchPair {
   readonly base: string;
 }
 
-export function readPull(api: RestApi, ref: IssueRef, signal: AbortSignal): Promise<GiteaPull> {
-  return api.fetchOne(`GET ${PULL_PATH}`, toPullParameters(ref), PullSchema, signal);
+const RefsSchema = z.array(z.object({ object: z.object({ sha: z.string() }) }));
+
+export async function readPull(api: RestApi, ref: IssueRef, signal: AbortSignal): Promise<GiteaPull> {
+  return withMergedHead(
+    await api.fetchOne(`GET ${PULL_PATH}`, toPullParameters(ref), PullSchema, signal),
+    api,
+    ref,
+    signal,
+  );
+}
+
+/** The head of a single pull request follows its branch even after the merge. Its own ref keeps the merged commit. */
+export async function withMergedHead<T extends { readonly merged?: unknown; readonly head?: object }>(
+  pull: T,
+  api: RestApi,
+  ref: IssueRef,
+  signal: AbortSignal,
+): Promise<T> {
+  if (pull.merged !== true) return pull;
+  const route = `GET ${REPOSITORY_PATH}/git/refs/pull/{pull_number}/head`;
+  const [found] = (await ifFound(api.fetchOne(route, toPullParameters(ref), RefsSchema, signal))) ?? [];
+  return found === undefined ? pull : { ...pull, head: { ...pull.head, sha: found.object.sha } };
 }
 
 /** Oldest first. */

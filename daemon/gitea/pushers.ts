@@ -13,5 +13,10 @@ export async function listPushers(api: RestApi, ref: IssueRef, signal: AbortSign
   const { head } = await readPull(api, ref, signal);
   const entries = await listTimelineEntries(api, { ref, schema: EntrySchema }, signal);
   const pushes = entries.filter(({ type }) => type === 'pull_push');
-  return { items: pushes.flatMap(({ user }) => user?.login ?? []), cut: !pushes.at(-1)?.body.includes(head.sha) };
+  // Pushes to a closed pull request are not recorded, so whoever reopens it may have brought them.
+  const reopenings = entries.filter(({ type }) => type === 'reopen');
+  return {
+    items: [...pushes, ...reopenings].flatMap(({ user }) => user?.login ?? []),
+    cut: reopenings.length > 0 || !pushes.at(-1)?.body.includes(head.sha),
+  };
 }

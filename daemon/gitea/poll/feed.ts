@@ -17,7 +17,7 @@ import {
 import { byId, ifFound, type RestParameters, splitRepository } from '../../forge/rest.ts';
 import type { GiteaClient } from '../client.ts';
 import { GiteaPermissions } from '../permissions.ts';
-import { REPOSITORY_PATH } from '../pulls.ts';
+import { REPOSITORY_PATH, withMergedHead } from '../pulls.ts';
 import { DRAFT_PREFIX, readTimeline } from './timeline.ts';
 
 const ROUTE = `GET ${REPOSITORY_PATH}`;
@@ -69,12 +69,8 @@ export function createGiteaFeed(repository: string, { api, runtime }: FeedParts)
       return { ...(await api.fetchAll({ ...request, schema: UpdateSchema, limit: POLL_LIMITS.updates }, signal)), now };
     },
     readThread: async ({ number, isPull }, signal) => {
-      const thread = await api.fetchOne(
-        `${ROUTE}/${isPull ? 'pulls' : 'issues'}/${number}`,
-        where,
-        ThreadSchema,
-        signal,
-      );
+      const read = await api.fetchOne(`${ROUTE}/${isPull ? 'pulls' : 'issues'}/${number}`, where, ThreadSchema, signal);
+      const thread = await withMergedHead(read, api, { repository, number }, signal);
       return toFeedThread(withoutDraftPrefix(thread), async (since) =>
         readTimeline(thread, await readRepository(signal), {
           api,

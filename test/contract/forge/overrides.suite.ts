@@ -70,6 +70,25 @@ export function overridesSuite(lab: ForgeLab): void {
     assert.deepEqual(new Set((await forge.pushers?.(at, SIGNAL))?.items), new Set(['alice', 'bob']));
   });
 
+  test('a push to a closed pull request is attributed when it is reopened', async () => {
+    const { at, head, number } = await openChange(lab);
+    const bob = lab.as('bob');
+    const set = (state: string) =>
+      bob.request('PATCH /repos/{owner}/{repo}/pulls/{pull_number}', { pull_number: number, state });
+    await set('closed');
+    await bob.push({ branch: head, files: { 'closed.txt': 'more\n' } });
+    await set('open');
+    assert.ok((await forge.pushers?.(at, SIGNAL))?.items.includes('bob'));
+  });
+
+  test('a merged pull request keeps its head when its branch moves on', async () => {
+    const { at, head, number, sha } = await openChange(lab, { files: { 'hotfix.txt': 'fix\n' } });
+    await lab.as('bob').merge(number);
+    await lab.as('alice').push({ branch: head, files: { 'later.txt': 'more\n' } });
+    const thread = await (await lab.openFeed(repository)).readThread({ number, isPull: true, updatedAt: 0 }, SIGNAL);
+    assert.deepEqual([(await forge.pullRequest(at, SIGNAL)).head.sha, thread.state.pull?.head], [sha, sha]);
+  });
+
   test('a pull request has the times of its last force push and change of base, not of an added commit', async () => {
     const { at, head, number } = await openChange(lab);
     const alice = lab.as('alice');
