@@ -56,11 +56,15 @@ export function isReply({ kind, causationid, data }: Pick<MeshEvent, 'kind' | 'c
 }
 
 /**
- * Whether a result is a review of that head: a review that started late saw a newer one.
+ * Whether a result is a review of that head: a review that started late saw a newer one, or another base.
  * compat: 1b75ea3 does not report the head.
  */
-export function coversHead(head: string, { leftOut, review }: Pick<Result, 'leftOut' | 'review'>): boolean {
-  return leftOut === undefined && (review === undefined || review.head === head);
+export function coversHead(
+  { head, base }: Partial<ReviewedHead>,
+  { leftOut, review }: Pick<Result, 'leftOut' | 'review'>,
+): boolean {
+  const hasBase = base === undefined || (review?.base?.ref ?? base) === base;
+  return leftOut === undefined && (review === undefined || (review.head === head && hasBase));
 }
 
 /** Whether the event goes to the reviewers of newly opened pull requests. */

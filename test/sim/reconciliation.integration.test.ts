@@ -7,7 +7,7 @@ import { RISKY_PATH } from './reconciliation/reviewer.ts';
 import { runReviews } from './reconciliation/run.ts';
 
 /** Together they reach all situations. The suite `simulator` runs more. */
-const SEEDS = [1, 6, 7, 11, 13, 14, 16, 17, 18, 20, 24, 29, 33];
+const SEEDS = [1, 6, 7, 11, 13, 14, 16, 17, 18, 20, 24, 29, 33, 70, 71, 84];
 const prefix = (start: string, names: readonly string[]) => names.map((name) => `${start} ${name}`);
 const COMMENTERS = ['bob', 'author', PRIVATE_MEMBER, OUTSIDER, READER, APP];
 const SITUATIONS = [

@@ -19,7 +19,7 @@ export const ADVICE = {
   request: 'A maintainer can comment `/mindmesh review` to request a review.',
   starts: 'The review starts within minutes. If it does not, a maintainer can comment `/mindmesh review`.',
   resume: 'A maintainer can comment `/mindmesh resume` to continue.',
-  settings: `Fix \`${REPOSITORY_SETTINGS_FILE}\` on the default branch, or let mindmesh read it.`,
+  settings: `Fix \`${REPOSITORY_SETTINGS_FILE}\` on the default branch, or let mindmesh read it. A pull request that repairs it needs an override.`,
   brokenSettings: `Push a fix. The check \`${SETTINGS_CHECK}\` names the mistakes.`,
   missed: (stamp: SetStamp) =>
     `The orchestrator that routed this commit did not follow definitions ${renderTitle(formatSetStamp(stamp))}. An operator must upgrade or opt in the orchestrator that \`mindmesh routes\` names, if any. If the review does not start within minutes after that, a maintainer can comment \`/mindmesh review\`.`,

@@ -8,6 +8,7 @@ import type { Roster } from '../../../roles/ports/mesh/roster.ts';
 import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
 import { loadPushers } from '../../repository/diff/pushers.ts';
 import type { ReviewedPull, ReviewSettings } from '../../repository/diff/review-scope.ts';
+import { isExcludingSetting } from '../../repository/diff/review-scope.ts';
 import {
   awaitsOutdatedReviewer,
   checkExclusions,
@@ -86,10 +87,16 @@ export class OutdatedReviews {
     if (pull === undefined) return undefined;
     const facts = { settings, pull, routes };
     const status = checkExclusions(review, facts);
-    if (status.is !== 'ended') return rerouting;
+    // The check of a head that is now only postponed needs an event too, and the earlier ones may have expired.
+    const isPostponed =
+      status.is === 'holds' && !isExcludingSetting(status.setting) && isExcludingSetting(review.state.cause);
+    if (status.is !== 'ended' && !isPostponed) return rerouting;
     const requests = Math.min(Object.keys(review.commit?.requests ?? {}).length, MAX_REQUESTS);
     const cause = computeDigest([JSON.stringify([facts.settings.settings.reviews, pull, facts.routes, requests])], 12);
-    return { tasks: toTasks(status.partial), ...(review.state.state === 'skipped' && { cause }) };
+    return {
+      tasks: status.is === 'ended' ? toTasks(status.partial) : [],
+      ...(review.state.state === 'skipped' && { cause }),
+    };
   }
 
   async #readPull(

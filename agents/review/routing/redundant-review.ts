@@ -87,7 +87,7 @@ export class OwnReviews {
   /** Adds the result of a task, if that was a review. */
   add(task: ReviewTask | undefined, result: Result): void {
     const wanted = task && getHeadToReview(task.event);
-    if (task === undefined || wanted === undefined || !coversHead(wanted.head, result)) return;
+    if (task === undefined || wanted === undefined || !coversHead(wanted, result)) return;
     this.#done.set(headKey(task), task.eventId);
   }
 
@@ -123,10 +123,10 @@ function findNewerReview(
 async function findCompletedReview(task: ReviewTask, parts: EventHistoryParts): Promise<EventId | undefined> {
   for (const other of findDuplicateRequests(task, parts.tables)) {
     const ends = await loadFacts(other, parts, { types: ['done'] });
-    const head = task.event.data.pullRequest?.head.sha ?? '';
+    const wanted = getHeadToReview(task.event) ?? {};
     const isDone = ends.some(
       ({ record }) =>
-        record.type === 'done' && generalOfSlot(record.slot) === task.general && coversHead(head, record.result),
+        record.type === 'done' && generalOfSlot(record.slot) === task.general && coversHead(wanted, record.result),
     );
     if (isDone) return other;
   }

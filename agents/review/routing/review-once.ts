@@ -94,7 +94,12 @@ export function deriveProgress(
   const reviewers = history.distribution?.review?.generals ?? [];
   const tasks = history.tasks.filter((task) => isSlotOfReviewer(task.plan, general, reviewers));
   const isSuperseded = (task: Task) => task.superseded !== undefined || isGivenUp(task);
-  if (tasks.some(({ done }) => done !== undefined && coversHead(head, done.result))) return 'done';
+  if (
+    tasks.some(
+      ({ done }) => done !== undefined && coversHead({ head, base: history.distribution?.review?.base }, done.result),
+    )
+  )
+    return 'done';
   const open = tasks.filter((task) => !isEnded(task) && !isGivenUp(task));
   if (open.some(({ attempts }) => attempts.some(({ failed }) => failed === undefined))) return 'begun';
   if (open.some((task) => findHolder(task) !== undefined)) return 'taken';
