@@ -117,7 +117,7 @@ export async function judgeTest(
 
 function explainObservation(fix: Version['passedWith']['kind'], atBase: BaseResult, added: string | undefined): string {
   const run = atBase === 'failed' ? 'it does not pass at the base' : 'it could not be run at the base';
-  const why = added === undefined ? run : `it uses \`${added}\`, which the base does not have`;
+  const why = added === undefined ? run : `it uses ${added}, which the base does not have`;
   return `A new test fails, and passes with ${fix === 'suggestion' ? 'the suggestion' : 'a fix by the model'}, but ${why}. So it shows what the code does, not that this is a defect or that the fix is right.`;
 }
 

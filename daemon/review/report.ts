@@ -98,7 +98,7 @@ export function combineStates(generals: readonly LocalGeneralReview[]): LocalRev
 export function formatVerdict(
   findings: readonly ReviewFinding[],
   generals: readonly LocalGeneralReview[],
-  hidden: number,
+  { hidden, isUnread }: { readonly hidden: number; readonly isUnread: boolean },
 ): string {
   const defects = findings.filter(({ kind }) => kind === 'defect');
   const count = countDefects(defects);
@@ -108,6 +108,7 @@ export function formatVerdict(
   if (state === 'partial') return `Partly reviewed, with ${defects.length === 0 ? 'no defect so far' : count}.`;
   if (generals.every((each) => each.state === 'passed')) return 'Nothing in this change needs a review.';
   if (defects.length === 0 && hidden > 0) return 'No defects at or above this repository’s severity threshold.';
+  if (defects.length === 0 && isUnread) return 'Nothing was read: every changed file is skipped or excluded.';
   if (!isByModel) return `Fixed rules found ${defects.length === 0 ? 'nothing' : count}; no model was used.`;
   return defects.length === 0 ? 'No defects found.' : `Found ${count}.`;
 }

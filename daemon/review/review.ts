@@ -216,7 +216,8 @@ async function reviewIn(
   notes.push(...mismatches, ...target.notes, ...listNotes(outcomes), ...contextLimits);
   if (hidden > 0)
     notes.push(`Findings hidden by reviews.severity in .mindmesh.yaml, and ignored by --fail-on: ${hidden}.`);
-  const verdict = formatVerdict(findings, generals, hidden);
+  const isUnread = hasOnlyUnreadFiles(outcomes);
+  const verdict = formatVerdict(findings, generals, { hidden, isUnread });
   const checkFailure = findCheckFailure(check);
   const texts = { advice, ...(checkFailure && { checkFailure }), ...(contextLimits.length > 0 && { contextLimits }) };
   const state = combineStates(generals);
@@ -264,7 +265,11 @@ async function reviewIn(
       else await post({ ...recorded, proofs }, 'the proofs', 'The review was posted, but not its proofs');
     }
     const proofUsage = sumUsage(log.records.slice(reviewRecords), providers);
-    return toView({ verdict: formatVerdict(proved.findings, generals, hidden), findings: proved.findings, proofUsage });
+    return toView({
+      verdict: formatVerdict(proved.findings, generals, { hidden, isUnread }),
+      findings: proved.findings,
+      proofUsage,
+    });
   };
   return { view: toView(), prove };
 
@@ -287,18 +292,25 @@ function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T | un
   });
 }
 
+function hasOnlyUnreadFiles(outcomes: readonly GeneralOutcome[]): boolean {
+  const counts = outcomes.flatMap(({ result }) => result.review?.otherFiles ?? []);
+  return counts.length > 0 && counts.every(({ excluded, skipped, of }) => excluded + skipped === of);
+}
+
 function listNotes(outcomes: readonly GeneralOutcome[]): readonly string[] {
   const results = outcomes.map(({ result }) => result);
   // A general may name a file that the others skip.
   const naming = results.filter(({ engine, review }) => engine === 'model' && review?.named !== undefined);
   const [fewest] = naming.map(({ skipped = [] }) => skipped).sort((a, b) => a.length - b.length);
   const skipped = fewest ?? [...new Set(results.flatMap((result) => result.skipped ?? []))];
+  const excluded = Math.max(0, ...results.map(({ review }) => review?.otherFiles?.excluded ?? 0));
   const omitted = sumBy(results, ({ answer }) => answer.omitted ?? 0);
   return [
     ...outcomes.flatMap(({ manifest, result: { joined } }) => (joined ? formatJoined(manifest.title, joined) : [])),
     ...new Set(results.flatMap(({ notes = [], leftOut, answer }) => (leftOut ? [...notes, answer.summary] : notes))),
     ...new Set(results.flatMap(({ caveats = [] }) => caveats)),
     ...(skipped.length > 0 ? [`Skipped generated, vendored or binary files: ${skipped.join(', ')}.`] : []),
+    ...(excluded > 0 ? [`Not read: ${plural(excluded, 'file')} excluded by reviews.paths in .mindmesh.yaml.`] : []),
     ...(omitted > 0 ? [`Less severe findings omitted: ${omitted}.`] : []),
   ];
 }

@@ -26,12 +26,12 @@ interface Candidate {
 
 const ROOT_FILES = ['REVIEW.md', '.cursor/BUGBOT.md'];
 const REVIEW_FILE = /^(?:REVIEW|(.*\/)?\.cursor\/BUGBOT)\.md$/;
-/** The group is the directory. A directory of rules matches too: if it is listed, it is a link, which is reported. */
+/** The group is the directory. A name without an extension matches too: it may link to a directory, which is reported. */
 const FORMATS = [
   { form: REVIEW_FILE, needsPaths: false },
-  { form: /^\.github\/instructions(?:\/.+\.instructions\.md)?$/, needsPaths: true },
-  { form: /^(.*\/)?\.claude\/rules(?:\/.+\.md)?$/, needsPaths: false },
-  { form: /^(.*\/)?\.cursor\/rules(?:\/.+\.mdc)?$/, needsPaths: true },
+  { form: /^\.github\/instructions(?:\/.+\.instructions\.md|\/[^.]+)?$/, needsPaths: true },
+  { form: /^(.*\/)?\.claude\/rules(?:\/.+\.md|\/[^.]+)?$/, needsPaths: false },
+  { form: /^(.*\/)?\.cursor\/rules(?:\/.+\.mdc|\/[^.]+)?$/, needsPaths: true },
 ] as const;
 
 /** Only the text of a file shows whether it applies. */

@@ -79,10 +79,22 @@ const IMPORT = /^(?:import|from|use|using) /;
 /** A moved line counts, because a check may then guard other code. One that is only indented does not. */
 function changesText({ patch = '' }: ChangedFile, texts: readonly string[]): boolean {
   const isMatch = (line: string) => texts.some((each) => line.includes(each)) && !IMPORT.test(line.slice(1));
+  if (changesContinuation(patch, isMatch)) return true;
   return patch.split(/\n[ @].*/).some((block) => {
     const lines = block.split('\n').filter(isMatch);
     const select = (sign: string) => lines.flatMap((line) => (line[0] === sign ? line.slice(1).trim() : [])).join('\n');
     return select('-') !== select('+');
+  });
+}
+
+/** Whether a changed line continues the arguments or the list that an unchanged, matching line has opened. */
+function changesContinuation(patch: string, isMatch: (line: string) => boolean): boolean {
+  let openIndent: number | undefined;
+  return patch.split('\n').some((line) => {
+    const indent = line.slice(1).search(/\S/);
+    if (openIndent !== undefined && indent > openIndent) return line[0] !== ' ';
+    openIndent = line[0] === ' ' && /[,([]$/.test(line.trimEnd()) && isMatch(line) ? indent : undefined;
+    return false;
   });
 }
 

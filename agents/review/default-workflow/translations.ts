@@ -24,8 +24,12 @@ const ENTRIES = [
   /^(\s*[\w.-]+:|msgstr(?:\[\d\])?) "((?:[^"\\]|\\.)*)"$/,
   /^(\s*[\w.-]+:) '((?:[^']|'')*)'$/,
   /^(\s*<string name="[\w.]+">)([^<]*)<\/string>$/,
-  /^(\s*[\w.-]+) *(?:=|: )(?! *(?:true|false|null|\d+)$)(.+)$/,
+  /^(\s*[\w.-]+) *=(.+)$/,
+  // Without quotes, YAML takes a colon or a first punctuation mark for syntax.
+  /^(\s*[\w.-]+): (?!.*:(?: |$))([\p{L}\p{N}].*)$/u,
 ];
+/** A setting, also in quotes. */
+const VALUE = /^ *(?:true|false|null|\P{L}*)$/u;
 /** Placeholders, and tags that cannot turn the text between them into code. */
 const PLACEHOLDER = /%?\{\{? ?\w+ ?\}\}?|%(?:\d\$|\(\w+\))?[sd@]|<\/?(?:b|i|p|em|strong|br|code) ?\/?>/g;
 /** With a word in these places, a text can be a program. */
@@ -92,13 +96,17 @@ function parseEntry(line: string, locale: string): Entry {
   if (content === `${locale}:`) return { key: sign, text: '' };
   const [, key = content, text = ''] = ENTRIES.map((form) => form.exec(content)).find(Boolean) ?? [];
   const decoded = text.replace(/\\u([\da-fA-F]{4})/g, (_, code: string) => String.fromCharCode(Number(`0x${code}`)));
-  return { key: sign + key, text: sign === '+' ? decoded : '' };
+  // A missing comma or semicolon breaks the file.
+  const terminator = /"([,;])$/.exec(content)?.[1] ?? '';
+  return { key: sign + key + terminator, text: sign === '+' ? decoded : '' };
 }
 
 /** Whether a text has the placeholders of the shown one, and besides prose only words that the shown one has too. */
 function isTranslationOf(text: string, shown: string): boolean {
   if (text === shown) return true;
-  const listPlaceholders = (each: string) => (each.match(PLACEHOLDER) ?? []).toSorted().join();
+  if (VALUE.test(text) || VALUE.test(shown)) return false;
+  // Those without a name or a number must keep their order.
+  const listPlaceholders = (each: string) => [each.match(PLACEHOLDER)?.toSorted(), each.match(/%[sd@]/g)].join();
   const listWords = (each: string) => each.replace(PLACEHOLDER, 'x').split(SEPARATOR);
   const known = new Set(listWords(shown));
   return (

@@ -55,8 +55,6 @@ export async function computeFingerprint(
   const all = {
     build,
     settings: { model, embeddings, offline: effects.offline, post: request.post, proofs: request.prove && sandbox },
-    // Whether behaviour is intended decides a proof.
-    intention: request.prove && [pull.title, pull.body],
     reviewers: { manifests, team, asked: event.data.asked, tried: tried.map(({ definitions }) => definitions) },
     templates: digestTemplates(node.generalsDir, () => true),
     subject: [pull.url, event.subject, getTrustLevel(event)],

@@ -146,3 +146,11 @@ test('e2e / review command / ctrl-C during the check of findings prints them unc
   assert.match(err, /Interrupted\. Cost so far: .* calls? to /);
   assert.deepEqual([code, state, interrupted, findings[0]?.title], [130, 'partial', true, DEFECT.title]);
 });
+
+test('e2e / review command / a change of only skipped and excluded files is not called free of defects', async (t) => {
+  const rig = await startRig(t, finding());
+  rig.commit({ '.mindmesh.yaml': 'reviews: { paths: ["!src/**"] }\n' });
+  rig.commit({ ...ORDERS, 'vendor/a.js': 'run();\n' });
+  const { out } = await rig.review(['--base', 'HEAD~1']);
+  assert.match(out, /Nothing was read.*Not read: 1 file excluded by reviews.paths/s);
+});

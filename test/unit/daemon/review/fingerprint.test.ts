@@ -90,7 +90,6 @@ const INPUTS: Record<string, readonly [Given, Given?]> = {
   guidelines: [{ base: { 'AGENTS.md': 'Never compare with `==`.' } }],
   'rules for other reviewers': [{ base: { 'REVIEW.md': 'Never compare with `==`.' } }],
   '.gitattributes': [{ base: { '.gitattributes': 'yarn.lock -linguist-generated' } }, { file: { path: 'yarn.lock' } }],
-  'the description, for proofs': [{ pull: { body: 'Other' } }, { request: { prove: true } }],
   'a further file': [{ files: [FILE, { ...FILE, path: 'package-lock.json' }] }],
   path: [{ file: { path: 'b.ts' } }],
   'previous path': [{ file: { previousPath: 'b.ts' } }],

@@ -251,6 +251,12 @@ test('general / specialists / an added, removed or moved access check calls for 
     for (const file of [edit(path, `  ${line}`, line), edit(`tests/${path}`, line), nearby])
       assert.deepEqual(await listReaders(file), [], JSON.stringify(file));
   }
+  const list = (lines: string) => ({
+    ...edit('shop/api.py'),
+    patch: `@@ -1,3 +1,3 @@\n permission_classes = [\n${lines}`,
+  });
+  assert.deepEqual(await listReaders(list('-  IsAdminUser,\n+  Everybody,\n ]')), ['security']);
+  assert.deepEqual(await listReaders(list('   IsAdminUser,\n ]\n+  size = 1')), []);
   assert.deepEqual(await listReaders(edit('app/policies/order_policy.rb')), ['security']);
   assert.deepEqual(await listReaders(edit('shop/views.py', 'from django import login_required')), []);
   const pushed = { ...toScope([edit('shop/views.py')]), files: [edit('shop/views.py', '', '@login_required')] };

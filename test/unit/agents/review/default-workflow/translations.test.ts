@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { findRepeatedTranslations } from '../../../../../agents/review/default-workflow/translations.ts';
 import type { ChangedFile } from '../../../../../roles/ports/forge/forge.ts';
 
-const TEXTS = { de: 'Grüße, {name} (z.B. per E-Mail)!', en: 'Hello, {name}!', ja: '{name}さん、こんにちは。' };
+const TEXTS = { de: 'Grüße, {name} (z.B. per E-Mail)!', en: 'Hello, {name}!', ja: 'こんにちは、{name}さん。' };
 
 /** Returns the omitted locales. `@` stands for the locale, and `TEXT` for its text. */
 function listOmitted(path: string, lines: string, texts: object = {}, german: Partial<ChangedFile> = {}): string[] {
@@ -35,7 +35,8 @@ test('general / translations / the same keys are shown in English only', () => {
 test('general / translations / code and configuration are no translations', () => {
   for (const path of ['locales/@.js', 'lang/@/app.php', 'config/@.yml', '.github/workflows/@.yml', 'i18n/@.json.rb'])
     assert.deepEqual(listOmitted(path, 'hello: "TEXT"'), [], path);
-  assert.deepEqual(listOmitted('locales/@.yml', 'rtl: TEXT', { de: 'true', en: 'false', ja: 'false' }), []);
+  assert.deepEqual(listOmitted('locales/@.yml', 'rtl: TEXT', { de: 'true', en: 'false', ja: 'null' }), []);
+  assert.deepEqual(listOmitted('i18n/@/shop.json', '"vat": "TEXT"', { de: '19', en: '20', ja: '10' }), []);
   assert.deepEqual(listOmitted('locales/@.yml', 'hello: <%= TEXT %>'), []);
 });
 
@@ -63,4 +64,14 @@ test('general / translations / a locale that differs in more than prose is shown
     assert.deepEqual(omit(text), ['fr', 'ja'], text);
   for (const file of [{ previousPath: 'run.sh' }, { patch: undefined }, { status: 'added' }] as const)
     assert.deepEqual(omit(TEXTS.de, file), ['fr', 'ja']);
+});
+
+test('general / translations / a locale with broken syntax or swapped arguments is shown', () => {
+  const fr = { fr: 'Salut {name}' };
+  for (const de of ['Hallo: {name}', 'Hallo {name}:', '{name} ist da'])
+    assert.deepEqual(listOmitted('locales/@.yml', 'hello: TEXT', { ...fr, de }), ['fr', 'ja'], de);
+  const patch = '@@ -0,0 +1 @@\n+"hello": "Hallo {name}"';
+  assert.deepEqual(listOmitted('locales/@.json', '"hello": "TEXT",', fr, { patch }), ['fr', 'ja']);
+  const counts = { en: '%s of %d', de: '%s von %d', ja: '%d の %s' };
+  assert.deepEqual(listOmitted('locales/@.json', '"page": "TEXT"', counts), ['de']);
 });
