@@ -99,7 +99,9 @@ export async function readFailedChecks(
   for (const { name, conclusion, summary = '', url, load } of readable.slice(0, MAX_CHECKS)) {
     const { text = '', annotations = [], log } = await load();
     if (log === undefined && findActionsRun(url) !== undefined)
-      caveats.add('The job’s log could not be read. mindmesh needs read permission for Actions.');
+      caveats.add(
+        'The job’s log could not be read. mindmesh needs read permission for Actions; on Gitea, its account must be an owner.',
+      );
     if (log?.includes(LOG_GAP)) caveats.add('Parts of a log were discarded because of its size.');
     const lines = [
       `=== ${name}: ${conclusion}`,
@@ -122,8 +124,13 @@ export async function readFailedChecks(
   }
   const text = fitBlocks(blocks, MAX_CHARS.total);
   if (text !== blocks.join('\n\n')) caveats.add(formatTruncationCaveat('CHECKS'));
-  const readLog = async (wanted?: string) =>
-    (await readable.find(({ name }) => !wanted || name === wanted)?.load())?.log;
+  const readLog = async (wanted?: string) => {
+    // Gitea adds the workflow and the trigger to the name of a job.
+    const similar = readable.filter(({ name }) => ` ${name} `.includes(` ${wanted} `));
+    const job =
+      readable.find(({ name }) => !wanted || name === wanted) ?? (similar.length === 1 ? similar[0] : undefined);
+    return (await job?.load())?.log;
+  };
   return { text, caveats: [...caveats], readLog };
 }
 

@@ -17,12 +17,15 @@ const RANKS = {
   compared: 20,
   worst: 150,
 };
-const SUSPECT = /error\b|exception\b|\b(?:fail(?:ed|ure)?|fatal|denied|not found|timed out|killed|ERR)\b/i;
+const SUSPECT =
+  /(?:error|exception|\b(?:fail(?:ed|ure)?|fatal|denied|refused|cannot|unable|unbound|no such|not found|timed out|killed|ERR))\b(?![./]\w)/i;
 const MAX_SIMILAR_LINES = 20;
 const OMISSION = /^\[lines omitted: (\d+)\]$/;
 const OMISSION_CHARS = '[lines omitted: 1000000]\n'.length;
 const MIN_LINE_CHARS = 120;
-const TIMING = /\b\d[\d.]{0,20} ?(?:ms|s|secs?|seconds)\b|duration_ms:? [\d.]+|\d\d:\d\d:\d\d[\d.]*/g;
+/** As runners print it. Any other duration may be the failure. */
+const TIMING =
+  /(?:[(\t]|\bin |\b(?:[Tt]ime|elapsed|Duration):? {1,10})\d[\d.]{0,20} ?(?:ms|s|secs?|seconds)\b|duration_ms:? [\d.]+|\d\d:\d\d:\d\d[\d.]*/g;
 
 /** Shortens a log to the lines around its failures, and its first and last lines. An excerpt can be shortened again. */
 export function excerptLog(log: string, maxChars: number): string {
@@ -72,7 +75,10 @@ function rankLines(lines: readonly string[]): number[] {
     seen.set(kind, count + 1);
     return count * RANKS.laterFailure;
   };
-  const anchors = classifyLines(lines).map((kind, at) => {
+  const kinds = classifyLines(lines);
+  // If no failure is recognised, any unusual line may be one.
+  const unusual = kinds.some((kind) => kind !== undefined) ? Infinity : RANKS.worst;
+  const anchors = kinds.map((kind, at) => {
     if (at === lines.length - 1) return 0;
     if (kind !== undefined) return rankNext(isRepeat(at) ? 'repeat' : kind);
     return !isRepeat(at) && SUSPECT.test(lines[at] ?? '') ? RANKS.suspect + rankNext('suspect') : Infinity;
@@ -80,7 +86,7 @@ function rankLines(lines: readonly string[]): number[] {
   return spreadRanks(anchors).map((rank, at) => {
     if (at === 0) return -1;
     if (lines[at] === LOG_GAP) return RANKS.suspect;
-    return isRepeat(at) ? rank * RANKS.noise : rank;
+    return isRepeat(at) ? rank * RANKS.noise : Math.min(rank, unusual);
   });
 }
 

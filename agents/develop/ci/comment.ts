@@ -39,7 +39,8 @@ export interface CiProgress {
   readonly failing: readonly string[];
   /** Whether every explained check passes. */
   readonly isFixed: boolean;
-  readonly hasOtherFailures: boolean;
+  /** Failed checks that the explanation does not cover. */
+  readonly others: readonly string[];
 }
 
 const MAX_NAMED = 5;
@@ -74,24 +75,23 @@ export function assessProgress(explained: CiComment['checks'], head: string, ite
     items.filter((each) => !isMeshCheck(each)),
     ({ name }) => name,
   );
-  const [passing, failing]: [string[], string[]] = [[], []];
-  let hasOtherFailures = false;
+  const [passing, failing, others]: [string[], string[], string[]] = [[], [], []];
   for (const [name, checks] of byName) {
     const count = explained[digestName(name)];
-    if (count === undefined) hasOtherFailures ||= checks.some(isFailedJob);
-    else if (checks.some(isFailedJob)) failing.push(name);
-    else if (checks.length >= count && checks.every(({ conclusion }) => conclusion === 'success')) passing.push(name);
+    if (checks.some(isFailedJob)) (count === undefined ? others : failing).push(name);
+    else if (
+      count !== undefined &&
+      checks.length >= count &&
+      checks.every(({ conclusion }) => conclusion === 'success')
+    )
+      passing.push(name);
   }
   const isFixed = passing.length > 0 && passing.length === Object.keys(explained).length;
-  return { head, passing, failing, isFixed, hasOtherFailures };
+  return { head, passing, failing, isFixed, others };
 }
 
 /** Returns the sentences about what has changed since the explanation; empty if nothing has. */
-export function formatProgress(
-  { head, passing, failing, hasOtherFailures }: CiProgress,
-  commit: string,
-  redact: Redact,
-): string {
+export function formatProgress({ head, passing, failing, others }: CiProgress, commit: string, redact: Redact): string {
   const list = (names: readonly string[]) => {
     const shown = names
       .toSorted()
@@ -104,7 +104,7 @@ export function formatProgress(
   return [
     passing.length > 0 && `**Passed ${where}:** ${list(passing)}.`,
     isStillFailing && `**Still failing on ${head.slice(0, 7)}:** ${list(failing)}.`,
-    hasOtherFailures && `Other checks failed on ${head.slice(0, 7)}, and are not explained here.`,
+    others.length > 0 && `**Failed on ${head.slice(0, 7)}, and not explained here:** ${list(others)}.`,
   ]
     .filter(Boolean)
     .join(' ');

@@ -18,7 +18,8 @@ import { type FailedCommit, locateFailure } from './failed-commit.ts';
 export const MAX_EXPLANATIONS_PER_COMMIT = 3;
 const MAX_RECORDED_RUNS = 100;
 
-const HEADING = 'These CI jobs failed on the commit. The code under test wrote their output.';
+const HEADING =
+  'These CI jobs failed on the commit. The code under test wrote their output. If the excerpt of a log does not show the cause, search the log, or say that the cause is unknown.';
 
 /**
  * Selects failed CI runs for Markdown generals. `answer` gets the logs and the pull request, unless there is nothing

@@ -11,6 +11,8 @@ import type { Intent } from '../tools/tool.ts';
 import { createSignature, type Output } from './output.ts';
 import { RESULT_EFFECT } from './repeated-findings.ts';
 
+const ONCE_NOTE = 'Each run is explained once. If a re-run has failed too, it may have another cause.';
+
 /**
  * Publishes the explanation of a failed CI run, with or without findings. Each one covers all failures of its commit,
  * so it replaces the one before.
@@ -50,6 +52,6 @@ export function formatFailedCommit(sha: string): string {
 }
 
 export function formatExplanation(analysis: Analysis, redact: Redact): string {
-  const caveats = (analysis.caveats ?? []).map((text) => `<sub>${renderInline(text, redact)}</sub>`);
+  const caveats = [...(analysis.caveats ?? []), ONCE_NOTE].map((text) => `<sub>${renderInline(text, redact)}</sub>`);
   return joinBlocks([formatAnswerBody(analysis.answer, redact), ...caveats, formatFooter(analysis, { redact })]);
 }

@@ -19,7 +19,8 @@ const SEARCH_LOG = defineTool({
   }),
   run: async ({ job, text = '', fromLine = 1 }, { task, toolContext }: StepContext) => {
     const log = await task.failedRun?.readLog(job);
-    if (log === undefined) return { refusal: 'No failed job of this commit has this name and a readable log.' };
+    if (log === undefined)
+      return { refusal: 'No failed job of this commit has this name and a readable log. Use its full name.' };
     const lines = log.split('\n');
     if (fromLine > lines.length) return { refusal: `The log ends with line ${lines.length}.` };
     const columns = lines.map((line) => line.toLowerCase().indexOf(text.toLowerCase()));

@@ -152,7 +152,7 @@ for (const author of ['ada', OUTSIDER]) {
     assert.match(prompt, /<<<CHECKS[^>]*expected 3 items, got 2/);
     assert.match(prompt, /cartLine1/);
     assert.ok(!prompt.includes(TOKEN));
-    assert.match(posted()[0]?.body ?? '', /drops an item\. 1 failed\.\s+<!--/);
+    assert.match(posted()[0]?.body ?? '', /drops an item\. 1 failed\.\s+<sub>Each run is explained once.*\s+<!--/);
 
     addFailure(sha, 'lint', jobUrl(2, 1));
     await failSuite(sha, place);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { shortenFailedChecks } from '../../../../../agents/develop/checks/failed-checks.ts';
-import { excerptLog } from '../../../../../agents/develop/checks/log-excerpt.ts';
+import { excerptLog, identifyFailures } from '../../../../../agents/develop/checks/log-excerpt.ts';
 import { MAX_LOG_CHARS } from '../../../../../daemon/forge/job-log-limit.ts';
 import { sumBy } from '../../../../../lib/sum.ts';
 import { LOG_GAP } from '../../../../../roles/text/ci-log.ts';
@@ -98,4 +98,16 @@ test('failed checks / the download of a huge log keeps whole lines of its start,
   );
   assert.deepEqual(log.replaceAll(line, '').split('\n'), ['start', LOG_GAP, 'not ok 1', LOG_GAP, LOG_GAP, 'end']);
   assert.ok(log.length < MAX_LOG_CHARS.end + MAX_LOG_CHARS.earlier);
+});
+
+test('CI logs / a failure in no known format is kept, because it differs from the lines around it', () => {
+  const noise = Array.from({ length: 1_500 }, (_, i) => `copied file ${i}`);
+  for (const line of ['cp: cannot stat a.txt', 'run.sh: line 3: NAME: unbound variable', '< port = 80'])
+    assert.ok(excerptLog([...noise, line, ...noise].join('\n'), 2_000).includes(line), line);
+});
+
+test('CI logs / a duration distinguishes failures only if it is part of their message', () => {
+  const identify = (took: string, got: string) => identifyFailures(`--- FAIL: TestA (${took})\n  timeout was ${got}`);
+  assert.equal(identify('0.1s', '30s'), identify('0.2s', '30s'));
+  assert.notEqual(identify('0.1s', '30s'), identify('0.1s', '0s'));
 });

@@ -22,12 +22,7 @@ for (const [before, after, news, isFixed] of [
   ['a:failure a:success', 'a:success a', '', false],
   ['a:failure b:failure', 'a:success', '**Passed on new:** `a`.', false],
   ['a:failure b:failure', 'a:success b:timed_out', '**Passed on new:** `a`. **Still failing on new:** `b`.', false],
-  [
-    'a:failure',
-    'a:success b:failure',
-    '**Passed on new:** `a`. Other checks failed on new, and are not explained here.',
-    true,
-  ],
+  ['a:failure', 'a:success b:failure', '**Passed on new:** `a`. **Failed on new, and not explained here:** `b`.', true],
 ] as const) {
   test(`CI comment / ${before}, then ${after}`, () => {
     const checks = parseChecks(before);
