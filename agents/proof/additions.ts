@@ -7,6 +7,9 @@ import type { Overlay } from './versions.ts';
 const TOLERANCE = /throw|reject|raise|\b(?:catch|except|rescue|typeof|hasattr|getattr|respond_to)\b|\?\./i;
 const STRING = /(["'`])(?:\\.|(?!\1)[^\\\n])*\1/g;
 const MAX_SIGNATURE_LINES = 30;
+/** Only what is certainly an option: a change that starts to read a field of existing data can be a regression. */
+const OPTIONS = /\{([^{}]*)\}(?:: [\w<>]+)? = (?:\{\}|opt(?:ion)?s\b)|\bopt(?:ion)?s\??\.(\w+)/g;
+const KEY = /[\w$]+(?=["']?\s*[:,}])/g;
 const WORD = /[\w$]+/g;
 const CALLED = /[\w$]+(?=(?:\?\.)?\()|(?<=\.)[\w$]+/g;
 
@@ -22,14 +25,19 @@ export async function findToleratedAddition(
 ): Promise<string | undefined> {
   const body = code.replace(title, '');
   const known = new Set([...base.values()].flatMap((text) => text?.match(WORD) ?? []));
+  const keys = new Set(body.match(KEY));
   const called = new Set(body.match(CALLED));
   for (const [path, text] of base) {
     const before = listDefinitions(path, text ?? '', called);
-    for (const { name, parameters } of listDefinitions(path, (await read(path)) ?? '', called)) {
+    const head = (await read(path)) ?? '';
+    const options = head.matchAll(OPTIONS).flatMap(([, names, name]) => (names ?? name)?.match(WORD) ?? []);
+    const option = options.find((name) => keys.has(name) && !known.has(name));
+    if (option !== undefined) return `the option \`${option}\``;
+    for (const { name, parameters } of listDefinitions(path, head, called)) {
       if (!known.has(name) && TOLERANCE.test(body)) return `\`${name}\``;
       const counts = before.flatMap((old) => (old.name === name ? old.parameters : []));
       const calls = body.split(new RegExp(`(?<![\\w$])${RegExp.escape(name)}(?=\\()`)).slice(1);
-      const used = Math.max(0, ...calls.map(countArguments).filter(Number.isFinite));
+      const used = Math.max(0, ...calls.map(countArguments));
       if (counts.length > 0 && Math.min(parameters, used) > Math.max(...counts)) return `a parameter of \`${name}\``;
     }
   }

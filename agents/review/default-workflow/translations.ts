@@ -29,7 +29,7 @@ const ENTRIES = [
   /^(\s*[\w.-]+): (?!.*:(?: |$))([\p{L}\p{N}].*)$/u,
 ];
 /** A setting, also in quotes. */
-const VALUE = /^ *(?:true|false|null|\P{L}*)$/u;
+const VALUE = /^ *(?:true|false|yes|no|on|off|null|\P{L}*)$/iu;
 /** Placeholders, and tags that cannot turn the text between them into code. */
 const PLACEHOLDER = /%?\{\{? ?\w+ ?\}\}?|%(?:\d\$|\(\w+\))?[sd@]|<\/?(?:b|i|p|em|strong|br|code) ?\/?>/g;
 /** With a word in these places, a text can be a program. */
@@ -94,6 +94,8 @@ function parseEntry(line: string, locale: string): Entry {
   const [sign, content] = [line.charAt(0), line.slice(1)];
   // Rails nests all keys below the locale.
   if (content === `${locale}:`) return { key: sign, text: '' };
+  // Android, and Java in a message with arguments, need apostrophes to be escaped.
+  if (/<string |\{\d/.test(content) && /(?<![\\'])'(?!')/.test(content)) return { key: line, text: '' };
   const [, key = content, text = ''] = ENTRIES.map((form) => form.exec(content)).find(Boolean) ?? [];
   const decoded = text.replace(/\\u([\da-fA-F]{4})/g, (_, code: string) => String.fromCharCode(Number(`0x${code}`)));
   // A missing comma or semicolon breaks the file.
@@ -101,12 +103,13 @@ function parseEntry(line: string, locale: string): Entry {
   return { key: sign + key + terminator, text: sign === '+' ? decoded : '' };
 }
 
-/** Whether a text has the placeholders of the shown one, and besides prose only words that the shown one has too. */
+/** Whether a text has the placeholders and numbers of the shown one, and besides prose only words that the shown one has too. */
 function isTranslationOf(text: string, shown: string): boolean {
   if (text === shown) return true;
   if (VALUE.test(text) || VALUE.test(shown)) return false;
   // Those without a name or a number must keep their order.
-  const listPlaceholders = (each: string) => [each.match(PLACEHOLDER)?.toSorted(), each.match(/%[sd@]/g)].join();
+  const listPlaceholders = (each: string) =>
+    [each.match(PLACEHOLDER)?.toSorted(), each.match(/%[sd@]/g), each.match(/\d+/g)?.toSorted()].join();
   const listWords = (each: string) => each.replace(PLACEHOLDER, 'x').split(SEPARATOR);
   const known = new Set(listWords(shown));
   return (
