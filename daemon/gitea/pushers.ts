@@ -7,6 +7,8 @@ import { listTimelineEntries } from './timeline-entries.ts';
 
 /** The body of a push lists its commits. */
 const EntrySchema = z.object({ type: z.string(), body: z.string(), user: AccountSchema });
+/** No valid login, so that no exclusion names it. */
+const UNKNOWN_ACCOUNT = '(unknown)';
 
 /** Gitea records the first commits as a push by the author, and shows a new head a moment before it records the push. */
 export async function listPushers(api: RestApi, ref: IssueRef, signal: AbortSignal): Promise<Listing<string>> {
@@ -15,8 +17,9 @@ export async function listPushers(api: RestApi, ref: IssueRef, signal: AbortSign
   const pushes = entries.filter(({ type }) => type === 'pull_push');
   // Pushes to a closed pull request are not recorded, so whoever reopens it may have brought them.
   const reopenings = entries.filter(({ type }) => type === 'reopen');
-  return {
-    items: [...pushes, ...reopenings].flatMap(({ user }) => user?.login ?? []),
-    cut: reopenings.length > 0 || !pushes.at(-1)?.body.includes(head.sha),
-  };
+  const isRecorded = pushes.at(-1)?.body.includes(head.sha) === true;
+  const logins = [...pushes, ...reopenings].flatMap(({ user }) => user?.login ?? []);
+  // After such a push, not even the list of commits has the new head.
+  const unknown = reopenings.length > 0 && !isRecorded ? [UNKNOWN_ACCOUNT] : [];
+  return { items: [...logins, ...unknown], cut: reopenings.length > 0 || !isRecorded };
 }

@@ -1,3 +1,4 @@
+import type { ReviewState } from '../../../protocols/work/review-state.ts';
 import { formatReviewReason } from '../../../protocols/work/review-state.ts';
 import { createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
 import type { HandlerSelector } from '../../../roles/general/workflow/runner.ts';
@@ -59,8 +60,7 @@ async function explainReview({ task: { event }, toolContext, parts }: StepContex
   const { base, head, draft: isDraft, state, merged } = await forge.pullRequest(issueRef, signal);
   const commit = renderCode(head.sha.slice(0, 7), redact);
   const afterMerge = merged ? await loadReviewState(event.subject, parts) : undefined;
-  if (afterMerge !== undefined)
-    return `${commit} was merged by override. Its review: ${renderTitle(formatReviewReason(afterMerge))}.`;
+  if (afterMerge !== undefined) return `${commit} was merged by override. ${describeLateReview(afterMerge)}`;
   if (state === 'closed') return `No review of ${commit} is pending: the pull request is closed.`;
   const at = getRow(parts.tables, 'pulls', event.subject)?.at ?? parts.runtime.wall();
   const pull = { base: base.ref, head: head.sha, isDraft, isOpen: true, at };
@@ -81,6 +81,12 @@ async function explainReview({ task: { event }, toolContext, parts }: StepContex
   const { title, summary } = toCheckBody(judged.verdict);
   const mistakes = formatMistakes((await context.loadSettings()).problems, redact);
   return [`**${commit}: ${renderTitle(title)}**`, summary, mistakes].filter(Boolean).join('\n\n');
+}
+
+function describeLateReview(review: ReviewState): string {
+  return review.state === 'reviewed'
+    ? 'Its review is complete. Any open findings on this pull request were merged unfixed.'
+    : `It is not reviewed: ${renderTitle(formatReviewReason(review))}.`;
 }
 
 /** A mistake in the settings may be why a reviewer was skipped. */
