@@ -20,7 +20,8 @@ const PROGRAM = `
 test('bench / soak / snapshots show the objects that a process kept, and not its garbage', async (t) => {
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-heap-'));
   t.after(() => rm(dir, { recursive: true }));
-  await promisify(execFile)(process.execPath, ['--eval', PROGRAM], { cwd: dir });
+  // A compilation in the background may still refer to garbage.
+  await promisify(execFile)(process.execPath, ['--jitless', '--eval', PROGRAM], { cwd: dir });
   const { kinds } = await compareSnapshots(join(dir, 'before'), join(dir, 'after'));
   assert.equal(kinds.find(({ kind }) => kind === 'Leaked')?.count, 5_000);
   assert.ok((kinds.find(({ kind }) => kind === 'Collected')?.count ?? 0) <= 1);

@@ -44,7 +44,7 @@ suite('general / developer / merging the base', () => {
   }
 });
 
-test('general / developer / a failed check is described without secrets, colours and excluded files, and by the end of its log', async (t) => {
+test('general / developer / a failed check is described without secrets, colours and excluded files, and by an excerpt of its log', async (t) => {
   const token = `ghp_${'a1B2c3D4e5F6'.repeat(3)}`;
   const log = `first\n${'noise\n'.repeat(9_000)}${token}\n/home/runner/app/private/key.js:3: hidden\n\u001b[31mlast\u001b[0m`;
   const annotations = [
@@ -60,7 +60,10 @@ test('general / developer / a failed check is described without secrets, colours
   const context: Pick<TaskContext, 'event' | 'signal'> = { event, signal: t.signal };
   const failed = [{ name: 'lint', status: 'completed', conclusion: 'failure', summary: '2 problems' }] as const;
   const text = await describeFailedChecks(failed, pull, context, { forge, redact: maskSecrets });
-  assert.match(text, /^=== lint: failure\n2 problems\nsum\.js:1: Unused variable\nLog:\n\[lines omitted: \d+\]/);
+  assert.match(
+    text,
+    /^=== lint: failure\n2 problems\nsum\.js:1: Unused variable\nLog:\nfirst\nnoise\n\[lines omitted: \d+\]/,
+  );
   assert.match(text, /\[a line about an excluded file\]\nlast$/);
-  for (const absent of ['first', 'hidden', token]) assert.ok(!text.includes(absent), absent);
+  for (const absent of ['hidden', token]) assert.ok(!text.includes(absent), absent);
 });
