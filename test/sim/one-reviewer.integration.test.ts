@@ -331,7 +331,7 @@ test('one reviewer / a review of its field does not meet a request for a special
 
 test('one reviewer / translations are read once, and the check says so until a full review', async () => {
   const { mesh, github, prompts, open, check, command, lastComment } = await openOffice();
-  const number = open({ 'i18n/en.yml': 'a: Yes\n', 'i18n/de.yml': 'a: Jawohl\n', 'i18n/fr.yml': 'a: Oui\n' });
+  const number = open({ 'i18n/en.yml': 'a: Sure\n', 'i18n/de.yml': 'a: Jawohl\n', 'i18n/fr.yml': 'a: Oui\n' });
   await mesh.pass(SOON_MS);
   assert.match(prompts['code-review'] ?? '', /omits the following translations.*i18n\/de\.yml, i18n\/fr\.yml/s);
   assert.doesNotMatch(prompts['code-review'] ?? '', /Jawohl/);

@@ -25,11 +25,11 @@ const ENTRIES = [
   /^(\s*[\w.-]+:) '((?:[^']|'')*)'$/,
   /^(\s*<string name="[\w.]+">)([^<]*)<\/string>$/,
   /^(\s*[\w.-]+) *=(.+)$/,
-  // Without quotes, YAML takes a colon or a first punctuation mark for syntax.
-  /^(\s*[\w.-]+): (?!.*:(?: |$))([\p{L}\p{N}].*)$/u,
+  // Without quotes, YAML takes a colon or a first punctuation mark for syntax, and Rails `No` for a boolean.
+  /^(\s*[\w.-]+): (?!.*:(?: |$)|(?:yes|no|on|off)$)([\p{L}\p{N}].*)$/iu,
 ];
 /** A setting, also in quotes. */
-const VALUE = /^ *(?:true|false|yes|no|on|off|null|\P{L}*)$/iu;
+const VALUE = /^ *(?:true|false|null|\P{L}*)$/u;
 /** Placeholders, and tags that cannot turn the text between them into code. */
 const PLACEHOLDER = /%?\{\{? ?\w+ ?\}\}?|%(?:\d\$|\(\w+\))?[sd@]|<\/?(?:b|i|p|em|strong|br|code) ?\/?>/g;
 /** With a word in these places, a text can be a program. */

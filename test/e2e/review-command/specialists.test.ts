@@ -84,7 +84,7 @@ test('e2e / review command / a specialist reads the other fields on request, and
     t,
     requesting((asked) => answerWith(asked.text.includes('db.query') ? [] : [own])),
   );
-  const locales = { 'i18n/en.yml': 'a: Yes\n', 'i18n/de.yml': 'a: Jawohl\n', 'i18n/fr.yml': 'a: Oui\n' };
+  const locales = { 'i18n/en.yml': 'a: Sure\n', 'i18n/de.yml': 'a: Jawohl\n', 'i18n/fr.yml': 'a: Oui\n' };
   rig.write({
     ...ORDERS,
     ...locales,

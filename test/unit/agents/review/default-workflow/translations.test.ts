@@ -72,6 +72,9 @@ test('general / translations / a locale with broken syntax or swapped arguments 
     assert.deepEqual(listOmitted('locales/@.yml', 'hello: TEXT', { ...fr, de }), ['fr', 'ja'], de);
   const patch = '@@ -0,0 +1 @@\n+"hello": "Hallo {name}"';
   assert.deepEqual(listOmitted('locales/@.json', '"hello": "TEXT",', fr, { patch }), ['fr', 'ja']);
+  const answers = { en: 'Never', de: 'Nie', fr: 'Non', ja: 'No' };
+  assert.deepEqual(listOmitted('locales/@.yml', 'a: TEXT', answers), ['de', 'fr']);
+  assert.deepEqual(listOmitted('locales/@.yml', 'a: "TEXT"', answers), ['de', 'fr', 'ja']);
   const days = { en: '{0} for 30 days', de: '{0} für 14 Tage', fr: "{0} d'ici 30 jours", ja: '30 日 {0}' };
   assert.deepEqual(listOmitted('messages_@.properties', 'days=TEXT', days), ['ja']);
   const counts = { en: '%s of %d', de: '%s von %d', ja: '%d の %s' };
