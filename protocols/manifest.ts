@@ -3,6 +3,7 @@ import { SeveritySchema, TrustSchema } from './events/event.ts';
 import { TRUST_LEVELS } from './events/event-constants.ts';
 import { ModelClassSchema } from './records/agent-records.ts';
 import { compileDataSchema, type DataSchema } from './work/answer-data.ts';
+import { PROPOSAL_OUTPUTS } from './work/proposal.ts';
 
 /** Tools that reach beyond the repository (docs/cluster-tools.md). `mcp` stands for those of all MCP servers. */
 const NODE_TOOL_NAMES = [
@@ -56,7 +57,16 @@ export type ToolName = z.infer<typeof ToolNameSchema>;
 const WRITE_TOOLS: readonly ToolName[] = ['comment', 'review', 'label', 'check_run'];
 
 /** How a general publishes its findings. */
-export const OUTPUT_KINDS = ['review', 'check-run', 'label', 'comment', 'report', 'release-note', 'chat'] as const;
+export const OUTPUT_KINDS = [
+  'review',
+  'check-run',
+  'label',
+  'comment',
+  'report',
+  'release-note',
+  'chat',
+  ...PROPOSAL_OUTPUTS,
+] as const;
 const OutputKindSchema = z.enum(OUTPUT_KINDS);
 export type OutputKind = z.infer<typeof OutputKindSchema>;
 

@@ -61,6 +61,8 @@ const FEATURE_LEVELS = {
   lateReviews: 13,
   /** Knows `narrowed` in the note of a review. compat: 59284aba would report that every line was read. */
   narrowedReviews: 14,
+  /** Knows campaigns, commands of generals, and proposals. compat: 59284aba cannot parse their files. */
+  automations: 15,
 } as const;
 
 /** The `level` on the card of this version. */

@@ -30,6 +30,8 @@ const MIN_SEVERITY: Readonly<Record<OutputKind, Severity>> = {
   'release-note': 'medium',
   label: 'high',
   chat: 'info',
+  issue: 'info',
+  'pull-request': 'info',
 };
 
 export function minSeverityOf({ manifest }: Pick<StepContext, 'manifest'>): Severity {

@@ -34,6 +34,10 @@ export function listEvents({ events, paths, labels, branches, schedule }: FrontM
   return labels === undefined ? [] : ['pull_request', 'issue'];
 }
 
+export function isCampaign({ schedule, repositories }: FrontMatter['when']): boolean {
+  return schedule !== undefined && repositories !== undefined;
+}
+
 /** Whether the tasks for an event are about a cluster, not about a repository. */
 export function isAboutCluster(event: EventName): boolean {
   return event === 'alert' || event === 'question';
@@ -59,7 +63,7 @@ export function buildManifest(name: string, settings: FrontMatter): Partial<Reco
     specialisations: same.specialisations ?? [name.replace(/-general$/, '')],
     looksAt: same.looksAt ?? [title],
     appliesTo: when.paths && { paths: when.paths },
-    tools: same.tools ?? chooseTools(events),
+    tools: same.tools ?? chooseTools(isCampaign(when) ? ['pull_request'] : events),
     output: same.output ?? chooseOutput(events),
     budget: { ...DEFAULT_DEFINED_BUDGET, perBatch, ...omitUndefined(budget) },
   });
@@ -99,9 +103,12 @@ export function buildRoutes(name: string, settings: FrontMatter): FileRule[] {
     strategy: where.includes(EACH_CLUSTER) || (clusters && isEachNeeded) ? 'broadcast' : 'load_balanced',
   });
   if (when.schedule !== undefined) {
-    const { schedule: cron, timeZone = 'UTC' } = when;
+    const { schedule: cron, timeZone = 'UTC', repositories } = when;
     return [
-      { ...place(true), schedule: omitUndefined({ cron, timeZone, ask: SCHEDULE_PROMPT, catchUp: HOUR_MS, clusters }) },
+      {
+        ...place(repositories === undefined),
+        schedule: omitUndefined({ cron, timeZone, ask: SCHEDULE_PROMPT, catchUp: HOUR_MS, clusters, repositories }),
+      },
     ];
   }
   const labels = when.events?.includes('alert') ? { alertLabels: when.labels } : { label: when.labels };

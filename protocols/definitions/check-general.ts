@@ -4,7 +4,7 @@ import { exceedsTimesPerHour } from '../settings/cron.ts';
 import { parseMatchers } from '../settings/matchers.ts';
 import { findNearest } from '../settings/nearest.ts';
 import { isSwitchWord } from '../settings/off.ts';
-import { ANY_CLUSTER, chooseOutput, EACH_CLUSTER, isAboutCluster, listEvents } from './build-general.ts';
+import { ANY_CLUSTER, chooseOutput, EACH_CLUSTER, isAboutCluster, isCampaign, listEvents } from './build-general.ts';
 import { MAX_SCHEDULED_TIMES_PER_HOUR, MIN_DEFINED_TOKENS } from './definitions.ts';
 import { eventHas } from './events.ts';
 import { type Mistake, mistakeIf } from './file-problems.ts';
@@ -72,7 +72,7 @@ function checkSchedule({ when }: FrontMatter, cron: string): Mistake[] {
   const text = 'cannot be combined with when.schedule, which has no event or repository: remove one, or use two files';
   return [
     ...checkFrequency(cron, ['when', 'schedule']),
-    ...(['events', 'paths', 'labels', 'repositories', 'branches'] as const).flatMap((key) =>
+    ...(['events', 'paths', 'labels', 'branches'] as const).flatMap((key) =>
       mistakeIf(when[key] !== undefined, ['when', key], text),
     ),
   ];
@@ -136,7 +136,7 @@ function checkWhere({ where = [] }: FrontMatter): Mistake[] {
 
 function checkTools({ when, tools = [] }: FrontMatter): Mistake[] {
   const events = listEvents(when);
-  const isScheduled = when.schedule !== undefined;
+  const isScheduled = when.schedule !== undefined && !isCampaign(when);
   const clusterTools = tools.filter(isNodeTool);
   const repositoryTools = tools.filter((tool) => !isNodeTool(tool) && tool !== 'ask_general');
   return [
@@ -174,7 +174,7 @@ function checkDiff({ when, tools, output }: FrontMatter): Mistake[] {
 
 function checkOutput({ when, output, labels, tools = [] }: FrontMatter): Mistake[] {
   const events = listEvents(when);
-  const isScheduled = when.schedule !== undefined;
+  const isScheduled = when.schedule !== undefined && !isCampaign(when);
   const needsRepository = output === 'review' || output === 'check-run' || output === 'label';
   const hasNoPlace = isScheduled
     ? output !== undefined && output !== 'chat' && output !== 'report'

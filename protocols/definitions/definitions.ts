@@ -28,6 +28,8 @@ export interface GeneralDefinition {
   readonly manifest: Manifest;
   /** Plain text, never a template. */
   readonly instructions: string;
+  /** Of the general's name and the whole file. A waiver names it. */
+  readonly digest: string;
   /** The clusters that `where` lists. Absent: it runs in all. */
   readonly clusters?: readonly string[];
   /** The routes that `when` and `where` stand for. */

@@ -1,5 +1,6 @@
 import { JITLESS } from '../compiled-parser.ts';
 import { findGeneralKind, GENERALS, resolveGeneralName } from '../generals.ts';
+import { computeDigest } from '../ids.ts';
 import { ManifestSchema } from '../manifest.ts';
 import { parseSettings } from '../settings/document.ts';
 import { findNearest } from '../settings/nearest.ts';
@@ -16,6 +17,9 @@ import { getStem } from './file-names.ts';
 import { listProblems, type Mistake, mistakeIf, type Parsed, problemAt } from './file-problems.ts';
 import { type MarkdownParts, splitFrontMatter } from './front-matter.ts';
 import { FrontMatterSchema } from './general-schema.ts';
+
+/** Whoever may apply must not be able to find two files with one digest. */
+const DIGEST_DIGITS = 40;
 
 const NO_INSTRUCTIONS = 'has no instructions: write what the general should do, below the front matter if there is one';
 
@@ -52,8 +56,16 @@ function parseGeneral(file: string, name: string, { frontMatter, body }: Markdow
   ]);
   if (manifest === undefined || problems.length > 0) return { problems };
   const clusters = listClusters(settings);
+  const digest = computeDigest([name, frontMatter, body], DIGEST_DIGITS);
   return {
-    value: { file, manifest, instructions: body, routes: buildRoutes(name, settings), ...(clusters && { clusters }) },
+    value: {
+      file,
+      manifest,
+      digest,
+      instructions: body,
+      routes: buildRoutes(name, settings),
+      ...(clusters && { clusters }),
+    },
   };
 }
 

@@ -3,6 +3,7 @@ import { BlobNameSchema } from '../blob.ts';
 import { EventIdSchema } from '../ids.ts';
 import { LentToSchema } from '../orgs/lent-work.ts';
 import { SharedDiffSchema } from '../orgs/shared-diff.ts';
+import { CampaignSchema } from '../work/campaign.ts';
 import { QuestionSchema } from '../work/question.ts';
 import { ReviewTeamSchema } from '../work/review-team.ts';
 import { RunTaskSchema } from '../work/run.ts';
@@ -188,6 +189,8 @@ export const EventDataSchema = z.object({
     .optional(),
   /** The question of an operator or another general. Never set by a webhook. */
   question: QuestionSchema.optional(),
+  /** Set by a schedule with repositories and by `mindmesh generals run`, never by a webhook. */
+  campaign: CampaignSchema.optional(),
   /** Set for events of another org, on which a general of this one works. Never set by a webhook. */
   lentTo: LentToSchema.optional(),
   /** The change of a pull request that another org sent. Ignored without `lentTo`. */

@@ -52,6 +52,7 @@ export const SharedEventSchema = z.object({
     asked: true,
     lentTo: true,
     question: true,
+    campaign: true,
     repositoryId: true,
     knownAs: true,
     alertChanges: true,

@@ -8,6 +8,8 @@ export interface RouteSchedule {
   readonly ask: string;
   /** Absent: any cluster. */
   readonly clusters?: string[];
+  /** Patterns. Each time is then a campaign over the connected repositories that match. */
+  readonly repositories?: string[];
   /** How long after a missed time the route still fires, in milliseconds. */
   readonly catchUp: number;
 }

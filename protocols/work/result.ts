@@ -6,6 +6,7 @@ import { PeerIdSchema } from '../ids.ts';
 import { ProofSchema } from '../orgs/proof.ts';
 import { ChangeVerdictSchema } from './change-verdict.ts';
 import { ShownCodeSchema } from './code-place.ts';
+import { ProposalNoteSchema } from './proposal.ts';
 import { NarrowedSchema, OpenRequestSchema, SpecialistRequestSchema } from './review-team.ts';
 import { RunIdSchema } from './run.ts';
 
@@ -197,6 +198,8 @@ export const ResultSchema = z.object({
   chat: z.object({ title: z.string() }).optional(),
   /** Of the explanation of a CI failure: the commit, digests of its runs that had failed, and its pull request. */
   explained: z.object({ commit: z.string(), runs: z.array(z.string()), subject: z.string().optional() }).optional(),
+  /** Set if the general's output is `issue` or `pull-request`. */
+  proposal: ProposalNoteSchema.optional(),
   /** The applied set that defined or extended the general. */
   definitions: SetStampSchema.optional(),
   usage: UsageSchema,

@@ -30,6 +30,8 @@ export interface PromptFacts {
 export interface Customisation {
   /** The body of its Markdown file. Plain text, never a template. */
   readonly instructions?: string;
+  /** Of the Markdown file that defines the general. */
+  readonly digest?: string;
   /** Returns what the agent should know about this place; appended to its prompt. */
   getDomainContext?(facts: PromptFacts): string | Promise<string>;
   /** Returns the whole prompt, given the default one. */

@@ -19,9 +19,9 @@ export function withDefinitions<T extends GeneralSources>(
 ): T {
   const manifests = new Map(loaded.manifests);
   const customisations = new Map(loaded.customisations);
-  for (const { manifest, instructions } of generals) {
+  for (const { manifest, instructions, digest } of generals) {
     manifests.set(manifest.name, manifest);
-    customisations.set(manifest.name, { instructions });
+    customisations.set(manifest.name, { instructions, digest });
   }
   for (const { general, instructions } of extensions) {
     customisations.set(general, { ...customisations.get(general), instructions });

@@ -31,6 +31,8 @@ export const OUTPUT_BUILDERS: Readonly<Record<OutputKind, OutputBuilder>> = {
   ],
   // Aggregators post the result (`operator/notices`).
   chat: async () => [],
+  issue: async () => [],
+  'pull-request': async () => [],
 };
 
 /** What each general posts on an open pull request itself. One node publishes the rest for all generals. */
@@ -49,6 +51,8 @@ export const PULL_OUTPUT_BUILDERS: Readonly<
   },
   label: buildLabelOutputs,
   chat: () => [],
+  issue: () => [],
+  'pull-request': () => [],
 };
 
 export function buildCommentOutputs(analysis: Analysis, step: StepContext): Output[] {

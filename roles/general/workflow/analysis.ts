@@ -26,6 +26,7 @@ export type Analysis = Pick<
   | 'examined'
   | 'chat'
   | 'explained'
+  | 'proposal'
   | 'definitions'
   | 'usage'
   | 'childTokens'

@@ -1,0 +1,41 @@
+import * as z from 'zod';
+
+/** The outputs for which a general only proposes a text, and the node keeps one issue with it (T13). */
+export const PROPOSAL_OUTPUTS = ['issue', 'pull-request'] as const;
+export type ProposalOutput = (typeof PROPOSAL_OUTPUTS)[number];
+
+export function isProposalOutput(output: string | undefined): output is ProposalOutput {
+  return PROPOSAL_OUTPUTS.some((each) => each === output);
+}
+
+/** The issue that a task wrote or found. Absent from a result if the general had nothing to propose, and none is open. */
+export const ProposalNoteSchema = z.object({
+  output: z.enum(PROPOSAL_OUTPUTS),
+  /** kept: the open issue stays as it is · declined: a person closed the same proposal, so it is not made again. */
+  outcome: z.enum(['opened', 'updated', 'kept', 'declined']),
+  /** Of the issue, as `owner/name#7`. */
+  subject: z.string(),
+  url: z.string(),
+  textHash: z.string(),
+});
+export type ProposalNote = z.infer<typeof ProposalNoteSchema>;
+
+/** Where an issue for the developer came from. Stored as `brief` in the analysis of its conversation. */
+const BriefSchema = z.object({
+  general: z.string(),
+  /** Of the general's Markdown file. */
+  digest: z.string(),
+  /** Of the issue as the general wrote it. A waiver covers no other text. */
+  textHash: z.string(),
+  /** The default branch, because the brief outlives its event. */
+  base: z.string(),
+  /** What the task read that an untrusted author may have written, such as `issues`. No waiver covers such a brief. */
+  untrusted: z.string().optional(),
+});
+export type Brief = z.infer<typeof BriefSchema>;
+
+const AnalysisSchema = z.object({ brief: BriefSchema });
+
+export function parseBrief(conversation: { readonly analysis?: unknown } | undefined): Brief | undefined {
+  return AnalysisSchema.safeParse(conversation?.analysis).data?.brief;
+}

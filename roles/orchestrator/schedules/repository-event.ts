@@ -1,0 +1,16 @@
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { buildRepositoryEventId, type Campaign, REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
+
+/** Returns the event of one repository in a campaign. The campaigns of a general share its subject, and so its order. */
+export function buildRepositoryEvent(start: MeshEvent, { general, title }: Campaign, repository: string): MeshEvent {
+  return {
+    ...start,
+    id: buildRepositoryEventId(start.id, repository),
+    type: REPOSITORY_TASK_TYPE,
+    subject: `${repository}@generals/${general}`,
+    kind: 'other',
+    repository,
+    causationid: start.id,
+    data: { asked: { generals: [general], strategy: 'load_balanced', priority: 'low' }, facts: { title } },
+  };
+}
