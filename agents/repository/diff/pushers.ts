@@ -2,8 +2,7 @@ import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { isNewHead } from '../../../roles/policy/forges/forges.ts';
 import type { Forge, IssueRef } from '../../../roles/ports/forge/forge.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
-import type { ReviewSettings } from './review-scope.ts';
-import { isAuthorExcluded } from './review-scope.ts';
+import { isAuthorExcluded, type ReviewSettings, UNKNOWN_PUSHER } from './review-scope.ts';
 
 interface PushersQuery {
   readonly forge?: Pick<Forge, 'pushers' | 'commits'>;
@@ -22,6 +21,7 @@ export async function loadPushers(
   const ref = { repository, number };
   const recorded = await unlessRefused(forge?.pushers?.(ref, signal), signal);
   const commits = recorded?.cut === false ? undefined : await unlessRefused(forge?.commits(ref, signal), signal);
+  if (forge !== undefined && recorded?.cut !== false && commits?.cut !== false) return [UNKNOWN_PUSHER];
   // Only a fallback: a commit can name anybody, and a bot's commits often do not name its account.
   const [first, ...later] = commits?.items.map((commit) => commit.author) ?? [];
   const sender = event !== undefined && isNewHead(event) ? event.actor : '';

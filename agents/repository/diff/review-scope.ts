@@ -21,6 +21,9 @@ export interface ReviewedPull {
   readonly commits?: number;
 }
 
+/** Stands for the pushers that the forge does not list. No pattern excludes them. */
+export const UNKNOWN_PUSHER = '(unknown)';
+
 export interface ReviewExclusion {
   /** Key in the settings file, such as `reviews.drafts`. */
   readonly setting: string;
@@ -83,7 +86,7 @@ export function findReviewExclusion(reviews: ReviewSettings, pull: ReviewedPull)
 }
 
 export function isAuthorExcluded({ authors }: ReviewSettings, login: string): boolean {
-  return !isSelected(authors, [login], matchesLogin);
+  return login !== UNKNOWN_PUSHER && !isSelected(authors, [login], matchesLogin);
 }
 
 /** A slash in a label is not a path separator. */

@@ -1,4 +1,5 @@
 import type { ParsedRepositorySettings } from '../../../protocols/repositories/read-repository-settings.ts';
+import { REPOSITORY_SETTINGS_FILES } from '../../../protocols/repositories/repository-settings.ts';
 import type { ChangedFile, Forge } from '../../../roles/ports/forge/forge.ts';
 import { changesSettings, fetchSettingsFile } from '../../context/settings/repository-settings.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
@@ -16,8 +17,16 @@ interface HeadSource {
 
 /** Returns the name of the settings file if a pull request adds a mistake to it. One that only leaves a mistake passes. */
 export async function findBrokenSettings(source: HeadSource): Promise<string | undefined> {
-  const file = await unlessRefused(fetchSettingsFile(source, source.head), source.signal);
-  if (file === undefined || file.read.problems.length === 0) return undefined;
+  const file = await unlessRefused(
+    fetchSettingsFile(source, source.head).then((found) => found ?? null),
+    source.signal,
+  );
+  // What cannot be read now would stop the reviews after the merge.
+  if (file === undefined)
+    return (await source.loadFiles())?.find(
+      ({ path, status }) => status !== 'removed' && REPOSITORY_SETTINGS_FILES.includes(path),
+    )?.path;
+  if (file === null || file.read.problems.length === 0) return undefined;
   const before = await source.loadSettings();
   const known = new Set(before.problems.map(omitPosition));
   const stopsReviews = file.read.lacksExclusions && !before.lacksExclusions;

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadPushers } from '../../../../../agents/repository/diff/pushers.ts';
+import { findReviewExclusion } from '../../../../../agents/repository/diff/review-scope.ts';
+import { MeshError } from '../../../../../protocols/errors.ts';
 import { readRepositorySettings } from '../../../../../protocols/repositories/read-repository-settings.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 
@@ -32,3 +34,14 @@ for (const {
     assert.deepEqual(await loadPushers(reviews, { repository: 'acme/shop', number: 1, author }, source), found);
   });
 }
+
+test('pushers / no author is excluded while the forge refuses to say who pushed', async () => {
+  const refuse = () => Promise.reject(new MeshError('not-found', { what: 'pull request', id: '1' }));
+  const pull = { repository: 'acme/shop', number: 1, author: 'renovate', draft: false, base: 'main', labels: [] };
+  const source = { forge: { pushers: refuse, commits: refuse }, signal: new AbortController().signal };
+  for (const settings of [reviews, { ...reviews, authors: ['ada'] }]) {
+    assert.equal(findReviewExclusion(settings, pull)?.setting, 'reviews.authors');
+    const pushers = await loadPushers(settings, pull, source);
+    assert.equal(findReviewExclusion(settings, { ...pull, pushers }), undefined);
+  }
+});

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findBrokenSettings } from '../../../../../agents/review/merge-check/broken-settings.ts';
+import { MeshError } from '../../../../../protocols/errors.ts';
 import { readRepositorySettings } from '../../../../../protocols/repositories/read-repository-settings.ts';
 
 const FILE = '.mindmesh.yaml';
@@ -14,6 +15,8 @@ const CASES = [
   { name: 'a mistake in a change whose files are unknown', text: TYPO, changed: null, fails: true },
   { name: 'a known mistake on another line', before: TYPO, text: `# Ours\n${TYPO}`, fails: false },
   { name: 'an old branch that does not touch the file', text: BROKEN, changed: 'src/a.ts', fails: false },
+  { name: 'a changed file that the forge refuses', fails: true },
+  { name: 'an unchanged file that the forge refuses', changed: 'src/a.ts', fails: false },
   { name: 'a repair', before: BROKEN, text: 'reviews: { drafts: false }', fails: false },
 ];
 
@@ -22,7 +25,12 @@ for (const { name, before = '', text, at = FILE, changed = at, fails } of CASES)
     const found = await findBrokenSettings({
       repository: 'acme/shop',
       head: 'a',
-      forge: { file: async ({ path }) => (path === at ? { text, cut: false } : { text: '', cut: true, linksTo: at }) },
+      forge: {
+        file: async ({ path }) => {
+          if (text === undefined) throw new MeshError('not-allowed', { who: 'the token', action: 'read it' });
+          return path === at ? { text, cut: false } : { text: '', cut: true, linksTo: at };
+        },
+      },
       signal: new AbortController().signal,
       loadSettings: async () => readRepositorySettings(before),
       loadFiles: async () =>
