@@ -2,10 +2,14 @@ import type { Capability } from '../../roles/orchestrator/capability.ts';
 import { readsOverrides } from '../review/overrides/override.ts';
 import { AwaitedPermissions } from './awaited-permissions.ts';
 import { PeopleCommands } from './commands.ts';
+import { COUNTED_STARTS } from './triggers/hourly-starts.ts';
+import { MESH_WORK } from './triggers/mesh-work.ts';
+import { Triggers } from './triggers/triggers.ts';
 
 /** Executes comment commands. `permissions.ts` asks the forge about their authors, and `command-replies.ts` replies. */
 export const PEOPLE_CAPABILITY: Capability = {
   name: 'people',
+  projections: [COUNTED_STARTS, MESH_WORK],
   advisers: ({ options: { people = {} }, journal, tables, runtime, roster, clusterView }) => [
     new AwaitedPermissions(people, {
       tables,
@@ -17,5 +21,6 @@ export const PEOPLE_CAPABILITY: Capability = {
           .some(({ presence: { card } }) => card.org === clusterView.org && readsOverrides(card, repository)),
     }),
     new PeopleCommands(people, { journal, tables }),
+    new Triggers(people, { tables, runtime }),
   ],
 };

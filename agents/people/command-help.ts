@@ -1,3 +1,4 @@
+import type { DefinedCommand } from '../../protocols/work/triggers.ts';
 import {
   type CommandName,
   type CommandPlace,
@@ -10,6 +11,7 @@ import {
 export interface UsableCommands {
   readonly place: CommandPlace;
   readonly names: readonly CommandName[];
+  readonly defined?: readonly DefinedCommand[];
 }
 
 /** Returns the answer to `/mindmesh help`. */
@@ -26,12 +28,13 @@ export function formatCommandList(usable: UsableCommands): string {
     .join(', ');
 }
 
-function listForms({ place, names }: UsableCommands) {
-  return names
+function listForms({ place, names, defined = [] }: UsableCommands) {
+  const builtIn = names
     .filter((name) => worksIn(place, getCommandRow(name)))
     .flatMap((name) =>
       getCommandRow(name)
         .forms.filter((form) => worksIn(place, form))
         .map((form) => ({ usage: formatUsage(name, form), effect: form.effect })),
     );
+  return [...builtIn, ...defined.map(({ name, title }) => ({ usage: `${name} [TEXT]`, effect: `Runs “${title}”` }))];
 }

@@ -1,6 +1,8 @@
+import { COMMENT_KINDS } from '../../protocols/definitions/command.ts';
 import { MAX_HOPS } from '../../protocols/effects/marker.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
-import { buildSlotId, type EventId, type PeerId } from '../../protocols/ids.ts';
+import { findGeneralKind } from '../../protocols/generals.ts';
+import { buildSlotId, type EventId, generalOfSlot, type PeerId, type SlotId } from '../../protocols/ids.ts';
 import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
 import { OVERRIDE_WAIT_MS } from '../../protocols/work/override.ts';
 import { REPOSITORY_PAUSED } from '../../protocols/work/pause.ts';
@@ -13,7 +15,7 @@ import {
   asksForHelp,
   findMisspeltCommand,
   getCommentPlace,
-  isAddressed,
+  isCommandComment,
   parseCommands,
 } from '../../roles/policy/commands.ts';
 import { mentionsMesh } from '../../roles/policy/question.ts';
@@ -27,10 +29,12 @@ import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts
 import { canActorUse } from '../../roles/replica/queries/permissions.ts';
 import { getEventRow } from '../../roles/replica/queries/subject-events.ts';
 import { rangeRows } from '../../roles/replica/tables/rows.ts';
+import { findThreadTarget } from '../context/task/tool-context.ts';
 import { CODE_DIGITS } from '../develop/routing/approval-code.ts';
 import { getLessonRow } from '../repository/lessons/queries.ts';
 import { listOverrideCommands } from '../review/overrides/override.ts';
 import { type CommandReply, chooseReply, OWN_ACCOUNT_REPLY } from './command-reply.ts';
+import { describeOutcome, explainUnstarted, listUsedCommands } from './defined-commands.ts';
 import { type DecidedComment, explainIneffectiveCommands } from './ineffective-commands.ts';
 import { describeOverrides } from './override-reply.ts';
 
@@ -56,11 +60,11 @@ const MAX_REPLY_AGE_MS = HOUR_MS;
 const MAX_CLOCK_SKEW_MS = DAY_MS;
 /** Number of recent events that a node scans at startup. */
 const STARTUP_SCAN_LIMIT = 1_000;
-const COMMENT_KINDS: readonly string[] = ['issue_commented', 'pr_commented', 'review_commented'];
 
 /**
  * Replies once to each comment with commands from a person who may use some: with a reaction if they were accepted,
  * otherwise with the reason. Others get no reply. Commands run when their event is decided, so the reply waits for that.
+ * If a Markdown general ends without answering its command, a second reply reports that.
  */
 export class CommandReplies {
   readonly #options: CommandRepliesOptions;
@@ -87,6 +91,8 @@ export class CommandReplies {
         if (record.type === 'distribution' && this.#undecided.delete(record.eventId)) {
           this.#scheduleReply(record.eventId, record.at);
         }
+        if ((record.type === 'done' || record.type === 'dead') && this.#mayEndCommand(record))
+          this.#scheduleReply(record.eventId, record.at);
       }
     });
   }
@@ -100,6 +106,11 @@ export class CommandReplies {
 
   stop(): Promise<void> {
     return this.#runner.stop();
+  }
+
+  #mayEndCommand({ eventId, slot }: { readonly eventId: EventId; readonly slot: SlotId }): boolean {
+    if (findGeneralKind(generalOfSlot(slot)) !== undefined) return false;
+    return COMMENT_KINDS.includes(getEventRow(eventId, this.#parts.tables)?.kind ?? '');
   }
 
   #scheduleReply(eventId: EventId, at: number): void {
@@ -121,17 +132,28 @@ export class CommandReplies {
     const { service, runtime } = this.#parts;
     // Added first: the decision may be recorded while the history is read.
     this.#undecided.add(eventId);
-    const { event, distribution, receivedAt = 0 } = await loadEventHistory(eventId, this.#parts);
+    const { event, distribution, tasks, receivedAt = 0 } = await loadEventHistory(eventId, this.#parts);
     if (event === undefined || distribution === undefined) return;
     this.#undecided.delete(eventId);
     // The other event of the same comment gets the reply.
     if (distribution.rule === SAME_ACT_RULE) return;
     if (distribution.rule === REPOSITORY_PAUSED) return;
     const since = listOverrideCommands(event).length > 0 ? distribution.at : receivedAt;
-    if (since < runtime.wall() - MAX_REPLY_AGE_MS) return;
-    const reply = await this.#buildReply({ event, distribution, receivedAt });
-    const effect = reply && toEffect(event, reply);
-    if (effect !== undefined && service.serves(effect.kind)) await service.perform(effect, signal);
+    const comment = { event, distribution, receivedAt };
+    const used = listUsedCommands(comment);
+    const thread = used.length > 0 ? findThreadTarget(event) : undefined;
+    const isRecent = (at = 0) => at >= runtime.wall() - MAX_REPLY_AGE_MS;
+    const post = async (name: string, reply: CommandReply | undefined) => {
+      const effect = reply && toEffect(event, reply, name, thread);
+      if (effect !== undefined && service.serves(effect.kind)) await service.perform(effect, signal);
+    };
+    // First, because the reaction fails if the comment was deleted.
+    for (const task of tasks.filter(({ done, dead }) => isRecent((done ?? dead)?.at))) {
+      const command = used.find(({ general }) => general === task.general);
+      const say = command && describeOutcome(command.name, task, event);
+      if (say !== undefined) await post(`${task.state}-${task.slot}`, { say });
+    }
+    if (isRecent(since)) await post('reply', await this.#buildReply(comment));
   }
 
   async #buildReply(comment: DecidedComment): Promise<CommandReply | undefined> {
@@ -148,7 +170,10 @@ export class CommandReplies {
     )
       return OWN_ACCOUNT_REPLY;
     const names = COMMAND_NAMES.filter((name) => canActorUse(name, event, tables, approvers));
-    if (names.length === 0) return undefined;
+    const { commands: defined = [] } = comment.distribution;
+    const usable = { place, names, defined: defined.filter(({ applies }) => applies) };
+    const used = listUsedCommands(comment);
+    if (names.length + usable.defined.length + used.length === 0) return undefined;
     const approvals = await rangeRows(tables, 'approvals', { prefix: tableKey(event.subject, '') });
     // A newer one may have replaced it.
     const isDecisionRecorded = approvals.some(([, { eventId, at }]) => eventId === event.id || at > receivedAt);
@@ -164,8 +189,9 @@ export class CommandReplies {
     return chooseReply({
       commands,
       unforgotten,
-      misspelt: findMisspeltCommand(statement.body),
-      usable: { place, names },
+      misspelt: findMisspeltCommand(statement.body, defined),
+      usable,
+      defined: used.map((command) => explainUnstarted(command, comment)),
       asksForHelp: asksForHelp(statement.body),
       overridden: names.includes('override') ? describeOverrides(event, tables) : undefined,
       isDecisionRecorded,
@@ -183,20 +209,21 @@ export class CommandReplies {
   }
 }
 
-/** Whether a new comment addresses the mesh. */
-function isCommandComment(event: MeshEvent): boolean {
-  return getCommentPlace(event) !== undefined && isAddressed(event.data.comment?.body ?? '');
-}
-
 /** Undefined if nobody could read the reply. */
-function toEffect(event: MeshEvent, reply: CommandReply): Effect | undefined {
+function toEffect(
+  event: MeshEvent,
+  reply: CommandReply,
+  name: string,
+  thread: Effect['target'] | undefined,
+): Effect | undefined {
   const { id: eventId, kind, repository, hops, time } = event;
   const { comment, issue, pullRequest, readers } = event.data;
   const number = issue?.number ?? pullRequest?.number;
   if (comment === undefined || number === undefined || readers === 'nobody' || hops + 1 > MAX_HOPS) return undefined;
   // Another node may have written it before this one took its turn.
-  const base = { eventId, slot: SLOT, name: 'reply', hops: hops + 1, isRepeat: true };
+  const base = { eventId, slot: SLOT, name, hops: hops + 1, isRepeat: true };
   if ('say' in reply) {
+    if (thread !== undefined) return { ...base, kind: 'reply', target: thread, body: reply.say };
     const since = new Date(Date.parse(time) - MAX_CLOCK_SKEW_MS).toISOString();
     return { ...base, kind: 'comment', target: { repository, number, since }, body: reply.say };
   }

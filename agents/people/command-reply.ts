@@ -1,4 +1,6 @@
-import { SPECIALIST_NAMES } from '../../roles/policy/command-arguments.ts';
+import { MAX_COMMAND_CHARS } from '../../protocols/definitions/command.ts';
+import { findNearest } from '../../protocols/settings/nearest.ts';
+import { SPECIALIST_NAMES, splitWords } from '../../roles/policy/command-arguments.ts';
 import { COMMAND_NAMES, type CommandName, getCommandRow, worksIn } from '../../roles/policy/command-table.ts';
 import { type CommentCommand, isRouted } from '../../roles/policy/commands.ts';
 import { formatCommandList, formatHelp, type UsableCommands } from './command-help.ts';
@@ -23,6 +25,8 @@ export interface CommentCommands {
   readonly code?: string;
   /** Why one of the commands has no effect. */
   readonly unmet?: string;
+  /** For each command of a Markdown general: why it has no task, or undefined if it has one. */
+  readonly defined?: readonly (string | undefined)[];
 }
 
 /** For someone who runs the mesh with a token of their personal account. */
@@ -31,11 +35,11 @@ export const OWN_ACCOUNT_REPLY: CommandReply = {
 };
 
 export function chooseReply(comment: CommentCommands): CommandReply | undefined {
-  const { commands, overridden, asksForHelp, usable } = comment;
-  const texts = [overridden, findProblem(comment), asksForHelp ? formatHelp(usable) : undefined];
+  const { commands, overridden, asksForHelp, usable, defined = [] } = comment;
+  const texts = [overridden, findProblem(comment), ...defined, asksForHelp ? formatHelp(usable) : undefined];
   const say = texts.filter((text) => text !== undefined).join('\n\n');
   if (say !== '') return { say };
-  return commands.length === 0 ? undefined : { react: commands.every(isRouted) ? 'eyes' : '+1' };
+  return commands.length + defined.length === 0 ? undefined : { react: commands.every(isRouted) ? 'eyes' : '+1' };
 }
 
 function findProblem(comment: CommentCommands): string | undefined {
@@ -56,11 +60,20 @@ function explainMisspelt(line: string, usable: UsableCommands): string {
   const [, word] = /^\/mindmesh[ \t]+(\S+)[ \t]+\S/.exec(line) ?? [];
   const name = COMMAND_NAMES.find((each) => each === word);
   const commands = `Commands: ${formatCommandList(usable)}.`;
-  if (name === undefined) return `${quoteCommand(line)} is not a command. ${commands}`;
+  if (name === undefined) return `${quoteCommand(line)} is not a command. ${suggestCommand(line, usable)}${commands}`;
   const problem = `The text after \`/mindmesh ${name}\` was not understood.`;
   if (name !== 'review' || findObstacle(name, usable) !== undefined) return `${problem} ${commands}`;
   const names = SPECIALIST_NAMES.map((name) => `\`${name}\``).join(', ');
   return `${problem} After \`review\`, write a specialist (${names}), \`full\` or nothing. \`/mindmesh help\` lists all commands.`;
+}
+
+function suggestCommand(line: string, { place, names, defined = [] }: UsableCommands): string {
+  const [, word = ''] = splitWords(line);
+  const known = [...names.filter((name) => worksIn(place, getCommandRow(name))), ...defined.map(({ name }) => name)];
+  // `prove` is close to `approve`, for which people need `ok`.
+  const nearest = findNearest(word.slice(0, 2 * MAX_COMMAND_CHARS), ['approve', ...known]);
+  const isUseful = nearest !== undefined && known.includes(nearest) && !line.trimEnd().endsWith(` ${nearest}`);
+  return isUseful ? `Did you mean \`/mindmesh ${nearest}\`? ` : '';
 }
 
 /** Explains why this person cannot use a command here. */
@@ -78,6 +91,6 @@ function describeNextStep(code: string | undefined): string {
 
 /** Echoes at most one plain word of what a person wrote. */
 function quoteCommand(line: string): string {
-  const [, name = '', more = ''] = /^\/mindmesh[ \t]+([a-z-]{1,20})(?![^\s])(.*)$/i.exec(line) ?? [];
+  const [, name = '', more = ''] = /^\/mindmesh[ \t]+([a-z][a-z0-9-]{0,31})(?![^\s])(.*)$/i.exec(line) ?? [];
   return `\`/mindmesh${name === '' ? '' : ` ${name}`}${more.trim() === '' ? '' : ' …'}\``;
 }

@@ -91,7 +91,7 @@ function explainProof({ event, distribution: { slots, waiting } }: DecidedCommen
   return describeNoAgent('prove', event, waiting.some(isProver));
 }
 
-function describeNoAgent(command: string, { id }: MeshEvent, isQueued = false): string {
+export function describeNoAgent(command: string, { id }: MeshEvent, isQueued = false): string {
   const text = `No agent is available for \`/mindmesh ${command}\` here. An operator can see why with \`mindmesh explain ${id}\`.`;
   return isQueued ? `${text} The request is queued until an agent is available.` : text;
 }

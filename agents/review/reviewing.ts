@@ -15,7 +15,7 @@ import {
 import type { ForgePullRequest, IssueRef } from '../../roles/ports/forge/forge.ts';
 import { cleanJson } from '../../roles/text/markdown/untrusted.ts';
 import { fenceUntrusted } from '../context/prompts/fence.ts';
-import { isAboutOpenPull } from '../context/prompts/subject.ts';
+import { isAnsweringComment, isReviewTask } from '../context/prompts/reply.ts';
 import { pinToHead, readSharedPull, type StepContext } from '../context/task/step-context.ts';
 import { toIssueRef } from '../context/task/tool-context.ts';
 import { unlessRefused } from '../context/task/unless-refused.ts';
@@ -69,9 +69,9 @@ export interface ReviewStart {
 
 type ReviewTarget = Pick<ReviewSession, 'head' | 'base' | 'paths'>;
 
-/** Whether an event asks for the review of an open pull request. */
-export function isReview(event: Pick<MeshEvent, 'data'>): boolean {
-  return isAboutOpenPull(event);
+/** Whether a task was started to review an open pull request. */
+export function isReview({ manifest, task, parts }: StepContext): boolean {
+  return isReviewTask(manifest, task.event, parts);
 }
 
 /** Undefined if the task does not review a pull request. */
@@ -79,7 +79,7 @@ export async function startReview(step: StepContext): Promise<ReviewStart | unde
   const { task, toolContext, parts } = step;
   const issueRef = toIssueRef(toolContext);
   const { event, assignment, general } = task;
-  if (issueRef === undefined || assignment === undefined || toolContext.repository === '' || !isReview(event))
+  if (issueRef === undefined || assignment === undefined || toolContext.repository === '' || !isReview(step))
     return undefined;
   const { forge, signal } = toolContext;
   const pull = await unlessRefused(forge && readSharedPull(issueRef, forge, toolContext), signal);
@@ -114,6 +114,17 @@ export async function startReview(step: StepContext): Promise<ReviewStart | unde
     ...(pull === undefined && { isUnconfirmed: true as const }),
   };
   return withEarlierRemarks(session, last?.note.carried ?? [], recorded, issueRef, pinToHead(step, target));
+}
+
+/** Pins reads to the reviewed head. A comment names no commit, so its answer reads the current head. */
+export async function pinToPull(step: StepContext, reviewing: ReviewSession | undefined): Promise<StepContext> {
+  const { manifest, task, toolContext, parts } = step;
+  const { forge, isPullRequest, sha, signal } = toolContext;
+  if (reviewing || !isPullRequest || sha || !isAnsweringComment(manifest, task.event, parts))
+    return pinToHead(step, reviewing);
+  const issueRef = toIssueRef(toolContext);
+  const pull = await unlessRefused(issueRef && forge && readSharedPull(issueRef, forge, toolContext), signal);
+  return pinToHead(step, pull && { head: pull.head.sha });
 }
 
 /** Whether the pull request is still open at this head. If not, it gets no label and no check for it. */

@@ -113,6 +113,7 @@ function describeDecision({ distribution, distributedBy }: EventHistory): Partia
     variants,
     weighings,
     keptHome,
+    notStarted: distribution.withheld,
     ...(distribution.alert && { alert: AlertOutcomeSchema.parse(distribution.alert) }),
     ...(reviewedFor && { reviewedFor: reviewedFor.map(({ general, eventId }) => ({ general, eventId })) }),
   };

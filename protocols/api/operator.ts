@@ -13,6 +13,7 @@ import { AuthorPermissionSchema } from '../repositories/permission.ts';
 import { CapabilitiesSchema, ExclusionSchema, NeedSchema } from '../work/capabilities.ts';
 import { AssumedContextSchema, ContextFullSchema } from '../work/context-window.ts';
 import { IncompleteSchema, ResultSchema } from '../work/result.ts';
+import { WithheldSchema } from '../work/triggers.ts';
 import { JudgementSchema } from '../work/verdicts.ts';
 import { AskedTreeSchema } from './ask.ts';
 import type { Endpoints } from './endpoint.ts';
@@ -507,6 +508,8 @@ export const ExplainViewSchema = z.object({
   alert: AlertOutcomeSchema.optional(),
   /** Partners that were not asked, because the policy does not share the event. */
   keptHome: z.array(z.object({ general: z.string(), org: z.string(), rule: z.string() })).optional(),
+  /** Generals that a route chose, and that were not started. */
+  notStarted: z.array(WithheldSchema).optional(),
   waiting: z.array(WaitingGeneralSchema),
   tasks: z.array(TaskViewSchema),
   /** Peer id → what that candidate has now. */

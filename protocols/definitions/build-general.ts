@@ -115,7 +115,7 @@ export function buildRoutes(name: string, settings: FrontMatter): FileRule[] {
   const conditions = omitUndefined({ repository: when.repositories, ...labels, branch: when.branches });
   const toRoute = (match: RouteMatch, event?: EventName): FileRule => ({
     ...place(event === 'alert'),
-    match: { ...match, ...conditions },
+    match: { ...match, ...conditions, ...(when.command && { command: when.command }) },
     ...(clusters && { clusters }),
     ...(incidents && match.kind?.includes('needs_attention') && { incidents }),
     ...(event === 'pull_request' && { everyHead: true, priority: 'high' }),

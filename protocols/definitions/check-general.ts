@@ -5,6 +5,7 @@ import { parseMatchers } from '../settings/matchers.ts';
 import { findNearest } from '../settings/nearest.ts';
 import { isSwitchWord } from '../settings/off.ts';
 import { ANY_CLUSTER, chooseOutput, EACH_CLUSTER, isAboutCluster, isCampaign, listEvents } from './build-general.ts';
+import { checkCommand } from './command.ts';
 import { MAX_SCHEDULED_TIMES_PER_HOUR, MIN_DEFINED_TOKENS } from './definitions.ts';
 import { eventHas } from './events.ts';
 import { type Mistake, mistakeIf } from './file-problems.ts';
@@ -45,6 +46,7 @@ export function checkCombinations(name: string, settings: FrontMatter): Mistake[
     ...mistakeIf(isUnbounded, ['data'], 'must not contain pattern or $ref: use enum, or repeat the definition'),
     ...(settings.when.schedule === undefined ? checkEvents(settings) : checkSchedule(settings, settings.when.schedule)),
     ...checkLabels(settings),
+    ...checkCommand(settings),
     ...checkIncidents(settings),
     ...checkWhere(settings),
     ...checkTools(settings),

@@ -53,6 +53,11 @@ export interface Definitions {
   readonly paused?: readonly string[];
 }
 
+/** Returns the general's `when.command`. */
+export function getCommand({ routes }: Pick<GeneralDefinition, 'routes'>): string | undefined {
+  return routes[0]?.match?.command;
+}
+
 /** Returns the generals that the files define or extend. */
 export function listDefinedNames({ generals, extensions }: Pick<Definitions, 'generals' | 'extensions'>): string[] {
   return [...generals.map(({ manifest }) => manifest.name), ...extensions.map(({ general }) => general)];

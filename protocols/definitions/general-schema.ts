@@ -9,6 +9,7 @@ import { RESTRICTIONS } from '../settings/off.ts';
 import { MatchSchema, RouteSchema, ScheduleSchema } from '../settings/route-schema.ts';
 import { listOf } from '../settings/type-hints.ts';
 import { slug, tokenCount } from '../settings/values.ts';
+import { COMMENT_KINDS, CommandNameSchema } from './command.ts';
 import { MAX_DEFINED_BUDGET, MAX_DEFINED_LIST_ITEMS } from './definitions.ts';
 import { EVENT_NAMES } from './events.ts';
 import { EVENT_HINTS, TOOL_HINTS } from './foreign-names.ts';
@@ -63,6 +64,7 @@ const EventsSchema = wordsOf(oneOf('an event', EVENT_NAMES, EVENT_HINTS));
 
 function expandWhen(when: unknown): unknown {
   if (!isObject(when)) return when === undefined ? when : { events: when };
+  if (when.command !== undefined && when.schedule === undefined) return { events: COMMENT_KINDS, ...when };
   const hasMatchers = when.labels !== undefined && EventsSchema.safeParse(when.events).data?.includes('alert');
   return hasMatchers ? { ...when, labels: toMatcherList(when.labels) } : when;
 }
@@ -76,6 +78,7 @@ const WhenSchema = z.preprocess(
     labels: restriction(match.label.unwrap()),
     repositories: patterns(match.repository.unwrap()),
     branches: patterns(match.branch.unwrap()),
+    command: CommandNameSchema.optional().register(RESTRICTIONS),
     schedule: ScheduleSchema.shape.cron.optional().register(RESTRICTIONS),
     timeZone: ScheduleSchema.shape.timeZone
       .unwrap()

@@ -3,7 +3,7 @@ import type { Problem } from '../settings/problem.ts';
 import { formatSize } from '../settings/size.ts';
 import { normalizeNewlines } from '../settings/text.ts';
 import { checkText, findSecrets } from './check-text.ts';
-import { DEFINITION_LIMITS, type DefinitionFile, type Definitions, ROUTES_FILE } from './definitions.ts';
+import { DEFINITION_LIMITS, type DefinitionFile, type Definitions, getCommand, ROUTES_FILE } from './definitions.ts';
 import { findFileNameProblem } from './file-names.ts';
 import { type Parsed, problemAt } from './file-problems.ts';
 import { getGeneralName, parseGeneralFile } from './general-file.ts';
@@ -37,7 +37,16 @@ export function parseDefinitions(files: readonly DefinitionFile[]): ParsedDefini
     routes: parts.flatMap(({ routes = [] }) => routes),
     paused: parts.find(({ paused }) => paused !== undefined)?.paused,
   };
-  return { definitions, problems };
+  const shared = findSharedCommands(definitions);
+  return { definitions: shared.length > 0 ? NO_DEFINITIONS : definitions, problems: shared };
+}
+
+function findSharedCommands({ generals }: Definitions): Problem[] {
+  return generals.flatMap((general, at) => {
+    const command = getCommand(general);
+    const twin = command && generals.slice(0, at).find((each) => getCommand(each) === command);
+    return twin ? problemAt(general.file, 1, `when.command: ${twin.file} also has ${command}: use another name`) : [];
+  });
 }
 
 export function checkFileCount(count: number): Problem[] {

@@ -1,17 +1,31 @@
 import type { ExplainView } from '../api/operator.ts';
 import type { AuthorPermission } from '../repositories/permission.ts';
 import { REPOSITORY_PAUSED } from '../work/pause.ts';
+import type { Withheld } from '../work/triggers.ts';
 import { describeSkippedAlert, isSkippedAlert } from './alert-text.ts';
 
 /** Explains why an event goes to no general. */
-export function explainNoGeneral({ reviewedFor = [], keptHome, isCommandIgnored, alert, rule }: ExplainView): string {
+export function explainNoGeneral(view: ExplainView): string {
+  const { reviewedFor = [], keptHome, isCommandIgnored, alert, rule, notStarted } = view;
   if (rule === REPOSITORY_PAUSED) return 'the applied routes.yaml paused this repository when the event arrived';
   if (alert !== undefined && isSkippedAlert(alert)) return `this alert is ${describeSkippedAlert(alert)}`;
+  if (notStarted !== undefined) return notStarted.map(explainWithheld).join('; ');
   if (reviewedFor.length > 0) return 'the same commit is already reviewed for another event';
   if (keptHome !== undefined) return 'the rule lists only partners, and orgs.yaml does not share this event with them';
   return isCommandIgnored
     ? 'the command was ignored: the author has no permission to request reviews, or is the mesh’s own account'
     : 'the matching rule lists no generals';
+}
+
+/** Completes "was not started, because". */
+export function formatWithheldReason({ reason, limit }: Withheld): string {
+  if (reason === 'limit') return `it has reached the limit of ${limit} starts per hour in this repository`;
+  if (reason === 'loop') return 'the event comes from the account or the work of mindmesh';
+  return reason === 'permission' ? 'its command requires write permission' : `of the rule ${reason}`;
+}
+
+export function explainWithheld(withheld: Withheld): string {
+  return `${withheld.general} was not started, because ${formatWithheldReason(withheld)}`;
 }
 
 /**

@@ -13,6 +13,7 @@ import { NodeCardSchema } from '../presence.ts';
 import { AuthorPermissionSchema, PERMISSIONS } from '../repositories/permission.ts';
 import { ResultSchema } from '../work/result.ts';
 import { ReviewTeamSchema } from '../work/review-team.ts';
+import { CountedStartSchema, DefinedCommandSchema, WithheldSchema } from '../work/triggers.ts';
 import { AGENT_RECORD_SCHEMAS, ApprovalAskedRecordSchema, SessionOrderRecordSchema } from './agent-records.ts';
 import { AlertDecisionSchema } from './alert-decision.ts';
 import { AskedRecordSchema } from './asked-record.ts';
@@ -209,6 +210,10 @@ const DistributionRecordSchema = z.object({
   definitions: SetStampSchema.optional(),
   /** Set if the event asks all reviewers for a review, and definitions have a part in choosing them. */
   definedReview: DefinedReviewSchema.optional(),
+  /** Set if a person with write permission addresses the mesh in a comment. */
+  commands: z.array(DefinedCommandSchema).optional(),
+  counted: CountedStartSchema.optional(),
+  withheld: z.array(WithheldSchema).optional(),
 });
 export type DistributionRecord = z.infer<typeof DistributionRecordSchema>;
 

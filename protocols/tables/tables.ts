@@ -2,11 +2,19 @@ import { DEVELOP_ROWS } from './develop.ts';
 import { INVESTIGATE_ROWS } from './investigate.ts';
 import { META_ROWS, SUMMARY_ROWS } from './local.ts';
 import { MESH_ROWS } from './mesh.ts';
+import { PEOPLE_ROWS } from './people.ts';
 import { REVIEW_ROWS } from './review.ts';
 import { RUNS_ROWS } from './runs.ts';
 
 /** Tables that projections derive from the logs, and can rebuild from them (L9). */
-const PROJECTED_ROWS = { ...MESH_ROWS, ...REVIEW_ROWS, ...DEVELOP_ROWS, ...RUNS_ROWS, ...INVESTIGATE_ROWS };
+const PROJECTED_ROWS = {
+  ...MESH_ROWS,
+  ...REVIEW_ROWS,
+  ...DEVELOP_ROWS,
+  ...RUNS_ROWS,
+  ...INVESTIGATE_ROWS,
+  ...PEOPLE_ROWS,
+};
 
 /**
  * Every table, with the schema of its rows. Keys are text, ordered by their UTF-8 bytes, with parts joined by U+0000.
@@ -30,6 +38,7 @@ export const EVENT_TABLES: readonly TableName[] = [
   'summarized',
   'unpriced_calls',
   'alert_decisions',
+  'counted_starts',
 ];
 
 /** Tables whose keys begin with an event id. Their rows expire with the event. */

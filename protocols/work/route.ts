@@ -27,6 +27,8 @@ export interface RouteMatch {
   readonly review?: Patterns;
   /** `failed`: the event reports a failed CI run. */
   readonly ci?: Patterns;
+  /** A new comment has the line `/mindmesh NAME`. Only `when.command` sets it. */
+  readonly command?: string;
 }
 
 /** Which generals get an event. Every matching rule adds its own, each with its own strategy. */

@@ -26,7 +26,7 @@ type CommentEvent = Pick<MeshEvent, 'kind' | 'data'>;
 /** A comment with more commands than this is not meant for the mesh. */
 export const MAX_COMMANDS = 5;
 
-const COMMAND = /^\/mindmesh[ \t]+([a-z]+)(?:[ \t]+(\S.*))?$/;
+const COMMAND = /^\/mindmesh[ \t]+([a-z][a-z0-9-]*)(?:[ \t]+(\S.*))?$/;
 
 /**
  * Returns the commands of a comment in order. Only lines that GitHub renders as the author's own text count, and only
@@ -83,8 +83,25 @@ export function canUseCommand(
   if (comment === undefined) return false;
   if (canApprove(event, comment, options, permission)) return true;
   const isAuthor = getCommentPlace(event) !== 'issue' && (pullRequest ?? issue)?.author === event.actor;
-  if (getCommandRow(name).who !== 'authors' || !isAuthor) return false;
-  return canApprove(event, comment, { ...options, by: ['owner', 'member', 'collaborator'] }, permission);
+  return getCommandRow(name).who === 'authors' && isAuthor && isByWriter(event, options, permission);
+}
+
+/** Whether a person with write permission wrote the event's comment. @param permission see `canUseCommand` */
+export function isByWriter(event: MeshEvent, options: ApproverOptions, permission: Permission | undefined): boolean {
+  const { comment } = event.data;
+  const by = ['owner', 'member', 'collaborator'] as const;
+  return comment !== undefined && canApprove(event, comment, { ...options, by }, permission);
+}
+
+/** Returns the word after each `/mindmesh` of a new comment. The command of a Markdown general takes any text. */
+export function listCommandWords(event: CommentEvent): string[] {
+  const text = (getCommentPlace(event) && event.data.comment?.body) ?? '';
+  return findCommandLines(text).flatMap((line) => parseWord(line) ?? []);
+}
+
+/** Whether a new comment addresses the mesh. */
+export function isCommandComment(event: CommentEvent): boolean {
+  return getCommentPlace(event) !== undefined && isAddressed(event.data.comment?.body ?? '');
 }
 
 /** Whether the comment addresses the mesh, with a valid command or not. */
@@ -97,14 +114,22 @@ export function asksForHelp(text: string): boolean {
 }
 
 /** Returns the first line that addresses the mesh but is not a valid command, such as `/mindmesh aprove`. */
-export function findMisspeltCommand(text: string): string | undefined {
-  return findCommandLines(text).find((line) => parseCommand(line) === undefined);
+export function findMisspeltCommand(
+  text: string,
+  defined: readonly { readonly name: string }[] = [],
+): string | undefined {
+  const isDefined = (line: string) => defined.some(({ name }) => name === parseWord(line));
+  return findCommandLines(text).find((line) => parseCommand(line) === undefined && !isDefined(line));
 }
 
 /** Whether the comment only addresses the mesh, and says nothing about the issue. */
 export function isOnlyCommands(text: string): boolean {
   const isCommandLine = (line: string) => /^\s*(?:$|\/mindmesh)/.test(line);
   return text.split('\n').every(isCommandLine) && isAddressed(text);
+}
+
+function parseWord(line: string): string | undefined {
+  return COMMAND.exec(line.trimEnd())?.[1];
 }
 
 function parseCommand(line: string): CommandOf<CommandName> | undefined {

@@ -32,6 +32,8 @@ export interface Customisation {
   readonly instructions?: string;
   /** Of the Markdown file that defines the general. */
   readonly digest?: string;
+  /** Its `when.command`. */
+  readonly command?: string;
   /** Returns what the agent should know about this place; appended to its prompt. */
   getDomainContext?(facts: PromptFacts): string | Promise<string>;
   /** Returns the whole prompt, given the default one. */

@@ -27,6 +27,7 @@ import { ALERTS_PER_LIST, MAX_LISTED_CHARACTERS } from '../../operator/notices/m
 import { MAX_TEXT_CHARACTERS } from '../../operator/notices/messages/result-notice.ts';
 import { MAX_EVENTS } from '../../operator/partners-view.ts';
 import { MAX_SEARCHED_EVENTS } from '../../operator/trial/trial-events.ts';
+import { MAX_COMMAND_CHARS } from '../../protocols/definitions/command.ts';
 import {
   MAX_DEFINED_BUDGET as BUDGET,
   DEFINITION_LIMITS,
@@ -41,6 +42,7 @@ import { CREDENTIAL_TIMES } from '../../protocols/orgs/credential.ts';
 import { SHARED_DIFF_LIMITS } from '../../protocols/orgs/shared-diff.ts';
 import { MATCHER_LIMITS } from '../../protocols/settings/matchers.ts';
 import { MAX_TRIAL_EVENTS } from '../../protocols/wire/trial-frames.ts';
+import { MAX_STARTS_PER_HOUR } from '../../protocols/work/triggers.ts';
 import { DEADLINE_MS as GITEA_DEADLINE_MS } from '../../roles/aggregator/gitea/completer.ts';
 import { MAX_LOG_LINE_CHARS } from '../../roles/text/ci-log.ts';
 import { MAX_ALTERNATIVES } from '../../roles/text/patterns/search-glob.ts';
@@ -60,6 +62,12 @@ export const GENERAL_LIMITS: readonly LimitTopic[] = [
         REJECTED,
       ],
       ['Times that a schedule fires per hour', count(MAX_SCHEDULED_TIMES_PER_HOUR), REJECTED],
+      ['`when.command`', count(MAX_COMMAND_CHARS, 'characters'), REJECTED],
+      [
+        'Starts by commands and comments, or by events for the outputs `issue` and `pull-request`',
+        `${count(MAX_STARTS_PER_HOUR.trusted, 'an hour')} for each general and repository, and ${count(MAX_STARTS_PER_HOUR.untrusted)} more for untrusted authors`,
+        'The general is not started. `mindmesh explain` shows that, and a command gets a reply.',
+      ],
       ['Routes in `routes.yaml`', count(MAX_DEFINED_ROUTES), REJECTED],
       ['Items in `where`, `paused` or a list of `when`', count(MAX_DEFINED_LIST_ITEMS), REJECTED],
       [

@@ -1,4 +1,4 @@
-import type { Definitions } from '../../../protocols/definitions/definitions.ts';
+import { type Definitions, getCommand } from '../../../protocols/definitions/definitions.ts';
 import { findGeneralKind } from '../../../protocols/generals.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
 import type { Customisation } from '../../../roles/ports/templates.ts';
@@ -19,9 +19,9 @@ export function withDefinitions<T extends GeneralSources>(
 ): T {
   const manifests = new Map(loaded.manifests);
   const customisations = new Map(loaded.customisations);
-  for (const { manifest, instructions, digest } of generals) {
+  for (const { manifest, instructions, digest, routes } of generals) {
     manifests.set(manifest.name, manifest);
-    customisations.set(manifest.name, { instructions, digest });
+    customisations.set(manifest.name, { instructions, digest, command: getCommand({ routes }) });
   }
   for (const { general, instructions } of extensions) {
     customisations.set(general, { ...customisations.get(general), instructions });

@@ -14,7 +14,7 @@ import { cleanJson } from '../../../roles/text/markdown/untrusted.ts';
 import { type Redact, redactJson } from '../../../roles/text/secrets/redact.ts';
 import { applyCustomisations, withInstructions } from './customised.ts';
 import { isMarkdownGeneral } from './definitions.ts';
-import { isForChat, isReplying } from './reply.ts';
+import { findUsedCommand, isForChat, isReplying, isReviewTask } from './reply.ts';
 import { classifyTopic, isAboutOpenPull, toTopicFlags } from './subject.ts';
 
 export interface Prompts {
@@ -138,7 +138,8 @@ export function buildPromptContext(
   shared = false,
 ) {
   const { self, manifest, team, tools = [], redact, hasDiff = false, eventChars = MAX_PAYLOAD_CHARS } = options;
-  const review = classifyTopic(event) === 'change' && isAboutOpenPull(event);
+  const review =
+    classifyTopic(event) === 'change' && (manifest ? isReviewTask(manifest, event, options) : isAboutOpenPull(event));
   const facts = shared && review ? selectReviewFacts(event) : selectFacts(event);
   const { payload, ...losses } = buildPayload(facts, event.repository, redact, Math.min(eventChars, MAX_PAYLOAD_CHARS));
   return {
@@ -164,6 +165,7 @@ export function buildPromptContext(
     kubernetes: tools.some((tool) => tool.startsWith('kube_')),
     metrics: tools.some((tool) => tool.startsWith('prometheus_')),
     diff: hasDiff,
+    command: findUsedCommand(general.name, event, options) ?? '',
     review,
     reply: manifest !== undefined && isReplying(manifest, event, options),
     chat: manifest !== undefined && isForChat(manifest, event),

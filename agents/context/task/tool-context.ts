@@ -112,3 +112,9 @@ function nonZeroSha(sha: string): string | undefined {
 export function toIssueRef({ repository, number }: ToolContext): IssueRef | undefined {
   return number === undefined ? undefined : { repository, number };
 }
+
+/** Returns the target of a reply to a new comment in a review thread; undefined for other events. */
+export function findThreadTarget({ kind, repository, data: { comment, pullRequest } }: MeshEvent) {
+  if (kind !== 'review_commented' || comment === undefined || pullRequest === undefined) return undefined;
+  return { repository, number: pullRequest.number, comment: comment.inReplyTo ?? comment.id };
+}

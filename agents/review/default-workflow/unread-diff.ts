@@ -46,10 +46,10 @@ export async function markUnreadDiff(
   return reviewing === undefined || !canRetry ? notDone : withRetry({ ...unread, incomplete: NO_DIFF }, {}, step);
 }
 
-function isPullReview({ task, toolContext, manifest }: StepContext): boolean {
-  const { assignment, event } = task;
+function isPullReview(step: StepContext): boolean {
+  const { task, toolContext, manifest } = step;
   if (manifest.output === 'chat') return false;
-  return assignment !== undefined && toolContext.isPullRequest && toolContext.repository !== '' && isReview(event);
+  return task.assignment !== undefined && toolContext.isPullRequest && toolContext.repository !== '' && isReview(step);
 }
 
 /** Returns the nodes with a credential for the forge, if this one has none. */

@@ -7,6 +7,7 @@ import { isWait } from '../../../roles/general/workflow/waits.ts';
 import type { StepResult, TaskContext, Workflow } from '../../../roles/general/workflow/workflow.ts';
 import { cleanJson } from '../../../roles/text/markdown/untrusted.ts';
 import { loadMemory } from '../../context/prompts/memory.ts';
+import { findUsedCommand } from '../../context/prompts/reply.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import {
@@ -25,7 +26,7 @@ import type { Intent } from '../../runtime/tools/tool.ts';
 import { withShownCode } from '../check/shown-code.ts';
 import { buildReviewResult } from '../note.ts';
 import { withRetry } from '../retry.ts';
-import { isHeadCurrent, isReview, startReview } from '../reviewing.ts';
+import { isHeadCurrent, isReview, pinToPull, startReview } from '../reviewing.ts';
 import { analyse, analyseWithoutModel } from './analyse.ts';
 import { requestWriteApproval, requiresApproval } from './approval.ts';
 import { consult } from './asking/consult.ts';
@@ -63,7 +64,7 @@ async function askModel(before: AnalysisState, initial: StepContext): Promise<St
     return { end: { ...createNoteAnalysis(start.skip), ...(start.leftOut && { leftOut: start.leftOut }) } };
   }
   const transcript = start?.reviewing === undefined ? before : { ...before, reviewing: start.reviewing };
-  const step = pinToHead(initial, transcript.reviewing);
+  const step = await pinToPull(initial, transcript.reviewing);
   const { parts } = step;
   // A model has read the same lines at an earlier commit.
   if (start?.skip !== undefined)
@@ -103,7 +104,7 @@ async function withholdIfExclusionsUnknown(
 }
 
 async function callTools(transcript: AnalysisState, initial: StepContext): Promise<StepResult<AnalysisState>> {
-  const step = pinToHead(initial, transcript.reviewing);
+  const step = await pinToPull(initial, transcript.reviewing);
   const { round, ...resumed } = resumeTranscript(transcript, step.parts.runtime.wall());
   const asked = await consult(listPendingCalls(resumed), { ...resumed, round }, withInheritedBudget(step, resumed));
   if (isWait(asked)) return asked;
@@ -163,14 +164,14 @@ function completeWithAnswer(
   return { to: 'publish', state, skipCheckpoint: analysis.engine !== 'model' && turns === 0 };
 }
 
-function toUntrustedAnalysis({ trust, task }: StepContext): Analysis {
+function toUntrustedAnalysis(step: StepContext): Analysis {
   return {
     ...createNoteAnalysis(
-      `Skipped: this general does not accept events with trust level ${trust} (see trust in its manifest).`,
+      `Skipped: this general does not accept events with trust level ${step.trust} (see trust in its manifest).`,
     ),
     degraded: 'the general’s manifest excludes this trust level',
     // It must not count as a review.
-    ...(isReview(task.event) && { leftOut: UNTRUSTED }),
+    ...(isReview(step) && { leftOut: UNTRUSTED }),
   };
 }
 
@@ -187,6 +188,8 @@ async function openTranscript(before: AnalysisState, step: StepContext): Promise
   // A report, or the explanation of a failure, must be complete even if nothing is new.
   if (step.manifest.output === 'chat' || task.failedRun !== undefined) return { ...transcript, began };
   const { eventId, slot } = assignment;
+  // Whoever repeats a command wants the whole answer again.
+  if (findUsedCommand(task.general.name, event, parts) !== undefined) return { ...transcript, began };
   const remembered = await loadMemory({ eventId, slot, subject: event.subject }, parts);
   if (remembered.length === 0) return { ...transcript, began };
   // Our own answers, but written by a model about other people's texts.

@@ -10,6 +10,7 @@ import { withOfflineNodes } from '../../../roles/replica/queries/nodes/offline-n
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import { renderCode, renderInline } from '../../context/markdown/outgoing.ts';
+import { isAnsweringComment } from '../../context/prompts/reply.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import { checkActor } from '../../context/task/actor-permission.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
@@ -31,6 +32,8 @@ export function selectWhyCommand(parts: AgentParts): HandlerSelector {
 async function isWhyCommand(task: TaskContext, parts: AgentParts): Promise<boolean> {
   const { event, assignment } = task;
   if (assignment === undefined || parseReviewCommand(event)?.name !== 'why') return false;
+  const manifest = parts.manifests.get(task.general.name);
+  if (manifest !== undefined && isAnsweringComment(manifest, event, parts)) return false;
   return checkActor(task, parts, (permission) => canRequestReview(event, parts.approvers, permission));
 }
 

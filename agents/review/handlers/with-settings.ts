@@ -5,6 +5,7 @@ import { isWait } from '../../../roles/general/workflow/waits.ts';
 import { isNewHead } from '../../../roles/policy/forges/forges.ts';
 import { getHeadToReview, parseReviewCommand } from '../../../roles/policy/review.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { isReviewTask } from '../../context/prompts/reply.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import { createStepContext, pinToHead, readSharedPull, type StepContext } from '../../context/task/step-context.ts';
@@ -35,10 +36,8 @@ export function withRepositorySettings(next: AgentHandler, parts: AgentParts): A
 }
 
 /** Whether the task reviews an open pull request for the mesh. The settings do not apply to direct requests. */
-function isReview({ task, toolContext, parts }: StepContext): boolean {
-  const { pullRequest, issue } = task.event.data;
-  const isOpen = (pullRequest ?? issue)?.state !== 'closed';
-  return task.assignment !== undefined && toolContext.isPullRequest && isOpen && parts.forge !== undefined;
+function isReview({ task, manifest, parts }: StepContext): boolean {
+  return task.assignment !== undefined && isReviewTask(manifest, task.event, parts) && parts.forge !== undefined;
 }
 
 async function findExclusion(reviews: ReviewSettings, step: StepContext): Promise<ReviewExclusion | undefined> {

@@ -27,6 +27,8 @@ function computeTaskDeadline(
   if (isEnded(task)) return 0;
   // The developer responds to reviews with code, which may take an hour, and reviews nothing itself.
   if (hasTrait(task.general, 'develops')) return 0;
+  // Replies and proposals are no part of the review.
+  if (distribution?.counted?.generals.includes(task.general)) return 0;
   const { state, accepted, attempts } = task;
   const since = Math.max(receivedAt, distribution?.at ?? 0, accepted?.at ?? 0, attempts.at(-1)?.startedAt ?? 0);
   if (state === 'offered' && !isOffered(task.general)) return since + DISCOVERY_GRACE_MS;

@@ -1,21 +1,34 @@
 import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
-import { isNoReply } from '../../context/prompts/reply.ts';
+import { getCommentPlace } from '../../../roles/policy/commands.ts';
+import { findUsedCommand, isNoReply } from '../../context/prompts/reply.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
+import { findThreadTarget } from '../../context/task/tool-context.ts';
 import { hasFindingAtLeast, type Output } from './output.ts';
 import { buildCommentOutputs } from './outputs.ts';
 import { loadPublishedAnswers } from './repeated-findings.ts';
 
 /**
  * Publishes the answer of a general that replies, with or without findings, unless it has nothing new to say.
- * @param analysis without findings that were published before
+ * @param news without findings that were published before
  */
-export async function buildReplyOutputs(analysis: Analysis, step: StepContext): Promise<Output[]> {
+export async function buildReplyOutputs(news: Analysis, step: StepContext, full: Analysis): Promise<Output[]> {
+  const { assignment, event, general } = step.task;
+  // On a pull request, the earlier answer may be in another thread.
+  const mayRepeat =
+    getCommentPlace(event) === 'pull request' || findUsedCommand(general.name, event, step.parts) !== undefined;
+  const analysis = mayRepeat ? full : news;
   const { answer } = analysis;
   const isSilent = isNoReply(answer);
   if (hasFindingAtLeast(analysis, 'low'))
-    return buildCommentOutputs(isSilent ? { ...analysis, answer: { ...answer, summary: '' } } : analysis, step);
-  const { assignment, event } = step.task;
+    return buildReply(isSilent ? { ...analysis, answer: { ...answer, summary: '' } } : analysis, step);
   if (isSilent || assignment === undefined) return [];
-  const before = await loadPublishedAnswers({ ...assignment, subject: event.subject }, step.parts);
-  return before.some(({ summary }) => summary === answer.summary) ? [] : buildCommentOutputs(analysis, step);
+  const before = mayRepeat ? [] : await loadPublishedAnswers({ ...assignment, subject: event.subject }, step.parts);
+  return before.some(({ summary }) => summary === answer.summary) ? [] : buildReply(analysis, step);
+}
+
+function buildReply(analysis: Analysis, step: StepContext): Output[] {
+  const target = findThreadTarget(step.task.event);
+  return buildCommentOutputs(analysis, step).map((output) =>
+    target === undefined ? output : { ...output, intent: { kind: 'reply', target, body: output.intent.body } },
+  );
 }

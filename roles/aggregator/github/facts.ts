@@ -1,6 +1,8 @@
 import { isObject, type JsonObject } from '../../../lib/json.ts';
+import { parseHops } from '../../../protocols/effects/marker.ts';
 import type { EventData } from '../../../protocols/events/event.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
+import { getObject, getString } from '../json.ts';
 
 /** The envelope has the association of the comment's author. The thread may be by an external contributor. */
 const OPENER = {
@@ -106,17 +108,24 @@ type FactPath = readonly [name: string, keys: readonly string[]];
 
 const THREAD_PATHS = parsePaths(THREAD_FACTS);
 const PATHS = new Map(Object.entries(FACTS).map(([event, facts]) => [event, [...parsePaths(facts), ...THREAD_PATHS]]));
+const MERGE_PATHS = parsePaths({ ...FACTS.pull_request, ...THREAD_FACTS, mergeSha: 'pull_request.merge_commit_sha' });
 
 export function readFacts(event: string, payload: JsonObject, clip: EventTruncator): EventData['facts'] {
   const facts: Record<string, string | number | boolean> = {};
   let found = false;
-  for (const [name, keys] of PATHS.get(event) ?? THREAD_PATHS) {
+  for (const [name, keys] of isMeshMerge(event, payload) ? MERGE_PATHS : (PATHS.get(event) ?? THREAD_PATHS)) {
     const value = readPath(payload, keys);
     if (!isFact(value)) continue;
     facts[name] = typeof value === 'string' ? clip.text(value, 'message', `facts.${name}`) : value;
     found = true;
   }
   return found ? facts : undefined;
+}
+
+/** CI results name only the commit, and those about the mesh's own work must be recognised (T13). */
+function isMeshMerge(event: string, payload: JsonObject): boolean {
+  const pull = getObject(payload, 'pull_request');
+  return event === 'pull_request' && pull.merged === true && parseHops(getString(pull, 'body')) > 0;
 }
 
 function parsePaths(facts: Readonly<Record<string, string>>): FactPath[] {

@@ -4,6 +4,7 @@ import type { Patterns, RouteMatch, RouteRule } from '../../../protocols/work/ro
 import { matchesGlob, matchesName, matchesRepository } from '../../text/patterns/glob.ts';
 import { selectsAlert } from '../alert-selection.ts';
 import { listStartedAlerts } from '../alerts.ts';
+import { listCommandWords } from '../commands.ts';
 import { isFailedRun } from '../forges/failed-run.ts';
 import { openedTypeOf } from '../forges/forges.ts';
 import { listRepositoryNames } from './pause.ts';
@@ -43,6 +44,7 @@ export function matchesEvent(
     [match.readers, [event.data.readers ?? 'people']],
     [match.review, review === undefined ? [] : [review]],
     [match.ci, match.ci !== undefined && isFailedRun(event) ? ['failed'] : []],
+    [match.command, match.command === undefined ? [] : listCommandWords(event)],
   ];
   return facts.every(([wanted, values, matches]) => wanted === undefined || matchesAny(wanted, values, matches));
 }

@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact';
 import type { ExplainView } from '../../../../protocols/api/operator.ts';
 import { explainInvestigation, toEventDisplayState } from '../../../../protocols/display/alert-text.ts';
 import { labelRepeat } from '../../../../protocols/display/event-text.ts';
-import { explainNoGeneral, formatTrust } from '../../../../protocols/display/explain-text.ts';
+import { explainNoGeneral, explainWithheld, formatTrust } from '../../../../protocols/display/explain-text.ts';
 import { describeLearning } from '../../../../protocols/display/learning-text.ts';
 import { combineIncompleteStates } from '../../../../protocols/work/incomplete.ts';
 import { runAction } from '../actions.ts';
@@ -161,6 +161,7 @@ function buildDecisionRows(view: ExplainView): readonly (readonly [string, Compo
     ['Rule', rule && [rule, strategy, priority && `priority ${priority}`].filter(Boolean).join(' · ')],
     ...describeLearning(view, ['Variant', 'Weights']),
     ['Generals', isUnrouted && `none: ${explainNoGeneral(view)}`],
+    ['Skipped', !isUnrouted && view.notStarted?.map(explainWithheld).join('; ')],
     ['Incident', alert?.incident && <a href={buildHref('events', alert.incident)}>{alert.incident}</a>],
     ['Investigated', alert && explainInvestigation(alert, view.eventId)],
     ...reviewedFor.map(({ general, eventId }): [string, ComponentChildren] => [

@@ -1,4 +1,4 @@
-import type { Definitions, GeneralDefinition } from '../../../../protocols/definitions/definitions.ts';
+import { type Definitions, type GeneralDefinition, getCommand } from '../../../../protocols/definitions/definitions.ts';
 import type { SetStamp } from '../../../../protocols/definitions/set-stamp.ts';
 import { computeDigest } from '../../../../protocols/ids.ts';
 import type { Manifest } from '../../../../protocols/manifest.ts';
@@ -27,7 +27,10 @@ export interface RouteTable {
   /** In the order of evaluation. */
   readonly routes: readonly Route[];
   /** The Markdown generals, by name. */
-  readonly generals: ReadonlyMap<string, { readonly manifest: Manifest; readonly isApplied: boolean }>;
+  readonly generals: ReadonlyMap<
+    string,
+    { readonly manifest: Manifest; readonly isApplied: boolean; readonly command?: string }
+  >;
   /** Of the local routes. */
   readonly digest?: string;
   /** Changes when a pull request may get other reviewers. */
@@ -112,5 +115,10 @@ function omitNamed(routes: readonly Route[], names: ReadonlySet<string>): Route[
 
 function indexGenerals(local: Definitions['generals'], applied: Definitions['generals']): RouteTable['generals'] {
   const all = [...local, ...applied];
-  return new Map(all.map(({ manifest }, i) => [manifest.name, { manifest, isApplied: i >= local.length }]));
+  return new Map(
+    all.map(({ manifest, routes }, i) => [
+      manifest.name,
+      { manifest, isApplied: i >= local.length, command: getCommand({ routes }) },
+    ]),
+  );
 }

@@ -22,6 +22,7 @@ export function listFailedConditions({ routes }: GeneralDefinition, event: MeshE
     repository: `when.repositories does not match ${event.repository}.`,
     label: 'when.labels matches no label of the event.',
     alertLabels: 'when.labels matches no alert that started with this event.',
+    command: 'when.command matches no line of a new comment.',
     branch: 'when.branches matches no branch of the event.',
     trust: `The author has the trust level ${trust}, so this kind of event requires that level in \`trust\`.`,
   };

@@ -7,7 +7,7 @@ import {
   isSkippedAlert,
   toEventDisplayState,
 } from '../../../../../protocols/display/alert-text.ts';
-import { explainNoGeneral, formatTrust } from '../../../../../protocols/display/explain-text.ts';
+import { explainNoGeneral, explainWithheld, formatTrust } from '../../../../../protocols/display/explain-text.ts';
 import { describeLearning } from '../../../../../protocols/display/learning-text.ts';
 import { generalOfSlot } from '../../../../../protocols/ids.ts';
 import { formatUsd } from '../../../../../protocols/work/cost.ts';
@@ -94,6 +94,7 @@ function renderDecision(view: ExplainView, display: Display): string {
       'not shared',
       `orgs.yaml does not allow sharing the event with ${general} of ${org} (rule ${rule})`,
     ]),
+    ...optionalRow('skipped', hasNoRecipients(view) ? undefined : view.notStarted?.map(explainWithheld).join('; ')),
     ...describeLearning(view),
     ...optionalRow('strategy', view.strategy === '' ? undefined : view.strategy),
     ...optionalRow('priority', view.priority),

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { isAboutOpenPull } from '../../../../../agents/context/prompts/subject.ts';
 import { createStepContext } from '../../../../../agents/context/task/step-context.ts';
 import { planEffects } from '../../../../../agents/review/default-workflow/publish.ts';
 import { type EarlierRemark, toEarlierRemarks } from '../../../../../agents/review/remarks/earlier-remarks.ts';
 import { collectRemarks } from '../../../../../agents/review/remarks/remarks.ts';
-import { isReview } from '../../../../../agents/review/reviewing.ts';
 import { effectKey } from '../../../../../protocols/effects/effects.ts';
 import { withMarker } from '../../../../../protocols/effects/marker.ts';
 import type { Trust } from '../../../../../protocols/events/event.ts';
@@ -83,7 +83,7 @@ async function shown({
   const context = { general, event, signal: new AbortController().signal, ...(isTask && { assignment }) };
   const usage = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
   const analysis: Analysis = { answer: { ...ANSWER, ...answer }, engine, usage };
-  const reviewing = isReview(event) ? { head: 'b'.repeat(40), earlier: [...earlier], news: '' } : undefined;
+  const reviewing = isAboutOpenPull(event) ? { head: 'b'.repeat(40), earlier: [...earlier], news: '' } : undefined;
   return planEffects(analysis, createStepContext(context, { ...defaultParts(cardOf('node')), ...parts }), reviewing);
 }
 
