@@ -2,6 +2,7 @@ import type { Clones } from '../../roles/ports/forge/clones.ts';
 import type { GitAuth, PlatformClient } from '../../roles/ports/forge/platform.ts';
 import type { Config } from '../config/config.ts';
 import type { Secret } from '../config/secret.ts';
+import { withOwnIssues } from '../forge/own-issues.ts';
 import type { PlatformParts } from '../forge/platform-parts.ts';
 import { REPOSITORY_LIST } from '../forge/repository-list.ts';
 import { createGiteaAddresses } from './addresses.ts';
@@ -37,7 +38,7 @@ export function createPlatformClient(
   };
   const forge = new GiteaForge({ siteUrl }, { api, diffs: parts.createDiffs(siteUrl, git), runtime: parts.runtime });
   return {
-    forge,
+    forge: withOwnIssues(forge, { api, self }),
     git,
     // The API does not list deliveries.
     webhooks: [],

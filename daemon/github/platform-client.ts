@@ -1,13 +1,14 @@
 import type { GitAccess, GitAuth, PlatformClient } from '../../roles/ports/forge/platform.ts';
 import type { Config } from '../config/config.ts';
 import type { SweepTarget } from '../config/sections/sweep.ts';
+import { withOwnIssues } from '../forge/own-issues.ts';
 import type { PlatformParts } from '../forge/platform-parts.ts';
 import { toSiteUrl } from './addresses.ts';
 import { rememberCheckRefusals } from './check-access.ts';
 import { GitHubClient } from './client.ts';
 import { createDeliveries } from './deliveries.ts';
 import { GitHubForge } from './forge.ts';
-import { createOwnLogin } from './own-login.ts';
+import { createOwnLogin, toOwnAccount } from './own-login.ts';
 import { listAppRepositories, listTokenRepositories } from './repositories.ts';
 import { createSubscriptions } from './subscriptions.ts';
 
@@ -36,7 +37,7 @@ export function createPlatformClient(
   };
   const diffs = createDiffs(toSiteUrl(options.github.baseUrl), git);
   return {
-    forge: new GitHubForge({ github: reader, git: { diffs, runtime } }),
+    forge: withOwnIssues(new GitHubForge({ github: reader, git: { diffs, runtime } }), toOwnAccount({ github, self })),
     git,
     webhooks: options.sweptHooks.map((hook) => createDeliveries(hook, github)),
     subscriptions: createSubscriptions(github, { isApp }),

@@ -21,9 +21,23 @@ export const ThreadTargetSchema = z.object({
   since: z.string().optional(),
 });
 
-/** The repository of a new issue. `since`: RFC 3339 time before which the issue cannot have been created. */
-export const IssueTargetSchema = z.object({ repository: RepositorySchema, since: z.string() });
-export const IssueBodySchema = z.object({ title: z.string().min(1).max(256), text: z.string() });
+/** `since`: RFC 3339 time before which the issue cannot have been created. With `number`, no issue is opened. */
+export const IssueTargetSchema = z.object({
+  repository: RepositorySchema,
+  since: z.string().optional(),
+  number: z.int().positive().optional(),
+});
+export const IssueBodySchema = z.object({
+  title: z.string().min(1).max(256),
+  text: z.string(),
+  /** Further pairs of its marker. */
+  stamp: z
+    .string()
+    .regex(/^[\w=, ]{1,480}$/)
+    .optional(),
+  /** Hash of the only text that a rewrite may replace. */
+  expected: z.string().optional(),
+});
 /** The issue that becomes a sub-issue of the target. */
 export const SubIssueBodySchema = z.object({ number: z.int().positive() });
 

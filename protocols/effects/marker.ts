@@ -28,14 +28,15 @@ const LAST_LINE = /(?:^|\n)<!-- mindmesh:hops=\d{1,3} key=(mm-[0-9a-f]{20})(?: [
 /**
  * Returns the text with the marker as its last line. Other markers in the text are disabled, because anyone may have
  * written them.
+ * @param pairs further `name=value` pairs
  */
-export function withMarker(text: string, { hops, key }: Marker): string {
-  return `${escapeMarkers(text).trimEnd()}\n\n<!-- mindmesh:hops=${hops} key=${key} -->`;
+export function withMarker(text: string, { hops, key }: Marker, pairs = ''): string {
+  return `${escapeMarkers(text).trimEnd()}\n\n<!-- mindmesh:hops=${hops} key=${key}${pairs && ` ${pairs}`} -->`;
 }
 
 /** Returns the text with a marker that also has the id of the remark in the text. */
 export function withRemarkMarker(text: string, marker: Marker, remark: string): string {
-  return withMarker(text, marker).replace(/ -->$/, ` remark=${remark} -->`);
+  return withMarker(text, marker, `remark=${remark}`);
 }
 
 /** Returns the id of the remark from the last line, where only `withRemarkMarker` writes one. */

@@ -9,6 +9,7 @@ const UNMASKED_FIELDS: ReadonlySet<string> = new Set([
   'sha',
   'parent',
   'expected',
+  'stamp',
   'path',
   'files',
   'commit',

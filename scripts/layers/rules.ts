@@ -194,7 +194,11 @@ export const LAYER_RULES: LayerRules = {
     // Like the workspace, it runs a model's patterns with a time limit.
     { path: 'daemon/kube/', imports: [...ADAPTER, 'daemon/search-lines.ts', 'daemon/sandbox/pods.ts'], pure: false },
     // Shared by the forge adapters.
-    { path: 'daemon/forge/', imports: [...ADAPTER, CUT, 'roles/text/ci-log.ts'], pure: false },
+    {
+      path: 'daemon/forge/',
+      imports: [...ADAPTER, CUT, 'roles/text/ci-log.ts', 'roles/policy/text-hash.ts'],
+      pure: false,
+    },
     { path: 'daemon/github/', imports: [...ADAPTER, 'daemon/forge/', DIFFS, 'roles/policy/failure.ts'], pure: false },
     { path: 'daemon/gitea/', imports: [...ADAPTER, 'daemon/forge/', DIFFS, 'roles/policy/failure.ts'], pure: false },
     // These send texts out of the node that no role sees, so they share the roles' filter for secrets.

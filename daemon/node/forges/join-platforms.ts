@@ -70,6 +70,7 @@ function joinForges(of: Select<Forge>): Required<Forge> {
     file: async (at, signal) => of(at.repository).file(at, signal),
     paths: async (at, signal) => of(at.repository).paths(at, signal),
     issue: async (at, signal) => of(at.repository).issue(at, signal),
+    ownIssues: async (at, signal) => of(at.repository).ownIssues?.(at, signal) ?? [],
     comments: async (at, signal) => of(at.repository).comments(at, signal),
     reviewComments: async (at, signal) => of(at.repository).reviewComments(at, signal),
     reviews: async (at, signal) => of(at.repository).reviews(at, signal),
@@ -80,6 +81,7 @@ function joinForges(of: Select<Forge>): Required<Forge> {
     pushers: async (at, signal) => of(at.repository).pushers?.(at, signal) ?? { items: [], cut: true },
     permission: async (at, signal) => of(at.repository).permission(at, signal),
     isPrivate: async (at, signal) => of(at.repository).isPrivate?.(at, signal) ?? false,
+    defaultBranch: async (at, signal) => of(at.repository).defaultBranch?.(at, signal),
     tip: async (at, signal) => of(at.repository).tip(at, signal),
   };
 }

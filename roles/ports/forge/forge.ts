@@ -35,6 +35,8 @@ export interface Forge {
   /** Returns the paths of all files at a ref. */
   paths(query: { repository: string; ref: string }, signal: AbortSignal): Promise<Listing<string>>;
   issue(ref: IssueRef, signal: AbortSignal): Promise<ForgeIssue>;
+  /** Returns all issues and pull requests that the mesh's account opened, oldest first. Absent without an account. */
+  ownIssues?(query: { repository: string }, signal: AbortSignal): Promise<readonly OwnIssue[]>;
   /** Returns the comments on an issue or pull request, oldest first. */
   comments(ref: IssueRef, signal: AbortSignal): Promise<Listing<ForgeComment>>;
   /** Returns the comments on lines of a pull request, oldest first. */
@@ -70,6 +72,8 @@ export interface Forge {
   permission(query: { repository: string; login: string }, signal: AbortSignal): Promise<Permission | undefined>;
   /** Whether a repository is private; false if it is unknown or hidden from us. Absent if none is private. */
   isPrivate?(query: { repository: string }, signal: AbortSignal): Promise<boolean>;
+  /** Returns the name of the default branch, for events that do not name it. */
+  defaultBranch?(query: { repository: string }, signal: AbortSignal): Promise<string | undefined>;
   /** Returns the sha at the tip of a branch; undefined if the branch does not exist. */
   tip(query: { repository: string; branch: string }, signal: AbortSignal): Promise<string | undefined>;
 }
@@ -185,6 +189,8 @@ export interface ForgeIssue extends IssueRef {
   /** True if it was closed as not planned, or as a duplicate. */
   readonly isDiscarded?: true;
 }
+
+export type OwnIssue = Pick<ForgeIssue, 'number' | 'title' | 'body' | 'state' | 'url' | 'isPullRequest'>;
 
 export interface ForgeComment {
   readonly id: string;

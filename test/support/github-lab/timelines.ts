@@ -47,7 +47,9 @@ export class Timelines {
   routes(): Routes {
     return {
       'GET /repos/{owner}/{repo}/issues': (ask) =>
-        ask.url.searchParams.get('sort') === 'updated' ? this.#listUpdated(ask) : ask.pass(),
+        ask.url.searchParams.get('sort') === 'updated' || ask.url.searchParams.has('creator')
+          ? this.#listUpdated(ask)
+          : ask.pass(),
       'GET /repos/{owner}/{repo}/issues/{issue_number}/events': (ask) =>
         paged(ask, this.#entries.get(`${ask.repository}#${ask.params.issue_number}`) ?? []),
       'GET /repos/{owner}/{repo}/issues/{issue_number}/comments': (ask) => this.#listComments(ask),
