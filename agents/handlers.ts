@@ -12,6 +12,7 @@ import { isFromOtherOrg } from '../roles/policy/orgs/questions.ts';
 import type { Forge } from '../roles/ports/forge/forge.ts';
 import { LentTexts } from '../roles/replica/queries/lent-texts.ts';
 import { type Redact, redactJson } from '../roles/text/secrets/redact.ts';
+import { selectProposal, selectRepositoryTask } from './automate/proposals/handler.ts';
 import type { AgentParts } from './context/task/agent-parts.ts';
 import { SharedReads } from './context/task/shared-reads.ts';
 import { selectFailedRun } from './develop/ci/handler.ts';
@@ -71,6 +72,8 @@ export function createAgentHandler(nodeParts: HandlerParts): AgentHandler {
       selectLentWork(parts),
       selectQuestion(parts),
       selectSample(nodeParts),
+      selectProposal(parts),
+      selectRepositoryTask(answer, parts),
       selectFixCommand(createFixAgents(parts), parts),
       selectProofs(parts),
       selectWhyCommand(parts),

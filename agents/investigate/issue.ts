@@ -12,6 +12,7 @@ import type { Forge, ForgeIssue } from '../../roles/ports/forge/forge.ts';
 import { matchesRepository } from '../../roles/text/patterns/glob.ts';
 import type { StepContext } from '../context/task/step-context.ts';
 import { READY_LABEL } from '../develop/tables/development-rule.ts';
+import { nameNextIssue } from '../repository/issues/chain.ts';
 import { hasFindingAtLeast } from '../runtime/outputs/output.ts';
 import { findAlertRepository } from './alert-repository.ts';
 import { findEarlierIssue } from './earlier-alerts.ts';
@@ -71,7 +72,6 @@ function chooseRepository(event: MeshEvent, parts: InvestigatorParts): string | 
   return named !== undefined && repositories.some((pattern) => matchesRepository(pattern, named)) ? named : fallback;
 }
 
-/** The effect key of an issue derives from its predecessor, so that concurrent investigations open the same one. */
 async function ensureIssue(analysis: Analysis, scope: IssueScope): Promise<string> {
   const { repository, step, forge, signal } = scope;
   // Applies even without tools, because the labels and texts of an alert come from metrics.
@@ -108,9 +108,10 @@ async function createIssue(analysis: Analysis, previous: number | undefined, sco
   const { event } = step.task;
   // The subject has the alert's name only if the sender groups by it.
   const alertName = event.data.alert?.name;
-  const name = `issue ${repository} after ${previous ?? 0}${event.subject.includes(`/${alertName}/`) ? '' : ` for ${alertName}`}`;
+  const suffix = event.subject.includes(`/${alertName}/`) ? '' : ` for ${alertName}`;
+  const link = nameNextIssue({ subject: event.subject, topic: repository, suffix }, previous);
   const target = { repository, since: new Date(Date.parse(event.time) - SEARCH_WINDOW_MS).toISOString() };
-  const effect = { name, key: sharedKey(event.subject, name), target, body: formatIssue(analysis, repository, step) };
+  const effect = { ...link, target, body: formatIssue(analysis, repository, step) };
   const { ref } = await effects.perform({ ...assignment, ...effect, kind: 'issue', hops: event.hops + 1 }, signal);
   return Number(ref.id);
 }

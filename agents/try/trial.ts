@@ -11,12 +11,14 @@ import type { Manifest } from '../../protocols/manifest.ts';
 import type { ActionRecord } from '../../protocols/records/agent-records.ts';
 import type { TrialControl, TrialOrder } from '../../protocols/wire/trial-frames.ts';
 import { formatCause } from '../../protocols/work/incomplete.ts';
+import { isProposalOutput } from '../../protocols/work/proposal.ts';
 import { buildActionRecord } from '../../roles/general/workflow/actions.ts';
 import { type Analysis, createNoteAnalysis } from '../../roles/general/workflow/analysis.ts';
 import { WorkflowRunner } from '../../roles/general/workflow/runner.ts';
 import { isWait } from '../../roles/general/workflow/waits.ts';
 import type { TaskContext } from '../../roles/general/workflow/workflow.ts';
 import { redactJson } from '../../roles/text/secrets/redact.ts';
+import { formatOutcome } from '../automate/proposals/publish.ts';
 import { isNoReply, isReplying } from '../context/prompts/reply.ts';
 import { createAgentHandler, type HandlerParts } from '../handlers.ts';
 import { isolateParts } from './isolated-parts.ts';
@@ -137,10 +139,12 @@ export class Trial {
     return redactJson(view, redact) as TrialView;
   }
 
-  #explainSilence(event: MeshEvent, { answer, engine, review }: Analysis): string {
+  #explainSilence(event: MeshEvent, { answer, engine, review, proposal, incomplete }: Analysis): string {
     const { effects } = this.#parts;
     const { output } = this.#manifest;
     if (engine !== 'model') return 'There is nothing to post, because no model answered.';
+    if (proposal !== undefined) return formatOutcome(proposal);
+    if (isProposalOutput(output)) return incomplete ? 'No issue would be written.' : 'The general proposes nothing.';
     if (isNoReply(answer)) return 'The general chose not to reply.';
     if (review !== undefined)
       return `A review shows only findings of severity ${review.least} or higher, and there are none.`;

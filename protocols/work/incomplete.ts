@@ -37,6 +37,12 @@ const ALERT_CAUSES = {
   'no-tools': 'the node has no tools to inspect its cluster or metrics',
   'text-only': 'the model got no cluster data or metrics from its tools, so it used only the alert’s text',
 } as const;
+/** Why a general's issue may not be up to date. */
+const PROPOSAL_CAUSES = {
+  proposal: 'the proposal could not be published',
+  edited: 'a person edited the open issue, which the general does not overwrite',
+  unchecked: 'the general could not check everything that its instructions require',
+} as const;
 /** Derived from people's orders, and never recorded. */
 const ORDER_CAUSES = { cancelled: 'a person cancelled the task' } as const;
 export type AlertCause = keyof typeof ALERT_CAUSES;
@@ -45,7 +51,14 @@ export type IncompleteCause = keyof typeof CAUSES;
 export type PartnerCause = Extract<IncompleteCause, 'shared-size' | 'quota' | 'quota-size'>;
 export type DeveloperCause = keyof typeof DEVELOPER_CAUSES;
 const ALL_CAUSES: ReadonlyMap<string, string> = new Map(
-  Object.entries({ ...CAUSES, ...DEVELOPER_CAUSES, ...ALERT_CAUSES, ...QUESTION_CAUSES, ...ORDER_CAUSES }),
+  Object.entries({
+    ...CAUSES,
+    ...DEVELOPER_CAUSES,
+    ...ALERT_CAUSES,
+    ...QUESTION_CAUSES,
+    ...PROPOSAL_CAUSES,
+    ...ORDER_CAUSES,
+  }),
 );
 
 /** Continues a sentence after "because". A newer version may record causes that this one does not know. */

@@ -39,3 +39,15 @@ const AnalysisSchema = z.object({ brief: BriefSchema });
 export function parseBrief(conversation: { readonly analysis?: unknown } | undefined): Brief | undefined {
   return AnalysisSchema.safeParse(conversation?.analysis).data?.brief;
 }
+
+/** What a model proposes. */
+export const ProposalTextSchema = z.object({ title: z.string().trim().min(1), text: z.string().trim().min(1) });
+export type ProposalText = z.infer<typeof ProposalTextSchema>;
+
+/** Matches anywhere, because a person may add text below it. `withMarker` disables a copy in a model's text. */
+export const PROPOSAL_MARKER = /<!-- mindmesh:hops=\d{1,3} key=mm-[0-9a-f]{20} (proposal=[\w=, ]{1,480}) -->/;
+
+/** Whether the body of an issue claims to be a proposal. Anybody can copy the marker, so this must only restrict. */
+export function isProposalText(body: string): boolean {
+  return PROPOSAL_MARKER.test(body);
+}

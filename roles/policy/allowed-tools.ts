@@ -7,6 +7,7 @@ import {
   OPERATOR_QUESTION_TYPE,
   SCHEDULE_TYPE,
 } from '../../protocols/node-tools.ts';
+import { PROPOSAL_OUTPUTS } from '../../protocols/work/proposal.ts';
 
 /**
  * What each tool of an agent does. write: changes something that people see, as an effect. Only the tools of the node
@@ -52,8 +53,12 @@ const TRUSTED: Allowance = { writes: true, outputs: OUTPUT_KINDS };
 /**
  * The daemon itself may post one comment of a checked form for each general, and labels from a fixed list; the agent
  * may only read (T6). Results of checks and deployments are reported in fixed wording. Only the org reads its chat.
+ * A proposal is one sanitized issue, from which nothing is built without an approval (T13).
  */
-const UNTRUSTED: Allowance = { writes: false, outputs: ['comment', 'label', 'release-note', 'chat'] };
+const UNTRUSTED: Allowance = {
+  writes: false,
+  outputs: ['comment', 'label', 'release-note', 'chat', ...PROPOSAL_OUTPUTS],
+};
 
 const ALLOWANCES: Readonly<Record<Trust, Allowance>> = {
   owner: TRUSTED,

@@ -1,3 +1,7 @@
+import { SETTLE_MS } from '../../agents/automate/proposals/issue.ts';
+import { MAX_DECLINED_PROPOSALS } from '../../agents/automate/proposals/stamp.ts';
+import { PROPOSAL_LIMITS } from '../../agents/automate/proposals/text.ts';
+import { MAX_PROPOSAL_ROUNDS } from '../../agents/automate/proposals/workflow.ts';
 import { MAX_CHARS as MAX_CHECK_CHARS, MAX_CHECKS } from '../../agents/develop/checks/failed-checks.ts';
 import { MAX_EXPLANATIONS_PER_COMMIT } from '../../agents/develop/ci/handler.ts';
 import { MAX_TEXT_CHARS as MAX_MATCH_CHARS } from '../../agents/repository/code/mask-matches.ts';
@@ -94,6 +98,23 @@ export const GENERAL_LIMITS: readonly LimitTopic[] = [
         'Result of `search_log`',
         `${count(MAX_LOG_RESULT_CHARS, 'characters')}, ${count(MAX_LOG_LINE_CHARS)} per line`,
         'The model can request the following lines.',
+      ],
+      ['Title of a proposal', count(PROPOSAL_LIMITS.title, 'characters'), 'It is truncated.'],
+      [
+        'Text of a proposal',
+        count(PROPOSAL_LIMITS.text, 'characters'),
+        'Nothing is published, and the task is not done.',
+      ],
+      [
+        'Declined proposals that a general remembers per repository',
+        count(MAX_DECLINED_PROPOSALS),
+        'An older one may be proposed again.',
+      ],
+      ['Answers of a task while others change its issue', count(MAX_PROPOSAL_ROUNDS), 'The task is not done.'],
+      [
+        'Wait before the update of a proposal is verified',
+        duration(SETTLE_MS),
+        'A concurrent edit that takes longer can replace the update.',
       ],
       ['Explanations of one commit', count(MAX_EXPLANATIONS_PER_COMMIT), 'Further failed runs are skipped.'],
       [

@@ -5,6 +5,8 @@ import { findGeneralKind, hasTrait, UNROUTED_GENERAL } from '../../../protocols/
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
 import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
+import { REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
+import { isProposalOutput } from '../../../protocols/work/proposal.ts';
 import { getQuestionText } from '../../../protocols/work/question.ts';
 import type { ReviewTeam } from '../../../protocols/work/review-team.ts';
 import { isFiringAlert } from '../../../roles/policy/alerts.ts';
@@ -14,6 +16,7 @@ import { cleanJson } from '../../../roles/text/markdown/untrusted.ts';
 import { type Redact, redactJson } from '../../../roles/text/secrets/redact.ts';
 import { applyCustomisations, withInstructions } from './customised.ts';
 import { isMarkdownGeneral } from './definitions.ts';
+import { isProposing } from './proposing.ts';
 import { findUsedCommand, isForChat, isReplying, isReviewTask } from './reply.ts';
 import { classifyTopic, isAboutOpenPull, toTopicFlags } from './subject.ts';
 
@@ -138,6 +141,7 @@ export function buildPromptContext(
   shared = false,
 ) {
   const { self, manifest, team, tools = [], redact, hasDiff = false, eventChars = MAX_PAYLOAD_CHARS } = options;
+  const proposal = isProposing(manifest, event);
   const review =
     classifyTopic(event) === 'change' && (manifest ? isReviewTask(manifest, event, options) : isAboutOpenPull(event));
   const facts = shared && review ? selectReviewFacts(event) : selectFacts(event);
@@ -169,6 +173,9 @@ export function buildPromptContext(
     review,
     reply: manifest !== undefined && isReplying(manifest, event, options),
     chat: manifest !== undefined && isForChat(manifest, event),
+    proposal,
+    brief: proposal && manifest?.output === 'pull-request',
+    campaign: event.type === REPOSITORY_TASK_TYPE,
     shared,
     oneReviewer: team !== undefined,
     specialists: hasTrait(general.name, 'reads-first') ? (team?.specialists ?? []).join(', ') : '',
@@ -185,6 +192,7 @@ export function buildPromptContext(
 
 /** Whether findings are about lines: of an open pull request, or of a push that is reviewed. */
 export function showsLines({ output }: Manifest, event: MeshEvent, hasDiff: boolean): boolean {
+  if (isProposalOutput(output)) return false;
   if (isAboutOpenPull(event)) return hasDiff || (output !== 'label' && output !== 'release-note');
   return event.data.push !== undefined && (output === 'review' || output === 'check-run');
 }
@@ -215,6 +223,7 @@ function selectFacts(event: MeshEvent): object {
   // `lentTo` holds the encrypted copy of the text and its proof. A diff follows the event, page by page. The summary
   // of an alert describes its changes.
   const { lentTo: _lentTo, diff: _diff, alertChanges: _changes, ...data } = event.data;
+  if (type === REPOSITORY_TASK_TYPE) return { repository, time, defaultBranch: data.defaultBranch };
   const question = getQuestionText(event);
   return question === undefined
     ? { type, subject, repository, actor, time, source, data }

@@ -103,12 +103,15 @@ const CLOSING_KEYWORD = /\b(close[sd]?|fix(?:e[sd])?|resolve[sd]?):?\s+((?:[\w.-
  * @param issue the only one that the text may close
  */
 export function stripDirectives(text: string, issue?: number): string {
-  return text
+  const visible = text
     .replaceAll(/\r\n?/g, '\n')
     .replaceAll(INVISIBLE_CHARS, (character) => (character === '\n' || character === '\t' ? character : ''))
-    .replaceAll(SKIP_CI_DIRECTIVE, '')
-    .replaceAll(CLOSING_KEYWORD, (whole, verb: string, reference: string) =>
-      reference === `#${issue}` ? whole : `${verb} issue ${reference.replace(/^#/, '')}`,
-    )
-    .replaceAll(/(^|[^\w`])@(?=[A-Za-z0-9])/g, '$1');
+    .replaceAll(SKIP_CI_DIRECTIVE, '');
+  return stripClosingKeywords(visible, issue).replaceAll(/(^|[^\w`])@(?=[A-Za-z0-9])/g, '$1');
+}
+
+export function stripClosingKeywords(text: string, issue?: number): string {
+  return text.replaceAll(CLOSING_KEYWORD, (whole, verb: string, reference: string) =>
+    reference === `#${issue}` ? whole : `${verb} issue ${reference.replace(/^#/, '')}`,
+  );
 }

@@ -1,4 +1,5 @@
 import { hasTrait } from '../../../protocols/generals.ts';
+import { REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
 import { CONTEXT_FULL, type ContextFull } from '../../../protocols/work/context-window.ts';
 import type { Answer } from '../../../protocols/work/result.ts';
 import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
@@ -10,6 +11,7 @@ import type { Model } from '../../../roles/ports/models/model.ts';
 import { redactJson } from '../../../roles/text/secrets/redact.ts';
 import { isMarkdownGeneral } from '../../context/prompts/definitions.ts';
 import { showsLines } from '../../context/prompts/prompt.ts';
+import { isProposing } from '../../context/prompts/proposing.ts';
 import { classifyTopic } from '../../context/prompts/subject.ts';
 import { type StepContext, shouldReadDiff } from '../../context/task/step-context.ts';
 import { listSkippedFiles } from '../../repository/diff/changed-files.ts';
@@ -17,7 +19,7 @@ import { listUnreadFiles } from '../../repository/diff/pages.ts';
 import { loadReviewScope, type ReviewScope } from '../../repository/diff/scope.ts';
 import { getSharedScope } from '../../repository/diff/shared-scope.ts';
 import type { PromptSpace } from '../../runtime/loop/agent.ts';
-import { type StopReason, type Turn, think } from '../../runtime/loop/think.ts';
+import { type StopReason, TOOLS_ENDED, type Turn, think } from '../../runtime/loop/think.ts';
 import { restartConversation } from '../../runtime/loop/transcript.ts';
 import { answerOffline } from '../../runtime/rules/offline-answer.ts';
 import { toFallbackReason } from '../../runtime/rules/offline-rules.ts';
@@ -58,6 +60,7 @@ export async function analyse(before: AnalysisState, step: StepContext, model: M
       settles: hasOpenRemarks(transcript),
       hasTeam: step.task.team !== undefined,
       namesChange: isInvestigation(step.task),
+      proposes: isProposing(step.manifest, step.task.event),
       hasLines: showsLines(step.manifest, step.task.event, scope !== undefined),
     }),
     tools: () => listToolSpecs(transcript, step),
@@ -119,10 +122,16 @@ async function continueAfter(
     return { to: 'act', transcript: { ...turn.transcript, ...(isReview && { hasUnread: !hasSeenAll }) } };
   }
   // Redact before the answer is truncated: a partial secret is not recognised.
-  const { specialists = [], change, ...answer } = redactJson(turn.answer, step.toolContext.redact) as ModelAnswer;
+  const {
+    specialists = [],
+    change,
+    proposal,
+    ...answer
+  } = redactJson(turn.answer, step.toolContext.redact) as ModelAnswer;
   if (scope === undefined || page === undefined) {
     const analysis = toAnalysisWithoutDiff(answer, turn, isReview);
-    return { transcript: turn.transcript, analysis: { ...analysis, ...(change && { claim: change }) } };
+    const proposing = proposal ? { proposed: proposal } : markForcedAnswer(turn, step);
+    return { transcript: turn.transcript, analysis: { ...analysis, ...proposing, ...(change && { claim: change }) } };
   }
   const { earlier = [] } = transcript.reviewing ?? {};
   const batches = withBatch(transcript.batches, { scope, page, answer, model: turn.model }, earlier);
@@ -135,6 +144,19 @@ async function continueAfter(
   const now = step.parts.runtime.wall();
   const began = step.manifest.budget.perBatch ? now : read.began;
   return { to: 'think', transcript: { ...restartConversation(read, now), began } };
+}
+
+/** A model that had to stop reading has not established that there is nothing to do. */
+function markForcedAnswer(
+  { transcript, isContextFull }: AnalysisTurn & { readonly next: 'answer' },
+  { manifest, task: { event } }: StepContext,
+): Pick<Analysis, 'incomplete'> {
+  const mustFinish = isProposing(manifest, event) || event.type === REPOSITORY_TASK_TYPE;
+  if (!mustFinish || !(isContextFull || transcript.messages.some(({ text }) => text === TOOLS_ENDED))) return {};
+  const problem = isContextFull
+    ? 'The context window was full. Use a model with a larger one.'
+    : 'The budget of the task allowed no further tool call. Raise `budget` in the file of the general.';
+  return { incomplete: { state: 'partial', cause: 'unchecked', problem } };
 }
 
 const DIFF_GONE: StopReason = { cause: 'diff', reason: 'the forge denied access to the diff after the first batch' };

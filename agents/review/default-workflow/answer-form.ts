@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { isObject } from '../../../lib/json.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
 import { compileDataSchema } from '../../../protocols/work/answer-data.ts';
+import { type ProposalText, ProposalTextSchema } from '../../../protocols/work/proposal.ts';
 import { type Answer, AnswerSchema, FindingSchema } from '../../../protocols/work/result.ts';
 import type { SpecialistRequest } from '../../../protocols/work/review-team.ts';
 import { type ChangeClaim, ChangeClaimSchema } from '../../../roles/general/workflow/change-claim.ts';
@@ -11,6 +12,7 @@ import type { OutputFormat } from '../../../roles/ports/models/model.ts';
 export type ModelAnswer = Answer & {
   readonly specialists?: readonly SpecialistRequest[];
   readonly change?: ChangeClaim;
+  readonly proposal?: ProposalText | null;
 };
 
 /** Only the node can say that fixed rules found something. */
@@ -44,6 +46,8 @@ const SpecialistsSchema = z
   .preprocess(toRequests, z.array(z.object({ general: z.string(), reason: z.string().catch('') })))
   .optional()
   .describe('Code review agent only: the specialists that must read this change too. Usually none.');
+/** An org's own templates may not mention this field, so the schema explains it. */
+const ProposalSchema = ProposalTextSchema.nullish().describe('The issue to open or update. Null: nothing to do.');
 /** One form per manifest and options, so that anything derived from a form is cached too. */
 const FORMS = new WeakMap<Manifest, Map<string, OutputFormat<ModelAnswer>>>();
 
@@ -56,6 +60,7 @@ interface FormOptions {
   readonly hasTeam?: boolean;
   /** Whether the answer says if a change explains an alert. */
   readonly namesChange?: boolean;
+  readonly proposes?: boolean;
 }
 
 /**
@@ -64,13 +69,13 @@ interface FormOptions {
  */
 export function getAnswerForm(
   manifest: Manifest,
-  { settles = false, hasLines = true, hasTeam = false, namesChange = false }: FormOptions = {},
+  { settles = false, hasLines = true, hasTeam = false, namesChange = false, proposes = false }: FormOptions = {},
 ): OutputFormat<ModelAnswer> {
   const forms = FORMS.get(manifest) ?? new Map<string, OutputFormat<ModelAnswer>>();
-  const key = `${settles} ${hasLines} ${hasTeam} ${namesChange}`;
+  const key = `${settles} ${hasLines} ${hasTeam} ${namesChange} ${proposes}`;
   const form = forms.get(key) ?? {
     name: 'answer',
-    schema: buildSchema(manifest, { settles, hasLines, hasTeam, namesChange }),
+    schema: buildSchema(manifest, { settles, hasLines, hasTeam, namesChange, proposes }),
   };
   FORMS.set(manifest, forms.set(key, form));
   return form;
@@ -78,14 +83,15 @@ export function getAnswerForm(
 
 function buildSchema(
   { output, labels, data }: Manifest,
-  { settles, hasLines, hasTeam, namesChange }: FormOptions,
+  { settles, hasLines, hasTeam, namesChange, proposes }: FormOptions,
 ): z.ZodType<ModelAnswer> {
   const hasLabels = output === 'label' && labels.length > 0;
   const own = hasLines ? ReviewAnswerSchema : BaseAnswerSchema.extend({ findings: z.array(LinelessFindingSchema) });
   const shared = hasTeam ? own.extend({ specialists: SpecialistsSchema }) : own;
   const base = settles ? shared.extend({ settled: SettledSchema }) : shared;
   const labelled = hasLabels ? base.extend({ labels: z.array(z.enum(labels)).max(5) }) : base;
-  const schema = namesChange ? labelled.extend({ change: ChangeClaimSchema.optional().catch(undefined) }) : labelled;
+  const claimed = namesChange ? labelled.extend({ change: ChangeClaimSchema.optional().catch(undefined) }) : labelled;
+  const schema = proposes ? z.object({ ...claimed.shape, proposal: ProposalSchema }) : claimed;
   return data === undefined ? schema : z.object({ ...schema.shape, data: compileDataSchema(data) });
 }
 

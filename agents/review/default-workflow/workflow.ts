@@ -1,6 +1,7 @@
 import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { CheckBodySchema } from '../../../protocols/effects/effect-bodies.ts';
 import { formatCause } from '../../../protocols/work/incomplete.ts';
+import { isProposalOutput } from '../../../protocols/work/proposal.ts';
 import { UNTRUSTED } from '../../../protocols/work/review-state.ts';
 import { type Analysis, createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
 import { isWait } from '../../../roles/general/workflow/waits.ts';
@@ -187,6 +188,8 @@ async function openTranscript(before: AnalysisState, step: StepContext): Promise
   if (assignment === undefined || transcript.reviewing !== undefined) return { ...transcript, began };
   // A report, or the explanation of a failure, must be complete even if nothing is new.
   if (step.manifest.output === 'chat' || task.failedRun !== undefined) return { ...transcript, began };
+  // Earlier proposals replace the memory, whose sources are not recorded (T13).
+  if (isProposalOutput(step.manifest.output)) return { ...transcript, began };
   const { eventId, slot } = assignment;
   // Whoever repeats a command wants the whole answer again.
   if (findUsedCommand(task.general.name, event, parts) !== undefined) return { ...transcript, began };

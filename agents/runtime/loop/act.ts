@@ -21,6 +21,8 @@ const MAX_WRITES = 5;
 /** Result of one call, for the model and the audit. */
 interface ToolResult extends TextResult {
   readonly outcome: 'done' | 'refused' | 'failed';
+  /** The tool refused because its source failed. */
+  readonly isFailure?: true;
 }
 
 interface Acted<S> {
@@ -117,7 +119,9 @@ async function executeCall(
   try {
     const outcome = await tool.run(call.arguments, name);
     if (isWait(outcome)) return outcome;
-    return 'text' in outcome ? { outcome: 'done', ...outcome } : refuse(outcome.refusal);
+    return 'text' in outcome
+      ? { outcome: 'done', ...outcome }
+      : { ...refuse(outcome.refusal), isFailure: outcome.isFailure };
   } catch (error) {
     return toFailureResult(error, task);
   }
@@ -140,9 +144,10 @@ function quoteUntrusted(text: string): string {
   return JSON.stringify(text.slice(0, 300));
 }
 
-function toAuditedAction(call: ToolCall, name: string, { outcome, text }: ToolResult): AuditedAction {
+function toAuditedAction(call: ToolCall, name: string, { outcome, text, isFailure }: ToolResult): AuditedAction {
   // The audit keeps the size of what was read, not the text: it can be read again at its source.
-  const details = outcome === 'done' ? { chars: text.length } : { said: text.slice(0, 500) };
+  const details =
+    outcome === 'done' ? { chars: text.length } : { said: text.slice(0, 500), ...(isFailure && { isFailure }) };
   const payload = { tool: call.name.slice(0, 100), arguments: call.arguments, outcome, ...details };
   return { type: outcome === 'refused' ? 'tool-refused' : 'tool', name, payload };
 }

@@ -7,7 +7,7 @@ import { listMcpTools } from '../tools/node/mcp-calls.ts';
 import type { Intent, TextResult, Tool } from '../tools/tool.ts';
 import { TOOLS } from '../tools/tools.ts';
 
-type CallOutcome = TextResult | { readonly refusal: string } | Wait;
+type CallOutcome = TextResult | { readonly refusal: string; readonly isFailure?: true } | Wait;
 
 /** A tool with everything that it works on. */
 interface CallableTool {

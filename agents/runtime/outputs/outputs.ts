@@ -31,6 +31,7 @@ export const OUTPUT_BUILDERS: Readonly<Record<OutputKind, OutputBuilder>> = {
   ],
   // Aggregators post the result (`operator/notices`).
   chat: async () => [],
+  // `agents/automate/proposals` writes these.
   issue: async () => [],
   'pull-request': async () => [],
 };

@@ -19,7 +19,7 @@ const schema = z
       ),
     labels: permissionSwitch('`on` lets generals add and remove labels on issues and pull requests.'),
     issues: permissionSwitch(
-      '`on` lets the product owner propose splitting a large issue and open the sub-issues of an approved plan, and lets the triage general open issues for alerts (`alerts.issues`).',
+      '`on` lets the product owner propose splitting a large issue and open the sub-issues of an approved plan, lets the triage general open issues for alerts (`alerts.issues`), and lets generals with the output `issue` or `pull-request` keep an issue.',
     ),
     checks: permissionSwitch(
       '`on` publishes the `mindmesh` check, which branch protection can require, and the checks of individual generals. They are check runs with github.app, and commit statuses with a token, because only GitHub Apps can write check runs. A node without generals writes only a pending check while those are down.',

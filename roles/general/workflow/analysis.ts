@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { type ProposalText, ProposalTextSchema } from '../../../protocols/work/proposal.ts';
 import { type Result, ResultSchema, type Usage } from '../../../protocols/work/result.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { ChangeClaim } from './change-claim.ts';
@@ -38,6 +39,8 @@ export type Analysis = Pick<
   readonly degradedCause?: 'no-model';
   /** Of an investigation, until it is checked and becomes `change`. */
   readonly claim?: ChangeClaim;
+  /** What the model proposes, until it is published and becomes `proposal`. */
+  readonly proposed?: ProposalText;
 };
 
 /** An analysis in a checkpoint. */
@@ -56,9 +59,11 @@ export const StoredAnalysisSchema: z.ZodType<Analysis> = ResultSchema.pick({
   change: true,
   codeFrom: true,
   examined: true,
+  proposal: true,
+  notes: true,
   usage: true,
   childTokens: true,
-}).extend({ degradedCause: z.literal('no-model').optional() });
+}).extend({ degradedCause: z.literal('no-model').optional(), proposed: ProposalTextSchema.optional() });
 
 export const NO_USAGE: Usage = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
 

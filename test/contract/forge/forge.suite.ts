@@ -5,6 +5,7 @@ import { codeSuite } from './code.suite.ts';
 import { filesSuite } from './files.suite.ts';
 import { issuesSuite } from './issues.suite.ts';
 import { overridesSuite } from './overrides.suite.ts';
+import { proposalsSuite } from './proposals.suite.ts';
 import { readsSuite } from './reads.suite.ts';
 import { reconciliationSuite } from './reconciliation.suite.ts';
 import { reviewsSuite } from './reviews.suite.ts';
@@ -18,6 +19,7 @@ export function forgeSuite(name: string, lab: ForgeLab): void {
   describe(`${name} / reviews and threads`, () => reviewsSuite(lab));
   describe(`${name} / overrides`, () => overridesSuite(lab));
   describe(`${name} / reconciliation`, () => reconciliationSuite(lab));
+  describe(`${name} / proposals`, () => proposalsSuite(lab));
   // Last, because it excludes files on the default branch.
   describe(`${name} / code for investigations`, () => codeSuite(lab));
 }

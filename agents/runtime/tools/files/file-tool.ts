@@ -27,7 +27,7 @@ export const PlaceSchema = OneLineSchema.refine((glob) => !hasTooManyAlternative
 
 export const LineSchema = z.int().min(1).max(1_000_000);
 
-export type FileOutcome = TextResult | SearchRefusal;
+export type FileOutcome = TextResult | (SearchRefusal & { readonly isFailure?: true });
 
 /** The same for a path that only matches excluded files, whose names are private too. */
 export const NO_FILE_REFUSAL: SearchRefusal = {
@@ -72,6 +72,6 @@ export async function refuseGitFailure(
     return await read;
   } catch (error) {
     if (signal.aborted || !(error instanceof MeshError)) throw error;
-    return { refusal: `The read failed: ${JSON.stringify(redact(error.message))}` };
+    return { refusal: `The read failed: ${JSON.stringify(redact(error.message))}`, isFailure: true };
   }
 }

@@ -42,8 +42,8 @@ for (const trust of TRUST_LEVELS) {
       report: 'comment',
       'release-note': 'release-note',
       chat: 'chat',
-      issue: 'comment',
-      'pull-request': 'comment',
+      issue: 'issue',
+      'pull-request': 'pull-request',
     };
     assert.deepEqual(seen, WRITES[trust] ? Object.fromEntries(OUTPUT_KINDS.map((kind) => [kind, kind])) : untrusted);
   });

@@ -1,0 +1,77 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
+import { sharedKey } from '../../../protocols/effects/effects.ts';
+import { WIRE_VERSION } from '../../../protocols/names.ts';
+import type { Brief } from '../../../protocols/work/proposal.ts';
+import { issueTextHash } from '../../../roles/policy/text-hash.ts';
+import { getConversation } from '../../../roles/replica/queries/conversation.ts';
+import type { StepContext } from '../../context/task/step-context.ts';
+import { unlessRefused } from '../../context/task/unless-refused.ts';
+import { CODE_DIGITS } from '../../develop/routing/approval-code.ts';
+import type { WrittenIssue } from './issue.ts';
+import { requireForge, type Survey, toIssueSubject } from './survey.ts';
+
+interface Announcement extends WrittenIssue {
+  readonly text: string;
+  readonly untrusted: string | undefined;
+  /** Wall-clock milliseconds. */
+  readonly at: number;
+}
+
+/**
+ * Makes a brief wait for its approval, like an issue that the product owner found ready. The command is a comment,
+ * because a text cannot contain its own hash.
+ * @returns the instruction, if this node cannot comment
+ */
+export async function announceBrief(
+  announcement: Announcement,
+  survey: Survey,
+  step: StepContext,
+): Promise<string | undefined> {
+  const { number, textHash, text, untrusted } = announcement;
+  const { assignment, event, signal } = step.task;
+  const { tables, journal, effects } = step.parts;
+  if (assignment === undefined) return undefined;
+  const subject = toIssueSubject(number, step);
+  const known = getConversation(subject, tables);
+  if (known?.textHash !== textHash) {
+    // The newest record wins, even if this node's clock is behind.
+    const at = Math.max(announcement.at, (known?.updated_at ?? -1) + 1);
+    const brief: Brief = { general: step.manifest.name, digest: survey.digest, textHash, base: survey.base, untrusted };
+    await journal.append({
+      v: WIRE_VERSION,
+      type: 'conversation',
+      at,
+      eventId: assignment.eventId,
+      slot: assignment.slot,
+      conversationId: subject,
+      issueNumber: number,
+      repoFullName: event.repository,
+      status: 'ready_for_dev',
+      analysis: { brief: omitUndefined(brief) },
+      textHash,
+      text,
+      createdAt: known?.created_at ?? at,
+    });
+  }
+  const body = `To approve this version of the brief for the developer agent, comment \`/mindmesh ok ${textHash.slice(0, CODE_DIGITS)}\` on its issue.`;
+  if (effects?.serves('comment') !== true || step.manifest.approval.includes('comment')) return body;
+  const name = `approval ${textHash}`;
+  const effect = { name, key: sharedKey('proposals', name), target: { repository: event.repository, number }, body };
+  const comment = effects.perform({ ...assignment, ...effect, kind: 'comment', hops: event.hops + 1 }, signal);
+  return (await unlessRefused(comment, signal)) === undefined ? body : undefined;
+}
+
+/**
+ * Announces a brief whose task failed permanently after writing it. That task's record may only be late, so this one
+ * is dated before it.
+ */
+export async function recoverBrief(survey: Survey, step: StepContext): Promise<void> {
+  const { open, digest } = survey;
+  if (open?.fate !== 'active' || open.isEdited || !digest.startsWith(open.stamp.file) || step.task.isTrial) return;
+  if (getConversation(toIssueSubject(open.number, step), step.parts.tables)?.textHash === open.textHash) return;
+  const { repository, signal } = step.toolContext;
+  const issue = await requireForge(step).issue({ repository, number: open.number }, signal);
+  if (issue.state !== 'open' || issueTextHash(issue) !== open.textHash) return;
+  const [text, at] = [`${issue.title}\n\n${issue.body}`, Math.min(open.stamp.at, survey.at)];
+  await announceBrief({ ...open, text, at, untrusted: 'an earlier proposal' }, survey, step);
+}

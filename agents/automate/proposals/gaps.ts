@@ -1,0 +1,71 @@
+import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
+import { MeshError } from '../../../protocols/errors.ts';
+import { formatCause } from '../../../protocols/work/incomplete.ts';
+import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
+import type { AuditedAction } from '../../../roles/general/workflow/workflow.ts';
+import { mayUseNodeTools } from '../../../roles/policy/allowed-tools.ts';
+import { detectOutage } from '../../../roles/policy/failure.ts';
+import type { StepContext } from '../../context/task/step-context.ts';
+import { HOP_LIMIT } from '../../develop/developer/hop-limit.ts';
+import { markUnpublished } from './publish.ts';
+import { PROPOSAL_LIMITS, sanitizeProposal } from './text.ts';
+
+/** The prompt asks for less if information is missing. */
+const MIN_CONFIDENCE = 0.5;
+
+/** Returns why this task could publish no proposal, which is known before a model is paid for. */
+export function findObstacle({ task: { event }, parts }: StepContext): string | undefined {
+  // Cluster data must not reach a repository (T10).
+  if (event.repository === '' || mayUseNodeTools(event))
+    return 'The task is not about a repository. Use an event of a repository, or set when.repositories.';
+  if (event.hops + 1 > MAX_HOPS) return `${HOP_LIMIT}. Start the general manually.`;
+  if (parts.effects?.serves('issue') === true) return undefined;
+  return `Set effects.issues to "on" in the configuration of ${parts.self.name}, and give that node a credential for the forge.`;
+}
+
+/** Returns the errors of the tools that have not succeeded since, by tool. */
+export function trackFailedReads(
+  before: Readonly<Record<string, string>> = {},
+  actions: readonly AuditedAction[] = [],
+): Record<string, string> {
+  const failed = new Map(Object.entries(before));
+  for (const { tool, outcome, said, isFailure } of actions.map(({ payload }) => payload)) {
+    if (outcome === 'done') failed.delete(String(tool));
+    else if (outcome === 'failed' || isFailure === true) failed.set(String(tool), `${tool}: ${said}`);
+  }
+  return Object.fromEntries(failed);
+}
+
+/** Sanitizes the proposal of an answer. Without one, marks an answer that must not pass for "nothing to do". */
+export function checkAnswer(analysis: Analysis, failedRead: string | undefined, { parts }: StepContext): Analysis {
+  const { proposed, incomplete, engine, answer, degraded } = analysis;
+  if (engine !== 'model') {
+    if (incomplete === undefined) return { ...analysis, passed: analysis.passed ?? degraded };
+    const cause = incomplete.cause === 'size' ? 'limits' : incomplete.cause;
+    const summary = `Not answered, because ${formatCause({ cause })}.`;
+    const problem = cause === 'no-model' ? `Configure a model on ${parts.self.name}.` : degraded;
+    return { ...analysis, answer: { ...answer, summary }, incomplete: { ...incomplete, cause, problem } };
+  }
+  if (proposed === undefined) {
+    const problem = failedRead ?? (answer.confidence < MIN_CONFIDENCE ? answer.summary : undefined);
+    return problem === undefined
+      ? analysis
+      : {
+          ...analysis,
+          incomplete: incomplete ?? { state: 'partial', cause: 'unchecked', problem: parts.redact(problem) },
+        };
+  }
+  const safe = sanitizeProposal(proposed, parts.redact);
+  if (safe.text !== '' && safe.text.length <= PROPOSAL_LIMITS.text) return { ...analysis, proposed: safe };
+  // Half of a brief would be built as if it were whole.
+  const problem = `The text has ${safe.text.length} characters, but must have 1 to ${PROPOSAL_LIMITS.text}. State a length in the general's instructions.`;
+  return markUnpublished({ ...analysis, proposed: undefined }, problem);
+}
+
+/** @throws the error, if a retry may fix it */
+export function describeRefusal(error: unknown, { task, parts }: StepContext): string {
+  if (task.signal.aborted || !(error instanceof MeshError) || error.retryable || detectOutage(error)) throw error;
+  return parts.redact(
+    `${error.message}. Check that ${task.event.repository} has issues enabled and is not archived. ${error.fix}`,
+  );
+}

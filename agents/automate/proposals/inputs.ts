@@ -1,0 +1,60 @@
+import { isObject, parseJson } from '../../../lib/json.ts';
+import { TOOL_NAMES } from '../../../protocols/manifest.ts';
+import { REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
+import type { PromptDocument } from '../../../roles/general/workflow/workflow.ts';
+import { canAgentWrite } from '../../../roles/policy/allowed-tools.ts';
+import type { ToolCall } from '../../../roles/ports/models/model.ts';
+import type { StepContext } from '../../context/task/step-context.ts';
+import type { EarlierProposal, Survey } from './survey.ts';
+
+// What the model of a proposal reads, and whether an untrusted author may have written it (T13). The lists are
+// allowlists, so that triggers and tools added later count as untrusted.
+
+const TRUSTED_TOOLS = ['read_file', 'list_paths', 'grep', 'search_code', 'line_history', 'read_diff'];
+
+export const OPEN_LABEL = 'PROPOSAL';
+
+const HEADINGS: Readonly<Record<EarlierProposal['fate'], string>> = {
+  active:
+    'Your open proposal. To keep it as it is, answer with proposal null; never just reword it. A new proposal replaces it, so repeat what still applies and drop what does not. If nothing of it applies any more, answer null and say in the summary that the issue can be closed.',
+  declined:
+    'A person closed or declined this proposal of yours. Do not propose it again, even in other words. Propose only what is new.',
+  merged: 'A pull request for this proposal of yours was merged. Propose only what the repository still needs.',
+};
+
+export function findUntrustedInput(survey: Survey, step: StepContext): string | undefined {
+  if (!isTrustedTrigger(step)) return `the ${step.task.event.kind} event`;
+  return listShown(survey, step).every(({ isTrusted }) => isTrusted) ? undefined : 'an earlier proposal';
+}
+
+export function findUntrustedCall(calls: readonly ToolCall[]): string | undefined {
+  const call = calls.find((each) => !isTrustedCall(each));
+  return call && `the results of ${TOOL_NAMES.find((name) => name === call.name) ?? 'another tool'}`;
+}
+
+export function toDocuments(survey: Survey, step: StepContext): PromptDocument[] {
+  return listShown(survey, step).map(({ fate, shown }) => ({
+    heading: HEADINGS[fate],
+    label: fate === 'active' ? OPEN_LABEL : 'PREDECESSOR',
+    text: shown,
+  }));
+}
+
+/** The argument `to` of `list_commits` selects another history, which could be that of a fork. */
+function isTrustedCall({ name, arguments: raw }: ToolCall): boolean {
+  if (name !== 'list_commits') return TRUSTED_TOOLS.includes(name);
+  const args = parseJson(raw || '{}');
+  return isObject(args) && !args.to;
+}
+
+function isTrustedTrigger({ task: { event }, trust }: StepContext): boolean {
+  const isBranchPush = event.data.push?.ref.startsWith('refs/heads/') === true;
+  return event.type === REPOSITORY_TASK_TYPE || (isBranchPush && canAgentWrite(trust));
+}
+
+/** The code shows what was merged. Showing its untrusted brief too would make every later brief untrusted. */
+function listShown({ open, closed }: Survey, step: StepContext): EarlierProposal[] {
+  return [open, closed]
+    .filter((each) => each !== undefined)
+    .filter(({ fate, isTrusted }) => fate !== 'merged' || isTrusted || !isTrustedTrigger(step));
+}

@@ -1,0 +1,75 @@
+import { sleep } from '../../../lib/sleep.ts';
+import { withMarker } from '../../../protocols/effects/marker.ts';
+import { hasCode, MeshError } from '../../../protocols/errors.ts';
+import { computeDigest } from '../../../protocols/ids.ts';
+import type { ProposalText } from '../../../protocols/work/proposal.ts';
+import { issueTextHash } from '../../../roles/policy/text-hash.ts';
+import type { StepContext } from '../../context/task/step-context.ts';
+import { nameNextIssue } from '../../repository/issues/chain.ts';
+import { computeSum, digestGeneral, formatStamp, MAX_DECLINED_PROPOSALS, STAMP_DIGITS } from './stamp.ts';
+import { type EarlierProposal, listDeclined, requireForge, type Survey } from './survey.ts';
+import { digestContent, withFooter } from './text.ts';
+
+/** Forges have no conditional edit. A task that read the same old text has finished its edit after this time. */
+export const SETTLE_MS = 3_000;
+
+export type WrittenIssue = Pick<EarlierProposal, 'number' | 'url' | 'textHash'>;
+
+/** Returns the effect that opens the general's issue, or replaces exactly the text that the model saw. */
+export function planIssue({ title, text }: ProposalText, survey: Survey, { task, manifest, parts }: StepContext) {
+  const { open, closed, digest, basis, at } = survey;
+  const full = parts.redact(withFooter(text, manifest));
+  const declined = new Set([open, closed].flatMap(listDeclined));
+  const stamp = formatStamp({
+    proposal: digestGeneral(manifest.name),
+    sum: computeSum(title, full),
+    content: digestContent(text, manifest),
+    file: digest.slice(0, STAMP_DIGITS),
+    basis,
+    at,
+    after: open?.closedPull ?? 0,
+    declined: [...declined].slice(0, 2 * MAX_DECLINED_PROPOSALS).join(),
+  });
+  // Keys are compared within one repository, so they need not contain its name, which may change.
+  const { name, key } = nameNextIssue({ subject: 'proposals', topic: manifest.name }, closed?.number);
+  return {
+    name,
+    key: open?.key ?? key,
+    kind: 'issue',
+    hops: task.event.hops + 1,
+    target: { repository: task.event.repository, ...(open && { number: open.number }) },
+    body: { title, text: full, stamp, expected: open?.textHash },
+    ...(open && { isStanding: true, says: computeDigest([stamp, open.textHash], STAMP_DIGITS) }),
+  } as const;
+}
+
+/** Returns undefined unless the forge ends up with exactly this text: another task or a person may have been faster. */
+export async function writeIssue(
+  effect: ReturnType<typeof planIssue>,
+  step: StepContext,
+): Promise<WrittenIssue | undefined> {
+  const { assignment, signal } = step.task;
+  const { effects, runtime } = step.parts;
+  if (assignment === undefined || effects === undefined) throw new MeshError('effect-unserved', { kind: 'issue' });
+  const { title, text, stamp, expected } = effect.body;
+  const body = withMarker(text, effect, stamp);
+  const textHash = issueTextHash({ title, body });
+  const write = async (planned: typeof effect) => {
+    const result = await effects.perform({ ...assignment, ...planned }, signal).catch((error: unknown) => {
+      if (!hasCode(error, 'effect-conflict')) throw error;
+    });
+    if (expected !== undefined) await sleep(runtime, SETTLE_MS, signal);
+    if (result === undefined) return undefined;
+    const at = { repository: effect.target.repository, number: Number(result.ref.id) };
+    return { ...(await requireForge(step).issue(at, signal)), isFresh: result.outcome === 'performed' };
+  };
+  let issue = await write(effect);
+  // Gitea stores title and body separately, so the title may be that of a concurrent edit.
+  if (expected !== undefined && issue?.isFresh && issue.body === body && issue.title !== title)
+    issue = await write({ ...effect, says: textHash, body: { ...effect.body, expected: issueTextHash(issue) } });
+  if (issue?.state === 'open' && issueTextHash(issue) === textHash)
+    return { number: issue.number, url: issue.url, textHash };
+  // Lets the other task finish, and the list of issues catch up.
+  await sleep(runtime, SETTLE_MS, signal);
+  return undefined;
+}

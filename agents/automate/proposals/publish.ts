@@ -1,0 +1,100 @@
+import { timestamp } from '../../../protocols/time.ts';
+import { REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
+import type { ProposalNote, ProposalText } from '../../../protocols/work/proposal.ts';
+import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
+import type { StepContext } from '../../context/task/step-context.ts';
+import { formatTruncationCaveat } from '../../repository/briefing/document.ts';
+import { performPlan } from '../../review/default-workflow/publish.ts';
+import { announceBrief, recoverBrief } from './brief.ts';
+import { OPEN_LABEL } from './inputs.ts';
+import { planIssue, type WrittenIssue, writeIssue } from './issue.ts';
+import { type EarlierProposal, listDeclined, type Survey, toIssueSubject } from './survey.ts';
+import { digestContent } from './text.ts';
+
+interface Unchanged {
+  readonly outcome: 'kept' | 'declined';
+  readonly issue: EarlierProposal;
+}
+
+const OUTCOMES: Readonly<Record<ProposalNote['outcome'], string>> = {
+  opened: 'Opened',
+  updated: 'Updated',
+  kept: 'The open proposal is unchanged:',
+  declined: 'Not proposed again, because a person declined it. See',
+};
+
+export function formatOutcome({ outcome, url }: Pick<ProposalNote, 'outcome' | 'url'>): string {
+  return `${OUTCOMES[outcome]} ${url}`;
+}
+
+export function markUnpublished(analysis: Analysis, problem: string): Analysis {
+  return { ...analysis, incomplete: { state: 'not-done', cause: 'proposal', problem } };
+}
+
+/** Returns the brief that already answers a campaign. A model would only reword it, which voids its approval. */
+export function findSettled(survey: Survey, { task, manifest }: StepContext): Unchanged | undefined {
+  if (task.event.type !== REPOSITORY_TASK_TYPE || manifest.output !== 'pull-request') return undefined;
+  const { open, digest, basis } = survey;
+  if (open?.fate === 'active' && digest.startsWith(open.stamp.file)) return { outcome: 'kept', issue: open };
+  return findDeclined(basis, survey);
+}
+
+function findDeclined(digest: string, { open, closed }: Survey): Unchanged | undefined {
+  const issue = [closed, open].find((each) => listDeclined(each).includes(digest));
+  return issue && { outcome: 'declined', issue };
+}
+
+function findUnchanged(proposed: ProposalText | undefined, survey: Survey, step: StepContext): Unchanged | undefined {
+  const { open } = survey;
+  if (proposed === undefined) return open && { outcome: open.fate === 'declined' ? 'declined' : 'kept', issue: open };
+  const content = digestContent(proposed.text, step.manifest);
+  if (open?.fate === 'active' && open.stamp.content === content) return { outcome: 'kept', issue: open };
+  return findDeclined(content, survey);
+}
+
+/** Publishes an answer. Returns undefined if the issue has changed since the survey. */
+export async function publishProposal(
+  { proposed, ...analysis }: Analysis,
+  { survey, untrusted }: { readonly survey: Survey; readonly untrusted?: string },
+  step: StepContext,
+): Promise<Analysis | undefined> {
+  const { task, manifest, parts } = step;
+  const output = manifest.output === 'pull-request' ? manifest.output : 'issue';
+  const withNote = (outcome: ProposalNote['outcome'], { number, url, textHash }: WrittenIssue): Analysis => ({
+    ...analysis,
+    proposal: { output, outcome, subject: toIssueSubject(number, step), url, textHash },
+  });
+  const unchanged = findSettled(survey, step) ?? findUnchanged(proposed, survey, step);
+  if (unchanged !== undefined) {
+    if (output === 'pull-request') await recoverBrief(survey, step);
+    return withNote(unchanged.outcome, unchanged.issue);
+  }
+  if (proposed === undefined) return analysis;
+  const { open } = survey;
+  if (open?.isEdited) {
+    const incomplete = {
+      state: 'not-done',
+      cause: 'edited',
+      problem: `Close ${open.url} to get a new issue.`,
+    } as const;
+    return { ...withNote('kept', open), incomplete };
+  }
+  // A campaign derives its whole text again, but earlier events are known only from the issue.
+  if (task.event.type !== REPOSITORY_TASK_TYPE && analysis.caveats?.includes(formatTruncationCaveat(OPEN_LABEL)))
+    return markUnpublished(
+      analysis,
+      `The open proposal does not fit into the prompt. Close ${open?.url}, or use a model with a larger context window.`,
+    );
+  const effect = planIssue(proposed, survey, step);
+  if (task.isTrial) {
+    await performPlan([effect], step);
+    return analysis;
+  }
+  const issue = await writeIssue(effect, step);
+  if (issue === undefined) return undefined;
+  const result = withNote(open === undefined ? 'opened' : 'updated', issue);
+  if (output === 'issue') return result;
+  const [text, at] = [`${effect.body.title}\n\n${effect.body.text}`, Math.max(timestamp(parts.runtime), survey.at + 1)];
+  const instruction = await announceBrief({ ...issue, text, at, untrusted }, survey, step);
+  return { ...result, notes: instruction === undefined ? undefined : [instruction] };
+}

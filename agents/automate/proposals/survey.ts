@@ -1,0 +1,131 @@
+import * as z from 'zod';
+import { EffectKeySchema } from '../../../protocols/effects/effects.ts';
+import { parseEffectKey } from '../../../protocols/effects/marker.ts';
+import { MeshError } from '../../../protocols/errors.ts';
+import { computeDigest } from '../../../protocols/ids.ts';
+import { timestamp } from '../../../protocols/time.ts';
+import { parseBrief } from '../../../protocols/work/proposal.ts';
+import { issueTextHash } from '../../../roles/policy/text-hash.ts';
+import type { Forge, OwnIssue } from '../../../roles/ports/forge/forge.ts';
+import { tableKey } from '../../../roles/ports/store/tables.ts';
+import { getConversation } from '../../../roles/replica/queries/conversation.ts';
+import { resolveSubjectName } from '../../../roles/replica/tables/repository-names.ts';
+import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { cleanMarkdown, cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
+import type { StepContext } from '../../context/task/step-context.ts';
+import { truncateAtLine } from '../../repository/briefing/document.ts';
+import { digestGeneral, parseStamp, STAMP_DIGITS, StampSchema } from './stamp.ts';
+import { PROPOSAL_LIMITS, withoutFooter } from './text.ts';
+
+const EarlierSchema = z.object({
+  number: z.int(),
+  url: z.string(),
+  key: EffectKeySchema.optional(),
+  textHash: z.string(),
+  /** Title and text, as the model may see them. */
+  shown: z.string(),
+  stamp: StampSchema,
+  isEdited: z.boolean(),
+  /** active: it is pending, is being built, has failed to build, or has an open draft. */
+  fate: z.enum(['active', 'declined', 'merged']),
+  closedPull: z.int(),
+  /** The records say that this exact text came from trusted input only. */
+  isTrusted: z.boolean(),
+});
+export type EarlierProposal = z.infer<typeof EarlierSchema>;
+
+/** The repository and the general's proposals in it, before the model is asked. */
+export const SurveySchema = z.object({
+  at: z.number(),
+  base: z.string(),
+  digest: z.string(),
+  basis: z.string(),
+  open: EarlierSchema.optional(),
+  closed: EarlierSchema.optional(),
+});
+export type Survey = z.infer<typeof SurveySchema>;
+
+export function requireForge({ task, parts }: StepContext): Forge {
+  if (parts.forge === undefined) throw new MeshError('forge-unconfigured', { repository: task.event.repository });
+  return parts.forge;
+}
+
+/** @throws MeshError if the code cannot be read, which a model might take for a repository that needs nothing */
+export async function readDefaultBranch(step: StepContext): Promise<{ base: string; commit: string }> {
+  const { repository, branch, signal } = step.toolContext;
+  const forge = requireForge(step);
+  const base = branch ?? (await forge.defaultBranch?.({ repository }, signal));
+  const commit = base && (await forge.tip({ repository, branch: base }, signal));
+  if (base && commit) return { base, commit };
+  const fix = 'Check that the repository has a commit, and that the token or App may read its contents.';
+  throw new MeshError('not-found', { what: 'default branch', id: `in ${repository}` }, { fix });
+}
+
+/** Asks the forge, which knows the proposals under any name of the repository, and beyond the retention. */
+export async function surveyRepository(step: StepContext): Promise<Survey> {
+  const { manifest, parts } = step;
+  const { repository, signal } = step.toolContext;
+  const { base, commit } = await readDefaultBranch(step);
+  const own = (await requireForge(step).ownIssues?.({ repository }, signal)) ?? [];
+  const series = digestGeneral(manifest.name);
+  const proposals = own.filter((each) => !each.isPullRequest && parseStamp(each)?.stamp.proposal === series);
+  const describeLast = (state: OwnIssue['state']) =>
+    describe(
+      proposals.findLast((each) => each.state === state),
+      own,
+      step,
+    );
+  const digest = parts.customisations.get(manifest.name)?.digest ?? '';
+  const basis = computeDigest([digest, commit], STAMP_DIGITS);
+  const [open, closed] = await Promise.all([describeLast('open'), describeLast('closed')]);
+  return { at: timestamp(parts.runtime), base, digest, basis, open, closed };
+}
+
+async function describe(
+  issue: OwnIssue | undefined,
+  own: readonly OwnIssue[],
+  step: StepContext,
+): Promise<EarlierProposal | undefined> {
+  const parsed = issue && parseStamp(issue);
+  if (issue === undefined || parsed === undefined) return undefined;
+  const { repository, redact, signal } = step.toolContext;
+  const { tables } = step.parts;
+  const { number, url, title, body } = issue;
+  const [subject, textHash] = [toIssueSubject(number, step), issueTextHash(issue)];
+  const closes = new RegExp(`^Closes #${number}\\b`, 'm');
+  const draft = own.findLast(
+    (each) => each.isPullRequest && each.number > parsed.stamp.after && closes.test(each.body),
+  );
+  const ended =
+    draft?.state === 'closed'
+      ? await requireForge(step).pullRequest({ repository, number: draft.number }, signal)
+      : undefined;
+  const isDenied = getRow(tables, 'approvals', tableKey(subject, textHash))?.verdict === 'denied';
+  const unmerged = issue.state === 'closed' || ended !== undefined || isDenied ? 'declined' : 'active';
+  const brief = parseBrief(getConversation(subject, tables));
+  // Cleaning the general's own text again would change it, and a repeat would then count as new.
+  const text = parsed.isEdited ? cleanMarkdown(body, repository).value : withoutFooter(body);
+  const shown = redact(cleanPlain(`Title of issue ${number}: ${title}\n\n${text}`).value);
+  return {
+    ...parsed,
+    number,
+    url,
+    key: parseEffectKey(body),
+    textHash,
+    shown: truncateAtLine(shown, PROPOSAL_LIMITS.text + 2 * PROPOSAL_LIMITS.title),
+    fate: ended?.merged && !isDenied ? 'merged' : unmerged,
+    closedPull: ended?.number ?? parsed.stamp.after,
+    isTrusted: brief?.textHash === textHash && brief.untrusted === undefined,
+  };
+}
+
+export function toIssueSubject(number: number, { task, parts }: StepContext): string {
+  return `${resolveSubjectName(task.event, parts.tables)}#${number}`;
+}
+
+/** Returns the digests that must not be proposed again, as far as this issue knows them. */
+export function listDeclined(earlier: EarlierProposal | undefined): string[] {
+  if (earlier === undefined) return [];
+  const { content, basis, declined } = earlier.stamp;
+  return [...(earlier.fate === 'declined' ? [content, basis] : []), ...declined.split(',').filter(Boolean)];
+}

@@ -1,0 +1,28 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { trackFailedReads } from '../../../../../agents/automate/proposals/gaps.ts';
+import { findUntrustedCall } from '../../../../../agents/automate/proposals/inputs.ts';
+
+for (const [name, args, isTrusted] of [
+  ['grep', '{}', true],
+  ['list_commits', '{"from":"v1"}', true],
+  ['list_commits', '{"to":"abc1234"}', false],
+  ['list_issues', '{}', false],
+  ['ask_general', '{}', false],
+  ['a_later_tool', '{}', false],
+] as const) {
+  test(`proposal inputs / ${name} with ${args} is ${isTrusted ? 'trusted' : 'untrusted'}`, () => {
+    assert.equal(findUntrustedCall([{ id: '1', name, arguments: args }]) === undefined, isTrusted);
+  });
+}
+
+test('proposal inputs / a failed read counts until its tool succeeds, and a missing file does not', () => {
+  const calls = [
+    { tool: 'grep', outcome: 'refused', isFailure: true },
+    { tool: 'read_file', outcome: 'refused' },
+    { tool: 'list_paths', outcome: 'failed' },
+    { tool: 'list_paths', outcome: 'done' },
+  ];
+  const actions = calls.map((payload) => ({ type: 'tool', name: 'call', payload }));
+  assert.deepEqual(Object.keys(trackFailedReads({}, actions)), ['grep']);
+});
