@@ -31,6 +31,18 @@ export function isCodeTool(tool: string): boolean {
   return CODE_TOOL_NAMES.some((name) => name === tool);
 }
 
+/** Tools that read the whole repository's activity. compat: 59284aba rejects a general that names one. */
+export const ACTIVITY_TOOL_NAMES = ['list_issues', 'list_pulls', 'list_commits'] as const;
+
+export function isActivityTool(tool: string): boolean {
+  return ACTIVITY_TOOL_NAMES.some((name) => name === tool);
+}
+
+/** Whether a tool reads the issue, pull request or commit of an event. */
+export function isSubjectTool(tool: string): boolean {
+  return ['read_diff', 'read_issue', 'read_comments', 'read_checks'].includes(tool);
+}
+
 /** Tools of agents. roles/policy/allowed-tools.ts defines which agent may call which tool. */
 export const TOOL_NAMES = [
   'read_diff',
@@ -42,6 +54,7 @@ export const TOOL_NAMES = [
   'search_code',
   'grep',
   'line_history',
+  ...ACTIVITY_TOOL_NAMES,
   ...NODE_TOOL_NAMES,
   ...CODE_TOOL_NAMES,
   'ask_general',

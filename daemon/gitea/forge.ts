@@ -17,9 +17,11 @@ import type {
   Listing,
 } from '../../roles/ports/forge/forge.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
+import { bindRepository, readDefaultBranch } from '../forge/activity.ts';
 import { CommitSchema } from '../forge/commit-shape.ts';
 import { decodeFile, toLinkFile, UNREADABLE_FILE } from '../forge/file-content.ts';
 import { ifFound, type RestParameters, splitRepository } from '../forge/rest.ts';
+import { openGiteaActivity } from './activity.ts';
 import { readBaseLag } from './base-lag.ts';
 import { readCheckOutput } from './check-output.ts';
 import type { GiteaClient } from './client.ts';
@@ -236,6 +238,14 @@ export class GiteaForge implements Forge {
     const found = await ifFound(this.#get('', { repository }, RepositorySchema, signal));
     if (found === undefined) return false;
     return found.private || !(await this.#api.isPublic(`GET ${REPOSITORY_PATH}`, splitRepository(repository), signal));
+  }
+
+  defaultBranch({ repository }: { repository: string }, signal: AbortSignal) {
+    return readDefaultBranch(bindRepository(this.#api, repository, signal));
+  }
+
+  activity({ repository }: { repository: string }, signal: AbortSignal) {
+    return openGiteaActivity(this.#api, this, repository, signal);
   }
 
   async tip(

@@ -10,6 +10,7 @@ import { decodeResponse } from './decode-response.ts';
 import { toGitHubError } from './github-error.ts';
 import type { GitHubOptions } from './github-options.ts';
 import { createOctokit, type OctokitParts } from './octokit.ts';
+import { SEARCH_ISSUES } from './rate-limit.ts';
 import { workflowsPermissionError } from './workflows.ts';
 
 export interface GitHubParts extends Omit<OctokitParts, 'clock' | 'etags'> {
@@ -88,7 +89,7 @@ export class GitHubClient implements GitHub {
 
   async request(route: string, parameters: GitHubParameters = {}, signal?: AbortSignal): Promise<GitHubResponse> {
     const request = signal ? { signal } : {};
-    const requestParameters = route === GRAPHQL ? this.#toGraphqlParameters(parameters) : parameters;
+    const requestParameters = this.#toSentParameters(route, parameters);
     const key = this.#keyState();
     return this.#translateErrors(formatRequest(route, parameters), async () => {
       const send = (octokit: Octokit) => octokit.request(route, { ...requestParameters, request });
@@ -156,10 +157,12 @@ export class GitHubClient implements GitHub {
   }
 
   /**
-   * Removes owner and repo, which only select the installation, and corrects the base URL: on an Enterprise Server, the
+   * Removes owner and repo where they only select the installation, and corrects the base URL: on an Enterprise Server, the
    * GraphQL endpoint is outside the REST prefix.
    */
-  #toGraphqlParameters({ owner: _owner, repo: _repo, ...parameters }: GitHubParameters): GitHubParameters {
+  #toSentParameters(route: string, all: GitHubParameters): GitHubParameters {
+    const { owner: _owner, repo: _repo, ...parameters } = all;
+    if (route !== GRAPHQL) return route === SEARCH_ISSUES ? parameters : all;
     const baseUrl = this.#options.baseUrl?.replace(/\/api\/v3\/*$/, '/api');
     return { ...parameters, ...(baseUrl !== undefined && { baseUrl: baseUrl.replace(/\/+$/, '') }) };
   }

@@ -17,8 +17,10 @@ import type {
   IssueRef,
   Listing,
 } from '../../roles/ports/forge/forge.ts';
+import { bindRepository, readDefaultBranch } from '../forge/activity.ts';
 import { CommitSchema } from '../forge/commit-shape.ts';
 import { formatRequest, ifFound, splitRepository, toIssueParameters, toPullParameters } from '../forge/rest.ts';
+import { openGitHubActivity } from './activity.ts';
 import { readBaseLag } from './base-lag.ts';
 import { ifChecksReadable } from './check-access.ts';
 import { readCheckOutput } from './check-output.ts';
@@ -37,6 +39,7 @@ import {
   toPullRequest,
   toReview,
 } from './forge-shapes.ts';
+import { toRestApi } from './own-login.ts';
 import { fetchAllPages } from './pages.ts';
 import { listPushers } from './pushers.ts';
 import { readRewrites } from './rewrites.ts';
@@ -190,6 +193,14 @@ export class GitHubForge implements Forge {
 
   rewrites(target: IssueRef, signal: AbortSignal) {
     return readRewrites(this.#github, target, signal);
+  }
+
+  defaultBranch({ repository }: { repository: string }, signal: AbortSignal) {
+    return readDefaultBranch(bindRepository(toRestApi(this.#github), repository, signal));
+  }
+
+  activity({ repository }: { repository: string }, signal: AbortSignal) {
+    return openGitHubActivity(toRestApi(this.#github), this, repository, signal);
   }
 
   async tip(target: { repository: string; branch: string }, signal: AbortSignal): Promise<string | undefined> {

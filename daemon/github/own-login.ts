@@ -72,11 +72,14 @@ async function fetchAppLogin(github: GitHub): Promise<string> {
 
 /** Returns the parts of the effects that all forges share. */
 export function toOwnAccount({ github, self }: OwnParts): OwnAccount {
-  const api: RestApi = {
+  return { api: toRestApi(github), self };
+}
+
+export function toRestApi(github: GitHub): RestApi {
+  return {
     request: (route, parameters, signal) => github.request(route, parameters, signal),
     fetchOne: async (route, parameters, schema, signal) =>
       decodeResponse(schema, await github.request(route, parameters, signal), formatRequest(route, parameters)),
     fetchAll: (options, signal) => fetchAllPages(github, options, signal),
   };
-  return { api, self };
 }

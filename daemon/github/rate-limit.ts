@@ -18,7 +18,7 @@ const ErrorsSchema = z.object({ errors: z.array(z.object({ type: z.string().opti
 
 /** If GitHub states no duration, clients must wait this long and then back off exponentially. */
 const DEFAULT_WAIT_S = 60;
-/** All limits of GitHub are counted per hour. */
+/** No limit of GitHub lasts longer than an hour. */
 export const MAX_WAIT_S = 3_600;
 const RATE_LIMIT_MESSAGE = /\brate limit\b/i;
 const TOO_QUICK_MESSAGE = /was submitted too quickly/i;
@@ -26,8 +26,11 @@ export const MAX_CREATIONS_PER_HOUR = 500;
 /** Requests that create content for people to read. */
 const CONTENT_CREATION_ROUTE = /^POST .*\/(comments|replies|reviews|issues|pulls)$/;
 
-/** What a limit applies to. REST and GraphQL have an hourly limit each; a secondary limit applies to all requests. */
-type LimitScope = 'all' | 'rest' | 'graphql' | 'creations';
+/** Has a limit of its own, of 30 requests a minute. https://docs.github.com/rest/search/search#rate-limit */
+export const SEARCH_ISSUES = 'GET /search/issues';
+
+/** What a limit applies to. REST, GraphQL and search have a limit each; a secondary limit applies to all requests. */
+type LimitScope = 'all' | 'rest' | 'graphql' | 'search' | 'creations';
 
 interface Gate {
   endsAt: number;
@@ -48,6 +51,7 @@ export class RateLimit {
     all: createGate(),
     rest: createGate(),
     graphql: createGate(),
+    search: createGate(),
     creations: createGate(),
   };
   /** When the latest creations were sent, oldest first. */
@@ -121,7 +125,8 @@ function createGate(): Gate {
   return { endsAt: 0, backoffCount: 0, reached: new AbortController() };
 }
 
-function apiKind(request: string): 'rest' | 'graphql' {
+function apiKind(request: string): 'rest' | 'graphql' | 'search' {
+  if (request === SEARCH_ISSUES) return 'search';
   return request.endsWith(' /graphql') ? 'graphql' : 'rest';
 }
 
@@ -131,6 +136,8 @@ type Headers = z.infer<typeof HeadersSchema>;
 function findLimitScope(response: ParsedResponse, headers: Headers, request: string): LimitScope | undefined {
   if (response.status === 422 && TOO_QUICK_MESSAGE.test(response.message)) return 'creations';
   if (!isRateLimited(response, headers)) return undefined;
+  // A search never stops reviews. If its limit applies to all requests, the next one reports that.
+  if (request === SEARCH_ISSUES) return 'search';
   return isExhausted(headers) && headers['retry-after'] === undefined ? apiKind(request) : 'all';
 }
 

@@ -1,6 +1,15 @@
 import { omitUndefined } from '../../lib/omit-undefined.ts';
-import { isNodeTool, type Manifest, type OutputKind, TOOL_NAMES, type ToolName } from '../manifest.ts';
+import {
+  ACTIVITY_TOOL_NAMES,
+  isNodeTool,
+  isSubjectTool,
+  type Manifest,
+  type OutputKind,
+  TOOL_NAMES,
+  type ToolName,
+} from '../manifest.ts';
 import { HOUR_MS } from '../time.ts';
+import { isProposalOutput } from '../work/proposal.ts';
 import type { FileRule, RouteMatch } from '../work/route.ts';
 import { type EventName, eventHas, getGroupMatch, isGroup } from './events.ts';
 import type { FrontMatter } from './general-schema.ts';
@@ -63,7 +72,7 @@ export function buildManifest(name: string, settings: FrontMatter): Partial<Reco
     specialisations: same.specialisations ?? [name.replace(/-general$/, '')],
     looksAt: same.looksAt ?? [title],
     appliesTo: when.paths && { paths: when.paths },
-    tools: same.tools ?? chooseTools(isCampaign(when) ? ['pull_request'] : events),
+    tools: same.tools ?? chooseTools(settings),
     output: same.output ?? chooseOutput(events),
     budget: { ...DEFAULT_DEFINED_BUDGET, perBatch, ...omitUndefined(budget) },
   });
@@ -75,7 +84,12 @@ export function deriveTitle(name: string): string {
   return words.charAt(0).toUpperCase() + words.slice(1);
 }
 
-function chooseTools(events: readonly EventName[]): ToolName[] {
+function chooseTools({ when, output }: FrontMatter): ToolName[] {
+  if (isCampaign(when)) return [...REVIEW_TOOLS.filter((tool) => !isSubjectTool(tool)), ...ACTIVITY_TOOL_NAMES];
+  if (isProposalOutput(output) || when.command !== undefined)
+    return [...REVIEW_TOOLS, 'read_issue', ...ACTIVITY_TOOL_NAMES];
+  // compat: 59284aba accepts the remaining files too, and must give them the same tools.
+  const events = listEvents(when);
   const getTools = (event: EventName): readonly ToolName[] => {
     if (isAboutCluster(event)) return CLUSTER_TOOLS;
     return event === 'pull_request' ? REVIEW_TOOLS : [...REVIEW_TOOLS, 'read_issue'];

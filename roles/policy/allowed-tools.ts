@@ -11,7 +11,7 @@ import { PROPOSAL_OUTPUTS } from '../../protocols/work/proposal.ts';
 
 /**
  * What each tool of an agent does. write: changes something that people see, as an effect. Only the tools of the node
- * and the code tools reach beyond the subject of the event; an MCP tool that writes has an approval of its own.
+ * and the code tools reach beyond the repository of the event; an MCP tool that writes has an approval of its own.
  */
 export const TOOL_ACCESS: Readonly<Record<ToolName, 'read' | 'write'>> = {
   read_diff: 'read',
@@ -23,6 +23,9 @@ export const TOOL_ACCESS: Readonly<Record<ToolName, 'read' | 'write'>> = {
   search_code: 'read',
   grep: 'read',
   line_history: 'read',
+  list_issues: 'read',
+  list_pulls: 'read',
+  list_commits: 'read',
   kube_list: 'read',
   kube_describe: 'read',
   kube_events: 'read',

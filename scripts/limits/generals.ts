@@ -6,11 +6,14 @@ import { MAX_CHARS as MAX_CHECK_CHARS, MAX_CHECKS } from '../../agents/develop/c
 import { MAX_EXPLANATIONS_PER_COMMIT } from '../../agents/develop/ci/handler.ts';
 import { MAX_TEXT_CHARS as MAX_MATCH_CHARS } from '../../agents/repository/code/mask-matches.ts';
 import { SMALL_DIFF_BYTES } from '../../agents/review/default-workflow/prompt.ts';
+import { MAX_FIELD_CHARS, MAX_PAGE_ROWS, MAX_QUERY_CHARS } from '../../agents/runtime/tools/activity/activity-tool.ts';
+import { MAX_SEARCH_ROWS } from '../../agents/runtime/tools/activity/list-threads.ts';
 import { INDEX_TTL_MS, SEARCH_TIMEOUT_MS } from '../../agents/runtime/tools/code-search.ts';
 import { MAX_LINES as MAX_GREP_LINES, MAX_MATCHES } from '../../agents/runtime/tools/files/grep.ts';
 import { MAX_COMMITS, MAX_ROWS } from '../../agents/runtime/tools/files/line-history.ts';
 import { MAX_ENTRIES } from '../../agents/runtime/tools/files/list-paths.ts';
 import { PART_BYTES } from '../../agents/runtime/tools/files/read-diff.ts';
+import { MAX_COMMENTS } from '../../agents/runtime/tools/read-tools.ts';
 import { MAX_HIT_CHARS } from '../../agents/runtime/tools/search-code.ts';
 import { MAX_LOG_RESULT_CHARS } from '../../agents/runtime/tools/search-log.ts';
 import { MAX_LINES } from '../../agents/runtime/tools/tool-result.ts';
@@ -48,6 +51,7 @@ import { MATCHER_LIMITS } from '../../protocols/settings/matchers.ts';
 import { MAX_TRIAL_EVENTS } from '../../protocols/wire/trial-frames.ts';
 import { MAX_STARTS_PER_HOUR } from '../../protocols/work/triggers.ts';
 import { DEADLINE_MS as GITEA_DEADLINE_MS } from '../../roles/aggregator/gitea/completer.ts';
+import { MAX_ACTIVITY_ITEMS } from '../../roles/ports/forge/activity.ts';
 import { MAX_LOG_LINE_CHARS } from '../../roles/text/ci-log.ts';
 import { MAX_ALTERNATIVES } from '../../roles/text/patterns/search-glob.ts';
 import { count, duration, type LimitTopic, size } from './limit.ts';
@@ -158,6 +162,19 @@ export const GENERAL_LIMITS: readonly LimitTopic[] = [
         'The history is marked as truncated.',
       ],
       ['Diffs in `line_history`', `${count(MAX_CHANGES)}, of ${count(MAX_ROWS, 'lines')} each`, 'The rest is omitted.'],
+      [
+        'Items that `list_issues`, `list_pulls` and `list_commits` read',
+        `${count(MAX_ACTIVITY_ITEMS)} per call; GitHub counts issues and pull requests together`,
+        'The list is marked as incomplete.',
+      ],
+      [
+        'Rows in these lists',
+        `${count(MAX_PAGE_ROWS)}; ${count(MAX_SEARCH_ROWS)} in a search of issues or pull requests`,
+        'The agent can request the next page.',
+      ],
+      ['Title or excerpt in these lists', count(MAX_FIELD_CHARS, 'characters'), 'The text is truncated.'],
+      ['`query` of these lists', count(MAX_QUERY_CHARS, 'characters'), 'The call is rejected.'],
+      ['Comments of an issue or pull request', `the newest ${count(MAX_COMMENTS)}`, 'The rest is counted.'],
       ['Text per file in `search_code`', count(MAX_HIT_CHARS, 'characters'), 'The text is truncated.'],
     ],
   },

@@ -119,6 +119,7 @@ export class MemoryForge implements Forge {
     return { commits: all<never>([]), files: all(this.#content.changed ?? []) };
   }
 
+  defaultBranch = async () => 'main';
   tip = async () => 'b'.repeat(40);
 }
 

@@ -1,4 +1,11 @@
-import { isCodeTool, isNodeTool, type Manifest, ManifestSchema, TOOL_NAMES } from '../../../protocols/manifest.ts';
+import {
+  isActivityTool,
+  isCodeTool,
+  isNodeTool,
+  type Manifest,
+  ManifestSchema,
+  TOOL_NAMES,
+} from '../../../protocols/manifest.ts';
 import type { OfferedGeneral } from '../../../protocols/presence.ts';
 import { TOOL_ACCESS } from '../../../roles/policy/allowed-tools.ts';
 import { titleOf } from './prompt.ts';
@@ -15,6 +22,8 @@ export function resolveManifest({ name, specialisations }: OfferedGeneral, manif
     title: titleOf(name),
     specialisations: specialisations.length > 0 ? specialisations : ['general'],
     looksAt: ['What happened'],
-    tools: TOOL_NAMES.filter((tool) => TOOL_ACCESS[tool] === 'read' && !isNodeTool(tool) && !isCodeTool(tool)),
+    tools: TOOL_NAMES.filter(
+      (tool) => TOOL_ACCESS[tool] === 'read' && !isNodeTool(tool) && !isCodeTool(tool) && !isActivityTool(tool),
+    ),
   });
 }

@@ -1,5 +1,5 @@
 import type { Trust } from '../../../protocols/events/event.ts';
-import { isCodeTool, isNodeTool, type Manifest, type ToolName } from '../../../protocols/manifest.ts';
+import { isCodeTool, isNodeTool, isSubjectTool, type Manifest, type ToolName } from '../../../protocols/manifest.ts';
 import type { ReviewNote } from '../../../protocols/work/result.ts';
 import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
 import { allowedTools, mayUseNodeTools, TOOL_ACCESS } from '../../../roles/policy/allowed-tools.ts';
@@ -114,7 +114,8 @@ export async function hasUntrustedAuthor({ task, toolContext, allowed, parts }: 
 }
 
 /** A task that can use the node's tools may not write to a repository (T10). */
-function isInScope(tool: ToolName, { repository, node, code }: ToolContext): boolean {
+function isInScope(tool: ToolName, { repository, number, sha, node, code }: ToolContext): boolean {
+  if (isSubjectTool(tool) && number === undefined && sha === undefined) return false;
   if (isCodeTool(tool)) return code !== undefined;
   if (isNodeTool(tool)) return node !== undefined;
   return repository !== '' && (node === undefined || TOOL_ACCESS[tool] === 'read');
@@ -129,6 +130,10 @@ function isServed(tool: ToolName, { forge, search, git, effects, nodeTools }: Ag
     case 'read_comments':
     case 'read_checks':
       return forge !== undefined;
+    case 'list_issues':
+    case 'list_pulls':
+    case 'list_commits':
+      return forge?.activity !== undefined;
     case 'search_code':
       return search !== undefined;
     case 'grep':

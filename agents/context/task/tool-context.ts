@@ -1,6 +1,7 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import type { CodeAccess } from '../../../roles/general/workflow/workflow.ts';
+import { shortTypeOf } from '../../../roles/policy/forges/forges.ts';
 import type { GitReader } from '../../../roles/ports/code/git-reader.ts';
 import type { CommitRange, Forge, IssueRef } from '../../../roles/ports/forge/forge.ts';
 import type { ShareRead } from '../../../roles/ports/forge/share-read.ts';
@@ -18,7 +19,7 @@ export interface NodeAccess extends NodeTools {
   readonly now: () => number;
 }
 
-/** What the tools of one task may read and write: the subject of the event, and only with `node` or `code` anything else. */
+/** What the tools of one task may read and write: the repository of the event, and only with `node` or `code` anything else. */
 export interface ToolContext {
   readonly repository: string;
   /** Number of the issue or pull request; absent for a push, an alert and the like. */
@@ -26,6 +27,8 @@ export interface ToolContext {
   readonly isPullRequest: boolean;
   /** Commit or branch to read files at. */
   readonly ref: string;
+  /** The tag of a published release, which the tools read in place of `ref`. */
+  readonly tag?: string;
   /** Default branch of the repository, if the event names it. */
   readonly branch?: string;
   /** Commit for check runs; absent if the event names none. */
@@ -71,7 +74,7 @@ const CLOCK_SKEW_MS = DAY_MS;
 /** Derives the repository, issue and commits that an event refers to. */
 export function locateEvent(
   event: MeshEvent,
-): Pick<ToolContext, 'repository' | 'number' | 'isPullRequest' | 'ref' | 'branch' | 'sha' | 'base' | 'since'> {
+): Pick<ToolContext, 'repository' | 'number' | 'isPullRequest' | 'ref' | 'tag' | 'branch' | 'sha' | 'base' | 'since'> {
   const { pullRequest, issue, push, check, deployment, defaultBranch } = event.data;
   const number = isCommentable(event) ? (pullRequest?.number ?? issue?.number) : undefined;
   const commit = pullRequest?.head.sha ?? (push && nonZeroSha(push.after)) ?? check?.headSha ?? deployment?.sha;
@@ -79,11 +82,14 @@ export function locateEvent(
   // pushed.
   const sha = push?.ref.startsWith('refs/tags/') ? undefined : commit;
   const base = push && findPushBase(push, defaultBranch);
+  // The tag of a draft, a deleted release or a package need not exist in git.
+  const tag = shortTypeOf(event) === 'release.published' && event.data.release?.tag;
   return {
     repository: event.repository,
     number,
     isPullRequest: pullRequest !== undefined || issue?.isPullRequest === true,
     ref: commit || defaultBranch || 'HEAD',
+    ...(tag && { tag }),
     ...(defaultBranch && { branch: defaultBranch }),
     ...(sha && { sha }),
     ...(base && { base }),
@@ -107,6 +113,10 @@ function findPushBase({ ref, before }: Push, defaultBranch: string | undefined):
 /** Git writes all zeros for "no commit": before a branch was created and after it was deleted. */
 function nonZeroSha(sha: string): string | undefined {
   return /^0*$/.test(sha) ? undefined : sha;
+}
+
+export function getEventTime({ since }: ToolContext): number {
+  return Date.parse(since) + CLOCK_SKEW_MS;
 }
 
 export function toIssueRef({ repository, number }: ToolContext): IssueRef | undefined {

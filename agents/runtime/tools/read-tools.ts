@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { truncate } from '../../../lib/truncate.ts';
 import { compareText } from '../../../protocols/ids.ts';
-import type { Forge, ForgeCheck } from '../../../roles/ports/forge/forge.ts';
+import type { Forge, ForgeCheck, IssueRef } from '../../../roles/ports/forge/forge.ts';
 import { cleanJson } from '../../../roles/text/markdown/untrusted.ts';
 import type { SearchRefusal } from '../../context/task/code-search.ts';
 import { type ToolContext, toIssueRef } from '../../context/task/tool-context.ts';
@@ -17,13 +17,13 @@ import {
 const NoArgumentsSchema = z.strictObject({});
 
 /** Comments returned by one call; the newest matter most. */
-const MAX_COMMENTS = 50;
+export const MAX_COMMENTS = 50;
 const MAX_CHECK_CHARS = 1_000;
 
 export const NO_ISSUE_REFUSAL: SearchRefusal = { refusal: 'This event is not about an issue or pull request.' };
 
 /** Defines a tool that reads the forge. Anything missing is reported to the model, not thrown. */
-function defineReadTool<A>(
+export function defineReadTool<A>(
   description: string,
   schema: z.ZodType<A>,
   read: (args: A, toolContext: ToolContext, forge: Forge) => Promise<string | TextResult | SearchRefusal>,
@@ -58,21 +58,34 @@ export const READ_COMMENTS = defineReadTool(
   NoArgumentsSchema,
   async (_args, toolContext, forge) => {
     const issueRef = toIssueRef(toolContext);
-    if (issueRef === undefined) return NO_ISSUE_REFUSAL;
-    const below = await forge.comments(issueRef, toolContext.signal);
-    const onLines = toolContext.isPullRequest
-      ? await forge.reviewComments(issueRef, toolContext.signal)
-      : { items: [], cut: false };
-    const all = [...below.items, ...onLines.items].sort((a, b) => compareText(a.createdAt, b.createdAt));
-    return formatListResult('COMMENTS', all.toReversed(), toolContext.redact, {
-      maxItems: MAX_COMMENTS,
-      kept: 'newest',
-      isReversed: true,
-      repository: toolContext.repository,
-      notes: below.cut || onLines.cut ? [INCOMPLETE_LIST_NOTE] : [],
-    });
+    return issueRef === undefined ? NO_ISSUE_REFUSAL : readComments(issueRef, toolContext, forge);
   },
 );
+
+/** @param isReadable comments on other files are omitted */
+export async function readComments(
+  issueRef: IssueRef,
+  toolContext: ToolContext,
+  forge: Forge,
+  isReadable: (path: string) => boolean = () => true,
+): Promise<string> {
+  const below = await forge.comments(issueRef, toolContext.signal);
+  const onLines = toolContext.isPullRequest
+    ? await forge.reviewComments(issueRef, toolContext.signal)
+    : { items: [], cut: false };
+  const readable = onLines.items.filter(({ path }) => path === undefined || isReadable(path));
+  const all = [...below.items, ...readable].sort((a, b) => compareText(a.createdAt, b.createdAt));
+  return formatListResult('COMMENTS', all.toReversed(), toolContext.redact, {
+    maxItems: MAX_COMMENTS,
+    kept: 'newest',
+    isReversed: true,
+    repository: toolContext.repository,
+    notes: [
+      ...(below.cut || onLines.cut ? [INCOMPLETE_LIST_NOTE] : []),
+      ...(readable.length < onLines.items.length ? ['Comments on excluded files are omitted.'] : []),
+    ],
+  });
+}
 
 export const READ_CHECKS = defineReadTool(
   'Reads the latest CI results of the commit, failed ones first.',

@@ -31,6 +31,7 @@ export const SEARCH_CODE = defineFileTool(
       changed.has(hit.path) ? { path: hit.path, note: OUTDATED_NOTE } : shortenHit(hit),
     );
     const notes = toolContext.sha === undefined ? [] : ['From the default branch, without the change.'];
+    if (toolContext.tag !== undefined) notes.push('From the default branch, which may differ from the release.');
     const places = shown.flatMap((hit) =>
       'snippets' in hit ? hit.snippets.map(({ from, to }) => ({ path: hit.path, from, to })) : [],
     );

@@ -1,5 +1,7 @@
 import type { ToolName } from '../../../protocols/manifest.ts';
 import type { ToolSpec } from '../../../roles/ports/models/model.ts';
+import { LIST_COMMITS } from './activity/list-commits.ts';
+import { LIST_ISSUES, LIST_PULLS } from './activity/list-threads.ts';
 import { ASK_GENERAL } from './ask-general.ts';
 import { CODE_CHANGES, CODE_DIFF, CODE_GREP, CODE_READ } from './code-tools.ts';
 import { GREP } from './files/grep.ts';
@@ -32,6 +34,9 @@ export const TOOLS: Readonly<Record<BuiltInToolName, Tool>> = {
   search_code: SEARCH_CODE,
   grep: GREP,
   line_history: LINE_HISTORY,
+  list_issues: LIST_ISSUES,
+  list_pulls: LIST_PULLS,
+  list_commits: LIST_COMMITS,
   kube_list: KUBE_LIST,
   kube_describe: KUBE_DESCRIBE,
   kube_events: KUBE_EVENTS,

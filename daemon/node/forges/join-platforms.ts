@@ -82,6 +82,7 @@ function joinForges(of: Select<Forge>): Required<Forge> {
     permission: async (at, signal) => of(at.repository).permission(at, signal),
     isPrivate: async (at, signal) => of(at.repository).isPrivate?.(at, signal) ?? false,
     defaultBranch: async (at, signal) => of(at.repository).defaultBranch?.(at, signal),
+    activity: async (at, signal) => of(at.repository).activity?.(at, signal),
     tip: async (at, signal) => of(at.repository).tip(at, signal),
   };
 }

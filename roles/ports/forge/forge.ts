@@ -1,5 +1,6 @@
 import type { FileMode } from '../../../protocols/repositories/file-mode.ts';
 import type { Permission } from '../../../protocols/repositories/permission.ts';
+import type { CommitFilter, DatedCommit, Tag, Thread, ThreadFilter } from './activity.ts';
 
 /**
  * Read access to the place where code, issues and pull requests live. Everything written there is an effect
@@ -74,8 +75,30 @@ export interface Forge {
   isPrivate?(query: { repository: string }, signal: AbortSignal): Promise<boolean>;
   /** Returns the name of the default branch, for events that do not name it. */
   defaultBranch?(query: { repository: string }, signal: AbortSignal): Promise<string | undefined>;
+  /** Returns undefined if the repository was renamed or transferred. The signal also ends all reads of the result. */
+  activity?(query: { repository: string }, signal: AbortSignal): Promise<RepositoryActivity | undefined>;
   /** Returns the sha at the tip of a branch; undefined if the branch does not exist. */
   tip(query: { repository: string; branch: string }, signal: AbortSignal): Promise<string | undefined>;
+}
+
+/**
+ * The issues, pull requests, tags and commits of one repository. A model chooses the arguments, and none leads to another
+ * repository. Times are in milliseconds.
+ */
+export interface RepositoryActivity {
+  /** Returns candidates in any order. Forges ignore some filters, so the caller applies them again. */
+  threads(filter: ThreadFilter): Promise<Listing<Thread>>;
+  /** Returns the best matches in the forge's search index, which may lag and may have a low rate limit. */
+  search(filter: ThreadFilter, words: readonly string[]): Promise<readonly Thread[]>;
+  /** Returns undefined if it does not exist, or was transferred to another repository. */
+  thread(number: number): Promise<Thread | undefined>;
+  tags(): Promise<Listing<Tag>>;
+  /** Returns the commit of the tag with exactly this name, by default the tip of the default branch. */
+  resolve(tag?: string): Promise<string | undefined>;
+  /** Newest first. */
+  commits(filter: CommitFilter): Promise<Listing<DatedCommit>>;
+  /** Returns a commit only if `head` contains it, because forges also serve the commits of forks. */
+  commit(hash: string, head: string): Promise<DatedCommit | undefined>;
 }
 
 /** Items of a paginated list. `cut`: there are more than the forge lists or the adapter reads. */

@@ -1,5 +1,6 @@
 import { describe } from 'node:test';
 import type { ForgeLab } from '../../support/forge-lab.ts';
+import { activitySuite } from './activity.suite.ts';
 import { branchesSuite } from './branches.suite.ts';
 import { codeSuite } from './code.suite.ts';
 import { filesSuite } from './files.suite.ts';
@@ -20,6 +21,7 @@ export function forgeSuite(name: string, lab: ForgeLab): void {
   describe(`${name} / overrides`, () => overridesSuite(lab));
   describe(`${name} / reconciliation`, () => reconciliationSuite(lab));
   describe(`${name} / proposals`, () => proposalsSuite(lab));
+  describe(`${name} / activity`, () => activitySuite(lab));
   // Last, because it excludes files on the default branch.
   describe(`${name} / code for investigations`, () => codeSuite(lab));
 }

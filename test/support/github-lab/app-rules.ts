@@ -30,7 +30,7 @@ const ROUTE_PERMISSIONS: readonly (readonly [RegExp, ...string[]])[] = [
   [/^\/issues\/.*(comments|labels|events)|^\/labels/, 'issues', 'pull_requests'],
   [/^\/issues/, 'issues'],
   [/^\/actions/, 'actions'],
-  [/^\/(git|contents|commits|compare|branches|activity)/, 'contents'],
+  [/^\/(git|contents|commits|compare|branches|activity|tags|releases)/, 'contents'],
   [/^$|^\/(collaborators|rules)/, 'metadata'],
 ];
 

@@ -17,8 +17,13 @@ export function commitRoutes({ url, repository, diffs }: LabParts): Routes {
       const query = ask.url.searchParams;
       const sha = await known(of, query.get('sha') ?? of.defaultBranch);
       const path = query.get('path');
-      const listed = await of.text(['rev-list', '--max-count=1000', sha, ...(path ? ['--', path] : [])]);
-      const all = await Promise.all(listed.split('\n').map((each) => listedCommit(of, url, each)));
+      const listed = await of.text(['rev-list', '--max-count=1000', sha, ...(path ? ['--', `:(literal)${path}`] : [])]);
+      const all = await Promise.all(
+        listed
+          .split('\n')
+          .filter(Boolean)
+          .map((each) => listedCommit(of, url, each)),
+      );
       return paged(ask, all);
     },
     'GET /repos/{owner}/{repo}/compare/{basehead}': async (ask) => {

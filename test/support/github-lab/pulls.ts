@@ -162,7 +162,14 @@ export class Pulls {
     const number = Number(issue.number);
     if (!this.#pulls.has(`${repository}#${number}`)) return issue;
     const url = `${this.#lab.url}/repos/${repository}/pulls/${number}`;
-    return { ...issue, pull_request: { url, html_url: `${this.#lab.url}/${repository}/pull/${number}` } };
+    return {
+      ...issue,
+      pull_request: {
+        url,
+        html_url: `${this.#lab.url}/${repository}/pull/${number}`,
+        merged_at: issue.merged_at ?? null,
+      },
+    };
   }
 
   /** Adds the branch whose tip was checked, and its open pull requests. */

@@ -77,6 +77,13 @@ export function refRoutes(parts: LabParts): Routes {
       await moved(of, by, [{ ref, before, after: NO_SHA }]);
       return { status: 204 };
     },
+    'GET /repos/{owner}/{repo}/tags': async (ask) => {
+      const tags = [...(await repository(ask.repository).refs())].filter(([ref]) => ref.startsWith('refs/tags/'));
+      return paged(
+        ask,
+        tags.map(([ref, sha]) => ({ name: ref.slice('refs/tags/'.length), commit: { sha } })),
+      );
+    },
     'GET /repos/{owner}/{repo}/branches': async (ask) => {
       const of = repository(ask.repository);
       const heads = [...(await of.refs())].filter(([ref]) => ref.startsWith('refs/heads/'));

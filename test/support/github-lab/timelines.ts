@@ -99,7 +99,7 @@ export class Timelines {
     const updated = [...(await this.#listAll(ask, 'issues')), ...pulls].filter((thread) => timeOf(thread) >= since);
     return paged(
       ask,
-      updated.sort((a, b) => timeOf(b) - timeOf(a)),
+      updated.sort((a, b) => (timeOf(b) - timeOf(a)) * (ask.url.searchParams.get('direction') === 'asc' ? -1 : 1)),
     );
   }
 

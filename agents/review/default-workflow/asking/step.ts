@@ -6,16 +6,12 @@ import { isForChat } from '../../../context/prompts/reply.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';
 import type { Transcript } from '../../../runtime/loop/transcript.ts';
 
-/** Tools that read the issue, pull request or commit of an event. A question has none. */
-const SUBJECT_TOOLS: readonly string[] = ['read_diff', 'read_issue', 'read_comments', 'read_checks'];
-
 /** A question gets a plain text answer, without the labels, lines and data of other events. */
 export function adaptToQuestion(step: StepContext): StepContext {
   if (getQuestionText(step.task.event) === undefined) return step;
   const { data: _, ...manifest } = step.manifest;
-  const allowed = step.allowed.filter((tool) => !SUBJECT_TOOLS.includes(tool));
   const output = isForChat(manifest, step.task.event) ? 'chat' : 'comment';
-  return { ...step, allowed, manifest: { ...manifest, output } };
+  return { ...step, manifest: { ...manifest, output } };
 }
 
 /** Adds `ask_general` where the task can wait for an answer. Only the default workflow can, so no other workflow offers it. */

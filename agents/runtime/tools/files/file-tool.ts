@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { MeshError } from '../../../../protocols/errors.ts';
+import { UNSHARED } from '../../../../roles/ports/forge/share-read.ts';
 import { hasTooManyAlternatives, MAX_ALTERNATIVES } from '../../../../roles/text/patterns/search-glob.ts';
 import type { SearchRefusal } from '../../../context/task/code-search.ts';
 import type { FileView } from '../../../context/task/file-view.ts';
@@ -55,8 +56,26 @@ export function defineFileTool<A>(
     access: 'read',
     description,
     arguments: schema,
-    run: async (args, toolContext) => read(args, await createFileContext(toolContext)),
+    run: async (args, toolContext) => {
+      const ref = await resolveRef(toolContext);
+      if (ref === undefined) return { refusal: 'The tag of this release was not found in the repository.' };
+      return read(args, await createFileContext({ ...toolContext, ref }));
+    },
   });
+}
+
+/** A tag is read by its commit, because a branch may have the same name. */
+async function resolveRef({
+  repository,
+  ref,
+  tag,
+  forge,
+  share = UNSHARED,
+  signal,
+}: ToolContext): Promise<string | undefined> {
+  if (tag === undefined || forge?.activity === undefined) return ref;
+  const run = async (signal: AbortSignal) => (await forge.activity?.({ repository }, signal))?.resolve(tag);
+  return share({ key: `tag ${repository} ${tag}`, of: 'branches', run }, signal);
 }
 
 export async function createFileContext(toolContext: ToolContext): Promise<FileContext> {

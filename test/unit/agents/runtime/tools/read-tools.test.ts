@@ -4,7 +4,7 @@ import type { SearchTarget } from '../../../../../agents/context/task/code-searc
 import { locateEvent, type ToolContext } from '../../../../../agents/context/task/tool-context.ts';
 import { formatTextResult } from '../../../../../agents/runtime/tools/tool-result.ts';
 import { type BuiltInToolName, TOOLS, toToolSpecs } from '../../../../../agents/runtime/tools/tools.ts';
-import { isCodeTool, isNodeTool } from '../../../../../protocols/manifest.ts';
+import { isActivityTool, isCodeTool, isNodeTool } from '../../../../../protocols/manifest.ts';
 import type { ChangedFile, ForgeComment } from '../../../../../roles/ports/forge/forge.ts';
 import { findCommentableLines, parseDiffLines } from '../../../../../roles/text/diff/lines.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
@@ -331,7 +331,8 @@ test('general / read tools / every tool takes a strict JSON object, and none for
     const { type, additionalProperties, properties } = parameters as Record<string, unknown>;
     assert.deepEqual([type, additionalProperties], ['object', false], name);
     if (isNodeTool(name) || isCodeTool(name)) continue;
-    for (const field of Object.keys(Object(properties))) assert.doesNotMatch(field, /repo|owner|number|sha|ref/, name);
+    const forbidden = isActivityTool(name) ? /repo|owner|ref/ : /repo|owner|number|sha|ref/;
+    for (const field of Object.keys(Object(properties))) assert.doesNotMatch(field, forbidden, name);
   }
 });
 

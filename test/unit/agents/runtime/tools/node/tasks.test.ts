@@ -4,6 +4,7 @@ import { toModelName } from '../../../../../../agents/runtime/tools/node/mcp-spe
 import { MeshError } from '../../../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../../../protocols/events/event.ts';
 import { isNodeTool, ManifestSchema, TOOL_NAMES } from '../../../../../../protocols/manifest.ts';
+import { getChildType, TOOL_ACCESS } from '../../../../../../roles/policy/allowed-tools.ts';
 import type { McpConnection, NodeTools } from '../../../../../../roles/ports/node-tools.ts';
 import { approvalRecord } from '../../../../../fakes/agent-records.ts';
 import { OutsideWorld } from '../../../../../fakes/effect-world.ts';
@@ -21,6 +22,7 @@ import {
 } from '../../../../../fakes/general-node.ts';
 import { MemoryForge } from '../../../../../fakes/memory-forge.ts';
 import { ANSWER, ScriptedModel, type Turn } from '../../../../../fakes/scripted-model.ts';
+import { campaignEventOf } from '../../../../../support/call-tool.ts';
 
 const ALERT = meshEvent({
   type: 'io.prometheus.alertmanager.firing',
@@ -173,4 +175,28 @@ test('node tools / mcp / a call during which the node dies is not repeated, and 
   await waitUntilDone(await boot(model, { nodeTools, disk: node.kill() }, null));
   assert.equal(count, 1);
   assert.match(listResults(model).join(), /^It is unknown whether the call took effect/);
+});
+
+test('node tools / the task of a campaign, and a general that it asks, can only read its repository', async () => {
+  const tools = TOOL_NAMES.filter((tool) => TOOL_ACCESS[tool] === 'read' && tool !== 'ask_general');
+  const forge = Object.assign(new MemoryForge(), { activity: async () => undefined });
+  const options = {
+    forge,
+    nodeTools: createFlags().nodeTools,
+    manifests: new Map([[SECURITY, { ...MANIFEST, tools }]]),
+  };
+  const parent = campaignEventOf('acme/app');
+  const child = meshEvent({
+    type: getChildType(parent),
+    kind: 'question',
+    data: { question: { text: 'And acme/vault?' } },
+  });
+  for (const event of [parent, child])
+    assert.deepEqual(await listOffered(event, options), [
+      'read_file',
+      'list_paths',
+      'list_issues',
+      'list_pulls',
+      'list_commits',
+    ]);
 });
