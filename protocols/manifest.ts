@@ -67,7 +67,7 @@ const ToolNameSchema = z.enum(TOOL_NAMES);
 export type ToolName = z.infer<typeof ToolNameSchema>;
 
 /** Tools with effects that people see. */
-const WRITE_TOOLS: readonly ToolName[] = ['comment', 'review', 'label', 'check_run'];
+export const WRITE_TOOLS: readonly ToolName[] = ['comment', 'review', 'label', 'check_run'];
 
 /** How a general publishes its findings. */
 export const OUTPUT_KINDS = [

@@ -64,11 +64,12 @@ const FEATURE_LEVELS = {
   /** Knows campaigns, commands of generals, and proposals. compat: 59284aba cannot parse their files. */
   automations: 15,
 } as const;
+export type Feature = keyof typeof FEATURE_LEVELS;
 
 /** The `level` on the card of this version. */
 export const NODE_LEVEL = Math.max(...Object.values(FEATURE_LEVELS));
 
-export function hasFeature({ level = 0 }: Pick<NodeCard, 'level'>, feature: keyof typeof FEATURE_LEVELS): boolean {
+export function hasFeature({ level = 0 }: Pick<NodeCard, 'level'>, feature: Feature): boolean {
   return level >= FEATURE_LEVELS[feature];
 }
 

@@ -9,6 +9,7 @@ import { type Manifest, ManifestSchema } from '../../protocols/manifest.ts';
 import { checkJson, parseJsonObject } from '../../protocols/settings/json.ts';
 import { findNearest } from '../../protocols/settings/nearest.ts';
 import { decodeText } from '../../protocols/settings/text.ts';
+import { isProposalOutput } from '../../protocols/work/proposal.ts';
 import type { Templates } from '../../roles/ports/templates.ts';
 import { readLocalDefinitions } from '../config/definition-files.ts';
 
@@ -77,7 +78,7 @@ export function loadTemplates({ dir = SHIPPED_DIR, own, runs }: TemplateSources 
       rawManifests.set(folder, json);
       manifests.set(
         folder,
-        wrapTemplateError(source, () => checkManifestName(checkJson(ManifestSchema, json, text), folder)),
+        wrapTemplateError(source, () => checkManifest(checkJson(ManifestSchema, json, text), folder)),
       );
     }
     if (!file.endsWith('.hbs')) continue;
@@ -171,10 +172,15 @@ function readText(path: string): string {
   return decodeText(readFileSync(path));
 }
 
-function checkManifestName(manifest: Manifest, folder: string): Manifest {
+function checkManifest(manifest: Manifest, folder: string): Manifest {
   if (manifest.name !== basename(folder)) {
     throw new TypeError(`the name ${manifest.name} does not match the directory name ${basename(folder)}`);
   }
+  // A brief names the digest of one file, which a directory does not have.
+  if (isProposalOutput(manifest.output))
+    throw new TypeError(
+      `the output ${manifest.output} requires a general in one Markdown file: create it with \`mindmesh generals new NAME.md\``,
+    );
   return manifest;
 }
 

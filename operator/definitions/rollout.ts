@@ -1,10 +1,6 @@
 import type { Issue, NodeRollout } from '../../protocols/api/definitions.ts';
-import {
-  type Definitions,
-  type GeneralDefinition,
-  listDefinedRoutes,
-  usesAlertSelection,
-} from '../../protocols/definitions/definitions.ts';
+import type { Definitions, GeneralDefinition } from '../../protocols/definitions/definitions.ts';
+import { listNeededFeatures } from '../../protocols/definitions/needed-features.ts';
 import type { SetReport } from '../../protocols/definitions/set-report.ts';
 import { compareText, type PeerId } from '../../protocols/ids.ts';
 import { hasFeature, type NodeCard } from '../../protocols/presence.ts';
@@ -104,9 +100,9 @@ export function findObstacle({ card, report }: NodeFacts, target: RolloutTarget)
   const verdict = (state: Verdict['state'], problem: string, fix: string) => ({ state, issues: [{ problem, fix }] });
   if (!hasFeature(card, 'definitions'))
     return verdict('older', 'the node runs an older version, which ignores applied definitions', 'Upgrade the node.');
-  const newer = listDefinedRoutes(target.definitions).find(usesAlertSelection);
-  if (newer !== undefined && !hasFeature(card, 'alertSelection')) {
-    const problem = `the node runs an older version, which rejects the set: ${newer.file} has alert labels or \`incidents\``;
+  const newer = listNeededFeatures(target.definitions).find(({ feature }) => !hasFeature(card, feature));
+  if (newer !== undefined) {
+    const problem = `the node runs an older version, which rejects the set: ${newer.file} has ${newer.setting}`;
     return verdict('older', problem, 'Upgrade the node.');
   }
   if (report === undefined) return undefined;

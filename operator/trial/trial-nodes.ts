@@ -1,7 +1,7 @@
 import { NEED_LABELS } from '../../protocols/display/capability-text.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
-import { hasFeature, type NodeCard } from '../../protocols/presence.ts';
+import { type Feature, hasFeature, type NodeCard } from '../../protocols/presence.ts';
 import { deriveCapabilities, meetsNeed, type Need, parseForge } from '../../protocols/work/capabilities.ts';
 import { listAlertClusters } from '../../roles/policy/alerts.ts';
 import { mayUseNodeTools } from '../../roles/policy/allowed-tools.ts';
@@ -13,8 +13,8 @@ export interface TrialPlacement {
   readonly event?: MeshEvent;
   /** Absent: any cluster. */
   readonly clusters?: readonly string[];
-  /** The file has keys that older nodes reject. */
-  readonly needsAlertSelection?: boolean;
+  /** Nodes without it reject the file. */
+  readonly feature?: Feature;
   readonly clusterLabel?: string;
   /** The demo repository, which needs no credential. */
   readonly sampleRepository?: string;
@@ -48,8 +48,7 @@ function findProblem({ live, presence: { card, draining } }: Member, placement: 
   const { event, clusters, sampleRepository } = placement;
   if (clusters?.includes(card.cluster) === false) return `is in the cluster ${card.cluster}`;
   if (!live || draining) return 'is down';
-  if (!hasFeature(card, placement.needsAlertSelection ? 'alertSelection' : 'definitions'))
-    return 'runs an older version';
+  if (!hasFeature(card, placement.feature ?? 'definitions')) return 'runs an older version';
   const readsForge =
     event !== undefined && !isMonitoringAlert(event) && !['', sampleRepository].includes(event.repository);
   const needs: readonly Need[] = readsForge ? ['model', 'forge'] : ['model'];

@@ -1,7 +1,6 @@
 import type { TrialMessage, TrialRequest, TrialView } from '../../protocols/api/trial.ts';
 import { createParser } from '../../protocols/compiled-parser.ts';
 import type { DefinitionFile, GeneralDefinition } from '../../protocols/definitions/definitions.ts';
-import { usesAlertSelection } from '../../protocols/definitions/definitions.ts';
 import { invalidDefinitionsError } from '../../protocols/definitions/file-problems.ts';
 import { parseDefinitions } from '../../protocols/definitions/parse-definitions.ts';
 import { MeshError } from '../../protocols/errors.ts';
@@ -53,8 +52,7 @@ export async function tryGeneral(request: TrialRequest, control: TrialControl, p
   const clusters = cluster === undefined ? (route?.schedule?.clusters ?? route?.clusters) : [cluster];
   const [event] = events;
   const failed = !matches && general.definition && event ? parts.listFailedConditions(general.definition, event) : [];
-  const needsAlertSelection = general.definition?.routes.some(usesAlertSelection);
-  const placement = { ...parts, event, clusters, needsAlertSelection };
+  const placement = { ...parts, event, clusters, feature: general.definition?.needs?.feature };
   const refusals: string[] = [];
   for (const { card, problem } of rankTrialNodes(parts.roster.members(), placement)) {
     control.signal.throwIfAborted();

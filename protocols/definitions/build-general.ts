@@ -11,7 +11,7 @@ import {
 import { HOUR_MS } from '../time.ts';
 import { isProposalOutput } from '../work/proposal.ts';
 import type { FileRule, RouteMatch } from '../work/route.ts';
-import { type EventName, eventHas, getGroupMatch, isGroup } from './events.ts';
+import { ALERT_TYPES, type EventName, eventHas, getGroupMatch, isGroup } from './events.ts';
 import type { FrontMatter } from './general-schema.ts';
 
 export const ANY_CLUSTER = 'any';
@@ -36,15 +36,20 @@ export const DEFAULT_DEFINED_BUDGET = { turns: 8, tokens: 300_000, seconds: 1_80
 
 const SCHEDULE_PROMPT = 'This is your scheduled run. Carry out your instructions, and report the result.';
 
-/** Returns the events of a general; none if it has a schedule. */
+/** Returns the events of a general; none if it has a schedule, or is only started by hand. */
 export function listEvents({ events, paths, labels, branches, schedule }: FrontMatter['when']): readonly EventName[] {
-  if (events !== undefined || schedule !== undefined) return [...new Set(events)];
+  if (events !== undefined || schedule !== undefined) return [...new Set(events)].filter((event) => event !== 'manual');
   if (paths !== undefined || branches !== undefined) return ['pull_request'];
   return labels === undefined ? [] : ['pull_request', 'issue'];
 }
 
-export function isCampaign({ schedule, repositories }: FrontMatter['when']): boolean {
-  return schedule !== undefined && repositories !== undefined;
+export function isManual({ events }: FrontMatter['when']): boolean {
+  return events?.includes('manual') === true;
+}
+
+/** Whether each start of the general is one task for each repository, without an event of the forge. */
+export function isCampaign(when: FrontMatter['when']): boolean {
+  return isManual(when) || (when.schedule !== undefined && when.repositories !== undefined);
 }
 
 /** Whether the tasks for an event are about a cluster, not about a repository. */
@@ -111,10 +116,12 @@ export function listClusters({ where = [ANY_CLUSTER] }: FrontMatter): string[] |
 export function buildRoutes(name: string, settings: FrontMatter): FileRule[] {
   const { when, where = [ANY_CLUSTER], incidents } = settings;
   const clusters = listClusters(settings);
+  const isProposing = isProposalOutput(settings.output);
   // Clusters give different answers only about themselves, so one of a list is enough for a repository.
   const place = (isEachNeeded: boolean): FileRule => ({
     generals: [name],
     strategy: where.includes(EACH_CLUSTER) || (clusters && isEachNeeded) ? 'broadcast' : 'load_balanced',
+    ...((isProposing || isCampaign(when)) && { priority: 'low' }),
   });
   if (when.schedule !== undefined) {
     const { schedule: cron, timeZone = 'UTC', repositories } = when;
@@ -127,12 +134,15 @@ export function buildRoutes(name: string, settings: FrontMatter): FileRule[] {
   }
   const labels = when.events?.includes('alert') ? { alertLabels: when.labels } : { label: when.labels };
   const conditions = omitUndefined({ repository: when.repositories, ...labels, branch: when.branches });
+  const hasAlertKind = listEvents(when).some((event) => eventHas(event, 'clusterTools'));
   const toRoute = (match: RouteMatch, event?: EventName): FileRule => ({
     ...place(event === 'alert'),
     match: { ...match, ...conditions, ...(when.command && { command: when.command }) },
     ...(clusters && { clusters }),
     ...(incidents && match.kind?.includes('needs_attention') && { incidents }),
-    ...(event === 'pull_request' && { everyHead: true, priority: 'high' }),
+    ...(event === 'pull_request' && { everyHead: true, priority: isProposing ? 'low' : 'high' }),
+    // Alerts share their kinds with events of a forge, but have no repository for an issue.
+    ...(isProposing && hasAlertKind && { except: [{ type: ALERT_TYPES }] }),
   });
   const events = listEvents(when).filter((event) => event !== 'question');
   const hasLabels = when.labels !== undefined;

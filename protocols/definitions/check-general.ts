@@ -4,7 +4,17 @@ import { exceedsTimesPerHour } from '../settings/cron.ts';
 import { parseMatchers } from '../settings/matchers.ts';
 import { findNearest } from '../settings/nearest.ts';
 import { isSwitchWord } from '../settings/off.ts';
-import { ANY_CLUSTER, chooseOutput, EACH_CLUSTER, isAboutCluster, isCampaign, listEvents } from './build-general.ts';
+import { isProposalOutput } from '../work/proposal.ts';
+import {
+  ANY_CLUSTER,
+  chooseOutput,
+  EACH_CLUSTER,
+  isAboutCluster,
+  isCampaign,
+  isManual,
+  listEvents,
+} from './build-general.ts';
+import { checkAutomation } from './check-automation.ts';
 import { checkCommand } from './command.ts';
 import { MAX_SCHEDULED_TIMES_PER_HOUR, MIN_DEFINED_TOKENS } from './definitions.ts';
 import { eventHas } from './events.ts';
@@ -41,7 +51,8 @@ export function checkCombinations(name: string, settings: FrontMatter): Mistake[
   const isRenamed = settings.name !== undefined && settings.name !== name;
   // The node validates answers with the schema: a pattern can take exponential time, and a reference can loop.
   const isUnbounded = /"(?:pattern":"|patternProperties":|\$ref":)/.test(JSON.stringify(settings.data ?? {}));
-  return [
+  const specific = checkAutomation(settings);
+  const common = [
     ...mistakeIf(isRenamed, ['name'], `must be ${name}, like the file: remove it, and use title for a display name`),
     ...mistakeIf(isUnbounded, ['data'], 'must not contain pattern or $ref: use enum, or repeat the definition'),
     ...(settings.when.schedule === undefined ? checkEvents(settings) : checkSchedule(settings, settings.when.schedule)),
@@ -53,6 +64,8 @@ export function checkCombinations(name: string, settings: FrontMatter): Mistake[
     ...checkDiff(settings),
     ...checkOutput(settings),
   ];
+  // Two fixes for one key could contradict each other.
+  return [...specific, ...common.filter(({ path }) => !specific.some((each) => each.path.join() === path.join()))];
 }
 
 const INSTRUCTION_BYTES_PER_TOKEN = 3;
@@ -71,7 +84,7 @@ export function checkFrequency(cron: string, path: readonly PropertyKey[]): Mist
 }
 
 function checkSchedule({ when }: FrontMatter, cron: string): Mistake[] {
-  const text = 'cannot be combined with when.schedule, which has no event or repository: remove one, or use two files';
+  const text = 'cannot be combined with when.schedule, which has no event: remove one, or use two files';
   return [
     ...checkFrequency(cron, ['when', 'schedule']),
     ...(['events', 'paths', 'labels', 'branches'] as const).flatMap((key) =>
@@ -89,13 +102,17 @@ function checkEvents({ when }: FrontMatter): Mistake[] {
   });
   const negated = (['labels', 'branches', 'repositories'] as const).flatMap((key) =>
     mistakeIf(
-      when[key]?.some((pattern) => pattern.startsWith('!')) === true,
+      when[key]?.some((pattern) => pattern.startsWith('!')) === true && !isManual(when),
       ['when', key],
       `cannot exclude with !: list the ${key} that the general is for`,
     ),
   );
   return [
-    ...mistakeIf(events.length === 0, ['when'], `names no event, path, label or schedule: write ${WHEN_EXAMPLES}`),
+    ...mistakeIf(
+      events.length === 0 && !isManual(when),
+      ['when'],
+      `names no event, path, label or schedule: write ${WHEN_EXAMPLES}`,
+    ),
     ...mistakeIf(when.timeZone !== undefined, ['when', 'timeZone'], 'has no effect without when.schedule: remove it'),
     ...unmatchable,
     ...negated,
@@ -150,7 +167,7 @@ function checkTools({ when, tools = [] }: FrontMatter): Mistake[] {
     ...mistakeIf(
       repositoryTools.length > 0 && isScheduled,
       ['tools'],
-      `a schedule has no repository: remove ${repositoryTools.join(', ')}`,
+      `a schedule has no repository: add when.repositories, or remove ${repositoryTools.join(', ')}`,
     ),
   ];
 }
@@ -169,7 +186,7 @@ function checkDiff({ when, tools, output }: FrontMatter): Mistake[] {
     ...mistakeIf(
       when.paths !== undefined && events.includes('commit_graph') && !isReviewer,
       ['when', 'paths'],
-      'selects pushes only for a general that reviews them: set `output: check-run`, or remove it',
+      `selects pushes only for a general that reviews them: ${isProposalOutput(output) ? 'use the event pr_merged' : 'set `output: check-run`'}, or remove it`,
     ),
   ];
 }

@@ -1,4 +1,5 @@
 import type { Manifest } from '../manifest.ts';
+import type { Feature } from '../presence.ts';
 import type { FileRule } from '../work/route.ts';
 
 /** A set must fit into one record, also with JSON escapes. */
@@ -22,6 +23,13 @@ export interface DefinitionFile {
   readonly text: string;
 }
 
+/** A node without this feature rejects a file, and so its set. */
+export interface NeededFeature {
+  readonly feature: Feature;
+  /** Completes "the file has". */
+  readonly setting: string;
+}
+
 /** A general that is defined by one Markdown file. */
 export interface GeneralDefinition {
   readonly file: string;
@@ -32,6 +40,12 @@ export interface GeneralDefinition {
   readonly digest: string;
   /** The clusters that `where` lists. Absent: it runs in all. */
   readonly clusters?: readonly string[];
+  /** The patterns of `when.repositories`. In a campaign, those with `!` exclude. */
+  readonly repositories?: string[];
+  /** Only `mindmesh generals run` starts it. */
+  readonly isManual?: true;
+  /** Absent if every version that knows sets can parse the file. */
+  readonly needs?: NeededFeature;
   /** The routes that `when` and `where` stand for. */
   readonly routes: readonly FileRule[];
 }
@@ -67,9 +81,4 @@ export function listDefinedNames({ generals, extensions }: Pick<Definitions, 'ge
 export function listDefinedRoutes({ generals, routes }: Definitions): (FileRule & { readonly file: string })[] {
   const files = [{ file: ROUTES_FILE, routes }, ...generals];
   return files.flatMap((each) => each.routes.map((route) => ({ ...route, file: each.file })));
-}
-
-/** Whether only nodes with the feature `alertSelection` can parse the file of this route. */
-export function usesAlertSelection({ match, incidents }: FileRule): boolean {
-  return match?.alertLabels !== undefined || incidents !== undefined;
 }

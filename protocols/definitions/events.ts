@@ -5,14 +5,16 @@ const GROUP_NAMES = ['pull_request', 'issue', 'ci_failed', 'alert'] as const;
 type GroupName = (typeof GROUP_NAMES)[number];
 
 /** The values of `when.events`. Whichever general gets a `run_requested` starts a coding agent. */
-export const EVENT_NAMES = [...GROUP_NAMES, ...KINDS.filter((kind) => kind !== 'run_requested')] as const;
+export const EVENT_NAMES = [...GROUP_NAMES, ...KINDS.filter((kind) => kind !== 'run_requested'), 'manual'] as const;
 export type EventName = (typeof EVENT_NAMES)[number];
+
+export const ALERT_TYPES = ['io.prometheus.alertmanager.*', 'com.grafana.alerting.*'];
 
 const GROUPS: Readonly<Record<GroupName, RouteMatch>> = {
   pull_request: { kind: ['pr_created'] },
   issue: { kind: ['issue_opened'], readers: ['people', 'bot'] },
   ci_failed: { ci: 'failed' },
-  alert: { kind: ['needs_attention'], type: ['io.prometheus.alertmanager.*', 'com.grafana.alerting.*'] },
+  alert: { kind: ['needs_attention'], type: ALERT_TYPES },
 };
 
 /**

@@ -5,7 +5,7 @@ import { ManifestSchema } from '../manifest.ts';
 import { parseSettings } from '../settings/document.ts';
 import { findNearest } from '../settings/nearest.ts';
 import { describeZodIssue } from '../zod-error.ts';
-import { buildManifest, buildRoutes, listClusters } from './build-general.ts';
+import { buildManifest, buildRoutes, isManual, listClusters } from './build-general.ts';
 import { checkCombinations, checkKeys, checkTokenBudget } from './check-general.ts';
 import {
   DEFINITION_YAML_BOUNDS,
@@ -17,6 +17,7 @@ import { getStem } from './file-names.ts';
 import { listProblems, type Mistake, mistakeIf, type Parsed, problemAt } from './file-problems.ts';
 import { type MarkdownParts, splitFrontMatter } from './front-matter.ts';
 import { FrontMatterSchema } from './general-schema.ts';
+import { findNeededFeature } from './needed-features.ts';
 
 /** Whoever may apply must not be able to find two files with one digest. */
 const DIGEST_DIGITS = 40;
@@ -46,16 +47,16 @@ function parseGeneral(file: string, name: string, { frontMatter, body }: Markdow
   const { data: settings } = FrontMatterSchema.safeParse(document.value, JITLESS);
   if (settings === undefined) return { problems: toProblems(checkKeys(document.value)) };
   const { data: manifest, error } = ManifestSchema.safeParse(buildManifest(name, settings), JITLESS);
-  const tooSmall = checkTokenBudget(settings, body);
-  // The manifest's own minimum is lower, and would mislead.
-  const issues = (error?.issues ?? []).filter(({ path }) => !tooSmall.some((each) => each.path.join() === path.join()));
+  const mistakes = [...checkCombinations(name, settings), ...checkTokenBudget(settings, body)];
+  // A manifest may do more than a file, so its fixes would mislead until these are corrected.
+  const issues = mistakes.length > 0 ? [] : (error?.issues ?? []);
   const problems = toProblems([
-    ...checkCombinations(name, settings),
-    ...tooSmall,
+    ...mistakes,
     ...issues.map((issue) => ({ path: issue.path, text: describeZodIssue(issue) })),
   ]);
   if (manifest === undefined || problems.length > 0) return { problems };
   const clusters = listClusters(settings);
+  const routes = buildRoutes(name, settings);
   const digest = computeDigest([name, frontMatter, body], DIGEST_DIGITS);
   return {
     value: {
@@ -63,7 +64,10 @@ function parseGeneral(file: string, name: string, { frontMatter, body }: Markdow
       manifest,
       digest,
       instructions: body,
-      routes: buildRoutes(name, settings),
+      routes,
+      repositories: settings.when.repositories,
+      isManual: isManual(settings.when) || undefined,
+      needs: findNeededFeature(settings, routes),
       ...(clusters && { clusters }),
     },
   };

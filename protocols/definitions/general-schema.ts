@@ -8,11 +8,11 @@ import { findNearest } from '../settings/nearest.ts';
 import { RESTRICTIONS } from '../settings/off.ts';
 import { MatchSchema, RouteSchema, ScheduleSchema } from '../settings/route-schema.ts';
 import { listOf } from '../settings/type-hints.ts';
-import { slug, tokenCount } from '../settings/values.ts';
+import { repositorySelector, slug, tokenCount } from '../settings/values.ts';
 import { COMMENT_KINDS, CommandNameSchema } from './command.ts';
 import { MAX_DEFINED_BUDGET, MAX_DEFINED_LIST_ITEMS } from './definitions.ts';
 import { EVENT_NAMES } from './events.ts';
-import { EVENT_HINTS, TOOL_HINTS } from './foreign-names.ts';
+import { EVENT_HINTS, OUTPUT_HINTS, TOOL_HINTS } from './foreign-names.ts';
 
 const manifest = ManifestSchema.shape;
 const match = MatchSchema.unwrap().shape;
@@ -76,7 +76,7 @@ const WhenSchema = z.preprocess(
     paths: restriction(boundedPaths.unwrap()),
     /** Matchers for alerts, and otherwise patterns, so `checkLabels` has the rest of the checks. */
     labels: restriction(match.label.unwrap()),
-    repositories: patterns(match.repository.unwrap()),
+    repositories: patterns(listOf(repositorySelector)),
     branches: patterns(match.branch.unwrap()),
     command: CommandNameSchema.optional().register(RESTRICTIONS),
     schedule: ScheduleSchema.shape.cron.optional().register(RESTRICTIONS),
@@ -96,10 +96,6 @@ const toolsSchema = wordsOf(oneOf('a tool', [...DEFINABLE_TOOLS, ...TOOL_GROUPS]
 
 /** A release note also makes a general watch and merge the pull requests of the developer general. */
 const DEFINABLE_OUTPUTS = OUTPUT_KINDS.filter((output) => output !== 'release-note');
-const OUTPUT_HINTS = new Map([
-  ['release-note', 'release notes belong to the deployment general, so use comment or report'],
-  ...['slack', 'discord'].map((name) => [name, 'use chat, which posts to the channels in `notices`'] as const),
-]);
 
 function budgetLimit(key: keyof typeof MAX_DEFINED_BUDGET) {
   const { minValue } = manifest.budget.unwrap().shape[key].unwrap();

@@ -57,6 +57,8 @@ function describeInvalidRepository(text: string, isValid: (pattern: string) => b
 /** `owner/name` with `*` and `**`; rejects names that no repository can have. */
 export const repositoryPattern = repositorySchema(isOwnerAndName);
 export const eventRepositoryPattern = repositorySchema(isEventRepository);
+/** The same, or an exclusion with `!`. */
+export const repositorySelector = repositorySchema((pattern) => isEventRepository(pattern.replace(/^!/, '')));
 
 function addIssue(ctx: z.RefinementCtx, message: string): never {
   ctx.addIssue({ code: 'custom', message });

@@ -13,15 +13,16 @@ function renderGeneral(name: string): string {
   return `---
 # Only "when" is required. All keys: docs/reference/generals.md
 when:
-  events: [pull_request]      # or issue, ci_failed, alert
+  events: [pull_request]      # or issue, ci_failed, pr_merged, alert, manual
   # paths: [src/billing/]     # only changes to these files
   # labels: [billing]         # with alert, matchers such as [team="db"]
   # repositories: [acme/*]
   # Or replace all of the above with a schedule, such as schedule: "0 8 * * MON"
+  # A schedule with repositories runs once for each of them.
 # With alert, add the line "incidents: on" here, which limits the runs during a storm.
 # title: ${title}
 # where: any                  # or each-cluster, or a list of clusters
-# output: review              # or comment, check-run, report, chat
+# output: review              # or comment, check-run, report, chat, issue, pull-request
 # modelClass: small           # or large
 # tools: [read_diff, read_file, grep]
 # budget: { turns: ${turns}, tokens: ${tokens}, seconds: ${seconds} }

@@ -117,6 +117,12 @@ const WRONG: readonly { id: string; files: Readonly<Record<string, string>>; fil
     problem: /\bone label/,
   },
   {
+    id: 'a proposal, which needs the digest of a file',
+    files: { 'billing-general/manifest.json': MANIFEST.replace('{', '{"output":"pull-request",') },
+    file: /manifest\.json$/,
+    problem: /requires a general in one Markdown file/,
+  },
+  {
     id: 'a label that triggers other generals',
     files: { 'billing-general/manifest.json': MANIFEST.replace('{', '{"labels":["ready-for-dev"],') },
     file: /manifest\.json$/,

@@ -82,8 +82,8 @@ test('definitions / forms / line ends, a byte order mark and lenient YAML do not
     `---\n${plain}`,
     markdown('name: billing\ndescription: Rules\nwhen: Pull_Request\ntools: Grep, read_diff\nbudget:\n  turns: "4"'),
   ];
-  for (const text of forms)
-    assert.deepEqual(definitionsOf({ 'billing.md': text }), definitionsOf({ 'billing.md': plain }));
+  const read = (text: string) => definitionsOf({ 'billing.md': text }).generals.map(({ digest: _, ...rest }) => rest);
+  for (const text of forms) assert.deepEqual(read(text), read(plain));
 });
 
 test('definitions / instructions / braces and rules stay as written', () => {

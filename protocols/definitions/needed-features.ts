@@ -1,0 +1,43 @@
+import type { FileRule } from '../work/route.ts';
+import { isCampaign } from './build-general.ts';
+import { type Definitions, type NeededFeature, ROUTES_FILE } from './definitions.ts';
+import type { FrontMatter } from './general-schema.ts';
+
+/** compat: 59284aba rejects these settings. */
+const AUTOMATION_SETTINGS: ReadonlySet<string> = new Set([
+  'when.command',
+  'the event manual',
+  'the output issue',
+  'the output pull-request',
+  'the tool list_issues',
+  'the tool list_pulls',
+  'the tool list_commits',
+]);
+
+/** Returns the newest feature that a general needs. Defaults do not count, because each node fills in its own. */
+export function findNeededFeature(
+  { when, output, tools = [] }: FrontMatter,
+  routes: readonly FileRule[],
+): NeededFeature | undefined {
+  const written = [
+    ...Object.keys(when).map((key) => `when.${key}`),
+    ...(when.events ?? []).map((event) => `the event ${event}`),
+    `the output ${output}`,
+    ...tools.map((tool) => `the tool ${tool}`),
+  ];
+  const setting = written.find((each) => AUTOMATION_SETTINGS.has(each));
+  if (setting !== undefined) return { feature: 'automations', setting };
+  return isCampaign(when)
+    ? { feature: 'automations', setting: 'a schedule on repositories' }
+    : findRouteFeature(routes);
+}
+
+export function listNeededFeatures({ generals, routes }: Definitions): (NeededFeature & { readonly file: string })[] {
+  const files = [{ file: ROUTES_FILE, needs: findRouteFeature(routes) }, ...generals];
+  return files.flatMap(({ file, needs }) => (needs === undefined ? [] : { file, ...needs }));
+}
+
+function findRouteFeature(routes: readonly FileRule[]): NeededFeature | undefined {
+  const selectsAlerts = routes.some(({ match, incidents }) => (match?.alertLabels ?? incidents) !== undefined);
+  return selectsAlerts ? { feature: 'alertSelection', setting: 'alert labels or `incidents`' } : undefined;
+}
