@@ -89,6 +89,8 @@ export const NodeCardSchema = z.object({
   shadowedGenerals: z.array(z.string()).optional(),
   /** Applied generals that the node does not offer, because its credential does not name them (T2). */
   deniedGenerals: z.array(z.string()).optional(),
+  /** Sources whose webhooks this aggregator accepts. compat: 59284aba omits this. */
+  webhooks: z.array(z.string()).optional(),
   /** Webhooks whose deliveries this aggregator can list, each as 8 hex digits of the sha256 of its name (I3). */
   sweeps: z.array(z.string()).optional(),
   /** Start of its default sweep, in wall-clock milliseconds. Earlier missed deliveries are not backfilled (I3). */
@@ -111,6 +113,8 @@ export const NodeCardSchema = z.object({
    * themselves.
    */
   writes: z.array(z.string()).optional(),
+  /** Its generals may open issues. Not in `writes`, whose length ranks publishers. compat: 59284aba omits this. */
+  writesIssues: z.literal(true).optional(),
   /** Chat channels to which this aggregator can post, each as 8 hex digits of a hash of its name. */
   notices: z.array(z.string()).optional(),
   /** Globs over the generals whose output `chat` those channels get. compat: 78c75dc7 omits this. */

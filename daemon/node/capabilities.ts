@@ -17,6 +17,7 @@ export type Equipment = Pick<
   | 'asksGitHub'
   | 'forges'
   | 'writes'
+  | 'writesIssues'
   | 'tools'
   | 'models'
   | 'sandbox'
@@ -49,6 +50,7 @@ export async function inspectEquipment(
     ...(asksGitHub && { asksGitHub }),
     forges,
     ...(writes.length > 0 && { writes }),
+    ...(readsCode && config.effects.issues === 'on' && { writesIssues: true as const }),
     ...(config.effects.checks === 'on' && { checkAuthor: String(github.app?.id ?? 'token') }),
     ...(tools.length > 0 && { tools }),
     models: mayRunGenerals ? listModelIds(config.model) : [],

@@ -6,6 +6,7 @@ import { PressureWatch, shouldReleaseBallast } from '../../operator/pressure-wat
 import type { Concern } from '../../protocols/api/operator.ts';
 import { errorMessage } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
+import { SOURCES } from '../../protocols/names.ts';
 import { type GeneralLoad, type Health, NODE_LEVEL, type NodeCard } from '../../protocols/presence.ts';
 import { BodyReplicator } from '../../roles/aggregator/body-replicator.ts';
 import { withPolls } from '../../roles/aggregator/poll/polled-repositories.ts';
@@ -399,6 +400,9 @@ function buildCard(
     ...equipment,
     ...(equipment.writes?.includes('comment') && { answersQuestions: true as const }),
     ...describeChannels(config),
+    ...(node.roles.includes('aggregator') && {
+      webhooks: SOURCES.filter((source) => config.ingest[source].secrets.length > 0),
+    }),
     ...(node.roles.includes('orchestrator') && { sharesSignIns: true as const }),
     // compat: 17d5b54b reads these flags, not `level`.
     knowsAsking: true,

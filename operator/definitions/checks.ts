@@ -25,7 +25,7 @@ import {
 
 /** A problem of a set in this mesh. An error prevents applying it. */
 export interface PlanIssue extends Issue {
-  readonly level: 'error' | 'warning';
+  readonly level: 'error' | 'warning' | 'note';
   /** The node that causes it. */
   readonly peer?: PeerId;
 }
@@ -178,7 +178,7 @@ export function checkMisplacedMatchers(definitions: Definitions): PlanIssue[] {
 
 export function checkChat(cards: readonly NodeCard[], { generals }: Definitions): PlanIssue[] {
   return generals
-    .filter(({ manifest: { name, output } }) => output === 'chat' && !reachesChat(name, cards))
+    .filter(({ manifest: { name, output }, isManual }) => output === 'chat' && !isManual && !reachesChat(name, cards))
     .map(({ manifest: { name } }) => ({
       level: 'warning',
       problem: `no chat channel would get the answers of ${name}`,

@@ -9,7 +9,7 @@ import type {
   PlanRequest,
 } from '../../protocols/api/definitions.ts';
 import type { Handlers } from '../../protocols/api/endpoint.ts';
-import type { Definitions } from '../../protocols/definitions/definitions.ts';
+import { type Definitions, ROUTES_FILE } from '../../protocols/definitions/definitions.ts';
 import { invalidDefinitionsError } from '../../protocols/definitions/file-problems.ts';
 import { NO_DEFINITIONS, parseDefinitions } from '../../protocols/definitions/parse-definitions.ts';
 import { ALL_ORCHESTRATORS } from '../../protocols/definitions/set-report.ts';
@@ -19,6 +19,7 @@ import { MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import type { AppliedSets } from '../../roles/replica/definitions/applied-sets.ts';
+import { checkProposals, type ListConnected, planAutomations } from './automations.ts';
 import { compareDefinitions, compareFiles } from './changes.ts';
 import {
   checkChat,
@@ -44,6 +45,7 @@ import {
   trustsWriter,
   willAccept,
 } from './rollout.ts';
+import { checkTriggers } from './triggers.ts';
 
 export interface DefinitionsParts {
   readonly self: Pick<NodeCard, 'peer' | 'name' | 'roles'>;
@@ -53,6 +55,7 @@ export interface DefinitionsParts {
   readonly loadLocalRoutes: () => Promise<readonly LocalRoute[]>;
   /** Returns all names of the repositories from which the mesh has had events. */
   readonly loadRepositories: () => Promise<readonly string[]>;
+  readonly listConnected: ListConnected;
   readonly listNarrowedReviews: (
     before: Definitions | undefined,
     after: Definitions,
@@ -112,7 +115,13 @@ async function plan({ files, removeReviews, replaceAll }: PlanRequest, parts: De
   const unmatchedPauses = selectUnmatched(definitions.paused ?? [], repositories);
   const removedReviews = [...parts.listNarrowedReviews(old?.definitions, definitions, unmatchedPauses)];
   const changes = compareDefinitions(old?.definitions, definitions);
-  const { error = [], warning = [] } = Object.groupBy(
+  const { automations, issues, connected } = await planAutomations(definitions, parts.listConnected);
+  const routed = [{ file: ROUTES_FILE, routes: definitions.routes }, ...definitions.generals];
+  const {
+    error = [],
+    warning = [],
+    note = [],
+  } = Object.groupBy(
     [
       ...(replaceAll ? [] : checkReplacement(oldFiles, files)),
       ...(removeReviews ? [] : checkRemovedReviews(removedReviews)),
@@ -120,17 +129,22 @@ async function plan({ files, removeReviews, replaceAll }: PlanRequest, parts: De
       ...checkOrchestrators(nodes, target),
       ...checkDownOrchestrators(facts, target),
       ...checkGenerals(facts, target),
+      ...checkProposals(facts, target),
+      ...routed.flatMap((file) => checkTriggers(file, cards)),
+      ...issues,
       ...checkChat(cards, definitions),
       ...checkMisplacedMatchers(definitions),
-      ...checkRepositories(definitions, repositories, cards),
+      ...checkRepositories(definitions, [...repositories, ...connected], cards),
       ...checkRoutes(facts, target, localRoutes),
       ...checkLocalRoutes(facts, changes, localRoutes),
       ...checkRemovedReviewers(old?.definitions, definitions),
     ],
     ({ level }) => level,
   );
-  const [errors = [], warnings = []] = [error, warning].map((all) => all.map(({ level: _, ...issue }) => issue));
-  return { current, isNew, changes, files: changedFiles, removedReviews, errors, warnings, nodes };
+  const [errors = [], warnings = [], notes] = [error, warning, note].map((all) =>
+    all.map(({ level: _, ...issue }) => issue),
+  );
+  return { current, isNew, changes, files: changedFiles, removedReviews, errors, warnings, notes, automations, nodes };
 }
 
 /** The same files are applied again to settle a lost set, or for a node that trusts only the new writer. */

@@ -21,7 +21,10 @@ export function checkRepositories(
   const places = [
     { place: `paused in ${ROUTES_FILE}`, patterns: paused },
     { place: `match.repository in ${ROUTES_FILE}`, patterns: listPatterns(routes) },
-    ...generals.map(({ file, routes }) => ({ place: `when.repositories in ${file}`, patterns: listPatterns(routes) })),
+    ...generals.map(({ file, repositories = [] }) => ({
+      place: `when.repositories in ${file}`,
+      patterns: repositories,
+    })),
   ];
   return places.flatMap(({ place, patterns }) =>
     selectUnmatched(patterns, known).map((pattern) => describeUnmatched(pattern, place, known, cards)),
@@ -30,7 +33,7 @@ export function checkRepositories(
 
 export function selectUnmatched(patterns: readonly string[], known: readonly string[]): string[] {
   return [...new Set(patterns)].filter(
-    (pattern) => pattern !== '**' && !known.some((name) => matchesRepository(pattern, name)),
+    (pattern) => pattern !== '**' && !known.some((name) => matchesRepository(pattern.replace(/^!/, ''), name)),
   );
 }
 
@@ -39,14 +42,16 @@ function listPatterns(routes: readonly FileRule[]): string[] {
 }
 
 function describeUnmatched(
-  pattern: string,
+  written: string,
   place: string,
   known: readonly string[],
   cards: readonly ForgeCard[],
 ): PlanIssue {
-  const fullNames = listMeantHosts(pattern, known, cards).map((host) => `${host}/${pattern}`);
+  const sign = written.startsWith('!') ? '!' : '';
+  const pattern = written.slice(sign.length);
+  const fullNames = listMeantHosts(pattern, known, cards).map((host) => `${sign}${host}/${pattern}`);
   if (fullNames.length > 0) {
-    const problem = `${place} has ${pattern}, which would have no effect: a name without a host means GitHub`;
+    const problem = `${place} has ${written}, which would have no effect: a name without a host means GitHub`;
     const fix = `Write ${fullNames.join(' or ')}. If you do mean GitHub, write the URL.`;
     return { level: 'error', problem, fix };
   }
@@ -54,8 +59,8 @@ function describeUnmatched(
   const meant = known.find((name) => withoutHost(name) === nearest);
   return {
     level: 'warning',
-    problem: `${place} has ${pattern}, which matches no repository that the mesh knows, so it has no effect now`,
-    fix: `${meant === undefined ? 'Check the name.' : `Did you mean ${meant}?`} The mesh knows a repository after its first event.`,
+    problem: `${place} has ${written}, which matches no repository that the mesh knows, so it has no effect now`,
+    fix: `${meant === undefined ? 'Check the name.' : `Did you mean ${sign}${meant}?`} The mesh knows a repository after its first event.`,
   };
 }
 

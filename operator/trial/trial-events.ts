@@ -5,14 +5,17 @@ import { generalOfSlot } from '../../protocols/ids.ts';
 import { MAX_TRIAL_EVENTS } from '../../protocols/wire/trial-frames.ts';
 import { parseForge } from '../../protocols/work/capabilities.ts';
 import { isFromOtherOrg } from '../../roles/policy/orgs/questions.ts';
+import type { Roster } from '../../roles/ports/mesh/roster.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
 import type { EventHistory } from '../../roles/replica/tables/event-history.ts';
 import { resolveKnownSubject } from '../../roles/replica/tables/repository-names.ts';
+import { checkTriggers } from '../definitions/triggers.ts';
 import { iterateCandidates } from '../events/candidates.ts';
 import { NameResolver } from '../names/name-resolver.ts';
 import { findEvent } from '../queries.ts';
 
 export interface TrialEventParts extends EventHistoryParts {
+  readonly roster: Pick<Roster, 'members'>;
   /** Whether `when` matches an event, apart from `paths`. */
   readonly matchesWhen: (definition: GeneralDefinition, event: MeshEvent) => boolean;
 }
@@ -65,9 +68,12 @@ async function findNewestMatches(general: TriedGeneral, parts: TrialEventParts):
   }
   if (found.length > 0) return found;
   const id = general.definition === undefined ? `that ${general.name} got` : 'that `when` matches';
+  const cards = parts.roster.members().map(({ presence }) => presence.card);
+  const [cause] = general.definition ? checkTriggers(general.definition, cards) : [];
+  const hint = cause ? `${cause.problem}. ${cause.fix} ` : '';
   const fix =
     'Name an event or a subject such as acme/api#7, to see which condition fails. `mindmesh events` lists the stored events.';
-  throw new MeshError('not-found', { what: 'recent event', id }, { fix });
+  throw new MeshError('not-found', { what: 'recent event', id }, { fix: hint + fix });
 }
 
 function isMatch({ name, definition }: TriedGeneral, { event, tasks }: OwnHistory, parts: TrialEventParts): boolean {

@@ -17,13 +17,11 @@ import {
 } from '../../protocols/wire/trial-frames.ts';
 import { reachesChat } from '../../roles/policy/definitions/chat.ts';
 import type { Mesh } from '../../roles/ports/mesh/links.ts';
-import type { Roster } from '../../roles/ports/mesh/roster.ts';
 import { findTrialEvents, type TrialEventParts, type TriedGeneral } from './trial-events.ts';
 import { rankTrialNodes, type TrialPlacement } from './trial-nodes.ts';
 
 export interface TryParts extends TrialEventParts, Omit<TrialPlacement, 'event' | 'clusters'> {
   readonly mesh: Pick<Mesh, 'open'>;
-  readonly roster: Pick<Roster, 'members'>;
   readonly listFailedConditions: (definition: GeneralDefinition, event: MeshEvent) => readonly string[];
   readonly getCredential: () => TrialOrder['credential'];
   /** Absent unless this node has the role general. */

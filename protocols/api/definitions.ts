@@ -65,6 +65,16 @@ export type Change = z.infer<typeof ChangeSchema>;
 const ChangedFileSchema = z.object({ name: z.string(), before: z.string().optional(), after: z.string().optional() });
 export type ChangedFile = z.infer<typeof ChangedFileSchema>;
 
+/** A general with a schedule on repositories, or with `output: pull-request`. */
+const AutomationSchema = z.object({
+  general: z.string(),
+  /** Number of tasks that its schedule starts each time, with the repositories that are connected now. */
+  tasks: z.int().nonnegative().optional(),
+  /** Of its file, for `approvals.waive`. */
+  digest: z.string().optional(),
+});
+export type Automation = z.infer<typeof AutomationSchema>;
+
 const PlanSchema = z.object({
   current: SetStampSchema.optional(),
   /** Applying makes a new version. With the same files, it does so only to settle a lost or refused set. */
@@ -75,6 +85,9 @@ const PlanSchema = z.object({
   /** The set cannot be applied while there are any. */
   errors: z.array(IssueSchema.extend({ peer: PeerIdSchema.optional() })),
   warnings: z.array(IssueSchema),
+  /** Possible problems that the mesh cannot verify. compat: 59284aba omits this and `automations`. */
+  notes: z.array(IssueSchema).optional(),
+  automations: z.array(AutomationSchema).optional(),
   /** What the nodes would do with the set. */
   nodes: z.array(NodeRolloutSchema),
 });

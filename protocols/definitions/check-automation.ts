@@ -1,4 +1,4 @@
-import { isNodeTool, WRITE_TOOLS } from '../manifest.ts';
+import { isNodeTool, isSubjectTool, WRITE_TOOLS } from '../manifest.ts';
 import { isOwnerAndName, readRepositoryPattern } from '../repositories/repository-pattern.ts';
 import { isProposalOutput } from '../work/proposal.ts';
 import { EACH_CLUSTER, isAboutCluster, isCampaign, isManual, listEvents } from './build-general.ts';
@@ -38,8 +38,9 @@ function checkManual({ when }: FrontMatter): Mistake[] {
   );
 }
 
-function checkCampaign({ when: { repositories }, output = 'chat', trust }: FrontMatter): Mistake[] {
+function checkCampaign({ when: { repositories }, output = 'chat', trust, tools = [] }: FrontMatter): Mistake[] {
   const path = ['when', 'repositories'];
+  const subjectTools = tools.filter(isSubjectTool);
   return [
     // Events of scripts may have any name as their repository, but a campaign needs a forge.
     ...(repositories ?? []).flatMap((pattern, at) =>
@@ -58,6 +59,11 @@ function checkCampaign({ when: { repositories }, output = 'chat', trust }: Front
       output !== 'chat' && !isProposalOutput(output),
       ['output'],
       'needs an event to answer, which this general never gets: use issue, pull-request or chat',
+    ),
+    ...mistakeIf(
+      subjectTools.length > 0,
+      ['tools'],
+      `this general has no issue, pull request or commit of its own: remove ${subjectTools.join(', ')}`,
     ),
     ...mistakeIf(trust !== undefined, ['trust'], 'has no effect, because no author starts this general: remove it'),
   ];

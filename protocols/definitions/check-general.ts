@@ -100,9 +100,12 @@ function checkEvents({ when }: FrontMatter): Mistake[] {
     const text = `cannot be used with ${without.join(', ')}, because such events have no ${key}: remove one, or use two files`;
     return mistakeIf(when[key] !== undefined && without.length > 0, ['when', key], text);
   });
+  const examples = when.repositories
+    ? '`schedule: "0 8 * * MON"`, `events: manual` or other events beside repositories'
+    : WHEN_EXAMPLES;
   const negated = (['labels', 'branches', 'repositories'] as const).flatMap((key) =>
     mistakeIf(
-      when[key]?.some((pattern) => pattern.startsWith('!')) === true && !isManual(when),
+      when[key]?.some((pattern) => pattern.startsWith('!')) === true && events.length > 0,
       ['when', key],
       `cannot exclude with !: list the ${key} that the general is for`,
     ),
@@ -111,7 +114,7 @@ function checkEvents({ when }: FrontMatter): Mistake[] {
     ...mistakeIf(
       events.length === 0 && !isManual(when),
       ['when'],
-      `names no event, path, label or schedule: write ${WHEN_EXAMPLES}`,
+      `names no event, path, label or schedule: write ${examples}`,
     ),
     ...mistakeIf(when.timeZone !== undefined, ['when', 'timeZone'], 'has no effect without when.schedule: remove it'),
     ...unmatchable,

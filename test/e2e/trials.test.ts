@@ -230,6 +230,9 @@ describe('trials on a mesh with one process for each role', () => {
       [{ file: toFile('broken.md', 'when: {}', 'Look.') }, /broken\.md:2/],
       [{ file: { name: 'developer.md', text: 'Be brief.' }, event: subjects.docs }, /because it executes code/],
     ];
+    await assert.rejects(tryGeneral({ file: toFile('notes.md', 'when: release_published', 'Look.') }), {
+      fix: /^notes\.md gets no release_published from GitHub/,
+    });
     for (const [request, message, node] of refusals) await assert.rejects(tryGeneral(request, node), message);
     assert.deepEqual([(await postAs('operator', { file: WEEKLY })).status, model.getRequests().length], [403, calls]);
   });

@@ -112,3 +112,31 @@ test(
     assert.ok(prompts.some((text) => text.includes(INSTRUCTIONS) && text.includes('cluster "old"')));
   },
 );
+
+test('host / two builds / apply names a node of 59284aba that cannot parse an automation', PATIENT, async (t) => {
+  const [[oldBuild = ''], [newBuild = '']] = [(await daemonOfRelease('59284aba')).args, (await releasedDaemon()).args];
+  const dir = await mkdtemp(join(tmpdir(), 'mindmesh-two-builds-'));
+  const nodes = NODES.map((each) => ({ ...each, runsAppliedSets: true as const }));
+  const mesh = await DevMesh.prepare({
+    dir,
+    preferPorts: false,
+    launcher: LAUNCHER,
+    nodes,
+    env: { MINDMESH_BUILD: newBuild },
+  });
+  t.after(async () => {
+    await mesh.stop();
+    await rm(dir, { recursive: true, force: true });
+  });
+  for (const { name } of nodes) mesh.start(name, name === 'old' ? { MINDMESH_BUILD: oldBuild } : {});
+  await mesh.waitUntilReady();
+  await mkdir(join(dir, 'generals'));
+  const apply = async (when: string) => {
+    await writeFile(join(dir, 'generals/billing.md'), `---\nwhen: ${when}\n---\n${INSTRUCTIONS}\n`);
+    const args = [newBuild, 'apply', 'generals', '--socket', nodeFilePaths(mesh.node('orchestrator').dir).socket];
+    return (await promisify(execFile)(process.execPath, args, { cwd: dir })).stdout;
+  };
+  assert.match(await apply('issue'), /It runs on 4 of 4 nodes/);
+  assert.match(await apply('manual'), /^old: .*older version.*billing\.md has the event manual.*It runs on 3 of 4/ms);
+  assert.equal((await mesh.status('old')).definitions?.version, 1);
+});

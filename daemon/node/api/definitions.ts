@@ -12,6 +12,8 @@ import { loadKnownNodes } from '../../../roles/replica/queries/nodes/known-nodes
 import { selectAbsentNodes } from '../../../roles/replica/queries/nodes/replaced-nodes.ts';
 import { listConnections } from '../../../roles/replica/tables/connections.ts';
 import { parseLeadingRepository } from '../../../roles/replica/tables/repository-names.ts';
+import { matchesRepository } from '../../../roles/text/patterns/glob.ts';
+import { isSelected } from '../../../roles/text/patterns/selection.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { findRights } from '../orgs/org-nodes.ts';
 
@@ -28,6 +30,12 @@ export function composeDefinitionsApi(parts: HealthParts, routes: RoutesInForce)
       return inForce?.routes.filter(({ source }) => source === 'local') ?? [];
     },
     loadRepositories: () => loadRepositories(parts.core),
+    listConnected: async (patterns) => {
+      const rows = await listConnections(parts.core.store.tables);
+      return {
+        names: rows.flatMap(([, { name, names }]) => (isSelected(patterns, names, matchesRepository) ? name : [])),
+      };
+    },
     listNarrowedReviews,
     listReplacedRoutes,
   });

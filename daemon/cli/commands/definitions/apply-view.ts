@@ -26,7 +26,9 @@ export const resultRendering: Rendering<ApplyReport> = {
   table: (report, display) =>
     [
       renderTable(report.nodes, listNodeColumns(report), display),
+      renderAutomations(report),
       renderNodeIssues(report, display) +
+        (report.notes ?? []).map((each) => renderProblem('note', each, display)).join('') +
         report.warnings.map((each) => renderProblem(display.paint.yellow('warning'), each, display)).join('') +
         report.errors.map((each) => renderProblem(display.paint.red('error'), each, display)).join(''),
       `${sanitize(summarize(report))}\n`,
@@ -43,6 +45,18 @@ export function renderChanges({ files, changes, removedReviews }: Plan, { paint 
   ];
   const parts = [...files.map((file) => renderDiff(file, paint)), list.map((line) => `${sanitize(line)}\n`).join('')];
   return parts.flatMap((part) => (part === '' ? [] : `${part}\n`)).join('');
+}
+
+function renderAutomations({ automations = [] }: ApplyReport): string {
+  const lines = automations.flatMap(({ general, tasks, digest }) => [
+    tasks !== undefined && `${general}: its schedule starts ${plural(tasks, 'task')} each time, one per repository`,
+    digest !== undefined && `${general}: digest ${digest}`,
+  ]);
+  if (automations.some(({ digest }) => digest !== undefined))
+    lines.push(
+      'Each pull request needs an approval first, unless approvals.waive of the pushing node names the digest.',
+    );
+  return lines.map((line) => (line ? `${sanitize(line)}\n` : '')).join('');
 }
 
 function listNodeColumns({ isComplete }: ApplyReport): Column<NodeRollout>[] {

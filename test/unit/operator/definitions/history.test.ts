@@ -35,6 +35,7 @@ test('definitions / status / names a lost set until the same files are applied a
     sets,
     loadNodes: async () => [{ card, isLive: true, report: sets.report() }],
     loadLocalRoutes: async () => [],
+    listConnected: async () => ({ names: [] }),
     loadRepositories: async () => [],
     listNarrowedReviews: () => [],
     listReplacedRoutes: () => [],

@@ -7,6 +7,8 @@ import type { DefinitionFile } from '../../../../protocols/definitions/definitio
 import { hasCode, type MeshError } from '../../../../protocols/errors.ts';
 import { NODE_LEVEL, type NodeCard, type OfferedGeneral } from '../../../../protocols/presence.ts';
 import { AppliedSets } from '../../../../roles/replica/definitions/applied-sets.ts';
+import { matchesRepository } from '../../../../roles/text/patterns/glob.ts';
+import { isSelected } from '../../../../roles/text/patterns/selection.ts';
 import { cardOf, peerNamed } from '../../../fakes/cards.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';
 
@@ -14,6 +16,12 @@ const OPS = peerNamed('ops');
 const BILLING = { name: 'billing.md', text: '---\nwhen:\n  paths: [billing/]\n---\nCheck the rounding.\n' };
 const SECURITY = { name: 'security.md', text: 'Tokens live in the vault.\n' };
 const routes = (text: string) => ({ name: 'routes.yaml', text });
+const bump = (settings: string) => ({ name: 'bump.md', text: `---\n${settings}\n---\nUpgrade.\n` });
+const weekly = (repositories: string, output = 'issue') =>
+  bump(`when: { schedule: "@weekly", repositories: [${repositories}] }\noutput: ${output}`);
+/** Connected, but without events. */
+const QUIET = Array.from({ length: 501 }, (_, at) => `initech/r${at}`);
+const ISSUES: Partial<NodeCard> = { writesIssues: true };
 
 function node(name: string, card: Partial<NodeCard> = {}, facts: Partial<NodeFacts> = {}): NodeFacts {
   return { card: cardOf(name, { level: NODE_LEVEL, ...card }), isLive: true, report: { from: [OPS] }, ...facts };
@@ -33,6 +41,9 @@ async function openApi(others: readonly NodeFacts[], { from = [OPS] } = {}) {
     sets,
     loadNodes: async () => [node('ops', {}, { report: sets.report() }), ...nodes],
     loadLocalRoutes: async () => [{ name: 'ours', generals: ['billing'] }],
+    listConnected: async (patterns) => ({
+      names: QUIET.filter((name) => isSelected(patterns, [name], matchesRepository)),
+    }),
     loadRepositories: async () => ['git.acme.test/acme/shop'],
     listNarrowedReviews,
     listReplacedRoutes,
@@ -73,6 +84,44 @@ interface Case {
 }
 
 const CASES: readonly Case[] = [
+  {
+    id: 'a node that cannot parse an automation is named',
+    nodes: [worker('a'), worker('x', { level: 14 })],
+    files: [bump('when: manual')],
+    x: /^older .*bump\.md has the event manual/,
+  },
+  {
+    id: 'a pull request needs issues and a developer',
+    nodes: [worker('x')],
+    files: [weekly('initech/r1', 'pull-request')],
+    warning: /effects\.issues: on.* on x\..*runs the developer/,
+  },
+  {
+    id: 'repositories without events can be listed and excluded',
+    nodes: [
+      worker('x', ISSUES),
+      node('dev', { generals: cardOf('dev', { offers: ['developer-general'] }).generals, sandbox: true }),
+    ],
+    files: [weekly('initech/*, "!initech/r1"', 'pull-request')],
+  },
+  {
+    id: 'a campaign has a limit',
+    nodes: [worker('x', ISSUES)],
+    files: [weekly('initech/*')],
+    warning: /matches 501 repositories.*first 500/,
+  },
+  {
+    id: 'an exclusion needs its host',
+    nodes: [worker('x', ISSUES)],
+    files: [weekly('git.acme.test/acme/*, "!acme/shop"')],
+    error: /Write !git\.acme\.test\/acme\/shop\./,
+  },
+  {
+    id: 'a route for alerts needs their source',
+    nodes: [worker('a'), node('x', { roles: ['aggregator'], webhooks: [] })],
+    files: [routes('routes: [{ match: { alertLabels: team=db }, generals: [security] }]')],
+    warning: /routes\.yaml gets no alerts/,
+  },
   {
     id: 'an orchestrator that cannot parse matchers prevents applying them',
     nodes: [worker('a'), node('x', { level: 11 })],
@@ -330,4 +379,14 @@ test('definitions / export / finds a set by version or id, and lists what is sto
   for (const name of ['1', set.id.slice(0, 8)])
     assert.deepEqual(await api.exportDefinitions({ set: name }), { set, files: [BILLING] });
   await assert.rejects(api.exportDefinitions({ set: '7' }), ({ fix }: MeshError) => /versions 2 \(\w+\), 1 /.test(fix));
+});
+
+test('definitions / plan / a schedule counts neither excluded nor paused repositories', async () => {
+  const { plan } = await openApi([worker('x')]);
+  const files = [BILLING, weekly('"initech/r?", "!initech/r1"', 'pull-request'), routes('paused: initech/r2')];
+  const { automations } = await plan(files);
+  assert.deepEqual(
+    automations?.map(({ general, tasks, digest }) => [general, tasks, digest?.length]),
+    [['bump', 8, 40]],
+  );
 });

@@ -57,6 +57,8 @@ test('definitions / automations / each combination that cannot work has one erro
     [`${WEEKLY}\noutput: comment`, /:3: output: .*use issue, pull-request or chat/],
     ['when: manual\noutput: label', /use issue, pull-request or chat/],
     ['when: manual\ntrust: owner', /trust: has no effect/],
+    ['when: { repositories: [acme/*, "!acme/old"] }', /`events: manual` or other events beside repositories/],
+    ['when: manual\ntools: read_diff, grep', /remove read_diff/],
     ['when: [manual, issue]', /remove manual/],
     ['when: { events: manual, schedule: "@daily", repositories: "*" }', /generals run/],
     ['when: { events: manual, branches: dev }', /when\.branches: .*default branch/],

@@ -99,3 +99,12 @@ test('cli / apply / a diff shows changed lines with their context, and no contro
   assert.deepEqual(renderDiff({ name: 'a.md', before: lines.join('\n'), after }, PLAIN).split('\n'), expected);
   assert.match(renderDiff({ name: 'a.md', before: 'a\r\n', after: 'a\n' }, PLAIN), /only line endings/);
 });
+
+test('cli / apply / a dry run prints the tasks of a schedule, digests and notes', async (t) => {
+  const added = { automations: [{ general: 'bump', tasks: 0, digest: 'c0ffee' }], notes: [{ problem: 'p', fix: 'f' }] };
+  const terminal = await prepare(t, {
+    planDefinitions: async (request) => ({ ...(await operatorApi().planDefinitions(request)), ...added }),
+  });
+  assert.equal(await runCli(['apply', '.', '--dry-run'], terminal), 0);
+  assert.match(terminal.out(), /starts 0 tasks each time.*bump: digest c0ffee\n.*approvals\.waive.*note: p/s);
+});

@@ -1,0 +1,82 @@
+import type { Automation } from '../../protocols/api/definitions.ts';
+import type { Definitions, GeneralDefinition } from '../../protocols/definitions/definitions.ts';
+import { NEED_FIXES } from '../../protocols/display/capability-text.ts';
+import { hasTrait } from '../../protocols/generals.ts';
+import { hasFeature, type NodeCard } from '../../protocols/presence.ts';
+import { MAX_CAMPAIGN_REPOSITORIES } from '../../protocols/work/campaign.ts';
+import { isProposalOutput } from '../../protocols/work/proposal.ts';
+import { isRepositoryPaused } from '../../roles/policy/definitions/pause.ts';
+import type { PlanIssue } from './checks.ts';
+import { type NodeFacts, type RolloutTarget, willOffer } from './rollout.ts';
+
+export type ListConnected = (
+  patterns: readonly string[],
+) => Promise<{ readonly names: readonly string[]; readonly caveat?: string }>;
+
+/** Returns what each general would start, and the connected repositories that the patterns of campaigns name. */
+export async function planAutomations(definitions: Definitions, listConnected: ListConnected) {
+  const plans = await Promise.all(definitions.generals.map((each) => planGeneral(each, definitions, listConnected)));
+  return {
+    automations: plans
+      .map(({ automation }) => automation)
+      .filter(({ tasks, digest }) => (tasks ?? digest) !== undefined),
+    issues: plans.flatMap(({ issues = [] }) => issues),
+    connected: plans.flatMap(({ connected = [] }) => connected),
+  };
+}
+
+async function planGeneral(
+  { file, manifest, digest, routes, repositories, isManual }: GeneralDefinition,
+  definitions: Definitions,
+  listConnected: ListConnected,
+): Promise<{ automation: Automation; issues?: PlanIssue[]; connected?: string[] }> {
+  const automation = { general: manifest.name, digest: manifest.output === 'pull-request' ? digest : undefined };
+  if (repositories === undefined || !(isManual || routes.some(({ schedule }) => schedule))) return { automation };
+  const { names, caveat } = await listConnected(repositories);
+  const exclusions = repositories.flatMap((pattern) => (pattern.startsWith('!') ? pattern.slice(1) : []));
+  const excluded = exclusions.length > 0 ? (await listConnected(exclusions)).names : [];
+  const started = names.slice(0, MAX_CAMPAIGN_REPOSITORIES).filter((name) => !isRepositoryPaused(definitions, [name]));
+  const issues: PlanIssue[] = [];
+  if (names.length > MAX_CAMPAIGN_REPOSITORIES) {
+    const problem = `${file} matches ${names.length} repositories, and runs only on the first ${MAX_CAMPAIGN_REPOSITORIES}`;
+    issues.push({ level: 'warning', problem, fix: 'Divide when.repositories among several files.' });
+  }
+  if (caveat !== undefined)
+    issues.push({
+      level: 'note',
+      problem: `${file}: ${caveat}`,
+      fix: 'Check the forge credentials of the orchestrators, or poll those repositories.',
+    });
+  return {
+    automation: { ...automation, tasks: isManual ? undefined : started.length },
+    issues,
+    connected: [...names, ...excluded],
+  };
+}
+
+/** Finds the proposals that no node could turn into an issue or a draft. */
+export function checkProposals(nodes: readonly NodeFacts[], target: RolloutTarget): PlanIssue[] {
+  return target.definitions.generals.flatMap((general) => {
+    const { name, output } = general.manifest;
+    const offering = nodes.filter((node) => willOffer(node, general, target)).map(({ card }) => card);
+    const issues: PlanIssue[] = [];
+    if (isProposalOutput(output) && offering.length > 0 && !offering.some(({ writesIssues }) => writesIssues)) {
+      const problem = `no node that would run ${name} can open issues, which \`output: ${output}\` requires`;
+      const fix = `Set \`effects.issues: on\` and a forge credential on ${offering.map((card) => card.name).join(' or ')}.`;
+      issues.push({ level: 'warning', problem, fix });
+    }
+    if (output === 'pull-request' && !nodes.some(({ card }) => canDevelop(card))) {
+      const problem = `no node of this version runs the developer with a sandbox, so the briefs of ${name} may not become tested drafts`;
+      issues.push({ level: 'warning', problem, fix: NEED_FIXES.sandbox });
+    }
+    return issues;
+  });
+}
+
+function canDevelop(card: NodeCard): boolean {
+  return (
+    hasFeature(card, 'automations') &&
+    card.sandbox === true &&
+    card.generals.some(({ name }) => hasTrait(name, 'develops'))
+  );
+}
