@@ -29,6 +29,8 @@ export type GeneralTrait =
   | 'investigates-alerts'
   /** Asks questions until an issue is ready to implement. Its findings are questions, not defects. */
   | 'refines-issues'
+  /** Labels every new issue. */
+  | 'sorts-issues'
   /** Implements issues and maintains the resulting pull requests. */
   | 'develops'
   /** Starts a documentation run after a merge. */
@@ -99,14 +101,14 @@ export const GENERALS: readonly GeneralKind[] = [
     title: 'Triage',
     replicas: 1,
     specialisations: ['prioritization', 'triage', 'routing'],
-    traits: ['answers-alerts', 'investigates-alerts'],
+    traits: ['answers-alerts', 'investigates-alerts', 'sorts-issues'],
   },
   {
     name: 'priority-general',
     title: 'Priority',
     replicas: 1,
     specialisations: ['urgency', 'severity', 'escalation'],
-    traits: ['answers-alerts'],
+    traits: ['answers-alerts', 'sorts-issues'],
   },
   {
     name: 'general-purpose-general',

@@ -5,6 +5,7 @@ import { findGeneralKind } from './generals.ts';
 import { compareText, EpochSchema, PeerIdSchema } from './ids.ts';
 import { ROLES } from './names.ts';
 import { AssumedContextSchema } from './work/context-window.ts';
+import { WaiverSchema } from './work/waiver.ts';
 
 const OfferedGeneralSchema = z.object({
   name: z.string(),
@@ -154,6 +155,8 @@ export const NodeCardSchema = z.object({
    * none. compat: 78c75dc7 always omits this.
    */
   servesCode: z.array(z.string()).optional(),
+  /** Its `approvals.waive`, if it can build and push (T13). compat: 59284aba always omits this. */
+  waives: z.array(WaiverSchema).optional(),
   /** The newest feature level that the node supports (`hasFeature`). compat: 17d5b54b omits this, and has level 0. */
   level: z.int().nonnegative().optional(),
   /** Version of the build. */

@@ -1,4 +1,5 @@
 import type { Capability } from '../../roles/orchestrator/capability.ts';
+import { BriefStarter } from './followers/brief-starter.ts';
 import { PartStarter } from './followers/part-starter.ts';
 import { PullWatch } from './followers/pull-watch.ts';
 import { Developments } from './routing/developments.ts';
@@ -9,5 +10,5 @@ export const DEVELOP_CAPABILITY: Capability = {
   name: 'develop',
   projections: [DEVELOPMENTS],
   advisers: (parts) => [new Developments(parts.options.people ?? {}, parts)],
-  followers: [PullWatch, PartStarter],
+  followers: [PullWatch, PartStarter, BriefStarter],
 };

@@ -55,6 +55,7 @@ function checkForgeHosts({ gitea, github, ingest, approvals, runs, routes, model
   const names = {
     'approvals.always': approvals.always,
     'approvals.autoMerge': approvals.autoMerge,
+    'approvals.waive': approvals.waive.flatMap(({ repositories }) => repositories),
     'model.budgets.repositories': Object.keys(model.budgets.repositories),
     routes: routes.flatMap(({ match }) => match.repository ?? []),
     runs: runs.map(({ repository }) => repository),

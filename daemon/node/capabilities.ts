@@ -23,6 +23,7 @@ export type Equipment = Pick<
   | 'sandbox'
   | 'proofSandbox'
   | 'servesCode'
+  | 'waives'
   | 'checkAuthor'
 >;
 
@@ -45,6 +46,7 @@ export async function inspectEquipment(
   const writes = readsCode ? listWritableEffects(config) : [];
   const servesCode = readsCode ? config.alerts.repositories.map((pattern) => toListedName(pattern, forges)) : [];
   const pushes = config.effects.pullRequests === 'on';
+  const waives = config.approvals.waive;
   const equipment = {
     generals,
     ...(asksGitHub && { asksGitHub }),
@@ -57,6 +59,7 @@ export async function inspectEquipment(
     sandbox: hasSandbox && pushes,
     ...(hasSandbox && !pushes && { proofSandbox: true as const }),
     ...(servesCode.length > 0 && { servesCode }),
+    ...(offersDeveloper && hasSandbox && pushes && waives.length > 0 && { waives }),
   };
   return { equipment, sandbox };
 }

@@ -2,6 +2,7 @@ import { APPROVAL_SOURCE, READY_LABEL } from '../../agents/develop/tables/develo
 import { parseSplit } from '../../agents/develop/tables/issue-plan.ts';
 import type { Issue, MeshEvent } from '../../protocols/events/event.ts';
 import { buildEventId } from '../../protocols/ids.ts';
+import { parseBrief } from '../../protocols/work/proposal.ts';
 import type { Row } from '../../roles/replica/tables/rows.ts';
 
 export interface ApprovalEventOptions {
@@ -28,7 +29,9 @@ export interface ApprovalEventOptions {
 export function createApprovalEvent(options: ApprovalEventOptions): MeshEvent {
   const { conversation, source, textHash, by, at, org, unique, last } = options;
   const id = buildEventId(APPROVAL_SOURCE, unique);
-  const defaultBranch = last?.data.defaultBranch;
+  // The event of a brief is about whatever started its general.
+  const brief = parseBrief(conversation);
+  const defaultBranch = brief?.base ?? last?.data.defaultBranch;
   return {
     specversion: '1.0',
     id,
@@ -48,8 +51,8 @@ export function createApprovalEvent(options: ApprovalEventOptions): MeshEvent {
     ...(last && { causationid: last.id }),
     data: {
       action: 'approved',
-      issue: buildIssue(conversation, last?.data.issue),
-      facts: { textHash, ...(parseSplit(conversation).plan && { decidedAt: at }) },
+      issue: buildIssue(conversation, brief === undefined ? last?.data.issue : undefined),
+      facts: { textHash, ...(brief && { isBrief: true }), ...(parseSplit(conversation).plan && { decidedAt: at }) },
       defaultBranch,
     },
   };

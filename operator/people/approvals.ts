@@ -6,6 +6,7 @@ import {
   findDecision,
   type WantedApproval,
 } from '../../agents/develop/tables/approval-decision.ts';
+import { loadBriefState } from '../../agents/develop/tables/brief-state.ts';
 import { computePlanHash, parseSplit } from '../../agents/develop/tables/issue-plan.ts';
 import { findApprovalRound } from '../../agents/develop/tables/rounds.ts';
 import type { Page, PageQuery } from '../../protocols/api/page.ts';
@@ -13,6 +14,7 @@ import type { ApprovalLine, ApprovalRequest } from '../../protocols/api/people.t
 import { MeshError } from '../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import { timestamp } from '../../protocols/time.ts';
+import { parseBrief } from '../../protocols/work/proposal.ts';
 import { isHashPrefix, issueTextHash, MIN_HASH_PREFIX } from '../../roles/policy/text-hash.ts';
 import type { RepositoryAddresses } from '../../roles/ports/forge/platform.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
@@ -50,7 +52,10 @@ export class Approvals {
 
   /** Returns the oldest first. */
   async list({ all, ...query }: PageQuery & { readonly all?: boolean }): Promise<Page<ApprovalLine>> {
-    const lines = [...(await this.#listRequested()), ...(all === true ? await this.#listUnrequested() : [])];
+    const lines = [
+      ...(await this.#listRequested(all === true)),
+      ...(all === true ? await this.#listUnrequested() : []),
+    ];
     const keyed = lines
       .filter(({ state }) => all === true || state === 'open')
       .map((line) => [tableKey(sortable(line.at), line.subject, line.textHash), line] as const);
@@ -60,7 +65,8 @@ export class Approvals {
 
   /** Resolves once the decision is on disk. @throws MeshError `not-found`, `usage` if several texts match */
   async decide({ subject, hash, verdict, reason, by = DEFAULT_OPERATOR }: ApprovalRequest): Promise<ApprovalLine> {
-    const line = selectRequest(await this.#listRequested(), resolveKnownSubject(subject, this.#parts.tables), hash);
+    const known = resolveKnownSubject(subject, this.#parts.tables);
+    const line = selectRequest(await this.#listRequested(true, known), known, hash);
     const at = timestamp(this.#parts.runtime);
     const decision = { by, via: 'cli', reason } as const;
     const text = { subject: line.subject, textHash: line.textHash };
@@ -130,7 +136,7 @@ export class Approvals {
   }
 
   /** Returns each text once: requests of agents, and issues that are ready and wait for a member. */
-  async #listRequested(): Promise<ApprovalLine[]> {
+  async #listRequested(withWaived = true, only?: string): Promise<ApprovalLine[]> {
     const { tables } = this.#parts;
     const lines = new Map<string, ApprovalLine>();
     for (const [, row] of await rangeRows(tables, 'approvals_asked')) {
@@ -138,19 +144,26 @@ export class Approvals {
       const { subject, textHash, what, general, eventId, slot, at } = row;
       lines.set(tableKey(subject, textHash), this.#withState({ subject, textHash, what, general, eventId, slot, at }));
     }
-    for (const line of await this.#listReadyIssues()) lines.set(tableKey(line.subject, line.textHash), line);
+    for (const line of await this.#listReadyIssues(withWaived, only))
+      lines.set(tableKey(line.subject, line.textHash), line);
     return [...lines.values()];
   }
 
-  async #listReadyIssues(): Promise<ApprovalLine[]> {
+  async #listReadyIssues(withWaived: boolean, only?: string): Promise<ApprovalLine[]> {
     const { tables, isWanted } = this.#parts;
     const rows = await rangeRows(tables, 'conversations_status', { prefix: tableKey('ready_for_dev', '') });
-    return rows.flatMap(([key]) => {
+    const lines = rows.map(async ([key]) => {
       const subject = key.slice(key.indexOf(KEY_SEPARATOR) + 1);
+      if (only !== undefined && subject.toLowerCase() !== only.toLowerCase()) return [];
       const conversation = findReadyConversation(subject, tables);
-      if (!conversation?.textHash || !isWanted(conversation.repo_full_name)) return [];
+      const brief = parseBrief(conversation);
+      if (!conversation?.textHash || (brief === undefined && !isWanted(conversation.repo_full_name))) return [];
       const { textHash, code, eventId, slot, updated_at: at } = conversation;
       const what = `development of issue #${conversation.issue_number}`;
+      if (brief !== undefined) {
+        const request = { subject, textHash, what: `${what}, proposed by ${brief.general}`, eventId, slot, at };
+        return this.#describeBrief(request, withWaived);
+      }
       const shortCode = code === undefined ? {} : { code: code.slice(0, CODE_DIGITS) };
       return [
         this.#withState(
@@ -159,6 +172,16 @@ export class Approvals {
         ),
       ];
     });
+    return (await Promise.all(lines)).flat();
+  }
+
+  /** A brief is open again after a build that left no draft. One that a waiver started waits for nobody. */
+  async #describeBrief(request: Omit<ApprovalLine, 'state'>, withWaived: boolean): Promise<ApprovalLine[]> {
+    const { is, isWaived } = await loadBriefState(request.subject, this.#parts);
+    const toOpen = (note: string): ApprovalLine[] => [{ ...request, what: `${request.what} (${note})`, state: 'open' }];
+    if (is === 'failed' || is === 'closed') return toOpen(is === 'failed' ? 'build failed' : 'draft closed');
+    if (isWaived) return withWaived ? toOpen('started under a waiver') : [];
+    return [this.#withState(request)];
   }
 
   /** Decisions without an open request: given in advance, or about work that has ended. */

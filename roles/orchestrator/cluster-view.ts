@@ -23,6 +23,7 @@ import { LoadEstimate } from './load-estimate.ts';
 import { listOwners, NO_OWNERS, type Owners } from './ownership.ts';
 import { deriveNeeds, markUnfit, type NeedsContext, type TaskNeeds } from './routing/needs.ts';
 import { findUnavailableReason, hasCapacity, type Offering, requireModel } from './routing/offering.ts';
+import { deriveProposalNeeds, markNonBuilders } from './routing/proposal-builders.ts';
 
 export interface ClusterViewParts {
   readonly tables: Tables;
@@ -125,7 +126,8 @@ export class ClusterView {
 
   /** Returns what a node must have for a general's task. */
   needsOf(event: MeshEvent, general: string, terms: Pick<NeedsContext, 'clusterLabel' | 'model'> = {}): TaskNeeds {
-    return deriveNeeds(event, general, { ...terms, ...this.describeGeneral(general) });
+    const needs = deriveNeeds(event, general, { ...terms, ...this.describeGeneral(general) });
+    return { ...needs, proposal: deriveProposalNeeds(event, general, this.#parts.tables) };
   }
 
   describeGeneral(general: string): GeneralFacts {
@@ -151,6 +153,11 @@ export class ClusterView {
     const mark = (able: readonly Offering[]) => (needs === undefined ? able : markUnfit(able, needs, this.org));
     if (isQuestionSubject(eventId)) return this.#preferTools(mark(all.filter(({ knowsAsking }) => knowsAsking)));
     if (isQuestion && canAnswerQuestions(general)) return mark(all.filter(({ answersQuestions }) => answersQuestions));
+    if (needs?.proposal !== undefined) {
+      const marked = markNonBuilders(all, needs.proposal, this.#parts.tables);
+      // A placed task falls back to marked nodes.
+      return mark(isPlaced ? marked.filter(({ missing }) => missing === undefined) : marked);
+    }
     // compat: 17d5b54b cannot prove findings.
     if (needs?.isProof) return mark(all.filter(({ proves }) => proves));
     return mark(parseRequestingOrg(eventId) === undefined ? all : all.filter(({ opensTexts }) => opensTexts));
@@ -363,6 +370,7 @@ export class ClusterView {
       opensTexts,
       answersQuestions,
       ...(hasFeature(card, 'proofs') && { proves: true as const }),
+      ...(hasFeature(card, 'automations') && { buildsProposals: true as const, waives: card.waives }),
       knowsAsking,
       asksGitHub,
       forges,
@@ -385,9 +393,9 @@ function formatTarget({ cluster, opensTexts, knowsAsking, answersQuestions }: Of
 
 /** A cluster's first node with some combination of equipment counts as a change for the tasks that wait for one. */
 function listEquipment({ cluster, models = [], forgeAccess = [], tools = [], ...offering }: Offering): string[] {
-  const flags = (['proves', 'hasModel', 'hasSandbox', 'hasProofSandbox', 'writesChecks'] as const).filter(
-    (flag) => offering[flag],
-  );
+  const flags = (
+    ['proves', 'buildsProposals', 'waives', 'hasModel', 'hasSandbox', 'hasProofSandbox', 'writesChecks'] as const
+  ).filter((flag) => offering[flag]);
   const equipment = [...models, ...forgeAccess.map(({ forge, access }) => `${forge}:${access}`), ...tools, ...flags];
   return equipment.length === 0 ? [] : [`${equipment.join('+')} in ${cluster}`];
 }

@@ -246,13 +246,15 @@ export class EventWorker {
       // A dead letter is usually retried after its general was fixed.
       const definitions = (task.retried && this.#parts.planner.describeSet().definitions) ?? distribution.definitions;
       const terms = omitUndefined({ isQuestion, model, team, definitions });
+      const needs = history.event && this.#parts.planner.needsOf(history.event, task.general, model);
       this.#parts.scheduler.update({ eventId: event.id, subject, number, deadline, ...terms }, task, {
         ...(head && !isReview && { head }),
-        needs: history.event && this.#parts.planner.needsOf(history.event, task.general, model),
-        deadlines: () => ({
-          giveUpAt: this.#retryDeadline(event, task, history),
-          abandonAt: this.#abandonDeadline(history, task.retried?.at),
-        }),
+        needs,
+        deadlines: () => {
+          const abandonAt = this.#abandonDeadline(history, task.retried?.at);
+          // The briefs of a campaign are approved together, and may be queued for days.
+          return { giveUpAt: needs?.proposal ? abandonAt : this.#retryDeadline(event, task, history), abandonAt };
+        },
       });
     }
   }

@@ -29,6 +29,7 @@ import { MAX_QUESTIONS } from '../../agents/develop/product-owner/form.ts';
 import { MAX_PARTS, MAX_PLAN_BYTES } from '../../agents/develop/product-owner/split/proposal.ts';
 import { MAX_REPAIRS } from '../../agents/develop/routing/repair.ts';
 import { APPROVER_WAIT_MS, OTHERS_WAIT_MS } from '../../agents/people/awaited-permissions.ts';
+import { MAX_TRACED_RULES } from '../../agents/repository/briefing/rule-paths.ts';
 import { MAX_SUITES } from '../../agents/repository/testing/suites.ts';
 import { MAX_OUTPUT_CHARS as MAX_TRANSCRIPT_CHARS } from '../../agents/runs/controller/end-run.ts';
 import { MAX_LOST_JOBS } from '../../agents/runs/controller/reconcile.ts';
@@ -51,6 +52,7 @@ import { MAX_XML_CHARS } from '../../lib/xml.ts';
 import { TEXT_LIMITS } from '../../protocols/events/event-constants.ts';
 import { MAX_SETUP_COMMANDS } from '../../protocols/repositories/repository-settings.ts';
 import { MAX_SERVICES } from '../../protocols/repositories/test-environment.ts';
+import { MAX_WAIVERS } from '../../protocols/work/waiver.ts';
 import { count, duration, type LimitTopic, size } from './limit.ts';
 
 const CHARS = 'characters';
@@ -130,6 +132,12 @@ export const DEVELOPER_LIMITS: readonly LimitTopic[] = [
         'Answered comments, reviews and `/mindmesh fix` per pull request',
         count(MAX_ROUNDS),
         'The developer reports the limit and makes no more changes.',
+      ],
+      ['Entries of `approvals.waive`, and patterns in each', count(MAX_WAIVERS), 'The configuration is rejected.'],
+      [
+        'Rule files whose imports are traced for a brief',
+        count(MAX_TRACED_RULES),
+        'Its draft cannot change any `.md`, `.mdc` or `.txt` file.',
       ],
       [
         'Repairs after a comment, review or approved text',

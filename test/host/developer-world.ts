@@ -25,6 +25,7 @@ import { approvalRecord, codeGenerationRecord } from '../fakes/agent-records.ts'
 import { cardOf, peerNamed } from '../fakes/cards.ts';
 import { pullRequestEvent } from '../fakes/events.ts';
 import { FakeNetwork } from '../fakes/fake-mesh.ts';
+import type { BootOptions } from '../fakes/general-node.ts';
 import { bootGeneral, type Death, type GeneralNode, OWNER, offerOf, recordsOn } from '../fakes/general-node.ts';
 import { IssueWorld } from '../fakes/issue-world.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
@@ -282,7 +283,7 @@ async function makeWorld(files: Readonly<Record<string, string>>, packages: Pack
     runtime: manualRuntime(),
     mesh: new FakeNetwork().mesh(peerNamed('node')),
   });
-  const boot = (disk: MemoryDisk, folder: string, death?: Death, mind: Model = model) =>
+  const boot = (disk: MemoryDisk, folder: string, death?: Death, mind: Model = model, options: BootOptions = {}) =>
     bootGeneral({
       blobs,
       disk,
@@ -299,12 +300,13 @@ async function makeWorld(files: Readonly<Record<string, string>>, packages: Pack
         ),
       },
       ...(death && { death }),
+      ...options,
     });
   const close = async () => {
     await server.close();
     await rm(dir, { recursive: true });
   };
-  return { dir, bare, issues, pulls, first, event, model, reviewed, offer, boot, git, close };
+  return { dir, bare, forge, issues, pulls, first, event, model, reviewed, offer, boot, git, close };
 }
 
 const textHash = (event: MeshEvent) => computeEventTextHash(event) ?? '';

@@ -14,7 +14,14 @@ import { formatTestResults } from '../../repository/testing/summary.ts';
 import { performPlan } from '../../review/default-workflow/publish.ts';
 import { recordGeneration } from '../tables/generations.ts';
 import { describeChanges, findNewDescription, formatCommitMessage } from './names.ts';
-import { type AssignedTask, buildCommit, type ChangeSet, collectPaths, type PublishParts } from './publish.ts';
+import {
+  type AssignedTask,
+  buildCommit,
+  type ChangeSet,
+  collectPaths,
+  formatWaiver,
+  type PublishParts,
+} from './publish.ts';
 import { updateDescription } from './pull/description.ts';
 import { type AskedPlaces, type PullAnswer, placeAnswer, toAskedPlaces } from './pull/places.ts';
 import { type DeveloperState, isIssueRevision, type ReviewFeedback } from './state.ts';
@@ -55,6 +62,7 @@ export async function publishAnswer(
   const details = joinBlocks([
     formatAddedPackages(state.added, parts.redact),
     formatTestResults(state.tests ?? [], state.lacking ?? [], parts.redact),
+    formatWaiver(state, parts.redact),
   ]);
   const { merge } = state.review;
   const merged = merge === undefined ? '' : `, which merges ${renderCode(merge.branch, parts.redact)}`;
@@ -70,9 +78,13 @@ export async function publishAnswer(
 }
 
 /** A reviewer knows what is being answered; a person who approved a new issue text needs to see that it was used. */
-function formatPreamble({ review, issue }: DeveloperState & { readonly review: ReviewFeedback }): readonly string[] {
+function formatPreamble({
+  review,
+  issue,
+  waivedBy,
+}: DeveloperState & { readonly review: ReviewFeedback }): readonly string[] {
   if (!isIssueRevision(review)) return [review.reason ?? ''];
-  return [`For the newly approved text of issue ${issue.number}:`];
+  return [`For the ${waivedBy === undefined ? 'newly approved' : 'updated'} text of issue ${issue.number}:`];
 }
 
 export interface DeveloperReply {

@@ -7,10 +7,9 @@ import { isWait } from '../../../roles/general/workflow/waits.ts';
 import type { StepResult } from '../../../roles/general/workflow/workflow.ts';
 import { issueTextHash } from '../../../roles/policy/text-hash.ts';
 import type { Forge, ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
-import { tableKey } from '../../../roles/ports/store/tables.ts';
 import { getNewCommentOrReview } from '../../../roles/replica/queries/permissions.ts';
+import { getBrief, getVerdict } from '../../../roles/replica/queries/proposals.ts';
 import { type DevelopedPull, lookupDevelopedPull } from '../../../roles/replica/tables/developed-pulls.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
 import { isByApprover } from '../../context/task/actor-permission.ts';
 import { describeFailedChecks, listFailedChecks } from '../checks/failed-checks.ts';
 import { isRepairEvent } from '../routing/repair.ts';
@@ -117,8 +116,10 @@ async function loadApprovedIssue(
 ): Promise<DeveloperState['issue'] | undefined> {
   const { repository } = work.event;
   const { tables, forge, isApprovalWanted } = parts;
-  const verdict = getRow(tables, 'approvals', tableKey(subject, textHash))?.verdict;
-  if (verdict === 'denied' || (verdict === undefined && isApprovalWanted(repository))) return undefined;
+  const verdict = getVerdict({ subject, textHash }, tables);
+  // Each later step checks whether a brief is approved or waived.
+  const isWanted = isApprovalWanted(repository) && getBrief(subject, tables) === undefined;
+  if (verdict === 'denied' || (verdict === undefined && isWanted)) return undefined;
   const number = parseIssueSubject(subject)?.number ?? 0;
   const { title, body, state } = await forge.issue({ repository, number }, work.signal);
   if (state !== 'open' || issueTextHash({ title, body }) !== textHash) return undefined;

@@ -1,13 +1,16 @@
 import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
+import { isWaiverEvent } from '../../../protocols/work/waiver.ts';
 import { createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
 import type { StepResult, TaskContext } from '../../../roles/general/workflow/workflow.ts';
 import { issueTextHash } from '../../../roles/policy/text-hash.ts';
+import { isProposalIssue } from '../../../roles/replica/queries/proposals.ts';
 import { isRepairEvent } from '../routing/repair.ts';
 import { findGrant } from '../tables/grant.ts';
 import { beginReview, createStateFromPull } from './begin-review.ts';
 import { HOP_LIMIT } from './hop-limit.ts';
 import { loadApprovedComments } from './issue-comments.ts';
 import { findPriorWork } from './prior-work.ts';
+import { refuseSecondDraft } from './proposals.ts';
 import type { ReviewParts } from './publish.ts';
 import { loadEarlierRequests } from './pull/requests.ts';
 import { createDeveloperState, type DeveloperState } from './state.ts';
@@ -31,7 +34,10 @@ export async function beginDevelopment(
     };
   if (issue === undefined || issue.isPullRequest || review !== undefined)
     return beginReview({ ...context, assignment }, parts);
-  const grant = await findGrant(event, parts);
+  // Each later step checks the waiver.
+  const isApprovalWanted = (repository: string) =>
+    !isWaiverEvent(event.id) && (parts.isApprovalWanted(repository) || isProposalIssue(event, parts.tables));
+  const grant = await findGrant(event, { ...parts, isApprovalWanted });
   if (grant === undefined) return { wait: 'approval' };
   const {
     number,
@@ -55,5 +61,6 @@ export async function beginDevelopment(
     pull === undefined
       ? { ...createDeveloperState(approved, defaultBranch || 'main'), earlier }
       : await createStateFromPull(pull, { issue: approved, remarks: [], requests }, parts.forge, signal);
-  return { to: 'plan', state, skipCheckpoint: true };
+  const refusal = await refuseSecondDraft(state, { ...context, assignment }, parts);
+  return refusal ?? { to: 'plan', state, skipCheckpoint: true };
 }

@@ -11,6 +11,7 @@ import { renderCode } from '../../context/markdown/outgoing.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import { createStepContext } from '../../context/task/step-context.ts';
 import { locateEvent } from '../../context/task/tool-context.ts';
+import { traceRuleFiles } from '../../repository/briefing/rule-paths.ts';
 import { publishAnswer } from './answer.ts';
 import { askModel } from './ask.ts';
 import { beginDevelopment } from './begin.ts';
@@ -38,12 +39,14 @@ import {
 } from './progress.ts';
 import type { DeveloperStep } from './prompts/developer-step.ts';
 import type { Stage } from './prompts/tasks.ts';
+import { authoriseProposal, isProposalWork, withoutAppliedInstructions } from './proposals.ts';
 import { findProtectionReason } from './protected-paths.ts';
 import { type AssignedTask, publishPullRequest } from './publish.ts';
 import { type DeveloperState, remainingPaths } from './state.ts';
 import { evaluateTestAttempt, formatFeedback, formatSkipFeedback, type TestVerdict } from './test-run.ts';
 import { callWorkTools } from './tools/call-tools.ts';
 import { dropRepeatedEdits, EMPTY_DRAFT, toChanges } from './tools/conversation.ts';
+import type { WorkbenchParts } from './workbench.ts';
 import { applyToWorkspaceBase, tryChanges } from './workbench.ts';
 import { checkWholeFiles, refuseUnseen } from './writing/blind-replacements.ts';
 import { installDependencies } from './writing/dependencies.ts';
@@ -118,11 +121,26 @@ function timed(
     const { assignment } = context;
     if (assignment === undefined || state === null) return { to: 'begin', state: null, skipCheckpoint: true };
     const startedAt = parts.runtime.monotonic();
-    const next = await step(state, { ...context, assignment }, parts);
+    const work = { ...context, assignment };
+    const guarded = isProposalWork(state, work, parts) ? await guardProposal(state, work, parts) : state;
+    if (!('issue' in guarded)) return guarded;
+    const next = await step(guarded, work, parts);
     if (!('to' in next) || next.state === null) return next;
     const workedMs = (state.workedMs ?? 0) + parts.runtime.monotonic() - startedAt;
     return { ...next, state: { ...next.state, workedMs } };
   };
+}
+
+/** Returns the state with the restrictions on an issue that a general proposed (T13), or stops the work. */
+async function guardProposal(
+  before: DeveloperState,
+  work: AssignedTask,
+  parts: DeveloperParts,
+): Promise<DeveloperState | StepResult<never>> {
+  const state = await authoriseProposal(before, work, parts);
+  if (!('issue' in state) || state.ruleFiles !== undefined) return state;
+  const files = await (await openWorkspace(state, work, parts)).baseFiles();
+  return { ...state, ruleFiles: await traceRuleFiles(files, createStepContext(work, parts).toolContext, parts.forge) };
 }
 
 async function plan(before: DeveloperState, work: AssignedTask, parts: DeveloperParts): Promise<StepResult<State>> {
@@ -213,7 +231,7 @@ async function testChanges(
   if (written.review !== undefined && written.changes.every(isEmpty))
     return { to: 'publish', state: written, skipCheckpoint: true };
   const workspace = await openWorkspace(written, context, parts);
-  const bench = { workspace, syntax: parts.syntax, redact: parts.redact };
+  const bench = { workspace, syntax: parts.syntax, redact: parts.redact, ruleFiles: written.ruleFiles };
   const isPartial = remainingPaths(written).length > 0;
   const isWhole =
     !isPartial && unseen.length + (await applyToWorkspaceBase(written.changes, bench)).problems.length === 0;
@@ -261,7 +279,7 @@ async function testChanges(
   const changes = outcome === 'refused' ? state.changes.slice(0, -1) : state.changes;
   const wanted = [...new Set([...(state.wanted ?? []), ...unseen])];
   const next = { ...state, baseline: [...baseline], changes, wanted, feedback };
-  return { ...(await retryOrGiveUp(next, describeObstacle(attempt, parts), context, parts)), actions };
+  return { ...(await retryOrGiveUp(next, describeObstacle(attempt, bench), context, parts)), actions };
 }
 
 /** Counts a failed test run, whose result is `state.feedback`. */
@@ -279,9 +297,9 @@ async function retryOrGiveUp(
 
 function describeObstacle(
   { problems }: Pick<TestVerdict, 'problems'>,
-  { redact }: DeveloperParts,
+  { redact, ruleFiles }: WorkbenchParts,
 ): Omit<Obstacle, 'why'> {
-  const protectedFile = problems.find(({ path }) => findProtectionReason(path) !== undefined);
+  const protectedFile = problems.find(({ path }) => findProtectionReason(path, ruleFiles) !== undefined);
   if (protectedFile !== undefined) return { what: `agents may not change ${renderCode(protectedFile.path, redact)}.` };
   const way = {
     issue: 'Add the missing details to the issue and approve it again with `/mindmesh ok`',
@@ -299,7 +317,8 @@ async function publishChanges(
   // compat: 1b75ea3 did not store the result of each command.
   if (state.tests === undefined && !state.changes.every(isEmpty)) return { to: 'try', state, skipCheckpoint: true };
   const workspace = await openWorkspace(state, context, parts);
-  const { files, base, problems } = await applyToWorkspaceBase(state.changes, { ...parts, workspace });
+  const { changes, ruleFiles } = state;
+  const { files, base, problems } = await applyToWorkspaceBase(changes, { ...parts, workspace, ruleFiles });
   // Checkpoints are redacted, so text that was masked as a secret is lost; the model must write it again.
   if (problems.length > 0) return { to: 'try', state, skipCheckpoint: true };
   if (files.size === 0 && state.review === undefined) return { to: 'decline', state, skipCheckpoint: true };
@@ -347,7 +366,9 @@ async function openWorkspace(
 }
 
 async function openStep(state: DeveloperState, work: AssignedTask, parts: DeveloperParts): Promise<DeveloperStep> {
-  return createStepContext(work, { ...parts, workspace: await openWorkspace(state, work, parts) });
+  const workspace = await openWorkspace(state, work, parts);
+  const customisations = state.waivedBy === undefined ? parts.customisations : withoutAppliedInstructions(work, parts);
+  return createStepContext(work, { ...parts, workspace, customisations, ruleFiles: state.ruleFiles });
 }
 
 function isEmpty({ files, tests, remove, rest }: Change): boolean {

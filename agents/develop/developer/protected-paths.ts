@@ -1,3 +1,5 @@
+import { isRulePath } from '../../repository/briefing/rule-paths.ts';
+
 /**
  * Files that give a change more effect than its diff shows: they run with the privileges of the forge or of anyone who
  * checks them out, decide who reviews, or hold secrets. Only people change them. Matching ignores case, as some file
@@ -26,7 +28,12 @@ const PROTECTED_PATHS: readonly (readonly [RegExp, string])[] = [
   [/(^|\/)(\.env(\.[^/]*)?|id_(rsa|ed25519|ecdsa)|[^/]+\.(pem|key|p12|pfx|keystore))$/i, 'it may contain secrets'],
 ];
 
-/** Returns why agents may not write, move or remove a file; undefined if they may. */
-export function findProtectionReason(path: string): string | undefined {
+/**
+ * Returns why agents may not write, move or remove a file; undefined if they may.
+ * @param ruleFiles set for a proposal, which cannot change the rules by which it is reviewed (T13)
+ */
+export function findProtectionReason(path: string, ruleFiles?: readonly string[]): string | undefined {
+  if (ruleFiles !== undefined && isRulePath(path, ruleFiles))
+    return 'reviewers may read it as rules or settings, and a general proposed this change';
   return PROTECTED_PATHS.find(([pattern]) => pattern.test(path))?.[1];
 }

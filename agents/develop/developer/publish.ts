@@ -135,8 +135,15 @@ export function formatPullDescription(state: DeveloperState, redact: Redact): st
     formatAddedPackages(added, redact),
     formatTestResults(tests ?? [], lacking ?? [], redact),
     DRAFT_NOTE,
-    `Written by ${renderCode(model, redact)} for the approved text of the issue.`,
+    `Written by ${renderCode(model, redact)} for the ${state.waivedBy === undefined ? 'approved ' : ''}text of the issue.`,
+    formatWaiver(state, redact),
   ]);
+}
+
+/** Empty unless the work depends on a waiver. */
+export function formatWaiver({ waivedBy }: DeveloperState, redact: Redact): string {
+  if (waivedBy === undefined) return '';
+  return `No person approved this brief: \`approvals.waive\` on the node ${renderCode(waivedBy, redact)} covers it.`;
 }
 
 function formatNotes({ issue, changes }: DeveloperState, redact: Redact): string {

@@ -22,6 +22,8 @@ export interface ApplyChangesParts {
   base(path: string): Promise<string | undefined>;
   readonly syntax: Syntax;
   readonly redact: Redact;
+  /** As in the developer's state. */
+  readonly ruleFiles?: readonly string[];
 }
 
 /**
@@ -92,7 +94,7 @@ class FileOverlay {
   }
 
   async #change(path: string, transform: (current: string | undefined) => string | null): Promise<void> {
-    const why = findProtectionReason(path);
+    const why = findProtectionReason(path, this.#parts.ruleFiles);
     if (why !== undefined) {
       this.problems.push({ path, what: `agents may not change this file: ${why}` });
       return;

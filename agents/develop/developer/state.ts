@@ -48,6 +48,10 @@ export const StateSchema = z.object({
   review: ReviewSchema.optional(),
   /** Number of earlier developments of the issue that may have used its branch name. Default: 0. */
   earlier: z.int().optional(),
+  /** Set if a general proposed the issue: the files that are protected because rule files import them. */
+  ruleFiles: z.array(z.string()).optional(),
+  /** Name of the node whose waiver covers the work, while no person has approved it. */
+  waivedBy: z.string().optional(),
   plan: PlanSchema.optional(),
   /** Each applies on top of the previous ones. */
   changes: z.array(StoredChangeSchema),

@@ -14,6 +14,8 @@ export interface WorkbenchParts {
   readonly workspace: Workspace;
   readonly syntax: Syntax;
   readonly redact: Redact;
+  /** As in the developer's state. */
+  readonly ruleFiles?: readonly string[];
 }
 
 interface TestLimits {
@@ -192,10 +194,10 @@ function explainRegression({ report, output, why }: SuiteRun, before: Baseline |
 /** Returns the files after applying the changes to the workspace's base, and that base. */
 export async function applyToWorkspaceBase(
   changes: readonly Change[],
-  { workspace, syntax, redact }: WorkbenchParts,
+  { workspace, ...guards }: WorkbenchParts,
 ): Promise<AppliedChanges & { readonly base: ReadonlyMap<string, BaseFile> }> {
   const base = new Map((await workspace.baseFiles()).map((file) => [file.path, file]));
-  return { base, ...(await applyChanges(changes, { base: async (path) => base.get(path)?.read(), syntax, redact })) };
+  return { base, ...(await applyChanges(changes, { ...guards, base: async (path) => base.get(path)?.read() })) };
 }
 
 /**

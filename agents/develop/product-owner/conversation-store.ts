@@ -117,7 +117,7 @@ function buildConversationRecord(
 /** JSON may need six bytes for a character, and the record has room for 190 KiB besides the analysis. */
 const MAX_TEXT_CHARS = 30_000;
 
-function formatIssueText({ title, body }: IssueSnapshot): string {
+export function formatIssueText({ title, body }: Pick<IssueSnapshot, 'title' | 'body'>): string {
   const text = [title, body].filter(Boolean).join('\n\n');
   if (text.length <= MAX_TEXT_CHARS) return text;
   return `${text.slice(0, MAX_TEXT_CHARS)}\n\n[${text.length - MAX_TEXT_CHARS} more characters are only in the issue]`;

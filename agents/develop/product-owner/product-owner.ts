@@ -3,6 +3,7 @@ import { plural } from '../../../lib/plural.ts';
 import { parseHops } from '../../../protocols/effects/marker.ts';
 import { CONVERSATION_STATES, type ConversationState } from '../../../protocols/records/agent-records.ts';
 import { IssuePlanSchema } from '../../../protocols/work/issue-plan.ts';
+import { isProposalText } from '../../../protocols/work/proposal.ts';
 import { ResultSchema } from '../../../protocols/work/result.ts';
 import { type Analysis, createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
 import { isWait } from '../../../roles/general/workflow/waits.ts';
@@ -10,6 +11,7 @@ import type { AuditedAction, StepResult, TaskContext, Workflow } from '../../../
 import { scopeApprovers } from '../../../roles/policy/approvers.ts';
 import { getTrustLevel } from '../../../roles/policy/trust.ts';
 import { tableKey } from '../../../roles/ports/store/tables.ts';
+import { isProposalIssue } from '../../../roles/replica/queries/proposals.ts';
 import { rangeRows } from '../../../roles/replica/tables/rows.ts';
 import { resolveManifest } from '../../context/prompts/manifests.ts';
 import { createStepContext } from '../../context/task/step-context.ts';
@@ -24,6 +26,7 @@ import { type AnalysisResult, analyseIssue } from './ask.ts';
 import { listCodeTools } from './code-tools.ts';
 import { loadStoredConversation, recordConversation } from './conversation-store.ts';
 import { isReportedReady, planIssueEffects } from './effects.ts';
+import { followProposal } from './follow-proposal.ts';
 import { IssueAnalysisSchema } from './form.ts';
 import { type IssueSnapshot, readIssue } from './issue-snapshot.ts';
 import {
@@ -150,6 +153,7 @@ export function createProductOwnerWorkflow(parts: ProductOwnerParts): Workflow<O
 
 async function readAndPlan(context: TaskContext, parts: ProductOwnerParts): Promise<StepResult<OwnerState>> {
   const { event, general } = context;
+  if (isProposalIssue(event, parts.tables)) return followProposal(context, parts);
   const trust = getTrustLevel(event);
   if (!resolveManifest(general, parts.manifests).trust.includes(trust)) {
     return {
@@ -165,6 +169,7 @@ async function readAndPlan(context: TaskContext, parts: ProductOwnerParts): Prom
   const approvers = scopeApprovers(parts.approvers, context.event.repository);
   const reading = await readIssue(context, parts.forge, { approvers, heard: known?.heard, code: known?.code });
   if (reading === undefined) return { end: createNoteAnalysis('The event is not about an issue.') };
+  if (isProposalText(reading.body)) return followProposal(context, parts);
   if (reading.isLocked === true) return { end: createNoteAnalysis('Skipped: the issue is locked.') };
   const scope = { context, reading, known };
   if (known?.partOf !== undefined) return followPart(known.partOf, scope, parts);

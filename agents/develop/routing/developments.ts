@@ -1,18 +1,24 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { hasTrait } from '../../../protocols/generals.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { DistributionRecord, MeshRecord } from '../../../protocols/records/record.ts';
+import { isWaiverEvent } from '../../../protocols/work/waiver.ts';
 import type { Advice, Adviser, DecisionDraft, Standing } from '../../../roles/orchestrator/adviser.ts';
+import type { Demand } from '../../../roles/orchestrator/routing/demand.ts';
+import type { RoutingResult } from '../../../roles/orchestrator/routing/routes.ts';
 import type { PeopleOptions } from '../../../roles/policy/approvers.ts';
 import { COMMANDS } from '../../../roles/policy/command-table.ts';
+import { highestPriority } from '../../../roles/policy/priority.ts';
 import { tableKey } from '../../../roles/ports/store/tables.ts';
 import { getConversation } from '../../../roles/replica/queries/conversation.ts';
 import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
 import { canActorApprove, getNewCommentOrReview } from '../../../roles/replica/queries/permissions.ts';
+import { isAboutProposal, isProposalIssue } from '../../../roles/replica/queries/proposals.ts';
 import { lookupEventPull } from '../../../roles/replica/tables/developed-pulls.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import { isForDeveloper } from '../../repository/issues/pull-feedback.ts';
-import { computeEventTextHash, decideDevelopment } from '../tables/development-rule.ts';
+import { computeEventTextHash, decideDevelopment, RELAY_SOURCE } from '../tables/development-rule.ts';
 import { developmentKey } from '../tables/developments.ts';
 import { findEarlyApproval, isAddedByNonApprover } from './additions.ts';
 import { isEarly } from './approvals.ts';
@@ -51,6 +57,19 @@ export class Developments implements Adviser {
     return { development: this.findDevelopment(event) === undefined ? this.#findStep(event) : 'begins' };
   }
 
+  /** Nobody refines or sorts a proposal. Its builds and repairs must not delay work that people wait for. */
+  adjustRouting(routing: RoutingResult, event: MeshEvent): RoutingResult {
+    const { tables } = this.#parts;
+    if (!(isRepairEvent(event) ? isAboutProposal(event, tables) : isProposalIssue(event, tables))) return routing;
+    const isRelay = event.id.startsWith(`${RELAY_SOURCE}:`);
+    const demands = routing.demands.flatMap((demand): Demand[] => {
+      if (hasTrait(demand.general, 'develops')) return [{ ...demand, priority: 'low' }];
+      if (isRelay) return hasTrait(demand.general, 'refines-issues') ? [demand] : [];
+      return isIssueSorter(demand.general) || isWaiverEvent(event.id) ? [] : [demand];
+    });
+    return { ...routing, demands, priority: highestPriority(['low', ...demands.map(({ priority }) => priority)]) };
+  }
+
   decide({ event, standing, isPaused }: DecisionDraft): Advice | undefined {
     const textHash = standing.development === 'begins' && !isPaused ? this.findDevelopment(event) : undefined;
     return textHash === undefined ? undefined : { development: this.markBegun(event, textHash) };
@@ -61,7 +80,7 @@ export class Developments implements Adviser {
     const { tables } = this.#parts;
     const answer = decideDevelopment({
       event,
-      isWanted: this.#options.isWanted(event.repository),
+      isWanted: this.#options.isWanted(event.repository) || isProposalIssue(event, tables),
       verdictOn: (hash) => {
         const approval = getRow(tables, 'approvals', tableKey(event.subject, hash));
         // Approving a plan means that the issue must not be implemented as a whole.
@@ -139,4 +158,9 @@ export class Developments implements Adviser {
     const decision = { verdict: 'denied', lapsed: true, by: 'mindmesh', via: 'comment', eventId, reason } as const;
     return [{ v: WIRE_VERSION, type: 'approval', at, subject, textHash, ...decision }];
   }
+}
+
+/** Whether a built-in general analyses or labels every new issue. */
+function isIssueSorter(general: string): boolean {
+  return hasTrait(general, 'refines-issues') || hasTrait(general, 'sorts-issues');
 }

@@ -3,7 +3,7 @@ import type { EventData, Issue, MeshEvent } from '../../../protocols/events/even
 
 /** Returns an event that the mesh itself reports about an issue in the repository of `cause`. */
 export function createIssueEvent(
-  cause: MeshEvent,
+  cause: Pick<MeshEvent, 'id' | 'source' | 'org' | 'repository' | 'correlationid' | 'data'>,
   fields: Pick<MeshEvent, 'id' | 'type' | 'subject' | 'actor' | 'time'>,
   data: EventData,
 ): MeshEvent {

@@ -5,6 +5,7 @@ import type { MeshRecord } from '../../../protocols/records/record.ts';
 import type { Tables } from '../../../roles/ports/store/tables.ts';
 import { getConversation } from '../../../roles/replica/queries/conversation.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
+import { getBrief } from '../../../roles/replica/queries/proposals.ts';
 import { lookupDevelopedPull, toPullCandidate } from '../../../roles/replica/tables/developed-pulls.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import { RELAY_SOURCE, type RelayFacts } from '../tables/development-rule.ts';
@@ -19,18 +20,26 @@ export interface Relay {
 
 const PART_ACTIONS: readonly (string | undefined)[] = ['closed', 'reopened', 'edited', 'deleted', 'transferred'];
 
-/** Finds the issue of a pull request that was closed unmerged, or a part that has changed, with its parent. */
+/** Finds the issue of a pull request that was closed unmerged, a changed brief, or a changed part with its parent. */
 export function findRelays(event: MeshEvent, tables: Pick<Tables, 'get'>): readonly Relay[] {
   const { kind, subject, causationid, data } = event;
   if (causationid !== undefined) return [];
-  const pull = kind === 'pr_closed' ? toPullCandidate(event) : undefined;
+  const pull = kind === 'pr_closed' || kind === 'pr_merged' ? toPullCandidate(event) : undefined;
   const developed = pull && lookupDevelopedPull(pull, tables);
-  if (developed !== undefined) return [{ subject: developed.subject, facts: { closedPull: developed.number } }];
+  if (developed !== undefined && kind === 'pr_closed')
+    return [{ subject: developed.subject, facts: { closedPull: developed.number } }];
+  if (developed !== undefined) return findBriefRelays(developed.subject, tables);
   if (data.issue === undefined || data.comment !== undefined || !PART_ACTIONS.includes(data.action)) return [];
   const { partOf } = parseSplit(getConversation(subject, tables));
-  if (partOf === undefined) return [];
+  // A general records its own edits.
+  const isOwnEdit = data.action === 'edited' && event.actortype !== 'unknown' && event.actor === data.issue.author;
+  if (partOf === undefined) return isOwnEdit ? [] : findBriefRelays(subject, tables);
   const facts = { part: data.issue.number };
   return [{ subject: partOf, facts }, ...(data.readers === 'nobody' ? [] : [{ subject, facts }])];
+}
+
+function findBriefRelays(subject: string, tables: Pick<Tables, 'get'>): readonly Relay[] {
+  return getBrief(subject, tables) === undefined ? [] : [{ subject, facts: { isBrief: true } }];
 }
 
 /**

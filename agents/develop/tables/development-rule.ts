@@ -1,4 +1,5 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { isWaiverEvent } from '../../../protocols/work/waiver.ts';
 import { issueTextHash } from '../../../roles/policy/text-hash.ts';
 
 /** The label that marks an issue as ready to build. It authorises nothing on its own. */
@@ -14,6 +15,7 @@ export interface RelayFacts {
   readonly closedPull?: number;
   /** Number of the sub-issue that has changed. */
   readonly part?: number;
+  readonly isBrief?: true;
   /** Time of the record with a person's verdict on the issue's plan. */
   readonly decidedAt?: number;
 }
@@ -61,19 +63,22 @@ export function decideDevelopment(facts: DevelopmentFacts): DevelopmentDecision 
   if (issue === undefined || issue.isPullRequest || event.repository === '') return { may: false, why: 'no-issue' };
   if (issue.state !== 'open') return { may: false, why: 'closed' };
   const isLabeled = issue.labels.some((label) => label.toLowerCase() === READY_LABEL);
-  if (!isLabeled && !approvesAnnounced) return { may: false, why: 'not-ready' };
+  // The node that pushes checks the waiver (T13).
+  const isWaived = isWaiverEvent(event.id);
+  if (!isLabeled && !approvesAnnounced && !isWaived) return { may: false, why: 'not-ready' };
   const textHash = computeEventTextHash(event);
   if (textHash === undefined) return { may: false, why: 'cut' };
   if (hasBegun(textHash)) return { may: false, why: 'begun' };
   const verdict = verdictOn(textHash);
   if (verdict === 'denied') return { may: false, why: 'denied' };
-  return isWanted && verdict !== 'approved' ? { may: false, why: 'unapproved' } : { may: true, textHash };
+  return isWanted && !isWaived && verdict !== 'approved' ? { may: false, why: 'unapproved' } : { may: true, textHash };
 }
 
 /** Returns the hash of title and body of the event's issue; undefined if they are truncated or missing. */
 export function computeEventTextHash({ id, data }: Pick<MeshEvent, 'id' | 'data'>): string | undefined {
   const { issue, facts, truncated = [] } = data;
-  if (id.startsWith(`${APPROVAL_SOURCE}:`) && typeof facts?.textHash === 'string') return facts.textHash;
+  const isOwn = id.startsWith(`${APPROVAL_SOURCE}:`) || isWaiverEvent(id);
+  if (isOwn && typeof facts?.textHash === 'string') return facts.textHash;
   const isTruncated = truncated.some((field) => field === 'issue.title' || field === 'issue.body');
   return issue === undefined || issue.isPullRequest || isTruncated ? undefined : issueTextHash(issue);
 }

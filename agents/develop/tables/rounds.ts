@@ -1,17 +1,12 @@
 import { hasTrait } from '../../../protocols/generals.ts';
 import type { Tables } from '../../../roles/ports/store/tables.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
+import type { IssueText } from '../../../roles/replica/queries/proposals.ts';
 import { loadDecidedEventIds } from '../../../roles/replica/queries/subject-events.ts';
 import { isEnded } from '../../../roles/replica/tables/event-history.ts';
 import { getRow, type Row, rangeRows } from '../../../roles/replica/tables/rows.ts';
 import { developmentKey } from './developments.ts';
 import { withNumber } from './issue-plan.ts';
-
-/** One text of one issue. */
-export interface IssueText {
-  readonly subject: string;
-  readonly textHash: string;
-}
 
 /**
  * The state of the latest development of a text.
@@ -58,18 +53,24 @@ async function findOpenPull({ subject, textHash }: IssueText, parts: EventHistor
     if (developed.subject !== subject || developed.textHash !== textHash) continue;
     const generation = getRow(parts.tables, 'code_generations', id);
     if (typeof generation?.pr_number !== 'number') continue;
-    if (await isPullOpen(withNumber(subject, generation.pr_number), generation, parts)) return generation.pr_number;
+    const state = await loadPullState(withNumber(subject, generation.pr_number), generation, parts);
+    if (state === 'open') return generation.pr_number;
   }
   return undefined;
 }
 
 /** Checks the events first: they show a closing before the general records it, and they also show a reopening. */
-async function isPullOpen(subject: string, { status }: Row<'code_generations'>, parts: EventHistoryParts) {
-  if (status === 'merged') return false;
+export async function loadPullState(
+  subject: string,
+  { status }: Row<'code_generations'>,
+  parts: EventHistoryParts,
+): Promise<'open' | 'closed' | 'merged'> {
+  if (status === 'merged') return 'merged';
   for (const eventId of await loadDecidedEventIds(subject, parts.tables)) {
     const { event } = await loadEventHistory(eventId, parts);
-    if (event?.kind === 'pr_closed' || event?.kind === 'pr_merged') return false;
-    if (event?.data.action === 'reopened') return true;
+    if (event?.kind === 'pr_closed') return 'closed';
+    if (event?.kind === 'pr_merged') return 'merged';
+    if (event?.data.action === 'reopened') return 'open';
   }
-  return status !== 'closed';
+  return status === 'closed' ? 'closed' : 'open';
 }

@@ -15,7 +15,7 @@ import { selectRelevant } from './relevant-rules.ts';
 import { isReviewFile, type RuleSource, readReviewRules } from './review-rules.ts';
 import { type RuleFiles, readRuleFiles } from './rule-files.ts';
 
-const CONTRIBUTING_FILE = 'CONTRIBUTING.md';
+export const CONTRIBUTING_FILE = 'CONTRIBUTING.md';
 /** Forges show the first of these as the guide of the whole repository. */
 const ROOT_GUIDES = [`.github/${CONTRIBUTING_FILE}`, CONTRIBUTING_FILE, `docs/${CONTRIBUTING_FILE}`];
 

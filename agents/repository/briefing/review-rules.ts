@@ -56,10 +56,7 @@ export async function readReviewRules(
   const copies = new Map<string, string[]>();
   for (const { body, scope } of applying) getOrCreate(copies, body, () => []).push(scope);
   const scopes = new Map(applying.map(({ name, body }) => [name, [...new Set(copies.get(body))].join('; ')]));
-  const readBody = async (path: string) => {
-    const file = await read(path);
-    return file && { ...file, text: parseRuleScope(file.text)?.body ?? file.text };
-  };
+  const readBody = withoutFrontMatter(read);
   const { files, unread } = await readRuleFiles([...scopes.keys()], readBody, isReadable, MAX_REVIEW_RULES);
   const surplus = `at most ${MAX_EXAMINED_RULES} rule files are examined`;
   return {
@@ -78,9 +75,21 @@ export async function readReviewRules(
   };
 }
 
+export function withoutFrontMatter(read: RuleSource['read']): RuleSource['read'] {
+  return async (path) => {
+    const file = await read(path);
+    return file && { ...file, text: parseRuleScope(file.text)?.body ?? file.text };
+  };
+}
+
 /** Whether all of a file is about reviews, so that none of it may be omitted as process. */
 export function isReviewFile(path: string): boolean {
   return REVIEW_FILE.test(path);
+}
+
+/** Whether a file holds rules for other reviewers. */
+export function isReviewRulePath(path: string): boolean {
+  return FORMATS.some(({ form }) => form.test(path));
 }
 
 function listCandidates(changed: readonly string[], tree: RuleSource['tree']): Candidate[] {

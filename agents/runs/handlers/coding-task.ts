@@ -8,6 +8,7 @@ import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
 import { canAgentWrite } from '../../../roles/policy/allowed-tools.ts';
 import { getTrustLevel } from '../../../roles/policy/trust.ts';
 import type { Tables } from '../../../roles/ports/store/tables.ts';
+import { isAboutProposal } from '../../../roles/replica/queries/proposals.ts';
 import { resolveTrust } from '../../../roles/replica/tables/developed-pulls.ts';
 import { cleanPlain, presentMarkdown } from '../../../roles/text/markdown/untrusted.ts';
 import { isMarkdownGeneral } from '../../context/prompts/definitions.ts';
@@ -34,6 +35,8 @@ export async function selectTaskFinder(
   if (hasTrait(general.name, 'develops')) {
     const terms = parts.runTerms(repository, 'issues');
     if (terms === undefined || !hasReviewParts(parts) || !isDevelopment({ event, assignment }, parts)) return undefined;
+    // A coding agent pushes with its own token, so no node could protect the rule files (T13).
+    if (isAboutProposal(event, parts.tables)) return undefined;
     const { issue } = data;
     const pull = issue?.isPullRequest
       ? await parts.forge.pullRequest({ repository, number: issue.number }, signal)

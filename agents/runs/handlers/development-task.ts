@@ -8,6 +8,7 @@ import { cleanPlain, presentMarkdown } from '../../../roles/text/markdown/untrus
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import type { RunTerms } from '../../context/task/run-terms.ts';
 import { beginDevelopment } from '../../develop/developer/begin.ts';
+import { isProposalWork } from '../../develop/developer/proposals.ts';
 import type { ReviewParts } from '../../develop/developer/publish.ts';
 import { formatEarlierRequests, formatPullFeedback, formatRemark } from '../../develop/developer/pull/prompt.ts';
 import { type DeveloperState, isIssueRevision, type ReviewFeedback } from '../../develop/developer/state.ts';
@@ -32,6 +33,9 @@ export async function buildDevelopmentTask(
   if ('wait' in next) return next;
   if ('end' in next) return next.end.answer.summary;
   if (next.state === null) return 'There is nothing to implement.';
+  // The event may not show it.
+  if (isProposalWork(next.state, context, parts))
+    return 'Coding agents do not implement issues that a general proposed.';
   const { event } = context;
   const isVouched = canAgentWrite(await resolveRunTrust(context, parts));
   if (!isVouched)

@@ -2,15 +2,35 @@ import * as z from 'zod';
 import { listOrOff, RESTRICTIONS } from '../../../protocols/settings/off.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
 import { repositoryPattern } from '../../../protocols/settings/values.ts';
+import { MAX_WAIVERS } from '../../../protocols/work/waiver.ts';
 import type { Section } from '../section.ts';
 import { login } from '../values.ts';
+
+const waiver = z.strictObject({
+  digest: z
+    .string()
+    .trim()
+    .toLowerCase()
+    .regex(/^[0-9a-f]{40}$/, { error: 'must be the 40 hex digits that `mindmesh apply` prints for the general' })
+    .describe('Digest of the general’s file, as `mindmesh apply` prints it. Editing the file ends the waiver.'),
+  repositories: listOf(repositoryPattern)
+    .refine(({ length }) => length > 0 && length <= MAX_WAIVERS, { error: `must have 1 to ${MAX_WAIVERS} patterns` })
+    .describe('Repositories (`owner/name` with * and **) in which the waiver applies.'),
+});
 
 const schema = z
   .strictObject({
     wanted: listOf(repositoryPattern)
       .default(['**'])
       .describe(
-        'Repositories (`owner/name` with * and **) in which an issue is implemented only after a person has approved its exact text with a `/mindmesh ok` comment. In other repositories the label ready-for-dev is enough. An empty list disables approvals.',
+        'Repositories (`owner/name` with * and **) in which an issue is implemented only after a person has approved its exact text with a `/mindmesh ok` comment. In other repositories the label ready-for-dev is enough. An empty list disables approvals, except for issues that a general proposed.',
+      ),
+    waive: z
+      .array(waiver)
+      .max(MAX_WAIVERS)
+      .default([])
+      .describe(
+        'Generals with `output: pull-request` whose briefs this node implements without an approval. Set it on the nodes of the developer general. It does not cover a brief that a person edited or denied, or whose task read issues, comments or CI logs. Merging still requires a person’s approval.',
       ),
     autoMerge: listOf(repositoryPattern)
       .default([])

@@ -18,7 +18,8 @@ export function digestSharedSettings(
   return {
     alerts: digestSettings({ incidents, investigationsPerHour }),
     routes,
-    approvals: digestSettings(config.approvals),
+    // Each node has its own waivers.
+    approvals: digestSettings({ ...config.approvals, waive: undefined }),
     'orgs.yaml': digestSettings(orgs),
   };
 }

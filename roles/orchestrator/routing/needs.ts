@@ -15,6 +15,7 @@ import { listAlertClusters } from '../../policy/alerts.ts';
 import { mayUseNodeTools } from '../../policy/allowed-tools.ts';
 import { asksForProofs } from '../../policy/proof.ts';
 import { parseReviewCommand, parseReviewRetry } from '../../policy/review.ts';
+import type { IssueText } from '../../replica/queries/proposals.ts';
 import { findUnavailableReason, type Offering, requireModel } from './offering.ts';
 
 /** What a node must have for a task (W13). */
@@ -29,6 +30,8 @@ export interface TaskNeeds {
   /** The event is about an open pull request. */
   readonly isOnPull: boolean;
   readonly isProof: boolean;
+  /** Set for the development of an issue that a general proposed. `text` may depend on a waiver. */
+  readonly proposal?: { readonly text?: IssueText };
   /** The model of a route's variant. */
   readonly model?: string;
 }

@@ -1,5 +1,6 @@
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { Capabilities } from '../../../protocols/work/capabilities.ts';
+import type { Waiver } from '../../../protocols/work/waiver.ts';
 import type { ForgeAccess } from '../../policy/forge-access.ts';
 
 /** One node that offers a general, as this node currently sees it. */
@@ -33,6 +34,9 @@ export interface Offering extends Capabilities, ForgeAccess {
   readonly answersQuestions?: boolean;
   /** The node can prove findings. */
   readonly proves?: true;
+  /** The node knows the restrictions on issues that a general proposed (T13). */
+  readonly buildsProposals?: true;
+  readonly waives?: Waiver[];
   /** The node can read the questions of operators and generals. */
   readonly knowsAsking?: boolean;
   /** The general belongs to this org, although its name looks like a partner's. */

@@ -3,6 +3,7 @@ import { sharedKey } from '../../../../protocols/effects/effects.ts';
 import { computeDigest } from '../../../../protocols/ids.ts';
 import type { Wait } from '../../../../roles/general/workflow/waits.ts';
 import type { ForgeCheck, ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
+import { getBrief, getVerdict } from '../../../../roles/replica/queries/proposals.ts';
 import { loadSubjectActions } from '../../../../roles/replica/queries/subject-actions.ts';
 import type { DevelopedPull } from '../../../../roles/replica/tables/developed-pulls.ts';
 import { renderCode, renderInline } from '../../../context/markdown/outgoing.ts';
@@ -75,6 +76,15 @@ export async function planRepair(
   const act = `${developed.textHash.slice(0, 12)} ${await countRounds(event, parts.tables)}`;
   const used = earlier.filter((each) => each.act === act).length;
   const named = formatFaults(faults, parts);
+  // Reviewers read anybody's comments, and a waiver covers no CI log (T13).
+  const isWaived =
+    getBrief(developed.subject, parts.tables) !== undefined && getVerdict(developed, parts.tables) === undefined;
+  if (isWaived && failed.length + findings.length > 0) {
+    const text = `Not repaired automatically, because no person has approved the brief. Unresolved: ${named}. Submit a review with instructions, or make the change manually.`;
+    const key = sharedKey(event.subject, `repair-waived ${head}`);
+    const wait = await postReply({ text, number: pull.number, by: RULES_ATTRIBUTION, key }, work, parts);
+    return wait ?? 'a waiver does not cover repairs of findings and failed checks';
+  }
   if (used >= MAX_REPAIRS) {
     const text = `Stopped after ${MAX_REPAIRS} automatic repairs without human input. Still unresolved: ${named}. Comment with instructions, or make the change manually.`;
     const key = sharedKey(event.subject, `repair-limit ${act}`);

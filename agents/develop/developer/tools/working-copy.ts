@@ -90,9 +90,8 @@ export class WorkingCopy {
 
   async #apply(path: string, step: Draft, draft: Draft): Promise<string | undefined> {
     if (this.isTooLarge(path)) return TOO_LARGE;
-    const { syntax, redact } = this.#parts;
     const base = (each: string) => this.read(each);
-    const { files, problems } = await applyChanges(toChanges(step, ''), { base, syntax, redact });
+    const { files, problems } = await applyChanges(toChanges(step, ''), { ...this.#parts, base });
     if (problems.length > 0) return problems.map(({ what }) => what).join('; ');
     const text = files.get(path);
     if (text === undefined) return undefined;

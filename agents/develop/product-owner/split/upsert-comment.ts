@@ -9,7 +9,7 @@ import type { ProductOwnerParts } from '../parts.ts';
 /** Writes the one comment of this name on the issue, or updates it. Returns like `performPlan`. */
 export function upsertComment(
   { name, text }: { readonly name: string; readonly text: string },
-  { context, reading: { number } }: IssueScope,
+  { context, reading: { number } }: Pick<IssueScope, 'context'> & { readonly reading: { readonly number: number } },
   parts: ProductOwnerParts,
 ): ReturnType<typeof performPlan> {
   const step = createStepContext(context, parts);

@@ -31,6 +31,7 @@ const TYPED = [...WORDS.filter((word) => word !== 'null'), ...WORDS.map((word) =
 const ITEMS: Readonly<Record<string, object>> = {
   'mesh.peers': { peer: `12D3KooW${'a'.repeat(44)}` },
   'org.pods': { serviceAccount: 'agents/mindmesh', roles: ['general'] },
+  'approvals.waive': { digest: 'd1'.repeat(20), repositories: ['acme/*'] },
   routes: { name: 'own', generals: ['triage'] },
   'routes[].schedule': { cron: '0 8 * * *', ask: 'Anything new?' },
   'tools.kubernetes.showValues': { namespace: 'shop', kind: 'ConfigMap', key: 'MODE' },
