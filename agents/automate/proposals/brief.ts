@@ -2,8 +2,10 @@ import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { sharedKey } from '../../../protocols/effects/effects.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { Brief } from '../../../protocols/work/proposal.ts';
+import { parseBrief } from '../../../protocols/work/proposal.ts';
 import { issueTextHash } from '../../../roles/policy/text-hash.ts';
 import { getConversation } from '../../../roles/replica/queries/conversation.ts';
+import { getBrief } from '../../../roles/replica/queries/proposals.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { CODE_DIGITS } from '../../develop/routing/approval-code.ts';
@@ -33,7 +35,7 @@ export async function announceBrief(
   if (assignment === undefined) return undefined;
   const subject = toIssueSubject(number, step);
   const known = getConversation(subject, tables);
-  if (known?.textHash !== textHash) {
+  if (parseBrief(known)?.textHash !== textHash) {
     // The newest record wins, even if this node's clock is behind.
     const at = Math.max(announcement.at, (known?.updated_at ?? -1) + 1);
     const brief: Brief = { general: step.manifest.name, digest: survey.digest, textHash, base: survey.base, untrusted };
@@ -68,7 +70,7 @@ export async function announceBrief(
 export async function recoverBrief(survey: Survey, step: StepContext): Promise<void> {
   const { open, digest } = survey;
   if (open?.fate !== 'active' || open.isEdited || !digest.startsWith(open.stamp.file) || step.task.isTrial) return;
-  if (getConversation(toIssueSubject(open.number, step), step.parts.tables)?.textHash === open.textHash) return;
+  if (getBrief(toIssueSubject(open.number, step), step.parts.tables)?.textHash === open.textHash) return;
   const { repository, signal } = step.toolContext;
   const issue = await requireForge(step).issue({ repository, number: open.number }, signal);
   if (issue.state !== 'open' || issueTextHash(issue) !== open.textHash) return;

@@ -271,6 +271,12 @@ const CASES: readonly Case[] = [
     warning: /orchestrator x is down, and would route without the set.*older version/,
   },
   {
+    id: 'an older orchestrator that is down prevents proposals',
+    nodes: [worker('a', ISSUES), node('x', { level: 8 }, { isLive: false, report: undefined })],
+    files: [weekly('initech/r1')],
+    error: /orchestrator x is down, and is too old.*peers forget x/,
+  },
+  {
     id: 'an orchestrator that is down and was not heard may not follow the set',
     nodes: [worker('a'), node('x', {}, { isLive: false, report: undefined })],
     x: /^down (?!.*catches up)/,
