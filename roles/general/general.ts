@@ -9,6 +9,7 @@ import type { AppliedSet } from '../ports/applied-definitions.ts';
 import type { Dispatcher, DispatchHandler } from '../ports/mesh/dispatcher.ts';
 import type { Meter } from '../ports/runtime.ts';
 import type { CommittedRecord } from '../ports/store/journal.ts';
+import { isBackgroundWork } from '../replica/queries/background-work.ts';
 import type { AppliedGenerals } from './offers/applied-generals.ts';
 import { type AdmissionState, DRAINING_RETRY_MS } from './tasks/admission.ts';
 import { CircuitBreaker, MODEL_PROBE_MS } from './tasks/breaker.ts';
@@ -397,7 +398,13 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     const others = () => [...this.#jobs.values()].map((job) => job.task);
     const successor = () =>
       redundancy?.appliesTo(task) ? redundancy.findSuccessor(task, others()) : findSupersedingEvent(task, others());
-    return new InboxJob(task, { ...own, dispatcher, beginsAtOnce, successor });
+    return new InboxJob(task, {
+      isBackground: isBackgroundWork(task.event, this.#parts.tables),
+      ...own,
+      dispatcher,
+      beginsAtOnce,
+      successor,
+    });
   }
 
   /**

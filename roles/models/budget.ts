@@ -1,6 +1,7 @@
 import { resolveGeneralName } from '../../protocols/generals.ts';
 import { orgUsageAccount, parseRequestingOrg } from '../../protocols/orgs/lent-work.ts';
 import { readRepositoryPattern } from '../../protocols/repositories/repository-pattern.ts';
+import { BACKGROUND_SHARE } from '../policy/priority.ts';
 import type { Spender } from '../ports/models/model.ts';
 import { matchesRepository } from '../text/patterns/glob.ts';
 import { type Amount, ZERO_AMOUNT } from './cost.ts';
@@ -40,7 +41,7 @@ export function listLimits({
 }
 
 /** Who a model call is charged to. */
-export type Payer = Pick<Spender, 'general' | 'repository'> & Partial<Pick<Spender, 'eventId'>>;
+export type Payer = Pick<Spender, 'general' | 'repository'> & Partial<Pick<Spender, 'eventId' | 'isBackground'>>;
 
 const SCOPES = ['month', 'day', 'general', 'repository'] as const;
 type Scope = (typeof SCOPES)[number];
@@ -53,6 +54,8 @@ export interface BudgetAccount {
   readonly limit: Limit;
   /** Its key in the configuration. */
   readonly key: string;
+  /** `limit` is only this part of the configured one. */
+  readonly share?: number;
 }
 
 /**
@@ -82,6 +85,7 @@ export function resolveBudgetAccounts(spender: Payer, budgets: Budgets): readonl
   const own = accounts.flatMap(({ limit, key, ...account }) =>
     limit === undefined ? [] : [{ ...account, limit, key: `model.budgets.${key}` }],
   );
+  if (spender.isBackground) return own.map(toBackgroundShare);
   const quota = org === undefined ? undefined : budgets.quotaOf?.(org);
   if (org === undefined || quota === undefined) return own;
   const lent: BudgetAccount = {
@@ -91,6 +95,16 @@ export function resolveBudgetAccounts(spender: Payer, budgets: Budgets): readonl
     key: `orgs.${org}.quota`,
   };
   return [...own.filter(({ scope }) => scope !== 'repository'), lent];
+}
+
+/** Background work stops when this much of a budget is spent. Half of a month's would stop it for weeks. */
+export const BACKGROUND_BUDGET = { day: BACKGROUND_SHARE, month: 0.9 } as const;
+
+function toBackgroundShare(account: BudgetAccount): BudgetAccount {
+  if (account.scope !== 'day' && account.scope !== 'month') return account;
+  const share = BACKGROUND_BUDGET[account.scope];
+  const { usd, tokens } = account.limit;
+  return { ...account, share, limit: { usd: usd && usd * share, tokens: tokens && Math.floor(tokens * share) } };
 }
 
 /** Of several names and patterns that match a repository, the most specific one wins. */

@@ -126,7 +126,10 @@ export class PaidCalls {
   async #ask<T>({ choice, request, isSingleUse }: PaidCall<T>): Promise<Completion<T>> {
     const { provider, rate } = this.#parts.providers.get(choice.provider) ?? {};
     if (provider === undefined) throw new TypeError(`unknown provider ${choice.provider}`);
-    const waitedMs = (await rate?.take(Math.min(choice.timeoutMs / 2, MAX_RATE_WAIT_MS), request.signal)) ?? 0;
+    const turn = request.spender?.isBackground
+      ? rate?.takeSpare(request.signal)
+      : rate?.take(Math.min(choice.timeoutMs / 2, MAX_RATE_WAIT_MS), request.signal);
+    const waitedMs = (await turn) ?? 0;
     if (waitedMs > 0) this.#parts.meter.observe('mindmesh_model_wait_seconds', waitedMs / 1_000, { for: 'rate' });
     const { messages, tools, toolChoice, form, signal, spender } = request;
     const { model, maxTokens, timeoutMs, temperature, effort } = choice;

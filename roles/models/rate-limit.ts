@@ -1,5 +1,7 @@
+import { abortable } from '../../lib/timeout.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { MINUTE_MS } from '../../protocols/time.ts';
+import { limitBackground } from '../policy/priority.ts';
 import type { Runtime } from '../ports/runtime.ts';
 
 export interface RateOptions {
@@ -49,6 +51,21 @@ export class RateLimit {
     }
     await this.#enqueue(signal);
     return this.#runtime.monotonic() - now;
+  }
+
+  /** Like `take`, for background work. It never fails for the wait, because an outage would pause its whole general. */
+  async takeSpare(signal: AbortSignal): Promise<number> {
+    const since = this.#runtime.monotonic();
+    for (let now = since; ; now = this.#runtime.monotonic()) {
+      this.#prune(now);
+      if (this.#startTimes.length + this.#waiting.length < limitBackground(this.#options.perMinute)) {
+        this.#startTimes.push(now);
+        return now - since;
+      }
+      const { promise, resolve } = Promise.withResolvers<void>();
+      const cancel = this.#runtime.after((this.#startTimes[0] ?? now) + MINUTE_MS - now, resolve);
+      await abortable(promise, signal).finally(cancel);
+    }
   }
 
   /** Returns how long a call must wait if `ahead` others wait before it. */

@@ -126,7 +126,11 @@ export class Spending {
     const period = scope === 'month' ? 'month' : 'day';
     const facts = { whose: describeOwner(account), key, period, limit: format(limit), wanted: format(wanted) };
     if (wanted > limit) return new MeshError('budget-too-small', facts);
-    return new MeshError('budget-exceeded', { ...facts, left: format(left) });
+    return new MeshError('budget-exceeded', {
+      ...facts,
+      left: format(left),
+      ...(account.share && { reason: 'share' }),
+    });
   }
 }
 
@@ -135,7 +139,8 @@ function formatDollars(usd: number): string {
   return `$${usd.toFixed(usd < 0.01 ? 6 : 4).replace(/(\.\d{2,}?)0+$/, '$1')}`;
 }
 
-function describeOwner({ scope, name, key }: BudgetAccount): string {
+function describeOwner({ scope, name, key, share }: BudgetAccount): string {
+  if (share !== undefined) return `automations (the first ${share * 100}% of ${key})`;
   if (scope === 'day' || scope === 'month') return 'the organisation';
   if (scope === 'general') return name;
   return key.startsWith('orgs.') ? `the partner org ${name.replace('org/', '')}` : `the repository ${name}`;

@@ -17,6 +17,7 @@ import { canAnswerQuestions } from '../policy/question.ts';
 import type { Member, Roster } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/store/tables.ts';
+import { isBackgroundWork } from '../replica/queries/background-work.ts';
 import { isForgotten, readCapabilities } from '../replica/queries/nodes/capable-nodes.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import { LoadEstimate } from './load-estimate.ts';
@@ -127,7 +128,9 @@ export class ClusterView {
   /** Returns what a node must have for a general's task. */
   needsOf(event: MeshEvent, general: string, terms: Pick<NeedsContext, 'clusterLabel' | 'model'> = {}): TaskNeeds {
     const needs = deriveNeeds(event, general, { ...terms, ...this.describeGeneral(general) });
-    return { ...needs, proposal: deriveProposalNeeds(event, general, this.#parts.tables) };
+    const { tables } = this.#parts;
+    const proposal = deriveProposalNeeds(event, general, tables);
+    return { ...needs, proposal, isBackground: isBackgroundWork(event, tables) };
   }
 
   describeGeneral(general: string): GeneralFacts {
@@ -369,6 +372,7 @@ export class ClusterView {
       status,
       opensTexts,
       answersQuestions,
+      ...(card.writesIssues && { writesIssues: true as const }),
       ...(hasFeature(card, 'proofs') && { proves: true as const }),
       ...(hasFeature(card, 'automations') && { buildsProposals: true as const, waives: card.waives }),
       knowsAsking,
@@ -394,7 +398,16 @@ function formatTarget({ cluster, opensTexts, knowsAsking, answersQuestions }: Of
 /** A cluster's first node with some combination of equipment counts as a change for the tasks that wait for one. */
 function listEquipment({ cluster, models = [], forgeAccess = [], tools = [], ...offering }: Offering): string[] {
   const flags = (
-    ['proves', 'buildsProposals', 'waives', 'hasModel', 'hasSandbox', 'hasProofSandbox', 'writesChecks'] as const
+    [
+      'proves',
+      'buildsProposals',
+      'waives',
+      'hasModel',
+      'hasSandbox',
+      'hasProofSandbox',
+      'writesChecks',
+      'writesIssues',
+    ] as const
   ).filter((flag) => offering[flag]);
   const equipment = [...models, ...forgeAccess.map(({ forge, access }) => `${forge}:${access}`), ...tools, ...flags];
   return equipment.length === 0 ? [] : [`${equipment.join('+')} in ${cluster}`];

@@ -4,6 +4,7 @@ import type { SlotId } from '../../protocols/ids.ts';
 import type { DistributionRecord } from '../../protocols/records/record.ts';
 import { timestamp } from '../../protocols/time.ts';
 import { REPOSITORY_PAUSED } from '../../protocols/work/pause.ts';
+import { isProposalOutput } from '../../protocols/work/proposal.ts';
 import type { RouteRule } from '../../protocols/work/route.ts';
 import { getPlan } from '../policy/alerts.ts';
 import { isEventPaused } from '../policy/definitions/pause.ts';
@@ -147,7 +148,10 @@ export class Planner {
 
   /** @param model the model of a route's variant */
   needsOf(event: MeshEvent, general: string, model?: string): TaskNeeds {
-    return this.#parts.clusterView.needsOf(event, general, { clusterLabel: this.#options.clusterLabel, model });
+    const needs = this.#parts.clusterView.needsOf(event, general, { clusterLabel: this.#options.clusterLabel, model });
+    return isProposalOutput(this.#table.generals.get(general)?.manifest.output)
+      ? { ...needs, writesIssue: true }
+      : needs;
   }
 
   /** Dry run: returns what `decideFirst` would decide now, without changing any state. */

@@ -114,6 +114,8 @@ export function countsAgainstGeneral(error: MeshError): boolean {
   if (hasCategory(error, 'not-found')) return false;
   if (hasCode(error, 'git-failed') && GIT_NOT_FOUND.test(error.message)) return false;
   if (isTooSlow(error) || isUnusableAnswer(error)) return false;
+  // The rest of the budget is there for the general's other tasks.
+  if (hasCode(error, 'budget-exceeded') && error.facts.reason === 'share') return false;
   return !hasCode(error, 'session-cancelled') && !isFinal(error);
 }
 

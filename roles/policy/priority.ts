@@ -36,3 +36,11 @@ export function parsePriority(text: string | undefined): Priority {
   const parsed = PrioritySchema.safeParse(text);
   return parsed.success ? parsed.data : 'normal';
 }
+
+/** The part of a shared limit that background work may fill. */
+export const BACKGROUND_SHARE = 0.5;
+
+/** Returns how many of `limit` places background work may take: at least one. */
+export function limitBackground(limit: number): number {
+  return Math.max(1, Math.floor(limit * BACKGROUND_SHARE));
+}

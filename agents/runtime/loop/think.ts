@@ -230,5 +230,5 @@ function resolveSpender({ general, event, assignment }: TaskContext): Spender {
   const { eventId, slot } = assignment ?? { eventId: event.id, slot: buildSlotId(general.name) };
   const { lentTo } = event.data;
   const repository = lentTo === undefined ? event.repository : orgUsageAccount(lentTo.org);
-  return { eventId, slot, general: general.name, repository };
+  return { eventId, slot, general: general.name, repository, ...(assignment?.isBackground && { isBackground: true }) };
 }

@@ -16,11 +16,13 @@ export interface InboxJobParts {
   readonly successor: () => EventId | undefined | Promise<EventId | undefined>;
   /** The task starts at once: its acceptance also records the start. Default: false. */
   readonly beginsAtOnce?: boolean;
+  readonly isBackground?: boolean;
 }
 
 /** Executes a task of the inbox. Each step is a synced record, and the owner gets a hint. */
 export class InboxJob implements Job {
   readonly task: InboxTask;
+  readonly isBackground: boolean;
   readonly #inbox: Inbox;
   readonly #sessions: Sessions;
   readonly #dispatcher: Dispatcher;
@@ -37,6 +39,7 @@ export class InboxJob implements Job {
 
   constructor(task: InboxTask, parts: InboxJobParts) {
     this.task = task;
+    this.isBackground = parts.isBackground === true;
     this.#successor = parts.successor;
     this.#owner = task.owner;
     this.#inbox = parts.inbox;
@@ -77,7 +80,9 @@ export class InboxJob implements Job {
   get promised() {
     const { eventId, slot, begun, model } = this.task;
     const task = { eventId, slot, attempt: this.#attempt, isRepeat: begun > 0, ...(model && { model }) };
-    return this.#session && { task, session: this.#session };
+    return (
+      this.#session && { task: this.isBackground ? { ...task, isBackground: true } : task, session: this.#session }
+    );
   }
 
   /** The node that repeats the offer owns the event now, and gets the notes. */

@@ -1,5 +1,5 @@
 import type { Priority } from '../../../protocols/work/dispatch.ts';
-import { effectiveRank } from '../../policy/priority.ts';
+import { effectiveRank, limitBackground } from '../../policy/priority.ts';
 
 export interface QueueItem {
   readonly general: string;
@@ -7,7 +7,11 @@ export interface QueueItem {
   /** Number among the events of its subject, assigned by their owner. */
   readonly number: number;
   readonly priority: Priority;
+  /** It goes last however long it has waited, and leaves places free for other tasks. */
+  readonly isBackground?: boolean;
 }
+
+const BACKGROUND_RANK = Number.MAX_SAFE_INTEGER;
 
 interface Entry<T> {
   readonly item: T;
@@ -51,6 +55,7 @@ export class TaskQueue<T extends QueueItem> {
     const { general, subject } = item;
     const { running, waiting } = this.#tasksOf(general);
     if (!this.#hasRoom(general) || running.has(subject)) return false;
+    if (item.isBackground && !this.#hasBackgroundRoom(general)) return false;
     for (const entry of waiting) if (entry.item.subject === subject || !running.has(entry.item.subject)) return false;
     running.set(subject, item);
     return true;
@@ -61,7 +66,7 @@ export class TaskQueue<T extends QueueItem> {
     const tasks = this.#tasksOf(general);
     if (tasks.waiting.size === 0 || !this.#hasRoom(general)) return undefined;
     const [best] = this.#heads(tasks).sort((a, b) => a.rank - b.rank || a.entry.arrived - b.entry.arrived);
-    if (best === undefined) return undefined;
+    if (best === undefined || (best.rank === BACKGROUND_RANK && !this.#hasBackgroundRoom(general))) return undefined;
     const { item } = best.entry;
     tasks.waiting.delete(best.entry);
     tasks.running.set(item.subject, item);
@@ -95,6 +100,11 @@ export class TaskQueue<T extends QueueItem> {
     return this.running(general) < (this.#concurrency.get(general) ?? 1);
   }
 
+  #hasBackgroundRoom(general: string): boolean {
+    const running = [...this.#tasksOf(general).running.values()].filter(({ isBackground }) => isBackground);
+    return running.length < limitBackground(this.#concurrency.get(general) ?? 1);
+  }
+
   #tasksOf(general: string): GeneralTasks<T> {
     const known = this.#generals.get(general);
     if (known !== undefined) return known;
@@ -110,7 +120,7 @@ export class TaskQueue<T extends QueueItem> {
     for (const entry of waiting) {
       const { subject, number, priority } = entry.item;
       if (running.has(subject)) continue;
-      const rank = effectiveRank(priority, now - entry.since);
+      const rank = entry.item.isBackground ? BACKGROUND_RANK : effectiveRank(priority, now - entry.since);
       const head = heads.get(subject) ?? { entry, rank };
       const order = number - head.entry.item.number || entry.arrived - head.entry.arrived;
       heads.set(subject, {

@@ -22,6 +22,8 @@ export interface TaskContext {
     readonly attempt: number;
     /** An execution of this task began before, on any node. */
     readonly isRepeat: boolean;
+    /** See `isBackgroundWork`. */
+    readonly isBackground?: boolean;
     /** `PROVIDER/MODEL` of a variant: the only model to ask. */
     readonly model?: string;
   };

@@ -32,6 +32,10 @@ export interface TaskNeeds {
   readonly isProof: boolean;
   /** Set for the development of an issue that a general proposed. `text` may depend on a waiver. */
   readonly proposal?: { readonly text?: IssueText };
+  /** See `isBackgroundWork`. */
+  readonly isBackground?: boolean;
+  /** The general's output is a proposal. */
+  readonly writesIssue?: boolean;
   /** The model of a route's variant. */
   readonly model?: string;
 }
@@ -121,6 +125,8 @@ function findUnfit(pool: readonly Offering[], task: TaskNeeds, org: string): Rea
     if (isAvailable) for (const each of unsure) unfit.set(each, UNANNOUNCED_SANDBOX);
     fit = fit.filter((each) => !unfit.has(each));
   }
+  if (task.writesIssue && fit.some(({ writesIssues }) => writesIssues))
+    for (const each of fit) if (!each.writesIssues) unfit.set(each, 'effects.issues');
   return unfit;
 }
 

@@ -32,6 +32,7 @@ export interface Offering extends Capabilities, ForgeAccess {
   readonly opensTexts?: boolean;
   /** The node can answer questions on pull requests. */
   readonly answersQuestions?: boolean;
+  readonly writesIssues?: true;
   /** The node can prove findings. */
   readonly proves?: true;
   /** The node knows the restrictions on issues that a general proposed (T13). */

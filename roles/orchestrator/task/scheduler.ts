@@ -1,5 +1,6 @@
 import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
 import type { Note } from '../../../protocols/work/dispatch.ts';
+import { limitBackground } from '../../policy/priority.ts';
 import type { Task } from '../../replica/tables/event-history.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { hasCapacity, isKnownFull, type Offering } from '../routing/offering.ts';
@@ -224,9 +225,15 @@ export class TaskScheduler {
     const offerings = this.#listFit(entry);
     const takers = offerings.filter((each) => clusterView.canTake(each, entry.assignment.model));
     const isInTurn = gate !== 'wait' && !this.#isBehind(entry, takers);
-    const askable = (isInTurn ? takers : []).filter(
-      (each) => (includeFull ? !isKnownFull(each) : hasCapacity(each)) && (only === undefined || each.peer === only),
-    );
+    // A node accepts up to its whole capacity, so background work never tries one that seems to be full.
+    const asksFull = includeFull && !entry.needs?.isBackground;
+    const share = (each: Offering) =>
+      entry.needs?.isBackground ? { ...each, capacity: limitBackground(each.capacity) } : each;
+    const askable = (isInTurn ? takers : [])
+      .map(share)
+      .filter(
+        (each) => (asksFull ? !isKnownFull(each) : hasCapacity(each)) && (only === undefined || each.peer === only),
+      );
     return { askable: askable.map(({ peer }) => peer), known: offerings.map(({ peer }) => peer) };
   }
 

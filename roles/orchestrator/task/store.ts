@@ -1,4 +1,5 @@
 import { type EventId, generalOfSlot, type PeerId, type SlotId } from '../../../protocols/ids.ts';
+import { DAY_MS } from '../../../protocols/time.ts';
 import { DelayQueue } from '../../background/delay-queue.ts';
 import { parsePriority } from '../../policy/priority.ts';
 import { supersedes } from '../../policy/supersede.ts';
@@ -50,7 +51,8 @@ export class TaskStore {
   open(assignment: Assignment, task: Task, { head, needs, deadlines }: TaskTerms): TaskEntry {
     const { slot, cluster, plan } = task;
     const key = taskKey(assignment.eventId, slot);
-    const since = this.#parts.runtime.monotonic();
+    // Background work must not overtake other tasks by waiting.
+    const since = this.#parts.runtime.monotonic() + (needs?.isBackground ? DAY_MS : 0);
     const state = createTaskState(task, deadlines());
     const priority = parsePriority(plan.priority);
     const entry = { key, slot, cluster, head, needs, priority, since, assignment, state, isParked: false };

@@ -77,6 +77,8 @@ export interface Spender {
   readonly general: string;
   /** `owner/name`; empty for events without a repository. */
   readonly repository: string;
+  /** Its calls get only a part of the organisation's budget, and of a rate limit. */
+  readonly isBackground?: boolean;
 }
 
 /** Token limit of the task that a turn belongs to. */
