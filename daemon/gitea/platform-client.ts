@@ -2,9 +2,12 @@ import type { Clones } from '../../roles/ports/forge/clones.ts';
 import type { GitAuth, PlatformClient } from '../../roles/ports/forge/platform.ts';
 import type { Config } from '../config/config.ts';
 import type { Secret } from '../config/secret.ts';
+import { listOwnHookEvents } from '../forge/own-hooks.ts';
 import { withOwnIssues } from '../forge/own-issues.ts';
 import type { PlatformParts } from '../forge/platform-parts.ts';
 import { REPOSITORY_LIST } from '../forge/repository-list.ts';
+import { splitRepository } from '../forge/rest.ts';
+import { HOOKS, HookSchema } from '../forge/token-setup.ts';
 import { createGiteaAddresses } from './addresses.ts';
 import { GiteaClient, type GiteaOptions } from './client.ts';
 import { GiteaForge } from './forge.ts';
@@ -48,6 +51,10 @@ export function createPlatformClient(
       // An organisation counts as a user here.
       const route = owner === undefined ? 'GET /user/repos' : 'GET /users/{owner}/repos';
       return (await api.fetchAll({ ...REPOSITORY_LIST, route, parameters: { owner } }, signal)).items;
+    },
+    sendsEvents: async (repository, paths, signal) => {
+      const pages = { route: `GET ${HOOKS}`, parameters: splitRepository(repository), schema: HookSchema };
+      return (await listOwnHookEvents(api.fetchAll(pages, signal), paths))?.some(Boolean);
     },
     probe: async () => {
       await api.fetchOne('GET /user', {}, UserSchema);

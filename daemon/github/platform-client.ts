@@ -36,13 +36,15 @@ export function createPlatformClient(
     issueToken: async (repository, access) => (isApp ? fetchToken(repository, access) : undefined),
   };
   const diffs = createDiffs(toSiteUrl(options.github.baseUrl), git);
+  const subscriptions = createSubscriptions(github, { isApp });
   return {
     forge: withOwnIssues(new GitHubForge({ github: reader, git: { diffs, runtime } }), toOwnAccount({ github, self })),
     git,
     webhooks: options.sweptHooks.map((hook) => createDeliveries(hook, github)),
-    subscriptions: createSubscriptions(github, { isApp }),
+    subscriptions,
     ownLogin: self,
     listRepositories: (owner, signal) => (isApp ? listAppRepositories : listTokenRepositories)(github, owner, signal),
+    sendsEvents: async (...query) => isApp || (await subscriptions.ofRepository(...query))?.some(Boolean),
     probe: async () => {
       // https://docs.github.com/rest/apps/apps#get-the-authenticated-app
       await github.request(isApp ? 'GET /app' : 'GET /rate_limit');

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import type { ListedRepository } from '../../roles/ports/forge/platform.ts';
 import { REPOSITORY_LIST } from '../forge/repository-list.ts';
 import { ifFound } from '../forge/rest.ts';
 import { type GitHub, INSTALLATION_REPOSITORIES } from './client.ts';
@@ -15,7 +16,7 @@ export async function listTokenRepositories(
   github: GitHub,
   owner: string | undefined,
   signal: AbortSignal,
-): Promise<readonly string[]> {
+): Promise<readonly ListedRepository[]> {
   const list = (route: string, parameters = {}) =>
     fetchAllPages(github, { ...REPOSITORY_LIST, route, parameters: { ...parameters, sort: 'pushed' } }, signal);
   const ofOrg = owner === undefined ? undefined : await ifFound(list('GET /orgs/{org}/repos', { org: owner }));
@@ -27,14 +28,14 @@ export async function listAppRepositories(
   github: GitHub,
   owner: string | undefined,
   signal: AbortSignal,
-): Promise<readonly string[]> {
+): Promise<readonly ListedRepository[]> {
   const { limit } = REPOSITORY_LIST;
   const installations = { route: 'GET /app/installations', parameters: {}, schema: InstallationSchema, limit };
-  const names: string[] = [];
+  const listed: ListedRepository[] = [];
   for (const { id, account, suspended_at: suspendedAt } of (await fetchAllPages(github, installations, signal)).items) {
-    if (suspendedAt || names.length >= limit || (owner && account?.login?.toLowerCase() !== owner)) continue;
+    if (suspendedAt || listed.length >= limit || (owner && account?.login?.toLowerCase() !== owner)) continue;
     const list = { route: INSTALLATION_REPOSITORIES, parameters: { installation_id: id }, listField: 'repositories' };
-    names.push(...(await fetchAllPages(github, { ...REPOSITORY_LIST, ...list }, signal)).items);
+    listed.push(...(await fetchAllPages(github, { ...REPOSITORY_LIST, ...list }, signal)).items);
   }
-  return names;
+  return listed;
 }

@@ -44,6 +44,9 @@ export const MESH_ROWS = {
     names: z.array(z.string()),
     /** compat: 78c75dc7. Its key for this repository, the lowest if there are several. Only on Gitea. */
     urlKey: z.string().optional(),
+    /** When it was last archived or deleted, and last unarchived. */
+    closedAt: at.optional(),
+    reopenedAt: at.optional(),
   }),
   /**
    * Event id → positions of all records about it. Type, slot, origin and epoch → sequence numbers of the records; see

@@ -38,7 +38,7 @@ export async function checkWebhookEvents(
   const gaps: WebhookGap[] = [];
   for (const name of repositories.slice(0, MAX_CHECKED_WEBHOOKS)) {
     const events = await subscriptions.ofRepository(name, paths, signal);
-    if (events === undefined) continue;
+    if (events === undefined || events.length === 0) continue;
     checked.push(name);
     gaps.push(...findWebhookGaps(`the webhook of ${name}`, events, isPolled(name)));
   }

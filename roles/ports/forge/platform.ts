@@ -48,6 +48,11 @@ export interface FileLink {
   readonly anchor: string;
 }
 
+export interface ListedRepository {
+  readonly name: string;
+  readonly isArchived: boolean;
+}
+
 export const MAX_LISTED_REPOSITORIES = 1_000;
 
 /** Methods throw a `MeshError` with a category. */
@@ -66,7 +71,9 @@ export interface PlatformClient {
    * Returns repositories that the credential can read, as `owner/name`. A list ends near `MAX_LISTED_REPOSITORIES`.
    * @param owner in lower case. Those of other owners may be returned too.
    */
-  listRepositories(owner: string | undefined, signal: AbortSignal): Promise<readonly string[]>;
+  listRepositories(owner: string | undefined, signal: AbortSignal): Promise<readonly ListedRepository[]>;
+  /** Whether a listed repository has the App, or a webhook whose URL ends with one of `paths`. Undefined: unknown. */
+  sendsEvents(repository: string, paths: readonly string[], signal: AbortSignal): Promise<boolean | undefined>;
   /** Tests the credentials with a request that costs nothing. */
   probe(): Promise<void>;
   /** Loaded on demand: only aggregators that poll need it. */
@@ -81,7 +88,7 @@ export interface PlatformClient {
 export interface Subscriptions {
   /** Empty for a token, and for an App without a webhook. */
   ofApp(): Promise<readonly string[]>;
-  /** Undefined if the credential sees no active webhook of the repository whose URL ends with one of `paths`. */
+  /** Of the active webhooks whose URLs end with one of `paths`. Undefined if the credential cannot list webhooks. */
   ofRepository(
     repository: string,
     paths: readonly string[],

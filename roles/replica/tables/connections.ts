@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
@@ -27,7 +28,11 @@ export const CONNECTIONS: Projection = {
       const names = [...new Set([...known.names, ...older, event.repository])].sort(compareText);
       const ownUrlKey = parseForgeHost(event.repository) && repositoryUrlKey(event);
       const [urlKey] = [known.urlKey, ownUrlKey].flatMap((each) => each ?? []).sort(compareText);
-      return [put('connections', key, { name, at: namedAt, webhookAt, names, ...(urlKey && { urlKey }) })];
+      const latest = (type: RegExp, before?: number) => (type.test(event.type) ? Math.max(at, before ?? 0) : before);
+      const closedAt = latest(/\.repository\.(?:archived|deleted)$/, known.closedAt);
+      const reopenedAt = latest(/\.repository\.unarchived$/, known.reopenedAt);
+      const state = omitUndefined({ closedAt, reopenedAt });
+      return [put('connections', key, { name, at: namedAt, webhookAt, names, ...(urlKey && { urlKey }), ...state })];
     },
   }),
 };

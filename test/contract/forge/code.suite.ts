@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { before, test } from 'node:test';
 import { readCode } from '../../../agents/investigate/code/reader.ts';
 import type { CodeQuery } from '../../../agents/runtime/tools/code-tools.ts';
-import { listCandidates } from '../../../daemon/node/forges/code-sources.ts';
+import { listCandidates } from '../../../daemon/node/forges/connected.ts';
 import { GitOwnCommits } from '../../../daemon/workspace/diffs/git-own-commits.ts';
 import { CloneCache } from '../../../daemon/workspace/reader/clone-cache.ts';
 import { CommitReader } from '../../../daemon/workspace/reader/commit-reader.ts';
@@ -96,7 +96,14 @@ export function codeSuite(lab: ForgeLab): void {
 
   test('the repository is found by a pattern', async () => {
     for (const pattern of [lab.repository.replace(/[^/]+$/, '*'), '**'])
-      assert.ok((await listCandidates(lab.platforms, pattern, SIGNAL)).includes(lab.repository), pattern);
+      assert.ok(
+        (await listCandidates(lab.platforms, pattern, SIGNAL)).some(
+          ({ name, isArchived }) => name === lab.repository && !isArchived,
+        ),
+        pattern,
+      );
+    const { client } = lab.platforms.of(lab.repository);
+    assert.notEqual(await client?.sendsEvents(lab.repository, ['/of/another/service'], SIGNAL), true);
   });
 
   test('a rollback lists and shows what it undid', async () => {
