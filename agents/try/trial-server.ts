@@ -6,6 +6,7 @@ import { errorMessage } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { hasTrait } from '../../protocols/generals.ts';
 import type { PeerId } from '../../protocols/ids.ts';
+import { buildEventId } from '../../protocols/ids.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
 import { decodeHeader, encodeFrame } from '../../protocols/wire/frames.ts';
 import {
@@ -15,11 +16,15 @@ import {
   TrialOrderSchema,
   toTrialError,
 } from '../../protocols/wire/trial-frames.ts';
+import { buildCampaignEvent } from '../../roles/orchestrator/schedules/campaign-event.ts';
+import { buildRepositoryEvent } from '../../roles/orchestrator/schedules/repository-event.ts';
 import { isFromOtherOrg } from '../../roles/policy/orgs/questions.ts';
 import type { Link, LinkHandler, Mesh } from '../../roles/ports/mesh/links.ts';
 import { respondOnce } from '../../roles/ports/mesh/request-reply.ts';
 import type { SetWriter } from '../../roles/ports/orgs/set-revocations.ts';
 import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
+import { withKnownName } from '../../roles/replica/tables/repository-names.ts';
+import { startsCampaigns } from '../automate/campaigns/select.ts';
 import { withDefinitions } from '../context/prompts/definitions.ts';
 import { resolveManifest } from '../context/prompts/manifests.ts';
 import type { HandlerParts } from '../handlers.ts';
@@ -86,11 +91,25 @@ export class TrialServer {
     return { type: 'result', result: await new Trial(order, manifest, control, parts).run(events) };
   }
 
-  async #loadEvents({ events }: TrialOrder, { generals }: Definitions): Promise<readonly MeshEvent[]> {
+  async #loadEvents({ events, repository }: TrialOrder, { generals }: Definitions): Promise<readonly MeshEvent[]> {
     const { createScheduleEvent, handlerParts } = this.#parts;
+    if (repository !== undefined)
+      return generals.filter(startsCampaigns).map((each) => this.#createEvent(each, repository));
     if (events.length === 0) return generals.flatMap((each) => createScheduleEvent(each) ?? []);
     const histories = await Promise.all(events.map((id) => loadEventHistory(id, handlerParts)));
     return histories.flatMap(({ event }) => (event === undefined || isFromOtherOrg(event) ? [] : [event]));
+  }
+
+  #createEvent(general: GeneralDefinition, repository: string): MeshEvent {
+    const { self, runtime, tables } = this.#parts.handlerParts;
+    const fields = {
+      id: buildEventId('trial', runtime.ulid()),
+      org: self.org,
+      actor: 'mindmesh',
+      time: runtime.wall(),
+    };
+    const start = buildCampaignEvent(general, { names: [repository] }, fields);
+    return withKnownName(buildRepositoryEvent(start, start.data.campaign, repository), tables);
   }
 
   #accept(link: Link): LinkHandler {

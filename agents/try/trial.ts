@@ -76,7 +76,10 @@ export class Trial {
     };
     const payload = { file: file.name, digest: computeDigest([file.text], 12), event: event.id, node: self.name };
     audit(buildActionRecord({ type: 'trial', name: event.id, payload }, context, { at: runtime.wall(), redact }));
-    const about = this.#order.events.length === 0 ? 'its schedule' : `${event.subject} (${event.kind}, ${event.id})`;
+    const about =
+      this.#order.events.length === 0
+        ? event.repository || 'its schedule'
+        : `${event.subject} (${event.kind}, ${event.id})`;
     onProgress(`Running ${file.name} for ${about} on ${self.name} in ${self.cluster}`);
     const onActions = (actions: readonly ActionRecord[]) => {
       for (const action of actions.filter(({ actionType }) => ['tool', 'tool-refused'].includes(actionType))) {
@@ -126,7 +129,7 @@ export class Trial {
       general: this.#manifest.name,
       node: self.name,
       cluster: self.cluster,
-      event: this.#order.events.length === 0 ? undefined : { id, kind, subject },
+      event: this.#order.events.length === 0 && event.repository === '' ? undefined : { id, kind, subject },
       matches,
       toolCalls: this.#toolCalls,
       isComplete: engine === 'model' && incomplete === undefined,

@@ -1,3 +1,4 @@
+import { AUTOMATE_CAPABILITY } from '../../agents/automate/capability.ts';
 import { DEVELOP_CAPABILITY } from '../../agents/develop/capability.ts';
 import { INVESTIGATE_CAPABILITY } from '../../agents/investigate/capability.ts';
 import { PEOPLE_CAPABILITY } from '../../agents/people/capability.ts';
@@ -16,6 +17,7 @@ export const CAPABILITIES: readonly Capability[] = [
   RUNS_CAPABILITY,
   INVESTIGATE_CAPABILITY,
   PEOPLE_CAPABILITY,
+  AUTOMATE_CAPABILITY,
 ];
 
 export const PROJECTIONS: readonly Projection[] = [

@@ -19,6 +19,7 @@ import type { Config } from '../config/config.ts';
 import { CAPABILITIES } from './agents.ts';
 import type { Core } from './core.ts';
 import { buildApprovalPolicy, composePermissions } from './forges/approvers.ts';
+import { composeListConnected } from './forges/connected.ts';
 import { composeOutageChecks } from './forges/outage-checks.ts';
 import { composeActMatcher, composePoller } from './forges/poller.ts';
 import { composeReconciler } from './forges/reconciler.ts';
@@ -112,7 +113,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
       ...(orchestrator
         ? [{ name: 'orchestrator', start: () => orchestrator.start(), stop: () => orchestrator.stop() }]
         : []),
-      ...(orchestrator ? [createSchedulesStep(routes, orchestrator, core)] : []),
+      ...(orchestrator ? [createSchedulesStep(config, routes, orchestrator, core)] : []),
       ...(permissions ? [permissions] : []),
       ...(runs?.steps ?? []),
       ...(nodeTools ? [{ name: 'tools', stop: () => nodeTools.stop() }] : []),
@@ -166,11 +167,19 @@ function closeUnderPressure(aggregator: Aggregator, { pressure }: Core): void {
   });
 }
 
-function createSchedulesStep(routes: RouteSource, orchestrator: Orchestrator, core: Core): LifecycleStep {
+function createSchedulesStep(
+  config: Config,
+  routes: RouteSource,
+  orchestrator: Orchestrator,
+  core: Core,
+): LifecycleStep {
   const { card, replica, store, runtime, isReady } = core;
   const isOwner = (subject: string) => orchestrator.ownerOf(subject) === card.peer;
   const parts = { journal: replica, tables: store.tables, runtime, findNextTime, isOwner, isReady };
-  const schedules = new Schedules({ org: card.org, routes }, parts);
+  const schedules = new Schedules(
+    { org: card.org, routes },
+    { ...parts, listConnected: composeListConnected(config, core) },
+  );
   return { name: 'schedules', start: () => schedules.start(), stop: () => schedules.stop() };
 }
 
@@ -221,6 +230,7 @@ function composeOrchestrator(
         incidents: incidents === 'on',
         investigationsPerHour: investigationsPerHour === 'unlimited' ? Number.POSITIVE_INFINITY : investigationsPerHour,
       },
+      retentionMs: config.node.retention,
       deadlineMs: deadline,
       waitingDeadlineMs: waitingDeadline,
       people,

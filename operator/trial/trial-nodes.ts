@@ -9,6 +9,8 @@ import type { Member } from '../../roles/ports/mesh/roster.ts';
 
 export interface TrialPlacement {
   readonly self: NodeCard;
+  /** Set for a general that starts campaigns. */
+  readonly repository?: string;
   /** Absent for a schedule. */
   readonly event?: MeshEvent;
   /** Absent: any cluster. */
@@ -30,7 +32,7 @@ export interface TrialNode {
 export function rankTrialNodes(members: readonly Member[], placement: TrialPlacement): readonly TrialNode[] {
   const { self, event, clusterLabel } = placement;
   const firing = event !== undefined && isMonitoringAlert(event) ? listAlertClusters(event, clusterLabel) : [];
-  const wanted = event === undefined || mayUseNodeTools(event) ? 'tools' : 'comments';
+  const wanted = (event ? mayUseNodeTools(event) : placement.repository === undefined) ? 'tools' : 'comments';
   const score = ({ presence: { card }, connected }: Member) =>
     [
       firing.includes(card.cluster),
@@ -51,11 +53,11 @@ function findProblem({ live, presence: { card, draining } }: Member, placement: 
   if (!hasFeature(card, placement.feature ?? 'definitions')) return 'runs an older version';
   const readsForge =
     event !== undefined && !isMonitoringAlert(event) && !['', sampleRepository].includes(event.repository);
-  const needs: readonly Need[] = readsForge ? ['model', 'forge'] : ['model'];
+  const needs: readonly Need[] = readsForge || placement.repository ? ['model', 'forge'] : ['model'];
   const missing = needs.find((need) => !has(card, need, placement));
   return missing && `is missing ${NEED_LABELS[missing]}`;
 }
 
-function has(card: NodeCard, need: Need, { event }: TrialPlacement): boolean {
-  return meetsNeed(deriveCapabilities(card), need, parseForge(event?.repository ?? '')) === true;
+function has(card: NodeCard, need: Need, { event, repository = '' }: TrialPlacement): boolean {
+  return meetsNeed(deriveCapabilities(card), need, parseForge(event?.repository ?? repository)) === true;
 }

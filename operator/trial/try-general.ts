@@ -1,3 +1,5 @@
+import type { SelectionParts } from '../../agents/automate/campaigns/select.ts';
+import { selectRepositories, startsCampaigns } from '../../agents/automate/campaigns/select.ts';
 import type { TrialMessage, TrialRequest, TrialView } from '../../protocols/api/trial.ts';
 import { createParser } from '../../protocols/compiled-parser.ts';
 import type { DefinitionFile, GeneralDefinition } from '../../protocols/definitions/definitions.ts';
@@ -20,7 +22,10 @@ import type { Mesh } from '../../roles/ports/mesh/links.ts';
 import { findTrialEvents, type TrialEventParts, type TriedGeneral } from './trial-events.ts';
 import { rankTrialNodes, type TrialPlacement } from './trial-nodes.ts';
 
-export interface TryParts extends TrialEventParts, Omit<TrialPlacement, 'event' | 'clusters'> {
+export interface TryParts
+  extends TrialEventParts,
+    Pick<SelectionParts, 'listConnected'>,
+    Omit<TrialPlacement, 'event' | 'clusters'> {
   readonly mesh: Pick<Mesh, 'open'>;
   readonly listFailedConditions: (definition: GeneralDefinition, event: MeshEvent) => readonly string[];
   readonly getCredential: () => TrialOrder['credential'];
@@ -40,19 +45,29 @@ export async function tryGeneral(request: TrialRequest, control: TrialControl, p
   const { file, cluster, by = 'operator' } = request;
   const general = parseGeneral(file);
   const [route] = general.definition?.routes ?? [];
-  if (route?.schedule !== undefined && request.event !== undefined)
+  const repository = await chooseRepository(general, request.event, parts);
+  if (route?.schedule !== undefined && repository === undefined && request.event !== undefined)
     throw new MeshError('usage', { problem: `${file.name} runs on a schedule` }, { fix: 'Omit the event.' });
-  const { events, matches } = route?.schedule
-    ? { events: [], matches: true }
-    : await findTrialEvents(general, request.event, parts);
+  const { events, matches } =
+    route?.schedule || repository
+      ? { events: [], matches: true }
+      : await findTrialEvents(general, request.event, parts);
   const isChosen = request.event !== undefined;
-  const order = { file, events: events.map(({ id }) => id), isChosen, matches, by, credential: parts.getCredential() };
-  const clusters = cluster === undefined ? (route?.schedule?.clusters ?? route?.clusters) : [cluster];
+  const order = {
+    file,
+    repository,
+    events: events.map(({ id }) => id),
+    isChosen,
+    matches,
+    by,
+    credential: parts.getCredential(),
+  };
+  const clusters = cluster === undefined ? general.definition?.clusters : [cluster];
   const [event] = events;
   const failed = !matches && general.definition && event ? parts.listFailedConditions(general.definition, event) : [];
   const placement = { ...parts, event, clusters, feature: general.definition?.needs?.feature };
   const refusals: string[] = [];
-  for (const { card, problem } of rankTrialNodes(parts.roster.members(), placement)) {
+  for (const { card, problem } of rankTrialNodes(parts.roster.members(), { ...placement, repository })) {
     control.signal.throwIfAborted();
     const end =
       problem === undefined ? await send(order, card.peer, control, parts) : { type: 'refused' as const, problem };
@@ -63,6 +78,15 @@ export async function tryGeneral(request: TrialRequest, control: TrialControl, p
   }
   const reasons = refusals.slice(0, MAX_NAMED_NODES).join('; ') || 'no node has the role general';
   throw new MeshError('trial-refused', { file: file.name, reasons });
+}
+
+async function chooseRepository(
+  { definition }: TriedGeneral,
+  named: string | undefined,
+  parts: TryParts,
+): Promise<string | undefined> {
+  if (definition === undefined || !startsCampaigns(definition)) return undefined;
+  return (await selectRepositories(definition, named === undefined ? [] : [named], parts)).names[0];
 }
 
 function parseGeneral(file: DefinitionFile): TriedGeneral {

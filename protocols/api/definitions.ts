@@ -124,6 +124,7 @@ export const DEFINITION_ENDPOINTS = {
     admitsAppliers: true,
     request: PlanRequestSchema,
     response: PlanSchema,
+    answerMs: 60_000,
   },
   /** Resolves once the set is on this node's disk. @throws MeshError like the plan, `apply-conflict`, `apply-blocked` */
   applyDefinitions: {
@@ -134,5 +135,6 @@ export const DEFINITION_ENDPOINTS = {
     request: ApplyRequestSchema,
     response: z.object({ set: SetStampSchema, isNew: z.boolean() }),
     speaker: 'by',
+    answerMs: 60_000,
   },
 } as const satisfies Endpoints;

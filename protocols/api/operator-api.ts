@@ -12,6 +12,7 @@ import { PEOPLE_ENDPOINTS } from './people.ts';
 import { REPOSITORY_ENDPOINTS } from './repositories.ts';
 import { RESULT_ENDPOINTS } from './results.ts';
 import { RUN_ENDPOINTS } from './run.ts';
+import { RUN_GENERAL_ENDPOINT } from './run-general.ts';
 import { SCHEDULE_ENDPOINTS } from './schedule.ts';
 import { TOKEN_ENDPOINTS } from './token.ts';
 import { USAGE_ENDPOINTS } from './usage.ts';
@@ -36,6 +37,7 @@ export const OPERATOR_API = {
   ...SCHEDULE_ENDPOINTS,
   ...ASK_ENDPOINTS,
   ...DEFINITION_ENDPOINTS,
+  runGeneral: RUN_GENERAL_ENDPOINT,
 } as const satisfies Endpoints;
 
 /** The paginated lists. */

@@ -12,7 +12,9 @@ export const TrialRequestSchema = z.object({
     .min(1)
     .max(500)
     .optional()
-    .describe('An event id, or a subject such as acme/api#7. Default: the newest event that `when` matches.'),
+    .describe(
+      'An event id, or a subject such as acme/api#7. Default: the newest event that `when` matches. For a general that runs on many repositories, one of them.',
+    ),
   cluster: z.string().min(1).max(100).optional().describe('Default: a cluster that `where` allows.'),
   /** Name of the person, for the audit. */
   by: z.string().min(1).max(100).optional(),

@@ -3,10 +3,13 @@ import type { AuthorPermission } from '../repositories/permission.ts';
 import { REPOSITORY_PAUSED } from '../work/pause.ts';
 import type { Withheld } from '../work/triggers.ts';
 import { describeSkippedAlert, isSkippedAlert } from './alert-text.ts';
+import { CAMPAIGN_RULE, CAMPAIGN_SKIPS } from './campaign-rules.ts';
 
 /** Explains why an event goes to no general. */
 export function explainNoGeneral(view: ExplainView): string {
   const { reviewedFor = [], keptHome, isCommandIgnored, alert, rule, notStarted } = view;
+  if (rule === CAMPAIGN_RULE) return 'each repository of a campaign has its own event';
+  for (const [skip, reason] of Object.entries(CAMPAIGN_SKIPS)) if (rule === skip) return reason;
   if (rule === REPOSITORY_PAUSED) return 'the applied routes.yaml paused this repository when the event arrived';
   if (alert !== undefined && isSkippedAlert(alert)) return `this alert is ${describeSkippedAlert(alert)}`;
   if (notStarted !== undefined) return notStarted.map(explainWithheld).join('; ');

@@ -18,6 +18,8 @@ export const TrialOrderSchema = z.object({
    * own logs, so a caller cannot choose the trust level or the tools (T6, T10).
    */
   events: z.array(EventIdSchema).max(MAX_TRIAL_EVENTS),
+  /** For a general that starts campaigns. */
+  repository: z.string().max(500).optional(),
   /** The user chose the only event, so the trial runs even if `paths` does not match. */
   isChosen: z.boolean(),
   /** Whether the rest of `when` matches. */

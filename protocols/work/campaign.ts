@@ -10,6 +10,10 @@ export const CampaignSchema = z.object({
   repositories: z.array(z.string()),
   /** Number of further ones, beyond the limit. */
   omitted: z.int().positive().optional(),
+  /** A sentence that says why further repositories may be missing. */
+  caveat: z.string().optional(),
+  /** Of `where`. Absent: any cluster. */
+  clusters: z.array(z.string()).optional(),
 });
 export type Campaign = z.infer<typeof CampaignSchema>;
 

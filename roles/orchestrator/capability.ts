@@ -1,3 +1,4 @@
+import type { NodeCard } from '../../protocols/presence.ts';
 import type { Follower } from '../background/follower.ts';
 import type { AlertRules } from '../policy/alerts.ts';
 import type { PeopleOptions } from '../policy/approvers.ts';
@@ -26,6 +27,9 @@ export interface Capability {
 }
 
 export interface CapabilityOptions {
+  readonly self: NodeCard;
+  /** How long settled events are kept. Default: forever. */
+  readonly retentionMs?: number;
   /** The label of an alert that names its cluster. Default: `cluster`. */
   readonly clusterLabel?: string;
   /** Default: incidents, and the default limit of investigations. */

@@ -4,7 +4,6 @@ import type { MeshEvent } from '../../protocols/events/event.ts';
 import { UNROUTED_GENERAL } from '../../protocols/generals.ts';
 import type { EventId, PeerId, SlotId } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
-import type { NodeCard } from '../../protocols/presence.ts';
 import type { DistributionRecord, GeneralStatusRecord, KeptRecord } from '../../protocols/records/record.ts';
 import { DAY_MS, timestamp } from '../../protocols/time.ts';
 import type { Note } from '../../protocols/work/dispatch.ts';
@@ -39,7 +38,6 @@ import { TaskScheduler } from './task/scheduler.ts';
 import type { TaskPhase } from './task/state.ts';
 
 export interface OrchestratorOptions extends CapabilityOptions {
-  readonly self: NodeCard;
   /** Default: the built-in routes. */
   readonly routes?: readonly Route[] | RouteSource;
   /** The general that gets events no route matches. Default `general-purpose-general`. */

@@ -1,3 +1,4 @@
+import { CAMPAIGN_WINDOW, STUCK_REPOSITORY_MS } from '../../agents/automate/campaigns/starter.ts';
 import { SETTLE_MS } from '../../agents/automate/proposals/issue.ts';
 import { MAX_DECLINED_PROPOSALS } from '../../agents/automate/proposals/stamp.ts';
 import { PROPOSAL_LIMITS } from '../../agents/automate/proposals/text.ts';
@@ -19,6 +20,7 @@ import { MAX_LOG_RESULT_CHARS } from '../../agents/runtime/tools/search-log.ts';
 import { MAX_LINES } from '../../agents/runtime/tools/tool-result.ts';
 import { MAX_RUNNING_TRIALS } from '../../agents/try/trial-server.ts';
 import { MAX_LOG_CHARS } from '../../daemon/forge/job-log-limit.ts';
+import { LIST_CONNECTED_TIMEOUT_MS } from '../../daemon/node/forges/connected.ts';
 import { DEFAULT_BOUNDS as INDEX } from '../../daemon/retrieval/retrieval-bounds.ts';
 import { DEFAULT_MAX_CLONES, HISTORY_DEPTH, MAX_FETCHES } from '../../daemon/workspace/reader/clone-cache.ts';
 import { DEFAULT_TIME_MS as GREP_TIME_MS, MAX_CHANGES } from '../../daemon/workspace/reader/commit-reader.ts';
@@ -49,8 +51,10 @@ import { CREDENTIAL_TIMES } from '../../protocols/orgs/credential.ts';
 import { SHARED_DIFF_LIMITS } from '../../protocols/orgs/shared-diff.ts';
 import { MATCHER_LIMITS } from '../../protocols/settings/matchers.ts';
 import { MAX_TRIAL_EVENTS } from '../../protocols/wire/trial-frames.ts';
+import { MAX_CAMPAIGN_REPOSITORIES } from '../../protocols/work/campaign.ts';
 import { MAX_STARTS_PER_HOUR } from '../../protocols/work/triggers.ts';
 import { DEADLINE_MS as GITEA_DEADLINE_MS } from '../../roles/aggregator/gitea/completer.ts';
+import { BACKGROUND_BUDGET } from '../../roles/models/budget.ts';
 import { MAX_ACTIVITY_ITEMS } from '../../roles/ports/forge/activity.ts';
 import { MAX_LOG_LINE_CHARS } from '../../roles/text/ci-log.ts';
 import { MAX_ALTERNATIVES } from '../../roles/text/patterns/search-glob.ts';
@@ -125,6 +129,29 @@ export const GENERAL_LIMITS: readonly LimitTopic[] = [
         'Time for the answers to a schedule',
         duration(SCHEDULE_ANSWER_TIMEOUT_MS),
         'A chat message names the missing ones.',
+      ],
+    ],
+  },
+  {
+    title: 'Starting campaigns',
+    limits: [
+      ['Repositories of a campaign', count(MAX_CAMPAIGN_REPOSITORIES), 'The others are omitted, and counted.'],
+      ['Repositories of a campaign in progress', count(CAMPAIGN_WINDOW), 'The others are queued.'],
+      ['Time that a repository holds up the queue', duration(STUCK_REPOSITORY_MS), 'The next one starts beside it.'],
+      [
+        'Time to list repositories on a forge',
+        duration(LIST_CONNECTED_TIMEOUT_MS),
+        'The campaign starts with those found, and reports it.',
+      ],
+      [
+        'Part of the daily budget after which automations stop',
+        `${BACKGROUND_BUDGET.day * 100}%`,
+        'Their model calls are refused.',
+      ],
+      [
+        'Part of the monthly budget after which automations stop',
+        `${BACKGROUND_BUDGET.month * 100}%`,
+        'Their model calls are refused.',
       ],
     ],
   },

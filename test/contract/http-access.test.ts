@@ -87,7 +87,7 @@ const LEAST: Readonly<Record<TokenRole, readonly string[]>> = {
     'PUT /generals/{cluster}/{name}/status',
   ],
   admin: ['GET /v1/tokens', 'POST /v1/tokens', 'POST /v1/tokens/revoke'],
-  applier: ['POST /v1/definitions'],
+  applier: ['POST /v1/definitions', 'POST /v1/generals/run'],
 };
 
 test('http / access / viewers read, operators act on work, admins manage tokens', async (t) => {

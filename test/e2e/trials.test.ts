@@ -42,6 +42,7 @@ function toFile(name: string, frontMatter: string, instructions: string) {
 const TOOLS = 'tools: [read_diff, read_file, comment]';
 const BILLING = toFile('billing.md', `when: { paths: [billing/] }\n${TOOLS}`, 'Check the amounts.');
 const WEEKLY = toFile('weekly.md', 'when: { schedule: "0 8 * * MON" }\ntools: [mcp]', 'Report the flags.');
+const SURVEY = toFile('survey.md', 'when: { schedule: "0 8 1 1 *", repositories: ["acme/*"] }', 'Greet newcomers.');
 const ENDLESS = toFile('endless.md', 'when: { schedule: "0 8 * * MON" }', 'Think forever.');
 
 describe('trials on a mesh with one process for each role', () => {
@@ -248,10 +249,35 @@ describe('trials on a mesh with one process for each role', () => {
     assert.deepEqual(await client('general').effects({}), []);
   });
 
+  it('e2e / trials / a general for many repositories is tried on one, and started by hand', async () => {
+    const { event, isComplete } = await tryGeneral({ file: SURVEY });
+    assert.deepEqual([event?.subject, isComplete], ['acme/app@generals/survey', true]);
+    await assert.rejects(tryGeneral({ file: SURVEY, event: 'acme/apq' }), /no connected repository matches acme\/apq/);
+    await client().applyDefinitions({ files: [SURVEY], replaces: null });
+    const { launcher, mesh } = made;
+    const args = [
+      ...launcher.args,
+      'generals',
+      'run',
+      'survey',
+      'acme/app',
+      '--socket',
+      mesh.sockets.orchestrator ?? '',
+    ];
+    const out = await text(spawn(launcher.command, args, { env: { USER: 'ada' } }).stdout);
+    assert.match(out, /^Started survey on 1 repository\.\nSee the progress: mindmesh explain campaign:\w+\n$/);
+    assert.ok(
+      (await client().audit({})).some(({ action, actor = '' }) => action === 'run-general' && /ada/.test(actor)),
+    );
+    const isDone = async () =>
+      (await client().events({})).some(({ subject, state }) => subject === event?.subject && state === 'done');
+    await waitFor('the task of the repository', isDone, 60_000);
+  });
+
   it('e2e / pause / apply compares it with the known repositories, and explain names it', async () => {
     const files = [{ name: 'routes.yaml', text: 'paused: [acme/app, acme/apq]\n' }];
-    const request = { files, removeReviews: true, replaceAll: false };
-    const { warnings, removedReviews } = await client().planDefinitions(request);
+    const request = { files, removeReviews: true, replaceAll: true };
+    const { current, warnings, removedReviews } = await client().planDefinitions(request);
     assert.deepEqual(removedReviews, [
       'reviews are paused for acme/app',
       'reviews are paused for acme/apq (matches no known repository)',
@@ -261,7 +287,7 @@ describe('trials on a mesh with one process for each role', () => {
       /^paused .* acme\/apq.*mean acme\/app\?/,
     );
     assert.equal((await client().subject({ subject: subjects.docs })).isPaused, undefined);
-    await client().applyDefinitions({ ...request, replaces: null });
+    await client().applyDefinitions({ ...request, replaces: current?.id ?? null });
     assert.equal((await client().subject({ subject: subjects.docs })).isPaused, true);
     assert.deepEqual((await client().status()).unmatchedPauses, ['acme/apq']);
   });

@@ -312,6 +312,7 @@ export function operatorApi(): FakeOperator {
       warnings: [],
       nodes: [],
     }),
+    runGeneral: async ({ general }) => ({ eventId: EVENT_ID, general }),
     applyDefinitions: async ({ by = '' }) => ({ set: { ...SET, by }, isNew: true }),
     routes: async () => buildRouteViews([], 'general-purpose-general'),
     routing: async () => ({ routes: buildRouteViews([], 'general-purpose-general'), concerns: [] }),

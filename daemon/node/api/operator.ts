@@ -1,3 +1,4 @@
+import { runGeneral } from '../../../agents/automate/campaigns/run-general.ts';
 import { ask } from '../../../operator/asking/ask.ts';
 import { createAuditApi } from '../../../operator/audit/audit.ts';
 import { loadEventBody } from '../../../operator/events/body.ts';
@@ -27,6 +28,7 @@ import type { OperatorApi } from '../../http/routes/operator.ts';
 import { SAMPLE_REPOSITORY } from '../../sample/sample-forge.ts';
 import type { Core } from '../core.ts';
 import { createApprovalPredicate } from '../forges/approvers.ts';
+import { composeListConnected } from '../forges/connected.ts';
 import { loadOrgHealth, loadUnheardNodes } from '../health/health.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { findOwnRevocation } from '../orgs/retirement.ts';
@@ -64,6 +66,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     {},
     { journal, roster: core.roster, runtime, onEvent, onConversation: people.onConversation },
   );
+  const listConnected = composeListConnected(config, core);
   const routes = composeRoutes(config, core, roles);
   const routing = new RoutingService(card, { ...logs, queries, routes, normalize: NORMALIZERS.github });
   const results = createResultsApi(
@@ -85,6 +88,8 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     ...composeDoctor(parts),
     ...composeDefinitionsApi(parts, routes),
     ...composeTrialApi(parts),
+    runGeneral: (request) =>
+      runGeneral(request, { self: card, routes: roles.routes, journal, tables, runtime, listConnected }),
     routes: async () => (await routes.list()).routes,
     routing: () => routes.list(),
     repositories: async ({ findings }) => {

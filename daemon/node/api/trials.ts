@@ -3,6 +3,7 @@ import { listFailedConditions, matchesWhen } from '../../../roles/orchestrator/r
 import { resolveTrust } from '../../../roles/replica/tables/developed-pulls.ts';
 import type { TrialApi } from '../../http/routes/trial.ts';
 import { SAMPLE_REPOSITORY } from '../../sample/sample-forge.ts';
+import { composeListConnected } from '../forges/connected.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { createLoggedCredentials } from '../orgs/membership.ts';
 
@@ -16,6 +17,7 @@ export function composeTrialApi({ loaded, core, roles, queries }: HealthParts): 
     mesh: core.mesh,
     roster: queries,
     own: roles.trials,
+    listConnected: composeListConnected(loaded.config, core),
     getCredential: () => {
       const own = credentials.own();
       return own && { node: own.credential, issuer: own.issuer };

@@ -2,7 +2,11 @@ import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildRepositoryEventId, type Campaign, REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
 
 /** Returns the event of one repository in a campaign. The campaigns of a general share its subject, and so its order. */
-export function buildRepositoryEvent(start: MeshEvent, { general, title }: Campaign, repository: string): MeshEvent {
+export function buildRepositoryEvent(
+  start: MeshEvent,
+  { general, title, clusters }: Campaign,
+  repository: string,
+): MeshEvent {
   return {
     ...start,
     id: buildRepositoryEventId(start.id, repository),
@@ -11,6 +15,6 @@ export function buildRepositoryEvent(start: MeshEvent, { general, title }: Campa
     kind: 'other',
     repository,
     causationid: start.id,
-    data: { asked: { generals: [general], strategy: 'load_balanced', priority: 'low' }, facts: { title } },
+    data: { asked: { generals: [general], strategy: 'load_balanced', priority: 'low', clusters }, facts: { title } },
   };
 }

@@ -1,3 +1,5 @@
+import { CAMPAIGN_RULE } from '../../../protocols/display/campaign-rules.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { timestamp } from '../../../protocols/time.ts';
@@ -9,11 +11,13 @@ import {
 } from '../../../protocols/work/cron.ts';
 import { type QueueRuntime, WorkQueue } from '../../background/work-queue.ts';
 import type { FindNextTime } from '../../ports/calendar.ts';
+import type { ListConnected } from '../../replica/queries/connected-repositories.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { selectTasksForOrder } from '../../replica/queries/session-orders.ts';
 import { loadDecidedEventIds, loadOpenSubjectEventIds } from '../../replica/queries/subject-events.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 import type { RouteSource } from '../routing/definitions/route-source.ts';
+import { appendSettledEvent, buildCampaignEvent } from './campaign-event.ts';
 import { buildCronEvent, type ScheduledRoute } from './cron-event.ts';
 
 export interface SchedulesOptions {
@@ -24,6 +28,7 @@ export interface SchedulesOptions {
 export interface SchedulesParts extends EventHistoryParts {
   readonly runtime: QueueRuntime;
   readonly findNextTime: FindNextTime;
+  readonly listConnected: ListConnected;
   readonly isOwner: (subject: string) => boolean;
   /** Whether this node has caught up, and so knows which times were fired (W8). */
   readonly isReady: () => boolean;
@@ -90,7 +95,12 @@ export class Schedules {
     });
     for (const cursor of this.#cursors) {
       const route = cursor.route.name;
-      this.#queue.schedule(route, () => this.#watch(cursor), { delayMs: 0, maxBackoffMs: RETRY_MS, facts: { route } });
+      this.#queue.schedule(route, () => this.#watch(cursor), {
+        delayMs: 0,
+        maxBackoffMs: RETRY_MS,
+        group: route,
+        facts: { route },
+      });
     }
   }
 
@@ -145,9 +155,23 @@ export class Schedules {
     );
     for (const earlier of open) if (earlier < id) await this.#giveUp(earlier);
     const event = buildCronEvent(route, { org: this.#org, time, missed });
-    await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
+    if (route.schedule.repositories !== undefined) await this.#startCampaign(route, event);
+    else await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
     if (missed > 0)
       runtime.log.warn({ route: route.name, missed }, 'schedule missed some of its times; only the latest one runs');
+  }
+
+  async #startCampaign(
+    { generals: [name = ''], schedule }: ScheduledRoute,
+    { id, org, actor, time, data }: MeshEvent,
+  ): Promise<void> {
+    const connected = await this.#parts.listConnected(schedule.repositories ?? []);
+    const general = this.#routes.current().generals.get(name);
+    // The forge may have taken longer than the owner's head start.
+    if (general === undefined || getRow(this.#parts.tables, 'ids', id) !== undefined) return;
+    const event = buildCampaignEvent(general, connected, { id, org, actor, time: Date.parse(time) });
+    const facts = { ...data.facts, ...event.data.facts };
+    await appendSettledEvent({ ...event, data: { ...event.data, facts } }, CAMPAIGN_RULE, this.#parts);
   }
 
   async #countMissed({ schedule }: ScheduledRoute, lastId: EventId | undefined, time: number): Promise<number> {

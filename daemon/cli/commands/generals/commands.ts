@@ -1,6 +1,6 @@
 import { OUTCOME_GROUPS } from '../../../../protocols/api/outcomes.ts';
 import { USAGE_GROUPS } from '../../../../protocols/api/usage.ts';
-import { getString, isOn } from '../../args.ts';
+import { getList, getString, isOn } from '../../args.ts';
 import type { CommandTable } from '../../command.ts';
 import {
   BY,
@@ -14,7 +14,7 @@ import {
   REPOSITORY,
   WATCHABLE_QUERY_OPTIONS,
 } from '../options.ts';
-import { parseGeneralFilter, parseSince, pickArgs } from '../requests.ts';
+import { parseGeneralFilter, parseSince, pickArgs, resolveActor } from '../requests.ts';
 import { createListLoader, createViewLoader } from '../view-command.ts';
 
 const loadAudit = createListLoader(
@@ -71,7 +71,10 @@ export const AGENTS_COMMANDS: CommandTable = [
       'Runs on a node, with its model and tools, and prints what would have been posted. Requires the role applier or admin. Exits with 6 if no model gave a complete answer. To try a reviewer on a checkout, run `mindmesh review --general FILE`. See docs/reference/definitions.md#trials.',
     operands: [
       { name: 'file', help: 'Markdown file of the general', required: true },
-      { name: 'event', help: 'event id, or a subject such as acme/api#7 (default: the newest matching event)' },
+      {
+        name: 'event',
+        help: 'event id, subject such as acme/api#7, or repository (default: the newest matching event, or the first repository)',
+      },
     ],
     options: [
       { name: 'cluster', type: 'text', value: 'NAME', help: 'cluster to run in', fallback: 'one that the file allows' },
@@ -83,6 +86,27 @@ export const AGENTS_COMMANDS: CommandTable = [
       ['mindmesh generals try generals/weekly.md --cluster eu', 'Try a scheduled general in one cluster'],
     ],
     load: () => import('./try.ts'),
+  },
+  {
+    name: 'generals run',
+    summary: 'Start a scheduled or manual general now',
+    about:
+      'Starts one task for each matching repository, with real effects, and does not wait for them. Requires an orchestrator, and the role applier or admin.',
+    operands: [
+      { name: 'general', help: 'name of a Markdown general', required: true },
+      { name: 'repository', help: 'names or patterns (default: all of when.repositories)', many: true },
+    ],
+    options: [BY, ...QUERY_OPTIONS],
+    examples: [['mindmesh generals run upgrade acme/api acme/web', 'Start a general on two repositories']],
+    load: createViewLoader(
+      (client, args, terminal) =>
+        client.runGeneral({
+          general: getString(args, 'general') ?? '',
+          repositories: getList(args, 'repository'),
+          ...resolveActor(args, terminal),
+        }),
+      async () => (await import('./run-view.ts')).startedRendering,
+    ),
   },
   {
     name: 'generals eval',

@@ -153,7 +153,7 @@ export const PEOPLE_COMMANDS: CommandTable = [
     name: 'token create',
     summary: 'Create a bearer token and print it once',
     about:
-      'A viewer has read-only access. An operator can also act on approvals, sessions, runs, retries, replays and events. An admin can also manage tokens and apply definitions. An applier can only read and apply definitions. The token is valid on this node only.',
+      'A viewer has read-only access. An operator can also act on approvals, sessions, runs, retries, replays and events. An admin can also manage tokens and apply definitions. An applier can only read and apply definitions, and try or start their generals. The token is valid on this node only.',
     operands: [NAME],
     options: [
       { name: 'role', type: 'text', choices: TOKEN_ROLES, help: 'role of the token', fallback: 'viewer' },

@@ -29,7 +29,7 @@ export interface RouteTable {
   /** The Markdown generals, by name. */
   readonly generals: ReadonlyMap<
     string,
-    { readonly manifest: Manifest; readonly isApplied: boolean; readonly command?: string }
+    GeneralDefinition & { readonly isApplied: boolean; readonly command?: string }
   >;
   /** Of the local routes. */
   readonly digest?: string;
@@ -116,9 +116,6 @@ function omitNamed(routes: readonly Route[], names: ReadonlySet<string>): Route[
 function indexGenerals(local: Definitions['generals'], applied: Definitions['generals']): RouteTable['generals'] {
   const all = [...local, ...applied];
   return new Map(
-    all.map(({ manifest, routes }, i) => [
-      manifest.name,
-      { manifest, isApplied: i >= local.length, command: getCommand({ routes }) },
-    ]),
+    all.map((each, i) => [each.manifest.name, { ...each, isApplied: i >= local.length, command: getCommand(each) }]),
   );
 }

@@ -14,6 +14,7 @@ import { startedNode } from '../../../fakes/replica-node.ts';
 import { SimMesh } from '../../../fakes/sim-mesh.ts';
 
 const MINUTE_MS = 60_000;
+const listConnected = async () => ({ names: [] });
 const SUBJECT = buildCronSubject('check');
 const SCHEDULE: RouteSchedule = { cron: '*/2 * * * *', timeZone: 'UTC', ask: 'Is all well?', catchUp: MINUTE_MS };
 const routesOf = (schedule: Partial<RouteSchedule> = {}) =>
@@ -34,7 +35,15 @@ async function startMesh(pick: (owner: string, others: string[]) => string[] = (
   const fireAt = (name: string) => {
     const { boot, disk, runtime, card } = mesh.node(name);
     const isOwner = (subject: string) => boot.orchestrator?.ownerOf(subject) === card.peer;
-    const parts = { journal: boot.replica, tables: disk, runtime, findNextTime, isOwner, isReady: () => true };
+    const parts = {
+      journal: boot.replica,
+      tables: disk,
+      runtime,
+      findNextTime,
+      listConnected,
+      isOwner,
+      isReady: () => true,
+    };
     running.set(name, new Schedules({ org: 'acme', routes: routesOf() }, parts));
     running.get(name)?.start();
   };
@@ -147,7 +156,15 @@ async function startAlone(wall: string) {
   const state = { offsetMs: 0, isReady: true };
   const runtime = { ...base, wall: () => base.wall() + state.offsetMs };
   const { replica: journal, disk: tables } = await startedNode('orc', { runtime });
-  const parts = { journal, tables, runtime, findNextTime, isOwner: () => true, isReady: () => state.isReady };
+  const parts = {
+    journal,
+    tables,
+    runtime,
+    findNextTime,
+    listConnected,
+    isOwner: () => true,
+    isReady: () => state.isReady,
+  };
   const run = (schedule: Partial<RouteSchedule>) => {
     const schedules = new Schedules({ org: 'acme', routes: routesOf(schedule) }, parts);
     schedules.start();
