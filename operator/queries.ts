@@ -1,3 +1,5 @@
+import { findNewestCampaign } from '../agents/automate/campaigns/lookup.ts';
+import { loadCampaignView } from '../agents/automate/campaigns/view.ts';
 import { loadEventJudgements } from '../agents/review/queries/judgements.ts';
 import type { Distributions, MindosStatus } from '../protocols/api/mindos.ts';
 import type { OfflineHolder } from '../protocols/api/offline-holder.ts';
@@ -37,6 +39,7 @@ import { findOfflineHolder } from './work/offline-holder.ts';
 
 export interface QueriesOptions {
   readonly self: PeerId;
+  readonly retentionMs?: number;
 }
 
 export interface QueriesParts {
@@ -66,11 +69,13 @@ const RECENT_DISTRIBUTIONS = 10;
 /** Serves operator queries on any node of the org, from its own replica of the logs and its view of the mesh. */
 export class Queries {
   readonly #self: PeerId;
+  readonly #retentionMs: number;
   readonly #parts: QueriesParts;
   readonly #watch: EventWatch;
 
-  constructor({ self }: QueriesOptions, parts: QueriesParts) {
+  constructor({ self, retentionMs = Number.POSITIVE_INFINITY }: QueriesOptions, parts: QueriesParts) {
     this.#self = self;
+    this.#retentionMs = retentionMs;
     this.#parts = parts;
     this.#watch = new EventWatch({}, parts);
   }
@@ -113,7 +118,7 @@ export class Queries {
     return describeRuns(rows, this.#parts);
   }
 
-  /** @param id an event id, or a unique prefix or suffix of a recent event id @throws MeshError `not-found` */
+  /** @param id an event id, a unique prefix or suffix of a recent one, or a general @throws MeshError `not-found` */
   async explain(id: string): Promise<ExplainView> {
     const view = await this.#explain(id);
     if (view === undefined) throw new MeshError('not-found', { what: 'event', id });
@@ -122,7 +127,7 @@ export class Queries {
 
   async #explain(id: string): Promise<ExplainView | undefined> {
     const { orchestrator } = this.#parts;
-    const eventId = await this.findEvent(id);
+    const eventId = (await this.findEvent(id)) ?? (await findNewestCampaign(id, this.#parts));
     if (eventId === undefined) return undefined;
     const history = await loadEventHistory(eventId, this.#parts);
     const owner = history.event && orchestrator?.ownerOf(history.event.subject);
@@ -143,6 +148,7 @@ export class Queries {
       trees: await loadAskedTrees(history, this.#parts),
       contextFull: await loadContextFull(history, this.#parts.tables),
       judgements: history.event ? await loadEventJudgements(history.event, this.#parts.tables) : [],
+      campaign: await loadCampaignView(history, this.#parts, this.#parts.runtime.wall() - this.#retentionMs),
       owner,
     });
     return view && review && isUnfinished(review) ? { ...view, review } : view;

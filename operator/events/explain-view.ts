@@ -1,3 +1,5 @@
+import { getCampaignId } from '../../agents/automate/campaigns/lookup.ts';
+import { omitUndefined } from '../../lib/omit-undefined.ts';
 import type { EffectView, ExplainView, TaskView } from '../../protocols/api/operator.ts';
 import type { RunLine } from '../../protocols/api/run.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
@@ -45,6 +47,7 @@ export interface ExplainFacts {
   readonly contextFull?: ReadonlyMap<SlotId, NonNullable<TaskView['contextFull']>>;
   /** Verdicts on remarks for this event. */
   readonly judgements?: readonly Judgement[];
+  readonly campaign?: ExplainView['campaign'];
   /** Current owner of the subject; absent if there is none, or this node does not know it. */
   readonly owner?: PeerId;
 }
@@ -64,6 +67,7 @@ export function buildExplainView(history: EventHistory, facts: ExplainFacts): Ex
     title: event.data.lentTo?.sealed === undefined ? getEventTitle(event) : '',
     ...describeRequester(event),
     ...describeQuestion(event),
+    ...omitUndefined({ campaign: facts.campaign, campaignId: getCampaignId(event) }),
     ...(event.data.truncated && { truncated: [...event.data.truncated] }),
     receivedAt: receivedAt ?? 0,
     receivedBy: position.origin,

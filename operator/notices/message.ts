@@ -2,6 +2,7 @@ import { type EffectKey, effectKey } from '../../protocols/effects/effects.ts';
 import type { Notice } from '../../protocols/effects/notice.ts';
 import { buildSlotId, type EventId } from '../../protocols/ids.ts';
 import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
+import type { Roster } from '../../roles/ports/mesh/roster.ts';
 import type { NoticeChannel } from '../../roles/ports/notice-channel.ts';
 import { type Tables, tableKey } from '../../roles/ports/store/tables.ts';
 import type { EventHistoryParts } from '../../roles/replica/queries/event-histories.ts';
@@ -56,6 +57,7 @@ export interface MessageScope extends EventHistoryParts {
   readonly needsApproval: (repository: string) => boolean;
   readonly dashboardUrl?: string;
   readonly clusterLabel?: string;
+  readonly roster: Pick<Roster, 'members'>;
   readonly alerts: AlertSummaries;
   /** Whether the alerts of an incident share a thread. */
   readonly sharesThreads: boolean;

@@ -1,3 +1,4 @@
+import { isRowSubject, loadRowCampaigns } from '../../agents/automate/campaigns/lookup.ts';
 import { loadIncident } from '../../agents/investigate/incidents/queries.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
@@ -14,6 +15,7 @@ import { SHORT_WAIT_MS } from './alerts/incident-wait.ts';
 import { AlertSummaries } from './alerts/summaries.ts';
 import { loadThreadMessages } from './alerts/thread-messages.ts';
 import { ChannelWriter, type ChannelWriterOptions, type ChannelWriterParts } from './channel-writer.ts';
+import { findChangedSubject, listCampaignMessages } from './due/campaigns.ts';
 import { listDueMessages } from './due/due-messages.ts';
 import { findAffectedEventId, loadRecentEventIds } from './due/recent-events.ts';
 import { getMessageRow, MAX_NOTICE_AGE_MS, type Message, type MessageScope } from './message.ts';
@@ -43,11 +45,13 @@ const DECISION_POLL_MS = 100;
 
 /** Changes of a large incident are collected for this long before its messages are built. */
 const STORM_DELAY_MS = 1_000;
+/** The same for the table of a campaign. */
+const CAMPAIGN_DELAY_MS = 3_000;
 /** New alerts go before the results of their severity. */
 const ANNOUNCEMENT_RANK = 0.5;
 /** Whatever is no alert takes its turn with warnings. */
 const DEFAULT_RANK = rankSeverity('medium');
-/** One more than an alert has (T6). */
+/** One more than an alert or a campaign has (T6). */
 const ALERT_HOPS = 1;
 
 /**
@@ -63,6 +67,8 @@ export class Notices {
   readonly #startedAt: number;
   /** Events that may have due messages and are not ranked yet, oldest first → whether a scan found them. */
   readonly #affected = new Map<EventId, boolean>();
+  /** The same for the subjects of repository events and briefs, whose campaigns are not looked up yet. */
+  readonly #affectedRows = new Map<string, boolean>();
   readonly #queue = new PostQueue();
   /** Events that this process stored, for a channel without an id. Another node's copy may be the one that counts. */
   readonly #received = new Set<EventId>();
@@ -108,20 +114,28 @@ export class Notices {
   }
 
   get #scope(): MessageScope {
-    const { journal, tables, runtime } = this.#parts;
+    const { journal, tables, roster, runtime } = this.#parts;
     const times = { since: this.#since, now: runtime.wall(), startedAt: this.#startedAt };
-    return { ...this.#options, ...this.#staff, ...times, journal, tables, alerts: this.#alerts };
+    return { ...this.#options, ...this.#staff, ...times, journal, tables, roster, alerts: this.#alerts };
   }
 
   #onCommit({ own, decoded }: CommittedRecord): void {
     const { channel } = this.#options;
     if (!decoded.ok || decoded.record.at < this.#since) return;
     if (channel.id === undefined && !(own && decoded.record.type === 'event')) return;
+    if (this.#markRow(findChangedSubject(decoded.record, this.#parts.tables), false)) this.#wake();
     const eventId = findAffectedEventId(decoded.record, channel, this.#parts.tables);
     if (eventId === undefined || this.#affected.has(eventId)) return;
     if (channel.id === undefined) this.#received.add(eventId);
     this.#affected.set(eventId, false);
     this.#wake();
+  }
+
+  /** @returns false if the subject is in no campaign's table */
+  #markRow(subject: string | undefined, isRepeat: boolean): boolean {
+    if (this.#options.channel.id === undefined || !isRowSubject(subject, this.#parts.tables)) return false;
+    this.#affectedRows.set(subject, this.#affectedRows.get(subject) || isRepeat);
+    return true;
   }
 
   /** When the posters change, subjects are reassigned, so a scan is due. It also ends waits for a lost orchestrator. */
@@ -140,7 +154,8 @@ export class Notices {
     const { self, channel } = this.#options;
     const line = getEventRow(eventId, this.#parts.tables);
     if (channel.id === undefined) return this.#received.has(eventId) || line?.by === self;
-    const { posters, sharesThreads } = this.#staff;
+    const { posters, campaignPosters = [], sharesThreads } = this.#staff;
+    if (job.type === 'campaign') return rendezvousOwner(eventId, campaignPosters) === self;
     // One node posts all alerts, because their threads and their order span subjects.
     const postsAlerts = sharesThreads && rendezvousOwner(channel.id, posters) === self;
     if (isOfThread(job) && sharesThreads) return postsAlerts;
@@ -152,7 +167,10 @@ export class Notices {
     if (!this.#isStarted || this.#working !== undefined || this.#shutdown.signal.aborted) return;
     const { runtime } = this.#parts;
     this.#cancelTimer?.();
-    const waitMs = this.#isScanDue || this.#affected.size > 0 ? 0 : this.#queue.getWaitMs(runtime.monotonic());
+    const waitMs =
+      this.#isScanDue || this.#affected.size + this.#affectedRows.size > 0
+        ? 0
+        : this.#queue.getWaitMs(runtime.monotonic());
     if (waitMs === undefined) return;
     if (waitMs > 0) {
       this.#cancelTimer = runtime.after(waitMs, () => this.#wake());
@@ -172,11 +190,16 @@ export class Notices {
     if (this.#isScanDue) {
       this.#isScanDue = false;
       const recent = await loadRecentEventIds(this.#options.channel, this.#since, tables);
-      for (const id of recent) this.#affected.set(id, true);
+      for (const id of recent) {
+        this.#affected.set(id, true);
+        this.#markRow(getEventRow(id, tables)?.subject, true);
+      }
     }
+    await this.#queueCampaigns();
     await this.#queueAffected();
     const job = this.#queue.take(runtime.monotonic());
     if (job === undefined) return;
+    if (job.type === 'campaign') return this.#postCampaign(job);
     const isDone = !this.#isPoster(job) || (isOfThread(job) ? await this.#postThread(job) : await this.#postEvent(job));
     if (isDone) this.#received.delete(job.eventId);
   }
@@ -221,6 +244,20 @@ export class Notices {
       return this.#postAll(job, messages, event.hops + 1);
     this.#queue.putBack({ ...job, attempts: attempts + 1, wait: this.#waitFor('channel', DECISION_POLL_MS) });
     return false;
+  }
+
+  async #queueCampaigns(): Promise<void> {
+    for (const [subject, isRepeat] of this.#affectedRows) {
+      this.#affectedRows.delete(subject);
+      const wait = this.#waitFor('records', CAMPAIGN_DELAY_MS);
+      for (const { id: eventId } of await loadRowCampaigns(subject, this.#parts, this.#since))
+        this.#queue.add({ type: 'campaign', eventId, rank: rankSeverity('info'), isRepeat, wait });
+    }
+  }
+
+  async #postCampaign(job: Job): Promise<void> {
+    const messages = this.#isPoster(job) ? await listCampaignMessages(job.eventId, this.#scope) : [];
+    if (await this.#postAll(job, messages, ALERT_HOPS)) await this.#edit(job, messages);
   }
 
   async #queueThread(id: EventId, { rank, isRepeat }: Job): Promise<void> {

@@ -6,8 +6,9 @@ export interface Job {
    * - `event`: those of one event. For an alert, it only queues the other jobs.
    * - `thread`, `lists`: the announcements, or the lists, of the thread with that id
    * - `results`: the other messages of an alert
+   * - `campaign`: the table of a campaign
    */
-  readonly type: 'event' | 'thread' | 'lists' | 'results';
+  readonly type: 'event' | 'thread' | 'lists' | 'results' | 'campaign';
   readonly eventId: EventId;
   /** Jobs of a higher rank go first. */
   readonly rank: number;

@@ -13,6 +13,7 @@ import type { Page, PageQuery } from '../../protocols/api/page.ts';
 import type { ApprovalLine, ApprovalRequest } from '../../protocols/api/people.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
+import type { MeshRecord } from '../../protocols/records/record.ts';
 import { timestamp } from '../../protocols/time.ts';
 import { parseBrief } from '../../protocols/work/proposal.ts';
 import { isHashPrefix, issueTextHash, MIN_HASH_PREFIX } from '../../roles/policy/text-hash.ts';
@@ -89,8 +90,11 @@ export class Approvals {
       ...(round > 0 && { round }),
       ...(plan && { plan: computePlanHash(plan) }),
     };
-    await this.#parts.journal.append({ v: WIRE_VERSION, type: 'approval', at, ...approval });
-    if (verdict === 'approved' && ready?.textHash === line.textHash) await this.#notifyOwner(ready, by, at);
+    const records: MeshRecord[] = [{ v: WIRE_VERSION, type: 'approval', at, ...approval }];
+    if (verdict === 'approved' && ready?.textHash === line.textHash)
+      records.push(await this.#buildEvent(ready, by, at));
+    // In one commit: after a crash in between, the text would be neither pending nor built.
+    await Promise.all(records.map((record) => this.#parts.journal.append(record)));
     if (verdict === 'denied') await this.#stopDevelopment(line, by, at);
     return { ...line, state: verdict, saidAt: at, ...decision };
   }
@@ -125,14 +129,14 @@ export class Approvals {
     return decoded?.ok && decoded.record.type === 'conversation' ? decoded.record.text : undefined;
   }
 
-  /** Notifies the owning orchestrator with an event, which may start development. */
-  async #notifyOwner(conversation: ConversationRow, by: string, at: number): Promise<void> {
-    const { journal, runtime, org, addresses } = this.#parts;
+  /** The event notifies the owning orchestrator, and may start development. */
+  async #buildEvent(conversation: ConversationRow, by: string, at: number): Promise<MeshRecord> {
+    const { runtime, org, addresses } = this.#parts;
     const { textHash } = conversation;
     const { event: last } = await loadEventHistory(conversation.eventId, this.#parts);
     const source = addresses.repositoryUrl(conversation.repo_full_name);
     const event = createApprovalEvent({ conversation, source, textHash, by, at, org, unique: runtime.ulid(), last });
-    await journal.append({ v: WIRE_VERSION, type: 'event', at, event });
+    return { v: WIRE_VERSION, type: 'event', at, event };
   }
 
   /** Returns each text once: requests of agents, and issues that are ready and wait for a member. */

@@ -6,6 +6,7 @@ import type { Tables } from '../../roles/ports/store/tables.ts';
 import { mapPage } from '../paging.ts';
 import type { Queries } from '../queries.ts';
 import { Approvals, type ApprovalsParts } from './approvals.ts';
+import { decideCampaign } from './campaign-approvals.ts';
 import { Conversations } from './conversations.ts';
 import { forgetLesson, listLessons } from './lessons.ts';
 import { SessionService } from './sessions.ts';
@@ -32,7 +33,7 @@ export function createPeopleApi({ queries, org, addresses, isWanted, ...logs }: 
     session: async (query) => queries.withNodeName(await sessions.show(query)),
     orderSession: (request) => sessions.order(request),
     approvals: (filter) => approvals.list(filter),
-    approve: (request) => approvals.decide(request),
+    approve: async (request) => (await decideCampaign(request, approvals, logs)) ?? approvals.decide(request),
     conversations: (filter) => conversations.list(filter),
     lessons: (filter) => listLessons(filter, logs),
     forgetLesson: (request) => forgetLesson(request, logs),

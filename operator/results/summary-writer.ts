@@ -3,6 +3,7 @@ import { KeyedMutex } from '../../lib/keyed-mutex.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import { type BulkTables, KEY_SEPARATOR, newestFirst, tableKey } from '../../roles/ports/store/tables.ts';
+import { loadEventCost } from '../../roles/replica/queries/event-cost.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
 import { getEventRow } from '../../roles/replica/queries/subject-events.ts';
 import type { Replica } from '../../roles/replica/replica.ts';
@@ -19,7 +20,6 @@ import {
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 import { loadFindings, type RemarkLoader } from './findings.ts';
 import { type EventSummary, isCounted, omitTexts, summarizeEvent } from './summary.ts';
-import { loadEventCost } from './summary-cost.ts';
 
 export interface SummarySourceParts extends EventHistoryParts {
   readonly redact: Redact;

@@ -16,6 +16,7 @@ import { IncompleteSchema, ResultSchema } from '../work/result.ts';
 import { WithheldSchema } from '../work/triggers.ts';
 import { JudgementSchema } from '../work/verdicts.ts';
 import { AskedTreeSchema } from './ask.ts';
+import { CampaignViewSchema } from './campaign.ts';
 import type { Endpoints } from './endpoint.ts';
 import { OfflineHolderSchema } from './offline-holder.ts';
 import { pageFields } from './page.ts';
@@ -520,6 +521,10 @@ export const ExplainViewSchema = z.object({
   judgements: z.array(JudgementSchema).optional(),
   /** The review of its pull request's current head, while that is pending or has failed permanently. */
   review: ReviewViewSchema.optional(),
+  /** For the event of a campaign, which settles when it starts: the state of its work. */
+  campaign: CampaignViewSchema.optional(),
+  /** For the event of a repository in a campaign. */
+  campaignId: EventIdSchema.optional(),
   settled: z.object({ at: z.int(), outcome: z.string(), by: z.string().optional() }).optional(),
   ...nameFields,
 });

@@ -6,6 +6,7 @@ import { EventIdSchema } from '../ids.ts';
 import { DismissalSchema } from '../work/dismissal.ts';
 import { ReviewStateSchema } from '../work/review-state.ts';
 import { AskedTreeSchema } from './ask.ts';
+import { CostSchema } from './cost.ts';
 import type { Endpoints } from './endpoint.ts';
 import { EffectViewSchema, SearchQuerySchema, SeverityCountsSchema } from './operator.ts';
 import { ReviewViewSchema } from './review-view.ts';
@@ -122,13 +123,6 @@ const TimelineEntrySchema = z.object({
 });
 export type TimelineEntry = z.infer<typeof TimelineEntrySchema>;
 
-const CostSchema = z.object({
-  tokens: z.int(),
-  /** Billionths of a US dollar. */
-  nanoUsd: z.int(),
-  /** A model without a price was used, so the amount is a lower bound. */
-  isUnpriced: z.boolean(),
-});
 export type Cost = z.infer<typeof CostSchema>;
 
 const WorkCountsSchema = z.object({ done: z.int(), partial: z.int(), notDone: z.int() });

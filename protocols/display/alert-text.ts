@@ -8,7 +8,10 @@ export function toEventDisplayState({
   state,
   incomplete,
   alert,
-}: Pick<EventLine, 'state' | 'incomplete' | 'alert'>): string {
+  type,
+}: Pick<EventLine, 'state' | 'incomplete' | 'alert'> & { readonly type?: string }): string {
+  // The event of a campaign settles before its work starts.
+  if (type === 'dev.mindmesh.campaign') return 'started';
   if (state !== 'done' || alert === undefined || !isSkippedAlert(alert)) return toDisplayState(state, incomplete);
   return [alert, ...(alert.generals ?? [])].some(({ reason }) => reason === 'limit') ? 'not done' : 'grouped';
 }

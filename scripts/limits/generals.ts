@@ -1,3 +1,5 @@
+import { MAX_UPDATED_CAMPAIGNS } from '../../agents/automate/campaigns/lookup.ts';
+import { MAX_DETAIL_CHARACTERS } from '../../agents/automate/campaigns/row.ts';
 import { CAMPAIGN_WINDOW, STUCK_REPOSITORY_MS } from '../../agents/automate/campaigns/starter.ts';
 import { SETTLE_MS } from '../../agents/automate/proposals/issue.ts';
 import { MAX_DECLINED_PROPOSALS } from '../../agents/automate/proposals/stamp.ts';
@@ -33,6 +35,7 @@ import { EDIT_INTERVAL_MS } from '../../operator/notices/channel-writer.ts';
 import { SCHEDULE_ANSWER_TIMEOUT_MS } from '../../operator/notices/due/unanswered.ts';
 import { LOOKBACK_MS, MAX_NOTICE_AGE_MS } from '../../operator/notices/message.ts';
 import { ALERTS_PER_LIST, MAX_LISTED_CHARACTERS } from '../../operator/notices/messages/alert-notice.ts';
+import { MAX_NOTICE_ROWS } from '../../operator/notices/messages/campaign-notice.ts';
 import { MAX_TEXT_CHARACTERS } from '../../operator/notices/messages/result-notice.ts';
 import { MAX_EVENTS } from '../../operator/partners-view.ts';
 import { MAX_SEARCHED_EVENTS } from '../../operator/trial/trial-events.ts';
@@ -246,6 +249,21 @@ export const GENERAL_LIMITS: readonly LimitTopic[] = [
         'Answer in a notice',
         `about ${count(MAX_TEXT_CHARACTERS, 'characters')}`,
         'The notice counts the omitted items.',
+      ],
+      [
+        'Table of a campaign in a notice',
+        count(MAX_NOTICE_ROWS, 'repositories'),
+        'The notice counts the others by state.',
+      ],
+      [
+        'Campaigns of a general whose notices are updated',
+        `the newest ${MAX_UPDATED_CAMPAIGNS}`,
+        '`explain` shows the current table.',
+      ],
+      [
+        'Reason or answer in the table of a campaign',
+        count(MAX_DETAIL_CHARACTERS, 'characters'),
+        'Truncated; the event of the repository has all of it.',
       ],
       [
         'Age of a notice',

@@ -33,7 +33,7 @@ const ChannelSchema = z
     schedules: listOf(z.string().min(1))
       .default(['*'])
       .describe(
-        'Names of the scheduled routes, and of the generals with `output: chat`, whose answers are posted. * matches any part.',
+        'Names of the scheduled routes, and of the generals with `output: chat` or campaigns, whose answers are posted. * matches any part.',
       )
       .register(RESTRICTIONS),
     waiting: z

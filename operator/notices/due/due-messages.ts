@@ -1,3 +1,4 @@
+import { isShownInCampaign } from '../../../agents/automate/campaigns/lookup.ts';
 import { getAlertDecision } from '../../../agents/investigate/incidents/queries.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId } from '../../../protocols/ids.ts';
@@ -22,12 +23,15 @@ import { buildResultNotice } from '../messages/result-notice.ts';
 import { buildDeadLetterNotice } from '../messages/waiting-notice.ts';
 import { hasResults } from './recent-events.ts';
 import { findUnanswered } from './unanswered.ts';
-import { listOpenRequests } from './waiting.ts';
+import { listAskedApprovals, listOpenRequests } from './waiting.ts';
 
 /** Returns the messages about an event that are due in a channel. */
 export async function listDueMessages(history: EventHistory, scope: MessageScope): Promise<DueMessages> {
   const { event, tasks, distribution } = history;
   if (event === undefined || distribution?.rule === SAME_ACT_RULE) return { messages: [] };
+  // A table does not show the requests that a manifest's `approval` makes.
+  if (await isShownInCampaign(history, scope))
+    return { messages: scope.channel.waiting ? await listAskedApprovals(event, scope) : [] };
   const announcements = await listAnnouncements(event, history, scope);
   if (announcements.waitMs !== undefined) return announcements;
   const { root, notificationId } = announcements;
@@ -38,7 +42,7 @@ export async function listDueMessages(history: EventHistory, scope: MessageScope
     ...(await listLimitMessages(context, scope)),
     ...(await Array.fromAsync(tasks, (task) => listTaskMessages(task, context, scope))).flat(),
     ...unanswered.messages,
-    ...(scope.channel.waiting ? await listOpenRequests(event, scope) : []),
+    ...(scope.channel.waiting ? await listOpenRequests(event, tasks, scope) : []),
   ];
   const lateMs = (findLateTime(history) ?? 0) - scope.now;
   return { ...announcements, ...(lateMs > 0 && { nextDueMs: lateMs }), ...unanswered, messages };

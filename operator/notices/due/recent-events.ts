@@ -1,3 +1,4 @@
+import { isRowSubject } from '../../../agents/automate/campaigns/lookup.ts';
 import { findGeneralKind } from '../../../protocols/generals.ts';
 import { type EventId, EventIdSchema, generalOfSlot, type SlotId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
@@ -33,6 +34,7 @@ export function findAffectedEventId(
     case 'done': {
       // An alert may wait for the decision about its incident.
       if (record.type === 'distribution' && isAlertNotification(record.eventId)) return record.eventId;
+      if (record.type === 'done' && record.result.proposal !== undefined) return record.eventId;
       const line = getEventRow(record.eventId, tables);
       const isWanted = line !== undefined && (hasResults(line, channel) || mayHaveChatOutput(line, channel, tables));
       return isWanted ? record.eventId : undefined;
@@ -53,7 +55,7 @@ export async function loadRecentEventIds(channel: NoticeChannel, since: number, 
   let scanned = 0;
   for await (const line of iterateNewestEvents(tables)) {
     if (line.at < since - (channel.id === undefined ? 0 : LOOKBACK_MS) || ++scanned > MAX_SCANNED_EVENTS) break;
-    if (!isOfInterest(line, channel, tables)) continue;
+    if (!isOfInterest(line, channel, tables) && !isRowSubject(line.subject, tables)) continue;
     const endedAt = getRow(tables, 'settled', line.eventId)?.at ?? Number.POSITIVE_INFINITY;
     if (line.at >= since || endedAt >= since || mayBeUnannounced(line, channel, tables)) ids.push(line.eventId);
   }

@@ -1,11 +1,16 @@
 import * as z from 'zod';
+import { isWritten } from '../../../agents/automate/campaigns/row.ts';
 import { describeWantedApproval, findDecision } from '../../../agents/develop/tables/approval-decision.ts';
+import { loadBriefState } from '../../../agents/develop/tables/brief-state.ts';
 import { sharedKey } from '../../../protocols/effects/effects.ts';
 import type { Notice } from '../../../protocols/effects/notice.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
+import { parseBrief } from '../../../protocols/work/proposal.ts';
 import { tableKey } from '../../../roles/ports/store/tables.ts';
 import { getConversation } from '../../../roles/replica/queries/conversation.ts';
+import { isWaivedBy } from '../../../roles/replica/queries/proposals.ts';
+import type { Task } from '../../../roles/replica/tables/event-history.ts';
 import { getRow, rangeRows } from '../../../roles/replica/tables/rows.ts';
 import type { Message, MessageScope } from '../message.ts';
 import { buildApprovalNotice, buildQuestionsNotice } from '../messages/waiting-notice.ts';
@@ -13,11 +18,16 @@ import { buildApprovalNotice, buildQuestionsNotice } from '../messages/waiting-n
 const QuestionsSchema = z.object({ questions: z.array(z.string()) });
 
 /** Returns a message for each pending approval and unanswered question of an event. */
-export async function listOpenRequests(event: MeshEvent, scope: MessageScope): Promise<readonly Message[]> {
-  return [...(await listAskedApprovals(event, scope)), ...listIssueRequests(event, scope)];
+export async function listOpenRequests(
+  event: MeshEvent,
+  tasks: readonly Task[],
+  scope: MessageScope,
+): Promise<readonly Message[]> {
+  const briefs = await Array.fromAsync(tasks, (task) => listBriefRequests(event, task, scope));
+  return [...(await listAskedApprovals(event, scope)), ...listIssueRequests(event, scope), ...briefs.flat()];
 }
 
-async function listAskedApprovals(event: MeshEvent, scope: MessageScope): Promise<readonly Message[]> {
+export async function listAskedApprovals(event: MeshEvent, scope: MessageScope): Promise<readonly Message[]> {
   const { tables, since } = scope;
   if (getRow(tables, 'open', event.id) === undefined) return [];
   const rows = await rangeRows(tables, 'approvals_asked', { prefix: tableKey(event.id, '') });
@@ -39,11 +49,28 @@ function listIssueRequests(event: MeshEvent, scope: MessageScope): readonly Mess
     if (questions.length === 0) return [];
     return [toMessage(event, ['questions', ...questions], buildQuestionsNotice(event, questions), scope)];
   }
-  if (status !== 'ready_for_dev' || !needsApproval(repository)) return [];
+  if (status !== 'ready_for_dev' || !(needsApproval(repository) || parseBrief(conversation))) return [];
   const wanted = describeWantedApproval(conversation);
   if (findDecision({ subject: event.subject, textHash }, wanted, tables) !== undefined) return [];
   const notice = buildApprovalNotice(event, `development of issue #${number}`);
   return [toMessage(event, ['development', textHash, code, String(wanted.round ?? 0)], notice, scope)];
+}
+
+/** A brief is an issue other than the event's subject, and requires approval unless a node waives it. */
+async function listBriefRequests(
+  event: MeshEvent,
+  { general, done }: Task,
+  scope: MessageScope,
+): Promise<readonly Message[]> {
+  const proposal = done !== undefined && done.at >= scope.since ? done.result.proposal : undefined;
+  if (proposal?.output !== 'pull-request' || !isWritten(proposal)) return [];
+  if ((await loadBriefState(proposal.subject, scope)).is !== 'pending') return [];
+  for (const { live, presence } of scope.roster.members())
+    if (live && (await isWaivedBy(presence.card, proposal, scope.tables))) return [];
+  const { subject, textHash, url } = proposal;
+  const issue = { ...event, subject };
+  const notice = { ...buildApprovalNotice(issue, `development of the brief of ${general}`), url };
+  return [toMessage(issue, ['development', textHash, '', '0'], notice, scope)];
 }
 
 /** @param request the values that identify the request. Several events of a subject may lead to the same one. */

@@ -16,7 +16,11 @@ const SESSION_SLOT = {
   help: 'task of the event, e.g. security-general (default: all active tasks)',
 } as const;
 
-const SUBJECT = { name: 'subject', help: 'issue or pull request, e.g. acme/api#7', required: true } as const;
+const SUBJECT = {
+  name: 'subject',
+  help: 'issue or pull request, e.g. acme/api#7, or the event of a campaign',
+  required: true,
+} as const;
 
 const HASH = {
   name: 'hash',
@@ -108,7 +112,8 @@ export const PEOPLE_COMMANDS: CommandTable = [
   {
     name: 'approvals approve',
     summary: 'Approve the exact text of a request',
-    about: 'Equivalent to a `/mindmesh ok CODE` comment by an approver on the issue or pull request.',
+    about:
+      'Equivalent to a `/mindmesh ok CODE` comment by an approver on the issue or pull request. For a campaign, approves all its pending briefs, and requires the code that `explain` shows.',
     operands: [SUBJECT, HASH],
     options: [BY, ...QUERY_OPTIONS],
     examples: [['mindmesh approvals approve acme/api#7 1f0c9a2', 'Approve the request with this code']],

@@ -80,6 +80,7 @@ export const WORK_COMMANDS: CommandTable = [
     examples: [
       ['mindmesh explain acme/api#7', 'Show the findings, timeline and cost of a pull request'],
       ['mindmesh explain github:72d3162e-cc78-11e3-81ab-4c9367dc0958', 'Show the full history of an event'],
+      ['mindmesh explain upgrade-node', 'Show the newest campaign of a general, by repository'],
     ],
     listedBy: 'events',
     load: async () => {

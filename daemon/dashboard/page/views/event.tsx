@@ -1,15 +1,18 @@
 import type { ComponentChildren } from 'preact';
 import type { ExplainView } from '../../../../protocols/api/operator.ts';
 import { explainInvestigation, toEventDisplayState } from '../../../../protocols/display/alert-text.ts';
+import { formatCampaignState } from '../../../../protocols/display/campaign-text.ts';
 import { labelRepeat } from '../../../../protocols/display/event-text.ts';
 import { explainNoGeneral, explainWithheld, formatTrust } from '../../../../protocols/display/explain-text.ts';
 import { describeLearning } from '../../../../protocols/display/learning-text.ts';
 import { combineIncompleteStates } from '../../../../protocols/work/incomplete.ts';
 import { runAction } from '../actions.ts';
 import { ActionButton } from '../parts/action-button.tsx';
+import { CampaignTable } from '../parts/campaign.tsx';
 import { Effects } from '../parts/effects.tsx';
 import { Facts } from '../parts/facts.tsx';
 import { count, formatElapsed, formatKind } from '../parts/format.ts';
+import { Link } from '../parts/link.tsx';
 import { QueryResult } from '../parts/query-result.tsx';
 import { ReviewCard } from '../parts/review-card.tsx';
 import { State } from '../parts/state.tsx';
@@ -35,11 +38,12 @@ export function EventPage({ id }: { readonly id: string }) {
 }
 
 /** A change to any of these lists affects this view. */
-const WATCHED_LISTS: ReadonlySet<string> = new Set(['tasks', 'runs', 'effects']);
+const WATCHED_LISTS: ReadonlySet<string> = new Set(['tasks', 'runs', 'effects', 'approvals']);
 
 function EventDetails({ view }: { readonly view: ExplainView }) {
-  const { eventId, title, subject, repository, receivedAt, receivedBy, names = {} } = view;
+  const { eventId, title, subject, repository, receivedAt, receivedBy, campaign, campaignId, names = {} } = view;
   const results = view.tasks.flatMap(({ result }) => result ?? []);
+  const proposal = results.find((result) => result.proposal)?.proposal;
   const state = toEventDisplayState({
     state: view.settled?.outcome ?? 'open',
     incomplete: combineIncompleteStates(results),
@@ -51,7 +55,7 @@ function EventDetails({ view }: { readonly view: ExplainView }) {
         <a href={buildHref('events')}>Events</a> / <code>{eventId}</code>
       </p>
       <h1>
-        <Text>{title || subject}</Text> <State is={state} />
+        <Text>{title || subject}</Text> <State is={campaign ? formatCampaignState(campaign) : state} />
       </h1>
       <Facts
         rows={[
@@ -63,8 +67,10 @@ function EventDetails({ view }: { readonly view: ExplainView }) {
               <Ago at={receivedAt} /> by {names[receivedBy] ?? receivedBy}
             </span>,
           ],
-          ...buildDecisionRows(view),
-          ['Settled', view.settled && `${formatElapsed(view.settled.at - receivedAt)} after arrival`],
+          ['Campaign', campaignId && <a href={buildHref('events', campaignId)}>{campaignId}</a>],
+          ['Proposal', proposal && <Link to={proposal.url}>{`${proposal.subject} (${proposal.outcome})`}</Link>],
+          ...(campaign ? [] : buildDecisionRows(view)),
+          ['Settled', !campaign && view.settled && `${formatElapsed(view.settled.at - receivedAt)} after arrival`],
         ]}
       />
       <div class="acts">
@@ -79,7 +85,7 @@ function EventDetails({ view }: { readonly view: ExplainView }) {
         </ActionButton>
       </div>
       {view.review && <ReviewCard review={view.review} />}
-      <h2>{count(view.tasks.length, 'task')}</h2>
+      {campaign ? <CampaignTable eventId={eventId} campaign={campaign} /> : <h2>{count(view.tasks.length, 'task')}</h2>}
       {view.tasks.map((task) => (
         <EventTask key={task.slot} eventId={eventId} task={task} names={names} />
       ))}

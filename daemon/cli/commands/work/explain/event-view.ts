@@ -23,6 +23,7 @@ import { renderCapabilities } from '../../../views/capabilities.ts';
 import { listReviewFacts } from '../../../views/review-state.ts';
 import { effectLine, renderTask } from '../../../views/task.ts';
 import { renderWaiting } from '../../../views/waiting.ts';
+import { renderCampaign } from './campaign-view.ts';
 import type { ExplainViewWithText } from './explain-text.ts';
 import { renderPartnerText } from './partner-text.ts';
 
@@ -30,20 +31,22 @@ import { renderPartnerText } from './partner-text.ts';
 export const explainRendering: Rendering<ExplainViewWithText> = {
   names: ({ eventId }) => [eventId],
   table: (view, display) =>
-    [
-      renderEvent(view, display),
-      view.sent === undefined ? '' : renderPartnerText(view.askedBy?.org ?? '', view.sent, display),
-      renderDecision(view, display),
-      renderCandidates(view, display),
-      ...view.tasks.map((task) => renderTask(view.askedBy ? withoutRule(task) : task, view.names ?? {}, display)),
-      ...(view.judgements ?? []).map((judgement) => renderJudgement(judgement, display)),
-      renderSharedEffects(view, display),
-      renderWaiting(view.waiting, display),
-      renderOutcome(view, display),
-      renderUnfinishedReview(view, display),
-    ]
-      .filter((part) => part !== '')
-      .join('\n'),
+    view.campaign
+      ? `${renderEvent(view, display)}\n${renderCampaign(view.eventId, view.campaign, display)}`
+      : [
+          renderEvent(view, display),
+          view.sent === undefined ? '' : renderPartnerText(view.askedBy?.org ?? '', view.sent, display),
+          renderDecision(view, display),
+          renderCandidates(view, display),
+          ...view.tasks.map((task) => renderTask(view.askedBy ? withoutRule(task) : task, view.names ?? {}, display)),
+          ...(view.judgements ?? []).map((judgement) => renderJudgement(judgement, display)),
+          renderSharedEffects(view, display),
+          renderWaiting(view.waiting, display),
+          renderOutcome(view, display),
+          renderUnfinishedReview(view, display),
+        ]
+          .filter((part) => part !== '')
+          .join('\n'),
 };
 
 /** Another org chose the general, and the event part shows the rule that accepted it. */
@@ -62,6 +65,10 @@ function renderEvent(view: ExplainViewWithText, display: Display): string {
     ...optionalRow('question', view.question?.text === view.title ? undefined : view.question?.text),
     ...optionalRow('text', view.withheld),
     ...(view.repository === '' ? [] : [['repository', view.repository] as [string, string]]),
+    ...optionalRow('campaign', view.campaignId),
+    ...view.tasks.flatMap(({ result }) =>
+      optionalRow('proposal', result?.proposal && `${result.proposal.url} (${result.proposal.outcome})`),
+    ),
     [
       'received',
       `${formatTimestamp(view.receivedAt)} by ${nodeName(view.receivedBy, view.names ?? {})}, ${formatShortDuration(Math.max(0, display.now - view.receivedAt))} ago`,

@@ -1,9 +1,9 @@
-import type { Cost } from '../../protocols/api/results.ts';
-import { sumCosts, toCost } from '../../protocols/work/cost.ts';
-import type { Tables } from '../../roles/ports/store/tables.ts';
-import type { EventHistory } from '../../roles/replica/tables/event-history.ts';
-import { getRow } from '../../roles/replica/tables/rows.ts';
-import { loadTaskUsages } from '../../roles/replica/tables/usage.ts';
+import type { Cost } from '../../../protocols/api/results.ts';
+import { sumCosts, toCost } from '../../../protocols/work/cost.ts';
+import type { Tables } from '../../ports/store/tables.ts';
+import type { EventHistory } from '../tables/event-history.ts';
+import { getRow } from '../tables/rows.ts';
+import { loadTaskUsages } from '../tables/usage.ts';
 
 /**
  * Returns the cost of all model calls for an event, also of failed attempts and of the verification of findings, which

@@ -1,0 +1,110 @@
+import { truncate } from '../../../lib/truncate.ts';
+import type { CampaignRow } from '../../../protocols/api/campaign.ts';
+import { CAMPAIGN_SKIPS } from '../../../protocols/display/campaign-rules.ts';
+import { sumCosts } from '../../../protocols/work/cost.ts';
+import { formatCause } from '../../../protocols/work/incomplete.ts';
+import { REPOSITORY_PAUSED } from '../../../protocols/work/pause.ts';
+import type { ProposalNote } from '../../../protocols/work/proposal.ts';
+import type { Result } from '../../../protocols/work/result.ts';
+import { loadEventCost } from '../../../roles/replica/queries/event-cost.ts';
+import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
+import { getSessionOrders } from '../../../roles/replica/queries/session-orders.ts';
+import { type EventHistory, findLastFailure } from '../../../roles/replica/tables/event-history.ts';
+import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { describeBrief, type Outcome } from './brief-outcome.ts';
+
+export const MAX_DETAIL_CHARACTERS = 1_200;
+
+const SKIP_REASONS: Readonly<Record<string, string>> = CAMPAIGN_SKIPS;
+
+export function isWritten({ outcome }: ProposalNote): boolean {
+  return outcome === 'opened' || outcome === 'updated';
+}
+
+/** @param isOld whether missing records have expired, rather than not been written yet */
+export async function loadCampaignRow(
+  history: EventHistory,
+  isOld: boolean,
+  parts: EventHistoryParts,
+): Promise<Omit<CampaignRow, 'repository'>> {
+  const { event, tasks, receivedAt = 0 } = history;
+  const result = tasks[0]?.done?.result;
+  const proposal = result?.proposal;
+  const {
+    builds = [],
+    detail,
+    ...outcome
+  } = result ? await describeResult(result, parts) : describeUnanswered(history, isOld, parts);
+  const built = await Array.fromAsync(builds, (id) => loadEventHistory(id, parts));
+  const own = [history, ...built.filter((each) => (each.receivedAt ?? 0) >= receivedAt)];
+  const costs = await Array.fromAsync(own, (each) => loadEventCost(each, parts.tables));
+  // A brief that failed in an earlier campaign was reported then.
+  const isReported = proposal ? isWritten(proposal) : outcome.state === 'failed' || outcome.state === 'answered';
+  return {
+    ...outcome,
+    eventId: event?.id,
+    detail: detail && truncate(detail.replaceAll(/\s+/g, ' ').trim(), MAX_DETAIL_CHARACTERS),
+    proposal,
+    isNew: isReported || result?.incomplete !== undefined,
+    cost: sumCosts(costs.filter((cost) => cost !== undefined)),
+  };
+}
+
+function describeUnanswered(history: EventHistory, isOld: boolean, { tables }: EventHistoryParts): Outcome {
+  const {
+    eventId,
+    tasks: [task],
+    distribution,
+  } = history;
+  if (task === undefined && distribution?.waiting.length === 0) return describeSkip(distribution.rule);
+  const orders = task && getSessionOrders({ eventId, slot: task.slot }, tables);
+  if (task?.state === 'dead')
+    return { state: orders?.state === 'cancelled' ? 'cancelled' : 'failed', detail: task.dead?.reason };
+  if (task?.state === 'superseded') return { state: 'superseded' };
+  if (isOld && getRow(tables, 'open', eventId) === undefined) return { state: 'expired' };
+  if (task === undefined) return { state: 'queued', detail: distribution?.waiting[0]?.reason };
+  if (orders?.state === 'paused') return { state: 'queued', detail: `paused by ${orders.by}` };
+  if (task.state === 'running') return { state: 'running' };
+  const failure = findLastFailure(task);
+  return { state: 'queued', detail: failure && `will be retried: ${failure.message}` };
+}
+
+function describeSkip(rule: string, detail = SKIP_REASONS[rule] ?? `rule ${rule}`): Outcome {
+  if (rule === REPOSITORY_PAUSED) return { state: 'paused', detail: 'the applied routes.yaml pauses this repository' };
+  if (rule === 'campaign-expired') return { state: 'failed', detail };
+  return { state: rule === 'campaign-withdrawn' ? 'cancelled' : 'skipped', detail };
+}
+
+/** Only a model's complete answer counts as "nothing to do" (W9). */
+async function describeResult(result: Result, parts: EventHistoryParts): Promise<Outcome> {
+  const { answer, incomplete, proposal, leftOut, engine, degraded, passed, chat } = result;
+  const text = [answer.summary, ...answer.findings.map(({ severity, title }) => `${severity}: ${title}`)].join(' • ');
+  if (incomplete !== undefined) {
+    const problem = `${formatCause(incomplete)}. ${incomplete.problem ?? degraded ?? ''}`;
+    if (proposal === undefined || !isWritten(proposal))
+      return {
+        state: 'failed',
+        url: proposal?.url,
+        detail: chat && engine === 'model' ? `${problem} ${text}` : problem,
+      };
+    const outcome = await describeProposal(proposal, text, parts);
+    return { ...outcome, isPartial: true, detail: `Incomplete, because ${problem} ${outcome.detail ?? ''}` };
+  }
+  if (proposal !== undefined) return describeProposal(proposal, isWritten(proposal) ? text : 'unchanged', parts);
+  if (leftOut !== undefined) return describeSkip(leftOut, text);
+  if (engine !== 'model')
+    return {
+      state: passed === undefined ? 'failed' : 'skipped',
+      detail: `no model was used: ${passed ?? degraded ?? text}`,
+    };
+  if (chat !== undefined) return { state: 'answered', detail: text };
+  return { state: 'nothing-to-do', detail: text.replace(/^\W*NO_REPLY[\s*`.:-]*/, '') || passed };
+}
+
+async function describeProposal(proposal: ProposalNote, detail: string, parts: EventHistoryParts): Promise<Outcome> {
+  const { output, outcome, url } = proposal;
+  if (outcome === 'declined') return { state: 'closed', url, detail: 'a person declined the same proposal earlier' };
+  return output === 'issue'
+    ? { state: 'issue', url, detail }
+    : { url, ...(await describeBrief(proposal, detail, parts)) };
+}

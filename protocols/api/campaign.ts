@@ -1,0 +1,37 @@
+import * as z from 'zod';
+import { CAMPAIGN_ROW_STATES } from '../display/campaign-text.ts';
+import { EventIdSchema } from '../ids.ts';
+import { CampaignSchema } from '../work/campaign.ts';
+import { ProposalNoteSchema } from '../work/proposal.ts';
+import { CostSchema } from './cost.ts';
+
+const CampaignRowSchema = z.object({
+  repository: z.string(),
+  state: z.enum(CAMPAIGN_ROW_STATES),
+  /** Absent until the repository's turn. */
+  eventId: EventIdSchema.optional(),
+  /** The reason or the answer, in one line. */
+  detail: z.string().optional(),
+  /** Of the pull request, or else of the issue. */
+  url: z.string().optional(),
+  proposal: ProposalNoteSchema.optional(),
+  /** Of a draft: true unless all its tests passed. Absent if no test run is recorded. */
+  isUntested: z.boolean().optional(),
+  /** Set if the general proposed something, but did not finish its task. */
+  isPartial: z.boolean().optional(),
+  /** Whether this campaign proposed, answered or failed here, rather than finding everything as it was. */
+  isNew: z.boolean(),
+  cost: CostSchema,
+});
+export type CampaignRow = z.infer<typeof CampaignRowSchema>;
+
+export const CampaignViewSchema = CampaignSchema.omit({ repositories: true }).extend({
+  /** incomplete: no work remains, but a repository failed, was cancelled or omitted, or its result has expired. */
+  state: z.enum(['running', 'waiting-for-approval', 'incomplete', 'done']),
+  /** The most important first. */
+  rows: z.array(CampaignRowSchema),
+  cost: CostSchema,
+  /** Digest of the briefs that wait for approval; absent if none does. */
+  approvalCode: z.string().optional(),
+});
+export type CampaignView = z.infer<typeof CampaignViewSchema>;

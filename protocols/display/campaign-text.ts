@@ -1,0 +1,57 @@
+import { plural } from '../../lib/plural.ts';
+import type { CampaignRow, CampaignView } from '../api/campaign.ts';
+import { formatAmount, formatNanoUsd } from '../work/cost.ts';
+
+/** Shared by the CLI, the dashboard and chat messages. Loads no schema. */
+
+/** In the order of the table: what needs a person comes first. */
+export const CAMPAIGN_ROW_STATES = [
+  'failed',
+  'waiting-for-approval',
+  'draft',
+  'issue',
+  'answered',
+  'building',
+  'running',
+  'queued',
+  'cancelled',
+  'expired',
+  'merged',
+  'closed',
+  'denied',
+  'superseded',
+  'paused',
+  'skipped',
+  'nothing-to-do',
+] as const;
+
+export function formatCampaignState({ state, isUntested }: { state: string; isUntested?: boolean }): string {
+  return `${isUntested ? 'untested ' : ''}${state.replaceAll('-', ' ')}`;
+}
+
+/** Returns `1 failed, 7 draft`. */
+export function formatStateCounts(rows: readonly CampaignRow[]): string {
+  return [...Map.groupBy(rows, formatCampaignState)].map(([state, { length }]) => `${length} ${state}`).join(', ');
+}
+
+export function formatCampaignCost({ cost }: Pick<CampaignRow, 'cost'>): string {
+  return formatAmount(cost, formatNanoUsd);
+}
+
+export function formatCampaignTotals(campaign: CampaignView): string {
+  const { rows, omitted, caveat = '' } = campaign;
+  if (rows.length === 0) return `No connected repository matched. ${caveat}`.trim();
+  const count = plural(rows.length, 'repository', 'repositories');
+  const unknown = rows.some(({ state }) => state === 'expired') ? ', without expired work' : '';
+  const beyond = omitted === undefined ? '' : ` ${omitted} more exceeded the limit of a campaign and did not run.`;
+  return `${count}: ${formatStateCounts(rows)}. Cost: ${formatCampaignCost(campaign)}${unknown}.${beyond} ${caveat}`.trim();
+}
+
+/** Returns each step of approving the pending briefs, with its command. */
+export function listApprovalSteps(eventId: string, { approvalCode }: CampaignView): [string, string][] {
+  if (approvalCode === undefined) return [];
+  return [
+    ['Read the briefs', 'mindmesh approvals ls -o yaml'],
+    ['Approve them all', `mindmesh approvals approve ${eventId} ${approvalCode}`],
+  ];
+}

@@ -1,0 +1,111 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { formatCampaignState } from '../../../../../protocols/display/campaign-text.ts';
+import type { Result } from '../../../../../protocols/work/result.ts';
+import { sessionOrderRecord, usageRecord } from '../../../../fakes/agent-records.ts';
+import { deadRecord, failedRecord, startedRecord } from '../../../../fakes/records.ts';
+import { proposalOf, startCampaignScene } from '../../../../support/campaign-scene.ts';
+
+const BRIEF = proposalOf('acme/a');
+const PARTIAL = { state: 'partial', cause: 'limits' } as const;
+
+async function startOne(rule?: string) {
+  const scene = await startCampaignScene();
+  const campaign = await scene.start('acme/a');
+  const task = await campaign.reach('acme/a', rule);
+  const read = async () => {
+    const { state, rows } = await campaign.view();
+    return `${state} / ${rows.map((row) => `${formatCampaignState(row)} / ${row.detail ?? ''}`)}`;
+  };
+  return { ...scene, ...campaign, task, read };
+}
+
+const RESULTS: readonly (readonly [string, Partial<Result>, RegExp])[] = [
+  ['silence', {}, /^done . nothing to do . Already on Node 24/],
+  ['an answer', { chat: { title: 'Upgrade' } }, /^done . answered . Already/],
+  ['a partial answer', { incomplete: PARTIAL }, /^incomplete . failed . the general reached a limit/],
+  ['rules only', { engine: 'offline-rules' }, /^incomplete . failed . no model/],
+  ['a pause', { engine: 'offline-rules', leftOut: 'repository-paused' }, /^done . paused/],
+  ['an exclusion', { engine: 'offline-rules', leftOut: 'generals' }, /^done . skipped/],
+  ['an issue', { proposal: { ...BRIEF, output: 'issue' } }, /^done . issue/],
+  [
+    'a partial issue',
+    { proposal: { ...BRIEF, output: 'issue' }, incomplete: PARTIAL },
+    /^incomplete . issue . Incomplete/,
+  ],
+  ['an unchecked issue', { proposal: { ...BRIEF, outcome: 'kept' }, incomplete: PARTIAL }, /^incomplete . failed/],
+  ['a declined proposal', { proposal: { ...BRIEF, outcome: 'declined' } }, /^done . closed/],
+];
+for (const [name, result, expected] of RESULTS) {
+  test(`campaign table / result: ${name}`, async () => {
+    const { answer, task, read } = await startOne();
+    await answer(task, result);
+    assert.match(await read(), expected);
+  });
+}
+
+for (const [rule, expected] of [
+  ['repository-paused', /^done . paused/],
+  ['campaign-overlap', /^done . skipped . an earlier campaign/],
+  ['campaign-withdrawn', /^incomplete . cancelled/],
+  ['campaign-expired', /^incomplete . failed/],
+] as const) {
+  test(`campaign table / no task: ${rule}`, async () => assert.match(await (await startOne(rule)).read(), expected));
+}
+
+for (const [tests, status, expected] of [
+  ['passed', 'pr_created', /^done . draft . the tests passed/],
+  ['untested', 'pr_created', /^done . untested draft/],
+  ['as-before', 'pr_created', /^done . untested draft . the tests also fail/],
+  [undefined, 'pr_created', /^done . draft . its description says/],
+  ['failed', 'failed', /^incomplete . failed . The tests failed/],
+  ['passed', 'merged', /^done . merged/],
+  ['passed', 'closed', /^done . closed/],
+] as const) {
+  test(`campaign table / build: tests ${tests}, ${status}`, async () => {
+    const { propose, build, endBuild, task, read } = await startOne();
+    await propose(task, BRIEF);
+    assert.match(await read(), /^waiting-for-approval . waiting for approval/);
+    const building = await build(BRIEF);
+    assert.match(await read(), /^running . building/);
+    await endBuild(building, BRIEF, tests, status);
+    assert.match(await read(), expected);
+  });
+}
+
+test('campaign table / a task without a result', async () => {
+  const { write, task, read } = await startOne();
+  for (const [record, expected] of [
+    [startedRecord(1, task), /^running . running/],
+    [failedRecord(1, task), /^running . queued . will be retried: it broke/],
+    [deadRecord(1, task), /^incomplete . failed . the deadline passed/],
+    [sessionOrderRecord(1, { ...task, order: 'cancel' }), /^incomplete . cancelled/],
+  ] as const) {
+    await write(record);
+    assert.match(await read(), expected);
+  }
+});
+
+test('campaign table / a missing event is queued, and after the retention expired', async () => {
+  const { view } = await (await startCampaignScene()).start('acme/a');
+  const states = [await view(), await view(Number.MAX_VALUE)].map(({ state, rows }) => `${state} ${rows[0]?.state}`);
+  assert.deepEqual(states, ['running queued', 'incomplete expired']);
+});
+
+test('campaign table / the cost has failed attempts and builds, but not those of an earlier campaign', async () => {
+  const { write, propose, build, endBuild, answer, start, task, view } = await startOne();
+  await write(usageRecord(1, task), failedRecord(1, task), usageRecord(2, task));
+  await propose(task, BRIEF);
+  await endBuild(await build(BRIEF), BRIEF, 'passed');
+  const second = await start('acme/a');
+  await answer(await second.reach('acme/a'), { engine: 'offline-rules', proposal: { ...BRIEF, outcome: 'kept' } });
+  const seen = [await view(), await second.view()].map(({ cost, rows: [row] }) => [
+    cost.nanoUsd,
+    row?.state,
+    row?.isNew,
+  ]);
+  assert.deepEqual(seen, [
+    [630_000, 'draft', true],
+    [0, 'draft', false],
+  ]);
+});

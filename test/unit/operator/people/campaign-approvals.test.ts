@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { decideCampaign } from '../../../../operator/people/campaign-approvals.ts';
+import type { ApprovalRequest } from '../../../../protocols/api/people.ts';
+import { formatStateCounts } from '../../../../protocols/display/campaign-text.ts';
+import { proposalOf, startCampaignScene } from '../../../support/campaign-scene.ts';
+import { listsOf, serveLists } from '../../../support/served-lists.ts';
+
+const NAMES = ['acme/a', 'acme/b', 'acme/c'];
+
+async function startPending() {
+  const scene = await startCampaignScene();
+  const campaign = await scene.start(...NAMES);
+  const tasks = await Array.fromAsync(NAMES, async (name) => {
+    const task = await campaign.reach(name);
+    await scene.propose(task, proposalOf(name));
+    return task;
+  });
+  const code = async () => (await campaign.view()).approvalCode ?? '';
+  const counts = async () => formatStateCounts((await campaign.view()).rows);
+  return { ...scene, ...campaign, first: tasks[0] ?? assert.fail(), code, counts };
+}
+
+test('campaign approvals / the command below the table approves all briefs', async (t) => {
+  const { node, id, first, counts } = await startPending();
+  const { cli } = await serveLists(t, node);
+  const { out } = await cli('explain', 'upgrade');
+  assert.match(out, /acme\/b +waiting for approval +\$0.0000 +https:\S+ Uses Node 18/);
+  assert.doesNotMatch(out, /done|nothing to do/);
+  assert.match((await cli('events', '--kind', 'other')).out, /started/);
+  assert.match((await cli('explain', first.eventId)).out, new RegExp(`campaign:? +${id}\\s+proposal:? +https`));
+  const command = /mindmesh (approvals approve .*)/.exec(out)?.[1]?.split(' ') ?? [];
+  assert.match((await cli(...command)).out, /development of 3 briefs is approved/);
+  assert.equal(await counts(), '3 building');
+  assert.match((await cli(...command)).err, /pending brief/);
+});
+
+test('campaign approvals / only the current code decides, and never about a newer text', async (t) => {
+  const { node, id, first, announce, code, counts } = await startPending();
+  const { cli } = await serveLists(t, node);
+  const outdated = await code();
+  await announce(first, proposalOf('acme/a', { textHash: 'f'.repeat(64) }));
+  for (const given of [[], [outdated], [(await code()).slice(0, 8)]])
+    assert.match((await cli('approvals', 'approve', id, ...given)).err, /nothing was approved.*mindmesh explain/is);
+  assert.equal(await counts(), '2 waiting for approval, 1 superseded');
+  await cli('approvals', 'deny', id, await code());
+  assert.equal(await counts(), '2 denied, 1 superseded');
+});
+
+test('campaign approvals / after an interruption, each brief is approved once, in one commit with its event', async () => {
+  const { node, id, code, counts } = await startPending();
+  const commits: string[] = [];
+  node.replica.onCommit((entries) =>
+    commits.push(entries.map(({ decoded }) => decoded.ok && decoded.record.type).join()),
+  );
+  const api = listsOf(node);
+  const decide = async (each: ApprovalRequest) =>
+    each.subject === 'acme/b#1' ? assert.fail('stopped') : api.approve(each);
+  const request = { subject: id, hash: await code(), verdict: 'approved' } as const;
+  await assert.rejects(
+    decideCampaign(request, { decide }, { journal: node.replica, tables: node.disk }),
+    /approved 1 of 3 briefs/,
+  );
+  await api.approve({ ...request, hash: await code() });
+  assert.equal(await counts(), '3 building');
+  assert.deepEqual(
+    commits,
+    NAMES.map(() => 'approval,event'),
+  );
+});
