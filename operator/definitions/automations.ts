@@ -6,12 +6,9 @@ import { hasFeature, type NodeCard } from '../../protocols/presence.ts';
 import { MAX_CAMPAIGN_REPOSITORIES } from '../../protocols/work/campaign.ts';
 import { isProposalOutput } from '../../protocols/work/proposal.ts';
 import { isRepositoryPaused } from '../../roles/policy/definitions/pause.ts';
+import type { ListConnected } from '../../roles/replica/queries/connected-repositories.ts';
 import type { PlanIssue } from './checks.ts';
 import { type NodeFacts, type RolloutTarget, willOffer } from './rollout.ts';
-
-export type ListConnected = (
-  patterns: readonly string[],
-) => Promise<{ readonly names: readonly string[]; readonly caveat?: string }>;
 
 /** Returns what each general would start, and the connected repositories that the patterns of campaigns name. */
 export async function planAutomations(definitions: Definitions, listConnected: ListConnected) {
@@ -45,7 +42,7 @@ async function planGeneral(
     issues.push({
       level: 'note',
       problem: `${file}: ${caveat}`,
-      fix: 'Check the forge credentials of the orchestrators, or poll those repositories.',
+      fix: 'Poll the missing repositories, or exclude them with !NAME.',
     });
   return {
     automation: { ...automation, tasks: isManual ? undefined : started.length },

@@ -19,7 +19,8 @@ import { MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import type { AppliedSets } from '../../roles/replica/definitions/applied-sets.ts';
-import { checkProposals, type ListConnected, planAutomations } from './automations.ts';
+import type { ListConnected } from '../../roles/replica/queries/connected-repositories.ts';
+import { checkProposals, planAutomations } from './automations.ts';
 import { compareDefinitions, compareFiles } from './changes.ts';
 import {
   checkChat,

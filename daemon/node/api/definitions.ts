@@ -12,8 +12,7 @@ import { loadKnownNodes } from '../../../roles/replica/queries/nodes/known-nodes
 import { selectAbsentNodes } from '../../../roles/replica/queries/nodes/replaced-nodes.ts';
 import { listConnections } from '../../../roles/replica/tables/connections.ts';
 import { parseLeadingRepository } from '../../../roles/replica/tables/repository-names.ts';
-import { matchesRepository } from '../../../roles/text/patterns/glob.ts';
-import { isSelected } from '../../../roles/text/patterns/selection.ts';
+import { composeListConnected } from '../forges/connected.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { findRights } from '../orgs/org-nodes.ts';
 
@@ -30,12 +29,7 @@ export function composeDefinitionsApi(parts: HealthParts, routes: RoutesInForce)
       return inForce?.routes.filter(({ source }) => source === 'local') ?? [];
     },
     loadRepositories: () => loadRepositories(parts.core),
-    listConnected: async (patterns) => {
-      const rows = await listConnections(parts.core.store.tables);
-      return {
-        names: rows.flatMap(([, { name, names }]) => (isSelected(patterns, names, matchesRepository) ? name : [])),
-      };
-    },
+    listConnected: composeListConnected(parts.loaded.config, parts.core),
     listNarrowedReviews,
     listReplacedRoutes,
   });

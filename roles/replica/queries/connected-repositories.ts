@@ -2,6 +2,7 @@ import { asMeshError } from '../../../protocols/errors.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import { readRepositoryName } from '../../../protocols/repositories/repository-pattern.ts';
+import { formatNames } from '../../policy/format-names.ts';
 import { digestRepositoryName } from '../../policy/repository-digest.ts';
 import type { ListedRepository } from '../../ports/forge/platform.ts';
 import { MAX_LISTED_REPOSITORIES } from '../../ports/forge/platform.ts';
@@ -58,11 +59,13 @@ export async function listConnectedRepositories(
   for (const name of reported) if (!heard.has(digestRepositoryName(name))) add({ name, isArchived: false });
   for (const { name, closedAt = 0, reopenedAt = 0 } of rows) add({ name, isArchived: closedAt > reopenedAt });
   const problems: string[] = [];
+  const unconnected: string[] = [];
   const addIfConnected = async (each: ListedRepository) => {
     const isKnown = found.has(each.name.toLowerCase()) || polled.has(digestRepositoryName(each.name));
     const isConnected = isKnown || (!each.isArchived && (await parts.sendsEvents(each.name)));
     if (isConnected) add(each);
-    if (isConnected === undefined) problems.push(`the token of ${self.name} cannot list the webhooks of ${each.name}`);
+    // The webhook of its organisation is invisible here, so its owner may expect it in the campaign.
+    else if (!each.isArchived) unconnected.push(each.name);
   };
   for (const owner of listOwners(patterns)) {
     try {
@@ -76,8 +79,12 @@ export async function listConnectedRepositories(
     }
   }
   const names = [...found.values()].filter((each) => !each.isArchived && isWanted(each)).map(({ name }) => name);
-  const caveat = problems[0] && `Repositories that have sent no event may be missing: ${problems[0]}.`;
-  return { names: names.sort(compareText), caveat };
+  const caveats = [
+    problems[0] && `Repositories that have sent no event may be missing: ${problems[0]}.`,
+    unconnected[0] &&
+      `Omitted, because they are not polled and have sent no event: ${formatNames(unconnected.sort(compareText))}.`,
+  ];
+  return { names: names.sort(compareText), caveat: caveats.filter(Boolean).join(' ') || undefined };
 }
 
 /** Returns `OWNER/*` once for all patterns of an owner. */

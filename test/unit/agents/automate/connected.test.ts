@@ -38,10 +38,11 @@ test('connected repositories / are those heard of, polled or hooked, unless arch
   };
   assert.deepEqual(await listConnectedRepositories(['*'], parts), {
     names: ['acme/back', 'acme/heard', 'acme/hooked', 'acme/polled', 'acme/unreported'],
-    caveat: undefined,
+    caveat: 'Omitted, because they are not polled and have sent no event: acme/readable.',
   });
+  assert.equal((await listConnectedRepositories(['*', '!acme/readable'], parts)).caveat, undefined);
   const hidden = await listConnectedRepositories(['*'], { ...parts, sendsEvents: async () => undefined });
-  assert.match(hidden.caveat ?? '', /cannot list the webhooks of acme\/hooked/);
+  assert.match(hidden.caveat ?? '', /no event: acme\/hooked/);
   const listReadable = () => Promise.reject(new Error('down'));
   const { names, caveat = '' } = await listConnectedRepositories(['acme/*', '!acme/back'], { ...parts, listReadable });
   assert.deepEqual(names, ['acme/frozen', 'acme/heard', 'acme/polled']);
