@@ -30,9 +30,28 @@ export async function openOffice() {
   script({ systemMessage: 'You are a product owner' }, clear);
   await model.start();
   const read = <T>(name: string, path: string) => forge.owner.request<T>(`GET /repos/acme/${name}/${path}`);
+  /** Makes the developer write these files for the issues with this title. */
+  const scriptDeveloper = (title: string, files: Files, tests: Files) => {
+    const toEdits = (texts: Files) => Object.entries(texts).map(([path, code]) => ({ path, code, edits: [] }));
+    const toPlan = (texts: Files) => Object.keys(texts).map((path) => ({ path, action: 'create', what: title }));
+    const developer = {
+      systemMessage: 'You write code and its tests for an issue',
+      predicate: hasBeenTold(new RegExp(title)),
+    };
+    script(
+      { ...developer, userMessage: /Plan the change:/ },
+      { summary: title, kind: 'feature', wants: [], files: toPlan(files), tests: toPlan(tests), confidence: 0.9 },
+    );
+    script(
+      { ...developer, userMessage: /Write the change and its tests/ },
+      { files: toEdits(files), tests: toEdits(tests), remove: [], commitMessage: title, notes: '', confidence: 0.9 },
+    );
+  };
   return {
     forge,
+    model,
     script,
+    scriptDeveloper,
     read,
     /** Returns the values of the guides for the install and for tests, with the addresses of this office. */
     readValues() {
@@ -50,20 +69,7 @@ export async function openOffice() {
     /** Opens and approves the first issue of a repository, for which the developer writes these files. */
     async approveIssue(name: string, files: Files, tests: Files): Promise<void> {
       const title = `Extend ${name}`;
-      const toEdits = (texts: Files) => Object.entries(texts).map(([path, code]) => ({ path, code, edits: [] }));
-      const toPlan = (texts: Files) => Object.keys(texts).map((path) => ({ path, action: 'create', what: title }));
-      const developer = {
-        systemMessage: 'You write code and its tests for an issue',
-        predicate: hasBeenTold(new RegExp(title)),
-      };
-      script(
-        { ...developer, userMessage: /Plan the change:/ },
-        { summary: title, kind: 'feature', wants: [], files: toPlan(files), tests: toPlan(tests), confidence: 0.9 },
-      );
-      script(
-        { ...developer, userMessage: /Write the change and its tests/ },
-        { files: toEdits(files), tests: toEdits(tests), remove: [], commitMessage: title, notes: '', confidence: 0.9 },
-      );
+      scriptDeveloper(title, files, tests);
       await forge.owner.request(`POST /repos/acme/${name}/issues`, { title, body: 'We need one more function.' });
       const find = async () => /\/mindmesh ok \w+/.exec(JSON.stringify(await read(name, 'issues/1/comments')))?.[0];
       const body = await waitFor('the request for approval', find, WAIT_MS);
