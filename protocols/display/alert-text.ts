@@ -2,6 +2,7 @@ import { plural } from '../../lib/plural.ts';
 import type { EventLine } from '../api/operator.ts';
 import type { AlertOutcome, AlertPlan } from '../records/alert-decision.ts';
 import { toDisplayState } from '../work/incomplete.ts';
+import { CAMPAIGN_TYPE } from './campaign-rules.ts';
 
 /** Returns the display state of an event. An alert that another investigation covers is `grouped`, not `done`. */
 export function toEventDisplayState({
@@ -11,7 +12,7 @@ export function toEventDisplayState({
   type,
 }: Pick<EventLine, 'state' | 'incomplete' | 'alert'> & { readonly type?: string }): string {
   // The event of a campaign settles before its work starts.
-  if (type === 'dev.mindmesh.campaign') return 'started';
+  if (type === CAMPAIGN_TYPE) return 'started';
   if (state !== 'done' || alert === undefined || !isSkippedAlert(alert)) return toDisplayState(state, incomplete);
   return [alert, ...(alert.generals ?? [])].some(({ reason }) => reason === 'limit') ? 'not done' : 'grouped';
 }

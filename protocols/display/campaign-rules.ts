@@ -1,3 +1,6 @@
+/** The type of a campaign's own event. */
+export const CAMPAIGN_TYPE = 'dev.mindmesh.campaign';
+
 /** The `rule` of the decision about a campaign's own event. */
 export const CAMPAIGN_RULE = 'campaign';
 

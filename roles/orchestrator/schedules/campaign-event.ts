@@ -1,4 +1,5 @@
 import type { GeneralDefinition } from '../../../protocols/definitions/definitions.ts';
+import { CAMPAIGN_TYPE } from '../../../protocols/display/campaign-rules.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { timestamp } from '../../../protocols/time.ts';
@@ -25,7 +26,7 @@ export function buildCampaignEvent(
     ...start,
     specversion: '1.0',
     source: `urn:mindmesh:route:${name}.md`,
-    type: 'dev.mindmesh.campaign',
+    type: CAMPAIGN_TYPE,
     subject: buildCronSubject(`${name}.md`),
     time: new Date(time).toISOString(),
     datacontenttype: 'application/json',
@@ -52,8 +53,9 @@ export async function appendSettledEvent(
   const at = timestamp(runtime);
   const routing = { trust: getTrustLevel(event), rules: [rule], demands: [], repeated: [], priority: 'low' } as const;
   const placement = { slots: [], waiting: [] };
-  await journal.append({ v: WIRE_VERSION, type: 'settled', at, eventId: event.id, outcome: 'done' });
+  // No record may come between the end and the event: retention drops them together.
   await Promise.all([
+    journal.append({ v: WIRE_VERSION, type: 'settled', at, eventId: event.id, outcome: 'done' }),
     journal.append({ v: WIRE_VERSION, type: 'event', at, event }),
     journal.append(buildFirstDistribution({ event, routing, placement, number: 0, at, deadline: at })),
   ]);

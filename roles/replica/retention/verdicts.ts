@@ -125,8 +125,9 @@ export class RetentionClassifier {
     const { cutoff, keepMs, stuck } = this.#facts;
     const { tables } = this.#parts;
     const positions = listRecordPositions(eventId, tables, { types: [type === 'settled' ? 'event' : 'dead'] });
-    const isBefore = (stored: Position) => logKey(stored) === logKey(position) && stored.seq < position.seq;
-    const remaining = findStoredPositions(positions, this.#parts).filter((stored) => !isBefore(stored));
+    // An event that is written as settled directly follows its end, so it can never be dropped first.
+    const isDroppedToo = (stored: Position) => logKey(stored) === logKey(position) && stored.seq <= position.seq + 1;
+    const remaining = findStoredPositions(positions, this.#parts).filter((stored) => !isDroppedToo(stored));
     if (remaining.length === 0) return OVER;
     if (positions.some((stored) => getKeptCopies(stored, tables).length > 0)) return { is: 'needed' };
     // Copies of an event in two logs could deadlock, so the wait lasts only one more retention period.

@@ -13,8 +13,10 @@ import type { OrchestratorOptions } from '../../../../roles/orchestrator/orchest
 import { followRoutes } from '../../../../roles/orchestrator/routing/definitions/route-source.ts';
 import { appendSettledEvent } from '../../../../roles/orchestrator/schedules/campaign-event.ts';
 import { Schedules } from '../../../../roles/orchestrator/schedules/schedules.ts';
+import { Retention } from '../../../../roles/replica/retention/retention.ts';
 import { getRow } from '../../../../roles/replica/tables/rows.ts';
 import { meshEvent } from '../../../fakes/events.ts';
+import { countingMeter } from '../../../fakes/manual-runtime.ts';
 import { MemorySets } from '../../../fakes/memory-sets.ts';
 import { SimMesh } from '../../../fakes/sim-mesh.ts';
 
@@ -125,6 +127,37 @@ for (const [rule, files, retentionMs] of [
     );
   });
 }
+
+test('campaign / is removed after the retention, and does not start again', async () => {
+  const { mesh, run, finish, listIds } = await startMesh({ retentionMs: MINUTE_MS });
+  const { eventId } = await run();
+  await finish(eventId);
+  const restartAll = async () => {
+    for (const name of mesh.nodes.keys()) {
+      await mesh.crash(name);
+      await mesh.restart(name);
+    }
+    await mesh.advance(MINUTE_MS);
+  };
+  // A short log is dropped only after it has ended.
+  await restartAll();
+  for (let round = 0; round < 3; round++) {
+    for (const {
+      boot: { replica },
+      disk,
+      runtime,
+    } of mesh.nodes.values()) {
+      const parts = { replica, disk, tables: disk, runtime, meter: countingMeter() };
+      await new Retention({ keepMs: MINUTE_MS }, { ...parts, lowestOf: (log) => replica.lengthOf(log) }).sweep();
+    }
+  }
+  await mesh.advance(MINUTE_MS);
+  await restartAll();
+  for (const [name, { disk }] of mesh.nodes) {
+    for (const id of [eventId, ...listIds(eventId)]) assert.equal(getRow(disk, 'ids', id), undefined, `${name} ${id}`);
+    assert.deepEqual(await disk.range('subject_events'), []);
+  }
+});
 
 test('campaign / ends when its general is removed', async () => {
   const { mesh, run, finish, apply } = await startMesh();
