@@ -17,8 +17,24 @@ export function composeListConnected({ ingest }: Config, { card, store, roster, 
       roster,
       listReadable: (pattern) => listCandidates(platform, pattern, signal),
       sendsEvents: async (name) => platform.of(name).client?.sendsEvents(name, paths, signal),
+      isMissing: (name) => isRepositoryMissing(platform, name, signal),
     });
   };
+}
+
+/** Whether the forge responds with "not found". After a failure, the repository keeps its task. */
+export async function isRepositoryMissing(
+  { client }: Platforms,
+  repository: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const lookup = client?.forge.defaultBranch?.({ repository }, signal);
+  return (
+    lookup?.then(
+      (branch) => branch === undefined,
+      () => false,
+    ) ?? false
+  );
 }
 
 /** Returns the repositories of the forges and owners that a pattern can match, as the mesh names them. */

@@ -29,6 +29,8 @@ interface ConnectedParts {
   /** Returns what this node's credentials can read of a pattern's owner. */
   readonly listReadable: (pattern: string) => Promise<readonly ListedRepository[]>;
   readonly sendsEvents: (repository: string) => Promise<boolean | undefined>;
+  /** Whether the forge responds that it has no such repository. False if it cannot be asked. */
+  readonly isMissing: (repository: string) => Promise<boolean>;
 }
 
 const CONCURRENT_LOOKUPS = 8;
@@ -60,7 +62,9 @@ export async function listConnectedRepositories(
   for (const { name, closedAt = 0, reopenedAt = 0 } of rows) add({ name, isArchived: closedAt > reopenedAt });
   const problems: string[] = [];
   const unconnected: string[] = [];
+  const listed = new Set<string>();
   const addIfConnected = async (each: ListedRepository) => {
+    listed.add(each.name);
     const isKnown = found.has(each.name.toLowerCase()) || polled.has(digestRepositoryName(each.name));
     const isConnected = isKnown || (!each.isArchived && (await parts.sendsEvents(each.name)));
     if (isConnected) add(each);
@@ -72,19 +76,34 @@ export async function listConnectedRepositories(
       const readable = await parts.listReadable(owner);
       if (readable.length === 0) problems.push(`${self.name} has no credential that lists ${owner}`);
       if (readable.length >= MAX_LISTED_REPOSITORIES) problems.push(`the list of ${owner} was truncated`);
-      const wanted = readable.filter(isWanted);
-      while (wanted.length > 0) await Promise.all(wanted.splice(0, CONCURRENT_LOOKUPS).map(addIfConnected));
+      await lookUpAll(readable.filter(isWanted), addIfConnected);
     } catch (error) {
       problems.push(`cannot list ${owner} (${asMeshError(error).code})`);
     }
   }
   const names = [...found.values()].filter((each) => !each.isArchived && isWanted(each)).map(({ name }) => name);
+  // A list may lack readable repositories. A forge responds alike for deleted and hidden ones, so both are named.
+  const missing: string[] = [];
+  const unlisted = names.filter((name) => !listed.has(name));
+  await lookUpAll(unlisted, async (name) => {
+    if (await parts.isMissing(name)) missing.push(name);
+  });
   const caveats = [
     problems[0] && `Repositories that have sent no event may be missing: ${problems[0]}.`,
     unconnected[0] &&
       `Omitted, because they are not polled and have sent no event: ${formatNames(unconnected.sort(compareText))}.`,
+    missing[0] &&
+      `Omitted, because they were deleted or ${self.name} may not read them: ${formatNames(missing.sort(compareText))}.`,
   ];
-  return { names: names.sort(compareText), caveat: caveats.filter(Boolean).join(' ') || undefined };
+  return {
+    names: names.filter((name) => !missing.includes(name)).sort(compareText),
+    caveat: caveats.filter(Boolean).join(' ') || undefined,
+  };
+}
+
+async function lookUpAll<T>(items: readonly T[], lookUp: (item: T) => Promise<void>): Promise<void> {
+  for (let i = 0; i < items.length; i += CONCURRENT_LOOKUPS)
+    await Promise.all(items.slice(i, i + CONCURRENT_LOOKUPS).map(lookUp));
 }
 
 /** Returns `OWNER/*` once for all patterns of an owner. */

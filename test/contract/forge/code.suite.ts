@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { before, test } from 'node:test';
 import { readCode } from '../../../agents/investigate/code/reader.ts';
 import type { CodeQuery } from '../../../agents/runtime/tools/code-tools.ts';
-import { listCandidates } from '../../../daemon/node/forges/connected.ts';
+import { isRepositoryMissing, listCandidates } from '../../../daemon/node/forges/connected.ts';
 import { GitOwnCommits } from '../../../daemon/workspace/diffs/git-own-commits.ts';
 import { CloneCache } from '../../../daemon/workspace/reader/clone-cache.ts';
 import { CommitReader } from '../../../daemon/workspace/reader/commit-reader.ts';
@@ -104,6 +104,13 @@ export function codeSuite(lab: ForgeLab): void {
       );
     const { client } = lab.platforms.of(lab.repository);
     assert.notEqual(await client?.sendsEvents(lab.repository, ['/of/another/service'], SIGNAL), true);
+  });
+
+  test('a repository is missing only if its forge says so', async () => {
+    const gone = `${lab.repository}-gone`;
+    assert.equal(await isRepositoryMissing(lab.platforms, gone, SIGNAL), true);
+    assert.equal(await isRepositoryMissing(lab.platforms, gone, AbortSignal.abort()), false);
+    assert.equal(await isRepositoryMissing(lab.platforms, lab.repository, SIGNAL), false);
   });
 
   test('a rollback lists and shows what it undid', async () => {

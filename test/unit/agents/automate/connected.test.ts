@@ -35,12 +35,18 @@ test('connected repositories / are those heard of, polled or hooked, unless arch
         isArchived: name === 'frozen',
       })),
     sendsEvents: async (name: string) => name === 'acme/hooked',
+    isMissing: async () => false,
   };
   assert.deepEqual(await listConnectedRepositories(['*'], parts), {
     names: ['acme/back', 'acme/heard', 'acme/hooked', 'acme/polled', 'acme/unreported'],
     caveat: 'Omitted, because they are not polled and have sent no event: acme/readable.',
   });
   assert.equal((await listConnectedRepositories(['*', '!acme/readable'], parts)).caveat, undefined);
+  const isMissing = async (name: string) => name === 'acme/heard';
+  assert.deepEqual(await listConnectedRepositories(['acme/h*', 'acme/back'], { ...parts, isMissing }), {
+    names: ['acme/back', 'acme/hooked'],
+    caveat: 'Omitted, because they were deleted or agg may not read them: acme/heard.',
+  });
   const hidden = await listConnectedRepositories(['*'], { ...parts, sendsEvents: async () => undefined });
   assert.match(hidden.caveat ?? '', /no event: acme\/hooked/);
   const listReadable = () => Promise.reject(new Error('down'));
