@@ -9,7 +9,7 @@ import { ConditionalFetch } from './conditional-fetch.ts';
 import { decodeResponse } from './decode-response.ts';
 import { toGitHubError } from './github-error.ts';
 import type { GitHubOptions } from './github-options.ts';
-import { createOctokit, type OctokitParts } from './octokit.ts';
+import { createOctokit, type LimitedOctokit, type OctokitParts } from './octokit.ts';
 import { SEARCH_ISSUES } from './rate-limit.ts';
 import { workflowsPermissionError } from './workflows.ts';
 
@@ -79,8 +79,10 @@ export class GitHubClient implements GitHub {
   readonly #parts: OctokitParts;
   /** Owner of repositories → the App's installation for that owner. */
   readonly #installations = new Map<string, Promise<number>>();
+  /** The finished lookups, by owner in lower case. */
+  readonly #installationIds = new Map<string, number>();
   /** Keyed by installation id; undefined for a token or the App itself. */
-  readonly #octokits = new Map<number | undefined, { readonly secret: string; readonly octokit: Octokit }>();
+  readonly #octokits = new Map<number | undefined, LimitedOctokit & { readonly secret: string }>();
 
   constructor(options: GitHubOptions, parts: GitHubParts) {
     this.#options = options;
@@ -125,6 +127,12 @@ export class GitHubClient implements GitHub {
       if (access !== 'workflows' || !hasCode(error, 'github-refused') || error.facts.status !== 422) throw error;
       throw workflowsPermissionError(repository, error);
     }
+  }
+
+  /** Each installation of an App has its own limits. They are unknown, and count as spare, until its first response. */
+  hasSpareQuota(repository: string): boolean {
+    const id = this.#installationIds.get(splitRepository(repository).owner.toLowerCase());
+    return this.#octokits.get(id ?? this.#options.app?.installation)?.limit.hasSpareQuota() ?? true;
   }
 
   async #translateErrors<T>(request: string, send: () => Promise<T>): Promise<T> {
@@ -199,7 +207,10 @@ export class GitHubClient implements GitHub {
     const lookup = this.#fetchInstallationId(owner, parameters);
     this.#installations.set(owner, lookup);
     // Do not cache a failure: the App may be installed later.
-    lookup.catch(() => this.#installations.delete(owner));
+    lookup.then(
+      (id) => this.#installationIds.set(owner.toLowerCase(), id),
+      () => this.#installations.delete(owner),
+    );
     return lookup;
   }
 
@@ -219,8 +230,8 @@ export class GitHubClient implements GitHub {
     if (cached?.secret === secret) return cached.octokit;
     const installation = installationId === undefined ? {} : { installationId };
     const credential = app ? { appId: app.id, privateKey: secret, ...installation } : { token: secret };
-    const octokit = createOctokit(credential, this.#options, this.#parts);
-    this.#octokits.set(installationId, { secret, octokit });
+    const { octokit, limit } = createOctokit(credential, this.#options, this.#parts);
+    this.#octokits.set(installationId, { secret, octokit, limit });
     return octokit;
   }
 }

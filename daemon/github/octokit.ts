@@ -47,8 +47,13 @@ const RetryableErrorSchema = z.object({
   response: z.object({ headers: z.object({ 'retry-after': z.undefined().optional() }) }).optional(),
 });
 
+export interface LimitedOctokit {
+  readonly octokit: Octokit;
+  readonly limit: RateLimit;
+}
+
 /** Creates a client for one credential, with its own throttling and rate limits. */
-export function createOctokit(credential: Credential, options: GitHubOptions, parts: OctokitParts): Octokit {
+export function createOctokit(credential: Credential, options: GitHubOptions, parts: OctokitParts): LimitedOctokit {
   const { baseUrl, throttle = true, timeoutMs = TIMEOUT_MS, retryBaseMs = 1_000 } = options;
   const octokit = new Octokit({
     ...(baseUrl !== undefined && { baseUrl: baseUrl.replace(/\/+$/, '') }),
@@ -57,13 +62,13 @@ export function createOctokit(credential: Credential, options: GitHubOptions, pa
     ...('token' in credential ? { auth: credential.token } : { authStrategy: createAppAuth, auth: credential }),
     request: { fetch: parts.etags.wrap(limitJobLogs(createTimeoutFetch(timeoutMs))) },
   });
-  limitRate(octokit, throttle, parts);
+  const limit = limitRate(octokit, throttle, parts);
   retryReads(octokit, retryBaseMs);
-  return octokit;
+  return { octokit, limit };
 }
 
 /** @param isThrottled if false, requests only wait for limits that were reached */
-function limitRate(octokit: Octokit, isThrottled: boolean, { clock }: OctokitParts): void {
+function limitRate(octokit: Octokit, isThrottled: boolean, { clock }: OctokitParts): RateLimit {
   const limit = new RateLimit(clock);
   const reads = new Throttle(READ_LIMITS, clock);
   const writes = new Throttle(WRITE_LIMITS, clock);
@@ -88,6 +93,7 @@ function limitRate(octokit: Octokit, isThrottled: boolean, { clock }: OctokitPar
       throw error;
     }
   });
+  return limit;
 }
 
 /** Creating a token is a POST but does not count as content. */

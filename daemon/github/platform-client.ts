@@ -45,6 +45,7 @@ export function createPlatformClient(
     ownLogin: self,
     listRepositories: (owner, signal) => (isApp ? listAppRepositories : listTokenRepositories)(github, owner, signal),
     sendsEvents: async (...query) => isApp || (await subscriptions.ofRepository(...query))?.some(Boolean),
+    hasSpareQuota: (repository) => github.hasSpareQuota(repository),
     probe: async () => {
       // https://docs.github.com/rest/apps/apps#get-the-authenticated-app
       await github.request(isApp ? 'GET /app' : 'GET /rate_limit');

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { exponentialBackoff } from '../../lib/backoff.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { HOUR_MS } from '../../protocols/time.ts';
+import { BACKGROUND_SHARE } from '../../roles/policy/priority.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 
 /** A response, or the error that `@octokit/request` wraps it in. */
@@ -56,6 +57,8 @@ export class RateLimit {
   };
   /** When the latest creations were sent, oldest first. */
   #creations: readonly number[] = [];
+  /** Until when the rest of an hourly quota is reserved for work that people wait for. */
+  #reservedUntil = 0;
 
   constructor(clock: Pick<Runtime, 'monotonic' | 'wall'>) {
     this.#clock = clock;
@@ -69,6 +72,14 @@ export class RateLimit {
   /** @param request e.g. `GET /user` @throws MeshError `github-rate-limited` while a limit lasts */
   check(request: string): void {
     this.#throwIfLimited(Math.max(...this.#selectGates(request).map(({ endsAt }) => endsAt)), request);
+  }
+
+  /** Whether no limit lasts, and less than the share of background work is used of each hourly one. */
+  hasSpareQuota(): boolean {
+    const now = this.#clock.monotonic();
+    const { search: _search, ...gates } = this.#gates;
+    if (this.#reservedUntil > now || Object.values(gates).some(({ endsAt }) => endsAt > now)) return false;
+    return this.#creations.filter((at) => at > now - HOUR_MS).length < MAX_CREATIONS_PER_HOUR * BACKGROUND_SHARE;
   }
 
   /** Counts a request that is sent now against the limit on creations, which no header reports. */
@@ -89,6 +100,7 @@ export class RateLimit {
     if (!parsed.success) return;
     const headers = parsed.data.response?.headers ?? parsed.data.headers ?? {};
     const seconds = parseWaitSeconds(headers, this.#clock.wall());
+    if (request !== SEARCH_ISSUES) this.#reserveRest(headers);
     const scope = findLimitScope(parsed.data, headers, request);
     if (scope !== undefined) {
       const closed = this.#gates[scope];
@@ -100,6 +112,13 @@ export class RateLimit {
       // This request was the last one allowed.
       if (isExhausted(headers) && seconds !== undefined) this.#close(this.#gates[apiKind(request)], seconds);
     }
+  }
+
+  #reserveRest(headers: Headers): void {
+    const used = 1 - Number(headers['x-ratelimit-remaining']) / Number(headers['x-ratelimit-limit']);
+    const seconds = used >= BACKGROUND_SHARE ? parseResetSeconds(headers, this.#clock.wall()) : undefined;
+    if (seconds === undefined) return;
+    this.#reservedUntil = Math.max(this.#reservedUntil, this.#clock.monotonic() + seconds * 1_000);
   }
 
   #selectGates(request: string): Gate[] {
@@ -158,7 +177,10 @@ function isExhausted(headers: Headers): boolean {
 function parseWaitSeconds(headers: Headers, wall: number): number | undefined {
   const retryAfter = Number(headers['retry-after']);
   if (retryAfter > 0) return retryAfter;
-  if (!isExhausted(headers)) return undefined;
+  return isExhausted(headers) ? parseResetSeconds(headers, wall) : undefined;
+}
+
+function parseResetSeconds(headers: Headers, wall: number): number | undefined {
   const reset = Number(headers['x-ratelimit-reset']);
   // The reset time follows GitHub's clock, which may differ from ours.
   const candidates = [Date.parse(String(headers.date)), wall].map((now) => reset - now / 1_000);

@@ -111,6 +111,7 @@ export async function composeGeneral(
       dispatcher,
       redact,
       meter: metrics,
+      hasSpareQuota: (repository) => platform.of(repository).client?.hasSpareQuota?.(repository) ?? true,
       mayAccept: () => canAccept(pressure.now),
       isReady: () => core.isReady(),
     },

@@ -60,6 +60,8 @@ export interface GeneralParts extends SessionsParts {
   readonly applied?: AppliedGenerals;
   /** False while this node is too low on resources for new work (I4). Default: always true. */
   readonly mayAccept?: () => boolean;
+  /** False while the rest of the forge's rate limit is reserved: background tasks stay queued. Default: always true. */
+  readonly hasSpareQuota?: (repository: string) => boolean;
   /**
    * Whether this node has caught up with every log it knows of, including its own from before a restore. Default:
    * always true.
@@ -400,11 +402,23 @@ export class General implements Pick<DispatchHandler, 'offer'> {
       redundancy?.appliesTo(task) ? redundancy.findSuccessor(task, others()) : findSupersedingEvent(task, others());
     return new InboxJob(task, {
       isBackground: isBackgroundWork(task.event, this.#parts.tables),
+      isDeferred: this.#createQuotaCheck(task),
       ...own,
       dispatcher,
       beginsAtOnce,
       successor,
     });
+  }
+
+  #createQuotaCheck({ eventId, slot, event }: InboxTask): () => boolean {
+    const { hasSpareQuota, runtime } = this.#parts;
+    let isLogged = false;
+    return () => {
+      if (hasSpareQuota?.(event.repository) !== false) return false;
+      if (!isLogged) runtime.log.info({ eventId, slot }, "task deferred: half of the forge's rate limit is used");
+      isLogged = true;
+      return true;
+    };
   }
 
   /**
@@ -455,6 +469,8 @@ export class General implements Pick<DispatchHandler, 'offer'> {
         job.heartbeat();
         this.#parked.poll(job);
       }
+      // Nothing announces the reset of a rate limit.
+      this.#executions.pump();
       this.#scheduleHeartbeat(RUNNING_INTERVAL_MS);
     });
   }

@@ -77,6 +77,7 @@ export interface BootOptions {
   readonly drainMs?: number;
   /** Gets the notes at once, like an owner in the same process. */
   readonly onNote?: (note: Note) => void;
+  readonly hasSpareQuota?: (repository: string) => boolean;
   readonly isReady?: () => boolean;
   /** Replaces the handlers of the generals. */
   readonly handler?: AgentHandler;
@@ -123,6 +124,7 @@ export async function bootGeneral(options: BootOptions = {}) {
       model: options.model,
       offline: options.offline ?? defaults.offline,
       ...(options.isReady && { isReady: options.isReady }),
+      hasSpareQuota: options.hasSpareQuota,
       handler: options.handler,
       applied,
       roster: options.roster,

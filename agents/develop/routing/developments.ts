@@ -57,7 +57,10 @@ export class Developments implements Adviser {
     return { development: this.findDevelopment(event) === undefined ? this.#findStep(event) : 'begins' };
   }
 
-  /** Nobody refines or sorts a proposal. Its builds and repairs must not delay work that people wait for. */
+  /**
+   * Nobody refines or sorts a proposal. Its builds and repairs have a low priority, also where they are not background
+   * work: for `output: issue`, or before the brief's record has arrived.
+   */
   adjustRouting(routing: RoutingResult, event: MeshEvent): RoutingResult {
     const { tables } = this.#parts;
     if (!(isRepairEvent(event) ? isAboutProposal(event, tables) : isProposalIssue(event, tables))) return routing;

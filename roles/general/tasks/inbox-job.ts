@@ -17,12 +17,14 @@ export interface InboxJobParts {
   /** The task starts at once: its acceptance also records the start. Default: false. */
   readonly beginsAtOnce?: boolean;
   readonly isBackground?: boolean;
+  readonly isDeferred?: () => boolean;
 }
 
 /** Executes a task of the inbox. Each step is a synced record, and the owner gets a hint. */
 export class InboxJob implements Job {
   readonly task: InboxTask;
   readonly isBackground: boolean;
+  readonly isDeferred: () => boolean;
   readonly #inbox: Inbox;
   readonly #sessions: Sessions;
   readonly #dispatcher: Dispatcher;
@@ -40,6 +42,8 @@ export class InboxJob implements Job {
   constructor(task: InboxTask, parts: InboxJobParts) {
     this.task = task;
     this.isBackground = parts.isBackground === true;
+    // Cancelling or pausing takes effect when the task leaves the queue.
+    this.isDeferred = () => parts.isDeferred?.() === true && this.orders().state === 'go';
     this.#successor = parts.successor;
     this.#owner = task.owner;
     this.#inbox = parts.inbox;

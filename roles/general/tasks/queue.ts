@@ -9,6 +9,8 @@ export interface QueueItem {
   readonly priority: Priority;
   /** It goes last however long it has waited, and leaves places free for other tasks. */
   readonly isBackground?: boolean;
+  /** While true, a background task begins only if another kind of task waits behind it in its subject. */
+  isDeferred?(): boolean;
 }
 
 const BACKGROUND_RANK = Number.MAX_SAFE_INTEGER;
@@ -55,7 +57,7 @@ export class TaskQueue<T extends QueueItem> {
     const { general, subject } = item;
     const { running, waiting } = this.#tasksOf(general);
     if (!this.#hasRoom(general) || running.has(subject)) return false;
-    if (item.isBackground && !this.#hasBackgroundRoom(general)) return false;
+    if (item.isBackground && !this.#mayBeginBackground(item)) return false;
     for (const entry of waiting) if (entry.item.subject === subject || !running.has(entry.item.subject)) return false;
     running.set(subject, item);
     return true;
@@ -65,8 +67,10 @@ export class TaskQueue<T extends QueueItem> {
   next(general: string): T | undefined {
     const tasks = this.#tasksOf(general);
     if (tasks.waiting.size === 0 || !this.#hasRoom(general)) return undefined;
-    const [best] = this.#heads(tasks).sort((a, b) => a.rank - b.rank || a.entry.arrived - b.entry.arrived);
-    if (best === undefined || (best.rank === BACKGROUND_RANK && !this.#hasBackgroundRoom(general))) return undefined;
+    const best = this.#heads(tasks)
+      .sort((a, b) => a.rank - b.rank || a.entry.arrived - b.entry.arrived)
+      .find(({ rank, entry }) => rank !== BACKGROUND_RANK || this.#mayBeginBackground(entry.item));
+    if (best === undefined) return undefined;
     const { item } = best.entry;
     tasks.waiting.delete(best.entry);
     tasks.running.set(item.subject, item);
@@ -100,9 +104,10 @@ export class TaskQueue<T extends QueueItem> {
     return this.running(general) < (this.#concurrency.get(general) ?? 1);
   }
 
-  #hasBackgroundRoom(general: string): boolean {
+  #mayBeginBackground(item: T): boolean {
+    const { general } = item;
     const running = [...this.#tasksOf(general).running.values()].filter(({ isBackground }) => isBackground);
-    return running.length < limitBackground(this.#concurrency.get(general) ?? 1);
+    return running.length < limitBackground(this.#concurrency.get(general) ?? 1) && !item.isDeferred?.();
   }
 
   #tasksOf(general: string): GeneralTasks<T> {

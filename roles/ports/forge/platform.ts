@@ -74,6 +74,8 @@ export interface PlatformClient {
   listRepositories(owner: string | undefined, signal: AbortSignal): Promise<readonly ListedRepository[]>;
   /** Whether a listed repository has the App, or a webhook whose URL ends with one of `paths`. Undefined: unknown. */
   sendsEvents(repository: string, paths: readonly string[], signal: AbortSignal): Promise<boolean | undefined>;
+  /** Whether the rate limits leave room for background work. Sends nothing. Absent if the forge has none. */
+  readonly hasSpareQuota?: (repository: string) => boolean;
   /** Tests the credentials with a request that costs nothing. */
   probe(): Promise<void>;
   /** Loaded on demand: only aggregators that poll need it. */

@@ -1,9 +1,8 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
-import { parseBrief } from '../../../protocols/work/proposal.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { lookupEventPull } from '../tables/developed-pulls.ts';
-import { getRow } from '../tables/rows.ts';
+import { getBrief } from './proposals.ts';
 
 /**
  * Whether the tasks of an event come in bulk while nobody waits for them: those of a campaign, of a brief, and of its
@@ -11,8 +10,7 @@ import { getRow } from '../tables/rows.ts';
  */
 export function isBackgroundWork(event: MeshEvent, tables: Pick<Tables, 'get'>): boolean {
   const { issue, pullRequest, comment, review } = event.data;
-  const isBrief = (subject?: string) =>
-    subject !== undefined && parseBrief(getRow(tables, 'conversations', subject)) !== undefined;
+  const isBrief = (subject?: string) => subject !== undefined && getBrief(subject, tables) !== undefined;
   if (event.type === REPOSITORY_TASK_TYPE) return true;
   if (pullRequest === undefined) return issue !== undefined && isBrief(event.subject);
   const isAsked = (comment ?? review) !== undefined && event.hops === 0;

@@ -2,7 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hasCode } from '../../../../protocols/errors.ts';
 import { buildEventId, buildSlotId } from '../../../../protocols/ids.ts';
+import { HOUR_MS } from '../../../../protocols/time.ts';
+import { REPOSITORY_TASK_TYPE } from '../../../../protocols/work/campaign.ts';
+import { RUNNING_INTERVAL_MS } from '../../../../protocols/work/dispatch.ts';
 import { TaskQueue } from '../../../../roles/general/tasks/queue.ts';
+import { createNoteAnalysis } from '../../../../roles/general/workflow/analysis.ts';
 import { RateLimit } from '../../../../roles/models/rate-limit.ts';
 import { Spending } from '../../../../roles/models/spending.ts';
 import { mergeRoutes } from '../../../../roles/orchestrator/routing/routes.ts';
@@ -12,6 +16,7 @@ import { isBackgroundWork } from '../../../../roles/replica/queries/background-w
 import { put } from '../../../../roles/replica/tables/projection.ts';
 import { conversationRecord } from '../../../fakes/agent-records.ts';
 import { pullRequestEvent } from '../../../fakes/events.ts';
+import { bootGeneral, numberedOffer, OWNER, recordsOn } from '../../../fakes/general-node.ts';
 import { countingMeter, ManualClock, manualRuntime } from '../../../fakes/manual-runtime.ts';
 import { SimMesh } from '../../../fakes/sim-mesh.ts';
 
@@ -62,6 +67,28 @@ test('background / leaves a slot of the general free, and does not overtake by w
   assert.equal(queue.next('dev'), proof);
   queue.end(fix);
   assert.equal(queue.next('dev'), second);
+});
+
+test("background / waits for the forge's quota without using an attempt, and blocks nothing", async () => {
+  let scarce = 'acme/app';
+  const { general, runtime, disk } = await bootGeneral({
+    hasSpareQuota: (repository) => repository !== scarce,
+    handler: async () => createNoteAnalysis('Done.'),
+  });
+  await general.start();
+  const listDoneAfter = async (ms: number) => {
+    await runtime.advance(ms);
+    return (await recordsOn(disk)).flatMap((each) => (each.type === 'done' ? `${each.eventId} ${each.attempt}` : []));
+  };
+  for (const [i, repository] of ['acme/app', 'globex/app'].entries()) {
+    const offer = numberedOffer(i);
+    await general.offer(OWNER, { ...offer, event: { ...offer.event, type: REPOSITORY_TASK_TYPE, repository } });
+  }
+  await general.offer(OWNER, numberedOffer(2));
+  const others = ['github:event-1 1', 'github:event-2 1'];
+  assert.deepEqual([await listDoneAfter(1), await listDoneAfter(HOUR_MS)], [others, others]);
+  scarce = '';
+  assert.deepEqual(await listDoneAfter(RUNNING_INTERVAL_MS), [...others, 'github:event-0 1']);
 });
 
 test('background / leaves half of a rate limit', async () => {

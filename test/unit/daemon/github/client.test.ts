@@ -387,3 +387,19 @@ test('github / client / creates at most 500 comments in any hour, and goes on wi
   await comment();
   assert.equal((await failureOf(github, route)).retryAt, began + 3_602_000);
 });
+
+test('github / client / knows the spare quota of a token, and of each installation', async (t) => {
+  const reset = String(Math.floor(Date.now() / 1_000) + 600);
+  const headers = { 'x-ratelimit-limit': '5000', 'x-ratelimit-remaining': '9', 'x-ratelimit-reset': reset };
+  const answer = (asked: Asked) => (asked.path === '/repos/one/a' ? { headers } : appServer(asked));
+  for (const [app, isSeparate] of [
+    [undefined, false],
+    [APP, true],
+    [{ ...APP, installation: 33 }, false],
+  ] as const) {
+    const { github } = await clientTo(t, answer, { app });
+    assert.ok(github.hasSpareQuota('one/b'));
+    for (const owner of ['one', 'two']) await github.request('GET /repos/{owner}/{repo}', { owner, repo: 'a' });
+    assert.deepEqual([github.hasSpareQuota('One/b'), github.hasSpareQuota('two/b')], [false, isSeparate]);
+  }
+});

@@ -112,3 +112,30 @@ for (const { id, request, answer, closed } of [
     }
   });
 }
+
+for (const [request, remaining, count, waitS] of [
+  ['GET /x', 2_501, 300, 0],
+  ['GET /x', undefined, 1, 0],
+  ['GET /x', 2_500, 1, 600],
+  ['POST /graphql', 2_500, 1, 600],
+  ['GET /search/issues', 0, 1, 0],
+  ['POST /repos/o/r/issues', 4_000, 249, 0],
+  ['POST /repos/o/r/issues', 4_000, 250, 3_600],
+] as const) {
+  test(`github / rate limit / background work waits ${waitS} s after ${count} ${request}, ${remaining} left`, () => {
+    let now = 0;
+    const limit = new RateLimit({ monotonic: () => now, wall: () => WALL + now });
+    const headers = {
+      'x-ratelimit-limit': 5_000,
+      'x-ratelimit-remaining': remaining,
+      'x-ratelimit-reset': inSeconds(600),
+    };
+    for (let i = 0; i < count; i++) limit.recordRequest(request);
+    limit.update({ status: 200, headers }, request);
+    limit.check('POST /repos/o/r/pulls/1/reviews');
+    now = Math.max(0, waitS * 1_000 - 1);
+    assert.equal(limit.hasSpareQuota(), waitS === 0);
+    now += 1;
+    assert.ok(limit.hasSpareQuota());
+  });
+}
