@@ -65,7 +65,7 @@ export const EVENT_HINTS = byName([
   ['schedule cron hourly daily weekly monthly', 'use when.schedule instead, such as `schedule: "0 8 * * MON"`'],
   ['workflow_dispatch dispatch manually once on_demand on-demand', 'did you mean manual?'],
   ['command slash_command', 'use when.command instead, such as `when: { command: explain }`'],
-  ['merge merged', 'did you mean pr_merged?'],
+  ['merge merged pull_request_merged', 'did you mean pr_merged?'],
   ['release', 'did you mean release_published?'],
   ['run_requested', 'it starts a coding agent, so only the built-in routes and mindmesh.yaml may route it'],
 ]);

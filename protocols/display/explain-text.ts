@@ -24,6 +24,7 @@ export function explainNoGeneral(view: ExplainView): string {
 export function formatWithheldReason({ reason, limit }: Withheld): string {
   if (reason === 'limit') return `it has reached the limit of ${limit} starts per hour in this repository`;
   if (reason === 'loop') return 'the event comes from the account or the work of mindmesh';
+  if (reason === 'command') return 'the comment has only commands';
   return reason === 'permission' ? 'its command requires write permission' : `of the rule ${reason}`;
 }
 

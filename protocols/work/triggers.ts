@@ -25,7 +25,7 @@ export const CountedStartSchema = z.object({
 /** A general that a route chose, and that was not started (T13). */
 export const WithheldSchema = z.object({
   general: z.string(),
-  /** `limit`, `loop` or `permission`. Newer versions may add values. */
+  /** `limit`, `loop`, `command` or `permission`. Newer versions may add values. */
   reason: z.string(),
   limit: z.int().optional(),
 });

@@ -79,7 +79,7 @@ export function truncateMarkdown(markdown: string, maxChars: number): string {
   return clipMarkdown(markdown, maxChars);
 }
 
-/** Invisibly stops `@name`, `#7` and `](…)` from becoming a mention, a reference or a link. */
+/** Invisibly stops `@name`, `#7` and `](…)` from becoming a mention, a reference or a link. A URL keeps `#L7`. */
 const ZERO_WIDTH_SPACE = '\u200b';
 
 /** A line that may turn the surrounding lines into a table. */
@@ -198,7 +198,7 @@ function sanitizeProse(prose: string): string {
     .replaceAll(/\\([\\`<[]|$)/g, (pair, sign: string) => (sign === '' ? '\\\\' : (ENTITIES[sign] ?? pair)))
     .replaceAll(/`|<(?=[a-z/!?]|[^\s<>]*$)|\[(?![^[\]\\]*\])/gi, (sign) => ENTITIES[sign] ?? sign)
     .replaceAll(
-      /(?:[@#]|&commat;|&num;)(?=[\p{L}\p{N}&])|GH\\?-(?=\d)|!(?=\[)|\](?=[([:]|$)|~(?=~~)/giu,
+      /(?:@|#(?!L\d)|&commat;|&num;)(?=[\p{L}\p{N}&])|GH\\?-(?=\d)|!(?=\[)|\](?=[([:]|$)|~(?=~~)/giu,
       `$&${ZERO_WIDTH_SPACE}`,
     );
 }

@@ -5,7 +5,13 @@ import type { DefinedCommand, Withheld } from '../../../protocols/work/triggers.
 import type { Advice, Adviser, DecisionDraft } from '../../../roles/orchestrator/adviser.ts';
 import type { Demand } from '../../../roles/orchestrator/routing/demand.ts';
 import type { ApproverOptions } from '../../../roles/policy/approvers.ts';
-import { isByWriter, isCommandComment, listCommandWords, listEventCommands } from '../../../roles/policy/commands.ts';
+import {
+  isByWriter,
+  isCommandComment,
+  isOnlyCommands,
+  listCommandWords,
+  listEventCommands,
+} from '../../../roles/policy/commands.ts';
 import { answersComment } from '../../../roles/policy/definitions/comments.ts';
 import { matchesEvent } from '../../../roles/policy/definitions/rule.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
@@ -62,6 +68,9 @@ export class Triggers implements Adviser {
     const { manifest, command } = table.generals.get(general) ?? {};
     const acts = command !== undefined || isProposalOutput(manifest?.output);
     if (acts && isMeshWork(event, this.#tables, this.#approvers)) return { general, reason: 'loop' };
+    // Approving one brief must not rewrite another.
+    if (acts && command === undefined && isOnlyCommands(event.data.comment?.body ?? ''))
+      return { general, reason: 'command' };
     if (command !== undefined && listCommandWords(event).includes(command) && !this.#isByWriter(draft))
       return { general, reason: 'permission' };
     const { limit, ...share } = findShare(event, standing.trust);

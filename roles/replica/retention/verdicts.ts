@@ -126,7 +126,8 @@ export class RetentionClassifier {
     const { tables } = this.#parts;
     const positions = listRecordPositions(eventId, tables, { types: [type === 'settled' ? 'event' : 'dead'] });
     // An event that is written as settled directly follows its end, so it can never be dropped first.
-    const isDroppedToo = (stored: Position) => logKey(stored) === logKey(position) && stored.seq <= position.seq + 1;
+    const last = position.seq + (type === 'settled' && getRow(tables, 'ids', eventId)?.at === at ? 1 : 0);
+    const isDroppedToo = (stored: Position) => logKey(stored) === logKey(position) && stored.seq <= last;
     const remaining = findStoredPositions(positions, this.#parts).filter((stored) => !isDroppedToo(stored));
     if (remaining.length === 0) return OVER;
     if (positions.some((stored) => getKeptCopies(stored, tables).length > 0)) return { is: 'needed' };

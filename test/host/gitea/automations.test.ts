@@ -115,9 +115,9 @@ test('automations / upgrade starts on its schedule, and a waiver replaces the ap
   const cron = `${new Date(Date.now() + 80_000).getUTCMinutes()} * * * *`;
   home.write('generals/upgrade.md', fillIn(readExample('upgrade'), { ...ON_GITEA, '0 6 * * MON': cron }));
   const printed = await home.type('mindmesh apply generals');
-  const DIGEST = /upgrade.*\b([0-9a-f]{40})\b/.exec(printed)?.[1] ?? assert.fail(printed);
+  const digest = /upgrade.*\b([0-9a-f]{40})\b/.exec(printed)?.[1] ?? assert.fail(printed);
   await node.kill('SIGINT');
-  configure(home, fillIn(readExamples(GUIDE, '## Skip the approval').yaml[0], { ...ON_GITEA, DIGEST }));
+  configure(home, fillIn(readExamples(GUIDE, '## Skip the approval').yaml[0], ON_GITEA).replace(/\w{40}/, digest));
   await home.run();
   const { number } = await awaitOwn('issues?type=issues', 'Move to Node 24');
   assert.doesNotMatch((await awaitDraft(number, 'v24.2.0')).body, /approved text/);

@@ -8,7 +8,7 @@ import { startSlackLab } from '../../support/slack-lab.ts';
 import { followExamples, isDeveloper, readExample } from './automation-model.ts';
 import { configure, GUIDE, openTeam, WAIT_MS } from './team.ts';
 
-const [TRY, APPLY = '', RUN = '', EXPLAIN, APPROVE] = readExamples(GUIDE, '## Change many repositories').commands;
+const [TRY = '', APPLY = '', RUN = '', EXPLAIN, APPROVE] = readExamples(GUIDE, '## Change many repositories').commands;
 const OUTDATED = ['auth', 'cart', 'mail', 'search', 'shop', 'stock', 'till'];
 const CURRENT = ['blog', 'wiki'];
 const NAMES = [...OUTDATED, ...CURRENT, 'legacy'];
@@ -75,7 +75,7 @@ test('journey / campaign / two nodes run the developer', async () => {
 test('journey / campaign / a trial of the file in the README shows its brief, and opens nothing', async () => {
   for (const page of [GUIDE, 'README.md']) assert.deepEqual(blocksOf(readPage(page), 'md'), [readExample('upgrade')]);
   home.write('generals/upgrade.md', fillIn(readExample('upgrade'), { 'acme/*': '127.0.0.1/acme/*' }));
-  assert.match(await home.type(fillIn(TRY, { 'acme/shop': '127.0.0.1/acme/shop' })), /Move to Node 24.*v20\.9\.0/s);
+  assert.match(await home.type(TRY), /Move to Node 24.*v20\.9\.0/s);
   assert.deepEqual(await listAll('issues'), []);
 });
 

@@ -143,6 +143,12 @@ test('commands / two generals cannot keep starting each other', async () => {
   );
 });
 
+test('commands / an approval starts no general that makes proposals for comments', async () => {
+  const { github, say, settle, withheld } = await openOffice({ wishes: 'when: issue_commented\noutput: issue' });
+  await say(await settle(github.openIssue('ada', ISSUE)), '/mindmesh ok 0123456789ab');
+  assert.deepEqual(withheld(), ['wishes command']);
+});
+
 test('commands / the hourly limit has a share for members, and outlasts a restart', async () => {
   const { github, mesh, say, settle, own, withheld } = await openOffice({
     ...EXPLAIN,

@@ -54,7 +54,7 @@ function renderAutomations({ automations = [] }: ApplyReport): string {
   ]);
   if (automations.some(({ digest }) => digest !== undefined))
     lines.push(
-      'Each pull request needs an approval first, unless approvals.waive of the pushing node names the digest.',
+      'Each pull request needs an approval first. For campaigns and pushes, approvals.waive can name the digest.',
     );
   return lines.map((line) => (line ? `${sanitize(line)}\n` : '')).join('');
 }

@@ -33,7 +33,7 @@ function renderOutcome(view: TrialView, { paint }: Display): string {
   const { event, matches, withheld, notes, toolCalls, usage } = view;
   const subject = sanitize(event?.subject ?? '');
   const match = matches
-    ? `The general would run for this event of ${subject}.`
+    ? `The general would run for ${/^(.*)@generals\//.exec(subject)?.[1] ?? `this event of ${subject}`}.`
     : paint.yellow(`The general would not run for this event of ${subject}: \`when\` does not match.`);
   const cost = formatCost({ tokens: usage.promptTokens + usage.completionTokens, costUsd: usage.costUsd });
   return joinLines([

@@ -14,7 +14,7 @@ test('github / repositories / a token lists those of a person, up to the limit',
   const page = reply(Array(100).fill({ full_name: 'alice/app' }));
   const { url } = await scriptedHttp(t, ({ path }) => (path.startsWith('/user/repos') ? page : { status: 404 }));
   const names = await listTokenRepositories(githubClient(url, { token: new Secret('t', 'test') }), 'alice', SIGNAL);
-  assert.deepEqual([names[0], names.length], ['alice/app', MAX_LISTED_REPOSITORIES]);
+  assert.deepEqual([names[0]?.name, names.length], ['alice/app', MAX_LISTED_REPOSITORIES]);
 });
 
 test('github / repositories / an App lists them with the token of each active installation', async (t) => {
@@ -31,6 +31,7 @@ test('github / repositories / an App lists them with the token of each active in
     return reply({ repositories: [{ full_name: `${headers.authorization?.split(' ')[1]}/app` }] });
   });
   const github = githubClient(url, { app: { id: 1, privateKey: new Secret(drawPrivateKey('app', 'rsa'), 'test') } });
-  assert.deepEqual(await listAppRepositories(github, 'acme', SIGNAL), ['Acme/app']);
-  assert.deepEqual(await listAppRepositories(github, undefined, SIGNAL), ['Acme/app', 'alice/app']);
+  const list = async (owner?: string) => (await listAppRepositories(github, owner, SIGNAL)).map(({ name }) => name);
+  assert.deepEqual(await list('acme'), ['Acme/app']);
+  assert.deepEqual(await list(), ['Acme/app', 'alice/app']);
 });

@@ -176,3 +176,7 @@ test('outgoing / characters that control or reorder text are shown, and a sugges
   assert.equal(text, 'if \\u202eadmin\\u001b `a\\u2066b`\n\n```\nx = 1; // \\u202e\\u009b\n```');
   assert.equal(renderInline('שלום\u200f 1', maskSecrets), 'שלום\u200f 1');
 });
+
+test('outgoing / a URL keeps the anchor of its line', () => {
+  assert.equal(renderInline('https://git.test/a.js#L2 for #2', String), 'https://git.test/a.js#L2 for #\u200b2');
+});
