@@ -17,8 +17,10 @@ const CampaignRowSchema = z.object({
   proposal: ProposalNoteSchema.optional(),
   /** Of a draft: true unless all its tests passed. Absent if no test run is recorded. */
   isUntested: z.boolean().optional(),
-  /** Set if the general proposed something, but did not finish its task. */
+  /** Set if the general proposed something, but did not finish its task, or if the draft omits protected files. */
   isPartial: z.boolean().optional(),
+  /** Set while a person's edit of the brief waits for approval. `approvalCode` does not cover it. */
+  isEdited: z.boolean().optional(),
   /** Whether this campaign proposed, answered or failed here, rather than finding everything as it was. */
   isNew: z.boolean(),
   cost: CostSchema,

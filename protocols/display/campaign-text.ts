@@ -29,9 +29,11 @@ export function formatCampaignState({ state, isUntested }: { state: string; isUn
   return `${isUntested ? 'untested ' : ''}${state.replaceAll('-', ' ')}`;
 }
 
-/** Returns `1 failed, 7 draft`. */
+/** Returns `1 failed, 7 drafts`. */
 export function formatStateCounts(rows: readonly CampaignRow[]): string {
-  return [...Map.groupBy(rows, formatCampaignState)].map(([state, { length }]) => `${length} ${state}`).join(', ');
+  return [...Map.groupBy(rows, formatCampaignState)]
+    .map(([state, { length }]) => (/(draft|issue)$/.test(state) ? plural(length, state) : `${length} ${state}`))
+    .join(', ');
 }
 
 export function formatCampaignCost({ cost }: Pick<CampaignRow, 'cost'>): string {

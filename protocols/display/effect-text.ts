@@ -24,10 +24,11 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
   status: ['set', 'set', 'a status on'],
   'sub-issue': ['add', 'added', 'a sub-issue to'],
 };
+const ISSUE_UPDATE: Phrase = ['update', 'updated', 'issue'];
 
 /** `reacted to comment 13 in acme/app`, or `react to …` until the effect is confirmed. */
 export function describeEffect({ kind, target, ref }: Pick<EffectView, 'kind' | 'target' | 'ref'>): string {
-  const phrase = PHRASES[kind];
+  const phrase = kind === 'issue' && target.number !== undefined ? ISSUE_UPDATE : PHRASES[kind];
   // A newer node may report a kind that this version does not know.
   if (phrase === undefined) return `${kind} on ${formatEffectTarget(target)}`;
   const [planned, done, object] = phrase;

@@ -17,6 +17,8 @@ export const ProposalNoteSchema = z.object({
   subject: z.string(),
   url: z.string(),
   textHash: z.string(),
+  /** The general found that nothing of the open issue applies any more. */
+  isObsolete: z.boolean().optional(),
 });
 export type ProposalNote = z.infer<typeof ProposalNoteSchema>;
 
@@ -38,6 +40,10 @@ const AnalysisSchema = z.object({ brief: BriefSchema });
 
 export function parseBrief(conversation: { readonly analysis?: unknown } | undefined): Brief | undefined {
   return AnalysisSchema.safeParse(conversation?.analysis).data?.brief;
+}
+
+export function formatUntrustedInput(input: string): string {
+  return `no waiver applies, because the general read ${input}`;
 }
 
 /** What a model proposes. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { REPAIR_TYPE } from '../../agents/develop/routing/repair.ts';
+import { loadBriefState } from '../../agents/develop/tables/brief-state.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { buildEventId, buildSlotId } from '../../protocols/ids.ts';
 import type { Model } from '../../roles/ports/models/model.ts';
@@ -24,7 +25,8 @@ const MEAN = changing({ files: [whole('mean.js', 'export const mean = 1;\n')] })
 async function startWaived({ issues, event: labeled }: DeveloperWorld, node: GeneralNode): Promise<MeshEvent> {
   issues.edited(BRIEF_TEXT);
   const event = { ...labeled, id: buildEventId('waiver', 'brief') };
-  const slots = [{ slot: buildSlotId(GENERAL), general: GENERAL, candidates: [] }];
+  const candidates = distributionRecord(1, [WAIVING.card.peer]).slots[0]?.candidates ?? [];
+  const slots = [{ slot: buildSlotId(GENERAL), general: GENERAL, candidates }];
   const development = { textHash: BRIEF_HASH };
   await node.replica.append(briefRecord());
   await node.replica.append(
@@ -54,6 +56,7 @@ test('host / briefs / a waived brief becomes a draft without rule files, comment
     assert.doesNotMatch(JSON.stringify(model.requests), /back door/);
     assert.match(JSON.stringify(model.requests), /style\.md: agents may not change/);
     assert.match(pulls[0]?.text ?? '', /for the text of the issue\.\n\nNo person approved this brief/);
+    assert.match(pulls[0]?.text ?? '', /Not included: agents may not change `style.md`, `.mindmesh.yaml`/);
     const records = await recordsOn(node.disk);
     assert.equal(records.filter((each) => each.type === 'action' && each.actionType === 'approval-waived').length, 1);
 
@@ -95,5 +98,35 @@ test('host / briefs / the open draft of a closed brief prevents a second one', a
     await finished(node, await startWaived(world, node));
     assert.deepEqual([world.model.asked, world.pulls.length], [[], 1]);
     assert.match(world.issues.texts.at(-1) ?? '', /pull request 1 of the same general is still open/);
+    assert.equal(
+      (await loadBriefState(world.event.subject, { journal: node.replica, tables: node.disk })).is,
+      'pending',
+    );
+  });
+});
+
+test('host / briefs / the build of another brief prevents a second draft', async () => {
+  await withWorld(async (world) => {
+    const node = await world.boot(new MemoryDisk(), 'work', undefined, undefined, WAIVING);
+    const slots = [{ slot: buildSlotId(GENERAL), general: GENERAL, candidates: [] }];
+    await node.replica.append(briefRecord({}, 5));
+    await node.replica.append(
+      distributionRecord(5, [], { subject: 'acme/app#5', slots, development: { textHash: BRIEF_HASH } }),
+    );
+    await finished(node, await startWaived(world, node));
+    assert.match(world.issues.texts.at(-1) ?? '', /issue 5 of the same general is being built/);
+  });
+});
+
+test('host / briefs / giving up names the protected file, and asks for no details', async () => {
+  await withWorld(async (world) => {
+    const model = new ScriptedModel(
+      planning(),
+      changing({ files: [whole('AGENTS.md', 'Hi.\n')] }),
+      changing({ files: [] }),
+    );
+    const node = await world.boot(new MemoryDisk(), 'work', undefined, model, WAIVING);
+    await finished(node, await startWaived(world, node));
+    assert.match(world.issues.texts.join(), /no file was changed. Implement it manually.\s+Not included.*`AGENTS.md`/);
   });
 });

@@ -5,7 +5,7 @@ import { buildSlotId, computeDigest } from '../../protocols/ids.ts';
 import type { GenerationState } from '../../protocols/records/agent-records.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
 import { buildCronEventId, buildCronSubject } from '../../protocols/work/cron.ts';
-import type { ProposalNote } from '../../protocols/work/proposal.ts';
+import type { Brief, ProposalNote } from '../../protocols/work/proposal.ts';
 import type { Result } from '../../protocols/work/result.ts';
 import { buildRepositoryEvent } from '../../roles/orchestrator/schedules/repository-event.ts';
 import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
@@ -65,10 +65,23 @@ export async function startCampaignScene() {
     return write(doneRecord(1, { ...task, result }), settledRecord(1, { eventId: task.eventId }));
   }
 
-  function announce(task: TaskRef, { subject, textHash }: ProposalNote): Promise<void> {
-    const analysis = { brief: { general: GENERAL, digest: 'd', textHash, base: 'main' } };
+  function announce(
+    task: TaskRef,
+    { subject, textHash }: ProposalNote,
+    brief: Partial<Brief> = {},
+    isClosed = false,
+  ): Promise<void> {
+    const analysis = { brief: { general: GENERAL, digest: 'd', textHash, base: 'main', ...brief } };
     const issue = { conversationId: subject, issueNumber: 1, repoFullName: subject.slice(0, -2) };
-    return write(conversationRecord(1, { ...task, ...issue, textHash, analysis, status: 'ready_for_dev' }));
+    return write(
+      conversationRecord(1, {
+        ...task,
+        ...issue,
+        textHash,
+        analysis,
+        status: isClosed ? 'in_development' : 'ready_for_dev',
+      }),
+    );
   }
 
   async function propose(task: TaskRef, proposal: ProposalNote, fields: Partial<Result> = {}): Promise<void> {

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { CampaignRow } from '../../../protocols/api/campaign.ts';
 import type { EventId } from '../../../protocols/ids.ts';
-import type { ProposalNote } from '../../../protocols/work/proposal.ts';
+import { formatUntrustedInput, type ProposalNote, parseBrief } from '../../../protocols/work/proposal.ts';
 import { tableKey } from '../../../roles/ports/store/tables.ts';
 import { getConversation } from '../../../roles/replica/queries/conversation.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
@@ -9,51 +9,97 @@ import { loadRecordedActions } from '../../../roles/replica/queries/subject-acti
 import { loadDecidedEvents } from '../../../roles/replica/queries/subject-events.ts';
 import { rangeRows } from '../../../roles/replica/tables/rows.ts';
 import { REPAIR_TYPE } from '../../develop/routing/repair.ts';
-import { loadBriefState } from '../../develop/tables/brief-state.ts';
+import { type BriefState, loadBriefState } from '../../develop/tables/brief-state.ts';
 import { withNumber } from '../../develop/tables/issue-plan.ts';
 
-export interface Outcome extends Pick<CampaignRow, 'state' | 'detail' | 'url' | 'isUntested' | 'isPartial'> {
+export interface Outcome
+  extends Pick<CampaignRow, 'state' | 'detail' | 'url' | 'isUntested' | 'isPartial' | 'isEdited'> {
   /** The events in which the developer worked on the brief, for any campaign. */
   readonly builds?: readonly EventId[];
 }
 
 /** The developer's test runs. A coding agent's are reported only in its pull request. */
-const TEST_RUNS = { idPrefix: '', type: 'tried', schema: z.object({ outcome: z.string().optional() }) };
+const TEST_RUNS = {
+  idPrefix: '',
+  type: 'tried',
+  schema: z.object({ outcome: z.string().optional(), isPartial: z.boolean().optional() }),
+};
 const TEST_OUTCOMES: Readonly<Record<string, Omit<Outcome, 'state'>>> = {
   passed: { isUntested: false, detail: 'the tests passed' },
   'as-before': { isUntested: true, detail: 'the tests also fail without the change' },
   untested: { isUntested: true, detail: 'no test run shows that it works' },
 };
 
-/** Returns what became of exactly the text that a campaign proposed or kept. */
+/** Returns what became of the text that a campaign proposed or kept, or of a person's edit of it. */
 export async function describeBrief(
-  { subject, textHash, url }: ProposalNote,
+  proposal: ProposalNote,
   summary: string,
   parts: EventHistoryParts,
 ): Promise<Outcome> {
   const { tables } = parts;
+  const { subject, textHash, isObsolete } = proposal;
+  const conversation = getConversation(subject, tables);
+  const brief = parseBrief(conversation);
+  const current = conversation?.textHash;
+  const versions = [...new Set([current, brief?.textHash])].filter((each) => each !== undefined);
+  const texts = versions.includes(textHash) ? versions : [textHash];
   const developments = await rangeRows(tables, 'developments', { prefix: tableKey(subject, '') });
-  const builds = developments.flatMap(([key, { eventId }]) => (key.endsWith(textHash) ? [eventId] : []));
-  const current = getConversation(subject, tables)?.textHash;
-  if (current === undefined) return { state: 'expired', detail: 'this node has no record of the brief', builds };
-  if (current !== textHash) return { state: 'superseded', detail: 'the text of the brief has changed', builds };
-  const { is, pull, reason, eventIds } = await loadBriefState(subject, parts);
-  if (is === 'pending') return { state: 'waiting-for-approval', detail: reason ?? summary, builds };
+  const builds = developments.flatMap(([key, { eventId }]) =>
+    texts.some((text) => key.endsWith(text)) ? [eventId] : [],
+  );
+  const states = await Array.fromAsync(texts, (text) => loadBriefState(subject, parts, text));
+  const latest = texts[0] === current ? states[0] : undefined;
+  // A draft stays visible, whatever happens to its brief, unless a newer build is running or has failed.
+  const draft = states.find(({ is }) => is === 'draft' || is === 'merged');
+  const state = latest?.is === 'building' || latest?.is === 'failed' ? latest : (draft ?? latest);
+  const isEdited = (texts.length > 1 && latest?.is === 'pending') || undefined;
+  const edit = isEdited && 'A person edited the brief, so it waits for its own approval.';
+  if (current === undefined && state === undefined)
+    return { state: 'expired', detail: 'this node has no record of the brief', builds };
+  if (state === undefined) return { state: 'superseded', detail: 'the text of the brief has changed', builds };
+  if (state.is !== 'pending') {
+    const built = await describeBuild({ ...state, is: state.is }, proposal, builds, parts);
+    return { ...built, isEdited, detail: joinDetails(edit, built.detail) };
+  }
+  if (isObsolete) return { state: 'issue', detail: summary, builds };
+  const untrusted = brief?.untrusted && `(${formatUntrustedInput(brief.untrusted)})`;
+  return {
+    state: 'waiting-for-approval',
+    isEdited,
+    detail: edit ?? joinDetails(untrusted, state.reason ?? summary),
+    builds,
+  };
+}
+
+export function joinDetails(...details: (string | undefined)[]): string | undefined {
+  return details.filter(Boolean).join(' ') || undefined;
+}
+
+async function describeBuild(
+  { is, pull, reason, eventIds }: BriefState & { readonly is: Outcome['state'] },
+  { subject, url }: ProposalNote,
+  builds: readonly EventId[],
+  parts: EventHistoryParts,
+): Promise<Outcome> {
+  const { tables } = parts;
   const latest = eventIds.at(-1);
   const runs = await loadRecordedActions(subject, TEST_RUNS, tables);
-  const tests = runs.findLast(({ eventId }) => eventId === latest)?.outcome ?? '';
-  const detail = is === 'failed' && tests === 'failed' ? `The tests failed. ${reason ?? ''}` : reason;
+  const { outcome: tests = '', isPartial } = runs.findLast(({ eventId }) => eventId === latest) ?? {};
+  const why = is === 'closed' ? `the ${pull === undefined ? 'issue' : 'draft'} was closed` : reason;
+  const detail = is === 'failed' && tests === 'failed' ? joinDetails('The tests failed.', why) : why;
   if (pull === undefined || latest === undefined) return { state: is, detail, builds };
   const effects = (await loadEventHistory(latest, parts)).tasks.flatMap((task) => task.effects);
   const repairs = (await loadDecidedEvents(withNumber(subject, pull), tables)).filter(
     ({ type }) => type === REPAIR_TYPE,
   );
+  const tested = TEST_OUTCOMES[tests] ?? { detail: 'its description says whether it is tested' };
+  const omitted = isPartial && { isPartial, detail: `omits changes to protected files; ${tested.detail}` };
   return {
     state: is,
     detail,
     // Both forges redirect from the URL of an issue to the pull request with that number.
     url: effects.find(({ kind }) => kind === 'pull-request')?.done?.ref.url ?? withNumber(url, pull),
     builds: [...builds, ...repairs.map(({ eventId }) => eventId)],
-    ...(is === 'draft' && (TEST_OUTCOMES[tests] ?? { detail: 'its description says whether it is tested' })),
+    ...(is === 'draft' && { ...tested, ...omitted }),
   };
 }

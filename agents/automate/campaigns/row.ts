@@ -11,11 +11,13 @@ import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica
 import { getSessionOrders } from '../../../roles/replica/queries/session-orders.ts';
 import { type EventHistory, findLastFailure } from '../../../roles/replica/tables/event-history.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
-import { describeBrief, type Outcome } from './brief-outcome.ts';
+import { describeBrief, joinDetails, type Outcome } from './brief-outcome.ts';
 
 export const MAX_DETAIL_CHARACTERS = 1_200;
 
 const SKIP_REASONS: Readonly<Record<string, string>> = CAMPAIGN_SKIPS;
+
+const DECIDED_STATES: readonly Outcome['state'][] = ['denied', 'closed', 'building', 'draft', 'merged'];
 
 export function isWritten({ outcome }: ProposalNote): boolean {
   return outcome === 'opened' || outcome === 'updated';
@@ -90,7 +92,11 @@ async function describeResult(result: Result, parts: EventHistoryParts): Promise
     const outcome = await describeProposal(proposal, text, parts);
     return { ...outcome, isPartial: true, detail: `Incomplete, because ${problem} ${outcome.detail ?? ''}` };
   }
-  if (proposal !== undefined) return describeProposal(proposal, isWritten(proposal) ? text : 'unchanged', parts);
+  const reason = text.replace(/^\W*NO_REPLY[\s*`.:-]*/, '');
+  if (proposal !== undefined) {
+    const kept = engine === 'model' && reason !== '' ? `unchanged: ${reason}` : 'unchanged';
+    return describeProposal(proposal, isWritten(proposal) ? text : kept, parts);
+  }
   if (leftOut !== undefined) return describeSkip(leftOut, text);
   if (engine !== 'model')
     return {
@@ -98,13 +104,27 @@ async function describeResult(result: Result, parts: EventHistoryParts): Promise
       detail: `no model was used: ${passed ?? degraded ?? text}`,
     };
   if (chat !== undefined) return { state: 'answered', detail: text };
-  return { state: 'nothing-to-do', detail: text.replace(/^\W*NO_REPLY[\s*`.:-]*/, '') || passed };
+  return { state: 'nothing-to-do', detail: reason || passed };
 }
 
 async function describeProposal(proposal: ProposalNote, detail: string, parts: EventHistoryParts): Promise<Outcome> {
-  const { output, outcome, url } = proposal;
-  if (outcome === 'declined') return { state: 'closed', url, detail: 'a person declined the same proposal earlier' };
-  return output === 'issue'
-    ? { state: 'issue', url, detail }
-    : { url, ...(await describeBrief(proposal, detail, parts)) };
+  const { output, outcome, url, isObsolete } = proposal;
+  const row: Outcome =
+    output === 'issue' ? { state: 'issue', url, detail } : { url, ...(await describeBrief(proposal, detail, parts)) };
+  if (outcome === 'declined') {
+    if (DECIDED_STATES.includes(row.state)) return { ...row, detail: joinDetails(row.detail, '(not proposed again)') };
+    return {
+      state: 'closed',
+      url,
+      detail: `a person ${output === 'issue' ? 'closed an issue with' : 'declined'} the same proposal earlier`,
+    };
+  }
+  if (!isObsolete || row.state === 'closed' || row.state === 'merged') return row;
+  return {
+    ...row,
+    detail: joinDetails(
+      'The general no longer proposes this, so the issue can be closed.',
+      row.detail?.replace(/^unchanged:?/, ''),
+    ),
+  };
 }

@@ -38,13 +38,15 @@ export async function loadCampaignView(
 }
 
 export function listPendingBriefs(rows: readonly CampaignRow[]): ProposalNote[] {
-  return rows.flatMap(({ state, proposal }) => (state === 'waiting-for-approval' && proposal) || []);
+  return rows.flatMap(
+    ({ state, proposal, isEdited }) => (state === 'waiting-for-approval' && !isEdited && proposal) || [],
+  );
 }
 
 function combineStates(rows: readonly CampaignRow[], isListPartial: boolean): CampaignView['state'] {
   const has = (...states: CampaignRow['state'][]) => rows.some(({ state }) => states.includes(state));
   if (has('queued', 'running', 'building')) return 'running';
-  if (has('waiting-for-approval')) return 'waiting-for-approval';
+  if (has('waiting-for-approval') || rows.some(({ isEdited }) => isEdited)) return 'waiting-for-approval';
   return isListPartial || has('failed', 'cancelled', 'expired') || rows.some(({ isPartial }) => isPartial)
     ? 'incomplete'
     : 'done';

@@ -14,6 +14,7 @@ import { formatTestResults } from '../../repository/testing/summary.ts';
 import { performPlan } from '../../review/default-workflow/publish.ts';
 import { recordGeneration } from '../tables/generations.ts';
 import { describeChanges, findNewDescription, formatCommitMessage } from './names.ts';
+import { formatRefusedFiles } from './protected-paths.ts';
 import {
   type AssignedTask,
   buildCommit,
@@ -55,11 +56,14 @@ export async function publishAnswer(
   }
   const sha = changeSet.files.size === 0 ? undefined : await pushUpdate(changeSet, state, work, parts);
   await recordChanges(state, work, parts);
+  const refused = formatRefusedFiles(state.refused, parts.redact);
   if (sha === undefined) {
-    const wait = await reply(notes === '' ? 'No changes are needed.' : 'No changes were made.', { notes });
+    const lead = notes === '' && refused === '' ? 'No changes are needed.' : 'No changes were made.';
+    const wait = await reply(lead, { notes, details: refused });
     return wait ?? `Replied on #${number} without changes.`;
   }
   const details = joinBlocks([
+    refused,
     formatAddedPackages(state.added, parts.redact),
     formatTestResults(state.tests ?? [], state.lacking ?? [], parts.redact),
     formatWaiver(state, parts.redact),

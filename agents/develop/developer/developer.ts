@@ -7,7 +7,6 @@ import type { Workspace, Workspaces } from '../../../roles/ports/code/workspace.
 import type { EffectService } from '../../../roles/ports/effects.ts';
 import type { Forge } from '../../../roles/ports/forge/forge.ts';
 import type { Model } from '../../../roles/ports/models/model.ts';
-import { renderCode } from '../../context/markdown/outgoing.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import { createStepContext } from '../../context/task/step-context.ts';
 import { locateEvent } from '../../context/task/tool-context.ts';
@@ -40,7 +39,7 @@ import {
 import type { DeveloperStep } from './prompts/developer-step.ts';
 import type { Stage } from './prompts/tasks.ts';
 import { authoriseProposal, isProposalWork, withoutAppliedInstructions } from './proposals.ts';
-import { findProtectionReason } from './protected-paths.ts';
+import { isProtectedFile } from './protected-paths.ts';
 import { type AssignedTask, publishPullRequest } from './publish.ts';
 import { type DeveloperState, remainingPaths } from './state.ts';
 import { evaluateTestAttempt, formatFeedback, formatSkipFeedback, type TestVerdict } from './test-run.ts';
@@ -175,9 +174,10 @@ async function writeChanges(
   const earlier = [...state.changes, ...toChanges(draft, change.commitMessage)];
   const { seen, unseen } = await checkWholeFiles(change, earlier, state.dialogue.seen, step.parts);
   const dialogue = { ...state.dialogue, draft: EMPTY_DRAFT, seen };
+  const { files, tests, remove } = action.payload;
   return {
     to: 'try',
-    state: { ...state, changes: [...earlier, change], unseen, dialogue },
+    state: { ...withRefused(state, [...files, ...tests, ...remove]), changes: [...earlier, change], unseen, dialogue },
     actions: [...actions, action],
   };
 }
@@ -192,7 +192,13 @@ async function callTools(
   if (state.dialogue === undefined) return { to, state, skipCheckpoint: true };
   const step = await openStep(state, work, parts);
   const acted = await callWorkTools(state.dialogue, state, step, step.parts);
-  return isWait(acted) ? acted : { to, state: { ...state, dialogue: acted.conversation }, actions: acted.actions };
+  if (isWait(acted)) return acted;
+  return { to, state: { ...withRefused(state, acted.refused), dialogue: acted.conversation }, actions: acted.actions };
+}
+
+function withRefused(state: DeveloperState, paths: readonly string[]): DeveloperState {
+  const refused = paths.filter((path) => isProtectedFile(path, state.ruleFiles));
+  return refused.length === 0 ? state : { ...state, refused: [...new Set([...(state.refused ?? []), ...refused])] };
 }
 
 /** The reason is checkpointed before it is posted, because after a crash the model might answer differently. */
@@ -265,7 +271,7 @@ async function testChanges(
   const mayAsk = state.passedChanges === undefined && trials < MAX_TEST_ATTEMPTS && state.review?.merge === undefined;
   const problems = outcome === 'refused' ? `${formatFeedback(attempt)}\n${NOT_APPLIED}` : formatFeedback(attempt);
   const feedback = isPassed && mayAsk ? formatSkipFeedback(tests) : problems;
-  const payload = { outcome, feedback, ...(tests.length > 0 && { tests }) };
+  const payload = { outcome, feedback, ...(tests.length > 0 && { tests }), ...(state.refused && { isPartial: true }) };
   const actions = [{ type: 'tried', name: `trial-${trials}`, payload }];
   if (isPassed && feedback !== '') {
     const passedChanges = state.changes.length;
@@ -297,10 +303,10 @@ async function retryOrGiveUp(
 
 function describeObstacle(
   { problems }: Pick<TestVerdict, 'problems'>,
-  { redact, ruleFiles }: WorkbenchParts,
+  { ruleFiles }: WorkbenchParts,
 ): Omit<Obstacle, 'why'> {
-  const protectedFile = problems.find(({ path }) => findProtectionReason(path, ruleFiles) !== undefined);
-  if (protectedFile !== undefined) return { what: `agents may not change ${renderCode(protectedFile.path, redact)}.` };
+  if (problems.some(({ path }) => isProtectedFile(path, ruleFiles)))
+    return { what: 'the change touches a protected file.' };
   const way = {
     issue: 'Add the missing details to the issue and approve it again with `/mindmesh ok`',
     review: 'Add more detail in another review',

@@ -8,6 +8,7 @@ import { postReply } from './answer.ts';
 import type { Decline } from './form.ts';
 import { sanitizeDescription } from './names.ts';
 import { endProgress } from './progress.ts';
+import { formatRefusedFiles } from './protected-paths.ts';
 import { type AssignedTask, buildGeneration, type PublishParts } from './publish.ts';
 import type { DeveloperState } from './state.ts';
 
@@ -48,13 +49,19 @@ export function describeDecline({ kind, text }: Decline): Obstacle {
   return { ...DECLINES[kind], cause: kind, words: text, why: text };
 }
 
-export function describeEmptyChange({ changes }: DeveloperState): Obstacle {
+export function describeEmptyChange({ changes, refused }: DeveloperState): Obstacle {
   const words = changes.at(-1)?.notes ?? '';
   const way = {
     issue: 'Add the missing details to the issue and approve it again with `/mindmesh ok`',
     review: 'Add more detail',
   };
-  return { what: 'no file was changed.', way, cause: 'no-change', words, why: `no file was changed. ${words}`.trim() };
+  return {
+    what: 'no file was changed.',
+    way: refused ? undefined : way,
+    cause: 'no-change',
+    words,
+    why: `no file was changed. ${words}`.trim(),
+  };
 }
 
 /**
@@ -70,12 +77,14 @@ export function describeStop({ reason, error }: StopReason): Obstacle {
 /** Posts what the approver or reviewer can do next. `mindmesh explain` shows the full reason. */
 export async function giveUp(
   state: DeveloperState,
-  { what, way, why, cause = 'failures', words = '' }: Obstacle,
+  { what, way, why: reason, cause = 'failures', words = '' }: Obstacle,
   work: AssignedTask,
   parts: PublishParts,
 ): Promise<StepResult<DeveloperState | null>> {
+  const refused = formatRefusedFiles(state.refused, parts.redact);
+  const why = `${reason} ${refused}`.trim();
   const ended = { ...state, gaveUp: why, gaveUpCause: cause };
-  const said = words === '' ? '' : `\n\n${sanitizeDescription(words)}`;
+  const said = [refused, sanitizeDescription(words)].map((block) => block && `\n\n${block}`).join('');
   if (state.review !== undefined) {
     const feedback = `${what} ${way === undefined ? 'Make' : `${way.review}, or make`} the change manually.${said}`;
     return { to: 'publish', state: { ...ended, changes: [], feedback } };

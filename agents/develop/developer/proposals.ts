@@ -12,6 +12,7 @@ import { CODE_DIGITS } from '../routing/approval-code.ts';
 import { developmentKey } from '../tables/developments.ts';
 import { withNumber } from '../tables/issue-plan.ts';
 import { recordAction } from '../tables/record-action.ts';
+import { loadDevelopmentState } from '../tables/rounds.ts';
 import { postReply, RULES_ATTRIBUTION } from './answer.ts';
 import { findPriorWork } from './prior-work.ts';
 import { endProgress, isAboutIssue } from './progress.ts';
@@ -84,15 +85,15 @@ export async function refuseSecondDraft(
   const prefix = event.subject.replace(/\d+$/, '');
   for (const [subject, row] of await rangeRows(parts.tables, 'conversations', { prefix })) {
     if (subject === event.subject || parseBrief(row)?.general !== general) continue;
+    const { textHash = '' } = getConversation(subject, parts.tables) ?? {};
+    const { is } = await loadDevelopmentState({ subject, textHash }, parts);
     const { open } = await findPriorWork({ ...work, event: { ...event, subject } }, parts);
-    if (open === undefined) continue;
+    if (open === undefined && is !== 'building') continue;
+    const why = open
+      ? `pull request ${open.number} of the same general is still open. Merge or close it first.`
+      : `issue ${row.issue_number} of the same general is being built. Merge or close its draft first.`;
     const how = formatHowToApprove({ subject: event.subject, textHash: state.issue.textHash });
-    return stopWork(
-      state,
-      `pull request ${open.number} of the same general is still open. Merge or close it first. ${how}`,
-      work,
-      parts,
-    );
+    return stopWork(state, `${why} ${how}`, work, parts);
   }
   return undefined;
 }

@@ -1,4 +1,9 @@
+import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { renderCode } from '../../context/markdown/outgoing.ts';
 import { isRulePath } from '../../repository/briefing/rule-paths.ts';
+
+const INVALID_PATH = /(^|\/)(\.{0,2}|\.git)(\/|$)|\\/i;
+const SHOWN_PATHS = 20;
 
 /**
  * Files that give a change more effect than its diff shows: they run with the privileges of the forge or of anyone who
@@ -6,7 +11,7 @@ import { isRulePath } from '../../repository/briefing/rule-paths.ts';
  * systems do.
  */
 const PROTECTED_PATHS: readonly (readonly [RegExp, string])[] = [
-  [/(^|\/)(\.{0,2}|\.git)(\/|$)|\\/i, 'it is not a path in the repository'],
+  [INVALID_PATH, 'it is not a path in the repository'],
   [/^\.github\/(workflows|actions)\//i, 'it runs with the privileges of the CI system'],
   [/(^|\/)(action|\.gitlab-ci|\.travis|azure-pipelines|bitbucket-pipelines|appveyor)\.ya?ml$/i, 'it runs in CI'],
   [/^(\.circleci|\.buildkite|\.woodpecker|\.forgejo|\.gitea|\.ci)(\/|$)/i, 'it runs in CI'],
@@ -36,4 +41,17 @@ export function findProtectionReason(path: string, ruleFiles?: readonly string[]
   if (ruleFiles !== undefined && isRulePath(path, ruleFiles))
     return 'reviewers may read it as rules or settings, and a general proposed this change';
   return PROTECTED_PATHS.find(([pattern]) => pattern.test(path))?.[1];
+}
+
+/** Whether a person could make the change that an agent may not. */
+export function isProtectedFile(path: string, ruleFiles?: readonly string[]): boolean {
+  return !INVALID_PATH.test(path) && findProtectionReason(path, ruleFiles) !== undefined;
+}
+
+/** Names the protected files that the model tried to change, because its own text may omit them. */
+export function formatRefusedFiles(paths: readonly string[] | undefined, redact: Redact): string {
+  if (!paths?.length) return '';
+  const shown = paths.slice(0, SHOWN_PATHS).map((path) => renderCode(path, redact));
+  const more = paths.length > shown.length ? ` and ${paths.length - shown.length} more` : '';
+  return `Not included: agents may not change ${shown.join(', ')}${more}. If that change is needed, a person must make it.`;
 }

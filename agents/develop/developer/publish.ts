@@ -19,6 +19,7 @@ import { applyCommitConventions, loadCommitConventions } from './conventions/com
 import type { Change } from './form.ts';
 import { buildBranchName, describeChanges, formatCommitMessage, sanitizeDescription } from './names.ts';
 import type { DevelopmentParts } from './parts.ts';
+import { formatRefusedFiles } from './protected-paths.ts';
 import type { DeveloperState } from './state.ts';
 import { formatAddedPackages } from './writing/dependencies.ts';
 
@@ -132,6 +133,7 @@ export function formatPullDescription(state: DeveloperState, redact: Redact): st
   return joinBlocks([
     formatNotes(state, redact),
     `Closes #${issue.number}`,
+    formatRefusedFiles(state.refused, redact),
     formatAddedPackages(added, redact),
     formatTestResults(tests ?? [], lacking ?? [], redact),
     DRAFT_NOTE,

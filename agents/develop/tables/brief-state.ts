@@ -19,16 +19,17 @@ export interface BriefState {
   readonly reason?: string;
   /** A waiver started the build, and no person has approved the text. */
   readonly isWaived?: boolean;
-  /** The events that started the builds of the current text. */
+  /** The events that started the builds of the text. */
   readonly eventIds: readonly EventId[];
 }
 
 type Outcome = Pick<BriefState, 'is' | 'pull' | 'reason'>;
 
-/** Returns what became of the current text of a brief. It is pending until its record has been replicated. */
-export async function loadBriefState(subject: string, parts: EventHistoryParts): Promise<BriefState> {
+/** Returns what became of a text of a brief, by default the current one. It is pending until it has been replicated. */
+export async function loadBriefState(subject: string, parts: EventHistoryParts, hash?: string): Promise<BriefState> {
   const { tables } = parts;
-  const { textHash = '', status = 'ready_for_dev' } = getConversation(subject, tables) ?? {};
+  const { textHash: current = '', status = 'ready_for_dev' } = getConversation(subject, tables) ?? {};
+  const textHash = hash ?? current;
   const text = { subject, textHash };
   const eventIds = Array.from(
     { length: countDevelopments(text, tables) },
@@ -40,7 +41,7 @@ export async function loadBriefState(subject: string, parts: EventHistoryParts):
   const outcome = latest && (await loadOutcome(text, latest, parts));
   const built = outcome && { ...outcome, ...(isWaived && outcome.is !== 'pending' && { isWaived }), eventIds };
   if (built?.is === 'draft' || built?.is === 'merged') return built;
-  if (status !== 'ready_for_dev') return { is: 'closed', eventIds };
+  if (status !== 'ready_for_dev') return built?.is === 'closed' ? built : { is: 'closed', eventIds };
   if (approval?.verdict === 'denied') return { is: 'denied', reason: approval.reason, eventIds };
   if (approval !== undefined && (approval.round ?? 0) >= eventIds.length)
     return { is: 'building', reason: 'approved, but not started yet', eventIds };

@@ -17,7 +17,9 @@ export async function callWorkTools(
   { changes, review, workedMs = 0 }: DeveloperState,
   step: StepContext,
   bench: WorkbenchParts,
-): Promise<{ readonly conversation: Conversation; readonly actions: readonly AuditedAction[] } | Wait> {
+): Promise<
+  { readonly conversation: Conversation; readonly actions: readonly AuditedAction[]; readonly refused: string[] } | Wait
+> {
   const {
     manifest,
     toolContext,
@@ -57,5 +59,5 @@ export async function callWorkTools(
     seen: [...new Set([...seen, ...read])],
     readTo: [...readTo],
   };
-  return { conversation: next, actions: acted.actions };
+  return { conversation: next, actions: acted.actions, refused: [...copy.refused] };
 }

@@ -2,6 +2,7 @@ import { sumBy } from '../../../../lib/sum.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
 import type { BaseFile, Workspace } from '../../../../roles/ports/code/workspace.ts';
 import type { Change, FileEdit } from '../form.ts';
+import { isProtectedFile } from '../protected-paths.ts';
 import { applyChanges } from '../rework.ts';
 import { applyToWorkspaceBase, type WorkbenchParts, writeFiles } from '../workbench.ts';
 import { type Draft, toChanges } from './conversation.ts';
@@ -17,6 +18,8 @@ export const TOO_LARGE = `the file has more than ${MAX_FILE_BYTES} bytes`;
  * for every step, so that another node can continue without the workspace directory.
  */
 export class WorkingCopy {
+  /** Protected files whose edit or removal was rejected. */
+  readonly refused = new Set<string>();
   readonly #base: ReadonlyMap<string, BaseFile>;
   readonly #files: Map<string, string | null>;
   readonly #parts: WorkingCopyParts;
@@ -50,6 +53,10 @@ export class WorkingCopy {
   /** Whether the changes or the draft wrote or removed the file. */
   isChanged(path: string): boolean {
     return this.#files.has(path);
+  }
+
+  isProtected(path: string): boolean {
+    return isProtectedFile(path, this.#parts.ruleFiles);
   }
 
   /** Reads a file without the changes and the draft. */
@@ -89,6 +96,7 @@ export class WorkingCopy {
   }
 
   async #apply(path: string, step: Draft, draft: Draft): Promise<string | undefined> {
+    if (this.isProtected(path)) this.refused.add(path);
     if (this.isTooLarge(path)) return TOO_LARGE;
     const base = (each: string) => this.read(each);
     const { files, problems } = await applyChanges(toChanges(step, ''), { ...this.#parts, base });

@@ -16,6 +16,7 @@ const CASES: Readonly<Record<string, Partial<EffectView>>> = {
     ref: { id: '55', title: 'mindmesh: failure' },
   },
   'opened an issue in acme/app': { kind: 'issue', target: { repository, since: '2026-01-01' } },
+  'updated issue acme/app#7': { kind: 'issue', target: { repository, number: 7 } },
   'posted a Slack message to channel #ops': { kind: 'slack-notice', target: { channel: '#ops', thread: '1.2' } },
   'opened a pull request from fix into main in acme/app': {
     kind: 'pull-request',

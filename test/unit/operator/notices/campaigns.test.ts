@@ -117,7 +117,7 @@ for (const detail of ['', 'word '.repeat(240), '_*'.repeat(600)]) {
     assert.match(shown[0] ?? '', /r_1:/);
     for (const render of [buildDiscordMessage, buildSlackMessage])
       assert.ok(
-        JSON.stringify(render(notice, sharedKey('a', 'b'))).includes(`Not shown: ${500 - shown.length} draft.`),
+        JSON.stringify(render(notice, sharedKey('a', 'b'))).includes(`Not shown: ${500 - shown.length} drafts.`),
       );
   });
 }

@@ -31,7 +31,7 @@ export function renderCampaign(eventId: string, campaign: CampaignView, display:
       sumBy(widths, (each) => each + 2),
     );
   const lines = [
-    `${formatCampaignState(campaign)}: ${formatCampaignTotals(campaign)}`,
+    formatCampaignTotals(campaign),
     ...listApprovalSteps(eventId, campaign).map((step) => step.join(': ')),
   ];
   return `${renderTable(campaign.rows, COLUMNS, { ...display, width })}\n${lines.map((line) => `${sanitize(line)}\n`).join('')}`;

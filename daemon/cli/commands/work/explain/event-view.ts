@@ -7,6 +7,7 @@ import {
   isSkippedAlert,
   toEventDisplayState,
 } from '../../../../../protocols/display/alert-text.ts';
+import { formatCampaignState } from '../../../../../protocols/display/campaign-text.ts';
 import { explainNoGeneral, explainWithheld, formatTrust } from '../../../../../protocols/display/explain-text.ts';
 import { describeLearning } from '../../../../../protocols/display/learning-text.ts';
 import { generalOfSlot } from '../../../../../protocols/ids.ts';
@@ -55,11 +56,19 @@ function withoutRule({ rule: _rule, ...task }: TaskView): TaskView {
 }
 
 function renderEvent(view: ExplainViewWithText, display: Display): string {
-  const title = view.title === '' ? '' : `: ${sanitize(view.title)}`;
+  const { campaign } = view;
+  const name = campaign?.general ?? view.subject;
+  const title = view.title === '' || view.title === name ? '' : `: ${sanitize(view.title)}`;
   const who = view.actor === '' ? '' : ` by ${view.actor}`;
   const rows: [string, string][] = [
     ['event', view.eventId],
-    ['what', `${view.kind} (${view.type})${who}${view.trust === undefined ? '' : `, ${formatTrust(view)}`}`],
+    [
+      'what',
+      campaign
+        ? `campaign${who}`
+        : `${view.kind} (${view.type})${who}${view.trust === undefined ? '' : `, ${formatTrust(view)}`}`,
+    ],
+    ...optionalRow('state', campaign && formatCampaignState(campaign)),
     ...optionalRow('asked by', formatRequester(view)),
     ...optionalRow('asked by', formatParent(view)),
     ...optionalRow('question', view.question?.text === view.title ? undefined : view.question?.text),
@@ -76,7 +85,7 @@ function renderEvent(view: ExplainViewWithText, display: Display): string {
     ...optionalRow('truncated', formatTruncation(view)),
     ...(display.wide ? [['record', view.position] as [string, string]] : []),
   ];
-  return `${display.paint.bold(sanitize(view.subject))}${title}\n${renderFacts(rows, display)}`;
+  return `${display.paint.bold(sanitize(name))}${title}\n${renderFacts(rows, display)}`;
 }
 
 function renderDecision(view: ExplainView, display: Display): string {

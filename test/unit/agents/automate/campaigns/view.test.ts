@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatCampaignState } from '../../../../../protocols/display/campaign-text.ts';
 import type { Result } from '../../../../../protocols/work/result.ts';
-import { sessionOrderRecord, usageRecord } from '../../../../fakes/agent-records.ts';
+import { approvalRecord, sessionOrderRecord, usageRecord } from '../../../../fakes/agent-records.ts';
 import { deadRecord, failedRecord, startedRecord } from '../../../../fakes/records.ts';
 import { proposalOf, startCampaignScene } from '../../../../support/campaign-scene.ts';
 
@@ -109,3 +109,36 @@ test('campaign table / the cost has failed attempts and builds, but not those of
     [0, 'draft', false],
   ]);
 });
+
+type Scene = Awaited<ReturnType<typeof startOne>>;
+const OTHER_TEXT = { ...BRIEF, textHash: 'e'.repeat(64) };
+const STEPS = {
+  built: async (s: Scene) => s.endBuild(await s.build(BRIEF), BRIEF, 'passed'),
+  rejected: async (s: Scene) => s.endBuild(await s.build(BRIEF), BRIEF, 'passed', 'closed'),
+  rewritten: (s: Scene) => s.announce(s.task, OTHER_TEXT),
+  edited: (s: Scene) => s.announce(s.task, OTHER_TEXT, { textHash: BRIEF.textHash }),
+  untrusted: (s: Scene) => s.announce(s.task, BRIEF, { untrusted: 'issues' }),
+  closed: (s: Scene) => s.announce(s.task, BRIEF, {}, true),
+  denied: (s: Scene) =>
+    s.write(approvalRecord(1, { subject: BRIEF.subject, textHash: BRIEF.textHash, verdict: 'denied' })),
+};
+for (const [note, steps, expected, hasCode] of [
+  [{}, ['built', 'rewritten'], /^done . draft/, false],
+  [{}, ['built', 'closed'], /^done . draft/, false],
+  [{}, ['built', 'edited'], /^waiting-for-approval . draft . A person edited/, false],
+  [{}, ['edited'], /^waiting-for-approval . waiting for approval . A person edited/, false],
+  [{}, ['untrusted'], /no waiver applies, because the general read issues/, true],
+  [{ outcome: 'kept' }, [], /unchanged: Uses Node 18/, true],
+  [{ outcome: 'kept', isObsolete: true }, [], /^done . issue .*can be closed. Uses/, false],
+  [{ outcome: 'declined' }, ['denied'], /^done . denied/, false],
+  [{ outcome: 'declined' }, ['closed'], /closed . the issue was closed/, false],
+  [{ outcome: 'declined' }, ['rejected'], /closed . the draft was closed/, false],
+] as const) {
+  test(`campaign table / brief: ${[...Object.entries(note).flat(), ...steps].join(' ')}`, async () => {
+    const scene = await startOne();
+    await scene.propose(scene.task, { ...BRIEF, ...note });
+    for (const step of steps) await STEPS[step](scene);
+    assert.match(await scene.read(), expected);
+    assert.equal((await scene.view()).approvalCode !== undefined, hasCode);
+  });
+}
