@@ -1,9 +1,29 @@
 import * as z from 'zod';
-import { CAMPAIGN_ROW_STATES } from '../display/campaign-text.ts';
 import { EventIdSchema } from '../ids.ts';
 import { CampaignSchema } from '../work/campaign.ts';
 import { ProposalNoteSchema } from '../work/proposal.ts';
 import { CostSchema } from './cost.ts';
+
+/** In the order of the table: what needs a person comes first. */
+export const CAMPAIGN_ROW_STATES = [
+  'failed',
+  'waiting-for-approval',
+  'draft',
+  'issue',
+  'answered',
+  'building',
+  'running',
+  'queued',
+  'cancelled',
+  'expired',
+  'merged',
+  'closed',
+  'denied',
+  'superseded',
+  'paused',
+  'skipped',
+  'nothing-to-do',
+] as const;
 
 const CampaignRowSchema = z.object({
   repository: z.string(),

@@ -4,27 +4,6 @@ import { formatAmount, formatNanoUsd } from '../work/cost.ts';
 
 /** Shared by the CLI, the dashboard and chat messages. Loads no schema. */
 
-/** In the order of the table: what needs a person comes first. */
-export const CAMPAIGN_ROW_STATES = [
-  'failed',
-  'waiting-for-approval',
-  'draft',
-  'issue',
-  'answered',
-  'building',
-  'running',
-  'queued',
-  'cancelled',
-  'expired',
-  'merged',
-  'closed',
-  'denied',
-  'superseded',
-  'paused',
-  'skipped',
-  'nothing-to-do',
-] as const;
-
 export function formatCampaignState({ state, isUntested }: { state: string; isUntested?: boolean }): string {
   return `${isUntested ? 'untested ' : ''}${state.replaceAll('-', ' ')}`;
 }

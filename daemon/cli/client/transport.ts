@@ -54,6 +54,10 @@ export function createHttpTransport(base: URL, token = '', connection?: OriginCo
   // Loaded only for https: TLS takes 25 ms, which every command would pay.
   const send = base.protocol === 'https:' ? process.getBuiltinModule('node:https').request : request;
   const unknownApiError = (problem: string) => new MeshError('api-unknown', { url, problem });
+  if (/[^\t\x20-\x7e\x80-\xff]/.test(token)) {
+    const fix = 'Set it to the token alone, as `mindmesh token create NAME -o name` prints it.';
+    throw new MeshError('usage', { problem: 'MINDMESH_TOKEN has a line break or another invalid character' }, { fix });
+  }
   return {
     name: url,
     request: (path, options) => {

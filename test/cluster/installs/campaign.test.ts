@@ -74,8 +74,8 @@ test('cluster / installs / one file becomes two drafts that were tested in Jobs'
 
   mkdirSync(join(dir, 'generals'));
   writeFileSync(join(dir, 'generals/upgrade.md'), fillIn(readExample('upgrade'), { 'acme/*': forge.nameOf('*') }));
-  await waitFor('their first events', async () => /3 tasks/.test(await type(`${APPLY} --dry-run`)), WAIT_MS);
   await type(APPLY);
+  await waitFor('their first events', async () => /3 tasks/.test(await type(`${APPLY} --dry-run`)), 60_000);
   const { eventId: CAMPAIGN } = await json(RUN);
   const awaitStates = (state: string) =>
     waitFor(
