@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { Forge, OwnIssue } from '../../roles/ports/forge/forge.ts';
+import { bindRepository, type RepositoryApi } from './activity.ts';
 import { isSameLogin, type OwnAccount } from './own-account.ts';
 import { splitRepository } from './rest.ts';
 
@@ -11,6 +12,15 @@ export const IssueSchema = z.object({
   state: z.string(),
   user: z.object({ login: z.string() }).nullish(),
   pull_request: z.object({}).nullish(),
+});
+
+const RepositorySchema = z.object({
+  size: z.number().nullish(),
+  archived: z.boolean().nullish(),
+  has_issues: z.boolean().nullish(),
+  /** Only Gitea has these two. */
+  empty: z.boolean().nullish(),
+  external_tracker: z.object({}).nullish(),
 });
 
 const LIST = 'GET /repos/{owner}/{repo}/issues';
@@ -46,5 +56,22 @@ export function toOwnIssue({
 
 export function withOwnIssues(forge: Forge, account: OwnAccount): Forge {
   const ownIssues: Forge['ownIssues'] = ({ repository }, signal) => listOwnIssues(account, { repository }, signal);
-  return Object.assign(forge, { ownIssues });
+  const limitation: Forge['limitation'] = ({ repository }, signal) =>
+    readLimitation(bindRepository(account.api, repository, signal));
+  return Object.assign(forge, { ownIssues, limitation });
+}
+
+async function readLimitation(api: RepositoryApi) {
+  const { size, archived, has_issues, empty, external_tracker } = await api.get('', {}, RepositorySchema);
+  if (empty ?? (size === 0 && (await hasNoCommit(api)))) return 'empty';
+  if (archived) return 'archived';
+  return has_issues === false || external_tracker ? 'no-issues' : undefined;
+}
+
+/** GitHub's size lags, so only its error proves this. Other errors recur when the branch is read. */
+function hasNoCommit(api: RepositoryApi): Promise<boolean> {
+  return api.get('/commits', { per_page: 1 }, z.unknown()).then(
+    () => false,
+    (error: unknown) => /repository is empty/i.test(String(error)),
+  );
 }

@@ -33,6 +33,7 @@ const BriefSchema = z.object({
   base: z.string(),
   /** What the task read that an untrusted author may have written, such as `issues`. No waiver covers such a brief. */
   untrusted: z.string().optional(),
+  isObsolete: z.boolean().optional(),
 });
 export type Brief = z.infer<typeof BriefSchema>;
 

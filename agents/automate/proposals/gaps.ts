@@ -1,7 +1,7 @@
 import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { formatCause } from '../../../protocols/work/incomplete.ts';
-import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
+import { type Analysis, createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
 import type { AuditedAction } from '../../../roles/general/workflow/workflow.ts';
 import { mayUseNodeTools } from '../../../roles/policy/allowed-tools.ts';
 import { detectOutage } from '../../../roles/policy/failure.ts';
@@ -21,6 +21,21 @@ export function findObstacle({ task: { event }, parts }: StepContext): string | 
   if (event.hops + 1 > MAX_HOPS) return `${HOP_LIMIT}. Start the general manually.`;
   if (parts.effects?.serves('issue') === true) return undefined;
   return `Set effects.issues to "on" in the configuration of ${parts.self.name}, and give that node a credential for the forge.`;
+}
+
+export const EMPTY_REPOSITORY: Analysis = {
+  ...createNoteAnalysis('The repository is empty.'),
+  passed: 'the repository is empty',
+};
+
+export const LIMITATIONS = {
+  archived: 'The repository is archived. Exclude it in when.repositories.',
+  'no-issues':
+    'The repository has issues disabled, or uses an external tracker. Enable its issues, or exclude it in when.repositories.',
+} as const;
+
+export async function readLimitation({ toolContext: { repository, signal }, parts }: StepContext) {
+  return parts.forge?.limitation?.({ repository }, signal);
 }
 
 /** Returns the errors of the tools that have not succeeded since, by tool. */
@@ -65,7 +80,5 @@ export function checkAnswer(analysis: Analysis, failedRead: string | undefined, 
 /** @throws the error, if a retry may fix it */
 export function describeRefusal(error: unknown, { task, parts }: StepContext): string {
   if (task.signal.aborted || !(error instanceof MeshError) || error.retryable || detectOutage(error)) throw error;
-  return parts.redact(
-    `${error.message}. Check that ${task.event.repository} has issues enabled and is not archived. ${error.fix}`,
-  );
+  return parts.redact(`${error.message}. ${error.fix}`);
 }

@@ -9,6 +9,7 @@ import { isProposing } from '../../context/prompts/proposing.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import { createStepContext } from '../../context/task/step-context.ts';
 import { selectFailedRun } from '../../develop/ci/handler.ts';
+import { EMPTY_REPOSITORY, readLimitation } from './gaps.ts';
 import { readDefaultBranch } from './survey.ts';
 import { createProposalWorkflow } from './workflow.ts';
 
@@ -23,7 +24,9 @@ export function selectProposal(parts: AgentParts): HandlerSelector {
 /** Selects the other tasks of a campaign, which fail if their repository cannot be read. */
 export function selectRepositoryTask(answer: AgentHandler, parts: AgentParts): HandlerSelector {
   const handler: AgentHandler = async (runner, context, session) => {
-    await readDefaultBranch(createStepContext(context, parts));
+    const step = createStepContext(context, parts);
+    if ((await readLimitation(step)) === 'empty') return EMPTY_REPOSITORY;
+    await readDefaultBranch(step);
     return answer(runner, context, session);
   };
   return ({ event }) => (event.type === REPOSITORY_TASK_TYPE ? handler : undefined);

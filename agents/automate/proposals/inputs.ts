@@ -1,4 +1,3 @@
-import { isObject, parseJson } from '../../../lib/json.ts';
 import { TOOL_NAMES } from '../../../protocols/manifest.ts';
 import { REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
 import type { PromptDocument } from '../../../roles/general/workflow/workflow.ts';
@@ -10,17 +9,24 @@ import type { EarlierProposal, Survey } from './survey.ts';
 // What the model of a proposal reads, and whether an untrusted author may have written it (T13). The lists are
 // allowlists, so that triggers and tools added later count as untrusted.
 
-const TRUSTED_TOOLS = ['read_file', 'list_paths', 'grep', 'search_code', 'line_history', 'read_diff'];
+const TRUSTED_TOOLS = ['read_file', 'list_paths', 'grep', 'search_code', 'line_history', 'read_diff', 'list_commits'];
 
 export const OPEN_LABEL = 'PROPOSAL';
 
 const HEADINGS: Readonly<Record<EarlierProposal['fate'], string>> = {
   active:
-    'Your open proposal. To keep it as it is, answer with proposal null; never just reword it. A new proposal replaces it, so repeat what still applies and drop what does not. If nothing of it applies any more, answer null and say in the summary that the issue can be closed.',
+    'Your open proposal. To keep it as it is, answer with proposal null; never just reword it. A new proposal replaces it, so repeat what still applies, with the checkboxes that people ticked. If nothing of it applies any more, answer with proposal null and obsolete true, and say why in the summary.',
+  frozen:
+    'This proposal of yours is already being built, although the default branch does not show it yet. Do not repeat any of it. Propose only what is new, which goes into a separate issue.',
+  edited:
+    'A person edited this proposal of yours and then closed it, which is how they get a new issue. That does not mean that they declined it. Propose what the repository still needs.',
   declined:
     'A person closed or declined this proposal of yours. Do not propose it again, even in other words. Propose only what is new.',
   merged: 'A pull request for this proposal of yours was merged. Propose only what the repository still needs.',
 };
+
+const KEEP_REQUESTS =
+  ' It contains earlier requests, possibly from other people, which are recorded nowhere else. Keep every one of them and add the new one. Drop a request only if it is done or explicitly withdrawn, and say so in the summary.';
 
 export function findUntrustedInput(survey: Survey, step: StepContext): string | undefined {
   if (!isTrustedTrigger(step)) return `the ${step.task.event.kind} event`;
@@ -28,23 +34,16 @@ export function findUntrustedInput(survey: Survey, step: StepContext): string | 
 }
 
 export function findUntrustedCall(calls: readonly ToolCall[]): string | undefined {
-  const call = calls.find((each) => !isTrustedCall(each));
+  const call = calls.find(({ name }) => !TRUSTED_TOOLS.includes(name));
   return call && `the results of ${TOOL_NAMES.find((name) => name === call.name) ?? 'another tool'}`;
 }
 
 export function toDocuments(survey: Survey, step: StepContext): PromptDocument[] {
   return listShown(survey, step).map(({ fate, shown }) => ({
-    heading: HEADINGS[fate],
+    heading: HEADINGS[fate] + (fate === 'active' && step.task.event.type !== REPOSITORY_TASK_TYPE ? KEEP_REQUESTS : ''),
     label: fate === 'active' ? OPEN_LABEL : 'PREDECESSOR',
     text: shown,
   }));
-}
-
-/** The argument `to` of `list_commits` selects another history, which could be that of a fork. */
-function isTrustedCall({ name, arguments: raw }: ToolCall): boolean {
-  if (name !== 'list_commits') return TRUSTED_TOOLS.includes(name);
-  const args = parseJson(raw || '{}');
-  return isObject(args) && !args.to;
 }
 
 function isTrustedTrigger({ task: { event }, trust }: StepContext): boolean {
@@ -53,8 +52,8 @@ function isTrustedTrigger({ task: { event }, trust }: StepContext): boolean {
 }
 
 /** The code shows what was merged. Showing its untrusted brief too would make every later brief untrusted. */
-function listShown({ open, closed }: Survey, step: StepContext): EarlierProposal[] {
-  return [open, closed]
+function listShown({ open, frozen, closed }: Survey, step: StepContext): EarlierProposal[] {
+  return [open, ...frozen, closed]
     .filter((each) => each !== undefined)
     .filter(({ fate, isTrusted }) => fate !== 'merged' || isTrusted || !isTrustedTrigger(step));
 }

@@ -17,9 +17,9 @@ export type WrittenIssue = Pick<EarlierProposal, 'number' | 'url' | 'textHash'>;
 
 /** Returns the effect that opens the general's issue, or replaces exactly the text that the model saw. */
 export function planIssue({ title, text }: ProposalText, survey: Survey, { task, manifest, parts }: StepContext) {
-  const { open, closed, digest, basis, at } = survey;
+  const { open, frozen, closed, newest, digest, basis, at } = survey;
   const full = parts.redact(withFooter(text, manifest));
-  const declined = new Set([open, closed].flatMap(listDeclined));
+  const declined = new Set([open, ...frozen, closed].flatMap(listDeclined));
   const stamp = formatStamp({
     proposal: digestGeneral(manifest.name),
     sum: computeSum(title, full),
@@ -31,7 +31,7 @@ export function planIssue({ title, text }: ProposalText, survey: Survey, { task,
     declined: [...declined].slice(0, 2 * MAX_DECLINED_PROPOSALS).join(),
   });
   // Keys are compared within one repository, so they need not contain its name, which may change.
-  const { name, key } = nameNextIssue({ subject: 'proposals', topic: manifest.name }, closed?.number);
+  const { name, key } = nameNextIssue({ subject: 'proposals', topic: manifest.name }, newest);
   return {
     name,
     key: open?.key ?? key,

@@ -8,7 +8,8 @@ import { performPlan } from '../../review/default-workflow/publish.ts';
 import { announceBrief, recoverBrief } from './brief.ts';
 import { OPEN_LABEL } from './inputs.ts';
 import { planIssue, type WrittenIssue, writeIssue } from './issue.ts';
-import { type EarlierProposal, listDeclined, type Survey, toIssueSubject } from './survey.ts';
+import { markObsolete } from './obsolete.ts';
+import { type EarlierProposal, listDeclined, type Survey, surveyRepository, toIssueSubject } from './survey.ts';
 import { digestContent } from './text.ts';
 
 interface Unchanged {
@@ -23,8 +24,12 @@ const OUTCOMES: Readonly<Record<ProposalNote['outcome'], string>> = {
   declined: 'Not proposed again, because a person declined it. See',
 };
 
-export function formatOutcome({ outcome, url }: Pick<ProposalNote, 'outcome' | 'url'>): string {
-  return `${OUTCOMES[outcome]} ${url}`;
+export function formatOutcome({
+  outcome,
+  url,
+  isObsolete,
+}: Pick<ProposalNote, 'outcome' | 'url' | 'isObsolete'>): string {
+  return `${isObsolete ? 'The open proposal no longer applies:' : OUTCOMES[outcome]} ${url}`;
 }
 
 export function markUnpublished(analysis: Analysis, problem: string): Analysis {
@@ -34,43 +39,64 @@ export function markUnpublished(analysis: Analysis, problem: string): Analysis {
 /** Returns the brief that already answers a campaign. A model would only reword it, which voids its approval. */
 export function findSettled(survey: Survey, { task, manifest }: StepContext): Unchanged | undefined {
   if (task.event.type !== REPOSITORY_TASK_TYPE || manifest.output !== 'pull-request') return undefined;
-  const { open, digest, basis } = survey;
+  const { open, frozen, wasObsolete, digest, basis } = survey;
+  if (frozen[0] !== undefined) return { outcome: 'kept', issue: frozen[0] };
+  if (wasObsolete) return undefined;
   if (open?.fate === 'active' && digest.startsWith(open.stamp.file)) return { outcome: 'kept', issue: open };
   return findDeclined(basis, survey);
 }
 
-function findDeclined(digest: string, { open, closed }: Survey): Unchanged | undefined {
-  const issue = [closed, open].find((each) => listDeclined(each).includes(digest));
+function findDeclined(digest: string, { open, frozen, closed }: Survey): Unchanged | undefined {
+  const issue = [closed, open, ...frozen].find((each) => listDeclined(each).includes(digest));
   return issue && { outcome: 'declined', issue };
 }
 
 function findUnchanged(proposed: ProposalText | undefined, survey: Survey, step: StepContext): Unchanged | undefined {
-  const { open } = survey;
-  if (proposed === undefined) return open && { outcome: open.fate === 'declined' ? 'declined' : 'kept', issue: open };
+  const { open, frozen } = survey;
+  const issue = open ?? frozen[0];
+  if (proposed === undefined) return issue && { outcome: issue.fate === 'declined' ? 'declined' : 'kept', issue };
   const content = digestContent(proposed.text, step.manifest);
-  if (open?.fate === 'active' && open.stamp.content === content) return { outcome: 'kept', issue: open };
-  return findDeclined(content, survey);
+  const same = [...frozen, ...(open?.fate === 'active' ? [open] : [])].find(({ stamp }) => stamp.content === content);
+  return same ? { outcome: 'kept', issue: same } : findDeclined(content, survey);
+}
+
+/** Whether the open brief was approved while the model worked. A resumed task may find its own `text` there. */
+async function hasFrozen({ open }: Survey, text: string, step: StepContext): Promise<boolean> {
+  if (open === undefined || step.manifest.output !== 'pull-request') return false;
+  const { frozen } = await surveyRepository(step);
+  return frozen.some(
+    ({ number, stamp }) => number === open.number && stamp.content !== digestContent(text, step.manifest),
+  );
 }
 
 /** Publishes an answer. Returns undefined if the issue has changed since the survey. */
 export async function publishProposal(
-  { proposed, ...analysis }: Analysis,
+  { proposed, withdraws, ...analysis }: Analysis,
   { survey, untrusted }: { readonly survey: Survey; readonly untrusted?: string },
   step: StepContext,
 ): Promise<Analysis | undefined> {
   const { task, manifest, parts } = step;
   const output = manifest.output === 'pull-request' ? manifest.output : 'issue';
-  const withNote = (outcome: ProposalNote['outcome'], { number, url, textHash }: WrittenIssue): Analysis => ({
+  const withNote = (
+    outcome: ProposalNote['outcome'],
+    { number, url, textHash }: WrittenIssue,
+    more?: Pick<ProposalNote, 'isObsolete'>,
+  ): Analysis => ({
     ...analysis,
-    proposal: { output, outcome, subject: toIssueSubject(number, step), url, textHash },
+    proposal: { output, outcome, subject: toIssueSubject(number, step), url, textHash, ...more },
   });
+  const { open } = survey;
+  if (withdraws && open?.fate === 'active' && analysis.incomplete === undefined) {
+    if (!task.isTrial) await markObsolete(open, analysis.answer.summary, step);
+    return withNote('kept', open, { isObsolete: true });
+  }
   const unchanged = findSettled(survey, step) ?? findUnchanged(proposed, survey, step);
   if (unchanged !== undefined) {
-    if (output === 'pull-request') await recoverBrief(survey, step);
+    if (output === 'pull-request' && (!survey.wasObsolete || unchanged.issue === open))
+      await recoverBrief(survey, step);
     return withNote(unchanged.outcome, unchanged.issue);
   }
   if (proposed === undefined) return analysis;
-  const { open } = survey;
   if (open?.isEdited) {
     const incomplete = {
       state: 'not-done',
@@ -90,11 +116,12 @@ export async function publishProposal(
     await performPlan([effect], step);
     return analysis;
   }
+  if (await hasFrozen(survey, proposed.text, step)) return undefined;
   const issue = await writeIssue(effect, step);
   if (issue === undefined) return undefined;
   const result = withNote(open === undefined ? 'opened' : 'updated', issue);
   if (output === 'issue') return result;
   const [text, at] = [`${effect.body.title}\n\n${effect.body.text}`, Math.max(timestamp(parts.runtime), survey.at + 1)];
-  const instruction = await announceBrief({ ...issue, text, at, untrusted }, survey, step);
+  const instruction = await announceBrief({ ...issue, text, at, untrusted, origin: task.event }, survey, step);
   return { ...result, notes: instruction === undefined ? undefined : [instruction] };
 }

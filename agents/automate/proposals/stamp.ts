@@ -42,8 +42,12 @@ export function digestGeneral(name: string): string {
   return computeDigest([name], STAMP_DIGITS);
 }
 
+/** Ticking a checkbox is not an edit. */
 export function computeSum(title: string, text: string): string {
-  return issueTextHash({ title, body: text.trimEnd() }).slice(0, STAMP_DIGITS);
+  return issueTextHash({ title, body: text.replaceAll(/([-*+.)] +)\[x\]/gi, '$1[ ]').trimEnd() }).slice(
+    0,
+    STAMP_DIGITS,
+  );
 }
 
 /** Returns undefined unless the issue is a proposal. */

@@ -13,6 +13,7 @@ import { resolveSubjectName } from '../../../roles/replica/tables/repository-nam
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import { cleanMarkdown, cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
+import { loadBriefState } from '../../develop/tables/brief-state.ts';
 import { truncateAtLine } from '../../repository/briefing/document.ts';
 import { digestGeneral, parseStamp, STAMP_DIGITS, StampSchema } from './stamp.ts';
 import { PROPOSAL_LIMITS, withoutFooter } from './text.ts';
@@ -26,8 +27,12 @@ const EarlierSchema = z.object({
   shown: z.string(),
   stamp: StampSchema,
   isEdited: z.boolean(),
-  /** active: it is pending, is being built, has failed to build, or has an open draft. */
-  fate: z.enum(['active', 'declined', 'merged']),
+  /**
+   * active: it is pending, or has failed to build · frozen: it is approved, is being built or has an open draft, whose
+   * merge would close whatever was added · edited: a person edited and closed it.
+   */
+  fate: z.enum(['active', 'frozen', 'edited', 'declined', 'merged']),
+  isOpen: z.boolean(),
   closedPull: z.int(),
   /** The records say that this exact text came from trusted input only. */
   isTrusted: z.boolean(),
@@ -40,7 +45,13 @@ export const SurveySchema = z.object({
   base: z.string(),
   digest: z.string(),
   basis: z.string(),
+  /** Number of the general's newest issue. */
+  newest: z.int().optional(),
+  /** The issue that a proposal replaces. */
   open: EarlierSchema.optional(),
+  /** An earlier task found that this brief no longer applies. */
+  wasObsolete: z.boolean().optional(),
+  frozen: z.array(EarlierSchema).default([]),
   closed: EarlierSchema.optional(),
 });
 export type Survey = z.infer<typeof SurveySchema>;
@@ -69,39 +80,57 @@ export async function surveyRepository(step: StepContext): Promise<Survey> {
   const own = (await requireForge(step).ownIssues?.({ repository }, signal)) ?? [];
   const series = digestGeneral(manifest.name);
   const proposals = own.filter((each) => !each.isPullRequest && parseStamp(each)?.stamp.proposal === series);
-  const describeLast = (state: OwnIssue['state']) =>
-    describe(
-      proposals.findLast((each) => each.state === state),
-      own,
-      step,
-    );
+  const lastClosed = proposals.findLast(({ state }) => state === 'closed');
+  const openPulls = own.filter(({ isPullRequest, state }) => isPullRequest && state === 'open');
+  const relevant = proposals.filter(
+    (each) => each.state === 'open' || each === lastClosed || listDrafts(each, openPulls).length > 0,
+  );
+  const all = (await Array.fromAsync(relevant, (each) => describe(each, own, step))).filter(
+    (each) => each !== undefined,
+  );
+  const frozen = all.filter(({ fate }) => fate === 'frozen');
+  const open = all.findLast(({ fate, isOpen }) => isOpen && fate !== 'frozen');
+  const closed = all.findLast((each) => each !== open && each.fate !== 'frozen' && each.fate !== 'active');
   const digest = parts.customisations.get(manifest.name)?.digest ?? '';
   const basis = computeDigest([digest, commit], STAMP_DIGITS);
-  const [open, closed] = await Promise.all([describeLast('open'), describeLast('closed')]);
-  return { at: timestamp(parts.runtime), base, digest, basis, open, closed };
+  return { at: timestamp(parts.runtime), base, digest, basis, newest: proposals.at(-1)?.number, open, frozen, closed };
+}
+
+function listDrafts({ number }: OwnIssue, own: readonly OwnIssue[]): OwnIssue[] {
+  const closes = new RegExp(`^Closes #${number}\\b`, 'm');
+  return own.filter(({ isPullRequest, body }) => isPullRequest && closes.test(body));
+}
+
+async function isFrozen(issue: OwnIssue, own: readonly OwnIssue[], step: StepContext): Promise<boolean> {
+  if (listDrafts(issue, own).some(({ state }) => state === 'open')) return true;
+  const { is, pull } = await loadBriefState(toIssueSubject(issue.number, step), step.parts);
+  // The forge's list may lack a new draft, and the records may have missed its closing.
+  if (is === 'draft') return own.find(({ number }) => number === pull)?.state !== 'closed';
+  return is === 'building' && issue.state === 'open';
 }
 
 async function describe(
-  issue: OwnIssue | undefined,
+  issue: OwnIssue,
   own: readonly OwnIssue[],
   step: StepContext,
 ): Promise<EarlierProposal | undefined> {
-  const parsed = issue && parseStamp(issue);
-  if (issue === undefined || parsed === undefined) return undefined;
+  const parsed = parseStamp(issue);
+  if (parsed === undefined) return undefined;
   const { repository, redact, signal } = step.toolContext;
   const { tables } = step.parts;
   const { number, url, title, body } = issue;
   const [subject, textHash] = [toIssueSubject(number, step), issueTextHash(issue)];
-  const closes = new RegExp(`^Closes #${number}\\b`, 'm');
-  const draft = own.findLast(
-    (each) => each.isPullRequest && each.number > parsed.stamp.after && closes.test(each.body),
-  );
+  const draft = listDrafts(issue, own).findLast((each) => each.number > parsed.stamp.after);
   const ended =
     draft?.state === 'closed'
       ? await requireForge(step).pullRequest({ repository, number: draft.number }, signal)
       : undefined;
   const isDenied = getRow(tables, 'approvals', tableKey(subject, textHash))?.verdict === 'denied';
-  const unmerged = issue.state === 'closed' || ended !== undefined || isDenied ? 'declined' : 'active';
+  const isOpen = issue.state === 'open';
+  let fate: EarlierProposal['fate'] = 'active';
+  if (await isFrozen(issue, own, step)) fate = 'frozen';
+  else if (isDenied || ended !== undefined) fate = ended?.merged && !isDenied ? 'merged' : 'declined';
+  else if (!isOpen) fate = parsed.isEdited ? 'edited' : 'declined';
   const brief = parseBrief(getConversation(subject, tables));
   // Cleaning the general's own text again would change it, and a repeat would then count as new.
   const text = parsed.isEdited ? cleanMarkdown(body, repository).value : withoutFooter(body);
@@ -113,7 +142,8 @@ async function describe(
     key: parseEffectKey(body),
     textHash,
     shown: truncateAtLine(shown, PROPOSAL_LIMITS.text + 2 * PROPOSAL_LIMITS.title),
-    fate: ended?.merged && !isDenied ? 'merged' : unmerged,
+    fate,
+    isOpen,
     closedPull: ended?.number ?? parsed.stamp.after,
     isTrusted: brief?.textHash === textHash && brief.untrusted === undefined,
   };
@@ -127,5 +157,6 @@ export function toIssueSubject(number: number, { task, parts }: StepContext): st
 export function listDeclined(earlier: EarlierProposal | undefined): string[] {
   if (earlier === undefined) return [];
   const { content, basis, declined } = earlier.stamp;
-  return [...(earlier.fate === 'declined' ? [content, basis] : []), ...declined.split(',').filter(Boolean)];
+  const own: Partial<Record<EarlierProposal['fate'], string[]>> = { declined: [content, basis], edited: [content] };
+  return [...(own[earlier.fate] ?? []), ...declined.split(',').filter(Boolean)];
 }

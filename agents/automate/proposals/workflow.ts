@@ -12,8 +12,17 @@ import { filterServedOutputs, performPlan } from '../../review/default-workflow/
 import { type AnalysisState, decodeState } from '../../review/default-workflow/state.ts';
 import { createDefaultWorkflow } from '../../review/default-workflow/workflow.ts';
 import { EMPTY_TRANSCRIPT, listPendingCalls } from '../../runtime/loop/transcript.ts';
-import { checkAnswer, describeRefusal, findObstacle, trackFailedReads } from './gaps.ts';
+import {
+  checkAnswer,
+  describeRefusal,
+  EMPTY_REPOSITORY,
+  findObstacle,
+  LIMITATIONS,
+  readLimitation,
+  trackFailedReads,
+} from './gaps.ts';
 import { findUntrustedCall, findUntrustedInput, toDocuments } from './inputs.ts';
+import { wasObsolete } from './obsolete.ts';
 import { findSettled, formatOutcome, markUnpublished, publishProposal } from './publish.ts';
 import { SurveySchema, surveyRepository } from './survey.ts';
 
@@ -61,7 +70,11 @@ async function startRound(state: State, step: StepContext): Promise<StepResult<S
       state,
       `The issue changed ${state.rounds} times during the task. Run \`mindmesh replay ${step.task.event.id}\`.`,
     );
-  const survey = await surveyRepository(step);
+  const limitation = await readLimitation(step);
+  if (limitation === 'empty') return finish(state, EMPTY_REPOSITORY);
+  if (limitation !== undefined) return fail(state, LIMITATIONS[limitation]);
+  const found = await surveyRepository(step);
+  const survey = { ...found, wasObsolete: await wasObsolete(found, step) };
   const untrusted = state.untrusted ?? findUntrustedInput(survey, step);
   const next = { ...state, survey, untrusted, rounds: state.rounds + 1, analysis: undefined };
   const settled = step.task.isTrial ? undefined : findSettled(survey, step);
@@ -108,7 +121,10 @@ function fail(state: State, problem: string): StepResult<State> {
   );
 }
 
-function finish({ loop: { usage }, rounds }: State, { proposed: _, ...analysis }: Analysis): StepResult<State> {
+function finish(
+  { loop: { usage }, rounds }: State,
+  { proposed: _, withdraws: __, ...analysis }: Analysis,
+): StepResult<State> {
   return { to: 'reply', state: { loop: EMPTY_TRANSCRIPT, rounds, analysis: { ...analysis, usage } } };
 }
 
@@ -124,7 +140,9 @@ async function reply(state: State, step: StepContext): Promise<StepResult<State>
   const detail = incomplete
     ? `The task is incomplete, because ${formatCause(incomplete)}. Run \`mindmesh explain ${event.id}\` for the fix.`
     : renderBlocks(answer.summary, redact);
-  const body = `\`${step.manifest.name}\`: ${proposal ? formatOutcome(proposal) : 'No proposal.'}\n\n${detail}`;
+  const isNewBrief = proposal?.output === 'pull-request' && ['opened', 'updated'].includes(proposal.outcome);
+  const next = isNewBrief ? '\n\nNothing is built until that brief is approved.' : '';
+  const body = `\`${step.manifest.name}\`: ${proposal ? formatOutcome(proposal) : 'No proposal.'}\n\n${detail}${next}`;
   const thread = findThreadTarget(event);
   const intent = { kind: thread ? 'reply' : 'comment', target: thread ?? { repository, number, since }, body } as const;
   const refused = await performPlan(filterServedOutputs([{ name: 'reply', intent }], step), step);

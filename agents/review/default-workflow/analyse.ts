@@ -126,11 +126,14 @@ async function continueAfter(
     specialists = [],
     change,
     proposal,
+    obsolete,
     ...answer
   } = redactJson(turn.answer, step.toolContext.redact) as ModelAnswer;
   if (scope === undefined || page === undefined) {
     const analysis = toAnalysisWithoutDiff(answer, turn, isReview);
-    const proposing = proposal ? { proposed: proposal } : markForcedAnswer(turn, step);
+    const proposing = proposal
+      ? { proposed: proposal }
+      : { ...markForcedAnswer(turn, step), ...(obsolete && { withdraws: true }) };
     return { transcript: turn.transcript, analysis: { ...analysis, ...proposing, ...(change && { claim: change }) } };
   }
   const { earlier = [] } = transcript.reviewing ?? {};

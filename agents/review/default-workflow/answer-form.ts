@@ -13,6 +13,7 @@ export type ModelAnswer = Answer & {
   readonly specialists?: readonly SpecialistRequest[];
   readonly change?: ChangeClaim;
   readonly proposal?: ProposalText | null;
+  readonly obsolete?: boolean;
 };
 
 /** Only the node can say that fixed rules found something. */
@@ -48,6 +49,11 @@ const SpecialistsSchema = z
   .describe('Code review agent only: the specialists that must read this change too. Usually none.');
 /** An org's own templates may not mention this field, so the schema explains it. */
 const ProposalSchema = ProposalTextSchema.nullish().describe('The issue to open or update. Null: nothing to do.');
+const ObsoleteSchema = z
+  .boolean()
+  .optional()
+  .catch(undefined)
+  .describe('True: nothing of your open proposal applies any more.');
 /** One form per manifest and options, so that anything derived from a form is cached too. */
 const FORMS = new WeakMap<Manifest, Map<string, OutputFormat<ModelAnswer>>>();
 
@@ -91,7 +97,9 @@ function buildSchema(
   const base = settles ? shared.extend({ settled: SettledSchema }) : shared;
   const labelled = hasLabels ? base.extend({ labels: z.array(z.enum(labels)).max(5) }) : base;
   const claimed = namesChange ? labelled.extend({ change: ChangeClaimSchema.optional().catch(undefined) }) : labelled;
-  const schema = proposes ? z.object({ ...claimed.shape, proposal: ProposalSchema }) : claimed;
+  const schema = proposes
+    ? z.object({ ...claimed.shape, proposal: ProposalSchema, obsolete: ObsoleteSchema })
+    : claimed;
   return data === undefined ? schema : z.object({ ...schema.shape, data: compileDataSchema(data) });
 }
 

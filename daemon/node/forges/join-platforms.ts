@@ -70,6 +70,7 @@ function joinForges(of: Select<Forge>): Required<Forge> {
     file: async (at, signal) => of(at.repository).file(at, signal),
     paths: async (at, signal) => of(at.repository).paths(at, signal),
     issue: async (at, signal) => of(at.repository).issue(at, signal),
+    limitation: async (at, signal) => of(at.repository).limitation?.(at, signal),
     ownIssues: async (at, signal) => of(at.repository).ownIssues?.(at, signal) ?? [],
     comments: async (at, signal) => of(at.repository).comments(at, signal),
     reviewComments: async (at, signal) => of(at.repository).reviewComments(at, signal),

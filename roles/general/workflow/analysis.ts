@@ -41,6 +41,8 @@ export type Analysis = Pick<
   readonly claim?: ChangeClaim;
   /** What the model proposes, until it is published and becomes `proposal`. */
   readonly proposed?: ProposalText;
+  /** The model withdraws its open proposal. This too becomes part of `proposal`. */
+  readonly withdraws?: boolean;
 };
 
 /** An analysis in a checkpoint. */
@@ -63,7 +65,11 @@ export const StoredAnalysisSchema: z.ZodType<Analysis> = ResultSchema.pick({
   notes: true,
   usage: true,
   childTokens: true,
-}).extend({ degradedCause: z.literal('no-model').optional(), proposed: ProposalTextSchema.optional() });
+}).extend({
+  degradedCause: z.literal('no-model').optional(),
+  proposed: ProposalTextSchema.optional(),
+  withdraws: z.boolean().optional(),
+});
 
 export const NO_USAGE: Usage = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
 

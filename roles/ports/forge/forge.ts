@@ -38,6 +38,11 @@ export interface Forge {
   issue(ref: IssueRef, signal: AbortSignal): Promise<ForgeIssue>;
   /** Returns all issues and pull requests that the mesh's account opened, oldest first. Absent without an account. */
   ownIssues?(query: { repository: string }, signal: AbortSignal): Promise<readonly OwnIssue[]>;
+  /** Returns why a repository has no code or accepts no issue, if the forge says so. Absent without an account. */
+  limitation?(
+    query: { repository: string },
+    signal: AbortSignal,
+  ): Promise<'empty' | 'archived' | 'no-issues' | undefined>;
   /** Returns the comments on an issue or pull request, oldest first. */
   comments(ref: IssueRef, signal: AbortSignal): Promise<Listing<ForgeComment>>;
   /** Returns the comments on lines of a pull request, oldest first. */

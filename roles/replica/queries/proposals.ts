@@ -44,6 +44,7 @@ export function matchesWaiver(
   const conversation = getRow(tables, 'conversations', subject);
   const brief = parseBrief(conversation);
   if (conversation === undefined || brief?.textHash !== textHash || brief.untrusted !== undefined) return false;
+  if (brief.isObsolete) return false;
   const isListed = (pattern: string) => matchesRepository(pattern, conversation.repo_full_name);
   return waives.some(({ digest, repositories }) => digest === brief.digest && repositories.some(isListed));
 }

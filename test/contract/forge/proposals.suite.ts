@@ -129,6 +129,7 @@ function createScene(lab: ForgeLab, output = 'pull-request', more = '', when = '
 
 export function proposalsSuite(lab: ForgeLab): void {
   lifeSuite(lab);
+  changeSuite(lab);
   declineSuite(lab);
   trustSuite(lab);
   failureSuite(lab);
@@ -187,7 +188,7 @@ function lifeSuite(lab: ForgeLab): void {
     await run(command(), [propose('Do A.')]);
     assert.match(
       (await comments(number)).join(),
-      new RegExp(`no model is configured.*Opened ${(await last()).url}`, 's'),
+      new RegExp(`no model is configured.*Opened ${(await last()).url}.*is approved`, 's'),
     );
   });
 
@@ -218,6 +219,59 @@ function lifeSuite(lab: ForgeLab): void {
     assert.match(view.withheld[0]?.text ?? '', /^Upgrade\nDo A\./);
     assert.deepEqual([await list(), await storyOn(tables)], [[], 'action']);
   });
+}
+
+function changeSuite(lab: ForgeLab): void {
+  test('proposal / a brief that is approved during a task is frozen, and gets one successor', async () => {
+    const { run, boot, awaitEnd, name, campaign, event, list, last, comments } = createScene(lab);
+    const first = await run(event(), [propose('Do A.')]);
+    const { subject, textHash } = first.proposal ?? assert.fail();
+    const approved = Promise.withResolvers<void>();
+    const model = new ScriptedModel(propose('Do A and B.'), propose('Do B.')).after(approved.promise);
+    const [second, node] = [event(), await boot({ model, disk: first.node.kill() })];
+    await offerAlert(node, second, 0, name);
+    await waitFor('the model is asked', () => model.requests.length > 0, 60_000);
+    const approval = { v: 1, type: 'approval', at: 1, verdict: 'approved', by: 'alice', via: 'cli' } as const;
+    await node.replica.append({ ...approval, subject, textHash });
+    approved.resolve();
+    assert.equal((await awaitEnd(node, second))?.proposal?.outcome, 'opened');
+    const third = await run(event(), [propose('Do B and C.')], { disk: node.kill() });
+    assert.match(third.prompt ?? '', /Keep every one.*Do B\..*already being built.*Do A\./s);
+    assert.deepEqual((await list()).map(issueTextHash), [textHash, third.proposal?.textHash]);
+    assert.match((await comments((await last()).number)).join(), /event by `.*merged or closed first/s);
+    const { proposal, prompt } = await run(campaign(), [], { disk: third.node.kill() });
+    assert.deepEqual([proposal, prompt], [{ ...first.proposal, outcome: 'kept' }, undefined]);
+  });
+
+  test('proposal / a tick is no edit, and closing an edited issue declines only its text', async () => {
+    const { run, event, last, edit } = createScene(lab, 'issue');
+    await run(event(), [propose('- [ ] A')]);
+    await edit({ body: (await last()).body.replace('[ ]', '[x]') });
+    const { outcome, prompt } = await run(event(), [propose('- [x] A\n- [ ] B')]);
+    assert.deepEqual([outcome, prompt?.includes('- [x] A')], ['updated', true]);
+    await edit({ title: 'Mine', state: 'closed' });
+    const same = await run(event(), [propose('- [x] A\n- [ ] B')]);
+    assert.deepEqual([same.outcome, same.prompt?.includes('A person edited')], ['declined', true]);
+  });
+
+  test('proposal / an obsolete brief gets one comment, and is not kept without a model', async () => {
+    const { run, event, campaign, last, comments } = createScene(lab);
+    const obsolete: Turn = { value: { ...ANSWER, proposal: null, obsolete: true } };
+    const { node } = await run(campaign(), [propose('Do A.')]);
+    assert.equal((await run(event(), [obsolete], { disk: node.kill() })).brief?.isObsolete, true);
+    assert.equal((await run(campaign(), [obsolete])).proposal?.isObsolete, true);
+    assert.equal((await comments((await last()).number)).filter((body) => body.includes('no longer')).length, 1);
+  });
+
+  for (const limitation of ['empty', 'archived', 'no-issues'] as const) {
+    test(`proposal / the limitation ${limitation} costs no model call`, async () => {
+      const { run, campaign } = createScene(lab);
+      const forge = Object.assign(Object.create(lab.forge), { limitation: async () => limitation });
+      const { prompt, passed, incomplete } = await run(campaign(), [], { forge });
+      const expected = limitation === 'empty' ? ['the repository is empty', undefined] : [undefined, 'not-done'];
+      assert.deepEqual([prompt, passed, incomplete?.state], [undefined, ...expected]);
+    });
+  }
 }
 
 function declineSuite(lab: ForgeLab): void {
@@ -270,7 +324,9 @@ function declineSuite(lab: ForgeLab): void {
         SIGNAL,
       );
       const number = 'ref' in created ? Number(created.ref.id) : assert.fail();
+      await edit({ state: 'closed' });
       assert.equal((await run(campaign(), [])).outcome, 'kept');
+      await edit({ state: 'open' });
       await (isMerged ? lab.as('alice').merge(number) : lab.as('alice').editPull(number, { state: 'closed' }));
       if (isMerged && (await last()).state === 'open') await edit({ state: 'closed' });
       const { outcome, brief } = await run(campaign(), [propose('Do A.')]);
@@ -390,7 +446,12 @@ function gapSuite(lab: ForgeLab): void {
     { id: 'no effects.issues', options: { adapters: {} }, gap: /^proposal Set effects.issues/ },
     { id: 'no forge', options: { forge: undefined }, gap: /^proposal .*no credentials/ },
     { id: 'an unreadable repository', suffix: '-missing', gap: /^proposal / },
-    { id: 'an archived repository', turns: [propose('A.')], options: { adapters: archived }, gap: /is not archived/ },
+    {
+      id: 'an archived repository',
+      turns: [propose('A.')],
+      options: { adapters: archived },
+      gap: /^proposal .*archived/,
+    },
     {
       id: 'an exhausted budget',
       more: 'budget: { turns: 2 }\n',

@@ -6,7 +6,7 @@ import { findUntrustedCall } from '../../../../../agents/automate/proposals/inpu
 for (const [name, args, isTrusted] of [
   ['grep', '{}', true],
   ['list_commits', '{"from":"v1"}', true],
-  ['list_commits', '{"to":"abc1234"}', false],
+  ['list_commits', '{"to":"v2"}', true],
   ['list_issues', '{}', false],
   ['ask_general', '{}', false],
   ['a_later_tool', '{}', false],
