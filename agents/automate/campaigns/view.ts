@@ -1,5 +1,4 @@
-import type { CampaignRow, CampaignView } from '../../../protocols/api/campaign.ts';
-import { CAMPAIGN_ROW_STATES } from '../../../protocols/api/campaign.ts';
+import { CAMPAIGN_ROW_STATES, type CampaignRow, type CampaignView } from '../../../protocols/api/campaign.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import { buildRepositoryEventId } from '../../../protocols/work/campaign.ts';
 import { sumCosts } from '../../../protocols/work/cost.ts';

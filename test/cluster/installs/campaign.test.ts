@@ -12,7 +12,7 @@ import { nodeImage } from '../../../scripts/images/language-images.ts';
 import { writeChart } from '../../../scripts/packages/kubernetes.ts';
 import { installHelm } from '../../../scripts/packages/programs.ts';
 import { changeFor, FILES } from '../../e2e/issue-story.ts';
-import { readExample } from '../../host/journeys/automation-model.ts';
+import { readExample } from '../../host/gitea/automations/model.ts';
 import { blocksOf, fillIn, readExamples, readSection } from '../../journeys/manual.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { giveDaemonImage } from '../daemon-pods.ts';

@@ -106,3 +106,7 @@ test('cli / ways / a flag that names a daemon beats the address of the environme
   for (const { args, env: given, url } of cases)
     assert.equal(resolveApiUrl(args, given)?.href, url, JSON.stringify(args));
 });
+
+test('cli / transport / a token with a line break is a usage error', () => {
+  assert.throws(() => createHttpTransport(new URL('http://127.0.0.1:1'), 'token  a\nrole  admin'), { code: 'usage' });
+});

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { FILES } from '../../e2e/issue-story.ts';
-import { blocksOf, fillIn, readExamples, readPage } from '../../journeys/manual.ts';
-import { connect } from '../../journeys/services.ts';
-import { type Running, Terminal } from '../../journeys/terminal.ts';
-import { startSlackLab } from '../../support/slack-lab.ts';
-import { followExamples, isDeveloper, readExample } from './automation-model.ts';
-import { configure, GUIDE, openTeam, WAIT_MS } from './team.ts';
+import { FILES } from '../../../e2e/issue-story.ts';
+import { blocksOf, fillIn, readExamples, readPage } from '../../../journeys/manual.ts';
+import { connect } from '../../../journeys/services.ts';
+import { type Running, Terminal } from '../../../journeys/terminal.ts';
+import { startSlackLab } from '../../../support/slack-lab.ts';
+import { followExamples, isDeveloper, readExample } from './model.ts';
+import { configure, GUIDE, openTeam, SLOW, WAIT_MS } from './team.ts';
 
 const [TRY = '', APPLY = '', RUN = '', EXPLAIN, APPROVE] = readExamples(GUIDE, '## Change many repositories').commands;
 const OUTDATED = ['auth', 'cart', 'mail', 'search', 'shop', 'stock', 'till'];
@@ -79,7 +79,7 @@ test('journey / campaign / a trial of the file in the README shows its brief, an
   assert.deepEqual(await listAll('issues'), []);
 });
 
-test('journey / campaign / eight briefs wait, and no code is written', async () => {
+test('journey / campaign / eight briefs wait, and no code is written', SLOW, async () => {
   assert.match(await home.type(APPLY), /10 tasks/);
   campaign = await start();
   await awaitTable(campaign, 'waiting-for-approval', 'waiting-for-approval');
@@ -88,7 +88,7 @@ test('journey / campaign / eight briefs wait, and no code is written', async () 
   for (const name of NAMES) assert.equal((await team.alice.request<[]>(`GET /repos/acme/${name}/branches`)).length, 1);
 });
 
-test('journey / campaign / one approval leads to seven tested drafts, although a node is killed', async () => {
+test('journey / campaign / one approval leads to seven tested drafts, although a node is killed', SLOW, async () => {
   const { approvalCode = '' } = await awaitTable(campaign, 'waiting-for-approval', 'waiting-for-approval');
   await home.type(fillIn(APPROVE, { CAMPAIGN: campaign, CODE: approvalCode }));
   await awaitTable(campaign, 'draft', 'failed');
@@ -114,7 +114,7 @@ test('journey / campaign / the table explains the other three, on the command li
   }
 });
 
-test('journey / campaign / a second run opens nothing new', async () => {
+test('journey / campaign / a second run opens nothing new', SLOW, async () => {
   const listTexts = async () => (await listAll('issues?state=all')).map(({ body }) => body);
   await team.awaitEvents();
   const before = await listTexts();

@@ -1,15 +1,17 @@
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after } from 'node:test';
-import { fillIn, readExamples } from '../../journeys/manual.ts';
-import { connect, startModel } from '../../journeys/services.ts';
-import { Terminal } from '../../journeys/terminal.ts';
-import { BOT_SCOPES, startGitea } from '../../support/gitea/server.ts';
-import type { Mind } from '../../support/model-servers/model-server.ts';
-import { needTool } from '../need.ts';
+import { fillIn, readExamples } from '../../../journeys/manual.ts';
+import { connect, startModel } from '../../../journeys/services.ts';
+import { Terminal } from '../../../journeys/terminal.ts';
+import { BOT_SCOPES, startGitea } from '../../../support/gitea/server.ts';
+import type { Mind } from '../../../support/model-servers/model-server.ts';
+import { needTool } from '../../need.ts';
 
 export const GUIDE = 'docs/automations.md';
 export const WAIT_MS = 300_000;
+/** For tests that wait for builds. */
+export const SLOW = { timeout: 2 * WAIT_MS };
 const BOT = 'mindmesh';
 
 /** An issue, a pull request or a comment. */

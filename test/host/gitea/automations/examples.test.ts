@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { FILES } from '../../e2e/issue-story.ts';
-import { fillIn, readExamples } from '../../journeys/manual.ts';
-import { connect } from '../../journeys/services.ts';
-import type { Running } from '../../journeys/terminal.ts';
-import { followExamples, readExample } from '../journeys/automation-model.ts';
-import { configure, GUIDE, type Item, openTeam, WAIT_MS } from '../journeys/team.ts';
+import { FILES } from '../../../e2e/issue-story.ts';
+import { fillIn, readExamples } from '../../../journeys/manual.ts';
+import { connect } from '../../../journeys/services.ts';
+import type { Running } from '../../../journeys/terminal.ts';
+import { followExamples, readExample } from './model.ts';
+import { configure, GUIDE, type Item, openTeam, SLOW, WAIT_MS } from './team.ts';
 
 const API = '/repos/acme/shop';
 const ON_GITEA = { 'acme/*': '127.0.0.1/acme/*' };
@@ -55,7 +55,7 @@ async function approve(title: string, line: string): Promise<Item> {
 }
 
 test('automations / six short files are applied', async () => {
-  const files = readdirSync(join(import.meta.dirname, '../../../examples/automations'));
+  const files = readdirSync(join(import.meta.dirname, '../../../../examples/automations'));
   assert.equal(files.length, 6);
   for (const file of files) {
     const text = readExample(file.replace('.md', ''));
@@ -89,12 +89,12 @@ test('automations / test-plan answers each command of a member, and none of a st
   assert.equal(countPrompts('Write a plan for testing'), 2);
 });
 
-test('automations / update-docs turns a merge into a draft', async () => {
+test('automations / update-docs turns a merge into a draft', SLOW, async () => {
   await merge(pull);
   await approve('Document the limit', 'An order has at most 70 items.');
 });
 
-test('automations / fix-ci turns a failure into a draft, whose merge starts no other general', async () => {
+test('automations / fix-ci turns a failure into a draft, whose merge starts no other general', SLOW, async () => {
   const { commit } = await alice.request<{ commit: { id: string } }>(`GET ${API}/branches/main`);
   await post(`statuses/${commit.id}`, { context: 'load', state: 'failure', description: 'expected 50, got 70 items' });
   const { number } = await approve('Fix the limit', 'export const limit = 50;');
@@ -110,7 +110,7 @@ test('automations / release-notes opens an issue from the commits', async () => 
   assert.match((await awaitOwn('issues?type=issues', 'Release notes for v1.1.0')).body, /Raise the limit/);
 });
 
-test('automations / upgrade starts on its schedule, and a waiver replaces the approval', async () => {
+test('automations / upgrade starts on its schedule, and a waiver replaces the approval', SLOW, async () => {
   // The minute may end before the file is applied. After the restart, the schedule catches up.
   const cron = `${new Date(Date.now() + 80_000).getUTCMinutes()} * * * *`;
   home.write('generals/upgrade.md', fillIn(readExample('upgrade'), { ...ON_GITEA, '0 6 * * MON': cron }));

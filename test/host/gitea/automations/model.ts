@@ -1,6 +1,6 @@
 // A model that follows the example automations. It answers only from what its prompt and its tools have shown it.
-import { readPage } from '../../journeys/manual.ts';
-import type { Asked, Said } from '../../support/model-servers/model-server.ts';
+import { readPage } from '../../../journeys/manual.ts';
+import type { Asked, Said } from '../../../support/model-servers/model-server.ts';
 
 const SILENT = { summary: 'Read.', findings: [], recommendations: [], confidence: 0.9 };
 const DEVELOPER = 'You write code and its tests for an issue';
