@@ -11,8 +11,8 @@ import { readsSuite } from './reads.suite.ts';
 import { reconciliationSuite } from './reconciliation.suite.ts';
 import { reviewsSuite } from './reviews.suite.ts';
 
-/** What roles rely on at every forge. */
-export function forgeSuite(name: string, lab: ForgeLab): void {
+/** What roles rely on at every forge. @param withProposals whole tasks, which take minutes at a real forge */
+export function forgeSuite(name: string, lab: ForgeLab, { withProposals = true } = {}): void {
   describe(`${name} / branches and pull requests`, () => branchesSuite(lab));
   describe(`${name} / reads`, () => readsSuite(lab));
   describe(`${name} / files`, () => filesSuite(lab));
@@ -20,7 +20,7 @@ export function forgeSuite(name: string, lab: ForgeLab): void {
   describe(`${name} / reviews and threads`, () => reviewsSuite(lab));
   describe(`${name} / overrides`, () => overridesSuite(lab));
   describe(`${name} / reconciliation`, () => reconciliationSuite(lab));
-  describe(`${name} / proposals`, () => proposalsSuite(lab));
+  if (withProposals) describe(`${name} / proposals`, () => proposalsSuite(lab));
   describe(`${name} / activity`, () => activitySuite(lab));
   // Last, because it excludes files on the default branch.
   describe(`${name} / code for investigations`, () => codeSuite(lab));
