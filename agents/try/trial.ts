@@ -51,6 +51,8 @@ export class Trial {
       const analysis = await this.#analyse(event, { isForced: false });
       // A general that skips a change has called no model.
       if (analysis.passed === undefined || analysis.engine === 'model') return this.#toView(event, analysis, matches);
+      // A campaign has no other event to try, and nothing to force.
+      if (this.#order.repository !== undefined) return this.#toView(event, analysis, matches);
       this.#control.onProgress(`The general would skip ${event.subject}: ${analysis.passed}`);
       if (!isChosen) continue;
       const view = this.#toView(event, await this.#analyse(event, { isForced: true }), false);

@@ -166,7 +166,15 @@ export class Approvals {
       const what = `development of issue #${conversation.issue_number}`;
       if (brief !== undefined) {
         const note = brief.untrusted === undefined ? '' : `; ${formatUntrustedInput(brief.untrusted)}`;
-        const request = { subject, textHash, what: `${what}, proposed by ${brief.general}${note}`, eventId, slot, at };
+        const change = brief.textHash === textHash ? brief.isObsolete && ', now obsolete' : ', then edited';
+        const request = {
+          subject,
+          textHash,
+          what: `${what}, proposed by ${brief.general}${change || ''}${note}`,
+          eventId,
+          slot,
+          at,
+        };
         return this.#describeBrief(request, withWaived);
       }
       const shortCode = code === undefined ? {} : { code: code.slice(0, CODE_DIGITS) };
@@ -184,7 +192,8 @@ export class Approvals {
   async #describeBrief(request: Omit<ApprovalLine, 'state'>, withWaived: boolean): Promise<ApprovalLine[]> {
     const { is, isWaived } = await loadBriefState(request.subject, this.#parts);
     const toOpen = (note: string): ApprovalLine[] => [{ ...request, what: `${request.what} (${note})`, state: 'open' }];
-    if (is === 'failed' || is === 'closed') return toOpen(is === 'failed' ? 'build failed' : 'draft closed');
+    if (is === 'failed' || is === 'closed')
+      return toOpen(is === 'failed' ? 'not built: see its comments' : 'draft closed');
     if (isWaived) return withWaived ? toOpen('started under a waiver') : [];
     return [this.#withState(request)];
   }

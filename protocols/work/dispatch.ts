@@ -103,3 +103,6 @@ export const LEASE_MS = 90_000;
 export const OFFER_DEADLINE_MS = 10_000;
 /** Maximum number of executions of one slot, on all nodes together (W4). */
 export const MAX_ATTEMPTS = 8;
+
+/** The part of a shared limit that background work may fill. */
+export const BACKGROUND_SHARE = 0.5;

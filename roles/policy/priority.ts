@@ -1,4 +1,4 @@
-import { PRIORITIES, type Priority, PrioritySchema } from '../../protocols/work/dispatch.ts';
+import { BACKGROUND_SHARE, PRIORITIES, type Priority, PrioritySchema } from '../../protocols/work/dispatch.ts';
 
 /** Returns the rank of a priority: 0 comes first. */
 export function priorityRank(priority: Priority): number {
@@ -36,9 +36,6 @@ export function parsePriority(text: string | undefined): Priority {
   const parsed = PrioritySchema.safeParse(text);
   return parsed.success ? parsed.data : 'normal';
 }
-
-/** The part of a shared limit that background work may fill. */
-export const BACKGROUND_SHARE = 0.5;
 
 /** Returns how many of `limit` places background work may take: at least one. */
 export function limitBackground(limit: number): number {

@@ -101,5 +101,6 @@ async function describeBuild(
     url: effects.find(({ kind }) => kind === 'pull-request')?.done?.ref.url ?? withNumber(url, pull),
     builds: [...builds, ...repairs.map(({ eventId }) => eventId)],
     ...(is === 'draft' && { ...tested, ...omitted }),
+    ...(is === 'merged' && omitted),
   };
 }

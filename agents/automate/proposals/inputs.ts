@@ -28,6 +28,8 @@ const HEADINGS: Readonly<Record<EarlierProposal['fate'], string>> = {
 const KEEP_REQUESTS =
   ' It contains earlier requests, possibly from other people, which are recorded nowhere else. Keep every one of them and add the new one. Drop a request only if it is done or explicitly withdrawn, and say so in the summary.';
 
+const WAS_OBSOLETE = ' You found earlier that it is obsolete. It stays so unless you propose a text.';
+
 export function findUntrustedInput(survey: Survey, step: StepContext): string | undefined {
   if (!isTrustedTrigger(step)) return `the ${step.task.event.kind} event`;
   return listShown(survey, step).every(({ isTrusted }) => isTrusted) ? undefined : 'an earlier proposal';
@@ -39,8 +41,10 @@ export function findUntrustedCall(calls: readonly ToolCall[]): string | undefine
 }
 
 export function toDocuments(survey: Survey, step: StepContext): PromptDocument[] {
+  const keep = step.task.event.type === REPOSITORY_TASK_TYPE ? '' : KEEP_REQUESTS;
+  const note = survey.wasObsolete ? WAS_OBSOLETE : keep;
   return listShown(survey, step).map(({ fate, shown }) => ({
-    heading: HEADINGS[fate] + (fate === 'active' && step.task.event.type !== REPOSITORY_TASK_TYPE ? KEEP_REQUESTS : ''),
+    heading: HEADINGS[fate] + (fate === 'active' ? note : ''),
     label: fate === 'active' ? OPEN_LABEL : 'PREDECESSOR',
     text: shown,
   }));

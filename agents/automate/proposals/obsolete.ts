@@ -23,7 +23,7 @@ export async function markObsolete(issue: EarlierProposal, summary: string, step
 }
 
 export async function wasObsolete({ open }: Survey, step: StepContext): Promise<boolean> {
-  if (open?.fate !== 'active' || step.manifest.output !== 'pull-request') return false;
+  if (open?.fate !== 'active') return false;
   const brief = getBrief(toIssueSubject(open.number, step), step.parts.tables);
   if (brief?.isObsolete && brief.textHash === open.textHash) return true;
   const { repository, signal } = step.toolContext;

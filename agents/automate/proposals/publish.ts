@@ -56,7 +56,9 @@ function findUnchanged(proposed: ProposalText | undefined, survey: Survey, step:
   const issue = open ?? frozen[0];
   if (proposed === undefined) return issue && { outcome: issue.fate === 'declined' ? 'declined' : 'kept', issue };
   const content = digestContent(proposed.text, step.manifest);
-  const same = [...frozen, ...(open?.fate === 'active' ? [open] : [])].find(({ stamp }) => stamp.content === content);
+  const same = [...frozen, ...(open?.fate === 'active' && !survey.wasObsolete ? [open] : [])].find(
+    ({ stamp }) => stamp.content === content,
+  );
   return same ? { outcome: 'kept', issue: same } : findDeclined(content, survey);
 }
 
@@ -86,14 +88,15 @@ export async function publishProposal(
     proposal: { output, outcome, subject: toIssueSubject(number, step), url, textHash, ...more },
   });
   const { open } = survey;
-  if (withdraws && open?.fate === 'active' && analysis.incomplete === undefined) {
+  // Only a text makes an obsolete proposal current again.
+  const staysObsolete = survey.wasObsolete && proposed === undefined && analysis.engine === 'model';
+  if (open?.fate === 'active' && (staysObsolete || (withdraws && analysis.incomplete === undefined))) {
     if (!task.isTrial) await markObsolete(open, analysis.answer.summary, step);
     return withNote('kept', open, { isObsolete: true });
   }
   const unchanged = findSettled(survey, step) ?? findUnchanged(proposed, survey, step);
   if (unchanged !== undefined) {
-    if (output === 'pull-request' && (!survey.wasObsolete || unchanged.issue === open))
-      await recoverBrief(survey, step);
+    if (output === 'pull-request' && !survey.wasObsolete) await recoverBrief(survey, step);
     return withNote(unchanged.outcome, unchanged.issue);
   }
   if (proposed === undefined) return analysis;

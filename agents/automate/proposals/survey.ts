@@ -49,7 +49,7 @@ export const SurveySchema = z.object({
   newest: z.int().optional(),
   /** The issue that a proposal replaces. */
   open: EarlierSchema.optional(),
-  /** An earlier task found that this brief no longer applies. */
+  /** An earlier task found that it no longer applies. */
   wasObsolete: z.boolean().optional(),
   frozen: z.array(EarlierSchema).default([]),
   closed: EarlierSchema.optional(),

@@ -39,7 +39,7 @@ import {
 import type { DeveloperStep } from './prompts/developer-step.ts';
 import type { Stage } from './prompts/tasks.ts';
 import { authoriseProposal, isProposalWork, withoutAppliedInstructions } from './proposals.ts';
-import { isProtectedFile } from './protected-paths.ts';
+import { formatRefusedFiles, isProtectedFile } from './protected-paths.ts';
 import { type AssignedTask, publishPullRequest } from './publish.ts';
 import { type DeveloperState, remainingPaths } from './state.ts';
 import { evaluateTestAttempt, formatFeedback, formatSkipFeedback, type TestVerdict } from './test-run.ts';
@@ -337,7 +337,8 @@ async function publishChanges(
         ? `Pull request #${number}: ${describeChanges(state.changes).commitMessage.split('\n', 1)[0]}`
         : await publishAnswer(changeSet, { ...state, review }, context, parts);
     if (isWait(summary)) return summary;
-    await reportProgress(review === undefined ? describeDraft(number) : describeAnswer(number), context, parts);
+    const done = review === undefined ? describeDraft(number) : describeAnswer(number);
+    await reportProgress(`${done} ${formatRefusedFiles(state.refused, parts.redact)}`.trim(), context, parts);
     await workspace.close();
     return { end: toDeveloperAnalysis(state, summary.slice(0, 2_000), 0.8) };
   } catch (error) {

@@ -261,6 +261,7 @@ function changeSuite(lab: ForgeLab): void {
     assert.equal((await run(event(), [obsolete], { disk: node.kill() })).brief?.isObsolete, true);
     assert.equal((await run(campaign(), [obsolete])).proposal?.isObsolete, true);
     assert.equal((await comments((await last()).number)).filter((body) => body.includes('no longer')).length, 1);
+    assert.equal((await run(campaign(), [NOTHING])).proposal?.isObsolete, true);
   });
 
   for (const limitation of ['empty', 'archived', 'no-issues'] as const) {
