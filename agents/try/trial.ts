@@ -144,9 +144,10 @@ export class Trial {
     return redactJson(view, redact) as TrialView;
   }
 
-  #explainSilence(event: MeshEvent, { answer, engine, review, proposal, incomplete }: Analysis): string {
+  #explainSilence(event: MeshEvent, { answer, engine, passed, review, proposal, incomplete }: Analysis): string {
     const { effects } = this.#parts;
     const { output } = this.#manifest;
+    if (engine !== 'model' && passed && this.#order.repository) return `A real task would be skipped: ${passed}.`;
     if (engine !== 'model') return 'There is nothing to post, because no model answered.';
     if (proposal !== undefined) return formatOutcome(proposal);
     if (isProposalOutput(output)) return incomplete ? 'No issue would be written.' : 'The general proposes nothing.';

@@ -5,7 +5,7 @@ import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { formatTruncationCaveat } from '../../repository/briefing/document.ts';
 import { performPlan } from '../../review/default-workflow/publish.ts';
-import { announceBrief, recoverBrief } from './brief.ts';
+import { announceBrief, commentOnce, recoverBrief } from './brief.ts';
 import { OPEN_LABEL } from './inputs.ts';
 import { planIssue, type WrittenIssue, writeIssue } from './issue.ts';
 import { markObsolete } from './obsolete.ts';
@@ -123,6 +123,10 @@ export async function publishProposal(
   const issue = await writeIssue(effect, step);
   if (issue === undefined) return undefined;
   const result = withNote(open === undefined ? 'opened' : 'updated', issue);
+  if (survey.wasObsolete) {
+    const body = 'This proposal was updated, and applies again.';
+    await commentOnce({ name: `current ${issue.textHash}`, number: issue.number, body }, step);
+  }
   if (output === 'issue') return result;
   const [text, at] = [`${effect.body.title}\n\n${effect.body.text}`, Math.max(timestamp(parts.runtime), survey.at + 1)];
   const instruction = await announceBrief({ ...issue, text, at, untrusted, origin: task.event }, survey, step);

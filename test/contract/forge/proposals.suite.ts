@@ -262,6 +262,8 @@ function changeSuite(lab: ForgeLab): void {
     assert.equal((await run(campaign(), [obsolete])).proposal?.isObsolete, true);
     assert.equal((await comments((await last()).number)).filter((body) => body.includes('no longer')).length, 1);
     assert.equal((await run(campaign(), [NOTHING])).proposal?.isObsolete, true);
+    assert.equal((await run(campaign(), [propose('Do B.')])).outcome, 'updated');
+    assert.match((await comments((await last()).number)).join(), /no longer applies.*applies again/s);
   });
 
   for (const limitation of ['empty', 'archived', 'no-issues'] as const) {
