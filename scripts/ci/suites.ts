@@ -77,7 +77,11 @@ const TABLE = {
       ...(['prometheus', 'prometheus-alertmanager', '/usr/lib/python3/dist-packages/pip'] as const),
     ],
   },
-  gitea: { about: 'webhooks, polling, init and automations on Gitea', tests: ['host/gitea/'], tools: ['bwrap'] },
+  gitea: {
+    about: 'webhooks, polling, init and automations on Gitea',
+    tests: ['host/gitea/'],
+    tools: ['bwrap', 'chromium'],
+  },
   developer: {
     about: 'the developer in its sandbox, with real package managers',
     tests: inHost('developer-', 'fix-command', 'issue-', 'workspace-'),

@@ -4,7 +4,10 @@ import { FILES } from '../../../e2e/issue-story.ts';
 import { blocksOf, fillIn, readExamples, readPage } from '../../../journeys/manual.ts';
 import { connect } from '../../../journeys/services.ts';
 import { type Running, Terminal } from '../../../journeys/terminal.ts';
+import { openBrowser } from '../../../support/browser.ts';
 import { startSlackLab } from '../../../support/slack-lab.ts';
+import { DashboardPage } from '../../dashboard-page.ts';
+import { needTool } from '../../need.ts';
 import { followExamples, isDeveloper, readExample } from './model.ts';
 import { configure, GUIDE, openTeam, SLOW, WAIT_MS } from './team.ts';
 
@@ -18,6 +21,7 @@ import { test } from 'node:test';
 test('the old runtime', () => assert.match(readFileSync('.nvmrc', 'utf8'), /^v20/));
 `;
 
+needTool('chromium');
 const byName = <T>(get: (name: string) => T) => Object.fromEntries(NAMES.map((name) => [name, get(name)]));
 const team = await openTeam(
   byName((name) => ({
@@ -112,6 +116,17 @@ test('journey / campaign / the table explains the other three, on the command li
     for (const name of CURRENT) assert.match(table, new RegExp(`${name}.*nothing to do.*uses Node 24 already`));
     assert.match(table, /legacy.*failed.*tests/);
   }
+});
+
+test('journey / campaign / the dashboard shows the same table', async () => {
+  await using browser = await openBrowser();
+  const view = await DashboardPage.open(browser, /http\S+/.exec(await home.type('mindmesh ui'))?.[0] ?? '');
+  await view.show('Events');
+  await view.page.goto(`${view.page.url()}/${encodeURIComponent(campaign)}`);
+  await view.page.getByRole('row', { name: /legacy.*failed.*tests/ }).waitFor();
+  assert.equal(await view.page.getByRole('link', { name: /pulls\/2$/ }).count(), OUTDATED.length);
+  await view.checkLooks('campaign');
+  view.checkProblems();
 });
 
 test('journey / campaign / a second run opens nothing new', SLOW, async () => {
