@@ -86,7 +86,9 @@ async function describeBuild(
   const runs = await loadRecordedActions(subject, TEST_RUNS, tables);
   const { outcome: tests = '', isPartial } = runs.findLast(({ eventId }) => eventId === latest) ?? {};
   const why = is === 'closed' ? `the ${pull === undefined ? 'issue' : 'draft'} was closed` : reason;
-  const detail = is === 'failed' && tests === 'failed' ? joinDetails('The tests failed.', why) : why;
+  // The rest of the reason is the output of the tests.
+  const failure = joinDetails('The tests failed.', why?.split('\n', 1)[0], `See \`mindmesh explain ${latest}\`.`);
+  const detail = is === 'failed' && tests === 'failed' ? failure : why;
   if (pull === undefined || latest === undefined) return { state: is, detail, builds };
   const effects = (await loadEventHistory(latest, parts)).tasks.flatMap((task) => task.effects);
   const repairs = (await loadDecidedEvents(withNumber(subject, pull), tables)).filter(

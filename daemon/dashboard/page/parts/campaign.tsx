@@ -15,6 +15,7 @@ import { Text } from './text.tsx';
 export function CampaignTable({ eventId, campaign }: { readonly eventId: string; readonly campaign: CampaignView }) {
   return (
     <>
+      <h2>Repositories</h2>
       <Table>
         <thead>
           <tr>
