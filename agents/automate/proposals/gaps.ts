@@ -2,16 +2,12 @@ import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { formatCause } from '../../../protocols/work/incomplete.ts';
 import { type Analysis, createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
-import type { AuditedAction } from '../../../roles/general/workflow/workflow.ts';
 import { mayUseNodeTools } from '../../../roles/policy/allowed-tools.ts';
 import { detectOutage } from '../../../roles/policy/failure.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { HOP_LIMIT } from '../../develop/developer/hop-limit.ts';
 import { markUnpublished } from './publish.ts';
 import { PROPOSAL_LIMITS, sanitizeProposal } from './text.ts';
-
-/** The prompt asks for less if information is missing. */
-const MIN_CONFIDENCE = 0.5;
 
 /** Returns why this task could publish no proposal, which is known before a model is paid for. */
 export function findObstacle({ task: { event }, parts }: StepContext): string | undefined {
@@ -38,21 +34,8 @@ export async function readLimitation({ toolContext: { repository, signal }, part
   return parts.forge?.limitation?.({ repository }, signal);
 }
 
-/** Returns the errors of the tools that have not succeeded since, by tool. */
-export function trackFailedReads(
-  before: Readonly<Record<string, string>> = {},
-  actions: readonly AuditedAction[] = [],
-): Record<string, string> {
-  const failed = new Map(Object.entries(before));
-  for (const { tool, outcome, said, isFailure } of actions.map(({ payload }) => payload)) {
-    if (outcome === 'done') failed.delete(String(tool));
-    else if (outcome === 'failed' || isFailure === true) failed.set(String(tool), `${tool}: ${said}`);
-  }
-  return Object.fromEntries(failed);
-}
-
-/** Sanitizes the proposal of an answer. Without one, marks an answer that must not pass for "nothing to do". */
-export function checkAnswer(analysis: Analysis, failedRead: string | undefined, { parts }: StepContext): Analysis {
+/** Sanitizes the proposal of an answer. If no model answered, says why. */
+export function checkAnswer(analysis: Analysis, { parts }: StepContext): Analysis {
   const { proposed, incomplete, engine, answer, degraded } = analysis;
   if (engine !== 'model') {
     if (incomplete === undefined) return { ...analysis, passed: analysis.passed ?? degraded };
@@ -61,15 +44,7 @@ export function checkAnswer(analysis: Analysis, failedRead: string | undefined, 
     const problem = cause === 'no-model' ? `Configure a model on ${parts.self.name}.` : degraded;
     return { ...analysis, answer: { ...answer, summary }, incomplete: { ...incomplete, cause, problem } };
   }
-  if (proposed === undefined) {
-    const problem = failedRead ?? (answer.confidence < MIN_CONFIDENCE ? answer.summary : undefined);
-    return problem === undefined
-      ? analysis
-      : {
-          ...analysis,
-          incomplete: incomplete ?? { state: 'partial', cause: 'unchecked', problem: parts.redact(problem) },
-        };
-  }
+  if (proposed === undefined) return analysis;
   const safe = sanitizeProposal(proposed, parts.redact);
   if (safe.text !== '' && safe.text.length <= PROPOSAL_LIMITS.text) return { ...analysis, proposed: safe };
   // Half of a brief would be built as if it were whole.

@@ -12,15 +12,7 @@ import { filterServedOutputs, performPlan } from '../../review/default-workflow/
 import { type AnalysisState, decodeState } from '../../review/default-workflow/state.ts';
 import { createDefaultWorkflow } from '../../review/default-workflow/workflow.ts';
 import { EMPTY_TRANSCRIPT, listPendingCalls } from '../../runtime/loop/transcript.ts';
-import {
-  checkAnswer,
-  describeRefusal,
-  EMPTY_REPOSITORY,
-  findObstacle,
-  LIMITATIONS,
-  readLimitation,
-  trackFailedReads,
-} from './gaps.ts';
+import { checkAnswer, describeRefusal, EMPTY_REPOSITORY, findObstacle, LIMITATIONS, readLimitation } from './gaps.ts';
 import { findUntrustedCall, findUntrustedInput, toDocuments } from './inputs.ts';
 import { wasObsolete } from './obsolete.ts';
 import { findSettled, formatOutcome, markUnpublished, publishProposal } from './publish.ts';
@@ -36,7 +28,6 @@ const StateSchema = z.object({
   survey: SurveySchema.optional(),
   /** The first untrusted input. It is never reset, whatever the transcript drops. */
   untrusted: z.string().optional(),
-  failedReads: z.record(z.string(), z.string()).optional(),
   analysis: StoredAnalysisSchema.optional(),
 });
 type State = z.infer<typeof StateSchema>;
@@ -97,11 +88,10 @@ async function runLoop(
   const { actions } = result;
   if ('to' in result) {
     const untrusted = state.untrusted ?? findUntrustedCall(listPendingCalls(result.state));
-    const failedReads = trackFailedReads(state.failedReads, actions);
-    return { ...result, state: { ...state, loop: result.state, untrusted, failedReads } };
+    return { ...result, state: { ...state, loop: result.state, untrusted } };
   }
   if (!('end' in result)) return result;
-  const analysis = checkAnswer(result.end, Object.values(state.failedReads ?? {})[0], step);
+  const analysis = checkAnswer(result.end, step);
   const isByModel = analysis.engine === 'model';
   const next = { ...state, analysis, loop: isByModel ? { ...loop, usage: analysis.usage } : loop };
   const isUsable = isByModel && analysis.incomplete?.state !== 'not-done';

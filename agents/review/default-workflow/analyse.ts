@@ -1,5 +1,4 @@
 import { hasTrait } from '../../../protocols/generals.ts';
-import { REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
 import { CONTEXT_FULL, type ContextFull } from '../../../protocols/work/context-window.ts';
 import type { Answer } from '../../../protocols/work/result.ts';
 import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
@@ -19,7 +18,7 @@ import { listUnreadFiles } from '../../repository/diff/pages.ts';
 import { loadReviewScope, type ReviewScope } from '../../repository/diff/scope.ts';
 import { getSharedScope } from '../../repository/diff/shared-scope.ts';
 import type { PromptSpace } from '../../runtime/loop/agent.ts';
-import { type StopReason, TOOLS_ENDED, type Turn, think } from '../../runtime/loop/think.ts';
+import { type StopReason, type Turn, think } from '../../runtime/loop/think.ts';
 import { restartConversation } from '../../runtime/loop/transcript.ts';
 import { answerOffline } from '../../runtime/rules/offline-answer.ts';
 import { toFallbackReason } from '../../runtime/rules/offline-rules.ts';
@@ -33,6 +32,7 @@ import { type AnalysisPrompt, buildPrompt, listToolSpecs } from './prompt.ts';
 import { markCheckPending } from './publish.ts';
 import { judgeRelevance } from './relevance.ts';
 import type { AnalysisState } from './state.ts';
+import { markUnchecked } from './unchecked.ts';
 import { NO_DIFF } from './unread-diff.ts';
 
 /** The next step of the loop, or with `analysis` its result. */
@@ -133,7 +133,7 @@ async function continueAfter(
     const analysis = toAnalysisWithoutDiff(answer, turn, isReview);
     const proposing = proposal
       ? { proposed: proposal }
-      : { ...markForcedAnswer(turn, step), ...(obsolete && { withdraws: true }) };
+      : { ...markUnchecked(analysis.answer, turn, step), ...(obsolete && { withdraws: true }) };
     return { transcript: turn.transcript, analysis: { ...analysis, ...proposing, ...(change && { claim: change }) } };
   }
   const { earlier = [] } = transcript.reviewing ?? {};
@@ -147,19 +147,6 @@ async function continueAfter(
   const now = step.parts.runtime.wall();
   const began = step.manifest.budget.perBatch ? now : read.began;
   return { to: 'think', transcript: { ...restartConversation(read, now), began } };
-}
-
-/** A model that had to stop reading has not established that there is nothing to do. */
-function markForcedAnswer(
-  { transcript, isContextFull }: AnalysisTurn & { readonly next: 'answer' },
-  { manifest, task: { event } }: StepContext,
-): Pick<Analysis, 'incomplete'> {
-  const mustFinish = isProposing(manifest, event) || event.type === REPOSITORY_TASK_TYPE;
-  if (!mustFinish || !(isContextFull || transcript.messages.some(({ text }) => text === TOOLS_ENDED))) return {};
-  const problem = isContextFull
-    ? 'The context window was full. Use a model with a larger one.'
-    : 'The budget of the task allowed no further tool call. Raise `budget` in the file of the general.';
-  return { incomplete: { state: 'partial', cause: 'unchecked', problem } };
 }
 
 const DIFF_GONE: StopReason = { cause: 'diff', reason: 'the forge denied access to the diff after the first batch' };

@@ -31,6 +31,8 @@ const StateSchema = TranscriptSchema.extend({
   beganIn: z.string().optional(),
   /** The last prompt and those before it do not hold the whole diff. */
   hasUnread: z.boolean().optional(),
+  /** The last error of each tool that has not succeeded since. */
+  failedReads: z.record(z.string(), z.string()).optional(),
   batches: BatchesSchema.optional(),
   /** Why this specialist reads the change. */
   joined: z.string().optional(),

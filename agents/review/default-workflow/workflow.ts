@@ -36,6 +36,7 @@ import { adaptToQuestion, withAskTool, withInheritedBudget } from './asking/step
 import { withRequests, withRuleFindings } from './first-reviewer.ts';
 import { needsCheckpoint, PUBLISHED_ELSEWHERE, performPlan, planApproval, planEffects } from './publish.ts';
 import { type AnalysisState, decodeState } from './state.ts';
+import { mustCheckAll, trackFailedReads } from './unchecked.ts';
 import { markUnreadDiff, startWithoutForge } from './unread-diff.ts';
 
 /**
@@ -119,7 +120,8 @@ async function callTools(transcript: AnalysisState, initial: StepContext): Promi
   const acted = await act(resumed, new Map([...granted, ...bindTools(listLogTools(step), step)]), step);
   if (isWait(acted)) return acted;
   const childTokens = asked === undefined ? resumed.childTokens : (resumed.childTokens ?? 0) + asked.tokens;
-  const state = withShownCode({ ...acted.transcript, childTokens }, 'fetched', acted.places);
+  const failures = mustCheckAll(step) && { failedReads: trackFailedReads(resumed.failedReads, acted.actions) };
+  const state = withShownCode({ ...acted.transcript, childTokens, ...failures }, 'fetched', acted.places);
   return { to: 'think', state, actions: acted.actions };
 }
 

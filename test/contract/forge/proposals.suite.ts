@@ -134,6 +134,7 @@ export function proposalsSuite(lab: ForgeLab): void {
   trustSuite(lab);
   failureSuite(lab);
   gapSuite(lab);
+  silenceSuite(lab);
 }
 
 function lifeSuite(lab: ForgeLab): void {
@@ -475,5 +476,27 @@ function gapSuite(lab: ForgeLab): void {
       assert.match(incomplete ? `${incomplete.cause} ${incomplete.problem}` : '', gap);
       assert.deepEqual([proposal, await list()], [undefined, []]);
     });
+  }
+}
+
+function silenceSuite(lab: ForgeLab): void {
+  const silent = { ...ANSWER, summary: 'NO_REPLY', findings: [] };
+  const denied = new MeshError('gitea-forbidden', { request: 'GET', problem: 'no access' });
+  const forge = new Proxy(lab.forge, {
+    get: (target, name) =>
+      name === 'activity' ? () => Promise.reject(denied) : Reflect.get(target, name)?.bind(target),
+  });
+  const cases: [string, Turn[], RegExp][] = [
+    ['a missing file', [call('read_file', { path: 'absent.txt' }), silent], /^$/],
+    ['a failed read', [call('list_issues'), call('list_paths'), silent], /^list_issues: .*no access/],
+    ['low confidence', [{ ...silent, confidence: 0.2 }], /confidence of only 0\.2/],
+  ];
+  for (const output of ['chat', 'issue']) {
+    for (const [id, turns, gap] of cases) {
+      test(`proposal / a campaign with output ${output} that is silent after ${id}`, async () => {
+        const { run, campaign } = createScene(lab, output, '', 'manual');
+        assert.match((await run(campaign(), turns, { forge })).incomplete?.problem ?? '', gap);
+      });
+    }
   }
 }

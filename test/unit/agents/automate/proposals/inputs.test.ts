@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { trackFailedReads } from '../../../../../agents/automate/proposals/gaps.ts';
 import { findUntrustedCall } from '../../../../../agents/automate/proposals/inputs.ts';
+import { trackFailedReads } from '../../../../../agents/review/default-workflow/unchecked.ts';
 
 for (const [name, args, isTrusted] of [
   ['grep', '{}', true],
