@@ -56,7 +56,11 @@ test('host / briefs / a waived brief becomes a draft without rule files, comment
     assert.doesNotMatch(JSON.stringify(model.requests), /back door/);
     assert.match(JSON.stringify(model.requests), /style\.md: agents may not change/);
     assert.match(pulls[0]?.text ?? '', /for the text of the issue\.\n\nNo person approved this brief/);
-    assert.match(pulls[0]?.text ?? '', /Not included: agents may not change `style.md`, `.mindmesh.yaml`/);
+    assert.match(
+      pulls[0]?.text ?? '',
+      /Part of #\d+\s+Not included: agents may not change `style.md`, `.mindmesh.yaml`/,
+    );
+    assert.doesNotMatch(pulls[0]?.text ?? '', /Closes #/);
     const records = await recordsOn(node.disk);
     assert.equal(records.filter((each) => each.type === 'action' && each.actionType === 'approval-waived').length, 1);
 

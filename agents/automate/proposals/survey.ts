@@ -97,8 +97,8 @@ export async function surveyRepository(step: StepContext): Promise<Survey> {
 }
 
 function listDrafts({ number }: OwnIssue, own: readonly OwnIssue[]): OwnIssue[] {
-  const closes = new RegExp(`^Closes #${number}\\b`, 'm');
-  return own.filter(({ isPullRequest, body }) => isPullRequest && closes.test(body));
+  const reference = new RegExp(`^(Closes|Part of) #${number}\\b`, 'm');
+  return own.filter(({ isPullRequest, body }) => isPullRequest && reference.test(body));
 }
 
 async function isFrozen(issue: OwnIssue, own: readonly OwnIssue[], step: StepContext): Promise<boolean> {

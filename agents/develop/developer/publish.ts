@@ -129,11 +129,13 @@ const DRAFT_NOTE =
 
 /** Starts with what was built, which may differ from the plan, and attributes the text to the model. */
 export function formatPullDescription(state: DeveloperState, redact: Redact): string {
-  const { issue, tests, lacking, added, model } = state;
+  const { issue, tests, lacking, added, model, refused, ruleFiles } = state;
+  // A brief has no author who would reopen it for the omitted files.
+  const isPartialBrief = ruleFiles !== undefined && refused !== undefined;
   return joinBlocks([
     formatNotes(state, redact),
-    `Closes #${issue.number}`,
-    formatRefusedFiles(state.refused, redact),
+    `${isPartialBrief ? 'Part of' : 'Closes'} #${issue.number}`,
+    formatRefusedFiles(refused, redact),
     formatAddedPackages(added, redact),
     formatTestResults(tests ?? [], lacking ?? [], redact),
     DRAFT_NOTE,

@@ -311,16 +311,17 @@ function declineSuite(lab: ForgeLab): void {
     assert.equal((await run(event(), [propose('Do A.')])).outcome, 'declined');
   });
 
-  for (const [isMerged, expected] of [
-    [false, 'declined'],
-    [true, 'opened'],
+  for (const [reference, isMerged, expected] of [
+    ['Closes', false, 'declined'],
+    ['Closes', true, 'opened'],
+    ['Part of', true, 'updated'],
   ] as const) {
-    test(`proposal / after its pull request is ${isMerged ? 'merged' : 'closed'}, the same text is ${expected}`, async () => {
+    test(`proposal / after its pull request with "${reference}" is ${isMerged ? 'merged' : 'closed'}, the same text is ${expected}`, async () => {
       const { run, campaign, last, edit, name } = createScene(lab);
       await run(campaign(), [propose('Do A.')]);
       await lab.as('alice').push({ branch: name, files: { [name]: 'a\n' } });
       const target = { repository: lab.repository, head: name, base: 'main' };
-      const body = { title: 'A', text: `Closes #${(await last()).number}`, draft: false };
+      const body = { title: 'A', text: `${reference} #${(await last()).number}`, draft: false };
       const created = await lab.effects['pull-request'].create(
         target,
         { hops: 1, key: sharedKey(name, 'pull') },
@@ -332,7 +333,7 @@ function declineSuite(lab: ForgeLab): void {
       assert.equal((await run(campaign(), [])).outcome, 'kept');
       await edit({ state: 'open' });
       await (isMerged ? lab.as('alice').merge(number) : lab.as('alice').editPull(number, { state: 'closed' }));
-      if (isMerged && (await last()).state === 'open') await edit({ state: 'closed' });
+      if (expected === 'opened' && (await last()).state === 'open') await edit({ state: 'closed' });
       const { outcome, brief } = await run(campaign(), [propose('Do A.')]);
       assert.deepEqual([outcome, brief?.untrusted], [expected, undefined]);
     });
