@@ -79,7 +79,7 @@ export const GENERAL_LIMITS: readonly LimitTopic[] = [
       ['Times that a schedule fires per hour', count(MAX_SCHEDULED_TIMES_PER_HOUR), REJECTED],
       ['`when.command`', count(MAX_COMMAND_CHARS, 'characters'), REJECTED],
       [
-        'Starts by commands and comments, or by events for the outputs `issue` and `pull-request`',
+        'Starts by commands, by comments on open pull requests, or by events for the outputs `issue` and `pull-request`',
         `${count(MAX_STARTS_PER_HOUR.trusted, 'an hour')} for each general and repository, and ${count(MAX_STARTS_PER_HOUR.untrusted)} more for untrusted authors`,
         'The general is not started. `mindmesh explain` shows that, and a command gets a reply.',
       ],

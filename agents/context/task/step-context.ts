@@ -1,5 +1,6 @@
 import type { Trust } from '../../../protocols/events/event.ts';
 import { isCodeTool, isNodeTool, isSubjectTool, type Manifest, type ToolName } from '../../../protocols/manifest.ts';
+import { isProposalOutput } from '../../../protocols/work/proposal.ts';
 import type { ReviewNote } from '../../../protocols/work/result.ts';
 import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
 import { allowedTools, mayUseNodeTools, TOOL_ACCESS } from '../../../roles/policy/allowed-tools.ts';
@@ -34,7 +35,9 @@ export function createStepContext<P extends AgentParts>(context: TaskContext, pa
   const by = { general: general.name, cluster: parts.self.cluster };
   const pull = context.failedRun?.pull;
   const place = { ...locateEvent(event), ...(pull !== undefined && { number: pull, isPullRequest: true }) };
-  const location = { ...place, forge, share: reads?.forEvent(event), signal };
+  // compat: generals of 59284aba read the default branch for a release.
+  const tag = isProposalOutput(manifest.output) || manifest.tools.includes('list_commits') ? place.tag : undefined;
+  const location = { ...place, tag, forge, share: reads?.forEvent(event), signal };
   const reviewedPaths = async () => requireReviewedPaths(await loadSettingsWithProblems(location), location.repository);
   const namingPatterns = async () => listNamingPatterns((await loadSettingsWithProblems(location)).settings, manifest);
   const paths = { reviewedPaths, namingPatterns };

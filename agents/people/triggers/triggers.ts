@@ -17,6 +17,7 @@ import { matchesEvent } from '../../../roles/policy/definitions/rule.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { Tables } from '../../../roles/ports/store/tables.ts';
 import { getPermissionLookup } from '../../../roles/replica/queries/permissions.ts';
+import { isAboutOpenPull } from '../../context/prompts/subject.ts';
 import { findShare, HourlyStarts } from './hourly-starts.ts';
 import { isMeshWork } from './mesh-work.ts';
 
@@ -89,7 +90,9 @@ function isLimited(general: string, { event, table }: DecisionDraft): boolean {
   const defined = table.generals.get(general);
   if (defined === undefined) return false;
   const { manifest, command } = defined;
-  return command !== undefined || isProposalOutput(manifest.output) || answersComment(event, manifest.output, command);
+  if (command !== undefined || isProposalOutput(manifest.output)) return true;
+  // compat: 59284aba answers all other comments without a limit.
+  return isAboutOpenPull(event) && answersComment(event, manifest.output, command);
 }
 
 /** The decision lists them, because the node that replies may not have the files. */

@@ -166,3 +166,12 @@ test('commands / the hourly limit has a share for members, and outlasts a restar
   await mesh.pass(HOUR_MS);
   assert.match(await say(pull, '/mindmesh explain'), /### Explain/);
 });
+
+test('commands / a general for comments on issues has no hourly limit, as in 59284aba', async () => {
+  const { github, mesh, settle, own } = await openOffice({ talk: 'when: issue_commented\ntrust: [stranger]' });
+  const issue = await settle(github.openIssue('ada', ISSUE));
+  const count = MAX_STARTS_PER_HOUR.untrusted + 1;
+  for (let i = 0; i < count; i++) github.comment(issue, OUTSIDER, `Question ${i}`);
+  await mesh.rest();
+  assert.equal(own.prompts.length, count);
+});
