@@ -1,5 +1,6 @@
 import { isRowSubject, loadRowCampaigns } from '../../agents/automate/campaigns/lookup.ts';
 import { loadIncident } from '../../agents/investigate/incidents/queries.ts';
+import { CAMPAIGN_TYPE } from '../../protocols/display/campaign-rules.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
@@ -207,6 +208,8 @@ export class Notices {
   async #queueAffected(): Promise<void> {
     for (const [eventId, isRepeat] of this.#affected) {
       this.#affected.delete(eventId);
+      // A campaign may have no rows.
+      if (getEventRow(eventId, this.#parts.tables)?.type === CAMPAIGN_TYPE) this.#queueCampaign(eventId, isRepeat);
       const alert = await this.#alerts.load(eventId);
       this.#queue.add({
         type: 'event',
@@ -249,10 +252,13 @@ export class Notices {
   async #queueCampaigns(): Promise<void> {
     for (const [subject, isRepeat] of this.#affectedRows) {
       this.#affectedRows.delete(subject);
-      const wait = this.#waitFor('records', CAMPAIGN_DELAY_MS);
-      for (const { id: eventId } of await loadRowCampaigns(subject, this.#parts, this.#since))
-        this.#queue.add({ type: 'campaign', eventId, rank: rankSeverity('info'), isRepeat, wait });
+      for (const { id } of await loadRowCampaigns(subject, this.#parts, this.#since)) this.#queueCampaign(id, isRepeat);
     }
+  }
+
+  #queueCampaign(eventId: EventId, isRepeat: boolean): void {
+    const wait = this.#waitFor('records', CAMPAIGN_DELAY_MS);
+    this.#queue.add({ type: 'campaign', eventId, rank: rankSeverity('info'), isRepeat, wait });
   }
 
   async #postCampaign(job: Job): Promise<void> {

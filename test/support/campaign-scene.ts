@@ -35,7 +35,7 @@ export function proposalOf(repository: string, fields: Partial<ProposalNote> = {
 }
 
 /** A replica in whose log a test writes the records of campaigns. */
-export async function startCampaignScene() {
+export async function startCampaignScene(caveat?: string) {
   const node = await startedNode('ingest');
   let count = 0;
 
@@ -110,7 +110,7 @@ export async function startCampaignScene() {
   }
 
   async function start(...repositories: string[]) {
-    const campaign = { general: GENERAL, title: 'Upgrade', repositories };
+    const campaign = { general: GENERAL, title: 'Upgrade', repositories, caveat };
     const id = buildCronEventId(`${GENERAL}.md`, ++count * 60_000);
     const about = { id, subject: buildCronSubject(`${GENERAL}.md`), type: 'dev.mindmesh.campaign', repository: '' };
     const { event } = eventRecord(1, {}, { ...about, kind: 'other', data: { campaign } });

@@ -1,6 +1,6 @@
 import { CAMPAIGN_ROW_STATES, type CampaignRow, type CampaignView } from '../../../protocols/api/campaign.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
-import { buildRepositoryEventId } from '../../../protocols/work/campaign.ts';
+import { buildRepositoryEventId, type Campaign } from '../../../protocols/work/campaign.ts';
 import { sumCosts } from '../../../protocols/work/cost.ts';
 import type { ProposalNote } from '../../../protocols/work/proposal.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
@@ -29,11 +29,16 @@ export async function loadCampaignView(
   const pending = listPendingBriefs(rows).flatMap(({ subject, textHash }) => [subject, textHash]);
   return {
     ...campaign,
-    state: combineStates(rows, (campaign.omitted ?? campaign.caveat) !== undefined),
+    state: combineStates(rows, isListPartial(event.data.campaign)),
     rows,
     cost: sumCosts(rows.map(({ cost }) => cost)),
     approvalCode: pending.length === 0 ? undefined : computeDigest(pending, CODE_DIGITS),
   };
+}
+
+/** Whether a campaign may lack repositories that it was meant for. */
+export function isListPartial({ repositories, omitted, caveat }: Campaign): boolean {
+  return repositories.length === 0 || (omitted ?? caveat) !== undefined;
 }
 
 export function listPendingBriefs(rows: readonly CampaignRow[]): ProposalNote[] {
@@ -42,11 +47,11 @@ export function listPendingBriefs(rows: readonly CampaignRow[]): ProposalNote[] 
   );
 }
 
-function combineStates(rows: readonly CampaignRow[], isListPartial: boolean): CampaignView['state'] {
+function combineStates(rows: readonly CampaignRow[], lacksRows: boolean): CampaignView['state'] {
   const has = (...states: CampaignRow['state'][]) => rows.some(({ state }) => states.includes(state));
   if (has('queued', 'running', 'building')) return 'running';
   if (has('waiting-for-approval') || rows.some(({ isEdited }) => isEdited)) return 'waiting-for-approval';
-  return isListPartial || has('failed', 'cancelled', 'expired') || rows.some(({ isPartial }) => isPartial)
+  return lacksRows || has('failed', 'cancelled', 'expired') || rows.some(({ isPartial }) => isPartial)
     ? 'incomplete'
     : 'done';
 }

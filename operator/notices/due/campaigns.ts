@@ -1,4 +1,4 @@
-import { loadCampaignView } from '../../../agents/automate/campaigns/view.ts';
+import { isListPartial, loadCampaignView } from '../../../agents/automate/campaigns/view.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import { buildRepositoryEventId } from '../../../protocols/work/campaign.ts';
@@ -42,15 +42,14 @@ export async function listCampaignMessages(eventId: EventId, scope: MessageScope
   const isPosted = getMessageRow(message, tables)?.done !== undefined;
   const ids = isPosted ? [] : started.repositories.map((name) => buildRepositoryEventId(eventId, name));
   const isOpen = ids.some((id) => getRow(tables, 'open', id) !== undefined);
-  const isRecent = ids.some((id) => (getRow(tables, 'settled', id)?.at ?? 0) >= since);
+  const isRecent = [eventId, ...ids].some((id) => (getRow(tables, 'settled', id)?.at ?? 0) >= since);
   if (!isPosted && (isOpen || !isRecent)) return [];
   const campaign = await loadCampaignView(history, scope);
   if (campaign === undefined) return [];
   const { rows } = campaign;
-  if (
-    !isPosted &&
-    (rows.some(({ state }) => state === 'queued' || state === 'running') || !rows.some(({ isNew }) => isNew))
-  )
-    return [];
+  const isPending = rows.some(({ state }) => state === 'queued' || state === 'running');
+  // Silence would mean that no repository needs anything.
+  const hasNews = isListPartial(started) || rows.some(({ isNew }) => isNew);
+  if (!isPosted && (isPending || !hasNews)) return [];
   return [{ ...message, notice: withDetails(buildCampaignNotice(eventId, campaign), eventId, dashboardUrl) }];
 }

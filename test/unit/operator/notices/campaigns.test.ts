@@ -18,8 +18,8 @@ import { proposalOf, startCampaignScene } from '../../../support/campaign-scene.
 
 const BRIEF = proposalOf('acme/a');
 
-async function startChannel(schedules = ['*'], waives?: NodeCard['waives']) {
-  const scene = await startCampaignScene();
+async function startChannel(schedules = ['*'], waives?: NodeCard['waives'], caveat?: string) {
+  const scene = await startCampaignScene(caveat);
   const { peer: self, replica: journal, disk: tables, runtime, meter } = scene.node;
   const world = new OutsideWorld();
   const others: ReturnType<typeof memberOf>[] = [];
@@ -81,6 +81,23 @@ test('notices / a campaign with nothing to do is silent', async () => {
   const { start, answer, titles } = await startChannel();
   await answer(await (await start('acme/a')).reach('acme/a'));
   assert.deepEqual(await titles(), []);
+});
+
+test('notices / a campaign that omits a repository is posted, even with nothing to do', async () => {
+  const { start, answer, titles } = await startChannel(['*'], undefined, 'acme/b was not found.');
+  const { reach } = await start('acme/a');
+  assert.deepEqual(await titles(), []);
+  await answer(await reach('acme/a'));
+  assert.deepEqual(await titles(), ['Upgrade: incomplete']);
+});
+
+test('notices / a campaign without repositories is posted once', async () => {
+  const { start, notices, boot, titles } = await startChannel();
+  await start();
+  assert.deepEqual(await titles(), ['Upgrade: incomplete']);
+  await notices.stop();
+  boot();
+  assert.deepEqual(await titles(), ['Upgrade: incomplete']);
 });
 
 test('notices / a brief from an event requires approval, also where issues do not', async () => {
