@@ -40,6 +40,8 @@ export function eventLineFromHistory(history: EventHistory): EventLine | undefin
 }
 
 function describeProgress(history: EventHistory): Pick<EventLine, 'state' | 'incomplete' | 'alert'> {
+  // The event of a campaign settles before its work starts.
+  if (history.event?.data.campaign !== undefined) return { state: 'started' };
   const alert = AlertOutcomeSchema.optional().parse(history.distribution?.alert);
   const incomplete =
     alert?.reason === 'limit'

@@ -2,17 +2,13 @@ import { plural } from '../../lib/plural.ts';
 import type { EventLine } from '../api/operator.ts';
 import type { AlertOutcome, AlertPlan } from '../records/alert-decision.ts';
 import { toDisplayState } from '../work/incomplete.ts';
-import { CAMPAIGN_TYPE } from './campaign-rules.ts';
 
 /** Returns the display state of an event. An alert that another investigation covers is `grouped`, not `done`. */
 export function toEventDisplayState({
   state,
   incomplete,
   alert,
-  type,
-}: Pick<EventLine, 'state' | 'incomplete' | 'alert'> & { readonly type?: string }): string {
-  // The event of a campaign settles before its work starts.
-  if (type === CAMPAIGN_TYPE) return 'started';
+}: Pick<EventLine, 'state' | 'incomplete' | 'alert'>): string {
   if (state !== 'done' || alert === undefined || !isSkippedAlert(alert)) return toDisplayState(state, incomplete);
   return [alert, ...(alert.generals ?? [])].some(({ reason }) => reason === 'limit') ? 'not done' : 'grouped';
 }

@@ -64,7 +64,8 @@ export async function openTeam(repositories: Record<string, Record<string, strin
     awaitEvents: () =>
       home.until(
         'all events to end',
-        async () => (await connect(home).events({ limit: 500 })).every(({ state }) => state === 'done'),
+        async () =>
+          (await connect(home).events({ limit: 500 })).every(({ state }) => ['done', 'started'].includes(state)),
         WAIT_MS,
       ),
   };

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { listEvents } from '../../../../../operator/events/list.ts';
 import { formatCampaignState } from '../../../../../protocols/display/campaign-text.ts';
 import type { Result } from '../../../../../protocols/work/result.ts';
 import { approvalRecord, sessionOrderRecord, usageRecord } from '../../../../fakes/agent-records.ts';
@@ -142,3 +143,13 @@ for (const [note, steps, expected, hasCode] of [
     assert.equal((await scene.view()).approvalCode !== undefined, hasCode);
   });
 }
+
+test('campaign view / the list of events does not call a campaign done', async () => {
+  const { start, node } = await startCampaignScene();
+  await start('acme/a');
+  const { items } = await listEvents({ limit: 10 }, { journal: node.replica, tables: node.disk });
+  assert.deepEqual(
+    items.map(({ state }) => state),
+    ['started'],
+  );
+});
