@@ -22,6 +22,9 @@ export const MAX_CAMPAIGN_REPOSITORIES = 500;
 /** The event of one repository. Its `causationid` is the campaign. No version gives this type cluster tools (T10). */
 export const REPOSITORY_TASK_TYPE = 'dev.mindmesh.campaign.repository';
 
+/** Joins the repository and the general in the subject of such an event. */
+export const GENERALS_INFIX = '@generals/';
+
 /** Every node derives the same id, so a repository has one event in a campaign (I2). */
 export function buildRepositoryEventId(campaign: EventId, repository: string): EventId {
   return buildEventId('campaign', computeDigest([campaign, repository], 24));

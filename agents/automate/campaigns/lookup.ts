@@ -1,6 +1,6 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { type EventId, EventIdSchema } from '../../../protocols/ids.ts';
-import { buildRepositoryEventId, REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
+import { buildRepositoryEventId, GENERALS_INFIX, REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
 import { buildCronSubject } from '../../../protocols/work/cron.ts';
 import type { Tables } from '../../../roles/ports/store/tables.ts';
 import { getConversation } from '../../../roles/replica/queries/conversation.ts';
@@ -12,8 +12,6 @@ import { getRow } from '../../../roles/replica/tables/rows.ts';
 
 /** Bounds the work for one record. An hourly schedule starts this many in a week. */
 export const MAX_UPDATED_CAMPAIGNS = 168;
-
-const GENERALS_INFIX = '@generals/';
 
 /** Returns the campaign of a repository's event. A replay has none. */
 export function getCampaignId({ id, type, causationid, repository }: MeshEvent): EventId | undefined {

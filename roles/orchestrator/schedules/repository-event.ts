@@ -1,5 +1,10 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { buildRepositoryEventId, type Campaign, REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
+import {
+  buildRepositoryEventId,
+  type Campaign,
+  GENERALS_INFIX,
+  REPOSITORY_TASK_TYPE,
+} from '../../../protocols/work/campaign.ts';
 
 /** Returns the event of one repository in a campaign. The campaigns of a general share its subject, and so its order. */
 export function buildRepositoryEvent(
@@ -11,7 +16,7 @@ export function buildRepositoryEvent(
     ...start,
     id: buildRepositoryEventId(start.id, repository),
     type: REPOSITORY_TASK_TYPE,
-    subject: `${repository}@generals/${general}`,
+    subject: `${repository}${GENERALS_INFIX}${general}`,
     kind: 'other',
     repository,
     causationid: start.id,
