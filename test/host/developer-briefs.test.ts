@@ -134,3 +134,13 @@ test('host / briefs / giving up names the protected file, and asks for no detail
     assert.match(world.issues.texts.join(), /no file was changed. Implement it manually.\s+Not included.*`AGENTS.md`/);
   });
 });
+
+test('host / briefs / a protected file that is only planned keeps the brief open', async () => {
+  await withWorld(async (world) => {
+    const files = ['mean.js', '.gitea/workflows/ci.yml'].map((path) => ({ path, action: 'create', what: 'Add it.' }));
+    const model = new ScriptedModel(planning({ files }), MEAN);
+    const node = await world.boot(new MemoryDisk(), 'work', undefined, model, WAIVING);
+    await finished(node, await startWaived(world, node));
+    assert.match(world.pulls[0]?.text ?? '', /Part of #\d+\s+Not included: .*`.gitea\/workflows\/ci.yml`/);
+  });
+});

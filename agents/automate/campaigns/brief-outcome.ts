@@ -95,7 +95,10 @@ async function describeBuild(
     ({ type }) => type === REPAIR_TYPE,
   );
   const tested = TEST_OUTCOMES[tests] ?? { detail: 'its description says whether it is tested' };
-  const omitted = isPartial && { isPartial, detail: `omits changes to protected files; ${tested.detail}` };
+  const omitted = isPartial && {
+    isPartial,
+    detail: `${tested.detail}; it omits protected files, so a person must finish ${subject}`,
+  };
   return {
     state: is,
     detail,

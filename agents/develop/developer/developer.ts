@@ -151,7 +151,8 @@ async function plan(before: DeveloperState, work: AssignedTask, parts: Developer
   const { decline, ...planned } = reply.answer;
   if (decline !== null) return toDeclineStep(state, decline, actions);
   const action = { type: 'planned', name: 'plan', payload: planned };
-  return { to: 'write', state: { ...state, plan: planned }, actions: [...actions, action] };
+  const paths = [...planned.files, ...planned.tests].map(({ path }) => path);
+  return { to: 'write', state: { ...withRefused(state, paths), plan: planned }, actions: [...actions, action] };
 }
 
 async function writeChanges(

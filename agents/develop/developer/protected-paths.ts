@@ -48,7 +48,7 @@ export function isProtectedFile(path: string, ruleFiles?: readonly string[]): bo
   return !INVALID_PATH.test(path) && findProtectionReason(path, ruleFiles) !== undefined;
 }
 
-/** Names the protected files that the model tried to change, because its own text may omit them. */
+/** Names the protected files that the model planned or tried to change, because its own text may omit them. */
 export function formatRefusedFiles(paths: readonly string[] | undefined, redact: Redact): string {
   if (!paths?.length) return '';
   const shown = paths.slice(0, SHOWN_PATHS).map((path) => renderCode(path, redact));
