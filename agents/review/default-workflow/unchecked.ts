@@ -1,9 +1,9 @@
+import { parseJson } from '../../../lib/json.ts';
 import { REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
 import type { Answer } from '../../../protocols/work/result.ts';
 import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
 import type { AuditedAction } from '../../../roles/general/workflow/workflow.ts';
 import { isProposing } from '../../context/prompts/proposing.ts';
-import { isNoReply } from '../../context/prompts/reply.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { TOOLS_ENDED } from '../../runtime/loop/think.ts';
 import type { AnalysisState } from './state.ts';
@@ -21,17 +21,23 @@ export function mustCheckAll({ manifest, task: { event } }: StepContext): boolea
   return isProposing(manifest, event) || event.type === REPOSITORY_TASK_TYPE;
 }
 
-/** Returns the errors of the tools that have not succeeded since, by tool. */
+/** Returns the errors of the reads that have not succeeded since. */
 export function trackFailedReads(
   before: AnalysisState['failedReads'],
   actions: readonly AuditedAction[],
 ): Record<string, string> {
   const failed = new Map(Object.entries(before ?? {}));
-  for (const { tool, outcome, said, isFailure } of actions.map(({ payload }) => payload)) {
-    if (outcome === 'done') failed.delete(String(tool));
-    else if (outcome === 'failed' || isFailure === true) failed.set(String(tool), `${tool}: ${said}`);
+  for (const { tool, arguments: args, outcome, said, isFailure } of actions.map(({ payload }) => payload)) {
+    const call = `${tool} ${identifyTarget(String(args))}`;
+    if (outcome === 'done') failed.delete(call);
+    else if (outcome === 'failed' || isFailure === true) failed.set(call, `${tool}: ${said}`);
   }
   return Object.fromEntries(failed);
+}
+
+/** Ignores patterns and ranges, which the model may correct after an error. */
+function identifyTarget(args: string): string {
+  return JSON.stringify(parseJson(args) ?? {}, ['path', 'below', 'number', 'sha']);
 }
 
 /** Marks an answer without a proposal as partial, if the model could not read all that it needed. */
@@ -47,9 +53,9 @@ function describeUnread({ transcript: { messages, failedReads = {} }, isContextF
   return Object.values(failedReads)[0];
 }
 
-/** A report for the chat states its own doubts, but silence cannot. */
-function describeDoubt(answer: Answer, { manifest, task }: StepContext): string | undefined {
-  if (answer.confidence >= MIN_CONFIDENCE) return undefined;
-  if (isNoReply(answer)) return `The model reported nothing, with a confidence of only ${answer.confidence}.`;
-  return isProposing(manifest, task.event) ? answer.summary : undefined;
+function describeDoubt({ confidence, summary }: Answer, { manifest, task }: StepContext): string | undefined {
+  if (confidence >= MIN_CONFIDENCE) return undefined;
+  // The summary of a report is shown anyway.
+  const reason = isProposing(manifest, task.event) ? ` ${summary}` : '';
+  return `The model's confidence is only ${confidence}.${reason}`;
 }

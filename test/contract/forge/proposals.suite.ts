@@ -490,7 +490,8 @@ function silenceSuite(lab: ForgeLab): void {
   const cases: [string, Turn[], RegExp][] = [
     ['a missing file', [call('read_file', { path: 'absent.txt' }), silent], /^$/],
     ['a failed read', [call('list_issues'), call('list_paths'), silent], /^list_issues: .*no access/],
-    ['low confidence', [{ ...silent, confidence: 0.2 }], /confidence of only 0\.2/],
+    ['low confidence', [{ ...silent, confidence: 0.2 }], /confidence is only 0\.2/],
+    ['low confidence, in words', [{ ...silent, summary: 'Nothing.', confidence: 0.2 }], /confidence is only/],
   ];
   for (const output of ['chat', 'issue']) {
     for (const [id, turns, gap] of cases) {
