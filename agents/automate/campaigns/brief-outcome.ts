@@ -97,7 +97,7 @@ async function describeBuild(
   const tested = TEST_OUTCOMES[tests] ?? { detail: 'its description says whether it is tested' };
   const omitted = isPartial && {
     isPartial,
-    detail: `${tested.detail}; it omits protected files, so a person must finish ${subject}`,
+    detail: `${tested.detail}; it leaves the protected files of ${subject} to a person`,
   };
   return {
     state: is,

@@ -87,7 +87,7 @@ async function describeResult(result: Result, parts: EventHistoryParts): Promise
       return {
         state: 'failed',
         url: proposal?.url,
-        detail: chat && engine === 'model' ? `${problem} ${text}` : problem,
+        detail: chat && engine === 'model' ? `${problem} Its partial answer: ${text}` : problem,
       };
     const outcome = await describeProposal(proposal, text, parts);
     return { ...outcome, isPartial: true, detail: `Incomplete, because ${problem} ${outcome.detail ?? ''}` };
