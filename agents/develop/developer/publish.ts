@@ -129,12 +129,11 @@ const DRAFT_NOTE =
 
 /** Starts with what was built, which may differ from the plan, and attributes the text to the model. */
 export function formatPullDescription(state: DeveloperState, redact: Redact): string {
-  const { issue, tests, lacking, added, model, refused, ruleFiles } = state;
-  // A brief has no author who would reopen it for the omitted files.
-  const isPartialBrief = ruleFiles !== undefined && refused !== undefined;
+  const { issue, tests, lacking, added, model, refused } = state;
   return joinBlocks([
     formatNotes(state, redact),
-    `${isPartialBrief ? 'Part of' : 'Closes'} #${issue.number}`,
+    // The issue stays open until a person has changed the protected files.
+    `${refused?.length ? 'Part of' : 'Closes'} #${issue.number}`,
     formatRefusedFiles(refused, redact),
     formatAddedPackages(added, redact),
     formatTestResults(tests ?? [], lacking ?? [], redact),

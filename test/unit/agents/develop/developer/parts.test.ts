@@ -184,6 +184,14 @@ describe('names', () => {
       /ready for review automatically once its checks have passed and it has no blocking findings\. If the repository has no checks, mark it/,
     );
   });
+
+  test('developer / description / a change that omits a protected file does not close its issue', () => {
+    const state = createDeveloperState({ number: 7, title: 'Limits', body: '', textHash: 'ab'.repeat(32) }, 'main');
+    assert.match(formatPullDescription(state, maskSecrets), /^Closes #7$/m);
+    const partial = formatPullDescription({ ...state, refused: ['CODEOWNERS'] }, maskSecrets);
+    assert.match(partial, /^Part of #7\s+Not included: .*`CODEOWNERS`/m);
+    assert.doesNotMatch(partial, /Closes/);
+  });
 });
 
 describe('conventions', () => {
