@@ -1,5 +1,6 @@
 import { timestamp } from '../../../protocols/time.ts';
 import { REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
+import { formatCause } from '../../../protocols/work/incomplete.ts';
 import type { ProposalNote, ProposalText } from '../../../protocols/work/proposal.ts';
 import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
@@ -126,6 +127,10 @@ export async function publishProposal(
   if (survey.wasObsolete) {
     const body = 'This proposal was updated, and applies again.';
     await commentOnce({ name: `current ${issue.textHash}`, number: issue.number, body }, step);
+  }
+  if (analysis.incomplete !== undefined) {
+    const body = `This version may be incomplete, because ${formatCause(analysis.incomplete)}. Run \`mindmesh explain ${task.event.id}\` for details.`;
+    await commentOnce({ name: `incomplete ${issue.textHash}`, number: issue.number, body }, step);
   }
   if (output === 'issue') return result;
   const [text, at] = [`${effect.body.title}\n\n${effect.body.text}`, Math.max(timestamp(parts.runtime), survey.at + 1)];

@@ -32,5 +32,6 @@ export function formatCancelledNotice(by: string, redact: Redact): string {
 export function formatIncompleteReason(incomplete: Incomplete, redact: Redact): string {
   const unread = formatUnreadFiles(incomplete, (path) => renderCode(path, redact));
   const files = unread === '' ? '' : ` Not fully read: ${unread}.`;
-  return `${formatIncompleteTitle(incomplete)}, because ${formatCause(incomplete)}.${files}`;
+  const title = incomplete.cause === 'unchecked' ? 'Incomplete' : formatIncompleteTitle(incomplete);
+  return `${title}, because ${formatCause(incomplete)}.${files}`;
 }

@@ -14,6 +14,11 @@ export interface SearchQuery {
 /** Why a call returned nothing, for the model. */
 export interface SearchRefusal {
   readonly refusal: string;
+  /**
+   * What the task still needs for the data: a `retry` of this call, or an `alternative` such as a corrected pattern.
+   * Absent if the refusal is itself the answer, as for a missing file.
+   */
+  readonly needs?: 'retry' | 'alternative';
 }
 
 export interface CodeSearch {

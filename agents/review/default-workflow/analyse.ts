@@ -130,10 +130,8 @@ async function continueAfter(
     ...answer
   } = redactJson(turn.answer, step.toolContext.redact) as ModelAnswer;
   if (scope === undefined || page === undefined) {
-    const analysis = toAnalysisWithoutDiff(answer, turn, isReview);
-    const proposing = proposal
-      ? { proposed: proposal }
-      : { ...markUnchecked(analysis.answer, turn, step), ...(obsolete && { withdraws: true }) };
+    const analysis = markUnchecked(toAnalysisWithoutDiff(answer, turn, isReview), turn, step);
+    const proposing = proposal ? { proposed: proposal } : obsolete && { withdraws: true };
     return { transcript: turn.transcript, analysis: { ...analysis, ...proposing, ...(change && { claim: change }) } };
   }
   const { earlier = [] } = transcript.reviewing ?? {};

@@ -1,49 +1,70 @@
-import { parseJson } from '../../../lib/json.ts';
+import { truncate } from '../../../lib/truncate.ts';
+import { isActivityTool } from '../../../protocols/manifest.ts';
 import { REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
 import type { Answer } from '../../../protocols/work/result.ts';
 import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
-import type { AuditedAction } from '../../../roles/general/workflow/workflow.ts';
+import type { ToolCall } from '../../../roles/ports/models/model.ts';
 import { isProposing } from '../../context/prompts/proposing.ts';
+import { findUsedCommand } from '../../context/prompts/reply.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
+import type { CallResult } from '../../runtime/loop/act.ts';
 import { TOOLS_ENDED } from '../../runtime/loop/think.ts';
+import { parseArguments } from '../../runtime/tools/tool.ts';
 import type { AnalysisState } from './state.ts';
 
 /** The prompt asks for less if information is missing. */
 const MIN_CONFIDENCE = 0.5;
+const MAX_ERROR_CHARS = 500;
+/** Key of a failed read that any other read can replace. */
+const ANY_CALL = '*';
 
 interface LastTurn {
   readonly transcript: AnalysisState;
   readonly isContextFull?: boolean;
 }
 
-/** Whether the task can be reported as "nothing to do", which requires that it checked everything. */
-export function mustCheckAll({ manifest, task: { event } }: StepContext): boolean {
-  return isProposing(manifest, event) || event.type === REPOSITORY_TASK_TYPE;
+/**
+ * Whether the task is an automation, which is done only if it checked everything.
+ * compat: 59284aba leaves that to the model, and has none of these generals.
+ */
+export function mustCheckAll({ manifest, task: { event }, parts }: StepContext): boolean {
+  return (
+    isProposing(manifest, event) ||
+    event.type === REPOSITORY_TASK_TYPE ||
+    manifest.tools.some(isActivityTool) ||
+    findUsedCommand(manifest.name, event, parts) !== undefined
+  );
 }
 
-/** Returns the errors of the reads that have not succeeded since. */
+/** Returns the errors of the reads that are still missing after a turn. */
 export function trackFailedReads(
   before: AnalysisState['failedReads'],
-  actions: readonly AuditedAction[],
+  reads: readonly CallResult[],
 ): Record<string, string> {
   const failed = new Map(Object.entries(before ?? {}));
-  for (const { tool, arguments: args, outcome, said, isFailure } of actions.map(({ payload }) => payload)) {
-    const call = `${tool} ${identifyTarget(String(args))}`;
-    if (outcome === 'done') failed.delete(call);
-    else if (outcome === 'failed' || isFailure === true) failed.set(call, `${tool}: ${said}`);
+  // Calls of the same turn were chosen before the model saw the error, so they cannot replace it.
+  if (reads.some(({ needs }) => needs === undefined)) failed.delete(ANY_CALL);
+  for (const { call, needs, text } of reads) {
+    const key = identifyCall(call);
+    failed.delete(key);
+    if (needs) failed.set(needs === 'retry' ? key : ANY_CALL, `${call.name}: ${truncate(text, MAX_ERROR_CHARS)}`);
   }
   return Object.fromEntries(failed);
 }
 
-/** Ignores patterns and ranges, which the model may correct after an error. */
-function identifyTarget(args: string): string {
-  return JSON.stringify(parseJson(args) ?? {}, ['path', 'below', 'number', 'sha']);
+/** Ignores the order of the arguments, and those that are null. */
+function identifyCall({ name, arguments: raw }: ToolCall): string {
+  const args = parseArguments(raw) ?? {};
+  const given = Object.keys(args).filter((key) => args[key] !== null);
+  return `${name} ${JSON.stringify(args, given.sort())}`;
 }
 
-/** Marks an answer without a proposal as partial, if the model could not read all that it needed. */
-export function markUnchecked(answer: Answer, turn: LastTurn, step: StepContext): Pick<Analysis, 'incomplete'> {
-  const problem = mustCheckAll(step) && (describeUnread(turn) ?? describeDoubt(answer, step));
-  return problem ? { incomplete: { state: 'partial', cause: 'unchecked', problem: step.parts.redact(problem) } } : {};
+/** Marks an answer as partial, if the model could not read all that it needed, or is unsure. */
+export function markUnchecked(analysis: Analysis, turn: LastTurn, step: StepContext): Analysis {
+  if (analysis.incomplete !== undefined || !mustCheckAll(step)) return analysis;
+  const problem = describeUnread(turn) ?? describeDoubt(analysis.answer, step);
+  if (problem === undefined) return analysis;
+  return { ...analysis, incomplete: { state: 'partial', cause: 'unchecked', problem: step.parts.redact(problem) } };
 }
 
 function describeUnread({ transcript: { messages, failedReads = {} }, isContextFull }: LastTurn): string | undefined {

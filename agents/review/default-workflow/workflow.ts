@@ -117,10 +117,12 @@ async function callTools(transcript: AnalysisState, initial: StepContext): Promi
       : requestWriteApproval(intent, call, step);
   const answered = { ...step, toolContext: { ...step.toolContext, answers: asked?.answers } };
   const granted = grantTools(listCallableTools(step, transcript), answered, guard);
-  const acted = await act(resumed, new Map([...granted, ...bindTools(listLogTools(step), step)]), step);
+  const tools = new Map([...granted, ...bindTools(listLogTools(step), step)]);
+  const acted = await act(resumed, tools, step);
   if (isWait(acted)) return acted;
   const childTokens = asked === undefined ? resumed.childTokens : (resumed.childTokens ?? 0) + asked.tokens;
-  const failures = mustCheckAll(step) && { failedReads: trackFailedReads(resumed.failedReads, acted.actions) };
+  const reads = acted.results.filter(({ call }) => tools.get(call.name)?.hasEffect === false);
+  const failures = mustCheckAll(step) && { failedReads: trackFailedReads(resumed.failedReads, reads) };
   const state = withShownCode({ ...acted.transcript, childTokens, ...failures }, 'fetched', acted.places);
   return { to: 'think', state, actions: acted.actions };
 }

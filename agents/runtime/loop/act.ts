@@ -4,6 +4,7 @@ import type { CodePlace } from '../../../protocols/work/code-place.ts';
 import { isWait, type Wait } from '../../../roles/general/workflow/waits.ts';
 import type { AuditedAction, TaskContext } from '../../../roles/general/workflow/workflow.ts';
 import type { Message, ToolCall } from '../../../roles/ports/models/model.ts';
+import type { SearchRefusal } from '../../context/task/code-search.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { isAskCall } from '../tools/ask-general.ts';
 import type { TextResult } from '../tools/tool.ts';
@@ -19,15 +20,18 @@ const MAX_CHARS_PER_TURN = 60_000;
 const MAX_WRITES = 5;
 
 /** Result of one call, for the model and the audit. */
-interface ToolResult extends TextResult {
+interface ToolResult extends TextResult, Pick<SearchRefusal, 'needs'> {
   readonly outcome: 'done' | 'refused' | 'failed';
-  /** The tool refused because its source failed. */
-  readonly isFailure?: true;
+}
+
+export interface CallResult extends ToolResult {
+  readonly call: ToolCall;
 }
 
 interface Acted<S> {
   readonly transcript: S;
   readonly actions: readonly AuditedAction[];
+  readonly results: readonly CallResult[];
   /** The lines of the repository that the results show. */
   readonly places: readonly CodePlace[];
 }
@@ -57,11 +61,12 @@ export async function act<S extends Transcript>(
   }
   const messages = calls.flatMap((call) => results.messages[ordered.indexOf(call)] ?? []);
   const next = { ...appendMessages(transcript, ...messages), writes, leftAt: runtime.wall() };
-  return { transcript: next, actions: results.actions, places: results.places };
+  return { transcript: next, actions: results.actions, results: results.all, places: results.places };
 }
 
 /** Collects the results of one turn, within its limits. */
 class TurnResults {
+  readonly all: CallResult[] = [];
   readonly messages: Message[] = [];
   readonly actions: AuditedAction[] = [];
   readonly places: CodePlace[] = [];
@@ -86,6 +91,7 @@ class TurnResults {
     const isTooLong = done.outcome === 'done' && done.wrote !== true && Buffer.byteLength(done.text) > this.#bytesLeft;
     const report = isTooLong ? CONTEXT_FULL : done;
     report.onShown?.();
+    this.all.push({ ...report, call });
     this.places.push(...(report.places ?? []));
     this.#bytesLeft -= Buffer.byteLength(report.text);
     this.#chars += report.text.length;
@@ -100,9 +106,15 @@ export function isFailedResult({ isError, text }: Extract<Message, { role: 'tool
   return isError ?? isLegacyFailureText(text);
 }
 
-const OVER_TURN_LIMIT = refuse('this turn has reached its limit of calls or output. Repeat the call in the next turn.');
+const OVER_TURN_LIMIT = refuse(
+  'this turn has reached its limit of calls or output. Repeat the call in the next turn.',
+  'retry',
+);
 const OVER_WRITE_LIMIT = refuse(`at most ${MAX_WRITES} writes are allowed per task.`);
-const CONTEXT_FULL = refuse('this result does not fit into your context window. Request less at a time.');
+const CONTEXT_FULL = refuse(
+  'this result does not fit into your context window. Request less at a time.',
+  'alternative',
+);
 
 async function executeCall(
   call: ToolCall,
@@ -119,16 +131,14 @@ async function executeCall(
   try {
     const outcome = await tool.run(call.arguments, name);
     if (isWait(outcome)) return outcome;
-    return 'text' in outcome
-      ? { outcome: 'done', ...outcome }
-      : { ...refuse(outcome.refusal), isFailure: outcome.isFailure };
+    return 'text' in outcome ? { outcome: 'done', ...outcome } : refuse(outcome.refusal, outcome.needs);
   } catch (error) {
     return toFailureResult(error, task);
   }
 }
 
-function refuse(reason: string): ToolResult {
-  return { outcome: 'refused', text: `Refused: ${reason}` };
+function refuse(reason: string, needs?: ToolResult['needs']): ToolResult {
+  return { outcome: 'refused', text: `Refused: ${reason}`, needs };
 }
 
 /**
@@ -136,7 +146,7 @@ function refuse(reason: string): ToolResult {
  */
 function toFailureResult(error: unknown, { signal }: TaskContext): ToolResult {
   if (signal.aborted || !(error instanceof MeshError) || error.retryable) throw error;
-  return { outcome: 'failed', text: `Failed: ${quoteUntrusted(errorMessage(error))}` };
+  return { outcome: 'failed', text: `Failed: ${quoteUntrusted(errorMessage(error))}`, needs: 'retry' };
 }
 
 /** Quotes and truncates text from a model or a server, for use in our own sentences. */
@@ -144,10 +154,9 @@ function quoteUntrusted(text: string): string {
   return JSON.stringify(text.slice(0, 300));
 }
 
-function toAuditedAction(call: ToolCall, name: string, { outcome, text, isFailure }: ToolResult): AuditedAction {
+function toAuditedAction(call: ToolCall, name: string, { outcome, text }: ToolResult): AuditedAction {
   // The audit keeps the size of what was read, not the text: it can be read again at its source.
-  const details =
-    outcome === 'done' ? { chars: text.length } : { said: text.slice(0, 500), ...(isFailure && { isFailure }) };
+  const details = outcome === 'done' ? { chars: text.length } : { said: text.slice(0, 500) };
   const payload = { tool: call.name.slice(0, 100), arguments: call.arguments, outcome, ...details };
   return { type: outcome === 'refused' ? 'tool-refused' : 'tool', name, payload };
 }

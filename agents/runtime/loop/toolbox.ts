@@ -2,12 +2,13 @@ import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { ToolName } from '../../../protocols/manifest.ts';
 import { isWait, type Wait } from '../../../roles/general/workflow/waits.ts';
+import type { SearchRefusal } from '../../context/task/code-search.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { listMcpTools } from '../tools/node/mcp-calls.ts';
 import type { Intent, TextResult, Tool } from '../tools/tool.ts';
 import { TOOLS } from '../tools/tools.ts';
 
-type CallOutcome = TextResult | { readonly refusal: string; readonly isFailure?: true } | Wait;
+type CallOutcome = TextResult | SearchRefusal | Wait;
 
 /** A tool with everything that it works on. */
 interface CallableTool {
@@ -55,7 +56,7 @@ function bind<C>(
 ): CallableTool['run'] {
   return async (raw, name) => {
     const checked = tool.check(raw);
-    if (!checked.ok) return { refusal: checked.problem };
+    if (!checked.ok) return { refusal: checked.problem, needs: 'alternative' };
     const outcome = await checked.run(context);
     return 'intent' in outcome ? perform(outcome.intent, name) : outcome;
   };

@@ -33,7 +33,7 @@ export function defineReadTool<A>(
     description,
     arguments: schema,
     run: async (args, toolContext) => {
-      if (toolContext.forge === undefined) return { refusal: 'This node cannot read the forge.' };
+      if (toolContext.forge === undefined) return { refusal: 'This node cannot read the forge.', needs: 'retry' };
       const found = await read(args, toolContext, toolContext.forge);
       return typeof found === 'string' ? { text: found } : found;
     },

@@ -5,13 +5,14 @@ import type { CodePlace } from '../../../protocols/work/code-place.ts';
 import { describeZodError } from '../../../protocols/zod-error.ts';
 import type { Effect } from '../../../roles/ports/effects.ts';
 import type { ToolSpec } from '../../../roles/ports/models/model.ts';
+import type { SearchRefusal } from '../../context/task/code-search.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 
 /** A visible effect; the code that performs it adds its name. */
 export type Intent = Pick<Effect, 'kind' | 'target' | 'body'>;
 
 /** Result of a call: text for the model, or an effect. The model also gets the `refusal`. */
-export type ToolOutcome = TextResult | { readonly intent: Intent } | { readonly refusal: string };
+export type ToolOutcome = TextResult | { readonly intent: Intent } | SearchRefusal;
 
 export interface TextResult {
   readonly text: string;

@@ -490,6 +490,7 @@ function silenceSuite(lab: ForgeLab): void {
   const cases: [string, Turn[], RegExp][] = [
     ['a missing file', [call('read_file', { path: 'absent.txt' }), silent], /^$/],
     ['a failed read', [call('list_issues'), call('list_paths'), silent], /^list_issues: .*no access/],
+    ['invalid arguments', [call('list_paths', { depth: 'all' }), silent], /^list_paths: Refused/],
     ['low confidence', [{ ...silent, confidence: 0.2 }], /confidence is only 0\.2/],
     ['low confidence, in words', [{ ...silent, summary: 'Nothing.', confidence: 0.2 }], /confidence is only/],
   ];
@@ -500,5 +501,23 @@ function silenceSuite(lab: ForgeLab): void {
         assert.match((await run(campaign(), turns, { forge })).incomplete?.problem ?? '', gap);
       });
     }
+  }
+
+  test('proposal / one that was written after a failed read is partial, and its issue says so', async () => {
+    const { run, campaign, last, comments } = createScene(lab, 'issue', '', 'manual');
+    const { outcome, incomplete } = await run(campaign(), [call('list_pulls'), propose('Notes.')], { forge });
+    assert.deepEqual([outcome, incomplete?.state, incomplete?.cause], ['opened', 'partial', 'unchecked']);
+    assert.match((await comments((await last()).number)).join(), /may be incomplete/);
+  });
+
+  for (const [tools, cause] of [
+    ['list_issues', 'unchecked'],
+    ['read_file', undefined],
+  ]) {
+    test(`proposal / a general that replies with ${tools}, and is silent after an invalid call`, async () => {
+      const { run, event } = createScene(lab, 'comment', `tools: [${tools}]\n`);
+      const { incomplete } = await run(event(), [call(tools, { unknown: 1 }), silent], { forge });
+      assert.equal(incomplete?.cause, cause);
+    });
   }
 }

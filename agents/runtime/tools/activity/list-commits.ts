@@ -70,7 +70,7 @@ async function listCommits(
   context: ActivityContext,
 ): Promise<FileOutcome> {
   if (path !== undefined && !(await createReadableFilter(context))(path)) return refuseExcluded(path);
-  if (path?.includes('*')) return { refusal: 'path must be a file or a directory, not a glob.' };
+  if (path?.includes('*')) return { refusal: 'path must be a file or a directory, not a glob.', needs: 'alternative' };
   const base = from ? await context.activity.resolve(from) : undefined;
   if (from && base === undefined) return refuseTag('from');
   const { items: all, cut } = await context.activity.commits({ head, base, path, since: parseTime(since, context) });

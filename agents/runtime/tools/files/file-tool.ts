@@ -28,7 +28,7 @@ export const PlaceSchema = OneLineSchema.refine((glob) => !hasTooManyAlternative
 
 export const LineSchema = z.int().min(1).max(1_000_000);
 
-export type FileOutcome = TextResult | (SearchRefusal & { readonly isFailure?: true });
+export type FileOutcome = TextResult | SearchRefusal;
 
 /** The same for a path that only matches excluded files, whose names are private too. */
 export const NO_FILE_REFUSAL: SearchRefusal = {
@@ -58,7 +58,8 @@ export function defineFileTool<A>(
     arguments: schema,
     run: async (args, toolContext) => {
       const ref = await resolveRef(toolContext);
-      if (ref === undefined) return { refusal: 'The tag of this release was not found in the repository.' };
+      if (ref === undefined)
+        return { refusal: 'The tag of this release was not found in the repository.', needs: 'retry' };
       return read(args, await createFileContext({ ...toolContext, ref }));
     },
   });
@@ -91,6 +92,7 @@ export async function refuseGitFailure(
     return await read;
   } catch (error) {
     if (signal.aborted || !(error instanceof MeshError)) throw error;
-    return { refusal: `The read failed: ${JSON.stringify(redact(error.message))}`, isFailure: true };
+    const needs = error.facts.what === 'grep' ? 'alternative' : 'retry';
+    return { refusal: `The read failed: ${JSON.stringify(redact(error.message))}`, needs };
   }
 }

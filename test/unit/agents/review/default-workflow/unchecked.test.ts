@@ -2,17 +2,26 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { trackFailedReads } from '../../../../../agents/review/default-workflow/unchecked.ts';
 
-test('unchecked / a failed read counts until the same target is read, and a missing file does not', () => {
-  const calls = [
-    { tool: 'grep', arguments: '{"pattern":"("}', outcome: 'refused', isFailure: true, said: 'bad pattern' },
-    { tool: 'grep', arguments: '{"pattern":"a"}', outcome: 'done' },
-    { tool: 'line_history', arguments: '{"path":"a"}', outcome: 'refused', isFailure: true, said: 'no clone' },
-    { tool: 'read_file', arguments: '{"path":"a"}', outcome: 'failed', said: 'forbidden' },
-    { tool: 'read_file', arguments: '{"path":"b"}', outcome: 'done' },
-    { tool: 'read_file', arguments: '{"path":"c"}', outcome: 'refused', said: 'missing' },
-    { tool: 'list_paths', arguments: '', outcome: 'failed', said: 'forbidden' },
-    { tool: 'list_paths', arguments: '{}', outcome: 'done' },
-  ];
-  const actions = calls.map((payload) => ({ type: 'tool', name: 'call', payload }));
-  assert.deepEqual(Object.values(trackFailedReads({}, actions)), ['line_history: no clone', 'read_file: forbidden']);
-});
+const read = (name, args, needs?) => ({ call: { id: '1', name, arguments: args }, text: args, needs });
+const failed = read('list_issues', '{"query":"a","state":"open"}', 'retry');
+const invalid = read('grep', '{"pattern":"("}', 'alternative');
+
+for (const [id, turns, missing] of [
+  ['a failed read', [[failed]], [failed]],
+  ['another query', [[failed], [read('list_issues', '{"query":"b","state":"open"}')]], [failed]],
+  ['another tool', [[failed], [read('list_pulls', failed.call.arguments)]], [failed]],
+  ['the same call', [[failed], [read('list_issues', '{"state": "open", "label": null, "query": "a"}')]], []],
+  ['the same call without arguments', [[read('list_paths', '', 'retry')], [read('list_paths', '{}')]], []],
+  ['an invalid pattern', [[invalid]], [invalid]],
+  ['an invalid pattern beside another read', [[invalid, read('list_paths', '')]], [invalid]],
+  ['an invalid pattern and a failed read', [[invalid], [failed]], [invalid, failed]],
+  ['a corrected pattern', [[invalid], [read('grep', '{"pattern":"a"}')]], []],
+  ['a deferred call that was then corrected', [[{ ...invalid, needs: 'retry' }], [invalid], [read('grep', '')]], []],
+]) {
+  test(`unchecked / the reads that are missing after ${id}`, () => {
+    assert.deepEqual(
+      Object.values(turns.reduce(trackFailedReads, {})),
+      missing.map(({ call, text }) => `${call.name}: ${text}`),
+    );
+  });
+}
