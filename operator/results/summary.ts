@@ -109,7 +109,7 @@ export function summarizeEvent(
   return {
     line,
     text: redact(listTexts(line, history).filter(Boolean).join('\n')),
-    ...describeSubject(event?.data ?? {}),
+    ...describeSubject(event?.data ?? {}, event?.causationid !== undefined),
     ...describeCause(history),
     postedAt: findPostingTime(history),
     findings,
@@ -168,14 +168,18 @@ function isEcho({ kind, hops, actortype, data }: MeshEvent): boolean {
   return hops > 0 || (actortype === 'bot' && kind !== 'question');
 }
 
-function describeSubject({ pullRequest, issue, alert }: EventData): Pick<EventSummary, 'type' | 'status' | 'author'> {
+/** @param isDerived the mesh created the event, with an old copy of the issue or a placeholder */
+function describeSubject(
+  { pullRequest, issue, alert }: EventData,
+  isDerived: boolean,
+): Pick<EventSummary, 'type' | 'status' | 'author'> {
   if (pullRequest !== undefined) {
     const { merged, draft, state, author } = pullRequest;
     return { type: 'pull-request', status: merged ? 'merged' : draft && state === 'open' ? 'draft' : state, author };
   }
   // A comment does not show whether the pull request is a draft or merged.
   if (issue?.isPullRequest) return { type: 'pull-request', status: undefined, author: issue.author };
-  if (issue !== undefined) return { type: 'issue', status: issue.state, author: issue.author };
+  if (issue !== undefined) return { type: 'issue', status: isDerived ? undefined : issue.state, author: issue.author };
   return { type: alert === undefined ? 'other' : 'alert', status: alert?.status, author: undefined };
 }
 

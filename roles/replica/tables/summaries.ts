@@ -20,7 +20,7 @@ import type { Row } from './rows.ts';
 export const SUMMARIES: Projection = {
   name: 'summaries',
   // Also the version of what `summarizeEvent` returns.
-  version: 5,
+  version: 6,
   tables: SUMMARY_TABLES,
   isRebuiltAfterDowngrade: true,
   project: ({ decoded }, rows) => {

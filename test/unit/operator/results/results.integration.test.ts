@@ -5,7 +5,7 @@ import type { SubjectsQuery } from '../../../../protocols/api/results.ts';
 import { buildEventId } from '../../../../protocols/ids.ts';
 import { PROOF_TYPE } from '../../../../roles/policy/proof.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
-import { pullRequestEvent } from '../../../fakes/events.ts';
+import { issueEvent, pullRequestEvent } from '../../../fakes/events.ts';
 import { deadRecord, distributionRecord, doneRecord, eventId, eventRecord, resultOf } from '../../../fakes/records.ts';
 import { openSummaries } from '../../../support/summaries.ts';
 import { openTemporaryReplica } from '../../../support/temporary-replica.ts';
@@ -49,6 +49,18 @@ test('results / pages of subjects name each once', async (t) => {
     [...first.items, ...second.items].map(({ subject }) => subject),
     ['acme/app#0', 'acme/app#2', 'acme/app#1'],
   );
+});
+
+test('results / an event that the mesh derives does not reopen a closed issue', async (t) => {
+  const parts = await open(t);
+  const subject = 'acme/app#7';
+  await parts.append(
+    eventRecord(1, {}, { subject, data: issueEvent({ state: 'closed' }).data }),
+    distributionRecord(1, [SELF], { subject }),
+    eventRecord(2, {}, { subject, data: issueEvent({ state: 'open' }).data, causationid: eventId(1) }),
+    distributionRecord(2, [SELF], { subject }),
+  );
+  assert.equal((await searchSubjects({ limit: 1 }, parts)).items[0]?.status, 'closed');
 });
 
 /** An event of a pull request, decided, and with a finding if it has a severity. */
