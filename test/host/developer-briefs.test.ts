@@ -142,5 +142,7 @@ test('host / briefs / a protected file that is only planned keeps the brief open
     const node = await world.boot(new MemoryDisk(), 'work', undefined, model, WAIVING);
     await finished(node, await startWaived(world, node));
     assert.match(world.pulls[0]?.text ?? '', /Part of #\d+\s+Not included: .*`.gitea\/workflows\/ci.yml`/);
+    const done = (await recordsOn(node.disk)).find((each) => each.type === 'done');
+    assert.match(done?.result.answer.summary ?? '', /^Pull request #\d+: .*Not included: .*ci\.yml/);
   });
 });

@@ -333,13 +333,15 @@ async function publishChanges(
   const { review } = state;
   try {
     const number = review?.number ?? (await publishPullRequest(changeSet, state, context, parts));
+    const omitted = formatRefusedFiles(state.refused, parts.redact);
+    const [title] = describeChanges(state.changes).commitMessage.split('\n', 1);
     const summary =
       review === undefined
-        ? `Pull request #${number}: ${describeChanges(state.changes).commitMessage.split('\n', 1)[0]}`
+        ? `Pull request #${number}: ${title}${omitted && `. ${omitted}`}`
         : await publishAnswer(changeSet, { ...state, review }, context, parts);
     if (isWait(summary)) return summary;
     const done = review === undefined ? describeDraft(number) : describeAnswer(number);
-    await reportProgress(`${done} ${formatRefusedFiles(state.refused, parts.redact)}`.trim(), context, parts);
+    await reportProgress(`${done} ${omitted}`.trim(), context, parts);
     await workspace.close();
     return { end: toDeveloperAnalysis(state, summary.slice(0, 2_000), 0.8) };
   } catch (error) {
