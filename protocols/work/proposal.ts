@@ -19,6 +19,8 @@ export const ProposalNoteSchema = z.object({
   textHash: z.string(),
   /** The general found that nothing of the open issue applies any more. */
   isObsolete: z.boolean().optional(),
+  /** The task that wrote the text, which may be an earlier one, could not check everything. */
+  isPartial: z.boolean().optional(),
 });
 export type ProposalNote = z.infer<typeof ProposalNoteSchema>;
 

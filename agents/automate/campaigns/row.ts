@@ -81,16 +81,15 @@ function describeSkip(rule: string, detail = SKIP_REASONS[rule] ?? `rule ${rule}
 async function describeResult(result: Result, parts: EventHistoryParts): Promise<Outcome> {
   const { answer, incomplete, proposal, leftOut, engine, degraded, passed, chat } = result;
   const text = [answer.summary, ...answer.findings.map(({ severity, title }) => `${severity}: ${title}`)].join(' • ');
-  if (incomplete !== undefined) {
-    const problem = `${formatCause(incomplete)}. ${incomplete.problem ?? degraded ?? ''}`;
-    if (proposal === undefined || !isWritten(proposal))
-      return {
-        state: 'failed',
-        url: proposal?.url,
-        detail: chat && engine === 'model' ? `${problem} Its partial answer: ${text}` : problem,
-      };
-    const outcome = await describeProposal(proposal, text, parts);
-    return { ...outcome, isPartial: true, detail: `Incomplete, because ${problem} ${outcome.detail ?? ''}` };
+  const problem = incomplete && `${formatCause(incomplete)}. ${incomplete.problem ?? degraded ?? ''}`;
+  if (proposal?.isPartial) {
+    const outcome = await describeProposal(proposal, isWritten(proposal) ? text : 'unchanged', parts);
+    const cause = problem ?? 'the task that wrote it could not check everything.';
+    return { ...outcome, isPartial: true, detail: joinDetails(`Incomplete, because ${cause}`, outcome.detail) };
+  }
+  if (problem !== undefined) {
+    const detail = chat && engine === 'model' ? `${problem} Its partial answer: ${text}` : problem;
+    return { state: 'failed', url: proposal?.url, detail };
   }
   const reason = text.replace(/^\W*NO_REPLY[\s*`.:-]*/, '');
   if (proposal !== undefined) {

@@ -30,6 +30,9 @@ const KEEP_REQUESTS =
 
 const WAS_OBSOLETE = ' You found earlier that it is obsolete. It stays so unless you propose a text.';
 
+const WAS_PARTIAL =
+  ' It may be incomplete, because its task could not check everything. Check again, and this time propose the whole text even if nothing changes.';
+
 export function findUntrustedInput(survey: Survey, step: StepContext): string | undefined {
   if (!isTrustedTrigger(step)) return `the ${step.task.event.kind} event`;
   return listShown(survey, step).every(({ isTrusted }) => isTrusted) ? undefined : 'an earlier proposal';
@@ -42,7 +45,7 @@ export function findUntrustedCall(calls: readonly ToolCall[]): string | undefine
 
 export function toDocuments(survey: Survey, step: StepContext): PromptDocument[] {
   const keep = step.task.event.type === REPOSITORY_TASK_TYPE ? '' : KEEP_REQUESTS;
-  const note = survey.wasObsolete ? WAS_OBSOLETE : keep;
+  const note = survey.wasObsolete ? WAS_OBSOLETE : keep + (survey.open?.stamp.partial ? WAS_PARTIAL : '');
   return listShown(survey, step).map(({ fate, shown }) => ({
     heading: HEADINGS[fate] + (fate === 'active' ? note : ''),
     label: fate === 'active' ? OPEN_LABEL : 'PREDECESSOR',

@@ -16,9 +16,13 @@ export const SETTLE_MS = 3_000;
 export type WrittenIssue = Pick<EarlierProposal, 'number' | 'url' | 'textHash'>;
 
 /** Returns the effect that opens the general's issue, or replaces exactly the text that the model saw. */
-export function planIssue({ title, text }: ProposalText, survey: Survey, { task, manifest, parts }: StepContext) {
+export function planIssue(
+  { title, text, isPartial }: ProposalText & { readonly isPartial: boolean },
+  survey: Survey,
+  { task, manifest, parts }: StepContext,
+) {
   const { open, frozen, closed, newest, digest, basis, at } = survey;
-  const full = parts.redact(withFooter(text, manifest));
+  const full = parts.redact(withFooter(text, manifest, isPartial ? task.event.id : undefined));
   const declined = new Set([open, ...frozen, closed].flatMap(listDeclined));
   const stamp = formatStamp({
     proposal: digestGeneral(manifest.name),
@@ -29,6 +33,7 @@ export function planIssue({ title, text }: ProposalText, survey: Survey, { task,
     at,
     after: open?.closedPull ?? 0,
     declined: [...declined].slice(0, 2 * MAX_DECLINED_PROPOSALS).join(),
+    ...(isPartial && { partial: 'yes' }),
   });
   // Keys are compared within one repository, so they need not contain its name, which may change.
   const { name, key } = nameNextIssue({ subject: 'proposals', topic: manifest.name }, newest);

@@ -1,6 +1,5 @@
 import { timestamp } from '../../../protocols/time.ts';
 import { REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
-import { formatCause } from '../../../protocols/work/incomplete.ts';
 import type { ProposalNote, ProposalText } from '../../../protocols/work/proposal.ts';
 import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
@@ -43,7 +42,8 @@ export function findSettled(survey: Survey, { task, manifest }: StepContext): Un
   const { open, frozen, wasObsolete, digest, basis } = survey;
   if (frozen[0] !== undefined) return { outcome: 'kept', issue: frozen[0] };
   if (wasObsolete) return undefined;
-  if (open?.fate === 'active' && digest.startsWith(open.stamp.file)) return { outcome: 'kept', issue: open };
+  if (open?.fate === 'active' && digest.startsWith(open.stamp.file) && !open.stamp.partial)
+    return { outcome: 'kept', issue: open };
   return findDeclined(basis, survey);
 }
 
@@ -52,14 +52,19 @@ function findDeclined(digest: string, { open, frozen, closed }: Survey): Unchang
   return issue && { outcome: 'declined', issue };
 }
 
-function findUnchanged(proposed: ProposalText | undefined, survey: Survey, step: StepContext): Unchanged | undefined {
+function findUnchanged(
+  proposed: ProposalText | undefined,
+  isPartial: boolean,
+  survey: Survey,
+  step: StepContext,
+): Unchanged | undefined {
   const { open, frozen } = survey;
   const issue = open ?? frozen[0];
   if (proposed === undefined) return issue && { outcome: issue.fate === 'declined' ? 'declined' : 'kept', issue };
   const content = digestContent(proposed.text, step.manifest);
-  const same = [...frozen, ...(open?.fate === 'active' && !survey.wasObsolete ? [open] : [])].find(
-    ({ stamp }) => stamp.content === content,
-  );
+  // A complete task writes the same text again to remove its warning.
+  const isCurrent = open?.fate === 'active' && !survey.wasObsolete && (isPartial || !open.stamp.partial);
+  const same = [...frozen, ...(isCurrent ? [open] : [])].find(({ stamp }) => stamp.content === content);
   return same ? { outcome: 'kept', issue: same } : findDeclined(content, survey);
 }
 
@@ -83,7 +88,7 @@ export async function publishProposal(
   const withNote = (
     outcome: ProposalNote['outcome'],
     { number, url, textHash }: WrittenIssue,
-    more?: Pick<ProposalNote, 'isObsolete'>,
+    more?: Pick<ProposalNote, 'isObsolete' | 'isPartial'>,
   ): Analysis => ({
     ...analysis,
     proposal: { output, outcome, subject: toIssueSubject(number, step), url, textHash, ...more },
@@ -95,10 +100,12 @@ export async function publishProposal(
     if (!task.isTrial) await markObsolete(open, analysis.answer.summary, step);
     return withNote('kept', open, { isObsolete: true });
   }
-  const unchanged = findSettled(survey, step) ?? findUnchanged(proposed, survey, step);
+  const isPartial = analysis.incomplete !== undefined;
+  const unchanged = findSettled(survey, step) ?? findUnchanged(proposed, isPartial, survey, step);
   if (unchanged !== undefined) {
     if (output === 'pull-request' && !survey.wasObsolete) await recoverBrief(survey, step);
-    return withNote(unchanged.outcome, unchanged.issue);
+    const { outcome, issue } = unchanged;
+    return withNote(outcome, issue, outcome === 'kept' && issue.stamp.partial ? { isPartial: true } : {});
   }
   if (proposed === undefined) return analysis;
   if (open?.isEdited) {
@@ -115,7 +122,7 @@ export async function publishProposal(
       analysis,
       `The open proposal does not fit into the prompt. Close ${open?.url}, or use a model with a larger context window.`,
     );
-  const effect = planIssue(proposed, survey, step);
+  const effect = planIssue({ ...proposed, isPartial }, survey, step);
   if (task.isTrial) {
     await performPlan([effect], step);
     return analysis;
@@ -123,14 +130,10 @@ export async function publishProposal(
   if (await hasFrozen(survey, proposed.text, step)) return undefined;
   const issue = await writeIssue(effect, step);
   if (issue === undefined) return undefined;
-  const result = withNote(open === undefined ? 'opened' : 'updated', issue);
+  const result = withNote(open === undefined ? 'opened' : 'updated', issue, isPartial ? { isPartial } : {});
   if (survey.wasObsolete) {
     const body = 'This proposal was updated, and applies again.';
     await commentOnce({ name: `current ${issue.textHash}`, number: issue.number, body }, step);
-  }
-  if (analysis.incomplete !== undefined) {
-    const body = `This version may be incomplete, because ${formatCause(analysis.incomplete)}. Run \`mindmesh explain ${task.event.id}\` for details.`;
-    await commentOnce({ name: `incomplete ${issue.textHash}`, number: issue.number, body }, step);
   }
   if (output === 'issue') return result;
   const [text, at] = [`${effect.body.title}\n\n${effect.body.text}`, Math.max(timestamp(parts.runtime), survey.at + 1)];

@@ -29,6 +29,8 @@ export const StampSchema = z.object({
   after: z.coerce.number(),
   /** `content` and `basis` of earlier proposals that people declined, separated by commas, newest first. */
   declined: z.string(),
+  /** The task that wrote the text could not check everything. */
+  partial: z.literal('yes').optional(),
 });
 export type Stamp = z.infer<typeof StampSchema>;
 

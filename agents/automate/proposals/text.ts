@@ -1,6 +1,7 @@
 import { truncate } from '../../../lib/truncate.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
+import { formatCause } from '../../../protocols/work/incomplete.ts';
 import type { ProposalText } from '../../../protocols/work/proposal.ts';
 import { cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
@@ -24,9 +25,13 @@ export function sanitizeProposal({ title, text }: ProposalText, redact: Redact):
   };
 }
 
-export function withFooter(text: string, { name, output }: Manifest): string {
+/** @param partialEvent the event whose task could not check everything */
+export function withFooter(text: string, { name, output }: Manifest, partialEvent?: string): string {
   const purpose = output === 'pull-request' ? ' as a brief for the developer agent' : '';
-  return `${text}${FOOTER_START}the general \`${name}\`${purpose}, and written by a model. The general updates this issue unless you edit it. Close it to decline the proposal.`;
+  const warning = partialEvent
+    ? `\n\n**It may be incomplete**, because ${formatCause({ cause: 'unchecked' })}. Run \`mindmesh explain ${partialEvent}\` for details.`
+    : '';
+  return `${text}${FOOTER_START}the general \`${name}\`${purpose}, and written by a model. The general updates this issue unless you edit it. Close it to decline the proposal.${warning}`;
 }
 
 export function withoutFooter(body: string): string {

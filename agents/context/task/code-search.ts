@@ -15,10 +15,10 @@ export interface SearchQuery {
 export interface SearchRefusal {
   readonly refusal: string;
   /**
-   * What the task still needs for the data: a `retry` of this call, or an `alternative` such as a corrected pattern.
-   * Absent if the refusal is itself the answer, as for a missing file.
+   * What the task still needs for the data. retry: the same call · correction: another call of this tool ·
+   * alternative: any read. Absent if the refusal is itself the answer, as for a missing file.
    */
-  readonly needs?: 'retry' | 'alternative';
+  readonly needs?: 'retry' | 'correction' | 'alternative';
 }
 
 export interface CodeSearch {

@@ -15,8 +15,6 @@ import type { AnalysisState } from './state.ts';
 /** The prompt asks for less if information is missing. */
 const MIN_CONFIDENCE = 0.5;
 const MAX_ERROR_CHARS = 500;
-/** Key of a failed read that any other read can replace. */
-const ANY_CALL = '*';
 
 interface LastTurn {
   readonly transcript: AnalysisState;
@@ -42,21 +40,21 @@ export function trackFailedReads(
   reads: readonly CallResult[],
 ): Record<string, string> {
   const failed = new Map(Object.entries(before ?? {}));
-  // Calls of the same turn were chosen before the model saw the error, so they cannot replace it.
-  if (reads.some(({ needs }) => needs === undefined)) failed.delete(ANY_CALL);
-  for (const { call, needs, text } of reads) {
-    const key = identifyCall(call);
-    failed.delete(key);
-    if (needs) failed.set(needs === 'retry' ? key : ANY_CALL, `${call.name}: ${truncate(text, MAX_ERROR_CHARS)}`);
+  // Calls of the same turn were chosen before the model saw the error, so they clear only earlier ones.
+  for (const { call, needs } of reads) {
+    const keys = toKeys(call);
+    for (const key of needs === undefined ? Object.values(keys) : [keys.retry]) failed.delete(key);
   }
+  for (const { call, needs, text } of reads)
+    if (needs !== undefined) failed.set(toKeys(call)[needs], `${call.name}: ${truncate(text, MAX_ERROR_CHARS)}`);
   return Object.fromEntries(failed);
 }
 
-/** Ignores the order of the arguments, and those that are null. */
-function identifyCall({ name, arguments: raw }: ToolCall): string {
+/** Returns the keys of the errors that a call can clear. The order of its arguments and null values do not matter. */
+function toKeys({ name, arguments: raw }: ToolCall): Record<NonNullable<CallResult['needs']>, string> {
   const args = parseArguments(raw) ?? {};
   const given = Object.keys(args).filter((key) => args[key] !== null);
-  return `${name} ${JSON.stringify(args, given.sort())}`;
+  return { retry: `${name} ${JSON.stringify(args, given.sort())}`, correction: name, alternative: '*' };
 }
 
 /** Marks an answer as partial, if the model could not read all that it needed, or is unsure. */

@@ -121,7 +121,7 @@ async function callTools(transcript: AnalysisState, initial: StepContext): Promi
   const acted = await act(resumed, tools, step);
   if (isWait(acted)) return acted;
   const childTokens = asked === undefined ? resumed.childTokens : (resumed.childTokens ?? 0) + asked.tokens;
-  const reads = acted.results.filter(({ call }) => tools.get(call.name)?.hasEffect === false);
+  const reads = acted.results.filter(({ call }) => tools.get(call.name)?.hasEffect !== true);
   const failures = mustCheckAll(step) && { failedReads: trackFailedReads(resumed.failedReads, reads) };
   const state = withShownCode({ ...acted.transcript, childTokens, ...failures }, 'fetched', acted.places);
   return { to: 'think', state, actions: acted.actions };

@@ -125,7 +125,7 @@ async function executeCall(
   const tool = tools.get(call.name);
   if (tool === undefined) {
     const available = [...tools.keys()].join(', ') || 'none';
-    return refuse(`${quoteUntrusted(call.name)} cannot be called here. Available tools: ${available}.`);
+    return refuse(`${quoteUntrusted(call.name)} cannot be called here. Available tools: ${available}.`, 'alternative');
   }
   if (tool.hasEffect && writes >= MAX_WRITES) return OVER_WRITE_LIMIT;
   try {

@@ -491,6 +491,7 @@ function silenceSuite(lab: ForgeLab): void {
     ['a missing file', [call('read_file', { path: 'absent.txt' }), silent], /^$/],
     ['a failed read', [call('list_issues'), call('list_paths'), silent], /^list_issues: .*no access/],
     ['invalid arguments', [call('list_paths', { depth: 'all' }), silent], /^list_paths: Refused/],
+    ['an unknown tool', [call('shell'), silent], /^shell: Refused/],
     ['low confidence', [{ ...silent, confidence: 0.2 }], /confidence is only 0\.2/],
     ['low confidence, in words', [{ ...silent, summary: 'Nothing.', confidence: 0.2 }], /confidence is only/],
   ];
@@ -503,11 +504,16 @@ function silenceSuite(lab: ForgeLab): void {
     }
   }
 
-  test('proposal / one that was written after a failed read is partial, and its issue says so', async () => {
-    const { run, campaign, last, comments } = createScene(lab, 'issue', '', 'manual');
-    const { outcome, incomplete } = await run(campaign(), [call('list_pulls'), propose('Notes.')], { forge });
-    assert.deepEqual([outcome, incomplete?.state, incomplete?.cause], ['opened', 'partial', 'unchecked']);
-    assert.match((await comments((await last()).number)).join(), /may be incomplete/);
+  test('proposal / a brief that was written after a failed read is partial until a complete task repeats it', async () => {
+    const { run, campaign, last } = createScene(lab, 'pull-request', '', 'manual');
+    const observe = async (...turns: Turn[]) => {
+      const { outcome, incomplete, proposal } = await run(campaign(), turns, { forge });
+      return [outcome, incomplete?.cause, proposal?.isPartial, (await last()).body.includes('may be incomplete')];
+    };
+    assert.deepEqual(await observe(call('list_pulls'), propose('A.')), ['opened', 'unchecked', true, true]);
+    assert.deepEqual(await observe(call('list_pulls'), propose('A.')), ['kept', 'unchecked', true, true]);
+    assert.deepEqual(await observe(NOTHING), ['kept', undefined, true, true]);
+    assert.deepEqual(await observe(propose('A.')), ['updated', undefined, undefined, false]);
   });
 
   for (const [tools, cause] of [

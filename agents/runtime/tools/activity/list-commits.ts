@@ -47,7 +47,7 @@ export const LIST_COMMITS = defineActivityTool(
 );
 
 function refuseTag(argument: string): FileOutcome {
-  return { refusal: `"${argument}" is not a tag of this repository. List them with tags: true.` };
+  return { refusal: `"${argument}" is not a tag of this repository. List them with tags: true.`, needs: 'correction' };
 }
 
 async function listTags({ query, skip }: Arguments, context: ActivityContext): Promise<FileOutcome> {
@@ -70,7 +70,7 @@ async function listCommits(
   context: ActivityContext,
 ): Promise<FileOutcome> {
   if (path !== undefined && !(await createReadableFilter(context))(path)) return refuseExcluded(path);
-  if (path?.includes('*')) return { refusal: 'path must be a file or a directory, not a glob.', needs: 'alternative' };
+  if (path?.includes('*')) return { refusal: 'path must be a file or a directory, not a glob.', needs: 'correction' };
   const base = from ? await context.activity.resolve(from) : undefined;
   if (from && base === undefined) return refuseTag('from');
   const { items: all, cut } = await context.activity.commits({ head, base, path, since: parseTime(since, context) });

@@ -92,7 +92,7 @@ export async function refuseGitFailure(
     return await read;
   } catch (error) {
     if (signal.aborted || !(error instanceof MeshError)) throw error;
-    const needs = error.facts.what === 'grep' ? 'alternative' : 'retry';
+    const needs = error.facts.what === 'grep' ? 'correction' : 'retry';
     return { refusal: `The read failed: ${JSON.stringify(redact(error.message))}`, needs };
   }
 }

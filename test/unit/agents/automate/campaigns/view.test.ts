@@ -31,8 +31,13 @@ const RESULTS: readonly (readonly [string, Partial<Result>, RegExp])[] = [
   ['an issue', { proposal: { ...BRIEF, output: 'issue' } }, /^done . issue/],
   [
     'a partial issue',
-    { proposal: { ...BRIEF, output: 'issue' }, incomplete: PARTIAL },
+    { proposal: { ...BRIEF, output: 'issue', isPartial: true }, incomplete: PARTIAL },
     /^incomplete . issue . Incomplete/,
+  ],
+  [
+    'the partial issue of an earlier task',
+    { proposal: { ...BRIEF, output: 'issue', outcome: 'kept', isPartial: true } },
+    /^incomplete . issue . Incomplete, because the task that wrote it/,
   ],
   ['an unchecked issue', { proposal: { ...BRIEF, outcome: 'kept' }, incomplete: PARTIAL }, /^incomplete . failed/],
   ['a declined proposal', { proposal: { ...BRIEF, outcome: 'declined' } }, /^done . closed/],

@@ -4,7 +4,8 @@ import { trackFailedReads } from '../../../../../agents/review/default-workflow/
 
 const read = (name, args, needs?) => ({ call: { id: '1', name, arguments: args }, text: args, needs });
 const failed = read('list_issues', '{"query":"a","state":"open"}', 'retry');
-const invalid = read('grep', '{"pattern":"("}', 'alternative');
+const invalid = read('grep', '{"pattern":"("}', 'correction');
+const unavailable = read('search_code', '{"query":"tax"}', 'alternative');
 
 for (const [id, turns, missing] of [
   ['a failed read', [[failed]], [failed]],
@@ -13,7 +14,10 @@ for (const [id, turns, missing] of [
   ['the same call', [[failed], [read('list_issues', '{"state": "open", "label": null, "query": "a"}')]], []],
   ['the same call without arguments', [[read('list_paths', '', 'retry')], [read('list_paths', '{}')]], []],
   ['an invalid pattern', [[invalid]], [invalid]],
-  ['an invalid pattern beside another read', [[invalid, read('list_paths', '')]], [invalid]],
+  ['an invalid pattern beside a valid one', [[invalid, read('grep', '{"pattern":"a"}')]], [invalid]],
+  ['an invalid pattern and another tool', [[invalid], [read('list_paths', '')]], [invalid]],
+  ['an unavailable search', [[unavailable]], [unavailable]],
+  ['an unavailable search and another tool', [[unavailable], [read('list_paths', '')]], []],
   ['an invalid pattern and a failed read', [[invalid], [failed]], [invalid, failed]],
   ['a corrected pattern', [[invalid], [read('grep', '{"pattern":"a"}')]], []],
   ['a deferred call that was then corrected', [[{ ...invalid, needs: 'retry' }], [invalid], [read('grep', '')]], []],
