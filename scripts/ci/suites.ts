@@ -146,7 +146,13 @@ const TABLE = {
     tools: [...CLUSTER, 'skopeo'],
   },
   outages: { about: 'a cluster that loses its API server or its power', tests: ['cluster/outages/'], tools: CLUSTER },
-  tailnet: { about: 'Headscale, Tailscale and the Talos patches', tests: ['tailnet/'], tools: ['ip', 'openssl'] },
+  tailnet: {
+    about: 'Headscale, Tailscale and the Talos patches',
+    tests: ['tailnet/'],
+    tools: ['ip', 'openssl'],
+    // The deadline of discovery includes the start of five nodes, which needs all processors.
+    env: ['TEST_CONCURRENCY=1'],
+  },
   torture: {
     about: 'real daemons that are killed',
     scripts: ['torture -- ingest', 'torture -- sessions', 'torture'],
