@@ -519,7 +519,7 @@ function silenceSuite(lab: ForgeLab): void {
   for (const [tools, cause] of [
     ['list_issues', 'unchecked'],
     ['read_file', undefined],
-  ]) {
+  ] as const) {
     test(`proposal / a general that replies with ${tools}, and is silent after an invalid call`, async () => {
       const { run, event } = createScene(lab, 'comment', `tools: [${tools}]\n`);
       const { incomplete } = await run(event(), [call(tools, { unknown: 1 }), silent], { forge });

@@ -1,13 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { trackFailedReads } from '../../../../../agents/review/default-workflow/unchecked.ts';
+import type { CallResult } from '../../../../../agents/runtime/loop/act.ts';
 
-const read = (name, args, needs?) => ({ call: { id: '1', name, arguments: args }, text: args, needs });
+const read = (name: string, args: string, needs?: CallResult['needs']): CallResult => ({
+  call: { id: '1', name, arguments: args },
+  outcome: needs ? 'refused' : 'done',
+  text: args,
+  needs,
+});
 const failed = read('list_issues', '{"query":"a","state":"open"}', 'retry');
 const invalid = read('grep', '{"pattern":"("}', 'correction');
 const unavailable = read('search_code', '{"query":"tax"}', 'alternative');
 
-for (const [id, turns, missing] of [
+const CASES: [string, CallResult[][], CallResult[]][] = [
   ['a failed read', [[failed]], [failed]],
   ['another query', [[failed], [read('list_issues', '{"query":"b","state":"open"}')]], [failed]],
   ['another tool', [[failed], [read('list_pulls', failed.call.arguments)]], [failed]],
@@ -21,7 +27,8 @@ for (const [id, turns, missing] of [
   ['an invalid pattern and a failed read', [[invalid], [failed]], [invalid, failed]],
   ['a corrected pattern', [[invalid], [read('grep', '{"pattern":"a"}')]], []],
   ['a deferred call that was then corrected', [[{ ...invalid, needs: 'retry' }], [invalid], [read('grep', '')]], []],
-]) {
+];
+for (const [id, turns, missing] of CASES) {
   test(`unchecked / the reads that are missing after ${id}`, () => {
     assert.deepEqual(
       Object.values(turns.reduce(trackFailedReads, {})),
