@@ -19,11 +19,12 @@ const CAUSES = {
   quota: 'the quota between the two organisations is used up for today',
   'quota-size': 'the quota between the two organisations is too small for this task',
 } as const;
-/** Why the developer implemented nothing. Reviews never have these causes. */
+/** Why the developer implemented nothing, or only a part. Reviews never have these causes. */
 const DEVELOPER_CAUSES = {
   'not-here': 'the change cannot be made in this repository',
   question: 'a question must be answered first',
   'no-change': 'the model changed nothing',
+  protected: 'only a person may change some of the files',
 } as const;
 /** Why a question has no answer. */
 const QUESTION_CAUSES = {

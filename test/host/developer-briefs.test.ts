@@ -144,5 +144,6 @@ test('host / briefs / a protected file that is only planned keeps the brief open
     assert.match(world.pulls[0]?.text ?? '', /Part of #\d+\s+Not included: .*`.gitea\/workflows\/ci.yml`/);
     const done = (await recordsOn(node.disk)).find((each) => each.type === 'done');
     assert.match(done?.result.answer.summary ?? '', /^Pull request #\d+: .*Not included: .*ci\.yml/);
+    assert.deepEqual(done?.result.incomplete, { state: 'partial', cause: 'protected' });
   });
 });

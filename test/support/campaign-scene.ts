@@ -100,13 +100,17 @@ export async function startCampaignScene(caveat?: string) {
     { subject, textHash }: ProposalNote,
     outcome?: string,
     status: GenerationState = 'pr_created',
+    isPartial?: true,
   ) {
     const about = { ...task, conversationId: subject };
-    await write(usageRecord(1, task), actionRecord(++count, { ...about, actionType: 'tried', payload: { outcome } }));
+    await write(
+      usageRecord(1, task),
+      actionRecord(++count, { ...about, actionType: 'tried', payload: { outcome, ...(isPartial && { isPartial }) } }),
+    );
     if (outcome === 'failed')
       return answer(task, { incomplete: { state: 'not-done', cause: 'failures' } }, 'No pull request.');
     await write(codeGenerationRecord(count, { ...about, textHash, status, prNumber: 2 }));
-    return answer(task);
+    return answer(task, isPartial && { incomplete: { state: 'partial', cause: 'protected' } });
   }
 
   async function start(...repositories: string[]) {

@@ -343,7 +343,8 @@ async function publishChanges(
     const done = review === undefined ? describeDraft(number) : describeAnswer(number);
     await reportProgress(`${done} ${omitted}`.trim(), context, parts);
     await workspace.close();
-    return { end: toDeveloperAnalysis(state, summary.slice(0, 2_000), 0.8) };
+    const partial = omitted !== '' && ({ incomplete: { state: 'partial', cause: 'protected' } } as const);
+    return { end: { ...toDeveloperAnalysis(state, summary.slice(0, 2_000), 0.8), ...partial } };
   } catch (error) {
     // Someone pushed in the meantime: start again on the new head.
     if (review === undefined || !hasCode(error, 'effect-conflict') || !(await hasBranchMoved(state, context, parts)))

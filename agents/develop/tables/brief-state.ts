@@ -57,7 +57,8 @@ async function loadOutcome(text: IssueText, eventId: EventId, parts: EventHistor
   const { tasks } = await loadEventHistory(eventId, parts);
   const { dead, done } = tasks.find(({ general }) => hasTrait(general, 'develops')) ?? {};
   const reason = done?.result.answer.summary ?? dead?.reason;
-  if (done === undefined ? dead !== undefined : done.result.incomplete !== undefined) return { is: 'failed', reason };
+  if (done === undefined ? dead !== undefined : done.result.incomplete?.state === 'not-done')
+    return { is: 'failed', reason };
   const [generation] = (await rangeRows(tables, 'developed_pulls'))
     .filter(([, { subject, textHash }]) => subject === text.subject && textHash === text.textHash)
     .flatMap(([id]) => getRow(tables, 'code_generations', id) ?? [])

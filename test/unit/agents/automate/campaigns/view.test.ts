@@ -92,6 +92,13 @@ test('campaign table / a task without a result', async () => {
   }
 });
 
+test('campaign table / a merged draft that omits protected files is incomplete, but has not failed', async () => {
+  const { propose, build, endBuild, task, read } = await startOne();
+  await propose(task, BRIEF);
+  await endBuild(await build(BRIEF), BRIEF, 'passed', 'merged', true);
+  assert.match(await read(), /^incomplete . merged . .*protected files/);
+});
+
 test('campaign table / a missing event is queued, and after the retention expired', async () => {
   const { view } = await (await startCampaignScene()).start('acme/a');
   const states = [await view(), await view(Number.MAX_VALUE)].map(({ state, rows }) => `${state} ${rows[0]?.state}`);
