@@ -162,7 +162,9 @@ function createOps(core: Core): OpsApi {
           ? `${plural(logSync.stats().behind, 'log is', 'logs are')} behind`
           : 'the store is damaged';
       const revoked = findOwnRevocation(core) ? [{ name: 'org', ok: false, detail: 'this node is revoked' }] : [];
-      return [...revoked, { name: 'log', ok: isReady(), ...(!isReady() && { detail }) }];
+      const isCopying = isReady() && core.bodies?.isCaughtUp() === false;
+      const bodies = isCopying ? [{ name: 'bodies', ok: false, detail: 'copying large webhook bodies' }] : [];
+      return [...revoked, { name: 'log', ok: isReady(), ...(!isReady() && { detail }) }, ...bodies];
     },
     metrics,
   };

@@ -7,6 +7,7 @@ import { SESSION_STATE_BYTES } from '../../protocols/records/record.ts';
 import { CATCH_UP_WINDOW } from '../../protocols/wire/log-sync.ts';
 import { LEASE_MS, MAX_ATTEMPTS, RUNNING_INTERVAL_MS } from '../../protocols/work/dispatch.ts';
 import { REPLICATION_TIMEOUT_MS } from '../../roles/aggregator/aggregator.ts';
+import { BODY_WAIT_MS } from '../../roles/aggregator/body-replicator.ts';
 import { DRAIN_MS } from '../../roles/general/general.ts';
 import { FAILURE_THRESHOLD, PROBE_INTERVAL_MS } from '../../roles/general/tasks/breaker.ts';
 import { MAX_RESUMES } from '../../roles/general/workflow/session.ts';
@@ -44,6 +45,11 @@ export const MESH_LIMITS: readonly LimitTopic[] = [
         'Wait for a peer to copy the log at shutdown',
         duration(FINAL_REPLICATION_TIMEOUT_MS),
         'The node logs a warning.',
+      ],
+      [
+        'Wait of a starting aggregator for large webhook bodies',
+        `${duration(BODY_WAIT_MS.withPeer)}, or ${duration(BODY_WAIT_MS.alone)} if no other aggregator is live`,
+        'The node becomes ready, and keeps trying to copy them.',
       ],
       [
         'Silence on a connection',

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { globSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { PROJECTIONS } from '../../../../../daemon/node/agents.ts';
+import { computeBlobName } from '../../../../../protocols/blob-name.ts';
 import type { Epoch } from '../../../../../protocols/ids.ts';
 import { buildEventId, buildSlotId, logKey } from '../../../../../protocols/ids.ts';
 import { encodeRecord } from '../../../../../protocols/records/encode-record.ts';
@@ -448,6 +449,7 @@ function randomRecord(random: () => number): MeshRecord {
         { kind: random() < 0.5 ? 'pr_created' : 'pr_updated' },
       ),
     () => eventRecord(number, fields),
+    () => eventRecord(number, fields, { dataref: computeBlobName(Buffer.from([below(3)])) }),
     () => {
       const [repository, repositoryId] = [`acme/r${below(2)}`, below(3)];
       const data = { repositoryId, ...(random() < 0.5 && { knownAs: `acme/r${below(3)}` }) };
