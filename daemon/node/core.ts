@@ -6,7 +6,7 @@ import { PressureWatch, shouldReleaseBallast } from '../../operator/pressure-wat
 import type { Concern } from '../../protocols/api/operator.ts';
 import { errorMessage } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
-import { type RoleName, SOURCES } from '../../protocols/names.ts';
+import { SOURCES } from '../../protocols/names.ts';
 import { type GeneralLoad, type Health, NODE_LEVEL, type NodeCard } from '../../protocols/presence.ts';
 import { BodyReplicator } from '../../roles/aggregator/body-replicator.ts';
 import { withPolls } from '../../roles/aggregator/poll/polled-repositories.ts';
@@ -195,11 +195,10 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
   const late: LateBindings = {};
   const dispatcher = createDispatcher({ self: identity.peer }, { mesh, runtime, handler: createDispatchHandler(late) });
   const roster = new MeshRoster({ self: identity.peer }, { mesh, runtime, isRevoked: (peer) => revoked.has(peer) });
-  const listLivePeers = (role: RoleName) =>
+  const issuers = () =>
     roster.members().flatMap(({ peer, live, presence }) => {
-      return live && peer !== card.peer && presence.card.roles.includes(role) ? [peer] : [];
+      return live && peer !== card.peer && presence.card.roles.includes('orchestrator') ? [peer] : [];
     });
-  const issuers = () => listLivePeers('orchestrator');
   const recall = (peer: PeerId) => loadNodeHistory(peer, { dir: config.org.dir, tables, record });
   const orgPeers = new OrgPeers({ mesh, runtime, record, credentials: membership.credentials, issuers, recall });
   const isOfOrg = (peer: PeerId) =>
@@ -215,9 +214,8 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
     listRecordPositions(eventId, tables).flatMap(({ origin }) => (origin === identity.peer ? [] : [origin]));
   const blobs = new BlobSync({ store: store.blobs, mesh, runtime, writersOf });
   if (card.roles.includes('orchestrator')) replicateKeys(replica, blobs);
-  const hasLivePeer = () => listLivePeers('aggregator').length > 0;
   const bodies = card.roles.includes('aggregator')
-    ? new BodyReplicator({ journal: replica, blobs, store: store.blobs, tables, runtime, hasLivePeer })
+    ? new BodyReplicator({ journal: replica, blobs, store: store.blobs, tables, runtime })
     : undefined;
   const isMember = (peer: PeerId) => roster.members().some((member) => member.peer === peer);
   const isAlone = peers.length + mesh.sources().length === 0;

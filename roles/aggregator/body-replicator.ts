@@ -14,14 +14,12 @@ export interface BodyReplicatorParts {
   readonly store: Pick<BlobStore, 'notes'>;
   readonly tables: Tables;
   readonly runtime: Pick<Runtime, 'after' | 'log' | 'monotonic'>;
-  /** Whether another aggregator is live, which accepts webhooks while this one is not ready. */
-  readonly hasLivePeer: () => boolean;
 }
 
 /** A record may arrive through another node, before there is a connection to the node that has the body. */
 const RETRY_DELAYS_MS = [1_000, 4_000, 15_000, 30_000, 60_000, 60_000];
 /** Limits how long bodies delay the readiness of a starting node, because they may be lost already. */
-export const BODY_WAIT_MS = { withPeer: 60_000, alone: 6_000 } as const;
+export const BODY_WAIT_MS = 30_000;
 
 /** Replicates the bodies of truncated events from other aggregators: this one may be about to replace them. */
 export class BodyReplicator {
@@ -63,10 +61,9 @@ export class BodyReplicator {
    * when the node has all records. It stays true, so that a later body never stops the webhooks.
    */
   isCaughtUp(): boolean {
-    const { runtime, hasLivePeer } = this.#parts;
-    this.#firstCheckAt ??= runtime.monotonic();
-    const waitedMs = runtime.monotonic() - this.#firstCheckAt;
-    this.#hasCaughtUp ||= this.#pending === 0 || waitedMs >= BODY_WAIT_MS[hasLivePeer() ? 'withPeer' : 'alone'];
+    const now = this.#parts.runtime.monotonic();
+    this.#firstCheckAt ??= now;
+    this.#hasCaughtUp ||= this.#pending === 0 || now - this.#firstCheckAt >= BODY_WAIT_MS;
     return this.#hasCaughtUp;
   }
 

@@ -48,8 +48,8 @@ export const MESH_LIMITS: readonly LimitTopic[] = [
       ],
       [
         'Wait of a starting aggregator for large webhook bodies',
-        `${duration(BODY_WAIT_MS.withPeer)}, or ${duration(BODY_WAIT_MS.alone)} if no other aggregator is live`,
-        'The node becomes ready, and keeps trying to copy them.',
+        duration(BODY_WAIT_MS),
+        'The node becomes ready, and keeps trying. A rollout without volumes then loses the bodies that only the previous Pod has.',
       ],
       [
         'Silence on a connection',

@@ -31,7 +31,9 @@ test('e2e / a new aggregator is not ready while it lacks a large body, also afte
     await successor.start();
     await waitFor('the successor has the records', () => successor.core.isReady());
     assert.deepEqual(await listFailedChecks(), ['bodies'], start);
-    assert.equal((await successor.json('status')).pendingBodies, 1, start);
+    const { ready, pendingBodies } = await successor.json('status');
+    assert.deepEqual([ready, pendingBodies], [false, 1], start);
+    assert.match(await successor.text('status'), /copying 1 large webhook body/, start);
   }
 
   await old.start();

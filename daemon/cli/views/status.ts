@@ -35,10 +35,16 @@ function renderOpening(view: StatusView, display: Display): string[] {
   return view.ready && !view.isRevoked ? [problems, headline] : [headline, problems];
 }
 
-function renderHeadline({ name, ready, isRevoked, roles, uptimeMs }: StatusView, { paint }: Display): string {
+function renderHeadline(
+  { name, ready, isRevoked, roles, uptimeMs, pendingBodies }: StatusView,
+  { paint }: Display,
+): string {
   const readiness = ready ? paint.green('ready') : paint.red('not ready');
   const state = isRevoked ? paint.red('revoked') : readiness;
-  return `${paint.bold(sanitize(name))} is ${state}: ${roles.join(', ')}, up ${formatShortDuration(uptimeMs)}\n`;
+  const bodies = pendingBodies
+    ? `, copying ${plural(pendingBodies, 'large webhook body', 'large webhook bodies')}`
+    : '';
+  return `${paint.bold(sanitize(name))} is ${state}: ${roles.join(', ')}, up ${formatShortDuration(uptimeMs)}${bodies}\n`;
 }
 
 function renderOverview(view: StatusView, display: Display): string {

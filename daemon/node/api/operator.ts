@@ -171,7 +171,7 @@ async function collectSelfFacts({ loaded, core, roles, queries, servers }: Opera
     card,
     pid: process.pid,
     uptimeMs: Math.round(process.uptime() * 1_000),
-    ready: core.isReady() && !isRevoked,
+    ready: core.isReady() && core.bodies?.isCaughtUp() !== false && !isRevoked,
     isRevoked,
     ...(core.bodies?.pending ? { pendingBodies: core.bodies.pending } : {}),
     dataDir: config.node.dataDir,

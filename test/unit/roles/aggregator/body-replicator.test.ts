@@ -12,7 +12,7 @@ import { startedNode } from '../../../fakes/replica-node.ts';
 const BODY = Buffer.from('A long body.');
 
 /** Returns a replicator that has learnt of a body, whose holder is out of reach for so many requests. */
-async function hearOfBody(failures: number, hasLivePeer = true) {
+async function hearOfBody(failures: number) {
   const { replica, runtime, disk } = await startedNode('old');
   const journal: Pick<Journal, 'onCommit'> = {
     onCommit: (listener) => replica.onCommit((entries) => listener(entries.map((each) => ({ ...each, own: false })))),
@@ -21,7 +21,7 @@ async function hearOfBody(failures: number, hasLivePeer = true) {
   const get = async (blob: string) =>
     asked.push(blob) > failures ? BODY : Promise.reject(new MeshError('blob-missing', { blob }));
   const store = new MemoryBlobs();
-  const parts = { journal, blobs: { get }, store, tables: disk, runtime, hasLivePeer: () => hasLivePeer };
+  const parts = { journal, blobs: { get }, store, tables: disk, runtime };
   const replicator = new BodyReplicator(parts);
   const record = eventRecord(1);
   await replica.append({ ...record, event: { ...record.event, dataref: computeBlobName(BODY) } });
@@ -53,7 +53,6 @@ test('aggregator / bodies / one of a stalled aggregator does not delay those of 
     store: new MemoryBlobs(),
     tables: disk,
     runtime,
-    hasLivePeer: () => true,
   });
   const record = eventRecord(1);
   await replica.append({ ...record, event: { ...record.event, dataref: computeBlobName(BODY) } });
@@ -77,16 +76,14 @@ test('aggregator / bodies / a starting node is not caught up until it has copied
   assert.equal(replicator.isCaughtUp(), true);
 });
 
-for (const [name, waitMs] of Object.entries(BODY_WAIT_MS)) {
-  test(`aggregator / bodies / a lost one delays the start for a limited time: ${name}`, async () => {
-    const { replicator, runtime } = await hearOfBody(Number.POSITIVE_INFINITY, name === 'withPeer');
-    replicator.isCaughtUp();
-    await runtime.advance(waitMs - 1);
-    assert.equal(replicator.isCaughtUp(), false);
-    await runtime.advance(1);
-    assert.deepEqual([replicator.isCaughtUp(), replicator.pending], [true, 1]);
-  });
-}
+test('aggregator / bodies / a lost one delays the start for a limited time', async () => {
+  const { replicator, runtime } = await hearOfBody(Number.POSITIVE_INFINITY);
+  replicator.isCaughtUp();
+  await runtime.advance(BODY_WAIT_MS - 1);
+  assert.equal(replicator.isCaughtUp(), false);
+  await runtime.advance(1);
+  assert.deepEqual([replicator.isCaughtUp(), replicator.pending], [true, 1]);
+});
 
 test('aggregator / bodies / a restart resumes those that are missing', async () => {
   const { parts } = await hearOfBody(Number.POSITIVE_INFINITY);
