@@ -4,6 +4,7 @@ import { cpSync, mkdtempDisposableSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
+import { CHECK_INTERVAL_MS } from '../../../operator/health/report.ts';
 import type { StatusView } from '../../../protocols/api/operator.ts';
 import { DAEMON_IMAGE } from '../../../scripts/images/daemon-image.ts';
 import { installHelm } from '../../../scripts/packages/programs.ts';
@@ -34,10 +35,15 @@ test('cluster / quick start / leads from a clone to a mesh with credentials, wit
   const hasGenerals = async () => /^generals-0 .*online/m.test(await mindmesh('mindmesh', 'peers'));
   await waitFor('the generals to join', hasGenerals, 120_000);
   assert.match(await mindmesh('mindmesh', 'config', 'view'), /^org\.requireCredentials .* true$/m);
-  const { concerns }: StatusView = JSON.parse(await mindmesh('mindmesh', 'status', '--output=json'));
-  assert.deepEqual(
-    concerns.map(({ level, about }) => `${level} ${about}`),
-    ['warning github', 'warning ingest', 'warning model'],
-    JSON.stringify(concerns),
-  );
+  // A node's health is up to one interval old, so it may still describe the time before it had a credential.
+  const hasOnlySetupWarnings = async () => {
+    const { concerns }: StatusView = JSON.parse(await mindmesh('mindmesh', 'status', '--output=json'));
+    assert.deepEqual(
+      concerns.map(({ level, about }) => `${level} ${about}`),
+      ['warning github', 'warning ingest', 'warning model'],
+      JSON.stringify(concerns),
+    );
+    return true;
+  };
+  await waitFor('the next health report', hasOnlySetupWarnings, 3 * CHECK_INTERVAL_MS);
 });
