@@ -15,7 +15,7 @@ import { MeshError } from '../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
 import { timestamp } from '../../protocols/time.ts';
-import { formatUntrustedInput, parseBrief } from '../../protocols/work/proposal.ts';
+import { describeWaiverObstacle, parseBrief } from '../../protocols/work/proposal.ts';
 import { isHashPrefix, issueTextHash, MIN_HASH_PREFIX } from '../../roles/policy/text-hash.ts';
 import type { RepositoryAddresses } from '../../roles/ports/forge/platform.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
@@ -165,7 +165,8 @@ export class Approvals {
       const { textHash, code, eventId, slot, updated_at: at } = conversation;
       const what = `development of issue #${conversation.issue_number}`;
       if (brief !== undefined) {
-        const note = brief.untrusted === undefined ? '' : `; ${formatUntrustedInput(brief.untrusted)}`;
+        const obstacle = describeWaiverObstacle(brief);
+        const note = obstacle === undefined ? '' : `; ${obstacle}`;
         const change = brief.textHash === textHash ? brief.isObsolete && ', now obsolete' : ', then edited';
         const request = {
           subject,

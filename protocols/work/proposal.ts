@@ -35,6 +35,8 @@ const BriefSchema = z.object({
   base: z.string(),
   /** What the task read that an untrusted author may have written, such as `issues`. No waiver covers such a brief. */
   untrusted: z.string().optional(),
+  /** Its task could not check everything. No waiver covers it, so that a person sees its warning. */
+  isPartial: z.boolean().optional(),
   isObsolete: z.boolean().optional(),
 });
 export type Brief = z.infer<typeof BriefSchema>;
@@ -45,8 +47,10 @@ export function parseBrief(conversation: { readonly analysis?: unknown } | undef
   return AnalysisSchema.safeParse(conversation?.analysis).data?.brief;
 }
 
-export function formatUntrustedInput(input: string): string {
-  return `no waiver applies, because the general read ${input}`;
+/** Says why the task that wrote a brief rules out a waiver; undefined if it does not. */
+export function describeWaiverObstacle({ untrusted, isPartial }: Brief): string | undefined {
+  if (isPartial) return 'no waiver applies, because the brief may be incomplete';
+  return untrusted === undefined ? undefined : `no waiver applies, because the general read ${untrusted}`;
 }
 
 /** What a model proposes. */

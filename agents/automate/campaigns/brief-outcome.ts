@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { CampaignRow } from '../../../protocols/api/campaign.ts';
 import type { EventId } from '../../../protocols/ids.ts';
-import { formatUntrustedInput, type ProposalNote, parseBrief } from '../../../protocols/work/proposal.ts';
+import { describeWaiverObstacle, type ProposalNote, parseBrief } from '../../../protocols/work/proposal.ts';
 import { tableKey } from '../../../roles/ports/store/tables.ts';
 import { getConversation } from '../../../roles/replica/queries/conversation.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
@@ -62,11 +62,11 @@ export async function describeBrief(
     return { ...built, isEdited, detail: joinDetails(edit, built.detail) };
   }
   if (isObsolete) return { state: 'issue', detail: summary, builds };
-  const untrusted = brief?.untrusted && `(${formatUntrustedInput(brief.untrusted)})`;
+  const obstacle = brief && describeWaiverObstacle(brief);
   return {
     state: 'waiting-for-approval',
     isEdited,
-    detail: edit ?? joinDetails(untrusted, state.reason ?? summary),
+    detail: edit ?? joinDetails(obstacle && `(${obstacle})`, state.reason ?? summary),
     builds,
   };
 }

@@ -16,6 +16,7 @@ import { requireForge, type Survey, toIssueSubject } from './survey.ts';
 interface Announcement extends WrittenIssue {
   readonly text: string;
   readonly untrusted: string | undefined;
+  readonly isPartial: boolean;
   /** Absent if an earlier task wrote the text. */
   readonly origin?: MeshEvent;
   /** Wall-clock milliseconds. */
@@ -32,8 +33,15 @@ export async function announceBrief(
   survey: Survey,
   step: StepContext,
 ): Promise<string | undefined> {
-  const { number, url, textHash, untrusted, origin } = announcement;
-  const brief: Brief = { general: step.manifest.name, digest: survey.digest, textHash, base: survey.base, untrusted };
+  const { number, url, textHash, untrusted, isPartial, origin } = announcement;
+  const brief: Brief = {
+    general: step.manifest.name,
+    digest: survey.digest,
+    textHash,
+    base: survey.base,
+    untrusted,
+    ...(isPartial && { isPartial }),
+  };
   if (getBrief(toIssueSubject(number, step), step.parts.tables)?.textHash !== textHash)
     await recordBrief(brief, announcement, step);
   const how = `To approve this version of the brief for the developer agent, comment \`/mindmesh ok ${textHash.slice(0, CODE_DIGITS)}\``;
@@ -104,5 +112,6 @@ export async function recoverBrief(survey: Survey, step: StepContext): Promise<v
   const issue = await requireForge(step).issue({ repository, number: open.number }, signal);
   if (issue.state !== 'open' || issueTextHash(issue) !== open.textHash) return;
   const [text, at] = [`${issue.title}\n\n${issue.body}`, Math.min(open.stamp.at, survey.at)];
-  await announceBrief({ ...open, text, at, untrusted: 'an earlier proposal' }, survey, step);
+  const isPartial = open.stamp.partial !== undefined;
+  await announceBrief({ ...open, text, at, untrusted: 'an earlier proposal', isPartial }, survey, step);
 }

@@ -137,6 +137,10 @@ export async function publishProposal(
   }
   if (output === 'issue') return result;
   const [text, at] = [`${effect.body.title}\n\n${effect.body.text}`, Math.max(timestamp(parts.runtime), survey.at + 1)];
-  const instruction = await announceBrief({ ...issue, text, at, untrusted, origin: task.event }, survey, step);
+  const instruction = await announceBrief(
+    { ...issue, text, at, untrusted, isPartial, origin: task.event },
+    survey,
+    step,
+  );
   return { ...result, notes: instruction === undefined ? undefined : [instruction] };
 }

@@ -1,7 +1,7 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import type { Brief } from '../../../protocols/work/proposal.ts';
-import { isProposalText, parseBrief } from '../../../protocols/work/proposal.ts';
+import { describeWaiverObstacle, isProposalText, parseBrief } from '../../../protocols/work/proposal.ts';
 import { isWaiverEvent } from '../../../protocols/work/waiver.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { tableKey } from '../../ports/store/tables.ts';
@@ -43,8 +43,8 @@ export function matchesWaiver(
 ): boolean {
   const conversation = getRow(tables, 'conversations', subject);
   const brief = parseBrief(conversation);
-  if (conversation === undefined || brief?.textHash !== textHash || brief.untrusted !== undefined) return false;
-  if (brief.isObsolete) return false;
+  if (conversation === undefined || brief?.textHash !== textHash) return false;
+  if (brief.isObsolete || describeWaiverObstacle(brief) !== undefined) return false;
   const isListed = (pattern: string) => matchesRepository(pattern, conversation.repo_full_name);
   return waives.some(({ digest, repositories }) => digest === brief.digest && repositories.some(isListed));
 }

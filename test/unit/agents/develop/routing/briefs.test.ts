@@ -81,6 +81,7 @@ test('briefs / a waiver starts one once, on the node that has it, and records no
 
 const UNCOVERED = {
   'untrusted input': [briefRecord({ untrusted: 'issues' })],
+  'a partial brief': [briefRecord({ isPartial: true })],
   'another file': [briefRecord({ digest: 'e'.repeat(40) })],
   'an edited text': [briefRecord({ textHash: 'e'.repeat(64) })],
   'another repository': [{ ...briefRecord(), conversationId: 'other/app#9', repoFullName: 'other/app' }],
