@@ -10,14 +10,18 @@ export function campaignEventOf(repository: string, time = meshEvent({}).time): 
   return buildRepositoryEvent(meshEvent({ time }), campaign, repository);
 }
 
-/** Returns a function that calls a read tool in a task for this event, and returns what the model gets. */
-export function bindToolCalls(event: MeshEvent, parts: Partial<ToolContext>) {
+export function toToolContext(event: MeshEvent, parts: Partial<ToolContext>): ToolContext {
   const by = { general: 'any-general', cluster: 'test' };
   const { signal } = new AbortController();
+  return { ...locateEvent(event), labels: [], by, redact: maskSecrets, signal, ...parts };
+}
+
+/** Returns a function that calls a read tool in a task for this event, and returns what the model gets. */
+export function bindToolCalls(event: MeshEvent, parts: Partial<ToolContext>) {
   return async (tool: BuiltInToolName, args: object = {}): Promise<string> => {
     const checked = TOOLS[tool].check(JSON.stringify(args));
     if (!checked.ok) return `Refused: ${checked.problem}`;
-    const outcome = await checked.run({ ...locateEvent(event), labels: [], by, redact: maskSecrets, signal, ...parts });
+    const outcome = await checked.run(toToolContext(event, parts));
     return 'text' in outcome ? outcome.text : `Refused: ${'refusal' in outcome && outcome.refusal}`;
   };
 }

@@ -17,13 +17,12 @@ export async function downloadLog(log: string): Promise<string> {
 }
 
 /** Describes failed jobs with these logs, which are named `job0`, `job1` and so on. */
-export function readFailedJobs(logs: readonly string[], summary?: string) {
+export function readFailedJobs(logs: readonly (string | undefined)[], summary?: string) {
   const forge: Forge = Object.assign(new MemoryForge({}), {
-    checkOutput: async ({ name }: CheckRef) => ({
-      text: '',
-      annotations: [],
-      log: await downloadLog(logs[Number(name.slice(3))] ?? ''),
-    }),
+    checkOutput: async ({ name }: CheckRef) => {
+      const log = logs[Number(name.slice(3))];
+      return { text: '', annotations: [], log: log && (await downloadLog(log)) };
+    },
   });
   const failed = logs.map(
     (_, i) => ({ name: `job${i}`, status: 'completed', conclusion: 'failure', summary }) as const,

@@ -7,7 +7,7 @@ import type {
   Revision,
 } from '../../../roles/ports/code/git-reader.ts';
 import type { ChangedFile, Listing } from '../../../roles/ports/forge/forge.ts';
-import type { SearchRefusal } from './code-search.ts';
+import type { ToolRefusal } from './tool-refusal.ts';
 
 interface FileText {
   readonly text: string;
@@ -34,7 +34,7 @@ interface SearchResult extends GrepResult {
 export interface FileView {
   listPaths(): Promise<Listing<string>>;
   /** Returns undefined if there is no such file. */
-  read(path: string): Promise<FileText | SearchRefusal | undefined>;
+  read(path: string): Promise<FileText | ToolRefusal | undefined>;
   /** Returns what differs from the base of the change. */
   listChanges(): Promise<Listing<ChangedFile>>;
   grep(query: Omit<GrepQuery, keyof Revision>): Promise<SearchResult>;

@@ -11,6 +11,10 @@ import type { PatternLists } from '../../../roles/text/diff/naming.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import type { CodeSearch } from './code-search.ts';
 import type { FileView } from './file-view.ts';
+import type { ReadNeed, ToolRefusal } from './tool-refusal.ts';
+
+/** Result of one call of `ask_general`. */
+export type AskOutcome = { readonly text: string; readonly needs: ReadNeed } | ToolRefusal;
 
 /** What the node's tools can access. */
 export interface NodeAccess extends NodeTools {
@@ -62,7 +66,7 @@ export interface ToolContext {
   /** Absent: the task may not use the code tools (T11). */
   readonly code?: CodeAccess;
   /** Results of this turn's calls of `ask_general`, by their arguments. */
-  readonly answers?: ReadonlyMap<string, { readonly text: string } | { readonly refusal: string }> | undefined;
+  readonly answers?: ReadonlyMap<string, AskOutcome> | undefined;
   readonly signal: AbortSignal;
 }
 

@@ -129,7 +129,7 @@ export async function readFailedChecks(
     const similar = readable.filter(({ name }) => ` ${name} `.includes(` ${wanted} `));
     const job =
       readable.find(({ name }) => !wanted || name === wanted) ?? (similar.length === 1 ? similar[0] : undefined);
-    return (await job?.load())?.log;
+    return job && ((await job.load()).log ?? '');
   };
   return { text, caveats: [...caveats], readLog };
 }

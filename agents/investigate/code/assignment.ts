@@ -8,7 +8,7 @@ import { mayUseNodeTools } from '../../../roles/policy/allowed-tools.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
 import { findLastNode, isEnded } from '../../../roles/replica/tables/event-history.ts';
-import type { SearchRefusal } from '../../context/task/code-search.ts';
+import type { ToolRefusal } from '../../context/task/tool-refusal.ts';
 
 export interface Investigation {
   readonly event: MeshEvent;
@@ -25,7 +25,7 @@ export async function findInvestigation(
   caller: PeerId,
   signal: AbortSignal,
   parts: EventHistoryParts & { readonly runtime: Runtime },
-): Promise<Investigation | SearchRefusal> {
+): Promise<Investigation | ToolRefusal> {
   for (let waitedMs = 0; ; waitedMs += POLL_MS) {
     const { event, tasks } = await loadEventHistory(eventId, parts);
     const task = tasks.find((each) => each.slot === slot);

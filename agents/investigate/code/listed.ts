@@ -3,7 +3,7 @@ import { parseForgeHost } from '../../../protocols/repositories/repository-name.
 import { isSingleRepository, readRepositoryName } from '../../../protocols/repositories/repository-pattern.ts';
 import { deriveCapabilities, meetsNeed, parseForge } from '../../../protocols/work/capabilities.ts';
 import { matchesRepository } from '../../../roles/text/patterns/glob.ts';
-import type { SearchRefusal } from '../../context/task/code-search.ts';
+import type { ToolRefusal } from '../../context/task/tool-refusal.ts';
 import { listForgeHosts, listOrgCards, type MeshView, toMeshName } from '../alert-repository.ts';
 
 /** Returns the names and patterns of the repositories whose code some node of the org serves to investigations. */
@@ -52,7 +52,7 @@ export function suggestEntry(text: string, parts: MeshView): string {
   return [...(isPossible ? [name] : []), ...hosted].join(' or ');
 }
 
-export function refuseUnlisted(repository: string, where: string): SearchRefusal {
+export function refuseUnlisted(repository: string, where: string): ToolRefusal {
   return {
     refusal: `${JSON.stringify(repository.slice(0, 200))} is not in alerts.repositories of ${where}, so its changes are unknown. Only an operator can add it there.`,
   };

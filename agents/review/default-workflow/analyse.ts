@@ -32,7 +32,7 @@ import { type AnalysisPrompt, buildPrompt, listToolSpecs } from './prompt.ts';
 import { markCheckPending } from './publish.ts';
 import { judgeRelevance } from './relevance.ts';
 import type { AnalysisState } from './state.ts';
-import { markUnchecked } from './unchecked.ts';
+import { findUnchecked, markUnchecked } from './unchecked.ts';
 import { NO_DIFF } from './unread-diff.ts';
 
 /** The next step of the loop, or with `analysis` its result. */
@@ -135,7 +135,8 @@ async function continueAfter(
     return { transcript: turn.transcript, analysis: { ...analysis, ...proposing, ...(change && { claim: change }) } };
   }
   const { earlier = [] } = transcript.reviewing ?? {};
-  const batches = withBatch(transcript.batches, { scope, page, answer, model: turn.model }, earlier);
+  const batch = { scope, page, answer, model: turn.model, unchecked: findUnchecked(turn, step) };
+  const batches = withBatch(transcript.batches, batch, earlier);
   const requested = selectRequests([...(transcript.requested ?? []), ...specialists], step.task);
   const given = answer.findings.length > 0 ? places : [];
   const read = withShownCode({ ...turn.transcript, batches, requested }, 'given', given);

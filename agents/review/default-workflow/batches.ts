@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
 import type { IncompleteCause } from '../../../protocols/work/incomplete.ts';
 import { type Answer, AnswerSchema, type Incomplete, ROLLOUTS } from '../../../protocols/work/result.ts';
@@ -25,6 +26,8 @@ export const BatchesSchema = z.object({
   model: z.string(),
   /** Earlier remarks that remained open after the batch with their file. */
   leftOpen: z.array(z.string()),
+  /** Why an automation could not read all that it needed besides the diff. */
+  unchecked: z.string().optional(),
 });
 export type Batches = z.infer<typeof BatchesSchema>;
 
@@ -34,6 +37,7 @@ export interface AnsweredBatch {
   readonly page: DiffPage;
   readonly answer: Answer;
   readonly model: string;
+  readonly unchecked?: string;
 }
 
 export function withBatch(
@@ -51,6 +55,7 @@ export function withBatch(
     answer: fitAnswer(before === undefined ? answer : mergeAnswers(before.answer, answer)),
     model,
     leftOpen: [...new Set([...(before?.leftOpen ?? []), ...leftOpen.map(({ id }) => id)])],
+    ...omitUndefined({ unchecked: before?.unchecked ?? batch.unchecked }),
   };
 }
 
@@ -72,17 +77,22 @@ export function buildFinalAnswer(
  * @param scope undefined if the forge refused the diff
  * @param cause why the review stopped before the end of the diff
  */
-export function assessCompleteness(scope: ReviewScope | undefined, { cursor }: Batches, cause?: IncompleteCause) {
-  if (scope === undefined) return { state: 'partial', cause: cause ?? 'diff' } satisfies Incomplete;
+export function assessCompleteness(
+  scope: ReviewScope | undefined,
+  { cursor, unchecked }: Batches,
+  cause?: IncompleteCause,
+): Incomplete | undefined {
+  if (scope === undefined) return { state: 'partial', cause: cause ?? 'diff' };
   const unread = listUnreadFiles(scope.files, cursor);
-  if (unread.length === 0 && !scope.isCut) return undefined;
+  if (unread.length === 0 && !scope.isCut)
+    return unchecked === undefined ? undefined : { state: 'partial', cause: 'unchecked', problem: unchecked };
   const of = scope.files.filter((file) => findSkipReason(file) === undefined).length;
   const paths = unread.slice(0, MAX_UNREAD_PATHS).map(({ path }) => path.slice(0, 300));
   return {
     state: of > 0 && Object.keys(cursor).length === 0 ? 'not-done' : 'partial',
     cause: cause ?? (unread.every(lacksPatch) ? 'diff' : 'size'),
     unread: { files: unread.length, of, paths },
-  } satisfies Incomplete;
+  };
 }
 
 function pathOf({ path = '', pathNow = path }: EarlierRemark): string {

@@ -7,6 +7,7 @@ import type { ToolCall } from '../../../roles/ports/models/model.ts';
 import { isProposing } from '../../context/prompts/proposing.ts';
 import { findUsedCommand } from '../../context/prompts/reply.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
+import type { ReadNeed } from '../../context/task/tool-refusal.ts';
 import type { CallResult } from '../../runtime/loop/act.ts';
 import { TOOLS_ENDED } from '../../runtime/loop/think.ts';
 import { parseArguments } from '../../runtime/tools/tool.ts';
@@ -41,20 +42,30 @@ export function trackFailedReads(
 ): Record<string, string> {
   const failed = new Map(Object.entries(before ?? {}));
   // Calls of the same turn were chosen before the model saw the error, so they clear only earlier ones.
-  for (const { call, needs } of reads) {
-    const keys = toKeys(call);
-    for (const key of needs === undefined ? Object.values(keys) : [keys.retry]) failed.delete(key);
+  for (const { call, needs, outcome } of reads) {
+    const { retry, correction, excerpt, alternative } = toKeys(call);
+    failed.delete(retry);
+    // One call replaces one invalid call. If it fails too, its own error is kept.
+    const invalid = [...failed.keys()].filter((key) => key.startsWith(toPrefix(call)));
+    if (!failed.delete(correction) && invalid[0] !== undefined) failed.delete(invalid[0]);
+    if (outcome === 'done' && needs === 'nothing') for (const key of [excerpt, alternative]) failed.delete(key);
   }
   for (const { call, needs, text } of reads)
-    if (needs !== undefined) failed.set(toKeys(call)[needs], `${call.name}: ${truncate(text, MAX_ERROR_CHARS)}`);
+    if (needs !== 'nothing') failed.set(toKeys(call)[needs], `${call.name}: ${truncate(text, MAX_ERROR_CHARS)}`);
   return Object.fromEntries(failed);
 }
 
 /** Returns the keys of the errors that a call can clear. The order of its arguments and null values do not matter. */
-function toKeys({ name, arguments: raw }: ToolCall): Record<NonNullable<CallResult['needs']>, string> {
-  const args = parseArguments(raw) ?? {};
+function toKeys(call: ToolCall): Record<Exclude<ReadNeed, 'nothing'>, string> {
+  const args = parseArguments(call.arguments) ?? {};
   const given = Object.keys(args).filter((key) => args[key] !== null);
-  return { retry: `${name} ${JSON.stringify(args, given.sort())}`, correction: name, alternative: '*' };
+  const retry = `${call.name} ${JSON.stringify(args, given.sort())}`;
+  const excerpt = call.name === 'read_file' ? `lines ${JSON.stringify(args, ['path', 'base'])}` : retry;
+  return { retry, correction: toPrefix(call) + retry, excerpt, alternative: '*' };
+}
+
+function toPrefix({ name }: ToolCall): string {
+  return `invalid ${name}: `;
 }
 
 /** Marks an answer as partial, if the model could not read all that it needed, or is unsure. */
@@ -63,6 +74,12 @@ export function markUnchecked(analysis: Analysis, turn: LastTurn, step: StepCont
   const problem = describeUnread(turn) ?? describeDoubt(analysis.answer, step);
   if (problem === undefined) return analysis;
   return { ...analysis, incomplete: { state: 'partial', cause: 'unchecked', problem: step.parts.redact(problem) } };
+}
+
+/** Returns what one batch of a review could not read. Its confidence is about its findings, so it does not count. */
+export function findUnchecked(turn: LastTurn, step: StepContext): string | undefined {
+  const problem = mustCheckAll(step) ? describeUnread(turn) : undefined;
+  return problem && step.parts.redact(problem);
 }
 
 function describeUnread({ transcript: { messages, failedReads = {} }, isContextFull }: LastTurn): string | undefined {

@@ -4,8 +4,8 @@ import type { CodePlace } from '../../../protocols/work/code-place.ts';
 import { isWait, type Wait } from '../../../roles/general/workflow/waits.ts';
 import type { AuditedAction, TaskContext } from '../../../roles/general/workflow/workflow.ts';
 import type { Message, ToolCall } from '../../../roles/ports/models/model.ts';
-import type { SearchRefusal } from '../../context/task/code-search.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
+import type { ReadNeed } from '../../context/task/tool-refusal.ts';
 import { isAskCall } from '../tools/ask-general.ts';
 import type { TextResult } from '../tools/tool.ts';
 import { isLegacyFailureText } from './legacy.ts';
@@ -20,7 +20,8 @@ const MAX_CHARS_PER_TURN = 60_000;
 const MAX_WRITES = 5;
 
 /** Result of one call, for the model and the audit. */
-interface ToolResult extends TextResult, Pick<SearchRefusal, 'needs'> {
+interface ToolResult extends TextResult {
+  readonly needs: ReadNeed;
   readonly outcome: 'done' | 'refused' | 'failed';
 }
 
@@ -106,15 +107,9 @@ export function isFailedResult({ isError, text }: Extract<Message, { role: 'tool
   return isError ?? isLegacyFailureText(text);
 }
 
-const OVER_TURN_LIMIT = refuse(
-  'this turn has reached its limit of calls or output. Repeat the call in the next turn.',
-  'retry',
-);
+const OVER_TURN_LIMIT = refuse('this turn has reached its limit of calls or output. Repeat the call in the next turn.');
 const OVER_WRITE_LIMIT = refuse(`at most ${MAX_WRITES} writes are allowed per task.`);
-const CONTEXT_FULL = refuse(
-  'this result does not fit into your context window. Request less at a time.',
-  'alternative',
-);
+const CONTEXT_FULL = refuse('this result does not fit into your context window. Request less at a time.', 'excerpt');
 
 async function executeCall(
   call: ToolCall,
@@ -131,13 +126,15 @@ async function executeCall(
   try {
     const outcome = await tool.run(call.arguments, name);
     if (isWait(outcome)) return outcome;
-    return 'text' in outcome ? { outcome: 'done', ...outcome } : refuse(outcome.refusal, outcome.needs);
+    return 'text' in outcome
+      ? { outcome: 'done', needs: 'nothing', ...outcome }
+      : refuse(outcome.refusal, outcome.needs);
   } catch (error) {
     return toFailureResult(error, task);
   }
 }
 
-function refuse(reason: string, needs?: ToolResult['needs']): ToolResult {
+function refuse(reason: string, needs: ReadNeed = 'retry'): ToolResult {
   return { outcome: 'refused', text: `Refused: ${reason}`, needs };
 }
 

@@ -2,13 +2,13 @@ import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { ToolName } from '../../../protocols/manifest.ts';
 import { isWait, type Wait } from '../../../roles/general/workflow/waits.ts';
-import type { SearchRefusal } from '../../context/task/code-search.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
+import type { ToolRefusal } from '../../context/task/tool-refusal.ts';
 import { listMcpTools } from '../tools/node/mcp-calls.ts';
 import type { Intent, TextResult, Tool } from '../tools/tool.ts';
 import { TOOLS } from '../tools/tools.ts';
 
-type CallOutcome = TextResult | SearchRefusal | Wait;
+type CallOutcome = TextResult | ToolRefusal | Wait;
 
 /** A tool with everything that it works on. */
 interface CallableTool {

@@ -4,7 +4,8 @@ import { runWithTimeout } from '../../../roles/general/workflow/analysis.ts';
 import type { Retrieval, SearchHit } from '../../../roles/ports/code/retrieval.ts';
 import type { SourceRef, Sources } from '../../../roles/ports/code/sources.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { CodeSearch, SearchQuery, SearchRefusal, SearchTarget } from '../../context/task/code-search.ts';
+import type { CodeSearch, SearchQuery, SearchTarget } from '../../context/task/code-search.ts';
+import type { ToolRefusal } from '../../context/task/tool-refusal.ts';
 
 export interface CodeSearchParts {
   readonly sources: Sources;
@@ -47,7 +48,7 @@ export class IndexedCodeSearch implements CodeSearch {
     target: SearchTarget,
     question: SearchQuery,
     signal: AbortSignal,
-  ): Promise<readonly SearchHit[] | SearchRefusal> {
+  ): Promise<readonly SearchHit[] | ToolRefusal> {
     const run = this.#ensureIndexing(target, signal);
     const refusal = 'This repository is still being indexed. Continue without the search, or retry later.';
     const hits = run.ended.then(() => this.#query(target, question, run));

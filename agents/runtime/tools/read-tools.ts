@@ -3,8 +3,8 @@ import { truncate } from '../../../lib/truncate.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import type { Forge, ForgeCheck, IssueRef } from '../../../roles/ports/forge/forge.ts';
 import { cleanJson } from '../../../roles/text/markdown/untrusted.ts';
-import type { SearchRefusal } from '../../context/task/code-search.ts';
 import { type ToolContext, toIssueRef } from '../../context/task/tool-context.ts';
+import type { ToolRefusal } from '../../context/task/tool-refusal.ts';
 import { defineTool, type TextResult, type Tool } from './tool.ts';
 import {
   countFitting,
@@ -20,20 +20,23 @@ const NoArgumentsSchema = z.strictObject({});
 export const MAX_COMMENTS = 50;
 const MAX_CHECK_CHARS = 1_000;
 
-export const NO_ISSUE_REFUSAL: SearchRefusal = { refusal: 'This event is not about an issue or pull request.' };
+export const NO_ISSUE_REFUSAL: ToolRefusal = {
+  refusal: 'This event is not about an issue or pull request.',
+  needs: 'nothing',
+};
 
 /** Defines a tool that reads the forge. Anything missing is reported to the model, not thrown. */
 export function defineReadTool<A>(
   description: string,
   schema: z.ZodType<A>,
-  read: (args: A, toolContext: ToolContext, forge: Forge) => Promise<string | TextResult | SearchRefusal>,
+  read: (args: A, toolContext: ToolContext, forge: Forge) => Promise<string | TextResult | ToolRefusal>,
 ): Tool {
   return defineTool({
     access: 'read',
     description,
     arguments: schema,
     run: async (args, toolContext) => {
-      if (toolContext.forge === undefined) return { refusal: 'This node cannot read the forge.', needs: 'retry' };
+      if (toolContext.forge === undefined) return { refusal: 'This node cannot read the forge.' };
       const found = await read(args, toolContext, toolContext.forge);
       return typeof found === 'string' ? { text: found } : found;
     },
@@ -92,7 +95,7 @@ export const READ_CHECKS = defineReadTool(
   NoArgumentsSchema,
   async (_args, toolContext, forge) => {
     const { repository, sha, signal } = toolContext;
-    if (sha === undefined) return { refusal: 'This event has no commit.' };
+    if (sha === undefined) return { refusal: 'This event has no commit.', needs: 'nothing' };
     const { items, cut } = await forge.checks({ repository, sha }, signal);
     if (items.length === 0 && !cut) return 'This commit has no checks.';
     const ranked = items.toSorted((a, b) => rankCheck(a) - rankCheck(b));

@@ -4,8 +4,8 @@ import { cleanJson, cleanPlain } from '../../../roles/text/markdown/untrusted.ts
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import { redactJson } from '../../../roles/text/secrets/redact.ts';
 import { fenceUntrusted } from '../../context/prompts/fence.ts';
-import type { SearchRefusal } from '../../context/task/code-search.ts';
 import type { ShownLines } from '../../context/task/file-view.ts';
+import type { ToolRefusal } from '../../context/task/tool-refusal.ts';
 
 /** Maximum characters that one call returns: about 6 000 tokens. */
 const MAX_RESULT_CHARS = 24_000;
@@ -54,11 +54,11 @@ export function formatLinesResult(
   text: string,
   { from, to = Number.POSITIVE_INFINITY }: { readonly from: number; readonly to?: number },
   redact: Redact,
-): { readonly text: string; readonly shown: ShownLines } | SearchRefusal {
+): { readonly text: string; readonly shown: ShownLines } | ToolRefusal {
   const raw = text.split(/(?<=\n)/);
   const total = text === '' ? 0 : raw.length;
   if (total === 0) return { text: 'The file is empty.', shown: { from, to: 0, of: 0 } };
-  if (from > total) return { refusal: `The file ends with line ${total}.` };
+  if (from > total) return { refusal: `The file ends with line ${total}.`, needs: 'nothing' };
   // The whole file is masked, because the range may start within a private key.
   const lines = redact(cleanPlain(text).value).split('\n');
   const wanted = lines.slice(from - 1, Math.min(total, to, from - 1 + MAX_LINES));

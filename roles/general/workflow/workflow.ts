@@ -55,7 +55,7 @@ export type CodeAccess = (
 interface FailedRun {
   /** The pull request of its commit. */
   readonly pull?: number;
-  /** Returns the masked log of a failed job of the commit; by default, of the first. */
+  /** Returns the masked log of a failed job, by default the first: empty if unavailable, undefined for no such job. */
   readonly readLog: (job?: string) => Promise<string | undefined>;
   /** Whether the explanation would replace newer information on the pull request. */
   readonly isOutdated: () => Promise<boolean>;

@@ -489,6 +489,7 @@ function silenceSuite(lab: ForgeLab): void {
   });
   const cases: [string, Turn[], RegExp][] = [
     ['a missing file', [call('read_file', { path: 'absent.txt' }), silent], /^$/],
+    ['an unreadable file', [call('read_file', { path: 'blob.bin' }), call('list_paths'), silent], /not a text file/],
     ['a failed read', [call('list_issues'), call('list_paths'), silent], /^list_issues: .*no access/],
     ['invalid arguments', [call('list_paths', { depth: 'all' }), silent], /^list_paths: Refused/],
     ['an unknown tool', [call('shell'), silent], /^shell: Refused/],
@@ -507,7 +508,8 @@ function silenceSuite(lab: ForgeLab): void {
   test('proposal / a brief that was written after a failed read is partial until a complete task repeats it', async () => {
     const { run, campaign, last } = createScene(lab, 'pull-request', '', 'manual');
     const observe = async (...turns: Turn[]) => {
-      const { outcome, incomplete, proposal } = await run(campaign(), turns, { forge });
+      const { outcome, incomplete, proposal, brief } = await run(campaign(), turns, { forge });
+      assert.equal(brief?.isPartial, proposal?.isPartial);
       return [outcome, incomplete?.cause, proposal?.isPartial, (await last()).body.includes('may be incomplete')];
     };
     assert.deepEqual(await observe(call('list_pulls'), propose('A.')), ['opened', 'unchecked', true, true]);
@@ -524,6 +526,13 @@ function silenceSuite(lab: ForgeLab): void {
       const { run, event } = createScene(lab, 'comment', `tools: [${tools}]\n`);
       const { incomplete } = await run(event(), [call(tools, { unknown: 1 }), silent], { forge });
       assert.equal(incomplete?.cause, cause);
+    });
+
+    test(`proposal / a general that reviews with ${tools}, and finds nothing after an invalid call`, async () => {
+      const { run, toEvent } = createScene(lab, 'review', `tools: [read_diff, ${tools}]\n`, 'pull_request');
+      const event = toEvent(pullRequestEvent({ number: (await openChange(lab)).at.number }));
+      const { incomplete, read } = await run(event, [call(tools, { unknown: 1 }), silent], { forge });
+      assert.deepEqual([incomplete?.cause, read], [cause, 'model']);
     });
   }
 }

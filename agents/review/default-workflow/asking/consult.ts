@@ -8,7 +8,7 @@ import { loadAskedRecords } from '../../../../roles/replica/queries/questions.ts
 import { isEnded } from '../../../../roles/replica/tables/event-history.ts';
 import { countEventRecords } from '../../../../roles/replica/tables/record-positions.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';
-import type { ToolContext } from '../../../context/task/tool-context.ts';
+import type { AskOutcome, ToolContext } from '../../../context/task/tool-context.ts';
 import type { Transcript } from '../../../runtime/loop/transcript.ts';
 import { parseAskCall, toAskKey } from '../../../runtime/tools/ask-general.ts';
 import { countChargedTokens, formatReply, type Reply } from './answers.ts';
@@ -53,11 +53,13 @@ export async function consult(
   if ('wait' in replies) return replies;
   const room = Math.min(MAX_ANSWERS_CHARS, ROOM_SHARE * (transcript.room ?? Number.POSITIVE_INFINITY));
   const maxChars = Math.max(MIN_ANSWER_CHARS, Math.min(MAX_ANSWER_CHARS, Math.floor(room / replies.length)));
-  const toOutcome = ({ children, problems }: Round['calls'][number]) => {
-    if (children.length === 0) return { refusal: `${problems.join('; ')}.` };
+  const toOutcome = ({ children, problems }: Round['calls'][number]): AskOutcome => {
+    if (children.length === 0) return { refusal: `${problems.join('; ')}.`, needs: 'correction' };
     const own = replies.filter(({ child }) => children.includes(child));
     const texts = own.map((reply) => formatReply(reply, maxChars, step.toolContext.redact));
-    return { text: [...texts, ...problems.map((problem) => `${problem}.`)].join('\n\n') };
+    const isComplete = problems.length === 0 && own.every(({ task }) => task?.done && !task.done.result.incomplete);
+    const text = [...texts, ...problems.map((problem) => `${problem}.`)].join('\n\n');
+    return { text, needs: isComplete ? 'nothing' : 'correction' };
   };
   return {
     answers: new Map(round.calls.map((call) => [keys[call.index] ?? '', toOutcome(call)])),

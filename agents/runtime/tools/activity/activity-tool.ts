@@ -41,7 +41,7 @@ export function defineActivityTool<A>(
 ): Tool {
   return defineReadTool(description, schema, async (args, toolContext, forge) => {
     const activity = await forge.activity?.({ repository: toolContext.repository }, toolContext.signal);
-    if (activity === undefined) return { refusal: 'The repository was renamed or transferred.', needs: 'retry' };
+    if (activity === undefined) return { refusal: 'The repository was renamed or transferred.' };
     return read(args, { ...toolContext, forge, activity });
   });
 }

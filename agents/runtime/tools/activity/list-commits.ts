@@ -90,7 +90,10 @@ async function readCommit(hash: string, head: string, args: Arguments, context: 
   const { repository, activity, forge, redact, signal } = context;
   const commit = await activity.commit(hash.toLowerCase(), head);
   if (commit === undefined)
-    return { refusal: 'No such commit is in this history. For a commit of another tag, also pass that tag as "to".' };
+    return {
+      refusal: 'No such commit is in this history. For a commit of another tag, also pass that tag as "to".',
+      needs: 'correction',
+    };
   const about = formatTextResult('COMMIT', `${formatHeader(commit, context)}\n${commit.message}`, redact);
   const [base] = commit.parents;
   if (base === undefined) return { text: `This commit has no parent, so its files are not listed.\n${about}` };

@@ -68,7 +68,7 @@ async function listThreads(isPullRequest: boolean, args: Arguments, context: Act
   const words = splitWords(args.query);
   const { items: listed, cut } = await context.activity.threads(filter);
   // The list is current and needs no search quota, so the index serves only for what lies beyond it.
-  const { found = [], notes } = cut && words.length > 0 ? await searchRest(filter, words, context) : {};
+  const { found = [], notes, hasFailed } = cut && words.length > 0 ? await searchRest(filter, words, context) : {};
   const timeOf = ({ closedAt, updatedAt }: Thread) => (isClosed && closedAt) || updatedAt;
   const matches = [...new Map([...found, ...listed].map((each) => [each.number, each])).values()]
     .filter((each) => each.isPullRequest === isPullRequest)
@@ -80,7 +80,8 @@ async function listThreads(isPullRequest: boolean, args: Arguments, context: Act
   const formatRow = (each: Thread) =>
     formatThread(each, context) + (words.length > 0 ? formatExcerpt(each, context) : '');
   const size = words.length > 0 ? MAX_SEARCH_ROWS : undefined;
-  return { text: formatPage(isPullRequest ? 'PULLS' : 'ISSUES', { items, cut }, formatRow, { skip, size, notes }) };
+  const text = formatPage(isPullRequest ? 'PULLS' : 'ISSUES', { items, cut }, formatRow, { skip, size, notes });
+  return { text, ...(hasFailed && { needs: 'retry' }) };
 }
 
 /** A failed search, as at its rate limit, does not make the task wait. */
@@ -90,7 +91,7 @@ async function searchRest(filter: ThreadFilter, words: readonly string[], { acti
     return { found: await activity.search(filter, words), notes };
   } catch (error) {
     if (signal.aborted || !(error instanceof MeshError)) throw error;
-    return { notes: [`Only that list was searched: the search of the forge failed (${error.code}).`] };
+    return { notes: [`Only that list was searched: the search of the forge failed (${error.code}).`], hasFailed: true };
   }
 }
 
@@ -122,9 +123,9 @@ async function readThread(
 ): Promise<FileOutcome> {
   const { repository, activity, forge, redact, signal } = context;
   const thread = await activity.thread(number);
-  if (thread === undefined) return { refusal: `This repository has no #${number}.` };
+  if (thread === undefined) return { refusal: `This repository has no #${number}.`, needs: 'nothing' };
   if (thread.isPullRequest !== isPullRequest)
-    return { refusal: `#${number} is ${isPullRequest ? 'an issue' : 'a pull request'}.` };
+    return { refusal: `#${number} is ${isPullRequest ? 'an issue' : 'a pull request'}.`, needs: 'nothing' };
   const at = { repository, number };
   const change = isPullRequest ? await formatChange(await forge.changedFiles(at, signal), args, context) : undefined;
   if (change !== undefined && ('refusal' in change || args.diff || args.skip)) return change;

@@ -13,8 +13,8 @@ export async function readBaseFile(path: string, { files, isReadable }: FileCont
     items.find((each) => each.path === path);
   if (file === undefined) return cut ? unknown : files.read(path);
   if (!isReadable(file.previousPath ?? file.path) || !isReadable(file.path))
-    return { refusal: `${path} was renamed from or to an excluded path.` };
-  if (file.status === 'added') return { refusal: `The change adds ${path}.` };
+    return { refusal: `${path} was renamed from or to an excluded path.`, needs: 'nothing' };
+  if (file.status === 'added') return { refusal: `The change adds ${path}.`, needs: 'nothing' };
   if (file.isBinary) return { refusal: `${path} is not a text file.` };
   const head = file.status === 'removed' ? { text: '' } : await files.read(file.path);
   // The refusal would repeat a path that an untrusted author chose.

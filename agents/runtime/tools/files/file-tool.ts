@@ -2,10 +2,10 @@ import * as z from 'zod';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { UNSHARED } from '../../../../roles/ports/forge/share-read.ts';
 import { hasTooManyAlternatives, MAX_ALTERNATIVES } from '../../../../roles/text/patterns/search-glob.ts';
-import type { SearchRefusal } from '../../../context/task/code-search.ts';
 import type { FileView } from '../../../context/task/file-view.ts';
 import { createReadableFilter } from '../../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../../context/task/tool-context.ts';
+import type { ReadNeed, ToolRefusal } from '../../../context/task/tool-refusal.ts';
 import { defineTool, type TextResult, type Tool } from '../tool.ts';
 import { viewFiles } from './view-files.ts';
 
@@ -28,16 +28,17 @@ export const PlaceSchema = OneLineSchema.refine((glob) => !hasTooManyAlternative
 
 export const LineSchema = z.int().min(1).max(1_000_000);
 
-export type FileOutcome = TextResult | SearchRefusal;
+export type FileOutcome = TextResult | ToolRefusal;
 
 /** The same for a path that only matches excluded files, whose names are private too. */
-export const NO_FILE_REFUSAL: SearchRefusal = {
+export const NO_FILE_REFUSAL: ToolRefusal = {
   refusal:
     'No file matches this path. Paths start at the repository root; for a directory at any depth use **/name/**.',
+  needs: 'nothing',
 };
 
-export function refuseExcluded(path: string): SearchRefusal {
-  return { refusal: `${path} is excluded by the settings of the repository.` };
+export function refuseExcluded(path: string): ToolRefusal {
+  return { refusal: `${path} is excluded by the settings of the repository.`, needs: 'nothing' };
 }
 
 export interface FileContext extends ToolContext {
@@ -58,8 +59,7 @@ export function defineFileTool<A>(
     arguments: schema,
     run: async (args, toolContext) => {
       const ref = await resolveRef(toolContext);
-      if (ref === undefined)
-        return { refusal: 'The tag of this release was not found in the repository.', needs: 'retry' };
+      if (ref === undefined) return { refusal: 'The tag of this release was not found in the repository.' };
       return read(args, await createFileContext({ ...toolContext, ref }));
     },
   });
@@ -92,7 +92,12 @@ export async function refuseGitFailure(
     return await read;
   } catch (error) {
     if (signal.aborted || !(error instanceof MeshError)) throw error;
-    const needs = error.facts.what === 'grep' ? 'correction' : 'retry';
-    return { refusal: `The read failed: ${JSON.stringify(redact(error.message))}`, needs };
+    return { refusal: `The read failed: ${JSON.stringify(redact(error.message))}`, needs: classifyGitFailure(error) };
   }
+}
+
+function classifyGitFailure({ facts: { what, problem } }: MeshError): ReadNeed {
+  // The pattern is invalid, or the search is too slow.
+  if (what === 'grep') return 'correction';
+  return /^fatal: (?:There is no path |file .* has only \d+ lines?$)/m.test(String(problem)) ? 'nothing' : 'retry';
 }

@@ -62,7 +62,11 @@ export async function searchLines(
   const total = `${found.cut ? 'at least ' : ''}${matches.length}`;
   const incomplete = found.cut ? ['The search did not cover all files. Narrow it down.'] : [];
   const page = matches.slice(skip, skip + Math.min(MAX_MATCHES, Math.floor(MAX_LINES / (2 * context + 1))));
-  if (page.length === 0) return { refusal: [`There are ${total} matches.`, ...incomplete].join(' ') };
+  if (page.length === 0)
+    return {
+      refusal: [`There are ${total} matches.`, ...incomplete].join(' '),
+      needs: found.cut ? 'correction' : 'nothing',
+    };
   // Much context leaves room for few matches. The next ones show whether another page is worth a call.
   const further = matches.slice(skip + page.length, skip + MAX_LISTED_WITH_CONTEXT);
   const texts = await found.readFiles([...page, ...further].map(({ path }) => path));

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { ChangedFile, Listing } from '../../../../roles/ports/forge/forge.ts';
-import type { SearchRefusal } from '../../../context/task/code-search.ts';
 import { filterReadableFiles, filterReviewedFiles } from '../../../context/task/reviewed-paths.ts';
+import type { ToolRefusal } from '../../../context/task/tool-refusal.ts';
 import { formatDiffPage } from '../../../repository/diff/page-text.ts';
 import { type DiffPage, listHiddenFiles, nextPage, type PageOptions } from '../../../repository/diff/pages.ts';
 import { defineFileTool } from './file-tool.ts';
@@ -18,7 +18,7 @@ export const READ_DIFF = defineFileTool(
     const { files, workingFiles, redact } = context;
     const { items: all, cut } = await files.listChanges();
     const items = await (workingFiles ? filterReadableFiles : filterReviewedFiles)(all, context);
-    if (items.length === 0) return { refusal: 'There are no changed files.' };
+    if (items.length === 0) return { refusal: 'There are no changed files.', needs: cut ? 'retry' : 'nothing' };
     const shown = formatDiffPart({ items, cut }, part, { bytes: PART_BYTES, redact });
     return 'refusal' in shown ? shown : { text: shown.text };
   },
@@ -29,13 +29,13 @@ export function formatDiffPart(
   { items, cut }: Listing<ChangedFile>,
   part: number,
   { bytes, redact, notes: first = [] }: PageOptions & { readonly notes?: readonly string[] },
-): { readonly text: string; readonly page: DiffPage } | SearchRefusal {
+): { readonly text: string; readonly page: DiffPage } | ToolRefusal {
   const pages: DiffPage[] = [];
   while (pages.at(-1)?.isLast !== true && pages.length < MAX_PARTS) {
     pages.push(nextPage(items, pages.at(-1)?.cursor ?? {}, { bytes, redact }));
   }
   const page = pages[part - 1];
-  if (page === undefined) return { refusal: `There are only ${pages.length} parts.` };
+  if (page === undefined) return { refusal: `There are only ${pages.length} parts.`, needs: 'nothing' };
   const notes = [
     ...first,
     `Part ${part} of ${pages.length}; ${items.length} files.`,

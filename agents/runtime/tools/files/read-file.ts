@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { SearchRefusal } from '../../../context/task/code-search.ts';
+import type { ToolRefusal } from '../../../context/task/tool-refusal.ts';
 import { formatLinesResult, formatTextResult } from '../tool-result.ts';
 import { readBaseFile } from './base-file.ts';
 import {
@@ -50,10 +50,10 @@ async function explainMissingFile(
   path: string,
   { files, isReadable, redact }: FileContext,
   directoryHint: string,
-): Promise<SearchRefusal> {
+): Promise<ToolRefusal> {
   const { items } = await files.listPaths();
   if (items.some((each) => each.startsWith(`${path}/`) && isReadable(each)))
-    return { refusal: `${path} is a directory. ${directoryHint}` };
+    return { refusal: `${path} is a directory. ${directoryHint}`, needs: 'nothing' };
   const missing = `There is no file ${path}.`;
   const stem = toStem(path);
   const segments = new Set(path.split('/'));
@@ -62,8 +62,11 @@ async function explainMissingFile(
     .filter((each) => toStem(each) === stem && isReadable(each))
     .sort((a, b) => countShared(b) - countShared(a))
     .slice(0, MAX_SIMILAR_PATHS);
-  if (similar.length === 0) return { refusal: missing };
-  return { refusal: formatTextResult('PATHS', similar.join('\n'), redact, [`${missing} Similar paths:`]) };
+  if (similar.length === 0) return { refusal: missing, needs: 'nothing' };
+  return {
+    refusal: formatTextResult('PATHS', similar.join('\n'), redact, [`${missing} Similar paths:`]),
+    needs: 'nothing',
+  };
 }
 
 /** `src/User_Cart.ts` → `usercart`. */

@@ -10,13 +10,14 @@ import { getRow } from '../../../../roles/replica/tables/rows.ts';
 import { cleanPlain } from '../../../../roles/text/markdown/untrusted.ts';
 import { redactJsonText } from '../../../../roles/text/secrets/redact.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';
+import type { ToolRefusal } from '../../../context/task/tool-refusal.ts';
 import { parseArguments, type TextResult } from '../tool.ts';
 import { formatTextResult } from '../tool-result.ts';
 import { readText } from './fields.ts';
 import { toModelName } from './mcp-specs.ts';
 import { MAX_NODE_RESULT_CHARS, maskFailure, maskText } from './node-tool.ts';
 
-type McpOutcome = TextResult | { readonly refusal: string } | Wait;
+type McpOutcome = TextResult | ToolRefusal | Wait;
 
 interface McpTool {
   readonly hasEffect: boolean;
@@ -40,11 +41,13 @@ export function listMcpTools(step: StepContext): ReadonlyMap<string, McpTool> {
   const tools = listMcpServers(step).flatMap((server) =>
     server.allowed.map((tool): [string, McpTool] => {
       const hasEffect = server.approval.includes(tool);
-      const run = async (raw: string) => {
+      const run = async (raw: string): Promise<McpOutcome> => {
         const args = parseArguments(raw);
-        if (args === undefined) return { refusal: 'the arguments are not a JSON object' };
+        if (args === undefined) return { refusal: 'the arguments are not a JSON object', needs: 'correction' };
         const call = { server, tool, args };
-        return hasEffect ? callWithApproval(call, step) : { text: fence(await callTool(call, step), step) };
+        if (hasEffect) return callWithApproval(call, step);
+        const { text, isError } = await callTool(call, step);
+        return { text: fence(text, step), ...(isError && { needs: 'correction' }) };
       };
       return [toModelName(server.name, tool), { hasEffect, run }];
     }),
@@ -57,7 +60,8 @@ async function callTool({ server, tool, args }: McpCall, { task, toolContext: { 
   const { text, isError } = await server.call(tool, args, task.signal).catch((error: unknown) => {
     throw maskFailure(error, redact);
   });
-  return `${isError ? 'The tool reports an error: ' : ''}${redactJsonText(cleanPlain(text).value, redact)}`;
+  const masked = redactJsonText(cleanPlain(text).value, redact);
+  return { text: isError ? `The tool reports an error: ${masked}` : masked, isError };
 }
 
 function fence(text: string, { toolContext }: StepContext): string {
@@ -102,7 +106,7 @@ async function callWithApproval(call: McpCall, step: StepContext): Promise<McpOu
 
   await parts.journal.append(started);
   try {
-    const result = truncateWithCount(await callTool(call, step), MAX_RECORDED_CHARS);
+    const result = truncateWithCount((await callTool(call, step)).text, MAX_RECORDED_CHARS);
     await parts.journal.append(record('tool-ended', { result }) ?? ended);
     return { text: fence(result, step), wrote: true };
   } catch (error) {

@@ -43,7 +43,7 @@ export function defineNodeTool<A>({ label, run, ...spec }: NodeToolOptions<A>): 
       const report = await run(args, { ...toolContext, ...node }).catch((error: unknown) => {
         throw maskFailure(error, redact);
       });
-      if ('refusal' in report) return report;
+      if ('refusal' in report) return { ...report, needs: 'correction' };
       return { ...formatReport(label, report, redact), fields: redactJson(report.fields, redact) };
     },
   });

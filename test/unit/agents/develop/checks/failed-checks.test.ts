@@ -111,3 +111,8 @@ test('CI logs / a duration distinguishes failures only if it is part of their me
   assert.equal(identify('0.1s', '30s'), identify('0.2s', '30s'));
   assert.notEqual(identify('0.1s', '30s'), identify('0.1s', '0s'));
 });
+
+test('failed checks / a log that is not available differs from an unknown job', async () => {
+  const { readLog } = await readFailedJobs([undefined]);
+  assert.deepEqual([await readLog('job0'), await readLog('job1')], ['', undefined]);
+});

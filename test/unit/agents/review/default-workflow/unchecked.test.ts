@@ -7,11 +7,14 @@ const read = (name: string, args: string, needs?: CallResult['needs']): CallResu
   call: { id: '1', name, arguments: args },
   outcome: needs ? 'refused' : 'done',
   text: args,
-  needs,
+  needs: needs ?? 'nothing',
 });
 const failed = read('list_issues', '{"query":"a","state":"open"}', 'retry');
 const invalid = read('grep', '{"pattern":"("}', 'correction');
 const unavailable = read('search_code', '{"query":"tax"}', 'alternative');
+const alsoInvalid = read('grep', '{"pattern":"["}', 'correction');
+const tooLong = read('read_file', '{"path":"a.ts"}', 'excerpt');
+const absent = read('read_file', '{"path":"absent.ts"}', 'nothing');
 
 const CASES: [string, CallResult[][], CallResult[]][] = [
   ['a failed read', [[failed]], [failed]],
@@ -26,6 +29,12 @@ const CASES: [string, CallResult[][], CallResult[]][] = [
   ['an unavailable search and another tool', [[unavailable], [read('list_paths', '')]], []],
   ['an invalid pattern and a failed read', [[invalid], [failed]], [invalid, failed]],
   ['a corrected pattern', [[invalid], [read('grep', '{"pattern":"a"}')]], []],
+  ['a missing file', [[absent]], []],
+  ['an unavailable search and a missing file', [[unavailable], [absent]], [unavailable]],
+  ['one of two patterns was corrected', [[invalid, alsoInvalid], [read('grep', '{"pattern":"a"}')]], [alsoInvalid]],
+  ['a pattern was corrected at the second attempt', [[invalid], [alsoInvalid], [read('grep', '{"pattern":"a"}')]], []],
+  ['a long file and another file', [[tooLong], [read('read_file', '{"path":"b.ts"}')]], [tooLong]],
+  ['a long file and some of its lines', [[tooLong], [read('read_file', '{"path":"a.ts","toLine":50}')]], []],
   ['a deferred call that was then corrected', [[{ ...invalid, needs: 'retry' }], [invalid], [read('grep', '')]], []],
 ];
 for (const [id, turns, missing] of CASES) {

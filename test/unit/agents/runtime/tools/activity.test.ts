@@ -4,7 +4,8 @@ import { Secret } from '../../../../../daemon/config/secret.ts';
 import { GitHubForge } from '../../../../../daemon/github/forge.ts';
 import { parseGeneralFile } from '../../../../../protocols/definitions/general-file.ts';
 import { isActivityTool } from '../../../../../protocols/manifest.ts';
-import { bindToolCalls, campaignEventOf, listNumbers } from '../../../../support/call-tool.ts';
+import { readNeed } from '../../../../support/call-code-tool.ts';
+import { bindToolCalls, campaignEventOf, listNumbers, toToolContext } from '../../../../support/call-tool.ts';
 import { githubClient } from '../../../../support/emulated-github.ts';
 import { type ScriptedAnswer, scriptedHttp } from '../../../../support/scripted-http.ts';
 
@@ -28,7 +29,8 @@ async function start(t: TestContext, byPath: Readonly<Record<string, ScriptedAns
     return byPath[pathname] ?? answerWith(pathname === REPO ? { full_name: 'Acme/App', default_branch: 'main' } : page);
   });
   const forge = new GitHubForge({ github: githubClient(url, { token: new Secret('t', 'test') }) });
-  return { call: bindToolCalls(campaignEventOf('acme/app', TIME), { forge }), searches };
+  const event = campaignEventOf('acme/app', TIME);
+  return { call: bindToolCalls(event, { forge }), toolContext: toToolContext(event, { forge }), searches };
 }
 
 test('activity tools / a long list is fenced, paged and marked as incomplete', async (t) => {
@@ -70,9 +72,12 @@ for (const [status, header, value] of [
 ] as const) {
   test(`activity tools / the limit of the search (${status}, ${header}) stops only searches`, async (t) => {
     const headers = { [header]: value, 'x-ratelimit-reset': String(Math.floor(Date.now() / 1_000) + 60) };
-    const { call, searches } = await start(t, { '/search/issues': { ...answerWith({ items: [] }), status, headers } });
+    const { call, toolContext, searches } = await start(t, {
+      '/search/issues': { ...answerWith({ items: [] }), status, headers },
+    });
     await call('list_issues', { query: 'plain' });
     assert.match(await call('list_issues', { query: 'plain' }), /1 to 20 of.*failed \(github-rate-limited\)/s);
+    assert.equal(await readNeed('list_issues', { query: 'plain' }, toolContext), 'retry');
     assert.equal(searches.length, 1);
   });
 }

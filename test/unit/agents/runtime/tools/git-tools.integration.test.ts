@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { CommitReader } from '../../../../../daemon/workspace/reader/commit-reader.ts';
 import { LocalDirectory } from '../../../../../daemon/workspace/reader/local-directory.ts';
 import { MemoryForge } from '../../../../fakes/memory-forge.ts';
-import { call, unfence } from '../../../../support/call-code-tool.ts';
+import { call, readNeed, unfence } from '../../../../support/call-code-tool.ts';
 import { Checkout } from '../../../../support/checkout.ts';
 import { drawPrivateKey } from '../../../../support/seeded-data.ts';
 import { openWorkingFiles } from '../../../../support/working-files.ts';
@@ -207,6 +207,11 @@ test('general / git tools / a broken or catastrophic pattern is refused, and so 
   assert.match(await call('grep', { pattern: '^(a|aa)+$', regex: true }, toolContext), /^Refused: The read failed/);
   assert.match(await call('grep', { pattern: 'a' }, { ...toolContext, git }), /^Refused: .*timed out after/);
   assert.match(await call('grep', { pattern: 'a\nb' }, toolContext), /^Invalid: .*must be a single line/);
+  assert.equal(await readNeed('grep', { pattern: 'a(', regex: true }, toolContext), 'correction');
+  assert.equal(await readNeed('line_history', { path: 'a.txt' }, { ...toolContext, git }), 'retry');
+  assert.equal(await readNeed('line_history', { path: 'absent', line: 1 }, toolContext), 'nothing');
+  assert.equal(await readNeed('line_history', { path: 'a.txt', line: 3_000 }, toolContext), 'nothing');
+  assert.equal(await readNeed('grep', { pattern: 'a', path: 'absent' }, toolContext), 'nothing');
 });
 
 test('general / git tools / a total that is not complete says so', async () => {
