@@ -17,6 +17,7 @@ export async function readTextFiles(
   { git, sha, files: listed }: LocalCommit,
   paths: readonly string[],
   signal: AbortSignal,
+  decode = decodeUtf8,
 ): Promise<ReadonlyMap<string, string>> {
   const wanted = new Set([...new Set(paths)].slice(0, MAX_PATHS));
   if (wanted.size === 0) return new Map();
@@ -29,9 +30,16 @@ export async function readTextFiles(
     remaining -= file.bytes;
     return [file];
   });
-  const blobs = [...(await readBlobs(git, files, signal))];
-  const texts = blobs.filter(([, blob]) => !blob.subarray(0, BINARY_PROBE_BYTES).includes(0));
-  return new Map(texts.map(([path, blob]) => [path, String(blob)]));
+  const texts = new Map<string, string>();
+  for (const [path, blob] of await readBlobs(git, files, signal)) {
+    const text = decode(blob);
+    if (text !== undefined) texts.set(path, text);
+  }
+  return texts;
+}
+
+function decodeUtf8(blob: Buffer): string | undefined {
+  return blob.subarray(0, BINARY_PROBE_BYTES).includes(0) ? undefined : String(blob);
 }
 
 /** Returns contents by path, read by one process. @throws MeshError `git-failed` */

@@ -1,39 +1,57 @@
 import { MeshError } from '../../../protocols/errors.ts';
 import type { GrepQuery, GrepResult, LineMatch } from '../../../roles/ports/code/git-reader.ts';
 import { listCommitFiles } from '../shallow-clone.ts';
+import { widenAnchors } from './anchors.ts';
 import type { LocalCommit } from './git-directories.ts';
+import { grepUtf16, UTF16_MARK } from './grep-utf16.ts';
 import { matchParts } from './match-parts.ts';
 
 /** About 100 000 lines of code with their paths. */
 export const MAX_OUTPUT_BYTES = 16 * 2 ** 20;
 /** Pins the output format, which a checkout's configuration could change. */
-const FORMAT = ['-z', '-n', '-I', '--full-name', '--no-color', '--no-column', '--no-textconv'];
+const FORMAT = ['-z', '-n', '--full-name', '--no-color', '--no-column', '--no-textconv'];
 const NO_MATCH_CODE = 1;
 /** They are arguments of a process, and git compares each with every file. */
 const MAX_PATHSPECS = 200;
 
 /** @throws MeshError `git-failed` */
-export async function grepCommit(
-  { git, sha, files }: LocalCommit,
-  query: GrepQuery,
-  signal: AbortSignal,
-): Promise<GrepResult> {
+export async function grepCommit(commit: LocalCommit, query: GrepQuery, signal: AbortSignal): Promise<GrepResult> {
+  const { git, sha, files } = commit;
   const { pattern, syntax, ignoresCase, isWord, paths = [], select } = query;
   const search: Pick<GrepResult, 'sha' | 'matchParts'> = { sha, matchParts: (lines) => matchParts(query, lines) };
-  const flags = [...FORMAT, '--no-recurse-submodules', ...(ignoresCase ? ['-i'] : []), ...(isWord ? ['-w'] : [])];
   const selected = select && new Set(select((files ?? (await listCommitFiles(sha, git))).map(({ path }) => path)));
   if (selected?.size === 0) return { ...search, items: [], cut: false, isSelectionEmpty: true };
   const pathspecs = selected ? toPathspecs([...selected]) : paths.map((path) => `:(top)${path}`);
-  const operands = ['-e', pattern, sha, '--', ...pathspecs];
+  const run = async (options: readonly string[], locale: string) => {
+    const args = ['grep', ...FORMAT, '--no-recurse-submodules', ...options, sha, '--', ...pathspecs] as const;
+    const env = { GIT_LITERAL_PATHSPECS: '0', LC_ALL: locale };
+    const result = await git.read(args, MAX_OUTPUT_BYTES, { env, signal });
+    const items = parseMatches(String(result.output), sha).filter(({ path }) => selected?.has(path) ?? true);
+    return { ...result, items };
+  };
+  const flags = ['-I', ...(ignoresCase ? ['-i'] : []), ...(isWord ? ['-w'] : [])];
   // In the C locale, `.` matches one byte and case folding is ASCII-only.
-  const env = { GIT_LITERAL_PATHSPECS: '0', LC_ALL: 'C.UTF-8' };
-  const run = (engine: string) => git.read(['grep', engine, ...flags, ...operands], MAX_OUTPUT_BYTES, { env, signal });
-  const first = await run(syntax === 'fixed' ? '-F' : '-P');
-  const { code, output, problem, isCut } = first.problem.includes('USE_LIBPCRE') ? await run('-E') : first;
+  const runText = (engine: string, sought = pattern) => run([engine, ...flags, '-e', sought], 'C.UTF-8');
+  const regex = query.decodesText ? widenAnchors(pattern) : pattern;
+  const [first, marks] = await Promise.all([
+    syntax === 'fixed' ? runText('-F') : runText('-P', regex),
+    query.decodesText ? run(['-P', '-a', '-o', '-e', UTF16_MARK], 'C') : undefined,
+  ]);
+  const { code, items, problem, isCut } = first.problem.includes('USE_LIBPCRE') ? await runText('-E') : first;
   if (!isCut && code !== 0 && code !== NO_MATCH_CODE)
-    throw new MeshError('git-failed', { what: 'grep', problem }, { fix: 'Check the search pattern.' });
-  const items = parseMatches(String(output), sha).filter(({ path }) => selected?.has(path) ?? true);
-  return { ...search, items, cut: isCut || problem.includes('unable to read') };
+    throw new MeshError(
+      'git-failed',
+      { what: 'grep', problem: problem.replace(regex, () => pattern) },
+      { fix: 'Check the search pattern.' },
+    );
+  const marked = new Set(marks?.items.flatMap(({ path, line }) => (line === 1 ? [path] : [])));
+  const utf16 = await grepUtf16(commit, [...marked], query, signal);
+  return {
+    ...search,
+    items: [...items.filter(({ path }) => !utf16.decoded.has(path)), ...utf16.items],
+    cut: isCut || utf16.cut || problem.includes('unable to read'),
+    decoded: utf16.decoded,
+  };
 }
 
 /** Returns pathspecs that cover the files: their own paths, or else their directories, as deep as the limit allows. */

@@ -21,6 +21,11 @@ export function matchParts(query: GrepQuery, lines: readonly (readonly string[])
   throw new MeshError('git-failed', { what: 'grep', problem: 'the pattern is too slow' }, { fix: 'Simplify it.' });
 }
 
+/** False for Perl-only syntax, with which `matchParts` finds nothing. */
+export function hasEquivalent(query: GrepQuery): boolean {
+  return compile(query) !== undefined;
+}
+
 /** Returns a pattern that never matches a line feed, or undefined if there is no equivalent. */
 function compile({ pattern, syntax, ignoresCase }: GrepQuery): RegExp | undefined {
   if (syntax === 'fixed') return new RegExp(RegExp.escape(pattern), ignoresCase ? 'iu' : 'u');

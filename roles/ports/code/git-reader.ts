@@ -28,6 +28,11 @@ export interface GrepQuery extends Revision {
   readonly ignoresCase?: boolean;
   /** Matches whole words only. */
   readonly isWord?: boolean;
+  /**
+   * Searches files as an editor shows them: also in UTF-16, where `isWord` is ignored, and with anchors that skip a byte
+   * order mark or a carriage return. This reads all files twice, and requires a git with PCRE.
+   */
+  readonly decodesText?: boolean;
   /** Git pathspecs, in which `*` also matches `/`. Default: all files. */
   readonly paths?: readonly string[];
   /** In place of `paths`: picks the files to search from the paths of all files. */
@@ -40,6 +45,8 @@ export interface GrepResult extends Listing<LineMatch> {
   readonly sha: string;
   /** `select` picked no file. */
   readonly isSelectionEmpty?: true;
+  /** Texts of the searched files in UTF-16, which `readFiles` omits. */
+  readonly decoded?: ReadonlyMap<string, string>;
   /** Repeats the search in lines of which only parts may be seen. A match lies within one part. */
   matchParts(lines: readonly (readonly string[])[]): boolean[];
 }

@@ -50,26 +50,27 @@ export async function searchLines(
   tool = 'grep',
 ): Promise<FileOutcome> {
   const select = place ? (paths: readonly string[]) => selectPaths(place, paths.filter(isReadable)) : undefined;
-  const found = await files.grep({ pattern, syntax: regex ? 'regex' : 'fixed', ignoresCase: ignoreCase, select });
+  const syntax = regex ? 'regex' : 'fixed';
+  const found = await files.grep({ pattern, syntax, ignoresCase: ignoreCase, select, decodesText: true });
   if (found.isSelectionEmpty) return NO_FILE_REFUSAL;
+  const readFiles = async (paths: readonly string[]) =>
+    new Map([...(await found.readFiles(paths)), ...(found.decoded ?? [])]);
   const readable = new Set([...new Set(found.items.map(({ path }) => path))].filter(isReadable));
   const candidates = found.items.filter(({ path }) => readable.has(path));
-  const matches = await dropSecretMatches(candidates, found, redact);
+  const matches = await dropSecretMatches(candidates, { ...found, readFiles }, redact);
   if (matches.length === 0 && !found.cut) {
     const isMistaken = regex === undefined && REGEX_SYNTAX.test(pattern);
     return { text: isMistaken ? `${NO_MATCH} The pattern was read as exact text; for a regex, set regex.` : NO_MATCH };
   }
   const total = `${found.cut ? 'at least ' : ''}${matches.length}`;
   const incomplete = found.cut ? ['The search did not cover all files. Narrow it down.'] : [];
+  if (found.cut && regex && found.decoded?.size) incomplete.push('To search files in UTF-16, avoid Perl-only syntax.');
+  const needs = found.cut ? 'correction' : 'nothing';
   const page = matches.slice(skip, skip + Math.min(MAX_MATCHES, Math.floor(MAX_LINES / (2 * context + 1))));
-  if (page.length === 0)
-    return {
-      refusal: [`There are ${total} matches.`, ...incomplete].join(' '),
-      needs: found.cut ? 'correction' : 'nothing',
-    };
+  if (page.length === 0) return { refusal: [`There are ${total} matches.`, ...incomplete].join(' '), needs };
   // Much context leaves room for few matches. The next ones show whether another page is worth a call.
   const further = matches.slice(skip + page.length, skip + MAX_LISTED_WITH_CONTEXT);
-  const texts = await found.readFiles([...page, ...further].map(({ path }) => path));
+  const texts = await readFiles([...page, ...further].map(({ path }) => path));
   const source = { texts, redact, sought: pattern };
   const blocks = context === 0 ? formatLines(page, source) : formatWithContext(page, context, source);
   const preview = formatLines(further, source).map((line, index) => (index === 0 ? `Further matches:\n${line}` : line));
@@ -85,7 +86,7 @@ export async function searchLines(
     .slice(0, Math.min(shown.length, MAX_PLACES))
     .map(({ path, line }) => ({ path, from: Math.max(1, line - context), to: line + context }));
   // Already masked. Masking again would mistake `password.ts:12` for a secret.
-  return { text: formatTextResult('MATCHES', shown.join('\n'), (text) => text, notes), places };
+  return { text: formatTextResult('MATCHES', shown.join('\n'), (text) => text, notes), places, needs };
 }
 
 interface MatchSource {

@@ -7,6 +7,7 @@ import { formatTextResult } from '../tool-result.ts';
 import {
   defineFileTool,
   type FileContext,
+  type FileOutcome,
   LineSchema,
   PathSchema,
   refuseExcluded,
@@ -27,9 +28,10 @@ export const LINE_HISTORY = defineFileTool(
     if (!context.isReadable(path)) return refuseExcluded(path);
     const to = toLine ?? line;
     const lines = to === undefined ? undefined : { from: line ?? 1, to: Math.max(line ?? 1, to) };
-    const read = async () => {
+    const read = async (): Promise<FileOutcome> => {
       const { items, cut } = await context.files.listCommits({ path, lines, limit: MAX_COMMITS });
-      if (items.length === 0 && !cut) return { text: `No commit has ${lines ? 'these lines' : 'this path'}.` };
+      if (items.length === 0 && !cut)
+        return { refusal: `No commit has ${lines ? 'these lines' : 'this path'}.`, needs: 'nothing' };
       const commits = items.map((commit) => formatCommit(commit, context)).join('\n\n');
       const notes = cut ? ['The history is truncated: there may be older commits.'] : [];
       return { text: formatTextResult('COMMITS', commits, context.redact, notes) };

@@ -116,7 +116,7 @@ test('general / git tools / the developer sees its pull request and its uncommit
   assert.deepEqual([await read('a.txt'), await read('b.txt')], ['1: one\n2: two\n3: three', '1: b']);
   const history = (given: object) => call('line_history', { path: 'a.txt', ...given }, context);
   const messages = async (given: object) => listSubjects(await history(given));
-  assert.equal(await history({ line: 1 }), 'No commit has these lines.');
+  assert.equal(await history({ line: 1 }), 'Refused: No commit has these lines.');
   assert.deepEqual(await messages({ line: 2 }), ['Start']);
   assert.deepEqual(await messages({ line: 3 }), ['Use a digit', 'Start']);
   assert.deepEqual(await messages({ path: 'new.txt' }), ['Use a digit', 'Start']);
@@ -212,6 +212,48 @@ test('general / git tools / a broken or catastrophic pattern is refused, and so 
   assert.equal(await readNeed('line_history', { path: 'absent', line: 1 }, toolContext), 'nothing');
   assert.equal(await readNeed('line_history', { path: 'a.txt', line: 3_000 }, toolContext), 'nothing');
   assert.equal(await readNeed('grep', { pattern: 'a', path: 'absent' }, toolContext), 'nothing');
+});
+
+test('general / git tools / files in UTF-16 are searched and masked like others', async () => {
+  using checkout = new Checkout();
+  const encode = (text: string) => Buffer.from(`\uFEFF${text}`, 'utf16le');
+  checkout.commit({
+    'a.ps1': encode('one\r\nneedle größe\r\n'),
+    'b.rc': encode('NEEDLE\n').swap16(),
+    'key.txt': encode(KEY),
+    'logo.png': Buffer.from('\0\n\xff\xfen\0e\0e\0d\0l\0e\0', 'latin1'),
+    'd.txt': 'plain\n',
+    'mark.bin': Buffer.from('\xff\xfe\0\0', 'latin1'),
+    'private/c.ps1': encode('needle\n'),
+  });
+  const toolContext = checkout.toToolContext(excluding('!private/**'));
+  const search = (given: object) => call('grep', given, toolContext);
+  assert.equal(unfence(await search({ pattern: 'needle', ignoreCase: true })), 'a.ps1:2: needle größe\nb.rc:1: NEEDLE');
+  assert.equal(unfence(await search({ pattern: 'gr..e$', regex: true, path: '*.ps1' })), 'a.ps1:2: needle größe');
+  assert.equal(await search({ pattern: KEY.split('\n')[3]?.slice(0, 20) }), 'No line matches.');
+  assert.match(await search({ pattern: '(?<=n)eedle', regex: true }), /^Refused: .*did not cover all files/);
+  assert.equal(await readNeed('grep', { pattern: '(?<=n)eedle|plain', regex: true }, toolContext), 'correction');
+});
+
+test('general / git tools / anchors match beside a carriage return and a byte order mark', async () => {
+  using checkout = new Checkout();
+  checkout.commit({ 'a.txt': '\uFEFFfirst\r\n\r\nnode:20\r\na^b$\r\n' });
+  const search = (pattern: string) => call('grep', { pattern, regex: true }, checkout.toToolContext());
+  for (const [pattern, lines] of [
+    ['^first$', '1'],
+    ['(?i)^NODE:\\d+$|^first', '1,3'],
+    ['^$', '2'],
+    ['(?-m)^node:20$', '3'],
+    ['\\Anode|\\Afirst', '1,3'],
+    ['20\\z|first\\Z', '1,3'],
+    ['(?<=^|:)(first|20)', '1,3'],
+    ['a\\^b\\$', '4'],
+    ['\\Qa^b$\\E', '4'],
+    ['^a[[:digit:]^][^a]', '4'],
+    ['^\\p{^L}', '1,2'],
+  ] as const)
+    assert.equal((await search(pattern)).match(/(?<=^a\.txt:)\d/gm)?.join(), lines, pattern);
+  assert.match(await search('^a($'), /'\^a\(\$': missing/);
 });
 
 test('general / git tools / a total that is not complete says so', async () => {

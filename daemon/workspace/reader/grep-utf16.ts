@@ -1,0 +1,36 @@
+import { decodeText } from '../../../protocols/settings/text.ts';
+import type { GrepQuery, GrepResult } from '../../../roles/ports/code/git-reader.ts';
+import { splitLines } from '../../../roles/text/diff/hunks.ts';
+import { readTextFiles } from './blobs.ts';
+import type { LocalCommit } from './git-directories.ts';
+import { hasEquivalent, matchParts } from './match-parts.ts';
+
+/** Finds the byte order mark in the C locale. */
+export const UTF16_MARK = String.raw`^(?:\xff\xfe|\xfe\xff)`;
+
+/** Searches files in UTF-16, which git treats as binary. @throws MeshError `git-failed` */
+export async function grepUtf16(
+  commit: LocalCommit,
+  paths: readonly string[],
+  query: GrepQuery,
+  signal: AbortSignal,
+): Promise<Required<Pick<GrepResult, 'items' | 'cut' | 'decoded'>>> {
+  const decoded = await readTextFiles(commit, paths, signal, decodeUtf16);
+  const items = [...decoded].flatMap(([path, whole]) => {
+    const lines = splitLines(whole).map((line) => line.replace(/\r$/, ''));
+    const parts = lines.map((line) => [line]);
+    const isMatch = matchParts(query, parts);
+    return lines.flatMap((text, at) => (isMatch[at] ? [{ path, line: at + 1, text }] : []));
+  });
+  return {
+    items,
+    decoded,
+    cut: decoded.size < paths.length || (!hasEquivalent(query) && decoded.values().some(Boolean)),
+  };
+}
+
+/** A binary file may start like UTF-16. It has no lines. */
+function decodeUtf16(blob: Buffer): string {
+  const text = decodeText(blob);
+  return text.includes('\0') ? '' : text;
+}
