@@ -45,14 +45,21 @@ export function trackFailedReads(
   for (const { call, needs, outcome } of reads) {
     const { retry, correction, excerpt, alternative } = toKeys(call);
     failed.delete(retry);
+    // A missing file is an answer only to its own call.
+    if (outcome !== 'done' && needs === 'nothing') continue;
     // One call replaces one invalid call. If it fails too, its own error is kept.
     const invalid = [...failed.keys()].filter((key) => key.startsWith(toPrefix(call)));
     if (!failed.delete(correction) && invalid[0] !== undefined) failed.delete(invalid[0]);
-    if (outcome === 'done' && needs === 'nothing') for (const key of [excerpt, alternative]) failed.delete(key);
+    if (needs === 'nothing') for (const key of [excerpt, alternative]) failed.delete(key);
   }
   for (const { call, needs, text } of reads)
-    if (needs !== 'nothing') failed.set(toKeys(call)[needs], `${call.name}: ${truncate(text, MAX_ERROR_CHARS)}`);
+    if (needs !== 'nothing') failed.set(toKeys(call)[needs], `${call.name}: ${describeFailure(text)}`);
   return Object.fromEntries(failed);
+}
+
+/** Omits the fenced data of a result that failed in part. */
+function describeFailure(text: string): string {
+  return truncate(text.replace(/^<<<.*/ms, '').trim() || 'The tool reported an error.', MAX_ERROR_CHARS);
 }
 
 /** Returns the keys of the errors that a call can clear. The order of its arguments and null values do not matter. */

@@ -31,6 +31,7 @@ const CASES: [string, CallResult[][], CallResult[]][] = [
   ['a corrected pattern', [[invalid], [read('grep', '{"pattern":"a"}')]], []],
   ['a missing file', [[absent]], []],
   ['an unavailable search and a missing file', [[unavailable], [absent]], [unavailable]],
+  ['an invalid pattern and a missing path', [[invalid], [read('grep', '{"path":"absent"}', 'nothing')]], [invalid]],
   ['one of two patterns was corrected', [[invalid, alsoInvalid], [read('grep', '{"pattern":"a"}')]], [alsoInvalid]],
   ['a pattern was corrected at the second attempt', [[invalid], [alsoInvalid], [read('grep', '{"pattern":"a"}')]], []],
   ['a long file and another file', [[tooLong], [read('read_file', '{"path":"b.ts"}')]], [tooLong]],
@@ -45,3 +46,9 @@ for (const [id, turns, missing] of CASES) {
     );
   });
 }
+
+test('unchecked / the error of a result that failed in part omits its data', () => {
+  const text = 'The search did not cover all files.\n<<<MATCHES 1\na.ts:1: a\nMATCHES 1>>>';
+  const failures = trackFailedReads({}, [{ ...invalid, outcome: 'done', text }]);
+  assert.deepEqual(Object.values(failures), ['grep: The search did not cover all files.']);
+});
