@@ -78,7 +78,14 @@ export function overridesSuite(lab: ForgeLab): void {
     await set('closed');
     await bob.push({ branch: head, files: { 'closed.txt': 'more\n' } });
     await set('open');
-    assert.ok((await forge.pushers?.(at, SIGNAL))?.items.some((login) => login !== 'alice'));
+    const namesAnother = async () => {
+      const { items, cut } = (await forge.pushers?.(at, SIGNAL)) ?? assert.fail('no pushers');
+      const isNamed = items.some((login) => login !== 'alice');
+      // GitHub records a push a moment after it.
+      assert.ok(isNamed || cut, 'the list claims to be complete');
+      return isNamed;
+    };
+    await waitFor('its record', namesAnother, 30_000);
   });
 
   test('a merged pull request keeps its head when its branch moves on', async () => {
