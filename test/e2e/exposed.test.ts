@@ -13,6 +13,7 @@ import { enrol } from '../../daemon/credentials/enrol.ts';
 import { readIssuer, readMember, writeOrgFile } from '../../daemon/credentials/org-files.ts';
 import { createOrg, issueMemberFile } from '../../daemon/credentials/org-folder.ts';
 import { pickPort } from '../../daemon/dev/ports.ts';
+import { STARTUP_GRACE_MS } from '../../operator/concerns/concern.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import { ANSWER } from '../fakes/scripted-model.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -204,6 +205,8 @@ describe('e2e / exposed', { timeout: 120_000 }, () => {
     };
     await restartAfter(5);
     await waitFor('a new credential', () => (eu.core.membership.facts()?.endsAt ?? 0) > Date.now());
+    // Before that, the issuer tells the node to ask again, which it does only after 20 s.
+    await waitFor('the issuer has met its peers', () => issuer.core.mesh.listeningMs() >= STARTUP_GRACE_MS);
     await restartAfter(14);
     await waitFor('the fix', async () => /has\s+expired[\s\S]*org\s+invite/.test(await eu.text('status')));
     await eu.stop();
