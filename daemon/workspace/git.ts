@@ -18,7 +18,7 @@ export interface GitOptions {
 }
 
 export interface GitCall {
-  readonly input?: string;
+  readonly input?: string | Buffer;
   /** Passed in the environment of this one process, never in its arguments or on the disk. */
   readonly credential?: GitCredential;
   readonly env?: Readonly<Record<string, string>>;

@@ -5,8 +5,8 @@ import { readTextFiles } from './blobs.ts';
 import type { LocalCommit } from './git-directories.ts';
 import { hasEquivalent, matchParts } from './match-parts.ts';
 
-/** Finds the byte order mark in the C locale. */
-export const UTF16_MARK = String.raw`^(?:\xff\xfe|\xfe\xff)`;
+/** Finds the byte order mark in the C locale. It has raw bytes, because only a git with PCRE knows their escapes. */
+export const UTF16_MARK = Buffer.from('^(\xff\xfe|\xfe\xff)\n', 'latin1');
 
 /** Searches files in UTF-16, which git treats as binary. @throws MeshError `git-failed` */
 export async function grepUtf16(
@@ -14,7 +14,7 @@ export async function grepUtf16(
   paths: readonly string[],
   query: GrepQuery,
   signal: AbortSignal,
-): Promise<Required<Pick<GrepResult, 'items' | 'cut' | 'decoded'>>> {
+): Promise<Required<Pick<GrepResult, 'items' | 'cut' | 'decoded' | 'isCutBySyntax'>>> {
   const decoded = await readTextFiles(commit, paths, signal, decodeUtf16);
   const items = [...decoded].flatMap(([path, whole]) => {
     const lines = splitLines(whole).map((line) => line.replace(/\r$/, ''));
@@ -22,11 +22,8 @@ export async function grepUtf16(
     const isMatch = matchParts(query, parts);
     return lines.flatMap((text, at) => (isMatch[at] ? [{ path, line: at + 1, text }] : []));
   });
-  return {
-    items,
-    decoded,
-    cut: decoded.size < paths.length || (!hasEquivalent(query) && decoded.values().some(Boolean)),
-  };
+  const isCutBySyntax = !hasEquivalent(query) && decoded.values().some(Boolean);
+  return { items, decoded, cut: decoded.size < paths.length, isCutBySyntax };
 }
 
 /** A binary file may start like UTF-16. It has no lines. */

@@ -11,6 +11,8 @@ export const MAX_OUTPUT_BYTES = 16 * 2 ** 20;
 /** Pins the output format, which a checkout's configuration could change. */
 const FORMAT = ['-z', '-n', '--full-name', '--no-color', '--no-column', '--no-textconv'];
 const NO_MATCH_CODE = 1;
+/** POSIX reads these differently: an escape of anything but an operator, an escape in a class, and a special group. */
+const PERL_SYNTAX = /\\[^.[\](){}*+?|^$\\]|\[[^\]]*\\|\(\?/;
 /** They are arguments of a process, and git compares each with every file. */
 const MAX_PATHSPECS = 200;
 
@@ -22,12 +24,13 @@ export async function grepCommit(commit: LocalCommit, query: GrepQuery, signal: 
   const selected = select && new Set(select((files ?? (await listCommitFiles(sha, git))).map(({ path }) => path)));
   if (selected?.size === 0) return { ...search, items: [], cut: false, isSelectionEmpty: true };
   const pathspecs = selected ? toPathspecs([...selected]) : paths.map((path) => `:(top)${path}`);
-  const run = async (options: readonly string[], locale: string) => {
+  const run = async (options: readonly string[], locale: string, input?: Buffer) => {
     const args = ['grep', ...FORMAT, '--no-recurse-submodules', ...options, sha, '--', ...pathspecs] as const;
     const env = { GIT_LITERAL_PATHSPECS: '0', LC_ALL: locale };
-    const result = await git.read(args, MAX_OUTPUT_BYTES, { env, signal });
-    const items = parseMatches(String(result.output), sha).filter(({ path }) => selected?.has(path) ?? true);
-    return { ...result, items };
+    const { code, output, problem, isCut } = await git.read(args, MAX_OUTPUT_BYTES, { env, signal, input });
+    const items = parseMatches(String(output), sha).filter(({ path }) => selected?.has(path) ?? true);
+    const hasFailed = !isCut && code !== 0 && code !== NO_MATCH_CODE;
+    return { items, problem, hasFailed, cut: hasFailed || isCut || problem.includes('unable to read') };
   };
   const flags = ['-I', ...(ignoresCase ? ['-i'] : []), ...(isWord ? ['-w'] : [])];
   // In the C locale, `.` matches one byte and case folding is ASCII-only.
@@ -35,10 +38,11 @@ export async function grepCommit(commit: LocalCommit, query: GrepQuery, signal: 
   const regex = query.decodesText ? widenAnchors(pattern) : pattern;
   const [first, marks] = await Promise.all([
     syntax === 'fixed' ? runText('-F') : runText('-P', regex),
-    query.decodesText ? run(['-P', '-a', '-o', '-e', UTF16_MARK], 'C') : undefined,
+    query.decodesText ? run(['-E', '-a', '-o', '-f', '-'], 'C', UTF16_MARK) : undefined,
   ]);
-  const { code, items, problem, isCut } = first.problem.includes('USE_LIBPCRE') ? await runText('-E') : first;
-  if (!isCut && code !== 0 && code !== NO_MATCH_CODE)
+  const lacksPcre = first.hasFailed && first.problem.includes('not compiled with USE_LIBPCRE');
+  const { items, problem, hasFailed, cut } = lacksPcre ? await runText('-E') : first;
+  if (hasFailed)
     throw new MeshError(
       'git-failed',
       { what: 'grep', problem: problem.replace(regex, () => pattern) },
@@ -46,10 +50,13 @@ export async function grepCommit(commit: LocalCommit, query: GrepQuery, signal: 
     );
   const marked = new Set(marks?.items.flatMap(({ path, line }) => (line === 1 ? [path] : [])));
   const utf16 = await grepUtf16(commit, [...marked], query, signal);
+  const isMisread = lacksPcre && query.decodesText === true && (regex !== pattern || PERL_SYNTAX.test(pattern));
+  const isCutBySyntax = isMisread || utf16.isCutBySyntax;
   return {
     ...search,
     items: [...items.filter(({ path }) => !utf16.decoded.has(path)), ...utf16.items],
-    cut: isCut || utf16.cut || problem.includes('unable to read'),
+    cut: cut || marks?.cut === true || utf16.cut || isCutBySyntax,
+    isCutBySyntax,
     decoded: utf16.decoded,
   };
 }

@@ -30,7 +30,7 @@ export interface GrepQuery extends Revision {
   readonly isWord?: boolean;
   /**
    * Searches files as an editor shows them: also in UTF-16, where `isWord` is ignored, and with anchors that skip a byte
-   * order mark or a carriage return. This reads all files twice, and requires a git with PCRE.
+   * order mark or a carriage return. This reads all files twice.
    */
   readonly decodesText?: boolean;
   /** Git pathspecs, in which `*` also matches `/`. Default: all files. */
@@ -43,6 +43,8 @@ export interface GrepQuery extends Revision {
 export interface GrepResult extends Listing<LineMatch> {
   /** The commit that `ref` resolved to. */
   readonly sha: string;
+  /** It is `cut` because of the pattern, which needs PCRE where there is none: in UTF-16, or in this git. */
+  readonly isCutBySyntax?: boolean;
   /** `select` picked no file. */
   readonly isSelectionEmpty?: true;
   /** Texts of the searched files in UTF-16, which `readFiles` omits. */

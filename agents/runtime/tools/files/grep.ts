@@ -63,8 +63,8 @@ export async function searchLines(
     return { text: isMistaken ? `${NO_MATCH} The pattern was read as exact text; for a regex, set regex.` : NO_MATCH };
   }
   const total = `${found.cut ? 'at least ' : ''}${matches.length}`;
-  const incomplete = found.cut ? ['The search did not cover all files. Narrow it down.'] : [];
-  if (found.cut && regex && found.decoded?.size) incomplete.push('To search files in UTF-16, avoid Perl-only syntax.');
+  const fix = found.isCutBySyntax ? 'Use an exact text, or a POSIX regex without anchors.' : 'Narrow it down.';
+  const incomplete = found.cut ? [`The search did not cover all files. ${fix}`] : [];
   const needs = found.cut ? 'correction' : 'nothing';
   const page = matches.slice(skip, skip + Math.min(MAX_MATCHES, Math.floor(MAX_LINES / (2 * context + 1))));
   if (page.length === 0) return { refusal: [`There are ${total} matches.`, ...incomplete].join(' '), needs };

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
+import { Git } from '../../../../../daemon/workspace/git.ts';
 import { CommitReader } from '../../../../../daemon/workspace/reader/commit-reader.ts';
 import { LocalDirectory } from '../../../../../daemon/workspace/reader/local-directory.ts';
 import { MemoryForge } from '../../../../fakes/memory-forge.ts';
@@ -254,6 +255,35 @@ test('general / git tools / anchors match beside a carriage return and a byte or
   ] as const)
     assert.equal((await search(pattern)).match(/(?<=^a\.txt:)\d/gm)?.join(), lines, pattern);
   assert.match(await search('^a($'), /'\^a\(\$': missing/);
+});
+
+/** Makes git fail whenever it gets this option. */
+function failGitOn(t: TestContext, option: string, problem: string) {
+  const { read } = Git.prototype;
+  t.mock.method(Git.prototype, 'read', async function (this: Git, ...given: Parameters<Git['read']>) {
+    if (given[0].includes(option)) return { code: 128, output: Buffer.alloc(0), isCut: false, problem };
+    return read.apply(this, given);
+  });
+}
+
+test('general / git tools / a search is incomplete if git fails to list the files in UTF-16', async (t) => {
+  using checkout = new Checkout();
+  checkout.commit({ 'a.ps1': Buffer.from('\uFEFFneedle\n', 'utf16le') });
+  failGitOn(t, '-a', 'fatal: Out of memory, malloc failed');
+  const found = await call('grep', { pattern: 'needle' }, checkout.toToolContext());
+  assert.match(found, /^Refused: .*did not cover all files\. Narrow it down\.$/);
+});
+
+test('general / git tools / a git without PCRE searches UTF-16, and reports patterns that it misreads', async (t) => {
+  using checkout = new Checkout();
+  checkout.commit({ 'a.ps1': Buffer.from('\uFEFFneedle\n', 'utf16le'), 'b.txt': 'node:20.1\r\n' });
+  failGitOn(t, '-P', 'fatal: cannot use Perl-compatible regexes when not compiled with USE_LIBPCRE');
+  const search = (pattern: string, regex = true) => call('grep', { pattern, regex }, checkout.toToolContext());
+  assert.equal(unfence(await search('needle', false)), 'a.ps1:1: needle');
+  assert.match(await search('needle|[^a]0\\.1'), /^Matches 1 to 2 of 2;/);
+  assert.equal(await search('thread|pin'), 'No line matches.');
+  for (const pattern of ['node:\\d', '20.1$', 'node[\\]:]2'])
+    assert.match(await search(pattern), /^Refused: .*did not cover all files\. Use an exact text/, pattern);
 });
 
 test('general / git tools / a total that is not complete says so', async () => {
