@@ -16,11 +16,19 @@ export async function grepUtf16(
   signal: AbortSignal,
 ): Promise<Required<Pick<GrepResult, 'items' | 'cut' | 'decoded' | 'isCutBySyntax'>>> {
   const decoded = await readTextFiles(commit, paths, signal, decodeUtf16);
+  const match = (lines: readonly string[]) =>
+    matchParts(
+      query,
+      lines.map((line) => [line]),
+    );
   const items = [...decoded].flatMap(([path, whole]) => {
-    const lines = splitLines(whole).map((line) => line.replace(/\r$/, ''));
-    const parts = lines.map((line) => [line]);
-    const isMatch = matchParts(query, parts);
-    return lines.flatMap((text, at) => (isMatch[at] ? [{ path, line: at + 1, text }] : []));
+    const stored = splitLines(whole);
+    const visible = stored.map((line) => line.replace(/\r$/, ''));
+    // As in other files, `$` matches before a carriage return, and `\r` matches it.
+    const [isVisibleMatch, isStoredMatch] = [match(visible), match(stored)];
+    return visible.flatMap((text, at) =>
+      isVisibleMatch[at] || isStoredMatch[at] ? [{ path, line: at + 1, text }] : [],
+    );
   });
   const isCutBySyntax = !hasEquivalent(query) && decoded.values().some(Boolean);
   return { items, decoded, cut: decoded.size < paths.length, isCutBySyntax };

@@ -50,7 +50,8 @@ export async function grepCommit(commit: LocalCommit, query: GrepQuery, signal: 
     );
   const marked = new Set(marks?.items.flatMap(({ path, line }) => (line === 1 ? [path] : [])));
   const utf16 = await grepUtf16(commit, [...marked], query, signal);
-  const isMisread = lacksPcre && query.decodesText === true && (regex !== pattern || PERL_SYNTAX.test(pattern));
+  const needsPcre = regex !== pattern || PERL_SYNTAX.test(pattern.replaceAll('\\\\', ''));
+  const isMisread = lacksPcre && query.decodesText === true && needsPcre;
   const isCutBySyntax = isMisread || utf16.isCutBySyntax;
   return {
     ...search,

@@ -5,7 +5,7 @@ import { searchLines } from '../../search-lines.ts';
 /** An escape, a class, or the start of a special group. */
 const TOKEN = /\\(?:x[\da-f]{2}|.)|\[\^?\]?(?:\\.|[^\]\\])*\]|\(\?:?/gis;
 /** These look beyond the match, or mean something else to git. */
-const UNSUPPORTED = /^(?:\(\?$|\[\^?\]|\\[Bv\d])/;
+const UNSUPPORTED = /^(?:\(\?$|\[\^?\]|\[.*\[:|\\[Bv\d])/;
 
 /**
  * Returns whether each line has a match within one of its parts. Git then finds that line too, whatever is between
@@ -21,7 +21,7 @@ export function matchParts(query: GrepQuery, lines: readonly (readonly string[])
   throw new MeshError('git-failed', { what: 'grep', problem: 'the pattern is too slow' }, { fix: 'Simplify it.' });
 }
 
-/** False for Perl-only syntax, with which `matchParts` finds nothing. */
+/** False for lookarounds and other syntax with which `matchParts` finds nothing. */
 export function hasEquivalent(query: GrepQuery): boolean {
   return compile(query) !== undefined;
 }

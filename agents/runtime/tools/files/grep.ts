@@ -25,6 +25,7 @@ const MAX_PLACES = 15;
 const MAX_INDENT_CHARS = 40;
 /** Rare in code, and common in regular expressions. */
 const REGEX_SYNTAX = /\S\|\S|\\[bdsw.(]|\.[*+]|^\^/;
+const SYNTAX_FIX = 'Use an exact text, or a regex with only text, ranges such as [0-9], (a|b), ?, * and +.';
 
 export const NO_MATCH = 'No line matches.';
 
@@ -63,7 +64,7 @@ export async function searchLines(
     return { text: isMistaken ? `${NO_MATCH} The pattern was read as exact text; for a regex, set regex.` : NO_MATCH };
   }
   const total = `${found.cut ? 'at least ' : ''}${matches.length}`;
-  const fix = found.isCutBySyntax ? 'Use an exact text, or a POSIX regex without anchors.' : 'Narrow it down.';
+  const fix = found.isCutBySyntax ? SYNTAX_FIX : 'Narrow it down.';
   const incomplete = found.cut ? [`The search did not cover all files. ${fix}`] : [];
   const needs = found.cut ? 'correction' : 'nothing';
   const page = matches.slice(skip, skip + Math.min(MAX_MATCHES, Math.floor(MAX_LINES / (2 * context + 1))));

@@ -231,6 +231,8 @@ test('general / git tools / files in UTF-16 are searched and masked like others'
   const search = (given: object) => call('grep', given, toolContext);
   assert.equal(unfence(await search({ pattern: 'needle', ignoreCase: true })), 'a.ps1:2: needle größe\nb.rc:1: NEEDLE');
   assert.equal(unfence(await search({ pattern: 'gr..e$', regex: true, path: '*.ps1' })), 'a.ps1:2: needle größe');
+  assert.equal(unfence(await search({ pattern: 'one\\r$', regex: true })), 'a.ps1:1: one');
+  assert.match(await search({ pattern: '[[:alpha:]x[y]eedle', regex: true }), /^Refused: .*exact text/);
   assert.equal(await search({ pattern: KEY.split('\n')[3]?.slice(0, 20) }), 'No line matches.');
   assert.match(await search({ pattern: '(?<=n)eedle', regex: true }), /^Refused: .*did not cover all files/);
   assert.equal(await readNeed('grep', { pattern: '(?<=n)eedle|plain', regex: true }, toolContext), 'correction');
@@ -281,7 +283,7 @@ test('general / git tools / a git without PCRE searches UTF-16, and reports patt
   const search = (pattern: string, regex = true) => call('grep', { pattern, regex }, checkout.toToolContext());
   assert.equal(unfence(await search('needle', false)), 'a.ps1:1: needle');
   assert.match(await search('needle|[^a]0\\.1'), /^Matches 1 to 2 of 2;/);
-  assert.equal(await search('thread|pin'), 'No line matches.');
+  assert.equal(await search('thread|C:\\\\dir'), 'No line matches.');
   for (const pattern of ['node:\\d', '20.1$', 'node[\\]:]2'])
     assert.match(await search(pattern), /^Refused: .*did not cover all files\. Use an exact text/, pattern);
 });
