@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { LineMatch } from '../../../../roles/ports/code/git-reader.ts';
+import type { GrepResult, LineMatch } from '../../../../roles/ports/code/git-reader.ts';
 import { splitLines } from '../../../../roles/text/diff/hunks.ts';
 import { selectPaths } from '../../../../roles/text/patterns/search-glob.ts';
 import type { Redact } from '../../../../roles/text/secrets/redact.ts';
@@ -25,6 +25,9 @@ const MAX_PLACES = 15;
 const MAX_INDENT_CHARS = 40;
 /** Rare in code, and common in regular expressions. */
 const REGEX_SYNTAX = /\S\|\S|\\[bdsw.(]|\.[*+]|^\^/;
+const ESCAPE_OR_CLASS = /\\.|\[(?:\\.|[^\]\\])*\]/g;
+const LINE_FEED_FIX =
+  'Lines are searched one by one, so \\n never matches. Use $ for the end of a line, and context for the next.';
 const SYNTAX_FIX = 'Use an exact text, or a regex with only text, ranges such as [0-9], (a|b), ?, * and +.';
 
 export const NO_MATCH = 'No line matches.';
@@ -59,14 +62,14 @@ export async function searchLines(
   const readable = new Set([...new Set(found.items.map(({ path }) => path))].filter(isReadable));
   const candidates = found.items.filter(({ path }) => readable.has(path));
   const matches = await dropSecretMatches(candidates, { ...found, readFiles }, redact);
-  if (matches.length === 0 && !found.cut) {
+  const gap = describeGap(found, regex ? pattern : '');
+  if (matches.length === 0 && gap === undefined) {
     const isMistaken = regex === undefined && REGEX_SYNTAX.test(pattern);
     return { text: isMistaken ? `${NO_MATCH} The pattern was read as exact text; for a regex, set regex.` : NO_MATCH };
   }
-  const total = `${found.cut ? 'at least ' : ''}${matches.length}`;
-  const fix = found.isCutBySyntax ? SYNTAX_FIX : 'Narrow it down.';
-  const incomplete = found.cut ? [`The search did not cover all files. ${fix}`] : [];
-  const needs = found.cut ? 'correction' : 'nothing';
+  const total = `${gap ? 'at least ' : ''}${matches.length}`;
+  const incomplete = gap ? [gap] : [];
+  const needs = gap ? 'correction' : 'nothing';
   const page = matches.slice(skip, skip + Math.min(MAX_MATCHES, Math.floor(MAX_LINES / (2 * context + 1))));
   if (page.length === 0) return { refusal: [`There are ${total} matches.`, ...incomplete].join(' '), needs };
   // Much context leaves room for few matches. The next ones show whether another page is worth a call.
@@ -88,6 +91,15 @@ export async function searchLines(
     .map(({ path, line }) => ({ path, from: Math.max(1, line - context), to: line + context }));
   // Already masked. Masking again would mistake `password.ts:12` for a secret.
   return { text: formatTextResult('MATCHES', shown.join('\n'), (text) => text, notes), places, needs };
+}
+
+/** Returns why a search may have missed lines, with the fix. */
+function describeGap(
+  { cut, isCutBySyntax }: Pick<GrepResult, 'cut' | 'isCutBySyntax'>,
+  regex: string,
+): string | undefined {
+  if (regex.match(ESCAPE_OR_CLASS)?.includes('\\n')) return LINE_FEED_FIX;
+  return cut ? `The search did not cover all files. ${isCutBySyntax ? SYNTAX_FIX : 'Narrow it down.'}` : undefined;
 }
 
 interface MatchSource {

@@ -288,6 +288,16 @@ test('general / git tools / a git without PCRE searches UTF-16, and reports patt
     assert.match(await search(pattern), /^Refused: .*did not cover all files\. Use an exact text/, pattern);
 });
 
+test('general / git tools / a regex that spans lines is incomplete, with or without matches', async () => {
+  using checkout = new Checkout();
+  checkout.commit({ 'a.txt': 'one\r\nC:\\new\r\n' });
+  const search = (pattern: string, regex = true) => call('grep', { pattern, regex }, checkout.toToolContext());
+  assert.match(await search('\\r\\n'), /^Refused: .*\\n never matches/);
+  assert.equal(await readNeed('grep', { pattern: 'e\\nC|new', regex: true }, checkout.toToolContext()), 'correction');
+  for (const found of [await search('C[^\\n]\\\\new'), await search('\\new', false)])
+    assert.match(found, /^Matches 1 to 1 of 1;/);
+});
+
 test('general / git tools / a total that is not complete says so', async () => {
   using checkout = new Checkout();
   checkout.commit({ 'a.txt': repeat(2_000, () => 'a '.repeat(5_000)) });
