@@ -14,6 +14,7 @@ import {
   PlaceSchema,
   refuseGitFailure,
 } from './file-tool.ts';
+import { spansLines } from './line-feed.ts';
 
 export const MAX_MATCHES = 80;
 /** Limits a page of matches with their context. */
@@ -25,9 +26,8 @@ const MAX_PLACES = 15;
 const MAX_INDENT_CHARS = 40;
 /** Rare in code, and common in regular expressions. */
 const REGEX_SYNTAX = /\S\|\S|\\[bdsw.(]|\.[*+]|^\^/;
-const ESCAPE_OR_CLASS = /\\.|\[(?:\\.|[^\]\\])*\]/g;
 const LINE_FEED_FIX =
-  'Lines are searched one by one, so \\n never matches. Use $ for the end of a line, and context for the next.';
+  'Lines are searched one by one, so nothing matches a line feed. Use $ for the end of a line, and context for the next.';
 const SYNTAX_FIX = 'Use an exact text, or a regex with only text, ranges such as [0-9], (a|b), ?, * and +.';
 
 export const NO_MATCH = 'No line matches.';
@@ -98,7 +98,7 @@ function describeGap(
   { cut, isCutBySyntax }: Pick<GrepResult, 'cut' | 'isCutBySyntax'>,
   regex: string,
 ): string | undefined {
-  if (regex.match(ESCAPE_OR_CLASS)?.includes('\\n')) return LINE_FEED_FIX;
+  if (spansLines(regex)) return LINE_FEED_FIX;
   return cut ? `The search did not cover all files. ${isCutBySyntax ? SYNTAX_FIX : 'Narrow it down.'}` : undefined;
 }
 
