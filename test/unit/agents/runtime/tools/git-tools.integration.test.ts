@@ -292,11 +292,20 @@ test('general / git tools / a regex that spans lines is incomplete, with or with
   using checkout = new Checkout();
   checkout.commit({ 'a.txt': 'one\r\nC:\\new\r\n' });
   const search = (pattern: string, regex = true) => call('grep', { pattern, regex }, checkout.toToolContext());
-  for (const pattern of ['\\r\\n', 'e[\\r\\n]+C', 'e[\\s\\S]*C', 'e[\\W\\w]*C', '\\x0a', 'e\\RC', '(?is)e.*C'])
+  for (const pattern of [
+    '\\r\\n',
+    'e[\\r\\n]+C',
+    'e[\\s\\S]*C',
+    'e[\\W\\w]*C',
+    '\\x0a',
+    'e\\RC',
+    '(?is)e.*C',
+    'e(?:.|\\s)*C',
+  ])
     assert.match(await search(pattern), /^Refused: .*one by one/, pattern);
   assert.equal(await readNeed('grep', { pattern: 'e\\nC|new', regex: true }, checkout.toToolContext()), 'correction');
   for (const found of [
-    await search('[ \\t\\n]*C[^\\n]\\\\new'),
+    await search('[ \\t\\n]*[\\s\\w][^\\n]\\\\new'),
     await search('\\Q:\\new\\E'),
     await search('\\new', false),
   ])
