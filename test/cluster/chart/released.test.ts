@@ -26,7 +26,11 @@ import {
 } from './render.ts';
 
 /** The defaults of 78c75dc7 have no values for placement or existing Secrets. */
-const RELEASED = [await releasedChart('78c75dc7'), await releasedChart(NEWEST_RELEASE)];
+const RELEASED = [
+  await releasedChart('78c75dc7'),
+  await releasedChart('59284aba'),
+  await releasedChart(NEWEST_RELEASE),
+];
 const [home, eu] = blocksOf(read('docs/tutorials/two-clusters.md'), 'yaml').map((block) => parse(block));
 const keys = { 'alert-secret': 'signs', 'model-key': 'pays' };
 
@@ -75,7 +79,7 @@ test('chart / released / renders with the defaults of a release, which --reuse-v
   const unpacked = mkdtempSync(join(dir, 'reused-'));
   runProgram('tar', ['--extract', '--file', CHART, '--directory', unpacked]);
   const chart = join(unpacked, 'mindmesh');
-  const values = { ...HOME, image: 'mindmesh:0.3.0' };
+  const values = { ...HOME, image: 'mindmesh:0.4.0' };
   for (const released of RELEASED) {
     writeFileSync(join(chart, 'values.yaml'), runProgram(HELM_4, ['show', 'values', released]));
     for (const added of [{}, { nodeSelector: { pool: 'agents' }, serviceAccount: {}, tolerations: null }])

@@ -81,12 +81,12 @@ describe('cluster / journeys / first install', () => {
 
   before(async () => {
     process.env.PATH = `${dirname(await installHelm())}:${process.env.PATH}`;
-    writeChart(join(dir, 'mindmesh-chart-0.3.0.tgz'), '0.3.0', `${REPOSITORY}:0.3.0`);
+    writeChart(join(dir, 'mindmesh-chart-0.4.0.tgz'), '0.4.0', `${REPOSITORY}:0.4.0`);
     writeFileSync(join(dir, 'webhook-secret'), `${SECRET}\n`);
     await giveDaemonImage();
-    tagImage(DAEMON_IMAGE, `${REPOSITORY}:0.3.0`);
+    tagImage(DAEMON_IMAGE, `${REPOSITORY}:0.4.0`);
     giveImage(await agentImage());
-    tagImage(AGENT_IMAGE, `${REPOSITORY}-agent:0.3.0`);
+    tagImage(AGENT_IMAGE, `${REPOSITORY}-agent:0.4.0`);
     await loadNodeImage();
 
     const repositories = [{ name: 'acme/app', files: { 'README.md': '# App\n' } }];
