@@ -1,8 +1,9 @@
 import { withTimeout } from '../../../lib/timeout.ts';
-import { asMeshError, MeshError } from '../../../protocols/errors.ts';
+import { asMeshError, hasCode, MeshError } from '../../../protocols/errors.ts';
 import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
 import type { Result } from '../../../protocols/work/result.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
+import type { CommittedRecord, Journal } from '../../ports/store/journal.ts';
 import type { Analysis } from '../workflow/analysis.ts';
 import { isWait, type Wait } from '../workflow/waits.ts';
 import type { CircuitBreaker } from './breaker.ts';
@@ -19,6 +20,7 @@ export interface ExecutionsParts<J extends Job> {
   readonly queue: TaskQueue<J>;
   /** Produces the answer for a job. */
   readonly handle: (job: J, general: OfferedGeneral, signal: AbortSignal) => Promise<Analysis | Wait>;
+  readonly journal: Pick<Journal, 'onCommit'>;
   readonly stats: TaskStats;
   readonly breaker: CircuitBreaker;
   readonly runtime: Runtime;
@@ -36,17 +38,19 @@ const ABORT_GRACE_MS = 2_000;
 
 type Outcome = { readonly ok: true; readonly result: Result } | { readonly ok: false; readonly error: MeshError };
 
-/** Runs jobs from the queue, and stops them on shutdown. */
+/** Runs jobs from the queue, and aborts them on shutdown or when a person cancels them. */
 export class Executions<J extends Job> {
   readonly #options: ExecutionsOptions;
   readonly #parts: ExecutionsParts<J>;
   readonly #running = new Set<Promise<void>>();
-  readonly #shutdown = new AbortController();
+  readonly #controllers = new Map<J, AbortController>();
+  #isShutDown = false;
   #isStopping = false;
 
   constructor(options: ExecutionsOptions, parts: ExecutionsParts<J>) {
     this.#options = options;
     this.#parts = parts;
+    parts.journal.onCommit((entries) => this.#abortCancelled(entries));
   }
 
   /** Starts every job that may start. */
@@ -73,8 +77,17 @@ export class Executions<J extends Job> {
   async stop(ms: number): Promise<void> {
     this.#isStopping = true;
     await this.#waitForRunning(ms);
-    this.#shutdown.abort();
+    this.#isShutDown = true;
+    for (const controller of this.#controllers.values()) controller.abort();
     await this.#waitForRunning(ABORT_GRACE_MS);
+  }
+
+  #abortCancelled(entries: readonly CommittedRecord[]): void {
+    if (!entries.some(({ decoded }) => decoded.ok && decoded.record.type === 'session-order')) return;
+    for (const [job, controller] of this.#controllers) {
+      const { state, by } = job.orders();
+      if (state === 'cancelled') controller.abort(new MeshError('session-cancelled', { by }));
+    }
   }
 
   /** Resolves once nothing runs, at the latest after `ms`. */
@@ -89,13 +102,16 @@ export class Executions<J extends Job> {
   }
 
   async #run(job: J, general: OfferedGeneral): Promise<void> {
+    const controller = new AbortController();
+    this.#controllers.set(job, controller);
     try {
       this.#parts.onChange();
-      if (await this.#tryBegin(job)) await this.#perform(job, general);
+      if (await this.#tryBegin(job)) await this.#perform(job, general, controller.signal);
     } catch (error) {
       // The log may already be closed during shutdown. The next start resumes what is in the inbox.
-      if (!this.#shutdown.signal.aborted) throw error;
+      if (!this.#isShutDown) throw error;
     } finally {
+      this.#controllers.delete(job);
       this.#parts.queue.end(job);
       this.#parts.onChange(job);
       this.pump();
@@ -111,12 +127,13 @@ export class Executions<J extends Job> {
     return false;
   }
 
-  async #perform(job: J, general: OfferedGeneral): Promise<void> {
+  async #perform(job: J, general: OfferedGeneral, signal: AbortSignal): Promise<void> {
     const { runtime, stats, meter } = this.#parts;
     const startedAt = runtime.monotonic();
-    const outcome = await this.#analyse(job, general, startedAt);
+    const outcome = await this.#analyse(job, general, startedAt, signal);
     // The answer may be a result of the abort, such as rules instead of a model.
-    if (this.#shutdown.signal.aborted) {
+    if (hasCode(signal.reason, 'session-cancelled')) return job.failed(signal.reason);
+    if (signal.aborted) {
       // Forwarded work has no effects here that the next node would have to check for.
       return this.#parts.isPassedOn?.(job.general) ? job.released() : job.aborted();
     }
@@ -146,10 +163,10 @@ export class Executions<J extends Job> {
     return job.failed(error, retryAt);
   }
 
-  async #analyse(job: J, general: OfferedGeneral, startedAt: number): Promise<Outcome | Wait> {
+  async #analyse(job: J, general: OfferedGeneral, startedAt: number, signal: AbortSignal): Promise<Outcome | Wait> {
     const { handle, runtime } = this.#parts;
     try {
-      const analysis = await handle(job, general, this.#shutdown.signal);
+      const analysis = await handle(job, general, signal);
       if (isWait(analysis)) return analysis;
       const { name, specialisations } = general;
       const durationMs = Math.round(runtime.monotonic() - startedAt);
@@ -158,6 +175,7 @@ export class Executions<J extends Job> {
       return { ok: true, result: { general: name, cluster, specialisations, ...recorded, durationMs } };
     } catch (caught) {
       const error = asMeshError(caught);
+      if (signal.aborted) return { ok: false, error };
       runtime.log.error(
         { general: general.name, eventId: job.event.id, code: error.code, error },
         'execution failed; `mindmesh explain EVENT` shows whether the task is retried',

@@ -63,7 +63,7 @@ export class WorkflowRunner {
   async run<S>(workflow: Workflow<S>, context: TaskContext, session?: Session): Promise<Analysis | Wait> {
     let position = this.#resolvePosition(workflow, context, await session?.restore());
     for (;;) {
-      // Nothing is in progress between steps, so a session can be paused or cancelled here.
+      // Nothing is in progress between steps, so a session can be paused here.
       const { state, by } = context.orders?.() ?? NO_ORDERS;
       if (state === 'cancelled') throw new MeshError('session-cancelled', { by });
       if (state === 'paused') return this.#park({ wait: 'pause' }, position, session);
@@ -77,7 +77,7 @@ export class WorkflowRunner {
         return 'end' in next ? next.end : this.#park(next, position, session);
       }
       position = { step: next.to, turn: position.turn + 1, state: next.state };
-      // During shutdown no further step begins: the workflow continues from the checkpoint.
+      // After an abort no further step begins. After a shutdown, the workflow continues from the checkpoint.
       await (next.skipCheckpoint === true ? session?.note(actions) : session?.save(position, actions));
       if (context.signal.aborted) throw shutdownError();
     }

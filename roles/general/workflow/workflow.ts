@@ -37,6 +37,7 @@ export interface TaskContext {
   readonly documents?: readonly PromptDocument[];
   /** Set for the investigation of an alert, if some repository is listed for it (T11). */
   readonly code?: CodeAccess;
+  /** Aborts on shutdown, and when a person cancels the task. */
   readonly signal: AbortSignal;
   readonly tracer?: Tracer;
   /**

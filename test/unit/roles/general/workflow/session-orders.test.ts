@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { abortable } from '../../../../../lib/timeout.ts';
 import type { EventId } from '../../../../../protocols/ids.ts';
 import type { Analysis } from '../../../../../roles/general/workflow/analysis.ts';
 import { requireApproval } from '../../../../../roles/general/workflow/ask-approval.ts';
@@ -152,6 +153,37 @@ for (const when of ['at work', 'paused', 'before it began'] as const) {
     assert.deepEqual([failed?.code, failed?.message], ['session-cancelled', 'ada has cancelled this session']);
     assert.deepEqual([node.disk.rows('inbox'), node.disk.rows('sessions')], [[], []]);
     assert.ok(workflow.turns < 2);
+  });
+}
+
+for (const ending of ['fails', 'returns a result'] as const) {
+  test(`general / orders / cancelling aborts a step that then ${ending}, and only that task`, async () => {
+    const signals: AbortSignal[] = [];
+    const work: Workflow<null>['steps'][string] = async (_state, { signal }) => {
+      signals.push(signal);
+      const aborted = abortable(new Promise(() => {}), signal);
+      await aborted.catch(() => (ending === 'fails' ? Promise.reject(new Error('killed')) : undefined));
+      return { end: ANALYSIS };
+    };
+    const workflow = { begin: () => ({ step: 'work', state: null }), decode: () => null, steps: { work } };
+    const node = await bootGeneral({ handler: toAgentHandler(workflow) });
+    await node.general.start();
+    await node.general.offer(OWNER, OFFER);
+    const eventId = 'github:next' as EventId;
+    const next = offerOf({ eventId, subject: EVENT.subject, number: 1, event: { ...EVENT, id: eventId } });
+    await node.general.offer(OWNER, next);
+    await until('it is at work', () => signals.length === 1);
+    await told(node, 'pause');
+    assert.equal(signals[0]?.aborted, false, 'a pause lets the step finish');
+    await told(node, 'cancel');
+    await until('the next task is at work', () => signals.length === 2);
+    await told(node, 'cancel');
+    assert.equal(signals[1]?.aborted, false);
+    const ends = (await recordsOn(node.disk)).filter((each) => each.type === 'failed' || each.type === 'done');
+    assert.deepEqual(
+      ends.map((each) => each.type === 'failed' && each.code),
+      ['session-cancelled'],
+    );
   });
 }
 
