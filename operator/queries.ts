@@ -36,6 +36,7 @@ import { buildPeerViews } from './peer-views.ts';
 import { isUnfinished, loadReviewView } from './reviews/review-view.ts';
 import { describeRuns, type RunInspector } from './runs/run-lines.ts';
 import { findOfflineHolder } from './work/offline-holder.ts';
+import { type DescribeQueue, loadQueues } from './work/queued-tasks.ts';
 
 export interface QueriesOptions {
   readonly self: PeerId;
@@ -137,12 +138,15 @@ export class Queries {
     const names = await this.#loadNames();
     const awaited = await this.#findAwaitedApprovals(history);
     const review = history.event && (await loadReviewView(history.event.subject, withOfflineNodes(this.#parts)));
+    const mayBeQueued = history.tasks.some(({ state }) => state === 'offered' || state === 'accepted');
+    const describeQueue = mayBeQueued ? await this.loadQueues() : undefined;
     const view = buildExplainView(history, {
       names,
       offers,
       runs,
       circuitsOf,
-      describeWait: (task) => this.describeWait(task, history.event),
+      describeWait: (task) =>
+        this.describeWait(task, history.event) ?? describeQueue?.(task, history.event?.subject ?? ''),
       findOfflineHolder: this.findOfflineHolder,
       awaited,
       trees: await loadAskedTrees(history, this.#parts),
@@ -252,6 +256,10 @@ export class Queries {
       if (!card.generals.some(({ name }) => name === general)) return false;
       return canReplaceAwaited(readCapabilities(card, tables), awaited, plan.candidates, parseForge(repository));
     });
+  }
+
+  loadQueues(): Promise<DescribeQueue> {
+    return loadQueues(this.#parts.roster.members(), this.#parts);
   }
 
   readonly findOfflineHolder = (task: Task): OfflineHolder | undefined => {

@@ -36,7 +36,7 @@ export interface ExplainFacts {
   readonly runs?: readonly RunLine[];
   /** Returns, for each node with this general, its open circuit, or undefined if it accepts work. */
   readonly circuitsOf?: (general: string) => readonly (CircuitStatus | undefined)[];
-  /** Says which nodes a task waits for, if all that can do it are down. */
+  /** Says which nodes a task waits for, if all that can do it are down, or which task it is queued behind. */
   readonly describeWait?: (task: Task) => string | undefined;
   readonly findOfflineHolder?: (task: Task) => TaskView['offline'];
   /** Tasks that wait for a person. */

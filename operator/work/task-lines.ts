@@ -10,12 +10,14 @@ import {
   getRetryTime,
   type Task,
 } from '../../roles/replica/tables/event-history.ts';
+import type { DescribeQueue } from './queued-tasks.ts';
 
 /** Returns one line for each slot of an event, then one for each general that no node offers. */
 export function buildTaskLines(
   history: EventHistory,
   describeWait?: (task: Task, event: MeshEvent) => string | undefined,
   findOfflineHolder?: (task: Task) => TaskLine['offline'],
+  describeQueue?: DescribeQueue,
 ): TaskLine[] {
   const { event, distribution, receivedAt = 0 } = history;
   if (event === undefined || distribution === undefined) return [];
@@ -23,7 +25,7 @@ export function buildTaskLines(
   const tasks = history.tasks.map((task) => {
     const startsAt = task.state === 'offered' ? getPlan(distribution.alert, task)?.startsAt : undefined;
     const wait = describeWait?.(task, event) ?? (startsAt === undefined ? undefined : describePostponement(startsAt));
-    const line = toTaskLine(task, eventFields, distribution.at, wait);
+    const line = toTaskLine(task, eventFields, distribution.at, wait ?? describeQueue?.(task, event.subject));
     const offline = findOfflineHolder?.(task);
     return offline ? { ...line, offline, note: line.note ?? formatOfflineNote(offline) } : line;
   });

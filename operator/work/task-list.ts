@@ -10,6 +10,7 @@ import type { EventHistory, Task } from '../../roles/replica/tables/event-histor
 import { eachRow, getRow } from '../../roles/replica/tables/rows.ts';
 import { type KeyedItem, paginate, sortAfter } from '../paging.ts';
 import { listReviewLines } from '../reviews/review-lines.ts';
+import type { DescribeQueue } from './queued-tasks.ts';
 import { buildTaskLines, isOpenLine } from './task-lines.ts';
 
 export interface TaskListParts {
@@ -18,6 +19,7 @@ export interface TaskListParts {
   /** Says which nodes a task waits for, if all that can do it are down. */
   readonly describeWait?: (task: Task, event: MeshEvent) => string | undefined;
   readonly findOfflineHolder?: (task: Task) => TaskLine['offline'];
+  readonly describeQueue?: DescribeQueue;
 }
 
 export type TasksFilter = TasksQuery & { readonly limit: number };
@@ -44,8 +46,9 @@ export function listTasksAndReviews(
 }
 
 function iterateTasks(filter: TasksFilter, after: string, parts: TaskListParts, maxEvents?: number) {
+  const { describeWait, findOfflineHolder, describeQueue } = parts;
   const toLines = (history: EventHistory) =>
-    buildTaskLines(history, parts.describeWait, parts.findOfflineHolder).filter((line) => isWanted(line, filter));
+    buildTaskLines(history, describeWait, findOfflineHolder, describeQueue).filter((line) => isWanted(line, filter));
   return iterateOpenEventLines(toLines, after, parts, maxEvents);
 }
 

@@ -27,8 +27,10 @@ export function createWorkApi({ queries, routing, ...logs }: WorkParts): Handler
   const retries = { ...logs, letters, mayWriteEvents: routing.mayWriteEvents };
   const { describeWait, findOfflineHolder } = queries;
   return {
-    tasks: async (filter) =>
-      mapPage(await listTasksAndReviews(filter, { ...logs, describeWait, findOfflineHolder }), queries.withNodeName),
+    async tasks(filter) {
+      const parts = { ...logs, describeWait, findOfflineHolder, describeQueue: await queries.loadQueues() };
+      return mapPage(await listTasksAndReviews(filter, parts), queries.withNodeName);
+    },
     deadLetters: (filter) => letters.list(filter),
     locks: ({ repository }) => loadLocks(repository, logs.tables),
     retry: ({ id, slot }) =>
