@@ -1,6 +1,11 @@
 import { dirname, join } from 'node:path';
 import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
-import type { Credential, CredentialRole, NodeClaims } from '../../protocols/orgs/credential.ts';
+import {
+  CREDENTIAL_TIMES,
+  type Credential,
+  type CredentialRole,
+  type NodeClaims,
+} from '../../protocols/orgs/credential.ts';
 import type { EnrolmentClaims } from '../../protocols/orgs/enrolment.ts';
 import type { Identity, Runtime } from '../../roles/ports/runtime.ts';
 import { cacheByStamp, computeFileStamp } from '../config/file-stamp.ts';
@@ -58,6 +63,8 @@ export interface MembershipStatus {
   readonly issuerEndsAt?: number;
   /** The org of that key. */
   readonly issuerOrg?: string;
+  /** Ids of the issuing keys that it has replaced, and that should be revoked by now. */
+  readonly unrevokedKeys?: readonly string[];
 }
 
 /** Interval of the file check: a new key or revocation must take effect within seconds. */
@@ -121,13 +128,25 @@ export class Membership {
   facts(): MembershipStatus | undefined {
     const { problem, fix } = this.#problems.files ?? this.#problems.renewal ?? {};
     if (this.#member === undefined && problem === undefined) return undefined;
+    const unrevokedKeys = this.#listUnrevokedKeys();
     return {
       org: this.#member?.org ?? this.#options.org,
       ...(this.#member && { endsAt: this.#endsAt() }),
       problem,
       ...(fix && { fix }),
       ...(this.#issuer && { issuerEndsAt: readIssuerExpiry(this.#issuer) * 1_000, issuerOrg: this.#issuer.org }),
+      ...(unrevokedKeys.length > 0 && { unrevokedKeys }),
     };
+  }
+
+  /** Nodes get a day to renew the credentials that an old key has signed. */
+  #listUnrevokedKeys(): string[] {
+    const { record, runtime } = this.#parts;
+    const now = runtime.wall() / 1_000;
+    return (this.#issuer?.replaced ?? [])
+      .filter(({ at, ends }) => now > at + CREDENTIAL_TIMES.node && now < ends)
+      .map(({ id }) => id)
+      .filter((id) => !record.revoked(this.#options.org).issuers.has(id));
   }
 
   async #pollFiles(): Promise<void> {

@@ -45,6 +45,8 @@ const IssuerFileSchema = z.object({
   later: z.array(z.string()).optional(),
   /** What the operator chose, in seconds. Absent: the default. */
   lifetime: z.number().positive().max(CREDENTIAL_TIMES.issuingKey).optional(),
+  /** Earlier issuing keys: when each was replaced, and until when a copy of it can be misused, in seconds. */
+  replaced: z.array(z.object({ id: KeyIdSchema, at: z.number(), ends: z.number() })).optional(),
   key: privateKey,
 });
 export type IssuerFile = z.output<typeof IssuerFileSchema>;

@@ -78,8 +78,19 @@ export async function openOrg(dir: string, info: NewOrg, now: number): Promise<O
 export async function replaceIssuer(dir: string, now: number, lifetime?: number): Promise<OrgKeys> {
   const root = await readRoot(dir);
   if (root === undefined) throw new MeshError('org-key-missing', { what: 'root key', dir });
+  const file = join(dir, ORG_FILES.issuer);
+  // A damaged file is a reason to replace the key.
+  const replaced = listReplacedKeys(await readIssuer(file).catch(() => undefined), now);
   const issuer = { org: root.org, network: root.network, keys: [root.key.key], key: createOrgKey(), lifetime };
-  return toOrgKeys(dir, await writeIssuer(join(dir, ORG_FILES.issuer), issuer, root, now));
+  return toOrgKeys(dir, await writeIssuer(file, { ...issuer, replaced }, root, now));
+}
+
+/** Returns this key and its predecessors, as far as they can still be misused after it is replaced. */
+export function listReplacedKeys(old: IssuerFile | undefined, now: number): NonNullable<IssuerFile['replaced']> {
+  if (old === undefined) return [];
+  // What it has signed, or backdates, can be renewed for that long.
+  const last = { id: old.key.id, at: now, ends: readIssuerExpiry(old) + CREDENTIAL_TIMES.absence };
+  return [...(old.replaced ?? []), last].filter(({ ends }) => ends > now);
 }
 
 /** Certifies the same issuing key again if that is due, and its root key is in `dir`. Returns undefined otherwise. */

@@ -72,6 +72,13 @@ export function checkIssuingKey({ credential, revocations }: ConcernFacts): Conc
   return [{ ...error('org', problem, `${fix} The nodes then renew their credentials by themselves.`), explains }];
 }
 
+export function checkReplacedKeys(ids: readonly string[] = []): Concern[] {
+  if (ids.length === 0) return [];
+  const problem = `${plural(ids.length, 'replaced issuing key')} can still issue credentials, for example from a backup`;
+  const fix = `Run \`mindmesh org revoke -- ${ids.join(' ')}\` on the machine with the root key, but first read docs/credentials.md#revoke-the-old-key.`;
+  return [withSubject('replaced', warning('org', problem, fix))];
+}
+
 export function checkOverdueRenewal(leftMs: number, why = ''): Concern[] {
   if (leftMs <= 0 || leftMs >= RENEWAL_OVERDUE_MS) return [];
   const problem = `the credential of this node expires in ${formatRemaining(leftMs, HOUR_MS, 'hour')} and has not been renewed${why}`;

@@ -1,7 +1,7 @@
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { plural } from '../../../lib/plural.ts';
-import { checkOverdueRenewal } from '../../../operator/concerns/credential.ts';
+import { checkOverdueRenewal, checkReplacedKeys } from '../../../operator/concerns/credential.ts';
 import { checkRejections } from '../../../operator/concerns/mesh.ts';
 import { DAMAGE_FIX } from '../../../operator/concerns/store.ts';
 import { CheckFailure, type DoctorCheck, runDoctorChecks } from '../../../operator/doctor.ts';
@@ -182,8 +182,11 @@ function checkCredential(core: Core): string {
   }
   const end = new Date(facts.endsAt).toISOString();
   if (facts.endsAt <= core.runtime.wall()) throw new CheckFailure(`the credential expired at ${end}`, fix);
-  const [overdue] = checkOverdueRenewal(facts.endsAt - core.runtime.wall());
-  if (overdue !== undefined) throw new CheckFailure(overdue.problem, overdue.fix, { isWarning: true });
+  const [concern] = [
+    ...checkOverdueRenewal(facts.endsAt - core.runtime.wall()),
+    ...checkReplacedKeys(facts.unrevokedKeys),
+  ];
+  if (concern !== undefined) throw new CheckFailure(concern.problem, concern.fix, { isWarning: true });
   if (facts.issuerEndsAt === undefined) return `valid until ${end}`;
   return `valid until ${end}; the issuing key expires at ${new Date(facts.issuerEndsAt).toISOString()}`;
 }

@@ -16,6 +16,7 @@ import { CredentialRecord } from '../../../../daemon/credentials/record.ts';
 import { RefusedJoins } from '../../../../daemon/credentials/refused-joins.ts';
 import { pickPort } from '../../../../daemon/dev/ports.ts';
 import { enrolmentRoutes } from '../../../../daemon/http/routes/enrolment.ts';
+import { checkReplacedKeys } from '../../../../operator/concerns/credential.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { type PeerId, parsePeerId } from '../../../../protocols/ids.ts';
 import { CREDENTIAL_TIMES, computeKeyId } from '../../../../protocols/orgs/credential.ts';
@@ -339,6 +340,23 @@ test('enrolment / after a stolen issuing key is replaced and revoked, issuers an
     return !certificates().includes(old);
   });
   assert.equal(new Set(certificates()).size, 1);
+});
+
+test('enrolment / replaced issuing keys are reported from a day later until they are revoked', async (t) => {
+  const { clock, dir, first, issuer } = await orgOf(t);
+  const awaitReport = (ids: readonly string[]) =>
+    waitFor('the report', async () => {
+      await clock.advance(5_000);
+      return String(first.membership.facts()?.unrevokedKeys ?? []) === String(ids);
+    });
+  const second = await replaceIssuer(dir, NOW - 25 * 3_600);
+  const third = await replaceIssuer(dir, NOW - 25 * 3_600);
+  await replaceIssuer(dir, NOW);
+  await awaitReport([issuer, second.issuer]);
+  const [{ fix = '' } = {}] = checkReplacedKeys(first.membership.facts()?.unrevokedKeys);
+  assert.ok(fix.includes(`org revoke -- ${issuer} ${second.issuer}`) && !fix.includes(third.issuer));
+  await revoke({ dir, issuerFile: join(dir, 'issuer.json'), recordFile: join(dir, 'none.json') }, [issuer], NOW);
+  await awaitReport([second.issuer]);
 });
 
 for (const [when, hours] of Object.entries({ 'just before': 1, after: 3 })) {
