@@ -9,7 +9,8 @@ import type { EarlierProposal, Survey } from './survey.ts';
 // What the model of a proposal reads, and whether an untrusted author may have written it (T13). The lists are
 // allowlists, so that triggers and tools added later count as untrusted.
 
-const TRUSTED_TOOLS = ['read_file', 'list_paths', 'grep', 'search_code', 'line_history', 'read_diff', 'list_commits'];
+/** None returns commit messages: a squash merge copies text that an author can edit after the review. */
+const TRUSTED_TOOLS = ['read_file', 'list_paths', 'grep', 'search_code', 'read_diff'];
 
 export const OPEN_LABEL = 'PROPOSAL';
 

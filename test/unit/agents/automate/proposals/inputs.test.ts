@@ -4,8 +4,8 @@ import { findUntrustedCall } from '../../../../../agents/automate/proposals/inpu
 
 for (const [name, args, isTrusted] of [
   ['grep', '{}', true],
-  ['list_commits', '{"from":"v1"}', true],
-  ['list_commits', '{"to":"v2"}', true],
+  ['list_commits', '{"from":"v1"}', false],
+  ['line_history', '{}', false],
   ['list_issues', '{}', false],
   ['ask_general', '{}', false],
   ['a_later_tool', '{}', false],
