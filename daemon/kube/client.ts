@@ -51,6 +51,8 @@ interface ExecRequest {
   readonly name: string;
   readonly container: string;
   readonly argv: readonly string[];
+  /** Closes the connection. */
+  readonly signal: AbortSignal;
 }
 
 type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
@@ -124,7 +126,7 @@ export class KubeClient {
   }
 
   /** Starts a process in a container of the Pod with this name. */
-  async exec({ name, container, argv }: ExecRequest): Promise<PodProcess> {
+  async exec({ name, container, argv, signal }: ExecRequest): Promise<PodProcess> {
     const request = { resource: 'pods', name, part: 'exec' } as const;
     const url = new URL(`${this.#config.getCurrentCluster()?.server}${this.#buildPath(request)}`);
     const streams = ['stdin', 'stdout', 'stderr'].map((stream) => [stream, 'true']);
@@ -133,7 +135,7 @@ export class KubeClient {
     );
     const options = {};
     await this.#config.applyToHTTPSOptions(options);
-    return (await import('./exec.ts')).openExec(url, options, describeRequest('GET', request));
+    return (await import('./exec.ts')).openExec(url, options, describeRequest('GET', request), signal);
   }
 
   /** Yields the bytes of a response as they arrive, until the server ends it. */

@@ -16,6 +16,8 @@ const CHANNEL = { stdin: 0, stdout: 1, stderr: 2, status: 3, close: 255 } as con
 const HANDSHAKE_TIMEOUT_MS = 30_000;
 /** Load balancers close idle connections, and tests may be silent for minutes. */
 const PING_INTERVAL_MS = 20_000;
+/** A connection on which nothing has arrived for this long is broken. */
+export const MAX_SILENCE_MS = 3 * PING_INTERVAL_MS;
 const MAX_ERROR_CHARS = 2_000;
 const BUFFER_BYTES = 2 ** 20;
 
@@ -30,12 +32,16 @@ const StatusSchema = z.object({
  * @param request describes the request in errors
  * @throws MeshError `cluster-refused`, `cluster-unavailable`
  */
-export function openExec(url: URL, options: ClientOptions, request: string): Promise<PodProcess> {
+export function openExec(url: URL, options: ClientOptions, request: string, signal: AbortSignal): Promise<PodProcess> {
+  signal.throwIfAborted();
   const socket = new WebSocket(url, PROTOCOL, {
     ...options,
     handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
     perMessageDeflate: false,
   });
+  const close = () => socket.terminate();
+  signal.addEventListener('abort', close, { once: true });
+  socket.once('close', () => signal.removeEventListener('abort', close));
   return new Promise((resolve, reject) => {
     socket.on('error', (error) => reject(clusterUnavailableError(request, error)));
     socket.on('unexpected-response', async (_, response) => {
@@ -50,6 +56,10 @@ export function openExec(url: URL, options: ClientOptions, request: string): Pro
 
 function attach(socket: WebSocket): Omit<PodProcess, 'localAddress'> {
   const stdout = new Readable({ highWaterMark: BUFFER_BYTES, read: () => socket.resume() });
+  // Counted in pings, so that a pause of this process is no silence.
+  let silentMs = 0;
+  const noteProgress = () => (silentMs = 0);
+  socket.on('pong', noteProgress).on('message', noteProgress);
   // Input for a process that has ended is dropped: its end gives the reason.
   const send = (message: Buffer, done: () => void) => socket.send(message, () => done());
   const stdin = new Writable({
@@ -63,7 +73,11 @@ function attach(socket: WebSocket): Omit<PodProcess, 'localAddress'> {
     if (message[0] === CHANNEL.stderr) errors = `${errors}${data}`.slice(-MAX_ERROR_CHARS);
     if (message[0] === CHANNEL.status) status = `${status}${data}`.slice(0, 10 * MAX_ERROR_CHARS);
   });
-  const ping = setInterval(() => socket.ping(), PING_INTERVAL_MS);
+  const ping = setInterval(() => {
+    if (silentMs >= MAX_SILENCE_MS) return socket.terminate();
+    if (!socket.isPaused) silentMs += PING_INTERVAL_MS;
+    socket.ping();
+  }, PING_INTERVAL_MS);
   const ended = new Promise<PodProcessEnd>((resolve) =>
     socket.once('close', () => {
       clearInterval(ping);

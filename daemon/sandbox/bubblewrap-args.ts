@@ -211,14 +211,15 @@ export interface SandboxCommand {
 
 /**
  * Returns a shell script that waits for `go` before it runs the command. If this process has just been killed, no `go`
- * comes and nothing starts. The shell stays as the first process inside, which adopts orphans.
+ * comes and nothing starts. The shell stays as the first process inside, which adopts orphans. One byte reports
+ * that `before` has succeeded.
  */
 function buildGatedScript(before: string, after: string): string {
   const gate = `echo ${READY} >&${INPUT_FD}; read -r go <&${INPUT_FD} && [ "$go" = ${GO} ] || exit 1`;
   // Only this shell can write to the socket: the command does not inherit the descriptor, and a socket cannot be opened
   // by its path in /proc.
   const end = `{ ${after}; } >&${INPUT_FD} 2>/dev/null </dev/null`;
-  return `${gate}; ${before} || exit 1; exec ${HOSTS_FD}<&-; "$@" ${INPUT_FD}<&-; code=$?; ${end}; exit $code`;
+  return `${gate}; ${before} || exit 1; echo >&${INPUT_FD}; exec ${HOSTS_FD}<&-; "$@" ${INPUT_FD}<&-; code=$?; ${end}; exit $code`;
 }
 
 /**

@@ -47,6 +47,8 @@ export interface BubblewrapEnd {
   readonly exitCode: number | null;
   /** False if the sandbox could not be set up. The output then gives the reason. */
   readonly hasRun: boolean;
+  /** Whether `SandboxCommand.before` has succeeded. */
+  readonly isPrepared?: boolean;
   /** The limit that the command exceeded, for which it was killed. */
   readonly over?: ExceededLimit;
 }
@@ -66,6 +68,7 @@ export class Bubblewrap {
   /** First process of the sandbox's pid namespace, by its pid outside of it. */
   #firstPid: number | undefined;
   #hasRun = false;
+  #isPrepared = false;
   #isKilled = false;
   #exceededLimit: ExceededLimit | undefined;
   #stopWatch = () => {};
@@ -91,7 +94,10 @@ export class Bubblewrap {
     child.stdio[STATUS_FD]?.on('data', (chunk: Buffer) => this.#readStatus(String(chunk)));
     getStream(child, INPUT_FD)?.once('data', () => {
       this.#start();
-      getStream(child, INPUT_FD)?.on('data', (chunk: Buffer) => handlers.onReport?.(chunk));
+      getStream(child, INPUT_FD)?.on('data', (chunk: Buffer) => {
+        handlers.onReport?.(this.#isPrepared ? chunk : chunk.subarray(1));
+        this.#isPrepared = true;
+      });
     });
     feed(child, ARGS_FD, [args.map((arg) => `${arg}\0`).join('')]);
     feed(child, PASSWD_FD, [PASSWD]);
@@ -105,7 +111,8 @@ export class Bubblewrap {
       child.on('close', (code) => {
         this.#stopWatch();
         const exitCode = this.#isKilled ? null : code;
-        resolve({ exitCode, hasRun: this.#hasRun, ...(this.#exceededLimit && { over: this.#exceededLimit }) });
+        const over = this.#exceededLimit;
+        resolve({ exitCode, hasRun: this.#hasRun, isPrepared: this.#isPrepared, ...(over && { over }) });
       });
     });
   }

@@ -24,7 +24,10 @@ export interface SandboxPodSpec {
   /** Read-only files of `tests`, by path. */
   readonly files: Readonly<Record<string, string>>;
   readonly memoryBytes: number;
+  /** Limit of each volume. */
   readonly diskBytes: number;
+  /** Disk space that the cluster reserves. */
+  readonly diskRequestBytes: number;
   /** How long to wait for a quota, a machine and the images. */
   readonly startMs: number;
   /** From the creation of the Job. */
@@ -44,10 +47,13 @@ export const LEASE_DIR = '/run/mindmesh';
 export interface SandboxPod {
   /** Names the digest of the image of `tests`. */
   readonly imageId: string;
-  /** @throws MeshError `cluster-refused`, `cluster-unavailable` */
-  exec(container: PodContainer, argv: readonly string[]): Promise<PodProcess>;
+  /**
+   * @param signal closes the connection
+   * @throws MeshError `cluster-refused`, `cluster-unavailable`
+   */
+  exec(container: PodContainer, argv: readonly string[], signal: AbortSignal): Promise<PodProcess>;
   /** Returns why the Pod no longer works; undefined if the cluster knows no reason. */
-  findLoss(): Promise<PodLoss | undefined>;
+  findLoss(signal: AbortSignal): Promise<PodLoss | undefined>;
   /** Never rejects: a Job that stays ends by itself. */
   remove(): Promise<void>;
 }
@@ -73,7 +79,7 @@ export interface PodProcess {
 }
 
 export interface PodProcessEnd {
-  /** Undefined if the process did not start, or the connection broke. */
+  /** Undefined if the process did not start, or the connection broke. A broken connection can also give 0. */
   readonly exitCode: number | undefined;
   /** The end of its standard error, or else the cluster's message. */
   readonly errors: string;

@@ -28,7 +28,7 @@ const DEFAULT_INSTALL_DIRS = [
 ];
 /** Searched by every command in a sandbox. */
 export const STANDARD_BIN_DIRS = ['/usr/local/bin', '/usr/bin', '/bin'];
-const RUSTUP_TIMEOUT_MS = 5_000;
+const PROGRAM_TIMEOUT_MS = 5_000;
 /** Target of the link `npm` in a separate Node installation. */
 const NPM_CLI_PATH = '/lib/node_modules/npm/bin/npm-cli.js';
 
@@ -88,7 +88,7 @@ async function locateProgram(folders: readonly string[], name: string): Promise<
 /** Asks rustup for the real program: the one in PATH only selects a toolchain. */
 async function resolveWithRustup(program: string, name: string): Promise<string | undefined> {
   try {
-    const { stdout } = await promisify(execFile)(program, ['which', name], { timeout: RUSTUP_TIMEOUT_MS });
+    const { stdout } = await promisify(execFile)(program, ['which', name], { timeout: PROGRAM_TIMEOUT_MS });
     return stdout.trim();
   } catch {
     return undefined;
@@ -112,7 +112,9 @@ export async function isReachable(path: string): Promise<boolean> {
 /** Returns whether this process may mount. Root in a container often may not. */
 async function canMount(): Promise<boolean> {
   const [program, ...args] = PRIVATE_MOUNTS;
-  return promisify(execFile)(program, [...args, 'mount', '-t', 'tmpfs', 'none', '/mnt']).then(
+  return promisify(execFile)(program, [...args, 'mount', '-t', 'tmpfs', 'none', '/mnt'], {
+    timeout: PROGRAM_TIMEOUT_MS,
+  }).then(
     () => true,
     () => false,
   );

@@ -153,18 +153,21 @@ export class GitWorkspace implements Workspace {
     return 'unavailable' in outcome ? { lockFiles: [], added: [], problem: outcome.unavailable } : outcome;
   }
 
-  /** Repeats the work if its sandbox was lost. */
+  /** Repeats the work if its sandbox was lost, or an archive was damaged. */
   #withState<T>(
     signal: AbortSignal,
     work: (state: WorkspaceState) => Promise<T>,
   ): Promise<T | { readonly unavailable: string }> {
     return this.#enqueue(async () => {
       for (let attempt = 1; ; attempt++) {
+        signal.throwIfAborted();
         try {
           return await work(await this.#states.take(signal));
         } catch (error) {
           if (!hasCode(error, 'sandbox-unavailable')) throw error;
-          if (error.facts.reason !== 'lost' || attempt === SANDBOX_ATTEMPTS)
+          const { reason } = error.facts;
+          if (reason === 'unpack') await this.#parts.installer.discard();
+          if ((reason !== 'lost' && reason !== 'unpack') || attempt === SANDBOX_ATTEMPTS)
             return { unavailable: `${error.message}. ${error.fix}` };
         }
       }

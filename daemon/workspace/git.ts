@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { MeshError } from '../../protocols/errors.ts';
+import { gitTimeoutError } from '../../roles/policy/failure.ts';
 import { buildProxyVariables, writeCaBundle } from '../network/child-variables.ts';
 import { CERTIFICATE_FIX, DIRECT_FIX, suggestProxyFix } from '../network/connection-fix.ts';
 import { resolveProxy } from '../network/process-wide.ts';
@@ -55,6 +56,8 @@ const HARDENED_CONFIG = [
 /** Maximum output: the list of 20 000 files takes 2 MiB. */
 const MAX_OUTPUT_BYTES = 64 * 2 ** 20;
 const MAX_PROBLEM_CHARS = 300;
+/** Git itself waits forever for a server that has stopped responding. Some callers allow less. */
+export const GIT_TIME_MS = 30 * 60_000;
 
 export const REMOTE_COMMANDS = ['fetch', 'push', 'ls-remote', 'clone'];
 /** What git prints, in the C locale, when it cannot reach a server. */
@@ -128,6 +131,11 @@ export class Git {
       detached: true,
     });
     const kill = () => child.pid !== undefined && killGroup(child.pid);
+    const deadline = setTimeout(() => {
+      kill();
+      if (REMOTE_COMMANDS.includes(what)) reject(gitTimeoutError(what, GIT_TIME_MS));
+      else fail(`it did not finish within ${GIT_TIME_MS / 1_000} s`);
+    }, GIT_TIME_MS);
     const output = { stdout: [] as Buffer[], stderr: [] as Buffer[], bytes: 0 };
     for (const name of ['stdout', 'stderr'] as const) {
       child[name].on('data', (chunk: Buffer) => {
@@ -142,6 +150,7 @@ export class Git {
     if (call.signal?.aborted === true) kill();
     child.on('error', (error) => fail(error.message));
     child.on('close', (code) => {
+      clearTimeout(deadline);
       call.signal?.removeEventListener('abort', kill);
       if (call.signal?.aborted === true) fail('the command was cancelled');
       else

@@ -35,9 +35,9 @@ export function packInput(archives: readonly string[], layers: readonly string[]
 }
 
 /** Returns the memory that a copy of the directories takes: whole pages for each file, and one page for each name. */
-export async function estimateTmpfsBytes(folders: readonly string[]): Promise<number> {
+export async function estimateTmpfsBytes(folders: readonly string[], timeoutMs: number): Promise<number> {
   if (folders.length === 0) return 0;
-  const options = { maxBuffer: Number.POSITIVE_INFINITY };
+  const options = { maxBuffer: Number.POSITIVE_INFINITY, timeout: timeoutMs };
   const { stdout } = await promisify(execFile)('find', [...folders, '-printf', '%s\\n'], options);
   return sumBy(stdout.split('\n'), (size) => PAGE_BYTES * (1 + Math.ceil(Number(size) / PAGE_BYTES)));
 }

@@ -1,4 +1,5 @@
 import type { Server } from 'node:http';
+import { MeshError } from '../../protocols/errors.ts';
 import type { TestService } from '../../protocols/repositories/test-environment.ts';
 import type { SandboxCommand, SandboxResult } from '../../roles/ports/code/workspace.ts';
 import type { Toolchain } from '../sandbox/bubblewrap-args.ts';
@@ -118,3 +119,12 @@ export const PROXY_PORT = 3128;
 /** Limits the tail of a step's output, and the size of a file that is read. */
 export const MAX_REPLY_CHARS = 4 * 2 ** 20;
 export const ENDED_STEP: StepReply = { ok: false, output: '' };
+
+/** With the reason `unpack`, the workspace discards its archives and tries again. */
+export function toUnpackError(errors: string): MeshError {
+  const facts = {
+    problem: `the files cannot be unpacked in the sandbox (${errors.trim().slice(-300)})`,
+    reason: 'unpack',
+  };
+  return new MeshError('sandbox-unavailable', facts, { fix: 'If there was no space left, raise sandbox.disk.' });
+}

@@ -74,7 +74,7 @@ const schema = z
     time: duration('10m').describe('Timeout of one command, and of one installation of packages.'),
     memory: size('2GiB').describe('Memory limit for all processes of one command together.'),
     disk: size('512MiB').describe(
-      'Maximum amount of data that a command may write on top of its copy of the repository, and the same amount in /tmp and in /var/tmp. bubblewrap keeps it in memory.',
+      'Maximum amount of data that a command may write on top of its copy of the repository, and the same amount in /tmp and in /var/tmp. bubblewrap keeps it in memory. A Job requests four times as much `ephemeral-storage`.',
     ),
     processes: z
       .int()

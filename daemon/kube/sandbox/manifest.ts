@@ -21,6 +21,9 @@ const TTL_S = 20;
 const SMALL_REQUESTS = { cpu: '20m', memory: '64Mi' };
 const HELPER_RESOURCES = { requests: SMALL_REQUESTS, limits: { cpu: '1', memory: '512Mi' } };
 const SHARED_ROOT = '/shared';
+const GIB = 2 ** 30;
+/** GKE Autopilot rejects a Pod that requests more, and adds 1 GiB for each container that requests nothing. */
+export const MAX_DISK_REQUEST_BYTES = 10 * GIB;
 
 /**
  * Returns the Job of a sandbox. The helper and the services are sidecars, so the Job ends with the container `tests`.
@@ -39,6 +42,8 @@ export function buildSandboxJob(name: string, spec: SandboxPodSpec, settings: Sa
   const shared = spec.sharedDirs.map((mountPath, index) => ({ name: 'shared', mountPath, subPath: String(index) }));
   const helper = { image: settings.helperImage, resources: HELPER_RESOURCES, securityContext: CONTAINER_SECURITY };
   const lease = { name: 'lease', mountPath: LEASE_DIR };
+  const sidecars = 1 + spec.services.length;
+  const diskRequest = Math.min(spec.diskRequestBytes, MAX_DISK_REQUEST_BYTES - sidecars * GIB);
   const restricted = buildRestrictedPodSpec({ trust: 'owner' }, settings);
   const { fsGroup: _group, fsGroupChangePolicy: _policy, ...securityContext } = restricted.securityContext;
   const pod = {
@@ -73,6 +78,7 @@ export function buildSandboxJob(name: string, spec: SandboxPodSpec, settings: Sa
           requests: {
             cpu: settings.cpuRequest,
             memory: settings.memoryRequest ?? String(Math.ceil(spec.memoryBytes / 4)),
+            ...(diskRequest > 0 && { 'ephemeral-storage': String(diskRequest) }),
           },
           limits: { cpu: settings.cpuLimit, memory: String(spec.memoryBytes) },
         },

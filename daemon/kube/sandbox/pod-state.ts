@@ -58,7 +58,7 @@ export function explainWait({ status }: SandboxPodObject): PodWait {
   if (scheduled?.status === 'False') {
     return {
       problem: `the cluster cannot schedule the Pod (${shorten(scheduled.message)})`,
-      fix: 'Add capacity, or change nodeSelector, tolerations or the requests in sandbox.jobs.',
+      fix: 'Add capacity, lower sandbox.disk, or change nodeSelector, tolerations or the requests in sandbox.jobs.',
       cause: 'capacity',
     };
   }

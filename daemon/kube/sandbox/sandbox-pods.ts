@@ -35,17 +35,16 @@ export class KubeSandboxPods implements SandboxPods {
 
   async start(spec: SandboxPodSpec, signal: AbortSignal): Promise<SandboxPod> {
     const name = `sandbox-${randomBytes(6).toString('hex')}`;
-    const job = buildSandboxJob(name, spec, this.#settings);
     const waiting = { until: performance.now() + spec.startMs, signal, onWait: spec.onWait };
     const remove = async () => void (await this.#client.remove({ resource: 'jobs', name }).catch(() => {}));
     try {
-      await this.#awaitAdmission(job, waiting);
+      const job = await this.#awaitAdmission(name, spec, waiting);
       await this.#client.create({ resource: 'jobs', signal }, job);
       const { metadata, status } = await this.#awaitStart(name, waiting);
       return {
         imageId: status.containerStatuses[0]?.imageID ?? '',
-        exec: (container, argv) => this.#client.exec({ name: metadata.name, container, argv }),
-        findLoss: async () => explainLoss(await this.#findPod(name)),
+        exec: (container, argv, signal) => this.#client.exec({ name: metadata.name, container, argv, signal }),
+        findLoss: async (signal) => explainLoss(await this.#findPod(name, signal)),
         remove,
       };
     } catch (error) {
@@ -56,10 +55,9 @@ export class KubeSandboxPods implements SandboxPods {
   }
 
   async admits(spec: SandboxPodSpec, signal: AbortSignal): Promise<boolean> {
-    const job = buildSandboxJob('sandbox-dry-run', spec, this.#settings);
     try {
+      const job = await this.#buildAdmittedJob('sandbox-dry-run', spec, signal);
       await this.#client.create({ resource: 'jobs', query: DRY_RUN, signal }, job);
-      await this.#dryRunPod(job, signal);
       return true;
     } catch (error) {
       return isTemporaryRefusal(error);
@@ -67,16 +65,25 @@ export class KubeSandboxPods implements SandboxPods {
   }
 
   /** A Job does not report why its Pod was rejected, and retries ever more slowly. A dry run gives the reason at once. */
-  async #dryRunPod(job: SandboxJob, signal: AbortSignal): Promise<void> {
-    const { metadata, spec } = job.spec.template;
-    const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { ...metadata, name: job.metadata.name }, spec };
-    await this.#client.create({ resource: 'pods', query: DRY_RUN, signal }, pod);
+  async #buildAdmittedJob(name: string, spec: SandboxPodSpec, signal: AbortSignal): Promise<SandboxJob> {
+    const job = buildSandboxJob(name, spec, this.#settings);
+    const { template } = job.spec;
+    const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { ...template.metadata, name }, spec: template.spec };
+    try {
+      await this.#client.create({ resource: 'pods', query: DRY_RUN, signal }, pod);
+      return job;
+    } catch (error) {
+      const isDiskRefused = hasCode(error, 'cluster-refused') && error.message.includes('ephemeral-storage');
+      if (!isDiskRefused || spec.diskRequestBytes === 0) throw error;
+      // The LimitRange or the quota of the namespace allows less, so its defaults apply.
+      return this.#buildAdmittedJob(name, { ...spec, diskRequestBytes: 0 }, signal);
+    }
   }
 
-  async #awaitAdmission(job: SandboxJob, { until, signal, onWait }: Waiting): Promise<void> {
+  async #awaitAdmission(name: string, spec: SandboxPodSpec, { until, signal, onWait }: Waiting): Promise<SandboxJob> {
     for (;;) {
       try {
-        return await this.#dryRunPod(job, signal);
+        return await this.#buildAdmittedJob(name, spec, signal);
       } catch (error) {
         if (!isTemporaryRefusal(error) || performance.now() > until) throw error;
       }
@@ -89,7 +96,7 @@ export class KubeSandboxPods implements SandboxPods {
     let [hasSeenPod, pullFailedAt] = [false, Number.POSITIVE_INFINITY];
     for (;;) {
       await delay(POLL_MS, undefined, { signal });
-      const pod = await this.#findPod(name);
+      const pod = await this.#findPod(name, signal);
       hasSeenPod ||= pod !== undefined;
       const loss = hasSeenPod ? explainLoss(pod) : undefined;
       if (loss !== undefined) throw toLossError(loss);
@@ -103,9 +110,9 @@ export class KubeSandboxPods implements SandboxPods {
     }
   }
 
-  async #findPod(name: string): Promise<SandboxPodObject | undefined> {
+  async #findPod(name: string, signal: AbortSignal): Promise<SandboxPodObject | undefined> {
     const query = { labelSelector: `${SANDBOX_LABEL}=${name}` };
-    return (await this.#client.list({ resource: 'pods', query }, SandboxPodSchema))[0];
+    return (await this.#client.list({ resource: 'pods', query, signal }, SandboxPodSchema))[0];
   }
 }
 

@@ -12,9 +12,17 @@ import { resolveSandboxPaths } from '../../sandbox/sandbox-paths.ts';
 import { explainSetupFailure } from '../../sandbox/setup-failure.ts';
 import { Tail } from '../../sandbox/tail.ts';
 import { findToolchains, STANDARD_BIN_DIRS } from '../../sandbox/toolchains.ts';
-import { COLLECT_CHANGES, LIST_BEFORE, readCollected } from '../changed-files.ts';
+import { buildChangeScripts, readCollected } from '../changed-files.ts';
 import { splitSafePath } from '../safe-path.ts';
-import type { InstallationPlan, Installed, Sandbox, SandboxContent, Sandboxes, SendStep } from '../sandbox.ts';
+import {
+  type InstallationPlan,
+  type Installed,
+  type Sandbox,
+  type SandboxContent,
+  type Sandboxes,
+  type SendStep,
+  toUnpackError,
+} from '../sandbox.ts';
 import {
   buildSandboxArgs,
   buildSandboxCommand,
@@ -49,6 +57,7 @@ const FIRST_UID = 2_000_000_000;
 const UIDS_PER_PROCESS = 64;
 /** Timeout of the sandbox self-test; long enough for a loaded machine. */
 const SELF_TEST_TIMEOUT_MS = 30_000;
+const CHANGES = buildChangeScripts('/tmp/.listing');
 
 /** Runs each command in a new bubblewrap, so all workspaces can share one. https://github.com/containers/bubblewrap */
 export class BubblewrapSandbox implements Sandbox, Sandboxes {
@@ -115,7 +124,7 @@ export class BubblewrapSandbox implements Sandbox, Sandboxes {
     const standard = await this.#getPaths();
     const places = { ...standard, toolchains: [...(standard.toolchains ?? []), ...toolchains] };
     const layers = [...folders, tree, overlay].filter((each) => each !== undefined);
-    const treeBytes = sumBy(archives, (each) => each.treeBytes) + (await estimateTmpfsBytes(layers));
+    const treeBytes = sumBy(archives, (each) => each.treeBytes) + (await estimateTmpfsBytes(layers, limits.timeMs));
     const packageBytes = sumBy(archives, (each) => each.packageBytes);
     const hasPackages = archives.length > 0 || installation !== undefined;
     const { sockets, onArchive } = installation ?? {};
@@ -138,14 +147,14 @@ export class BubblewrapSandbox implements Sandbox, Sandboxes {
           limits,
           {
             argv: command.returnsChanges
-              ? ['sh', '-c', `${LIST_BEFORE}; exec "$@"`, 'sh', ...command.argv]
+              ? ['sh', '-c', `${CHANGES.listBefore}; exec "$@"`, 'sh', ...command.argv]
               : command.argv,
             ...(folder && { folder }),
             timeoutMs,
           },
           user,
           listRootOnlyDirs(places.toolchains),
-          command.returnsChanges ? COLLECT_CHANGES : installation && `${PACK} || exit 1`,
+          command.returnsChanges ? CHANGES.collect : installation && `${PACK} || exit 1`,
         ),
         limits,
         programs: this.#programs,
@@ -168,10 +177,11 @@ export class BubblewrapSandbox implements Sandbox, Sandboxes {
     signal.addEventListener('abort', abort, { once: true });
     if (signal.aborted) abort();
     try {
-      const { exitCode, hasRun, over } = await bubblewrap.ended;
+      const { exitCode, hasRun, isPrepared, over } = await bubblewrap.ended;
       const output = tail.text();
       const wasKilled = timedOut || signal.aborted || over !== undefined;
       if (!hasRun && !wasKilled) throw await explainSetupFailure(output);
+      if (!isPrepared && !wasKilled && archives.length > 0) throw toUnpackError(output);
       const end = { exitCode, timedOut, output, ...(over && { over }), ...(tail.isTruncated && { isTruncated: true }) };
       return { ...end, ...readCollected(command, reports.text()) };
     } finally {

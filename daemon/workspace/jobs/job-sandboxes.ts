@@ -5,7 +5,7 @@ import type { SandboxPodSpec, SandboxPods } from '../../sandbox/pods.ts';
 import type { Sandbox, SandboxContent, Sandboxes, SandboxSpec } from '../sandbox.ts';
 import { buildCompilerEnv, DEFAULT_SANDBOX_LIMITS, PACKAGE_ROOM_BYTES, type SandboxLimits } from '../sandbox-args.ts';
 import { type ImagePolicy, resolveImage } from './images.ts';
-import { Pod } from './pod.ts';
+import { Pod, SERVICE_START_MS } from './pod.ts';
 import { PodCommands } from './pod-commands.ts';
 import { AWAIT_LEASE_END, SHARED_DIRS } from './scripts.ts';
 
@@ -40,6 +40,10 @@ export const IDLE_POD_MS = 5 * 60_000;
 /** After this time a Pod takes no further command. */
 export const POD_REUSE_MS = HOUR_MS;
 const CHECK_START_MS = 2 * 60_000;
+/** From the start of a Pod until it is ready. The API server answers pings also for a kubelet that hangs. */
+export const PREPARE_MS = SERVICE_START_MS + 60_000;
+/** `sandbox.disk` applies to the working tree, the packages, /tmp and /var/tmp. */
+const WRITABLE_DIRS = 4;
 /** Lookups fail at once, where a policy would drop their packets. */
 const FILES = { '/etc/passwd': `root:x:0:0::/root:/bin/sh\n${PASSWD}`, '/etc/resolv.conf': 'nameserver 127.0.0.1\n' };
 
@@ -77,8 +81,8 @@ export class JobSandboxes implements Sandboxes {
 
   async check(): Promise<void> {
     try {
-      const pod = await this.#startPod(this.#checkSpec, this.#closed.signal);
-      await pod.unpack(undefined, {}).finally(() => pod.close());
+      const pod = await this.#startPod(this.#checkSpec, this.#closed.signal, (each) => each.unpack(undefined, {}));
+      await pod.close();
     } catch (error) {
       const fix = error instanceof MeshError ? error.fix : undefined;
       throw new MeshError('sandbox-missing', { problem: errorMessage(error) }, { fix, cause: error });
@@ -169,7 +173,7 @@ export class JobSandboxes implements Sandboxes {
   }
 
   #toSpec(environment: Environment, startMs: number): SandboxPodSpec {
-    const { memoryBytes, timeMs } = this.#limits;
+    const { memoryBytes, diskBytes, timeMs } = this.#limits;
     return {
       ...environment,
       command: ['sh', '-c', AWAIT_LEASE_END],
@@ -177,18 +181,22 @@ export class JobSandboxes implements Sandboxes {
       files: FILES,
       memoryBytes,
       diskBytes: 3 * this.#roomBytes,
+      diskRequestBytes: WRITABLE_DIRS * diskBytes,
       startMs,
       // The start, the files and the last command each have the time limit.
       deadlineMs: POD_REUSE_MS + 3 * timeMs,
     };
   }
 
-  async #startPod(spec: SandboxPodSpec, signal: AbortSignal): Promise<Pod> {
+  async #startPod(spec: SandboxPodSpec, signal: AbortSignal, test?: (pod: Pod) => Promise<void>): Promise<Pod> {
     const pod = new Pod(await this.#parts.pods.start(spec, signal));
     const close = () => void pod.close();
     signal.addEventListener('abort', close, { once: true });
+    const deadline = setTimeout(close, PREPARE_MS);
     try {
+      signal.throwIfAborted();
       await pod.prepare(spec.services, this.#options.checksIsolation);
+      await test?.(pod);
       signal.throwIfAborted();
       return pod;
     } catch (error) {
@@ -196,6 +204,7 @@ export class JobSandboxes implements Sandboxes {
       signal.throwIfAborted();
       throw error;
     } finally {
+      clearTimeout(deadline);
       signal.removeEventListener('abort', close);
     }
   }

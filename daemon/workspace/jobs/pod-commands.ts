@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import type { SandboxCommand, SandboxResult } from '../../../roles/ports/code/workspace.ts';
 import { SANDBOX_HOME } from '../../sandbox/bubblewrap-args.ts';
-import { type PodContainer, toLossError } from '../../sandbox/pods.ts';
+import { type PodContainer, STORE_DIR, toLossError } from '../../sandbox/pods.ts';
 import { Tail } from '../../sandbox/tail.ts';
-import { COLLECT_CHANGES, LIST_BEFORE, readCollected } from '../changed-files.ts';
+import { buildChangeScripts, readCollected } from '../changed-files.ts';
 import { mergeEnvs } from '../packages/environment.ts';
 import { splitSafePath } from '../safe-path.ts';
 import {
@@ -16,7 +16,7 @@ import {
 } from '../sandbox.ts';
 import { COLLECT_REPORTS, DEFAULT_OUTPUT_TAIL_BYTES, MAX_REPORT_BYTES, WORK_DIR } from '../sandbox-args.ts';
 import type { Pod } from './pod.ts';
-import { parseReport, SHELL, toCommandLine, toStepLine } from './scripts.ts';
+import { SHELL, toCommandLine, toStepLine } from './scripts.ts';
 import { serveTunnel, TUNNEL } from './tunnel.ts';
 
 export interface PodCommandsOptions {
@@ -26,6 +26,8 @@ export interface PodCommandsOptions {
 
 type End = Pick<SandboxResult, 'exitCode' | 'timedOut' | 'over'>;
 
+/** The helper outlives the command, so the command must not reach the files of its git. */
+const CHANGES = buildChangeScripts(`${STORE_DIR}/listing`);
 const KILLED: End = { exitCode: null, timedOut: false };
 /** Added to the image's variables. Official images point the last two to directories that are read-only here. */
 const ENV = {
@@ -59,14 +61,14 @@ export class PodCommands {
     const [tail, collected] = [new Tail(keepBytes, command.keepStartBytes), new Tail(MAX_REPORT_BYTES)];
     const line = toCommandLine({ argv, cwd, env: mergeEnvs([ENV, this.#options.env, content.env ?? {}]) });
     const end = await this.#limit(signal, async (startClock) => {
-      await this.#pod.unpack(tree, content, returnsChanges ? `${LIST_BEFORE}; true` : undefined);
+      await this.#pod.unpack(tree, content, returnsChanges ? `${CHANGES.listBefore}; true` : undefined);
       startClock(command.timeoutMs);
       const exit = await this.#runLine('tests', line, tail);
       if (exit.exitCode === null) return exit;
       // A test may have failed because its service or its Pod was being stopped.
       const loss = exit.exitCode === 0 ? undefined : await this.#pod.findLoss();
       if (loss !== undefined) throw toLossError(loss);
-      const script = `${returnsChanges ? COLLECT_CHANGES : COLLECT_REPORTS}; true`;
+      const script = `${returnsChanges ? CHANGES.collect : COLLECT_REPORTS}; true`;
       await this.#pod.runHelper(script, { onOutput: (chunk) => collected.add(chunk) });
       return exit;
     });
@@ -135,14 +137,7 @@ export class PodCommands {
   }
 
   async #runLine(container: PodContainer, input: string, tail: Tail): Promise<End> {
-    const { exitCode, errors } = await this.#pod.run(container, SHELL, { input, onOutput: (chunk) => tail.add(chunk) });
-    const report = exitCode === 0 ? parseReport(errors) : undefined;
-    if (report?.hasOomKill) return { ...KILLED, over: 'memory' };
-    if (report !== undefined) return { exitCode: report.exitCode, timedOut: false };
-    const loss = await this.#pod.awaitLoss();
-    if (loss?.isOutOfMemory) return { ...KILLED, over: 'memory' };
-    // The repository's code can kill its own shell.
-    if (loss === undefined && exitCode !== undefined) return KILLED;
-    throw toLossError(loss ?? { problem: errors });
+    const { exitCode, over } = await this.#pod.run(container, SHELL, { input, onOutput: (chunk) => tail.add(chunk) });
+    return { exitCode, timedOut: false, ...(over && { over }) };
   }
 }

@@ -4,29 +4,35 @@ import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
+import { joinShellWords } from '../../../lib/shell-words.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import type { TestService } from '../../../protocols/repositories/test-environment.ts';
+import type { SandboxResult } from '../../../roles/ports/code/workspace.ts';
 import {
   type PodContainer,
   type PodLoss,
   type PodProcess,
-  type PodProcessEnd,
   type SandboxPod,
   STORE_DIR,
   toLossError,
 } from '../../sandbox/pods.ts';
 import type { InstalledRuntime, RuntimeKind } from '../../sandbox/runtimes.ts';
-import type { SandboxContent } from '../sandbox.ts';
+import { type SandboxContent, toUnpackError } from '../sandbox.ts';
 import { PACK } from '../sandbox-args.ts';
 import { packInput } from '../sandbox-input.ts';
+import { EndMark } from './end-mark.ts';
 import { confirmIsolation, findClosedPort } from './probes.ts';
-import { HOLD_LEASE, LEASE_RENEWAL_MS, LIST_RUNTIMES, toUnpackScript } from './scripts.ts';
+import { HOLD_LEASE, INPUT_FILE, LEASE_RENEWAL_MS, LIST_RUNTIMES, toUnpackScript } from './scripts.ts';
 
 export interface PodCall {
   /** A function, because the output of a child process is discarded if it ends before it is read. */
   readonly input?: string | (() => Readable);
   onOutput?(chunk: Buffer): void;
+  /** File in which the script stores its input, or a copy of its output. It must have every byte that was transferred. */
+  readonly file?: string;
 }
+
+type PodExit = Pick<SandboxResult, 'exitCode' | 'over'> & { readonly errors: string };
 
 /** How long a service may need to open its port. */
 export const SERVICE_START_MS = 120_000;
@@ -35,7 +41,7 @@ const SERVICE_POLL_MS = 2_000;
 /** The kubelet reports the end of a container a moment after its processes have ended. */
 const STATUS_DELAY_MS = 5_000;
 const STATUS_POLL_MS = 250;
-const MAX_RUNTIME_CHARS = 10_000;
+const MAX_ANSWER_CHARS = 10_000;
 
 /** A running Pod, which ends when this node's connection does. */
 export class Pod {
@@ -45,7 +51,7 @@ export class Pod {
   readonly #processes = new Set<PodProcess>();
   /** Archives that the helper has: name → version of the node's file. */
   readonly #stored = new Map<string, string>();
-  #isClosed = false;
+  readonly #closed = new AbortController();
   #removal: Promise<void> | undefined;
 
   constructor(pod: SandboxPod) {
@@ -57,47 +63,60 @@ export class Pod {
   }
 
   get isClosed(): boolean {
-    return this.#isClosed;
+    return this.#closed.signal.aborted;
   }
 
   /** Makes the Pod ready for a repository's code. @throws MeshError `sandbox-unavailable` */
   async prepare(services: readonly TestService[], checksIsolation: boolean): Promise<void> {
     const { localAddress } = await this.#holdLease();
     const isolate = async () => {
-      if (checksIsolation && !(await confirmIsolation((argv) => this.start('helper', argv), localAddress)))
-        throw toLossError(await this.explainLoss('the check of the isolation did not finish'));
+      if (checksIsolation) await confirmIsolation(this.#askHelper, localAddress);
     };
     await Promise.all([isolate(), this.#listRuntimes(), this.#awaitServices(services)]);
   }
 
   /** @throws MeshError `sandbox-unavailable` if the Pod is lost, `cluster-unavailable` */
   async start(container: PodContainer, argv: readonly string[]): Promise<PodProcess> {
-    const process = await this.#pod.exec(container, argv).catch(async (error: unknown) => {
+    const process = await this.#pod.exec(container, argv, this.#closed.signal).catch(async (error: unknown) => {
       throw toLossError(await this.explainLoss(errorMessage(error)));
     });
     this.#processes.add(process);
     void process.ended.then(() => this.#processes.delete(process));
-    if (this.#isClosed) process.close();
     return process;
   }
 
-  async run(container: PodContainer, argv: readonly string[], call: PodCall = {}): Promise<PodProcessEnd> {
-    const { input = '', onOutput = () => {} } = call;
-    const process = await this.start(container, argv);
+  /** Runs a script. @throws MeshError `sandbox-unavailable` if the Pod is lost, or the connection to it */
+  async run(container: PodContainer, script: string, call: PodCall = {}): Promise<PodExit> {
+    const { input = '', onOutput, file } = call;
+    let bytes = 0;
+    const mark = new EndMark((chunk) => {
+      bytes += chunk.length;
+      onOutput?.(chunk);
+    });
+    const process = await this.start(container, ['sh', '-c', mark.append(script, file)]);
     const source = typeof input === 'string' ? Readable.from([input]) : input();
     // A file that cannot be read must not look like a shorter one.
     source.on('error', () => process.close()).pipe(process.stdin);
+    source.on('data', (chunk: Buffer) => (bytes += chunk.length));
     try {
-      for await (const chunk of process.stdout) onOutput(chunk);
-      return await process.ended;
+      for await (const chunk of process.stdout) mark.add(chunk);
     } finally {
       source.destroy();
     }
+    const [end, { exitCode, errors }] = [mark.finish(), await process.ended];
+    if (end?.hasOomKill) return { exitCode: null, over: 'memory', errors };
+    const isIncomplete = file !== undefined && end?.exitCode === 0 && end.fileBytes !== bytes;
+    if (end !== undefined && !isIncomplete) return { exitCode: end.exitCode, errors };
+    const loss = await this.awaitLoss();
+    if (loss?.isOutOfMemory) return { exitCode: null, over: 'memory', errors };
+    // The repository's code can kill its own shell.
+    if (loss === undefined && exitCode !== undefined && exitCode !== 0) return { exitCode: null, errors };
+    throw toLossError(loss ?? { problem: exitCode === 0 ? 'the connection to the Pod broke' : errors });
   }
 
-  /** Runs a script in the helper. @throws MeshError `sandbox-unavailable` if it fails */
-  async runHelper(script: string, call?: PodCall): Promise<void> {
-    const { exitCode, errors } = await this.run('helper', ['sh', '-c', script], call);
+  /** Runs a script that has no code of the repository. @throws MeshError `sandbox-unavailable` if it fails */
+  async runHelper(script: string, call?: PodCall, container: PodContainer = 'helper'): Promise<void> {
+    const { exitCode, errors } = await this.run(container, script, call);
     if (exitCode !== 0) throw toLossError(await this.explainLoss(`the helper failed (${errors.slice(-300)})`));
   }
 
@@ -107,32 +126,41 @@ export class Pod {
     for (const { file } of archives) {
       const [name, version] = [toStoredName(file), await readVersion(file)];
       if (this.#stored.get(name) === version) continue;
-      await this.runHelper(`cat > ${STORE_DIR}/${name}`, { input: () => createReadStream(file) });
+      const copy = `${STORE_DIR}/${name}`;
+      await this.runHelper(`cat > ${copy}`, { input: () => createReadStream(file), file: copy });
       this.#stored.set(name, version);
     }
     const layers = [...folders, tree, overlay].filter((each) => each !== undefined);
     const script = toUnpackScript(archives.map(({ file }) => toStoredName(file)));
-    await this.runHelper(`${script} && { ${after}; }`, { input: () => packInput([], layers) });
+    const call = { input: () => packInput([], layers), file: INPUT_FILE };
+    const end = await this.run('helper', `${script} && { ${after}; }`, call);
+    if (end.exitCode === 0) return;
+    const loss = await this.awaitLoss();
+    throw loss === undefined ? toUnpackError(end.errors) : toLossError(loss);
   }
 
   /** Sends the result of an installation to `onArchive`, which writes it to `file`, and keeps a copy. */
   async pack(file: string, onArchive: (chunk: Buffer) => void): Promise<void> {
     const name = toStoredName(file);
     this.#stored.delete(name);
+    const copy = `${STORE_DIR}/${name}`;
     // The shell has no `pipefail`.
-    await this.runHelper(`{ ${PACK} || kill $$; } | tee ${STORE_DIR}/${name}`, { onOutput: onArchive });
+    await this.runHelper(`{ ${PACK} || kill $$; } | tee ${copy}`, { onOutput: onArchive, file: copy });
     this.#stored.set(name, await readVersion(file));
   }
 
   /** Returns what the cluster knows now. */
   findLoss(): Promise<PodLoss | undefined> {
-    return this.#pod.findLoss();
+    return this.#pod.findLoss(this.#closed.signal).catch((error: unknown) => {
+      if (this.isClosed) return undefined;
+      throw error;
+    });
   }
 
   /** Waits for the cluster's reason why a process ended early. */
   async awaitLoss(): Promise<PodLoss | undefined> {
     for (const until = performance.now() + STATUS_DELAY_MS; ; await delay(STATUS_POLL_MS)) {
-      if (this.#isClosed) return undefined;
+      if (this.isClosed) return undefined;
       const loss = await this.findLoss();
       if (loss !== undefined || performance.now() > until) return loss;
     }
@@ -145,8 +173,7 @@ export class Pod {
 
   /** Ends all calls at once. Never rejects. */
   close(): Promise<void> {
-    this.#isClosed = true;
-    for (const process of this.#processes) process.close();
+    this.#closed.abort();
     this.#removal ??= this.#pod.remove();
     return this.#removal;
   }
@@ -164,13 +191,19 @@ export class Pod {
     return lease;
   }
 
-  async #listRuntimes(): Promise<void> {
+  async #ask(container: PodContainer, script: string): Promise<string> {
     let output = '';
     const onOutput = (chunk: Buffer) => {
-      output = `${output}${chunk}`.slice(0, MAX_RUNTIME_CHARS);
+      output = `${output}${chunk}`.slice(0, MAX_ANSWER_CHARS);
     };
-    const { exitCode, errors } = await this.run('tests', ['sh', '-c', LIST_RUNTIMES], { onOutput });
-    if (exitCode !== 0) throw toLossError(await this.explainLoss(errors));
+    await this.runHelper(script, { onOutput }, container);
+    return output.trim();
+  }
+
+  readonly #askHelper = (argv: readonly string[]) => this.#ask('helper', joinShellWords(argv));
+
+  async #listRuntimes(): Promise<void> {
+    const output = await this.#ask('tests', LIST_RUNTIMES);
     const lines = output.matchAll(/^(node|python|go|java|rust) (\/\S+) .*?(\d+(?:\.\d+){0,2})/gm);
     this.runtimes = [...lines].map(([, kind, program = '', version = '']) => ({
       kind: kind as RuntimeKind,
@@ -184,10 +217,9 @@ export class Pod {
   async #awaitServices(services: readonly TestService[]): Promise<void> {
     const ports = services.map(({ port }) => port);
     for (const until = performance.now() + SERVICE_START_MS; ports.length > 0; ) {
-      const closed = await findClosedPort((argv) => this.start('helper', argv), ports, SERVICE_POLL_MS);
+      const closed = await findClosedPort(this.#askHelper, ports, SERVICE_POLL_MS);
       if (closed === 'none') return;
-      if (closed === undefined) throw toLossError(await this.explainLoss('the check of the services did not finish'));
-      const loss = this.#isClosed ? { problem: 'the Pod was deleted' } : await this.findLoss();
+      const loss = this.isClosed ? { problem: 'the Pod was deleted' } : await this.findLoss();
       if (loss !== undefined) throw toLossError(loss);
       if (performance.now() < until) continue;
       const { image } = services.find(({ port }) => port === closed) ?? {};

@@ -1,11 +1,10 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
-import { text } from 'node:stream/consumers';
 import { MeshError } from '../../../protocols/errors.ts';
-import type { PodProcess } from '../../sandbox/pods.ts';
+import { toLossError } from '../../sandbox/pods.ts';
 
-/** Starts a program in the helper of a Pod, which has the network of the tests. */
-type RunHelper = (argv: readonly string[]) => Promise<PodProcess>;
+/** Returns the output of a program in the helper of a Pod, which has the network of the tests. Rejects if it fails. */
+type RunHelper = (argv: readonly string[]) => Promise<string>;
 
 /** Longer than the first retransmission of a lost packet. */
 const CONNECT_TIMEOUT_MS = 1_200;
@@ -55,16 +54,15 @@ const AWAIT_PORTS = `${CONNECT}
 /**
  * Confirms that the Pod can open no connection, with a port that this node opens for that moment.
  * @param address this node's, as the cluster sees it
- * @returns false if the probe did not finish
  * @throws MeshError `sandbox-unavailable` if the Pod has a network
  */
-export async function confirmIsolation(run: RunHelper, address: string | undefined): Promise<boolean> {
-  if (address === undefined) return false;
+export async function confirmIsolation(run: RunHelper, address: string | undefined): Promise<void> {
+  if (address === undefined) throw toLossError({ problem: 'the connection to the Pod was closed' });
   const server = createServer((socket) => socket.destroy());
   await once(server.listen(0, address), 'listening');
   try {
-    const answer = await ask(run, PROBE_ISOLATION, [address, String((server.address() as AddressInfo).port)]);
-    if (answer === undefined || answer === ISOLATED) return answer === ISOLATED;
+    const answer = await run(['node', '-e', PROBE_ISOLATION, address, String((server.address() as AddressInfo).port)]);
+    if (answer === ISOLATED) return;
     const problem = `the cluster does not isolate sandboxes: one could connect to ${answer}`;
     throw new MeshError('sandbox-unavailable', { problem }, { fix: ISOLATION_FIX });
   } finally {
@@ -72,21 +70,12 @@ export async function confirmIsolation(run: RunHelper, address: string | undefin
   }
 }
 
-/**
- * Waits up to `waitMs` for the ports on localhost.
- * @returns the first that stays closed; undefined if the probe did not finish
- */
+/** Waits up to `waitMs` for the ports on localhost, and returns the first that stays closed. */
 export async function findClosedPort(
   run: RunHelper,
   ports: readonly number[],
   waitMs: number,
-): Promise<number | 'none' | undefined> {
-  const answer = await ask(run, AWAIT_PORTS, [waitMs, ...ports].map(String));
-  return answer === undefined || answer === 'none' ? answer : Number(answer);
-}
-
-async function ask(run: RunHelper, script: string, args: readonly string[]): Promise<string | undefined> {
-  const { stdout, ended } = await run(['node', '-e', script, ...args]);
-  const answer = (await text(stdout)).trim();
-  return (await ended).exitCode === 0 && answer !== '' ? answer : undefined;
+): Promise<number | 'none'> {
+  const answer = await run(['node', '-e', AWAIT_PORTS, ...[waitMs, ...ports].map(String)]);
+  return answer === 'none' ? answer : Number(answer);
 }

@@ -17,14 +17,14 @@ export const AWAIT_LEASE_END = `idle=0; while [ $idle -lt ${LEASE_S} ] && [ "$no
 /** Its input ends with the node's connection. */
 export const HOLD_LEASE = `while read -r line; do echo "$line" > ${LEASE_FILE}; done; echo end > ${LEASE_FILE}`;
 
-/** Reads its script from the first line of the input, because the API server logs the arguments of a process. */
-export const SHELL = ['sh', '-c', `NL='\n'; IFS= read -r script && eval "$script"`];
+/**
+ * Reads its script from the first line of the input, because the API server logs the arguments of a process. After a
+ * truncated line it prints no end mark.
+ */
+export const SHELL = `NL='\n'; IFS= read -r script || exit 0; eval "$script"`;
 
 /** Kills every process of the container but the first one and the caller. */
 const KILL_OTHERS = 'kill -9 -1 2>/dev/null';
-/** With cgroup v1, and with `singleProcessOOMKill`, the container survives its memory limit. */
-const PRINT_OOM_KILLS =
-  'for file in /sys/fs/cgroup/memory.events /sys/fs/cgroup/memory/memory.oom_control; do [ ! -r $file ] || while read -r key count; do [ $key != oom_kill ] || echo $count; done < $file; done';
 
 interface Invocation {
   readonly argv: readonly string[];
@@ -33,20 +33,14 @@ interface Invocation {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** Returns a line for `SHELL` that runs a command. It exits with 0, and reports the exit code on its standard error. */
+/** Returns a line for `SHELL` that runs a command, and has its exit code. */
 export function toCommandLine(command: Invocation): string {
-  return `exec 3>&2 2>&1; ${invoke(command)} 3>&- </dev/null; code=$?; ${KILL_OTHERS}; echo $code $(${PRINT_OOM_KILLS}) >&3\n`;
+  return `exec 2>&1; ${invoke(command)} </dev/null; code=$?; ${KILL_OTHERS}; (exit $code)\n`;
 }
 
 /** The same for a step of an installation, whose processes stay for later steps and must not hold the connection. */
 export function toStepLine(step: Invocation): string {
-  return `log=/tmp/.step-$$; ${invoke(step)} > $log 2>&1; code=$?; cat $log; rm -f $log; echo $code $(${PRINT_OOM_KILLS}) >&2\n`;
-}
-
-/** Reads what those lines report. */
-export function parseReport(errors: string): { readonly exitCode: number; readonly hasOomKill: boolean } | undefined {
-  const [, code, kills = '0'] = /(?:^|\n)(\d+)(?: (\d+))?$/.exec(errors) ?? [];
-  return code === undefined ? undefined : { exitCode: Number(code), hasOomKill: kills !== '0' };
+  return `log=/tmp/.step-$$; ${invoke(step)} > $log 2>&1; code=$?; cat $log; rm -f $log; (exit $code)\n`;
 }
 
 function invoke({ argv, cwd, env: { PATH, ...env } }: Invocation): string {
@@ -60,12 +54,17 @@ function quote(words: readonly string[]): string {
   return joinShellWords(words).replaceAll('\n', `'"$NL"'`);
 }
 
-/** Returns a script for `helper` that replaces all files by those of stored archives and of the one on its input. */
+export const INPUT_FILE = `${STORE_DIR}/input`;
+
+/**
+ * Returns a script for `helper` that replaces all files by those of stored archives and of the one on its input. It reads
+ * the input first, because the API server answers no ping while input is pending.
+ */
 export function toUnpackScript(archives: readonly string[]): string {
   const dirs = SHARED_DIRS.join(' ');
   const files = archives.map((name) => `${STORE_DIR}/${name}`).join(' ');
   const clear = `find ${dirs} -mindepth 1 -delete 2>/dev/null || { chmod -R u+rwX ${dirs} && find ${dirs} -mindepth 1 -delete; }`;
-  return `{ ${clear}; } && chmod 755 ${dirs} && cat ${files} - | { ${UNPACK}; }`;
+  return `cat > ${INPUT_FILE} && { ${clear}; } && chmod 755 ${dirs} && cat ${files} ${INPUT_FILE} | { ${UNPACK}; }`;
 }
 
 /** Prints a line for each language of the image: its kind, its program, and the program's first line about its version. */

@@ -1,4 +1,4 @@
-import { mkdir } from 'node:fs/promises';
+import { mkdir, readdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { truncate } from '../../../lib/truncate.ts';
 import type {
@@ -181,6 +181,17 @@ export class Installer {
       problems.push(...renewal.problems);
     }
     return { lockFiles, added: [...added].sort(), ...(problems.length > 0 && { problem: joinProblems(problems) }) };
+  }
+
+  /** Removes the installations of this workspace, also from the cache. */
+  async discard(): Promise<void> {
+    const { dir } = this.#options;
+    for (const name of await readdir(dir).catch(() => [])) {
+      const path = join(dir, name.replace(/\.\w+$/, ''));
+      const installation = await readInstallation(path);
+      if (installation !== undefined) await this.#parts.cache.remove(installation.key);
+      await removeInstallation(path);
+    }
   }
 
   /** Returns whether the current files are the base of all changes. */

@@ -1,4 +1,4 @@
-import { link, mkdir, readdir, readFile, rename, rm, stat, statfs, utimes, writeFile } from 'node:fs/promises';
+import { link, mkdir, open, readdir, readFile, rename, rm, stat, statfs, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { parseJson } from '../../../lib/json.ts';
@@ -20,9 +20,24 @@ const InstallationSchema = z.object({
 });
 export type Installation = z.infer<typeof InstallationSchema>;
 
-/** @param path path of the installation's two files, without their extensions */
+/** A tar archive ends with two blocks of zeros. */
+const TAR_END = Buffer.alloc(1_024);
+
+/**
+ * Returns undefined if the installation is missing, or its archive is truncated.
+ * @param path path of the installation's two files, without their extensions
+ */
 export async function readInstallation(path: string): Promise<Installation | undefined> {
-  return InstallationSchema.safeParse(parseJson(await readFile(`${path}.json`, 'utf8').catch(() => ''))).data;
+  const { data } = InstallationSchema.safeParse(parseJson(await readFile(`${path}.json`, 'utf8').catch(() => '')));
+  return data?.size === undefined || (await hasTarEnd(`${path}.tar`).catch(() => false)) ? data : undefined;
+}
+
+/** tar may unpack a truncated archive without an error, because it continues with the bytes of the next one. */
+async function hasTarEnd(file: string): Promise<boolean> {
+  await using handle = await open(file);
+  const { length } = TAR_END;
+  const position = (await handle.stat()).size - length;
+  return position >= 0 && (await handle.read(Buffer.alloc(length), 0, length, position)).buffer.equals(TAR_END);
 }
 
 /** Written after the archive, so that an interrupted installation is repeated. */
@@ -69,7 +84,7 @@ export class PackageCache {
       await this.#prune();
       const entry = join(this.#dir, key);
       const installation = await readInstallation(entry);
-      if (installation === undefined) return undefined;
+      if (installation === undefined) return void (await removeInstallation(entry));
       await link(`${entry}.tar`, `${path}.tar`);
       await utimes(`${entry}.json`, new Date(), new Date());
       await writeInstallation(path, installation);
@@ -86,6 +101,11 @@ export class PackageCache {
       await writeInstallation(entry, installation);
       await this.#prune();
     });
+  }
+
+  async remove(key: string): Promise<void> {
+    // The key of `setup` is no file name.
+    if (/^\w+$/.test(key)) await this.#enqueue(() => removeInstallation(join(this.#dir, key)));
   }
 
   /** Removes expired and incomplete entries, then the least recently used ones. */

@@ -1,6 +1,7 @@
 // What only Jobs can do wrong. None of it is a failed test.
 import assert from 'node:assert/strict';
-import { before, describe, test } from 'node:test';
+import { Readable } from 'node:stream';
+import { before, describe, type TestContext, test } from 'node:test';
 import type { JobSandboxes } from '../../../daemon/workspace/jobs/job-sandboxes.ts';
 import { hasCode } from '../../../protocols/errors.ts';
 import { ServicesSchema } from '../../../protocols/repositories/test-environment.ts';
@@ -146,6 +147,69 @@ describe('cluster / sandboxes / failures', () => {
     const first = await waitFor('tar to be killed', killInHelper, 120_000);
     assert.match((await result).output, new RegExp(`^(?!${first})sandbox-`));
     await workspace.close();
+  });
+
+  /** Once ends an exec after the first output that contains `text`, as the API server does when it loses the kubelet. */
+  function breakConnectionAt(t: TestContext, text: string): () => boolean {
+    const exec = state.client.exec.bind(state.client);
+    let hasBroken = false;
+    t.mock.method(state.client, 'exec', async (request: Parameters<typeof exec>[0]) => {
+      const process = await exec(request);
+      let isBroken = false;
+      async function* read() {
+        for await (const chunk of process.stdout) {
+          isBroken = !hasBroken && chunk.includes(text);
+          yield isBroken ? chunk.subarray(0, chunk.indexOf(text)) : chunk;
+          if (isBroken) break;
+        }
+        hasBroken ||= isBroken;
+        process.close();
+      }
+      const ended = process.ended.then((end) => (isBroken ? { exitCode: 0, errors: '' } : end));
+      return { ...process, stdout: Readable.from(read()), ended };
+    });
+    return () => hasBroken;
+  }
+
+  for (const [what, text] of [
+    ['an archive', 'in the archive'],
+    ['a step of an installation', 'of the step'],
+    ['a command', 'of the command'],
+  ] as const) {
+    test(`a connection that breaks during ${what} is a lost Pod`, async (t) => {
+      const hasBroken = breakConnectionAt(t, text);
+      const setup = ['echo of the step; echo in the archive > /work/file'];
+      const { exitCode, output } = await runOnce({ setup }, 'cat file; echo of the command');
+      assert.deepEqual([exitCode, output, hasBroken()], [0, 'in the archive\nof the command\n', true]);
+    });
+  }
+
+  test('cancelling a command deletes its Job', async () => {
+    const workspace = await open({ repository: 'acme/plain' });
+    const cancel = new AbortController();
+    const pod = (await sh(workspace, 'cat /proc/sys/kernel/hostname')).output.trim();
+    const result = sh(workspace, ': > /tmp/runs; sleep 777', {}, cancel.signal);
+    await waitFor('the command', () => kubectl('exec', pod, '-c', 'tests', '--', 'ls', '/tmp/runs'), 60_000);
+    cancel.abort();
+    const { exitCode, timedOut } = await result;
+    assert.deepEqual([exitCode, timedOut], [null, false]);
+    await waitFor('the Pod to end', async () => !(await kubectl('get', 'pods', '-o', 'name')).includes(pod), 60_000);
+    await workspace.close();
+  });
+
+  test('a Pod requests disk space, unless a LimitRange allows less', async (t) => {
+    const readRequest = async () => {
+      const workspace = await open({ repository: 'acme/plain' });
+      const pod = (await sh(workspace, 'cat /proc/sys/kernel/hostname')).output.trim();
+      const { spec } = JSON.parse(await kubectl('get', 'pod', pod, '-ojson'));
+      await workspace.close();
+      return spec.containers[0].resources.requests['ephemeral-storage'];
+    };
+    assert.equal(await readRequest(), String(2 * 2 ** 30));
+    const limits = [{ type: 'Container', max: { 'ephemeral-storage': '1Gi' } }];
+    await state.namespace.apply({ apiVersion: 'v1', kind: 'LimitRange', metadata: { name: 'disk' }, spec: { limits } });
+    t.after(() => kubectl('delete', 'limitrange', 'disk'));
+    assert.equal(await readRequest(), '1Gi');
   });
 
   test('without a policy no command runs, unless the operator accepts that', async (t) => {

@@ -1,6 +1,9 @@
 // What every sandbox does for a workspace. test/host/ runs it against bubblewrap, and test/cluster/ against Jobs.
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { once } from 'node:events';
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
@@ -58,7 +61,7 @@ export function sh(workspace: Workspace, script: string, command: Partial<Sandbo
 /** @param getSandboxes with the memory limit `MEMORY_BYTES` */
 export function sandboxContract(name: string, getSandboxes: () => Sandboxes): void {
   describe(`contract / sandbox / ${name}`, () => {
-    const { open, servers, asked } = useRepositories(getSandboxes);
+    const { dir, open, servers, asked } = useRepositories(getSandboxes);
     let app: Workspace;
     before(async () => {
       app = await open();
@@ -128,6 +131,12 @@ export function sandboxContract(name: string, getSandboxes: () => Sandboxes): vo
       assert.deepEqual(changes, { files, unreadable: [] });
     });
 
+    test('lists the changes without the git settings of the command', async () => {
+      const ignore = 'echo new.txt > /tmp/ignore; git config --global core.excludesFile /tmp/ignore';
+      const { changes } = await sh(app, `${ignore} && echo new > new.txt`, { returnsChanges: true });
+      assert.deepEqual(changes?.files, [{ path: 'new.txt', text: 'new\n' }]);
+    });
+
     test('keeps both ends of a long output', async () => {
       const script = 'echo start; yes 0123456789 | head -c 20000000; echo end';
       const { output, isTruncated } = await sh(app, script, { keepBytes: 4, keepStartBytes: 6 });
@@ -150,6 +159,39 @@ export function sandboxContract(name: string, getSandboxes: () => Sandboxes): vo
       assert.equal((await sh(other, 'node src/a.js; ls *.txt 2>/dev/null')).output, '5\n');
       assert.equal(asked.npm.length, 2);
       await other.close();
+    });
+
+    const DAMAGES = {
+      // Between two files, where tar reports nothing.
+      truncated: (archive: Buffer) => archive.subarray(0, archive.indexOf('work/node_modules/half/\0')),
+      unreadable: (archive: Buffer) => archive.fill('x', 0, 512),
+    };
+    for (const [name, damage] of Object.entries(DAMAGES)) {
+      test(`replaces a cached archive that is ${name}`, async () => {
+        const [file = assert.fail()] = globSync(join(dir, 'workspaces/cache/*.tar'));
+        const damaged = damage(readFileSync(file));
+        writeFileSync(file, damaged);
+        const other = await open();
+        assert.equal((await sh(other, 'node src/a.js')).output, '4\n');
+        assert.ok(!readFileSync(file).equals(damaged));
+        await other.close();
+      });
+    }
+
+    test('stops a command when it is cancelled, and starts no further one', async () => {
+      const cancel = new AbortController();
+      const server = createServer(() => cancel.abort());
+      await once(server.listen(0, '127.0.0.1'), 'listening');
+      const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+      // Only `setup` can show that it runs.
+      const setup = [`npm view half --registry=${url}; sleep 777`];
+      const workspace = await open({ repository: 'acme/plain', setup }, { registries: [url] });
+      const { output, installProblem } = await sh(workspace, 'echo ran', {}, cancel.signal);
+      server.close().closeAllConnections();
+      assert.doesNotMatch(output, /^ran/);
+      assert.match(installProblem ?? '', /setup was stopped: the sandbox exited/);
+      await assert.rejects(sh(workspace, 'true', {}, cancel.signal), { name: 'AbortError' });
+      await workspace.close();
     });
 
     test('stores an installation without its unreadable files, and never uses a truncated one', async () => {

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { withScratchClone } from '../../../../daemon/workspace/diffs/scratch-clone.ts';
+import { GIT_TIME_MS, Git } from '../../../../daemon/workspace/git.ts';
 import { Clone } from '../../../../daemon/workspace/reader/clone.ts';
 import { asMeshError } from '../../../../protocols/errors.ts';
 import { HOUR_MS } from '../../../../protocols/time.ts';
@@ -58,4 +59,15 @@ test('workspace / slow server / a local command that times out counts as an atte
     clock.advance(options.timeMs).then(() => clone.run(['count-objects'])),
   );
   assert.deepEqual(await describeFailure(work), { code: 'git-failed', away: undefined, final: undefined });
+});
+
+test('workspace / slow server / a command without a time limit of its own ends as an outage', async (t) => {
+  const { options, requested } = await setUp(t);
+  const { dir, url } = options;
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const git = new Git({ home: dir, gitDir: join(dir, 'git'), workTree: dir, protocol: 'http' });
+  const failure = describeFailure(git.run(['ls-remote', url]));
+  await requested;
+  t.mock.timers.tick(GIT_TIME_MS);
+  assert.deepEqual(await failure, OUTAGE);
 });
