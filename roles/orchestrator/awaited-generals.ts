@@ -1,34 +1,93 @@
+import { getOrCreate } from '../../lib/get-or-create.ts';
+import type { DistributionRecord } from '../../protocols/records/record.ts';
+import type { Priority } from '../../protocols/work/dispatch.ts';
+import { type QueueRuntime, WorkQueue } from '../background/work-queue.ts';
+import { parsePriority } from '../policy/priority.ts';
+import type { ClusterView } from './cluster-view.ts';
 import type { OpenEvent } from './open-events.ts';
+import type { TaskScheduler } from './task/scheduler.ts';
+import { WaitingLine } from './waiting-line.ts';
 
-/** Index from generals to the events that wait for them, so that a general that appears need not search all events. */
+export interface AwaitedGeneralsParts {
+  readonly runtime: QueueRuntime;
+  readonly clusterView: Pick<ClusterView, 'isFull'>;
+  readonly scheduler: Pick<TaskScheduler, 'countWaiting'>;
+  /** Decides about the events again. */
+  readonly wake: (events: readonly OpenEvent[]) => Promise<void>;
+}
+
+/** Events that are woken together, and so share a commit. Results and new events wait for one batch at most. */
+export const WAKE_BATCH = 32;
+/** While a general is full, events wake until this many tasks are queued for it. Enough to last until the next check. */
+export const MAX_QUEUED_TASKS = 256;
+const ROOM_CHECK_MS = 100;
+
+/** Knows which events wait for which general, and wakes them as the general has room for their tasks. */
 export class AwaitedGenerals {
-  readonly #events = new Map<string, Set<OpenEvent>>();
-  readonly #generals = new Map<OpenEvent, readonly string[]>();
+  readonly #parts: AwaitedGeneralsParts;
+  readonly #lines = new Map<string, WaitingLine>();
+  readonly #work: WorkQueue;
 
-  set(event: OpenEvent, generals: readonly string[]): void {
-    this.delete(event);
-    if (generals.length === 0) return;
-    this.#generals.set(event, generals);
-    for (const general of generals) {
-      const events = this.#events.get(general) ?? new Set();
-      this.#events.set(general, events.add(event));
-    }
+  constructor(parts: AwaitedGeneralsParts) {
+    this.#parts = parts;
+    this.#work = new WorkQueue('cannot resume the events that wait for a general', parts.runtime);
   }
 
-  delete(event: OpenEvent): void {
-    for (const general of this.#generals.get(event) ?? []) {
-      const events = this.#events.get(general);
-      events?.delete(event);
-      if (events?.size === 0) this.#events.delete(general);
+  /**
+   * Returns true if the event's last decision was outdated, so that it may have held back tasks.
+   * @param decision must be current; undefined if the event waits for nothing
+   */
+  set(event: OpenEvent, decision?: DistributionRecord): boolean {
+    let wasOutdated = false;
+    for (const [general, line] of this.#lines) {
+      if (line.clearOutdated(event)) wasOutdated = true;
+      if (!decision?.waiting.some((each) => each.general === general)) line.delete(event);
+      if (line.size === 0) this.#lines.delete(general);
     }
-    this.#generals.delete(event);
+    if (decision === undefined) return wasOutdated;
+    const { subject, number } = decision;
+    for (const { general, priority = decision.priority } of decision.waiting) {
+      const line = getOrCreate(this.#lines, general, () => new WaitingLine());
+      line.set({ event, subject, number, priority: parsePriority(priority) });
+    }
+    return wasOutdated;
   }
 
   generals(): string[] {
-    return [...this.#events.keys()];
+    return [...this.#lines.keys()];
   }
 
-  waitingEvents(general: string): OpenEvent[] {
-    return [...(this.#events.get(general) ?? [])];
+  /** Call when the nodes of a general have changed. */
+  outdate(general: string): void {
+    this.#lines.get(general)?.outdate();
+    this.#work.schedule(general, () => this.#wakeBatch(general));
+  }
+
+  /**
+   * True if an earlier event of the subject may still get a task of the general (W2). That event is then woken ahead of
+   * its turn, or an urgent task would wait for the whole backlog.
+   */
+  holdsBack(general: string, subject: string, number: number): boolean {
+    const line = this.#lines.get(general);
+    if (!line?.hasOutdatedBefore(subject, number)) return false;
+    line.call(subject);
+    return true;
+  }
+
+  stop(): Promise<void> {
+    return this.#work.stop();
+  }
+
+  /** Returns the delay until the next batch. Even 0 lets the event loop run, which cached reads do not. */
+  async #wakeBatch(general: string): Promise<number | undefined> {
+    const line = this.#lines.get(general);
+    if (!line?.hasOutdated) return undefined;
+    const { clusterView, scheduler, wake } = this.#parts;
+    const isFull = clusterView.isFull(general);
+    const hasRoom = (priority: Priority) => !isFull || scheduler.countWaiting(general, priority) < MAX_QUEUED_TASKS;
+    const events = line.take(WAKE_BATCH, hasRoom);
+    await wake(events);
+    if (!line.hasOutdated) return undefined;
+    return events.length > 0 ? 0 : ROOM_CHECK_MS;
   }
 }

@@ -237,6 +237,11 @@ export class ClusterView {
     );
   }
 
+  /** True if nodes take work of this general, but none has room now. */
+  isFull(general: string): boolean {
+    return this.offerings(general).some((each) => this.canTake(each)) && !this.hasRoom(general);
+  }
+
   /**
    * Maps each general to the targets that can take its work: clusters of this org, and other orgs behind them. A change
    * means that waiting events should be decided again.

@@ -1,7 +1,7 @@
 import { asMeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { compareText, type EventId, EventIdSchema, type PeerId, type Position } from '../../protocols/ids.ts';
-import type { MeshRecord } from '../../protocols/records/record.ts';
+import type { DistributionRecord, MeshRecord } from '../../protocols/records/record.ts';
 import { DelayQueue } from '../background/delay-queue.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { CommittedRecord } from '../ports/store/journal.ts';
@@ -44,10 +44,11 @@ export class EventFlow {
   readonly #options: EventFlowOptions;
   readonly #parts: EventFlowParts;
   readonly #due: DelayQueue;
-  readonly #awaited = new AwaitedGenerals();
+  readonly #awaited: AwaitedGenerals;
   readonly #piggyback: CommitPiggyback;
   readonly #limiter: PriorityLimiter;
   readonly #inFlight = new Set<Promise<void>>();
+  readonly #inFlightEvents = new Set<OpenEvent>();
   /** Events whose first decision is being written in the same commit group. */
   readonly #decidedAhead = new Set<EventId>();
   /** Number of open events per subject, where the subject is known. */
@@ -71,6 +72,7 @@ export class EventFlow {
       canDecide: (event, act) => this.#canDecide(event, act),
       canEnd: (event) => this.#canEnd(event),
     });
+    this.#awaited = new AwaitedGenerals({ ...parts, wake: (events) => this.#wake(events) });
     this.#due = new DelayQueue(parts.runtime, (key) => this.change(EventIdSchema.parse(key), () => undefined));
   }
 
@@ -85,7 +87,7 @@ export class EventFlow {
   async stop(): Promise<void> {
     this.#isRunning = false;
     this.#due.stop();
-    await Promise.allSettled(this.#inFlight);
+    await Promise.allSettled([...this.#inFlight, this.#awaited.stop()]);
   }
 
   /** Names of the generals that events of this node wait for. */
@@ -151,7 +153,7 @@ export class EventFlow {
     const { clusterView, scheduler } = this.#parts;
     clusterView.refresh();
     if (!areSameOwners(this.#owners, clusterView.owners)) this.#updateOwners();
-    this.#enqueueAwaited();
+    this.#outdateAwaited();
     scheduler.wake();
   }
 
@@ -230,9 +232,12 @@ export class EventFlow {
     if (this.#takenOver.delete(event) && event.subject !== undefined) this.#parts.scheduler.retry(event.subject);
   }
 
-  /** True while this node has not yet read all events that the subject had when this node took it over. */
-  isTakingOver(subject: string): boolean {
-    return this.#takenOver.has(subject);
+  /**
+   * True while the scheduler may not know a task that goes first (W2): this node has not read all events that the
+   * subject had when it took it over, or has not woken an earlier event that waits for the general.
+   */
+  isHeldBack(general: string, subject: string, number: number): boolean {
+    return this.#takenOver.has(subject) || this.#awaited.holdsBack(general, subject, number);
   }
 
   /** A new event of a subject that was just taken over waits out the same grace period as the older ones (W2, W5). */
@@ -275,14 +280,25 @@ export class EventFlow {
     }
   }
 
-  /** Queues the events that wait for a general whose available clusters have changed. */
-  #enqueueAwaited(): void {
+  /** Outdates the decisions that wait for a general whose available clusters have changed. */
+  #outdateAwaited(): void {
     const now = this.#parts.clusterView.openings(this.#awaited.generals());
     for (const [general, clusters] of now) {
       if (this.#openings.get(general) === clusters) continue;
-      for (const event of this.#awaited.waitingEvents(general)) this.#enqueue(event);
+      this.#awaited.outdate(general);
+      // Their current step may have seen the earlier nodes.
+      for (const event of this.#inFlightEvents) event.isQueued = true;
     }
     this.#openings = now;
+  }
+
+  async #wake(events: readonly OpenEvent[]): Promise<void> {
+    // One after the other: neighbours share segments of the log, and concurrent reads would all miss its cache. The step
+    // repeats a read that fails, and reports it.
+    for (const event of events) await this.#parts.events.loadHistory(event).catch(() => undefined);
+    const idle = events.filter(({ isQueued, isRunning }) => !isQueued && !isRunning);
+    for (const event of events) event.isQueued = true;
+    await Promise.all(idle.map((event) => this.#track(this.#process(event))));
   }
 
   #enqueue(event: OpenEvent): void {
@@ -299,6 +315,7 @@ export class EventFlow {
 
   async #process(event: OpenEvent): Promise<void> {
     event.isRunning = true;
+    this.#inFlightEvents.add(event);
     try {
       while (event.isQueued && this.#isOpen(event)) {
         event.isQueued = false;
@@ -312,9 +329,11 @@ export class EventFlow {
       );
       event.isQueued = false;
       this.#due.set(event.id, this.#now() + FAULT_RETRY_MS);
+      this.#setWaits(event);
       this.#endTakeover(event);
     } finally {
       event.isRunning = false;
+      this.#inFlightEvents.delete(event);
     }
   }
 
@@ -323,7 +342,7 @@ export class EventFlow {
     const history = await events.loadHistory(event);
     if (!this.#isOpen(event)) return;
     if (history.settled !== undefined) return this.#close(event);
-    if (history.event === undefined) return;
+    if (history.event === undefined) return this.#setWaits(event);
     this.#identify(event, history.event.subject);
     if (event.owner !== this.#options.self) return this.#release(event);
     if (this.#now() < event.actFrom) return this.#due.set(event.id, event.actFrom);
@@ -349,17 +368,23 @@ export class EventFlow {
   #registerWaits(event: OpenEvent, history: EventHistory): void {
     const { clusterView, worker } = this.#parts;
     const generals = [...new Set(history.distribution?.waiting.map(({ general }) => general))];
-    this.#awaited.set(event, generals);
+    // Otherwise another step follows, whose decision may differ.
+    if (!event.isQueued) this.#setWaits(event, history.distribution);
     const unseen = generals.filter((general) => !this.#openings.has(general));
     for (const [general, clusters] of clusterView.openings(unseen)) this.#openings.set(general, clusters);
     const endsAt = worker.waitDeadline(event, history);
     if (endsAt !== undefined) this.#due.set(event.id, endsAt);
   }
 
+  #setWaits(event: OpenEvent, decision?: DistributionRecord): void {
+    const hasHeldBack = this.#awaited.set(event, decision);
+    if (hasHeldBack && event.subject !== undefined) this.#parts.scheduler.retry(event.subject);
+  }
+
   /** Another node owns the event: from now on only its end is followed. */
   #release(event: OpenEvent): void {
     this.#parts.scheduler.drop(event.id);
-    this.#awaited.delete(event);
+    this.#setWaits(event);
     this.#due.clear(event.id);
     event.endings.clear();
     this.#parts.events.evict(event);

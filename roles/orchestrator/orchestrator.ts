@@ -254,7 +254,7 @@ export class Orchestrator {
         return event && this.#events.loadBody(event);
       },
       getActorPermission: (id: EventId) => getPermissionLookup(id, this.#parts.tables)?.permission,
-      isTakingOver: (subject: string) => this.#flow.isTakingOver(subject),
+      isHeldBack: (general: string, subject: string, number: number) => this.#flow.isHeldBack(general, subject, number),
       replan: (id: EventId) => this.#flow.change(id, (event) => Object.assign(event, { replan: true })),
       deadLetter: (id: EventId, slot: SlotId, reason: string) =>
         this.#flow.change(id, (event) => event.endings.set(slot, { type: 'dead', reason })),

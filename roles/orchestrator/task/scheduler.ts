@@ -1,5 +1,5 @@
 import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
-import type { Note } from '../../../protocols/work/dispatch.ts';
+import type { Note, Priority } from '../../../protocols/work/dispatch.ts';
 import { limitBackground } from '../../policy/priority.ts';
 import type { Task } from '../../replica/tables/event-history.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -16,8 +16,8 @@ import { transition } from './transition.ts';
 
 export interface TaskSchedulerParts extends Omit<OfferSenderParts, 'fullMarks'> {
   readonly clusterView: ClusterView;
-  /** True while some events of a subject that was taken over are unknown. Nothing of it is offered until `retry`. */
-  readonly isTakingOver: (subject: string) => boolean;
+  /** True while tasks that go before this one may be unknown. It is not offered until `retry`. */
+  readonly isHeldBack: (general: string, subject: string, number: number) => boolean;
   /** Called when nodes appeared that the decision about this event does not rank. */
   readonly replan: (eventId: EventId) => void;
   /** Called when a slot ends as a dead letter. */
@@ -101,7 +101,7 @@ export class TaskScheduler {
     this.#runTries();
   }
 
-  /** Call once all events of a subject that was taken over are known. */
+  /** Call when tasks of the subject may no longer be held back. */
   retry(subject: string): void {
     this.#store.retry(subject);
     this.#runTries();
@@ -115,6 +115,11 @@ export class TaskScheduler {
 
   offersOf(eventId: EventId): OfferNote[] {
     return this.#sender.offersOf(eventId);
+  }
+
+  /** Returns how many tasks of at least this priority wait for the general. */
+  countWaiting(general: string, priority: Priority): number {
+    return this.#store.countWaiting(general, priority);
   }
 
   counts(): Record<TaskPhase, number> {
@@ -208,7 +213,8 @@ export class TaskScheduler {
   }
 
   #resolveGate(entry: TaskEntry): OfferGate {
-    return this.#parts.isTakingOver(entry.assignment.subject) ? 'wait' : this.#store.gateOf(entry);
+    const { subject, number } = entry.assignment;
+    return this.#parts.isHeldBack(entry.state.general, subject, number) ? 'wait' : this.#store.gateOf(entry);
   }
 
   #supersede(entry: TaskEntry): void {

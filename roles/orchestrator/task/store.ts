@@ -1,5 +1,7 @@
+import { sumBy } from '../../../lib/sum.ts';
 import { type EventId, generalOfSlot, type PeerId, type SlotId } from '../../../protocols/ids.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
+import type { Priority } from '../../../protocols/work/dispatch.ts';
 import { DelayQueue } from '../../background/delay-queue.ts';
 import { parsePriority } from '../../policy/priority.ts';
 import { supersedes } from '../../policy/supersede.ts';
@@ -84,6 +86,11 @@ export class TaskStore {
     const counts = { ready: 0, offering: 0, held: 0, waiting: 0, 'put-off': 0, dying: 0, ended: 0 };
     for (const { state } of this.#entries.values()) counts[state.phase]++;
     return counts;
+  }
+
+  countWaiting(general: string, priority: Priority): number {
+    const slots = this.#waiting.slots().filter((slot) => generalOfSlot(slot) === general);
+    return sumBy(slots, (slot) => this.#waiting.count(slot, priority));
   }
 
   /** Slots that tasks wait for. */

@@ -50,7 +50,12 @@ async function setUp(eventBy: () => Promise<MeshEvent | undefined> = async () =>
   const none = () => {};
   const replanned: EventId[] = [];
   const replan = (id: EventId) => void replanned.push(id);
-  const hooks = { replan, deadLetter: none, supersede: none, isTakingOver: (subject: string) => taken.has(subject) };
+  const hooks = {
+    replan,
+    deadLetter: none,
+    supersede: none,
+    isHeldBack: (_general: string, subject: string) => taken.has(subject),
+  };
   const scheduler = new TaskScheduler({
     clusterView,
     dispatcher,
