@@ -5,7 +5,7 @@ import { PROBE_DEADLINE_S } from '../../daemon/kube/probe-manifest.ts';
 import { MAX_IDLE_WORKSPACES, WORKSPACE_TTL_MS } from '../../daemon/kube/workspaces.ts';
 import { MAX_CA_FILE_BYTES } from '../../daemon/network/settings.ts';
 import { MAX_CHECKED_WEBHOOKS } from '../../daemon/node/api/doctor-webhooks.ts';
-import { ROUND_BYTES } from '../../daemon/store/damage/scrubber.ts';
+import { RESTING_BYTES, ROUND_BYTES } from '../../daemon/store/damage/scrubber.ts';
 import { SCRUB_INTERVAL_MS } from '../../daemon/store/damage/watch.ts';
 import { MAX_ABSENT_NODES } from '../../operator/concerns/absent-nodes.ts';
 import { ISSUER_EXPIRY_WARNING_MS, RENEWAL_OVERDUE_MS } from '../../operator/concerns/credential.ts';
@@ -68,7 +68,7 @@ export const OPERATION_LIMITS: readonly LimitTopic[] = [
     limits: [
       [
         `Data verified in one round, every ${duration(SCRUB_INTERVAL_MS)}`,
-        `${size(ROUND_BYTES)} each of changed and unchanged files`,
+        `${size(ROUND_BYTES)} of changed files, ${size(RESTING_BYTES)} of unchanged ones`,
         'The next round continues.',
       ],
     ],

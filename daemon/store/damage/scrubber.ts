@@ -6,6 +6,12 @@ import { asDamage, type FileDamage, verifyFile } from '../files/verify.ts';
 /** Byte budget per round, applied separately to changed and to unchanged files. The last file may exceed it. */
 export const ROUND_BYTES = 48 * 1024 * 1024;
 
+/**
+ * Budget for unchanged files in a round that nobody asked for. Only a disk fault changes them, and verifying them at the
+ * full rate would triple the processor time of a node at rest.
+ */
+export const RESTING_BYTES = 1024 * 1024;
+
 interface FileState {
   readonly file: string;
   readonly bytes: number;
@@ -19,14 +25,19 @@ export class Scrubber {
   readonly #roundBytes: number;
   /** By name; the file that was verified longest ago comes first. */
   readonly #verified = new Map<string, FileState>();
+  /** What earlier rounds verified beyond their budget for unchanged files. */
+  #overspent = 0;
 
   constructor(dir: string, roundBytes = ROUND_BYTES) {
     this.#dir = dir;
     this.#roundBytes = roundBytes;
   }
 
-  /** @param files all files in use */
-  async round(files: readonly string[]): Promise<readonly FileDamage[]> {
+  /**
+   * @param files all files in use
+   * @param isResting whether unchanged files get only `RESTING_BYTES`, on average
+   */
+  async round(files: readonly string[], isResting = false): Promise<readonly FileDamage[]> {
     const found: FileDamage[] = [];
     const changed: FileState[] = [];
     const unchanged = new Set<string>();
@@ -41,8 +52,19 @@ export class Scrubber {
       }
     }
     for (const file of this.#verified.keys()) if (!unchanged.has(file)) this.#verified.delete(file);
-    const rotation = [...this.#verified.values()];
+    const rotation = isResting ? this.#takeResting() : [...this.#verified.values()];
     return [...found, ...(await this.#verify(changed.sort(byUrgency))), ...(await this.#verify(rotation))];
+  }
+
+  #takeResting(): FileState[] {
+    const taken: FileState[] = [];
+    for (const state of this.#verified.values()) {
+      if (this.#overspent >= RESTING_BYTES) break;
+      this.#overspent += state.bytes;
+      taken.push(state);
+    }
+    this.#overspent = Math.max(0, this.#overspent - RESTING_BYTES);
+    return taken;
   }
 
   async #verify(queue: readonly FileState[]): Promise<readonly FileDamage[]> {

@@ -56,7 +56,11 @@ export class DamageWatch {
 
   start(runtime: Pick<Runtime, 'after'>): void {
     if (this.#isStopped || this.#problem !== undefined) return;
-    this.#cancel = runtime.after(SCRUB_INTERVAL_MS, () => void this.scrub().then(() => this.start(runtime)), 'poll');
+    this.#cancel = runtime.after(
+      SCRUB_INTERVAL_MS,
+      () => void this.scrub(true).then(() => this.start(runtime)),
+      'poll',
+    );
   }
 
   async stop(): Promise<void> {
@@ -67,8 +71,8 @@ export class DamageWatch {
   }
 
   /** Runs a round now, or joins the one in progress. */
-  scrub(): Promise<void> {
-    this.#scrubbing ??= this.#round()
+  scrub(isResting = false): Promise<void> {
+    this.#scrubbing ??= this.#round(isResting)
       .catch((error: unknown) =>
         this.#parts.log.warn(
           { problem: errorMessage(error), retryMs: SCRUB_INTERVAL_MS },
@@ -107,17 +111,17 @@ export class DamageWatch {
     await db.compactRange('\0', '\0').catch(warn);
   }
 
-  async #round(): Promise<void> {
+  async #round(isResting: boolean): Promise<void> {
     if (this.#isStopped || this.#problem !== undefined) return;
     const files = await this.#listLiveFiles();
     if (!files.some(isJournal)) return this.report('the journal file is missing');
     if (!files.some(isManifest)) return this.report('the MANIFEST file is missing');
-    const [damage] = await this.#verify(this.#parts.scrubber, files);
+    const [damage] = await this.#verify(this.#parts.scrubber, files, isResting);
     if (damage) this.report(describeDamage(damage));
   }
 
-  async #verify(scrubber: Scrubber, files: readonly string[]): Promise<readonly FileDamage[]> {
-    const found = await scrubber.round(files);
+  async #verify(scrubber: Scrubber, files: readonly string[], isResting = false): Promise<readonly FileDamage[]> {
+    const found = await scrubber.round(files, isResting);
     if (found.length === 0) return found;
     // A compaction may have deleted a file meanwhile.
     const liveFiles = new Set(await this.#listLiveFiles());

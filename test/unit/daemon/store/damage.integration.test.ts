@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { appendFile, cp, mkdtemp, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
+import fs, { appendFile, cp, mkdtemp, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
@@ -7,7 +8,7 @@ import { Level } from 'level';
 import { runCli } from '../../../../daemon/cli/cli.ts';
 import { loadIdentity } from '../../../../daemon/mesh/identity.ts';
 import { PROJECTIONS } from '../../../../daemon/node/agents.ts';
-import { Scrubber } from '../../../../daemon/store/damage/scrubber.ts';
+import { RESTING_BYTES, Scrubber } from '../../../../daemon/store/damage/scrubber.ts';
 import { openStore, type Store } from '../../../../daemon/store/level.ts';
 import { computeBlobName } from '../../../../protocols/blob-name.ts';
 import type { Identity } from '../../../../roles/ports/runtime.ts';
@@ -292,4 +293,24 @@ test('store / damage / a round has a budget, and the next ones continue with the
   const rounds: number[] = [];
   for (const _ of [...journal, ...tables]) rounds.push((await scrubber.round([...journal, ...tables])).length);
   assert.deepEqual([rounds[0], rounds.at(-1)], [0, 1]);
+});
+
+test('store / damage / at rest, unchanged files are verified slowly, and a disk fault is still found', async (t) => {
+  const dir = await copy();
+  const table = await fileOf(dir, '.ldb');
+  const state = await stat(table);
+  const copies = Array.from({ length: Math.ceil((2.5 * RESTING_BYTES) / state.size) }, (_, i) => `${900_000 + i}.ldb`);
+  for (const name of copies) await cp(table, join(dir, name));
+  // A disk fault changes no timestamp.
+  const mocked = t.mock.method(fs, 'stat', async () => state);
+  syncBuiltinESMExports();
+  t.after(() => {
+    mocked.mock.restore();
+    syncBuiltinESMExports();
+  });
+  const scrubber = new Scrubber(dir);
+  assert.deepEqual(await scrubber.round(copies, true), []);
+  await flip(dir, copies.at(-1) ?? assert.fail(), 0.5);
+  const found = await Array.fromAsync({ length: 3 }, async () => (await scrubber.round(copies, true)).length);
+  assert.deepEqual(found, [0, 0, 1]);
 });
