@@ -3,10 +3,12 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { mock } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { RECONCILE_INTERVAL_MS } from '../agents/review/reconcile/reconciler.ts';
 import { Secret } from '../daemon/config/secret.ts';
 import { createGitHubFeed } from '../daemon/github/poll/feed.ts';
+import { measureDirectory } from '../daemon/store/directory-size.ts';
 import { HOUR_MS } from '../protocols/time.ts';
 import { put } from '../roles/replica/tables/projection.ts';
 import { withUsage } from '../scripts/with-usage.ts';
@@ -18,12 +20,22 @@ import { exampleWebhooks } from '../test/support/github.ts';
 import { Quota } from '../test/support/github-lab/quota.ts';
 import { startReconcilingNode } from '../test/support/reconciling-node.ts';
 import { median } from './median.ts';
+import { BenchMesh } from './nodes/bench-mesh.ts';
+import { GENERAL, ONE_TASK_EACH, ORCHESTRATOR } from './nodes/task-mesh.ts';
+import { untilQuiet } from './quiet.ts';
+import { totalOf } from './thread-cpu.ts';
 
 const USAGE = `node bench/at-rest.ts
 
-Times \`status\` after 3 000 former Pods against a new node. Counts the requests of an hour in which nothing happens in 500
+Times \`status\` after 3 000 former Pods against a new node. Compares the processor time of a node with a store of 100 MiB
+with that of an empty one. Counts the requests of an hour in which nothing happens in 500
 repositories with 2 000 open pull requests, which are copies of GitHub's example payload.
 `;
+const STORE_MIB = 100;
+const FILLING = { count: 100, inFlight: 16, bytes: 20_000, isRandom: true };
+/** By then the new files are verified, and the nodes have returned the memory of their work. */
+const REST_MS = 90_000;
+const WATCHED_MS = 120_000;
 const [PODS, REPOSITORIES, PULLS_EACH] = [3_000, 500, 4];
 
 async function timeStatus(): Promise<void> {
@@ -48,6 +60,27 @@ async function timeStatus(): Promise<void> {
     console.log(`status ${when} the first sweep: ${median(ratios).toFixed(1)} × that of a new node`);
     await old.core.retention.sweep();
   }
+}
+
+/** Two meshes of two nodes rest at the same time, so that other load on the machine affects them equally. */
+async function compareStores(): Promise<void> {
+  const start = () => BenchMesh.start({ nodes: [ORCHESTRATOR, GENERAL], overrides: ONE_TASK_EACH });
+  await using empty = await start();
+  await using full = await start();
+  const storeMib = async () => (await measureDirectory(full.dataDir(ORCHESTRATOR.name))).bytes / 2 ** 20;
+  while ((await storeMib()) < STORE_MIB) await full.node(ORCHESTRATOR.name).ask('append', FILLING);
+  await untilQuiet(full.nodes.map(({ pid }) => pid));
+  await delay(REST_MS);
+  const [emptyPercent = 0, fullPercent = 0] = await Promise.all(
+    [empty, full].map(async (mesh) => {
+      const cpu = mesh.threadCpu();
+      await cpu.during(() => delay(WATCHED_MS));
+      return totalOf(cpu.microsPer(WATCHED_MS / 1_000)) / 10_000 / mesh.nodes.length;
+    }),
+  );
+  console.log(
+    `at rest with ${Math.round(await storeMib())} MiB: ${fullPercent.toFixed(2)} % of a processor, ${(fullPercent / emptyPercent).toFixed(2)} × that of an empty node`,
+  );
 }
 
 async function countRequests(): Promise<void> {
@@ -90,6 +123,7 @@ async function countRequests(): Promise<void> {
 process.exitCode = await withUsage(USAGE, async () => {
   parseArgs({});
   await timeStatus();
+  await compareStores();
   await countRequests();
   return 0;
 });

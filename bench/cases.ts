@@ -1,4 +1,5 @@
 import { runAgents } from './agents/agents.ts';
+import { runBacklog } from './backlog/backlog.ts';
 import { runCatchUp } from './catch-up/catch-up.ts';
 import { runDashboard } from './dashboard/dashboard.ts';
 import { runDispatch } from './dispatch/dispatch.ts';
@@ -32,6 +33,10 @@ export const CASES = {
   dispatch: {
     about: 'a durable task there and its durable result back, against BullMQ and JetStream',
     run: (options) => runDispatch(options),
+  },
+  backlog: {
+    about: 'a general returns to open events, and to ten times as many: its first result, a new alert, memory',
+    run: ({ events, ...options }) => runBacklog({ ...options, events: events || 2_000 }),
   },
   latency: {
     about: 'from an event acknowledged at the aggregator to its record at the orchestrator',

@@ -2,7 +2,8 @@ import type { Release } from '../../scripts/surface/releases.ts';
 import { median } from '../median.ts';
 import { type Percentiles, percentilesOf, round } from '../percentiles.ts';
 import { cpuSeconds } from '../process-cpu.ts';
-import { type ByThread, medianRound, ThreadCpu } from '../thread-cpu.ts';
+import { untilQuiet } from '../quiet.ts';
+import { type ByThread, medianRound, ThreadCpu, totalOf } from '../thread-cpu.ts';
 import { startBare } from './bare.ts';
 import { startBullmq } from './bullmq.ts';
 import { startJetstream } from './jetstream.ts';
@@ -28,6 +29,8 @@ interface DispatchSummary extends Percentiles {
   readonly rounds: readonly number[];
   /** Microseconds of processor time per task, by process; absent if the system does not provide it. */
   readonly cpuMicros?: Readonly<Record<string, number>>;
+  /** Of mindmesh: the part of that time which follows the last task, when the orchestrator stores summaries. */
+  readonly summaryMicros?: number;
 }
 
 interface OurSummary extends DispatchSummary {
@@ -44,6 +47,8 @@ export interface DispatchLevel {
   readonly peers: Readonly<Record<string, DispatchSummary>>;
   /** Our tasks per second relative to each peer: the median over all rounds. */
   readonly ratios: Readonly<Record<string, number>>;
+  /** The same for processor time per task. Absent in reports that did not wait for the summaries. */
+  readonly cpuRatios?: Readonly<Record<string, number>>;
 }
 
 export interface DispatchReport {
@@ -111,7 +116,14 @@ async function runLevel(
 async function take(contender: Contender, load: Parameters<Contender['run']>[0]): Promise<Sample> {
   const before = cpuOf(contender);
   const threads = new ThreadCpu(contender.name === 'ours' ? contender.pids : {});
-  const measured = await threads.during(() => contender.run(load));
+  const pids = contender.hasBackgroundWork ? Object.values(contender.pids) : [];
+  const afterwards = new ThreadCpu({ nodes: pids });
+  const measured = await threads.during(async () => {
+    const result = await contender.run(load);
+    // Otherwise that work would be missing here, and would slow the next contender down.
+    if (pids.length > 0) await afterwards.during(() => untilQuiet(pids));
+    return result;
+  });
   const after = cpuOf(contender);
   const cpuMicros = Object.fromEntries(
     Object.entries(after).map(([name, seconds]) => [
@@ -125,6 +137,7 @@ async function take(contender: Contender, load: Parameters<Contender['run']>[0])
     perSecond: measured.roundTrip.length / measured.seconds,
     ...percentilesOf(measured.roundTrip),
     rounds: [],
+    ...(pids.length > 0 && { summaryMicros: totalOf(afterwards.microsPer(measured.total)) }),
     ...(Object.keys(cpuMicros).length > 0 && { cpuMicros }),
   };
 }
@@ -141,8 +154,11 @@ function cpuOf({ pids }: Contender): Record<string, number> {
 function levelOf(samples: ReadonlyMap<string, readonly Sample[]>): DispatchLevel {
   const ours = samples.get('ours') ?? [];
   const others = [...samples].filter(([name]) => name !== 'ours');
-  const ratiosTo = (peer: readonly Sample[]) =>
-    ours.map(({ perSecond }, i) => perSecond / (peer[i]?.perSecond ?? Number.NaN));
+  const ratiosOf = (of: (sample: Sample) => number) => {
+    const ratiosTo = (peer: readonly Sample[]) =>
+      ours.map((each, i) => (peer[i] ? of(each) / of(peer[i]) : Number.NaN));
+    return Object.fromEntries(others.map(([name, each]) => [name, round(median(ratiosTo(each)), 2)]));
+  };
   return {
     ours: {
       ...summarise(ours),
@@ -151,7 +167,8 @@ function levelOf(samples: ReadonlyMap<string, readonly Sample[]>): DispatchLevel
       whole: percentilesOfAll(ours.map(({ measured }) => measured.whole)),
     },
     peers: Object.fromEntries(others.map(([name, each]) => [name, summarise(each)])),
-    ratios: Object.fromEntries(others.map(([name, each]) => [name, round(median(ratiosTo(each)), 2)])),
+    ratios: ratiosOf(({ perSecond }) => perSecond),
+    ...(ours[0]?.cpuMicros && { cpuRatios: ratiosOf(({ cpuMicros = {} }) => totalOf(cpuMicros)) }),
   };
 }
 
@@ -163,6 +180,7 @@ function summarise(samples: readonly Sample[]): DispatchSummary {
     p50: middle(({ p50 }) => p50),
     p99: middle(({ p99 }) => p99),
     rounds: samples.map(({ perSecond }) => Math.round(perSecond)),
+    ...(samples[0]?.summaryMicros !== undefined && { summaryMicros: middle(({ summaryMicros = 0 }) => summaryMicros) }),
     ...(processes.length > 0 && {
       cpuMicros: Object.fromEntries(processes.map((name) => [name, middle(({ cpuMicros }) => cpuMicros?.[name] ?? 0)])),
     }),
@@ -180,11 +198,15 @@ async function stagesOf(ours: Ours, { seconds, warmup }: DispatchOptions): Promi
   return Object.fromEntries(middles.sort(([, a], [, b]) => a - b));
 }
 
-function linesOf(inFlight: number, { ours, peers, ratios }: DispatchLevel): string[] {
+function linesOf(inFlight: number, { ours, peers, ratios, cpuRatios }: DispatchLevel): string[] {
   return [['ours', ours] as const, ...Object.entries(peers)].map(([name, summary]) => {
-    const ratio = ratios[name] === undefined ? '' : `  ours is ${ratios[name].toFixed(2)}×`;
+    const ratio =
+      ratios[name] === undefined
+        ? ''
+        : `  ours is ${ratios[name].toFixed(2)}×, with ${cpuRatios?.[name] ?? '?'}× the CPU`;
+    const summaries = summary.summaryMicros === undefined ? '' : ` (summaries ${summary.summaryMicros})`;
     const cpu = Object.entries(summary.cpuMicros ?? {}).map(([process, micros]) => `${process} ${micros}`);
     const latency = `p50 ${summary.p50.toFixed(2)} ms  p99 ${summary.p99.toFixed(2)} ms`;
-    return `${String(inFlight).padStart(3)} in flight  ${name.padEnd(17)} ${`${summary.perSecond}/s`.padStart(8)}  ${latency}  µs: ${cpu.join(', ')}${ratio}`;
+    return `${String(inFlight).padStart(3)} in flight  ${name.padEnd(17)} ${`${summary.perSecond}/s`.padStart(8)}  ${latency}  µs: ${cpu.join(', ')}${summaries}${ratio}`;
   });
 }

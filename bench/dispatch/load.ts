@@ -25,6 +25,8 @@ export interface Contender {
   readonly pids: Readonly<Record<string, number>>;
   /** Facts about the setup, for the report. */
   readonly setup: Readonly<Record<string, string>>;
+  /** Whether its processes keep working after the last task. */
+  readonly hasBackgroundWork?: true;
   run(load: Load): Promise<Measured>;
   stop(): Promise<void>;
 }

@@ -28,6 +28,7 @@ export async function startOurs({
     name: release === undefined ? 'ours' : `mindmesh ${release}`,
     pids: { orchestrator: orchestrator.pid, general: general.pid },
     setup: { sync: 'every record, before anybody acts on it' },
+    hasBackgroundWork: true,
     run: (load) => orchestrator.ask('drive', load),
     stages: async (load) => {
       const types = ['event', 'distribution', 'accepted', 'started', 'done', 'settled'];

@@ -7,7 +7,7 @@ import type { Appended, AppendJob } from './messages.ts';
 
 /** Appends events to a node's own log. */
 export async function appendEvents(
-  { count, inFlight, everyMs = 0, bytes }: AppendJob,
+  { count, inFlight, everyMs = 0, bytes, isRandom }: AppendJob,
   replica: Replica,
 ): Promise<Appended> {
   const run = randomUUID();
@@ -18,7 +18,7 @@ export async function appendEvents(
     while (made < count - 1) {
       const name = `${run}-${++made}`;
       calledAt.set(benchEventId(name), monotonicMs());
-      const position = await replica.append(benchEvent({ name, bytes }));
+      const position = await replica.append(benchEvent({ name, bytes, isRandom }));
       if (position.seq > last.seq) last = position;
       if (everyMs > 0) await delay(everyMs);
     }

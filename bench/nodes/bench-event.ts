@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { buildEventId, type EventId } from '../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../protocols/names.ts';
@@ -11,14 +12,16 @@ export interface BenchEventOptions {
   readonly name: string;
   /** Size of the encoded record. */
   readonly bytes: number;
+  readonly isRandom?: boolean;
 }
 
 /**
  * Returns an event that is cheap to evaluate, padded to the given size. Each event has its own subject, because events
  * with the same subject are processed in order and would wait for each other.
  */
-export function benchEvent({ name, bytes }: BenchEventOptions): EventRecord {
-  return recordOf(name, fillingFor(name, bytes));
+export function benchEvent({ name, bytes, isRandom }: BenchEventOptions): EventRecord {
+  const filling = fillingFor(name, bytes);
+  return recordOf(name, isRandom ? randomBytes(filling.length >> 1).toString('hex') : filling);
 }
 
 export function benchEventId(name: string): EventId {

@@ -1,3 +1,5 @@
+import type { MeshEvent } from '../../protocols/events/event.ts';
+
 /** Messages between the bench and one of its nodes: each has one answer. */
 export interface Jobs {
   /** Reports the number of connected peers, and whether the node has received everything that it knows of. */
@@ -12,6 +14,8 @@ export interface Jobs {
   readonly traced: { readonly ask: object; readonly answer: Traced };
   /** Resolves once this node's copy of the log has the given length. */
   readonly reach: { readonly ask: ReachJob; readonly answer: Reached };
+  /** Waits for a node to become ready, then submits an alert and follows the results; only for an orchestrator. */
+  readonly return: { readonly ask: ReturnJob; readonly answer: Returned };
   /** Returns the node's requests to the API server of its cluster; only for an orchestrator. */
   readonly jobsMade: { readonly ask: object; readonly answer: JobsMade };
   readonly memory: { readonly ask: object; readonly answer: MemoryUse };
@@ -37,6 +41,8 @@ export interface AppendJob {
   readonly everyMs?: number;
   /** Size of each record in bytes. */
   readonly bytes: number;
+  /** Fills the records with text that the store cannot compress. */
+  readonly isRandom?: boolean;
 }
 
 export interface Appended {
@@ -91,6 +97,22 @@ export interface Reached {
   readonly syncedAt: number;
   /** When the tables contained the last record. */
   readonly projectedAt: number;
+}
+
+export interface ReturnJob {
+  /** Name of the node that returns. */
+  readonly node: string;
+  readonly alert: MeshEvent;
+  /** How many other events must settle before the answer. */
+  readonly results: number;
+}
+
+/** Monotonic milliseconds. */
+export interface Returned {
+  readonly readyAt: number;
+  readonly firstResultAt: number;
+  readonly alertResultAt: number;
+  readonly settledAt: number;
 }
 
 export interface JobsMade {

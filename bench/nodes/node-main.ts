@@ -10,6 +10,7 @@ import { Driver } from './driver.ts';
 import { JobTrace } from './job-trace.ts';
 import type { JobName, Jobs } from './messages.ts';
 import { ReachWatch } from './reach-watch.ts';
+import { watchReturn } from './return-watch.ts';
 
 type Work = { readonly [N in JobName]: (ask: Jobs[N]['ask']) => Jobs[N]['answer'] | Promise<Jobs[N]['answer']> };
 
@@ -52,6 +53,7 @@ function workOf(daemon: Daemon): Work {
     },
     traced: () => trace.end(),
     reach: (ask) => watch.reach(ask),
+    return: (ask) => watchReturn(ask, core),
     jobsMade: () => jobs.made(),
     memory: () => {
       globalThis.gc?.();

@@ -1,5 +1,6 @@
 import { plural } from '../../lib/plural.ts';
 import type { AgentsReport } from '../agents/agents.ts';
+import type { BacklogReport } from '../backlog/backlog.ts';
 import type { DispatchLevel, DispatchReport } from '../dispatch/dispatch.ts';
 import type { FanOutReport, FanOutTimes } from '../fan-out/fan-out.ts';
 import type { LatencyReport } from '../latency/latency.ts';
@@ -21,10 +22,12 @@ export function dispatchSection({ taskBytes, inFlight }: DispatchReport): Sectio
         rows.filter((row) => !isBaseline(row)),
       ),
       Object.entries(inFlight).map(describeRounds).join(' ').trim(),
+      Object.entries(inFlight).map(describeCpu).join(' ').trim(),
     ),
     details: paragraphs(
       '`bare` makes the same commits as mindmesh over the same kind of connection, and nothing else.',
       baselines.length === 0 ? '' : table(head, baselines),
+      ...Object.entries(inFlight).map(describeReleaseCpu),
       threadsLine('task with the most in flight', Object.values(inFlight).at(-1)?.ours),
     ),
   };
@@ -37,6 +40,38 @@ function describeRounds([inFlight, { ours, peers }]: [string, DispatchLevel]): s
   const ratios = ours.rounds.map((rate, i) => rate / (theirs[i] ?? Number.NaN));
   const range = (values: readonly number[]) => `${number(Math.min(...values))} to ${number(Math.max(...values))}`;
   return `With ${inFlight} in flight, the ${plural(ratios.length, 'round')} ranged from ${range(ours.rounds)} tasks/s, and from ${range(ratios)} × BullMQ.`;
+}
+
+function describeCpu([inFlight, { ours, cpuRatios }]: [string, DispatchLevel]): string {
+  if (ours.summaryMicros === undefined || cpuRatios?.bullmq === undefined) return '';
+  return `With ${inFlight} in flight, a task takes ${number(totalOf(ours.cpuMicros ?? {}))} µs of processor time, ${number(cpuRatios.bullmq)} × that of BullMQ. ${number(ours.summaryMicros)} µs of it follow the load, when the orchestrator stores summaries.`;
+}
+
+function describeReleaseCpu([inFlight, { cpuRatios = {} }]: [string, DispatchLevel]): string {
+  const release = Object.entries(cpuRatios).find(([name]) => name.startsWith('mindmesh '));
+  if (release === undefined) return '';
+  return `With ${inFlight} in flight, a task takes ${number(release[1])} × the processor time of ${release[0]}, summaries included.`;
+}
+
+export function backlogSection({ rounds, levels, ratios }: BacklogReport): string {
+  const rows = levels.map(({ events, catchUpMs, firstResultMs, alertMs, drainMs, peakMib }) =>
+    [events, catchUpMs / 1_000, firstResultMs, alertMs, drainMs / 1_000, peakMib].map(number),
+  );
+  return paragraphs(
+    `a node with a general returns to open events that wait for it. It first catches up with the logs. The other times start when it is ready, at which moment a critical alert arrives for the same general. Medians of ${plural(rounds, 'round')}; the last one waits for all results.`,
+    table(
+      [
+        'open events',
+        'catch-up, s',
+        'first result, ms',
+        'result of the alert, ms',
+        'all results, s',
+        'orchestrator’s peak, MiB',
+      ],
+      rows,
+    ),
+    `With ten times the backlog, the first result takes ${number(ratios.firstResult)} × as long, and the alert ${number(ratios.alert)} ×.`,
+  );
 }
 
 function rowsOf(inFlight: string, { ours, peers, ratios }: DispatchLevel): string[][] {

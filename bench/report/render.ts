@@ -1,7 +1,14 @@
 import type { Reports } from '../cases.ts';
 import type { Machine } from '../machine.ts';
 import type { Section } from './markdown.ts';
-import { agentsSection, dispatchSection, fanOutSection, latencySection, runsSection } from './render-messages.ts';
+import {
+  agentsSection,
+  backlogSection,
+  dispatchSection,
+  fanOutSection,
+  latencySection,
+  runsSection,
+} from './render-messages.ts';
 import {
   catchUpSection,
   dashboardSection,
@@ -44,6 +51,7 @@ export function renderResults(kept: Kept, page: keyof Section): string {
   const sections = [
     section('ingest', 'Ingest', kept.ingest, ingestSection),
     section('dispatch', 'Task round trip', kept.dispatch, dispatchSection),
+    section('backlog', 'Backlog', kept.backlog, inManual(backlogSection)),
     section('latency', 'Latency to the orchestrator', kept.latency, inDetails(latencySection)),
     section('agents', 'Reviews', kept.agents, agentsSection),
     section('reviews', 'Real pull requests', kept.reviews, inManual(reviewsSection)),

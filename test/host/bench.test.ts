@@ -25,17 +25,29 @@ test('bench / dispatch / measures mindmesh, BullMQ and JetStream with one and wi
   const short = ['--rounds', '1', '--seconds', '0.3', '--warmup', '0.3', '--in-flight', '1,4'];
   const report = await measure('dispatch', ...short);
   assert.deepEqual(Object.keys(report.inFlight), ['1', '4']);
-  for (const { ours, peers, ratios } of Object.values<(typeof report.inFlight)[string]>(report.inFlight)) {
+  for (const { ours, peers, ratios, cpuRatios } of Object.values<(typeof report.inFlight)[string]>(report.inFlight)) {
     assert.deepEqual(Object.keys(peers), ['bullmq', 'jetstream', 'bare']);
     for (const { perSecond, p50, p99 } of [ours, ...Object.values<typeof ours>(peers)]) {
       assert.ok(perSecond > 0 && p50 > 0 && p99 >= p50);
     }
     assert.ok(ours.dispatch.p50 <= ours.p50 && ours.p50 <= ours.whole.p50);
+    if (process.platform === 'linux') assert.ok(ours.summaryMicros > 0 && cpuRatios.bullmq > 0);
     assert.ok(ratios.bullmq > 0 && ratios.jetstream > 0);
   }
   assert.deepEqual(report.ratios, report.inFlight['4'].ratios);
   assert.ok(report.stages['settled at the orchestrator'] > report.stages['event at the orchestrator']);
   assert.match(report.sync.bullmq, /appendfsync always/);
+});
+
+test('bench / backlog / the first result and a new alert do not wait for ten times the events', {
+  timeout: 300_000,
+}, async () => {
+  const { levels, failures } = await measure('backlog', '--events', '400', '--rounds', '3');
+  assert.deepEqual(failures, []);
+  assert.equal(levels[1].events, 4_000);
+  for (const { firstResultMs, alertMs, drainMs, peakMib } of levels) {
+    assert.ok(firstResultMs > 0 && alertMs > 0 && drainMs > firstResultMs && peakMib > 0);
+  }
 });
 
 test('bench / fan-out / every event arrives at every node and every subscriber', async () => {
