@@ -1,5 +1,8 @@
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 import { parseDocument } from 'yaml';
+import type { SettingsDocument } from '../../protocols/settings/document.ts';
+import { getAtPath, setAtPath } from '../../protocols/settings/tree.ts';
+import type { ConfigFileSystem } from './files.ts';
 
 /** File in `org.dir` with the settings that `mindmesh join` received. Any other source of a key takes precedence. */
 export const JOINED_FILE = 'joined.yaml';
@@ -9,12 +12,23 @@ export const JOINED_SECRET_FILE = 'mesh-secret';
 
 const SECRET_FILE_KEY = ['mesh', 'secret', 'file'];
 
-/** Rewrites a joined file whose directory has moved: it refers to the secret by an absolute path. */
-export function withSecretFile(text: string, file: string): string {
-  const document = parseDocument(text);
-  const current = document.errors.length === 0 ? document.getIn(SECRET_FILE_KEY) : undefined;
-  if (typeof current !== 'string' || current === file || basename(current) !== JOINED_SECRET_FILE) return text;
-  return setSecretFile(text, file);
+/**
+ * Points a joined file to the secret beside it, wherever their directory is now.
+ * compat: 7207cd8c0 needs the absolute path that is written there.
+ */
+export async function withAdjacentSecret(
+  joined: SettingsDocument,
+  dir: string,
+  files: ConfigFileSystem,
+): Promise<SettingsDocument> {
+  const written = getAtPath(joined.value, SECRET_FILE_KEY);
+  if (typeof written !== 'string' || basename(written) !== JOINED_SECRET_FILE) return joined;
+  const file = join(dir, JOINED_SECRET_FILE);
+  // An operator may have moved the secret, and edited the path.
+  if ((await files.read(file).catch(() => undefined)) === undefined) return joined;
+  const value = structuredClone(joined.value);
+  setAtPath(value, SECRET_FILE_KEY, file);
+  return { ...joined, value };
 }
 
 export function setSecretFile(text: string, file: string): string {

@@ -13,7 +13,7 @@ import { readEnvironment } from './environment.ts';
 import { cacheByStamp } from './file-stamp.ts';
 import { type ConfigFileSystem, REAL_FILE_SYSTEM } from './files.ts';
 import { type FlagValues, readFlags } from './flags.ts';
-import { JOINED_FILE } from './joined.ts';
+import { JOINED_FILE, withAdjacentSecret } from './joined.ts';
 import { mergeLayers, type SettingSources } from './merge.ts';
 import { NO_TOOLS, readToolSecrets } from './node-tools.ts';
 import { getHomeDir, resolveUserPath } from './paths.ts';
@@ -164,7 +164,8 @@ async function readJoined(
 ): Promise<SettingsDocument | undefined> {
   const path = join(org.dir, JOINED_FILE);
   const text = await readText(path, files);
-  return text === undefined ? undefined : parseConfig(text, toDisplayPath(path, cwd));
+  if (text === undefined) return undefined;
+  return withAdjacentSecret(parseConfig(text, toDisplayPath(path, cwd)), org.dir, files);
 }
 
 async function readMain(
@@ -282,7 +283,7 @@ function toDisplayPath(path: string, cwd: string): string {
 }
 
 /** Combines all problems into one error: a single problem stays on the line, several get a line each. */
-function invalidConfigError(problems: readonly Problem[]): MeshError<'config-invalid'> {
+export function invalidConfigError(problems: readonly Problem[]): MeshError<'config-invalid'> {
   const lines = problems.map(formatProblem);
   const problem = lines.length === 1 ? lines.join('') : lines.map((line) => `\n  ${line}`).join('');
   return new MeshError('config-invalid', { file: formatOrigin(problems), problem });

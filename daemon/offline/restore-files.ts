@@ -2,7 +2,6 @@ import { readFile, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { BackupFile, BackupFileRef } from '../../protocols/backup.ts';
 import { MeshError } from '../../protocols/errors.ts';
-import { JOINED_SECRET_FILE, withSecretFile } from '../config/joined.ts';
 import type { NodePaths } from '../config/node-paths.ts';
 import { createFileAtomic } from '../config/write-file.ts';
 import { markRestored } from '../credentials/record.ts';
@@ -35,7 +34,8 @@ export class FileRestorer {
   async restoreFile({ bytes, ...file }: BackupFile): Promise<RestoredFile> {
     const path = resolveRestorePath(file, this.#paths);
     if (path === undefined) return file;
-    return { ...file, path, ...(!(await this.#write(path, this.#adapt(file.kind, bytes))) && { isKept: true }) };
+    const content = file.kind === 'known-revocations' ? markRestored(bytes) : bytes;
+    return { ...file, path, ...(!(await this.#write(path, content)) && { isKept: true }) };
   }
 
   async undo(): Promise<void> {
@@ -44,12 +44,6 @@ export class FileRestorer {
       // Succeeds after the last file of a directory.
       if (dirname(path).startsWith(join(this.#paths.dataDir, '/'))) await rmdir(dirname(path)).catch(() => undefined);
     }
-  }
-
-  #adapt(kind: string, bytes: Uint8Array): Uint8Array {
-    if (kind === 'known-revocations') return markRestored(bytes);
-    if (kind !== 'joined') return bytes;
-    return Buffer.from(withSecretFile(Buffer.from(bytes).toString(), join(this.#paths.orgDir, JOINED_SECRET_FILE)));
   }
 
   /** Returns whether the file has this content now. */

@@ -6,6 +6,7 @@ import { type TestContext, test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { Decrypter, generateIdentity, identityToRecipient } from 'age-encryption';
 import { runCli } from '../../../../../../daemon/cli/cli.ts';
+import { loadSettings } from '../../../../../../daemon/config/load.ts';
 import { defaultNodePaths } from '../../../../../../daemon/config/node-paths.ts';
 import { readNodeFiles } from '../../../../../../daemon/node/node-files.ts';
 import { loadUsageView } from '../../../../../../operator/usage-view.ts';
@@ -118,12 +119,14 @@ test('cli / backup / usage that no log tells of any more comes back, for people 
   }
 });
 
-test('cli / restore / the settings of a joined node name the secret at its new place', async (t) => {
+test('cli / restore / a joined node finds its secret at its new place', async (t) => {
   const node = await nodeWith(t, ['org/mesh-secret']);
   await node.write('old/org/joined.yaml', `mesh:\n  secret:\n    file: ${join(node.cwd, 'old/org/mesh-secret')}\n`);
   await node.backup('--with-keys');
   await node.restore();
-  assert.match(await readFile(join(node.cwd, 'new/org/joined.yaml'), 'utf8'), /\/new\/org\/mesh-secret$/m);
+  await node.write('mindmesh.yaml', 'node: { dataDir: new }\n');
+  const { settings } = await loadSettings({ cwd: node.cwd, env: {} });
+  assert.deepEqual(settings.mesh.secret, { file: join(node.cwd, 'new/org/mesh-secret') });
 });
 
 test('cli / restore / no file is replaced, and no backup chooses a path', async (t) => {
