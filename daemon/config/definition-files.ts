@@ -4,8 +4,9 @@ import type { Concern } from '../../protocols/api/operator.ts';
 import { DEFINITION_LIMITS, type DefinitionFile, type Definitions } from '../../protocols/definitions/definitions.ts';
 import { findFileNameProblem, isIgnoredName, isMarkdownName } from '../../protocols/definitions/file-names.ts';
 import { invalidDefinitionsError, type Parsed, problemAt } from '../../protocols/definitions/file-problems.ts';
-import { looksLikeGeneral } from '../../protocols/definitions/front-matter.ts';
+import { hasFrontMatterKey } from '../../protocols/definitions/front-matter.ts';
 import { getGeneralName } from '../../protocols/definitions/general-file.ts';
+import { FrontMatterSchema } from '../../protocols/definitions/general-schema.ts';
 import {
   checkFileCount,
   FILE_TOO_LARGE,
@@ -43,7 +44,12 @@ export function readDefinitions(dir: string): LoadedDefinitions {
 interface LocalDefinitions extends LoadedDefinitions {
   /** A warning for each file that is ignored because of a problem. */
   readonly concerns: readonly Concern[];
+  /** The problems of those ignored files that are meant as generals, not as notes. */
+  readonly mistakes: readonly Problem[];
 }
+
+/** Notes have names, titles and descriptions too. */
+const GENERAL_KEYS = Object.keys(FrontMatterSchema.omit({ name: true, title: true, description: true }).shape);
 
 /**
  * Reads the Markdown generals of `node.generalsDir`, which also holds directories with manifests.
@@ -51,9 +57,11 @@ interface LocalDefinitions extends LoadedDefinitions {
  * @throws MeshError `file-unusable` if the directory cannot be read
  */
 export function readLocalDefinitions(dir: string | undefined): LocalDefinitions {
-  if (dir === undefined) return { files: [], definitions: NO_DEFINITIONS, concerns: [] };
+  if (dir === undefined) return { files: [], definitions: NO_DEFINITIONS, concerns: [], mistakes: [] };
   const concerns: Concern[] = [];
+  const mistakes: Problem[] = [];
   const ignore = (name: string, problem: Problem) => {
+    if (startsWithKey(join(dir, name), GENERAL_KEYS)) mistakes.push(withPath(dir, problem));
     const fix = 'Correct the file, or start its name with _ if it only has notes.';
     concerns.push(warning(`${join(dir, name)} is ignored: ${formatProblem(problem)}`, fix));
   };
@@ -66,7 +74,7 @@ export function readLocalDefinitions(dir: string | undefined): LocalDefinitions 
   for (;;) {
     const { definitions, problems } = parseDefinitions(files);
     const [problem] = [...problems, ...checkTwins(dir, definitions)];
-    if (problem === undefined) return { files, definitions, concerns };
+    if (problem === undefined) return { files, definitions, concerns, mistakes };
     // A problem without a file is a limit of the whole set.
     const name = problem.source.from === 'file' ? problem.source.file : (files.at(-1)?.name ?? '');
     ignore(name, problem);
@@ -117,9 +125,12 @@ export function readGeneralFile(path: string): LoadedDefinitions {
 
 function isLocalGeneral(dir: string, name: string): boolean {
   if (!isMarkdownName(name)) return false;
-  if (findGeneralKind(getGeneralName(name)) !== undefined) return true;
+  return findGeneralKind(getGeneralName(name)) !== undefined || startsWithKey(join(dir, name), ['when']);
+}
+
+function startsWithKey(path: string, keys: readonly string[]): boolean {
   try {
-    return looksLikeGeneral(decodeText(readStart(join(dir, name))));
+    return hasFrontMatterKey(decodeText(readStart(path)), keys);
   } catch {
     return false;
   }
@@ -143,12 +154,13 @@ function parseFiles(dir: string, entries: readonly Parsed<DefinitionFile>[]): Lo
   const parsed = parseDefinitions(files);
   const problems = [...entries.flatMap((entry) => entry.problems ?? []), ...parsed.problems];
   if (problems.length === 0) return { files, definitions: parsed.definitions };
-  // Editors and CI systems link a path to its line.
-  const withPath = ({ source, ...problem }: Problem): Problem => ({
-    ...problem,
-    source: source.from === 'file' ? { ...source, file: join(dir, source.file) } : source,
-  });
-  throw invalidDefinitionsError(dir, problems.map(withPath));
+  const located = problems.map((problem) => withPath(dir, problem));
+  throw invalidDefinitionsError(dir, located);
+}
+
+/** Editors and CI systems link a path to its line. */
+function withPath(dir: string, { source, ...problem }: Problem): Problem {
+  return { ...problem, source: source.from === 'file' ? { ...source, file: join(dir, source.file) } : source };
 }
 
 const DIRECTORY_PROBLEM =

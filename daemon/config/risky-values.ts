@@ -3,10 +3,11 @@ import { SOURCES } from '../../protocols/names.ts';
 import { isAmbiguousZone } from '../../protocols/settings/cron.ts';
 import { isRestriction } from '../../protocols/settings/document.ts';
 import { formatPath } from '../../protocols/settings/issues.ts';
-import { isSwitchWord } from '../../protocols/settings/off.ts';
+import { BLANK_MESSAGE, isSwitchWord } from '../../protocols/settings/off.ts';
 import { warning } from './concerns.ts';
 import { type Settings, SettingsSchema } from './config.ts';
-import type { LoadedConfig } from './load.ts';
+import { parseConfig } from './document.ts';
+import { invalidConfigError, type LoadedConfig } from './load.ts';
 import type { Secret } from './secret.ts';
 
 /**
@@ -22,6 +23,20 @@ export function findRiskyValues({ settings, config, blanks = [] }: LoadedConfig,
     ...SOURCES.flatMap((source) => checkPasswords(`ingest.${source}.secrets`, config.ingest[source].secrets)),
     ...checkPasswords('http.auth.tokenFile', token ? [token] : []),
   ];
+}
+
+/** @throws MeshError `config-invalid` with the line of each key that restricts something and has no value */
+export function assertNoBlankRestriction({ file = '', text = '', blanks = [] }: LoadedConfig): void {
+  const paths = blanks.filter((path) => isRestriction(SettingsSchema, path));
+  if (paths.length === 0) return;
+  const { lineOf } = parseConfig(text, file);
+  throw invalidConfigError(
+    paths.map((path) => ({
+      source: { from: 'file', file, line: lineOf(path) },
+      key: formatPath(path),
+      text: BLANK_MESSAGE,
+    })),
+  );
 }
 
 function checkBlank(path: readonly PropertyKey[]): Concern[] {

@@ -30,9 +30,9 @@ export function splitFrontMatter(file: string, text: string): Parsed<MarkdownPar
   return { value: { frontMatter: frontMatter.join('\n'), body: body.join('\n').trim(), bodyLine: end + 1 } };
 }
 
-/** Whether a text starts with front matter that has `when`, even if the front matter is invalid or not closed. */
-export function looksLikeGeneral(text: string): boolean {
+/** Whether a text starts with front matter that has one of the keys, even if it is invalid or not closed. */
+export function hasFrontMatterKey(text: string, keys: readonly string[]): boolean {
   const normalized = normalizeNewlines(text);
   const { value = { frontMatter: normalized } } = splitFrontMatter('', normalized);
-  return /\bwhen["']?\s*:/i.test(value.frontMatter ?? '');
+  return new RegExp(String.raw`\b(?:${keys.join('|')})["']?\s*:`, 'i').test(value.frontMatter ?? '');
 }

@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
 import type { Concern } from '../../../../protocols/api/operator.ts';
+import { invalidDefinitionsError } from '../../../../protocols/definitions/file-problems.ts';
 import type { RoleName } from '../../../../protocols/names.ts';
 import { findSettingsConcerns } from '../../../config/concerns.ts';
-import { findRiskyValues } from '../../../config/risky-values.ts';
+import { assertNoBlankRestriction, findRiskyValues } from '../../../config/risky-values.ts';
 import { findUnclearValues } from '../../../config/unclear-values.ts';
 import { resolveConfigTarget, runAsServiceUser } from '../../client/service.ts';
 import type { CommandHandler } from '../../command.ts';
@@ -14,13 +15,14 @@ import { configValidationRendering } from './validate-view.ts';
 
 /**
  * Reads everything a daemon would read, including secrets, custom generals and the policy for other orgs, and starts
- * nothing.
+ * nothing. It is stricter than a daemon, which starts with an invalid general or a restriction without a value.
  */
 export const run: CommandHandler = async (args, terminal) => {
   const { loadPolicy } = await import('../../../orgs/load-policy.ts');
   const target = await resolveConfigTarget(args, terminal);
   const { config, settings, file, policy, unclear } = await runAsServiceUser(target.service, async () => {
     const loaded = await loadCliConfig(target.args, target.environment);
+    assertNoBlankRestriction(loaded);
     const { org, node } = loaded.config;
     return {
       ...loaded,
@@ -51,5 +53,7 @@ async function checkGenerals(dir: string, roles: readonly RoleName[]): Promise<C
     const { loadGenerals } = await import('../../../templates/generals.ts');
     await loadGenerals({ own: dir });
   } else if (!roles.includes('orchestrator') || !existsSync(dir)) return [];
-  return [...readLocalDefinitions(dir).concerns, ...findSkippedFileConcerns(dir)];
+  const { concerns, mistakes } = readLocalDefinitions(dir);
+  if (mistakes.length > 0) throw invalidDefinitionsError(dir, mistakes);
+  return [...concerns, ...findSkippedFileConcerns(dir)];
 }

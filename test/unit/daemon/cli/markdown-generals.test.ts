@@ -58,14 +58,26 @@ test('cli / config validate / Markdown generals are checked for each role that r
     writeFileSync(join(cwd, 'mindmesh.yaml'), `node: { generalsDir: own, roles: [${role}] }\n`);
     writeFileSync(join(cwd, 'own/a.md'), '---\nwhen: isue\n---\nText');
     const invalid = await call(cwd, 'config', 'validate');
-    assert.equal(invalid.code, 0, role);
-    assert.match(
-      invalid.out.replaceAll(/\s+/g, ' '),
-      /own\/a\.md is ignored: a\.md:2: when\.events\[0\]: .*did you mean issue\?/,
-    );
+    assert.equal(invalid.code, 2, role);
+    assert.match(invalid.err, /own\/a\.md:2: when\.events\[0\]: .*did you mean issue\?/);
     writeFileSync(join(cwd, 'own/a.md'), '---\nwen: issue\n---\nText');
     const skipped = await call(cwd, 'config', 'validate');
     assert.equal(skipped.code, 0, role);
     assert.match(skipped.out, /a\.md is ignored/);
+  }
+});
+
+test('cli / config validate / an invalid file with the name of a built-in general fails unless it has notes', async (t) => {
+  const cwd = await temporaryFolder(t);
+  mkdirSync(join(cwd, 'own'));
+  writeFileSync(join(cwd, 'mindmesh.yaml'), 'node: { generalsDir: own }\n');
+  for (const [settings, code] of [
+    ['title: Our generals\ndate: 2027-01-02', 0],
+    ['tools: read_file', 2],
+  ] as const) {
+    writeFileSync(join(cwd, 'own/architecture.md'), `---\n${settings}\n---\nText`);
+    const result = await call(cwd, 'config', 'validate');
+    assert.equal(result.code, code, settings);
+    assert.match(result.out + result.err, /architecture\.md:2/);
   }
 });

@@ -31,3 +31,21 @@ for (const { id, model, named } of CASES) {
     assert.equal(/the price of (\S+) is unknown.*\n {2}fix: .*model\.catalog/.exec(terminal.out())?.[1], named);
   });
 }
+
+for (const [yaml, code, message] of [
+  ['approvals:\n  by:\n', 2, /mindmesh\.yaml:2: approvals\.by: has no value/],
+  [
+    'tools:\n  kubernetes:\n    showValues:\n      - kind: ConfigMap\n        namespace:\n',
+    2,
+    /:5: .*showValues\[0\]\.namespace/,
+  ],
+  ['node:\n  region:\n', 0, /node\.region has no value/],
+] as const) {
+  test(`cli / config validate / ${JSON.stringify(yaml)} exits with ${code}`, async (t) => {
+    const cwd = await temporaryFolder(t);
+    await writeFile(join(cwd, 'mindmesh.yaml'), yaml);
+    const terminal = fakeTerminal({ cwd });
+    assert.equal(await runCli(['config', 'validate'], terminal), code);
+    assert.match(terminal.out() + terminal.err(), message);
+  });
+}
