@@ -173,11 +173,11 @@ function createSchedulesStep(
   orchestrator: Orchestrator,
   core: Core,
 ): LifecycleStep {
-  const { card, replica, store, runtime, isReady } = core;
+  const { card, replica, store, runtime, isReady, note } = core;
   const isOwner = (subject: string) => orchestrator.ownerOf(subject) === card.peer;
-  const parts = { journal: replica, tables: store.tables, runtime, findNextTime, isOwner, isReady };
+  const parts = { journal: replica, tables: store.tables, runtime, findNextTime, isOwner, isReady, note };
   const schedules = new Schedules(
-    { org: card.org, routes },
+    { org: card.org, routes, retentionMs: config.node.retention },
     { ...parts, listConnected: composeListConnected(config, core) },
   );
   return { name: 'schedules', start: () => schedules.start(), stop: () => schedules.stop() };

@@ -8,7 +8,6 @@ import {
   TOOL_NAMES,
   type ToolName,
 } from '../manifest.ts';
-import { HOUR_MS } from '../time.ts';
 import { isProposalOutput } from '../work/proposal.ts';
 import type { FileRule, RouteMatch } from '../work/route.ts';
 import { ALERT_TYPES, type EventName, eventHas, getGroupMatch, isGroup } from './events.ts';
@@ -128,7 +127,7 @@ export function buildRoutes(name: string, settings: FrontMatter): FileRule[] {
     return [
       {
         ...place(repositories === undefined),
-        schedule: omitUndefined({ cron, timeZone, ask: SCHEDULE_PROMPT, catchUp: HOUR_MS, clusters, repositories }),
+        schedule: omitUndefined({ cron, timeZone, ask: SCHEDULE_PROMPT, clusters, repositories }),
       },
     ];
   }

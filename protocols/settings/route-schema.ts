@@ -97,8 +97,12 @@ export const ScheduleSchema = z.strictObject({
     .describe('Clusters whose generals may answer. Default: any.')
     .register(RESTRICTIONS),
   catchUp: duration('1h')
+    .unwrap()
     .refine((ms) => ms >= 60_000 && ms <= DAY_MS, 'must be between 1m and 24h')
-    .describe('How long after a missed time the route still fires, if no orchestrator was running: 1m to 24h.'),
+    .optional()
+    .describe(
+      'How long after a missed time the route still fires, if no orchestrator was running: 1m to 24h. Default: until the next time is due.',
+    ),
 });
 
 export const RouteSchema = z.strictObject({

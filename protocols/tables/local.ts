@@ -42,4 +42,6 @@ export const META_ROWS = {
   posted_problems: z.array(PostedProblemSchema),
   /** Times that say how far back this node may request missing reviews (W12). */
   coverage: z.number(),
+  /** (route, expression, time zone) → the last time that this node saw fired, or when it first had the schedule. */
+  schedules: at,
 } as const;

@@ -1,4 +1,5 @@
 import type { EventId } from '../ids.ts';
+import { HOUR_MS } from '../time.ts';
 import { buildQuestionId } from './question.ts';
 
 /** The schedule of a route, and the prompt for its generals. */
@@ -10,9 +11,12 @@ export interface RouteSchedule {
   readonly clusters?: string[];
   /** Patterns. Each time is then a campaign over the connected repositories that match. */
   readonly repositories?: string[];
-  /** How long after a missed time the route still fires, in milliseconds. */
-  readonly catchUp: number;
+  /** How long after a missed time the route still fires, in milliseconds. Absent: until the next time is due. */
+  readonly catchUp?: number;
 }
+
+/** Without `catchUp`, a time this recent fires even if the schedule is new to the node. */
+export const MIN_CATCH_UP_MS = HOUR_MS;
 
 /** The subject of all events of a schedule. See `isQuestionSubject`. */
 export function buildCronSubject(route: string): string {

@@ -2,6 +2,7 @@ import type { GeneralDefinition } from '../../../protocols/definitions/definitio
 import { DEFAULT_CLUSTER_LABEL } from '../../../protocols/events/event-constants.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { Health } from '../../../protocols/presence.ts';
+import { MIN_CATCH_UP_MS, type RouteSchedule } from '../../../protocols/work/cron.ts';
 import type { Config } from '../../config/config.ts';
 import type { FilePolicy } from '../../orgs/file-policy.ts';
 
@@ -32,8 +33,14 @@ export function digestRoutes({ routes, routing, alerts }: Config, generals: read
   // compat: 17d5b54b. Defaults are omitted, so that older nodes compute the same digest.
   const clusterLabel = alerts.clusterLabel === DEFAULT_CLUSTER_LABEL ? [] : [alerts.clusterLabel];
   const reviewers = routing.reviewers === 'one' ? [{ reviewers: routing.reviewers }] : [];
-  const files = generals.map(({ manifest, routes }) => [manifest.name, manifest.output, routes]);
-  return digestSettings([routes, routing.defaults, routing.unrouted, ...clusterLabel, ...reviewers, ...files]);
+  const files = generals.map(({ manifest, routes }) => [manifest.name, manifest.output, routes.map(withCatchUp)]);
+  const own = routes.map(withCatchUp);
+  return digestSettings([own, routing.defaults, routing.unrouted, ...clusterLabel, ...reviewers, ...files]);
+}
+
+/** compat: 7207cd8c0 computes the digest with its default. */
+function withCatchUp({ schedule, ...route }: { readonly schedule?: RouteSchedule }): object {
+  return { ...route, schedule: schedule && { ...schedule, catchUp: schedule.catchUp ?? MIN_CATCH_UP_MS } };
 }
 
 function digestSettings(settings: unknown): string {

@@ -7,14 +7,17 @@ import {
   buildCronEventId,
   buildCronSubject,
   MAX_COUNTED_MISSES,
+  MIN_CATCH_UP_MS,
   parseCronRoute,
 } from '../../../protocols/work/cron.ts';
 import { type QueueRuntime, WorkQueue } from '../../background/work-queue.ts';
 import type { FindNextTime } from '../../ports/calendar.ts';
+import { type TableOp, tableKey } from '../../ports/store/tables.ts';
 import type { ListConnected } from '../../replica/queries/connected-repositories.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../replica/queries/event-histories.ts';
 import { selectTasksForOrder } from '../../replica/queries/session-orders.ts';
 import { loadDecidedEventIds, loadOpenSubjectEventIds } from '../../replica/queries/subject-events.ts';
+import { put, remove } from '../../replica/tables/projection.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 import type { RouteSource } from '../routing/definitions/route-source.ts';
 import { appendSettledEvent, buildCampaignEvent } from './campaign-event.ts';
@@ -23,12 +26,14 @@ import { buildCronEvent, type ScheduledRoute } from './cron-event.ts';
 export interface SchedulesOptions {
   readonly org: string;
   readonly routes: RouteSource;
+  readonly retentionMs: number;
 }
 
 export interface SchedulesParts extends EventHistoryParts {
   readonly runtime: QueueRuntime;
   readonly findNextTime: FindNextTime;
   readonly listConnected: ListConnected;
+  readonly note: (ops: readonly TableOp[]) => Promise<void>;
   readonly isOwner: (subject: string) => boolean;
   /** Whether this node has caught up, and so knows which times were fired (W8). */
   readonly isReady: () => boolean;
@@ -55,19 +60,21 @@ interface Cursor {
 }
 
 /**
- * Fires the routes that have a schedule. It keeps no state of its own: a time has been fired if its event exists, and
- * two nodes that fire it write the same event.
+ * Fires the routes that have a schedule. A time has been fired if its event exists, and two nodes that fire it write the
+ * same event. The table `schedules` only tells a time that this node missed from one before it had the schedule.
  */
 export class Schedules {
   readonly #org: string;
+  readonly #retentionMs: number;
   readonly #parts: SchedulesParts;
   readonly #routes: RouteSource;
   #cursors: readonly Cursor[] = [];
   readonly #queue: WorkQueue;
   #unsubscribe = () => {};
 
-  constructor({ org, routes }: SchedulesOptions, parts: SchedulesParts) {
+  constructor({ org, routes, retentionMs }: SchedulesOptions, parts: SchedulesParts) {
     this.#org = org;
+    this.#retentionMs = retentionMs;
     this.#parts = parts;
     this.#queue = new WorkQueue('cannot fire a schedule', parts.runtime);
     this.#routes = routes;
@@ -89,10 +96,11 @@ export class Schedules {
     this.#cursors = this.#routes.current().routes.flatMap(({ schedule, ...rest }) => {
       if (schedule === undefined) return [];
       const route = { ...rest, schedule };
-      const cursor = known.find((each) => hasSameTimes(each.route, route));
+      const cursor = known.find((each) => toTimesKey(each.route) === toTimesKey(route));
       const since = route.definitions?.at ?? Number.NEGATIVE_INFINITY;
       return [cursor === undefined ? { route, since, checkedAt: 0, next: 0 } : Object.assign(cursor, { route })];
     });
+    this.#queue.schedule('all schedules', () => this.#register(), { delayMs: 0 });
     for (const cursor of this.#cursors) {
       const route = cursor.route.name;
       this.#queue.schedule(route, () => this.#watch(cursor), {
@@ -104,6 +112,18 @@ export class Schedules {
     }
   }
 
+  /** Forgets removed schedules, so that one that is added again has missed nothing. */
+  async #register(): Promise<undefined> {
+    const { tables, runtime, note } = this.#parts;
+    const stored = (await tables.range('schedules')).map(([key]) => key);
+    const wanted = this.#cursors.flatMap(({ route }) => (route.schedule.catchUp ? [] : toTimesKey(route)));
+    const ops = [
+      ...stored.filter((key) => !wanted.includes(key)).map((key) => remove('schedules', key)),
+      ...wanted.filter((key) => !stored.includes(key)).map((key) => put('schedules', key, timestamp(runtime))),
+    ];
+    if (ops.length > 0) await note(ops);
+  }
+
   /** Returns the milliseconds until the next check, or undefined if the schedule was removed. */
   async #watch(cursor: Cursor): Promise<number | undefined> {
     if (!this.#cursors.includes(cursor)) return undefined;
@@ -113,7 +133,7 @@ export class Schedules {
   }
 
   async #check(cursor: Cursor): Promise<void> {
-    const { runtime, tables, isOwner, isReady } = this.#parts;
+    const { runtime, tables, note, isOwner, isReady } = this.#parts;
     this.#advance(cursor);
     const { route, due } = cursor;
     if (due === undefined) return;
@@ -122,6 +142,7 @@ export class Schedules {
       if (!isTurn || !isReady() || !this.#cursors.includes(cursor)) return;
       await this.#fire(route, due.time);
     }
+    if (route.schedule.catchUp === undefined) await note([put('schedules', toTimesKey(route), due.time)]);
     cursor.due = undefined;
   }
 
@@ -131,12 +152,23 @@ export class Schedules {
     const { schedule } = cursor.route;
     const findAfter = (time: number) => findNextTime(schedule, time) ?? Number.POSITIVE_INFINITY;
     const now = runtime.wall();
-    const oldest = Math.max(now - schedule.catchUp, cursor.since);
+    const oldest = Math.max(this.#findWindowStart(cursor.route, now), cursor.since);
     if (now < cursor.checkedAt || cursor.next < oldest) [cursor.next, cursor.due] = [findAfter(oldest), undefined];
     if (cursor.due !== undefined && cursor.due.time < oldest) cursor.due = undefined;
     for (; cursor.next <= now; cursor.next = findAfter(cursor.next))
       cursor.due = { time: cursor.next, seenAt: runtime.monotonic() };
     cursor.checkedAt = now;
+  }
+
+  #findWindowStart(route: ScheduledRoute, now: number): number {
+    const { tables, findNextTime } = this.#parts;
+    const { schedule } = route;
+    const recent = now - (schedule.catchUp ?? MIN_CATCH_UP_MS);
+    // A recent time supersedes the earlier ones, of which there may be thousands.
+    if (schedule.catchUp !== undefined || (findNextTime(schedule, recent) ?? now) <= now) return recent;
+    const seenUntil = getRow(tables, 'schedules', toTimesKey(route)) ?? now;
+    // Another node may have fired an older time, and its event would have expired.
+    return Math.min(recent, Math.max(seenUntil, now - this.#retentionMs));
   }
 
   async #fire(route: ScheduledRoute, time: number): Promise<void> {
@@ -198,6 +230,6 @@ export class Schedules {
   }
 }
 
-function hasSameTimes(a: ScheduledRoute, b: ScheduledRoute): boolean {
-  return a.name === b.name && a.schedule.cron === b.schedule.cron && a.schedule.timeZone === b.schedule.timeZone;
+function toTimesKey({ name, schedule }: ScheduledRoute): string {
+  return tableKey(name, schedule.cron, schedule.timeZone);
 }

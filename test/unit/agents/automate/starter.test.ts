@@ -6,7 +6,7 @@ import { CAMPAIGN_WINDOW, STUCK_REPOSITORY_MS } from '../../../../agents/automat
 import { CAMPAIGN_RULE } from '../../../../protocols/display/campaign-rules.ts';
 import type { EventId } from '../../../../protocols/ids.ts';
 import { findNextTime } from '../../../../protocols/settings/cron.ts';
-import { MINUTE_MS } from '../../../../protocols/time.ts';
+import { DAY_MS, MINUTE_MS } from '../../../../protocols/time.ts';
 import { buildRepositoryEventId } from '../../../../protocols/work/campaign.ts';
 import { buildCronEventId, parseCronRoute } from '../../../../protocols/work/cron.ts';
 import type { OrchestratorOptions } from '../../../../roles/orchestrator/orchestrator.ts';
@@ -65,7 +65,8 @@ test('campaign / a schedule gives each repository one task, on a node that fits'
   const { mesh, partsOf, finish } = await startMesh();
   for (const name of ['orc1', 'orc2']) {
     const parts = { ...partsOf(name), findNextTime, isOwner: () => true, isReady: () => true };
-    new Schedules({ org: 'acme', routes: parts.routes }, parts).start();
+    const note = parts.journal.note.bind(parts.journal);
+    new Schedules({ org: 'acme', routes: parts.routes, retentionMs: 7 * DAY_MS }, { ...parts, note }).start();
   }
   const id = buildCronEventId('bump.md', Date.UTC(2023, 10, 14, 22, 15));
   await finish(id);

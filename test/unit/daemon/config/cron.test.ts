@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { digestRoutes } from '../../../../daemon/node/health/settings.ts';
 import { findNextTime } from '../../../../protocols/settings/cron.ts';
-import { settingsOf } from './loading.ts';
+import { configOf, settingsOf } from './loading.ts';
 
 /** Berlin skips 02:00–03:00 on 28 March 2027, and has that hour twice on 31 October. */
 const TIMES: readonly (readonly [cron: string, after: string, times: string])[] = [
@@ -34,8 +35,16 @@ test('config / cron / a schedule is in UTC and is caught up for an hour, unless 
     cron: '0 8 * * *',
     timeZone: 'UTC',
     ask: 'Well?',
-    catchUp: 3_600_000,
   });
+});
+
+test('config / schedule / without catchUp, routes have the digest of 7207cd8c0, whose default was an hour', async () => {
+  const digest = async (more: string) =>
+    digestRoutes(
+      (await configOf({ yaml: `routes: [{ name: a, generals: [triage], schedule: { ${DAILY}${more} } }]` })).config,
+    );
+  assert.equal(await digest(''), await digest(', catchUp: 1h'));
+  assert.notEqual(await digest(''), await digest(', catchUp: 2h'));
 });
 
 const REFUSED: readonly (readonly [routes: string, problem: RegExp])[] = [

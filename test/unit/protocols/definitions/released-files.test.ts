@@ -4,6 +4,7 @@ import test from 'node:test';
 import { EVENT_NAMES } from '../../../../protocols/definitions/events.ts';
 import { computeDigest } from '../../../../protocols/ids.ts';
 import { OUTPUT_KINDS, TOOL_NAMES } from '../../../../protocols/manifest.ts';
+import { MIN_CATCH_UP_MS, type RouteSchedule } from '../../../../protocols/work/cron.ts';
 import { markdown, parse } from './parsing.ts';
 
 /** The same digests from the parser of 59284aba, for the files that it accepts. Never updated. */
@@ -29,13 +30,20 @@ const FILES = [
   ...TRIGGERS.flatMap((when) => SETTINGS.map((setting) => `when: ${when}\n${setting}`)),
 ];
 
+/** That release wrote its default into every schedule, after the prompt. */
+function withCatchUp(key: string, value: unknown): unknown {
+  if (key !== 'schedule') return value;
+  const { cron, timeZone, ask, ...rest } = value as RouteSchedule;
+  return { cron, timeZone, ask, catchUp: MIN_CATCH_UP_MS, ...rest };
+}
+
 test('definitions / 59284aba / its files keep their manifest and routes, and all others need a feature', () => {
   const digests = FILES.flatMap((text) =>
     parse({ 'a.md': markdown(text) })
       .definitions.generals.filter(({ needs }) => needs === undefined)
       .map(({ manifest, routes, clusters }) => [
         text,
-        computeDigest([JSON.stringify([manifest, routes, clusters])], 8),
+        computeDigest([JSON.stringify([manifest, routes, clusters], withCatchUp)], 8),
       ]),
   );
   assert.deepEqual(Object.fromEntries(digests), JSON.parse(readFileSync(RELEASED, 'utf8')));

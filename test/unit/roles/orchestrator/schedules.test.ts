@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findNextTime } from '../../../../protocols/settings/cron.ts';
+import { DAY_MS } from '../../../../protocols/time.ts';
 import { buildCronEventId, buildCronSubject, type RouteSchedule } from '../../../../protocols/work/cron.ts';
 import { fixRoutes, followRoutes } from '../../../../roles/orchestrator/routing/definitions/route-source.ts';
 import { mergeRoutes, routeEvent } from '../../../../roles/orchestrator/routing/routes.ts';
@@ -14,6 +15,7 @@ import { startedNode } from '../../../fakes/replica-node.ts';
 import { SimMesh } from '../../../fakes/sim-mesh.ts';
 
 const MINUTE_MS = 60_000;
+const OPTIONS = { org: 'acme', retentionMs: 7 * DAY_MS };
 const listConnected = async () => ({ names: [] });
 const SUBJECT = buildCronSubject('check');
 const SCHEDULE: RouteSchedule = { cron: '*/2 * * * *', timeZone: 'UTC', ask: 'Is all well?', catchUp: MINUTE_MS };
@@ -37,6 +39,7 @@ async function startMesh(pick: (owner: string, others: string[]) => string[] = (
     const isOwner = (subject: string) => boot.orchestrator?.ownerOf(subject) === card.peer;
     const parts = {
       journal: boot.replica,
+      note: boot.replica.note.bind(boot.replica),
       tables: disk,
       runtime,
       findNextTime,
@@ -44,7 +47,7 @@ async function startMesh(pick: (owner: string, others: string[]) => string[] = (
       isOwner,
       isReady: () => true,
     };
-    running.set(name, new Schedules({ org: 'acme', routes: routesOf() }, parts));
+    running.set(name, new Schedules({ ...OPTIONS, routes: routesOf() }, parts));
     running.get(name)?.start();
   };
   const owner = mesh.nameOf(mesh.orchestrator('orc1').ownerOf(SUBJECT)) ?? '';
@@ -158,6 +161,7 @@ async function startAlone(wall: string) {
   const { replica: journal, disk: tables } = await startedNode('orc', { runtime });
   const parts = {
     journal,
+    note: journal.note.bind(journal),
     tables,
     runtime,
     findNextTime,
@@ -166,7 +170,7 @@ async function startAlone(wall: string) {
     isReady: () => state.isReady,
   };
   const run = (schedule: Partial<RouteSchedule>) => {
-    const schedules = new Schedules({ org: 'acme', routes: routesOf(schedule) }, parts);
+    const schedules = new Schedules({ ...OPTIONS, routes: routesOf(schedule) }, parts);
     schedules.start();
     return schedules;
   };
@@ -213,7 +217,7 @@ test('schedules / an applied schedule fires only for times after it was applied,
   const sets = new MemorySets();
   const apply = (minute: number, text = 'Report.') =>
     sets.apply({ 'report.md': `---\nwhen: { schedule: "${minute} * * * *" }\n---\n${text}\n` }, runtime.wall());
-  new Schedules({ org: 'acme', routes: followRoutes({}, sets) }, parts).start();
+  new Schedules({ ...OPTIONS, routes: followRoutes({}, sets) }, parts).start();
   apply(0);
   await runtime.advance(60 * MINUTE_MS);
   assert.deepEqual(await fired(), ['0900']);
@@ -231,10 +235,103 @@ test('schedules / an apply keeps a time that is due, unless it removes the sched
   const file = (minute: number, text: string) => `---\nwhen: { schedule: "${minute} * * * *" }\n---\n${text}\n`;
   sets.apply({ 'kept.md': file(0, 'Report.'), 'removed.md': file(1, 'Report.') }, runtime.wall());
   state.isReady = false;
-  new Schedules({ org: 'acme', routes: followRoutes({}, sets) }, parts).start();
+  new Schedules({ ...OPTIONS, routes: followRoutes({}, sets) }, parts).start();
   await runtime.advance(3 * MINUTE_MS);
   sets.apply({ 'kept.md': file(0, 'Report briefly.') }, runtime.wall());
   state.isReady = true;
   await runtime.advance(MINUTE_MS);
   assert.deepEqual(await fired(), ['0800']);
+});
+
+/** 2027-01-04 is a Monday. */
+const WEEKLY = { cron: '0 8 * * MON', catchUp: undefined };
+const MONTHLY = { cron: '0 8 4 * *', catchUp: undefined };
+/** Each step starts the node on a day of January 2027 at noon, with a schedule or without any. */
+const OUTAGES: readonly [id: string, boots: [day: number, schedule?: Partial<RouteSchedule>][], days: number[]][] = [
+  [
+    'a missed time fires once, late',
+    [
+      [3, WEEKLY],
+      [6, WEEKLY],
+      [7, WEEKLY],
+    ],
+    [4],
+  ],
+  [
+    'of several missed times, only the latest fires',
+    [
+      [3, WEEKLY],
+      [20, WEEKLY],
+    ],
+    [18],
+  ],
+  ['a schedule that is new to a node, or to its version, fires nothing old', [[3], [6, WEEKLY], [7, WEEKLY]], []],
+  [
+    'a changed expression fires nothing old',
+    [
+      [3, WEEKLY],
+      [6, { ...WEEKLY, cron: '0 9 * * MON' }],
+    ],
+    [],
+  ],
+  ['a schedule that is added again fires nothing old', [[2, WEEKLY], [3], [6, WEEKLY]], []],
+  [
+    'a catchUp that is set keeps its meaning',
+    [
+      [3, WEEKLY],
+      [4, { ...WEEKLY, catchUp: 60 * MINUTE_MS }],
+    ],
+    [],
+  ],
+  [
+    'a monthly time fires within the retention',
+    [
+      [3, MONTHLY],
+      [10, MONTHLY],
+    ],
+    [4],
+  ],
+  [
+    'a time whose event may have expired does not fire',
+    [
+      [3, MONTHLY],
+      [12, MONTHLY],
+    ],
+    [],
+  ],
+];
+for (const [id, boots, days] of OUTAGES) {
+  test(`schedules / outage / ${id}`, async () => {
+    const { runtime, state, parts } = await startAlone('2027-01-01T12:00:00Z');
+    for (const [day, schedule] of boots) {
+      state.offsetMs = (day - 1) * DAY_MS;
+      const schedules = new Schedules({ ...OPTIONS, routes: schedule ? routesOf(schedule) : fixRoutes([]) }, parts);
+      schedules.start();
+      await runtime.advance(MINUTE_MS);
+      await schedules.stop();
+    }
+    assert.deepEqual(
+      (await rangeRows(parts.tables, 'events')).map(([, { eventId }]) => eventId),
+      days.map((day) => buildCronEventId('check', Date.UTC(2027, 0, day, 8))),
+    );
+  });
+}
+
+test('schedules / outage / an applied general fires the time that it missed, and none before the apply', async () => {
+  const { runtime, state, fired, parts } = await startAlone('2027-01-05T12:00:00Z');
+  const sets = new MemorySets();
+  sets.apply({ 'report.md': '---\nwhen: { schedule: "0 8 * * MON" }\n---\nReport.\n' }, runtime.wall());
+  for (const [days, times] of [
+    [0, []],
+    [1, []],
+    [8, ['0800']],
+    [9, ['0800']],
+  ] as const) {
+    state.offsetMs = days * DAY_MS;
+    const schedules = new Schedules({ ...OPTIONS, routes: followRoutes({}, sets) }, parts);
+    schedules.start();
+    await runtime.advance(MINUTE_MS);
+    await schedules.stop();
+    assert.deepEqual(await fired(), times);
+  }
 });
