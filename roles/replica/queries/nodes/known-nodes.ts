@@ -1,7 +1,7 @@
 import { compareText, type Epoch, type PeerId } from '../../../../protocols/ids.ts';
 import { hasFeature, type NodeCard } from '../../../../protocols/presence.ts';
 import type { Member } from '../../../ports/mesh/roster.ts';
-import type { Tables } from '../../../ports/store/tables.ts';
+import { KEY_SEPARATOR, type Tables } from '../../../ports/store/tables.ts';
 import { getRow, type Row, rangeRows } from '../../tables/rows.ts';
 import { isForgotten } from './capable-nodes.ts';
 
@@ -12,6 +12,8 @@ export interface KnownNode {
   readonly card: NodeCard;
   /** Its last boot. */
   readonly epoch: Epoch;
+  /** Its earliest boot of which this node still has the log. */
+  readonly firstEpoch: Epoch;
   /**
    * How that boot stands:
    * - live: it is running
@@ -32,15 +34,18 @@ export function toSighting({ live, presence: { card, epoch, clock, draining, rea
   return { card, epoch, at: clock, state: live ? 'live' : absence };
 }
 
-/** Combines the logs with what this node has seen, now and before its last restart. Scans two tables. */
+/** Combines the logs with what this node has seen, now and before its last restart. Scans three tables. */
 export async function loadKnownNodes(members: readonly Member[], tables: Tables): Promise<KnownNode[]> {
   const logged = new Map((await rangeRows(tables, 'cards')).map(([, row]) => [row.card.peer, row]));
   const stored = new Map((await rangeRows(tables, 'sightings')).map(([, row]) => [row.card.peer, row]));
   const current = new Map(members.map((member) => [member.peer, toSighting(member)]));
+  const logs = (await tables.range('positions')).map(([key]) => key.split(KEY_SEPARATOR) as [PeerId, Epoch]);
+  const firstEpochs = new Map(logs.reverse());
   const peers = new Set([...logged.keys(), ...stored.keys(), ...current.keys()]);
   return [...peers].flatMap((peer) => {
     const seen = current.get(peer);
-    return describeNode(peer, logged.get(peer), seen ?? stored.get(peer), seen?.state === 'live', tables) ?? [];
+    const node = describeNode(peer, logged.get(peer), seen ?? stored.get(peer), seen?.state === 'live', tables);
+    return node ? { ...node, firstEpoch: firstEpochs.get(peer) ?? node.epoch } : [];
   });
 }
 
@@ -50,7 +55,7 @@ function describeNode(
   seen: Sighting | undefined,
   isLive: boolean,
   tables: Tables,
-): KnownNode | undefined {
+): Omit<KnownNode, 'firstEpoch'> | undefined {
   const sighting = seen && compareText(seen.epoch, logged?.epoch ?? '') >= 0 ? seen : undefined;
   const boot = sighting ?? logged;
   if (boot === undefined) return undefined;

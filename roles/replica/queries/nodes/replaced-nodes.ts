@@ -9,18 +9,21 @@ import type { KnownNode } from './known-nodes.ts';
  */
 const POD_NAME = /^(.+)-[bcdfghj-np-tv-xz24-9]{5,10}-[a-z0-9]{5}(?:\..+)?$/;
 
-/** A node without its old disk has a new key. It keeps its name, unless it is a Pod of a Deployment. */
+/**
+ * A node without its old disk has a new key. It keeps its name, unless it is a Pod of a Deployment. A node that crashed
+ * is replaced only by one that first started later: two that ran at the same time are replicas, or share a host name.
+ */
 export function findReplacedNodes(known: readonly KnownNode[]): ReadonlySet<KnownNode> {
   const newestFirst = known.toSorted((a, b) => compareText(b.epoch, a.epoch));
-  const groupBy = (toKey: (name: string) => string) =>
-    Map.groupBy(newestFirst, ({ card }) => [card.org, card.cluster, toKey(card.name)].join('/')).values();
-  const listFormer = (group: readonly KnownNode[]) =>
-    group.some(({ state }) => state === 'live') ? group.filter(({ state }) => state !== 'live') : group.slice(1);
-  const pods = groupBy((name) => name.replace(POD_NAME, '$1/')).flatMap((group) => {
-    const startedAt = group[0] ? decodeEpochTime(group[0].epoch) : 0;
-    return listFormer(group).filter((node) => node.state === 'left' || (node !== group[0] && node.aliveAt < startedAt));
+  const toKey = ({ card }: KnownNode) => [card.org, card.cluster, card.name.replace(POD_NAME, '$1/')].join('/');
+  const replaced = [...Map.groupBy(newestFirst, toKey).values()].flatMap((group) => {
+    const isAnyLive = group.some(({ state }) => state === 'live');
+    const former = isAnyLive ? group.filter(({ state }) => state !== 'live') : group.slice(1);
+    const newest = group.reduce((a, b) => (compareText(b.firstEpoch, a.firstEpoch) > 0 ? b : a));
+    const startedAt = decodeEpochTime(newest.firstEpoch);
+    return former.filter((node) => node.state === 'left' || (node !== newest && node.aliveAt < startedAt));
   });
-  return new Set([...groupBy((name) => name).flatMap(listFormer), ...pods]);
+  return new Set(replaced);
 }
 
 /** Returns the nodes that are not in the roster and may return: nobody has forgotten or replaced them. */

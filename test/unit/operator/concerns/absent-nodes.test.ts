@@ -10,9 +10,10 @@ import type { MeshRecord } from '../../../../protocols/records/record.ts';
 import { DAY_MS, MINUTE_MS } from '../../../../protocols/time.ts';
 import { SightingRecorder } from '../../../../roles/membership/sighting-recorder.ts';
 import type { Member } from '../../../../roles/ports/mesh/roster.ts';
-import type { TableOp } from '../../../../roles/ports/store/tables.ts';
+import { type TableOp, tableKey } from '../../../../roles/ports/store/tables.ts';
 import { loadKnownNodes } from '../../../../roles/replica/queries/nodes/known-nodes.ts';
 import { Draft } from '../../../../roles/replica/tables/draft.ts';
+import { put } from '../../../../roles/replica/tables/projection.ts';
 import { Projector } from '../../../../roles/replica/tables/projector.ts';
 import { cardOf, peerNamed } from '../../../fakes/cards.ts';
 import { memberOf } from '../../../fakes/members.ts';
@@ -47,7 +48,7 @@ async function observe() {
     const { position, decoded } = place(peer, epoch, seq++, record);
     const draft = new Draft(disk);
     projector.project(position, decoded, draft);
-    await note(draft.ops());
+    await note([...draft.ops(), put('positions', tableKey(peer, epoch), {})]);
     return position;
   }
 
@@ -206,6 +207,18 @@ for (const [id, killed, next, fields, isReplaced] of SUCCESSORS) {
     await successor.stop();
     restart();
     assert.equal(await isNamed(), !isReplaced, 'also after the successor has left');
+  });
+}
+
+for (const crashing of ['older', 'newer'] as const) {
+  test(`absent nodes / the ${crashing} of two machines with one host name is reported if it crashes`, async () => {
+    const { start, problems } = await observe();
+    const keys = { older: {}, newer: NEW_KEY };
+    const machines = { older: await start('ubuntu', keys.older), newer: await start('ubuntu', keys.newer) };
+    await machines[crashing].kill();
+    assert.match((await problems()).join(), /^no heartbeat from node ubuntu since [^,]+$/);
+    await start('ubuntu', keys[crashing === 'older' ? 'newer' : 'older']);
+    assert.equal((await problems()).length, 1, 'also after the other one has restarted');
   });
 }
 

@@ -15,7 +15,16 @@ const HEALTHY = {
   revocations: { isRequired: true },
 } as unknown as ConcernFacts;
 const CUT_OFF: Partial<ConcernFacts> = {
-  known: [{ card: cardOf('worker'), epoch: epochNumber(1), state: 'silent', aliveAt: 0, isForgotten: false }],
+  known: [
+    {
+      card: cardOf('worker'),
+      epoch: epochNumber(1),
+      firstEpoch: epochNumber(1),
+      state: 'silent',
+      aliveAt: 0,
+      isForgotten: false,
+    },
+  ],
   refusal: { message: 'rejected', fix: '' },
 };
 const EXPIRED = { org: 'acme', leftMs: -1 };
