@@ -14,15 +14,17 @@ const SuiteSchema = z.looseObject({
 });
 
 /** https://docs.github.com/rest/checks/suites#list-check-suites-for-a-git-reference */
-export async function listFinishedSuites(reader: RepositoryReader, { head }: PullState): Promise<Act[]> {
+export async function listFinishedSuites(reader: RepositoryReader, { head, branch }: PullState): Promise<Act[]> {
   const options = { listField: 'check_suites', limit: POLL_LIMITS.checks };
   const { items } = await ifChecksReadable(reader.list(`/commits/${head}/check-suites`, SuiteSchema, options));
   return items.flatMap((suite) => {
     if (suite.status !== 'completed' || suite.updated_at === null) return [];
     const sender = { type: 'Bot', login: suite.app?.slug && `${suite.app.slug}[bot]` };
+    // The branch of a fork may have the name of one of ours.
+    const check_suite = branch === undefined ? { ...suite, head_branch: null } : suite;
     const describe = async () => ({
       name: 'check_suite',
-      payload: { action: 'completed', check_suite: suite, sender, repository: await reader.getRepository() },
+      payload: { action: 'completed', check_suite, sender, repository: await reader.getRepository() },
     });
     // A suite that is run again keeps its id.
     return {

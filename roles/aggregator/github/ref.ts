@@ -10,17 +10,24 @@ const SHA = /^[0-9a-f]{40,64}$/;
 
 /**
  * Returns the branch of a check if it is in this repository; a fork may have its own `main`. GitHub names the fork of a
- * workflow run, or nothing once the fork is deleted. For suites it mostly omits the branch.
+ * workflow run, or nothing once the fork is deleted. Suites and jobs name no repository, so the default branch, whose
+ * failures concern everyone, requires evidence.
  * @param check a check suite, a workflow run, or anything else with a `head_branch`
  */
 export function readOwnBranch(check: JsonObject, payload: JsonObject): string {
-  return isFromFork(check, getObject(payload, 'repository')) ? '' : getString(check, 'head_branch');
+  return isOwnBranch(check, payload) ? getString(check, 'head_branch') : '';
 }
 
-function isFromFork(check: JsonObject, home: JsonObject): boolean {
-  if (Object.hasOwn(check, 'head_repository')) return !isSameRepository(getObject(check, 'head_repository'), home);
+function isOwnBranch(check: JsonObject, payload: JsonObject): boolean {
+  const home = getObject(payload, 'repository');
+  if (Object.hasOwn(check, 'head_repository')) return isSameRepository(getObject(check, 'head_repository'), home);
   const heads = getObjects(check, 'pull_requests').map((pull) => getObject(getObject(pull, 'head'), 'repo'));
-  return heads.length > 0 && heads.every((head) => head.id !== undefined && !isSameRepository(head, home));
+  if (heads.length > 0 && heads.every((head) => head.id !== undefined && !isSameRepository(head, home))) return false;
+  if (check === payload.workflow_run || getString(check, 'head_branch') !== getString(home, 'default_branch'))
+    return true;
+  // `after` is the commit of the push that caused a suite, and the Checks API does not see pushes to a fork.
+  const pushed = getString(check, 'after');
+  return pushed !== '' && pushed === getString(check, 'head_sha');
 }
 
 function isSameRepository(repository: JsonObject, home: JsonObject): boolean {

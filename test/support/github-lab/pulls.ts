@@ -181,7 +181,7 @@ export class Pulls {
     const suite = isJson(run.check_suite) ? run.check_suite : {};
     return {
       ...run,
-      check_suite: { ...suite, head_branch: branch },
+      check_suite: { ...suite, head_branch: branch, after: branch === null ? null : textOf(run.head_sha) },
       pull_requests: open.map(({ number }) => ({ number })),
     };
   }

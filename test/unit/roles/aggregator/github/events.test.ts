@@ -10,9 +10,9 @@ import { classifyEvent, findEventRule, GITHUB_EVENTS } from '../../../../../role
 import { exampleWebhooks } from '../../../../support/github.ts';
 
 const main = { default_branch: 'main' };
-const suite = (conclusion: string, head_branch: string) => ({
+const suite = (conclusion: string, head_branch: string, after: string | null = 'a1') => ({
   repository: main,
-  check_suite: { conclusion, head_branch },
+  check_suite: { conclusion, head_branch, head_sha: 'a1', after, pull_requests: [] },
 });
 const run = (conclusion: string, head_branch: string) => ({
   repository: main,
@@ -69,6 +69,9 @@ const CASES: readonly Case[] = [
   ['check_suite.completed', suite('success', 'main'), 'check_completed'],
   ['check_suite.completed', suite('failure', 'main'), 'needs_attention'],
   ['check_suite.completed', suite('timed_out', 'main'), 'needs_attention'],
+  // No push to this repository brought the commit, so the branch may be a fork's.
+  ['check_suite.completed', suite('failure', 'main', null), 'check_completed'],
+  ['check_suite.completed', suite('failure', 'main', 'b2'), 'check_completed'],
   ['check_suite.completed', suite('cancelled', 'main'), 'check_completed'],
   ['check_suite.completed', suite('failure', 'feature'), 'check_completed'],
   ['check_suite.completed', { check_suite: { conclusion: 'failure' } }, 'check_completed'],

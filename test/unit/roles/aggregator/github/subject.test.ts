@@ -33,9 +33,15 @@ const CASES: { id: string; event: string; payload: JsonObject; subject: string }
   {
     id: 'a check of a pull request within a fork',
     event: 'check_run',
-    payload: check({ pull_requests: [pull(3, 99)], check_suite: { head_branch: 'main' } }),
+    payload: check({ pull_requests: [pull(3, 99)], check_suite: { head_branch: 'main', head_sha: 'a1', after: 'a1' } }),
     subject: 'acme/shop@refs/heads/main',
   },
+  ...['check_suite', 'workflow_job'].map((event) => ({
+    id: `a ${event} on a main branch that may be a fork's`,
+    event,
+    payload: { repository: home, [event]: { head_branch: 'main', head_sha: 'f1', pull_requests: [] } },
+    subject: 'acme/shop@f1',
+  })),
   {
     id: 'a workflow run of a pull request',
     event: 'workflow_run',
