@@ -18,6 +18,7 @@ import { SharedReads } from './context/task/shared-reads.ts';
 import { selectFailedRun } from './develop/ci/handler.ts';
 import { selectDeployment } from './develop/deployment/handler.ts';
 import type { DeploymentParts } from './develop/deployment/parts.ts';
+import { selectIssueBuild } from './develop/developer/current-names.ts';
 import { selectFixCommand } from './develop/developer/fix/handler.ts';
 import { selectDeveloper } from './develop/developer/handler.ts';
 import type { DevelopmentParts } from './develop/developer/parts.ts';
@@ -66,6 +67,7 @@ export function createAgentHandler(nodeParts: HandlerParts): AgentHandler {
   const parts = { ...nodeParts, reads: nodeParts.reads ?? new SharedReads(nodeParts) };
   const answer = toAgentHandler(createDefaultWorkflow(parts));
   const review = withRepositorySettings(answer, parts);
+  const builders = [selectCodingRun(parts), selectDeveloper(parts)];
   // The order matters: the first selector that matches a task gets it.
   const handler = firstMatch(
     [
@@ -78,8 +80,8 @@ export function createAgentHandler(nodeParts: HandlerParts): AgentHandler {
       selectProofs(parts),
       selectWhyCommand(parts),
       selectConversation(parts),
-      selectCodingRun(parts),
-      selectDeveloper(parts),
+      selectIssueBuild(firstMatch(builders, review), parts),
+      ...builders,
       selectProductOwner(parts),
       selectDeployment(review, parts),
       selectAlerts(review, parts),

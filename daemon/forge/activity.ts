@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { withoutHost } from '../../protocols/repositories/repository-name.ts';
+import { withHostOf, withoutHost } from '../../protocols/repositories/repository-name.ts';
 import {
   type CommitFilter,
   type DatedCommit,
@@ -7,7 +7,7 @@ import {
   type Tag,
   type Thread,
 } from '../../roles/ports/forge/activity.ts';
-import type { CommitRange, Listing, RepositoryActivity } from '../../roles/ports/forge/forge.ts';
+import type { CommitRange, Listing, RepositoryActivity, RepositoryNames } from '../../roles/ports/forge/forge.ts';
 import { NamedSchema, ReleaseSchema, ThreadSchema } from './activity-shapes.ts';
 import { ifFound, type PaginationOptions, type RestApi, type RestParameters, splitRepository } from './rest.ts';
 
@@ -44,8 +44,14 @@ export function bindRepository(api: RestApi, repository: string, signal: AbortSi
   };
 }
 
-export async function readDefaultBranch(api: RepositoryApi): Promise<string | undefined> {
-  return (await ifFound(api.get('', {}, AboutSchema)))?.default_branch;
+/** Forges redirect the old name of a renamed or transferred repository. */
+export async function readNames(
+  api: RestApi,
+  repository: string,
+  signal: AbortSignal,
+): Promise<RepositoryNames | undefined> {
+  const about = await ifFound(bindRepository(api, repository, signal).get('', {}, AboutSchema));
+  return about && { repository: withHostOf(repository, about.full_name), defaultBranch: about.default_branch };
 }
 
 /** Returns undefined if the name is redirected to a repository with another name. */

@@ -17,7 +17,7 @@ import type {
   Listing,
 } from '../../roles/ports/forge/forge.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
-import { bindRepository, readDefaultBranch } from '../forge/activity.ts';
+import { readNames } from '../forge/activity.ts';
 import { CommitSchema } from '../forge/commit-shape.ts';
 import { decodeFile, toLinkFile, UNREADABLE_FILE } from '../forge/file-content.ts';
 import { ifFound, type RestParameters, splitRepository } from '../forge/rest.ts';
@@ -240,8 +240,8 @@ export class GiteaForge implements Forge {
     return found.private || !(await this.#api.isPublic(`GET ${REPOSITORY_PATH}`, splitRepository(repository), signal));
   }
 
-  defaultBranch({ repository }: { repository: string }, signal: AbortSignal) {
-    return readDefaultBranch(bindRepository(this.#api, repository, signal));
+  names({ repository }: { repository: string }, signal: AbortSignal) {
+    return readNames(this.#api, repository, signal);
   }
 
   activity({ repository }: { repository: string }, signal: AbortSignal) {

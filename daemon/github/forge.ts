@@ -17,7 +17,7 @@ import type {
   IssueRef,
   Listing,
 } from '../../roles/ports/forge/forge.ts';
-import { bindRepository, readDefaultBranch } from '../forge/activity.ts';
+import { readNames } from '../forge/activity.ts';
 import { CommitSchema } from '../forge/commit-shape.ts';
 import { formatRequest, ifFound, splitRepository, toIssueParameters, toPullParameters } from '../forge/rest.ts';
 import { openGitHubActivity } from './activity.ts';
@@ -195,8 +195,8 @@ export class GitHubForge implements Forge {
     return readRewrites(this.#github, target, signal);
   }
 
-  defaultBranch({ repository }: { repository: string }, signal: AbortSignal) {
-    return readDefaultBranch(bindRepository(toRestApi(this.#github), repository, signal));
+  names({ repository }: { repository: string }, signal: AbortSignal) {
+    return readNames(toRestApi(this.#github), repository, signal);
   }
 
   activity({ repository }: { repository: string }, signal: AbortSignal) {

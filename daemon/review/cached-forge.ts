@@ -33,7 +33,7 @@ export function withCache(forge: Forge): Forge {
     checks: cache(forge.checks),
     pushers: forge.pushers && cache(forge.pushers),
     permission: cache(forge.permission),
-    defaultBranch: forge.defaultBranch && cache(forge.defaultBranch),
+    names: forge.names && cache(forge.names),
     // Its result is bound to the signal of one caller.
     activity: forge.activity?.bind(forge),
     tip: cache(forge.tip),

@@ -57,6 +57,7 @@ export interface BootOptions {
   /** Opts the node in to applied definitions. */
   readonly applied?: Pick<AppliedGeneralsParts, 'sets' | 'localNames' | 'isPermitted'>;
   readonly roster?: AgentParts['roster'];
+  readonly sets?: AgentParts['sets'];
   /** Default: each template renders as its own name. */
   readonly templates?: Templates;
   /** Adapters that replace `world`. */
@@ -128,6 +129,7 @@ export async function bootGeneral(options: BootOptions = {}) {
       handler: options.handler,
       applied,
       roster: options.roster,
+      sets: options.sets,
       customisations: options.customisations ?? defaults.customisations,
       borrowed: options.borrowed?.({ journal, tables: disk, runtime }),
       effects: effects?.service,

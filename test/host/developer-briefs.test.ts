@@ -11,6 +11,7 @@ import type { GeneralNode } from '../fakes/general-node.ts';
 import { OWNER, recordsOn } from '../fakes/general-node.ts';
 import { MemoryDisk } from '../fakes/memory-disk.ts';
 import { MemoryForge } from '../fakes/memory-forge.ts';
+import { MemorySets } from '../fakes/memory-sets.ts';
 import { distributionRecord } from '../fakes/records.ts';
 import { ScriptedModel } from '../fakes/scripted-model.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -145,5 +146,32 @@ test('host / briefs / a protected file that is only planned keeps the brief open
     const done = (await recordsOn(node.disk)).find((each) => each.type === 'done');
     assert.match(done?.result.answer.summary ?? '', /^Pull request #\d+: .*Not included: .*ci\.yml/);
     assert.deepEqual(done?.result.incomplete, { state: 'partial', cause: 'protected' });
+  });
+});
+
+const rename = ({ forge }: DeveloperWorld, repository: string) =>
+  Object.assign(forge, { names: async () => ({ repository, defaultBranch: 'main' }) });
+
+test('host / briefs / a waiver does not follow a repository to a name that it does not list', async () => {
+  await withWorld(async (world) => {
+    rename(world, 'globex/app');
+    const node = await world.boot(new MemoryDisk(), 'work', undefined, undefined, WAIVING);
+    await finished(node, await startWaived(world, node));
+    assert.deepEqual([world.model.asked, world.pulls], [[], []]);
+    assert.match(world.issues.ofAgents.at(-1)?.body ?? '', /does not cover this brief/);
+  });
+});
+
+test('host / briefs / nothing is built in a repository whose new name is paused', async () => {
+  await withWorld(async (world) => {
+    rename(world, 'acme/frozen');
+    const memory = new MemorySets();
+    memory.apply({ 'routes.yaml': 'paused: [acme/frozen]\n' });
+    const sets = { current: () => memory.current(), findAt: () => undefined };
+    const node = await world.boot(new MemoryDisk(), 'work', undefined, undefined, { ...WAIVING, sets });
+    await finished(node, await startWaived(world, node));
+    const done = (await recordsOn(node.disk)).find((each) => each.type === 'done');
+    assert.match(done?.result.answer.summary ?? '', /acme\/frozen, which is paused/);
+    assert.deepEqual([world.model.asked, world.pulls], [[], []]);
   });
 });

@@ -65,7 +65,7 @@ export function requireForge({ task, parts }: StepContext): Forge {
 export async function readDefaultBranch(step: StepContext): Promise<{ base: string; commit: string }> {
   const { repository, branch, signal } = step.toolContext;
   const forge = requireForge(step);
-  const base = branch ?? (await forge.defaultBranch?.({ repository }, signal));
+  const base = branch ?? (await forge.names?.({ repository }, signal))?.defaultBranch;
   const commit = base && (await forge.tip({ repository, branch: base }, signal));
   if (base && commit) return { base, commit };
   const fix = 'Check that the repository has a commit, and that the token or App may read its contents.';

@@ -1,6 +1,6 @@
 import type { NodeCard } from '../../../protocols/presence.ts';
 import type { ApproverOptions } from '../../../roles/policy/approvers.ts';
-import type { SetHistory } from '../../../roles/ports/applied-definitions.ts';
+import type { AppliedDefinitions, SetHistory } from '../../../roles/ports/applied-definitions.ts';
 import type { GitReader } from '../../../roles/ports/code/git-reader.ts';
 import type { Syntax } from '../../../roles/ports/code/syntax.ts';
 import type { EffectService } from '../../../roles/ports/effects.ts';
@@ -70,6 +70,6 @@ interface AgentCapabilities {
   readonly blobs?: Blobs;
   /** Absent: a general cannot ask other generals. */
   readonly roster?: Pick<Roster, 'members'>;
-  /** Absent: `/mindmesh why` does not compare a review with the applied set. */
-  readonly sets?: SetHistory;
+  /** Absent: `/mindmesh why` does not compare a review with the applied set, and no repository is paused. */
+  readonly sets?: SetHistory & Pick<AppliedDefinitions, 'current'>;
 }

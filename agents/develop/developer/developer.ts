@@ -121,13 +121,25 @@ function timed(
     if (assignment === undefined || state === null) return { to: 'begin', state: null, skipCheckpoint: true };
     const startedAt = parts.runtime.monotonic();
     const work = { ...context, assignment };
-    const guarded = isProposalWork(state, work, parts) ? await guardProposal(state, work, parts) : state;
+    const current = await followRenamedBase(state, work, parts);
+    const guarded = isProposalWork(current, work, parts) ? await guardProposal(current, work, parts) : current;
     if (!('issue' in guarded)) return guarded;
     const next = await step(guarded, work, parts);
     if (!('to' in next) || next.state === null) return next;
     const workedMs = (state.workedMs ?? 0) + parts.runtime.monotonic() - startedAt;
     return { ...next, state: { ...next.state, workedMs } };
   };
+}
+
+/** A former default branch that still exists stays the base, because the work began at its commit. */
+async function followRenamedBase(
+  state: DeveloperState,
+  { event: { repository, data }, signal }: AssignedTask,
+  { forge }: DeveloperParts,
+): Promise<DeveloperState> {
+  const base = data.defaultBranch || state.base;
+  if (state.review !== undefined || base === state.base) return state;
+  return (await forge.tip({ repository, branch: state.base }, signal)) === undefined ? { ...state, base } : state;
 }
 
 /** Returns the state with the restrictions on an issue that a general proposed (T13), or stops the work. */

@@ -55,7 +55,7 @@ function isReviewOfDevelopedPull(
   );
 }
 
-function isDevelopmentTrigger({ event, assignment }: Pick<TaskContext, 'event' | 'assignment'>): boolean {
+export function isDevelopmentTrigger({ event, assignment }: Pick<TaskContext, 'event' | 'assignment'>): boolean {
   const { issue } = event.data;
   if (assignment === undefined || event.repository === '' || issue === undefined || issue.isPullRequest) return false;
   return TRIGGER_KINDS.includes(event.kind);

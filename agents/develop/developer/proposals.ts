@@ -48,7 +48,7 @@ export async function authoriseProposal(
   const verdict = getVerdict({ subject, textHash }, tables);
   if (verdict === 'approved') return { ...state, waivedBy: undefined };
   if (verdict === 'denied') return stopWork(state, `issue ${number} was denied.`, work, parts);
-  if (await isWaivedBy(self, { subject, textHash }, tables)) {
+  if (await isWaivedBy(self, { subject, textHash, repository: event.repository }, tables)) {
     const { general, digest } = getBrief(subject, tables) ?? {};
     const payload = { node: self.name, general, digest, textHash };
     if (state.waivedBy !== self.name)

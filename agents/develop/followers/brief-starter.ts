@@ -72,6 +72,7 @@ export class BriefStarter extends Follower {
     const { id: subject, eventId, textHash, repo_full_name: repository, updated_at: recordedAt } = conversation;
     const { clusterView, runtime } = this.#parts;
     const id = buildEventId(WAIVER_SOURCE, computeDigest([subject, textHash], 24));
+    // compat: 7207cd8c0 does not ask the forge for the branch.
     const data = { defaultBranch: parseBrief(conversation)?.base };
     return createIssueEvent(
       { id: eventId, source: 'mindmesh', org: clusterView.org, repository, correlationid: id, data },

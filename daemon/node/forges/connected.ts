@@ -28,10 +28,10 @@ export async function isRepositoryMissing(
   repository: string,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const lookup = client?.forge.defaultBranch?.({ repository }, signal);
+  const lookup = client?.forge.names?.({ repository }, signal);
   return (
     lookup?.then(
-      (branch) => branch === undefined,
+      (names) => names === undefined,
       () => false,
     ) ?? false
   );

@@ -82,7 +82,7 @@ function joinForges(of: Select<Forge>): Required<Forge> {
     pushers: async (at, signal) => of(at.repository).pushers?.(at, signal) ?? { items: [], cut: true },
     permission: async (at, signal) => of(at.repository).permission(at, signal),
     isPrivate: async (at, signal) => of(at.repository).isPrivate?.(at, signal) ?? false,
-    defaultBranch: async (at, signal) => of(at.repository).defaultBranch?.(at, signal),
+    names: async (at, signal) => of(at.repository).names?.(at, signal),
     activity: async (at, signal) => of(at.repository).activity?.(at, signal),
     tip: async (at, signal) => of(at.repository).tip(at, signal),
   };

@@ -78,12 +78,17 @@ export interface Forge {
   permission(query: { repository: string; login: string }, signal: AbortSignal): Promise<Permission | undefined>;
   /** Whether a repository is private; false if it is unknown or hidden from us. Absent if none is private. */
   isPrivate?(query: { repository: string }, signal: AbortSignal): Promise<boolean>;
-  /** Returns the name of the default branch, for events that do not name it. */
-  defaultBranch?(query: { repository: string }, signal: AbortSignal): Promise<string | undefined>;
+  /** Returns the names that a repository and its default branch have now; undefined if it does not exist. */
+  names?(query: { repository: string }, signal: AbortSignal): Promise<RepositoryNames | undefined>;
   /** Returns undefined if the repository was renamed or transferred. The signal also ends all reads of the result. */
   activity?(query: { repository: string }, signal: AbortSignal): Promise<RepositoryActivity | undefined>;
   /** Returns the sha at the tip of a branch; undefined if the branch does not exist. */
   tip(query: { repository: string; branch: string }, signal: AbortSignal): Promise<string | undefined>;
+}
+
+export interface RepositoryNames {
+  readonly repository: string;
+  readonly defaultBranch: string;
 }
 
 /**

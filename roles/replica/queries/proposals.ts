@@ -16,6 +16,8 @@ type Rows = Pick<Tables, 'get'>;
 export interface IssueText {
   readonly subject: string;
   readonly textHash: string;
+  /** The current name of its repository, if that is known. */
+  readonly repository?: string;
 }
 
 export function getBrief(subject: string, tables: Rows): Brief | undefined {
@@ -35,18 +37,19 @@ export function isAboutProposal(event: MeshEvent, tables: Rows): boolean {
   return draft === undefined ? isProposalIssue(event, tables) : getBrief(draft.subject, tables) !== undefined;
 }
 
-/** Whether a node's waivers name this text. */
+/** Whether a node's waivers name this text, in its repository as it was named then and as it is now. */
 export function matchesWaiver(
   { waives = [] }: Pick<NodeCard, 'waives'>,
-  { subject, textHash }: IssueText,
+  { subject, textHash, repository }: IssueText,
   tables: Rows,
 ): boolean {
   const conversation = getRow(tables, 'conversations', subject);
   const brief = parseBrief(conversation);
   if (conversation === undefined || brief?.textHash !== textHash) return false;
   if (brief.isObsolete || describeWaiverObstacle(brief) !== undefined) return false;
-  const isListed = (pattern: string) => matchesRepository(pattern, conversation.repo_full_name);
-  return waives.some(({ digest, repositories }) => digest === brief.digest && repositories.some(isListed));
+  const patterns = waives.flatMap(({ digest, repositories }) => (digest === brief.digest ? repositories : []));
+  const names = [conversation.repo_full_name, repository ?? conversation.repo_full_name];
+  return names.every((name) => patterns.some((pattern) => matchesRepository(pattern, name)));
 }
 
 /** Whether a node may build a text without an approval (T13). Rewording a denied brief does not restore the waiver. */

@@ -146,7 +146,7 @@ export function activitySuite(lab: ForgeLab): void {
   });
 
   test('file tools read the default branch in a campaign, and the tag for a release', async () => {
-    assert.equal(await forge.defaultBranch?.({ repository }, SIGNAL), 'main');
+    assert.deepEqual(await forge.names?.({ repository }, SIGNAL), { repository, defaultBranch: 'main' });
     const bindRelease = (name: string) => {
       const release = { tag: name, name, draft: false, prerelease: false, url: '', body: '' };
       return bindToolCalls({ ...event, type: 'com.github.release.published', data: { release } }, parts);

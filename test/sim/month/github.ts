@@ -385,7 +385,7 @@ export class TeamGitHub {
       rewrites: async ({ number }) => this.#thing(number).rewrites ?? {},
       pushers: async ({ number }) => all(this.stateOf(number).pushers),
       permission: async ({ login }) => getAccount(login).permission,
-      defaultBranch: async () => 'main',
+      names: async ({ repository }) => ({ repository, defaultBranch: 'main' }),
       tip: async ({ branch }) =>
         history.branches.get(branch) ??
         [...this.#things.values()].find((each) => each.branch === branch)?.heads.at(-1) ??
