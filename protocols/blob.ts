@@ -42,8 +42,12 @@ const NoBlobSchema = z.object({ type: z.literal('none') });
 export const BlobFrameSchema = z.discriminatedUnion('type', [WantBlobSchema, BlobPartSchema, NoBlobSchema]);
 export type BlobFrame = z.infer<typeof BlobFrameSchema>;
 
-/** Splits a body into parts. An empty body has one empty part. */
+/** An empty body has one empty part. */
+export function countParts(bytes: number): number {
+  return Math.max(1, Math.ceil(bytes / BLOB_PART_BYTES));
+}
+
 export function splitBlob(bytes: Uint8Array): readonly Uint8Array[] {
-  const count = Math.max(1, Math.ceil(bytes.length / BLOB_PART_BYTES));
+  const count = countParts(bytes.length);
   return Array.from({ length: count }, (_, i) => bytes.subarray(i * BLOB_PART_BYTES, (i + 1) * BLOB_PART_BYTES));
 }

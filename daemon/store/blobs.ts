@@ -2,11 +2,11 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
-import { BlobKindSchema, type BlobName, BlobNameSchema, splitBlob } from '../../protocols/blob.ts';
+import { BlobKindSchema, type BlobName, BlobNameSchema, countParts, splitBlob } from '../../protocols/blob.ts';
 import { computeBlobName } from '../../protocols/blob-name.ts';
 import type { MeshError } from '../../protocols/errors.ts';
 import { EventIdSchema } from '../../protocols/ids.ts';
-import type { BlobMetadata, BlobStore } from '../../roles/ports/store/blobs.ts';
+import type { BlobMetadata, BlobPart, BlobStore } from '../../roles/ports/store/blobs.ts';
 import { toReadError, toWriteError } from './failures.ts';
 import { type FileBackedDatabase, isFileBacked, listTableFiles } from './files/live-files.ts';
 import { type Database, prefixUpperBound, type Sublevels } from './tables.ts';
@@ -59,6 +59,16 @@ export class LevelBlobs implements BlobStore {
         .all();
       const body = Buffer.concat(parts);
       return parts.length > 0 && computeBlobName(body) === name ? body : undefined;
+    } catch (error) {
+      throw toReadError(error, this.#dir);
+    }
+  }
+
+  async getPart(name: BlobName, index: number): Promise<BlobPart | undefined> {
+    const { blobs, blobNotes } = this.#parts.sublevels;
+    try {
+      const [note, bytes] = await Promise.all([blobNotes.get(name), blobs.get(partKey(name, index))]);
+      return bytes && note !== undefined ? { bytes, count: countParts(NoteSchema.parse(note).bytes) } : undefined;
     } catch (error) {
       throw toReadError(error, this.#dir);
     }

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { openStore } from '../../daemon/store/level.ts';
-import { BLOB_PART_BYTES } from '../../protocols/blob.ts';
+import { BLOB_PART_BYTES, splitBlob } from '../../protocols/blob.ts';
 import { computeBlobName } from '../../protocols/blob-name.ts';
 import type { BlobStore } from '../../roles/ports/store/blobs.ts';
 import { MemoryBlobs } from '../fakes/memory-blobs.ts';
@@ -27,6 +27,12 @@ function blobSuite(name: string, open: () => Promise<{ readonly blobs: BlobStore
         assert.equal(await blobs.get(blob), undefined);
         await blobs.put(blob, body, noteOf(body));
         assert.equal(Buffer.compare((await blobs.get(blob)) ?? Buffer.from('none'), body), 0);
+        const parts = splitBlob(body);
+        for (const [i, bytes] of parts.entries()) {
+          const part = (await blobs.getPart(blob, i)) ?? assert.fail(`part ${i} is missing`);
+          assert.deepEqual([Buffer.compare(part.bytes, bytes), part.count], [0, parts.length]);
+        }
+        assert.equal(await blobs.getPart(blob, parts.length), undefined);
         await close();
       });
     }

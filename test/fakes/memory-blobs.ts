@@ -1,7 +1,7 @@
-import type { BlobName } from '../../protocols/blob.ts';
+import { type BlobName, splitBlob } from '../../protocols/blob.ts';
 import { computeBlobName } from '../../protocols/blob-name.ts';
 import { MeshError } from '../../protocols/errors.ts';
-import type { BlobMetadata, BlobStore, Blobs } from '../../roles/ports/store/blobs.ts';
+import type { BlobMetadata, BlobPart, BlobStore, Blobs } from '../../roles/ports/store/blobs.ts';
 
 /** In-memory blob store. */
 export class MemoryBlobs implements BlobStore {
@@ -14,6 +14,12 @@ export class MemoryBlobs implements BlobStore {
 
   async get(name: BlobName): Promise<Uint8Array | undefined> {
     return this.#blobs.get(name)?.bytes;
+  }
+
+  async getPart(name: BlobName, index: number): Promise<BlobPart | undefined> {
+    const body = await this.get(name);
+    const parts = body === undefined ? [] : splitBlob(body);
+    return parts[index] && { bytes: parts[index], count: parts.length };
   }
 
   async notes(): Promise<readonly (readonly [name: BlobName, note: BlobMetadata])[]> {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { BLOB_PART_BYTES, MAX_BLOB_BYTES } from '../../protocols/blob.ts';
+import { BLOB_PART_BYTES, MAX_BLOB_BYTES, splitBlob } from '../../protocols/blob.ts';
 import { computeBlobName } from '../../protocols/blob-name.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
 import { encodeFrame } from '../../protocols/wire/frames.ts';
-import { BLOB_PATIENCE_MS, BlobSync } from '../../roles/replica/sync/blob-sync.ts';
+import { BLOB_PATIENCE_MS, BlobSync, PART_TIMEOUT_MS } from '../../roles/replica/sync/blob-sync.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import { FakeNetwork } from '../fakes/fake-mesh.ts';
 import { type ManualRuntime, manualRuntime, settled } from '../fakes/manual-runtime.ts';
@@ -127,6 +127,22 @@ describe('sim / blobs', () => {
     await settled();
     await nodes[0].runtime.advance(30_000);
     await refused;
+  });
+
+  test('a slow transfer may take longer than that, while parts keep arriving', async () => {
+    const { network, nodes } = meshOf('a', 'b');
+    const [a] = nodes;
+    network.mesh(peerNamed('b')).serve(PROTOCOLS.blob, (link) => ({
+      frame: () => {
+        for (const [i, bytes] of splitBlob(BODY).entries())
+          a.runtime.after((i + 1) * (PART_TIMEOUT_MS - 1_000), () => void link.send(part(bytes, i, 3)));
+      },
+      closed: () => {},
+    }));
+    const body = a.blobs.get(NAME, EVENT);
+    await settled();
+    await a.runtime.advance(3 * PART_TIMEOUT_MS);
+    assert.deepEqual(await body, BODY);
   });
 
   test('a node that wrote about the event is asked before a stalled peer', async () => {

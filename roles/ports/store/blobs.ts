@@ -12,6 +12,11 @@ export interface BlobMetadata {
   readonly kind?: BlobKind;
 }
 
+export interface BlobPart {
+  readonly bytes: Uint8Array;
+  readonly count: number;
+}
+
 /** Blobs on this disk. */
 export interface BlobStore {
   /**
@@ -21,6 +26,8 @@ export interface BlobStore {
   put(name: BlobName, bytes: Uint8Array, note: BlobMetadata): Promise<void>;
   /** Returns undefined if the blob is not here or is incomplete. */
   get(name: BlobName): Promise<Uint8Array | undefined>;
+  /** Reads one part, unverified, with the number of parts. Returns undefined if it is not here. */
+  getPart(name: BlobName, index: number): Promise<BlobPart | undefined>;
   notes(): Promise<readonly (readonly [name: BlobName, note: BlobMetadata])[]>;
   remove(names: readonly BlobName[]): Promise<void>;
   /** Removes blobs, and resolves once no file of the store contains their bytes any more. Slower than `remove`. */

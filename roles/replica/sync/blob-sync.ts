@@ -1,6 +1,6 @@
 import { type Attempt, findFirst } from '../../../lib/find-first.ts';
 import { abortable } from '../../../lib/timeout.ts';
-import { type BlobKind, type BlobName, MAX_BLOB_BYTES, splitBlob } from '../../../protocols/blob.ts';
+import { type BlobKind, type BlobName, MAX_BLOB_BYTES } from '../../../protocols/blob.ts';
 import { computeBlobName } from '../../../protocols/blob-name.ts';
 import { asMeshError, errorMessage, MeshError } from '../../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
@@ -25,8 +25,8 @@ export interface BlobSyncParts {
 
 type BlobOwner = Pick<BlobMetadata, 'eventId' | 'kind'>;
 
-/** Timeout for the transfer of one blob from one peer. */
-const TRANSFER_TIMEOUT_MS = 30_000;
+/** Timeout for each part of a blob, in both directions. A timeout for the whole blob would fail on every slow link. */
+export const PART_TIMEOUT_MS = 30_000;
 /** When a peer has sent nothing for this long, the next one is asked as well. */
 export const BLOB_PATIENCE_MS = 1_000;
 
@@ -85,14 +85,20 @@ export class BlobSync implements Blobs {
 
   async #pullFrom(peer: PeerId, name: BlobName, { signal, onProgress }: Attempt): Promise<Uint8Array | undefined> {
     const reader = new BlobReader(name, peer);
+    let cancel = () => {};
+    const awaitPart = () => {
+      cancel();
+      cancel = this.#parts.runtime.after(PART_TIMEOUT_MS, () => link.close('transfer timed out'));
+    };
     const link = await this.#parts.mesh.open(PROTOCOLS.blob, peer, {
       frame: (bytes) => {
+        awaitPart();
         onProgress();
         reader.frame(bytes);
       },
       closed: () => reader.closed(),
     });
-    const cancel = this.#parts.runtime.after(TRANSFER_TIMEOUT_MS, () => link.close('transfer timed out'));
+    awaitPart();
     try {
       signal.throwIfAborted();
       await link.send(encodeWant(name));
@@ -124,19 +130,19 @@ export class BlobSync implements Blobs {
     };
   }
 
-  /** Never rejects. Respects backpressure for each part, so that memory stays bounded. */
+  /** Never rejects. Holds one part at a time, because many peers may want a large blob at once. */
   async #send(link: Link, name: BlobName): Promise<void> {
-    // A peer that stops reading must not keep the body in memory. It has timed out by then as well.
-    const cancel = this.#parts.runtime.after(TRANSFER_TIMEOUT_MS, () => link.close('transfer timed out'));
+    const { store, runtime } = this.#parts;
     try {
-      const body = await this.#parts.store.get(name);
-      if (body === undefined) return await link.send(encodeNone());
-      const parts = splitBlob(body);
-      for (const [i, part] of parts.entries()) await link.send(encodePart(part, i, parts.length));
+      for (let index = 0, count = 1; index < count; index++) {
+        const part = await store.getPart(name, index);
+        if (part === undefined) return await link.send(encodeNone());
+        count = part.count;
+        const cancel = runtime.after(PART_TIMEOUT_MS, () => link.close('transfer timed out'));
+        await link.send(encodePart(part.bytes, index, count)).finally(cancel);
+      }
     } catch (error) {
       link.close(errorMessage(error));
-    } finally {
-      cancel();
     }
   }
 }
