@@ -84,6 +84,7 @@ export class DashboardPort {
   #createServer(certificate: Certificate | undefined): Server {
     const { upstream } = this.#parts;
     const server = createNodeServer({
+      log: this.#parts.runtime.log,
       limits: HTTP_LIMITS,
       isStopping: () => false,
       upgrades: ['websocket'],

@@ -1,7 +1,9 @@
 import { createServer, type IncomingMessage, type Server, type ServerOptions, type ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { MeshError } from '../../protocols/errors.ts';
+import type { Logger } from '../../roles/ports/runtime.ts';
 import type { Certificate } from './certificate.ts';
+import { limitConnections } from './connection-budget.ts';
 import { formatRawProblem } from './raw-problem.ts';
 
 /** Limits the resources that one client can hold. Times in milliseconds. */
@@ -10,6 +12,8 @@ export interface HttpLimits {
   readonly headersMs: number;
   /** Deadline for the whole request. Webhooks have their own, shorter deadline. Default: 30 s. */
   readonly requestMs: number;
+  /** How long a client may read nothing of a pending response. Default: 60 s. */
+  readonly sendMs: number;
   /**
    * How long a connection waits for its next request. Longer saves handshakes but holds more sockets. Default: 30 s.
    */
@@ -25,6 +29,7 @@ export interface HttpLimits {
 export const HTTP_LIMITS: HttpLimits = {
   headersMs: 10_000,
   requestMs: 30_000,
+  sendMs: 60_000,
   keepAliveMs: 30_000,
   checkMs: 5_000,
   connections: 1_000,
@@ -36,6 +41,7 @@ export type FrontHandler = (request: IncomingMessage, response: ServerResponse) 
 
 export interface NodeServerParts {
   readonly limits: HttpLimits;
+  readonly log: Logger;
   /** Gets every request first. */
   readonly front?: FrontHandler;
   /** Gets the requests that `front` does not handle. */
@@ -51,6 +57,7 @@ export interface NodeServerParts {
 /** Creates a Node.js server with limits, which responds to invalid HTTP with a problem document. */
 export function createNodeServer({
   limits,
+  log,
   front,
   handle,
   isStopping,
@@ -59,7 +66,10 @@ export function createNodeServer({
 }: NodeServerParts): Server {
   const tryFront = (request: IncomingMessage, response: ServerResponse): boolean => {
     if (isStopping()) response.shouldKeepAlive = false;
-    return front?.(request, response) ?? false;
+    if (front?.(request, response)) return true;
+    // Without unsent bytes it is the handler that takes long, which may be right.
+    response.setTimeout(limits.sendMs, () => response.writableLength > 0 && response.destroy());
+    return false;
   };
   const options: ServerOptions = {
     headersTimeout: limits.headersMs,
@@ -78,6 +88,7 @@ export function createNodeServer({
       ? createServer(options, onRequest)
       : process.getBuiltinModule('node:https').createServer({ ...options, ...certificate }, onRequest);
   server.maxConnections = limits.connections;
+  limitConnections(server, log);
   // `Expect: 100-continue`: the front may reject the body unread, the routes accept it.
   server.on('checkContinue', (request: IncomingMessage, response: ServerResponse) => {
     if (tryFront(request, response)) return;

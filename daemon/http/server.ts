@@ -74,6 +74,7 @@ export class HttpServer {
   #createServer(handle: (request: IncomingMessage, response: ServerResponse) => void) {
     return createNodeServer({
       limits: this.#limits,
+      log: this.#parts.log,
       front: this.#parts.front,
       handle,
       isStopping: () => this.#stopping,

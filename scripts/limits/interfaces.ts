@@ -2,8 +2,12 @@ import { ANSWER_WAIT_MS } from '../../agents/people/awaited-trust.ts';
 import { REQUEST_TIMEOUT_MS } from '../../daemon/cli/client/connection.ts';
 import { MAX_CHARACTERS } from '../../daemon/dashboard/page/parts/parse-markdown.ts';
 import { LINK_TTL_MS } from '../../daemon/http/auth/sign-ins.ts';
+import { OPEN_FILES_SHARE } from '../../daemon/http/connection-budget.ts';
+import { HTTP_LIMITS } from '../../daemon/http/node-server.ts';
 import { MAX_REQUEST_BODY_BYTES } from '../../daemon/http/problems.ts';
 import { MAX_BACKLOG_BYTES } from '../../daemon/http/routes/event-stream.ts';
+import { LARGE_BODIES_BYTES } from '../../daemon/http/webhooks/front.ts';
+import { LARGE_BODY_BYTES } from '../../daemon/http/webhooks/read-body.ts';
 import { MAX_ASK_SECONDS } from '../../daemon/mcp/tools.ts';
 import { FOREIGN_DIAL_BLOCK_MS } from '../../daemon/mesh/admission.ts';
 import { BAN_MS } from '../../daemon/mesh/gossip/repair.ts';
@@ -37,6 +41,17 @@ export const INTERFACE_LIMITS: readonly LimitTopic[] = [
     title: 'HTTP API',
     limits: [
       ['Request body, except webhooks', size(MAX_REQUEST_BODY_BYTES), 'The request fails with `body-too-large`.'],
+      [
+        `Webhook bodies over ${size(LARGE_BODY_BYTES)} that are processed at once`,
+        size(LARGE_BODIES_BYTES),
+        'Further ones wait for half of `ingest.readDeadline`, and then get 503 with `Retry-After`.',
+      ],
+      [
+        'Connections',
+        `${count(HTTP_LIMITS.connections)} for each port; ${OPEN_FILES_SHARE * 100} % of the limit of open files for all ports`,
+        'Further connections are closed.',
+      ],
+      ['Wait for a client to read a response', duration(HTTP_LIMITS.sendMs), 'The connection is closed.'],
       ['Unread messages of `/v1/live`', size(MAX_BACKLOG_BYTES), 'The client is disconnected, with the reason.'],
       [
         'Period in which `mindmesh routes` counts matches',

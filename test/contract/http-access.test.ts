@@ -17,7 +17,7 @@ import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { EVENT_ID, eventFact } from '../fakes/facts.ts';
 import { generalApi, operatorApi, orchestratorApi } from '../fakes/http-apis.ts';
 import { silentLogger, silentMeter } from '../fakes/runtime-lite.ts';
-import { call } from '../support/http.ts';
+import { call, loggedRuntime } from '../support/http.ts';
 import { BEARER, serveRoutes } from '../support/http-servers.ts';
 
 const STATS = {
@@ -127,7 +127,13 @@ test('http / access / a route without a role cannot be served', () => {
   const routes: Routes = (app) => {
     app.get('/forgotten', { schema: {} }, () => 'secrets');
   };
-  const createServer = () => createNodeServer({ limits: HTTP_LIMITS, handle: () => {}, isStopping: () => false });
+  const createServer = () =>
+    createNodeServer({
+      limits: HTTP_LIMITS,
+      log: loggedRuntime().runtime.log,
+      handle: () => {},
+      isStopping: () => false,
+    });
   const app = createApp(
     { surface: 'test', version: '0' },
     {

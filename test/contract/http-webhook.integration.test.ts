@@ -7,6 +7,7 @@ import type { HttpLimits } from '../../daemon/http/node-server.ts';
 import { HttpServer } from '../../daemon/http/server.ts';
 import { WebhookFront, type WebhookOptions } from '../../daemon/http/webhooks/front.ts';
 import { createRateLimit, type RateLimitOptions } from '../../daemon/http/webhooks/rate-limit.ts';
+import { LARGE_BODY_BYTES } from '../../daemon/http/webhooks/read-body.ts';
 import { Metrics } from '../../daemon/metrics.ts';
 import { ERRORS, type ErrorCode } from '../../protocols/errors.ts';
 import { LIMITS } from '../../protocols/names.ts';
@@ -448,4 +449,25 @@ test('http / webhook / a body that waits to be read keeps its share of the budge
   assert.equal((await post(url)).status, 503);
   resolve();
   assert.deepEqual([(await first).status, front.bufferedBytes], [202, 0]);
+});
+
+test('http / webhook / large bodies are queued until earlier ones are stored, and small ones pass', async (t) => {
+  const { url, front, aggregator, journal } = await serve(t, {
+    held: true,
+    body: { maxBytes: LIMITS.webhookBytes, deadlineMs: 60_000 },
+  });
+  const postLarge = (id: string) =>
+    post(url, JSON.stringify({ ...Object(ISSUE.payload), pad: id.repeat(17 * MIB) }), { 'x-github-delivery': id });
+  const first = postLarge('a');
+  await waitFor('the first body', () => aggregator.waiting.disk === 1);
+  const firstBytes = front.bufferedBytes;
+  const second = postLarge('b');
+  await waitFor('the start of the second body', () => front.bufferedBytes > firstBytes + LARGE_BODY_BYTES);
+  assert.equal((await post(url, '{"zen":"x"}', { 'x-github-event': 'ping' })).status, 200);
+  assert.ok(front.bufferedBytes < firstBytes + MIB, 'the rest of it is not read');
+  journal.sync();
+  assert.equal((await first).status, 202);
+  await waitFor('the second body', () => aggregator.waiting.disk === 1);
+  journal.sync();
+  assert.deepEqual([(await second).status, front.bufferedBytes], [202, 0]);
 });

@@ -12,10 +12,10 @@ import {
 import type { Logger } from '../../../roles/ports/runtime.ts';
 import type { ProxyRelay } from '../../network/relay.ts';
 import { parseBearer } from '../auth/auth.ts';
+import { BodyMemoryPool, type BodyMemoryPoolOptions } from '../body-memory-pool.ts';
 import { closeServer, listen, type TcpAddress } from '../listen.ts';
 import { createNodeServer, HTTP_LIMITS } from '../node-server.ts';
 import { getRetryAfter } from '../problems.ts';
-import { BodyMemoryPool, type BodyMemoryPoolOptions } from './body-memory-pool.ts';
 
 export interface ModelGatewayParts {
   readonly models: RunModels;
@@ -72,6 +72,7 @@ export class ModelGateway {
     this.#parts = parts;
     this.#server = createNodeServer({
       limits: HTTP_LIMITS,
+      log: parts.log,
       handle: (request, response) => void this.#handle(request, response),
       isStopping: () => this.#isStopping,
     });

@@ -5,6 +5,7 @@ import type { Source } from '../../../protocols/names.ts';
 import type { Delivery, DeliveryRequest, Ingest, IngestOutcome } from '../../../roles/ports/ingest.ts';
 import type { MetricLabels } from '../../../roles/ports/metrics.ts';
 import type { Meter, Runtime } from '../../../roles/ports/runtime.ts';
+import { BodyMemoryPool } from '../body-memory-pool.ts';
 import { getRetryAfter, PROBLEM_TYPE, toProblem } from '../problems.ts';
 import { formatRawProblem } from '../raw-problem.ts';
 import { Deadlines } from './deadlines.ts';
@@ -41,6 +42,8 @@ export interface WebhookParts {
 }
 
 const DEFAULT_BUDGET_BYTES = 256 * 1024 * 1024;
+/** Large bodies that are processed at once. With their copies and garbage, they must fit into a Pod of 512 MiB. */
+export const LARGE_BODIES_BYTES = 32 * 1024 * 1024;
 /**
  * How long a rejected sender may take to read the response. Closing a socket with unread bytes would discard the
  * response.
@@ -77,6 +80,8 @@ export class WebhookFront {
       maxBytes: body.maxBytes,
       deadlines: new Deadlines(body.deadlineMs, parts.runtime),
       budget: new BodyBudget(budgetBytes),
+      // The other half of the deadline is for reading.
+      large: new BodyMemoryPool({ bytes: Math.max(LARGE_BODIES_BYTES, body.maxBytes), waitMs: body.deadlineMs / 2 }),
     };
     this.#refusals = new RefusalLog(parts.runtime);
     this.deliveries = new RefusedDeliveries(() => parts.runtime.monotonic());
@@ -109,7 +114,7 @@ export class WebhookFront {
     }
     if (request.headers.expect?.toLowerCase().includes('100-continue')) response.writeContinue();
     readBody(request, this.#body, {
-      onBody: (body) => void this.#admit(call, body),
+      onBody: (body, release) => void this.#admit(call, body, release),
       onError: (error) => this.#refuse(call, error),
     });
   }
@@ -138,22 +143,17 @@ export class WebhookFront {
   }
 
   /** Never rejects. */
-  async #admit(call: WebhookCall, body: Buffer): Promise<void> {
-    const { length } = body;
+  async #admit(call: WebhookCall, body: Buffer, release: () => void): Promise<void> {
+    const { read, ingest, runtime } = this.#parts;
+    const { source } = call.endpoint;
     try {
-      const outcome = await this.#parts.ingest.admit(await this.#read(call, body), call.endpoint.source);
-      this.#finish(call, outcome, length);
+      const headers = toStringHeaders(call.request.headers);
+      const delivery = await read({ source, headers, body, receivedAt: runtime.wall() });
+      this.#finish(call, await ingest.admit(delivery, source), body.length);
     } catch (error) {
       this.#refuse(call, asMeshError(error));
-    }
-  }
-
-  async #read({ request, endpoint: { source } }: WebhookCall, body: Buffer): Promise<Delivery> {
-    const { read, runtime } = this.#parts;
-    try {
-      return await read({ source, headers: toStringHeaders(request.headers), body, receivedAt: runtime.wall() });
     } finally {
-      this.#body.budget.release(body.length);
+      release();
     }
   }
 

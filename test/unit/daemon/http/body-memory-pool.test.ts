@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BodyMemoryPool } from '../../../../../daemon/http/gateway/body-memory-pool.ts';
-import { hasCode } from '../../../../../protocols/errors.ts';
+import { BodyMemoryPool } from '../../../../daemon/http/body-memory-pool.ts';
+import { hasCode } from '../../../../protocols/errors.ts';
 
 const never = new AbortController().signal;
 const LONG_MS = 60_000;
