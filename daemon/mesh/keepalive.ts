@@ -10,12 +10,22 @@ export const SILENCE_THRESHOLD_MS = 20_000;
 const RTT_INTERVAL_MS = 5 * 60_000;
 /** Generous, because one failed ping closes the connection: overload must not close healthy ones. */
 export const PING_TIMEOUT_MS = 20_000;
+/** A ping that fails later than this got no response, even if the peer closed the connection first. */
+const STALLED_AFTER_MS = 5_000;
+const STALL_MEMORY_MS = 2 * 60_000;
+
+/** A peer that is down or frozen accepts no new connection, so only a faulty path stalls one after another. */
+const STALL = {
+  problem: 'the peer can be dialled, but data stops arriving; the network probably drops large packets',
+  fix: 'Lower the MTU of both nodes to that of the path between them, or set the sysctl net.ipv4.tcp_mtu_probing=1 on both.',
+  retryMs: CHECK_INTERVAL_MS,
+};
 
 export interface KeepaliveParts {
   readonly connections: Pick<Connections, 'peers' | 'all' | 'ageOf'>;
   /** Resolves to the round trip time in milliseconds. */
   readonly ping: (peer: PeerId, connection: Connection, deadlineMs: number) => Promise<number>;
-  readonly runtime: Pick<Runtime, 'after' | 'monotonic'>;
+  readonly runtime: Pick<Runtime, 'after' | 'monotonic' | 'log'>;
 }
 
 /**
@@ -26,6 +36,8 @@ export class Keepalive {
   readonly #parts: KeepaliveParts;
   /** Monotonic milliseconds. */
   readonly #heardAt = new Map<PeerId, number>();
+  /** When a connection to the peer last stalled. */
+  readonly #stalled = new Map<PeerId, number>();
   readonly #pingedAt = new WeakMap<Connection, number>();
   #cancel: () => void = () => {};
 
@@ -53,6 +65,7 @@ export class Keepalive {
     const { connections, runtime } = this.#parts;
     const now = runtime.monotonic();
     for (const [peer, at] of this.#heardAt) if (now - at >= SILENCE_THRESHOLD_MS) this.#heardAt.delete(peer);
+    for (const [peer, at] of this.#stalled) if (now - at >= STALL_MEMORY_MS) this.#stalled.delete(peer);
     for (const peer of connections.peers()) {
       // A new connection may still be waiting for admission.
       if (connections.ageOf(peer) < CHECK_INTERVAL_MS) continue;
@@ -64,13 +77,22 @@ export class Keepalive {
     }
   }
 
+  /** The first stall is an ordinary outage. `status` reports further ones if they continue. */
+  #reportFailure(peer: PeerId, waitedMs: number): void {
+    if (waitedMs < STALLED_AFTER_MS) return;
+    if (this.#stalled.has(peer)) this.#parts.runtime.log.warn({ peer, ...STALL }, 'a connection stalled again');
+    this.#stalled.set(peer, this.#parts.runtime.monotonic());
+  }
+
   /** Never rejects. */
   async #ping(peer: PeerId, connection: Connection): Promise<void> {
     const { ping, runtime } = this.#parts;
-    this.#pingedAt.set(connection, runtime.monotonic());
+    const pingedAt = runtime.monotonic();
+    this.#pingedAt.set(connection, pingedAt);
     try {
       connection.rtt = Math.round(await ping(peer, connection, PING_TIMEOUT_MS));
     } catch (error) {
+      this.#reportFailure(peer, runtime.monotonic() - pingedAt);
       connection.abort(new Error(errorMessage(error)));
     }
   }

@@ -12,6 +12,8 @@ const MAX_BUFFERED_BYTES = 8 * 1024 * 1024;
 const MAX_BATCH_BYTES = 64 * 1024;
 /** A stream that does not close within this time is aborted. */
 const CLOSE_DEADLINE_MS = 1_000;
+/** A peer may stop reading one stream while its connection stays alive. */
+export const SEND_DEADLINE_MS = 120_000;
 
 type Chunk = StreamMessageEvent['data'];
 
@@ -123,7 +125,9 @@ export class StreamLink implements Link {
    * 7.4.1).
    */
   async #waitUntilWritable(): Promise<void> {
+    const deadline = setTimeout(() => this.close('the peer stopped reading'), SEND_DEADLINE_MS);
     while (!this.#closed && this.#stream.writableNeedsDrain) await waitForEvent(this.#stream, ['drain', 'close']);
+    clearTimeout(deadline);
     if (this.#closed) throw this.#unreachableError('the link is closed');
   }
 

@@ -14,6 +14,8 @@ const RETRY_CAP_MS = 15_000;
 const STABLE_AFTER_MS = 10_000;
 /** Timeout of a peer's response. A broken link closes after 20–30 s. */
 const RESPONSE_TIMEOUT_MS = 15_000;
+/** A link whose peer has sent nothing of a response between two checks is closed. */
+export const SILENCE_CHECK_MS = 120_000;
 
 export interface LinkManagerParts {
   readonly mesh: Pick<Mesh, 'connected' | 'open'>;
@@ -106,6 +108,7 @@ export class LinkManager {
     state.receiver = receiver;
     state.openedAt = this.#parts.runtime.monotonic();
     state.cancelRetry = undefined;
+    closeWhenSilent(receiver, this.#parts.runtime);
     openReceiver(receiver, this.#parts.mesh, () => this.#parts.onOpen(receiver));
   }
 
@@ -126,6 +129,16 @@ export function openReceiver(receiver: LogReceiver, mesh: Pick<Mesh, 'open'>, on
       if (!receiver.isClosed) onOpen();
     })
     .catch((error: unknown) => receiver.close(errorMessage(error)));
+}
+
+/** A stream can be dead while its connection is alive, and a receiver sends no second request before the response. */
+export function closeWhenSilent(receiver: LogReceiver, runtime: Pick<Runtime, 'after'>): void {
+  const before = receiver.awaited;
+  const check = () => {
+    if (before !== undefined && receiver.awaited === before) receiver.close('the peer does not respond');
+    if (!receiver.isClosed) closeWhenSilent(receiver, runtime);
+  };
+  runtime.after(SILENCE_CHECK_MS, check, 'poll');
 }
 
 /** Exponential backoff with equal jitter. */

@@ -52,3 +52,18 @@ test('mesh / keepalive / a peer that falls silent and does not answer loses its 
   await runtime.advance(20_000);
   assert.deepEqual([seen.pingedAt, seen.aborted], [[10, 80], 'no answer']);
 });
+
+test('mesh / keepalive / one stalled connection is an outage, but the next one names the network', async () => {
+  const runtime = manualRuntime();
+  const abort = (_: Error) => void connections.shift();
+  const connections: Connection[] = [{ abort } as Connection, { abort } as Connection];
+  new Keepalive({
+    connections: { peers: () => [PEER], all: () => connections.slice(0, 1), ageOf: runtime.monotonic },
+    ping: () => new Promise((_, reject) => runtime.after(15_000, () => reject(new Error('no answer')))),
+    runtime,
+  }).start();
+  await runtime.advance(30_000);
+  assert.deepEqual([connections.length, runtime.lines], [1, []]);
+  await runtime.advance(30_000);
+  assert.match(JSON.stringify(runtime.lines), /drops large packets/);
+});
