@@ -3,6 +3,7 @@ import type * as z from 'zod';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Secret } from '../config/secret.ts';
+import { deadlineSignal } from '../network/timers.ts';
 
 export interface DiscordOptions {
   readonly baseUrl: string;
@@ -20,7 +21,7 @@ export interface DiscordCall {
 }
 
 /** Request timeout. Retrying is up to the caller. */
-const TIMEOUT_MS = 15_000;
+export const TIMEOUT_MS = 15_000;
 
 /** Client of Discord's REST API, version 10, for a bot. https://discord.com/developers/docs/reference */
 export class Discord {
@@ -37,7 +38,6 @@ export class Discord {
     const options = {
       api: baseUrl,
       version: '10',
-      timeout: TIMEOUT_MS,
       // Callers retry effects themselves, also after a rate limit: a wait inside the library could not be cancelled.
       retries: 0,
       rejectOnRateLimit: () => true,
@@ -60,8 +60,8 @@ export class Discord {
     if (remainingMs > 0) throw this.#rateLimitError(request, remainingMs);
     // Set for every request: after a 401 the library drops the token and sends no further requests.
     this.#rest.setToken(this.#token.reveal());
-    // A new signal for every request, because the library never removes its listeners.
-    const signal = AbortSignal.any([call.signal]);
+    // The library's own timeout ends with the headers. It also never removes its listeners from a signal.
+    const signal = deadlineSignal(TIMEOUT_MS, call.signal);
     const reply = await this.#rest[method](path, {
       body,
       signal,

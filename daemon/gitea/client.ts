@@ -7,6 +7,7 @@ import type { Listing } from '../../roles/ports/forge/forge.ts';
 import type { Secret } from '../config/secret.ts';
 import { limitJobLogs } from '../forge/job-log-limit.ts';
 import { formatRequest, type PaginationOptions, type RestApi, type RestParameters } from '../forge/rest.ts';
+import { deadlineSignal } from '../network/timers.ts';
 import { createGiteaAddresses } from './addresses.ts';
 import { ifVisible, toConnectionError, toGiteaError } from './gitea-error.ts';
 import { MAX_PAGES, readPageSize, toTooManyPagesError } from './pages.ts';
@@ -17,7 +18,7 @@ export interface GiteaOptions {
   readonly url: string;
   /** Without a token, only public data can be read. */
   readonly token?: Secret;
-  /** Timeout of one attempt. Milliseconds, default 60 000, because Gitea runs git during requests. */
+  /** Timeout of one attempt. Milliseconds, default 60 000. */
   readonly timeoutMs?: number;
   /** Base delay of the retry backoff. Milliseconds, default 1 000. */
   readonly retryBaseMs?: number;
@@ -30,6 +31,8 @@ export interface GiteaResponse {
   readonly data: unknown;
 }
 
+/** Gitea runs git during requests. */
+export const TIMEOUT_MS = 60_000;
 /** Gitea sends files of up to 10 MiB in Base64, and all comments of an issue at once. */
 const MAX_REPLY_BYTES = 32 * 2 ** 20;
 /** Delays before a failed request is retried, in multiples of `retryBaseMs`. */
@@ -124,7 +127,7 @@ export class GiteaClient implements RestApi {
   }
 
   async #attempt(route: string, parameters: RestParameters, signal?: AbortSignal): Promise<GiteaResponse> {
-    const { token, timeoutMs = 60_000 } = this.#options;
+    const { token, timeoutMs = TIMEOUT_MS } = this.#options;
     const request = formatRequest(route, parameters);
     const key = token?.state ?? {};
     const { path, ...init } = buildRequest(route, parameters);
@@ -133,7 +136,7 @@ export class GiteaClient implements RestApi {
       'user-agent': `mindmesh/${this.#version}`,
       ...(token && { authorization: `token ${token.reveal()}` }),
     };
-    const deadline = AbortSignal.any([AbortSignal.timeout(timeoutMs), ...(signal ? [signal] : [])]);
+    const deadline = deadlineSignal(timeoutMs, signal);
     try {
       const response = await this.#send(`${this.#apiUrl}${path}`, { ...init, headers, signal: deadline });
       const data = await readBody(response, request);

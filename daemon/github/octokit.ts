@@ -5,6 +5,7 @@ import * as z from 'zod';
 import type { Logger, Runtime } from '../../roles/ports/runtime.ts';
 import { limitJobLogs } from '../forge/job-log-limit.ts';
 import { formatRequest } from '../forge/rest.ts';
+import { deadlineSignal } from '../network/timers.ts';
 import type { ConditionalFetch } from './conditional-fetch.ts';
 import type { GitHubOptions } from './github-options.ts';
 import { RateLimit } from './rate-limit.ts';
@@ -29,7 +30,7 @@ export interface OctokitParts {
  */
 const API_VERSION = '2022-11-28';
 /** GitHub times out a request after 10 s. The rest is for slow connections. */
-const TIMEOUT_MS = 30_000;
+export const TIMEOUT_MS = 30_000;
 /** Backoff delays for retrying a failed read, in multiples of `retryBaseMs`. */
 const BACKOFF_FACTORS = [1, 4];
 /**
@@ -60,7 +61,7 @@ export function createOctokit(credential: Credential, options: GitHubOptions, pa
     userAgent: `mindmesh/${parts.version}`,
     log: toOctokitLogger(parts.log),
     ...('token' in credential ? { auth: credential.token } : { authStrategy: createAppAuth, auth: credential }),
-    request: { fetch: parts.etags.wrap(limitJobLogs(createTimeoutFetch(timeoutMs))) },
+    request: { fetch: requireWholeBody(parts.etags.wrap(limitJobLogs(createTimeoutFetch(timeoutMs)))) },
   });
   const limit = limitRate(octokit, throttle, parts);
   retryReads(octokit, retryBaseMs);
@@ -118,11 +119,18 @@ function retryReads(octokit: Octokit, baseMs: number): void {
 /** Sets the API version header and a timeout per attempt, which excludes the time spent in the queue. */
 function createTimeoutFetch(timeoutMs: number): typeof fetch {
   return (input, init) => {
-    const deadline = AbortSignal.timeout(timeoutMs);
-    const signal = init?.signal ? AbortSignal.any([init.signal, deadline]) : deadline;
     const headers = new Headers(init?.headers);
     headers.set('x-github-api-version', API_VERSION);
-    return fetch(input, { ...init, headers, signal });
+    return fetch(input, { ...init, headers, signal: deadlineSignal(timeoutMs, init?.signal) });
+  };
+}
+
+/** Octokit returns a body that stalls or breaks off as an empty one, with its status 200. */
+function requireWholeBody(send: typeof fetch): typeof fetch {
+  return async (input, init) => {
+    const response = await send(input, init);
+    await response.clone().arrayBuffer();
+    return response;
   };
 }
 

@@ -23,6 +23,7 @@ import { createGitHubTokenCheck } from '../github/setup/token-permissions.ts';
 import { createLog } from '../log.ts';
 import { loadIdentity } from '../mesh/identity.ts';
 import { OpenAiProvider } from '../model/openai.ts';
+import { deadlineSignal } from '../network/timers.ts';
 import { ignoreDataDir } from '../node/ignore-data-dir.ts';
 import { fetchAssumedContexts } from '../node/models/assumed-contexts.ts';
 import { buildModelPlan, listConfiguredProviders } from '../node/models/model-plan.ts';
@@ -101,7 +102,7 @@ export function openForgeSetup(
 /** Detects the type of a forge, without a credential. Undefined if it cannot be detected. */
 export async function detectForge(siteUrl: string, signal: AbortSignal): Promise<'github' | 'gitea' | undefined> {
   if (siteUrl.endsWith('.ghe.com')) return 'github';
-  const deadline = AbortSignal.any([signal, AbortSignal.timeout(DETECT_TIMEOUT_MS)]);
+  const deadline = deadlineSignal(DETECT_TIMEOUT_MS, signal);
   const gitea = new GiteaClient({ url: siteUrl, retryBaseMs: 0 }, PARTS);
   const isGitea = await gitea.fetchOne('GET /version', {}, z.object({ version: z.string() }), deadline).then(
     () => true,

@@ -3,6 +3,7 @@ import { parseJson } from '../../lib/json.ts';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import type { PrometheusReader } from '../../roles/ports/node-tools.ts';
 import type { Secret } from '../config/secret.ts';
+import { deadlineSignal } from '../network/timers.ts';
 
 export interface PrometheusOptions {
   /** Without `/api/v1`. */
@@ -40,7 +41,7 @@ export function createPrometheusReader(options: PrometheusOptions): PrometheusRe
           headers: { ...options.headers, ...buildAuthorization(options) },
           // A redirect usually leads to a login page, which must not receive the headers.
           redirect: 'manual',
-          signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]),
+          signal: deadlineSignal(TIMEOUT_MS, signal),
         });
         const body = ResponseSchema.safeParse(await readJson(response)).data;
         if (body === undefined) throw new Error(`HTTP ${response.status}, not a Prometheus API response`);

@@ -10,6 +10,7 @@ import type * as z from 'zod';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Secret } from '../config/secret.ts';
+import { deadlineSignal } from '../network/timers.ts';
 
 export interface SlackOptions {
   readonly baseUrl: string;
@@ -19,7 +20,7 @@ export interface SlackOptions {
 export type Clock = Pick<Runtime, 'monotonic' | 'wall'>;
 
 /** Request timeout. Retrying is up to the caller. */
-const TIMEOUT_MS = 15_000;
+export const TIMEOUT_MS = 15_000;
 
 /** Slack reports most failures as status 200 with `ok: false` and an error code. Unlisted codes are rejections. */
 const UNAUTHORIZED = /^(not_authed|invalid_auth|token_revoked|token_expired|account_inactive)$/;
@@ -80,7 +81,7 @@ export class Slack {
       retryConfig: { retries: 0 },
       rejectRateLimitedCalls: true,
       // The global fetch has the node's proxy settings and CA certificates.
-      fetch: (url, init) => fetch(url, { ...init, signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]) }),
+      fetch: (url, init) => fetch(url, { ...init, signal: deadlineSignal(TIMEOUT_MS, signal) }),
     });
   }
 
