@@ -248,7 +248,7 @@ export const PresenceSchema = z.object({
   /** Wall clock of the sender in milliseconds, only used to detect drift. */
   clock: z.int().nonnegative(),
   ready: z.boolean(),
-  /** True while the node shuts down and accepts no new work. */
+  /** The node accepts no new work: it shuts down or, if it is not `ready`, may be unable to write (L11, L12). */
   draining: z.boolean(),
   load: z.array(GeneralLoadSchema),
   /** Orgs that the node is connected to. Omitted without a border. compat: b05bbc6 always omits this. */

@@ -9,6 +9,7 @@ import { INTERFACE_LIMITS } from './limits/interfaces.ts';
 import { MESH_LIMITS } from './limits/mesh.ts';
 import { OPERATION_LIMITS } from './limits/operations.ts';
 import { REVIEW_LIMITS } from './limits/reviews.ts';
+import { WAIT_LIMITS } from './limits/waits.ts';
 import { renderLimits } from './render-docs.ts';
 import { writeGenerated } from './write-generated.ts';
 
@@ -23,6 +24,7 @@ const TOPICS = [
   ...GENERAL_LIMITS,
   ...OPERATION_LIMITS,
   ...MESH_LIMITS,
+  ...WAIT_LIMITS,
 ];
 
 writeGenerated('docs/limits.md', renderLimits(TOPICS));

@@ -21,6 +21,7 @@ import { replicateKeys } from '../../roles/replica/queries/lent-texts.ts';
 import { OpenCount } from '../../roles/replica/queries/open-count.ts';
 import { Replica } from '../../roles/replica/replica.ts';
 import { Retention } from '../../roles/replica/retention/retention.ts';
+import { StallWatch } from '../../roles/replica/stall-watch.ts';
 import { BlobSync } from '../../roles/replica/sync/blob-sync.ts';
 import { LogSync } from '../../roles/replica/sync/log-sync.ts';
 import { Readiness } from '../../roles/replica/sync/readiness.ts';
@@ -73,6 +74,7 @@ export interface Core extends OrgMembership {
   readonly failingWork: FailingWork;
   readonly identity: Identity;
   readonly store: Store;
+  readonly stalls: StallWatch;
   readonly replica: Replica;
   /** The sets from `mindmesh apply`. Loaded before the roles start. */
   readonly definitions: AppliedSets;
@@ -99,7 +101,7 @@ export interface Core extends OrgMembership {
   readonly secrets: OwnSecrets;
   /** Masks secrets in everything that this node writes or sends. Apply it before any other transformation. */
   readonly redact: Redact;
-  /** Whether this node has every record it knows of, apart from those in flight, and its store is undamaged. */
+  /** Whether this node has every record it knows of, apart from those in flight, and can write to its store. */
   isReady(): boolean;
   /** Records from before this wall-clock time may have expired before this node first started. */
   readonly knownSince: number;
@@ -141,7 +143,8 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
   const { equipment, sandbox } = await inspectEquipment(config, log);
   const configured = buildCard(config, identity, equipment, version, commit);
   const { ballast, dir } = await prepareDiskSpace(config, runtime);
-  const opened = await openStore({ dir }, { runtime });
+  const stalls = new StallWatch(runtime);
+  const opened = await openStore({ dir }, { runtime, stalls });
   const { disk } = opened;
   const polling = withPolls(configured, config.ingest.poll.repositories);
   const now = runtime.wall();
@@ -223,7 +226,7 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
     sync: logSync,
     runtime,
   });
-  const isReady = () => store.damage.problem === undefined && readiness.isReady();
+  const isReady = () => store.damage.problem === undefined && stalls.state === 'working' && readiness.isReady();
   const retention = new Retention(
     { keepMs: config.node.retention, self: identity.peer },
     {
@@ -274,6 +277,7 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
     orgPeers,
     revoked,
     store,
+    stalls,
     replica,
     definitions,
     openCount,

@@ -9,6 +9,7 @@ import { applyNetwork } from '../network/process-wide.ts';
 import { logCapabilities } from './capabilities.ts';
 import { buildCoreSteps, type Core, composeCore, exitOnDiskFailure } from './core.ts';
 import { createGoodbyeStep, createSightingsStep } from './departures.ts';
+import { createDiskProbe } from './disk-probe.ts';
 import { PollListWatch } from './forges/poll-list.ts';
 import { changePolledRepositories } from './forges/poller.ts';
 import { releaseMemoryWhenIdle, tuneHeap } from './heap.ts';
@@ -18,6 +19,7 @@ import { createRolesStep } from './orgs/retirement.ts';
 import type { Roles } from './roles.ts';
 import { composeRoles } from './roles.ts';
 import { composeServers } from './servers.ts';
+import { withdrawWhileStalled } from './stalls.ts';
 import { STARTED_CHANNEL } from './started.ts';
 import { logAcceptedEvents } from './telemetry/log-accepted-events.ts';
 import { composeTracing } from './telemetry/tracing.ts';
@@ -46,7 +48,9 @@ export async function composeNode(loaded: LoadedConfig, version: string, commit?
   if (isPrettyFormat(config.log.format)) logAcceptedEvents(core);
   countTransitions({ meter, runtime, journal, tables: store.tables });
   const roles = await composeRoles(config, core);
-  const { poller } = roles;
+  const { poller, aggregator, general } = roles;
+  withdrawWhileStalled({ ...core, aggregator, general });
+  const probe = createDiskProbe(config.node.dataDir, core.stalls, runtime);
   const pollList =
     poller && new PollListWatch(loaded, { runtime, apply: (list) => changePolledRepositories(core, poller, list) });
   const surfaces = await composeServers(pollList?.loaded ?? loaded, core, roles);
@@ -65,6 +69,7 @@ export async function composeNode(loaded: LoadedConfig, version: string, commit?
         required,
         createRolesStep(core, roles),
         createDamageWatchStep(core, roles),
+        { name: 'disk probe', ...probe },
         ...(pollList ? [pollList] : []),
         ...surfaces,
         createSightingsStep(core),
@@ -95,7 +100,7 @@ function createDamageWatchStep(core: Core, { aggregator, general }: Roles): Life
   const withdraw = async (problem: string) => {
     runtime.log.error({ problem, fix: DAMAGE_FIX }, 'the store is damaged: this node no longer accepts work');
     aggregator?.close('the store is damaged');
-    announcer.withdraw();
+    announcer.withdraw('the store is damaged');
     // Its copy of an event must not count for `ingest.ack: peer`.
     logSync.stopReading();
     await Promise.all([general?.stop(), retention.stop()]);

@@ -40,7 +40,7 @@ export async function composeNotices(config: Config, core: Core): Promise<Notice
   const parts = { journal: replica, tables: store.tables, runtime, meter: metrics };
   const adapters = withMasking(await loadAdapters(new Set(channels.map(({ chat }) => chat)), config, core), redact);
   // The queues retry, so that a more severe alert can go first.
-  const effects = assembleEffects({ self: card.peer, tries: 1 }, { adapters, ...parts });
+  const effects = assembleEffects({ self: card.peer, tries: 1 }, { ...parts, adapters, stalls: core.stalls });
   const options = {
     self: card.peer,
     needsApproval: createApprovalPredicate(config),

@@ -1,7 +1,7 @@
 import { MeshError } from '../../protocols/errors.ts';
 import { type LogId, logKey } from '../../protocols/ids.ts';
 import type { SignedHead } from '../../protocols/records/log-chain.ts';
-import type { Batch, CommitGroup, Disk } from '../../roles/ports/store/disk.ts';
+import type { Batch, CommitGroup, Disk, WriteWatch } from '../../roles/ports/store/disk.ts';
 import type { AbsenceFilters } from './absence.ts';
 import { measureDirectory } from './directory-size.ts';
 import { toReadError, toWriteError } from './failures.ts';
@@ -24,6 +24,7 @@ export interface LevelDiskParts {
   readonly sublevels: Sublevels;
   readonly absence?: AbsenceFilters;
   readonly onDamage?: (problem: string) => void;
+  readonly stalls?: WriteWatch;
 }
 
 /** Enough for the segments of several seconds at full load. */
@@ -167,7 +168,7 @@ export class LevelDisk implements Disk {
     const written = batch.write({ sync: true });
     this.#writes.add(written);
     try {
-      await written;
+      await (this.#parts.stalls?.track(written) ?? written);
     } finally {
       this.#writes.delete(written);
     }

@@ -5,7 +5,7 @@ import type { SignedHead } from '../../protocols/records/log-chain.ts';
 import type { ModelCache } from '../../roles/ports/models/model-cache.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { BlobStore } from '../../roles/ports/store/blobs.ts';
-import type { Disk } from '../../roles/ports/store/disk.ts';
+import type { Disk, WriteWatch } from '../../roles/ports/store/disk.ts';
 import type { BulkTables } from '../../roles/ports/store/tables.ts';
 import { AbsenceFilters } from './absence.ts';
 import { LevelBlobs } from './blobs.ts';
@@ -28,6 +28,7 @@ export interface StoreOptions {
 
 export interface StoreParts {
   readonly runtime: Pick<Runtime, 'log'>;
+  readonly stalls?: WriteWatch;
 }
 
 export interface Store {
@@ -55,7 +56,7 @@ const WRITE_BUFFER_BYTES = 16 * 1024 * 1024;
  * Opens the store and migrates it to the current schema.
  * @throws MeshError `store-locked`, `store-damaged`, `store-newer`, `data-dir-unusable`, `disk-full`.
  */
-export async function openStore({ dir }: StoreOptions, { runtime }: StoreParts): Promise<Store> {
+export async function openStore({ dir }: StoreOptions, { runtime, stalls }: StoreParts): Promise<Store> {
   const scrubber = new Scrubber(dir);
   const { db, sublevels, problem } = await openDatabase(dir, scrubber);
   try {
@@ -75,7 +76,7 @@ export async function openStore({ dir }: StoreOptions, { runtime }: StoreParts):
       ),
     );
   const damage = new DamageWatch({ dir, problem }, { db, scrubber, log: runtime.log });
-  const disk = new LevelDisk(dir, { db, sublevels, absence, onDamage: damage.report });
+  const disk = new LevelDisk(dir, { db, sublevels, absence, stalls, onDamage: damage.report });
   const failed = (failure: MeshError) => disk.fail(failure);
   return {
     disk,

@@ -1,11 +1,28 @@
 import { plural } from '../../lib/plural.ts';
+import { CONCERN_IDS } from '../../protocols/api/concern-ids.ts';
 import type { Concern } from '../../protocols/api/operator.ts';
+import { type DiskState, STALL_MS } from '../../roles/replica/stall-watch.ts';
 import { type ConcernFacts, error, STARTUP_GRACE_MS, warning } from './concern.ts';
 
 const FREE_SPACE_FIX = 'Free up disk space or enlarge the volume; the node then resumes automatically.';
 
 export const DAMAGE_FIX =
   'Stop the node, run `mindmesh check --repair` on it, and start it: it fetches the missing records from its peers. In Kubernetes, if peers have its events, delete the Pod and its PersistentVolumeClaim instead. Check the disk for hardware errors.';
+
+export const STALL_FIX =
+  'Check the volume and its storage server. The node resumes automatically when a write completes. Until then, other nodes with the same roles do its work.';
+
+/** Any other problem of such a node would be a consequence, and finding it may need the disk. */
+export function checkStall(state: DiskState, dataDir: string): Concern[] {
+  if (state === 'working') return [];
+  const stalled = `the disk of ${dataDir} has completed no write for over ${STALL_MS / 1_000} s, so this node accepts no events or tasks`;
+  const recovering = `the disk of ${dataDir} had stalled; this node is catching up before it accepts tasks`;
+  const concern =
+    state === 'stalled'
+      ? error('disk', stalled, STALL_FIX)
+      : warning('disk', recovering, 'If this persists, check the connections to its peers.');
+  return [{ ...concern, id: CONCERN_IDS.diskStall, explains: ['oldest-open-event', 'stalled-reviews'] }];
+}
 
 export function checkStoreDamage({ damage }: ConcernFacts): Concern[] {
   if (damage === undefined) return [];

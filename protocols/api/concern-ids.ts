@@ -6,6 +6,7 @@ export const CONCERN_IDS = {
   unheardNode: 'unheard',
   refusedKey: 'refused-keys',
   failedModelCall: 'model/model/call',
+  diskStall: 'disk-stall/disk',
 } as const;
 
 /** Whether an id is `start`, or continues it with further parts. */
@@ -24,7 +25,7 @@ const PROBED = [
   ...['github', 'gitea'].map((forge) => `${CONCERN_IDS.refusedKey}/${forge}`),
   ...['expiring-keys', 'issuing-key', 'credential', 'settings', 'policy'],
   ...['absent-nodes', 'absent-partners', 'isolation', 'clock-drift', 'missing-orchestrator', 'unoffered-generals'],
-  ...['disk-space', 'polls'],
+  ...['disk-space', CONCERN_IDS.diskStall, 'polls'],
 ];
 
 /** Whether the end of a problem in `status` shows that it was repaired. */

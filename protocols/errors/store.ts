@@ -25,6 +25,12 @@ export const STORE_ERRORS = {
     text: 'a write to {dir} failed: {problem}',
     fix: 'Fix the disk, then restart the daemon. The daemon exits so that it never acknowledges data that is not on disk.',
   },
+  'disk-stalled': {
+    retryable: true,
+    http: 503,
+    text: 'the disk of this node stalled',
+    fix: 'The work is repeated, on another node or when the disk responds. If this recurs, check the volume of the data directory.',
+  },
   'disk-full': {
     retryable: true,
     http: 503,

@@ -1,17 +1,12 @@
 import type { PeerId } from '../../protocols/ids.ts';
 import type { EffectAdapters, EffectService } from '../ports/effects.ts';
-import type { Meter, Runtime } from '../ports/runtime.ts';
-import type { Journal } from '../ports/store/journal.ts';
-import type { Tables } from '../ports/store/tables.ts';
+import type { Meter } from '../ports/runtime.ts';
 import { Convergence, type ConvergenceOptions } from './convergence.ts';
 import { Effects, type EffectsOptions } from './effects.ts';
-import { type EffectLedger, LogLedger } from './ledger.ts';
+import { type EffectLedger, LogLedger, type LogLedgerParts } from './ledger.ts';
 
-export interface AssembleEffectsParts {
+export interface AssembleEffectsParts extends LogLedgerParts {
   readonly adapters: EffectAdapters;
-  readonly journal: Journal;
-  readonly tables: Tables;
-  readonly runtime: Runtime;
   readonly meter: Meter;
   /** Default: the log. Tests may replace it to check that a faulty ledger is detected. */
   readonly ledger?: EffectLedger;

@@ -167,13 +167,16 @@ export class Effects implements EffectService {
     }
   }
 
-  /** Retries a few times, unless the service rejected the request or gave a retry-after time. */
+  /**
+   * Retries a few times, unless the service rejected the request or gave a retry-after time. After a stall, the caller
+   * must decide again whether the effect is needed.
+   */
   async #withRetries<T>({ act, signal }: EffectCall, step: () => Promise<T>): Promise<T> {
     for (let tries = 1; ; tries++) {
       try {
         return await step();
       } catch (error) {
-        const isFutile = isRefusal(error) || detectOutage(error)?.until !== undefined;
+        const isFutile = isRefusal(error) || hasCode(error, 'disk-stalled') || detectOutage(error)?.until !== undefined;
         if (isFutile || signal.aborted || tries >= (this.#options.tries ?? DEFAULT_TRIES)) throw error;
         const { code, message } = asMeshError(error);
         this.#parts.runtime.log.warn(

@@ -5,6 +5,7 @@ import { timestamp } from '../../protocols/time.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';
 import { type Tables, tableKey } from '../ports/store/tables.ts';
+import type { StallWatch } from '../replica/stall-watch.ts';
 import { getRow, type Row, rangeRows } from '../replica/tables/rows.ts';
 
 /** Identifies an effect in log records. */
@@ -31,7 +32,10 @@ export interface EffectStatus {
 /** Tracks effects. The log is the only source of truth for what was done. */
 export interface EffectLedger {
   status(act: Pick<EffectDescriptor, 'eventId' | 'slot' | 'key'>): EffectStatus;
-  /** Resolves once the intent is durable. No external write may happen before that. */
+  /**
+   * Resolves once the intent is durable. No external write may happen before that.
+   * @throws MeshError `disk-stalled`: another node may have done this or something newer meanwhile (L12)
+   */
   intend(act: EffectDescriptor): Promise<void>;
   /** Resolves once the `effect` record is durable. */
   record(act: EffectDescriptor, ref: EffectRef, removed: number, says?: string): Promise<void>;
@@ -46,6 +50,8 @@ export interface LogLedgerParts {
   readonly journal: Journal;
   readonly tables: Tables;
   readonly runtime: Runtime;
+  /** Default: the disk never stalls. */
+  readonly stalls?: Pick<StallWatch, 'fence'>;
 }
 
 export class LogLedger implements EffectLedger {
@@ -65,7 +71,9 @@ export class LogLedger implements EffectLedger {
   }
 
   async intend(act: EffectDescriptor): Promise<void> {
-    await this.#parts.journal.append({ ...this.#recordHeader(), type: 'intended', ...toRecordFields(act) });
+    const { journal, stalls } = this.#parts;
+    const write = journal.append({ ...this.#recordHeader(), type: 'intended', ...toRecordFields(act) });
+    await (stalls?.fence(write) ?? write);
   }
 
   async record(act: EffectDescriptor, ref: EffectRef, removed: number, says?: string): Promise<void> {

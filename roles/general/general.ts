@@ -76,6 +76,8 @@ export const DRAIN_MS = 12_000;
 /** A node that restarted reports its inbox to the owners as soon as connections are up. */
 const FIRST_HEARTBEAT_MS = 5_000;
 
+const BUSY: OfferReply = { type: 'busy', retryAfterMs: DRAINING_RETRY_MS };
+
 const skipPaused: AgentHandler = async () => ({
   ...createNoteAnalysis('Skipped: the applied routes.yaml pauses this repository.'),
   leftOut: REPOSITORY_PAUSED,
@@ -106,6 +108,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
   readonly #released = new Set<string>();
   readonly #listeners: (() => void)[] = [];
   #phase: Exclude<AdmissionState['phase'], 'crowded'> = 'starting';
+  #isSuspended = false;
   #cancelHeartbeat: (() => void) | undefined;
   #cancelOpening: (() => void) | undefined;
 
@@ -224,6 +227,22 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     for (const cancel of this.#halfOpenTimers.values()) cancel();
   }
 
+  /**
+   * Gives up every task, because the disk has stalled (L12). The records that say so are written when it responds.
+   * Until then the leases are not renewed, so the owners reassign the tasks.
+   */
+  suspend(): void {
+    const stalled = new MeshError('disk-stalled', {});
+    this.#isSuspended = true;
+    this.#executions.failAll(stalled);
+    for (const job of this.#queue.clear()) void this.#release(job);
+    for (const job of [...this.#jobs.values()]) if (job.parkedFor !== undefined) void this.#release(job, stalled);
+  }
+
+  resume(): void {
+    this.#isSuspended = false;
+  }
+
   /** Releases queued tasks when the circuit opens; another node's API key may work. */
   #openCircuit(general: string): void {
     const waiting = this.#queue.clear((job) => job instanceof InboxJob && job.general === general);
@@ -251,29 +270,32 @@ export class General implements Pick<DispatchHandler, 'offer'> {
 
   /** Idempotent: a repeated offer is accepted again, without a second record or execution. */
   async offer(from: PeerId, offer: Offer): Promise<OfferReply> {
+    if (this.#isSuspended) return BUSY;
     const job = this.#jobs.get(taskKey(offer));
     if (job === undefined) return this.#decide(from, offer);
     job.ownedBy(from);
     return { type: 'accept' };
   }
 
-  /** Releases a task that was accepted just as shutdown began, before the owner gets the reply. */
+  /** Releases a task that was accepted just as shutdown or a stall began, before the owner gets the reply. */
   async #decide(from: PeerId, offer: Offer): Promise<OfferReply> {
     const reply = await this.#intake.decide(taskKey(offer), from, offer);
     const job = this.#jobs.get(taskKey(offer));
     job?.ownedBy(from);
+    if (this.#isSuspended) return BUSY;
     if (reply.type !== 'accept' || this.#phase !== 'draining') return reply;
     if (job?.hasBegun === false) await this.#release(job);
-    return this.#released.has(taskKey(offer)) ? { type: 'busy', retryAfterMs: DRAINING_RETRY_MS } : reply;
+    return this.#released.has(taskKey(offer)) ? BUSY : reply;
   }
 
-  async #release(job: InboxJob | DirectJob): Promise<void> {
+  /** @param failure ends the execution of a task that has begun */
+  async #release(job: InboxJob | DirectJob, failure?: MeshError): Promise<void> {
     if (job instanceof InboxJob) {
       this.#jobs.delete(taskKey(job.task));
       this.#released.add(taskKey(job.task));
     }
     this.#onChange();
-    await job.released();
+    await (failure && job instanceof InboxJob && job.hasBegun ? job.failed(failure) : job.released());
   }
 
   load(): GeneralLoad[] {
@@ -311,6 +333,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
   #assertCapacity(general: string): void {
     const capacity = this.#options.generals.find(({ name }) => name === general)?.capacity;
     if (capacity === undefined) throw this.#createNotHereError(general);
+    if (this.#isSuspended) throw new MeshError('disk-stalled', {});
     if (this.#phase !== 'open') throw new MeshError('overloaded', { reason: `the node is ${this.#phase}` });
     if (this.#countHeld(general) >= capacity)
       throw new MeshError(
@@ -441,13 +464,13 @@ export class General implements Pick<DispatchHandler, 'offer'> {
   #begin(job: InboxJob): void {
     this.#jobs.set(taskKey(job.task), job);
     const isDraining = this.#phase === 'draining';
-    if (!isDraining && this.#isOffered(job.general)) {
+    if (!isDraining && !this.#isSuspended && this.#isOffered(job.general)) {
       this.#executions.begin(job);
       return;
     }
     // The task is released before it begins, although its record says that it began.
     this.#queue.end(job);
-    // While its record was written, the general was withdrawn, for instance because another org stopped lending it.
+    // While its record was written, the disk stalled or the general was withdrawn, as when another org stops lending it.
     if (!isDraining) void this.#release(job);
   }
 
@@ -457,7 +480,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     this.#jobs.set(taskKey(task), job);
     if (this.#phase === 'draining') return;
     // The configuration has changed since, or the org that runs the general has not answered yet.
-    if (!this.#isOffered(job.general)) return void this.#release(job);
+    if (!this.#isOffered(job.general) || this.#isSuspended) return void this.#release(job);
     this.#queue.add(job);
     if (this.#phase === 'open') this.#executions.pump();
     this.#onChange();
@@ -465,7 +488,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
 
   #scheduleHeartbeat(ms: number): void {
     this.#cancelHeartbeat = this.#parts.runtime.after(ms, () => {
-      for (const job of [...this.#jobs.values()]) {
+      for (const job of this.#isSuspended ? [] : [...this.#jobs.values()]) {
         job.heartbeat();
         this.#parked.poll(job);
       }

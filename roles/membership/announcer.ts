@@ -76,7 +76,7 @@ export class Announcer {
   #running = false;
   #wasReady = false;
   #draining = false;
-  #isWithdrawn = false;
+  readonly #withdrawals = new Set<string>();
   #cancelNext: (() => void) | undefined;
 
   constructor(options: AnnouncerOptions, parts: AnnouncerParts) {
@@ -108,10 +108,15 @@ export class Announcer {
     if (this.#running) this.#publish();
   }
 
-  /** Announces that this node stays up, but accepts no work until it restarts. */
-  withdraw(): void {
-    this.#isWithdrawn = true;
-    this.announceShutdown();
+  /** Announces that this node stays up, but accepts no work until `rejoin` is called with the same reason. */
+  withdraw(reason: string): void {
+    this.#withdrawals.add(reason);
+    if (this.#running) this.#publish();
+  }
+
+  rejoin(reason: string): void {
+    this.#withdrawals.delete(reason);
+    this.changed();
   }
 
   stop(): void {
@@ -158,14 +163,15 @@ export class Announcer {
     this.#epoch = this.#parts.epoch?.() ?? this.#epoch ?? this.#parts.runtime.ulid();
     const partners = this.#parts.partners?.()?.slice(0, MAX_PARTNERS);
     const revoked = this.#parts.revoked?.();
+    const isWithdrawn = this.#withdrawals.size > 0;
     return {
       v: WIRE_VERSION,
       card: this.#card,
       epoch: this.#epoch,
       counter: this.#counter++,
       clock: timestamp(this.#parts.runtime),
-      ready: this.#wasReady && !this.#isWithdrawn,
-      draining: this.#draining,
+      ready: this.#wasReady && !isWithdrawn,
+      draining: this.#draining || isWithdrawn,
       load: [...load],
       partners,
       revoked,

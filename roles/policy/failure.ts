@@ -9,7 +9,7 @@ import { FORGES } from './forges/forges.ts';
  * which does not count as an attempt. Failed: counts as an attempt; another may succeed. Final: no retry can help until
  * a person changes something.
  */
-type Service = Source | 'git' | 'model' | 'cluster' | 'discord' | 'slack' | 'org';
+type Service = Source | 'git' | 'model' | 'cluster' | 'discord' | 'slack' | 'org' | 'disk';
 
 const SERVICE_NAMES: Readonly<Record<string, string>> = {
   ...Object.fromEntries(FORGES.map(({ source, name }) => [source, name])),
@@ -19,6 +19,7 @@ const SERVICE_NAMES: Readonly<Record<string, string>> = {
   discord: 'Discord',
   slack: 'Slack',
   org: 'the other organisation',
+  disk: 'the disk',
   quota: 'the quota of the other organisation',
 };
 
@@ -38,6 +39,7 @@ const SERVICE_BY_ERROR: Partial<Record<ErrorCode, Service>> = {
   'cluster-unavailable': 'cluster',
   'discord-unavailable': 'discord',
   'slack-unavailable': 'slack',
+  'disk-stalled': 'disk',
   'org-busy': 'org',
   'org-unreachable': 'org',
 };

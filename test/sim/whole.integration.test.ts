@@ -3,10 +3,11 @@ import { test } from 'node:test';
 import { runAll } from './whole/pool.ts';
 import { run } from './whole/run.ts';
 import { FIRST_SEED_WITH_LIES, scheduleOf } from './whole/schedule.ts';
+import { stallScheduleOf } from './whole/stalls.ts';
 import { isClean, RECOVERY_MS, type Result, summaryOf } from './whole/summary.ts';
 
 /** Excerpt of what `npm run sim` does at full size. */
-const SEEDS = 6;
+const SEEDS = 5;
 const EVENTS = 40;
 
 test('simulator / a seed / gives the same run, byte for byte, in another thread', async () => {
@@ -54,4 +55,11 @@ test('simulator / a member that lies / delays, ends and duplicates nothing', asy
     outcomes.flatMap(({ violations }) => violations.map(({ what }) => what)),
     [],
   );
+});
+
+test('simulator / a disk that stalls / delays no work of other nodes, and repeats no effect', async () => {
+  const schedule = stallScheduleOf({ seed: 11, events: 60 });
+  assert.ok(schedule.faults.some((fault) => fault.type === 'disk stall' && fault.ms > 180_000));
+  const { violations, troubles } = await run(schedule);
+  assert.deepEqual([violations, troubles], [[], []]);
 });

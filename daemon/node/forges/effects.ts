@@ -31,7 +31,10 @@ export async function composeEffects(
   if (Object.keys(adapters).length === 0) return undefined;
   const parts = { journal: replica, tables: store.tables, runtime, meter: metrics };
   const masked = withMasking(adapters, redact);
-  const { service, start, stop } = assembleEffects({ self: card.peer }, { adapters: masked, ...parts });
+  const { service, start, stop } = assembleEffects(
+    { self: card.peer },
+    { ...parts, adapters: masked, stalls: core.stalls },
+  );
   const failureNotifier = new DevelopmentFailureNotifier(
     { self: card.peer, cluster: card.cluster },
     { ...parts, roster, service, redact, isPermitted: (general) => isGeneralPermitted(core, general) },

@@ -8,7 +8,7 @@ export async function composeOutageChecks(core: Core): Promise<LifecycleStep[]> 
   if (platform.client === undefined || card.checkAuthor === undefined || card.roles.includes('general')) return [];
   const { watchOutageChecks } = await import('../../../agents/review/merge-check/outage-checks.ts');
   const adapters = { 'check-run': (await platform.client.loadEffects())['check-run'] };
-  const parts = { journal: replica, tables: store.tables, runtime, meter: metrics };
+  const parts = { journal: replica, tables: store.tables, runtime, meter: metrics, stalls: core.stalls };
   const { service, start, stop } = assembleEffects({ self: card.peer, tries: 1 }, { ...parts, adapters });
   const checks = watchOutageChecks(card.peer, { ...parts, roster, service, sets, isReady, knownSince });
   return [

@@ -1,8 +1,10 @@
 import { checkAbsentNodes, listAbsentNodes } from '../../../operator/concerns/absent-nodes.ts';
 import type { ConcernFacts } from '../../../operator/concerns/concern.ts';
 import { findConcerns, findNodeConcerns } from '../../../operator/concerns/concerns.ts';
+import { checkStall } from '../../../operator/concerns/store.ts';
 import { mergeOrgHealth, type OrgHealth, readConcerns } from '../../../operator/health/org-health.ts';
 import { HealthReport } from '../../../operator/health/report.ts';
+import type { Concern } from '../../../protocols/api/operator.ts';
 import { type KnownNode, loadKnownNodes } from '../../../roles/replica/queries/nodes/known-nodes.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
 import { readExpiryGauge } from './expiries.ts';
@@ -12,6 +14,8 @@ import { digestSharedSettings } from './settings.ts';
 
 /** Returns the concerns of all nodes of the org. */
 export async function loadOrgHealth(parts: HealthParts): Promise<OrgHealth> {
+  const stall = findStall(parts);
+  if (stall.length > 0) return mergeOrgHealth(parts.core.card, stall, parts.core.roster.members());
   const facts = { ...(await collectMeshFacts(parts)), ...(await collectWorkFacts(parts)) };
   return mergeOrgHealth(facts.self, findConcerns(facts), facts.members, parts.roles.model?.assumedContexts);
 }
@@ -21,6 +25,10 @@ export async function loadUnheardNodes(parts: HealthParts): Promise<KnownNode[]>
   const facts = await collectMeshFacts(parts);
   const members = new Set(facts.members.map(({ peer }) => peer));
   return listAbsentNodes(facts).filter(({ card }) => !members.has(card.peer));
+}
+
+function findStall({ core, loaded }: HealthParts): Concern[] {
+  return checkStall(core.stalls.state, loaded.config.node.dataDir);
 }
 
 async function collectMeshFacts(parts: HealthParts): Promise<ConcernFacts> {
@@ -50,6 +58,8 @@ export function composeHealth(parts: HealthParts): LifecycleStep {
   const { orchestrator, routes } = parts.roles;
   const report = new HealthReport({
     concerns: async () => {
+      const stall = findStall(parts);
+      if (stall.length > 0) return stall;
       parts.keys.probe();
       return findNodeConcerns(await collectAnnouncedFacts(parts));
     },
@@ -87,6 +97,8 @@ export function composeHealth(parts: HealthParts): LifecycleStep {
   });
   const start = () => {
     routes.onChange(() => void report.start());
+    // The regular check may be waiting for the disk.
+    parts.core.stalls.onChange(() => void report.start());
     return report.start();
   };
   return { name: 'health', start, stop: () => report.stop() };

@@ -1,5 +1,5 @@
 import { withTimeout } from '../../../lib/timeout.ts';
-import { asMeshError, hasCode, MeshError } from '../../../protocols/errors.ts';
+import { asMeshError, MeshError } from '../../../protocols/errors.ts';
 import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
 import type { Result } from '../../../protocols/work/result.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
@@ -82,6 +82,11 @@ export class Executions<J extends Job> {
     await this.#waitForRunning(ABORT_GRACE_MS);
   }
 
+  /** Aborts the running jobs. Each fails with this reason, whatever its work returns. */
+  failAll(reason: MeshError): void {
+    for (const controller of this.#controllers.values()) controller.abort(reason);
+  }
+
   #abortCancelled(entries: readonly CommittedRecord[]): void {
     if (!entries.some(({ decoded }) => decoded.ok && decoded.record.type === 'session-order')) return;
     for (const [job, controller] of this.#controllers) {
@@ -132,7 +137,7 @@ export class Executions<J extends Job> {
     const startedAt = runtime.monotonic();
     const outcome = await this.#analyse(job, general, startedAt, signal);
     // The answer may be a result of the abort, such as rules instead of a model.
-    if (hasCode(signal.reason, 'session-cancelled')) return job.failed(signal.reason);
+    if (signal.reason instanceof MeshError) return job.failed(signal.reason);
     if (signal.aborted) {
       // Forwarded work has no effects here that the next node would have to check for.
       return this.#parts.isPassedOn?.(job.general) ? job.released() : job.aborted();

@@ -22,6 +22,11 @@ export interface CommitGroup {
   readonly floors?: readonly SignedHead[];
 }
 
+export interface WriteWatch {
+  /** Watches a synced write for a stall (L12), and settles like it. */
+  track(write: Promise<void>): Promise<void>;
+}
+
 /** Stores the bytes of the logs. Adapters only move bytes and sync; all decisions are in `roles/replica`. */
 export interface Disk {
   /** Returns the longest signed head of every stored log. A log whose records were all dropped ends at its floor. */

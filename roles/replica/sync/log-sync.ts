@@ -168,6 +168,13 @@ export class LogSync {
     if (!this.#without.includes('exchange')) this.#exchangeTimer.start();
   }
 
+  /** Reopens the links, so that `isCaughtUp` is false until the peers have sent what they have now. */
+  askAgain(): void {
+    if (!this.#running || this.#without.includes('links')) return;
+    this.#links.stop();
+    this.#links.start();
+  }
+
   /** Stops storing and acknowledging the records of other nodes. They can still read from this node. */
   stopReading(): void {
     this.#running = false;

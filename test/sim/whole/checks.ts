@@ -9,6 +9,7 @@ import { reviewViolations } from './pulls.ts';
 import { endOf, type Schedule } from './schedule.ts';
 import { SWEEP } from './sim-node.ts';
 import { wallAt } from './sim-runtime.ts';
+import { stallViolations } from './stall-checks.ts';
 import type { Host, World } from './world.ts';
 
 export const COUNTS = [
@@ -114,6 +115,7 @@ export function violationsOf(schedule: Schedule, world: World, observer: Observe
       world.running().some(({ replica }) => position.seq < replica.lengthOf(position)),
     ),
     ...believed(schedule, world),
+    ...stallViolations(schedule, world, observer),
     ...orderViolations(observer).map((each) => ({ count: 'orderViolations' as const, ...each })),
   ];
 }

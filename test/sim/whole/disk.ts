@@ -46,6 +46,7 @@ export class SimDisk implements Disk, Tables {
   #synced: number;
   /** Milliseconds since the start of the world at which the last sync ends; syncs run one at a time. */
   #busyUntil = 0;
+  #stalledUntil = 0;
   #isAlive = true;
   #wasAhead = false;
   #ends: (() => void) | undefined;
@@ -86,6 +87,11 @@ export class SimDisk implements Disk, Tables {
   /** Makes all further writes fail. The first of them ends the process (L8), which then does nothing more. */
   fill(ends: () => void): void {
     this.#ends = ends;
+  }
+
+  /** Lets no sync end within this time. */
+  stall(ms: number): void {
+    this.#stalledUntil = this.#parts.clock.now + ms;
   }
 
   async commit(group: CommitGroup): Promise<void> {
@@ -197,7 +203,8 @@ export class SimDisk implements Disk, Tables {
     const { clock, chance } = this.#parts;
     this.#busyUntil = Math.max(this.#busyUntil, clock.now) + chance.whole(SYNC_MS.from, SYNC_MS.to);
     return new Promise((resolve) => {
-      clock.after(this.#busyUntil - clock.now, resolve);
+      const end = () => (clock.now < this.#stalledUntil ? clock.after(this.#stalledUntil - clock.now, end) : resolve());
+      clock.after(this.#busyUntil - clock.now, end);
     });
   }
 

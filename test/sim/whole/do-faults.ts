@@ -30,6 +30,10 @@ const DOERS: Doers = {
   leave: ({ node, downMs }, world) => leave(world.host(node), downMs, world),
   partition,
   stall: ({ from, to }, world) => world.network.stall(world.host(from).card.peer, world.host(to).card.peer),
+  'disk stall': ({ node, ms }, world) => world.host(node).disk.stall(ms),
+  'peer stall': ({ from, to, ms }, world) =>
+    world.network.hold(world.host(from).card.peer, world.host(to).card.peer, ms),
+  'service stall': ({ service, ms }, world) => world.outages.stall(service, ms),
   away: ({ service, cluster, ms, isLimit = false }, world) =>
     world.outages.begin({ service, cluster, isLimit, until: world.clock.now + ms }),
   lie: ({ about }, world) => world.liar.add(about),

@@ -92,6 +92,28 @@ export function generateOutages(nodes: readonly NodeSpec[], lastAt: number, chan
   return outages;
 }
 
+/** Percentage of worlds in which something stalls amid the other faults. */
+const WITH_STALL = 50;
+
+export function generateStalls(nodes: readonly NodeSpec[], lastAt: number, chance: Chance): Fault[] {
+  if (!chance.percent(WITH_STALL)) return [];
+  // Shorter than the shortest retention, like every other fault.
+  return [drawStall({ at: chance.whole(3_000, lastAt), ms: chance.whole(2_000, 60_000) }, nodes, chance)];
+}
+
+export function drawStall(
+  span: { readonly at: number; readonly ms: number },
+  nodes: readonly NodeSpec[],
+  chance: Chance,
+): Fault {
+  const node = any(nodes, chance);
+  const what = chance.pick(['disk', 'disk', 'disk', 'peer', 'model', 'github'] as const);
+  if (what === 'disk') return { type: 'disk stall', ...span, node };
+  if (what !== 'peer') return { type: 'service stall', ...span, service: what };
+  const others = nodes.filter(({ name }) => name !== node);
+  return { type: 'peer stall', ...span, from: node, to: any(others, chance) };
+}
+
 /** Percentage of worlds with a member that lies. */
 const WITH_LIAR = 60;
 

@@ -26,6 +26,8 @@ const WAY_MS = { from: 10, to: 120 } as const;
 /** Delay of a request that arrives long after its sender has given up. */
 const SLOW_MS = { from: 500, to: 8_000 } as const;
 const PAGE = 100;
+/** As in daemon/github/octokit.ts. */
+const TIMEOUT_MS = 30_000;
 
 /** Webhook of the only repository. */
 export const HOOK = 'acme/app#1';
@@ -39,6 +41,8 @@ export class GithubSide {
   readonly deliveries: HookDelivery[] = [];
   /** Comments by id, oldest first. */
   readonly comments = new Map<string, Comment>();
+  /** Every comment that was ever written, also those that were removed. */
+  readonly written: Comment[] = [];
   readonly branches = new SimBranches();
   /** Repeats a delivery; set by the code that sends them. */
   redeliver: (guid: string) => void = () => {};
@@ -76,11 +80,8 @@ export class GithubSide {
         return [...(this.#byKey.get(key) ?? [])].map((id): EffectRef => ({ id: String(id) }));
       },
       write: async (_target, { key }) => {
-        await this.#way(asker);
-        const number = ++this.#ids;
-        const id = String(number);
-        this.comments.set(id, { id, key, by: peer, at: this.#parts.clock.now });
-        this.#byKey.set(key, (this.#byKey.get(key) ?? new Set()).add(number));
+        await this.#way(asker, () => this.#add(key, peer));
+        const id = this.#add(key, peer);
         await this.#way(asker);
         return { id };
       },
@@ -97,13 +98,28 @@ export class GithubSide {
     return this.branches.pushesBy(() => this.#way(asker), isFenced);
   }
 
-  async #way(asker?: Asker): Promise<void> {
+  #add(key: string, by: PeerId): string {
+    const number = ++this.#ids;
+    const comment = { id: String(number), key, by, at: this.#parts.clock.now };
+    this.comments.set(comment.id, comment);
+    this.written.push(comment);
+    this.#byKey.set(key, (this.#byKey.get(key) ?? new Set()).add(number));
+    return comment.id;
+  }
+
+  /** @param handleLate what a stalled service still does with the request, after its sender has given up */
+  async #way(asker?: Asker, handleLate = () => {}): Promise<void> {
     const { clock, chance, outages } = this.#parts;
     const isSlow = chance.percent(2);
     const { from, to } = isSlow ? SLOW_MS : WAY_MS;
     const { promise, resolve } = Promise.withResolvers<void>();
-    clock.after(chance.whole(from, to), resolve);
+    const stalledMs = outages.stalledMs('github');
+    clock.after(Math.min(stalledMs, TIMEOUT_MS) + chance.whole(from, to), resolve);
     await promise;
+    if (stalledMs > TIMEOUT_MS) {
+      clock.after(outages.stalledMs('github'), handleLate);
+      throw new MeshError('github-unavailable', { request: 'simulated', problem: 'the request timed out' });
+    }
     const away = asker && outages.refusalOf('github', asker);
     if (away !== undefined) throw away();
     if (chance.percent(2)) throw new MeshError('github-unavailable', { request: 'simulated', problem: 'bad gateway' });

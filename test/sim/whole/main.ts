@@ -7,12 +7,13 @@ import { biteSets, runSetSeries, tellSets } from '../definitions/command.ts';
 import { biteGrowth, runGrowthSeries, tellGrowth } from '../growth/command.ts';
 import { biteOrgs, runOrgSeries, tellOrgs } from '../orgs/org-command.ts';
 import { biteReviews, runReviewSeries, tellReviews } from '../reconciliation/command.ts';
-import { LIKELY_SEEDS, PLANTS, type Plant } from './plants.ts';
+import { LIKELY_SEEDS, PLANTS, type Plant, STALL_PLANTS } from './plants.ts';
 import { WORKER } from './pool.ts';
 import { run } from './run.ts';
 import { FIRST_SEED_WITH_LIES, scheduleOf } from './schedule.ts';
 import { progress, runSeries } from './series.ts';
 import { shrink } from './shrink.ts';
+import { stallScheduleOf } from './stalls.ts';
 import { storyOf } from './story.ts';
 import { isClean, RECOVERY_MS, type Result, summaryOf } from './summary.ts';
 import { bite, type Teeth } from './teeth.ts';
@@ -20,6 +21,7 @@ import { bite, type Teeth } from './teeth.ts';
 const USAGE = `npm run sim -- [--seeds 100] [--from 1] [--new 0] [--events 200] [--minutes 9] [--json]
 npm run sim -- --seed N --story [--events 200] [--plant "no sync"] [--whole]
 npm run sim -- --teeth [--seeds 60] [--events 200] [--json]
+npm run sim -- --stalls …                             disks, peers, models and forges that stop answering, and continue
 npm run sim -- --orgs 2 …                             two organisations that lend each other generals; without --events
 npm run sim -- --asking …                             generals that ask each other; without --events
 npm run sim -- --reviews …                            people who work on pull requests, and their checks; without --events
@@ -55,6 +57,7 @@ async function main(): Promise<number> {
       teeth: { type: 'boolean', default: false },
       json: { type: 'boolean', default: false },
       orgs: { type: 'string', default: '1' },
+      stalls: { type: 'boolean', default: false },
       asking: { type: 'boolean', default: false },
       reviews: { type: 'boolean', default: false },
       growth: { type: 'boolean', default: false },
@@ -63,7 +66,7 @@ async function main(): Promise<number> {
     },
   });
   const [from, events] = [Number(values.from), Number(values.events)];
-  const { json, whole, seed } = values;
+  const { json, whole, seed, stalls } = values;
   const other =
     (values.alerts && ALERTS) ||
     (values.definitions && DEFINITIONS) ||
@@ -73,15 +76,15 @@ async function main(): Promise<number> {
     (values.orgs === '2' && TWO_ORGS);
   if (seed !== undefined) {
     const one = { seed: Number(seed), whole, plant: values.plant };
-    return (await (other ? other.tell(one) : tellOne({ ...one, events }))) ? 0 : 1;
+    return (await (other ? other.tell(one) : tellOne({ ...one, events, stalls }))) ? 0 : 1;
   }
   if (values.teeth) {
     const tries = { from, seeds: Number(values.seeds ?? 60) };
-    return showTeeth(await (other ? other.bite(tries) : biteOne({ ...tries, events })), json);
+    return showTeeth(await (other ? other.bite(tries) : biteOne({ ...tries, events, stalls })), json);
   }
   const wanted = [...rowOf(from, Number(values.seeds ?? 100)), ...newSeeds(Number(values.new))];
   const series = { wanted, minutes: Number(values.minutes) };
-  const { summary, isGreen } = await (other ? other.runSeries(series) : runMany({ ...series, events }));
+  const { summary, isGreen } = await (other ? other.runSeries(series) : runMany({ ...series, events, stalls }));
   return say(json ? `${JSON.stringify(summary)}\n` : `${tableOf(summary)}\n`, isGreen ? 0 : 1);
 }
 
@@ -97,17 +100,24 @@ function newSeeds(count: number): readonly number[] {
   return rowOf(from, count);
 }
 
-interface ManyOptions {
-  readonly wanted: readonly number[];
+interface WorldKind {
   readonly events: number;
+  readonly stalls: boolean;
+}
+
+interface ManyOptions extends WorldKind {
+  readonly wanted: readonly number[];
   readonly minutes: number;
 }
 
-async function runMany({ events, ...options }: ManyOptions): Promise<{ summary: object; isGreen: boolean }> {
-  const { results, failed, isWhole } = await runSeries<Result>({ ...options, worker: WORKER, job: { events } });
-  for (const { seed } of failed.slice(0, MAX_STORIES)) await tellOne({ seed, events, plant: undefined, whole: false });
+async function runMany({ events, stalls, ...options }: ManyOptions): Promise<{ summary: object; isGreen: boolean }> {
+  const job = { events, stalls };
+  const { results, failed, isWhole } = await runSeries<Result>({ ...options, worker: WORKER, job });
+  for (const { seed } of failed.slice(0, MAX_STORIES)) await tellOne({ seed, ...job, plant: undefined, whole: false });
   for (const { seed } of failed)
-    process.stderr.write(`failed: npm run sim -- --seed ${seed} --events ${events} --story\n`);
+    process.stderr.write(
+      `failed: npm run sim -- --seed ${seed} --events ${events}${stalls ? ' --stalls' : ''} --story\n`,
+    );
   const summary = summaryOf(results);
   const isSlow = summary.recoveryP99Ms > RECOVERY_MS;
   if (isSlow) process.stderr.write(`events took too long to recover: p99 is to be at most ${RECOVERY_MS} ms\n`);
@@ -115,22 +125,24 @@ async function runMany({ events, ...options }: ManyOptions): Promise<{ summary: 
 }
 
 /** Describes one seed. Returns whether it is clean. */
-async function tellOne(options: {
-  seed: number;
-  events: number;
-  plant: string | undefined;
-  whole: boolean;
-}): Promise<boolean> {
-  const { seed, events, whole } = options;
-  const plant = PLANTS.find((each) => each === options.plant);
-  const outcome = await run(scheduleOf({ seed, events }), { plant });
+async function tellOne(
+  options: WorldKind & {
+    seed: number;
+    plant: string | undefined;
+    whole: boolean;
+  },
+): Promise<boolean> {
+  const { seed, events, stalls, whole } = options;
+  const plant = [...PLANTS, ...STALL_PLANTS].find((each) => each === options.plant);
+  const outcome = await run((stalls ? stallScheduleOf : scheduleOf)({ seed, events }), { plant });
   const isGood = isClean(outcome);
   process.stderr.write(storyOf(isGood || whole ? outcome : await shrink(outcome, { plant })));
   return isGood;
 }
 
-function biteOne({ events, ...options }: { from: number; seeds: number; events: number }): Promise<Teeth<Plant>> {
-  return bite({ ...options, plants: PLANTS, likely: LIKELY_SEEDS, worker: WORKER, job: { events } }, (plant, seed) =>
+function biteOne({ from, seeds, ...job }: WorldKind & { from: number; seeds: number }): Promise<Teeth<Plant>> {
+  const plants = job.stalls ? STALL_PLANTS : PLANTS;
+  return bite<Plant>({ from, seeds, plants, likely: LIKELY_SEEDS, worker: WORKER, job }, (plant, seed) =>
     progress(`${plant}: caught by seed ${seed}\n`),
   );
 }

@@ -63,6 +63,8 @@ export class SimNetwork {
   readonly #stations = new Map<PeerId, Station>();
   /** Blocked directions: `from to`. */
   readonly #blocked = new Set<string>();
+  /** Directions whose frames wait, while their connection looks healthy. */
+  readonly #held = new Set<string>();
   weather: Weather = FAIR;
 
   constructor(parts: NetworkParts) {
@@ -138,6 +140,19 @@ export class SimNetwork {
   /** Stalls the open streams in one direction without notifying either side; their connection stays alive. */
   stall(from: PeerId, to: PeerId): void {
     for (const link of this.#stations.get(from)?.connections.get(to)?.links ?? []) if (link.peer === from) link.stall();
+  }
+
+  /** Delays everything in one direction until this time has passed, also on streams that are opened meanwhile. */
+  hold(from: PeerId, to: PeerId, ms: number): void {
+    this.#held.add(`${from} ${to}`);
+    this.#parts.clock.after(ms, () => {
+      this.#held.delete(`${from} ${to}`);
+      for (const link of this.#stations.get(from)?.connections.get(to)?.links ?? []) link.resume();
+    });
+  }
+
+  #isPassable(from: PeerId, to: PeerId): boolean {
+    return !this.#isBlocked(from, to) && (this.#held.size === 0 || !this.#held.has(`${from} ${to}`));
   }
 
   #isBlocked(from: PeerId, to: PeerId): boolean {
@@ -233,7 +248,7 @@ export class SimNetwork {
       const made: LinkEnd = new LinkEnd(peer.peer, {
         clock: this.#parts.clock,
         hopMs: () => this.#hopMs(),
-        isOpenWay: () => !this.#isBlocked(peer.peer, self.peer),
+        isOpenWay: () => this.#isPassable(peer.peer, self.peer),
         isAlive: () => self.isUp,
         onFrame: (bytes) => this.#parts.onFrame(peer.peer, self.peer, bytes),
         onEnd: () => connection.links.delete(made),
@@ -256,7 +271,7 @@ export class SimNetwork {
       for (const [peer, connection] of near.connections) {
         const far = this.#stations.get(peer);
         if (far === undefined || !connection.ends.includes(far) || reached.has(far)) continue;
-        if (!this.#isBlocked(near.peer, peer)) reached.set(far, hops + 1);
+        if (this.#isPassable(near.peer, peer)) reached.set(far, hops + 1);
       }
     }
     reached.delete(station);

@@ -65,6 +65,7 @@ export interface Promised {
 const EXPECTED = new Set([
   'execution failed; `mindmesh explain EVENT` shows whether the task is retried',
   'cannot write to the log',
+  'the disk has stalled: this node accepts no work until a write completes',
 ]);
 
 interface Reviewed {
@@ -108,6 +109,8 @@ export class Observer implements Probe {
   readonly parkedAt = new Map<string, number>();
   /** Successful tasks, by the key of their effect. */
   readonly done = new Map<string, Ended>();
+  /** When a task was first done, by event and slot. */
+  readonly doneAt = new Map<string, number>();
   /** Tasks that began to write an effect, by its key. */
   readonly intended = new Map<string, { readonly eventId: EventId; readonly slot: SlotId }>();
   /** Reviewed heads, by the position of their record. */
@@ -166,6 +169,7 @@ export class Observer implements Probe {
       const key = effectKey(eventId, record.slot, 'result');
       const isToldOf = this.done.get(key)?.isToldOf === true || speaks(record.result);
       this.done.set(key, { eventId, slot: record.slot, isToldOf });
+      getOrCreate(this.doneAt, taskKey(eventId, record.slot), () => at);
       const head = record.result.review?.head;
       if (head !== undefined) this.reviewed.set(positionKey(position), { eventId, slot: record.slot, head, position });
     }

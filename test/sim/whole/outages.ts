@@ -24,6 +24,7 @@ export class Outages {
   readonly #clock: SimClock;
   readonly #trace: Trace;
   readonly #outages: Outage[] = [];
+  readonly #stalledUntil: Record<OutsideService, number> = { github: 0, model: 0 };
 
   constructor(clock: SimClock, trace: Trace) {
     this.#clock = clock;
@@ -32,6 +33,15 @@ export class Outages {
 
   begin(outage: Outage): void {
     this.#outages.push(outage);
+  }
+
+  stall(service: OutsideService, ms: number): void {
+    this.#stalledUntil[service] = this.#clock.now + ms;
+  }
+
+  /** Returns how long a request that arrives now waits before the service handles it. */
+  stalledMs(service: OutsideService): number {
+    return Math.max(0, this.#stalledUntil[service] - this.#clock.now);
   }
 
   /**

@@ -5,6 +5,13 @@ import type { Plant } from './plants.ts';
 /** Returns the disk of a node; with one plant it writes rows before the records that they come from. */
 export function plantedDisk(plant: Plant | undefined, disk: SimDisk): Disk {
   if (plant !== 'table ahead of its log') return disk;
+  return withCommit(disk, async ({ ops, ...logs }) => {
+    if (ops.length > 0) await disk.commit({ batches: [], ops });
+    await disk.commit({ ...logs, ops: [] });
+  });
+}
+
+export function withCommit(disk: Disk, commit: Disk['commit']): Disk {
   return {
     heads: () => disk.heads(),
     floors: () => disk.floors(),
@@ -13,9 +20,6 @@ export function plantedDisk(plant: Plant | undefined, disk: SimDisk): Disk {
     record: (log, seq) => disk.record(log, seq),
     reclaim: () => disk.reclaim(),
     usedBytes: () => disk.usedBytes(),
-    commit: async ({ ops, ...logs }) => {
-      if (ops.length > 0) await disk.commit({ batches: [], ops });
-      await disk.commit({ ...logs, ops: [] });
-    },
+    commit,
   };
 }

@@ -10,7 +10,10 @@ export const PLANTS = [
   'no sweeper',
   'table ahead of its log',
 ] as const;
-export type Plant = (typeof PLANTS)[number];
+
+/** Those that only show where a disk stalls. */
+export const STALL_PLANTS = ['stall unnoticed', 'acts after a stall'] as const;
+export type Plant = (typeof PLANTS | typeof STALL_PLANTS)[number];
 
 /** Those that only show where generals ask each other. */
 export const ASKING_PLANTS = ['waiting parent keeps its place'] as const;
@@ -23,4 +26,6 @@ export const LIKELY_SEEDS: Partial<Record<Plant, number>> = {
   'flag beside the log': 4,
   'gossip only': 16,
   'no sweeper': 7,
+  'stall unnoticed': 11,
+  'acts after a stall': 10,
 };

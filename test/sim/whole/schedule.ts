@@ -1,7 +1,7 @@
 import type { RoleName } from '../../../protocols/names.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import { type Chance, chanceOf } from './chance.ts';
-import { generateFaults, generateLies, generateOutages } from './generate-faults.ts';
+import { generateFaults, generateLies, generateOutages, generateStalls } from './generate-faults.ts';
 import type { Lie } from './liar.ts';
 import type { Weather } from './network.ts';
 import type { OutsideService } from './outages.ts';
@@ -61,6 +61,18 @@ export type Fault =
     }
   /** The streams from one node to another stall, and stay open. */
   | { readonly type: 'stall'; readonly at: number; readonly from: string; readonly to: string }
+  /** No write of the node returns for this long. Reads come from the cache, and the process keeps running. */
+  | { readonly type: 'disk stall'; readonly at: number; readonly ms: number; readonly node: string }
+  /** Nothing that one node sends reaches another for this long. Their connection stays open, and loses nothing. */
+  | {
+      readonly type: 'peer stall';
+      readonly at: number;
+      readonly ms: number;
+      readonly from: string;
+      readonly to: string;
+    }
+  /** An external service accepts requests, but handles them only after this time. */
+  | { readonly type: 'service stall'; readonly at: number; readonly ms: number; readonly service: OutsideService }
   /**
    * An external service is unavailable, or its rate limit is reached, which names its end. With a cluster, only for
    * that cluster's key.
@@ -95,6 +107,8 @@ export interface Schedule {
   readonly nodes: readonly NodeSpec[];
   readonly deliveries: readonly Delivery[];
   readonly faults: readonly Fault[];
+  /** All faults are stalls, and none overlap. Stricter checks then apply. */
+  readonly hasOnlyStalls?: boolean;
 }
 
 export interface ScheduleOptions {
@@ -111,7 +125,7 @@ const REPEATS = 4;
 /** Percentage of worlds with a node of the next version. */
 const UPGRADES = 30;
 
-/** Smaller seeds keep the schedules that they had before anyone lied. */
+/** Smaller seeds keep the schedules that they had before anyone lied or stalled. */
 export const FIRST_SEED_WITH_LIES = 2 ** 31;
 
 export function scheduleOf({ seed, events }: ScheduleOptions): Schedule {
@@ -128,6 +142,7 @@ export function scheduleOf({ seed, events }: ScheduleOptions): Schedule {
     ...generateFaults(nodes, { mode, keepMs, lastAt }, chance.fork('faults')),
     ...generateOutages(nodes, lastAt, chance.fork('outages')),
     ...(seed < FIRST_SEED_WITH_LIES ? [] : generateLies(lastAt, chance.fork('lies'))),
+    ...(seed < FIRST_SEED_WITH_LIES ? [] : generateStalls(nodes, lastAt, chance.fork('stalls'))),
   ].sort((a, b) => a.at - b.at);
   return { seed, mode, keepMs, nodes, deliveries, faults };
 }

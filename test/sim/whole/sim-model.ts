@@ -20,6 +20,8 @@ const THINKS_MS = { from: 200, to: 6_000 } as const;
 /** Percentage of executions that end with rules, and of those that fail. */
 const DOWN = 5;
 const FAILS = 3;
+/** The default of `model.timeout`. A model that answers no probe either then counts as unavailable. */
+const IDLE_TIMEOUT_MS = 15 * 60_000;
 
 /**
  * Returns a slow model that is sometimes unavailable. It never repeats itself: repetitions would be left out, but here
@@ -35,8 +37,9 @@ export function simModel({ node, clock, chance, outages, asker }: ModelParts): M
         const away = outages.refusalOf('model', asker);
         const down = () =>
           reject(away?.() ?? new MeshError('model-unavailable', { model: 'simulated', problem: 'it is down' }));
-        const isDown = chance.percent(DOWN) || away !== undefined;
-        clock.after(chance.whole(THINKS_MS.from, THINKS_MS.to), () =>
+        const stalledMs = Math.min(outages.stalledMs('model'), IDLE_TIMEOUT_MS);
+        const isDown = chance.percent(DOWN) || away !== undefined || stalledMs === IDLE_TIMEOUT_MS;
+        clock.after(stalledMs + chance.whole(THINKS_MS.from, THINKS_MS.to), () =>
           isDown ? down() : resolve(replyWith(request, next(), 'simulated')),
         );
         request.signal.addEventListener('abort', down, { once: true });

@@ -16,6 +16,7 @@ import { RunLeadership } from '../../../agents/runs/controller/run-leadership.ts
 import { createDispatcher, type MeshDispatcher } from '../../../daemon/mesh/dispatch/dispatcher.ts';
 import { CAPABILITIES, PROJECTIONS } from '../../../daemon/node/agents.ts';
 import { isGeneralPermitted } from '../../../daemon/node/orgs/org-nodes.ts';
+import { withdrawWhileStalled } from '../../../daemon/node/stalls.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import { compareText, type Epoch, type LogId, type PeerId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
@@ -48,6 +49,7 @@ import type { Tables } from '../../../roles/ports/store/tables.ts';
 import { AppliedSets } from '../../../roles/replica/definitions/applied-sets.ts';
 import type { Replica } from '../../../roles/replica/replica.ts';
 import { Retention } from '../../../roles/replica/retention/retention.ts';
+import { StallWatch } from '../../../roles/replica/stall-watch.ts';
 import { LogSync, type LogSyncOptions } from '../../../roles/replica/sync/log-sync.ts';
 import { Readiness } from '../../../roles/replica/sync/readiness.ts';
 import { listRecordPositions } from '../../../roles/replica/tables/record-positions.ts';
@@ -63,7 +65,7 @@ import type { GithubSide } from './github-side.ts';
 import type { SimNetwork } from './network.ts';
 import { NEXT_VERSION, nextBuild } from './next-build.ts';
 import type { Outages } from './outages.ts';
-import { plantedDisk } from './planted-disk.ts';
+import { plantedDisk, withCommit } from './planted-disk.ts';
 import { plantedJournal } from './planted-journal.ts';
 import { plantedLedger } from './planted-ledger.ts';
 import type { AskingPlant, Plant } from './plants.ts';
@@ -165,8 +167,10 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const log = troubleLog((phrase, facts) => isAlive && probe.trouble(card.name, phrase, facts));
   const runtime = simRuntime({ ...parts, isAlive: () => isAlive, log });
   const meter = SILENT_METER;
+  const stalls = new StallWatch(runtime);
+  const planted = plantedDisk(plant, disk);
   const storage = {
-    disk: plantedDisk(plant, disk),
+    disk: plant === 'stall unnoticed' ? disk : withCommit(planted, (group) => stalls.track(planted.commit(group))),
     tables: disk,
     projections: PROJECTIONS,
     ...(plant === 'stored epoch' && { epochAfter: lastEpoch }),
@@ -206,7 +210,8 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   );
   roster.onChange(() => logSync.onOrgChanged());
   const lowestOf = (log: LogId) => logSync.lowestOf(log);
-  const { isReady } = new Readiness({}, { sync: logSync, runtime });
+  const readiness = new Readiness({}, { sync: logSync, runtime });
+  const isReady = () => stalls.state === 'working' && readiness.isReady();
   const retention =
     keepMs === undefined
       ? undefined
@@ -280,7 +285,13 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
     branch: github.pushes(plant !== 'no fence', asker),
   };
   const adapters = office?.adapters ?? simulated;
-  const ledger = plantedLedger(plant, new LogLedger({ self: card.peer }, common), parts.flags);
+  // With this plant, a stalled general lets its leases expire, but continues its tasks when it wakes.
+  const isFenced = plant !== 'acts after a stall';
+  const note: Dispatcher['note'] = (peer, sent) => {
+    if (isFenced || stalls.state === 'working') dispatcher.note(peer, sent);
+  };
+  const logged = new LogLedger({ self: card.peer }, { ...common, ...(isFenced && { stalls }) });
+  const ledger = plantedLedger(plant, logged, parts.flags);
   const hasEffects =
     has('general') && (office === undefined || forge !== undefined) && Object.keys(adapters).length > 0;
   const effects = hasEffects ? assembleEffects({ self: card.peer }, { ...common, adapters, ledger }) : undefined;
@@ -296,7 +307,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
         withHandlers({
           ...defaultParts(card),
           ...common,
-          dispatcher,
+          dispatcher: { offer: (peer, offer) => dispatcher.offer(peer, offer), note },
           ...(card.knowsAsking && { roster }),
           ...engine,
           effects: effects?.service,
@@ -350,6 +361,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const runLeadership = new RunLeadership({ self: card }, { ...common, leadership, roster, isReady });
   const controller = orchestrator && new RunController({ self: card }, { ...common, leadership: runLeadership });
   if (orchestrator) replica.floors.onForgotten((events) => orchestrator.forget(events));
+  withdrawWhileStalled({ stalls, runtime, announcer, logSync, aggregator, general: isFenced ? general : undefined });
   if (general) {
     late.offer = async (from, offer) => {
       const reply = await general.offer(from, offer);

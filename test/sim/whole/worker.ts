@@ -1,15 +1,22 @@
 import { parentPort } from 'node:worker_threads';
 import * as z from 'zod';
-import { PLANTS } from './plants.ts';
+import { PLANTS, STALL_PLANTS } from './plants.ts';
 import { run } from './run.ts';
 import { scheduleOf } from './schedule.ts';
+import { stallScheduleOf } from './stalls.ts';
 import { resultOf } from './summary.ts';
 
 /** A request for one run. */
-export const JobSchema = z.object({ seed: z.int(), events: z.int().positive(), plant: z.enum(PLANTS).optional() });
+export const JobSchema = z.object({
+  seed: z.int(),
+  events: z.int().positive(),
+  plant: z.enum([...PLANTS, ...STALL_PLANTS]).optional(),
+  stalls: z.boolean().optional(),
+});
 export type Job = z.infer<typeof JobSchema>;
 
 parentPort?.on('message', (message: unknown) => {
-  const { seed, events, plant } = JobSchema.parse(message);
-  void run(scheduleOf({ seed, events }), { plant }).then((outcome) => parentPort?.postMessage(resultOf(outcome)));
+  const { seed, events, plant, stalls } = JobSchema.parse(message);
+  const schedule = (stalls ? stallScheduleOf : scheduleOf)({ seed, events });
+  void run(schedule, { plant }).then((outcome) => parentPort?.postMessage(resultOf(outcome)));
 });

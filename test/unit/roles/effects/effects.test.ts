@@ -5,6 +5,7 @@ import { buildEventId } from '../../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
 import { assembleEffects } from '../../../../roles/effects/assemble.ts';
 import type { Effect, EffectAdapters } from '../../../../roles/ports/effects.ts';
+import { STALL_MS, StallWatch } from '../../../../roles/replica/stall-watch.ts';
 import { EFFECT, KEY } from '../../../fakes/effect-nodes.ts';
 import { type Door, OutsideWorld, refused, unclear } from '../../../fakes/effect-world.ts';
 import { recordsOn } from '../../../fakes/general-node.ts';
@@ -18,7 +19,8 @@ async function effectNode(world: OutsideWorld, { door, adapters }: { door?: Door
   await node.replica.start();
   const parts = { journal: node.replica, tables: node.disk, runtime: node.runtime, meter: node.meter };
   const all = adapters ?? { comment: world.adapter(door), job: world.exact(door) };
-  const effects = assembleEffects({ self: node.peer }, { ...parts, adapters: all });
+  const stalls = new StallWatch(node.runtime);
+  const effects = assembleEffects({ self: node.peer }, { ...parts, adapters: all, stalls });
   await effects.start();
   const perform = async (fields: Partial<Effect> = {}) => {
     const performing = effects.service.perform({ ...EFFECT, isRepeat: false, ...fields }, SIGNAL);
@@ -31,7 +33,7 @@ async function effectNode(world: OutsideWorld, { door, adapters }: { door?: Door
     return performing;
   };
   const story = async () => (await recordsOn(node.disk)).map(({ type }) => type).join(' ');
-  return { ...node, effects, perform, story };
+  return { ...node, effects, stalls, perform, story };
 }
 
 /** An adapter that treats the first requests of a kind differently. */
@@ -227,4 +229,24 @@ test('effects / perform / of two nodes that write the same standing effect one c
     await node.perform({ eventId: buildEventId('github', `${i}`), name: 'checks', isStanding: true, body: `${i}` });
   }
   assert.deepEqual([world.writes, world.items.length, world.items[0]?.body], [2, 1, '1']);
+});
+
+test('effects / perform / after a stall nothing is written or retried until the caller asks again', async () => {
+  for (const kind of ['comment', 'job'] as const) {
+    const requests: string[] = [];
+    const pass: Door['pass'] = async (what, act) => {
+      requests.push(what);
+      return act();
+    };
+    const node = await effectNode(new OutsideWorld(), { door: { pass } });
+    const write = Promise.withResolvers<void>();
+    const tracked = node.stalls.track(write.promise);
+    await node.runtime.advance(2 * STALL_MS);
+    write.resolve();
+    await tracked;
+    await assert.rejects(node.perform({ kind }), { code: 'disk-stalled' });
+    assert.deepEqual([requests, await node.story()], [[], 'intended']);
+    node.stalls.markCaughtUp();
+    assert.equal((await node.perform({ kind })).outcome, 'performed');
+  }
 });
