@@ -19,9 +19,9 @@ export async function watchReturn({ node, alert, results }: ReturnJob, { replica
   );
   const readyAt = await new Promise<number>((resolve) =>
     roster.onChange(() => {
-      const isReady = roster
-        .members()
-        .some(({ live, presence }) => live && presence.ready && presence.card.name === node);
+      const member = roster.members().find(({ presence }) => presence.card.name === node);
+      // A node that reconnects is live at once, with the presence from its shutdown.
+      const isReady = member?.live && member.presence.ready && !member.presence.draining;
       if (isReady) resolve(monotonicMs());
     }),
   );
