@@ -17,7 +17,7 @@ interface PendingRead {
 
 /** Requests in one message. With more, the threads wait for each other; with fewer, messages cost more than they save. */
 const MAX_BATCH_SIZE = 16;
-/** Size of a pooled shared buffer for the bodies of one message. A larger batch gets a one-off buffer. */
+/** Size of a pooled shared buffer for the bodies of one message. */
 const SLAB_BYTES = 512 * 1024;
 const MAX_POOLED_SLABS = 8;
 
@@ -27,6 +27,8 @@ export class ReaderThread {
   readonly #parts: ReaderThreadParts;
   readonly #slabs: SharedArrayBuffer[] = [];
   readonly #inFlight: { readonly reads: readonly PendingRead[]; readonly slab: SharedArrayBuffer }[] = [];
+  /** For larger batches. Reused, because a shared buffer is freed only after both threads have collected it. */
+  #largeSlab: SharedArrayBuffer | undefined;
   #batch: PendingRead[] = [];
   #isEnded = false;
 
@@ -62,15 +64,24 @@ export class ReaderThread {
     this.#batch = [];
     const requests = reads.map(({ request }) => request);
     const bytes = sumBy(requests, ({ body }) => body.length);
-    const slab = (bytes <= SLAB_BYTES && this.#slabs.pop()) || new SharedArrayBuffer(Math.max(bytes, SLAB_BYTES));
+    const slab = this.#takeSlab(bytes);
     this.#inFlight.push({ reads, slab });
     this.#worker.postMessage(packReads(requests, this.#parts.options(), slab));
+  }
+
+  #takeSlab(bytes: number): SharedArrayBuffer {
+    if (bytes <= SLAB_BYTES) return this.#slabs.pop() ?? new SharedArrayBuffer(SLAB_BYTES);
+    const slab = this.#largeSlab;
+    this.#largeSlab = undefined;
+    // Rounded up, so that slightly larger batches fit too.
+    return slab && slab.byteLength >= bytes ? slab : new SharedArrayBuffer(2 ** Math.ceil(Math.log2(bytes)));
   }
 
   #handleResults(results: ReadResults): void {
     const sent = this.#inFlight.shift();
     if (sent === undefined) return;
-    if (sent.slab.byteLength === SLAB_BYTES && this.#slabs.length < MAX_POOLED_SLABS) this.#slabs.push(sent.slab);
+    if (sent.slab.byteLength > SLAB_BYTES) this.#largeSlab = sent.slab;
+    else if (this.#slabs.length < MAX_POOLED_SLABS) this.#slabs.push(sent.slab);
     for (const [i, delivery] of unpackResults(results).entries()) sent.reads[i]?.resolve(delivery);
   }
 
