@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
 import { mock } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -67,7 +68,8 @@ async function compareStores(): Promise<void> {
   const start = () => BenchMesh.start({ nodes: [ORCHESTRATOR, GENERAL], overrides: ONE_TASK_EACH });
   await using empty = await start();
   await using full = await start();
-  const storeMib = async () => (await measureDirectory(full.dataDir(ORCHESTRATOR.name))).bytes / 2 ** 20;
+  const store = join(full.dataDir(ORCHESTRATOR.name), 'store');
+  const storeMib = async () => (await measureDirectory(store)).bytes / 2 ** 20;
   while ((await storeMib()) < STORE_MIB) await full.node(ORCHESTRATOR.name).ask('append', FILLING);
   await untilQuiet(full.nodes.map(({ pid }) => pid));
   await delay(REST_MS);
