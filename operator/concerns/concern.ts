@@ -162,6 +162,8 @@ export interface ConcernFacts {
     readonly issuerLeftMs?: number;
     /** The org of that key. */
     readonly issuerOrg?: string;
+    /** Ids of the issuing keys that it has replaced, and that should be revoked by now. */
+    readonly unrevokedKeys?: readonly string[];
   };
   /** Present on an orchestrator whose policy names other orgs. */
   readonly partners?: PartnerFacts;

@@ -62,7 +62,7 @@ function describeExpiry(why: string, fix: string, { credential, revocations }: C
 
 export function checkIssuingKey({ credential, revocations }: ConcernFacts): Concern[] {
   const { issuerLeftMs: leftMs = ISSUER_EXPIRY_WARNING_MS } = credential ?? {};
-  if (leftMs >= ISSUER_EXPIRY_WARNING_MS) return [];
+  if (leftMs >= ISSUER_EXPIRY_WARNING_MS) return checkReplacedKeys(credential?.unrevokedKeys);
   const fix =
     'Run `mindmesh org issuer` on the machine with the root key, and copy the new issuing key, which lasts ten years, to each issuer: see docs/credentials.md#rotate-the-issuing-key.';
   if (leftMs > 0) return [warning('org', `the issuing key expires in ${formatRemaining(leftMs, DAY_MS, 'day')}`, fix)];

@@ -144,7 +144,7 @@ export function listRejections({ mesh, revoked }: Core): ConcernFacts['rejection
 function collectCredentialFacts({ membership, runtime }: Core): Pick<ConcernFacts, 'credential'> {
   const facts = membership.facts();
   if (facts === undefined) return {};
-  const { org, problem, fix, endsAt, issuerEndsAt, issuerOrg } = facts;
+  const { org, problem, fix, endsAt, issuerEndsAt, issuerOrg, unrevokedKeys } = facts;
   const now = runtime.wall();
   return {
     credential: {
@@ -152,6 +152,7 @@ function collectCredentialFacts({ membership, runtime }: Core): Pick<ConcernFact
       ...(endsAt !== undefined && { leftMs: endsAt - now }),
       problem,
       fix,
+      unrevokedKeys,
       ...(issuerEndsAt !== undefined && { issuerLeftMs: issuerEndsAt - now, issuerOrg }),
     },
   };

@@ -165,6 +165,11 @@ const cases: readonly Case[] = [
     expected: [['warning', 'org', /issuing key expires in 13 days/]],
   },
   {
+    id: 'a replaced issuing key is not revoked',
+    facts: { credential: { org: 'acme', leftMs: 24 * HOUR, unrevokedKeys: ['old'] } },
+    expected: [['warning', 'org', /1 replaced issuing key can still issue/]],
+  },
+  {
     id: 'a model is shut down soon',
     facts: {
       self: generalCard,
