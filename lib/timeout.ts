@@ -32,3 +32,29 @@ export async function abortable<T>(work: Promise<T>, signal: AbortSignal): Promi
     signal.removeEventListener('abort', abort);
   }
 }
+
+export interface Deadline {
+  readonly ms: number;
+  readonly signal?: AbortSignal;
+  /** Creates the error for a timeout or a cancel. Default: a plain `Error`. */
+  readonly late?: (reason: string) => Error;
+}
+
+/** Aborts the work and rejects at the deadline or when the caller cancels, even if the work ignores its signal. */
+export async function runWithTimeout<T>(
+  work: (signal: AbortSignal) => Promise<T>,
+  { ms, signal, late = (reason) => new Error(reason) }: Deadline,
+  timers: Timers,
+): Promise<T> {
+  const controller = new AbortController();
+  const cancelTimer = timers.after(ms, () => controller.abort(late(`no answer within ${ms} ms`)));
+  const onAbort = () => controller.abort(late('the call was aborted'));
+  signal?.addEventListener('abort', onAbort, { once: true });
+  if (signal?.aborted) onAbort();
+  try {
+    return await abortable(work(controller.signal), controller.signal);
+  } finally {
+    cancelTimer();
+    signal?.removeEventListener('abort', onAbort);
+  }
+}

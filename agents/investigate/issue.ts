@@ -1,8 +1,9 @@
+import { runWithTimeout } from '../../lib/timeout.ts';
 import { sharedKey } from '../../protocols/effects/effects.ts';
 import { errorMessage, hasCategory } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { DAY_MS } from '../../protocols/time.ts';
-import { type Analysis, runWithTimeout } from '../../roles/general/workflow/analysis.ts';
+import type { Analysis } from '../../roles/general/workflow/analysis.ts';
 import type { TaskContext } from '../../roles/general/workflow/workflow.ts';
 import { isPrivateRepository } from '../../roles/policy/allowed-tools.ts';
 import { shutdownError } from '../../roles/policy/failure.ts';
@@ -51,7 +52,7 @@ export async function openAlertIssue(
   if (repository === undefined || assignment === undefined || !isWorthIt) return undefined;
   if (forge === undefined || effects?.serves('issue') !== true)
     return `No issue was opened in ${repository}. Set effects.issues to "on" in the configuration of ${parts.self.name}.`;
-  const limits = { ms: ISSUE_TIMEOUT_MS, signal: task.signal, late: (problem: string) => new Error(problem) };
+  const limits = { ms: ISSUE_TIMEOUT_MS, signal: task.signal };
   try {
     const open = (signal: AbortSignal) =>
       ensureIssue(analysis, { repository, step, assignment, effects, forge, signal });

@@ -1,6 +1,6 @@
+import { runWithTimeout } from '../../lib/timeout.ts';
 import { errorMessage } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
-import { runWithTimeout } from '../../roles/general/workflow/analysis.ts';
 import type { PromptDocument, TaskContext } from '../../roles/general/workflow/workflow.ts';
 import type { Forge } from '../../roles/ports/forge/forge.ts';
 import type { FileLink } from '../../roles/ports/forge/platform.ts';
@@ -65,7 +65,7 @@ export async function loadRunbook(
     return skip(`its repository is not listed. Add ${repository} to alerts.runbooks on ${self.name}.`);
   if (forge === undefined)
     return skip(`${self.name} has no forge credential. Set github.token, or gitea.url and gitea.token, there.`);
-  const limits = { ms: FORGE_TIMEOUT_MS, signal, late: (problem: string) => new Error(problem) };
+  const limits = { ms: FORGE_TIMEOUT_MS, signal };
   const file = await runWithTimeout((within) => fetchRunbook(link, forge, within), limits, runtime).catch(
     (error: unknown) => ({ problem: `cannot read ${repository}: ${errorMessage(error)}` }),
   );

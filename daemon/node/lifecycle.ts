@@ -1,4 +1,4 @@
-import { withTimeout } from '../../lib/timeout.ts';
+import { runWithTimeout } from '../../lib/timeout.ts';
 import { errorMessage, hasCode } from '../../protocols/errors.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import { SYSTEM_TIMERS } from '../network/timers.ts';
@@ -76,18 +76,13 @@ async function stopAll(started: LifecycleStep[], log: Logger, stopMs: number): P
   const deadline = performance.now() + stopMs;
   for (const step of started.splice(0).reverse()) {
     try {
-      await withDeadline(step.stop?.(), Math.max(MIN_STEP_TIMEOUT_MS, deadline - performance.now()));
+      const ms = Math.round(Math.max(MIN_STEP_TIMEOUT_MS, deadline - performance.now()));
+      const late = () => new Error(`timed out after ${ms} ms`);
+      await runWithTimeout(async () => step.stop?.(), { ms, late }, SYSTEM_TIMERS);
     } catch (error) {
       log.warn({ step: step.name, problem: errorMessage(error) }, 'stop failed; continuing the shutdown');
     }
   }
-}
-
-async function withDeadline(work: Promise<void> | void, ms: number): Promise<void> {
-  if (work === undefined) return;
-  await withTimeout(SYSTEM_TIMERS, ms, work, () => {
-    throw new Error(`timed out after ${Math.round(ms)} ms`);
-  });
 }
 
 /** Exit code after a second signal, as shells report SIGINT. */

@@ -1,5 +1,5 @@
 import { BoundedMap } from '../../lib/bounded-map.ts';
-import { withTimeout } from '../../lib/timeout.ts';
+import { runWithTimeout } from '../../lib/timeout.ts';
 import type { SubjectFinding } from '../../protocols/api/results.ts';
 import { errorMessage } from '../../protocols/errors.ts';
 import type { Forge } from '../../roles/ports/forge/forge.ts';
@@ -63,12 +63,8 @@ export class CodeQuotes {
     if (forge === undefined) return { codeProblem: 'this node has no credentials for the forge' };
     // A model wrote the path, and it becomes part of a URL.
     if (file.path.split(/[\\/]/).includes('..')) return { codeProblem: 'the path is outside the repository' };
-    const timeout = new AbortController();
-    // A request that is waiting for a rate limit to reset ignores its signal, so aborting is not enough.
-    const found = await withTimeout(runtime, TIMEOUT_MS, forge.file(file, timeout.signal), () => {
-      timeout.abort();
-      throw new Error('the request to the forge timed out');
-    });
+    const late = () => new Error('the request to the forge timed out');
+    const found = await runWithTimeout((signal) => forge.file(file, signal), { ms: TIMEOUT_MS, late }, runtime);
     const code = found && quoteLines(redact(found.text), line, line);
     return code ? { code } : { codeProblem: 'the line was not found on the forge' };
   }

@@ -1,8 +1,8 @@
+import { runWithTimeout } from '../../../lib/timeout.ts';
 import * as z from 'zod';
 import { isCodeTool } from '../../../protocols/manifest.ts';
 import { isSingleRepository } from '../../../protocols/repositories/repository-pattern.ts';
 import { type CodeRead, CodeReadSchema } from '../../../protocols/work/code-read.ts';
-import { runWithTimeout } from '../../../roles/general/workflow/analysis.ts';
 import type { PromptDocument, StepResult, TaskContext, Workflow } from '../../../roles/general/workflow/workflow.ts';
 import { readAlertLabels, readAlertRepository } from '../../../roles/policy/alerts.ts';
 import { resolveManifest } from '../../context/prompts/manifests.ts';
@@ -52,7 +52,7 @@ async function loadMatchingNames(
   const isGranted = resolveManifest(general, manifests).tools.some(isCodeTool);
   if (!sources || !model || !assignment || !isGranted || readAlertRepository(event) !== undefined) return [];
   const { eventId, slot } = assignment;
-  const limits = { ms: NAMES_WAIT_MS, signal, late: (problem: string) => new Error(problem) };
+  const limits = { ms: NAMES_WAIT_MS, signal };
   // After a failure, or from a node of an earlier release, the model still gets the pattern.
   const expand = async (repository: string) => {
     const ask = (within: AbortSignal) => sources.read({ eventId, slot, repository, query: {} }, within);

@@ -1,9 +1,9 @@
+import { runWithTimeout } from '../../../lib/timeout.ts';
 import { plural } from '../../../lib/plural.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import { MINUTE_MS } from '../../../protocols/time.ts';
 import type { SourceReply } from '../../../protocols/wire/source-frames.ts';
-import { runWithTimeout } from '../../../roles/general/workflow/analysis.ts';
 import { MAX_LISTED_REPOSITORIES } from '../../../roles/ports/forge/platform.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { matchesRepository } from '../../../roles/text/patterns/glob.ts';
@@ -46,11 +46,7 @@ export class PatternMatches {
   /** Continues if the caller stops waiting, so that the next one gets the names from a slow forge. */
   async #load(pattern: string): Promise<SourceReply> {
     const { self, runtime, listRepositories } = this.#parts;
-    const limits = {
-      ms: CODE_READ_TIMEOUT_MS,
-      signal: new AbortController().signal,
-      late: (problem: string) => new Error(problem),
-    };
+    const limits = { ms: CODE_READ_TIMEOUT_MS };
     const repositories = (await runWithTimeout((signal) => listRepositories(pattern, signal), limits, runtime))
       .map((name) => name.toLowerCase())
       .filter((name) => matchesRepository(pattern, name) && servesRepository(self, name))

@@ -1,7 +1,7 @@
+import { runWithTimeout } from '../../../lib/timeout.ts';
 import { asMeshError } from '../../../protocols/errors.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import type { SourceReply } from '../../../protocols/wire/source-frames.ts';
-import { runWithTimeout } from '../../../roles/general/workflow/analysis.ts';
 import type { GitReader } from '../../../roles/ports/code/git-reader.ts';
 import type { OwnCommits } from '../../../roles/ports/code/own-commits.ts';
 import type { Forge } from '../../../roles/ports/forge/forge.ts';
@@ -45,7 +45,7 @@ export async function readCode(
 ): Promise<SourceReply> {
   const { self, redact, runtime } = parts;
   if (!servesRepository(self, repository)) return refuseUnlisted(repository, self.name);
-  const limits = { ms: CODE_READ_TIMEOUT_MS, signal, late: (problem: string) => new Error(problem) };
+  const limits = { ms: CODE_READ_TIMEOUT_MS, signal };
   try {
     return await runWithTimeout((within) => execute(repository, query, within, parts), limits, runtime);
   } catch (error) {

@@ -1,8 +1,8 @@
+import { runWithTimeout } from '../../../lib/timeout.ts';
 import * as z from 'zod';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import { MINUTE_MS } from '../../../protocols/time.ts';
 import type { Judgement, Verdict } from '../../../protocols/work/verdicts.ts';
-import { runWithTimeout } from '../../../roles/general/workflow/analysis.ts';
 import type { ChangedFile, CommitRange, Forge, IssueRef } from '../../../roles/ports/forge/forge.ts';
 import type { Model, OutputFormat, Spender } from '../../../roles/ports/models/model.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';

@@ -1,8 +1,8 @@
+import { runWithTimeout } from '../../../lib/timeout.ts';
 import { hasCode, MeshError } from '../../../protocols/errors.ts';
 import { buildSlotId } from '../../../protocols/ids.ts';
 import { orgUsageAccount } from '../../../protocols/orgs/lent-work.ts';
 import { type AssumedContext, CONTEXT_FULL, type ContextFull } from '../../../protocols/work/context-window.ts';
-import { runWithTimeout } from '../../../roles/general/workflow/analysis.ts';
 import type { AuditedAction, TaskContext } from '../../../roles/general/workflow/workflow.ts';
 import { shutdownError } from '../../../roles/policy/failure.ts';
 import {

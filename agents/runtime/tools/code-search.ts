@@ -1,6 +1,5 @@
-import { withTimeout } from '../../../lib/timeout.ts';
+import { runWithTimeout, withTimeout } from '../../../lib/timeout.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import { runWithTimeout } from '../../../roles/general/workflow/analysis.ts';
 import type { Retrieval, SearchHit } from '../../../roles/ports/code/retrieval.ts';
 import type { SourceRef, Sources } from '../../../roles/ports/code/sources.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
@@ -43,7 +42,7 @@ export class IndexedCodeSearch implements CodeSearch {
     this.#parts = parts;
   }
 
-  /** @param signal also ends the indexing; an agent's signal is aborted when the node shuts down */
+  /** @param signal also ends the indexing; an agent's signal is aborted when its task is stopped */
   async search(
     target: SearchTarget,
     question: SearchQuery,

@@ -1,4 +1,5 @@
 import { sleep } from '../../../lib/sleep.ts';
+import { runWithTimeout } from '../../../lib/timeout.ts';
 import { asMeshError, errorMessage, MeshError } from '../../../protocols/errors.ts';
 import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
 import { backoffMs } from '../../policy/backoff.ts';
@@ -47,10 +48,9 @@ export class GiteaCompleter implements Completer {
   async #completeInTime({ partial, written: _stale, ...delivery }: EventDelivery): Promise<Deliveries> {
     if (partial === undefined) return [delivery];
     const { runtime } = this.#parts;
-    const deadline = new AbortController();
-    const cancel = runtime.after(DEADLINE_MS, () => deadline.abort(new Error(`no response within ${DEADLINE_MS} ms`)));
+    const lookUp = (signal: AbortSignal) => this.#retry(() => this.#lookUp(delivery, partial, signal), signal);
     try {
-      const acts = await this.#retry(() => this.#lookUp(delivery, partial, deadline.signal), deadline.signal);
+      const acts = await runWithTimeout(lookUp, { ms: DEADLINE_MS }, runtime);
       const [first = delivery, ...others] = acts.flatMap((act, i) => toDelivery(act, delivery, i === 0) ?? []);
       return [first, ...others];
     } catch (error) {
@@ -58,8 +58,6 @@ export class GiteaCompleter implements Completer {
       const facts = { eventId: delivery.event.id, problem: errorMessage(error), fix };
       runtime.log.warn(facts, 'cannot fetch the details of a Gitea event; treating its author as untrusted');
       return [markIncomplete(delivery)];
-    } finally {
-      cancel();
     }
   }
 

@@ -1,7 +1,6 @@
 import * as z from 'zod';
 import { type ProposalText, ProposalTextSchema } from '../../../protocols/work/proposal.ts';
 import { type Result, ResultSchema, type Usage } from '../../../protocols/work/result.ts';
-import type { Runtime } from '../../ports/runtime.ts';
 import type { ChangeClaim } from './change-claim.ts';
 
 /** The part of a result that the model or the rules determine. */
@@ -80,29 +79,4 @@ export function createNoteAnalysis(summary: string): Analysis {
     engine: 'offline-rules',
     usage: NO_USAGE,
   };
-}
-
-/** Rejects with the error from `late` on timeout or abort, even if the work ignores both. */
-export function runWithTimeout<T>(
-  work: (signal: AbortSignal) => Promise<T>,
-  options: { readonly ms: number; readonly signal: AbortSignal; readonly late: (reason: string) => Error },
-  runtime: Pick<Runtime, 'after'>,
-): Promise<T> {
-  const controller = new AbortController();
-  return new Promise<T>((resolve, reject) => {
-    const end = (reason: string) => {
-      const error = options.late(reason);
-      controller.abort(error);
-      reject(error);
-    };
-    const cancel = runtime.after(options.ms, () => end(`no answer within ${options.ms} ms`));
-    const onAbort = () => end('the call was aborted');
-    options.signal.addEventListener('abort', onAbort, { once: true });
-    const cleanUp = () => {
-      cancel();
-      options.signal.removeEventListener('abort', onAbort);
-    };
-    if (options.signal.aborted) onAbort();
-    work(controller.signal).then(resolve, reject).finally(cleanUp);
-  });
 }
