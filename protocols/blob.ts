@@ -1,8 +1,7 @@
 import * as z from 'zod';
 
 /**
- * A body too large for a record is stored as a blob, named by its content (L2). The record has the name, and nodes that
- * need the body fetch it.
+ * A body too large for a record is stored as a blob, named by its content (L2). The record has the name.
  */
 export const BlobNameSchema = z
   .string()

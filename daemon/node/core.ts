@@ -8,7 +8,6 @@ import { errorMessage } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
 import { SOURCES } from '../../protocols/names.ts';
 import { type GeneralLoad, type Health, NODE_LEVEL, type NodeCard } from '../../protocols/presence.ts';
-import { BodyReplicator } from '../../roles/aggregator/body-replicator.ts';
 import { withPolls } from '../../roles/aggregator/poll/polled-repositories.ts';
 import { Announcer } from '../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../roles/membership/roster.ts';
@@ -23,6 +22,7 @@ import { Replica } from '../../roles/replica/replica.ts';
 import { Retention } from '../../roles/replica/retention/retention.ts';
 import { StallWatch } from '../../roles/replica/stall-watch.ts';
 import { BlobSync } from '../../roles/replica/sync/blob-sync.ts';
+import { BodySync } from '../../roles/replica/sync/body-sync.ts';
 import { LogSync } from '../../roles/replica/sync/log-sync.ts';
 import { Readiness } from '../../roles/replica/sync/readiness.ts';
 import { listRecordPositions } from '../../roles/replica/tables/record-positions.ts';
@@ -90,8 +90,7 @@ export interface Core extends OrgMembership {
   readonly logSync: LogSync;
   readonly retention: Retention;
   readonly blobs: Blobs;
-  /** Only aggregators have one. */
-  readonly bodies: BodyReplicator | undefined;
+  readonly bodies: BodySync;
   readonly platform: Platforms;
   /** Tested before the card is written, which announces it. */
   readonly sandbox: ComposedSandbox;
@@ -208,18 +207,16 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
     roster.members().some((member) => member.peer === peer && member.presence.card.org === card.org);
   const others = () => roster.members().flatMap(({ peer }) => (peer === card.peer ? [] : [peer]));
   const liveMembers = () => roster.members().flatMap(({ peer, live }) => (live && peer !== card.peer ? [peer] : []));
-  const logSync = new LogSync(
-    { self: identity.peer },
-    { replica, mesh, runtime, meter: metrics, isOfOrg, members: others, liveMembers },
-  );
-  roster.onChange(() => logSync.onOrgChanged());
   const writersOf = (eventId: EventId) =>
     listRecordPositions(eventId, tables).flatMap(({ origin }) => (origin === identity.peer ? [] : [origin]));
   const blobs = new BlobSync({ store: store.blobs, mesh, runtime, writersOf });
+  const bodies = new BodySync({ blobs, runtime });
+  const logSync = new LogSync(
+    { self: identity.peer },
+    { replica, bodies, mesh, runtime, meter: metrics, isOfOrg, members: others, liveMembers },
+  );
+  roster.onChange(() => logSync.onOrgChanged());
   if (card.roles.includes('orchestrator')) replicateKeys(replica, blobs);
-  const bodies = card.roles.includes('aggregator')
-    ? new BodyReplicator({ journal: replica, blobs, store: store.blobs, tables, runtime })
-    : undefined;
   const isMember = (peer: PeerId) => roster.members().some((member) => member.peer === peer);
   const isAlone = peers.length + mesh.sources().length === 0;
   const readiness = new Readiness(isAlone ? { aloneMs: 0 } : {}, {
@@ -354,7 +351,6 @@ export function buildCoreSteps(core: Core): {
       { name: 'roster', stop: () => roster.stop() },
       { name: 'mesh', start: () => mesh.start(), stop: () => mesh.stop() },
       { name: 'dispatch', stop: () => dispatcher.stop() },
-      { name: 'bodies', start: () => core.bodies?.start() },
       { name: 'replication', start: () => logSync.start(), stop: () => logSync.stop() },
       { name: 'retention', start: () => retention.start(), stop: () => retention.stop() },
       { name: 'presence', start: () => announcer.start(), stop: () => announcer.stop() },

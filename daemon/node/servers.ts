@@ -162,10 +162,8 @@ function createOps(core: Core): OpsApi {
           ? `${plural(logSync.stats().behind, 'log is', 'logs are')} behind`
           : 'the store is damaged';
       const revoked = findOwnRevocation(core) ? [{ name: 'org', ok: false, detail: 'this node is revoked' }] : [];
-      const isCopying = isReady() && core.bodies?.isCaughtUp() === false;
-      const bodies = isCopying ? [{ name: 'bodies', ok: false, detail: 'copying large webhook bodies' }] : [];
       const disk = core.stalls.state === 'stalled' ? [{ name: 'disk', ok: false, detail: 'the disk has stalled' }] : [];
-      return [...revoked, ...disk, { name: 'log', ok: isReady(), ...(!isReady() && { detail }) }, ...bodies];
+      return [...revoked, ...disk, { name: 'log', ok: isReady(), ...(!isReady() && { detail }) }];
     },
     metrics,
   };

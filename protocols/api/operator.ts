@@ -150,7 +150,7 @@ export const StatusViewSchema = z.object({
   /** Logs of the org that this node holds. */
   log: z.object({ epoch: z.string(), logs: z.int(), records: z.int(), own: z.int(), unreadable: z.int() }),
   events: z.object({ total: z.int(), open: z.int() }),
-  /** Large webhook bodies that this aggregator is still copying from others. Absent if there are none. */
+  /** Large webhook bodies that this node is still copying from others. Absent if there are none. */
   pendingBodies: z.int().optional(),
   generals: z.array(GeneralLoadSchema),
   /** Megabytes of resident memory. */

@@ -18,8 +18,6 @@ export const MESH_ROWS = {
   ids: z.object({ ...positionFields, at, kind: KindSchema }),
   /** Hash of an action on the forge → events that report it. Several webhooks or aggregators may report one action. */
   acts: z.array(EventIdSchema),
-  /** Id of a truncated event → the blob with its whole body. */
-  bodies: BlobNameSchema,
   /** Subject of a group of alerts → its state in the newest event. */
   alert_groups: z.object({
     ...positionFields,

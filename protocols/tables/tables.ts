@@ -30,7 +30,6 @@ export const SUMMARY_TABLES = Object.keys(SUMMARY_ROWS) as readonly TableName[];
 /** Tables whose keys are event ids. Their rows expire with the event. */
 export const EVENT_TABLES: readonly TableName[] = [
   'facts',
-  'bodies',
   'open',
   'settled',
   'reopened',

@@ -7,7 +7,6 @@ import { SESSION_STATE_BYTES } from '../../protocols/records/record.ts';
 import { CATCH_UP_WINDOW } from '../../protocols/wire/log-sync.ts';
 import { LEASE_MS, MAX_ATTEMPTS, RUNNING_INTERVAL_MS } from '../../protocols/work/dispatch.ts';
 import { REPLICATION_TIMEOUT_MS } from '../../roles/aggregator/aggregator.ts';
-import { BODY_WAIT_MS } from '../../roles/aggregator/body-replicator.ts';
 import { DRAIN_MS } from '../../roles/general/general.ts';
 import { FAILURE_THRESHOLD, PROBE_INTERVAL_MS } from '../../roles/general/tasks/breaker.ts';
 import { MAX_RESUMES } from '../../roles/general/workflow/session.ts';
@@ -15,6 +14,7 @@ import { CARD_TTL_MS } from '../../roles/orchestrator/cluster-view.ts';
 import { BACKOFF_CAP_MS } from '../../roles/policy/backoff.ts';
 import { AGEING_MS } from '../../roles/policy/priority.ts';
 import { FORMER_TTL_MS, REPLACED_TTL_MS } from '../../roles/replica/retention/expire-nodes.ts';
+import { PART_TIMEOUT_MS } from '../../roles/replica/sync/blob-sync.ts';
 import { MAX_LINKS } from '../../roles/replica/sync/choose-links.ts';
 import { ANSWER_TIMEOUT_MS, UNREACHABLE_TIMEOUT_MS } from '../../roles/replica/sync/floor-wait.ts';
 import { MAX_PEER_HOLD_MS } from '../../roles/replica/sync/peer-progress.ts';
@@ -47,9 +47,9 @@ export const MESH_LIMITS: readonly LimitTopic[] = [
         'The node logs a warning.',
       ],
       [
-        'Wait of a starting aggregator for large webhook bodies',
-        duration(BODY_WAIT_MS),
-        'The node becomes ready, and keeps trying. A rollout without volumes then loses the bodies that only the previous Pod has.',
+        'Wait for the next part of a blob',
+        duration(PART_TIMEOUT_MS),
+        'The transfer fails. A webhook body is requested again, and its record waits for it.',
       ],
       [
         'Silence on a connection',

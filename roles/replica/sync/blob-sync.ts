@@ -1,8 +1,9 @@
 import { type Attempt, findFirst } from '../../../lib/find-first.ts';
+import { KeyedMutex } from '../../../lib/keyed-mutex.ts';
 import { abortable } from '../../../lib/timeout.ts';
 import { type BlobKind, type BlobName, MAX_BLOB_BYTES } from '../../../protocols/blob.ts';
 import { computeBlobName } from '../../../protocols/blob-name.ts';
-import { asMeshError, errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { asMeshError, errorMessage, hasCode, MeshError } from '../../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import { PROTOCOLS } from '../../../protocols/names.ts';
 import { timestamp } from '../../../protocols/time.ts';
@@ -34,6 +35,8 @@ export const BLOB_PATIENCE_MS = 1_000;
 export class BlobSync implements Blobs {
   readonly #parts: BlobSyncParts;
   readonly #pulling = new Map<BlobName, Promise<Uint8Array>>();
+  /** Several links may deliver the record that names a blob. */
+  readonly #copying = new KeyedMutex();
 
   /** Starts serving the protocol immediately. */
   constructor(parts: BlobSyncParts) {
@@ -59,11 +62,36 @@ export class BlobSync implements Blobs {
     return pulling;
   }
 
+  /**
+   * Stores a blob that a peer should have, from that peer or another connected one. Resolves to false if the peer has no
+   * intact copy, and no other was found.
+   * @throws if the transfer from that peer fails
+   */
+  copy(name: BlobName, eventId: EventId, holder: PeerId): Promise<boolean> {
+    const { store, mesh } = this.#parts;
+    return this.#copying.run(name, async () => {
+      if ((await store.getPart(name, 0)) !== undefined) return true;
+      const { body, errors } = await this.#download(name, [...new Set([holder, ...mesh.connected()])]);
+      if (body !== undefined) await this.#store(name, body, { eventId });
+      else if (errors.has(holder) && !hasCode(errors.get(holder), 'frame-malformed')) throw errors.get(holder);
+      return body !== undefined;
+    });
+  }
+
   async #pull(name: BlobName, owner: BlobOwner): Promise<Uint8Array> {
+    const { body } = await this.#download(name, this.#listSources(owner.eventId));
+    if (body === undefined) throw new MeshError('blob-missing', { blob: name });
+    await this.#store(name, body, owner);
+    return body;
+  }
+
+  async #download(name: BlobName, sources: readonly PeerId[]) {
     const { runtime } = this.#parts;
-    const body = await findFirst(runtime, BLOB_PATIENCE_MS, this.#listSources(owner.eventId), (peer, attempt) =>
+    const errors = new Map<PeerId, unknown>();
+    const body = await findFirst(runtime, BLOB_PATIENCE_MS, sources, (peer, attempt) =>
       this.#pullFrom(peer, name, attempt).catch((error: unknown) => {
         if (attempt.signal.aborted) return undefined;
+        errors.set(peer, error);
         runtime.log.warn(
           { peer, blob: name, code: asMeshError(error).code, problem: errorMessage(error) },
           'cannot fetch a blob; trying the remaining peers',
@@ -71,9 +99,7 @@ export class BlobSync implements Blobs {
         return undefined;
       }),
     );
-    if (body === undefined) throw new MeshError('blob-missing', { blob: name });
-    await this.#store(name, body, owner);
-    return body;
+    return { body, errors };
   }
 
   /** Writers are the most likely to have the blob, but a connected peer is cheaper to ask than a distant one. */

@@ -9,6 +9,7 @@ import type { Copies } from '../../ports/store/copies.ts';
 import { computePartition, digestPartitions } from '../log/heads.ts';
 import type { Replica } from '../replica.ts';
 import { getRow } from '../tables/rows.ts';
+import type { BodySync } from './body-sync.ts';
 import { CatchUpQueue } from './catch-up-queue.ts';
 import { MAX_LINKS } from './choose-links.ts';
 import { ExchangeTimer } from './exchange-timer.ts';
@@ -33,6 +34,8 @@ export interface LogSyncParts {
   readonly mesh: Mesh;
   readonly runtime: Runtime;
   readonly meter: Meter;
+  /** Default: records are stored without their bodies. */
+  readonly bodies?: BodySync;
   /** Selects the peers whose reports of having stored our log count (I1). Default: every peer that may connect. */
   readonly isOfOrg?: (peer: PeerId) => boolean;
   /** Returns the other members that this node has seen. Default: none. */
@@ -275,9 +278,10 @@ export class LogSync {
   }
 
   #createReceiver(peer: PeerId, onClosed: (receiver: LogReceiver) => void): LogReceiver {
-    const { replica, runtime, meter } = this.#parts;
+    const { replica, bodies, runtime, meter } = this.#parts;
     const receiver = new LogReceiver(peer, {
       replica,
+      bodies,
       meter,
       log: runtime.log,
       have: (wanted) => this.#buildHave(receiver, wanted),

@@ -9,6 +9,7 @@ import type { Batch } from '../../ports/store/disk.ts';
 import type { Floors } from '../log/floors.ts';
 import type { Replica } from '../replica.ts';
 import type { Floor } from '../tables/floor-credentials.ts';
+import type { BodySync } from './body-sync.ts';
 import type { FloorWait } from './floor-wait.ts';
 import { decodeLogFrame, encodeHave, encodeMore, type LogMessage } from './frames.ts';
 
@@ -27,6 +28,8 @@ export interface LogReceiverParts {
   readonly replica: Pick<Replica, 'apply' | 'lengthOf'> & {
     readonly floors: Pick<Floors, 'jump' | 'lacks' | 'onAnnounced'>;
   };
+  /** Default: records are stored without their bodies. */
+  readonly bodies?: Pick<BodySync, 'copyFor'>;
   readonly log: Logger;
   readonly meter: Meter;
   /** Returns what this node has: in the short form, in full, or only the open logs of some partitions. */
@@ -67,6 +70,7 @@ export class LogReceiver implements LinkHandler {
   /** Batches being written, in order of arrival. `caught-up` counts only once those before it are written. */
   readonly #pendingWrites = new Set<Promise<void>>();
   readonly #sendBacklog = new SendBacklog(MAX_UNSENT_FRAMES);
+  #isCopyingBodies = false;
   #frames = 0;
   #framesAtAsk = 0;
   /**
@@ -101,7 +105,7 @@ export class LogReceiver implements LinkHandler {
 
   /** Frames received so far, if the peer has yet to answer a `have` and this node is not busy with its records. */
   get awaited(): number | undefined {
-    return this.#asking && this.#pendingWrites.size === 0 ? this.#frames : undefined;
+    return this.#asking && this.#pendingWrites.size === 0 && !this.#isCopyingBodies ? this.#frames : undefined;
   }
 
   /** Origins that the last `have` excluded. */
@@ -157,7 +161,10 @@ export class LogReceiver implements LinkHandler {
   frame(bytes: Uint8Array): Promise<void> | undefined {
     this.#frames += 1;
     try {
-      this.#handle(decodeLogFrame(bytes, this.peer));
+      const message = decodeLogFrame(bytes, this.peer);
+      const copying = this.#parts.bodies?.copyFor(message.type === 'batch' ? message.batch.records : [], this.peer);
+      if (copying !== undefined) return this.#handleAfter(copying, message);
+      this.#handle(message);
     } catch (error) {
       this.#countRefusal(error);
       throw error;
@@ -169,6 +176,15 @@ export class LogReceiver implements LinkHandler {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#parts.onClosed();
+  }
+
+  /** The link is paused meanwhile, so batches stay in order. A failure ends it, and the batch is requested again. */
+  async #handleAfter(copying: Promise<void>, message: LogMessage): Promise<void> {
+    this.#isCopyingBodies = true;
+    await copying;
+    this.#isCopyingBodies = false;
+    if (!this.#isClosed) this.#handle(message);
+    await this.#sendBacklog.backpressure();
   }
 
   #handle(message: LogMessage): void {

@@ -1,5 +1,4 @@
 import { AGENTS } from './agents.ts';
-import { BODIES } from './bodies.ts';
 import { CONNECTIONS } from './connections.ts';
 import { DEFINITIONS } from './definitions.ts';
 import { EFFECTS } from './effects.ts';
@@ -19,7 +18,6 @@ import { DISTRIBUTIONS, FACTS, INBOX, SUBJECTS } from './work.ts';
 /** The tables that the mesh itself derives from the logs. Capabilities bring their own. */
 export const MESH_PROJECTIONS: readonly Projection[] = [
   EVENTS,
-  BODIES,
   REPOSITORIES,
   CONNECTIONS,
   FACTS,
