@@ -16,7 +16,7 @@ import { ExchangeTimer } from './exchange-timer.ts';
 import { FloorWait } from './floor-wait.ts';
 import { limitListedLogs } from './frames.ts';
 import { HeadsGossip } from './heads-gossip.ts';
-import { LinkManager, openReceiver } from './link-manager.ts';
+import { closeWhenSilent, LinkManager, openReceiver } from './link-manager.ts';
 import { PeerProgress } from './peer-progress.ts';
 import { PushWatch } from './push-watch.ts';
 import { LogReceiver } from './receiver.ts';
@@ -412,6 +412,7 @@ export class LogSync {
     if (this.#exchanges.has(peer)) return;
     const receiver = this.#createReceiver(peer, () => this.#exchanges.delete(peer));
     this.#exchanges.set(peer, receiver);
+    closeWhenSilent(receiver, this.#parts.runtime);
     openReceiver(receiver, this.#parts.mesh, () => this.#turn.request(receiver, () => receiver.ask()));
   }
 }
