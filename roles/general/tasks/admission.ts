@@ -45,7 +45,9 @@ export function admit(offer: Pick<Offer, 'general' | 'slot' | 'deadline'>, state
   if (offer.slot !== offer.general && offer.slot !== buildSlotId(offer.general, state.cluster)) {
     return refuse(`the task ${offer.slot} does not belong to cluster ${state.cluster}`);
   }
-  if (offer.deadline <= state.now) return refuse('the task arrived after its deadline for acceptance');
+  // This node's clock may be wrong, so only the owner ends a task at its deadline.
+  if (offer.deadline <= state.now)
+    return { type: 'refuse', reason: 'the task arrived after its deadline for acceptance', final: false };
   if (state.phase === 'starting') return { type: 'busy', retryAfterMs: STARTING_RETRY_MS };
   if (state.phase === 'crowded') return { type: 'busy', retryAfterMs: CROWDED_RETRY_MS };
   if (state.phase === 'draining') return { type: 'busy', retryAfterMs: DRAINING_RETRY_MS };

@@ -15,7 +15,7 @@ const ANSWER = JSON.stringify({ summary: 'Read.', findings: [], recommendations:
 const COMPLETION = JSON.stringify({ choices: [{ finish_reason: 'stop', message: { content: ANSWER } }] });
 const NODES = ONE_OF_EACH.map(({ name }) => name);
 
-for (const jumping of [['orchestrator'], NODES]) {
+for (const jumping of [['orchestrator'], ['general'], NODES]) {
   test(`host / situations / the clock of ${jumping.join(', ')} jumps a day ahead and back`, async (t) => {
     const dir = await mkdtemp(join(tmpdir(), 'mindmesh-clock-'));
     const setClocks = async (aheadMs: number, names = jumping) => {

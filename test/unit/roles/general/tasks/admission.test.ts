@@ -65,9 +65,9 @@ const CASES: readonly Case[] = [
     reply: refuse('the task security-general@dev does not belong to cluster prod-us'),
   },
   {
-    id: 'a deadline that has passed is refused for good',
+    id: 'a deadline that has passed is refused for now, because the clock may be wrong',
     offer: { deadline: NOW },
-    reply: refuse('the task arrived after its deadline for acceptance'),
+    reply: { type: 'refuse', reason: 'the task arrived after its deadline for acceptance', final: false },
   },
   { id: 'a node that starts is busy', state: { phase: 'starting' }, reply: busy(1_000) },
   { id: 'a node with too little room is busy', state: { phase: 'crowded' }, reply: busy(30_000) },
@@ -75,8 +75,8 @@ const CASES: readonly Case[] = [
   {
     id: 'a node that leaves still refuses what it could never accept',
     state: { phase: 'draining' },
-    offer: { deadline: 0 },
-    reply: refuse('the task arrived after its deadline for acceptance'),
+    offer: { slot: buildSlotId('metrics-general') },
+    reply: refuse('the task metrics-general does not belong to security-general'),
   },
 ];
 
