@@ -7,6 +7,7 @@ import { computeBlobName } from '../../protocols/blob-name.ts';
 import type { MeshError } from '../../protocols/errors.ts';
 import { EventIdSchema } from '../../protocols/ids.ts';
 import type { BlobMetadata, BlobPart, BlobStore } from '../../roles/ports/store/blobs.ts';
+import type { WriteWatch } from '../../roles/ports/store/disk.ts';
 import { toReadError, toWriteError } from './failures.ts';
 import { type FileBackedDatabase, isFileBacked, listTableFiles } from './files/live-files.ts';
 import { type Database, prefixUpperBound, type Sublevels } from './tables.ts';
@@ -27,6 +28,7 @@ type Batch = ReturnType<Database['batch']>;
 export interface LevelBlobsParts {
   readonly db: Database;
   readonly sublevels: Sublevels;
+  readonly stalls?: WriteWatch;
   /** Must be called after a failed write, which affects the whole database (L8). */
   readonly failed: (failure: MeshError) => void;
 }
@@ -138,7 +140,8 @@ export class LevelBlobs implements BlobStore {
 
   async #write(batch: Batch): Promise<void> {
     try {
-      await batch.write({ sync: true });
+      const written = batch.write({ sync: true });
+      await (this.#parts.stalls?.track(written) ?? written);
     } catch (error) {
       const failure = toWriteError(error, this.#dir);
       if (this.#parts.db.status === 'open') this.#parts.failed(failure);

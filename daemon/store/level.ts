@@ -82,7 +82,7 @@ export async function openStore({ dir }: StoreOptions, { runtime, stalls }: Stor
     disk,
     tables: new LevelTables(dir, { sublevels, absence, onDamage: damage.report }),
     damage,
-    blobs: new LevelBlobs(dir, { db, sublevels, failed }),
+    blobs: new LevelBlobs(dir, { db, sublevels, stalls, failed }),
     modelCache: (options, now) => new LevelModelCache(dir, options, { db, sublevels, now, failed }),
     check: async (verify) => {
       const files = await damage.verifyAll();
