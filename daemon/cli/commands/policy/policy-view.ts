@@ -1,6 +1,6 @@
 import { plural } from '../../../../lib/plural.ts';
 import type { Concern } from '../../../../protocols/api/operator.ts';
-import type { SharedEvent } from '../../../../protocols/orgs/border.ts';
+import type { PolicyExplanation } from '../../../orgs/explain-policy.ts';
 import { renderFacts } from '../../output/facts.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
@@ -25,18 +25,9 @@ export const policyTestRendering: Rendering<PolicyTestView> = {
   },
 };
 
-export interface PolicyDecisionView {
+export interface PolicyDecisionView extends PolicyExplanation {
   readonly direction: 'share' | 'accept';
   readonly org: string;
-  readonly allowed: boolean;
-  readonly rule?: string;
-  readonly needsApproval?: boolean;
-  readonly runs?: boolean;
-  readonly code?: boolean;
-  readonly diff?: boolean;
-  readonly reason?: string;
-  readonly fix?: string;
-  readonly leaves?: SharedEvent;
 }
 
 export const policyDecisionRendering: Rendering<PolicyDecisionView> = {

@@ -99,23 +99,28 @@ function LetterGroup({ cause, letters }: DeadLettersProps & { readonly cause: No
 
 function Letter({ letter, isMain }: { readonly letter: DeadLetter; readonly isMain: boolean }) {
   const { eventId, slot, attempts, at } = letter;
-  const target = { id: eventId, slot };
   return (
     <>
       <p class="quiet">
         after {count(attempts, 'attempt')}, <Ago at={at} /> · <a href={buildHref('events', eventId)}>view event</a>
       </p>
-      <div class="acts">
-        <ActionButton isMain={isMain} run={() => runAction('retry', target, `Retrying ${slot}.`)}>
-          Retry
-        </ActionButton>
-        <ActionButton
-          confirm="Removes the task from the dead-letter queue. It stays in the log."
-          run={() => runAction('drop', target, `Dropped ${slot}.`)}
-        >
-          Drop
-        </ActionButton>
-      </div>
+      <DeadLetterActions id={eventId} slot={slot} isMain={isMain} />
     </>
+  );
+}
+
+export function DeadLetterActions({ isMain, ...target }: { id: string; slot: string; isMain: boolean }) {
+  return (
+    <div class="acts">
+      <ActionButton isMain={isMain} run={() => runAction('retry', target, `Retrying ${target.slot}.`)}>
+        Retry
+      </ActionButton>
+      <ActionButton
+        confirm="Removes the task from the dead-letter queue. It stays in the log."
+        run={() => runAction('drop', target, `Dropped ${target.slot}.`)}
+      >
+        Drop
+      </ActionButton>
+    </div>
   );
 }

@@ -8,6 +8,7 @@ import type { Finding, Result } from '../../../../protocols/work/result.ts';
 import { runAction } from '../actions.ts';
 import { ActionButton } from '../parts/action-button.tsx';
 import { AskedQuestions } from '../parts/asked-questions.tsx';
+import { DeadLetterActions } from '../parts/dead-letters.tsx';
 import { Effects } from '../parts/effects.tsx';
 import { Fix } from '../parts/fix.tsx';
 import { count, formatElapsed } from '../parts/format.ts';
@@ -185,21 +186,7 @@ const FINAL_STATES: ReadonlySet<string> = new Set(['done', 'superseded', 'dead']
 
 function TaskActions({ eventId, task: { slot, state } }: Pick<EventTaskProps, 'eventId' | 'task'>) {
   const target = { id: eventId, slot };
-  if (state === 'dead') {
-    return (
-      <div class="acts">
-        <ActionButton isMain run={() => runAction('retry', target, `Retrying ${slot}.`)}>
-          Retry
-        </ActionButton>
-        <ActionButton
-          confirm="Removes the task from the dead-letter queue. It stays in the log."
-          run={() => runAction('drop', target, `Dropped ${slot}.`)}
-        >
-          Drop
-        </ActionButton>
-      </div>
-    );
-  }
+  if (state === 'dead') return <DeadLetterActions {...target} isMain />;
   if (FINAL_STATES.has(state)) return null;
   const order = (command: 'pause' | 'resume' | 'cancel', successText: string) => () =>
     runAction('orderSession', { ...target, order: command }, `${slot} ${successText}.`);
