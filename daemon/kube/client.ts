@@ -1,6 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import * as z from 'zod';
 import type { ClusterKind, ClusterLocation } from '../../roles/ports/node-tools.ts';
+import { deadlineSignal } from '../network/timers.ts';
 import type { PodProcess } from '../sandbox/pods.ts';
 import { clusterUnavailableError, toClusterError } from './cluster-errors.ts';
 import {
@@ -68,7 +69,7 @@ export interface KubeClientOptions {
 }
 
 /** Deadline for a complete response. A busy API server takes seconds. */
-const TIMEOUT_MS = 30_000;
+export const TIMEOUT_MS = 30_000;
 /** A read that gets 429 with Retry-After is repeated. Writes are not delayed: their callers retry, and hold leases. */
 export const MAX_THROTTLED_RETRIES = 3;
 export const MAX_RETRY_AFTER_MS = 5_000;
@@ -162,8 +163,7 @@ export class KubeClient {
   }
 
   async #request(method: Method, request: KubeRequest, body?: RequestBody): Promise<unknown> {
-    const deadline = AbortSignal.timeout(TIMEOUT_MS);
-    const signal = request.signal ? AbortSignal.any([request.signal, deadline]) : deadline;
+    const signal = deadlineSignal(TIMEOUT_MS, request.signal);
     const response = await this.#send(method, { ...request, signal }, body);
     try {
       return JSON.parse(await response.body.text());

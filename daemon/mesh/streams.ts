@@ -8,7 +8,7 @@ import type { Connections } from './connections.ts';
 import { StreamLink } from './link.ts';
 
 /** Negotiation takes two round trips. A peer that needs longer counts as unreachable. */
-const OPEN_DEADLINE_MS = 5_000;
+export const OPEN_DEADLINE_MS = 5_000;
 /** Each side keeps one stream for each protocol, and a few more while a broken one is replaced. */
 const MAX_STREAMS = 8;
 /** One stream for each browser connection: a page opens six, and a few WebSockets. */

@@ -178,9 +178,9 @@ export const StatusViewSchema = z.object({
 export type StatusView = z.infer<typeof StatusViewSchema>;
 
 /**
- * joining: catching up after its start · suspect: missed a heartbeat · offline: unreachable for so long that
- * others take over its work · left: shut down gracefully, or another node has its name now · banned: it or its
- * credential is revoked.
+ * joining: catching up after its start · suspect: missed a heartbeat, or cannot write · offline: unreachable for so
+ * long that others take over its work · left: shut down gracefully, or another node has its name now · banned: it or
+ * its credential is revoked.
  */
 const PeerStateSchema = z.enum(['joining', 'online', 'suspect', 'offline', 'left', 'banned']);
 export type PeerState = z.infer<typeof PeerStateSchema>;

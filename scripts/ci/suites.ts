@@ -70,10 +70,11 @@ const TABLE = {
     ],
   },
   host: {
-    about: 'small disks, proxies, shells, browsers, Prometheus, Alertmanager, the OpenTelemetry Collector, mcp-grafana',
+    about:
+      'small and frozen disks, proxies, shells, browsers, Prometheus, Alertmanager, the OpenTelemetry Collector, mcp-grafana',
     tests: ['host/'],
     tools: [
-      ...(['bwrap', 'cc', 'chromium', 'fish', 'go', 'ip', 'openssl', 'python3', 'zsh'] as const),
+      ...(['bwrap', 'cc', 'chromium', 'fish', 'go', 'ip', 'mkfs.ext4', 'openssl', 'python3', 'zsh'] as const),
       ...(['prometheus', 'prometheus-alertmanager', '/usr/lib/python3/dist-packages/pip'] as const),
     ],
   },
@@ -126,7 +127,7 @@ const TABLE = {
   releases: {
     about: 'each release in a mesh with this version, and upgrades from it',
     tests: inHost('upgrade', 'checkpoints/downgrade.', 'two-builds', 'asking', 'load-balancer'),
-    tools: ['bwrap', 'chromium', 'prometheus-alertmanager'],
+    tools: ['bwrap', 'chromium', 'mkfs.ext4', 'prometheus-alertmanager'],
   },
   year: { about: 'a mesh that nobody attends for a year; real processes at later dates', tests: ['year/'] },
   bench: {
@@ -163,6 +164,8 @@ const TABLE = {
     scripts: [
       'sim -- --seeds 20 --new 40',
       'sim -- --teeth',
+      'sim -- --stalls --seeds 30',
+      'sim -- --stalls --teeth',
       'sim -- --orgs 2 --seeds 1000',
       'sim -- --reviews --seeds 40',
       'sim -- --growth --seeds 100',

@@ -29,7 +29,6 @@ import { MAX_RETRY_AFTER_MS, MAX_THROTTLED_RETRIES } from '../../daemon/kube/cli
 import { TIMEOUT_MS as KUBE_TIMEOUT_MS, MAX_OBJECTS } from '../../daemon/kube/cluster-reader.ts';
 import { MAX_GROUP_VERSIONS } from '../../daemon/kube/discovery.ts';
 import { REFRESH_MS } from '../../daemon/mcp/client/connection.ts';
-import { TIMEOUT_MS as PROMETHEUS_TIMEOUT_MS } from '../../daemon/prometheus/prometheus.ts';
 import { TIMEOUT_MS as PATTERN_TIMEOUT_MS } from '../../daemon/search-lines.ts';
 import { DEFAULT_BOUNDS } from '../../daemon/workspace/diffs/git-clones.ts';
 import { MAX_OWN_DEPTH, MAX_RANGE_COMMITS } from '../../daemon/workspace/diffs/git-own-commits.ts';
@@ -134,7 +133,7 @@ export const ALERT_LIMITS: readonly LimitTopic[] = [
     limits: [
       ['Result of a tool', characters(MAX_NODE_RESULT_CHARS), 'Truncated. The result says what is omitted.'],
       ['Objects in a Kubernetes list', count(MAX_OBJECTS), 'The rest are not read.'],
-      ['Time for a Kubernetes request', duration(KUBE_TIMEOUT_MS), 'The call fails.'],
+      ['Time for a Kubernetes request of a tool', duration(KUBE_TIMEOUT_MS), 'The call fails.'],
       [
         'Kubernetes read that gets 429 with `Retry-After`',
         `${count(MAX_THROTTLED_RETRIES, 'retries')}, each after at most ${duration(MAX_RETRY_AFTER_MS)}`,
@@ -163,7 +162,6 @@ export const ALERT_LIMITS: readonly LimitTopic[] = [
       ],
       ['Searched part of a log line', characters(SEARCHED_LINE_CHARS), 'The rest is not searched.'],
       ['Uninterrupted run time of a log pattern', duration(PATTERN_TIMEOUT_MS), 'The pattern is rejected.'],
-      ['Time for a Prometheus request', duration(PROMETHEUS_TIMEOUT_MS), 'The call fails.'],
       ['Range of a Prometheus query', duration(MAX_RANGE_MINUTES * 60_000), 'The call is rejected.'],
       ['Age of the list of an MCP server’s tools', duration(REFRESH_MS), 'The list is refreshed in the background.'],
       [

@@ -36,11 +36,9 @@ import { MAX_LOST_JOBS } from '../../agents/runs/controller/reconcile.ts';
 import { ANSWER_DEADLINE_SHARE } from '../../agents/runtime/loop/budget.ts';
 import { MIN_TOKENS_FOR_TOOLS } from '../../agents/runtime/loop/think.ts';
 import { BROWSER_TOKEN_TTL_MS, MAX_ISSUED, MAX_ISSUED_PER_USER } from '../../daemon/http/auth/browser-tokens.ts';
-import { MAX_SILENCE_MS } from '../../daemon/kube/exec.ts';
 import { MAX_DISK_REQUEST_BYTES } from '../../daemon/kube/sandbox/manifest.ts';
-import { GIT_TIME_MS } from '../../daemon/workspace/git.ts';
 import { SANDBOX_ATTEMPTS } from '../../daemon/workspace/git-workspace.ts';
-import { IDLE_POD_MS, POD_REUSE_MS, PREPARE_MS } from '../../daemon/workspace/jobs/job-sandboxes.ts';
+import { IDLE_POD_MS, POD_REUSE_MS } from '../../daemon/workspace/jobs/job-sandboxes.ts';
 import { SERVICE_START_MS } from '../../daemon/workspace/jobs/pod.ts';
 import { LEASE_S } from '../../daemon/workspace/jobs/scripts.ts';
 import { LFS_BOUNDS } from '../../daemon/workspace/origin/lfs.ts';
@@ -201,14 +199,11 @@ export const DEVELOPER_LIMITS: readonly LimitTopic[] = [
       ],
       ['`services`', count(MAX_SERVICES), 'The setting is invalid.'],
       ['Start of a service', duration(SERVICE_START_MS), 'The tests could not be run.'],
-      ['Setup of a running Pod', duration(PREPARE_MS), 'Another Pod is tried.'],
-      ['Silence of the connection to a Pod', duration(MAX_SILENCE_MS), 'Another Pod is tried.'],
       [
         'Disk request of a Job',
         `${size(MAX_DISK_REQUEST_BYTES)}, less 1 GiB for the helper and each service`,
         'No more is requested.',
       ],
-      ['One git command', duration(GIT_TIME_MS), 'The task is retried.'],
       ['Files of a Job', 'three times the data of an installation', 'The Pod is evicted.'],
       ['Pods that one command tries', count(SANDBOX_ATTEMPTS), 'The tests could not be run.'],
       [

@@ -51,7 +51,6 @@ export const INTERFACE_LIMITS: readonly LimitTopic[] = [
         `${count(HTTP_LIMITS.connections)} for each port; ${OPEN_FILES_SHARE * 100} % of the limit of open files for all ports`,
         'Further connections are closed.',
       ],
-      ['Wait for a client to read a response', duration(HTTP_LIMITS.sendMs), 'The connection is closed.'],
       ['Unread messages of `/v1/live`', size(MAX_BACKLOG_BYTES), 'The client is disconnected, with the reason.'],
       [
         'Period in which `mindmesh routes` counts matches',

@@ -1,5 +1,4 @@
 import { REVIEW_TTL_MS } from '../../agents/review/tables/expire-reviews.ts';
-import { PING_TIMEOUT_MS, SILENCE_THRESHOLD_MS } from '../../daemon/mesh/keepalive.ts';
 import { FINAL_REPLICATION_TIMEOUT_MS } from '../../daemon/node/core.ts';
 import { STOP_TIMEOUT_MS } from '../../daemon/node/lifecycle.ts';
 import { LIMITS } from '../../protocols/names.ts';
@@ -14,7 +13,6 @@ import { CARD_TTL_MS } from '../../roles/orchestrator/cluster-view.ts';
 import { BACKOFF_CAP_MS } from '../../roles/policy/backoff.ts';
 import { AGEING_MS } from '../../roles/policy/priority.ts';
 import { FORMER_TTL_MS, REPLACED_TTL_MS } from '../../roles/replica/retention/expire-nodes.ts';
-import { PART_TIMEOUT_MS } from '../../roles/replica/sync/blob-sync.ts';
 import { MAX_LINKS } from '../../roles/replica/sync/choose-links.ts';
 import { ANSWER_TIMEOUT_MS, UNREACHABLE_TIMEOUT_MS } from '../../roles/replica/sync/floor-wait.ts';
 import { MAX_PEER_HOLD_MS } from '../../roles/replica/sync/peer-progress.ts';
@@ -45,16 +43,6 @@ export const MESH_LIMITS: readonly LimitTopic[] = [
         'Wait for a peer to copy the log at shutdown',
         duration(FINAL_REPLICATION_TIMEOUT_MS),
         'The node logs a warning.',
-      ],
-      [
-        'Wait for the next part of a blob',
-        duration(PART_TIMEOUT_MS),
-        'The transfer fails. A webhook body is requested again, and its record waits for it.',
-      ],
-      [
-        'Silence on a connection',
-        duration(SILENCE_THRESHOLD_MS),
-        `The node pings the peer, and closes the connection after another ${duration(PING_TIMEOUT_MS)}.`,
       ],
     ],
   },

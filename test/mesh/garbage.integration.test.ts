@@ -59,7 +59,7 @@ before(async () => {
       closed: () => undefined,
     }));
     const store = new MemoryBlobs();
-    new BlobSync({ store: Object.assign(store, { get: async () => void blobsWanted++ }), mesh, runtime });
+    new BlobSync({ store: Object.assign(store, { getPart: async () => void blobsWanted++ }), mesh, runtime });
     serveEditors({ mesh, log: runtime.log }, async () => {
       editorsWanted++;
       throw new Error('there is none');

@@ -1,5 +1,5 @@
-import { runWithTimeout } from '../../../lib/timeout.ts';
 import * as z from 'zod';
+import { runWithTimeout } from '../../../lib/timeout.ts';
 import { isCodeTool } from '../../../protocols/manifest.ts';
 import { isSingleRepository } from '../../../protocols/repositories/repository-pattern.ts';
 import { type CodeRead, CodeReadSchema } from '../../../protocols/work/code-read.ts';

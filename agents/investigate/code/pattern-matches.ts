@@ -1,5 +1,5 @@
-import { runWithTimeout } from '../../../lib/timeout.ts';
 import { plural } from '../../../lib/plural.ts';
+import { runWithTimeout } from '../../../lib/timeout.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import { MINUTE_MS } from '../../../protocols/time.ts';

@@ -1,5 +1,5 @@
-import { runWithTimeout } from '../../../lib/timeout.ts';
 import * as z from 'zod';
+import { runWithTimeout } from '../../../lib/timeout.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import { MINUTE_MS } from '../../../protocols/time.ts';
 import type { Judgement, Verdict } from '../../../protocols/work/verdicts.ts';

@@ -8,7 +8,7 @@ const NodesSchema = z.object({
   nodes: z.array(z.object({ ipAddresses: z.array(z.string()), tags: z.array(z.string()).default([]) })),
 });
 
-const REQUEST_TIMEOUT_MS = 10_000;
+export const REQUEST_TIMEOUT_MS = 10_000;
 
 /** Queries the API of a Headscale server, for nodes that cannot reach the tailscaled of their machine. */
 export class Headscale implements ControlServer {

@@ -33,7 +33,7 @@ const WhoIsSchema = z.object({
 });
 const SelfSchema = z.object({ Self: z.object({ DNSName: z.string() }) });
 
-const REQUEST_TIMEOUT_MS = 5_000;
+export const REQUEST_TIMEOUT_MS = 5_000;
 /** Watches changes of peers and of this machine's state, without keys and preferences. */
 const WATCH_BUS_PATH = '/localapi/v0/watch-ipn-bus?mask=20482';
 

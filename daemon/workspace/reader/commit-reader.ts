@@ -8,6 +8,7 @@ import type {
   LineHistoryQuery,
 } from '../../../roles/ports/code/git-reader.ts';
 import type { Listing } from '../../../roles/ports/forge/forge.ts';
+import { deadlineSignal } from '../../network/timers.ts';
 import { readTextFiles } from './blobs.ts';
 import type { CommitRequest, GitDirectories, LocalCommit } from './git-directories.ts';
 import { grepCommit } from './grep.ts';
@@ -57,18 +58,13 @@ export class CommitReader implements GitReader {
     signal: AbortSignal,
     work: (commit: LocalCommit, signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
-    return this.#directories.use(request, signal, async (commit) => {
-      const timeout = AbortSignal.timeout(this.#timeMs);
-      try {
-        return await work(commit, AbortSignal.any([signal, timeout]));
-      } catch (error) {
-        if (!timeout.aborted) throw error;
-        throw new MeshError(
-          'git-failed',
-          { what, problem: `timed out after ${this.#timeMs / 1_000} s` },
-          { fix: 'Narrow the request to fewer files. If this persists, check the load of this node.' },
-        );
-      }
+    const fix = 'Narrow the request to fewer files. If this persists, check the load of this node.';
+    return this.#directories.use(request, signal, (commit) => {
+      const limited = deadlineSignal(this.#timeMs, signal);
+      return work(commit, limited).catch((error: unknown) => {
+        if (!limited.aborted || signal.aborted) throw error;
+        throw new MeshError('git-failed', { what, problem: `timed out after ${this.#timeMs / 1_000} s` }, { fix });
+      });
     });
   }
 }

@@ -36,7 +36,7 @@ const RESPONSE_HEADERS = [
   'retry-after',
 ];
 const MAX_REDIRECTS = 5;
-const IDLE_TIMEOUT_MS = 60_000;
+export const IDLE_TIMEOUT_MS = 60_000;
 
 /** Downloads files from registries, using this process's proxy and CAs. */
 export class Downloader {

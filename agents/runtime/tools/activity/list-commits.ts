@@ -33,7 +33,7 @@ const ArgumentsSchema = z.strictObject({
 });
 type Arguments = z.infer<typeof ArgumentsSchema>;
 
-/** Reads only what the default branch or a tag contains, because a waiver trusts it (T13). */
+/** Reads only what the default branch or a tag contains: anyone can add other commits through a fork. */
 export const LIST_COMMITS = defineActivityTool(
   'Lists the commits of the default branch, or for a release those of its tag, newest first. query: plain words to find in messages. path: a file or directory. since: a date, or days ago such as 7d. from, to: tags; lists what came after from, up to to. tags: true lists the releases and tags instead, to find the previous one. sha: reads one commit, with its changed files; add diff: 1 for the first part of its diff.',
   ArgumentsSchema,
