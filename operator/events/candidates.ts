@@ -1,13 +1,7 @@
 import type { EventsQuery } from '../../protocols/api/operator.ts';
-import {
-  compareKeys,
-  KEY_SEPARATOR,
-  newestFirst,
-  type Rows,
-  type Tables,
-  tableKey,
-} from '../../roles/ports/store/tables.ts';
+import { compareKeys, KEY_SEPARATOR, newestFirst, type Tables, tableKey } from '../../roles/ports/store/tables.ts';
 import { loadStaleKeys } from '../../roles/replica/queries/stale-summaries.ts';
+import { loadSubjectEventIds } from '../../roles/replica/queries/subject-events.ts';
 import {
   parseLeadingRepository,
   resolveKnownName,
@@ -44,9 +38,11 @@ export async function* iterateCandidates(
 /** Undefined if no index applies. */
 async function selectKeys(filter: CandidateFilter, after: string, tables: Tables) {
   const { state = 'done', subject } = filter;
-  if (subject !== undefined || state !== 'done') {
+  if (subject !== undefined)
+    return toSortedKeys(await loadSubjectEventIds(resolveKnownSubject(subject, tables), tables), after, tables);
+  if (state !== 'done') {
     const open = (await tables.range('open')).map(([id]) => id);
-    return toSortedKeys([...open, ...(await listEndedIds(state, subject, tables))], after, tables);
+    return toSortedKeys([...open, ...(await listEndedIds(state, tables))], after, tables);
   }
   const facets = listFacets(filter, tables);
   if (facets.length === 0) return undefined;
@@ -62,15 +58,10 @@ function toSortedKeys(ids: readonly string[], after: string, tables: Tables): st
   return sortAfter(keyed, after).map(([key]) => key);
 }
 
-/** An event settles only after a decision, and as `dead` or `partly` only with a dead letter. */
-async function listEndedIds(state: string, subject: string | undefined, tables: Tables): Promise<string[]> {
-  const splitKey = ([key]: Rows[number]) => key.split(KEY_SEPARATOR);
-  if (subject !== undefined) {
-    const prefix = tableKey(resolveKnownSubject(subject, tables), '');
-    return (await tables.range('subject_events', { prefix })).flatMap((row) => splitKey(row).slice(-1));
-  }
+/** An event settles as `dead` or `partly` only with a dead letter. */
+async function listEndedIds(state: string, tables: Tables): Promise<string[]> {
   if (state !== 'dead' && state !== 'partly') return [];
-  return (await tables.range('dead')).flatMap((row) => splitKey(row).slice(0, 1));
+  return (await tables.range('dead')).flatMap(([key]) => key.split(KEY_SEPARATOR).slice(0, 1));
 }
 
 /** Every matching event has one of these facets. */

@@ -116,6 +116,8 @@ export const MESH_ROWS = {
   generals: z.object({ ...positionFields, at, status: z.enum(['active', 'inactive', 'busy']) }),
   /** Subject → highest number that a distribution gave to one of its events (W2). */
   subjects: count,
+  /** (subject, event id) → nothing: the events of a subject, also those without a decision. */
+  subject_ids: z.literal(true),
   /** Kind → count, and totals. */
   counters: count,
   /** (event id, slot) → `accepted` record of this node that has not ended: the inbox. */

@@ -60,6 +60,7 @@ describe('sim / retention', () => {
     );
     const decisions = [a.disk.rows('distributions'), a.disk.rows('subject_events')].map((rows) => rows.length);
     assert.deepEqual(decisions, [1, 1], 'those about forgotten events are forgotten too');
+    assert.equal(a.disk.rows('subject_ids').length, 7);
     assert.deepEqual([floorsAt(b, a), b.replica.lengthOf(logOf(a))], [0, 11]);
   });
 

@@ -1,7 +1,11 @@
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { compareText, type EventId, EventIdSchema } from '../../../protocols/ids.ts';
 import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import { getEventRow, loadDecidedEventIds } from '../../../roles/replica/queries/subject-events.ts';
+import {
+  getEventRow,
+  loadDecidedEventIds,
+  loadOpenSubjectEventIds,
+} from '../../../roles/replica/queries/subject-events.ts';
 import type { Row } from '../../../roles/replica/tables/rows.ts';
 import { getMessageRow, type MessageScope } from '../message.ts';
 import type { AlertSummary } from './summaries.ts';
@@ -50,13 +54,11 @@ export async function loadSubjectRows(
   subjects: readonly string[],
   { tables }: MessageScope,
 ): Promise<ReadonlyMap<string, readonly EventRow[]>> {
-  const toRows = (ids: readonly EventId[]) => ids.flatMap((id) => getEventRow(id, tables) ?? []);
-  // Open ones first: an event that is decided and settled in between is then in the second list.
-  const openRows = toRows((await tables.range('open')).map(([key]) => EventIdSchema.parse(key)));
-  const open = Map.groupBy(openRows, ({ subject }) => subject);
   const entries = await Array.fromAsync(new Set(subjects), async (subject) => {
-    const rows = [...(open.get(subject) ?? []), ...toRows(await loadDecidedEventIds(subject, tables))];
-    return [subject, [...new Map(rows.map((row) => [row.eventId, row])).values()].sort(compareByArrival)] as const;
+    // Open ones first: an event that is decided and settled in between is then in the second list.
+    const open = await loadOpenSubjectEventIds(subject, tables);
+    const ids = new Set([...open, ...(await loadDecidedEventIds(subject, tables))]);
+    return [subject, [...ids].flatMap((id) => getEventRow(id, tables) ?? []).sort(compareByArrival)] as const;
   });
   return new Map(entries);
 }

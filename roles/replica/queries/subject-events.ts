@@ -1,12 +1,14 @@
-import { type EventId, EventIdSchema } from '../../../protocols/ids.ts';
+import type { EventId } from '../../../protocols/ids.ts';
 import { KEY_SEPARATOR, newestFirst, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getRow, type Row, rangeRows } from '../tables/rows.ts';
 import { type EventHistoryParts, loadEventHistory } from './event-histories.ts';
 
 /** Returns the unsettled events of one subject that this node knows. */
 export async function loadOpenSubjectEventIds(subject: string, tables: Tables): Promise<EventId[]> {
-  const ids = (await tables.range('open')).map(([key]) => EventIdSchema.parse(key));
-  return ids.filter((id) => getEventRow(id, tables)?.subject === subject);
+  const prefix = tableKey(subject, '');
+  const ids = (await tables.range('subject_ids', { prefix })).map(([key]) => key.slice(prefix.length) as EventId);
+  // Copies of an event may name different subjects, and only one copy counts (I2).
+  return ids.filter((id) => getRow(tables, 'open', id) !== undefined && getEventRow(id, tables)?.subject === subject);
 }
 
 /** Maximum number of decisions read for a subject. Only a branch that is pushed to for years has more. */

@@ -3,7 +3,7 @@ import { newestFirst, type TableOp, tableKey } from '../../ports/store/tables.ts
 import { getRecordEventId } from './event-history.ts';
 import { byType, type EntryOf, type Projection, positionKey, put, type RowReader, remove } from './projection.ts';
 import { addPosition } from './record-positions.ts';
-import type { Row } from './rows.ts';
+import { getRow, type Row } from './rows.ts';
 
 /** Positions of all records about each event, from which its history is loaded. */
 export const FACTS: Projection = {
@@ -45,14 +45,20 @@ export function subjectEventKey({
   return tableKey(subject, newestFirst(at), eventId);
 }
 
-/** The highest number given to an event of each subject. Its owner continues counting there (W2). */
+/** The events of each subject, and the highest number given to one of them. Its owner continues counting there (W2). */
 export const SUBJECTS: Projection = {
   name: 'subjects',
-  version: 1,
-  tables: ['subjects'],
+  version: 2,
+  tables: ['subjects', 'subject_ids'],
   // Numbers only grow, so one from below a floor is still valid.
-  keeps: () => true,
+  keeps: (table) => table === 'subjects',
+  expireWithEvent: (eventId, tables) => {
+    const known = getRow(tables, 'ids', eventId);
+    const row = known && getRow(tables, 'events', tableKey(newestFirst(known.at), eventId));
+    return row === undefined ? [] : [remove('subject_ids', tableKey(row.subject, eventId))];
+  },
   project: byType({
+    event: ({ record: { event } }) => [put('subject_ids', tableKey(event.subject, event.id), true)],
     distribution: ({ record: { subject, number } }, rows) =>
       number > (rows.get('subjects', subject) ?? -1) ? [put('subjects', subject, number)] : [],
   }),
