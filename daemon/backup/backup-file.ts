@@ -7,7 +7,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import type { EncryptStream } from './age.ts';
-import { syncDirectory } from './sync-directory.ts';
+import { syncDirectory } from '../config/write-file.ts';
 
 export interface BackupFileInfo {
   readonly bytes: number;

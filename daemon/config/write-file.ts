@@ -56,7 +56,7 @@ async function writeViaTemporary(
     } finally {
       await rm(temporary, { force: true });
     }
-    await syncFolder(dir);
+    await syncDirectory(dir);
   } catch (error) {
     throw new MeshError('file-unusable', { file, problem: errorMessage(error) }, { cause: error });
   }
@@ -74,8 +74,8 @@ async function writeSynced(file: string, content: Content, { mode, owner }: File
   }
 }
 
-/** Without this sync, a power cut can undo the rename. Windows has no such call and needs none. */
-async function syncFolder(dir: string): Promise<void> {
+/** Without this sync, a power cut can undo a rename or lose a new file. Windows has no such call and needs none. */
+export async function syncDirectory(dir: string): Promise<void> {
   if (process.platform === 'win32') return;
   const handle = await open(dir, 'r');
   try {

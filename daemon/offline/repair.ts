@@ -1,7 +1,7 @@
 import { chown, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
-import { syncDirectory } from '../backup/sync-directory.ts';
+import { syncDirectory } from '../config/write-file.ts';
 import { STORE_DIR } from '../node/core.ts';
 import type { CheckReport } from '../store/check.ts';
 import { assertClosed } from '../store/damage/before-open.ts';

@@ -1,3 +1,4 @@
+import type { OrgKeys } from '../../../credentials/org-folder.ts';
 import { joinShellWords } from '../../../../lib/shell-words.ts';
 import { BORDER_PORT } from '../../../../protocols/orgs/border.ts';
 import { renderFacts } from '../../output/facts.ts';
@@ -5,17 +6,7 @@ import type { Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import { type Abilities, renderAbilities } from './abilities-view.ts';
 
-export interface OrgKeysView {
-  readonly org: string;
-  readonly network: string;
-  /** Public root key. */
-  readonly key: string;
-  readonly rootFile: string;
-  readonly issuerFile: string;
-  /** Id of the issuing key. */
-  readonly issuer: string;
-  /** Wall-clock milliseconds. */
-  readonly issuerEnds: number;
+export interface OrgKeysView extends OrgKeys {
   /** The root key is in the data directory of a node. */
   readonly isOnNode?: boolean;
   /** The previous issuing key, if it can still be misused. */
