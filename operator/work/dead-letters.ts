@@ -16,6 +16,7 @@ import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Journal } from '../../roles/ports/store/journal.ts';
 import { KEY_SEPARATOR, newestFirst, type Tables, tableKey } from '../../roles/ports/store/tables.ts';
 import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
+import { getSessionOrders } from '../../roles/replica/queries/session-orders.ts';
 import { getEventRow } from '../../roles/replica/queries/subject-events.ts';
 import { isPendingDeadLetter } from '../../roles/replica/tables/ends.ts';
 import { type EventHistory, getRetryTime, type Task } from '../../roles/replica/tables/event-history.ts';
@@ -48,7 +49,7 @@ function noDeadLetterError(id: string, slot: string | undefined): MeshError {
   return new MeshError(
     'not-found',
     { what: 'dead letter of', id: slot === undefined ? id : `${id} ${slot}` },
-    { fix: 'Run `mindmesh dlq ls` to list the dead letters.' },
+    { fix: 'Run `mindmesh dlq ls` to list the dead letters. To repeat cancelled work, run `mindmesh replay EVENT`.' },
   );
 }
 
@@ -123,9 +124,11 @@ export class DeadLetters {
 
   /** The same, but resolves with undefined if no slot is dead or postponed. */
   retryIfStopped(id: string, slot?: string): Promise<DeadLetterChange | undefined> {
-    const now = this.#parts.runtime.wall();
-    return this.#applyOrder(id, slot, (task) => {
-      const isPostponed = (getRetryTime(task) ?? 0) > now;
+    const { runtime, tables } = this.#parts;
+    return this.#applyOrder(id, slot, (task, eventId) => {
+      // A cancel is final, so every attempt would fail. Only a new event repeats the work.
+      if (getSessionOrders({ eventId, slot: task.slot }, tables).state === 'cancelled') return undefined;
+      const isPostponed = (getRetryTime(task) ?? 0) > runtime.wall();
       return task.state === 'dead' || isPostponed ? ORDERS.retry(task) : undefined;
     });
   }
@@ -141,12 +144,13 @@ export class DeadLetters {
   async #applyOrder(
     id: string,
     slot: string | undefined,
-    toOrder: (task: Task) => DeadLetterOrder | undefined,
+    toOrder: (task: Task, eventId: EventId) => DeadLetterOrder | undefined,
   ): Promise<DeadLetterChange | undefined> {
     const history = await this.#find(id);
-    const tasks = (history?.tasks ?? []).filter((task) => slot === undefined || task.slot === slot);
-    const orders = tasks.map(toOrder).filter((fields) => fields !== undefined);
-    return history?.event === undefined || orders.length === 0 ? undefined : this.#write(history.eventId, orders);
+    if (history?.event === undefined) return undefined;
+    const tasks = history.tasks.filter((task) => slot === undefined || task.slot === slot);
+    const orders = tasks.flatMap((task) => toOrder(task, history.eventId) ?? []);
+    return orders.length === 0 ? undefined : this.#write(history.eventId, orders);
   }
 
   async #write(eventId: EventId, orders: readonly DeadLetterOrder[]): Promise<DeadLetterChange> {

@@ -4,6 +4,9 @@ import { formatOverrideCommand } from '../../agents/review/overrides/overrides.t
 import { requestReviewNow } from '../../agents/review/queries/retry-review.ts';
 import { RECONCILE_INTERVAL_MS } from '../../agents/review/reconcile/reconciler.ts';
 import { loadMergedOverrides } from '../../operator/results/head-overrides.ts';
+import { retryPullReview } from '../../operator/reviews/review-retries.ts';
+import { DeadLetters } from '../../operator/work/dead-letters.ts';
+import { EventIdSchema } from '../../protocols/ids.ts';
 import { HOUR_MS, MINUTE_MS } from '../../protocols/time.ts';
 import { filler, flaw } from '../fakes/flaw-finder.ts';
 import { HANDLERS, ROOT, writeHandlers } from './month/history.ts';
@@ -148,6 +151,23 @@ test('evidence / the check says who paused and who cancelled, and "Re-run" retri
   assert.equal(check(number), 'given-up');
   await rerun('mindmesh');
   assert.equal(check(number), 'success');
+});
+
+test('evidence / `dlq retry` of a cancelled review requests a new one, and leaves no dead letter', async () => {
+  const { mesh, github, habit, check, subjectOf } = await openReviewDesk();
+  habit.delayMs = MINUTE_MS;
+  const number = github.openPull('ada', { branch: 'cart', files: CLEAN });
+  await mesh.pass(5_000);
+  github.comment(number, 'ada', '/mindmesh cancel');
+  await mesh.pass(SOON_MS);
+  assert.equal(check(number), 'given-up');
+  habit.delayMs = 0;
+  const parts = mesh.partsOf('desk');
+  const letters = new DeadLetters({ ...parts, findEvent: async (id) => EventIdSchema.parse(id) });
+  await mesh.during(retryPullReview({ subject: subjectOf(number) }, { ...parts, letters, mayWriteEvents: true }));
+  await mesh.pass(SOON_MS);
+  assert.equal(check(number), 'success');
+  assert.deepEqual((await letters.list({})).items, []);
 });
 
 for (const [what, isKnown] of [
